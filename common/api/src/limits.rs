@@ -1,0 +1,5 @@
+//! Limits of the shared wire types, each with its reason.
+
+/// Characters of a request body that an error message quotes: enough to find the place, too few to
+/// fill a log.
+pub const QUOTE_MAX_CHARS: usize = 300;

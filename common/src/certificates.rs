@@ -1,0 +1,77 @@
+//! The end of certificates: a metric, and warnings in time to renew them.
+
+use std::path::{Path, PathBuf};
+use std::time::{Duration, Instant, SystemTime};
+
+use metrics::gauge;
+use rustls::pki_types::CertificateDer;
+use rustls::pki_types::pem::PemObject as _;
+use x509_parser::prelude::{FromDer as _, X509Certificate};
+
+use crate::limits::{
+    CERTIFICATE_CHECK_INTERVAL, CERTIFICATE_WARNING_INTERVAL, CERTIFICATE_WARNING_S,
+};
+
+/// When a certificate expires.
+pub fn expires_at(certificate: &CertificateDer<'_>) -> Option<SystemTime> {
+    let (_, certificate) = X509Certificate::from_der(certificate).ok()?;
+    let seconds = certificate.validity().not_after.timestamp().try_into().ok()?;
+    Some(SystemTime::UNIX_EPOCH + Duration::from_secs(seconds))
+}
+
+/// Seconds until the first certificate in a PEM file expires; negative afterwards. `None` if the
+/// file has no certificate.
+fn remaining_s(file: &Path, now: SystemTime) -> Option<i64> {
+    let certificates = CertificateDer::pem_file_iter(file).ok()?.filter_map(Result::ok);
+    let end = certificates.filter_map(|certificate| expires_at(&certificate)).min()?;
+    Some(match end.duration_since(now) {
+        Ok(left) => left.as_secs() as i64,
+        Err(past) => -(past.duration().as_secs() as i64),
+    })
+}
+
+/// Watches PEM files for certificates that are about to expire, as long as the process runs.
+pub async fn watch_expiry(files: Vec<PathBuf>) {
+    let mut warned_at: Option<Instant> = None;
+    while !files.is_empty() {
+        let warns = warned_at.is_none_or(|at| at.elapsed() >= CERTIFICATE_WARNING_INTERVAL);
+        for file in &files {
+            // A few kilobytes: a blocking read is acceptable.
+            let Some(seconds) = remaining_s(file, SystemTime::now()) else { continue };
+            let name = file.display().to_string();
+            gauge!("boxoffice_certificate_remaining_seconds", "file" => name.clone())
+                .set(seconds as f64);
+            if warns && seconds < CERTIFICATE_WARNING_S {
+                warned_at = Some(Instant::now());
+                let days = seconds.div_euclid(86_400);
+                tracing::warn!(file = name, days, "certificate.expires_soon");
+            }
+        }
+        tokio::time::sleep(CERTIFICATE_CHECK_INTERVAL).await;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use rcgen::{CertificateParams, KeyPair, date_time_ymd};
+
+    use super::*;
+
+    #[test]
+    fn the_first_certificate_of_a_file_that_expires_counts() {
+        let folder = tempfile::tempdir().unwrap();
+        let file = folder.path().join("chain.pem");
+        let ends_in = |year| {
+            let mut params = CertificateParams::default();
+            params.not_after = date_time_ymd(year, 1, 1);
+            params.self_signed(&KeyPair::generate().unwrap()).unwrap().pem()
+        };
+        std::fs::write(&file, ends_in(2041) + &ends_in(2040)).unwrap();
+        // The first of January 2040.
+        let end = SystemTime::UNIX_EPOCH + Duration::from_secs(2_208_988_800);
+        assert_eq!(remaining_s(&file, end - Duration::from_secs(60)), Some(60));
+        assert_eq!(remaining_s(&file, end + Duration::from_secs(60)), Some(-60));
+        std::fs::write(&file, "no certificate").unwrap();
+        assert_eq!(remaining_s(&file, end), None);
+    }
+}

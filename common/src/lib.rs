@@ -1,0 +1,19 @@
+//! Code that all servers of Boxoffice share: configuration, secrets, logs, metrics, start and end
+//! of the process, errors over HTTP, durable files, admission of connections.
+//!
+//! The types that all interfaces put on the wire are in the pure crate `common-api`.
+
+pub mod certificates;
+pub mod config;
+pub mod connections;
+pub mod errors;
+pub mod fail_points;
+pub mod files;
+pub mod http;
+pub mod limits;
+pub mod logging;
+mod metric_names;
+pub mod metrics;
+pub mod open_files;
+pub mod secrets;
+pub mod server;

@@ -1,0 +1,96 @@
+//! All metrics of all programs. The texts appear in `/metrics` as `# HELP`. A test compares this
+//! table with the code.
+//!
+//! Counters end with `_total`, durations with `_seconds`. Metrics of edges and arbiters begin with
+//! `boxoffice_edge_` and `boxoffice_arbiter_`, those of region nodes only with `boxoffice_`.
+
+use metrics::{describe_counter, describe_gauge, describe_histogram};
+
+const COUNTERS: &[(&str, &str)] = &[
+    // Region nodes: buyers and tickets
+    ("boxoffice_http_requests_total", "Requests by route and class of their status."),
+    ("boxoffice_http_refused_total", "Requests refused because too many were in progress."),
+    ("boxoffice_http_bodies_refused_total", "Requests refused while their body was read."),
+    ("boxoffice_http_connections_refused_total", "Connections refused at a limit."),
+    ("boxoffice_http_connections_evicted_total", "Connections closed in favour of new ones."),
+    ("boxoffice_http_passed_on_total", "Requests passed on to the region that they belong to."),
+    ("boxoffice_joins_taken_over_total", "Joins taken while the buyer's home region was away."),
+    ("boxoffice_reservations_voided_total", "Reservations ended because of too many polls."),
+    ("boxoffice_allocator_decided_total", "Queue entries decided."),
+    ("boxoffice_allocator_failures_total", "Errors after which the allocator started again."),
+    ("boxoffice_tickets_held_total", "Tickets put on hold in this region, by concert."),
+    ("boxoffice_tickets_sold_total", "Tickets sold in this region, by concert."),
+    ("boxoffice_holds_expired_total", "Holds that ended unpaid, with or without a payment."),
+    ("boxoffice_tickets_copied_total", "Tickets copied from the region that this one backs up."),
+    ("boxoffice_ticket_checks_total", "Ticket checks at the door, by result."),
+    ("boxoffice_tickets_admitted_twice_total", "Tickets admitted here and by the backup region."),
+    // Region nodes: payments and messages
+    ("boxoffice_payment_actions_total", "Consequences of payments: sell, or reason of a refund."),
+    ("boxoffice_webhooks_total", "Messages of the payment provider, new and repeated."),
+    ("boxoffice_notification_attempts_total", "Mails and webhooks sent, by channel and result."),
+    // Region nodes: arbiters
+    ("boxoffice_quota_syncs_total", "Reports that the arbiters answered."),
+    ("boxoffice_quota_sync_failures_total", "Failed attempts to report to the arbiters."),
+    ("boxoffice_quota_granted_tickets_total", "Tickets received from the arbiters."),
+    ("boxoffice_quota_returned_tickets_total", "Tickets returned to the arbiters."),
+    // Arbiters
+    ("boxoffice_arbiter_entries_applied_total", "Log entries applied to the state."),
+    ("boxoffice_arbiter_raft_messages_dropped_total", "Messages between arbiters not delivered."),
+    ("boxoffice_arbiter_handshakes_failed_total", "TLS handshakes that failed."),
+    ("boxoffice_arbiter_connections_refused_total", "Connections refused at a limit."),
+    ("boxoffice_arbiter_connections_evicted_total", "Connections closed in favour of new ones."),
+    // Edges
+    ("boxoffice_edge_dns_answers_total", "DNS answers by transport and kind."),
+    ("boxoffice_edge_dns_rate_limited_total", "DNS answers dropped or truncated by a limit."),
+    ("boxoffice_edge_dns_tcp_connections_total", "TCP connections accepted and refused."),
+    ("boxoffice_edge_dns_tcp_evictions_total", "Idle TCP connections closed for new ones."),
+    ("boxoffice_edge_dns_send_failures_total", "Datagrams that the kernel refused to send."),
+    ("boxoffice_edge_dns_listener_restarts_total", "DNS listeners restarted after a failure."),
+];
+
+const GAUGES: &[(&str, &str)] = &[
+    // All programs
+    ("boxoffice_certificate_remaining_seconds", "Time until a file's first certificate expires."),
+    // Region nodes
+    ("boxoffice_http_requests_in_progress", "Requests in progress."),
+    ("boxoffice_queue_waiting_reservations", "Undecided reservations, waitlist included."),
+    ("boxoffice_queue_estimated_wait_seconds", "Wait of a buyer who joins now, as pages show it."),
+    ("boxoffice_waitlist_reservations", "Reservations that wait for tickets to be released."),
+    ("boxoffice_tickets_available", "Tickets that can be put on hold now, by concert."),
+    ("boxoffice_halted_concerts", "Concerts that sell nothing until an operator decides."),
+    ("boxoffice_failing_concerts", "Concerts for which a background task fails."),
+    ("boxoffice_allocator_active", "1 at the node that decides the region's queue."),
+    ("boxoffice_quota_connected", "1 if the node's last report to the arbiters was answered."),
+    ("boxoffice_quota_halted", "1 if the region's database seems to be an older copy."),
+    ("boxoffice_quota_epoch", "Number of the region's registration with the arbiters."),
+    ("boxoffice_quota_autonomy_seconds", "Time for which holds are made without the arbiters."),
+    // Arbiters
+    ("boxoffice_arbiter_is_leader", "1 at the leader."),
+    ("boxoffice_arbiter_leader_known", "1 if the arbiter knows a leader."),
+    ("boxoffice_arbiter_is_recovering", "1 after a restore, until all regions have registered."),
+    ("boxoffice_arbiter_raft_term", "Current term."),
+    ("boxoffice_arbiter_raft_applied_index", "Index of the last applied log entry."),
+    // Edges
+    ("boxoffice_edge_region_usable", "1 if new buyers are sent to the region."),
+    ("boxoffice_edge_region_spillover_ratio", "Share of its buyers sent to other regions."),
+    ("boxoffice_edge_dns_open_tcp_connections", "Open TCP connections."),
+];
+
+const HISTOGRAMS: &[(&str, &str)] = &[
+    ("boxoffice_http_request_duration_seconds", "Time to answer a request that was read."),
+    ("boxoffice_allocator_batch_duration_seconds", "Time to write one batch of decisions."),
+    ("boxoffice_arbiter_persist_duration_seconds", "Time to write log entries to disk."),
+];
+
+/// Gives the texts to the installed recorder, which shows those of metrics that have a value.
+pub(crate) fn describe() {
+    for &(name, text) in COUNTERS {
+        describe_counter!(name, text);
+    }
+    for &(name, text) in GAUGES {
+        describe_gauge!(name, text);
+    }
+    for &(name, text) in HISTOGRAMS {
+        describe_histogram!(name, text);
+    }
+}

@@ -1,0 +1,39 @@
+//! The Prometheus recorder: one per process. The file `metric_names.rs` lists all metrics.
+
+use std::sync::OnceLock;
+
+use metrics_exporter_prometheus::{PrometheusBuilder, PrometheusHandle};
+
+use crate::limits::METRICS_UPKEEP_INTERVAL;
+
+/// Seconds, for all histograms: from an answer out of memory to a client that has given up.
+const LATENCY_BUCKETS_S: [f64; 12] =
+    [0.0005, 0.001, 0.002, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1.0, 5.0];
+
+/// The process's recorder, installed by the first call; `None` if the process has another one.
+pub fn recorder() -> Option<&'static PrometheusHandle> {
+    static RECORDER: OnceLock<Option<PrometheusHandle>> = OnceLock::new();
+    let install = || {
+        let builder = PrometheusBuilder::new().set_buckets(&LATENCY_BUCKETS_S).ok()?;
+        let recorder = builder.install_recorder().ok()?;
+        crate::metric_names::describe();
+        Some(recorder)
+    };
+    RECORDER.get_or_init(install).as_ref()
+}
+
+/// All metrics in Prometheus's text format.
+pub fn render() -> String {
+    recorder().map(PrometheusHandle::render).unwrap_or_default()
+}
+
+/// Empties the recorder's buffers again and again, as its documentation asks.
+pub async fn upkeep() {
+    let mut interval = tokio::time::interval(METRICS_UPKEEP_INTERVAL);
+    loop {
+        interval.tick().await;
+        if let Some(recorder) = recorder() {
+            recorder.run_upkeep();
+        }
+    }
+}
