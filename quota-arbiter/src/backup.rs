@@ -1,82 +1,134 @@
-//! A copy of the whole state in one file, and a cluster begun again from one. A restored cluster is another incarnation:
-//! it grants nothing until every region has registered and said what it has (QUOTA, step 10), because it has forgotten
-//! what was granted after the copy was made.
+//! Backups of the replicated state, and the first state of a cluster restored from one.
+//!
+//! A restored cluster does not know what was granted after the backup. It therefore begins a new
+//! incarnation and grants nothing until every region has registered and reported its tickets.
 
 use std::collections::BTreeMap;
 
-use arbiter_api::Meta;
+use arbiter_api::ReplyMeta;
 use quota_protocol::{Incarnation, RegionId};
 use raft::eraftpb::EntryType;
+use region_api::Timestamp;
+use rustls::{RootCertStore, sign::CertifiedKey};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 use thiserror::Error;
 
 use crate::{
-    command::{Address, UnknownEntry},
-    raft::Machine as _,
-    state::{BadSnapshot, NotRestored, State},
-    store::Stored,
+    backup_signature::{BackupSignature, SignatureRefused},
+    format_version::read_version,
+    log_entry::{MemberAddress, UnreadableEntry},
+    raft::StateMachine as _,
+    state::{ReplicatedState, RestoreRefused, SnapshotError},
+    store::StoredRaftState,
 };
 
-/// The version of the file's form.
-const VERSION: u32 = 1;
+/// Version of the file format. Version 1 had no signature.
+const VERSION: u32 = 2;
 
 /// A backup file.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Backup {
+pub struct StateBackup {
     version: u32,
-    /// From where and when; absent in a copy made of a folder.
-    meta: Option<Meta>,
-    /// Of `snapshot`, in hexadecimal.
+    /// The arbiter that made it; absent if it was made from a stopped arbiter's log.
+    meta: Option<ReplyMeta>,
+    /// SHA-256 of `snapshot` in hexadecimal.
     sha256: String,
+    /// Covers all other fields.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    signature: Option<BackupSignature>,
     snapshot: String,
 }
 
-/// Why nothing was restored.
+/// Why a backup cannot be made or used.
 #[derive(Debug, Error)]
 pub enum BackupError {
-    /// Not a backup.
-    #[error("this is no backup of arbiters: {0}")]
+    /// The file is no backup.
+    #[error("the file is no backup of arbiters: {0}")]
     Format(#[from] serde_json::Error),
-    /// From a later program.
-    #[error("a backup of version {0}; this program knows version {VERSION}: use the newer program")]
+    /// Written by a later version.
+    #[error(
+        "the backup has version {0}, but this program knows versions up to {VERSION}: use the \
+         newer program"
+    )]
     Version(u32),
-    /// Cut short or changed.
-    #[error("the backup does not match its digest: it was cut short or changed. Take another copy of it")]
+    /// Truncated or changed.
+    #[error("the backup does not match its digest: it was truncated or changed. Take another copy")]
     Damaged,
-    /// The state in it.
+    /// Written by version 1.
+    #[error(
+        "the backup has no signature, so anybody who could write the file could change every \
+         total. If you trust the file, restore it with --accept-unverified"
+    )]
+    Unsigned,
+    /// Changed, or signed under another authority.
+    #[error(
+        "the backup is not signed by an arbiter of the configured authority: {0}. Take another \
+         copy. If the authority was replaced since and you trust the file, restore it with \
+         --accept-unverified"
+    )]
+    Signature(#[from] SignatureRefused),
+    /// The arbiter's key cannot sign.
+    #[error("the backup could not be signed: {0}")]
+    NotSigned(#[from] rustls::Error),
+    /// The state in the backup cannot be read.
     #[error(transparent)]
-    Snapshot(#[from] BadSnapshot),
-    /// A log entry behind the snapshot.
+    Snapshot(#[from] SnapshotError),
+    /// A log entry behind the snapshot cannot be read.
     #[error(transparent)]
-    Entry(#[from] UnknownEntry),
-    /// The recovery.
+    Entry(#[from] UnreadableEntry),
+    /// The issuer refuses to begin a recovery.
     #[error(transparent)]
-    NotRestored(#[from] NotRestored),
+    NotRestored(#[from] RestoreRefused),
 }
 
-fn digest(snapshot: &str) -> String {
-    Sha256::digest(snapshot).iter().map(|byte| format!("{byte:02x}")).collect()
+fn digest(text: impl AsRef<[u8]>) -> String {
+    Sha256::digest(text).iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
-impl Backup {
-    /// A copy of a running arbiter's state.
-    pub fn of(meta: Meta, state: &State) -> Self {
-        Self::new(Some(meta), state)
+impl StateBackup {
+    /// A backup of a running arbiter's [`ReplicatedState::snapshot`], not signed yet.
+    pub fn of(meta: ReplyMeta, snapshot: &[u8]) -> Self {
+        Self::new(Some(meta), snapshot)
     }
 
-    fn new(meta: Option<Meta>, state: &State) -> Self {
-        let snapshot = String::from_utf8_lossy(&state.snapshot()).into_owned();
-        Self { version: VERSION, meta, sha256: digest(&snapshot), snapshot }
+    fn new(meta: Option<ReplyMeta>, snapshot: &[u8]) -> Self {
+        let snapshot = String::from_utf8_lossy(snapshot).into_owned();
+        Self { version: VERSION, meta, sha256: digest(&snapshot), signature: None, snapshot }
     }
 
-    /// A copy of what an arbiter that does not run has committed.
+    /// Signs the backup with an arbiter's TLS key.
     ///
     /// # Errors
-    /// When its log is not understood.
-    pub fn of_stored(stored: &Stored) -> Result<Self, BackupError> {
-        let mut state = State::default();
+    /// If the key supports none of the usual signature schemes.
+    pub fn signed(self, key: &CertifiedKey) -> Result<Self, BackupError> {
+        let now = Timestamp::from_datetime(std::time::SystemTime::now().into());
+        let signature = BackupSignature::new(key, now, &self.signed_digest())?;
+        Ok(Self { signature: Some(signature), ..self })
+    }
+
+    /// Checks that an arbiter of this authority made the backup and that it is unchanged.
+    ///
+    /// # Errors
+    /// [`BackupError::Unsigned`] or [`BackupError::Signature`]
+    pub fn verify(&self, authority: &RootCertStore) -> Result<(), BackupError> {
+        let signature = self.signature.as_ref().ok_or(BackupError::Unsigned)?;
+        Ok(signature.verify(authority, &self.signed_digest())?)
+    }
+
+    fn signed_digest(&self) -> String {
+        // Serialising plain data into memory cannot fail.
+        let signed = (self.version, &self.meta, &self.sha256);
+        digest(serde_json::to_vec(&signed).unwrap_or_default())
+    }
+
+    /// A backup of a stopped arbiter's committed log entries, not signed yet.
+    ///
+    /// # Errors
+    /// If its log cannot be read.
+    pub fn of_stored(stored: &StoredRaftState) -> Result<Self, BackupError> {
+        let mut state = ReplicatedState::default();
         let taken = stored.snapshot.get_metadata().index;
         if taken > 0 {
             state.restore(&stored.snapshot.data)?;
@@ -88,67 +140,108 @@ impl Backup {
         for entry in committed {
             state.apply(&entry.data)?;
         }
-        Ok(Self::new(None, &state))
+        Ok(Self::new(None, &state.snapshot()))
     }
 
-    /// Reads a backup file.
+    /// Reads a backup file and checks its digest.
     ///
     /// # Errors
-    /// When it is none, or damaged.
+    /// If the file is damaged or no backup.
     pub fn read(bytes: &[u8]) -> Result<Self, BackupError> {
-        #[derive(Deserialize)]
-        struct Versioned {
-            version: u32,
-        }
-        let Versioned { version } = serde_json::from_slice(bytes)?;
+        let version = read_version(bytes)?;
         if version > VERSION {
             return Err(BackupError::Version(version));
         }
         let backup: Self = serde_json::from_slice(bytes)?;
-        if digest(&backup.snapshot) == backup.sha256 { Ok(backup) } else { Err(BackupError::Damaged) }
+        if digest(&backup.snapshot) == backup.sha256 {
+            Ok(backup)
+        } else {
+            Err(BackupError::Damaged)
+        }
     }
 
-    /// The bytes of the file.
+    /// The contents of the file.
     pub fn to_bytes(&self) -> Vec<u8> {
         // Serialising plain data into memory cannot fail.
         serde_json::to_vec(self).unwrap_or_default()
     }
 
-    /// What a cluster of one arbiter begins with: frozen, under a new incarnation, waiting for every region. `last` is the
-    /// last incarnation that is known of; `chance` is drawn anew each time (see [`State::restored`]).
+    /// The first state of a restored cluster with this arbiter as its only member. `last` is the
+    /// latest incarnation that the operator knows of, `chance` a random number: see
+    /// [`ReplicatedState::restored`].
     ///
     /// # Errors
-    /// When the state is not understood or the recovery does not begin.
+    /// If the state cannot be read or the recovery does not begin.
     pub fn restore(
         &self,
-        (id, address): (u64, Address),
+        (id, address): (u64, MemberAddress),
         (last, chance): (Incarnation, u32),
         regions: &[RegionId],
-    ) -> Result<Stored, BackupError> {
-        let mut state = State::restored(self.snapshot.as_bytes(), last, chance, regions.to_vec())?;
-        state.begin_again(BTreeMap::from([(id, address)]));
-        Ok(Stored::first(vec![id], state.snapshot()))
+    ) -> Result<StoredRaftState, BackupError> {
+        let mut state =
+            ReplicatedState::restored(self.snapshot.as_bytes(), last, chance, regions.to_vec())?;
+        state.replace_members(BTreeMap::from([(id, address)]));
+        Ok(StoredRaftState::first(vec![id], state.snapshot()))
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use region_api::Timestamp;
+    use rcgen::{BasicConstraints, CertificateParams, IsCa, Issuer, KeyPair, SanType};
 
     use super::*;
 
-    fn meta() -> Meta {
-        Meta { node: 1, term: 1, index: 1, as_of: Timestamp::from_ms(0) }
+    /// An authority, and a key that it certified for this role.
+    fn signer(role: &str) -> (RootCertStore, CertifiedKey) {
+        let mut params = CertificateParams::default();
+        params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
+        let key = KeyPair::generate().unwrap();
+        let mut authority = RootCertStore::empty();
+        authority.add(params.self_signed(&key).unwrap().der().clone()).unwrap();
+        let issuer = Issuer::new(params, key);
+        let mut params = CertificateParams::default();
+        params.subject_alt_names = vec![SanType::URI(role.try_into().unwrap())];
+        let key = KeyPair::generate().unwrap();
+        let certificate = params.signed_by(&key, &issuer).unwrap().der().clone();
+        let der = rustls::pki_types::PrivatePkcs8KeyDer::from(key.serialize_der());
+        let provider = rustls::crypto::ring::default_provider();
+        (authority, CertifiedKey::from_der(vec![certificate], der.into(), &provider).unwrap())
+    }
+
+    #[test]
+    fn a_backup_is_accepted_only_as_an_arbiter_signed_it() {
+        let (authority, key) = signer("boxoffice://arbiter/2");
+        let unsigned = StateBackup::of(meta(), &ReplicatedState::default().snapshot());
+        assert!(matches!(unsigned.verify(&authority), Err(BackupError::Unsigned)));
+        let signed = unsigned.clone().signed(&key).unwrap();
+        let read = StateBackup::read(&signed.to_bytes()).unwrap();
+        read.verify(&authority).unwrap();
+        fn refused(backup: &StateBackup, authority: &RootCertStore) {
+            assert!(matches!(backup.verify(authority), Err(BackupError::Signature(_))));
+        }
+        refused(&read, &signer("boxoffice://arbiter/2").0);
+        let snapshot = read.snapshot.replace("\"concerts_version\":0", "\"concerts_version\":1");
+        refused(&StateBackup { sha256: digest(&snapshot), snapshot, ..read.clone() }, &authority);
+        refused(&StateBackup { meta: None, ..read }, &authority);
+        let (authority, region) = signer("boxoffice://region/east");
+        refused(&unsigned.signed(&region).unwrap(), &authority);
+    }
+
+    fn meta() -> ReplyMeta {
+        ReplyMeta { node: 1, term: 1, index: 1, as_of: Timestamp::from_ms(0) }
     }
 
     #[test]
     fn a_backup_is_restored_frozen_and_under_a_new_incarnation() {
-        let bytes = Backup::of(meta(), &State::default()).to_bytes();
-        let backup = Backup::read(&bytes).unwrap();
-        let address = Address { address: "https://a".to_owned(), people: "https://b".to_owned() };
+        let bytes = StateBackup::of(meta(), &ReplicatedState::default().snapshot()).to_bytes();
+        let backup = StateBackup::read(&bytes).unwrap();
+        let address = MemberAddress {
+            peer_url: "https://a".to_owned(),
+            operator_url: "https://b".to_owned(),
+        };
         let east: RegionId = "east".parse().unwrap();
         let stored = backup.restore((4, address), (Incarnation::default(), 7), &[east]).unwrap();
-        let mut state = State::default();
+        let mut state = ReplicatedState::default();
         state.restore(&stored.snapshot.data).unwrap();
         assert!(state.issuer().recovering().unwrap().contains(&east));
         assert_eq!(state.members().keys().copied().collect::<Vec<_>>(), [4]);
@@ -157,11 +250,17 @@ mod tests {
 
     #[test]
     fn a_changed_backup_is_refused() {
-        let text = String::from_utf8(Backup::of(meta(), &State::default()).to_bytes()).unwrap();
+        let text = String::from_utf8(
+            StateBackup::of(meta(), &ReplicatedState::default().snapshot()).to_bytes(),
+        )
+        .unwrap();
         let changed = text.replace("concerts_version\\\":0", "concerts_version\\\":1");
         assert_ne!(text, changed);
-        assert!(matches!(Backup::read(changed.as_bytes()), Err(BackupError::Damaged)));
-        assert!(matches!(Backup::read(&text.as_bytes()[..text.len() / 2]), Err(BackupError::Format(_))));
-        assert!(matches!(Backup::read(br#"{"version":9}"#), Err(BackupError::Version(9))));
+        assert!(matches!(StateBackup::read(changed.as_bytes()), Err(BackupError::Damaged)));
+        assert!(matches!(
+            StateBackup::read(&text.as_bytes()[..text.len() / 2]),
+            Err(BackupError::Format(_))
+        ));
+        assert!(matches!(StateBackup::read(br#"{"version":9}"#), Err(BackupError::Version(9))));
     }
 }

@@ -1,6 +1,5 @@
-//! An arbiter's configuration: a TOML file, overridden by `BOXOFFICE_ARBITER_…` variables (`__` stands for a dot).
-//!
-//! Every error names the key. Secrets are never in the file, only the paths of the files that hold them.
+//! An arbiter's configuration: a TOML file, overridden by `BOXOFFICE_ARBITER_…` variables (see
+//! [`common::config`]).
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -9,167 +8,154 @@ use std::{
     time::Duration,
 };
 
-use figment::{
-    Figment,
-    providers::{Env, Format, Toml},
+use common::{
+    config::{self, ServerConfig, check_rules},
+    logging::LogConfig,
 };
-use quota_protocol::{RegionId, Tickets, policy::Policy};
-use serde::{Deserialize, Deserializer, de::Error as _};
-use thiserror::Error;
+use common_api::{Checked, InvalidField};
+use quota_protocol::{RegionId, Tickets, policy::RebalancingPolicy};
+use serde::Deserialize;
 use url::Url;
 
+pub use common::config::ConfigError;
+
 use crate::{
-    command::{Address, Founding},
     limits::HISTORY_SIZE_DEFAULT_BYTES,
-    node::NodeConfig,
-    raft::Settings,
+    log_entry::{ClusterBootstrap, MemberAddress},
+    node::ArbiterNodeConfig,
+    raft::RaftSettings,
     state::POOL,
 };
 
-/// Why the configuration was refused.
-#[derive(Debug, Error)]
-pub enum ConfigError {
-    /// A key is missing, unknown, of the wrong type or out of bounds.
-    #[error("configuration key `{key}` ({source_name}): {problem}")]
-    Key {
-        /// Dotted path of the key.
-        key: String,
-        /// The file or the environment variable that it came from.
-        source_name: String,
-        /// What is wrong with it.
-        problem: String,
-    },
-    /// A file cannot be used.
-    #[error("configuration key `{key}`: file {path}: {problem}", path = path.display())]
-    File {
-        /// Dotted path of the key.
-        key: String,
-        /// The file.
-        path: PathBuf,
-        /// What is wrong with it.
-        problem: String,
-    },
-}
-
-/// Everything an arbiter is told at start.
+/// The configuration of an arbiter.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Config {
-    /// Its raft id: from 1, and never one that was used before.
+    /// Raft id, from 1. Must never have been used before.
     pub id: u64,
-    /// Where its log lies.
+    /// Folder of the log.
     pub data_dir: PathBuf,
-    /// Where it listens for regions, arbiters and programs: mutual TLS.
-    pub machines: SocketAddr,
-    /// Where it listens for people: TLS and a token.
-    pub people: SocketAddr,
-    /// Between two ticks; an election takes ten to twenty of them.
+    /// Port for arbiters, regions and operators with a client certificate.
+    pub peer_listen: SocketAddr,
+    /// Port for operators with a token, and for their console.
+    pub operator_listen: SocketAddr,
+    /// Interval between two raft ticks. An election takes ten to twenty of them.
     #[serde(default = "tick_ms")]
     pub tick_ms: u64,
-    /// Bytes of log after which a snapshot is made.
+    /// Log size that triggers a snapshot.
     #[serde(default = "log_size_max_bytes")]
     pub log_size_max_bytes: u64,
-    /// Bytes of committed commands kept behind the last snapshot, for `verify` and the audit.
+    /// Size of the committed entries kept behind the last snapshot, for `verify` and the audit.
     #[serde(default = "history_size_max_bytes")]
     pub history_size_max_bytes: u64,
-    /// Certificates.
+    /// Certificates and key.
     pub tls: TlsFiles,
-    /// Who may come in at the people's port.
-    pub operators: Operators,
-    /// The cluster.
-    pub cluster: Cluster,
-    /// The leader's knobs.
+    /// Tokens of operators.
+    pub operators: OperatorsConfig,
+    /// Members and regions.
+    pub cluster: ClusterConfig,
+    /// Settings of the rebalancing policy.
     #[serde(default)]
     pub policy: PolicyConfig,
+    /// Limit of the payment provider.
+    #[serde(default)]
+    pub payments: ProviderLimitConfig,
+    /// Logs.
+    #[serde(default)]
+    pub log: LogConfig,
 }
 
-/// `[tls]`: PEM files, read again when they change.
+/// `[tls]`: PEM files. Read again when they change.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct TlsFiles {
-    /// The cluster's authority.
+    /// Certificates of the cluster's authority.
     pub ca_file: PathBuf,
-    /// This arbiter's certificate, and what leads from it to the authority.
+    /// This arbiter's certificate, followed by its intermediates.
     pub certificate_file: PathBuf,
-    /// Its key.
+    /// Private key of the certificate. Must not be readable by other users.
     pub key_file: PathBuf,
 }
 
 /// `[operators]`
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Operators {
-    /// File with a bearer token of the people's port; the audit calls whoever uses it `operator`.
+pub struct OperatorsConfig {
+    /// File with a token for shared use. The audit calls its users `operator`.
     pub token_file: Option<PathBuf>,
-    /// People with tokens of their own, under whose names the audit has what they order.
+    /// Personal tokens.
     #[serde(default)]
-    pub people: Vec<Person>,
+    pub tokens: Vec<OperatorTokenConfig>,
 }
 
-/// `[[operators.people]]`
+/// `[[operators.tokens]]`
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Person {
-    /// As the audit names them.
+pub struct OperatorTokenConfig {
+    /// The operator's name in the audit.
     pub name: String,
-    /// SHA-256 of their token, in hexadecimal (`printf %s TOKEN | sha256sum`): who reads this file cannot act as them.
+    /// SHA-256 of the token in hexadecimal (`printf %s TOKEN | sha256sum`). Reading the
+    /// configuration does not reveal the token.
     pub token_sha256: String,
 }
 
 /// `[cluster]`
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Cluster {
-    /// An empty node that waits to be added.
+pub struct ClusterConfig {
+    /// Starts with an empty log and waits to be added to an existing cluster.
     #[serde(default)]
     pub join: bool,
-    /// The first members; of a node that joins: whom it may meet.
+    /// The first members. For an arbiter that joins: the present members.
     pub members: Vec<MemberConfig>,
-    /// Regions that are known from the start.
+    /// The first regions. Later ones are added by operators.
     #[serde(default)]
     pub regions: Vec<RegionId>,
 }
 
-/// One member.
+/// `[[cluster.members]]`
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct MemberConfig {
-    /// Its raft id.
+    /// Raft id.
     pub id: u64,
-    /// Base URL for machines.
-    #[serde(deserialize_with = "address")]
-    pub address: Url,
-    /// Base URL for people.
-    #[serde(deserialize_with = "address")]
-    pub people: Url,
+    /// Base URL of its `peer_listen` port.
+    pub peer_url: Url,
+    /// Base URL of its `operator_listen` port.
+    pub operator_url: Url,
 }
 
-/// `[policy]`: what is left out is as in the protocol's own default.
+/// `[policy]`. The protocol defines the defaults.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct PolicyConfig {
-    /// Between two reports of a region.
+    /// Interval between two reports of a region.
     pub heartbeat_ms: Option<u64>,
     /// How long a region should be able to sell without the arbiters.
     pub autonomy_target_ms: Option<u64>,
     /// Tickets that an allocator decides in one batch.
     pub batch: Option<u32>,
-    /// Weight that a region has without any demand.
+    /// Weight of a region without any demand.
     pub weight_floor: Option<u32>,
-    /// How far ahead demand counts.
+    /// Period for which demand is estimated.
     pub horizon_ms: Option<u64>,
-    /// From a region to the arbiters and back.
+    /// Round trip between a region and the arbiters.
     pub round_trip_ms: Option<u64>,
-    /// How close to its target a region is left alone.
+    /// Deviation from its target at which a region's tickets stay where they are.
     pub tolerance_percent: Option<u64>,
-    /// How long a region is left alone after it gave or got.
+    /// Pause after a region has received or returned tickets.
     pub cooldown_ms: Option<u64>,
 }
 
-fn address<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Url, D::Error> {
-    let text = String::deserialize(deserializer)?;
-    Url::parse(&text).map_err(|error| D::Error::custom(format!("{text:?} is not an address: {error}")))
+/// `[payments]`
+#[derive(Clone, Debug, Default, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct ProviderLimitConfig {
+    /// Calls per second that the payment provider accepts from all regions together. The arbiters
+    /// divide them between the regions. No limit by default. Must be the same at all arbiters.
+    pub calls_per_s: Option<u32>,
 }
+
 fn tick_ms() -> u64 {
     100
 }
@@ -180,105 +166,116 @@ fn history_size_max_bytes() -> u64 {
     HISTORY_SIZE_DEFAULT_BYTES
 }
 
-/// Variables with the prefix that are not configuration keys.
-const OTHER_VARIABLES: [&str; 2] = ["config", "log"];
+impl ServerConfig for Config {
+    const ENV_PREFIX: &'static str = "BOXOFFICE_ARBITER_";
+
+    fn paths(&mut self) -> Vec<&mut PathBuf> {
+        let TlsFiles { ca_file, certificate_file, key_file } = &mut self.tls;
+        let mut paths = vec![&mut self.data_dir, ca_file, certificate_file, key_file];
+        paths.extend(&mut self.operators.token_file);
+        paths
+    }
+
+    fn log(&self) -> &LogConfig {
+        &self.log
+    }
+
+    fn certificate_files(&self) -> Vec<PathBuf> {
+        vec![self.tls.certificate_file.clone(), self.tls.ca_file.clone()]
+    }
+}
+
+impl Checked for Config {
+    fn check(&self) -> Result<(), InvalidField> {
+        let ClusterConfig { join, members, regions } = &self.cluster;
+        let ids = members.iter().map(|member| member.id).collect::<BTreeSet<_>>();
+        let ids_are_unique = ids.len() == members.len() && !ids.contains(&0);
+        let mut urls = members.iter().flat_map(|member| [&member.peer_url, &member.operator_url]);
+        let urls_are_https = urls.all(|url| url.scheme() == "https" && url.has_host());
+        let is_region_name = |region: &RegionId| region.as_str() != POOL;
+        let heartbeat_ms = self.policy.heartbeat_ms.unwrap_or(1_000);
+        let heartbeats_ms = 50..=arbiter_api::limits::WAIT_MS_MAX;
+        check_rules([
+            (self.id > 0, "id", "must be at least 1"),
+            ((10..=10_000).contains(&self.tick_ms), "tick_ms", "must be between 10 and 10000"),
+            (self.log_size_max_bytes >= 10_000, "log_size_max_bytes", "must be at least 10000"),
+            (ids_are_unique, "cluster.members", "must have different ids, each at least 1"),
+            (
+                *join || ids.contains(&self.id),
+                "cluster.members",
+                "must name this arbiter itself, unless cluster.join = true",
+            ),
+            (urls_are_https, "cluster.members", "must have https addresses"),
+            (
+                regions.iter().all(is_region_name),
+                "cluster.regions",
+                "must not name a region `pool`",
+            ),
+            (
+                heartbeats_ms.contains(&heartbeat_ms),
+                "policy.heartbeat_ms",
+                "must be between 50 and 10000",
+            ),
+            (self.policy.batch != Some(0), "policy.batch", "must be at least 1"),
+            (
+                self.payments.calls_per_s.is_none_or(|calls| (1..=1_000_000).contains(&calls)),
+                "payments.calls_per_s",
+                "must be between 1 and 1000000",
+            ),
+        ])?;
+        self.log.check()
+    }
+}
 
 impl Config {
     /// Reads the file and the `BOXOFFICE_ARBITER_…` variables.
     ///
     /// # Errors
-    /// Naming the key.
+    /// [`ConfigError`]
     pub fn load(file: &Path) -> Result<Self, ConfigError> {
-        let text = std::fs::read_to_string(file).map_err(|error| ConfigError::File {
-            key: "--config".into(),
-            path: file.into(),
-            problem: error.to_string(),
-        })?;
-        Self::from_toml(&text, &file.display().to_string())
+        config::load(file)
     }
 
-    /// The same from text; `source_name` is what errors call it.
-    ///
-    /// # Errors
-    /// Naming the key.
-    pub fn from_toml(text: &str, source_name: &str) -> Result<Self, ConfigError> {
-        let environment = Env::prefixed("BOXOFFICE_ARBITER_").ignore(&OTHER_VARIABLES).split("__");
-        let figment = Figment::from(Toml::string(text)).merge(environment);
-        let config: Self = figment.extract().map_err(|error| explain(error, source_name))?;
-        config.check(source_name)?;
-        Ok(config)
-    }
-
-    fn check(&self, source_name: &str) -> Result<(), ConfigError> {
-        let bad = |key: &str, problem: &str| {
-            Err(ConfigError::Key { key: key.into(), source_name: source_name.into(), problem: problem.into() })
-        };
-        if self.id == 0 {
-            return bad("id", "must be at least 1");
-        }
-        if !(10..=10_000).contains(&self.tick_ms) {
-            return bad("tick_ms", "must be between 10 and 10000");
-        }
-        if self.log_size_max_bytes < 10_000 {
-            return bad("log_size_max_bytes", "must be at least 10000");
-        }
-        let ids = self.cluster.members.iter().map(|member| member.id).collect::<BTreeSet<_>>();
-        if ids.len() != self.cluster.members.len() || ids.contains(&0) {
-            return bad("cluster.members", "ids must be at least 1, and each there once");
-        }
-        if !self.cluster.join && !ids.contains(&self.id) {
-            return bad("cluster.members", "must name this arbiter itself; or set cluster.join = true");
-        }
-        for member in &self.cluster.members {
-            for url in [&member.address, &member.people] {
-                if url.scheme() != "https" || url.host_str().is_none() {
-                    return bad("cluster.members", "addresses must be https ones");
-                }
-            }
-        }
-        if self.cluster.regions.iter().any(|region| region.as_str() == POOL) {
-            return bad("cluster.regions", "no region can be called `pool`");
-        }
-        let heartbeat_ms = self.policy.heartbeat_ms.unwrap_or(1_000);
-        if !(50..=arbiter_api::limits::WAIT_MS_MAX).contains(&heartbeat_ms) {
-            return bad("policy.heartbeat_ms", "must be between 50 and 10000");
-        }
-        if self.policy.batch == Some(0) {
-            return bad("policy.batch", "must be at least 1");
-        }
-        Ok(())
-    }
-
-    /// The ids of the first members.
+    /// Raft ids of the first members.
     pub fn voters(&self) -> Vec<u64> {
         self.cluster.members.iter().map(|member| member.id).collect()
     }
 
-    /// Where the log lies.
+    /// File of the log.
     pub fn log_file(&self) -> PathBuf {
         self.data_dir.join("raft.redb")
     }
 
-    /// What the node's thread is told.
-    pub fn node(&self) -> NodeConfig {
+    /// The configuration of the node's thread.
+    pub fn node(&self) -> ArbiterNodeConfig {
         let plain = |url: &Url| url.as_str().trim_end_matches('/').to_owned();
         let address = |member: &MemberConfig| {
-            (member.id, Address { address: plain(&member.address), people: plain(&member.people) })
+            (
+                member.id,
+                MemberAddress {
+                    peer_url: plain(&member.peer_url),
+                    operator_url: plain(&member.operator_url),
+                },
+            )
         };
         let members = self.cluster.members.iter().map(address).collect::<BTreeMap<_, _>>();
-        NodeConfig {
-            raft: Settings { log_size_max_bytes: self.log_size_max_bytes, ..Settings::new(self.id) },
+        ArbiterNodeConfig {
+            raft: RaftSettings {
+                log_size_max_bytes: self.log_size_max_bytes,
+                ..RaftSettings::new(self.id)
+            },
             tick: Duration::from_millis(self.tick_ms),
             policy: self.policy.policy(),
-            founding: Founding { members, regions: self.cluster.regions.clone() },
+            provider_calls_per_s: self.payments.calls_per_s,
+            bootstrap: ClusterBootstrap { members, regions: self.cluster.regions.clone() },
         }
     }
 }
 
 impl PolicyConfig {
-    fn policy(&self) -> Policy {
-        let usual = Policy::default();
-        Policy {
+    fn policy(&self) -> RebalancingPolicy {
+        let usual = RebalancingPolicy::default();
+        RebalancingPolicy {
             batch: self.batch.map_or(usual.batch, Tickets::from_u32),
             weight_floor: self.weight_floor.map_or(usual.weight_floor, Tickets::from_u32),
             horizon_ms: self.horizon_ms.unwrap_or(usual.horizon_ms),
@@ -291,21 +288,6 @@ impl PolicyConfig {
     }
 }
 
-fn explain(error: figment::Error, file: &str) -> ConfigError {
-    let from_environment = error.metadata.as_ref().is_some_and(|metadata| metadata.name.contains("environment"));
-    let mut path = error.path.clone();
-    if let figment::error::Kind::MissingField(name) = &error.kind {
-        path.push(name.to_string());
-    }
-    let key = if path.is_empty() { "(top level)".into() } else { path.join(".") };
-    let source_name = if from_environment {
-        format!("environment BOXOFFICE_ARBITER_{}", path.join("__").to_uppercase())
-    } else {
-        file.to_owned()
-    };
-    ConfigError::Key { key, source_name, problem: error.kind.to_string() }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -313,8 +295,8 @@ mod tests {
     const GOOD: &str = r#"
         id = 1
         data_dir = "arbiter-1"
-        machines = "127.0.21.1:7400"
-        people = "127.0.21.1:9080"
+        peer_listen = "127.0.21.1:7400"
+        operator_listen = "127.0.21.1:9080"
         [tls]
         ca_file = "ca.pem"
         certificate_file = "arbiter-1.pem"
@@ -322,16 +304,26 @@ mod tests {
         [operators]
         token_file = "token"
         [cluster]
-        members = [{ id = 1, address = "https://127.0.21.1:7400", people = "https://127.0.21.1:9080" }]
         regions = ["east", "west"]
+        [[cluster.members]]
+        id = 1
+        peer_url = "https://127.0.21.1:7400"
+        operator_url = "https://127.0.21.1:9080"
     "#;
 
     #[test]
-    fn what_is_left_out_is_as_usual() {
-        let config = Config::from_toml(GOOD, "file").unwrap();
+    fn missing_keys_have_their_defaults() {
+        let config = config::parse::<Config>(GOOD, Path::new("file")).unwrap();
         assert_eq!((config.tick_ms, config.voters()), (100, vec![1]));
-        assert_eq!(config.node().policy, Policy::default());
-        assert_eq!(config.node().founding.members[&1].address, "https://127.0.21.1:7400");
+        assert_eq!(config.node().policy, RebalancingPolicy::default());
+        assert_eq!(config.node().bootstrap.members[&1].peer_url, "https://127.0.21.1:7400");
+    }
+
+    #[test]
+    fn the_example_of_the_package_is_valid() {
+        let example = include_str!("../../packages/quota-arbiter.example.toml");
+        let config = config::parse::<Config>(example, Path::new("config.toml")).unwrap();
+        assert_eq!(config.voters(), [1, 2, 3]);
     }
 
     #[test]
@@ -339,14 +331,23 @@ mod tests {
         let refused = |from: &str, to: &str| {
             let text = GOOD.replace(from, to);
             assert_ne!(text, GOOD);
-            Config::from_toml(&text, "file").unwrap_err().to_string()
+            config::parse::<Config>(&text, Path::new("file")).unwrap_err().to_string()
         };
         assert!(refused("id = 1\n", "id = 0\n").contains("`id`"));
         assert!(refused("ca_file = \"ca.pem\"", "").contains("`tls.ca_file`"));
         assert!(refused("\"west\"", "\"pool\"").contains("`cluster.regions`"));
-        assert!(refused("{ id = 1,", "{ id = 2,").contains("`cluster.members`"));
-        assert!(refused("https://127.0.21.1:9080", "http://127.0.21.1:9080").contains("`cluster.members`"));
-        assert!(refused("[cluster]", "[policy]\nheartbeat_ms = 1\n[cluster]").contains("`policy.heartbeat_ms`"));
+        assert!(
+            refused("members]]\n        id = 1", "members]]\n        id = 2")
+                .contains("`cluster.members`")
+        );
+        assert!(
+            refused("https://127.0.21.1:9080", "http://127.0.21.1:9080")
+                .contains("`cluster.members`")
+        );
+        assert!(
+            refused("[cluster]", "[policy]\nheartbeat_ms = 1\n[cluster]")
+                .contains("`policy.heartbeat_ms`")
+        );
         assert!(refused("[cluster]", "[policies]\n[cluster]").contains("policies"));
     }
 }

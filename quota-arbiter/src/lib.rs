@@ -1,23 +1,30 @@
-//! The quota arbiter: an issuer of quota, replicated by raft over three or five nodes.
+//! The quota arbiter: the issuer of the quota protocol, replicated by raft on three or five
+//! machines.
 //!
-//! Layers, each usable without the next: [`state`] is what is replicated and how one committed command changes it;
-//! [`leader`] is what a leader does with what regions report; [`raft`] is a pure driver around raft-rs, which never
-//! touches a disk, a socket or a clock; [`store`] makes durable what the driver asks for. [`node`] owns one of each on a
-//! thread of its own; [`transport`], [`tls`], [`serve`] and [`http`] connect it with the world, and [`server`] puts all
-//! of it together.
+//! Layers, each usable without the next:
+//! - [`state`]: the replicated state, and how a committed log entry changes it.
+//! - [`leader`]: what the leader derives from the regions' reports.
+//! - [`raft`]: a pure driver around raft-rs, without disk, network or clock.
+//! - [`store`]: the durable log.
+//! - [`node`]: the thread that owns one of each.
+//! - [`http`], [`https_port`], [`tls`] and [`transport`]: the network.
+//! - [`server`]: starts and stops all of it.
 
 pub mod backup;
-pub mod command;
+pub mod backup_signature;
 pub mod config;
+mod connections;
 pub mod failpoints;
+mod format_version;
 pub mod http;
+pub mod https_port;
 pub mod leader;
 pub mod limits;
+pub mod log_entry;
 pub mod metrics;
 pub mod node;
-pub mod people;
+pub mod operator_tokens;
 pub mod raft;
-pub mod serve;
 pub mod server;
 pub mod state;
 pub mod store;

@@ -1,140 +1,186 @@
-//! Every bound of the arbiter, each with the reason for it.
+//! All limits of the arbiter, with their reasons.
 
 use std::time::Duration;
 
-/// Bytes of entries in one raft message: small enough that a heartbeat is never stuck behind a long append.
+/// Entries in one raft message. Small, so that a heartbeat never waits long behind an append.
 pub const RAFT_MESSAGE_SIZE_MAX_BYTES: u64 = 64 * 1024;
 
-/// Bytes of proposals that are not committed yet; past it, proposals are refused at once instead of piling up behind a
-/// majority that is away.
+/// Proposals that are not committed yet. Further ones are refused instead of piling up while a
+/// majority is unreachable.
 pub const RAFT_UNCOMMITTED_SIZE_MAX_BYTES: u64 = 4 * 1024 * 1024;
 
-/// Appends under way to one follower.
+/// Unacknowledged appends to one follower.
 pub const RAFT_INFLIGHT_MAX: usize = 256;
 
-/// Bytes of log after which a snapshot is made and the log before it dropped. A million commands are some 290 MB of
-/// log; this keeps a restart under a second.
+/// Log size that triggers a snapshot. A million commands are about 290 MB; this limit keeps a
+/// restart under a second.
 pub const LOG_SIZE_MAX_BYTES: u64 = 16 * 1024 * 1024;
 
-/// Entries kept in the log behind a snapshot, so that a follower a moment behind needs no snapshot.
+/// Entries kept in the log behind a snapshot, so that a follower slightly behind needs no snapshot.
 pub const LOG_TRAIL_ENTRIES: u64 = 1_000;
 
-/// Administrative requests remembered, so that one that is sent again is answered and not done again. An operator
-/// retries within minutes.
+/// Operators' requests whose results are remembered, so that repetitions have no effect. Operators
+/// repeat a request within minutes.
 pub const REQUESTS_REMEMBERED_MAX: usize = 1_000;
 
 /// Commands in one log entry.
 pub const COMMANDS_PER_ENTRY_MAX: usize = 1_000;
 
-/// Bytes of one log entry: a tick's floors of a thousand regions with a hundred pools each stay below it in several
-/// entries.
+/// Size of one log entry. The floors of a thousand regions with a hundred pools each are split into
+/// several entries below it.
 pub const ENTRY_SIZE_MAX_BYTES: usize = 1024 * 1024;
 
-/// Rows in one entry that raises floors: some 300 bytes each, so well below an entry's size.
+/// Rows in one entry that raises floors. With about 300 bytes each they stay below
+/// [`ENTRY_SIZE_MAX_BYTES`].
 pub const FLOORS_PER_ENTRY_MAX: usize = 2_000;
 
-/// Heartbeats without a word after which a region counts as silent and is left alone by the policy. Three may be lost.
+/// Missed heartbeats after which a region counts as silent. Three may be lost.
 pub const SILENT_AFTER_HEARTBEATS: u64 = 4;
 
-/// Tickets that a queue may say it asks for: beyond any crowd, and so low that sums over all regions stay in bounds.
+/// Highest demand accepted from a region. Higher than any crowd, low enough for sums over all
+/// regions.
 pub const DEMAND_MAX_TICKETS: u32 = 1 << 31;
 
-/// Moves that a leader remembers to show.
+/// Ticket moves kept for operators.
 pub const MOVES_REMEMBERED_MAX: usize = 1_000;
 
-/// Moves that operators ordered and that are under way.
-pub const ERRANDS_MAX: usize = 1_000;
+/// Length of an interval in the console's chart of sales.
+pub const SALES_INTERVAL_MS: u64 = 5_000;
 
-/// How long a region is asked for what an operator wants moved: several heartbeats, since it may be selling meanwhile.
-pub const ERRAND_MAX_MS: u64 = 30_000;
+/// Intervals in that chart: ten minutes.
+pub const SALES_INTERVALS_MAX: usize = 120;
 
-/// Tickets in one tier, as the operators' interface bounds them: so low that no sum of counters leaves its bounds.
+/// Period over which the console's rate of sales is averaged. Regions count sales in batches, so a
+/// shorter one would jump.
+pub const SALES_RATE_PERIOD_MS: u64 = 10_000;
+
+/// Shortest time between two samples of a region's sales.
+pub const SALES_SAMPLE_INTERVAL_MS: u64 = 500;
+
+/// How long buyers may wait without any sale before the console raises an alarm. After an opening,
+/// the first buyers need a minute to pay.
+pub const SALES_STALLED_MS: u64 = 120_000;
+
+/// Time after an election in which every region should have reported to the new leader.
+pub const FIRST_REPORTS_MS: u64 = 10_000;
+
+/// Period for which the console shows moves of tickets.
+pub const RECENT_MOVES_MS: u64 = 60_000;
+
+/// Sessions of operators in the console. Above it, the oldest one ends.
+pub const CONSOLE_SESSIONS_MAX: usize = 1_000;
+
+/// Lifetime of a session in the console: the night of a sale.
+pub const CONSOLE_SESSION_TIME: Duration = Duration::from_secs(12 * 3_600);
+
+/// Unfinished transfers ordered by operators.
+pub const MANUAL_TRANSFERS_MAX: usize = 1_000;
+
+/// How long a region is asked to return tickets for a manual transfer: several heartbeats, because
+/// the region may be selling them.
+pub const MANUAL_TRANSFER_MAX_MS: u64 = 30_000;
+
+/// Tickets in one tier, low enough for sums of all counters.
 pub const TOTAL_MAX_TICKETS: u32 = 10_000_000;
 
-/// Requests and batches of messages that wait for the node's thread; past it, requests are refused and messages dropped.
-pub const MAIL_MAX: usize = 4_096;
+/// Requests waiting for the node's thread. Further requests are refused and further raft messages
+/// dropped.
+pub const REQUESTS_WAITING_MAX: usize = 4_096;
 
-/// Of these, how many go into one transaction: enough that a full mailbox costs few syncs.
-pub const MAIL_PER_TURN_MAX: usize = 1_024;
+/// Requests handled in one transaction. A full queue costs only a few disk syncs.
+pub const REQUESTS_PER_TURN_MAX: usize = 1_024;
 
-/// Ticks that a process makes up for after it was stopped: less than an election timeout.
-pub const TICKS_AT_ONCE_MAX: u32 = 5;
+/// Ticks repeated after the process was suspended: less than an election timeout.
+pub const TICKS_CAUGHT_UP_MAX: u32 = 5;
 
-/// Between two rounds of a leader, however dry somebody is.
+/// Shortest interval between two rounds of the leader.
 pub const ROUND_MIN_MS: u64 = 20;
 
-/// Entries of the leader's own that are under way; past it no new ones are made.
+/// Uncommitted entries that the leader proposed by itself. No further rounds run above it.
 pub const BACKGROUND_ENTRIES_MAX: usize = 64;
 
-/// How old the sums over all regions may be that are told with a heartbeat.
+/// Greatest age of the stock that regions receive with a heartbeat.
 pub const STOCK_REFRESH_MS: u64 = 100;
 
-/// Heartbeats of one region that wait at once: its nodes, and connections that broke without a word.
+/// Waiting heartbeats of one region: one for each node, and some of broken connections.
 pub const POLLS_PER_REGION_MAX: usize = 8;
 
-/// How long a proposal is waited for. An election takes two seconds.
+/// How long a client waits for a proposal. An election takes two seconds.
 pub const PROPOSAL_WAIT_MAX_MS: u64 = 5_000;
 
-/// After this long a linearizable read is asked for again.
-pub const READ_AGAIN_MS: u64 = 300;
+/// Interval between two attempts of a linearizable read.
+pub const READ_RETRY_MS: u64 = 300;
 
-/// How long a linearizable read may take in all.
+/// How long a linearizable read may take in total.
 pub const READ_WAIT_MAX_MS: u64 = 3_000;
 
-/// Bytes of committed commands that are kept behind the last snapshot unless configured otherwise: some 3.7 million
-/// commands.
+/// Default size of the committed entries kept behind the last snapshot: about 3.7 million commands.
 pub const HISTORY_SIZE_DEFAULT_BYTES: u64 = 1024 * 1024 * 1024;
 
-/// Open connections of one port: a thousand regions with a few nodes each.
-pub const CONNECTIONS_MAX: usize = 8_192;
+/// TLS handshakes under way at one port. A further one evicts about the oldest, so an attacker
+/// needs this many connections per round trip to disturb others.
+pub const HANDSHAKES_MAX: usize = 2_048;
 
-/// A TLS handshake must be complete this long after the connection opened.
-pub const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(10);
+/// Open connections of one role, for instance of all nodes of one region. A node needs a few.
+pub const CONNECTIONS_PER_ROLE_MAX: usize = 256;
 
-/// Headers must be complete this long after the handshake or the last answer. Arbiters and regions ask every second.
+/// Open connections at one port whose clients have no certificate with a role. Those without a
+/// valid token are evicted when there are more.
+pub const CONNECTIONS_WITHOUT_ROLE_MAX: usize = 1_024;
+
+/// Open files that an arbiter needs under attack: handshakes and anonymous connections of two
+/// ports, and a few thousand connections of regions.
+pub const OPEN_FILES_MIN: u64 = 16_384;
+
+/// A TLS handshake must be complete this long after the connection opened: time to repeat a lost
+/// packet twice.
+pub const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// Time for a request's headers, from the handshake or the previous response. Arbiters and regions
+/// send a request each second.
 pub const HEADER_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// Bytes of request line and headers.
+/// Size of request line and headers.
 pub const HEADER_SIZE_MAX_BYTES: usize = 16 * 1024;
 
-/// A body must be there this long after its headers.
+/// Time for a request's body.
 pub const BODY_TIMEOUT: Duration = Duration::from_secs(20);
 
-/// How long requests under way may take once the process is told to end.
+/// Time for the remaining requests during shutdown.
 pub const DRAIN_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// How long another arbiter may take to be connected to.
+/// Time to connect to another arbiter.
 pub const PEER_CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// How long another arbiter may take to answer a batch of raft messages: an election timeout.
+/// Time for a request with raft messages: an election timeout.
 pub const PEER_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// The same for a snapshot.
-pub const PEER_SNAPSHOT_TIMEOUT: Duration = Duration::from_secs(60);
+/// Time for a request with a snapshot: 64 MiB over a link of 2 Mbit/s.
+pub const PEER_SNAPSHOT_TIMEOUT: Duration = Duration::from_secs(300);
 
-/// Messages that wait to be sent to one arbiter; past it the oldest are dropped, which raft takes for lost ones.
+/// Messages waiting for one arbiter. The oldest are dropped above it; raft sends them again.
 pub const PEER_QUEUE_MAX: usize = 1_024;
 
-/// Bytes of raft messages in one request, unless a single one is larger.
+/// Size of a request with raft messages, unless it has only one.
 pub const PEER_BATCH_MAX_BYTES: usize = 1024 * 1024;
 
-/// How often certificate files are looked at.
-pub const CERTIFICATES_LOOK_EVERY: Duration = Duration::from_secs(2);
+/// Interval between two checks of the certificate files.
+pub const CERTIFICATES_CHECK_INTERVAL: Duration = Duration::from_secs(2);
 
-/// How long a process that is told to end waits for another leader to take over.
-pub const TRANSFER_WAIT: Duration = Duration::from_secs(3);
+/// How long a leader waits during shutdown until another one has taken over.
+pub const LEADERSHIP_TRANSFER_TIMEOUT: Duration = Duration::from_secs(3);
 
-/// Between two attempts to reach an arbiter that is away: less than a heartbeat.
-pub const PEER_PAUSE: Duration = Duration::from_millis(50);
+/// Pause after a failed request to another arbiter: less than a heartbeat.
+pub const PEER_RETRY_PAUSE: Duration = Duration::from_millis(50);
 
-/// Raft messages in one request; a sender's queue holds no more.
+/// Raft messages in one request. A sender's queue is shorter.
 pub const RAFT_MESSAGES_PER_REQUEST_MAX: usize = 2 * PEER_QUEUE_MAX;
 
-/// When to ask again after no leader was known, or too much was under way.
+/// Sent to clients as `Retry-After` when no leader is known or the arbiter is busy.
 pub const RETRY_AFTER: Duration = Duration::from_secs(1);
 
-/// Between two attempts to finish a recovery: each is an entry in the log.
-pub const FINISH_AGAIN_MS: u64 = 5_000;
+/// Interval between two attempts to finish a recovery. Each is a log entry.
+pub const FINISH_RECOVERY_RETRY_MS: u64 = 5_000;
 
-/// People with tokens of their own: each is compared with every request's.
+/// Personal tokens. Each request is compared with all of them.
 pub const OPERATORS_MAX: usize = 1_000;

@@ -1,157 +1,178 @@
-//! The arbiter's program: runs an arbiter, makes a backup, or begins a cluster again from one.
+//! The program of an arbiter: runs it, writes a backup, or restores a cluster from one.
 
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, bail};
 use clap::{Parser, Subcommand};
+use common::{
+    config::ServerConfig as _,
+    fail_points,
+    files::create_durably,
+    server::{self, ServerOptions, environment_help},
+};
+use http::header::LOCATION;
 use quota_arbiter::{
-    backup::Backup,
+    backup::StateBackup,
     config::Config,
-    failpoints, server,
+    failpoints,
+    limits::PEER_SNAPSHOT_TIMEOUT,
+    server as arbiter,
     store::{DiskStore, LogStore as _},
-    tls::Certificates,
+    tls::{self, ActiveCertificates},
 };
 use quota_protocol::{Incarnation, RegionId};
 use tokio::signal::unix::{SignalKind, signal};
-use tokio_util::sync::CancellationToken;
-use tracing_subscriber::EnvFilter;
+use url::Url;
 
-/// One of the arbiters that move unsold tickets between regions.
+/// An arbiter of a Boxoffice cluster. Arbiters move unsold tickets between regions
 #[derive(Parser)]
-#[command(version)]
+#[command(version, after_help = environment_help(Config::ENV_PREFIX))]
 struct Arguments {
-    /// TOML file; `BOXOFFICE_ARBITER_…` variables override it (`BOXOFFICE_ARBITER_TLS__CA_FILE`).
-    #[arg(long, env = "BOXOFFICE_ARBITER_CONFIG", global = true)]
-    config: Option<PathBuf>,
+    #[command(flatten)]
+    server: ServerOptions,
     #[command(subcommand)]
-    task: Option<Task>,
+    task: Option<ArbiterTask>,
 }
 
-/// Linux's number of it.
+/// Signal number on Linux.
 const SIGXFSZ: i32 = 25;
 
 #[derive(Subcommand)]
-enum Task {
-    /// Write the whole state into a file: the leader's if one can be reached, else what this arbiter has committed (it
-    /// must not be running then, and may be behind the others: take the copy with the highest index).
+enum ArbiterTask {
+    /// Write a backup of the replicated state.
+    ///
+    /// The leader provides it. If no leader can be reached, the backup is made from this arbiter's
+    /// log; the arbiter must be stopped then. Its log may be behind: compare the arbiters' backups
+    /// and keep the one with the highest index.
     Backup {
-        /// The file; it must not exist.
+        /// File to create. It must not exist.
         #[arg(long)]
         out: PathBuf,
     },
-    /// Begin the cluster again from a backup, when a majority of the arbiters is lost for good. Every old arbiter must
-    /// be stopped first and its folder put away: this one starts with an empty folder as a cluster of one, frozen, and
-    /// grants nothing until every region has registered again; the others are then added as new members under ids that
-    /// were never used, with empty folders and cluster.join = true.
+    /// Restore the cluster from a backup after a majority of the arbiters was lost for good.
+    ///
+    /// Stop all arbiters and move their data folders away first. This arbiter then starts with an
+    /// empty folder as the only member, and grants no tickets until every region has registered
+    /// again. Add the other arbiters as new members afterwards, with unused ids, empty folders and
+    /// cluster.join = true.
     Restore {
-        /// The backup file.
+        /// Backup file.
         #[arg(long)]
         from: PathBuf,
-        /// The last incarnation there was, if it is known: a region that knows of a later one says so and waits.
+        /// Latest incarnation of the arbiters, if known. Regions refuse to register if they know a
+        /// later one, and report its number.
         #[arg(long, default_value_t = 0)]
         above: u64,
-        /// Every region that ever was, also those added after the backup; only one that was written off before it and
-        /// never started again may be left out.
+        /// All regions that ever existed, including those added after the backup. Leave out only
+        /// regions that were written off before the backup and never started again.
         #[arg(long, value_delimiter = ',', required = true)]
         regions: Vec<RegionId>,
+        /// Accept a backup without a valid signature.
+        ///
+        /// Needed for backups of older versions, and for those made before the certificate
+        /// authority was replaced. Whoever could write the file could change every total.
+        #[arg(long)]
+        accept_unverified: bool,
     },
 }
 
 fn main() -> anyhow::Result<()> {
     let arguments = Arguments::parse();
-    let filter = EnvFilter::try_from_env("BOXOFFICE_LOG").unwrap_or_else(|_| EnvFilter::new("info"));
-    tracing_subscriber::fmt().json().with_env_filter(filter).with_writer(std::io::stderr).init();
-    let Some(file) = arguments.config else { bail!("name the configuration: --config FILE") };
-    let config = Config::load(&file)?;
-    if let Ok(point) = std::env::var("BOXOFFICE_CRASH_AT") {
-        failpoints::arm(&point)?;
+    let config: Config = arguments.server.start()?;
+    if arguments.server.check {
+        arbiter::check(&config)?;
+        tracing::info!("config.valid");
+        return Ok(());
     }
-    let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build().context("the runtime")?;
-    runtime.block_on(async move {
-        match arguments.task {
-            None => run(config).await,
-            Some(Task::Backup { out }) => backup(&config, &out).await,
-            Some(Task::Restore { from, above, regions }) => restore(&config, &from, above, &regions),
+    fail_points::arm_from_environment(Config::ENV_PREFIX, failpoints::ALL)?;
+    match arguments.task {
+        None => server::run(config.certificate_files(), None, async |shutdown| {
+            // Without a handler, reaching a limit on file sizes kills the process. With one, the
+            // write fails like on a full disk, and the error tells the operator what to do.
+            let _file_size_limit = signal(SignalKind::from_raw(SIGXFSZ))?;
+            arbiter::run(config, shutdown).await
+        }),
+        Some(ArbiterTask::Backup { out }) => {
+            tokio::runtime::Runtime::new()?.block_on(backup(&config, &out))
         }
-    })
-}
-
-async fn run(config: Config) -> anyhow::Result<()> {
-    let shutdown = CancellationToken::new();
-    let (mut terminate, mut interrupt) = (signal(SignalKind::terminate())?, signal(SignalKind::interrupt())?);
-    // A limit on a file's size is to be an error like a full disk, which says what to do, and not the process's death.
-    let _file_size_limit = signal(SignalKind::from_raw(SIGXFSZ))?;
-    let stop = shutdown.clone();
-    tokio::spawn(async move {
-        tokio::select! {
-            _ = terminate.recv() => {}
-            _ = interrupt.recv() => {}
+        Some(ArbiterTask::Restore { from, above, regions, accept_unverified }) => {
+            let backup = read_backup(&config, &from, accept_unverified);
+            let backup = backup.with_context(|| from.display().to_string())?;
+            restore(&config, &backup, above, &regions)
         }
-        tracing::info!("told to end; handing over and answering what is under way");
-        stop.cancel();
-    });
-    let result = server::run(config, shutdown).await;
-    if let Err(error) = &result {
-        // The log is where an operator looks first; the text says what to do.
-        tracing::error!(error = format!("{error:#}"), "the arbiter ends");
     }
-    result
 }
 
 async fn backup(config: &Config, out: &Path) -> anyhow::Result<()> {
-    let bytes = match from_leader(config).await {
+    let identity = ActiveCertificates::load(config.tls.clone(), config.id)?.now();
+    let bytes = match from_leader(config, &identity.client).await {
         Ok(bytes) => bytes,
         Err(problem) => {
-            tracing::warn!(%problem, "no leader gives a backup; copying this arbiter's own folder");
+            tracing::warn!(%problem, "backup.no_leader_reading_own_log");
             let mut store = DiskStore::open(&config.log_file())?;
             let stored = store.load()?.context("this arbiter's folder is empty")?;
-            Backup::of_stored(&stored)?.to_bytes()
+            StateBackup::of_stored(&stored)?.signed(&identity.key)?.to_bytes()
         }
     };
-    Backup::read(&bytes)?;
-    let mut file = std::fs::File::create_new(out).with_context(|| out.display().to_string())?;
-    std::io::Write::write_all(&mut file, &bytes).and_then(|()| file.sync_all()).context("the backup file")
+    StateBackup::read(&bytes)?;
+    create_durably(out, &bytes).with_context(|| out.display().to_string())
 }
 
-async fn from_leader(config: &Config) -> anyhow::Result<Vec<u8>> {
-    let certificates = Certificates::load(config.tls.clone(), config.id)?;
-    let client = certificates.now().client.clone();
+async fn from_leader(config: &Config, client: &reqwest::Client) -> anyhow::Result<Vec<u8>> {
     let mut problem = anyhow::anyhow!("no members are configured");
     for member in &config.cluster.members {
-        let mut url = member.address.join("/v1/backup")?;
-        // One hop to the leader.
-        for _ in 0..2 {
-            match client.get(url.clone()).timeout(quota_arbiter::limits::PEER_SNAPSHOT_TIMEOUT).send().await {
-                Ok(response) if response.status().is_success() => return Ok(response.bytes().await?.to_vec()),
-                Ok(response) => {
-                    problem = anyhow::anyhow!("{url} answered {}", response.status());
-                    let location = response.headers().get(http::header::LOCATION);
-                    let Some(location) = location.and_then(|value| value.to_str().ok()) else { break };
-                    url = location.parse()?;
-                }
-                Err(error) => {
-                    problem = error.into();
-                    break;
-                }
-            }
+        match download_backup(client, member.peer_url.join("/v1/backup")?).await {
+            Ok(bytes) => return Ok(bytes),
+            Err(error) => problem = error,
         }
     }
     Err(problem)
 }
 
-fn restore(config: &Config, from: &Path, above: u64, regions: &[RegionId]) -> anyhow::Result<()> {
-    let bytes = std::fs::read(from).with_context(|| from.display().to_string())?;
-    let backup = Backup::read(&bytes).with_context(|| from.display().to_string())?;
-    let address = config.node().founding.members.remove(&config.id);
-    let address = address.context("configuration key `cluster.members`: must name this arbiter itself")?;
+async fn download_backup(client: &reqwest::Client, mut url: Url) -> anyhow::Result<Vec<u8>> {
+    // At most one redirect, to the leader.
+    for _ in 0..2 {
+        let response = client.get(url.clone()).timeout(PEER_SNAPSHOT_TIMEOUT).send().await?;
+        if response.status().is_success() {
+            return Ok(response.bytes().await?.to_vec());
+        }
+        let location = response.headers().get(LOCATION).and_then(|value| value.to_str().ok());
+        let answered = || format!("{url} answered {}", response.status());
+        url = location.with_context(answered)?.parse()?;
+    }
+    bail!("{url} is not the leader either")
+}
+
+fn read_backup(
+    config: &Config,
+    from: &Path,
+    accept_unverified: bool,
+) -> anyhow::Result<StateBackup> {
+    let backup = StateBackup::read(&std::fs::read(from)?)?;
+    if !accept_unverified {
+        backup.verify(&tls::authority(&config.tls.ca_file)?)?;
+    }
+    Ok(backup)
+}
+
+fn restore(
+    config: &Config,
+    backup: &StateBackup,
+    above: u64,
+    regions: &[RegionId],
+) -> anyhow::Result<()> {
+    let address = config.node().bootstrap.members.remove(&config.id);
+    let address =
+        address.context("configuration key `cluster.members`: must name this arbiter itself")?;
     let chance = uuid::Uuid::new_v4().as_u128() as u32;
-    let stored = backup.restore((config.id, address), (Incarnation::new(above), chance), regions)?;
+    let stored =
+        backup.restore((config.id, address), (Incarnation::new(above), chance), regions)?;
     std::fs::create_dir_all(&config.data_dir)?;
     let mut store = DiskStore::open(&config.log_file())?;
     if store.load()?.is_some() {
-        bail!("{} has a log already; put it away first", config.data_dir.display());
+        bail!("{} has a log already; move the folder away first", config.data_dir.display());
     }
     store.persist(&stored.as_batch())?;
-    tracing::info!("restored: start this arbiter; it waits for every region to register");
+    tracing::info!(next = "start this arbiter; it waits for all regions", "backup.restored");
     Ok(())
 }

@@ -1,20 +1,19 @@
-//! Certificates: who an arbiter is, whom it believes, and who somebody is who shows a certificate. The files are read
-//! again when they change; if the new ones are no good, the last good ones stay, with a warning. Never connects to
-//! anything and never says a key.
+//! The arbiter's certificate and key, and the authority that it trusts.
+//!
+//! The files are read again when they change. If the new ones cannot be used, the previous ones
+//! stay in use. Never logs a key.
 
-use std::{
-    path::{Path, PathBuf},
-    sync::Arc,
-    time::Duration,
-};
+use std::{fmt::Display, path::Path, sync::Arc, time::Duration};
 
-use arbiter_api::Role;
+use arbiter_api::CertificateRole;
 use arc_swap::ArcSwap;
+use common::{config::ConfigError, secrets::read_secret};
 use rustls::{
     ClientConfig, RootCertStore, ServerConfig,
     crypto::CryptoProvider,
     pki_types::{CertificateDer, PrivateKeyDer, pem::PemObject},
     server::{NoServerSessionStorage, WebPkiClientVerifier},
+    sign::{CertifiedKey, SingleCertAndKey},
 };
 use sha2::{Digest, Sha256};
 use thiserror::Error;
@@ -28,126 +27,117 @@ use crate::config::TlsFiles;
 /// Why certificates cannot be used.
 #[derive(Debug, Error)]
 pub enum TlsError {
-    /// A file.
-    #[error("{}: {problem}", path.display())]
-    File {
-        /// Which.
-        path: PathBuf,
-        /// What is wrong with it.
-        problem: String,
-    },
-    /// They do not fit together.
-    #[error("certificate and key: {0}")]
+    /// A file cannot be used.
+    #[error(transparent)]
+    File(#[from] ConfigError),
+    /// Certificate and key do not match, or their kind is unknown.
+    #[error("configuration keys `tls.certificate_file` and `tls.key_file`: {0}")]
     Rustls(#[from] rustls::Error),
-    /// The authority's certificate is none.
-    #[error("the authority's certificate: {0}")]
+    /// The authority's certificate cannot be used.
+    #[error("configuration key `tls.ca_file`: {0}")]
     Verifier(#[from] rustls::server::VerifierBuilderError),
-    /// The arbiter's own certificate names another role.
-    #[error("{}: it says {found}, and this is boxoffice://arbiter/{id}", path.display())]
-    OtherRole {
-        /// The certificate.
-        path: PathBuf,
-        /// What it says.
-        found: String,
-        /// This arbiter.
-        id: u64,
-    },
-    /// A client for other arbiters.
+    /// The HTTP client could not be created.
     #[error("the client for other arbiters: {0}")]
     Client(#[from] reqwest::Error),
 }
 
-/// What is made of one state of the files.
-pub struct Identity {
-    /// For the machines' port: a client certificate of this authority, or no connection.
-    pub machines: Arc<ServerConfig>,
-    /// For the people's port: no client certificate.
-    pub people: Arc<ServerConfig>,
-    /// To speak with other arbiters.
+/// Everything derived from one version of the files.
+pub struct TlsIdentity {
+    /// Requires a client certificate of the authority.
+    pub peer_server: Arc<ServerConfig>,
+    /// Requires no client certificate.
+    pub operator_server: Arc<ServerConfig>,
+    /// For requests to other arbiters.
     pub client: reqwest::Client,
+    /// The arbiter's certificate and key, to sign backups.
+    pub key: Arc<CertifiedKey>,
     digest: [u8; 32],
 }
 
 /// The certificates in use.
-pub struct Certificates {
+pub struct ActiveCertificates {
     files: TlsFiles,
     id: u64,
-    now: ArcSwap<Identity>,
+    now: ArcSwap<TlsIdentity>,
 }
 
-impl Certificates {
+impl ActiveCertificates {
     /// Reads the files.
     ///
     /// # Errors
-    /// When they cannot be used.
+    /// If they cannot be used.
     pub fn load(files: TlsFiles, id: u64) -> Result<Arc<Self>, TlsError> {
-        let identity = Identity::read(&files, id)?;
+        let identity = TlsIdentity::read(&files, id)?;
         Ok(Arc::new(Self { files, id, now: ArcSwap::from_pointee(identity) }))
     }
 
-    /// What holds for new connections.
-    pub fn now(&self) -> Arc<Identity> {
+    /// The certificates for new connections.
+    pub fn now(&self) -> Arc<TlsIdentity> {
         self.now.load_full()
     }
 
-    /// Looks at the files now and then, for as long as the process runs.
-    pub async fn watch(&self, every: Duration) {
+    /// Checks the files for changes, as long as the process runs.
+    pub async fn watch(&self, interval: Duration) {
         let mut refused = None;
         loop {
-            tokio::time::sleep(every).await;
-            // A few kilobytes, seldom: not worth a thread of its own.
+            tokio::time::sleep(interval).await;
+            // A few kilobytes: a blocking read is acceptable.
             let digest = digest(&self.files);
             if digest == self.now.load().digest || Some(digest) == refused {
                 continue;
             }
-            match Identity::read(&self.files, self.id) {
+            match TlsIdentity::read(&self.files, self.id) {
                 Ok(identity) => {
                     self.now.store(Arc::new(identity));
                     refused = None;
-                    tracing::info!("certificates were read again");
+                    tracing::info!("tls.certificates_reloaded");
                 }
                 Err(error) => {
                     refused = Some(digest);
-                    tracing::warn!(%error, "the new certificates cannot be used; the last good ones stay");
+                    // The previous certificates stay in use.
+                    tracing::warn!(%error, "tls.new_certificates_refused");
                 }
             }
         }
     }
 }
 
-impl Identity {
+impl TlsIdentity {
     fn read(files: &TlsFiles, id: u64) -> Result<Self, TlsError> {
         let digest = digest(files);
-        let mut roots = RootCertStore::empty();
-        for certificate in certificates(&files.ca_file)? {
-            roots.add(certificate)?;
-        }
-        let roots = Arc::new(roots);
-        let chain = certificates(&files.certificate_file)?;
+        let roots = Arc::new(authority(&files.ca_file)?);
+        let chain = certificates("tls.certificate_file", &files.certificate_file)?;
         let role = chain.first().map_or_else(|| Err("no certificate".to_owned()), role);
-        if role != Ok(Role::Arbiter(id)) {
+        if role != Ok(CertificateRole::Arbiter(id)) {
             let found = role.map_or_else(|problem| problem, |role| role.to_string());
-            return Err(TlsError::OtherRole { path: files.certificate_file.clone(), found, id });
+            let problem =
+                format!("its role is {found}; this arbiter needs boxoffice://arbiter/{id}");
+            let file = &files.certificate_file;
+            return Err(ConfigError::in_file("tls.certificate_file", file, problem).into());
         }
-        let key = || {
-            PrivateKeyDer::from_pem_file(&files.key_file)
-                .map_err(|error| TlsError::File { path: files.key_file.clone(), problem: error.to_string() })
-        };
+        let key = private_key(&files.key_file)?;
         let provider = Arc::new(rustls::crypto::ring::default_provider());
-        let verifier = WebPkiClientVerifier::builder_with_provider(roots.clone(), provider.clone()).build()?;
+        let certified = CertifiedKey::from_der(chain.clone(), key.clone_key(), &provider)?;
+        let certified = Arc::new(certified);
+        let resolver = Arc::new(SingleCertAndKey::from(certified.clone()));
+        let verifier =
+            WebPkiClientVerifier::builder_with_provider(roots.clone(), provider.clone()).build()?;
         let server = || {
             let builder = ServerConfig::builder_with_provider(provider.clone());
             builder.with_protocol_versions(&[&rustls::version::TLS13, &rustls::version::TLS12])
         };
-        let machines = server()?.with_client_cert_verifier(verifier).with_single_cert(chain.clone(), key()?)?;
-        let people = server()?.with_no_client_auth().with_single_cert(chain.clone(), key()?)?;
-        let client = client(provider, roots, chain, key()?)?;
-        Ok(Self { machines: Arc::new(fresh(machines)), people: Arc::new(fresh(people)), client, digest })
+        let peers =
+            server()?.with_client_cert_verifier(verifier).with_cert_resolver(resolver.clone());
+        let operators = server()?.with_no_client_auth().with_cert_resolver(resolver);
+        let client = client(provider, roots, chain, key)?;
+        let (peer_server, operator_server) =
+            (Arc::new(without_resumption(peers)), Arc::new(without_resumption(operators)));
+        Ok(Self { peer_server, operator_server, client, key: certified, digest })
     }
 }
 
-/// A resumed session would show a certificate that has expired since.
-fn fresh(mut config: ServerConfig) -> ServerConfig {
+/// Disables session resumption, which would accept a client certificate that has expired since.
+fn without_resumption(mut config: ServerConfig) -> ServerConfig {
     config.session_storage = Arc::new(NoServerSessionStorage {});
     config.send_tls13_tickets = 0;
     config.alpn_protocols = vec![b"http/1.1".to_vec()];
@@ -173,16 +163,36 @@ fn client(
     Ok(client.build()?)
 }
 
-fn certificates(path: &Path) -> Result<Vec<CertificateDer<'static>>, TlsError> {
-    let bad = |problem: String| TlsError::File { path: path.into(), problem };
-    let certificates = CertificateDer::pem_file_iter(path).map_err(|error| bad(error.to_string()))?;
-    let certificates = certificates.collect::<Result<Vec<_>, _>>().map_err(|error| bad(error.to_string()))?;
-    if certificates.is_empty() { Err(bad("there is no certificate in it".to_owned())) } else { Ok(certificates) }
+/// The certificates of the cluster's authority.
+///
+/// # Errors
+/// If the file has none, or they cannot be used.
+pub fn authority(path: &Path) -> Result<RootCertStore, TlsError> {
+    let mut roots = RootCertStore::empty();
+    for certificate in certificates("tls.ca_file", path)? {
+        roots.add(certificate)?;
+    }
+    Ok(roots)
 }
 
-/// What the files have, whatever it is.
+fn private_key(path: &Path) -> Result<PrivateKeyDer<'static>, ConfigError> {
+    let key = read_secret("tls.key_file", path)?;
+    PrivateKeyDer::from_pem_slice(key.reveal().as_bytes())
+        .map_err(|error| ConfigError::in_file("tls.key_file", path, error))
+}
+
+fn certificates(key: &str, path: &Path) -> Result<Vec<CertificateDer<'static>>, ConfigError> {
+    let refused = |problem: &dyn Display| ConfigError::in_file(key, path, problem);
+    let certificates = CertificateDer::pem_file_iter(path).and_then(Iterator::collect);
+    let certificates: Vec<_> = certificates.map_err(|error| refused(&error))?;
+    if certificates.is_empty() { Err(refused(&"holds no certificate")) } else { Ok(certificates) }
+}
+
+/// Digest of the files' contents, and of whether the key is private: a changed mode counts as a
+/// change.
 fn digest(files: &TlsFiles) -> [u8; 32] {
     let mut digest = Sha256::new();
+    digest.update([u8::from(read_secret("tls.key_file", &files.key_file).is_ok())]);
     for path in [&files.ca_file, &files.certificate_file, &files.key_file] {
         let bytes = std::fs::read(path).unwrap_or_default();
         digest.update((bytes.len() as u64).to_be_bytes());
@@ -191,29 +201,31 @@ fn digest(files: &TlsFiles) -> [u8; 32] {
     digest.finalize().into()
 }
 
-/// When a certificate expires, in seconds since 1970.
-pub fn not_after(certificate: &CertificateDer<'_>) -> Option<u64> {
-    let (_, certificate) = X509Certificate::from_der(certificate).ok()?;
-    certificate.validity().not_after.timestamp().try_into().ok()
-}
-
-/// Who a certificate says its holder is: the one URI among its subject's alternative names.
+/// The role in a certificate: the only URI among its subject alternative names.
 ///
 /// # Errors
-/// What it says instead.
-pub fn role(certificate: &CertificateDer<'_>) -> Result<Role, String> {
-    let (_, certificate) = X509Certificate::from_der(certificate).map_err(|error| error.to_string())?;
-    let names = certificate.extensions().iter().filter_map(|extension| match extension.parsed_extension() {
-        ParsedExtension::SubjectAlternativeName(names) => Some(&names.general_names),
-        _ => None,
+/// The reason why it has no role.
+pub fn role(certificate: &CertificateDer<'_>) -> Result<CertificateRole, String> {
+    let (_, certificate) =
+        X509Certificate::from_der(certificate).map_err(|error| error.to_string())?;
+    let names = certificate.extensions().iter().filter_map(|extension| {
+        match extension.parsed_extension() {
+            ParsedExtension::SubjectAlternativeName(names) => Some(&names.general_names),
+            _ => None,
+        }
     });
     let mut uris = names.flatten().filter_map(|name| match name {
         GeneralName::URI(uri) => Some(*uri),
         _ => None,
     });
     match (uris.next(), uris.next()) {
-        (Some(uri), None) => uri.parse().map_err(|error: arbiter_api::role::NotARole| error.to_string()),
-        (None, _) => Err("it names no role: there is no URI among its subject's alternative names".to_owned()),
+        (Some(uri), None) => {
+            uri.parse().map_err(|error: arbiter_api::role::InvalidRoleUri| error.to_string())
+        }
+        (None, _) => {
+            Err("it names no role: there is no URI among its subject's alternative names"
+                .to_owned())
+        }
         (Some(_), Some(_)) => Err("it names several URIs, and a role is one".to_owned()),
     }
 }

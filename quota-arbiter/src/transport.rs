@@ -1,10 +1,13 @@
-//! Raft's messages on their way to other arbiters: for each of them one task and a bounded queue, so that one that
-//! hangs holds up nobody else. Snapshots have a task of their own, or heartbeats would wait behind them. Messages may
-//! be lost here and nothing is retried: raft does that.
+//! Sends raft messages to other arbiters.
+//!
+//! Each arbiter has a bounded queue and a task of its own, so that a slow one does not delay
+//! others. Snapshots have a separate task, so that they do not delay heartbeats, and at most one
+//! waits for each arbiter: the whole state may take a minute on a slow link. Messages may be lost;
+//! raft sends them again.
 
 use std::{
     collections::{BTreeMap, VecDeque},
-    sync::Arc,
+    sync::{Arc, OnceLock},
     time::Duration,
 };
 
@@ -13,146 +16,235 @@ use prost::Message as _;
 use tokio::{runtime, sync::Notify, task::JoinHandle};
 
 use crate::{
-    command::Address,
-    limits::{PEER_BATCH_MAX_BYTES, PEER_PAUSE, PEER_QUEUE_MAX, PEER_SNAPSHOT_TIMEOUT, PEER_TIMEOUT},
-    node::{Handle, Outbox},
+    limits::{
+        PEER_BATCH_MAX_BYTES, PEER_QUEUE_MAX, PEER_RETRY_PAUSE, PEER_SNAPSHOT_TIMEOUT, PEER_TIMEOUT,
+    },
+    log_entry::MemberAddress,
+    node::{MessageSender, NodeHandle},
     raft::Message,
-    tls::Certificates,
+    tls::ActiveCertificates,
 };
 
-/// Names the sender's incarnation: arbiters from before a restore have no say after it.
-pub const INCARNATION: &str = "x-boxoffice-incarnation";
+/// Header with the [`DiskId`] of the sender.
+pub const FROM_DISK: &str = "x-boxoffice-from-disk";
+/// Header with the [`DiskId`] of the receiver, if the sender knows one.
+pub const TO_DISK: &str = "x-boxoffice-to-disk";
 
-/// Tells the node that somebody could not be reached; the node exists only after its transport.
-type Told = Arc<std::sync::OnceLock<Handle>>;
-
-/// The transport of one arbiter.
-pub struct Transport {
-    id: u64,
-    certificates: Arc<Certificates>,
-    runtime: runtime::Handle,
-    told: Told,
-    peers: BTreeMap<u64, Peer>,
+/// Contents of a queue.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum QueueKind {
+    Messages,
+    Snapshots,
 }
 
-struct Peer {
-    address: String,
-    messages: Arc<Queue>,
-    snapshots: Arc<Queue>,
+impl QueueKind {
+    fn length_max(self) -> usize {
+        match self {
+            Self::Messages => PEER_QUEUE_MAX,
+            Self::Snapshots => 1,
+        }
+    }
+
+    fn timeout(self) -> Duration {
+        match self {
+            Self::Messages => PEER_TIMEOUT,
+            Self::Snapshots => PEER_SNAPSHOT_TIMEOUT,
+        }
+    }
+}
+
+/// The transport of one arbiter.
+pub struct PeerTransport {
+    id: u64,
+    certificates: Arc<ActiveCertificates>,
+    runtime: runtime::Handle,
+    /// Set once the node has started, which needs the transport first.
+    node: Arc<OnceLock<NodeHandle>>,
+    peers: BTreeMap<u64, PeerQueues>,
+}
+
+struct PeerQueues {
+    base_url: String,
+    messages: Arc<MessageQueue>,
+    snapshots: Arc<MessageQueue>,
     tasks: [JoinHandle<()>; 2],
 }
 
-impl Drop for Peer {
+impl Drop for PeerQueues {
     fn drop(&mut self) {
         self.tasks.iter().for_each(JoinHandle::abort);
     }
 }
 
-#[derive(Default)]
-struct Queue {
+struct MessageQueue {
+    kind: QueueKind,
     messages: Mutex<VecDeque<Message>>,
     filled: Notify,
 }
 
-impl Queue {
+impl MessageQueue {
+    fn new(kind: QueueKind) -> Self {
+        Self { kind, messages: Mutex::default(), filled: Notify::new() }
+    }
+
+    /// Adds a message. Drops the oldest one if there are too many.
     fn push(&self, message: Message) {
         let mut messages = self.messages.lock();
-        if messages.len() >= PEER_QUEUE_MAX {
+        if messages.len() >= self.kind.length_max() {
             messages.pop_front();
-            metrics::counter!("boxoffice_arbiter_raft_dropped_total").increment(1);
+            metrics::counter!("boxoffice_arbiter_raft_messages_dropped_total").increment(1);
         }
         messages.push_back(message);
         drop(messages);
         self.filled.notify_one();
     }
 
-    /// As many as fit into one request, at least one.
-    async fn batch(&self) -> Vec<u8> {
+    /// The next request's body: as many messages as fit, at least one.
+    async fn next_batch(&self) -> Vec<u8> {
         loop {
-            let mut bytes = Vec::new();
-            {
-                let mut messages = self.messages.lock();
-                while let Some(message) = messages.front() {
-                    if !bytes.is_empty() && bytes.len() + message.encoded_len() > PEER_BATCH_MAX_BYTES {
-                        break;
-                    }
-                    // Into memory, of what was encoded before: it cannot fail.
-                    if message.encode_length_delimited(&mut bytes).is_err() {
-                        tracing::error!("a raft message could not be encoded");
-                    }
-                    messages.pop_front();
-                }
-            }
-            if !bytes.is_empty() {
-                return bytes;
+            let batch = self.take_batch();
+            if !batch.is_empty() {
+                return batch;
             }
             self.filled.notified().await;
         }
     }
+
+    fn take_batch(&self) -> Vec<u8> {
+        let mut bytes = Vec::new();
+        let mut messages = self.messages.lock();
+        while let Some(message) = messages.front() {
+            let full = bytes.len() + message.encoded_len() > PEER_BATCH_MAX_BYTES;
+            if full && !bytes.is_empty() {
+                break;
+            }
+            // Encoding into memory cannot fail.
+            if message.encode_length_delimited(&mut bytes).is_err() {
+                tracing::error!("raft.message_not_encoded");
+            }
+            messages.pop_front();
+        }
+        bytes
+    }
 }
 
-impl Transport {
-    /// A transport without peers yet.
-    pub fn new(id: u64, certificates: Arc<Certificates>, runtime: runtime::Handle) -> (Self, Told) {
-        let told = Told::default();
-        (Self { id, certificates, runtime, told: told.clone(), peers: BTreeMap::new() }, told)
+impl PeerTransport {
+    /// A transport without members. The caller must set the node once it has started.
+    pub fn new(
+        id: u64,
+        certificates: Arc<ActiveCertificates>,
+        runtime: runtime::Handle,
+    ) -> (Self, Arc<OnceLock<NodeHandle>>) {
+        let node = Arc::default();
+        let transport =
+            Self { id, certificates, runtime, node: Arc::clone(&node), peers: BTreeMap::new() };
+        (transport, node)
     }
 
-    fn peer(&self, id: u64, address: &str) -> Peer {
-        let (messages, snapshots) = (Arc::new(Queue::default()), Arc::new(Queue::default()));
-        let spawn = |queue: &Arc<Queue>, timeout| {
-            let url = format!("{address}/raft");
-            let sending = send(id, url, queue.clone(), self.certificates.clone(), self.told.clone(), timeout);
-            self.runtime.spawn(sending)
+    fn connect(&self, id: u64, base_url: &str) -> PeerQueues {
+        let start = |kind| {
+            let queue = Arc::new(MessageQueue::new(kind));
+            let sender = QueueSender {
+                id,
+                url: format!("{base_url}/raft"),
+                queue: queue.clone(),
+                certificates: self.certificates.clone(),
+                node: self.node.clone(),
+            };
+            (queue, self.runtime.spawn(sender.run()))
         };
-        let tasks = [spawn(&messages, PEER_TIMEOUT), spawn(&snapshots, PEER_SNAPSHOT_TIMEOUT)];
-        Peer { address: address.to_owned(), messages, snapshots, tasks }
+        let (messages, message_task) = start(QueueKind::Messages);
+        let (snapshots, snapshot_task) = start(QueueKind::Snapshots);
+        let tasks = [message_task, snapshot_task];
+        PeerQueues { base_url: base_url.to_owned(), messages, snapshots, tasks }
     }
 }
 
-impl Outbox for Transport {
+impl MessageSender for PeerTransport {
     fn send(&mut self, messages: Vec<Message>) {
         for message in messages {
             let Some(peer) = self.peers.get(&message.to) else { continue };
-            let snapshot = message.get_msg_type() == raft::eraftpb::MessageType::MsgSnapshot;
-            if snapshot { &peer.snapshots } else { &peer.messages }.push(message);
+            let is_snapshot = message.get_msg_type() == raft::eraftpb::MessageType::MsgSnapshot;
+            if is_snapshot { &peer.snapshots } else { &peer.messages }.push(message);
         }
     }
 
-    fn addresses(&mut self, members: &[(u64, Address)]) {
-        self.peers.retain(|id, peer| members.iter().any(|(known, to)| known == id && to.address == peer.address));
+    fn set_members(&mut self, members: &[(u64, MemberAddress)]) {
+        self.peers.retain(|id, peer| {
+            members.iter().any(|(member, to)| member == id && to.peer_url == peer.base_url)
+        });
         for (id, to) in members {
             if *id != self.id && !self.peers.contains_key(id) {
-                let peer = self.peer(*id, &to.address);
+                let peer = self.connect(*id, &to.peer_url);
                 self.peers.insert(*id, peer);
+                // A snapshot to the previous address gets no other report.
+                if let Some(node) = self.node.get() {
+                    node.report_snapshot(*id, false);
+                }
             }
         }
     }
 }
 
-async fn send(id: u64, url: String, queue: Arc<Queue>, certificates: Arc<Certificates>, told: Told, timeout: Duration) {
-    let mut away = false;
-    loop {
-        let batch = queue.batch().await;
-        let incarnation = told.get().map(|handle| handle.status().incarnation.get()).unwrap_or_default();
-        let request =
-            certificates.now().client.post(&url).timeout(timeout).header(INCARNATION, incarnation).body(batch);
-        let problem = match request.send().await {
-            Ok(response) if response.status().is_success() => None,
-            Ok(response) => Some(format!("it answered {}", response.status())),
-            Err(error) => Some(format!("{:#}", anyhow::Error::from(error))),
-        };
-        match &problem {
-            None if away => tracing::info!(peer = id, "an arbiter is back"),
-            Some(problem) if !away => tracing::warn!(peer = id, url, problem, "an arbiter cannot be reached"),
-            _ => {}
-        }
-        away = problem.is_some();
-        if away {
-            if let Some(node) = told.get() {
-                node.unreachable(id);
+/// Sends the messages of one queue.
+struct QueueSender {
+    id: u64,
+    url: String,
+    queue: Arc<MessageQueue>,
+    certificates: Arc<ActiveCertificates>,
+    node: Arc<OnceLock<NodeHandle>>,
+}
+
+impl QueueSender {
+    async fn run(self) {
+        let mut reachable = true;
+        loop {
+            let batch = self.queue.next_batch().await;
+            let result = self.send(batch).await;
+            match &result {
+                Ok(()) if !reachable => {
+                    tracing::info!(peer = self.id, "transport.peer_reachable");
+                }
+                Err(error) if reachable => {
+                    let url = &self.url;
+                    tracing::warn!(peer = self.id, url, error, "transport.peer_unreachable");
+                }
+                _ => {}
             }
-            tokio::time::sleep(PEER_PAUSE).await;
+            reachable = result.is_ok();
+            if let Some(node) = self.node.get() {
+                self.report(node, reachable).await;
+            }
+            if !reachable {
+                tokio::time::sleep(PEER_RETRY_PAUSE).await;
+            }
+        }
+    }
+
+    async fn report(&self, node: &NodeHandle, arrived: bool) {
+        match self.queue.kind {
+            QueueKind::Messages if arrived => {}
+            QueueKind::Messages => node.report_unreachable(self.id),
+            QueueKind::Snapshots => {
+                while !node.report_snapshot(self.id, arrived) {
+                    tokio::time::sleep(PEER_RETRY_PAUSE).await;
+                }
+            }
+        }
+    }
+
+    async fn send(&self, batch: Vec<u8>) -> Result<(), String> {
+        let node = self.node.get().ok_or("this arbiter is starting")?.status();
+        let client = &self.certificates.now().client;
+        let request = client.post(&self.url).timeout(self.queue.kind.timeout()).body(batch);
+        let mut request = request.header(FROM_DISK, node.disk.to_string());
+        if let Some(disk) = node.member_disks.get(&self.id) {
+            request = request.header(TO_DISK, disk.to_string());
+        }
+        match request.send().await {
+            Ok(response) if response.status().is_success() => Ok(()),
+            Ok(response) => Err(format!("it answered {}", response.status())),
+            Err(error) => Err(format!("{:#}", anyhow::Error::from(error))),
         }
     }
 }

@@ -1,15 +1,14 @@
-//! The driver on the real store, over a disk that loses its power at any write: what was acknowledged is there
-//! afterwards, each proposal is applied once, and in order; through elections, snapshots and compactions.
+//! The raft driver on the real store, on a disk that loses power at any write. Acknowledged
+//! proposals must survive, and each is applied once and in order, through elections, snapshots and
+//! compactions.
 
-mod disk;
-
-use disk::{Backend, Dice, open};
+use crate::disk::{Backend, Dice, open};
 use quota_arbiter::{
-    raft::{Acknowledged, Driver, Machine, ProposalId, Settings},
-    store::{DiskStore, LogStore, StoreError, Stored},
+    raft::{ProposalId, ProposalOutcome, RaftDriver, RaftSettings, StateMachine},
+    store::{DiskStore, LogStore, LogStoreError, StoredRaftState},
 };
 
-/// Every proposal that was applied, in order.
+/// All applied proposals, in order.
 #[derive(Debug, Default)]
 struct Journal(Vec<u64>);
 
@@ -17,7 +16,7 @@ struct Journal(Vec<u64>);
 #[error("not a number")]
 struct NotANumber;
 
-impl Machine for Journal {
+impl StateMachine for Journal {
     type Applied = ();
     type Unknown = NotANumber;
     type BadSnapshot = NotANumber;
@@ -40,44 +39,48 @@ impl Machine for Journal {
 
 struct Node {
     store: DiskStore,
-    driver: Driver<Journal>,
+    driver: RaftDriver<Journal>,
     acknowledged: Vec<u64>,
 }
 
 impl Node {
-    /// Starts on what is there, as an arbiter does.
-    fn start(backend: &Backend) -> Result<Self, StoreError> {
+    /// Starts from the contents of the disk, like an arbiter.
+    fn start(backend: &Backend) -> Result<Self, LogStoreError> {
         let mut store = open(backend)?;
         let stored = match store.load()? {
             Some(stored) => stored,
             None => {
-                let first = Stored::first(vec![1], Vec::new());
+                let first = StoredRaftState::first(vec![1], Vec::new());
                 store.persist(&first.as_batch())?;
                 first
             }
         };
-        let settings = Settings { log_size_max_bytes: 2_000, log_trail_entries: 5, ..Settings::new(1) };
-        match Driver::new(settings, stored, Journal::default()) {
+        let settings = RaftSettings {
+            log_size_max_bytes: 2_000,
+            log_trail_entries: 5,
+            ..RaftSettings::new(1)
+        };
+        match RaftDriver::new(settings, stored, Journal::default()) {
             Ok(driver) => Ok(Self { store, driver, acknowledged: Vec::new() }),
             Err(error) => panic!("what was stored is not understood: {error}"),
         }
     }
 
-    fn settle(&mut self) -> Result<(), StoreError> {
+    fn settle(&mut self) -> Result<(), LogStoreError> {
         while let Some(work) = self.driver.ready() {
             self.store.persist(&work.batch)?;
             let output = self.driver.persisted().unwrap_or_else(|error| panic!("{error}"));
             for known in output.acknowledged {
                 match known {
-                    Acknowledged::Committed { id, .. } => self.acknowledged.push(id.0 as u64),
-                    other => panic!("alone, nobody displaces anything: {other:?}"),
+                    ProposalOutcome::Committed { id, .. } => self.acknowledged.push(id.0 as u64),
+                    other => panic!("a single node's proposals cannot be displaced: {other:?}"),
                 }
             }
         }
         Ok(())
     }
 
-    fn lead(&mut self) -> Result<(), StoreError> {
+    fn lead(&mut self) -> Result<(), LogStoreError> {
         while !self.driver.leads() {
             self.driver.tick();
             self.settle()?;
@@ -85,16 +88,18 @@ impl Node {
         self.settle()
     }
 
-    fn propose(&mut self, from: u64, many: u64) -> Result<(), StoreError> {
+    fn propose(&mut self, from: u64, many: u64) -> Result<(), LogStoreError> {
         for number in from..from + many {
-            let proposed = self.driver.propose(ProposalId(u128::from(number)), number.to_be_bytes().to_vec());
-            assert!(proposed.is_ok(), "alone, a leader takes every proposal: {proposed:?}");
+            let proposed =
+                self.driver.propose(ProposalId(u128::from(number)), number.to_be_bytes().to_vec());
+            assert!(proposed.is_ok(), "a single leader accepts every proposal: {proposed:?}");
         }
         self.settle()
     }
 }
 
-/// Leads and proposes until the power goes. What was acknowledged, and how many were proposed.
+/// Leads and proposes until the power fails. Returns the acknowledged proposals and the number of
+/// all.
 fn live(backend: &Backend, from: u64, dice: &mut Dice) -> (Vec<u64>, u64) {
     let Ok(mut node) = Node::start(backend) else { return (Vec::new(), from) };
     let mut next = from;
@@ -112,26 +117,33 @@ fn live(backend: &Backend, from: u64, dice: &mut Dice) -> (Vec<u64>, u64) {
 }
 
 #[test]
-fn what_was_acknowledged_survives_a_power_cut_at_any_moment() {
+fn acknowledged_proposals_survive_a_power_cut_at_any_moment() {
     let (mut kept, mut compacted) = (0, 0);
     for seed in 0..150 {
         let mut dice = Dice(seed);
         let backend = Backend::default();
-        // An empty store is there before a node writes to it: a file gets its name only then.
+        // A node writes only to a store that was created completely.
         drop(open(&backend).unwrap());
         let mut applied = Vec::new();
-        // Several lives on one disk, each ended by a cut.
+        // Several processes in a row on one disk, each ended by a power failure.
         for life in 0..4 {
             backend.0.lock().power_fails_in = Some(dice.below(if life == 0 { 60 } else { 900 }));
             let from = applied.len() as u64;
             let (acknowledged, next) = live(&backend, from, &mut dice);
             backend.0.lock().cut(&mut dice);
-            let mut node = Node::start(&backend).unwrap_or_else(|error| panic!("seed {seed}, life {life}: {error}"));
+            let mut node = Node::start(&backend)
+                .unwrap_or_else(|error| panic!("seed {seed}, life {life}: {error}"));
             node.lead().unwrap();
             applied.clone_from(&node.driver.machine().0);
             let all = (0..applied.len() as u64).collect::<Vec<_>>();
-            assert_eq!(applied, all, "seed {seed}, life {life}: out of order, twice, or with a hole");
-            assert!(applied.len() as u64 <= next, "seed {seed}, life {life}: more than was ever proposed");
+            assert_eq!(
+                applied, all,
+                "seed {seed}, life {life}: out of order, twice, or with a hole"
+            );
+            assert!(
+                applied.len() as u64 <= next,
+                "seed {seed}, life {life}: more than was ever proposed"
+            );
             let last = acknowledged.last().map_or(from, |last| last + 1);
             assert!(
                 applied.len() as u64 >= last,
@@ -143,5 +155,8 @@ fn what_was_acknowledged_survives_a_power_cut_at_any_moment() {
             compacted += u64::from(open(&backend).unwrap().load().unwrap().unwrap().before.0 > 1);
         }
     }
-    assert!(kept > 5_000 && compacted > 100, "only {kept} were acknowledged, {compacted} logs compacted");
+    assert!(
+        kept > 5_000 && compacted > 100,
+        "only {kept} were acknowledged, {compacted} logs compacted"
+    );
 }

@@ -1,12 +1,8 @@
-//! The store as it is: real redb over storage that loses what was not synced, tears pages, fills up and rots. What was
-//! persisted is there afterwards, or the store says that it is damaged; it never comes up with less.
+//! The real store on a disk that loses unsynced writes, tears pages, fills up and decays. Either
+//! all persisted data is there afterwards, or the store reports damage.
 
-#![allow(clippy::unwrap_used, reason = "a test that cannot go on says where")]
-
-mod disk;
-
-use disk::{Backend, Dice, Disk, open};
-use quota_arbiter::store::{Batch, DiskStore, LogStore, StoreError, Stored};
+use crate::disk::{Backend, Dice, Disk, open};
+use quota_arbiter::store::{DiskStore, LogStore, LogStoreError, StoredRaftState, WriteBatch};
 use raft::eraftpb::{Entry, HardState, Snapshot};
 use redb::Database;
 
@@ -15,22 +11,27 @@ fn entries(from: u64, to: u64, term: u64, size_bytes: usize) -> Vec<Entry> {
     (from..=to).map(|index| Entry { term, index, data: data(index), ..Entry::default() }).collect()
 }
 
-fn append(from: u64, to: u64, term: u64) -> Batch {
+fn append(from: u64, to: u64, term: u64) -> WriteBatch {
     let hard_state = HardState { term, vote: 1, commit: from - 1 };
-    Batch { entries: entries(from, to, term, 100), hard_state, sync: true, ..Batch::default() }
+    WriteBatch {
+        entries: entries(from, to, term, 100),
+        hard_state,
+        sync: true,
+        ..WriteBatch::default()
+    }
 }
 
 fn snapshot(index: u64, term: u64) -> Snapshot {
-    let mut snapshot = Stored::first(vec![1, 2, 3], vec![7; 300]).snapshot;
+    let mut snapshot = StoredRaftState::first(vec![1, 2, 3], vec![7; 300]).snapshot;
     if let Some(metadata) = &mut snapshot.metadata {
         (metadata.index, metadata.term) = (index, term);
     }
     snapshot
 }
 
-/// A history of batches such as a node writes.
-fn history(dice: &mut Dice) -> Vec<Batch> {
-    let mut stored = Stored::first(vec![1, 2, 3], b"state".to_vec());
+/// Batches as a node writes them.
+fn history(dice: &mut Dice) -> Vec<WriteBatch> {
+    let mut stored = StoredRaftState::first(vec![1, 2, 3], b"state".to_vec());
     let mut batches = vec![stored.as_batch()];
     let mut term = 1;
     for _ in 0..dice.below(25) + 5 {
@@ -38,13 +39,17 @@ fn history(dice: &mut Dice) -> Vec<Batch> {
         let commit = stored.hard_state.commit;
         let mut batch = match dice.below(10) {
             0 => {
-                let mut snapshot = Batch { install: Some(snapshot(last + 5, term)), ..append(2, 1, term) };
+                let mut snapshot =
+                    WriteBatch { install: Some(snapshot(last + 5, term)), ..append(2, 1, term) };
                 snapshot.hard_state.commit = last + 5;
                 snapshot
             }
             1 if commit > stored.before.0 + 1 => {
                 let keep_from = stored.before.0 + 1 + dice.below(commit - stored.before.0);
-                Batch { compact: Some((snapshot(commit, term), keep_from)), ..append(2, 1, term) }
+                WriteBatch {
+                    compact: Some((snapshot(commit, term), keep_from)),
+                    ..append(2, 1, term)
+                }
             }
             2 if last > commit => {
                 term += 1;
@@ -66,10 +71,10 @@ fn history(dice: &mut Dice) -> Vec<Batch> {
 }
 
 #[test]
-fn what_is_written_is_read() {
+fn the_store_returns_everything_that_was_written() {
     for seed in 0..50 {
         let backend = Backend::default();
-        let mut expected = Stored::default();
+        let mut expected = StoredRaftState::default();
         let mut store = open(&backend).unwrap();
         assert!(store.load().unwrap().is_none());
         for batch in history(&mut Dice(seed)) {
@@ -87,14 +92,14 @@ fn what_is_written_is_read() {
 }
 
 #[test]
-fn a_power_cut_at_any_moment_leaves_whole_batches() {
+fn a_power_cut_at_any_moment_leaves_only_complete_batches() {
     let mut cuts = 0;
     for seed in 0..400 {
         let mut dice = Dice(seed);
         let backend = Backend::default();
         let mut store = open(&backend).unwrap();
         let batches = history(&mut dice);
-        let (mut before, mut after) = (Stored::default(), Stored::default());
+        let (mut before, mut after) = (StoredRaftState::default(), StoredRaftState::default());
         backend.0.lock().power_fails_in = Some(dice.below(300));
         let mut failed = false;
         for batch in &batches {
@@ -113,10 +118,11 @@ fn a_power_cut_at_any_moment_leaves_whole_batches() {
         drop(store);
         backend.0.lock().cut(&mut dice);
         let mut store = open(&backend).unwrap_or_else(|error| panic!("seed {seed}: {error}"));
-        let loaded = store.load().unwrap_or_else(|error| panic!("seed {seed}: {error}")).unwrap_or_default();
-        // What was persisted is there; what was under way is there as a whole or not at all.
+        let loaded =
+            store.load().unwrap_or_else(|error| panic!("seed {seed}: {error}")).unwrap_or_default();
+        // Persisted batches are complete; the last one is there as a whole or not at all.
         assert!(loaded == before || loaded == after, "seed {seed}: {loaded:?}");
-        // And the store goes on from there.
+        // The store can be written to again.
         let last = loaded.before.0 + loaded.entries.len() as u64;
         let mut batch = append(last + 1, last + 3, 99);
         batch.hard_state.commit = loaded.hard_state.commit;
@@ -126,10 +132,10 @@ fn a_power_cut_at_any_moment_leaves_whole_batches() {
 }
 
 #[test]
-fn a_full_disk_is_said_plainly_and_loses_nothing() {
+fn a_full_disk_is_reported_and_loses_nothing() {
     let backend = Backend::default();
     let mut store = open(&backend).unwrap();
-    let mut expected = Stored::first(vec![1], Vec::new());
+    let mut expected = StoredRaftState::first(vec![1], Vec::new());
     store.persist(&expected.as_batch()).unwrap();
     let size = backend.0.lock().seen.len() as u64;
     backend.0.lock().size_max_bytes = Some(size + 4 * 1024 * 1024);
@@ -154,12 +160,12 @@ fn a_full_disk_is_said_plainly_and_loses_nothing() {
 }
 
 #[test]
-fn a_store_that_was_never_finished_is_made_again_and_a_foreign_file_is_refused() {
+fn an_incomplete_new_store_is_created_again_and_a_foreign_file_is_refused() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("log.redb");
-    // The power went while it was being made.
+    // The power failed while the store was being created.
     std::fs::write(folder.path().join("log.redb.unfinished"), b"half").unwrap();
-    let first = Stored::first(vec![1], Vec::new());
+    let first = StoredRaftState::first(vec![1], Vec::new());
     let mut store = DiskStore::open(&path).unwrap();
     assert!(store.load().unwrap().is_none());
     store.persist(&first.as_batch()).unwrap();
@@ -168,7 +174,7 @@ fn a_store_that_was_never_finished_is_made_again_and_a_foreign_file_is_refused()
     for foreign in [b"something else".to_vec(), vec![0; 10_000]] {
         std::fs::write(&path, foreign).unwrap();
         let error = DiskStore::open(&path).err().unwrap();
-        assert!(matches!(error, StoreError::Damaged(_)), "{error}");
+        assert!(matches!(error, LogStoreError::Damaged(_)), "{error}");
     }
 }
 
@@ -181,7 +187,7 @@ fn a_disk_that_fills_up_at_any_moment_loses_nothing() {
         let mut store = open(&backend).unwrap();
         let batches = history(&mut dice);
         backend.0.lock().full_in = Some(dice.below(150));
-        let (mut before, mut after) = (Stored::default(), Stored::default());
+        let (mut before, mut after) = (StoredRaftState::default(), StoredRaftState::default());
         for batch in &batches {
             before = after.clone();
             after.apply(batch);
@@ -200,12 +206,17 @@ fn a_disk_that_fills_up_at_any_moment_loses_nothing() {
     assert!(full > 50, "the disk filled up in only {full} of 200 runs");
 }
 
-/// A log of so many batches on a disk that is then damaged: what the store says; nothing where it lost nothing by it.
-fn refusal(seed: u64, batches: u64, damage: impl FnOnce(&mut Disk, &mut Dice, u64)) -> Option<StoreError> {
+/// Writes that many batches, damages the disk, and returns the store's error; `None` if nothing was
+/// lost.
+fn refusal(
+    seed: u64,
+    batches: u64,
+    damage: impl FnOnce(&mut Disk, &mut Dice, u64),
+) -> Option<LogStoreError> {
     let mut dice = Dice(seed);
     let backend = Backend::default();
     let mut store = open(&backend).unwrap();
-    let mut expected = Stored::first(vec![1, 2, 3], vec![5; 2_000]);
+    let mut expected = StoredRaftState::first(vec![1, 2, 3], vec![5; 2_000]);
     store.persist(&expected.as_batch()).unwrap();
     for step in 0..batches {
         let batch = append(2 + 20 * step, 21 + 20 * step, 1);
@@ -215,15 +226,17 @@ fn refusal(seed: u64, batches: u64, damage: impl FnOnce(&mut Disk, &mut Dice, u6
     drop(store);
     let nothing_left = {
         let mut disk = backend.0.lock();
-        // Somewhere in what is really used: beyond, there are only zeros.
+        // Only in the used part: the rest contains zeros.
         let used = disk.seen.iter().rposition(|byte| *byte != 0).unwrap() as u64;
         let at = dice.below(used);
         damage(&mut disk, &mut dice, at);
         disk.seen.is_empty()
     };
     match open(&backend).and_then(|mut store| store.load()) {
-        Ok(Some(loaded)) => assert_eq!(loaded, expected, "seed {seed}: the log changed without a word"),
-        // Nothing at all is left: that is a new disk, and nobody can tell.
+        Ok(Some(loaded)) => {
+            assert_eq!(loaded, expected, "seed {seed}: the log changed without a word")
+        }
+        // Without any data left, the disk looks new, and nobody can tell.
         Ok(None) => assert!(nothing_left, "seed {seed}: the log was emptied without a word"),
         Err(error) => return Some(error),
     }
@@ -231,11 +244,12 @@ fn refusal(seed: u64, batches: u64, damage: impl FnOnce(&mut Disk, &mut Dice, u6
 }
 
 #[test]
-fn a_rotten_log_is_refused_and_not_shortened() {
-    let rot = |disk: &mut Disk, dice: &mut Dice, at: u64| disk.seen[at as usize] ^= 1 << dice.below(8);
-    let refusals: Vec<StoreError> = (0..300).filter_map(|seed| refusal(seed, 5, rot)).collect();
+fn a_log_with_flipped_bits_is_refused_and_not_shortened() {
+    let rot =
+        |disk: &mut Disk, dice: &mut Dice, at: u64| disk.seen[at as usize] ^= 1 << dice.below(8);
+    let refusals: Vec<LogStoreError> = (0..300).filter_map(|seed| refusal(seed, 5, rot)).collect();
     for error in &refusals {
-        assert!(matches!(error, StoreError::Damaged(_)), "{error:?}");
+        assert!(matches!(error, LogStoreError::Damaged(_)), "{error:?}");
     }
     assert!(refusals.len() > 20, "{} of 300 refused", refusals.len());
 }
@@ -247,21 +261,26 @@ fn a_torn_log_is_refused_with_instructions_and_not_shortened() {
         let page = (at / PAGE_SIZE_BYTES * PAGE_SIZE_BYTES) as usize;
         let end = (page + PAGE_SIZE_BYTES as usize).min(disk.seen.len());
         match dice.below(3) {
-            // The end of the file is gone.
+            // The end of the file is missing.
             0 => disk.seen.truncate(page),
             // A page was never written.
             1 => disk.seen[page..end].fill(0),
-            // Only its first part was.
+            // Only the first part of a page was written.
             _ => {
                 let torn = page + dice.below((end - page) as u64) as usize;
                 disk.seen[torn..end].fill(0);
             }
         }
     };
-    let refusals: Vec<String> =
-        (0..300).filter_map(|seed| refusal(seed, 20, tear)).map(|error| error.to_string()).collect();
+    let refusals: Vec<String> = (0..300)
+        .filter_map(|seed| refusal(seed, 20, tear))
+        .map(|error| error.to_string())
+        .collect();
     for text in &refusals {
-        assert!(text.contains("start it again") || text.contains("add it again under a new id"), "{text}");
+        assert!(
+            text.contains("start it again") || text.contains("add it again under a new id"),
+            "{text}"
+        );
     }
     assert!(refusals.len() > 100, "{} of 300 refused", refusals.len());
 }
@@ -273,7 +292,7 @@ fn a_log_with_a_hole_is_refused_with_instructions() {
     for gone in [5_u64, 10] {
         let backend = Backend::default();
         let mut store = open(&backend).unwrap();
-        store.persist(&Stored::first(vec![1], Vec::new()).as_batch()).unwrap();
+        store.persist(&StoredRaftState::first(vec![1], Vec::new()).as_batch()).unwrap();
         store.persist(&append(2, 10, 1)).unwrap();
         drop(store);
         let database = Database::builder().create_with_backend(backend.clone()).unwrap();
@@ -287,7 +306,10 @@ fn a_log_with_a_hole_is_refused_with_instructions() {
         drop(database);
         let error = open(&backend).unwrap().load().unwrap_err();
         let text = error.to_string();
-        assert!(matches!(error, StoreError::Damaged(_)), "{text}");
-        assert!(text.contains("not shortened") && text.contains("add it again under a new id"), "{text}");
+        assert!(matches!(error, LogStoreError::Damaged(_)), "{text}");
+        assert!(
+            text.contains("not changed") && text.contains("add it again under a new id"),
+            "{text}"
+        );
     }
 }

@@ -1,50 +1,51 @@
-//! `GET /v1/log?after=`: the committed commands, for `verify` and for whoever asks who did what.
+//! The committed log entries: `GET /v1/log` and `GET /v1/log/base`.
 
 use region_api::Timestamp;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::meta::Meta;
+use crate::meta::ReplyMeta;
 
 /// A page of the log.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct LogPage {
-    /// Where it was read.
+pub struct CommittedLogPage {
+    /// The answering arbiter and its position in the log.
     #[serde(flatten)]
-    pub meta: Meta,
-    /// The first index that this arbiter still has. A member that came in by a snapshot has not everything before it.
+    pub meta: ReplyMeta,
+    /// The first index that this arbiter still has. A member that received a snapshot lacks earlier
+    /// ones.
     pub first_index: u64,
-    /// Committed entries after the index asked for, in order; raft's own empty ones and changes of members are left out.
-    pub entries: Vec<LogItem>,
-    /// Ask again after this index; `None` at the end.
+    /// Committed entries after the requested index, in order, without those of raft itself.
+    pub entries: Vec<CommittedLogItem>,
+    /// Continue after this index; `None` at the end.
     pub next_after: Option<u64>,
 }
 
-/// The state from which an arbiter's log can be replayed: that of its beginning (empty, or restored from a backup), or,
-/// once entries after that one were dropped, the oldest snapshot that its entries follow on.
+/// The state from which an arbiter's log can be replayed: its first state (empty, or restored from
+/// a backup), or the oldest snapshot that its remaining entries continue.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct LogBase {
-    /// Where it was read.
+pub struct LogBaseState {
+    /// The answering arbiter and its position in the log.
     #[serde(flatten)]
-    pub meta: Meta,
-    /// The last entry that is in the state; 1 at a cluster's beginning.
+    pub meta: ReplyMeta,
+    /// The last entry included in the state; 1 in a new cluster.
     pub base_index: u64,
-    /// The state, as it is in snapshots.
+    /// The state, in the format of snapshots.
     pub state: Value,
 }
 
-/// One committed entry.
+/// A committed log entry.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct LogItem {
-    /// Its index.
+pub struct CommittedLogItem {
+    /// Log index.
     pub index: u64,
-    /// Its term.
+    /// Raft term.
     pub term: u64,
-    /// When it was proposed, by the proposer's clock.
+    /// When it was proposed, on the proposer's clock.
     pub proposed_at: Timestamp,
-    /// The operator who asked for it; absent for the arbiters' own.
+    /// The operator who ordered it; absent for entries that the arbiters proposed by themselves.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub who: Option<String>,
-    /// What was committed, as it is in the log.
+    /// The content, in the format of the log.
     pub work: Value,
 }

@@ -1,4 +1,4 @@
-//! `GET /v1/cluster` and changes of who the arbiters are.
+//! The members of the cluster: `GET /v1/cluster` and the commands that change them.
 
 use std::collections::BTreeMap;
 
@@ -8,99 +8,102 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     limits::{MEMBER_ID_MAX, TEXT_MAX_CHARS},
-    meta::Meta,
+    meta::ReplyMeta,
 };
 
-/// The arbiters.
+/// The state of the cluster.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ClusterView {
-    /// Where it was read.
+    /// The answering arbiter and its position in the log.
     #[serde(flatten)]
-    pub meta: Meta,
-    /// Who leads, as far as the answering arbiter knows.
+    pub meta: ReplyMeta,
+    /// The leader's raft id, if the answering arbiter knows one.
     pub leader: Option<u64>,
     /// The arbiters' incarnation.
     pub incarnation: Incarnation,
-    /// After a restore: the regions that have not registered yet. Nothing is granted while there are any.
+    /// After a restore: the regions that have not registered again. Until all have, nothing is
+    /// granted.
     pub awaited: Option<Vec<RegionId>>,
-    /// The first sign that these arbiters have forgotten something, and what to do, if there is one.
+    /// Evidence that the arbiters have lost grants or returns, and what to do; absent if there is
+    /// none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub forgotten: Option<String>,
-    /// Regions that have heard of a later life of the arbiters than this one, and what to do about each.
+    /// Regions that know a later incarnation of the arbiters than this one, and what to do about
+    /// each.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub behind: BTreeMap<RegionId, String>,
-    /// The members.
-    pub members: Vec<Member>,
+    /// All members.
+    pub members: Vec<ClusterMember>,
 }
 
-/// One arbiter.
+/// A member of the cluster.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Member {
-    /// Its raft id, never used again once it was removed.
+pub struct ClusterMember {
+    /// Raft id. The id of a removed member is never used again.
     pub id: u64,
-    /// Base URL for machines (`https://…:7400`).
+    /// Base URL for other arbiters, regions and operators with a certificate (`https://…:7400`).
     pub address: String,
-    /// Base URL for people (`https://…:9080`).
+    /// Base URL for operators with a token (`https://…:9080`).
     pub people: String,
-    /// Its part.
+    /// Its role in raft.
     pub role: MemberRole,
-    /// How far the leader knows it to have the log; only the leader says.
+    /// Index of the last entry that it is known to have. Only the leader knows it.
     pub matched: Option<u64>,
-    /// It has had the log once: an empty folder under its id was wiped.
-    #[serde(default)]
-    pub seen: bool,
 }
 
-/// A member's part.
+/// The role of a member in raft.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum MemberRole {
-    /// It leads.
+    /// Leads.
     Leader,
-    /// It votes.
+    /// Votes.
     Follower,
-    /// It receives the log and does not vote yet.
+    /// Receives the log and does not vote yet.
     Learner,
 }
 
-/// Body of `POST /v1/cluster/members`: join as a learner, and vote once it has caught up.
+/// Body of `POST /v1/cluster/members`. The new member votes once it has caught up.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct AddMember {
-    /// A raft id that was never used.
+pub struct AddMemberRequest {
+    /// A raft id that was never used before.
     pub id: u64,
-    /// Base URL for machines.
+    /// Base URL for other arbiters, regions and operators with a certificate.
     pub address: String,
-    /// Base URL for people.
+    /// Base URL for operators with a token.
     pub people: String,
 }
 
 /// Body of `POST /v1/cluster/transfer`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Transfer {
-    /// Who should lead; left out: whichever voter has most of the log.
+pub struct TransferRequest {
+    /// Raft id of the next leader; absent: the voter with the longest log.
     #[serde(default)]
     pub to: Option<u64>,
 }
 
-/// `https://host:port`, and nothing after that.
+/// Whether a URL has the form `https://host:port` without a path.
 fn is_base(url: &str) -> bool {
     let Some(authority) = url.strip_prefix("https://") else { return false };
     let (host, port) = match authority.rsplit_once(':') {
         Some((host, port)) if !port.ends_with(']') => (host, port),
         _ => (authority, "443"),
     };
-    let named = |host: &str| host.bytes().all(|byte| byte.is_ascii_alphanumeric() || b".-".contains(&byte));
-    let numbered = |host: &str| host.bytes().all(|byte| byte.is_ascii_hexdigit() || b":.".contains(&byte));
+    let named =
+        |host: &str| host.bytes().all(|byte| byte.is_ascii_alphanumeric() || b".-".contains(&byte));
+    let numbered =
+        |host: &str| host.bytes().all(|byte| byte.is_ascii_hexdigit() || b":.".contains(&byte));
     let host = match host.strip_prefix('[').and_then(|host| host.strip_suffix(']')) {
         Some(host) => !host.is_empty() && numbered(host),
         None => !host.is_empty() && named(host),
     };
-    host && port.bytes().all(|byte| byte.is_ascii_digit()) && port.parse::<u16>().is_ok_and(|port| port > 0)
+    host && port.bytes().all(|byte| byte.is_ascii_digit())
+        && port.parse::<u16>().is_ok_and(|port| port > 0)
 }
 
-impl Checked for AddMember {
+impl Checked for AddMemberRequest {
     fn check(&self) -> Result<(), InvalidField> {
         if self.id == 0 {
             return Err(InvalidField::new("id", "must be at least 1"));
@@ -117,7 +120,7 @@ impl Checked for AddMember {
     }
 }
 
-impl Checked for Transfer {
+impl Checked for TransferRequest {
     fn check(&self) -> Result<(), InvalidField> {
         Ok(())
     }
@@ -129,7 +132,12 @@ mod tests {
 
     #[test]
     fn an_arbiter_is_found_at_a_host_and_port_and_nothing_else() {
-        for right in ["https://127.0.24.1:7400", "https://arbiter-4.example:9080", "https://[::1]:7400", "https://a"] {
+        for right in [
+            "https://127.0.24.1:7400",
+            "https://arbiter-4.example:9080",
+            "https://[::1]:7400",
+            "https://a",
+        ] {
             assert!(is_base(right), "{right}");
         }
         for wrong in [

@@ -1,31 +1,45 @@
-//! Concerts as the arbiters keep them: what is sold is the same everywhere, how much of it where is the quota's matter.
+//! The concerts of all regions: `GET /v1/concerts`.
 
 use quota_protocol::ConcertId;
 use region_api::{Timestamp, wire::ConcertDefinition};
 use serde::{Deserialize, Serialize};
 
-use crate::meta::Meta;
+use crate::meta::ReplyMeta;
 
-/// One concert.
+/// A concert as operators defined it.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ConcertOrder {
     /// Its name.
     pub concert: ConcertId,
-    /// What an operator said of it last; `tiers[].total` are the totals over all regions.
+    /// The latest definition. `tiers[].total` is the total over all regions.
     pub definition: ConcertDefinition,
-    /// When an operator ended its sale, by the proposer's clock.
+    /// When an operator ended its sale, on the proposer's clock.
     pub closed_at: Option<Timestamp>,
+    /// Whether an operator has paused its sale: nobody gets tickets on hold, everybody keeps their
+    /// place in the queue.
+    #[serde(default)]
+    pub paused: bool,
+    /// When the latest pause ended, on the proposer's clock.
+    #[serde(default)]
+    pub resumed_at: Option<Timestamp>,
 }
 
-/// `GET /v1/concerts`.
+impl ConcertOrder {
+    /// Whether the sale is over: at its time, or because an operator ended it.
+    pub fn has_ended(&self, now: Timestamp) -> bool {
+        self.closed_at.is_some() || self.definition.sale_closes_at.is_some_and(|at| at <= now)
+    }
+}
+
+/// Response of `GET /v1/concerts`.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Concerts {
-    /// Where it was read.
+pub struct ReplicatedConcerts {
+    /// The answering arbiter and its position in the log.
     #[serde(flatten)]
-    pub meta: Meta,
-    /// Grows with every change of any concert.
+    pub meta: ReplyMeta,
+    /// Increases with every change of a concert.
     pub concerts_version: u64,
-    /// All of them, by name.
+    /// All concerts, sorted by name.
     pub concerts: Vec<ConcertOrder>,
 }

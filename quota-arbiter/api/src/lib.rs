@@ -1,9 +1,8 @@
-//! Wire types of the arbiter's HTTP API: what regions, operators and the arbiters themselves say to an arbiter, and who a
-//! certificate says they are. Known by the arbiter, by the region node (its quota client) and by `ops`, none of which
-//! may know another's inside.
+//! Wire types of the arbiters' HTTP API, and the roles in certificates.
 //!
-//! Pure: no I/O, no clock. Concert definitions are the region's own type ([`region_api::wire::ConcertDefinition`]), the rows
-//! and grants the protocol's ([`quota_protocol::wire`]).
+//! The arbiter, the region node and `ops` share this crate, so that none of them depends on
+//! another. It is pure: no I/O, no clock. Concert definitions are types of [`region_api`], rows and
+//! grants are types of [`quota_protocol`].
 
 pub mod audit;
 pub mod cluster;
@@ -15,11 +14,13 @@ pub mod regions;
 pub mod role;
 pub mod sync;
 
-pub use audit::{LogBase, LogItem, LogPage};
-pub use cluster::{AddMember, ClusterView, Member, MemberRole, Transfer};
-pub use concerts::{ConcertOrder, Concerts};
-pub use meta::{Acted, Meta};
-pub use quota::{MoveMade, MoveRequest, Place, QuotaView, RegionQuota, SetTotalRequest, TierQuota};
-pub use regions::{RegionStatus, RegionsView, WriteOffRequest};
-pub use role::{NotARole, Role};
-pub use sync::{PoolStock, RegisterReply, SyncBody, SyncReply};
+pub use audit::{CommittedLogItem, CommittedLogPage, LogBaseState};
+pub use cluster::{AddMemberRequest, ClusterMember, ClusterView, MemberRole, TransferRequest};
+pub use concerts::{ConcertOrder, ReplicatedConcerts};
+pub use meta::{CommandReply, ReplyMeta};
+pub use quota::{
+    AppliedMove, MoveRequest, QuotaView, RegionQuota, SetTotalRequest, TicketPlace, TierQuota,
+};
+pub use regions::{RegionOverview, RegionsView, WriteOffRequest};
+pub use role::{CertificateRole, InvalidRoleUri};
+pub use sync::{PoolStock, ProviderCalls, RegisterReply, SyncBody, SyncReply};

@@ -1,29 +1,29 @@
-//! What every answer carries: who answered, from which state, how old it is.
+//! Fields that all responses have.
 
 use region_api::Timestamp;
 use serde::{Deserialize, Serialize};
 
-/// Which arbiter answered, and from which place in the log.
+/// The answering arbiter and its position in the log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Meta {
-    /// Its raft id.
+pub struct ReplyMeta {
+    /// The arbiter's raft id.
     pub node: u64,
-    /// Its term.
+    /// Its raft term.
     pub term: u64,
-    /// The last log entry that it had applied.
+    /// Index of the last log entry that it had applied.
     pub index: u64,
-    /// When, by its clock.
+    /// Time of the response, on its clock.
     pub as_of: Timestamp,
 }
 
-/// What became of an operator's command.
+/// Response to an operator's command.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Acted {
-    /// Where it was answered.
+pub struct CommandReply {
+    /// The answering arbiter and its position in the log.
     #[serde(flatten)]
-    pub meta: Meta,
-    /// Whether it changed anything. A command that was carried out before, or has nothing to change, changes nothing.
+    pub meta: ReplyMeta,
+    /// Whether the command changed anything. A repeated command changes nothing.
     pub changed: bool,
-    /// What happened, for a person.
+    /// An explanation for the operator.
     pub said: String,
 }

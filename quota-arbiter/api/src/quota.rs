@@ -1,4 +1,4 @@
-//! `GET /v1/quota/{concert}` and the orders that move tickets by hand.
+//! The distribution of tickets: `GET /v1/quota/{concert}` and the commands that change it.
 
 use std::{collections::BTreeMap, fmt, str::FromStr};
 
@@ -6,108 +6,108 @@ use quota_protocol::{RegionId, Tickets, TierId, issuer::RegionState};
 use region_api::{ConcertName, InvalidField, Timestamp, body::Checked};
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 
-use crate::meta::Meta;
+use crate::meta::ReplyMeta;
 
-/// Where the tickets of a concert are.
+/// The distribution of a concert's tickets.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct QuotaView {
-    /// Where it was read.
+    /// The answering arbiter and its position in the log.
     #[serde(flatten)]
-    pub meta: Meta,
+    pub meta: ReplyMeta,
     /// The concert.
     pub concert: ConcertName,
-    /// Its tiers, in the order of its definition.
+    /// Its tiers, in the order of the definition.
     pub tiers: Vec<TierQuota>,
-    /// The latest moves that a policy or an operator made, newest last; kept by the leader alone, so gone after an
+    /// The latest ticket moves, newest last. Only the leader knows them, and only since its
     /// election.
-    pub moves: Vec<MoveMade>,
+    pub moves: Vec<AppliedMove>,
 }
 
-/// One pool.
+/// The distribution of one tier.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TierQuota {
     /// The tier.
     pub tier: TierId,
-    /// Tickets there are.
+    /// Total number of tickets.
     pub total: Tickets,
-    /// Tickets that no region has.
+    /// Tickets that no region holds.
     pub pool: Tickets,
-    /// An operator stopped grants.
+    /// Whether an operator stopped grants.
     pub frozen: bool,
-    /// Why nothing is granted of it until the arbiters are recovered, and what to do: a region showed that they have
-    /// forgotten what they did.
+    /// Evidence that the arbiters have lost grants or returns of this tier, and what to do. Nothing
+    /// is granted until then.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub forgotten: Option<String>,
-    /// In silent regions, and therefore nobody else's: granted, not returned, not known to be sold.
+    /// Tickets that silent regions may still be selling: granted, not returned, not known to be
+    /// sold.
     pub quarantined: Tickets,
-    /// Whether it can be said that there will never be any again.
+    /// Whether no ticket can become available again, except by refunds.
     pub sold_out: bool,
-    /// Each region's part.
+    /// The slices of the regions.
     pub regions: BTreeMap<RegionId, RegionQuota>,
 }
 
-/// One region's part of a pool. Counters are of its latest report, `granted` and `returned` the arbiter's own.
+/// A region's slice of a tier. `granted` and `returned` are the issuer's counters, the others come
+/// from the region's latest report.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RegionQuota {
-    /// Granted, ever.
+    /// Tickets granted in total.
     pub granted: Tickets,
-    /// Returned and accepted, ever.
+    /// Tickets returned and accepted in total.
     pub returned: Tickets,
-    /// On hold.
+    /// Tickets on hold.
     pub held: Tickets,
-    /// Sold, ever.
+    /// Tickets sold in total, including refunded ones.
     pub sold: Tickets,
-    /// Of those, refunded.
+    /// Tickets refunded in total.
     pub refunded: Tickets,
-    /// Free there.
+    /// Tickets available in the region.
     pub available: Tickets,
-    /// Tickets that its queue asks for.
+    /// Tickets that the region's queue asks for.
     pub queue: Tickets,
-    /// What the policy keeps in the pool with this region in mind.
-    pub earmark: Tickets,
-    /// When its latest report came, if one came to the arbiter that leads now.
+    /// When the present leader received the latest report.
     pub last_report: Option<Timestamp>,
-    /// Not heard from for longer than it should be.
+    /// Whether the region has not reported for too long.
     pub silent: bool,
-    /// Whether it takes grants.
+    /// Whether the region receives grants.
     pub state: RegionState,
 }
 
-/// One move of tickets, past or under way.
+/// A grant or return of tickets.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct MoveMade {
-    /// When.
+pub struct AppliedMove {
+    /// When it was applied.
     pub at: Timestamp,
     /// The tier.
     pub tier: TierId,
-    /// From where.
-    pub from: Place,
-    /// To where.
-    pub to: Place,
-    /// How many.
+    /// The pool, or the region that returned the tickets.
+    pub from: TicketPlace,
+    /// The pool, or the region that received the tickets.
+    pub to: TicketPlace,
+    /// Number of tickets.
     pub tickets: Tickets,
-    /// Whose idea: `policy`, or an operator's name.
+    /// The operator who ordered it, or `policy`.
     pub who: String,
 }
 
-/// The pool or a region, written `pool` or by the region's name. No region can be called `pool`.
+/// The pool or a region; in JSON `pool` or the region's name. No region can be called `pool`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Place {
-    /// What no region has.
+pub enum TicketPlace {
+    /// Tickets that no region holds.
     Pool,
     /// A region.
     Region(RegionId),
 }
 
-impl FromStr for Place {
-    type Err = quota_protocol::ids::InvalidId;
+impl FromStr for TicketPlace {
+    type Err = quota_protocol::ids::InvalidIdentifier;
 
     fn from_str(text: &str) -> Result<Self, Self::Err> {
         if text == "pool" { Ok(Self::Pool) } else { text.parse().map(Self::Region) }
     }
 }
 
-impl fmt::Display for Place {
+impl fmt::Display for TicketPlace {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Pool => f.write_str("pool"),
@@ -116,29 +116,30 @@ impl fmt::Display for Place {
     }
 }
 
-impl Serialize for Place {
+impl Serialize for TicketPlace {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.collect_str(self)
     }
 }
 
-impl<'de> Deserialize<'de> for Place {
+impl<'de> Deserialize<'de> for TicketPlace {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         String::deserialize(deserializer)?.parse().map_err(de::Error::custom)
     }
 }
 
-/// Body of `POST /v1/quota/{concert}/{tier}/move`. From a region it is a request: the region returns what it can spare.
+/// Body of `POST /v1/quota/{concert}/{tier}/move`. A region returns only tickets that it can
+/// spare.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct MoveRequest {
-    /// From where.
-    pub from: Place,
-    /// To where.
-    pub to: Place,
-    /// How many; not zero.
+    /// The pool or a region.
+    pub from: TicketPlace,
+    /// The pool or a region.
+    pub to: TicketPlace,
+    /// Number of tickets; at least 1.
     pub tickets: Tickets,
-    /// The client's UUID, one per intent.
+    /// A UUID chosen by the client. Repetitions with the same UUID have no effect.
     pub request_id: String,
 }
 
@@ -158,14 +159,14 @@ impl Checked for MoveRequest {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct SetTotalRequest {
-    /// The total that the operator sees.
+    /// The total that the operator has seen. The command is refused if it has changed since.
     pub from: Tickets,
-    /// The total that there should be.
+    /// The new total.
     pub to: Tickets,
 }
 
 impl Checked for SetTotalRequest {
-    /// What may be is for the state to say.
+    /// The issuer checks the totals.
     fn check(&self) -> Result<(), InvalidField> {
         Ok(())
     }

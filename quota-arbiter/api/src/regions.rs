@@ -1,46 +1,50 @@
-//! `GET /v1/regions` and what an operator may do to one.
+//! The regions as the arbiters know them: `GET /v1/regions` and the command to write one off.
 
 use std::collections::BTreeMap;
 
-use quota_protocol::{Epoch, Identity, PoolId, RegionId, Tickets, command::Sales, issuer::RegionState};
+use quota_protocol::{
+    DatabaseIdentity, Epoch, PoolId, RegionId, Tickets, command::CountedSales, issuer::RegionState,
+};
 use region_api::{InvalidField, Timestamp, body::Checked};
 use serde::{Deserialize, Serialize};
 
-use crate::{limits::TEXT_MAX_CHARS, meta::Meta};
+use crate::{limits::TEXT_MAX_CHARS, meta::ReplyMeta};
 
-/// Every region.
+/// Response of `GET /v1/regions`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RegionsView {
-    /// Where it was read.
+    /// The answering arbiter and its position in the log.
     #[serde(flatten)]
-    pub meta: Meta,
-    /// All of them, by name.
-    pub regions: Vec<RegionStatus>,
+    pub meta: ReplyMeta,
+    /// All regions, sorted by name.
+    pub regions: Vec<RegionOverview>,
 }
 
-/// One region as the arbiters know it.
+/// The state of a region.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct RegionStatus {
+pub struct RegionOverview {
     /// Its name.
     pub region: RegionId,
-    /// Whether it takes grants.
+    /// Whether it receives grants.
     pub state: RegionState,
-    /// Its epoch.
+    /// Number of its registration.
     pub epoch: Epoch,
-    /// The database that speaks for it.
-    pub identity: Option<Identity>,
-    /// When its latest report came, if one came to the arbiter that leads now.
+    /// The registered database.
+    pub identity: Option<DatabaseIdentity>,
+    /// When the present leader received the latest report.
     pub last_report: Option<Timestamp>,
-    /// Not heard from for longer than it should be.
+    /// Whether it has not reported for too long.
     pub silent: bool,
-    /// The arbiters were restored from a backup and wait for it to register.
+    /// Whether the arbiters were restored and wait for it to register again.
     pub awaited: bool,
-    /// It has heard of a later life of the arbiters than this one and takes nothing from them: why, and what to do.
+    /// Set if it knows a later incarnation of the arbiters and therefore ignores them: the reason,
+    /// and what to do.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub behind: Option<String>,
-    /// What it has that is not known to be sold, by pool; while it is silent, nobody else gets these.
+    /// Tickets that it holds and that are not known to be sold, by tier. While it is silent, they
+    /// stay with it.
     pub unsold: BTreeMap<PoolId, Tickets>,
-    /// How it was fenced when it was written off.
+    /// How its database was fenced before it was written off.
     pub fenced: Option<String>,
 }
 
@@ -48,21 +52,28 @@ pub struct RegionStatus {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct WriteOffRequest {
-    /// How its database was made unable ever to commit again, in the operator's words.
+    /// How its database was made unable to commit again, in the operator's words.
     pub fenced: String,
-    /// What it sold, counted after that, over all its databases; every pool that it was granted of.
-    pub sales: Vec<Sales>,
-    /// The client's UUID, one per intent.
+    /// Its sales in all its databases, counted after the fencing, for every tier that it was
+    /// granted tickets of.
+    pub sales: Vec<CountedSales>,
+    /// A UUID chosen by the client. Repetitions with the same UUID have no effect.
     pub request_id: String,
 }
 
 impl Checked for WriteOffRequest {
     fn check(&self) -> Result<(), InvalidField> {
         if self.fenced.trim().is_empty() {
-            return Err(InvalidField::new("fenced", "say how the database was fenced: silence is not fencing"));
+            return Err(InvalidField::new(
+                "fenced",
+                "say how the database was fenced: silence is not fencing",
+            ));
         }
         if self.fenced.chars().count() > TEXT_MAX_CHARS {
-            return Err(InvalidField::new("fenced", format!("must be at most {TEXT_MAX_CHARS} characters")));
+            return Err(InvalidField::new(
+                "fenced",
+                format!("must be at most {TEXT_MAX_CHARS} characters"),
+            ));
         }
         Ok(())
     }

@@ -1,35 +1,38 @@
-//! Between a region and the arbiters: `POST /v1/regions/{region}/sync` and `…/register`. The protocol's own messages in
-//! an envelope of what is useful beside them and never decides what may be sold.
+//! Registration and heartbeats of regions: `POST /v1/regions/{region}/register` and `…/sync`. They
+//! wrap the protocol's messages and add useful information that never decides what may be sold.
 
 use std::collections::BTreeMap;
 
 use quota_protocol::{
-    PoolId, Tickets,
-    wire::{RegisterAnswer, SyncAnswer, SyncRequest},
+    PoolId, RegionId, Tickets,
+    wire::{RegisterResponse, SyncRequest, SyncResponse},
 };
 use serde::{Deserialize, Serialize};
 
-use region_api::{InvalidField, body::Checked};
+use region_api::{InvalidField, Timestamp, body::Checked};
 
-use crate::{concerts::ConcertOrder, limits::WAIT_MS_MAX, meta::Meta};
+use crate::{concerts::ConcertOrder, limits::WAIT_MS_MAX, meta::ReplyMeta};
 
-/// Body of a sync.
+/// Body of a heartbeat.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct SyncBody {
-    /// The report.
+    /// The region's report.
     pub sync: SyncRequest,
-    /// The version of the concerts that this region has; 0 for none.
+    /// Version of the concerts that the region has; 0 if it has none.
     #[serde(default)]
     pub concerts_version: u64,
-    /// Wait at most so long for something that this region has not heard yet (a higher grant, a request to return,
-    /// another concert); 0 answers at once. At most [`crate::limits::WAIT_MS_MAX`].
+    /// How long the answer may wait until there is something new for the region: a grant, a request
+    /// to return tickets, or a changed concert. 0 answers at once; at most
+    /// [`crate::limits::WAIT_MS_MAX`].
     #[serde(default)]
     pub wait_ms: u64,
-    /// The answer's state is to be read linearizably, as a region that is about to register needs it. Such a sync
-    /// never waits for news.
+    /// Calls to the payment provider that wait in the region, because of the provider's limit.
     #[serde(default)]
-    pub look: bool,
+    pub provider_calls: u64,
+    /// Buyers without a decision in all queues of the region, for operators.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub waiting_buyers: Option<u64>,
 }
 
 impl Checked for SyncBody {
@@ -41,40 +44,67 @@ impl Checked for SyncBody {
     }
 }
 
-/// Answer to a sync.
+/// Response to a heartbeat.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct SyncReply {
-    /// Who answered.
+    /// The answering arbiter and its position in the log.
     #[serde(flatten)]
-    pub meta: Meta,
-    /// Grants, floors, requests to return.
-    pub sync: SyncAnswer,
-    /// How often to report.
+    pub meta: ReplyMeta,
+    /// Grants, floors and requests to return tickets.
+    pub sync: SyncResponse,
+    /// Interval until the next heartbeat.
     pub heartbeat_ms: u64,
-    /// What is left anywhere, by pool.
+    /// The region drains: it serves its queue and takes no joins.
+    #[serde(default)]
+    pub draining: bool,
+    /// Tickets left in all regions together, by tier.
     pub stock: BTreeMap<PoolId, PoolStock>,
-    /// The version of `concerts`, or of what the region has.
+    /// Regions that were ever written off.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub write_offs: BTreeMap<RegionId, RegionWriteOff>,
+    /// Version of the concerts.
     pub concerts_version: u64,
-    /// All concerts, if the region has another version of them.
+    /// All concerts, if the region has another version.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub concerts: Option<Vec<ConcertOrder>>,
+    /// Calls that the region may make to the payment provider, if there is a limit.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub provider_calls: Option<ProviderCalls>,
 }
 
-/// What is left of a pool in all regions together ([`quota_protocol::sold_out`]).
+/// A region's part of the calls that the payment provider accepts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ProviderCalls {
+    /// Calls per minute until the next heartbeats.
+    pub per_min: u32,
+    /// Calls per minute while the region has no contact with the arbiters.
+    pub reserved_per_min: u32,
+}
+
+/// Tickets of a tier that are left in all regions together; see [`quota_protocol::sold_out`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PoolStock {
-    /// At most so many can still be sold anywhere, those on hold included.
+    /// Upper bound of the tickets that can still be sold, including those on hold.
     pub unsold_at_most: Tickets,
-    /// Never again, except for refunds: every region has reported since its last grant and has nothing.
+    /// Whether no ticket can become available again, except by refunds.
     pub sold_out: bool,
 }
 
-/// Answer to a registration ([`quota_protocol::wire::RegisterRequest`] is the body).
+/// Response to a registration, whose body is a [`quota_protocol::wire::RegisterRequest`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RegisterReply {
-    /// Who answered.
+    /// The answering arbiter and its position in the log.
     #[serde(flatten)]
-    pub meta: Meta,
-    /// What became of it.
-    pub answer: RegisterAnswer,
+    pub meta: ReplyMeta,
+    /// The result.
+    pub answer: RegisterResponse,
+}
+
+/// The latest write-off of a region.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RegionWriteOff {
+    /// What the region accepted until then was lost with its database.
+    pub at: Timestamp,
+    /// Whether the region has started again since, on an empty database.
+    pub has_restarted: bool,
 }

@@ -1,405 +1,232 @@
-//! What may be asked of the issuer and what it answers: closed enums, applied by [`crate::Issuer::apply`]. Commands are
-//! what the arbiters' log carries, so they are serialised, and nothing may be removed from them or change its meaning.
+//! Commands to the issuer and their outcomes. The arbiters' log stores commands, so a command must
+//! never be removed or change its meaning.
 
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
 use crate::{
-    counters::{Column, Counters, Tickets},
+    counters::SliceCounters,
     ids::{Epoch, Incarnation, PoolId, RegionId},
-    message::{Register, Registered},
+    issuer::{RecoveryRefused, RegistrationRefused, WriteOffRefused},
+    message::{DatabaseRegistration, RegistrationAccepted},
+    tickets::Tickets,
 };
 
-/// One change of the issuer.
+/// A change of the issuer's state, applied with [`crate::Issuer::apply`].
+///
+/// Grants and returns name a new total, not a difference. Applying one twice is harmless, and it
+/// can be proposed again without remembering whether an earlier proposal was committed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
-pub enum Command {
-    /// A new pool, all of it unallocated. Doing it again with the same total changes nothing.
+pub enum QuotaCommand {
+    /// Creates a pool, with all tickets unallocated.
     CreatePool {
-        /// The pool.
+        /// The new pool.
         pool: PoolId,
-        /// How many tickets it has.
+        /// Its number of tickets.
         total: Tickets,
     },
-    /// Make a region known. Doing it again changes nothing.
+    /// Adds a region.
     AddRegion {
-        /// The region.
+        /// The new region.
         region: RegionId,
     },
-    /// Raise what a region was ever granted to a target: a target and not an amount, so that applying it twice is
-    /// harmless and proposing it again needs no memory of requests.
+    /// Grants tickets of a pool to a region.
     GrantUpTo {
         /// The region.
         region: RegionId,
-        /// Its epoch when this was decided.
+        /// Its epoch when the grant was planned.
         epoch: Epoch,
         /// The pool.
         pool: PoolId,
-        /// The target: granted ever.
+        /// New total of tickets ever granted to the region.
         granted: Tickets,
     },
-    /// Take back what a region has given up, up to a target.
+    /// Puts tickets that a region has returned back into the pool.
     AcceptReturn {
         /// The region.
         region: RegionId,
-        /// The epoch under which it was reported.
+        /// Epoch of the report with the return.
         epoch: Epoch,
         /// The pool.
         pool: PoolId,
-        /// The target: returned ever.
+        /// New total of tickets ever returned by the region.
         returned: Tickets,
     },
-    /// Remember the furthest that was reported: one command for everything heard in a tick.
+    /// Records the highest counters that regions have reported.
     RaiseFloors {
-        /// What was heard.
-        heard: Vec<Heard>,
+        /// One entry per changed slice.
+        #[serde(rename = "heard")]
+        updates: Vec<FloorUpdate>,
     },
-    /// A database that is new to the arbiter asks to speak for its region.
-    Register(Register),
-    /// Give up a region whose database can never commit again.
+    /// Registers a new database for a region.
+    Register(DatabaseRegistration),
+    /// Gives up a region whose database can never commit again.
     WriteOff {
         /// The region.
         region: RegionId,
-        /// How its database was fenced, in an operator's words. Not empty.
+        /// How the operator made sure that the database cannot commit. Must not be empty.
         fenced: String,
-        /// What it sold, counted after it was fenced, over all its databases; for every pool it was granted of.
-        sales: Vec<Sales>,
+        /// Sales in all databases that the region ever had, counted after fencing; one entry per
+        /// pool of which the region was granted tickets.
+        sales: Vec<CountedSales>,
     },
-    /// Change how many tickets a pool has, from what it is known to have.
+    /// Changes the number of tickets in a pool.
     SetTotal {
         /// The pool.
         pool: PoolId,
-        /// The total when this was decided.
+        /// The total that the operator saw. The command is refused if it changed since.
         from: Tickets,
         /// The new total.
         to: Tickets,
     },
-    /// Stop granting to a region, so that it can give everything back.
+    /// Makes a region serve its queue, take no more joins and return its other tickets.
     Drain {
         /// The region.
         region: RegionId,
     },
-    /// Grant to a drained region again.
+    /// Ends the draining of a region.
     Resume {
         /// The region.
         region: RegionId,
     },
-    /// Grant nothing of this pool until it is thawed.
+    /// Stops grants of a pool.
     Freeze {
         /// The pool.
         pool: PoolId,
     },
-    /// Grant of this pool again.
+    /// Allows grants of a frozen pool again.
     Thaw {
         /// The pool.
         pool: PoolId,
     },
-    /// The arbiters were restored from a backup: begin a new incarnation, in which nothing is granted until every
-    /// region not written off has registered.
+    /// Begins a new incarnation after the arbiters were restored from a backup. Nothing is granted
+    /// until every region has registered again or is written off.
     BeginRecovery {
-        /// The new incarnation, [`Incarnation::following`] every earlier one that is known of. If a region knows of a
-        /// later one, it registers with nobody until the recovery is begun again above that.
+        /// The new incarnation, made with [`Incarnation::following`] from the latest known one.
         incarnation: Incarnation,
-        /// Every region that ever was, as the operator knows: the backup may be older than some of them, or than what
-        /// became of them. Each has to register or to be written off (again) with its sales. Only a region that is
-        /// written off in the backup and never started again may be left out.
+        /// Every region that ever existed, because the backup may be older than a region or than
+        /// its write-off. Only a region that the backup knows as written off, and that never
+        /// started again, may be missing.
         regions: Vec<RegionId>,
     },
-    /// Every region has registered: recompute what is unallocated and grant again.
+    /// Ends the recovery once every region has registered, and allows grants again.
     FinishRecovery,
 }
 
-/// What was heard of one region's row of one pool.
+/// Reported counters of one region's slice.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Heard {
+pub struct FloorUpdate {
     /// The region.
     pub region: RegionId,
-    /// The epoch it reported under.
+    /// Epoch of the report.
     pub epoch: Epoch,
     /// The pool.
     pub pool: PoolId,
-    /// Its row.
-    pub counters: Counters,
+    /// The reported counters.
+    pub counters: SliceCounters,
 }
 
-/// What a written-off region sold of one pool, over all its databases.
+/// Sales of one pool in a region that is written off, as counted by an operator.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Sales {
+pub struct CountedSales {
     /// The pool.
     pub pool: PoolId,
-    /// Tickets sold, ever.
+    /// Tickets ever sold.
     pub sold: Tickets,
-    /// Of those, refunded.
+    /// Sold tickets that were refunded.
     pub refunded: Tickets,
 }
 
-/// What a command did.
+/// Result of a command.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Outcome {
-    /// The state changed as asked; nothing to report beyond that.
+pub enum CommandOutcome {
+    /// The state changed.
     Done,
-    /// The state already was as asked.
+    /// The state was already as requested.
     Unchanged,
-    /// A region's grant grew by this much.
+    /// So many more tickets are granted to the region.
     Granted(Tickets),
-    /// This much came back into the pool.
+    /// So many tickets came back into the pool.
     Returned(Tickets),
-    /// This many floors were raised.
+    /// So many floors were raised.
     FloorsRaised(usize),
-    /// The database speaks for its region from now on.
-    Registered(Registered),
-    /// The region is written off, and this much came back into its pools.
+    /// The database is registered.
+    Registered(RegistrationAccepted),
+    /// The region is written off, and so many tickets returned to the pools.
     WrittenOff(Tickets),
-    /// Nothing changed, as it should be for a command that came late or twice.
-    Ignored(Ignored),
-    /// Nothing changed, because the command asks for something that must not be done.
+    /// The command had no effect because it came late or twice. This is normal.
+    Ignored(CommandIgnored),
+    /// The command asks for something that is not allowed.
     Refused(CommandRefused),
 }
 
-/// Why a command had no effect although nothing is wrong with it.
+/// Why a command had no effect although it was valid when it was proposed.
 #[derive(Clone, Copy, Debug, Error, PartialEq, Eq)]
-pub enum Ignored {
-    /// Decided under another epoch of the region.
-    #[error("decided under another epoch of the region")]
+pub enum CommandIgnored {
+    /// The region's epoch has changed.
+    #[error("the region's epoch has changed")]
     OtherEpoch,
-    /// Decided in another incarnation of the arbiters.
-    #[error("decided in another incarnation of the arbiters")]
+    /// The arbiters' incarnation has changed.
+    #[error("the arbiters' incarnation has changed")]
     OtherIncarnation,
-    /// The target has been reached before.
-    #[error("the target has been reached before")]
+    /// The total has already been reached.
+    #[error("the total has already been reached")]
     Reached,
-    /// Less is left in the pool than this would take.
-    #[error("the pool does not have that many")]
+    /// The pool has too few unallocated tickets.
+    #[error("the pool has too few unallocated tickets")]
     PoolTooSmall,
-    /// The region is draining, written off, or has no database yet.
-    #[error("the region takes no grants")]
+    /// The region is written off, or has no registered database.
+    #[error("the region is written off, or has no registered database")]
     RegionTakesNoGrants,
-    /// The pool is frozen, or the arbiters are recovering or have to.
-    #[error("frozen")]
+    /// The pool is frozen, or the arbiters need a recovery.
+    #[error("the pool is frozen, or the arbiters need a recovery")]
     Frozen,
 }
 
-/// Why a command was refused. Each says what can be done about it.
+/// Why a command is not allowed, and what to do about it.
 #[derive(Clone, Debug, Error, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum CommandRefused {
-    /// No such pool.
-    #[error("there is no pool {0}; create the concert first")]
+    /// The pool does not exist.
+    #[error("there is no pool {0}; create its concert first")]
     NoSuchPool(PoolId),
-    /// No such region.
+    /// The region does not exist.
     #[error("there is no region {0}")]
     NoSuchRegion(RegionId),
     /// The pool exists with another total.
-    #[error("the pool exists with a total of {0}; change the total instead")]
+    #[error("the pool already exists with a total of {0}; change its total instead")]
     OtherTotal(Tickets),
-    /// The total is another one than the command assumes.
-    #[error("the total is {0} now; look again")]
+    /// The total differs from the one that the command expects.
+    #[error("the total is now {0}; read it again and repeat the command")]
     TotalMoved(Tickets),
-    /// The total cannot shrink by more than is unallocated.
-    #[error("only {0} are unallocated; ask tickets back from the regions first")]
+    /// The pool has too few unallocated tickets to shrink so far.
+    #[error("only {0} tickets are unallocated; ask the regions to return tickets first")]
     TotalInUse(Tickets),
     /// The region is written off.
     #[error("the region is written off; it can start again on an empty database")]
     WrittenOff,
-    /// While the arbiters are recovering, or have to.
-    #[error("the arbiters are recovering, or have to; this has to wait until every region has registered again")]
+    /// The arbiters are in recovery, or need one.
+    #[error(
+        "the arbiters are in recovery, or need one; repeat this when every region has registered \
+         again"
+    )]
     Recovering,
-    /// A registration.
+    /// The registration is not allowed.
     #[error(transparent)]
-    Register(#[from] RegisterRefused),
-    /// A write-off.
+    Register(#[from] RegistrationRefused),
+    /// The write-off is not allowed.
     #[error(transparent)]
     WriteOff(#[from] WriteOffRefused),
-    /// A recovery.
+    /// The recovery cannot begin or end.
     #[error(transparent)]
     Recovery(#[from] RecoveryRefused),
 }
 
-/// Why a database may not speak for its region. The region halts with this text.
-#[derive(Clone, Debug, Error, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub enum RegisterRefused {
-    /// The region is written off and the database is not empty.
-    #[error(
-        "the region was written off and this database is from before that; start it on an empty database, and keep \
-         this one for the accounts"
-    )]
-    WrittenOff,
-    /// Another database has spoken for the region since this one did.
-    #[error(
-        "this database is an older copy: it is of epoch {database}, and epoch {heard} was already heard from; bring \
-         back the newer database, or fence it and write the region off"
-    )]
-    OlderDatabase {
-        /// The database's epoch.
-        database: Epoch,
-        /// The oldest epoch that may still register.
-        heard: Epoch,
-    },
-    /// The database is of an epoch that was never given out.
-    #[error(
-        "this database is of epoch {database}, which the arbiters (at {current}) never gave out; if they were restored \
-         from a backup, start them in recovery"
-    )]
-    UnknownEpoch {
-        /// The database's epoch.
-        database: Epoch,
-        /// The region's epoch.
-        current: Epoch,
-    },
-    /// The database has no row of a pool that its region was granted of.
-    #[error(
-        "this database has no row of {pool}, of which the region was granted {granted}; bring back the region's \
-         database or its standby, or fence it and write the region off"
-    )]
-    WithoutRow {
-        /// The pool.
-        pool: PoolId,
-        /// G
-        granted: Tickets,
-    },
-    /// An empty database while the arbiters do not know what its region was granted.
-    #[error("the arbiters are recovering and this database is empty: write the region off, then start it again")]
-    EmptyInRecovery,
-    /// The database was granted more than the issuer granted.
-    #[error(
-        "this database says it was granted {database} of {pool}, the arbiters granted {granted}; if the arbiters were \
-         restored from a backup, start them in recovery"
-    )]
-    GrantedTooMuch {
-        /// The pool.
-        pool: PoolId,
-        /// g
-        database: Tickets,
-        /// G
-        granted: Tickets,
-    },
-    /// The database has forgotten a return that was accepted.
-    #[error(
-        "this database is an older copy: it returned {database} of {pool}, {accepted} were accepted back; bring back \
-         the newer database, or fence it and write the region off"
-    )]
-    ReturnForgotten {
-        /// The pool.
-        pool: PoolId,
-        /// ret
-        database: Tickets,
-        /// R
-        accepted: Tickets,
-    },
-    /// The database is behind what was reported from its region.
-    #[error(
-        "this database is an older copy: {column} of {pool} is {database}, {floor} was reported; bring back the newer \
-         database, or fence it and write the region off"
-    )]
-    BelowFloor {
-        /// The pool.
-        pool: PoolId,
-        /// The column.
-        column: Column,
-        /// The database's value.
-        database: Tickets,
-        /// The floor's.
-        floor: Tickets,
-    },
-    /// A row breaks its own rules.
-    #[error("this database's row of {0} contradicts itself; it was changed by hand or is damaged")]
-    BrokenRow(PoolId),
-    /// A row of a pool that the arbiters do not know.
-    #[error("this database has a row of {0}, which the arbiters do not know; create that concert again first")]
-    UnknownPool(PoolId),
-}
-
-/// Why a region was not written off.
-#[derive(Clone, Debug, Error, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub enum WriteOffRefused {
-    /// No word on how the database was fenced.
-    #[error("say how the region's database was fenced: silence is not fencing")]
-    NotFenced,
-    /// The note is too long to keep for ever.
-    #[error("the note on fencing is too long")]
-    NoteTooLong,
-    /// No sales given for a pool of which the region was granted.
-    #[error("say how many the region sold of {0}, counted after it was fenced")]
-    SalesMissing(PoolId),
-    /// The same pool twice, or one that the region was never granted of.
-    #[error("the sales of {0} are not of this region, or given twice")]
-    SalesUnexpected(PoolId),
-    /// Fewer sold or refunded than was reported.
-    #[error("{column} of {pool}: {floor} were reported, {given} is less")]
-    BelowFloor {
-        /// The pool.
-        pool: PoolId,
-        /// `sold` or `refunded`.
-        column: Column,
-        /// What the operator says.
-        given: Tickets,
-        /// What was reported.
-        floor: Tickets,
-    },
-    /// More refunded than sold.
-    #[error("more refunded than sold of {0}")]
-    MoreRefundedThanSold(PoolId),
-    /// More sold than the region can have had.
-    #[error("{sold} sold of {pool}, but the region had only {had}; count again")]
-    SoldTooMany {
-        /// The pool.
-        pool: PoolId,
-        /// sold − refunded
-        sold: Tickets,
-        /// G − R
-        had: Tickets,
-    },
-}
-
-/// Why a recovery did not begin or end.
-#[derive(Clone, Debug, Error, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub enum RecoveryRefused {
-    /// Not above the one that is.
-    #[error("the incarnation is {0} already; begin one that follows it")]
-    OldIncarnation(Incarnation),
-    /// There is no recovery to finish.
-    #[error("the arbiters are not recovering")]
-    NotRecovering,
-    /// Some regions have not registered.
-    #[error("still waiting for {0:?}")]
-    Waiting(Vec<RegionId>),
-    /// The regions have more than there is.
-    #[error("the regions have {out} of {pool}, which has {total}; raise its total first")]
-    TotalTooSmall {
-        /// The pool.
-        pool: PoolId,
-        /// Σ(G − R)
-        out: Tickets,
-        /// T
-        total: Tickets,
-    },
-}
-
-impl From<RegisterRefused> for Outcome {
-    fn from(refused: RegisterRefused) -> Self {
-        Self::Refused(refused.into())
-    }
-}
-
-impl From<WriteOffRefused> for Outcome {
-    fn from(refused: WriteOffRefused) -> Self {
-        Self::Refused(refused.into())
-    }
-}
-
-impl From<RecoveryRefused> for Outcome {
-    fn from(refused: RecoveryRefused) -> Self {
-        Self::Refused(refused.into())
-    }
-}
-
-impl From<Ignored> for Outcome {
-    fn from(ignored: Ignored) -> Self {
+impl From<CommandIgnored> for CommandOutcome {
+    fn from(ignored: CommandIgnored) -> Self {
         Self::Ignored(ignored)
     }
 }

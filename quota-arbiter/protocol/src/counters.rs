@@ -1,150 +1,41 @@
-//! Tickets and the six counters of a region's row. Every column only ever grows; what is held and what is available is
-//! derived. Nothing here may wrap: a counter that would leave its bounds is an error of the caller and panics.
+//! The six counters of one region's slice of a pool. Each counter only grows; the numbers of held
+//! and of available tickets are derived from them.
 
-use std::{fmt, iter::Sum, ops};
+use std::fmt;
 
-use serde::{Deserialize, Deserializer, Serialize, de};
-use thiserror::Error;
+use serde::{Deserialize, Serialize};
 
-use crate::limits::{REPORTED_TICKETS_MAX, TICKETS_MAX};
+use crate::{limits::REPORTED_TICKETS_MAX, tickets::Tickets};
 
-/// A number of tickets, or a counter of tickets: 0 to 2^53 - 1.
-#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[serde(transparent)]
-pub struct Tickets(u64);
-
-/// A number over the limit.
-#[derive(Clone, Debug, Error, PartialEq, Eq)]
-#[error("{0} tickets: the limit is {TICKETS_MAX}")]
-pub struct TooManyTickets(u64);
-
-impl Tickets {
-    /// None.
-    pub const ZERO: Self = Self(0);
-
-    /// That many.
-    ///
-    /// # Errors
-    /// Over 2^53 - 1.
-    pub const fn new(number: u64) -> Result<Self, TooManyTickets> {
-        if number <= TICKETS_MAX { Ok(Self(number)) } else { Err(TooManyTickets(number)) }
-    }
-
-    /// That many, of a number so small that it cannot be refused.
-    pub const fn from_u32(number: u32) -> Self {
-        Self(number as u64)
-    }
-
-    /// The number.
-    pub const fn get(self) -> u64 {
-        self.0
-    }
-
-    /// The difference, or `None` if it would be negative.
-    #[must_use]
-    pub const fn minus(self, other: Self) -> Option<Self> {
-        match self.0.checked_sub(other.0) {
-            Some(rest) => Some(Self(rest)),
-            None => None,
-        }
-    }
-
-    /// The difference, or zero if it would be negative.
-    #[must_use]
-    pub const fn minus_or_zero(self, other: Self) -> Self {
-        Self(self.0.saturating_sub(other.0))
-    }
-
-    /// Whether there are none.
-    pub const fn is_zero(self) -> bool {
-        self.0 == 0
-    }
-}
-
-impl<'de> Deserialize<'de> for Tickets {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        Self::new(u64::deserialize(deserializer)?).map_err(de::Error::custom)
-    }
-}
-
-impl fmt::Debug for Tickets {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        fmt::Display::fmt(self, f)
-    }
-}
-
-impl fmt::Display for Tickets {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        fmt::Display::fmt(&self.0, f)
-    }
-}
-
-impl ops::Add for Tickets {
-    type Output = Self;
-
-    fn add(self, other: Self) -> Self {
-        let sum = self.0 + other.0;
-        assert!(sum <= TICKETS_MAX, "a counter passed {TICKETS_MAX}");
-        Self(sum)
-    }
-}
-
-impl ops::Sub for Tickets {
-    type Output = Self;
-
-    fn sub(self, other: Self) -> Self {
-        assert!(other.0 <= self.0, "{} tickets taken from {}", other.0, self.0);
-        Self(self.0 - other.0)
-    }
-}
-
-impl ops::AddAssign for Tickets {
-    fn add_assign(&mut self, other: Self) {
-        *self = *self + other;
-    }
-}
-
-impl ops::SubAssign for Tickets {
-    fn sub_assign(&mut self, other: Self) {
-        *self = *self - other;
-    }
-}
-
-impl Sum for Tickets {
-    fn sum<I: Iterator<Item = Self>>(numbers: I) -> Self {
-        numbers.fold(Self::ZERO, ops::Add::add)
-    }
-}
-
-/// The counters of one region's row of one pool. Also the shape of a floor, a seed and a report.
+/// Counters of one region's slice. Reports, floors and seeds have the same form.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Counters {
-    /// Granted to the region, ever.
+pub struct SliceCounters {
+    /// Tickets ever granted to the region.
     pub granted: Tickets,
-    /// Given back by the region, ever.
+    /// Tickets that the region ever gave back to the pool.
     pub returned: Tickets,
-    /// Put on hold, ever.
+    /// Tickets ever put on hold.
     pub held_in: Tickets,
-    /// Of those, holds that ended without a sale.
+    /// Tickets whose hold ended without a sale.
     pub released: Tickets,
-    /// Of those, holds that ended in a sale.
+    /// Tickets whose hold ended with a sale.
     pub sold: Tickets,
-    /// Sales undone, which made the tickets available again.
+    /// Sold tickets that were refunded, and so became available again.
     pub refunded: Tickets,
 }
 
-impl fmt::Debug for Counters {
+impl fmt::Debug for SliceCounters {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { granted, returned, held_in, released, sold, refunded } = self;
         write!(f, "g{granted} ret{returned} in{held_in} rel{released} sold{sold} ref{refunded}")
     }
 }
 
-/// One of the six columns.
+/// Name of a counter, which is also the name of its SQL column.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Column {
+pub enum CounterColumn {
     /// `granted`
     Granted,
     /// `returned`
@@ -159,7 +50,7 @@ pub enum Column {
     Refunded,
 }
 
-impl fmt::Display for Column {
+impl fmt::Display for CounterColumn {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
             Self::Granted => "granted",
@@ -172,8 +63,19 @@ impl fmt::Display for Column {
     }
 }
 
-impl Counters {
-    /// All zero.
+/// A counter that is lower than it was before, or lower than its floor.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct CounterDecrease {
+    /// The counter.
+    pub column: CounterColumn,
+    /// Its earlier value, or its floor.
+    pub before: Tickets,
+    /// Its present value.
+    pub now: Tickets,
+}
+
+impl SliceCounters {
+    /// Counters of a slice of which nothing was granted yet.
     pub const ZERO: Self = Self {
         granted: Tickets::ZERO,
         returned: Tickets::ZERO,
@@ -183,41 +85,49 @@ impl Counters {
         refunded: Tickets::ZERO,
     };
 
-    /// Every column with its name, in the order of the table.
-    pub fn columns(&self) -> [(Column, Tickets); 6] {
+    /// First counters of a region that starts on an empty database after a write-off: of `granted`
+    /// tickets `sold` stay sold, and the others count as returned.
+    pub fn seed(granted: Tickets, sold: Tickets) -> Self {
+        Self { granted, returned: granted - sold, held_in: sold, sold, ..Self::ZERO }
+    }
+
+    /// All counters with their names, in the order of the fields.
+    pub fn columns(&self) -> [(CounterColumn, Tickets); 6] {
         [
-            (Column::Granted, self.granted),
-            (Column::Returned, self.returned),
-            (Column::HeldIn, self.held_in),
-            (Column::Released, self.released),
-            (Column::Sold, self.sold),
-            (Column::Refunded, self.refunded),
+            (CounterColumn::Granted, self.granted),
+            (CounterColumn::Returned, self.returned),
+            (CounterColumn::HeldIn, self.held_in),
+            (CounterColumn::Released, self.released),
+            (CounterColumn::Sold, self.sold),
+            (CounterColumn::Refunded, self.refunded),
         ]
     }
 
-    /// Whether every column may be reckoned with: what comes from outside is asked this before anything else.
-    pub fn in_bounds(&self) -> bool {
+    /// Whether every counter is within [`REPORTED_TICKETS_MAX`]. Counters from a message must pass
+    /// this check before any calculation, since a sum that leaves its range panics.
+    pub fn within_limits(&self) -> bool {
         self.columns().iter().all(|(_, tickets)| tickets.get() <= REPORTED_TICKETS_MAX)
     }
 
-    /// On hold now: neither released nor sold. Zero for a row that breaks I2, which [`crate::invariant::invariant_row`]
-    /// tells apart.
+    /// Tickets on hold now. Zero, instead of negative, if the counters contradict each other:
+    /// [`crate::invariant::invariant_row`] finds such counters.
     pub fn held(&self) -> Tickets {
-        self.held_in.minus_or_zero(self.released + self.sold)
+        self.held_in.saturating_sub(self.released + self.sold)
     }
 
-    /// Sold and not refunded.
+    /// Tickets sold and not refunded.
     pub fn sold_net(&self) -> Tickets {
-        self.sold.minus_or_zero(self.refunded)
+        self.sold.saturating_sub(self.refunded)
     }
 
-    /// Free to be put on hold or given back: `granted - returned - held - sold + refunded`, which is
-    /// `granted - returned - held_in + released + refunded` and so does not depend on `sold`.
+    /// Tickets that can be put on hold or returned: `granted - returned - held - sold + refunded`.
+    /// Since `held = held_in - released - sold`, the result does not depend on `sold`.
     pub fn available(&self) -> Tickets {
-        (self.granted + self.released + self.refunded).minus_or_zero(self.returned + self.held_in)
+        let gained = self.granted + self.released + self.refunded;
+        gained.saturating_sub(self.returned + self.held_in)
     }
 
-    /// The column-wise maximum.
+    /// The higher value of each counter.
     #[must_use]
     pub fn max(&self, other: &Self) -> Self {
         Self {
@@ -230,22 +140,12 @@ impl Counters {
         }
     }
 
-    /// The first column in which this is below `floor`, with both values (own first).
-    pub fn below(&self, floor: &Self) -> Option<(Column, Tickets, Tickets)> {
-        let pairs = self.columns().into_iter().zip(floor.columns());
-        pairs.filter(|(own, floor)| own.1 < floor.1).map(|(own, floor)| (own.0, own.1, floor.1)).next()
-    }
-
-    /// The row with which a written-off region starts again: granted `granted`, of which `sold` remain sold and the
-    /// rest counts as given back.
-    pub fn seed(granted: Tickets, sold: Tickets) -> Self {
-        Self {
-            granted,
-            returned: granted - sold,
-            held_in: sold,
-            released: Tickets::ZERO,
-            sold,
-            refunded: Tickets::ZERO,
-        }
+    /// The first counter that is lower here than in `before`: earlier counters of the same slice,
+    /// or its floor.
+    pub fn first_decrease(&self, before: &Self) -> Option<CounterDecrease> {
+        let pairs = self.columns().into_iter().zip(before.columns());
+        pairs
+            .map(|((column, now), (_, before))| CounterDecrease { column, before, now })
+            .find(|pair| pair.now < pair.before)
     }
 }

@@ -1,46 +1,49 @@
-//! Names, epochs and identities of the protocol. Each is checked in its constructor and when it is read from a message,
-//! so a value that exists is a valid one. Nothing here may allocate: these are the keys of every map.
+//! Names, numbers and database identities that the protocol uses as keys. Constructors and
+//! `Deserialize` make the same checks, so every value is valid. All types are `Copy`.
 
-use std::{fmt, str::FromStr};
+use std::{borrow::Cow, fmt, str::FromStr};
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 use thiserror::Error;
 
 use crate::limits::NAME_SIZE_MAX_BYTES;
 
-/// Why a text is no name or identity.
+/// Why a text is not a valid name, pool or database identity.
 #[derive(Clone, Debug, Error, PartialEq, Eq)]
-pub enum InvalidId {
-    /// Empty, or over the limit.
-    #[error("a name has 1 to {NAME_SIZE_MAX_BYTES} bytes, this one has {0}")]
+pub enum InvalidIdentifier {
+    /// The name is empty or too long.
+    #[error("a name must have 1 to {NAME_SIZE_MAX_BYTES} bytes; this one has {0}")]
     Length(usize),
-    /// A character that a name may not have.
-    #[error("a name has letters, digits, '-', '_' and '.', and starts with a letter or digit: {0:?} does not fit")]
+    /// The name has a character that is not allowed there.
+    #[error(
+        "a name consists of letters, digits, '-', '_' and '.', and starts with a letter or digit; \
+         {0:?} is not allowed"
+    )]
     Character(char),
-    /// Not `concert/tier`.
-    #[error("a pool is written concert/tier")]
+    /// The text is not `concert/tier`.
+    #[error("a pool is written as concert/tier")]
     NotAPool,
-    /// Not `system:timeline:copy`.
-    #[error("an identity is written system:timeline:copy, with a copy of 32 hexadecimal digits")]
+    /// The text is not `system:timeline:copy`.
+    #[error("a database identity is written as system:timeline:copy; copy has 32 hex digits")]
     NotAnIdentity,
 }
 
-/// A short text held inline.
+/// A short ASCII text, stored inline.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
-struct Name {
+struct InlineName {
     length: u8,
     bytes: [u8; NAME_SIZE_MAX_BYTES],
 }
 
-impl Name {
-    fn new(text: &str) -> Result<Self, InvalidId> {
+impl InlineName {
+    fn new(text: &str) -> Result<Self, InvalidIdentifier> {
         if text.is_empty() || text.len() > NAME_SIZE_MAX_BYTES {
-            return Err(InvalidId::Length(text.len()));
+            return Err(InvalidIdentifier::Length(text.len()));
         }
-        for (at, character) in text.chars().enumerate() {
-            let inner = matches!(character, '-' | '_' | '.') && at > 0;
-            if !character.is_ascii_alphanumeric() && !inner {
-                return Err(InvalidId::Character(character));
+        for (index, character) in text.chars().enumerate() {
+            let punctuation = matches!(character, '-' | '_' | '.') && index > 0;
+            if !character.is_ascii_alphanumeric() && !punctuation {
+                return Err(InvalidIdentifier::Character(character));
             }
         }
         let mut bytes = [0; NAME_SIZE_MAX_BYTES];
@@ -53,24 +56,47 @@ impl Name {
     }
 
     fn as_str(&self) -> &str {
-        // Only ASCII gets past `new`.
+        // Cannot fail: `new` accepts only ASCII.
         std::str::from_utf8(self.as_bytes()).unwrap_or_default()
     }
 }
 
-macro_rules! name {
+/// Implements `Debug` and serde with the text form given by `Display` and `FromStr`.
+macro_rules! use_text_form {
+    ($name:ident) => {
+        impl fmt::Debug for $name {
+            fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+                fmt::Display::fmt(self, f)
+            }
+        }
+
+        impl Serialize for $name {
+            fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+                serializer.collect_str(self)
+            }
+        }
+
+        impl<'de> Deserialize<'de> for $name {
+            fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+                <Cow<'_, str>>::deserialize(deserializer)?.parse().map_err(de::Error::custom)
+            }
+        }
+    };
+}
+
+macro_rules! name_type {
     ($(#[$doc:meta])* $name:ident) => {
         $(#[$doc])*
         #[derive(Clone, Copy, PartialEq, Eq, Hash)]
-        pub struct $name(Name);
+        pub struct $name(InlineName);
 
         impl $name {
-            /// The name, if the text is one: see [`InvalidId`].
+            /// Checks a name.
             ///
             /// # Errors
-            /// When it is empty, too long, or has a character that a name may not have.
-            pub fn new(text: &str) -> Result<Self, InvalidId> {
-                Name::new(text).map(Self)
+            /// If the text is empty, too long, or has a character that is not allowed.
+            pub fn new(text: &str) -> Result<Self, InvalidIdentifier> {
+                InlineName::new(text).map(Self)
             }
 
             /// The name as text.
@@ -92,9 +118,9 @@ macro_rules! name {
         }
 
         impl FromStr for $name {
-            type Err = InvalidId;
+            type Err = InvalidIdentifier;
 
-            fn from_str(text: &str) -> Result<Self, InvalidId> {
+            fn from_str(text: &str) -> Result<Self, InvalidIdentifier> {
                 Self::new(text)
             }
         }
@@ -105,48 +131,24 @@ macro_rules! name {
             }
         }
 
-        text_form!($name);
+        use_text_form!($name);
     };
 }
 
-/// Debug and serde by way of `Display` and `FromStr`.
-macro_rules! text_form {
-    ($name:ident) => {
-        impl fmt::Debug for $name {
-            fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-                fmt::Display::fmt(self, f)
-            }
-        }
-
-        impl Serialize for $name {
-            fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-                serializer.collect_str(self)
-            }
-        }
-
-        impl<'de> Deserialize<'de> for $name {
-            fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-                let text = <std::borrow::Cow<'_, str>>::deserialize(deserializer)?;
-                text.parse().map_err(de::Error::custom)
-            }
-        }
-    };
-}
-
-name!(
-    /// A region's name, as its certificate states it.
+name_type!(
+    /// Name of a region, as in its certificate.
     RegionId
 );
-name!(
-    /// A concert's name.
+name_type!(
+    /// Name of a concert.
     ConcertId
 );
-name!(
-    /// A tier's name within its concert.
+name_type!(
+    /// Name of a tier, unique within its concert.
     TierId
 );
 
-/// One tier of one concert: the unit in which quota is counted. Written `concert/tier`.
+/// One tier of one concert: the unit in which tickets are granted. Written as `concert/tier`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct PoolId {
     /// The concert.
@@ -162,72 +164,68 @@ impl fmt::Display for PoolId {
 }
 
 impl FromStr for PoolId {
-    type Err = InvalidId;
+    type Err = InvalidIdentifier;
 
-    fn from_str(text: &str) -> Result<Self, InvalidId> {
-        let (concert, tier) = text.split_once('/').ok_or(InvalidId::NotAPool)?;
+    fn from_str(text: &str) -> Result<Self, InvalidIdentifier> {
+        let (concert, tier) = text.split_once('/').ok_or(InvalidIdentifier::NotAPool)?;
         Ok(Self { concert: concert.parse()?, tier: tier.parse()? })
     }
 }
 
-text_form!(PoolId);
+use_text_form!(PoolId);
 
-/// Which database a region runs on: PostgreSQL's system identifier and timeline, and a random id that is renewed on
-/// every restore or promotion that is performed on purpose. Written `system:timeline:copy`.
+/// Identity of one physical database. A restored copy and a promoted standby have the same rows as
+/// the original, but another identity. Written as `system:timeline:copy`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Identity {
+pub struct DatabaseIdentity {
     /// PostgreSQL's system identifier.
     pub system: u64,
-    /// PostgreSQL's timeline, which a promotion raises.
+    /// PostgreSQL's timeline, which each promotion raises.
     pub timeline: u32,
-    /// Random, renewed by every restore and promotion.
+    /// Random number that an operator's tools renew with every restore and promotion.
     pub copy: u128,
 }
 
-impl fmt::Display for Identity {
+impl fmt::Display for DatabaseIdentity {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}:{}:{:032x}", self.system, self.timeline, self.copy)
     }
 }
 
-impl FromStr for Identity {
-    type Err = InvalidId;
+impl FromStr for DatabaseIdentity {
+    type Err = InvalidIdentifier;
 
-    fn from_str(text: &str) -> Result<Self, InvalidId> {
-        let mut parts = text.split(':');
-        let (Some(system), Some(timeline), Some(copy), None) = (parts.next(), parts.next(), parts.next(), parts.next())
-        else {
-            return Err(InvalidId::NotAnIdentity);
-        };
-        let bad = |_| InvalidId::NotAnIdentity;
-        if copy.len() != 32 {
-            return Err(InvalidId::NotAnIdentity);
+    fn from_str(text: &str) -> Result<Self, InvalidIdentifier> {
+        let invalid = InvalidIdentifier::NotAnIdentity;
+        let parts = text.split(':').collect::<Vec<_>>();
+        let [system, timeline, copy] = parts[..] else { return Err(invalid) };
+        match (system.parse(), timeline.parse(), u128::from_str_radix(copy, 16)) {
+            (Ok(system), Ok(timeline), Ok(copy_number)) if copy.len() == 32 => {
+                Ok(Self { system, timeline, copy: copy_number })
+            }
+            _ => Err(invalid),
         }
-        Ok(Self {
-            system: system.parse().map_err(bad)?,
-            timeline: timeline.parse().map_err(bad)?,
-            copy: u128::from_str_radix(copy, 16).map_err(bad)?,
-        })
     }
 }
 
-text_form!(Identity);
+use_text_form!(DatabaseIdentity);
 
-macro_rules! number {
-    ($(#[$doc:meta])* $name:ident) => {
+macro_rules! number_type {
+    ($(#[$doc:meta])* $name:ident($number:ty)) => {
         $(#[$doc])*
-        #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+        #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+        #[derive(Serialize, Deserialize)]
         #[serde(transparent)]
-        pub struct $name(u64);
+        pub struct $name($number);
 
         impl $name {
-            /// The value with this number.
-            pub const fn new(number: u64) -> Self {
+            /// Wraps a plain number.
+            pub const fn new(number: $number) -> Self {
                 Self(number)
             }
 
-            /// The number.
-            pub const fn get(self) -> u64 {
+            /// The plain number.
+            pub const fn get(self) -> $number {
                 self.0
             }
         }
@@ -240,111 +238,97 @@ macro_rules! number {
     };
 }
 
-number!(
-    /// A region's registration: one database, one epoch. Only ever grows.
-    Epoch
+number_type!(
+    /// Number of a region's registration. Every registration and every write-off raises it.
+    /// Messages of another epoch have no effect.
+    Epoch(u64)
 );
+
 impl Epoch {
-    /// The one after.
+    /// The following epoch.
     #[must_use]
     pub const fn next(self) -> Self {
         Self(self.0 + 1)
     }
+
+    /// The epoch before this one.
+    #[must_use]
+    pub const fn previous(self) -> Self {
+        Self(self.0.saturating_sub(1))
+    }
 }
 
-number!(
-    /// A life of the arbiters' cluster: restoring them from a backup begins a new one. Made with
-    /// [`Incarnation::following`] and not by hand: the upper bits count, and the lower 32 are drawn by chance. An
-    /// operator who counts from a backup, from an arbiter that knows little, or restores the same backup twice, would
-    /// count to the same number again; what was sent in the other life would then be taken for this one's. Incarnations
-    /// that differ are in order, whoever counted wrong: regions follow the higher one and no other.
-    Incarnation
+number_type!(
+    /// Number of the arbiters' life: every restore from a backup begins a new one.
+    ///
+    /// The lower 32 bits are random, the upper bits count. A plain count would repeat if an
+    /// operator restored the same backup twice, and regions would then accept messages of the other
+    /// life. With random bits two incarnations always differ, and regions follow the higher one.
+    /// Create them with [`Incarnation::following`].
+    Incarnation(u64)
 );
 
 impl Incarnation {
-    const CHANCE_BITS: u32 = 32;
+    const RANDOM_BITS: u32 = 32;
 
-    /// How many came before it, as far as whoever began it knew.
+    /// How many incarnations came before, as far as their operator knew.
     pub const fn count(self) -> u64 {
-        self.0 >> Self::CHANCE_BITS
+        self.0 >> Self::RANDOM_BITS
     }
 
-    /// An incarnation above this one, and unlike any other: `chance` is drawn anew for each.
+    /// A new incarnation, higher than this one. Pass a new random number each time.
     #[must_use]
-    pub fn following(self, chance: u32) -> Self {
-        let chance = if mutated!(IncarnationWithoutChance) { 0 } else { chance };
-        Self((self.count() + 1) << Self::CHANCE_BITS | u64::from(chance))
+    pub fn following(self, random: u32) -> Self {
+        let random = if mutated!(RepeatsIncarnation) { 0 } else { random };
+        Self((self.count() + 1) << Self::RANDOM_BITS | u64::from(random))
     }
 }
 
-/// One order of one person in a region: what is held, sold, released and refunded as a whole.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-#[serde(transparent)]
-pub struct OrderId(u128);
-
-impl OrderId {
-    /// The order with this number (a UUID's, say).
-    pub const fn new(number: u128) -> Self {
-        Self(number)
-    }
-
-    /// The number.
-    pub const fn get(self) -> u128 {
-        self.0
-    }
-}
+number_type!(
+    /// Number of one buyer's order in a region, for instance a UUID. The tickets of an order are
+    /// held, released, sold and refunded together.
+    OrderId(u128)
+);
 
 #[cfg(test)]
 mod tests {
-    use expect_test::{Expect, expect};
     use proptest::prelude::*;
 
     use super::*;
 
-    fn check(text: &str, expected: Expect) {
-        let shown = match text.parse::<PoolId>() {
+    #[test]
+    fn pools_are_written_as_concert_slash_tier() {
+        let parse = |text: &str| match text.parse::<PoolId>() {
             Ok(pool) => format!("{} of {}", pool.tier, pool.concert),
             Err(error) => error.to_string(),
         };
-        expected.assert_eq(&shown);
+        assert_eq!(parse("demo/A"), "A of demo");
+        assert_eq!(parse("demo"), "a pool is written as concert/tier");
+        assert_eq!(parse("/A"), "a name must have 1 to 40 bytes; this one has 0");
+        assert!(parse("demo/A/B").ends_with("'/' is not allowed"));
+        assert!(parse("-x/A").ends_with("'-' is not allowed"));
     }
 
     #[test]
-    fn pools_are_written_concert_slash_tier() {
-        check("demo/A", expect!["A of demo"]);
-        check("demo", expect!["a pool is written concert/tier"]);
-        check("/A", expect!["a name has 1 to 40 bytes, this one has 0"]);
-        check(
-            "demo/A/B",
-            expect![
-                "a name has letters, digits, '-', '_' and '.', and starts with a letter or digit: '/' does not fit"
-            ],
-        );
-        check(
-            "-x/A",
-            expect![
-                "a name has letters, digits, '-', '_' and '.', and starts with a letter or digit: '-' does not fit"
-            ],
-        );
-    }
-
-    #[test]
-    fn a_bad_name_is_refused_when_it_is_read() {
+    fn invalid_identifiers_are_rejected_when_a_message_is_read() {
         assert!(serde_json::from_str::<RegionId>("\"east\"").is_ok());
         assert!(serde_json::from_str::<RegionId>("\"ea st\"").is_err());
         assert!(serde_json::from_str::<RegionId>("\"\"").is_err());
-        assert!(serde_json::from_str::<Identity>("\"1:2:3\"").is_err());
+        assert!(serde_json::from_str::<DatabaseIdentity>("\"1:2:3\"").is_err());
     }
 
     proptest! {
         #[test]
-        fn identities_survive_being_written(system: u64, timeline: u32, copy: u128) {
-            let identity = Identity { system, timeline, copy };
-            prop_assert_eq!(identity.to_string().parse::<Identity>(), Ok(identity));
+        fn identities_are_read_as_they_were_written(system: u64, timeline: u32, copy: u128) {
+            let identity = DatabaseIdentity { system, timeline, copy };
+            prop_assert_eq!(identity.to_string().parse::<DatabaseIdentity>(), Ok(identity));
         }
 
         #[test]
-        fn names_sort_as_their_text(a in "[a-zA-Z0-9][a-zA-Z0-9._-]{0,8}", b in "[a-zA-Z0-9][a-zA-Z0-9._-]{0,8}") {
+        fn names_sort_like_their_text(
+            a in "[a-zA-Z0-9][a-zA-Z0-9._-]{0,8}",
+            b in "[a-zA-Z0-9][a-zA-Z0-9._-]{0,8}",
+        ) {
             let (left, right) = (RegionId::new(&a).unwrap(), RegionId::new(&b).unwrap());
             prop_assert_eq!(left.cmp(&right), a.cmp(&b));
         }

@@ -1,202 +1,211 @@
-//! What must always hold, each rule a function of its own, so that the model, the simulation and the check of the real
-//! books judge by the same words. A function here only looks; it never repairs.
+//! The protocol's invariants, one function each. The model, the simulation and `ops verify` use the
+//! same functions. They only read.
 
 use thiserror::Error;
 
 use crate::{
-    counters::{Column, Counters, Tickets},
-    holder::Holder,
+    counters::{CounterColumn, CounterDecrease, SliceCounters},
+    holder::{Holder, OrderState},
     issuer::{Issuer, Pool, Slice},
+    tickets::Tickets,
 };
 
 /// A broken invariant, with the numbers that show it.
 #[derive(Clone, Debug, Error, PartialEq, Eq)]
-pub enum Broken {
-    /// I1
-    #[error("conservation: pool {pool} + outstanding {outstanding} is not the total {total}")]
+pub enum BrokenInvariant {
+    /// I1: unallocated tickets and slices do not add up to the total.
+    #[error("conservation: {unallocated} unallocated + {outstanding} in regions is not {total}")]
     Conservation {
-        /// P
-        pool: Tickets,
-        /// Σ(G − R)
+        /// Tickets that no region holds.
+        unallocated: Tickets,
+        /// Tickets granted to regions and not returned.
         outstanding: Tickets,
-        /// T
+        /// Tickets in the pool.
         total: Tickets,
     },
-    /// I1, in one region: more accepted as returned than was ever granted.
-    #[error("conservation: {accepted} accepted back of {granted} granted")]
+    /// I1, in one region: more tickets were accepted as returned than were granted.
+    #[error("conservation: {accepted} returned tickets accepted of {granted} granted")]
     AcceptedOverGranted {
-        /// R
+        /// Returned tickets that the issuer accepted.
         accepted: Tickets,
-        /// G
+        /// Tickets granted to the region.
         granted: Tickets,
     },
-    /// I2
+    /// I2: the counters of a slice contradict each other.
     #[error("row: {rule} does not hold in {counters:?}")]
     Row {
-        /// Which of the three.
+        /// The broken rule.
         rule: &'static str,
-        /// The row.
-        counters: Counters,
+        /// The counters.
+        counters: SliceCounters,
     },
-    /// I3
+    /// I3: issuer and holder contradict each other.
     #[error("agreement: {rule} does not hold: issuer {issuer}, holder {holder}")]
     Agreement {
-        /// Which of the two.
+        /// The broken rule.
         rule: &'static str,
         /// The issuer's number.
         issuer: Tickets,
         /// The holder's number.
         holder: Tickets,
     },
-    /// I4
+    /// I4: a counter went down.
     #[error("growth: {column} went from {before} to {after}")]
     Growth {
-        /// The column.
-        column: Column,
-        /// Its value before, or the floor's.
+        /// The counter.
+        column: CounterColumn,
+        /// Its earlier value, or its floor.
         before: Tickets,
-        /// Its value after.
+        /// Its present value.
         after: Tickets,
     },
-    /// The orders of a region do not add up to its row.
-    #[error("books: {column} says {row}, the orders say {orders}")]
-    Books {
-        /// The column.
+    /// The orders of a region do not add up to the counters of its slice.
+    #[error("orders: {column} is {row}, but the orders add up to {orders}")]
+    Orders {
+        /// The number that differs.
         column: &'static str,
-        /// What the row says.
+        /// Its value by the counters.
         row: Tickets,
-        /// What the orders add up to.
+        /// Its value by the orders.
         orders: Tickets,
     },
-    /// More promised than there are.
-    #[error("oversell: {promised} held or sold of {total}")]
+    /// More tickets are held or sold than there are.
+    #[error("oversell: {promised} tickets held or sold of {total}")]
     Oversell {
-        /// Σ(held + sold − refunded), or the sales that really happened.
+        /// Tickets held, or sold and not refunded.
         promised: Tickets,
-        /// T
+        /// Tickets in the pool.
         total: Tickets,
     },
-    /// Tickets that nobody can sell.
-    #[error("stranded: pool, slices, holds and sales add up to {found} of {total}")]
+    /// Some tickets can no longer be sold by anybody.
+    #[error("stranded: pool, slices, holds and sales add up to {found} tickets of {total}")]
     Stranded {
-        /// What could be found at rest.
+        /// Tickets that were found.
         found: Tickets,
-        /// T
+        /// Tickets in the pool.
         total: Tickets,
     },
 }
 
-/// I1: what the issuer has and what is out add up to the total, pool by pool. Says nothing while the arbiters are
-/// recovering from a backup, when the pool's number is not yet known.
+/// I1: the unallocated tickets and the tickets in the regions add up to the pool's total. During a
+/// recovery the number of unallocated tickets is unknown, so only the regions are checked.
 ///
 /// # Errors
-/// When it is broken.
-pub fn invariant_conservation(issuer: &Issuer, pool: &Pool) -> Result<(), Broken> {
+/// If the invariant is broken.
+pub fn invariant_conservation(issuer: &Issuer, pool: &Pool) -> Result<(), BrokenInvariant> {
     let mut outstanding = Tickets::ZERO;
-    for slice in pool.slices.values() {
-        let Some(out) = slice.granted.minus(slice.accepted) else {
-            return Err(Broken::AcceptedOverGranted { accepted: slice.accepted, granted: slice.granted });
-        };
-        outstanding += out;
+    for Slice { granted, accepted, .. } in pool.slices.values().copied() {
+        let over_granted = BrokenInvariant::AcceptedOverGranted { accepted, granted };
+        outstanding += granted.checked_sub(accepted).ok_or(over_granted)?;
     }
-    if issuer.recovering().is_none() && pool.pool + outstanding != pool.total {
-        return Err(Broken::Conservation { pool: pool.pool, outstanding, total: pool.total });
-    }
-    Ok(())
-}
-
-/// I2: `available ≥ 0`, `held ≥ 0`, `refunded ≤ sold` in one row.
-///
-/// # Errors
-/// When it is broken.
-pub fn invariant_row(row: &Counters) -> Result<(), Broken> {
-    let broken = |rule| Err(Broken::Row { rule, counters: *row });
-    if row.returned + row.held_in > row.granted + row.released + row.refunded {
-        return broken("available ≥ 0");
-    }
-    if row.released + row.sold > row.held_in {
-        return broken("held ≥ 0");
-    }
-    if row.refunded > row.sold {
-        return broken("refunded ≤ sold");
+    let Pool { total, unallocated, .. } = *pool;
+    if issuer.recovering().is_none() && unallocated + outstanding != total {
+        return Err(BrokenInvariant::Conservation { unallocated, outstanding, total });
     }
     Ok(())
 }
 
-/// I3: a region has no more than it was granted, and no more was accepted back than it gave: for every region that is
-/// not written off, and the database that is registered for it.
+/// I2: the counters of one slice do not contradict each other.
 ///
 /// # Errors
-/// When it is broken.
-pub fn invariant_agreement(slice: &Slice, row: &Counters) -> Result<(), Broken> {
-    if row.granted > slice.granted {
-        return Err(Broken::Agreement { rule: "g ≤ G", issuer: slice.granted, holder: row.granted });
-    }
-    if slice.accepted > row.returned {
-        return Err(Broken::Agreement { rule: "R ≤ ret", issuer: slice.accepted, holder: row.returned });
+/// If the invariant is broken.
+pub fn invariant_row(counters: &SliceCounters) -> Result<(), BrokenInvariant> {
+    let SliceCounters { granted, returned, held_in, released, sold, refunded } = *counters;
+    for (holds, rule) in [
+        (returned + held_in <= granted + released + refunded, "available ≥ 0"),
+        (released + sold <= held_in, "held ≥ 0"),
+        (refunded <= sold, "refunded ≤ sold"),
+    ] {
+        if !holds {
+            return Err(BrokenInvariant::Row { rule, counters: *counters });
+        }
     }
     Ok(())
 }
 
-/// I4: no column ever goes down. `before` is an earlier row of the same database, or its region's floor.
+/// I3: a region's registered database has at most the tickets that the issuer granted, and has
+/// returned at least those that the issuer accepted. Not for regions that are written off.
 ///
 /// # Errors
-/// When it is broken.
-pub fn invariant_growth(before: &Counters, after: &Counters) -> Result<(), Broken> {
-    match after.below(before) {
-        Some((column, after, before)) => Err(Broken::Growth { column, before, after }),
+/// If the invariant is broken.
+pub fn invariant_agreement(slice: &Slice, counters: &SliceCounters) -> Result<(), BrokenInvariant> {
+    let broken = |rule, issuer, holder| Err(BrokenInvariant::Agreement { rule, issuer, holder });
+    if counters.granted > slice.granted {
+        return broken("holder.granted ≤ issuer.granted", slice.granted, counters.granted);
+    }
+    if slice.accepted > counters.returned {
+        return broken("issuer.accepted ≤ holder.returned", slice.accepted, counters.returned);
+    }
+    Ok(())
+}
+
+/// I4: no counter goes down. `before` are earlier counters of the same database, or the floor.
+///
+/// # Errors
+/// If the invariant is broken.
+pub fn invariant_growth(
+    before: &SliceCounters,
+    after: &SliceCounters,
+) -> Result<(), BrokenInvariant> {
+    match after.first_decrease(before) {
+        Some(CounterDecrease { column, before, now: after }) => {
+            Err(BrokenInvariant::Growth { column, before, after })
+        }
         None => Ok(()),
     }
 }
 
-/// The books of one region: each row is what its orders (and its seed) add up to.
+/// The orders of a region, and the sales that its slices were seeded with, add up to its counters.
 ///
 /// # Errors
-/// When it is broken.
-pub fn invariant_books(holder: &Holder) -> Result<(), Broken> {
+/// If the invariant is broken.
+pub fn invariant_orders(holder: &Holder) -> Result<(), BrokenInvariant> {
     for (pool, row) in holder.rows() {
-        let (mut held, mut sold, mut refunded) = (Tickets::ZERO, row.seeded, Tickets::ZERO);
-        for order in holder.orders().values().filter(|order| order.pool == *pool) {
-            use crate::holder::OrderState::{Held, Refunded, Released, Sold};
-            match order.state {
-                Held => held += order.tickets,
-                Released => {}
-                Sold => sold += order.tickets,
-                Refunded => {
-                    sold += order.tickets;
-                    refunded += order.tickets;
-                }
-            }
-        }
+        let sum = |state| {
+            let orders = holder.orders().values();
+            let orders = orders.filter(|order| order.pool == *pool && order.state == state);
+            orders.map(|order| order.tickets).sum::<Tickets>()
+        };
+        let refunded = sum(OrderState::Refunded);
         let counters = &row.counters;
-        let pairs =
-            [("held", counters.held(), held), ("sold", counters.sold, sold), ("refunded", counters.refunded, refunded)];
-        for (column, row, orders) in pairs {
+        for (column, row, orders) in [
+            ("held", counters.held(), sum(OrderState::Held)),
+            ("sold", counters.sold, row.seeded + sum(OrderState::Sold) + refunded),
+            ("refunded", counters.refunded, refunded),
+        ] {
             if row != orders {
-                return Err(Broken::Books { column, row, orders });
+                return Err(BrokenInvariant::Orders { column, row, orders });
             }
         }
     }
     Ok(())
 }
 
-/// No oversell: what is promised to people everywhere (held and sold, less refunds) is within the total.
+/// No oversell: at most as many tickets are held, or sold and not refunded, as the pool has.
 ///
 /// # Errors
-/// When it is broken.
-pub fn invariant_no_oversell(promised: Tickets, total: Tickets) -> Result<(), Broken> {
-    if promised > total { Err(Broken::Oversell { promised, total }) } else { Ok(()) }
+/// If the invariant is broken.
+pub fn invariant_no_oversell(promised: Tickets, total: Tickets) -> Result<(), BrokenInvariant> {
+    if promised > total {
+        return Err(BrokenInvariant::Oversell { promised, total });
+    }
+    Ok(())
 }
 
-/// Nothing is stranded: at rest, `T = P + Σ(available + held + sold − refunded)`.
+/// Nothing is stranded: once all messages have arrived, every ticket is unallocated, available in a
+/// region, on hold or sold.
 ///
 /// # Errors
-/// When it is broken.
+/// If the invariant is broken.
 pub fn invariant_nothing_stranded(
-    pool: Tickets,
-    rows: impl Iterator<Item = Counters>,
+    unallocated: Tickets,
+    slices: impl Iterator<Item = SliceCounters>,
     total: Tickets,
-) -> Result<(), Broken> {
-    let found = pool + rows.map(|row| row.available() + row.held() + row.sold_net()).sum::<Tickets>();
-    if found == total { Ok(()) } else { Err(Broken::Stranded { found, total }) }
+) -> Result<(), BrokenInvariant> {
+    let in_regions = slices.map(|row| row.available() + row.held() + row.sold_net());
+    let found = unallocated + in_regions.sum();
+    if found != total {
+        return Err(BrokenInvariant::Stranded { found, total });
+    }
+    Ok(())
 }

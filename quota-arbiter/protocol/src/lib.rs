@@ -1,17 +1,16 @@
-//! The quota protocol: how unsold tickets move between regions without one of them being sold twice.
+//! The quota protocol: moves unsold tickets between regions without selling one of them twice.
 //!
-//! One *pool* is one tier of one concert. The [`issuer`] (the arbiter's replicated state) owns what nobody holds, a
-//! [`holder`] (one region's database) owns what it was granted, and only cumulative counters travel between them, so a
-//! message may be lost, doubled, delayed or reordered. [`invariant`] says what must always hold; [`policy`] decides
-//! which moves are worth making.
+//! A *pool* is one tier of one concert. The [`issuer`] (replicated by the arbiters) owns the
+//! tickets that no region holds. A [`holder`] (one region's database) owns the tickets that it was
+//! granted. Messages carry cumulative counters only, so they may be lost, duplicated, delayed or
+//! reordered. [`invariant`] lists what must always hold; [`policy`] decides which tickets to move.
 //!
-//! This crate is pure: no clock, no randomness, no I/O, no runtime. Times, identities and epochs come in as arguments,
-//! and what has to happen outside comes back as values of closed enums.
+//! The crate is pure: no clock, no randomness, no I/O. Times, random numbers and database
+//! identities are arguments. `PROTOCOL.md` explains the rules and their reasons.
 
 #[macro_use]
 mod mutant;
 
-pub mod autonomy;
 pub mod command;
 #[cfg(any(test, feature = "conformance"))]
 pub mod conformance;
@@ -24,15 +23,18 @@ pub mod limits;
 pub mod message;
 pub mod policy;
 pub mod sold_out;
+pub mod tickets;
 pub mod wire;
 
 #[cfg(test)]
 mod model;
 
-pub use command::{Command, Outcome};
-pub use counters::{Counters, Tickets};
-pub use holder::{Action, Done, Holder, Refused};
-pub use ids::{ConcertId, Epoch, Identity, Incarnation, OrderId, PoolId, RegionId, TierId};
+pub use command::{CommandOutcome, QuotaCommand};
+pub use counters::SliceCounters;
+pub use holder::{ActionEffect, ActionRefused, Holder, HolderAction};
+pub use ids::{ConcertId, DatabaseIdentity, Epoch, Incarnation, OrderId, PoolId, RegionId, TierId};
 pub use issuer::Issuer;
-pub use message::{Answer, ArbitersBehind, Register, Registered, Report};
-pub use policy::plan;
+pub use message::{
+    ArbitersBehind, DatabaseRegistration, GrantUpdate, RegionReport, RegistrationAccepted,
+};
+pub use tickets::Tickets;

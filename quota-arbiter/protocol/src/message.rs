@@ -1,5 +1,6 @@
-//! What regions and arbiters tell each other. Cumulative counters only, never differences: any of these may be lost,
-//! doubled, delayed or reordered, and can simply be sent again. The form on the wire is in [`crate::wire`].
+//! Messages between regions and arbiters. They carry cumulative counters, never differences, so
+//! each may be lost, duplicated, delayed or reordered, and is simply sent again. [`crate::wire`]
+//! adds the protocol version and checks what arrives.
 
 use std::collections::BTreeMap;
 
@@ -7,147 +8,155 @@ use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
 use crate::{
-    counters::{Counters, Tickets},
-    ids::{Epoch, Identity, Incarnation, PoolId, RegionId},
+    counters::SliceCounters,
+    ids::{DatabaseIdentity, Epoch, Incarnation, PoolId, RegionId},
+    tickets::Tickets,
 };
 
-/// Arbiter to region, for ever: what was granted, and below what no row may be.
+/// Region to arbiters, with every heartbeat: the region's counters and its demand.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Answer {
-    /// The arbiters' incarnation.
-    pub incarnation: Incarnation,
-    /// The region's epoch.
-    pub epoch: Epoch,
-    /// The region's pools.
-    pub slices: Vec<AnswerSlice>,
-}
-
-/// One pool of an [`Answer`].
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct AnswerSlice {
-    /// The pool.
-    pub pool: PoolId,
-    /// G: granted, ever.
-    pub granted: Tickets,
-    /// The furthest that was reported under this epoch.
-    pub floor: Counters,
-    /// The arbiter would like the region to have returned this many, ever. Only a request: the region returns what it
-    /// can spare. Zero asks for nothing.
-    pub return_up_to: Tickets,
-}
-
-/// Region to arbiter, with every heartbeat.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Report {
+pub struct RegionReport {
     /// The region.
     pub region: RegionId,
-    /// The incarnation that registered it.
+    /// Incarnation of the arbiters that registered the region's database.
     pub incarnation: Incarnation,
-    /// Its epoch.
+    /// Epoch of that registration.
     pub epoch: Epoch,
-    /// Its rows, and what its queues want.
+    /// The region's slices.
     pub pools: Vec<PoolReport>,
 }
 
-/// One pool of a [`Report`].
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+/// One slice in a [`RegionReport`].
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
 pub struct PoolReport {
     /// The pool.
     pub pool: PoolId,
-    /// All columns of its row.
-    pub counters: Counters,
-    /// What waits for it.
-    pub demand: Demand,
+    /// Counters of the slice, as they are stored.
+    pub counters: SliceCounters,
+    /// Demand of the region's queue.
+    pub demand: QueueDemand,
 }
 
-/// What people in a region want of one pool.
+/// Tickets of one pool that buyers in a region ask for.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Demand {
-    /// Tickets that the queue asks for.
+pub struct QueueDemand {
+    /// Tickets that the whole queue asks for.
     pub queued: Tickets,
-    /// The quantities that the first requests ask for, in order, at most [`crate::limits::HEAD_QUANTITIES_MAX`]. If the
-    /// smallest quantity of the whole queue is not among them, it takes the last place: near the end, a single ticket
-    /// has to find the one person who wants a single ticket.
+    /// Quantities of the first requests, in order; at most [`crate::limits::HEAD_QUANTITIES_MAX`].
+    /// If the smallest quantity in the queue is not among them, it replaces the last one: the last
+    /// single ticket of a pool has to find the one buyer who wants a single ticket.
     pub head_quantities: Vec<Tickets>,
-    /// For how long the first of them has waited. Only compared with other regions', whose clocks need not agree with this
-    /// one's; but a region's Redis and PostgreSQL should, since the one stamps arrivals and the other says what time it is.
+    /// How long the first request has waited. The policy compares these times between regions, so
+    /// the clocks of two regions need not agree. The clocks of a region's Redis, which stamps
+    /// arrivals, and of its PostgreSQL should.
     #[serde(default)]
     pub waited_ms: u64,
-    /// Tickets asked for per minute, lately.
+    /// Tickets requested per minute, as measured lately.
     pub rate_per_min: Tickets,
 }
 
-/// What a region learns before it registers: read from the arbiters, linearizably.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct RegionView {
+/// Arbiters to region: everything granted to the region so far.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct GrantUpdate {
     /// The arbiters' incarnation.
     pub incarnation: Incarnation,
     /// The region's epoch.
     pub epoch: Epoch,
-    /// The database registered for it.
-    pub identity: Option<Identity>,
+    /// The region's slices.
+    pub slices: Vec<SliceGrant>,
 }
 
-/// Arbiters that say less than a region knows: restored from a backup under an incarnation that is not above every
-/// earlier one, or an answer that was under way for long. The region takes nothing from them and goes on as it is.
+/// One slice in a [`GrantUpdate`].
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct SliceGrant {
+    /// The pool.
+    pub pool: PoolId,
+    /// Tickets ever granted to the region.
+    pub granted: Tickets,
+    /// Highest counters ever reported. A database with lower ones is an older copy and halts.
+    pub floor: SliceCounters,
+    /// Total that the region should have returned by now. Only a request: the region returns only
+    /// tickets that it can spare.
+    pub return_up_to: Tickets,
+}
+
+/// Registration that the arbiters have on record for a region. A region reads it linearizably
+/// before it registers.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub struct CurrentRegistration {
+    /// The arbiters' incarnation.
+    pub incarnation: Incarnation,
+    /// The region's epoch.
+    pub epoch: Epoch,
+    /// The registered database, if there is one.
+    pub identity: Option<DatabaseIdentity>,
+}
+
+/// Region to arbiters: a new database asks to become the region's database.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct DatabaseRegistration {
+    /// The region.
+    pub region: RegionId,
+    /// The database.
+    pub identity: DatabaseIdentity,
+    /// Latest incarnation that the database has stored, even if the arbiters just reported an
+    /// earlier one: a database never registers with outdated arbiters.
+    pub incarnation: Incarnation,
+    /// The region's epoch, as just read from the arbiters.
+    pub epoch_as_read: Epoch,
+    /// State of the database; `None` if it is empty.
+    pub database: Option<DatabaseState>,
+}
+
+/// State of a database that was registered before.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct DatabaseState {
+    /// Epoch of the last registration that it stored.
+    pub epoch: Epoch,
+    /// Counters of its slices.
+    pub rows: BTreeMap<PoolId, SliceCounters>,
+}
+
+/// Arbiters to region: the database is registered.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct RegistrationAccepted {
+    /// The arbiters' incarnation.
+    pub incarnation: Incarnation,
+    /// The region's new epoch. The database must store it before it sells anything.
+    pub epoch: Epoch,
+    /// The registered database. Any other database ignores the message.
+    pub identity: DatabaseIdentity,
+    /// First counters for a database that starts empty after a write-off. They never replace
+    /// existing counters.
+    pub seeds: BTreeMap<PoolId, SliceCounters>,
+}
+
+/// The arbiters are of an earlier incarnation than a region already knows: they were restored from
+/// a backup by an operator who did not know the latest incarnation, or the message is very old. The
+/// region ignores such arbiters and goes on selling its slices.
 #[derive(Clone, Copy, Debug, Error, PartialEq, Eq)]
 #[error(
-    "the arbiters are of incarnation {arbiters}, and this region has heard of {known}, which is later: they were \
-     restored from a backup by somebody who did not know of it. Begin their recovery again, above {known}; until then \
-     this region keeps what it has and takes nothing from them"
+    "the arbiters are of incarnation {arbiters}, but this region knows the later incarnation \
+     {known}: the arbiters were restored from a backup without knowledge of it. Begin their \
+     recovery again, above incarnation {known}. Until then this region ignores them and sells \
+     what it has"
 )]
 pub struct ArbitersBehind {
-    /// What the region has heard of.
+    /// Latest incarnation that the region knows.
     pub known: Incarnation,
-    /// What the arbiters are of.
+    /// The arbiters' incarnation.
     pub arbiters: Incarnation,
 }
 
 impl ArbitersBehind {
-    /// Whether arbiters of an incarnation are behind what a region knows.
-    pub fn judge(known: Incarnation, arbiters: Incarnation) -> Option<Self> {
+    /// Compares the latest incarnation that a region knows with the arbiters' own.
+    pub fn check(known: Incarnation, arbiters: Incarnation) -> Option<Self> {
         (known > arbiters).then_some(Self { known, arbiters })
     }
-}
-
-/// A database that is new to the arbiter asks to speak for its region.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct Register {
-    /// The region.
-    pub region: RegionId,
-    /// The database.
-    pub identity: Identity,
-    /// The latest incarnation that the database knows of, and not merely what was read: whoever knows of a later one
-    /// registers with no earlier one.
-    pub incarnation: Incarnation,
-    /// The region's epoch as read.
-    pub epoch_as_read: Epoch,
-    /// What the database has, or nothing if it is empty.
-    pub database: Option<DatabaseState>,
-}
-
-/// What a database that is not empty says of itself.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct DatabaseState {
-    /// The epoch that it stored last.
-    pub epoch: Epoch,
-    /// Its rows.
-    pub rows: BTreeMap<PoolId, Counters>,
-}
-
-/// Arbiter to region: this database speaks for its region from now on.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct Registered {
-    /// The arbiters' incarnation.
-    pub incarnation: Incarnation,
-    /// The new epoch, to be stored before anything is spent.
-    pub epoch: Epoch,
-    /// The one database that this is for.
-    pub identity: Identity,
-    /// Rows for an empty database to start from, after a write-off; never written over a row.
-    pub seeds: BTreeMap<PoolId, Counters>,
 }

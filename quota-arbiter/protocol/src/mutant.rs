@@ -1,13 +1,13 @@
-//! Deliberate defects, for the tests alone: each one switches a single rule of the protocol off, in the very code that
-//! enforces it, and a named test shows that the model notices. Outside `cfg(test)` nothing of this exists and
+//! Deliberate defects for tests. Each [`Mutant`] disables one rule in the code that enforces it,
+//! and `model::tests` shows that the exhaustive model then finds a violation. In product builds
 //! `mutated!` is the constant `false`.
 
-/// Whether the given defect is switched on in this thread.
+/// Whether the given defect is enabled in this thread.
 macro_rules! mutated {
     ($mutant:ident) => {{
         #[cfg(test)]
         {
-            $crate::mutant::active($crate::mutant::Mutant::$mutant)
+            $crate::mutant::is_enabled($crate::mutant::Mutant::$mutant)
         }
         #[cfg(not(test))]
         {
@@ -17,53 +17,53 @@ macro_rules! mutated {
 }
 
 #[cfg(test)]
-pub(crate) use switch::{Mutant, active, with};
+pub(crate) use switch::{Mutant, is_enabled, with_mutant};
 
 #[cfg(test)]
 mod switch {
     use std::cell::Cell;
 
-    /// The rule that is switched off.
+    /// A defect, named after what the protocol then does wrong.
     #[derive(Clone, Copy, Debug, PartialEq, Eq)]
     pub(crate) enum Mutant {
-        GrantsAsDifferences,
-        ReturnsAsDifferences,
-        ReturningHeldTickets,
-        ReturnSentBeforeItsDebit,
-        SeizingASilentSlice,
-        GrantToAWrittenOffRegion,
-        AcceptReturnWithoutEpoch,
-        SpendingBeforeTheEpochIsHeard,
-        RegisterWithoutRowUnchecked,
-        RegisterWithoutReturnedCheck,
-        RegisterWithoutEpochAsRead,
-        ReportsOverwriteTheFloor,
-        SoldGrossOfRefunds,
-        RefundTwice,
-        SeedWithoutAName,
-        WriteOffWithoutAFence,
-        IncarnationWithoutChance,
-        FollowingArbitersThatKnowLess,
+        AddsGrantInsteadOfRaising,
+        AddsReturnInsteadOfRaising,
+        ReturnsHeldTickets,
+        ReportsReturnBeforeDebit,
+        SeizesSliceOfSilentRegion,
+        GrantsToWrittenOffRegion,
+        AcceptsReturnOfOtherEpoch,
+        SpendsBeforeRegistration,
+        RegistersEmptyDatabaseAfterGrant,
+        RegistersDatabaseThatForgotReturn,
+        RegistersWithOutdatedEpoch,
+        LowersFloor,
+        IgnoresRefundsInWriteOff,
+        RefundsOrderTwice,
+        AdoptsSeedOfOtherDatabase,
+        WritesOffWithoutFencing,
+        RepeatsIncarnation,
+        FollowsOutdatedArbiters,
     }
 
     thread_local! {
-        static ACTIVE: Cell<Option<Mutant>> = const { Cell::new(None) };
+        static ENABLED: Cell<Option<Mutant>> = const { Cell::new(None) };
     }
 
-    pub(crate) fn active(mutant: Mutant) -> bool {
-        ACTIVE.with(|active| active.get() == Some(mutant))
+    pub(crate) fn is_enabled(mutant: Mutant) -> bool {
+        ENABLED.get() == Some(mutant)
     }
 
-    /// Runs `body` with the defect switched on, and switches it off again, also when `body` panics.
-    pub(crate) fn with<T>(mutant: Mutant, body: impl FnOnce() -> T) -> T {
-        struct Off;
-        impl Drop for Off {
+    /// Runs `body` with the defect enabled. Disables it afterwards, even if `body` panics.
+    pub(crate) fn with_mutant<T>(mutant: Mutant, body: impl FnOnce() -> T) -> T {
+        struct DisableOnDrop;
+        impl Drop for DisableOnDrop {
             fn drop(&mut self) {
-                ACTIVE.with(|active| active.set(None));
+                ENABLED.set(None);
             }
         }
-        ACTIVE.with(|active| active.set(Some(mutant)));
-        let _off = Off;
+        ENABLED.set(Some(mutant));
+        let _guard = DisableOnDrop;
         body()
     }
 }

@@ -1,67 +1,77 @@
-//! When it may be said that a pool is sold out: never a moment too early, since nobody comes back after hearing it.
+//! Decides when a pool is sold out. Buyers who are told so do not come back, so the decision must
+//! never come too early.
 
 use crate::{
-    counters::Tickets,
     ids::PoolId,
-    issuer::{Issuer, RegionState},
+    issuer::{Issuer, RegionState, Slice},
+    tickets::Tickets,
 };
 
-/// What can be said of a pool's stock.
+/// Whether buyers may still get tickets of a pool.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Stock {
-    /// Some may still come: unallocated, in a slice, on hold, or in a region that is silent.
-    MayCome {
-        /// At most so many, by what was reported: `P + Σ(G − R − sold + refunded)`.
+pub enum PoolAvailability {
+    /// Some tickets may still be sold: they are unallocated, in a slice, on hold, or in a region
+    /// that is silent.
+    MayBecomeAvailable {
+        /// Upper limit of the tickets that are not sold yet, by the latest reports.
         at_most: Tickets,
     },
-    /// Never again, except for refunds.
+    /// No tickets are left, except for refunds.
     SoldOut,
 }
 
-/// Judges by the floors. Within one epoch a database's rows only grow, so the floor *is* its latest row that was heard,
-/// and `g = G` says that it was made after the last grant. `None` for an unknown pool.
-pub fn stock(issuer: &Issuer, pool: &PoolId) -> Option<Stock> {
-    let book = issuer.pools().get(pool)?;
+/// Availability of a pool, by the latest reports; `None` if the pool is unknown.
+///
+/// A pool is sold out if nothing is unallocated, and every region that is not written off has
+/// reported after its last grant that it has nothing available and nothing on hold. Counters only
+/// grow within an epoch, so the floor is the latest report, and `floor.granted == granted` shows
+/// that it was made after the last grant.
+pub fn pool_availability(issuer: &Issuer, id: &PoolId) -> Option<PoolAvailability> {
+    let pool = issuer.pools().get(id)?;
     if issuer.recovering().is_some() {
-        // P is the backup's: tickets that were returned since would be missing from it, and a no would be too early.
-        return Some(Stock::MayCome { at_most: book.total });
+        // The backup does not know how many tickets were returned since.
+        return Some(PoolAvailability::MayBecomeAvailable { at_most: pool.total });
     }
-    let mut at_most = book.pool;
-    let mut settled = book.pool.is_zero() && issuer.recovering().is_none() && book.forgotten.is_none();
-    for (region, slice) in &book.slices {
-        let state = issuer.regions().get(region).map(|region| region.state);
-        if state == Some(RegionState::WrittenOff) {
+    let mut at_most = pool.unallocated;
+    let mut sold_out = pool.unallocated.is_zero() && pool.forgotten.is_none();
+    for (region, Slice { granted, accepted, floor }) in &pool.slices {
+        let record = issuer.regions().get(region);
+        if record.is_some_and(|record| record.state == RegionState::WrittenOff) {
             continue;
         }
-        let row = &slice.floor;
-        at_most += (slice.granted - slice.accepted).minus_or_zero(row.sold_net());
-        settled &= row.granted == slice.granted
-            && row.returned == slice.accepted
-            && row.held().is_zero()
-            && row.available().is_zero();
+        at_most += (*granted - *accepted).saturating_sub(floor.sold_net());
+        sold_out &= (floor.granted, floor.returned) == (*granted, *accepted)
+            && floor.held().is_zero()
+            && floor.available().is_zero();
     }
-    Some(if settled { Stock::SoldOut } else { Stock::MayCome { at_most } })
+    if sold_out {
+        return Some(PoolAvailability::SoldOut);
+    }
+    Some(PoolAvailability::MayBecomeAvailable { at_most })
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::{
-        command::{Command, Outcome},
+        command::{CommandOutcome, QuotaCommand},
         ids::Incarnation,
     };
 
     #[test]
-    fn while_recovering_everything_may_still_come() {
+    fn no_pool_is_sold_out_during_a_recovery() {
         let (pool, region) = ("demo/A".parse().unwrap(), "east".parse().unwrap());
         let mut issuer = Issuer::default();
-        assert_eq!(stock(&issuer, &pool), None);
-        issuer.apply(&Command::CreatePool { pool, total: Tickets::ZERO });
-        issuer.apply(&Command::AddRegion { region });
-        assert_eq!(stock(&issuer, &pool), Some(Stock::SoldOut));
-        issuer.apply(&Command::SetTotal { pool, from: Tickets::ZERO, to: Tickets::from_u32(7) });
+        assert_eq!(pool_availability(&issuer, &pool), None);
+        issuer.apply(&QuotaCommand::CreatePool { pool, total: Tickets::ZERO });
+        issuer.apply(&QuotaCommand::AddRegion { region });
+        assert_eq!(pool_availability(&issuer, &pool), Some(PoolAvailability::SoldOut));
+        let total = Tickets::from_u32(7);
+        issuer.apply(&QuotaCommand::SetTotal { pool, from: Tickets::ZERO, to: total });
         let incarnation = Incarnation::default().following(5);
-        assert_eq!(issuer.apply(&Command::BeginRecovery { incarnation, regions: vec![region] }), Outcome::Done);
-        assert_eq!(stock(&issuer, &pool), Some(Stock::MayCome { at_most: Tickets::from_u32(7) }));
+        let begin = QuotaCommand::BeginRecovery { incarnation, regions: vec![region] };
+        assert_eq!(issuer.apply(&begin), CommandOutcome::Done);
+        let availability = PoolAvailability::MayBecomeAvailable { at_most: total };
+        assert_eq!(pool_availability(&issuer, &pool), Some(availability));
     }
 }

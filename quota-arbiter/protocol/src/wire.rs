@@ -1,46 +1,52 @@
-//! The form of the messages on the wire, version 1, apart from the types that the protocol works with; the conversions
-//! are here and nowhere else. What arrives is checked as a whole before anything of it is used: a malformed body must
-//! be an error without effect.
+//! Version 1 of the messages on the wire. Every message is checked as a whole before any of it is
+//! used, so an invalid message has no effect.
+
+use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
 use crate::{
-    counters::{Counters, Tickets},
+    counters::SliceCounters,
     holder::HaltReason,
-    ids::{Epoch, Identity, Incarnation, PoolId, RegionId},
-    invariant::{Broken, invariant_row},
-    limits::{HEAD_QUANTITIES_MAX, POOLS_PER_MESSAGE_MAX, REPORTED_EPOCH_MAX, REPORTED_TICKETS_MAX},
-    message::{Answer, AnswerSlice, Demand, PoolReport, RegionView, Register, Registered, Report},
+    ids::{DatabaseIdentity, Epoch, Incarnation, PoolId, RegionId},
+    invariant::{BrokenInvariant, invariant_row},
+    limits::{
+        HEAD_QUANTITIES_MAX, POOLS_PER_MESSAGE_MAX, REPORTED_EPOCH_MAX, REPORTED_TICKETS_MAX,
+    },
+    message::{
+        CurrentRegistration, DatabaseRegistration, GrantUpdate, PoolReport, RegionReport,
+        RegistrationAccepted, SliceGrant,
+    },
 };
 
-/// The version that this speaks.
+/// The only supported version.
 pub const VERSION: u32 = 1;
 
-/// Why a message was not understood.
+/// Why a message is invalid.
 #[derive(Clone, Debug, Error, PartialEq, Eq)]
 pub enum WireError {
-    /// Another version.
-    #[error("version {0} is not spoken here, only {VERSION}")]
+    /// The sender uses another protocol version.
+    #[error("protocol version {0} is not supported, only version {VERSION}")]
     Version(u32),
     /// Too many pools.
-    #[error("{0} pools in one message; the limit is {POOLS_PER_MESSAGE_MAX}")]
+    #[error("{0} pools in one message exceed the limit of {POOLS_PER_MESSAGE_MAX}")]
     TooManyPools(usize),
-    /// Too many quantities at a queue's head.
-    #[error("{0} quantities at the head of a queue; the limit is {HEAD_QUANTITIES_MAX}")]
+    /// Too many quantities in a queue's demand.
+    #[error("{0} quantities at the head of a queue exceed the limit of {HEAD_QUANTITIES_MAX}")]
     TooManyQuantities(usize),
-    /// A pool twice.
-    #[error("{0} is there twice")]
+    /// A pool occurs twice.
+    #[error("pool {0} occurs twice")]
     PoolTwice(PoolId),
-    /// A row with a number beyond any sale.
+    /// A counter is beyond any sale.
     #[error("{0}: a counter is over {REPORTED_TICKETS_MAX}")]
     RowTooLarge(PoolId),
-    /// An epoch that no region comes to.
+    /// An epoch is beyond any number of registrations.
     #[error("epoch {0} is over {REPORTED_EPOCH_MAX}")]
     EpochTooLarge(Epoch),
-    /// A row that contradicts itself.
+    /// The counters of a slice contradict each other.
     #[error("{0}: {1}")]
-    Row(PoolId, Box<Broken>),
+    Row(PoolId, Box<BrokenInvariant>),
 }
 
 /// A region's heartbeat.
@@ -49,169 +55,131 @@ pub enum WireError {
 pub struct SyncRequest {
     /// [`VERSION`]
     pub version: u32,
-    /// The region; the receiver compares it with the certificate.
+    /// The region. The receiver compares it with the region's certificate.
     pub region: RegionId,
     /// The database that the region runs on.
-    pub identity: Identity,
-    /// The latest incarnation of the arbiters that the region has heard of; its report, if there is one, is under it.
+    pub identity: DatabaseIdentity,
+    /// Latest incarnation of the arbiters that the region knows. The report, if there is one, is
+    /// of the same incarnation.
     pub incarnation: Incarnation,
-    /// Its epoch; absent before this database is registered.
+    /// The region's epoch; absent until the database is registered.
     pub epoch: Option<Epoch>,
-    /// Its rows and what its queues want; empty before this database is registered.
-    pub pools: Vec<SyncPool>,
+    /// The region's slices; empty until the database is registered.
+    pub pools: Vec<PoolReport>,
 }
 
-/// One pool of a heartbeat.
+/// Response to a heartbeat.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct SyncPool {
-    /// The pool.
-    pub pool: PoolId,
-    /// All columns of its row.
-    pub counters: Counters,
-    /// What waits for it.
-    pub demand: Demand,
-}
-
-/// What a heartbeat is answered with.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct SyncAnswer {
+pub struct SyncResponse {
     /// [`VERSION`]
     pub version: u32,
     /// The arbiters' incarnation.
     pub incarnation: Incarnation,
     /// The region's epoch.
     pub epoch: Epoch,
-    /// The database registered for the region.
-    pub identity: Option<Identity>,
-    /// What was granted; empty for a region that is written off.
-    pub slices: Vec<SyncSlice>,
+    /// The region's registered database.
+    pub identity: Option<DatabaseIdentity>,
+    /// The region's slices; empty for a region that was written off.
+    pub slices: Vec<SliceGrant>,
 }
 
-/// One pool of an answer.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct SyncSlice {
-    /// The pool.
-    pub pool: PoolId,
-    /// Granted, ever.
-    pub granted: Tickets,
-    /// Below this, no column of the row may be.
-    pub floor: Counters,
-    /// Please have returned this many, ever, if you can spare them.
-    pub return_up_to: Tickets,
-}
-
-/// A database asks to speak for its region.
+/// Request to register a database.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct RegisterRequest {
     /// [`VERSION`]
     pub version: u32,
-    /// What it asks.
-    pub register: Register,
+    /// The registration.
+    pub register: DatabaseRegistration,
 }
 
-/// What a registration is answered with.
+/// Response to a registration.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
-pub enum RegisterAnswer {
-    /// Store this, then sell.
-    Registered(Registered),
-    /// The region changed in between: read it again.
+pub enum RegisterResponse {
+    /// The database is registered: store this, then sell.
+    Registered(RegistrationAccepted),
+    /// The region's epoch changed since it was read: read it again.
     ReadAgain,
-    /// Halt, and show this.
+    /// The database must halt for this reason.
     Refused(HaltReason),
 }
 
 impl SyncRequest {
-    /// The message for a report, or for a database that has nothing to report yet. `incarnation` is the latest that the
-    /// region has heard of; a report under an earlier one would be dropped by the arbiters, and is left out.
-    pub fn new(region: RegionId, identity: Identity, incarnation: Incarnation, report: Option<Report>) -> Self {
+    /// A heartbeat with a report, or without one if the database is not registered. `incarnation`
+    /// is the latest that the region knows; a report of an earlier one is left out, because the
+    /// arbiters would ignore it.
+    pub fn new(
+        region: RegionId,
+        identity: DatabaseIdentity,
+        incarnation: Incarnation,
+        report: Option<RegionReport>,
+    ) -> Self {
         let report = report.filter(|report| report.incarnation == incarnation);
         let epoch = report.as_ref().map(|report| report.epoch);
         let pools = report.map(|report| report.pools).unwrap_or_default();
-        let pools = pools.into_iter().map(|PoolReport { pool, counters, demand }| SyncPool { pool, counters, demand });
-        Self { version: VERSION, region, identity, incarnation, epoch, pools: pools.collect() }
+        Self { version: VERSION, region, identity, incarnation, epoch, pools }
     }
 
-    /// The report in it, checked; `None` from a database that is not registered.
+    /// Checks the heartbeat and returns its report; `None` if the database is not registered.
     ///
     /// # Errors
-    /// [`WireError`]; nothing of it may be used then.
-    pub fn report(self) -> Result<Option<Report>, WireError> {
+    /// If any part of the message is invalid.
+    pub fn into_report(self) -> Result<Option<RegionReport>, WireError> {
         check_version(self.version)?;
-        check_pools(self.pools.iter().map(|pool| &pool.pool))?;
-        for SyncPool { pool, counters, demand } in &self.pools {
-            check_bounds(pool, counters)?;
+        check_pools(self.pools.iter().map(|report| &report.pool))?;
+        for PoolReport { pool, counters, demand } in &self.pools {
+            check_counters(pool, counters)?;
             invariant_row(counters).map_err(|broken| WireError::Row(*pool, Box::new(broken)))?;
             if demand.head_quantities.len() > HEAD_QUANTITIES_MAX {
                 return Err(WireError::TooManyQuantities(demand.head_quantities.len()));
             }
         }
-        let Some(epoch) = self.epoch else { return Ok(None) };
-        let pools =
-            self.pools.into_iter().map(|SyncPool { pool, counters, demand }| PoolReport { pool, counters, demand });
-        Ok(Some(Report { region: self.region, incarnation: self.incarnation, epoch, pools: pools.collect() }))
+        let Self { region, incarnation, pools, .. } = self;
+        Ok(self.epoch.map(|epoch| RegionReport { region, incarnation, epoch, pools }))
     }
 }
 
-impl SyncAnswer {
-    /// The message for what the arbiters know of a region.
-    pub fn new(view: &RegionView, answer: Option<Answer>) -> Self {
-        let slices = answer.map(|answer| answer.slices).unwrap_or_default();
-        let slices = slices.into_iter().map(|AnswerSlice { pool, granted, floor, return_up_to }| SyncSlice {
-            pool,
-            granted,
-            floor,
-            return_up_to,
-        });
-        Self {
-            version: VERSION,
-            incarnation: view.incarnation,
-            epoch: view.epoch,
-            identity: view.identity,
-            slices: slices.collect(),
-        }
+impl SyncResponse {
+    /// The response with a region's registration and grants.
+    pub fn new(current: &CurrentRegistration, update: Option<GrantUpdate>) -> Self {
+        let CurrentRegistration { incarnation, epoch, identity } = *current;
+        let slices = update.map(|update| update.slices).unwrap_or_default();
+        Self { version: VERSION, incarnation, epoch, identity, slices }
     }
 
-    /// How the arbiters know the region, and what they grant it, checked.
+    /// Checks the response and returns the region's registration and grants.
     ///
     /// # Errors
-    /// [`WireError`]; nothing of it may be used then.
-    pub fn parts(self) -> Result<(RegionView, Answer), WireError> {
+    /// If any part of the message is invalid.
+    pub fn into_parts(self) -> Result<(CurrentRegistration, GrantUpdate), WireError> {
         check_version(self.version)?;
         check_pools(self.slices.iter().map(|slice| &slice.pool))?;
-        let view = RegionView { incarnation: self.incarnation, epoch: self.epoch, identity: self.identity };
-        let slices = self.slices.into_iter().map(|SyncSlice { pool, granted, floor, return_up_to }| AnswerSlice {
-            pool,
-            granted,
-            floor,
-            return_up_to,
-        });
-        Ok((view, Answer { incarnation: self.incarnation, epoch: self.epoch, slices: slices.collect() }))
+        let Self { incarnation, epoch, identity, slices, .. } = self;
+        let current = CurrentRegistration { incarnation, epoch, identity };
+        Ok((current, GrantUpdate { incarnation, epoch, slices }))
     }
 }
 
 impl RegisterRequest {
-    /// The message for a registration.
-    pub fn new(register: Register) -> Self {
+    /// The request for a registration.
+    pub fn new(register: DatabaseRegistration) -> Self {
         Self { version: VERSION, register }
     }
 
-    /// The registration in it, checked.
+    /// Checks the request and returns the registration.
     ///
     /// # Errors
-    /// [`WireError`]; nothing of it may be used then.
-    pub fn register(self) -> Result<Register, WireError> {
+    /// If any part of the message is invalid.
+    pub fn into_registration(self) -> Result<DatabaseRegistration, WireError> {
         check_version(self.version)?;
         check_epoch(self.register.epoch_as_read)?;
         if let Some(database) = &self.register.database {
             check_epoch(database.epoch)?;
             check_pools(database.rows.keys())?;
             for (pool, counters) in &database.rows {
-                check_bounds(pool, counters)?;
+                check_counters(pool, counters)?;
             }
         }
         Ok(self.register)
@@ -222,89 +190,101 @@ fn check_version(version: u32) -> Result<(), WireError> {
     if version == VERSION { Ok(()) } else { Err(WireError::Version(version)) }
 }
 
-/// The next epoch follows on a reported one, while arbiters recover: on all of them alike, so it must exist.
+/// While arbiters recover from a backup they continue from a reported epoch, so it must have a
+/// successor: an overflow would stop every arbiter.
 fn check_epoch(epoch: Epoch) -> Result<(), WireError> {
     if epoch.get() <= REPORTED_EPOCH_MAX { Ok(()) } else { Err(WireError::EpochTooLarge(epoch)) }
 }
 
-fn check_bounds(pool: &PoolId, counters: &Counters) -> Result<(), WireError> {
-    if counters.in_bounds() { Ok(()) } else { Err(WireError::RowTooLarge(*pool)) }
+fn check_counters(pool: &PoolId, counters: &SliceCounters) -> Result<(), WireError> {
+    if counters.within_limits() { Ok(()) } else { Err(WireError::RowTooLarge(*pool)) }
 }
 
 fn check_pools<'a>(pools: impl Iterator<Item = &'a PoolId>) -> Result<(), WireError> {
-    let mut seen = std::collections::BTreeSet::new();
+    let mut seen = BTreeSet::new();
     for pool in pools {
         if !seen.insert(pool) {
             return Err(WireError::PoolTwice(*pool));
         }
     }
-    if seen.len() > POOLS_PER_MESSAGE_MAX { Err(WireError::TooManyPools(seen.len())) } else { Ok(()) }
+    if seen.len() > POOLS_PER_MESSAGE_MAX {
+        return Err(WireError::TooManyPools(seen.len()));
+    }
+    Ok(())
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn request(text: &str) -> Result<Option<Report>, String> {
+    const IDENTITY: &str = "7:1:000102030405060708090a0b0c0d0e0f";
+    const COUNTERS: &str =
+        r#"{"granted":5,"returned":1,"held_in":3,"released":0,"sold":2,"refunded":1}"#;
+
+    fn heartbeat(version: u32, pools: &str) -> String {
+        let head = format!(r#""version":{version},"region":"east","identity":"{IDENTITY}""#);
+        format!(r#"{{{head},"incarnation":0,"epoch":3,"pools":[{pools}]}}"#)
+    }
+
+    fn pool(counters: &str) -> String {
+        let demand = r#"{"queued":9,"head_quantities":[2,4],"waited_ms":700,"rate_per_min":60}"#;
+        format!(r#"{{"pool":"demo/A","counters":{counters},"demand":{demand}}}"#)
+    }
+
+    fn read(text: &str) -> Result<Option<RegionReport>, String> {
         let request: SyncRequest = serde_json::from_str(text).map_err(|error| error.to_string())?;
-        request.report().map_err(|error| error.to_string())
-    }
-
-    const ROW: &str = r#"{"granted":5,"returned":1,"held_in":3,"released":0,"sold":2,"refunded":1}"#;
-
-    fn body(version: u32, pools: &str) -> String {
-        let identity = "7:1:000102030405060708090a0b0c0d0e0f";
-        format!(
-            r#"{{"version":{version},"region":"east","identity":"{identity}","incarnation":0,"epoch":3,"pools":[{pools}]}}"#
-        )
-    }
-
-    fn pool(row: &str) -> String {
-        format!(
-            r#"{{"pool":"demo/A","counters":{row},"demand":{{"queued":9,"head_quantities":[2,4],"waited_ms":700,"rate_per_min":60}}}}"#
-        )
+        request.into_report().map_err(|error| error.to_string())
     }
 
     #[test]
     fn a_heartbeat_is_read_as_it_was_written() {
-        let report = request(&body(1, &pool(ROW))).unwrap().unwrap();
+        let text = heartbeat(1, &pool(COUNTERS));
+        let report = read(&text).unwrap().unwrap();
         assert_eq!(report.epoch, Epoch::new(3));
         assert_eq!(report.pools[0].counters.available().get(), 2);
-        let identity = "7:1:000102030405060708090a0b0c0d0e0f".parse().unwrap();
-        let again = SyncRequest::new(report.region, identity, report.incarnation, Some(report.clone()));
-        let again = serde_json::to_string(&again).unwrap();
-        assert_eq!(again, body(1, &pool(ROW)));
-        // A region that does not say for how long its first has waited.
-        let without = body(1, &pool(ROW)).replace("\"waited_ms\":700,", "");
-        assert_eq!(request(&without).unwrap().unwrap().pools[0].demand.waited_ms, 0);
+        let identity = IDENTITY.parse().unwrap();
+        let request = SyncRequest::new(report.region, identity, report.incarnation, Some(report));
+        assert_eq!(serde_json::to_string(&request).unwrap(), text);
     }
 
     #[test]
-    fn a_registration_under_an_epoch_that_nobody_comes_to_is_an_error() {
+    fn the_waiting_time_of_a_queue_is_optional() {
+        let text = heartbeat(1, &pool(COUNTERS)).replace("\"waited_ms\":700,", "");
+        assert_eq!(read(&text).unwrap().unwrap().pools[0].demand.waited_ms, 0);
+    }
+
+    #[test]
+    fn a_registration_with_an_impossible_epoch_is_invalid() {
         let register = |as_read: u64, database: u64| {
-            let identity = "7:1:000102030405060708090a0b0c0d0e0f";
             let text = format!(
-                r#"{{"version":1,"register":{{"region":"east","identity":"{identity}","incarnation":0,
-                    "epoch_as_read":{as_read},"database":{{"epoch":{database},"rows":{{}}}}}}}}"#
+                r#"{{"version":1,"register":{{"region":"east","identity":"{IDENTITY}",
+                    "incarnation":0,"epoch_as_read":{as_read},
+                    "database":{{"epoch":{database},"rows":{{}}}}}}}}"#
             );
-            serde_json::from_str::<RegisterRequest>(&text).unwrap().register().map(|_| ())
+            serde_json::from_str::<RegisterRequest>(&text).unwrap().into_registration().map(|_| ())
         };
         assert_eq!(register(REPORTED_EPOCH_MAX, REPORTED_EPOCH_MAX), Ok(()));
         for (as_read, database) in [(u64::MAX, 1), (1, u64::MAX), (1, REPORTED_EPOCH_MAX + 1)] {
-            assert!(matches!(register(as_read, database), Err(WireError::EpochTooLarge(_))), "{as_read} {database}");
+            let result = register(as_read, database);
+            assert!(matches!(result, Err(WireError::EpochTooLarge(_))), "{as_read} {database}");
         }
     }
 
     #[test]
-    fn a_malformed_heartbeat_is_an_error() {
-        assert!(request(&body(2, &pool(ROW))).unwrap_err().contains("version 2"));
-        assert!(request(&body(1, &format!("{0},{0}", pool(ROW)))).unwrap_err().contains("twice"));
-        assert!(request(&body(1, &pool(&ROW.replace("\"sold\":2", "\"sold\":9")))).unwrap_err().contains("held ≥ 0"));
-        assert!(request(&body(1, &pool(&ROW.replace('5', "-5")))).is_err());
-        assert!(request(&body(1, &pool(&ROW.replace('5', "9007199254740992")))).unwrap_err().contains("limit"));
-        assert!(request(&body(1, &pool(&ROW.replace("sold", "soiled")))).is_err());
-        // Added up, these would leave the bounds of a counter.
-        let huge = ROW.replace('3', "9007199254740991").replace(":1", ":9007199254740991");
-        assert!(request(&body(1, &pool(&huge))).unwrap_err().contains("over"));
+    fn an_invalid_heartbeat_is_an_error() {
+        let sum_too_large =
+            COUNTERS.replace('3', "9007199254740991").replace(":1", ":9007199254740991");
+        for (text, expected) in [
+            (heartbeat(2, &pool(COUNTERS)), "version 2"),
+            (heartbeat(1, &format!("{0},{0}", pool(COUNTERS))), "twice"),
+            (heartbeat(1, &pool(&COUNTERS.replace("\"sold\":2", "\"sold\":9"))), "held ≥ 0"),
+            (heartbeat(1, &pool(&COUNTERS.replace('5', "-5"))), "invalid value"),
+            (heartbeat(1, &pool(&COUNTERS.replace('5', "9007199254740992"))), "limit"),
+            (heartbeat(1, &pool(&COUNTERS.replace("sold", "soiled"))), "unknown field"),
+            (heartbeat(1, &pool(&sum_too_large)), "over"),
+        ] {
+            let error = read(&text).unwrap_err();
+            assert!(error.contains(expected), "{text}: {error}");
+        }
     }
 }

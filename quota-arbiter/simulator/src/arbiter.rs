@@ -1,371 +1,375 @@
-//! One arbiter: the real driver with the real state, a disk that may be slow and forget, and the leader's work: reading
-//! reports, answering regions, planning. Everything but what the disk has is lost in a crash.
+//! An arbiter: the real raft driver with the real state, a disk that may be slow, and the leader's
+//! work. A crash loses everything that is not on the disk.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::{
+    collections::{BTreeMap, BTreeSet, VecDeque},
+    fmt,
+};
 
 use quota_arbiter::{
-    command::{LogEntry, Request, Work as Task},
-    leader::Leader,
+    leader::QuotaLeader,
     limits::{BACKGROUND_ENTRIES_MAX, ROUND_MIN_MS},
-    raft::{Acknowledged, Committed, Driver, Membership, Message, Output, ProposalId, Settings},
-    state::{Applied, Done, Effect, State},
-    store::{Batch, Stored},
+    log_entry::{EntryPayload, LogEntry, OperatorRequest},
+    raft::{
+        CommittedEntry, DriverOutput, LogPosition, MembershipChange, Message, ProposalId,
+        ProposalOutcome, RaftDriver, RaftSettings,
+    },
+    state::{AppliedEntry, CommandEffect, EntryOutcome, ReplicatedState},
+    store::{StoredRaftState, WriteBatch},
 };
 use quota_protocol::{
-    Command, Identity, Outcome, RegionId, Register, Report,
-    command::CommandRefused,
-    holder::HaltReason,
-    policy::Policy,
-    wire::{RegisterAnswer, SyncAnswer},
+    CommandOutcome, QuotaCommand, RegionId, command::CommandRefused, holder::HaltReason,
+    policy::RebalancingPolicy, wire::RegisterResponse,
 };
 
-/// What a region asks of an arbiter.
-#[derive(Clone, Debug)]
-pub(crate) enum Ask {
-    /// Its report.
-    Sync { region: usize, id: RegionId, report: Option<Box<Report>> },
-    /// A linearizable look at how the arbiters know it.
-    Look { region: usize, id: RegionId, identity: Identity },
-    /// A registration.
-    Register { region: usize, register: Box<Register> },
-}
+use crate::messages::{ArbiterReply, RegionRequest, RequestResult};
 
-/// What an arbiter says to a region.
+/// A proposal, with the party that waits for its result.
 #[derive(Clone, Debug)]
-pub(crate) enum Answer {
-    Sync(Box<SyncAnswer>),
-    Register(Box<RegisterAnswer>),
-    Look(Box<SyncAnswer>),
-    AskAgain(Box<RegisterAnswer>),
-}
-
-/// What became of an operator's request.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Told {
-    Outcome(Outcome),
-    Repeated,
-    Unknown,
-}
-
-/// Something that was proposed and is waited for.
-#[derive(Clone, Debug)]
-enum Waiting {
-    Register(usize),
-    Request(u64),
+enum PendingProposal {
+    Registration {
+        region: usize,
+    },
+    OperatorRequest {
+        number: u64,
+    },
+    /// A proposal of the leader itself.
     Background,
-    Members,
+    Membership,
 }
 
-/// What comes out of an arbiter.
-#[derive(Debug, Default)]
-pub(crate) struct Effects {
-    pub(crate) raft: Vec<Message>,
-    pub(crate) regions: Vec<(usize, Answer)>,
-    pub(crate) operators: Vec<(u64, Told)>,
-    /// Log index, digest of what was applied there.
-    pub(crate) applied: Vec<(u64, u64)>,
-}
-
-pub(crate) struct Arbiter {
-    pub(crate) id: u64,
-    pub(crate) disk: Stored,
-    pub(crate) life: Option<Life>,
-    pub(crate) removed: bool,
-}
-
-/// What a crash ends.
-pub(crate) struct Life {
-    pub(crate) driver: Driver<State>,
-    /// Being written; the driver waits for it.
-    writing: Option<Batch>,
-    /// What arrived meanwhile.
-    inbox: VecDeque<Input>,
-    waiting: BTreeMap<ProposalId, Waiting>,
-    applied: BTreeMap<u64, Applied>,
-    looks: BTreeMap<ProposalId, (usize, RegionId, Identity)>,
-    leader: Leader,
-    round_at_ms: u64,
-    /// Where each region's long poll waits.
-    polls: BTreeMap<RegionId, usize>,
-    next: u64,
-    born: u64,
-}
-
-#[derive(Debug)]
-pub(crate) enum Input {
+pub(crate) enum ArbiterInput {
     Raft(Box<Message>),
+    SnapshotSent { to: u64, arrived: bool },
     Tick,
-    Ask(Ask),
-    Request(u64, Box<Request>),
-    Members(Membership),
-    Transfer(u64),
+    Region(RegionRequest),
+    Operator { number: u64, request: Box<OperatorRequest> },
+    ChangeMembers(MembershipChange),
+    TransferLeadership { to: u64 },
 }
 
-impl Arbiter {
-    pub(crate) fn new(id: u64, disk: Stored) -> Self {
-        Self { id, disk, life: None, removed: false }
+/// Everything that an arbiter sends, and what it applied.
+#[derive(Debug, Default)]
+pub(crate) struct ArbiterOutput {
+    pub(crate) messages: Vec<Message>,
+    /// Replies, each with the index of its region.
+    pub(crate) replies: Vec<(usize, ArbiterReply)>,
+    /// Results, each with the number of the operator's request.
+    pub(crate) results: Vec<(u64, RequestResult)>,
+    pub(crate) applied: Vec<AppliedDigest>,
+    /// The disk has something new to write.
+    pub(crate) begins_write: bool,
+}
+
+/// Digests of the result of one committed log entry.
+#[derive(Debug)]
+pub(crate) struct AppliedDigest {
+    pub(crate) index: u64,
+    /// Compared between arbiters.
+    pub(crate) digest: u64,
+    /// Part of the run's hash. Leaves out names, so that renaming a type does not change the hash.
+    pub(crate) digest_of_numbers: u64,
+}
+
+impl AppliedDigest {
+    fn new(at: LogPosition, result: &impl fmt::Debug) -> Self {
+        let text = format!("{} {result:?}", at.term);
+        let numbers = text.bytes().filter(u8::is_ascii_digit);
+        Self { index: at.index, digest: fnv1a(text.bytes()), digest_of_numbers: fnv1a(numbers) }
+    }
+}
+
+fn fnv1a(bytes: impl Iterator<Item = u8>) -> u64 {
+    bytes.fold(0xCBF2_9CE4_8422_2325, |hash, byte| {
+        (hash ^ u64::from(byte)).wrapping_mul(0x0000_0100_0000_01B3)
+    })
+}
+
+pub(crate) struct SimulatedArbiter {
+    pub(crate) id: u64,
+    disk: StoredRaftState,
+    /// `None` while the arbiter is down.
+    pub(crate) process: Option<ArbiterProcess>,
+}
+
+/// State that a crash loses.
+pub(crate) struct ArbiterProcess {
+    /// Unique number of the process, so that a write of an earlier one does not end in this one.
+    pub(crate) number: u64,
+    pub(crate) driver: RaftDriver<ReplicatedState>,
+    /// The batch that the disk is writing. The driver waits for it.
+    writing: Option<WriteBatch>,
+    /// Input that arrived during the write.
+    inbox: VecDeque<ArbiterInput>,
+    proposals: BTreeMap<ProposalId, PendingProposal>,
+    next_proposal: u64,
+    leader: QuotaLeader,
+    last_round_ms: u64,
+    /// Regions whose heartbeat waits for news, with their index.
+    polls: BTreeMap<RegionId, usize>,
+}
+
+impl SimulatedArbiter {
+    pub(crate) fn new(id: u64, disk: StoredRaftState) -> Self {
+        Self { id, disk, process: None }
     }
 
-    pub(crate) fn start(&mut self, election_ticks: usize, policy: &Policy, born: u64) {
-        let settings = Settings {
+    pub(crate) fn start(&mut self, number: u64, election_ticks: usize, policy: &RebalancingPolicy) {
+        let settings = RaftSettings {
             election_ticks_exact: Some(election_ticks),
             log_size_max_bytes: 30_000,
             log_trail_entries: 20,
-            ..Settings::new(self.id)
+            ..RaftSettings::new(self.id)
         };
-        let driver = match Driver::new(settings, self.disk.clone(), State::default()) {
+        let driver = match RaftDriver::new(settings, self.disk.clone(), ReplicatedState::default())
+        {
             Ok(driver) => driver,
-            Err(error) => panic!("arbiter {} does not start: {error}", self.id),
+            Err(error) => panic!("arbiter {} cannot start: {error}", self.id),
         };
-        self.life = Some(Life {
+        self.process = Some(ArbiterProcess {
+            number,
             driver,
             writing: None,
             inbox: VecDeque::new(),
-            waiting: BTreeMap::new(),
-            applied: BTreeMap::new(),
-            looks: BTreeMap::new(),
-            leader: Leader::new(policy.clone()),
-            round_at_ms: 0,
+            proposals: BTreeMap::new(),
+            next_proposal: 0,
+            leader: QuotaLeader::new(policy.clone()),
+            last_round_ms: 0,
             polls: BTreeMap::new(),
-            next: 0,
-            born,
         });
     }
 
-    /// The power goes: what was being written is on the disk as a whole, or not at all.
+    /// Loses power. The batch that was being written is on the disk as a whole if `written` is set,
+    /// or not at all.
     pub(crate) fn crash(&mut self, written: bool) {
-        if let Some(batch) = self.life.take().and_then(|life| life.writing)
-            && written
-        {
+        let batch = self.process.take().and_then(|process| process.writing);
+        if let Some(batch) = batch.filter(|_| written) {
             self.disk.apply(&batch);
         }
     }
 
-    /// Which life this is, so that a write of an earlier one does not end in this one.
-    pub(crate) fn born(&self) -> Option<u64> {
-        self.life.as_ref().map(|life| life.born)
+    pub(crate) fn is_leader(&self) -> bool {
+        self.process.as_ref().is_some_and(|process| process.driver.leads())
     }
 
-    pub(crate) fn leads(&self) -> bool {
-        self.life.as_ref().is_some_and(|life| life.driver.leads())
-    }
-
-    /// Takes an input now, or later if the disk is busy. True if there is something new to write.
-    pub(crate) fn take(&mut self, input: Input, now_ms: u64, effects: &mut Effects) -> bool {
-        let Some(life) = &mut self.life else { return false };
-        if life.writing.is_some() {
-            life.inbox.push_back(input);
-            return false;
+    /// Handles an input, or keeps it until the disk has finished its write.
+    pub(crate) fn receive(&mut self, input: ArbiterInput, now_ms: u64) -> ArbiterOutput {
+        let mut output = ArbiterOutput::default();
+        let Some(process) = &mut self.process else { return output };
+        if process.writing.is_some() {
+            process.inbox.push_back(input);
+        } else {
+            process.handle(input, now_ms, &mut output);
+            process.begin_write(now_ms, &mut output);
         }
-        life.handle(input, now_ms, effects);
-        life.hurry(now_ms, effects);
-        life.begin_write(effects)
+        output
     }
 
-    /// The disk has it. True if there is more to write.
-    pub(crate) fn written(&mut self, now_ms: u64, effects: &mut Effects) -> bool {
-        let Some(life) = &mut self.life else { return false };
-        let Some(batch) = life.writing.take() else { return false };
+    /// Continues after the disk has finished its write.
+    pub(crate) fn finish_write(&mut self, now_ms: u64) -> ArbiterOutput {
+        let mut output = ArbiterOutput::default();
+        let Some(process) = &mut self.process else { return output };
+        let Some(batch) = process.writing.take() else { return output };
         self.disk.apply(&batch);
-        let output = match life.driver.persisted() {
-            Ok(output) => output,
+        match process.driver.persisted() {
+            Ok(persisted) => process.follow(persisted, now_ms, &mut output),
             Err(error) => panic!("arbiter {} stops: {error}", self.id),
-        };
-        life.follow(output, now_ms, effects);
-        life.hurry(now_ms, effects);
-        if life.begin_write(effects) {
-            return true;
         }
-        while let Some(input) = life.inbox.pop_front() {
-            life.handle(input, now_ms, effects);
-            life.hurry(now_ms, effects);
-            if life.begin_write(effects) {
-                return true;
-            }
+        process.begin_write(now_ms, &mut output);
+        while !output.begins_write
+            && let Some(input) = process.inbox.pop_front()
+        {
+            process.handle(input, now_ms, &mut output);
+            process.begin_write(now_ms, &mut output);
         }
-        false
+        output
     }
 }
 
-impl Life {
-    fn begin_write(&mut self, effects: &mut Effects) -> bool {
-        let Some(work) = self.driver.ready() else { return false };
-        effects.raft.extend(work.messages);
-        self.writing = Some(work.batch);
-        true
+impl ArbiterProcess {
+    fn begin_write(&mut self, now_ms: u64, output: &mut ArbiterOutput) {
+        // As in the server, a round does not wait for the tick if a region is short of tickets.
+        if self.driver.leads()
+            && self.leader.wants_early_round()
+            && now_ms >= self.last_round_ms + ROUND_MIN_MS
+        {
+            self.run_round(now_ms, output);
+        }
+        if let Some(work) = self.driver.ready() {
+            output.messages.extend(work.messages);
+            output.begins_write = true;
+            self.writing = Some(work.batch);
+        }
     }
 
-    fn fresh(&mut self) -> ProposalId {
-        self.next += 1;
-        ProposalId(u128::from(self.driver.id()) << 96 | u128::from(self.born) << 64 | u128::from(self.next))
+    fn new_proposal_id(&mut self) -> ProposalId {
+        self.next_proposal += 1;
+        let (arbiter, process) = (u128::from(self.driver.id()), u128::from(self.number));
+        ProposalId(arbiter << 96 | process << 64 | u128::from(self.next_proposal))
     }
 
-    fn handle(&mut self, input: Input, now_ms: u64, effects: &mut Effects) {
+    fn handle(&mut self, input: ArbiterInput, now_ms: u64, output: &mut ArbiterOutput) {
         match input {
-            Input::Raft(message) => self.driver.step(*message),
-            Input::Tick => {
+            ArbiterInput::Raft(message) => self.driver.step(*message),
+            ArbiterInput::SnapshotSent { to, arrived } => self.driver.snapshot_sent(to, arrived),
+            ArbiterInput::Tick => {
                 self.driver.tick();
                 if self.driver.leads() {
-                    self.lead(now_ms, effects);
+                    self.run_round(now_ms, output);
                 } else {
                     self.leader.resign();
                     self.polls.clear();
                 }
             }
-            Input::Ask(ask) => self.ask(ask, now_ms, effects),
-            Input::Request(number, request) => {
-                let task = Task::Request(*request);
-                if !self.propose(now_ms, task, Waiting::Request(number)) {
-                    effects.operators.push((number, Told::Unknown));
+            ArbiterInput::Region(request) => {
+                if self.driver.leads() {
+                    self.handle_region(request, now_ms, output);
                 }
             }
-            Input::Members(change) => {
-                let id = self.fresh();
+            ArbiterInput::Operator { number, request } => {
+                let pending = PendingProposal::OperatorRequest { number };
+                if !self.propose(now_ms, EntryPayload::Request(*request), pending) {
+                    output.results.push((number, RequestResult::Unknown));
+                }
+            }
+            ArbiterInput::ChangeMembers(change) => {
+                let id = self.new_proposal_id();
                 if self.driver.change_members(id, change).is_ok() {
-                    self.waiting.insert(id, Waiting::Members);
+                    self.proposals.insert(id, PendingProposal::Membership);
                 }
             }
-            Input::Transfer(to) => self.driver.transfer(to),
+            ArbiterInput::TransferLeadership { to } => self.driver.transfer(to),
         }
     }
 
-    fn propose(&mut self, now_ms: u64, task: Task, waiting: Waiting) -> bool {
-        let id = self.fresh();
-        let Ok(bytes) = LogEntry::new(now_ms, task).encode() else { return false };
-        let proposed = self.driver.propose(id, bytes).is_ok();
-        if proposed {
-            self.waiting.insert(id, waiting);
+    fn propose(&mut self, now_ms: u64, payload: EntryPayload, pending: PendingProposal) -> bool {
+        let id = self.new_proposal_id();
+        let Ok(bytes) = LogEntry::new(now_ms, payload).encode() else { return false };
+        let is_proposed = self.driver.propose(id, bytes).is_ok();
+        if is_proposed {
+            self.proposals.insert(id, pending);
         }
-        proposed
+        is_proposed
     }
 
-    fn ask(&mut self, ask: Ask, now_ms: u64, effects: &mut Effects) {
-        if !self.driver.leads() {
-            return;
-        }
-        match ask {
-            Ask::Sync { region, id, report } => {
-                let issuer = self.driver.machine().issuer();
+    fn handle_region(&mut self, request: RegionRequest, now_ms: u64, output: &mut ArbiterOutput) {
+        match request {
+            RegionRequest::Sync { region, id, report } => {
+                // As in the server: a new leader does not know all grants before that.
+                if self.driver.applied().term < self.driver.term() {
+                    return;
+                }
                 if let Some(report) = report {
-                    // A leader that has not applied everything yet does not know of every grant. The log does, and the
-                    // auditor sees whether it finds that something was forgotten; the region says it again.
-                    if self.leader.hear(issuer, now_ms, *report).is_err() {
-                        return;
-                    }
+                    self.leader.receive_report(now_ms, *report);
                     self.polls.insert(id, region);
                 }
-                effects.regions.push((region, Answer::Sync(Box::new(self.answer(&id)))));
+                output.replies.push((region, self.sync_reply(&id)));
             }
-            Ask::Look { region, id, identity } => {
-                let read = self.fresh();
-                self.looks.insert(read, (region, id, identity));
-                self.driver.read(read);
-            }
-            Ask::Register { region, register } => {
-                self.propose(now_ms, Task::Quota(vec![Command::Register(*register)]), Waiting::Register(region));
+            RegionRequest::Register { region, registration } => {
+                let payload = EntryPayload::Quota(vec![QuotaCommand::Register(*registration)]);
+                self.propose(now_ms, payload, PendingProposal::Registration { region });
             }
         }
     }
 
-    fn answer(&self, region: &RegionId) -> SyncAnswer {
-        self.leader.answer(self.driver.machine().issuer(), region)
+    fn sync_reply(&self, region: &RegionId) -> ArbiterReply {
+        let issuer = self.driver.machine().issuer();
+        ArbiterReply::Sync(Box::new(self.leader.answer(issuer, region)))
     }
 
-    /// As the server does it: when somebody is short, a round does not wait for the tick.
-    fn hurry(&mut self, now_ms: u64, effects: &mut Effects) {
-        if self.driver.leads() && self.leader.hurried() && now_ms >= self.round_at_ms + ROUND_MIN_MS {
-            self.lead(now_ms, effects);
-        }
-    }
-
-    /// What a leader does every tick.
-    fn lead(&mut self, now_ms: u64, effects: &mut Effects) {
-        // What is under way is not proposed twice; behind a majority that is away it would only pile up.
-        if self.waiting.values().filter(|waiting| matches!(waiting, Waiting::Background)).count()
-            > BACKGROUND_ENTRIES_MAX
-        {
+    /// One round of the leader: proposes what the reports and the policy call for.
+    fn run_round(&mut self, now_ms: u64, output: &mut ArbiterOutput) {
+        // Without a majority, proposals would only pile up.
+        let is_background =
+            |pending: &&PendingProposal| matches!(pending, PendingProposal::Background);
+        if self.proposals.values().filter(is_background).count() > BACKGROUND_ENTRIES_MAX {
             return;
         }
-        self.round_at_ms = now_ms;
+        self.last_round_ms = now_ms;
         let round = self.leader.round(self.driver.machine(), now_ms);
-        self.push(&round.asked, effects);
+        self.reply_to_polls(round.asked, output);
         for commands in round.entries {
-            self.propose(now_ms, Task::Quota(commands), Waiting::Background);
+            self.propose(now_ms, EntryPayload::Quota(commands), PendingProposal::Background);
         }
     }
 
-    /// Answers the long polls of regions for which there is news.
-    fn push(&self, regions: &[RegionId], effects: &mut Effects) {
-        for region in regions {
-            if let Some(number) = self.polls.get(region) {
-                effects.regions.push((*number, Answer::Sync(Box::new(self.answer(region)))));
+    fn reply_to_polls(
+        &self,
+        regions: impl IntoIterator<Item = RegionId>,
+        output: &mut ArbiterOutput,
+    ) {
+        for id in regions {
+            if let Some(region) = self.polls.get(&id) {
+                output.replies.push((*region, self.sync_reply(&id)));
             }
         }
     }
 
-    fn follow(&mut self, output: Output<Applied>, now_ms: u64, effects: &mut Effects) {
-        effects.raft.extend(output.messages);
-        let mut told = BTreeSet::new();
-        for committed in output.committed {
+    /// Follows up on what raft has committed.
+    fn follow(
+        &mut self,
+        persisted: DriverOutput<AppliedEntry>,
+        now_ms: u64,
+        output: &mut ArbiterOutput,
+    ) {
+        output.messages.extend(persisted.messages);
+        let mut results = BTreeMap::new();
+        let mut regions_with_news = BTreeSet::new();
+        for committed in persisted.committed {
             match committed {
-                Committed::Applied { at, applied } => {
+                CommittedEntry::Applied { at, applied } => {
                     self.leader.applied(self.driver.machine(), now_ms, &applied.news);
-                    told.extend(applied.news.told());
-                    effects.applied.push((at.index, digest(&format!("{} {applied:?}", at.term))));
-                    self.applied.insert(at.index, applied);
+                    regions_with_news.extend(applied.news.regions_to_notify());
+                    output.applied.push(AppliedDigest::new(at, &applied));
+                    results.insert(at.index, applied.done);
                 }
-                Committed::Members { at, members } => {
-                    effects.applied.push((at.index, digest(&format!("{} {members:?}", at.term))));
+                CommittedEntry::Members { at, members } => {
+                    output.applied.push(AppliedDigest::new(at, &members));
                 }
-                Committed::Installed { .. } => {}
+                CommittedEntry::Installed { .. } => {}
             }
         }
-        for acknowledged in output.acknowledged {
-            self.acknowledge(acknowledged, effects);
+        for acknowledged in persisted.acknowledged {
+            let (id, result) = match acknowledged {
+                ProposalOutcome::Committed { id, at } => (id, results.remove(&at.index)),
+                ProposalOutcome::Displaced(id) | ProposalOutcome::Unknown(id) => (id, None),
+            };
+            if let Some(pending) = self.proposals.remove(&id) {
+                acknowledge(pending, result, output);
+            }
         }
-        self.applied.clear();
         if self.driver.leads() {
-            self.push(&Vec::from_iter(told), effects);
-        }
-        for read in output.reads {
-            if let Some((region, id, identity)) = self.looks.remove(&read) {
-                let issuer = self.driver.machine().issuer();
-                effects.regions.push((region, Answer::Look(Box::new(self.answer(&id)))));
-                if let Some(registered) = issuer.registration(&id, &identity) {
-                    let answer = RegisterAnswer::Registered(registered);
-                    effects.regions.push((region, Answer::AskAgain(Box::new(answer))));
-                }
-            }
-        }
-    }
-
-    fn acknowledge(&mut self, acknowledged: Acknowledged, effects: &mut Effects) {
-        let (id, applied) = match acknowledged {
-            Acknowledged::Committed { id, at } => (id, self.applied.remove(&at.index)),
-            Acknowledged::Displaced(id) | Acknowledged::Unknown(id) => (id, None),
-        };
-        let Some(waiting) = self.waiting.remove(&id) else { return };
-        match (waiting, applied.map(|applied| applied.done)) {
-            (Waiting::Register(region), Some(Done::Quota(outcomes))) => {
-                let answer = match outcomes.into_iter().next() {
-                    Some(Outcome::Registered(registered)) => RegisterAnswer::Registered(registered),
-                    Some(Outcome::Refused(CommandRefused::Register(reason))) => {
-                        RegisterAnswer::Refused(HaltReason::Refused(reason))
-                    }
-                    _ => RegisterAnswer::ReadAgain,
-                };
-                effects.regions.push((region, Answer::Register(Box::new(answer))));
-            }
-            (Waiting::Request(number), Some(Done::Request(Effect::Quota(outcome)))) => {
-                effects.operators.push((number, Told::Outcome(outcome)));
-            }
-            (Waiting::Request(number), Some(Done::Repeated(_))) => effects.operators.push((number, Told::Repeated)),
-            (Waiting::Request(number), _) => effects.operators.push((number, Told::Unknown)),
-            (Waiting::Register(_) | Waiting::Background | Waiting::Members, _) => {}
+            self.reply_to_polls(regions_with_news, output);
         }
     }
 }
 
-fn digest(text: &str) -> u64 {
-    text.bytes().fold(0xCBF2_9CE4_8422_2325, |hash, byte| (hash ^ u64::from(byte)).wrapping_mul(0x0000_0100_0000_01B3))
+/// Sends the result of a proposal to the party that waits for it. `None` if it is unknown.
+fn acknowledge(pending: PendingProposal, result: Option<EntryOutcome>, output: &mut ArbiterOutput) {
+    match pending {
+        PendingProposal::Registration { region } => {
+            let Some(EntryOutcome::Quota(outcomes)) = result else { return };
+            let response = match outcomes.into_iter().next() {
+                Some(CommandOutcome::Registered(accepted)) => {
+                    RegisterResponse::Registered(accepted)
+                }
+                Some(CommandOutcome::Refused(CommandRefused::Register(reason))) => {
+                    RegisterResponse::Refused(HaltReason::Refused(reason))
+                }
+                _ => RegisterResponse::ReadAgain,
+            };
+            output.replies.push((region, ArbiterReply::Register(Box::new(response))));
+        }
+        PendingProposal::OperatorRequest { number } => {
+            let result = match result {
+                Some(EntryOutcome::Request(CommandEffect::Quota(outcome))) => {
+                    RequestResult::Outcome(outcome)
+                }
+                Some(EntryOutcome::Repeated(_)) => RequestResult::AppliedBefore,
+                _ => RequestResult::Unknown,
+            };
+            output.results.push((number, result));
+        }
+        PendingProposal::Background | PendingProposal::Membership => {}
+    }
 }

@@ -1,169 +1,189 @@
-//! Judges a run by what is durable and what was said, and knows nothing of why it was done: it shares no code with the
-//! workload, only the protocol's own invariants.
+//! Judges a run by what the disks contain and what buyers got. It shares no code with the
+//! simulation, only the protocol's invariants.
 
 use std::collections::BTreeMap;
 
-use quota_arbiter::state::State;
+use quota_arbiter::state::ReplicatedState;
 use quota_protocol::{
-    Counters, Holder, Identity, Incarnation, OrderId, PoolId, RegionId, Tickets,
+    DatabaseIdentity, Epoch, Holder, Incarnation, OrderId, PoolId, RegionId, SliceCounters,
+    Tickets,
+    command::CountedSales,
+    holder::BuyerOrder,
     invariant::{
-        invariant_agreement, invariant_books, invariant_conservation, invariant_growth, invariant_no_oversell,
-        invariant_nothing_stranded, invariant_row,
+        invariant_agreement, invariant_conservation, invariant_growth, invariant_no_oversell,
+        invariant_nothing_stranded, invariant_orders, invariant_row,
     },
     issuer::{RegionState, Slice},
 };
 
-/// What is known of the whole run.
+use crate::arbiter::AppliedDigest;
+
+/// Further problems are dropped: they are usually consequences of the first ones.
+const PROBLEMS_MAX: usize = 10;
+
 #[derive(Debug, Default)]
 pub(crate) struct Auditor {
-    /// What was applied at each index of the log, by the first node to do so.
+    /// Digest of each log entry's result, by the first arbiter that applied it.
     log: BTreeMap<u64, u64>,
-    /// The arbiters' incarnation.
     incarnation: Incarnation,
-    /// The furthest that any arbiter of this incarnation has granted and accepted.
-    seen: BTreeMap<(RegionId, PoolId), Slice>,
-    written_off: BTreeMap<RegionId, u64>,
-    /// Really sold and not refunded, over all databases that ever were.
-    sold: BTreeMap<(RegionId, OrderId), (PoolId, Tickets)>,
-    /// Sold and refunded, ever.
-    counts: BTreeMap<(RegionId, PoolId), (Tickets, Tickets)>,
-    rows: BTreeMap<(Identity, PoolId), Counters>,
-    pub(crate) sales: u64,
+    /// Most tickets that any arbiter of this incarnation has granted and taken back.
+    slices: BTreeMap<(RegionId, PoolId), Slice>,
+    /// Last epoch in which each region was written off.
+    written_off: BTreeMap<RegionId, Epoch>,
+    /// Orders that are sold and not refunded, in all databases that ever existed.
+    sold_orders: BTreeMap<(RegionId, OrderId), BuyerOrder>,
+    /// Sales and refunds that really happened.
+    sales: BTreeMap<(RegionId, PoolId), CountedSales>,
+    /// Last counters of each slice in each database.
+    counters: BTreeMap<(DatabaseIdentity, PoolId), SliceCounters>,
+    pub(crate) sold_order_count: u64,
     pub(crate) problems: Vec<String>,
 }
 
 impl Auditor {
     pub(crate) fn problem(&mut self, what: impl std::fmt::Display) {
-        if self.problems.len() < 10 {
+        if self.problems.len() < PROBLEMS_MAX {
             self.problems.push(what.to_string());
         }
     }
 
-    /// A node applied an entry: every node that does applies the same there.
-    pub(crate) fn applied(&mut self, node: u64, index: u64, digest: u64) {
-        let first = *self.log.entry(index).or_insert(digest);
-        if first != digest {
-            self.problem(format!("arbiter {node} applied something else at {index} than others did"));
+    fn check<E: std::fmt::Display>(
+        &mut self,
+        place: impl std::fmt::Display,
+        result: Result<(), E>,
+    ) {
+        if let Err(error) = result {
+            self.problem(format!("{place}: {error}"));
         }
     }
 
-    /// The state of an arbiter after it applied something.
-    pub(crate) fn state(&mut self, state: &State) {
+    /// Checks that all arbiters get the same result for the same log entry.
+    pub(crate) fn check_applied(&mut self, arbiter: u64, entry: &AppliedDigest) {
+        let AppliedDigest { index, digest, .. } = *entry;
+        if *self.log.entry(index).or_insert(digest) != digest {
+            self.problem(format!("arbiter {arbiter} has another result for log entry {index}"));
+        }
+    }
+
+    /// Checks the state of an arbiter after it has applied log entries.
+    pub(crate) fn check_state(&mut self, state: &ReplicatedState) {
         let issuer = state.issuer();
-        // A recovery that is begun again is another incarnation in the same log.
+        // A repeated recovery begins another incarnation in the same log.
         self.incarnation = self.incarnation.max(issuer.incarnation());
         if let Some(forgotten) = issuer.forgotten() {
             self.problem(forgotten);
         }
         for (id, pool) in issuer.pools() {
-            if let Err(broken) = invariant_conservation(issuer, pool) {
-                self.problem(format!("{id}: {broken}"));
-            }
+            self.check(id, invariant_conservation(issuer, pool));
             for (region, slice) in &pool.slices {
-                let seen = self.seen.entry((*region, *id)).or_default();
-                seen.granted = seen.granted.max(slice.granted);
-                seen.accepted = seen.accepted.max(slice.accepted);
+                let highest = self.slices.entry((*region, *id)).or_default();
+                highest.granted = highest.granted.max(slice.granted);
+                highest.accepted = highest.accepted.max(slice.accepted);
             }
         }
-        for (id, region) in issuer.regions() {
-            if region.state == RegionState::WrittenOff {
-                let epoch = region.epoch.get();
+        for (id, record) in issuer.regions() {
+            if record.state == RegionState::WrittenOff {
                 let last = self.written_off.entry(*id).or_default();
-                *last = (*last).max(epoch);
+                *last = record.epoch.max(*last);
             }
         }
     }
 
-    /// A database after a transaction committed on it.
-    pub(crate) fn database(&mut self, region: RegionId, database: &Holder) {
+    /// Checks a database after it has committed a transaction.
+    pub(crate) fn check_database(&mut self, region: RegionId, database: &Holder) {
+        // The invariant of agreement does not hold for databases that are written off, and only
+        // after a registration do restored arbiters know what a region was granted.
+        let written_off = self.written_off.get(&region).copied().unwrap_or_default();
+        let is_registered = database
+            .own_registration()
+            .is_some_and(|own| own.incarnation == self.incarnation && own.epoch > written_off);
         for (pool, row) in database.rows() {
-            let counters = row.counters;
-            if let Err(broken) = invariant_row(&counters) {
-                self.problem(format!("{region} {pool}: {broken}"));
-            }
-            let before = self.rows.insert((database.identity(), *pool), counters).unwrap_or_default();
-            if let Err(broken) = invariant_growth(&before, &counters) {
-                self.problem(format!("{region} {pool}: {broken}"));
-            }
-            // A database that was written off is fenced; one that is not registered does not speak for its region.
-            // Restored arbiters hear what was granted when a database registers with them.
-            let registered = database.registration().filter(|stored| stored.incarnation == self.incarnation);
-            let speaks = registered.and(database.epoch()).map(|epoch| epoch.get());
-            let off = self.written_off.get(&region).copied().unwrap_or(0);
-            if speaks.is_some_and(|epoch| epoch > off) {
-                let seen = self.seen.get(&(region, *pool)).copied().unwrap_or_default();
-                if let Err(broken) = invariant_agreement(&seen, &counters) {
-                    self.problem(format!("{region} {pool}: {broken}"));
-                }
+            self.check(format_args!("{region} {pool}"), invariant_row(&row.counters));
+            let before = self.counters.insert((database.identity(), *pool), row.counters);
+            let growth = invariant_growth(&before.unwrap_or_default(), &row.counters);
+            self.check(format_args!("{region} {pool}"), growth);
+            if is_registered {
+                let slice = self.slices.get(&(region, *pool)).copied().unwrap_or_default();
+                let agreement = invariant_agreement(&slice, &row.counters);
+                self.check(format_args!("{region} {pool}"), agreement);
             }
         }
     }
 
-    /// A sale is durable.
-    pub(crate) fn sale(&mut self, region: RegionId, order: OrderId, pool: PoolId, tickets: Tickets, total: Tickets) {
-        self.sales += 1;
-        if self.sold.insert((region, order), (pool, tickets)).is_some() {
-            self.problem(format!("{region} sold order {} twice", order.get()));
+    /// Records a committed sale. `total` is the highest known total of the pool.
+    pub(crate) fn note_sale(
+        &mut self,
+        region: RegionId,
+        id: OrderId,
+        order: &BuyerOrder,
+        total: Tickets,
+    ) {
+        let pool = order.pool;
+        self.sold_order_count += 1;
+        if self.sold_orders.insert((region, id), *order).is_some() {
+            self.problem(format!("{region} sold order {id} twice"));
         }
-        self.counts.entry((region, pool)).or_default().0 += tickets;
-        let sold = self.counts.iter().filter(|(key, _)| key.1 == pool).map(|(_, count)| count.0 - count.1).sum();
-        if let Err(broken) = invariant_no_oversell(sold, total) {
-            self.problem(format!("{pool}: {broken}"));
+        self.sales_mut(region, pool).sold += order.tickets;
+        let sales = self.sales.values().filter(|sales| sales.pool == pool);
+        let sold = sales.map(|sales| sales.sold - sales.refunded).sum();
+        self.check(pool, invariant_no_oversell(sold, total));
+    }
+
+    /// Records a committed refund.
+    pub(crate) fn note_refund(&mut self, region: RegionId, id: OrderId) {
+        match self.sold_orders.remove(&(region, id)) {
+            Some(order) => self.sales_mut(region, order.pool).refunded += order.tickets,
+            None => self.problem(format!("{region} refunded order {id}, which was not sold")),
         }
     }
 
-    /// A refund is durable.
-    pub(crate) fn refund(&mut self, region: RegionId, order: OrderId) {
-        match self.sold.remove(&(region, order)) {
-            Some((pool, tickets)) => self.counts.entry((region, pool)).or_default().1 += tickets,
-            None => self.problem(format!("{region} refunded order {} which was not sold", order.get())),
-        }
+    fn sales_mut(&mut self, region: RegionId, pool: PoolId) -> &mut CountedSales {
+        let none = self.counted_sales(region, pool);
+        self.sales.entry((region, pool)).or_insert(none)
     }
 
-    /// What a region really sold and refunded, ever, as an operator counts it after fencing.
-    pub(crate) fn count(&self, region: RegionId, pool: PoolId) -> (Tickets, Tickets) {
-        self.counts.get(&(region, pool)).copied().unwrap_or_default()
+    /// Sales of a region in all its databases, as an operator counts them after fencing.
+    pub(crate) fn counted_sales(&self, region: RegionId, pool: PoolId) -> CountedSales {
+        let none = CountedSales { pool, sold: Tickets::ZERO, refunded: Tickets::ZERO };
+        self.sales.get(&(region, pool)).cloned().unwrap_or(none)
     }
 
-    /// The arbiters begin a new log, restored from a backup.
-    pub(crate) fn new_log(&mut self, incarnation: Incarnation) {
+    /// Prepares for the new log of arbiters that were restored from a backup.
+    pub(crate) fn begin_log(&mut self, incarnation: Incarnation) {
         self.incarnation = incarnation;
         self.log.clear();
-        self.seen.clear();
+        self.slices.clear();
         self.written_off.clear();
     }
 
-    /// At rest: every database agrees with the issuer, and every ticket is somewhere.
-    pub(crate) fn rest(&mut self, state: &State, databases: &[(RegionId, Option<&Holder>)]) {
-        let issuer = state.issuer();
-        if issuer.incarnation() != Incarnation::default() && issuer.recovering().is_some() {
-            self.problem("at rest, the arbiters are still recovering");
-        }
-        for (id, pool) in issuer.pools() {
-            let mut rows = Vec::new();
-            for (region, database) in databases {
+    /// Checks that every database agrees with the issuer, and that every ticket is accounted for.
+    pub(crate) fn check_at_rest(
+        &mut self,
+        state: &ReplicatedState,
+        regions: &[(RegionId, Option<&Holder>)],
+    ) {
+        for (id, pool) in state.issuer().pools() {
+            let mut counters_of_pool = Vec::new();
+            for (region, database) in regions {
                 let slice = pool.slices.get(region).copied().unwrap_or_default();
-                let (sold, refunded) = self.count(*region, *id);
-                let really = sold - refunded;
                 let Some(database) = database else {
-                    rows.push(slice.floor);
+                    counters_of_pool.push(slice.floor);
                     continue;
                 };
-                let row = database.counters(id);
-                if row.granted != slice.granted || row.returned != slice.accepted {
-                    self.problem(format!("at rest, {region} {id} has {row:?}, the issuer {slice:?}"));
+                let counters = database.counters(id);
+                let sales = self.counted_sales(*region, *id);
+                if (counters.granted, counters.returned) != (slice.granted, slice.accepted) {
+                    self.problem(format!("at rest, {region} {id}: {counters:?}, but {slice:?}"));
                 }
-                if row.sold_net() != really {
-                    self.problem(format!("at rest, {region} {id} has {row:?}, but {really} were really sold"));
+                if counters.sold_net() != sales.sold - sales.refunded {
+                    self.problem(format!("at rest, {region} {id}: {counters:?}, but {sales:?}"));
                 }
-                if let Err(broken) = invariant_books(database) {
-                    self.problem(format!("at rest, {region}: {broken}"));
-                }
-                rows.push(row);
+                self.check(format_args!("at rest, {region}"), invariant_orders(database));
+                counters_of_pool.push(counters);
             }
-            if let Err(broken) = invariant_nothing_stranded(pool.pool, rows.into_iter(), pool.total) {
-                self.problem(format!("at rest, {id}: {broken}"));
-            }
+            let counters = counters_of_pool.into_iter();
+            let result = invariant_nothing_stranded(pool.unallocated, counters, pool.total);
+            self.check(format_args!("at rest, {id}"), result);
         }
     }
 }

@@ -1,150 +1,278 @@
-//! What goes wrong, when and how badly: drawn from the seed, and bounded by what the protocol says it survives (a
-//! majority of the arbiters keeps its disks, a restored backup has lost no sale that nobody was told of).
+//! Faults of a run, drawn from its seed. They stay within what the protocol promises to survive: a
+//! majority of the arbiters keeps its disks, and a restored backup has lost no sale.
 
-use crate::{
-    dice::Dice,
-    network::Party,
-    world::{World, party_of},
+use quota_arbiter::{raft::StateMachine, state::ReplicatedState, store::StoredRaftState};
+use quota_protocol::{
+    Holder, HolderAction, Incarnation, QuotaCommand, Tickets, holder::OrderState,
+    issuer::RegionState,
 };
 
-/// One accident.
+use crate::{
+    arbiter::ArbiterInput,
+    network::NetworkNode,
+    operator::{OperatorGoal, ReplacementStage},
+    simulation::{Event, Simulation},
+};
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Fault {
     CrashArbiter,
     CutArbiter,
     CutRegion,
     HealLinks,
-    Weather,
-    SlowDisks,
+    ChangeNetworkQuality,
+    ChangeDiskSpeed,
     CrashRegionNode,
-    Failover,
-    LoseRegionDisk,
-    TakeBackup,
-    RestoreBackup,
-    ChangeMembers,
-    Transfer,
-    Drain,
-    MoveTotal,
+    FailOverDatabase,
+    LoseDatabase,
+    TakeBackups,
+    RestoreDatabase,
+    ReplaceArbiter,
+    TransferLeadership,
+    DrainOrResume,
+    ChangeTotal,
     RestoreArbiters,
 }
 
-const WEIGHTED: [(u64, Fault); 16] = [
+/// Faults with their weights.
+const FAULTS: [(u64, Fault); 16] = [
     (20, Fault::CrashArbiter),
     (12, Fault::CutArbiter),
     (12, Fault::CutRegion),
     (16, Fault::HealLinks),
-    (10, Fault::Weather),
-    (5, Fault::SlowDisks),
+    (10, Fault::ChangeNetworkQuality),
+    (5, Fault::ChangeDiskSpeed),
     (20, Fault::CrashRegionNode),
-    (8, Fault::Failover),
-    (3, Fault::LoseRegionDisk),
-    (5, Fault::TakeBackup),
-    (5, Fault::RestoreBackup),
-    (10, Fault::ChangeMembers),
-    (5, Fault::Transfer),
-    (4, Fault::Drain),
-    (3, Fault::MoveTotal),
+    (8, Fault::FailOverDatabase),
+    (3, Fault::LoseDatabase),
+    (5, Fault::TakeBackups),
+    (5, Fault::RestoreDatabase),
+    (10, Fault::ReplaceArbiter),
+    (5, Fault::TransferLeadership),
+    (4, Fault::DrainOrResume),
+    (3, Fault::ChangeTotal),
     (1, Fault::RestoreArbiters),
 ];
 
-impl World {
-    /// One accident, and when the next one comes.
-    pub(crate) fn accident(&mut self) -> u64 {
-        let sum = WEIGHTED.iter().map(|(weight, _)| weight).sum();
-        let mut at = self.dice.below(sum);
-        let mut drawn = Fault::HealLinks;
-        for (weight, fault) in WEIGHTED {
-            if at < weight {
-                drawn = fault;
+impl Simulation {
+    /// Causes a random fault. Returns the time until the next one.
+    pub(crate) fn cause_fault(&mut self) -> u64 {
+        let mut drawn = self.random.below(FAULTS.iter().map(|(weight, _)| weight).sum());
+        for (weight, fault) in FAULTS {
+            if drawn < weight {
+                self.trace(|| format!("{fault:?}"));
+                self.cause(fault);
                 break;
             }
-            at -= weight;
+            drawn -= weight;
         }
-        self.note(&format!("{drawn:?}"));
-        self.happen(drawn);
-        self.dice.between(100, 1_500)
+        self.random.between(100, 1_500)
     }
 
-    fn happen(&mut self, fault: Fault) {
+    fn cause(&mut self, fault: Fault) {
         match fault {
-            Fault::CrashArbiter => {
-                if let Some(id) = self.some_arbiter() {
-                    self.crash_arbiter(id);
-                }
-            }
+            Fault::CrashArbiter => self.crash_arbiter(),
             Fault::CutArbiter => {
-                if let Some(id) = self.some_arbiter() {
-                    self.cut(Party::Arbiter(id));
+                if let Some(id) = self.random_running_arbiter() {
+                    self.cut_links(NetworkNode::Arbiter(id));
                 }
             }
             Fault::CutRegion => {
-                let region = self.some_region();
-                self.cut(Party::Region(region));
+                let region = self.random_region();
+                self.cut_links(NetworkNode::Region(region));
             }
             Fault::HealLinks => self.network.heal_links(),
-            Fault::Weather => {
-                self.network.drop_per_mille = [0, 20, 100, 300][self.dice.below(4) as usize];
-                self.network.double_per_mille = [0, 50, 200][self.dice.below(3) as usize];
-                self.network.slow_per_mille = [0, 20, 100][self.dice.below(3) as usize];
+            Fault::ChangeNetworkQuality => {
+                let mut draw = |values: &[u64]| self.random.pick(values).unwrap_or_default();
+                self.network.drop_per_mille = draw(&[0, 20, 100, 300]);
+                self.network.duplicate_per_mille = draw(&[0, 50, 200]);
+                self.network.slow_per_mille = draw(&[0, 20, 100]);
             }
-            Fault::SlowDisks => self.disk_slow_ms = [5, 20, 150, 400][self.dice.below(4) as usize],
-            Fault::CrashRegionNode => {
-                let region = self.some_region();
-                self.crash_region(region, false);
+            Fault::ChangeDiskSpeed => {
+                self.disk_delay_max_ms = self.random.pick(&[5, 20, 150, 400]).unwrap_or(5);
             }
-            Fault::Failover => {
-                let region = self.some_region();
-                self.crash_region(region, true);
+            Fault::CrashRegionNode => self.crash_region_node(false),
+            Fault::FailOverDatabase => self.crash_region_node(true),
+            Fault::LoseDatabase => {
+                let region = self.random_region();
+                self.regions[region].stop_node();
+                self.regions[region].database = None;
+                self.backups.remove(&region);
             }
-            Fault::LoseRegionDisk => {
-                let region = self.some_region();
-                self.lose_disk(region);
+            Fault::TakeBackups => self.take_backups(),
+            Fault::RestoreDatabase => self.restore_database(),
+            Fault::ReplaceArbiter => {
+                if self.operator.replacement.is_none() && self.leader().is_some() {
+                    let id = self.add_arbiter(StoredRaftState::default());
+                    self.operator.replacement = Some(ReplacementStage::Add(id));
+                }
             }
-            Fault::TakeBackup => {
-                let region = self.some_region();
-                self.take_backup(region);
-            }
-            Fault::RestoreBackup => {
-                let region = self.some_region();
-                self.restore_backup(region);
-            }
-            Fault::ChangeMembers => self.members_soon(),
-            Fault::Transfer => self.transfer_leadership(),
-            Fault::Drain => self.drain_or_resume(),
-            Fault::MoveTotal => self.move_total(),
+            Fault::TransferLeadership => self.transfer_leadership(),
+            Fault::DrainOrResume => self.drain_or_resume(),
+            Fault::ChangeTotal => self.change_total(),
             Fault::RestoreArbiters => self.restore_arbiters(),
         }
     }
 
-    fn cut(&mut self, party: Party) {
-        let others = self.parties().into_iter().filter(|other| *other != party).collect::<Vec<_>>();
-        let both_ways = self.dice.per_mille(600);
-        // From some of the others, or from all of them.
-        let some = self.dice.per_mille(500);
-        let others = others.into_iter().filter(|_| !some || self.dice.per_mille(500)).collect::<Vec<_>>();
-        if self.dice.per_mille(500) {
-            self.network.cut(&[party], &others, both_ways);
+    pub(crate) fn random_region(&mut self) -> usize {
+        self.random.below(self.regions.len() as u64) as usize
+    }
+
+    fn random_running_arbiter(&mut self) -> Option<u64> {
+        let running = self.arbiters.values().filter(|arbiter| arbiter.process.is_some());
+        self.random.pick(&running.map(|arbiter| arbiter.id).collect::<Vec<_>>())
+    }
+
+    fn crash_arbiter(&mut self) {
+        let Some(id) = self.random_running_arbiter() else { return };
+        let written = self.random.per_mille(500);
+        if let Some(arbiter) = self.arbiters.get_mut(&id) {
+            arbiter.crash(written);
+        }
+        let delay_ms = self.random.between(50, 8_000);
+        self.schedule(delay_ms, Event::StartArbiter { arbiter: id });
+    }
+
+    /// Cuts links of one node, in one direction or both, to some of the others or to all.
+    fn cut_links(&mut self, node: NetworkNode) {
+        let arbiters = self.arbiters.keys().copied().map(NetworkNode::Arbiter);
+        let regions = (0..self.regions.len()).map(NetworkNode::Region);
+        let mut others = arbiters.chain(regions).collect::<Vec<_>>();
+        others.retain(|other| *other != node);
+        let both_ways = self.random.per_mille(600);
+        if self.random.per_mille(500) {
+            others.retain(|_| self.random.per_mille(500));
+        }
+        if self.random.per_mille(500) {
+            self.network.cut(&[node], &others, both_ways);
         } else {
-            self.network.cut(&others, &[party], both_ways);
+            self.network.cut(&others, &[node], both_ways);
         }
     }
 
-    fn some_region(&mut self) -> usize {
-        self.dice.below(self.regions.len() as u64) as usize
+    fn crash_region_node(&mut self, promote_standby: bool) {
+        let index = self.random_region();
+        let region = &mut self.regions[index];
+        region.stop_node();
+        if promote_standby {
+            let identity = region.new_identity();
+            region.database = region.database.take().map(|database| database.moved_to(identity));
+            self.backups.remove(&index);
+        }
+        let delay_ms = self.random.between(50, 6_000);
+        self.schedule(delay_ms, Event::StartRegion { region: index });
     }
 
-    fn some_arbiter(&mut self) -> Option<u64> {
-        let alive = self.arbiters.values().filter(|arbiter| arbiter.life.is_some()).map(|arbiter| arbiter.id);
-        let alive = alive.collect::<Vec<_>>();
-        pick(&mut self.dice, &alive)
+    /// Backs up one region's database and the arbiters.
+    fn take_backups(&mut self) {
+        let region = self.random_region();
+        if let Some(database) = &self.regions[region].database {
+            self.backups.insert(region, database.clone());
+        }
+        let complete = self.state().filter(|s| s.issuer().pools().len() == self.pools.len());
+        if let Some(snapshot) = complete.map(StateMachine::snapshot) {
+            self.operator.arbiter_backup = Some(snapshot);
+        }
     }
 
-    pub(crate) fn parties(&self) -> Vec<Party> {
-        let arbiters = self.arbiters.values().map(party_of);
-        arbiters.chain((0..self.regions.len()).map(Party::Region)).collect()
+    /// Restores a backup that has lost holds, releases and returns, but no sale and no refund. The
+    /// protocol cannot notice the loss of a sale that was never reported.
+    fn restore_database(&mut self) {
+        let index = self.random_region();
+        if self.operator.restores_arbiters {
+            return;
+        }
+        let Some(backup) = self.backups.get(&index).cloned() else { return };
+        let Some(database) = &self.regions[index].database else { return };
+        let sales = |holder: &Holder| {
+            let counters = self.pools.iter().map(|pool| holder.counters(pool));
+            counters.map(|counters| (counters.sold, counters.refunded)).collect::<Vec<_>>()
+        };
+        if sales(&backup) != sales(database) {
+            return;
+        }
+        let region = &mut self.regions[index];
+        region.stop_node();
+        let identity = region.new_identity();
+        region.database = Some(backup.moved_to(identity));
+        region.has_lost_rows = true;
+        // The backup contains holds that have ended since. The region's recycler releases them.
+        for order in self.regions[index].orders(OrderState::Held) {
+            let delay_ms = self.random.between(1_500, 6_000);
+            let action = HolderAction::Release { order };
+            self.schedule(delay_ms, Event::OrderAction { region: index, action });
+        }
+        let delay_ms = self.random.between(50, 3_000);
+        self.schedule(delay_ms, Event::StartRegion { region: index });
     }
-}
 
-pub(crate) fn pick<T: Copy>(dice: &mut Dice, from: &[T]) -> Option<T> {
-    if from.is_empty() { None } else { Some(from[dice.below(from.len() as u64) as usize]) }
+    fn transfer_leadership(&mut self) {
+        let Some(process) = self.leader() else { return };
+        let (leader, voters) = (process.driver.id(), process.driver.members().voters);
+        if let Some(to) = self.random.pick(&voters) {
+            self.send_to_arbiter(leader, ArbiterInput::TransferLeadership { to });
+        }
+    }
+
+    fn drain_or_resume(&mut self) {
+        let region = self.random_region();
+        let region = self.regions[region].id;
+        if self.random.per_mille(500) {
+            self.request(QuotaCommand::Drain { region }, OperatorGoal::Change);
+        } else {
+            self.resume_drained_regions();
+        }
+    }
+
+    pub(crate) fn resume_drained_regions(&mut self) {
+        let regions = self.state().into_iter().flat_map(|state| state.issuer().regions());
+        let drained = regions.filter(|(_, record)| record.state == RegionState::Draining);
+        for region in drained.map(|(id, _)| *id).collect::<Vec<_>>() {
+            self.request(QuotaCommand::Resume { region }, OperatorGoal::Change);
+        }
+    }
+
+    fn change_total(&mut self) {
+        if self.operator.restores_arbiters {
+            return;
+        }
+        let Some(pool) = self.random.pick(&self.pools) else { return };
+        let known = self.state().and_then(|state| state.issuer().pools().get(&pool));
+        let Some(from) = known.map(|pool| pool.total) else { return };
+        let difference_max = u64::from(self.settings.tickets) / 10 + 1;
+        let difference = Tickets::from_u32(self.random.between(1, difference_max) as u32);
+        let raises = self.random.per_mille(500);
+        let to = if raises { from + difference } else { from.saturating_sub(difference) };
+        self.operator.highest_total = self.operator.highest_total.max(to);
+        self.request(QuotaCommand::SetTotal { pool, from, to }, OperatorGoal::Change);
+    }
+
+    /// Loses all arbiters with their disks, and starts three new ones from an older backup.
+    fn restore_arbiters(&mut self) {
+        if !self.operator.restores_arbiters {
+            return;
+        }
+        let Some(backup) = self.operator.arbiter_backup.take() else { return };
+        let is_aware = !self.operator.ignores_incarnations;
+        let last = if is_aware { self.operator.last_incarnation } else { Incarnation::default() };
+        // Also regions that are written off now: the backup may not know of their write-off.
+        let regions = self.regions.iter().map(|region| region.id).collect();
+        let random = self.random_for_incarnation();
+        let state = match ReplicatedState::restored(&backup, last, random, regions) {
+            Ok(state) => state,
+            Err(error) => {
+                self.auditor.problem(error);
+                return;
+            }
+        };
+        let incarnation = state.issuer().incarnation();
+        self.operator.last_incarnation = self.operator.last_incarnation.max(incarnation);
+        self.trace(|| self.describe_pools());
+        self.arbiters.clear();
+        self.auditor.begin_log(incarnation);
+        self.operator.replacement = None;
+        self.add_arbiters(&state);
+        self.trace(|| self.describe_pools());
+        self.request(QuotaCommand::FinishRecovery, OperatorGoal::FinishRecovery);
+    }
 }

@@ -1,84 +1,101 @@
-//! Deterministic simulation of the quota arbiter: the real raft driver, issuer, holders and policy on one thread, on
-//! virtual time, with every chance drawn from a seed. Messages are dropped, doubled, delayed and reordered, links cut
-//! (also one way), nodes crash with what was not synced, disks are slow, databases fail over, are lost and come back
-//! older, members change, and arbiters are restored from backups. A run ends with everything healed and at rest, and
-//! then every ticket must be accounted for.
+//! Deterministic simulation of the quota protocol: the shipped raft driver, issuer, holders and
+//! policy on one thread, in virtual time, with all randomness drawn from a seed.
 //!
-//! The workload (`world`, `operator`, `faults`) is apart from the [`auditor`] that judges it.
+//! Messages are lost, duplicated, delayed and reordered, and links are cut. Arbiters and regions
+//! crash, disks are slow, databases fail over, are lost or restored, arbiters are replaced or all
+//! restored from a backup. Accounts join in several regions, which apply one limit together. At the
+//! end of a run everything is healed, every ticket must be accounted for, and everybody must have a
+//! final answer. The [`auditor`] and the [`people_auditor`] judge a run without knowing why
+//! anything was done.
+//!
+//! The crate also measures what the protocol costs ([`commits_per_s`], [`heartbeat_cost`],
+//! [`log_sizes`]) and how fair a sale is ([`run_skewed_sale`]).
 
 mod arbiter;
+mod at_rest;
 mod auditor;
-mod commits;
-mod dice;
+mod buyers;
 mod faults;
+mod limit_checks;
+mod log_sizes;
+mod messages;
 mod network;
 mod operator;
+mod people;
+mod people_auditor;
+mod random;
 mod region;
-mod rest;
-mod sale;
-mod sizes;
-mod world;
+mod simulation;
+mod skewed_sale;
+mod throughput;
 
-pub use commits::{Nothing, commits_per_s, heartbeat_cost};
-pub use sale::{Odds, Sale, scatter, skewed_sale, spread};
-pub use sizes::{LogSizes, log_sizes};
-use world::World;
+pub use log_sizes::{LogSizes, log_sizes};
+use simulation::Simulation;
+pub use skewed_sale::{BuyerOdds, SaleResult, odds_error, odds_spread, run_skewed_sale};
+pub use throughput::{EmptyMachine, commits_per_s, heartbeat_cost};
 
-/// The size of a run.
+/// Size of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Settings {
-    /// Regions.
+pub struct SimulationSettings {
+    /// Number of regions.
     pub regions: usize,
-    /// Tickets in each of two pools.
+    /// Tickets in each of the two pools.
     pub tickets: u32,
-    /// Virtual milliseconds of accidents before everything is healed.
+    /// Virtual time with faults, before everything is healed.
     pub chaos_ms: u64,
+    /// Number of accounts. With 0, every order has a buyer of its own, and regions check no limits.
+    pub people: u64,
+    /// A defect in the limit checks, for tests.
+    pub limit_defect: Option<LimitDefect>,
 }
 
-impl Default for Settings {
+/// A defect that a run must find.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum LimitDefect {
+    /// Regions hold tickets without asking the others.
+    AsksNobody,
+    /// Registrars do not store questions, so nobody waits for a silent region.
+    StoresNoQuestions,
+}
+
+impl Default for SimulationSettings {
     fn default() -> Self {
-        Self { regions: 3, tickets: 120, chaos_ms: 30_000 }
+        Self { regions: 3, tickets: 120, chaos_ms: 30_000, people: 200, limit_defect: None }
     }
 }
 
-/// What came of one run.
+/// Result of a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Run {
-    /// A digest of everything that happened.
+pub struct RunResult {
+    /// Digest of everything that happened.
     pub hash: u64,
-    /// Events.
+    /// Number of events.
     pub steps: u64,
-    /// Tickets' orders sold.
+    /// Number of orders sold.
     pub sales: u64,
-    /// What was wrong; empty for a good run.
+    /// Violations that were found; empty for a good run.
     pub problems: Vec<String>,
 }
 
-/// One run. With `tell`, says on standard error what happens.
-pub fn run(settings: Settings, seed: u64, tell: bool) -> Run {
-    // Few enough that tickets have to move.
+/// Runs a seed. With `trace`, prints on standard error what happens.
+pub fn run(settings: SimulationSettings, seed: u64, trace: bool) -> RunResult {
+    // Small enough that regions run out of tickets and need those of others.
     let batch = (settings.tickets / (settings.regions as u32 * 8)).max(2);
-    let mut world = World::new(settings, batch, seed, tell);
-    world.run_until(settings.chaos_ms);
-    world.come_to_rest();
-    if tell {
-        world.note(&world.tell_books());
-    }
-    Run {
-        hash: world.hash,
-        steps: world.steps,
-        sales: world.auditor.sales,
-        problems: std::mem::take(&mut world.auditor.problems),
-    }
+    let mut simulation = Simulation::new(settings, batch, seed, trace);
+    simulation.run_until(settings.chaos_ms);
+    simulation.come_to_rest();
+    simulation.trace(|| simulation.describe_pools());
+    let Simulation { hash, steps, auditor, .. } = simulation;
+    RunResult { hash, steps, sales: auditor.sold_order_count, problems: auditor.problems }
 }
 
-/// The same run twice: they must be equal to the last event.
-pub fn run_twice(settings: Settings, seed: u64) -> Run {
+/// Runs a seed twice, and reports a problem if the runs differ.
+pub fn run_twice(settings: SimulationSettings, seed: u64) -> RunResult {
     let mut first = run(settings, seed, false);
     let second = run(settings, seed, false);
     if first != second {
         first.problems.push(format!(
-            "two runs of one seed differ: {:016x} after {} steps, {:016x} after {}",
+            "two runs of the seed differ: hash {:016x} after {} steps, {:016x} after {}",
             first.hash, first.steps, second.hash, second.steps
         ));
     }

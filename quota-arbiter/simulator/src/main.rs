@@ -1,143 +1,162 @@
-//! `simulate-quota`: runs seeds and says which failed: one JSON object on standard output, progress and problems on
-//! standard error.
+//! `simulate-quota`: runs seeds of the simulation and reports which of them failed. Prints one JSON
+//! object on standard output; progress and problems go to standard error.
 
 use std::{
     io::Write,
+    panic::catch_unwind,
     process::ExitCode,
-    sync::Mutex,
-    sync::atomic::{AtomicBool, AtomicU64, Ordering},
+    sync::{
+        Mutex,
+        atomic::{AtomicBool, AtomicU64, Ordering::Relaxed},
+    },
     time::{Duration, Instant},
 };
 
-use clap::Parser;
-use quota_simulator::{Settings, run, run_twice};
+use clap::{Parser, value_parser};
+use quota_simulator::{SimulationSettings, run, run_twice};
 
-/// Simulates the quota arbiter under faults: issuer, holders, policy and raft as they are, on virtual time. Each seed is
-/// run twice and must give the same run; at its end everything is healed and every ticket accounted for.
+/// Simulates the quota protocol under faults, in virtual time, with the code that the arbiters run.
+/// Each seed runs twice and must give the same result. At the end of a run all faults are healed,
+/// and every ticket must be accounted for.
 #[derive(Parser)]
 #[command(
     name = "simulate-quota",
-    after_help = "Exit codes: 0 every seed is clean, 1 a seed failed, 2 wrong usage.\n\
-                  A failed seed is told about with: simulate-quota --first-seed SEED --tell (same --regions, --tickets, \
-                  --chaos-s)."
+    after_help = "Exit codes: 0 all seeds passed, 1 a seed failed, 2 wrong usage.\n\
+                  To see what happens in a failed seed, use --first-seed SEED --trace with the \
+                  same --regions, --tickets, --people and --chaos-s."
 )]
 struct Arguments {
-    /// How many seeds.
-    #[arg(long, default_value_t = 100, value_parser = clap::value_parser!(u64).range(1..))]
+    /// Number of seeds
+    #[arg(long, default_value_t = 100, value_parser = value_parser!(u64).range(1..))]
     seeds: u64,
-    /// The first of them.
+    /// First seed
     #[arg(long, default_value_t = 0)]
     first_seed: u64,
-    /// Regions.
-    #[arg(long, default_value_t = Settings::default().regions as u64, value_parser = clap::value_parser!(u64).range(1..=200))]
+    /// Number of regions
+    #[arg(long, default_value_t = 3, value_parser = value_parser!(u64).range(1..=200))]
     regions: u64,
-    /// Tickets in each of two pools.
-    #[arg(long, default_value_t = Settings::default().tickets, value_parser = clap::value_parser!(u32).range(1..=1_000_000))]
+    /// Tickets in each of the two pools
+    #[arg(long, default_value_t = 120, value_parser = value_parser!(u32).range(1..=1_000_000))]
     tickets: u32,
-    /// Virtual seconds of accidents before everything is healed.
-    #[arg(long, default_value_t = Settings::default().chaos_ms / 1_000, value_parser = clap::value_parser!(u64).range(0..=86_400))]
+    /// Virtual seconds with faults, before everything is healed
+    #[arg(long, default_value_t = 30, value_parser = value_parser!(u64).range(0..=86_400))]
     chaos_s: u64,
-    /// Threads; a seed is run on one.
-    #[arg(long, default_value_t = 1, value_parser = clap::value_parser!(u64).range(1..=256))]
+    /// Number of accounts, each of which joins in several regions at once
+    #[arg(long, default_value_t = 200, value_parser = value_parser!(u64).range(0..=1_000_000))]
+    people: u64,
+    /// Number of threads; each seed runs on one
+    #[arg(long, default_value_t = 1, value_parser = value_parser!(u64).range(1..=256))]
     threads: u64,
-    /// Print one JSON object: seeds, failed, steps, sales, hash. It is the only form, so this need not be said
+    /// Accepted for consistency with other commands: the output is always JSON
     #[arg(long)]
     json: bool,
-    /// Run the first seed once and say on standard error what happens
-    #[arg(long, conflicts_with = "json")]
-    tell: bool,
+    /// Run only the first seed, once, and print what happens on standard error
+    #[arg(long, alias = "tell", conflicts_with = "json")]
+    trace: bool,
 }
 
-/// What has come of the seeds so far.
+/// Results of all seeds so far.
 #[derive(Default)]
-struct Tally {
-    done: AtomicU64,
+struct Totals {
+    seeds: AtomicU64,
     steps: AtomicU64,
     sales: AtomicU64,
-    /// Exclusive or of all: the same in whatever order threads finish.
+    /// Exclusive or of all hashes, so that the order of the seeds does not matter.
     hash: AtomicU64,
     failed: Mutex<Vec<u64>>,
-    over: AtomicBool,
+    finished: AtomicBool,
 }
 
 fn main() -> anyhow::Result<ExitCode> {
-    let arguments = Arguments::parse();
-    let settings = Settings {
-        regions: arguments.regions as usize,
-        tickets: arguments.tickets,
-        chaos_ms: arguments.chaos_s * 1_000,
+    let Arguments { seeds, first_seed, regions, tickets, chaos_s, people, threads, trace, .. } =
+        Arguments::parse();
+    let settings = SimulationSettings {
+        regions: regions as usize,
+        tickets,
+        chaos_ms: chaos_s * 1_000,
+        people,
+        limit_defect: None,
     };
-    if arguments.tell {
-        let run = run(settings, arguments.first_seed, true);
-        writeln!(std::io::stdout(), "{run:#?}")?;
-        return Ok(if run.problems.is_empty() { ExitCode::SUCCESS } else { ExitCode::FAILURE });
+    if trace {
+        let result = run(settings, first_seed, true);
+        writeln!(std::io::stdout(), "{result:#?}")?;
+        return Ok(exit_code(result.problems.is_empty()));
     }
-    let (tally, next, began) = (Tally::default(), AtomicU64::new(0), Instant::now());
+    let (totals, next) = (Totals::default(), AtomicU64::new(0));
     std::thread::scope(|scope| {
-        let watcher = scope.spawn(|| watch(&tally, arguments.seeds, began));
+        let progress = scope.spawn(|| totals.print_progress(seeds));
         let work = || {
             loop {
-                let number = next.fetch_add(1, Ordering::Relaxed);
-                if number >= arguments.seeds {
+                let index = next.fetch_add(1, Relaxed);
+                if index >= seeds {
                     return;
                 }
-                tally.run(settings, arguments.first_seed + number);
+                totals.run_seed(settings, first_seed + index);
             }
         };
-        let workers = (0..arguments.threads).map(|_| scope.spawn(work)).collect::<Vec<_>>();
+        let workers = (0..threads).map(|_| scope.spawn(work)).collect::<Vec<_>>();
         for worker in workers {
             let _ = worker.join();
         }
-        tally.over.store(true, Ordering::Relaxed);
-        watcher.thread().unpark();
+        totals.finished.store(true, Relaxed);
+        progress.thread().unpark();
     });
-    let Tally { steps, sales, hash, failed, .. } = tally;
-    let (steps, sales, hash) = (steps.into_inner(), sales.into_inner(), format!("{:016x}", hash.into_inner()));
+    let Totals { steps, sales, hash, failed, .. } = totals;
     let mut failed = failed.into_inner().unwrap_or_default();
     failed.sort_unstable();
-    let seeds = arguments.seeds;
-    let report = serde_json::json!({"seeds": seeds, "failed": failed, "steps": steps, "sales": sales, "hash": hash});
+    let report = serde_json::json!({
+        "seeds": seeds,
+        "failed": failed,
+        "steps": steps.into_inner(),
+        "sales": sales.into_inner(),
+        "hash": format!("{:016x}", hash.into_inner()),
+    });
     writeln!(std::io::stdout(), "{report}")?;
-    Ok(if failed.is_empty() { ExitCode::SUCCESS } else { ExitCode::FAILURE })
+    Ok(exit_code(failed.is_empty()))
 }
 
-impl Tally {
-    fn run(&self, settings: Settings, seed: u64) {
-        let problems = match std::panic::catch_unwind(|| run_twice(settings, seed)) {
-            Ok(run) => {
-                self.steps.fetch_add(run.steps, Ordering::Relaxed);
-                self.sales.fetch_add(run.sales, Ordering::Relaxed);
-                self.hash.fetch_xor(run.hash, Ordering::Relaxed);
-                run.problems
+fn exit_code(passed: bool) -> ExitCode {
+    if passed { ExitCode::SUCCESS } else { ExitCode::FAILURE }
+}
+
+impl Totals {
+    fn run_seed(&self, settings: SimulationSettings, seed: u64) {
+        let problems = match catch_unwind(|| run_twice(settings, seed)) {
+            Ok(result) => {
+                self.steps.fetch_add(result.steps, Relaxed);
+                self.sales.fetch_add(result.sales, Relaxed);
+                self.hash.fetch_xor(result.hash, Relaxed);
+                result.problems
             }
-            Err(_) => vec!["panicked".to_owned()],
+            Err(_) => vec!["the simulation panicked".to_owned()],
         };
         if !problems.is_empty() {
-            say(&format!("seed {seed}: {}", problems.join("; ")));
+            print_message(&format!("seed {seed}: {}", problems.join("; ")));
             if let Ok(mut failed) = self.failed.lock() {
                 failed.push(seed);
             }
         }
-        self.done.fetch_add(1, Ordering::Relaxed);
+        self.seeds.fetch_add(1, Relaxed);
     }
-}
 
-/// A line on standard error every few seconds, until all is done.
-fn watch(tally: &Tally, seeds: u64, began: Instant) {
-    const EVERY: Duration = Duration::from_secs(5);
-    let mut said = began;
-    while !tally.over.load(Ordering::Relaxed) {
-        std::thread::park_timeout(EVERY);
-        if said.elapsed() >= EVERY && !tally.over.load(Ordering::Relaxed) {
-            said = Instant::now();
-            let failed = tally.failed.lock().map_or(0, |failed| failed.len());
-            let done = tally.done.load(Ordering::Relaxed);
-            say(&format!("{done} of {seeds} seeds, {failed} failed, {} s", began.elapsed().as_secs()));
+    /// Prints the progress every few seconds until all seeds have finished.
+    fn print_progress(&self, seeds: u64) {
+        const INTERVAL: Duration = Duration::from_secs(5);
+        let began = Instant::now();
+        let mut printed_at = began;
+        while !self.finished.load(Relaxed) {
+            std::thread::park_timeout(INTERVAL);
+            if printed_at.elapsed() >= INTERVAL && !self.finished.load(Relaxed) {
+                printed_at = Instant::now();
+                let failed = self.failed.lock().map_or(0, |failed| failed.len());
+                let (done, elapsed_s) = (self.seeds.load(Relaxed), began.elapsed().as_secs());
+                print_message(&format!("{done} of {seeds} seeds, {failed} failed, {elapsed_s} s"));
+            }
         }
     }
 }
 
-fn say(line: &str) {
-    // Nobody may be listening any more; the result still counts.
+fn print_message(line: &str) {
+    // Standard error may be closed. The result on standard output still counts.
     let _ = writeln!(std::io::stderr(), "{line}");
 }

@@ -1,23 +1,23 @@
-//! Who can reach whom, and how badly. Links are one-way: a node may hear and not be heard.
+//! Network between arbiters and regions. Links have one direction, so a node may receive messages
+//! while its own are lost.
 
 use std::collections::BTreeSet;
 
-use crate::dice::Dice;
+use crate::random::SeededRandom;
 
-/// A party on the network.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Party {
-    /// An arbiter, by raft id.
+pub(crate) enum NetworkNode {
+    /// An arbiter, by its raft id.
     Arbiter(u64),
-    /// A region, by number.
+    /// A region, by its index.
     Region(usize),
 }
 
 #[derive(Debug, Default)]
 pub(crate) struct Network {
-    cut: BTreeSet<(Party, Party)>,
+    cut_links: BTreeSet<(NetworkNode, NetworkNode)>,
     pub(crate) drop_per_mille: u64,
-    pub(crate) double_per_mille: u64,
+    pub(crate) duplicate_per_mille: u64,
     pub(crate) slow_per_mille: u64,
 }
 
@@ -27,34 +27,36 @@ impl Network {
     }
 
     pub(crate) fn heal_links(&mut self) {
-        self.cut.clear();
+        self.cut_links.clear();
     }
 
-    /// Cuts the links between two sides, or only the way from the first to the second.
-    pub(crate) fn cut(&mut self, one: &[Party], other: &[Party], both_ways: bool) {
-        for from in one {
-            for to in other {
-                self.cut.insert((*from, *to));
+    /// Cuts all links from one group to another, and those back if `both_ways` is set.
+    pub(crate) fn cut(&mut self, from: &[NetworkNode], to: &[NetworkNode], both_ways: bool) {
+        for from in from {
+            for to in to {
+                self.cut_links.insert((*from, *to));
                 if both_ways {
-                    self.cut.insert((*to, *from));
+                    self.cut_links.insert((*to, *from));
                 }
             }
         }
     }
 
-    /// After how many milliseconds a message arrives: never, once, or twice.
-    pub(crate) fn delays(&self, from: Party, to: Party, dice: &mut Dice) -> Vec<u64> {
-        if self.cut.contains(&(from, to)) || dice.per_mille(self.drop_per_mille) {
+    /// Delays of a message in milliseconds: none if it is lost, two if it is duplicated.
+    pub(crate) fn delays_ms(
+        &self,
+        from: NetworkNode,
+        to: NetworkNode,
+        random: &mut SeededRandom,
+    ) -> Vec<u64> {
+        if self.cut_links.contains(&(from, to)) || random.per_mille(self.drop_per_mille) {
             return Vec::new();
         }
-        let mut times = 1;
-        if dice.per_mille(self.double_per_mille) {
-            times = 2;
-        }
-        let one = |dice: &mut Dice| {
-            let slow = dice.per_mille(self.slow_per_mille);
-            if slow { dice.between(100, 6_000) } else { dice.between(1, 30) }
+        let copies = if random.per_mille(self.duplicate_per_mille) { 2 } else { 1 };
+        let delay_ms = |_| {
+            let is_slow = random.per_mille(self.slow_per_mille);
+            if is_slow { random.between(100, 6_000) } else { random.between(1, 30) }
         };
-        (0..times).map(|_| one(dice)).collect()
+        (0..copies).map(delay_ms).collect()
     }
 }

@@ -1,405 +1,297 @@
-//! The operator of a run: creates the pools, writes lost regions off with a true count, changes members, drains,
-//! restores the arbiters from a backup. Every request is sent again under the same id until it is answered.
+//! The operator of a run: creates pools, writes lost regions off with their real sales, replaces
+//! arbiters and completes recoveries. It repeats each request with the same id until it has a
+//! result.
 
 use std::collections::BTreeMap;
 
 use quota_arbiter::{
-    command::{Order, Request, RequestId},
-    raft::{Machine, Membership},
-    state::State,
-    store::Stored,
+    log_entry::{OperatorCommand, OperatorRequest, OperatorRequestId},
+    raft::MembershipChange,
+    state::ReplicatedState,
 };
 use quota_protocol::{
-    Action, Command, Holder, Incarnation, Outcome, RegionId, Tickets,
-    command::{CommandRefused, RecoveryRefused, Sales, WriteOffRefused},
-    holder::OrderState,
-    issuer::RegionState,
+    CommandOutcome, Holder, Incarnation, QuotaCommand, Tickets,
+    command::{CommandRefused, CountedSales},
+    issuer::{RecoveryRefused, RegionState, WriteOffRefused},
 };
 
 use crate::{
-    arbiter::{Arbiter, Input, Told},
-    dice::mix,
-    faults::pick,
-    world::{Event, World},
+    arbiter::{ArbiterInput, ArbiterProcess},
+    messages::RequestResult,
+    random::mix,
+    simulation::Simulation,
 };
 
 #[derive(Debug, Default)]
 pub(crate) struct Operator {
-    tasks: BTreeMap<u64, Task>,
-    next: u64,
-    members: Option<Stage>,
+    requests: BTreeMap<u64, PendingRequest>,
+    last_request: u64,
+    /// The replacement of an arbiter, while it is under way.
+    pub(crate) replacement: Option<ReplacementStage>,
+    /// Highest total that any pool ever had.
     pub(crate) highest_total: Tickets,
-    arbiter_backup: Option<Vec<u8>>,
-    /// A run either restores the arbiters or restores regions: both at once may lose what nobody can see.
-    restores_arbiters: bool,
-    /// Does not remember which incarnations there were, and leaves it to the backup.
-    careless: bool,
-    /// The last incarnation there was, and how many.
-    last: Incarnation,
+    pub(crate) arbiter_backup: Option<Vec<u8>>,
+    /// A run restores either the arbiters or the regions' databases. Both together may lose sales
+    /// that nobody can notice.
+    pub(crate) restores_arbiters: bool,
+    /// The operator does not remember earlier incarnations when restoring the arbiters.
+    pub(crate) ignores_incarnations: bool,
+    pub(crate) last_incarnation: Incarnation,
     incarnations: u64,
 }
 
 #[derive(Clone, Debug)]
-struct Task {
-    request: Request,
-    aim: Aim,
+struct PendingRequest {
+    request: OperatorRequest,
+    goal: OperatorGoal,
 }
 
+/// Follow-up to the result of a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Aim {
+pub(crate) enum OperatorGoal {
+    /// No follow-up.
     Change,
-    WriteOff(usize),
+    /// Starts the region again on an empty database.
+    WriteOff { region: usize },
+    /// Tries again until the recovery is finished.
     FinishRecovery,
-    RecoverAgain,
+    /// Finishes the recovery that was begun again.
+    RepeatRecovery,
 }
 
+/// Stage in the replacement of an arbiter, with the id of the arbiter to add or remove.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Stage {
+pub(crate) enum ReplacementStage {
     Add(u64),
     Promote(u64),
     Remove(u64),
 }
 
-impl World {
-    pub(crate) fn operator_begins(&mut self) {
+impl Simulation {
+    pub(crate) fn create_pools(&mut self) {
         self.operator.highest_total = self.total;
-        self.operator.restores_arbiters = self.dice.per_mille(250);
-        self.operator.careless = mix(self.seed).is_multiple_of(2);
+        self.operator.restores_arbiters = self.random.per_mille(250);
+        self.operator.ignores_incarnations = mix(self.seed).is_multiple_of(2);
         for pool in self.pools.clone() {
-            self.order(Command::CreatePool { pool, total: self.total }, Aim::Change);
+            let total = self.total;
+            self.request(QuotaCommand::CreatePool { pool, total }, OperatorGoal::Change);
         }
     }
 
-    fn order(&mut self, command: Command, aim: Aim) {
-        self.operator.next += 1;
-        let request =
-            Request { id: RequestId(self.dice.wide()), who: "operator".to_owned(), order: Order::Quota(command) };
-        self.operator.tasks.insert(self.operator.next, Task { request, aim });
-    }
-
-    pub(crate) fn leader(&self) -> Option<&Arbiter> {
-        let leaders = self.arbiters.values().filter(|arbiter| arbiter.leads());
-        leaders.max_by_key(|arbiter| arbiter.life.as_ref().map(|life| life.driver.term()))
-    }
-
-    pub(crate) fn state(&self) -> Option<&State> {
-        let lives = self.arbiters.values().filter_map(|arbiter| arbiter.life.as_ref());
-        lives.max_by_key(|life| life.driver.applied().index).map(|life| life.driver.machine())
-    }
-
-    pub(crate) fn operate(&mut self) {
-        self.help_regions();
-        self.help_recovery();
-        self.help_members();
-        let tasks = self.operator.tasks.iter().map(|(number, task)| (*number, task.request.clone()));
-        let tasks = tasks.collect::<Vec<_>>();
-        let ids = self.arbiters.keys().copied().collect::<Vec<_>>();
-        for (number, request) in tasks {
-            for id in &ids {
-                if !self.dice.per_mille(self.network.drop_per_mille) {
-                    self.feed_arbiter(*id, Input::Request(number, Box::new(request.clone())));
-                }
-            }
-        }
-    }
-
-    /// A region whose database is gone, or was told to stop, is written off with what it really sold.
-    fn help_regions(&mut self) {
-        for number in 0..self.regions.len() {
-            let region = &mut self.regions[number];
-            let halted = region.database.as_ref().is_some_and(|database| database.halted().is_some());
-            if halted {
-                // Fenced: this database is never started again.
-                region.stop_node();
-                region.database = None;
-            }
-            let helped = self.operator.tasks.values().any(|task| task.aim == Aim::WriteOff(number));
-            if region.database.is_none() && !helped {
-                let command = self.write_off(number);
-                self.order(command, Aim::WriteOff(number));
-            }
-        }
-    }
-
-    fn write_off(&self, number: usize) -> Command {
-        let region = self.regions[number].id;
-        let mut sales = Vec::new();
-        if let Some(state) = self.state() {
-            let issuer = state.issuer();
-            let unknown = issuer.recovering().is_some_and(|waiting| waiting.contains(&region));
-            for pool in issuer.pools().keys() {
-                if unknown || !issuer.slice(&region, pool).granted.is_zero() {
-                    let (sold, refunded) = self.auditor.count(region, *pool);
-                    sales.push(Sales { pool: *pool, sold, refunded });
-                }
-            }
-        }
-        Command::WriteOff { region, fenced: "its disk was destroyed".to_owned(), sales }
-    }
-
-    pub(crate) fn operator_told(&mut self, number: u64, told: Told) {
-        let Some(task) = self.operator.tasks.get(&number).cloned() else { return };
-        let outcome = match told {
-            Told::Unknown => return,
-            Told::Outcome(outcome) => Some(outcome),
-            Told::Repeated => None,
+    /// Queues a request for the next round.
+    pub(crate) fn request(&mut self, command: QuotaCommand, goal: OperatorGoal) {
+        let id = OperatorRequestId(self.random.next_u128());
+        let request = OperatorRequest {
+            id,
+            who: "operator".to_owned(),
+            order: OperatorCommand::Quota(command),
         };
-        self.note(&format!("{:?}: {outcome:?}", task.request.order));
-        self.operator.tasks.remove(&number);
-        match task.aim {
-            Aim::Change => {}
-            Aim::RecoverAgain => {
-                if !self.operator.tasks.values().any(|task| task.aim == Aim::FinishRecovery) {
-                    self.order(Command::FinishRecovery, Aim::FinishRecovery);
+        self.operator.last_request += 1;
+        let number = self.operator.last_request;
+        self.operator.requests.insert(number, PendingRequest { request, goal });
+    }
+
+    fn has_request(&self, goal: OperatorGoal) -> bool {
+        self.operator.requests.values().any(|pending| pending.goal == goal)
+    }
+
+    /// The leader with the highest term.
+    pub(crate) fn leader(&self) -> Option<&ArbiterProcess> {
+        let leaders = self.arbiters.values().filter(|arbiter| arbiter.is_leader());
+        let processes = leaders.filter_map(|arbiter| arbiter.process.as_ref());
+        processes.max_by_key(|process| process.driver.term())
+    }
+
+    /// The state of the arbiter that has applied the most log entries.
+    pub(crate) fn state(&self) -> Option<&ReplicatedState> {
+        let processes = self.arbiters.values().filter_map(|arbiter| arbiter.process.as_ref());
+        let latest = processes.max_by_key(|process| process.driver.applied().index)?;
+        Some(latest.driver.machine())
+    }
+
+    /// Looks after regions, recovery and membership, then sends all pending requests.
+    pub(crate) fn run_operator_round(&mut self) {
+        for region in 0..self.regions.len() {
+            self.look_after_region(region);
+        }
+        self.look_after_recovery();
+        self.look_after_replacement();
+        let pending = self.operator.requests.iter();
+        let requests =
+            pending.map(|(number, pending)| (*number, pending.request.clone())).collect::<Vec<_>>();
+        let arbiters = self.arbiters.keys().copied().collect::<Vec<_>>();
+        for (number, request) in requests {
+            for arbiter in &arbiters {
+                if !self.random.per_mille(self.network.drop_per_mille) {
+                    let request = Box::new(request.clone());
+                    self.send_to_arbiter(*arbiter, ArbiterInput::Operator { number, request });
                 }
             }
-            Aim::WriteOff(region) => self.written_off(region, outcome),
-            Aim::FinishRecovery => self.recovered(outcome),
         }
     }
 
-    fn written_off(&mut self, number: usize, outcome: Option<Outcome>) {
+    /// Writes a region off if its database is lost or has halted.
+    fn look_after_region(&mut self, index: usize) {
+        let region = &mut self.regions[index];
+        if region.database.as_ref().is_some_and(|database| database.halted().is_some()) {
+            // This fences the database: it never starts again.
+            region.stop_node();
+            region.database = None;
+        }
+        let goal = OperatorGoal::WriteOff { region: index };
+        if region.database.is_none() && !self.has_request(goal) {
+            let region = self.regions[index].id;
+            let (fenced, sales) = ("its disk was destroyed".to_owned(), self.count_sales(index));
+            self.request(QuotaCommand::WriteOff { region, fenced, sales }, goal);
+        }
+    }
+
+    fn count_sales(&self, region: usize) -> Vec<CountedSales> {
+        let Some(issuer) = self.state().map(ReplicatedState::issuer) else { return Vec::new() };
+        let region = self.regions[region].id;
+        let is_waiting = issuer.recovering().is_some_and(|waiting| waiting.contains(&region));
+        let pools = issuer
+            .pools()
+            .keys()
+            .filter(|pool| is_waiting || !issuer.slice(&region, pool).granted.is_zero());
+        pools.map(|pool| self.auditor.counted_sales(region, *pool)).collect()
+    }
+
+    pub(crate) fn handle_result(&mut self, number: u64, result: RequestResult) {
+        let outcome = match result {
+            RequestResult::Outcome(outcome) => Some(outcome),
+            RequestResult::AppliedBefore => None,
+            RequestResult::Unknown => return,
+        };
+        let Some(PendingRequest { request, goal }) = self.operator.requests.remove(&number) else {
+            return;
+        };
+        self.trace(|| format!("{:?}: {outcome:?}", request.order));
+        match goal {
+            OperatorGoal::Change => {}
+            OperatorGoal::RepeatRecovery => {
+                if !self.has_request(OperatorGoal::FinishRecovery) {
+                    self.request(QuotaCommand::FinishRecovery, OperatorGoal::FinishRecovery);
+                }
+            }
+            OperatorGoal::WriteOff { region } => self.handle_write_off(region, outcome),
+            OperatorGoal::FinishRecovery => self.handle_finish_recovery(outcome),
+        }
+    }
+
+    /// Starts a region again after its write-off. `outcome` is `None` if it was lost.
+    fn handle_write_off(&mut self, region: usize, outcome: Option<CommandOutcome>) {
         match outcome {
             Some(
-                Outcome::WrittenOff(_) | Outcome::Refused(CommandRefused::WrittenOff | CommandRefused::NoSuchRegion(_)),
+                CommandOutcome::WrittenOff(_)
+                | CommandOutcome::Refused(
+                    CommandRefused::WrittenOff | CommandRefused::NoSuchRegion(_),
+                ),
             ) => {}
-            // A grant was committed in between: count again.
-            Some(Outcome::Refused(CommandRefused::WriteOff(
+            // A grant was committed after the count. The next round counts again.
+            Some(CommandOutcome::Refused(CommandRefused::WriteOff(
                 WriteOffRefused::SalesMissing(_) | WriteOffRefused::SalesUnexpected(_),
             ))) => return,
-            // An answer was lost; what is there now tells.
             None => {
-                let id = self.regions[number].id;
-                let known = self.state().and_then(|state| state.issuer().regions().get(&id).map(|region| region.state));
-                if known != Some(RegionState::WrittenOff) {
+                let id = self.regions[region].id;
+                let record = self.state().and_then(|state| state.issuer().regions().get(&id));
+                if record.is_none_or(|record| record.state != RegionState::WrittenOff) {
                     return;
                 }
             }
             Some(other) => {
-                self.auditor.problem(format!("a true count is not taken for region {number}: {other:?}"));
+                let text = format!("correct sales of region {region} are refused: {other:?}");
+                self.auditor.problem(text);
                 return;
             }
         }
-        if self.regions[number].database.is_none() {
-            self.regions[number].start_empty();
+        if self.regions[region].database.is_none() {
+            self.regions[region].start_empty();
         }
     }
 
-    fn recovered(&mut self, outcome: Option<Outcome>) {
+    fn handle_finish_recovery(&mut self, outcome: Option<CommandOutcome>) {
         match outcome {
-            Some(Outcome::Refused(CommandRefused::Recovery(RecoveryRefused::TotalTooSmall {
-                pool, total, ..
-            }))) => {
+            Some(CommandOutcome::Refused(CommandRefused::Recovery(
+                RecoveryRefused::TotalTooSmall { pool, total: from, .. },
+            ))) => {
                 let to = self.operator.highest_total;
-                self.order(Command::SetTotal { pool, from: total, to }, Aim::Change);
+                self.request(QuotaCommand::SetTotal { pool, from, to }, OperatorGoal::Change);
             }
-            Some(Outcome::Done | Outcome::Refused(CommandRefused::Recovery(RecoveryRefused::NotRecovering))) => return,
+            Some(
+                CommandOutcome::Done
+                | CommandOutcome::Refused(CommandRefused::Recovery(RecoveryRefused::NotRecovering)),
+            ) => return,
             _ => {}
         }
         if self.state().is_some_and(|state| state.issuer().recovering().is_some()) {
-            self.order(Command::FinishRecovery, Aim::FinishRecovery);
+            self.request(QuotaCommand::FinishRecovery, OperatorGoal::FinishRecovery);
         }
     }
 
-    pub(crate) fn crash_arbiter(&mut self, id: u64) {
-        let written = self.dice.per_mille(500);
-        if let Some(arbiter) = self.arbiters.get_mut(&id) {
-            arbiter.crash(written);
-            let delay = self.dice.between(50, 8_000);
-            self.after(delay, Event::StartArbiter(id));
-        }
-    }
-
-    pub(crate) fn crash_region(&mut self, number: usize, promotes: bool) {
-        let region = &mut self.regions[number];
-        region.stop_node();
-        if promotes {
-            let identity = region.fresh_identity();
-            region.database = region.database.take().map(|database| database.moved_to(identity));
-            self.backups.remove(&number);
-        }
-        let delay = self.dice.between(50, 6_000);
-        self.after(delay, Event::StartRegion(number));
-    }
-
-    pub(crate) fn lose_disk(&mut self, number: usize) {
-        let region = &mut self.regions[number];
-        region.stop_node();
-        region.database = None;
-        self.backups.remove(&number);
-    }
-
-    pub(crate) fn take_backup(&mut self, number: usize) {
-        if let Some(database) = &self.regions[number].database {
-            self.backups.insert(number, database.clone());
-        }
-        let complete = self.state().filter(|state| state.issuer().pools().len() == self.pools.len());
-        if let Some(snapshot) = complete.map(Machine::snapshot) {
-            self.operator.arbiter_backup = Some(snapshot);
-        }
-    }
-
-    /// A backup comes back that has lost holds, releases and returns, but no sale and no refund: those that nobody was
-    /// told of cannot be seen by anybody.
-    pub(crate) fn restore_backup(&mut self, number: usize) {
-        if self.operator.restores_arbiters {
-            return;
-        }
-        let Some(backup) = self.backups.get(&number).cloned() else { return };
-        let Some(now) = &self.regions[number].database else { return };
-        let same = |pool| {
-            let (then, now) = (Holder::counters(&backup, pool), now.counters(pool));
-            (then.sold, then.refunded) == (now.sold, now.refunded)
-        };
-        if !self.pools.iter().all(same) {
-            return;
-        }
-        let region = &mut self.regions[number];
-        region.stop_node();
-        let identity = region.fresh_identity();
-        region.database = Some(backup.moved_to(identity));
-        // A hold that had ended is there again, and the region's recycler finds it past its time.
-        for order in self.regions[number].orders(OrderState::Held) {
-            let delay = self.dice.between(1_500, 6_000);
-            self.after(delay, Event::Order(number, Action::Release { order }));
-        }
-        let delay = self.dice.between(50, 3_000);
-        self.after(delay, Event::StartRegion(number));
-    }
-
-    pub(crate) fn members_soon(&mut self) {
-        if self.operator.members.is_none() && self.leader().is_some() {
-            let id = self.add_arbiter(Stored::default());
-            self.operator.members = Some(Stage::Add(id));
-        }
-    }
-
-    fn help_members(&mut self) {
-        let Some(stage) = self.operator.members else { return };
-        let Some(life) = self.leader().and_then(|leader| leader.life.as_ref()) else { return };
-        let (leader, members) = (life.driver.id(), life.driver.members());
-        let voters = members.voters.iter().copied().filter(|id| *id != leader).collect::<Vec<_>>();
-        let (next, input) = match stage {
-            Stage::Add(id) if members.learners.contains(&id) => (Some(Stage::Promote(id)), None),
-            Stage::Add(id) => (Some(stage), Some(Input::Members(Membership::AddLearner(id)))),
-            Stage::Promote(id) if members.voters.contains(&id) => {
-                // Three or five of them; one goes for the one that came, now and then.
-                let others = voters.iter().copied().filter(|other| *other != id).collect::<Vec<_>>();
-                let goes = members.voters.len() > 4 || self.dice.per_mille(700);
-                (pick(&mut self.dice, &others).filter(|_| goes).map(Stage::Remove), None)
-            }
-            Stage::Promote(id) => (Some(stage), Some(Input::Members(Membership::Promote(id)))),
-            Stage::Remove(id) if !members.voters.contains(&id) => {
-                self.arbiters.remove(&id);
-                (None, None)
-            }
-            Stage::Remove(id) if id == leader => {
-                let to = pick(&mut self.dice, &voters).unwrap_or(leader);
-                (Some(stage), Some(Input::Transfer(to)))
-            }
-            Stage::Remove(id) => (Some(stage), Some(Input::Members(Membership::Remove(id)))),
-        };
-        if next != Some(stage) {
-            self.note(&format!("members: {stage:?} then {next:?}"));
-        }
-        self.operator.members = next;
-        if let Some(input) = input {
-            self.feed_arbiter(leader, input);
-        }
-    }
-
-    pub(crate) fn transfer_leadership(&mut self) {
-        let Some(life) = self.leader().and_then(|leader| leader.life.as_ref()) else { return };
-        let (leader, voters) = (life.driver.id(), life.driver.members().voters);
-        if let Some(to) = pick(&mut self.dice, &voters) {
-            self.feed_arbiter(leader, Input::Transfer(to));
-        }
-    }
-
-    pub(crate) fn drain_or_resume(&mut self) {
-        let ids = self.regions.iter().map(|region| region.id).collect::<Vec<_>>();
-        let Some(region) = pick(&mut self.dice, &ids) else { return };
-        if self.dice.per_mille(500) {
-            self.order(Command::Drain { region }, Aim::Change);
-        } else {
-            self.resume_all();
-        }
-    }
-
-    pub(crate) fn resume_all(&mut self) {
-        let drained = |state: &State| -> Vec<RegionId> {
-            let regions = state.issuer().regions().iter();
-            regions.filter(|(_, region)| region.state == RegionState::Draining).map(|(id, _)| *id).collect()
-        };
-        for region in self.state().map(drained).unwrap_or_default() {
-            self.order(Command::Resume { region }, Aim::Change);
-        }
-    }
-
-    pub(crate) fn move_total(&mut self) {
-        if self.operator.restores_arbiters {
-            return;
-        }
-        let Some(pool) = pick(&mut self.dice, &self.pools.clone()) else { return };
-        let Some(from) = self.state().and_then(|state| state.issuer().pools().get(&pool).map(|book| book.total)) else {
+    /// Begins the recovery again if a region knows a later incarnation than the arbiters.
+    fn look_after_recovery(&mut self) {
+        let Some(issuer) = self.leader().map(|leader| leader.driver.machine().issuer()) else {
             return;
         };
-        let by = Tickets::from_u32(self.dice.between(1, u64::from(self.settings.tickets) / 10 + 1) as u32);
-        let to = if self.dice.per_mille(500) { from + by } else { from.minus_or_zero(by) };
-        self.operator.highest_total = self.operator.highest_total.max(to);
-        self.order(Command::SetTotal { pool, from, to }, Aim::Change);
-    }
-
-    /// Every arbiter and every disk of theirs is gone; three new ones start from an older backup, frozen.
-    pub(crate) fn restore_arbiters(&mut self) {
-        if !self.operator.restores_arbiters {
+        let databases = self.regions.iter().filter_map(|region| region.database.as_ref());
+        let known = databases.map(Holder::incarnation).max();
+        let Some(behind) = known.and_then(|known| issuer.behind(known)) else { return };
+        if self.has_request(OperatorGoal::RepeatRecovery) {
             return;
         }
-        let Some(backup) = self.operator.arbiter_backup.take() else { return };
-        let last = if self.operator.careless { Incarnation::default() } else { self.operator.last };
-        // Also those that are written off now: the backup does not know what they sold.
+        self.trace(|| behind.to_string());
+        let incarnation = behind.known.following(self.random_for_incarnation());
+        self.operator.last_incarnation = incarnation;
         let regions = self.regions.iter().map(|region| region.id).collect();
-        let chance = self.chance();
-        let state = match State::restored(&backup, last, chance, regions) {
-            Ok(state) => state,
-            Err(error) => {
-                self.auditor.problem(error);
-                return;
-            }
-        };
-        let incarnation = state.issuer().incarnation();
-        self.operator.last = self.operator.last.max(incarnation);
-        self.note(&self.tell_books());
-        self.arbiters.clear();
-        self.auditor.new_log(incarnation);
-        self.operator.members = None;
-        let ids = (self.next_arbiter..self.next_arbiter + 3).collect();
-        let first = Stored::first(ids, state.snapshot());
-        for _ in 0..3 {
-            self.add_arbiter(first.clone());
-        }
-        self.note(&self.tell_books());
-        self.order(Command::FinishRecovery, Aim::FinishRecovery);
+        let command = QuotaCommand::BeginRecovery { incarnation, regions };
+        self.request(command, OperatorGoal::RepeatRecovery);
     }
 
-    /// Drawn apart from everything else, so that a seed's accidents do not depend on it.
-    fn chance(&mut self) -> u32 {
+    /// Random bits for a new incarnation. They are drawn separately, so that the faults of a seed
+    /// do not depend on them.
+    pub(crate) fn random_for_incarnation(&mut self) -> u32 {
         self.operator.incarnations += 1;
         mix(self.seed ^ self.operator.incarnations) as u32
     }
 
-    /// A region says that the arbiters are behind what it knows: their recovery is begun again, above that.
-    fn help_recovery(&mut self) {
-        let Some(life) = self.leader().and_then(|leader| leader.life.as_ref()) else { return };
-        let known = self.regions.iter().filter_map(|region| region.database.as_ref()).map(Holder::incarnation).max();
-        let Some(behind) = known.and_then(|known| life.driver.machine().issuer().behind(known)) else { return };
-        if self.operator.tasks.values().any(|task| task.aim == Aim::RecoverAgain) {
-            return;
+    /// Takes the next step in the replacement of an arbiter.
+    fn look_after_replacement(&mut self) {
+        let Some(stage) = self.operator.replacement else { return };
+        let Some(process) = self.leader() else { return };
+        let (leader, members) = (process.driver.id(), process.driver.members());
+        let mut others = members.voters.clone();
+        others.retain(|id| *id != leader);
+        let change = |change| Some(ArbiterInput::ChangeMembers(change));
+        let (next, input) = match stage {
+            ReplacementStage::Add(id) if members.learners.contains(&id) => {
+                (Some(ReplacementStage::Promote(id)), None)
+            }
+            ReplacementStage::Add(id) => (Some(stage), change(MembershipChange::AddLearner(id))),
+            ReplacementStage::Promote(id) if members.voters.contains(&id) => {
+                others.retain(|other| *other != id);
+                // Usually another arbiter leaves, so that there are three to five.
+                let leaves = members.voters.len() > 4 || self.random.per_mille(700);
+                let leaving = self.random.pick(&others).filter(|_| leaves);
+                (leaving.map(ReplacementStage::Remove), None)
+            }
+            ReplacementStage::Promote(id) => (Some(stage), change(MembershipChange::Promote(id))),
+            ReplacementStage::Remove(id) if !members.voters.contains(&id) => {
+                self.arbiters.remove(&id);
+                (None, None)
+            }
+            ReplacementStage::Remove(id) if id == leader => {
+                let to = self.random.pick(&others).unwrap_or(leader);
+                (Some(stage), Some(ArbiterInput::TransferLeadership { to }))
+            }
+            ReplacementStage::Remove(id) => (Some(stage), change(MembershipChange::Remove(id))),
+        };
+        if next != Some(stage) {
+            self.trace(|| format!("arbiters: {stage:?}, then {next:?}"));
         }
-        self.note(&behind.to_string());
-        let incarnation = behind.known.following(self.chance());
-        self.operator.last = incarnation;
-        let regions = self.regions.iter().map(|region| region.id).collect();
-        self.order(Command::BeginRecovery { incarnation, regions }, Aim::RecoverAgain);
+        self.operator.replacement = next;
+        if let Some(input) = input {
+            self.send_to_arbiter(leader, input);
+        }
     }
 }

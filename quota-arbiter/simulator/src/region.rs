@@ -1,97 +1,119 @@
-//! One region: its database, and the node that works on it. Every transaction takes a while and happens as a whole when
-//! it commits; a crash before that moment means that it never was. What the node has in memory is lost with it.
+//! A region: its database, its queue, and the node that works on both. A transaction takes some
+//! time and takes effect when it commits. A crash before that loses it, and all that the node has
+//! in memory.
 
 use std::collections::VecDeque;
 
 use quota_protocol::{
-    Action, Counters, Done, Epoch, Holder, Identity, OrderId, PoolId, RegionId, Report, Tickets,
-    holder::{Contact, OrderState},
+    ActionEffect, ActionRefused, DatabaseIdentity, Epoch, Holder, HolderAction, OrderId, PoolId,
+    RegionId, RegionReport, SliceCounters, Tickets,
+    holder::{OrderState, RegistrationStep},
     limits::HEAD_QUANTITIES_MAX,
-    message::{Demand, RegionView},
-    wire::{RegisterAnswer, SyncAnswer},
+    message::{CurrentRegistration, PoolReport, QueueDemand},
+    wire::{RegisterResponse, SyncResponse},
 };
 
-use crate::arbiter::{Answer, Ask};
+use crate::{
+    limit_checks::{LimitMemory, LimitTables},
+    messages::{ArbiterReply, RegionRequest},
+};
 
-/// Somebody in the queue.
+/// A buyer in a region's queue.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Buyer {
+pub(crate) struct QueuedBuyer {
     pub(crate) order: OrderId,
     pub(crate) pool: PoolId,
     pub(crate) quantity: Tickets,
     pub(crate) joined_ms: u64,
 }
 
-pub(crate) struct Region {
-    pub(crate) number: usize,
+pub(crate) struct SimulatedRegion {
+    pub(crate) index: usize,
     pub(crate) id: RegionId,
-    /// The database and, always the same, its synchronous standby.
+    /// The database, and its synchronous standby with the same rows. `None` after its disk is lost.
     pub(crate) database: Option<Holder>,
-    /// The queue is durable too: it outlives the node and the database.
-    pub(crate) queue: VecDeque<Buyer>,
-    pub(crate) node: Option<Node>,
-    /// Tickets asked for since the last heartbeat, and per minute before it.
-    pub(crate) asked_for: Tickets,
-    pub(crate) rate_per_min: Tickets,
-    /// Orders that one batch of the allocator decides.
+    /// The queue is durable: it survives crashes of the node and the loss of the database.
+    pub(crate) queue: VecDeque<QueuedBuyer>,
+    pub(crate) node: Option<RegionNode>,
+    /// Number of starts and stops of the node.
+    pub(crate) node_generation: u64,
+    /// Tickets requested since the last heartbeat.
+    requested: Tickets,
+    requested_per_min: Tickets,
+    /// Orders that the allocator holds in one batch.
     pub(crate) batch_orders: usize,
-    /// Every database gets another number.
-    pub(crate) copies: u64,
-    pub(crate) life: u64,
+    /// Number of databases, for new identities.
+    databases: u64,
+    pub(crate) limit_tables: LimitTables,
+    /// The database is not the first one, or was restored from a backup.
+    pub(crate) has_lost_rows: bool,
+    /// All processes of the region have stopped, and nobody starts them.
+    pub(crate) is_lost: bool,
 }
 
-/// What a crash ends.
+/// State that a crash of the node loses.
 #[derive(Debug, Default)]
-pub(crate) struct Node {
-    /// Begun and not committed, in order.
-    pub(crate) transactions: VecDeque<(Epoch, Action)>,
-    /// The first of them is being written.
-    pub(crate) committing: bool,
-    /// Somebody waits for more than is free here, or something is free again and nobody here waits for it: the arbiters
-    /// should hear of it at once.
-    pub(crate) urgent: bool,
+pub(crate) struct RegionNode {
+    /// Transactions that have begun and not committed, in order, each with the node's epoch.
+    pub(crate) transactions: VecDeque<(Epoch, HolderAction)>,
+    /// The disk is writing the first transactions.
+    pub(crate) is_committing: bool,
+    /// The next report cannot wait for the heartbeat: a buyer waits for more tickets than are free
+    /// here, or tickets became free that nobody here waits for.
+    pub(crate) needs_report: bool,
     pub(crate) reported_at_ms: u64,
-    /// Nothing was free when the allocator looked last.
-    bare: bool,
-    view: Option<RegionView>,
+    /// The allocator found no free tickets in its last round.
+    was_empty: bool,
+    /// The region's registration as last read from the arbiters.
+    current: Option<CurrentRegistration>,
+    pub(crate) limits: LimitMemory,
 }
 
-impl Region {
-    pub(crate) fn new(number: usize, id: RegionId) -> Self {
+impl SimulatedRegion {
+    pub(crate) fn new(index: usize, id: RegionId) -> Self {
         let mut region = Self {
-            number,
+            index,
             id,
             database: None,
             queue: VecDeque::new(),
             node: None,
-            asked_for: Tickets::ZERO,
-            rate_per_min: Tickets::ZERO,
+            node_generation: 0,
+            requested: Tickets::ZERO,
+            requested_per_min: Tickets::ZERO,
             batch_orders: 20,
-            copies: 0,
-            life: 0,
+            databases: 0,
+            limit_tables: LimitTables::default(),
+            has_lost_rows: false,
+            is_lost: false,
         };
         region.start_empty();
         region
     }
 
-    pub(crate) fn fresh_identity(&mut self) -> Identity {
-        self.copies += 1;
-        Identity { system: self.number as u64 + 1, timeline: 1, copy: u128::from(self.copies) }
+    pub(crate) fn new_identity(&mut self) -> DatabaseIdentity {
+        self.databases += 1;
+        let (system, copy) = (self.index as u64 + 1, u128::from(self.databases));
+        DatabaseIdentity { system, timeline: 1, copy }
     }
 
+    /// Starts the region on an empty database.
     pub(crate) fn start_empty(&mut self) {
-        let identity = self.fresh_identity();
+        self.has_lost_rows = self.databases > 0;
+        let identity = self.new_identity();
         self.database = Some(Holder::new(self.id, identity));
+        self.limit_tables = LimitTables::default();
         self.start_node();
     }
 
     pub(crate) fn start_node(&mut self) {
-        self.life += 1;
-        self.node = self.database.as_ref().map(|_| Node::default());
+        self.node_generation += 1;
+        self.limit_tables.clear_announcements();
+        let database = self.database.as_ref().filter(|_| !self.is_lost);
+        self.node = database.map(|_| RegionNode::default());
     }
 
     pub(crate) fn stop_node(&mut self) {
-        self.life += 1;
+        self.node_generation += 1;
         self.node = None;
     }
 
@@ -99,183 +121,206 @@ impl Region {
         self.database.as_ref().and_then(Holder::epoch)
     }
 
-    pub(crate) fn begin(&mut self, action: Action) {
+    pub(crate) fn begin_transaction(&mut self, action: HolderAction) {
         let epoch = self.epoch().unwrap_or_default();
         if let Some(node) = &mut self.node {
             node.transactions.push_back((epoch, action));
         }
     }
 
-    fn demand(&self, pool: &PoolId, now_ms: u64) -> Demand {
-        let waiting = || self.queue.iter().filter(|buyer| buyer.pool == *pool);
-        let mut head_quantities = waiting().take(HEAD_QUANTITIES_MAX).map(|buyer| buyer.quantity).collect::<Vec<_>>();
-        if let (Some(least), Some(last)) = (waiting().map(|buyer| buyer.quantity).min(), head_quantities.last_mut()) {
+    /// Commits the next transaction.
+    pub(crate) fn commit(&mut self) -> Option<(HolderAction, Result<ActionEffect, ActionRefused>)> {
+        let (epoch, action) = self.node.as_mut()?.transactions.pop_front()?;
+        let result = self.database.as_mut()?.apply(epoch, &action);
+        if let (HolderAction::Hold { order, .. }, Ok(ActionEffect::Changed)) = (&action, &result) {
+            self.queue.retain(|buyer| buyer.order != *order);
+        }
+        Some((action, result))
+    }
+
+    /// Tickets of a pool that are available in the database.
+    pub(crate) fn available(&self, pool: &PoolId) -> Tickets {
+        let database = self.database.as_ref();
+        database.map(|database| database.counters(pool).available()).unwrap_or_default()
+    }
+
+    /// Orders in the database that are in the given state.
+    pub(crate) fn orders(&self, state: OrderState) -> Vec<OrderId> {
+        let orders = self.database.iter().flat_map(|database| database.orders());
+        orders.filter(|(_, order)| order.state == state).map(|(id, _)| *id).collect()
+    }
+
+    pub(crate) fn join_queue(&mut self, buyer: QueuedBuyer) {
+        self.requested += buyer.quantity;
+        self.queue.push_back(buyer);
+    }
+
+    /// Measures the demand of the second since the last heartbeat.
+    pub(crate) fn measure_demand(&mut self) {
+        self.requested_per_min = (0..60).map(|_| self.requested).sum();
+        self.requested = Tickets::ZERO;
+    }
+
+    fn demand(&self, pool: &PoolId, now_ms: u64) -> QueueDemand {
+        let buyers = || self.queue.iter().filter(|buyer| buyer.pool == *pool);
+        let quantities = || buyers().map(|buyer| buyer.quantity);
+        let mut head_quantities = quantities().take(HEAD_QUANTITIES_MAX).collect::<Vec<_>>();
+        if let (Some(least), Some(last)) = (quantities().min(), head_quantities.last_mut()) {
             *last = (*last).min(least);
         }
-        Demand {
-            queued: waiting().map(|buyer| buyer.quantity).sum(),
+        QueueDemand {
+            queued: quantities().sum(),
             head_quantities,
-            waited_ms: waiting().next().map_or(0, |buyer| now_ms - buyer.joined_ms),
-            rate_per_min: self.rate_per_min,
+            waited_ms: buyers().next().map_or(0, |buyer| now_ms - buyer.joined_ms),
+            rate_per_min: self.requested_per_min,
         }
     }
 
-    fn report(&self, now_ms: u64) -> Option<Report> {
+    fn report(&self, now_ms: u64) -> Option<RegionReport> {
         let mut report = self.database.as_ref()?.report(|pool| self.demand(pool, now_ms))?;
-        // A pool of which nothing was granted yet has no row, and may have a queue.
-        let mut wanted = self.queue.iter().map(|buyer| buyer.pool).collect::<Vec<_>>();
-        wanted.sort();
-        wanted.dedup();
-        for pool in wanted {
-            if !report.pools.iter().any(|row| row.pool == pool) {
-                let demand = self.demand(&pool, now_ms);
-                report.pools.push(quota_protocol::message::PoolReport { pool, counters: Counters::ZERO, demand });
+        // A pool may have a queue here before the first grant creates its row.
+        let mut queued_pools = self.queue.iter().map(|buyer| buyer.pool).collect::<Vec<_>>();
+        queued_pools.sort();
+        queued_pools.dedup();
+        for pool in queued_pools {
+            if !report.pools.iter().any(|slice| slice.pool == pool) {
+                let (counters, demand) = (SliceCounters::ZERO, self.demand(&pool, now_ms));
+                report.pools.push(PoolReport { pool, counters, demand });
             }
         }
         Some(report)
     }
 
-    /// Somebody joins the queue.
-    pub(crate) fn join(&mut self, buyer: Buyer) {
-        self.asked_for += buyer.quantity;
-        self.queue.push_back(buyer);
+    /// The request to send to the arbiters now.
+    pub(crate) fn heartbeat(&mut self, now_ms: u64) -> Option<RegionRequest> {
+        let (region, id) = (self.index, self.id);
+        let database = self.database.as_ref().filter(|database| database.halted().is_none())?;
+        let node = self.node.as_mut()?;
+        let step = node.current.map(|current| (current, database.next_registration_step(&current)));
+        if let Some((current, RegistrationStep::Register)) = &step
+            && database.incarnation() >= current.incarnation
+        {
+            let registration = Box::new(database.registration_request(current));
+            // If the registration comes too late, the epoch has to be read again.
+            node.current = None;
+            return Some(RegionRequest::Register { region, registration });
+        }
+        let is_registered = step.is_none_or(|(_, step)| step == RegistrationStep::Registered);
+        if database.epoch().is_none() || !is_registered {
+            node.current = None;
+            return Some(RegionRequest::Sync { region, id, report: None });
+        }
+        let report = self.report(now_ms).map(Box::new);
+        Some(RegionRequest::Sync { region, id, report })
     }
 
-    /// A heartbeat has passed, which is one second.
-    pub(crate) fn measure_demand(&mut self) {
-        self.rate_per_min = (0..60).map(|_| self.asked_for).sum();
-        self.asked_for = Tickets::ZERO;
-    }
-
-    /// What to ask of the arbiters now.
-    pub(crate) fn heartbeat(&mut self, now_ms: u64) -> Option<Ask> {
-        let (region, id) = (self.number, self.id);
-        let database = self.database.as_ref()?;
-        let node = self.node.as_ref()?;
-        if database.halted().is_some() {
-            return None;
-        }
-        let identity = database.identity();
-        let registers = node.view.filter(|view| database.contact(view) == Contact::Register);
-        if let Some(view) = registers.filter(|view| database.incarnation() >= view.incarnation) {
-            let register = Box::new(database.register_request(&view));
-            // One look serves one registration: if it was too late, look again.
-            self.node.as_mut()?.view = None;
-            return Some(Ask::Register { region, register });
-        }
-        if self.epoch().is_none() || node.view.is_some_and(|view| database.contact(&view) != Contact::Registered) {
-            self.node.as_mut()?.view = None;
-            return Some(Ask::Look { region, id, identity });
-        }
-        let report = self.report(now_ms);
-        if report.is_none() {
-            return Some(Ask::Look { region, id, identity });
-        }
-        Some(Ask::Sync { region, id, report: report.map(Box::new) })
-    }
-
-    /// What an arbiter said becomes transactions.
-    pub(crate) fn hear(&mut self, answer: Answer) {
+    /// Begins the transactions that a reply calls for.
+    pub(crate) fn receive(&mut self, reply: ArbiterReply) {
         if self.node.is_none() {
             return;
         }
-        match answer {
-            Answer::Sync(answer) | Answer::Look(answer) => self.hear_sync(*answer),
-            Answer::Register(answer) | Answer::AskAgain(answer) => match *answer {
-                RegisterAnswer::Registered(registered) => self.begin(Action::Adopt(registered)),
-                RegisterAnswer::Refused(reason) => self.begin(Action::Halt(reason)),
-                RegisterAnswer::ReadAgain => {
+        match reply {
+            ArbiterReply::Sync(response) => self.receive_sync(*response),
+            ArbiterReply::Register(response) => match *response {
+                RegisterResponse::Registered(accepted) => {
+                    self.begin_transaction(HolderAction::Adopt(accepted));
+                }
+                RegisterResponse::Refused(reason) => {
+                    self.begin_transaction(HolderAction::Halt(reason));
+                }
+                RegisterResponse::ReadAgain => {
                     if let Some(node) = &mut self.node {
-                        node.view = None;
+                        node.current = None;
                     }
                 }
             },
         }
     }
 
-    fn hear_sync(&mut self, answer: SyncAnswer) {
-        let Ok((view, answer)) = answer.parts() else { return };
+    fn receive_sync(&mut self, response: SyncResponse) {
+        let Ok((current, update)) = response.into_parts() else { return };
         let Some(database) = &self.database else { return };
-        let (contact, own) = (database.contact(&view), database.incarnation());
+        let known_incarnation = database.incarnation();
+        let step = database.next_registration_step(&current);
         if let Some(node) = &mut self.node {
-            node.view = Some(view);
+            node.current = Some(current);
         }
-        match contact {
-            Contact::Registered => {
-                for slice in &answer.slices {
-                    self.return_some(&slice.pool, slice.return_up_to);
+        match step {
+            RegistrationStep::Registered => {
+                for slice in &update.slices {
+                    self.return_up_to(&slice.pool, slice.return_up_to);
                 }
-                self.begin(Action::Deliver(answer));
+                self.begin_transaction(HolderAction::Deliver(update));
             }
-            Contact::Register if own < view.incarnation => self.begin(Action::Observe(view.incarnation)),
-            Contact::Superseded(reason) => self.begin(Action::Halt(reason)),
-            Contact::AskAgain | Contact::Register | Contact::ArbitersBehind(_) => {}
+            RegistrationStep::Register if known_incarnation < current.incarnation => {
+                self.begin_transaction(HolderAction::Observe(current.incarnation));
+            }
+            RegistrationStep::Superseded(reason) => {
+                self.begin_transaction(HolderAction::Halt(reason));
+            }
+            RegistrationStep::Outdated
+            | RegistrationStep::Register
+            | RegistrationStep::ArbitersBehind(_) => {}
         }
     }
 
-    /// What was asked back, as far as it can be spared.
-    fn return_some(&mut self, pool: &PoolId, up_to: Tickets) {
-        let Some(database) = &self.database else { return };
-        let row = database.counters(pool);
-        let under_way = self
-            .node
-            .iter()
-            .flat_map(|node| &node.transactions)
-            .any(|(_, action)| matches!(action, Action::Return { .. }));
-        let tickets = up_to.minus_or_zero(row.returned).min(row.available());
-        if !tickets.is_zero() && !under_way {
-            self.begin(Action::Return { pool: *pool, tickets });
+    /// Returns available tickets, until `total` tickets were ever returned.
+    fn return_up_to(&mut self, pool: &PoolId, total: Tickets) {
+        let (Some(database), Some(node)) = (&self.database, &self.node) else { return };
+        let counters = database.counters(pool);
+        let is_return =
+            |(_, action): &(Epoch, HolderAction)| matches!(action, HolderAction::Return { .. });
+        let tickets = total.saturating_sub(counters.returned).min(counters.available());
+        if !tickets.is_zero() && !node.transactions.iter().any(is_return) {
+            self.begin_transaction(HolderAction::Return { pool: *pool, tickets });
         }
     }
 
-    /// The allocator: holds for the head of the queue what there is; passes over who wants more than there is.
-    pub(crate) fn allocate(&mut self) {
-        let Some(database) = &self.database else { return };
-        let Some(node) = &self.node else { return };
-        let Some(epoch) = database.epoch() else { return };
-        if node.transactions.iter().any(|(_, action)| matches!(action, Action::Hold { .. })) {
-            return;
-        }
-        let mut free = database.rows().iter().map(|(pool, row)| (*pool, row.counters.available())).collect::<Vec<_>>();
-        let bare = free.iter().all(|(_, left)| left.is_zero());
+    /// The allocator: selects the buyers at the head of the queue whom the free tickets serve.
+    /// Skips buyers that want more tickets than are free.
+    pub(crate) fn select_servable(&mut self, now_ms: u64) -> Vec<QueuedBuyer> {
         let mut served = Vec::new();
-        let mut short = false;
-        for buyer in &self.queue {
-            let left = free.iter_mut().find(|(pool, _)| *pool == buyer.pool).map(|(_, left)| left);
-            match left.and_then(|left| left.minus(buyer.quantity).map(|rest| (left, rest))) {
-                Some((left, rest)) if served.len() < self.batch_orders => {
-                    *left = rest;
+        let (Some(database), Some(node)) = (&self.database, &mut self.node) else { return served };
+        let is_hold =
+            |(_, action): &(Epoch, HolderAction)| matches!(action, HolderAction::Hold { .. });
+        if database.epoch().is_none()
+            || node.limits.check.is_some()
+            || node.transactions.iter().any(is_hold)
+        {
+            return served;
+        }
+        let rows = database.rows().iter();
+        let mut free =
+            rows.map(|(pool, row)| (*pool, row.counters.available())).collect::<Vec<_>>();
+        let is_empty = free.iter().all(|(_, tickets)| tickets.is_zero());
+        let mut has_shortage = false;
+        for buyer in self.queue.iter().filter(|buyer| !node.limits.is_busy(buyer.order, now_ms)) {
+            let free = free.iter_mut().find(|(pool, _)| *pool == buyer.pool);
+            let rest = free.and_then(|(_, free)| {
+                let rest = free.checked_sub(buyer.quantity)?;
+                Some((free, rest))
+            });
+            match rest {
+                Some((free, rest)) if served.len() < self.batch_orders => {
+                    *free = rest;
                     served.push(*buyer);
                 }
                 Some(_) => break,
-                None => short = true,
+                None => has_shortage = true,
             }
         }
-        let halted = database.halted().is_some();
-        if let Some(node) = &mut self.node {
-            let idle_again = node.bare && !bare && served.is_empty();
-            (node.urgent, node.bare) = ((node.urgent || short || idle_again) && !halted, bare);
-            for buyer in served {
-                let Buyer { order, pool, quantity, .. } = buyer;
-                node.transactions.push_back((epoch, Action::Hold { pool, order, tickets: quantity }));
-            }
-        }
+        let is_idle_again = node.was_empty && !is_empty && served.is_empty();
+        node.needs_report |= has_shortage || is_idle_again;
+        node.needs_report &= database.halted().is_none();
+        node.was_empty = is_empty;
+        served
     }
 
-    /// The next transaction commits.
-    pub(crate) fn commit(&mut self) -> Option<(Action, Result<Done, quota_protocol::Refused>)> {
-        let (epoch, action) = self.node.as_mut()?.transactions.pop_front()?;
-        let database = self.database.as_mut()?;
-        let done = database.apply(epoch, &action);
-        if let (Action::Hold { order, .. }, Ok(Done::Changed)) = (&action, &done) {
-            self.queue.retain(|buyer| buyer.order != *order);
+    /// Begins the transactions that hold tickets.
+    pub(crate) fn hold_tickets(&mut self, buyers: &[QueuedBuyer]) {
+        for QueuedBuyer { order, pool, quantity, .. } in buyers {
+            let (pool, order, tickets) = (*pool, *order, *quantity);
+            self.begin_transaction(HolderAction::Hold { pool, order, tickets });
         }
-        Some((action, done))
-    }
-
-    /// Orders of this database in a state.
-    pub(crate) fn orders(&self, state: OrderState) -> Vec<OrderId> {
-        let orders = self.database.iter().flat_map(|database| database.orders());
-        orders.filter(|(_, order)| order.state == state).map(|(id, _)| *id).collect()
     }
 }

@@ -1,49 +1,67 @@
-//! The seeds of the default test run. A failure names its seed; `simulate-quota --first-seed N --tell` shows the way.
+//! The seeds of the default test run. A failed test names the seed;
+//! `simulate-quota --first-seed SEED --trace` shows what happens in it.
 
-use quota_simulator::{Settings, run_twice};
+use std::ops::Range;
 
-fn seeds(settings: Settings, from: u64, many: u64) {
+use quota_simulator::{LimitDefect, SimulationSettings, run, run_twice};
+
+fn expect_no_problems(settings: SimulationSettings, seeds: Range<u64>) {
+    let count = seeds.end - seeds.start;
     let mut sales = 0;
-    for seed in from..from + many {
-        let run = run_twice(settings, seed);
-        assert!(run.problems.is_empty(), "seed {seed} with {settings:?}: {:#?}", run.problems);
-        sales += run.sales;
+    for seed in seeds {
+        let result = run_twice(settings, seed);
+        assert!(result.problems.is_empty(), "seed {seed}, {settings:?}: {:#?}", result.problems);
+        sales += result.sales;
     }
-    assert!(sales > many * u64::from(settings.tickets) / 4, "only {sales} sales in {many} runs");
+    let expected = count * u64::from(settings.tickets) / 4;
+    assert!(sales > expected, "only {sales} sales in {count} runs");
 }
 
 #[test]
-fn the_same_seed_gives_the_same_run_and_another_seed_another() {
-    let one = run_twice(Settings::default(), 1);
-    assert!(one.problems.is_empty(), "{:#?}", one.problems);
-    assert_ne!(one.hash, run_twice(Settings::default(), 2).hash);
+fn different_seeds_give_different_runs() {
+    let hash = |seed| run_twice(SimulationSettings::default(), seed).hash;
+    assert_ne!(hash(1), hash(2));
 }
 
-/// The arbiters are restored a second time while none of them answers but one that was added and knows nothing yet. The
-/// operator once counted from that one: the recovery was refused, the arbiters came up from the backup as if nothing had
-/// happened, and granted again what they had forgotten.
+/// The arbiters are restored twice, the second time while only a new arbiter without any state
+/// answers. The operator must not count the next incarnation from that arbiter's.
 #[test]
 fn seed_4990_restores_the_arbiters_twice() {
-    let run = run_twice(Settings::default(), 4_990);
-    assert!(run.problems.is_empty(), "{:#?}", run.problems);
+    // Only without people does this seed have these faults.
+    expect_no_problems(SimulationSettings { people: 0, ..Default::default() }, 4_990..4_991);
+}
+
+/// The runs can fail: without the checks, people exceed their limits.
+#[test]
+fn a_defect_in_the_limit_checks_is_found() {
+    for (defect, seeds) in [(LimitDefect::AsksNobody, 3), (LimitDefect::StoresNoQuestions, 60)] {
+        let settings = SimulationSettings { limit_defect: Some(defect), ..Default::default() };
+        let problems = (0..seeds).flat_map(|seed| run(settings, seed, false).problems);
+        let found = problems.filter(|problem| problem.starts_with("limits:")).count();
+        assert!(found > 0, "{defect:?}");
+    }
 }
 
 #[test]
-fn three_regions() {
-    seeds(Settings::default(), 0, 250);
+fn three_regions_seeds_0_to_249() {
+    expect_no_problems(SimulationSettings::default(), 0..250);
 }
 
 #[test]
-fn three_regions_more() {
-    seeds(Settings::default(), 250, 250);
+fn three_regions_seeds_250_to_499() {
+    expect_no_problems(SimulationSettings::default(), 250..500);
 }
 
 #[test]
 fn eight_regions() {
-    seeds(Settings { regions: 8, tickets: 200, chaos_ms: 20_000 }, 10_000, 60);
+    let settings =
+        SimulationSettings { regions: 8, tickets: 200, chaos_ms: 20_000, ..Default::default() };
+    expect_no_problems(settings, 10_000..10_060);
 }
 
 #[test]
-fn two_regions_and_few_tickets() {
-    seeds(Settings { regions: 2, tickets: 7, chaos_ms: 40_000 }, 20_000, 150);
+fn two_regions_with_few_tickets() {
+    let settings =
+        SimulationSettings { regions: 2, tickets: 7, chaos_ms: 40_000, ..Default::default() };
+    expect_no_problems(settings, 20_000..20_150);
 }

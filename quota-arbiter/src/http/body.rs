@@ -1,6 +1,6 @@
-//! Reads request bodies, bounded in size and time, and the variable parts of a path.
+//! Request bodies of limited size, and the variable segments of paths.
 
-use std::str::FromStr;
+use std::{str::FromStr, time::Duration};
 
 use axum::{
     body::Body,
@@ -17,38 +17,59 @@ use crate::limits::BODY_TIMEOUT;
 
 /// Reads a whole body of at most `max_bytes`.
 pub(super) async fn read(body: Body, max_bytes: usize) -> Result<Bytes, Refusal> {
-    let collected = tokio::time::timeout(BODY_TIMEOUT, Limited::new(body, max_bytes).collect()).await;
-    match collected {
-        Err(_) => Err(Refusal::new(Code::InvalidRequest, "body: did not arrive in time")),
+    read_within(BODY_TIMEOUT, body, max_bytes).await
+}
+
+/// As [`read`], with another time limit.
+pub(super) async fn read_within(
+    timeout: Duration,
+    body: Body,
+    max_bytes: usize,
+) -> Result<Bytes, Refusal> {
+    let refuse = |code, detail: String| Err(Refusal::new(code, detail));
+    let reading = Limited::new(body, max_bytes).collect();
+    match tokio::time::timeout(timeout, reading).await {
+        Err(_) => refuse(Code::InvalidRequest, "body: did not arrive in time".to_owned()),
         Ok(Ok(body)) => Ok(body.to_bytes()),
         Ok(Err(error)) if error.is::<LengthLimitError>() => {
-            Err(Refusal::new(Code::TooLarge, format!("body: at most {max_bytes} bytes")))
+            refuse(Code::TooLarge, format!("body: at most {max_bytes} bytes"))
         }
-        Ok(Err(_)) => Err(Refusal::new(Code::InvalidRequest, "body: was cut off or not well framed")),
+        Ok(Err(_)) => {
+            refuse(Code::InvalidRequest, "body: was cut off or not well framed".to_owned())
+        }
     }
 }
 
 /// Reads, parses and checks a body.
-pub(super) async fn parsed<T: DeserializeOwned + Checked>(body: Body, max_bytes: usize) -> Result<T, Refusal> {
+pub(super) async fn parse<T: DeserializeOwned + Checked>(
+    body: Body,
+    max_bytes: usize,
+) -> Result<T, Refusal> {
     Ok(region_api::body::parse(&read(body, max_bytes).await?)?)
 }
 
-/// The variable parts of a path, decoded, as text.
-pub(super) struct Segments(pub(super) Vec<String>);
+/// The variable segments of a path, decoded.
+pub(super) struct PathSegments(Vec<String>);
 
-impl<S: Send + Sync> FromRequestParts<S> for Segments {
+impl<S: Send + Sync> FromRequestParts<S> for PathSegments {
     type Rejection = Refusal;
 
     async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, Refusal> {
         let path = Path::<Vec<String>>::from_request_parts(parts, state).await;
-        path.map(|Path(segments)| Self(segments)).map_err(|_| Refusal::new(Code::NotFound, "no such route"))
+        let Path(segments) = path.map_err(|_| Refusal::new(Code::NotFound, "no such route"))?;
+        Ok(Self(segments))
     }
 }
 
-impl Segments {
-    /// One of them as what it should be.
-    pub(super) fn get<T: FromStr>(&self, at: usize, what: &str) -> Result<T, Refusal> {
-        let text = self.0.get(at).map(String::as_str).unwrap_or_default();
-        text.parse().map_err(|_| Refusal::new(Code::NotFound, format!("no such {what}")))
+impl PathSegments {
+    /// A segment's text.
+    pub(super) fn text(&self, index: usize) -> &str {
+        self.0.get(index).map(String::as_str).unwrap_or_default()
+    }
+
+    /// A segment, parsed; `name` is for the error.
+    pub(super) fn get<T: FromStr>(&self, index: usize, name: &str) -> Result<T, Refusal> {
+        let not_found = |_| Refusal::new(Code::NotFound, format!("no such {name}"));
+        self.text(index).parse().map_err(not_found)
     }
 }

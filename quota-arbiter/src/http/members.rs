@@ -1,112 +1,88 @@
-//! Who the arbiters are: one change at a time, a new one listens first and votes once it has caught up, and nobody is
-//! removed but by an operator.
+//! The routes for changes of the members. A new arbiter joins as a learner and votes once it has
+//! caught up. Only an operator removes one.
 
-use std::sync::Arc;
-
-use arbiter_api::{Acted, AddMember, Transfer, limits::OPERATOR_BODY_MAX_BYTES};
-use axum::{
-    Extension, Json,
-    body::Body,
-    extract::State,
-    response::{IntoResponse, Response},
-};
+use arbiter_api::{AddMemberRequest, CommandReply, TransferRequest};
+use axum::Json;
 use region_api::Code;
-use uuid::Uuid;
 
 use super::{
-    App, Refusal,
-    body::{self, Segments},
-    door::Caller,
-    orders::give,
+    Refusal,
+    command_request::{CommandRequest, CommandResponse},
 };
 use crate::{
-    command::{Address, Order, RequestId},
-    node::Consistency,
-    raft::{Membership, MembershipRefused},
+    log_entry::{MemberAddress, OperatorCommand},
+    node::{ChangeMembersError, NodeView, ReadConsistency},
+    raft::MembershipChange,
 };
 
-fn fresh() -> RequestId {
-    RequestId(Uuid::new_v4().as_u128())
+impl From<ChangeMembersError> for Refusal {
+    fn from(error: ChangeMembersError) -> Self {
+        match error {
+            ChangeMembersError::Unavailable(error) => error.into(),
+            ChangeMembersError::Refused(reason) => Self::new(Code::Conflict, reason.to_string()),
+        }
+    }
 }
 
-impl From<MembershipRefused> for Refusal {
-    fn from(refused: MembershipRefused) -> Self {
-        Self::new(Code::Conflict, refused.to_string())
-    }
+fn is_member(view: &NodeView<'_>, id: u64) -> bool {
+    let members = view.driver().members();
+    members.voters.contains(&id) || members.learners.contains(&id)
 }
 
 /// `POST /v1/cluster/members`
-pub(super) async fn add(
-    State(app): State<Arc<App>>,
-    Extension(Caller(role)): Extension<Caller>,
-    body: Body,
-) -> Result<Response, Refusal> {
-    let AddMember { id, address, people } = body::parsed(body, OPERATOR_BODY_MAX_BYTES).await?;
-    let known = app.node.read(Consistency::Linearizable, move |view| {
-        let members = view.driver().members();
-        members.voters.contains(&id) || members.learners.contains(&id)
-    });
-    let known = known.await?;
-    // Where it is found comes first: a leader has to reach whom it adds.
-    let put = give(&app, &role, fresh(), Order::PutMember { id, address: Address { address, people } }).await?;
+pub(super) async fn add_member(mut request: CommandRequest) -> CommandResponse {
+    let AddMemberRequest { id, address, people } = request.body().await?;
+    let node = request.context.node.clone();
+    let known = node.read(ReadConsistency::Linearizable, move |view| is_member(view, id)).await?;
+    // The address must be in the log first: the leader connects to the new member by it.
+    let address = MemberAddress { peer_url: address, operator_url: people };
+    let acted = request.execute_step(OperatorCommand::PutMember { id, address }).await?;
     if known {
-        return Ok(Json(put).into_response());
+        return Ok(Json(acted));
     }
-    app.node.change_members(Membership::AddLearner(id)).await??;
+    node.change_members(MembershipChange::AddLearner(id)).await?;
     let said = format!("arbiter {id} receives the log; it votes once it has caught up");
-    Ok(Json(Acted { changed: true, said, ..put }).into_response())
+    Ok(Json(CommandReply { changed: true, said, ..acted }))
 }
 
 /// `DELETE /v1/cluster/members/{id}`
-pub(super) async fn remove(
-    State(app): State<Arc<App>>,
-    Extension(Caller(role)): Extension<Caller>,
-    path: Segments,
-) -> Result<Response, Refusal> {
-    let id: u64 = path.get(0, "member")?;
-    let known = app.node.read(Consistency::Linearizable, move |view| {
-        let members = view.driver().members();
-        let member = members.voters.contains(&id) || members.learners.contains(&id);
-        (member, member || view.state().members().contains_key(&id))
+pub(super) async fn remove_member(mut request: CommandRequest) -> CommandResponse {
+    let id: u64 = request.path.get(0, "member")?;
+    let node = request.context.node.clone();
+    let state = node.read(ReadConsistency::Linearizable, move |view| {
+        (is_member(view, id), view.state().members().contains_key(&id))
     });
-    let (member, known) = known.await?;
-    if !known {
-        return Err(Refusal::new(Code::NotFound, format!("arbiter {id} is no member")));
+    let (member, has_address) = state.await?;
+    if !member && !has_address {
+        let detail = format!("arbiter {id} is no member");
+        return Err(Refusal::new(Code::NotFound, detail));
     }
     if member {
-        app.node.change_members(Membership::Remove(id)).await??;
+        node.change_members(MembershipChange::Remove(id)).await?;
     }
-    let acted = give(&app, &role, fresh(), Order::ForgetMember { id }).await?;
+    let acted = request.execute_step(OperatorCommand::ForgetMember { id }).await?;
     let said = format!("arbiter {id} is no member any more; its id is not used again");
-    Ok(Json(Acted { changed: true, said, ..acted }).into_response())
+    Ok(Json(CommandReply { changed: true, said, ..acted }))
 }
 
-const NO_VOTER: &str = "there is no such voter to take over";
-
 /// `POST /v1/cluster/transfer`
-pub(super) async fn transfer(
-    State(app): State<Arc<App>>,
-    Extension(Caller(role)): Extension<Caller>,
-    body: Body,
-) -> Result<Response, Refusal> {
-    let Transfer { to } = body::parsed(body, OPERATOR_BODY_MAX_BYTES).await?;
-    let known = app.node.read(Consistency::Linearizable, move |view| {
+pub(super) async fn transfer_leadership(mut request: CommandRequest) -> CommandResponse {
+    let no_voter = || Refusal::new(Code::Conflict, "there is no such voter to take over");
+    let TransferRequest { to } = request.body().await?;
+    let node = request.context.node.clone();
+    let state = node.read(ReadConsistency::Linearizable, move |view| {
         (view.meta(), to.is_none_or(|id| view.driver().members().voters.contains(&id)))
     });
-    let (meta, votes) = known.await?;
+    let (meta, votes) = state.await?;
     if !votes {
-        return Err(Refusal::new(Code::Conflict, NO_VOTER));
+        return Err(no_voter());
     }
     if to == Some(meta.node) {
         let said = format!("arbiter {} leads already", meta.node);
-        return Ok(Json(Acted { meta, changed: false, said }).into_response());
+        return Ok(Json(CommandReply { meta, changed: false, said }));
     }
-    let Acted { meta, .. } = give(&app, &role, fresh(), Order::Transfer { to }).await?;
-    match app.node.transfer(to).await? {
-        Some(target) => {
-            let said = format!("arbiter {target} takes over if it can; look at the cluster in a second");
-            Ok(Json(Acted { meta, changed: true, said }).into_response())
-        }
-        None => Err(Refusal::new(Code::Conflict, NO_VOTER)),
-    }
+    let CommandReply { meta, .. } = request.execute_step(OperatorCommand::Transfer { to }).await?;
+    let target = node.transfer(to).await?.ok_or_else(no_voter)?;
+    let said = format!("arbiter {target} takes over if it can; look at the cluster in a second");
+    Ok(Json(CommandReply { meta, changed: true, said }))
 }

@@ -1,62 +1,73 @@
-//! `POST /raft`: messages between arbiters, length-delimited. Only from the arbiter that the certificate names, and
-//! only of the same incarnation: arbiters from before a restore have forgotten nothing, and have no say.
+//! `POST /raft`: raft messages from other arbiters, length-delimited.
+//!
+//! An arbiter may send messages only under its own id. The node checks the disks of both.
 
 use std::sync::Arc;
 
-use arbiter_api::{Role, limits::RAFT_BODY_MAX_BYTES};
-use axum::{
-    Extension,
-    body::Body,
-    extract::State,
-    response::{IntoResponse, Response},
-};
+use arbiter_api::{CertificateRole, limits::RAFT_BODY_MAX_BYTES};
+use axum::{Extension, body::Body, extract::State};
 use bytes::Buf as _;
 use http::{HeaderMap, StatusCode};
 use prost::Message as _;
+use raft::eraftpb::MessageType;
 use region_api::Code;
 
-use super::{App, Refusal, body, door::Caller};
-use crate::{limits::RAFT_MESSAGES_PER_REQUEST_MAX, raft::Message, transport::INCARNATION};
+use super::{ApiContext, Refusal, auth::AuthenticatedRole, body};
+use crate::{
+    limits::{PEER_SNAPSHOT_TIMEOUT, RAFT_MESSAGES_PER_REQUEST_MAX},
+    node::PeerMessages,
+    raft::Message,
+    store::DiskId,
+    transport::{FROM_DISK, TO_DISK},
+};
 
-pub(super) async fn step(
-    State(app): State<Arc<App>>,
-    Extension(Caller(role)): Extension<Caller>,
+pub(super) async fn receive_messages(
+    State(context): State<Arc<ApiContext>>,
+    Extension(AuthenticatedRole(role)): Extension<AuthenticatedRole>,
     headers: HeaderMap,
     body: Body,
-) -> Result<Response, Refusal> {
-    let Role::Arbiter(from) = role else {
-        return Err(Refusal::new(Code::Forbidden, format!("your certificate says {role}; this is for arbiters")));
+) -> Result<StatusCode, Refusal> {
+    let CertificateRole::Arbiter(sender) = role else {
+        let detail = format!("your certificate says {role}; this is for arbiters");
+        return Err(Refusal::new(Code::Forbidden, detail));
     };
-    let status = app.node.status();
-    let incarnation = headers.get(INCARNATION).and_then(|value| value.to_str().ok()).and_then(|text| text.parse().ok());
-    let incarnation: u64 = incarnation.ok_or_else(|| Refusal::invalid(INCARNATION, "is missing"))?;
-    // A node that has nothing yet takes whatever incarnation its cluster is in.
-    if incarnation != status.incarnation.get() && status.applied > 1 {
-        let detail = format!("you are of incarnation {incarnation}, this cluster is of {}", status.incarnation);
-        return Err(Refusal::new(Code::Conflict, detail));
-    }
-    let messages = decode(&body::read(body, RAFT_BODY_MAX_BYTES).await?)?;
-    if let Some(foreign) = messages.iter().find(|message| message.from != from) {
-        let detail = format!("arbiter {from} may not speak for {}", foreign.from);
+    let id = context.node.status().id;
+    let from_disk = disk(&headers, FROM_DISK)?;
+    let from_disk = from_disk.ok_or_else(|| Refusal::invalid(FROM_DISK, "is missing"))?;
+    let to_disk = disk(&headers, TO_DISK)?;
+    // May be a snapshot, which takes long on a slow link.
+    let body = body::read_within(PEER_SNAPSHOT_TIMEOUT, body, RAFT_BODY_MAX_BYTES).await?;
+    let messages = decode(&body)?;
+    if let Some(message) = messages.iter().find(|message| message.from != sender) {
+        let detail = format!("arbiter {sender} may not send messages of {}", message.from);
         return Err(Refusal::new(Code::Forbidden, detail));
     }
-    if let Some(lost) = messages.iter().find(|message| message.to != status.id) {
-        return Err(Refusal::invalid("to", format!("{} is not this arbiter, which is {}", lost.to, status.id)));
+    if let Some(message) = messages.iter().find(|message| message.to != id) {
+        let problem = format!("{} is not this arbiter, which is {}", message.to, id);
+        return Err(Refusal::invalid("to", problem));
     }
-    app.node.step(messages);
-    Ok(StatusCode::NO_CONTENT.into_response())
+    context.node.step(PeerMessages { from_disk, to_disk, messages });
+    Ok(StatusCode::NO_CONTENT)
+}
+
+fn disk(headers: &HeaderMap, name: &'static str) -> Result<Option<DiskId>, Refusal> {
+    let Some(value) = headers.get(name) else { return Ok(None) };
+    let id = value.to_str().ok().and_then(|text| text.parse().ok());
+    id.map(Some).ok_or_else(|| Refusal::invalid(name, "is not a UUID"))
 }
 
 fn decode(mut bytes: &[u8]) -> Result<Vec<Message>, Refusal> {
+    let known_types = 0..=MessageType::MsgRequestPreVoteResponse as i32;
     let mut messages = Vec::new();
     while bytes.has_remaining() {
         if messages.len() >= RAFT_MESSAGES_PER_REQUEST_MAX {
-            return Err(Refusal::new(Code::TooLarge, format!("at most {RAFT_MESSAGES_PER_REQUEST_MAX} messages")));
+            let detail = format!("at most {RAFT_MESSAGES_PER_REQUEST_MAX} messages");
+            return Err(Refusal::new(Code::TooLarge, detail));
         }
         let message = Message::decode_length_delimited(&mut bytes);
         let message = message.map_err(|error| Refusal::invalid("body", error))?;
-        if !(0..=raft::eraftpb::MessageType::MsgRequestPreVoteResponse as i32).contains(&message.msg_type) {
-            return Err(Refusal::invalid("msg_type", "is none"));
+        if !known_types.contains(&message.msg_type) {
+            return Err(Refusal::invalid("msg_type", "is unknown"));
         }
         messages.push(message);
     }
@@ -71,7 +82,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn whatever_comes_is_decoded_or_refused(bytes in prop::collection::vec(any::<u8>(), 0..300)) {
+        fn any_bytes_are_decoded_or_refused(bytes in prop::collection::vec(any::<u8>(), 0..300)) {
             drop(decode(&bytes));
         }
     }
@@ -80,7 +91,9 @@ mod tests {
     fn messages_are_read_as_they_were_written() {
         let mut bytes = Vec::new();
         for from in 1..=3 {
-            Message { from, to: 9, ..Message::default() }.encode_length_delimited(&mut bytes).unwrap();
+            Message { from, to: 9, ..Message::default() }
+                .encode_length_delimited(&mut bytes)
+                .unwrap();
         }
         let from = decode(&bytes).unwrap().iter().map(|message| message.from).collect::<Vec<_>>();
         assert_eq!(from, [1, 2, 3]);

@@ -1,36 +1,33 @@
-//! What regions ask: to be registered, and to hear what they were granted. A region speaks for itself alone.
+//! The routes for regions: registration and heartbeats. A region may use them only for itself.
 
 use std::{
     sync::Arc,
     time::{Duration, Instant},
 };
 
-use arbiter_api::{Meta, RegisterReply, Role, SyncBody, SyncReply, limits::REGION_BODY_MAX_BYTES};
-use axum::{
-    Extension, Json,
-    body::Body,
-    extract::State,
-    response::{IntoResponse, Response},
+use arbiter_api::{
+    CertificateRole, RegisterReply, ReplyMeta, SyncBody, SyncReply, limits::REGION_BODY_MAX_BYTES,
 };
+use axum::{Extension, Json, body::Body, extract::State};
 use quota_protocol::{
-    Command, Outcome, RegionId,
+    CommandOutcome, QuotaCommand, RegionId,
     command::CommandRefused,
     holder::HaltReason,
-    wire::{RegisterAnswer, RegisterRequest},
+    wire::{RegisterRequest, RegisterResponse},
 };
 use region_api::{Code, InvalidField, Timestamp, body::Checked};
 use serde::Deserialize;
 
 use super::{
-    App, Refusal,
-    body::{self, Segments},
-    door::Caller,
+    ApiContext, Refusal,
+    auth::AuthenticatedRole,
+    body::{self, PathSegments},
 };
 use crate::{
-    command::Work,
-    node::{AskSync, Consistency, Knows},
-    raft::At,
-    state::{Done, POOL},
+    log_entry::EntryPayload,
+    node::{RegionHeartbeat, RegionKnowledge},
+    raft::LogPosition,
+    state::{EntryOutcome, POOL},
 };
 
 #[derive(Deserialize)]
@@ -38,19 +35,18 @@ use crate::{
 struct RegisterBody(RegisterRequest);
 
 impl Checked for RegisterBody {
+    /// `RegisterRequest::register` does the checks.
     fn check(&self) -> Result<(), InvalidField> {
         Ok(())
     }
 }
 
-/// The region of the path, if the certificate is that region's.
-fn own(role: &Role, path: &Segments) -> Result<RegionId, Refusal> {
+/// The region in the path, if the client's certificate is of the same region.
+fn authorized_region(role: &CertificateRole, path: &PathSegments) -> Result<RegionId, Refusal> {
     let region: RegionId = path.get(0, "region")?;
-    if *role != Role::Region(region) {
-        return Err(Refusal::new(
-            Code::Forbidden,
-            format!("your certificate says {role}; this is for region {region}"),
-        ));
+    if *role != CertificateRole::Region(region) {
+        let detail = format!("your certificate says {role}; this is for region {region}");
+        return Err(Refusal::new(Code::Forbidden, detail));
     }
     if region.as_str() == POOL {
         return Err(Refusal::invalid("region", "no region can be called `pool`"));
@@ -60,77 +56,87 @@ fn own(role: &Role, path: &Segments) -> Result<RegionId, Refusal> {
 
 /// `POST /v1/regions/{region}/register`
 pub(super) async fn register(
-    State(app): State<Arc<App>>,
-    Extension(Caller(role)): Extension<Caller>,
-    path: Segments,
+    State(context): State<Arc<ApiContext>>,
+    Extension(AuthenticatedRole(role)): Extension<AuthenticatedRole>,
+    path: PathSegments,
     body: Body,
-) -> Result<Response, Refusal> {
-    let region = own(&role, &path)?;
-    let RegisterBody(request) = body::parsed(body, REGION_BODY_MAX_BYTES).await?;
-    let register = request.register().map_err(|error| Refusal::invalid("register", error))?;
+) -> Result<Json<RegisterReply>, Refusal> {
+    let region = authorized_region(&role, &path)?;
+    let RegisterBody(request) = body::parse(body, REGION_BODY_MAX_BYTES).await?;
+    let register =
+        request.into_registration().map_err(|error| Refusal::invalid("register", error))?;
     if register.region != region {
         return Err(Refusal::invalid("register.region", format!("is not {region}")));
     }
-    let identity = register.identity;
-    // A database that is registered and has not heard of it is told again, not registered anew.
-    let before = app.node.read(Consistency::Linearizable, move |view| {
-        let registered = view.state().issuer().registration(&region, &identity);
-        (view.meta(), registered)
-    });
-    if let (meta, Some(registered)) = before.await?
-        && registered.epoch.get() == register.epoch_as_read.get() + 1
-        && registered.incarnation == register.incarnation
-    {
-        return Ok(Json(RegisterReply { meta, answer: RegisterAnswer::Registered(registered) }).into_response());
-    }
-    let (at, applied) = app.node.propose(Work::Quota(vec![Command::Register(register)])).await?;
-    let Done::Quota(outcomes) = applied.done else { return Err(Refusal::new(Code::Internal, "no outcome")) };
-    let answer = match outcomes.into_iter().next() {
-        Some(Outcome::Registered(registered)) => RegisterAnswer::Registered(registered),
-        Some(Outcome::Refused(CommandRefused::Register(reason))) => {
-            RegisterAnswer::Refused(HaltReason::Refused(reason))
-        }
-        _ => RegisterAnswer::ReadAgain,
+    let payload = EntryPayload::Quota(vec![QuotaCommand::Register(register)]);
+    let (at, applied) = context.node.propose(payload).await?;
+    let EntryOutcome::Quota(outcomes) = applied.done else {
+        return Err(Refusal::new(Code::Internal, "no outcome"));
     };
-    Ok(Json(RegisterReply { meta: meta(&app, at), answer }).into_response())
+    let answer = match outcomes.into_iter().next() {
+        Some(CommandOutcome::Registered(registered)) => RegisterResponse::Registered(registered),
+        Some(CommandOutcome::Refused(CommandRefused::Register(reason))) => {
+            RegisterResponse::Refused(HaltReason::Refused(reason))
+        }
+        _ => RegisterResponse::ReadAgain,
+    };
+    Ok(Json(RegisterReply { meta: meta(&context, at), answer }))
 }
 
-/// Where something was applied here.
-pub(super) fn meta(app: &App, at: At) -> Meta {
+/// This arbiter and the position of an entry that it has applied.
+pub(super) fn meta(context: &ApiContext, at: LogPosition) -> ReplyMeta {
     let now = std::time::SystemTime::now().into();
-    Meta { node: app.node.status().id, term: at.term, index: at.index, as_of: Timestamp::from_datetime(now) }
+    ReplyMeta {
+        node: context.node.status().id,
+        term: at.term,
+        index: at.index,
+        as_of: Timestamp::from_datetime(now),
+    }
 }
 
 /// `POST /v1/regions/{region}/sync`
 pub(super) async fn sync(
-    State(app): State<Arc<App>>,
-    Extension(Caller(role)): Extension<Caller>,
-    path: Segments,
+    State(context): State<Arc<ApiContext>>,
+    Extension(AuthenticatedRole(role)): Extension<AuthenticatedRole>,
+    path: PathSegments,
     body: Body,
-) -> Result<Response, Refusal> {
-    let region = own(&role, &path)?;
-    let SyncBody { sync, concerts_version, wait_ms, look } = body::parsed(body, REGION_BODY_MAX_BYTES).await?;
+) -> Result<Json<SyncReply>, Refusal> {
+    let region = authorized_region(&role, &path)?;
+    let SyncBody { sync, concerts_version, wait_ms, provider_calls, waiting_buyers } =
+        body::parse(body, REGION_BODY_MAX_BYTES).await?;
     if sync.region != region {
         return Err(Refusal::invalid("sync.region", format!("is not {region}")));
     }
-    let knows = Knows {
+    let rows = sync.pools.iter();
+    let rows = rows.map(|row| (row.pool, (row.counters.granted, row.counters.returned)));
+    let knows = RegionKnowledge {
         incarnation: sync.incarnation,
         epoch: sync.epoch,
         identity: sync.identity,
-        rows: sync.pools.iter().map(|row| (row.pool, (row.counters.granted, row.counters.returned))).collect(),
+        rows: rows.collect(),
     };
-    let report = sync.report().map_err(|error| Refusal::invalid("sync", error))?;
-    let wait = Duration::from_millis(wait_ms.min(app.heartbeat_ms));
-    let wait_until = (wait_ms > 0 && !look).then(|| Instant::now() + wait);
-    let synced = app.node.sync(AskSync { region, report, knows, concerts_version, wait_until, look }).await?;
-    let sync = synced.answer.map_err(|error| Refusal::new(Code::Conflict, error.to_string()))?;
-    let reply = SyncReply {
-        meta: synced.meta,
-        sync,
-        heartbeat_ms: app.heartbeat_ms,
-        stock: (*synced.stock).clone(),
-        concerts_version: synced.concerts_version,
-        concerts: synced.concerts,
+    let report = sync.into_report().map_err(|error| Refusal::invalid("sync", error))?;
+    let wait = Duration::from_millis(wait_ms.min(context.heartbeat_ms));
+    let wait_until = (wait_ms > 0).then(|| Instant::now() + wait);
+    let heartbeat = RegionHeartbeat {
+        region,
+        report,
+        knows,
+        concerts_version,
+        provider_calls,
+        waiting_buyers,
+        wait_until,
     };
-    Ok(Json(reply).into_response())
+    let reply = context.node.heartbeat(heartbeat).await?;
+    Ok(Json(SyncReply {
+        meta: reply.meta,
+        sync: reply.answer,
+        heartbeat_ms: context.heartbeat_ms,
+        draining: reply.draining,
+        stock: (*reply.stock).clone(),
+        write_offs: reply.write_offs,
+        concerts_version: reply.concerts_version,
+        concerts: reply.concerts,
+        provider_calls: reply.provider_calls,
+    }))
 }

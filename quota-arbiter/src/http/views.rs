@@ -1,80 +1,89 @@
-//! What can be read: concerts, quota, regions, the cluster, a backup. Linearizable, or with `?stale=true` whatever the
-//! asked arbiter has.
+//! The routes that read: concerts, quota, regions, members and a backup. Reads are linearizable;
+//! with `?stale=true` any arbiter answers from its present state.
 
 use std::{collections::BTreeMap, sync::Arc};
 
 use arbiter_api::{
-    ClusterView, Concerts, Member, MemberRole, MoveMade, Place, QuotaView, RegionQuota, RegionStatus, RegionsView,
-    TierQuota,
+    AppliedMove, ClusterMember, ClusterView, MemberRole, QuotaView, RegionOverview, RegionQuota,
+    RegionsView, ReplicatedConcerts, TicketPlace, TierQuota,
 };
 use axum::{
     Json,
     extract::{Query, State, rejection::QueryRejection},
-    response::{IntoResponse, Response},
 };
 use quota_protocol::{
     ConcertId, PoolId, RegionId, Tickets,
-    issuer::{Pool, RegionState},
+    issuer::{Pool, RegionRecord, RegionState, Slice},
     sold_out,
 };
 use region_api::{Code, ConcertName};
 use serde::Deserialize;
 
-use super::{App, Refusal, body::Segments};
+use super::{ApiContext, Refusal, body::PathSegments};
 use crate::{
-    backup::Backup,
-    command::Address,
-    node::{Consistency, View},
+    backup::StateBackup,
+    log_entry::MemberAddress,
+    node::{KnownLeader, NodeView, ReadConsistency},
+    raft::StateMachine as _,
 };
 
-/// How sure a read is to be.
+/// The query of all reads.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(super) struct How {
+pub(super) struct ReadQuery {
     #[serde(default)]
     stale: bool,
 }
 
-type Asked = Result<Query<How>, QueryRejection>;
+type ReadQueryResult = Result<Query<ReadQuery>, QueryRejection>;
 
-fn consistency(how: Asked) -> Result<Consistency, Refusal> {
-    let Query(How { stale }) = how.map_err(|error| Refusal::invalid("query", error.body_text()))?;
-    Ok(if stale { Consistency::Stale } else { Consistency::Linearizable })
+fn consistency(query: ReadQueryResult) -> Result<ReadConsistency, Refusal> {
+    let Query(ReadQuery { stale }) =
+        query.map_err(|error| Refusal::invalid("query", error.body_text()))?;
+    Ok(if stale { ReadConsistency::Stale } else { ReadConsistency::Linearizable })
 }
 
 /// `GET /v1/concerts`
-pub(super) async fn concerts(State(app): State<Arc<App>>, how: Asked) -> Result<Response, Refusal> {
-    let read = app.node.read(consistency(how)?, |view| Concerts {
+pub(super) async fn concerts(
+    State(context): State<Arc<ApiContext>>,
+    query: ReadQueryResult,
+) -> Result<Json<ReplicatedConcerts>, Refusal> {
+    let read = context.node.read(consistency(query)?, |view| ReplicatedConcerts {
         meta: view.meta(),
         concerts_version: view.state().concerts_version(),
         concerts: view.state().concerts().values().cloned().collect(),
     });
-    Ok(Json(read.await?).into_response())
+    Ok(Json(read.await?))
 }
 
 /// `GET /v1/quota/{concert}`
-pub(super) async fn quota(State(app): State<Arc<App>>, path: Segments, how: Asked) -> Result<Response, Refusal> {
+pub(super) async fn quota(
+    State(context): State<Arc<ApiContext>>,
+    path: PathSegments,
+    query: ReadQueryResult,
+) -> Result<Json<QuotaView>, Refusal> {
     let concert: ConcertId = path.get(0, "concert")?;
-    let quota = app.node.read(consistency(how)?, move |view| quota_of(view, &concert)).await?;
-    let quota = quota.ok_or_else(|| Refusal::new(Code::NotFound, format!("there is no concert {concert}")))?;
-    Ok(Json(quota).into_response())
+    let read = context.node.read(consistency(query)?, move |view| quota_view(view, &concert));
+    let not_found = || Refusal::new(Code::NotFound, format!("there is no concert {concert}"));
+    Ok(Json(read.await?.ok_or_else(not_found)?))
 }
 
-fn quota_of(view: &View<'_>, concert: &ConcertId) -> Option<QuotaView> {
+fn quota_view(view: &NodeView<'_>, concert: &ConcertId) -> Option<QuotaView> {
     let order = view.state().concerts().get(concert)?;
     let pools = view.state().issuer().pools();
     let tiers = order.definition.tiers.iter().filter_map(|tier| {
         let id = PoolId { concert: *concert, tier: tier.tier.as_str().parse().ok()? };
-        pools.get(&id).map(|pool| tier_of(view, &id, pool))
+        pools.get(&id).map(|pool| tier_quota(view, &id, pool))
     });
-    let place = |region: Option<RegionId>| region.map_or(Place::Pool, Place::Region);
-    let moves = view.leader().made().filter(|made| made.pool.concert == *concert).map(|made| MoveMade {
-        at: view.instant(made.at_ms),
+    let place = |region: Option<RegionId>| region.map_or(TicketPlace::Pool, TicketPlace::Region);
+    let moves = view.leader().moves().filter(|made| made.pool.concert == *concert);
+    let moves = moves.map(|made| AppliedMove {
+        at: view.timestamp(made.at_ms),
         tier: made.pool.tier,
         from: place(made.from),
         to: place(made.to),
         tickets: made.tickets,
-        who: made.who.clone().unwrap_or_else(|| "policy".to_owned()),
+        who: made.operator.clone().unwrap_or_else(|| "policy".to_owned()),
     });
     Some(QuotaView {
         meta: view.meta(),
@@ -84,18 +93,22 @@ fn quota_of(view: &View<'_>, concert: &ConcertId) -> Option<QuotaView> {
     })
 }
 
-fn tier_of(view: &View<'_>, id: &PoolId, pool: &Pool) -> TierQuota {
+/// Tickets granted to a region that are not known to be sold or returned.
+pub(super) fn unsold(slice: &Slice) -> Tickets {
+    slice.granted.saturating_sub(slice.accepted).saturating_sub(slice.floor.sold_net())
+}
+
+fn tier_quota(view: &NodeView<'_>, id: &PoolId, pool: &Pool) -> TierQuota {
     let issuer = view.state().issuer();
-    let earmarks = view.leader().earmarks(view.state(), id, pool);
     let mut quarantined = Tickets::ZERO;
     let mut regions = BTreeMap::new();
     for (region, known) in issuer.regions() {
         let slice = pool.slices.get(region).copied().unwrap_or_default();
         let report = view.leader().row(region, id);
         let row = report.map_or(slice.floor, |report| report.counters);
-        let silent = view.silent(region) && known.identity.is_some();
+        let silent = view.is_silent(region) && known.identity.is_some();
         if silent && known.state != RegionState::WrittenOff {
-            quarantined += slice.granted.minus_or_zero(slice.accepted).minus_or_zero(slice.floor.sold_net());
+            quarantined += unsold(&slice);
         }
         let quota = RegionQuota {
             granted: slice.granted,
@@ -105,7 +118,6 @@ fn tier_of(view: &View<'_>, id: &PoolId, pool: &Pool) -> TierQuota {
             refunded: row.refunded,
             available: row.available(),
             queue: report.map(|report| report.demand.queued).unwrap_or_default(),
-            earmark: earmarks.get(region).copied().unwrap_or_default(),
             last_report: view.last_report(region),
             silent,
             state: known.state,
@@ -115,86 +127,106 @@ fn tier_of(view: &View<'_>, id: &PoolId, pool: &Pool) -> TierQuota {
     TierQuota {
         tier: id.tier,
         total: pool.total,
-        pool: pool.pool,
+        pool: pool.unallocated,
         frozen: pool.frozen,
         forgotten: pool.forgotten.as_ref().map(ToString::to_string),
         quarantined,
-        sold_out: sold_out::stock(issuer, id) == Some(sold_out::Stock::SoldOut),
+        sold_out: sold_out::pool_availability(issuer, id)
+            == Some(sold_out::PoolAvailability::SoldOut),
         regions,
     }
 }
 
 /// `GET /v1/regions`
-pub(super) async fn regions(State(app): State<Arc<App>>, how: Asked) -> Result<Response, Refusal> {
-    let read = app.node.read(consistency(how)?, |view| RegionsView { meta: view.meta(), regions: regions_of(view) });
-    Ok(Json(read.await?).into_response())
+pub(super) async fn regions(
+    State(context): State<Arc<ApiContext>>,
+    query: ReadQueryResult,
+) -> Result<Json<RegionsView>, Refusal> {
+    let read = context.node.read(consistency(query)?, |view| {
+        let regions = view.state().issuer().regions().iter();
+        let regions = regions.map(|(region, known)| region_status(view, region, known));
+        RegionsView { meta: view.meta(), regions: regions.collect() }
+    });
+    Ok(Json(read.await?))
 }
 
-fn regions_of(view: &View<'_>) -> Vec<RegionStatus> {
+fn region_status(view: &NodeView<'_>, region: &RegionId, known: &RegionRecord) -> RegionOverview {
     let issuer = view.state().issuer();
-    let status = |(region, known): (&RegionId, &quota_protocol::issuer::Region)| {
-        let unsold = issuer.pools().iter().filter_map(|(id, pool)| {
-            let slice = pool.slices.get(region)?;
-            let unsold = slice.granted.minus_or_zero(slice.accepted).minus_or_zero(slice.floor.sold_net());
-            (!unsold.is_zero() && known.state != RegionState::WrittenOff).then_some((*id, unsold))
-        });
-        RegionStatus {
-            region: *region,
-            state: known.state,
-            epoch: known.epoch,
-            identity: known.identity,
-            last_report: view.last_report(region),
-            silent: view.silent(region),
-            awaited: issuer.recovering().is_some_and(|waiting| waiting.contains(region)),
-            behind: view.leader().behind(issuer, region).map(|behind| behind.to_string()),
-            unsold: unsold.collect(),
-            fenced: known.fenced.clone(),
-        }
-    };
-    issuer.regions().iter().map(status).collect()
+    let unsold = issuer.pools().iter().filter_map(|(id, pool)| {
+        let unsold = unsold(pool.slices.get(region)?);
+        (!unsold.is_zero() && known.state != RegionState::WrittenOff).then_some((*id, unsold))
+    });
+    RegionOverview {
+        region: *region,
+        state: known.state,
+        epoch: known.epoch,
+        identity: known.identity,
+        last_report: view.last_report(region),
+        silent: view.is_silent(region),
+        awaited: issuer.recovering().is_some_and(|awaited| awaited.contains(region)),
+        behind: view.leader().behind(issuer, region).map(|behind| behind.to_string()),
+        unsold: unsold.collect(),
+        fenced: known.fenced.clone(),
+    }
 }
 
 /// `GET /v1/cluster`
-pub(super) async fn cluster(State(app): State<Arc<App>>, how: Asked) -> Result<Response, Refusal> {
-    let status = app.node.status();
-    let read = app.node.read(consistency(how)?, move |view| {
-        let (driver, state) = (view.driver(), view.state());
-        let members = driver.members();
-        let leader = Some(driver.leader()).filter(|leader| *leader != 0);
-        let voters = members
-            .voters
-            .iter()
-            .map(|id| (*id, if leader == Some(*id) { MemberRole::Leader } else { MemberRole::Follower }));
-        let learners = members.learners.iter().map(|id| (*id, MemberRole::Learner));
-        let found = |id: u64| {
-            let known = state.members().get(&id).cloned();
-            let leads = status.leader.as_ref().filter(|leads| leads.id == id).and_then(|leads| leads.address.clone());
-            known.or(leads).unwrap_or(Address { address: String::new(), people: String::new() })
+pub(super) async fn cluster(
+    State(context): State<Arc<ApiContext>>,
+    query: ReadQueryResult,
+) -> Result<Json<ClusterView>, Refusal> {
+    let leader = context.node.status().leader.clone();
+    let read = context.node.read(consistency(query)?, move |view| cluster_view(view, &leader));
+    Ok(Json(read.await?))
+}
+
+fn cluster_view(view: &NodeView<'_>, known_leader: &Option<KnownLeader>) -> ClusterView {
+    let (driver, state) = (view.driver(), view.state());
+    let members = driver.members();
+    let leader = Some(driver.leader()).filter(|leader| *leader != 0);
+    let role = |id: u64| match leader == Some(id) {
+        true => MemberRole::Leader,
+        false => MemberRole::Follower,
+    };
+    let address = |id: u64| {
+        let leader = known_leader.as_ref().filter(|leader| leader.id == id);
+        let recorded = state.members().get(&id).cloned();
+        recorded.or_else(|| leader.and_then(|leader| leader.address.clone()))
+    };
+    let member = |(id, role): (u64, MemberRole)| {
+        let (address, people) = match address(id) {
+            Some(MemberAddress { peer_url, operator_url }) => (peer_url, operator_url),
+            None => (String::new(), String::new()),
         };
-        let member = |(id, role): (u64, MemberRole)| {
-            let Address { address, people } = found(id);
-            Member { id, address, people, role, matched: driver.matched(id), seen: state.seen().contains(&id) }
-        };
-        let issuer = state.issuer();
-        let behind = issuer
-            .regions()
-            .keys()
-            .filter_map(|region| view.leader().behind(issuer, region).map(|behind| (*region, behind.to_string())));
-        ClusterView {
-            meta: view.meta(),
-            leader,
-            incarnation: issuer.incarnation(),
-            awaited: issuer.recovering().map(|waiting| waiting.iter().copied().collect()),
-            forgotten: issuer.forgotten().map(ToString::to_string),
-            behind: behind.collect(),
-            members: voters.chain(learners).map(member).collect(),
-        }
+        ClusterMember { id, address, people, role, matched: driver.matched(id) }
+    };
+    let voters = members.voters.iter().map(|id| (*id, role(*id)));
+    let learners = members.learners.iter().map(|id| (*id, MemberRole::Learner));
+    let issuer = state.issuer();
+    let behind = issuer.regions().keys().filter_map(|region| {
+        view.leader().behind(issuer, region).map(|behind| (*region, behind.to_string()))
     });
-    Ok(Json(read.await?).into_response())
+    ClusterView {
+        meta: view.meta(),
+        leader,
+        incarnation: issuer.incarnation(),
+        awaited: issuer.recovering().map(|awaited| awaited.iter().copied().collect()),
+        forgotten: issuer.forgotten().map(ToString::to_string),
+        behind: behind.collect(),
+        members: voters.chain(learners).map(member).collect(),
+    }
 }
 
 /// `GET /v1/backup`
-pub(super) async fn backup(State(app): State<Arc<App>>) -> Result<Response, Refusal> {
-    let backup = app.node.read(Consistency::Linearizable, |view| Backup::of(view.meta(), view.state())).await?;
-    Ok(Json(backup).into_response())
+pub(super) async fn backup(
+    State(context): State<Arc<ApiContext>>,
+) -> Result<Json<StateBackup>, Refusal> {
+    // Raft waits while the closure runs, so the snapshot is hashed afterwards.
+    let read = context
+        .node
+        .read(ReadConsistency::Linearizable, |view| (view.meta(), view.state().snapshot()));
+    let (meta, snapshot) = read.await?;
+    let signed = StateBackup::of(meta, &snapshot).signed(&context.certificates.now().key);
+    let signed = signed.map_err(|error| Refusal::new(Code::Internal, error.to_string()))?;
+    Ok(Json(signed))
 }

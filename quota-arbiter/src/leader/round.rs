@@ -1,131 +1,148 @@
-//! One round of the leader: what was reported becomes commands, and now and then the policy says what to move.
+//! One round of the leader: reports become log entries, and the policy plans which tickets move.
 
 use quota_protocol::{
-    Command, Issuer, PoolId, RegionId, Tickets,
-    command::Heard as Floor,
-    issuer::{Pool, RegionState},
-    policy::{self, Move, PoolView, Stock},
+    Issuer, PoolId, QuotaCommand, RegionId, Tickets,
+    command::FloorUpdate,
+    issuer::{Pool, RegionState, ReportedChanges},
+    policy::{self, PlannedMove, PoolView, RegionStock},
 };
 
-use super::{Leader, current};
+use super::quota_leader::{QuotaLeader, is_current};
 use crate::{
     limits::{COMMANDS_PER_ENTRY_MAX, FLOORS_PER_ENTRY_MAX},
-    state::State,
+    state::ReplicatedState,
 };
 
-/// What a round asks for.
+/// The results of a round.
 #[derive(Debug, Default, PartialEq, Eq)]
-pub struct Round {
-    /// Commands to propose, one log entry each.
-    pub entries: Vec<Vec<Command>>,
-    /// Regions that are asked for something, now or again.
+pub struct RoundProposals {
+    /// Commands to propose, one list for each log entry.
+    pub entries: Vec<Vec<QuotaCommand>>,
+    /// Regions that are asked to return tickets.
     pub asked: Vec<RegionId>,
 }
 
-impl Leader {
-    /// Does a round: to be called every tick, and earlier when [`Leader::hurried`].
-    pub fn round(&mut self, state: &State, now_ms: u64) -> Round {
+impl QuotaLeader {
+    /// Runs a round: at every tick, and earlier if [`QuotaLeader::wants_early_round`].
+    pub fn round(&mut self, state: &ReplicatedState, now_ms: u64) -> RoundProposals {
         let issuer = state.issuer();
         let (mut commands, mut floors) = self.read_reports(issuer);
-        floors.extend(std::mem::take(&mut self.doubts).into_values());
-        let mut round = Round::default();
+        let mut round = RoundProposals::default();
         if issuer.recovering().is_none() {
-            commands.extend(self.errand_grants(issuer, now_ms));
-            let grants = self.plan_due(state, now_ms, &mut round.asked);
-            // Floors first, where they fit: a report that is floored is one that a successor need not wait for.
-            if floors.len() + commands.len() + grants.len() < COMMANDS_PER_ENTRY_MAX && !floors.is_empty() {
-                commands.push(Command::RaiseFloors { heard: std::mem::take(&mut floors) });
+            commands.extend(self.manual_transfers.grants(issuer, now_ms));
+            let grants = self.plan_due_pools(state, now_ms, &mut round.asked);
+            // Floors come first if they fit: the next leader need not wait for a report whose
+            // floor is in the log.
+            let count = floors.len() + commands.len() + grants.len();
+            if count < COMMANDS_PER_ENTRY_MAX && !floors.is_empty() {
+                commands.push(QuotaCommand::RaiseFloors { updates: std::mem::take(&mut floors) });
             }
             commands.extend(grants);
         }
-        round.entries.extend(commands.chunks(COMMANDS_PER_ENTRY_MAX).map(<[Command]>::to_vec));
-        let floors = floors.chunks(FLOORS_PER_ENTRY_MAX).map(<[Floor]>::to_vec);
-        round.entries.extend(floors.map(|heard| vec![Command::RaiseFloors { heard }]));
+        round.entries.extend(commands.chunks(COMMANDS_PER_ENTRY_MAX).map(<[QuotaCommand]>::to_vec));
+        let floors = floors.chunks(FLOORS_PER_ENTRY_MAX).map(<[FloorUpdate]>::to_vec);
+        round.entries.extend(floors.map(|updates| vec![QuotaCommand::RaiseFloors { updates }]));
         round
     }
 
-    /// Reports are read until the log has what they ask for. A report of a region that this node does not know that
-    /// way yet is kept, too: a leader may hear of an epoch before it has applied it.
-    fn read_reports(&mut self, issuer: &Issuer) -> (Vec<Command>, Vec<Floor>) {
+    /// Derives returns and floors from the reports, again in each round until they are applied. A
+    /// report of an unknown registration is kept: this leader may not have applied it yet.
+    fn read_reports(&mut self, issuer: &Issuer) -> (Vec<QuotaCommand>, Vec<FloorUpdate>) {
         let (mut commands, mut floors) = (Vec::new(), Vec::new());
         let reports = &self.reports;
-        self.unread.retain(|region| {
-            let Some(heard) = reports.get(region) else { return false };
-            let (returns, raised) = issuer.read_report(&heard.report);
-            let settled = returns.is_empty() && raised.is_empty() && current(issuer, &heard.report);
+        self.unsettled.retain(|region| {
+            let Some(received) = reports.get(region) else { return false };
+            let ReportedChanges { returns, floors: raised } = issuer.read_report(&received.report);
+            let applied = returns.is_empty() && raised.is_empty();
             commands.extend(returns);
             floors.extend(raised);
-            !settled
+            !(applied && is_current(issuer, &received.report))
         });
         (commands, floors)
     }
 
-    fn plan_due(&mut self, state: &State, now_ms: u64, asked: &mut Vec<RegionId>) -> Vec<Command> {
-        let soon = std::mem::take(&mut self.soon);
+    /// Plans all pools once per heartbeat interval, and urgent ones in each round.
+    fn plan_due_pools(
+        &mut self,
+        state: &ReplicatedState,
+        now_ms: u64,
+        asked: &mut Vec<RegionId>,
+    ) -> Vec<QuotaCommand> {
+        let urgent = std::mem::take(&mut self.urgent_pools);
         let pools = if now_ms >= self.plan_at_ms {
             self.plan_at_ms = now_ms + self.policy.heartbeat_ms;
             state.issuer().pools().keys().copied().collect::<Vec<_>>()
         } else {
-            soon.into_iter().collect()
+            urgent.into_iter().collect()
         };
         let mut commands = Vec::new();
         for id in pools {
             if let Some(pool) = state.issuer().pools().get(&id) {
-                commands.extend(self.plan(state, &id, pool, now_ms, asked));
+                commands.extend(self.plan_moves(state, &id, pool, now_ms, asked));
             }
         }
         commands
     }
 
-    fn plan(
+    fn plan_moves(
         &mut self,
-        state: &State,
+        state: &ReplicatedState,
         id: &PoolId,
         pool: &Pool,
         now_ms: u64,
         asked: &mut Vec<RegionId>,
-    ) -> Vec<Command> {
+    ) -> Vec<QuotaCommand> {
         let issuer = state.issuer();
-        let view = self.view(state, id, pool, now_ms);
-        let memory = self.memory.entry(*id).or_default();
-        let (moves, next) = policy::plan(&view, memory, &self.policy);
+        let view = self.pool_view(state, id, pool, now_ms);
+        let memory = self.planner_memory.entry(*id).or_default();
+        let (moves, next) = policy::plan_moves(&view, memory, &self.policy);
         *memory = next;
-        self.asks.remove(id);
+        self.requested_returns.remove(id);
         let mut commands = Vec::new();
-        for made in moves {
-            match made {
-                Move::Grant { region, granted } => {
-                    let epoch = issuer.view(&region).epoch;
-                    commands.push(Command::GrantUpTo { region, epoch, pool: *id, granted });
+        for planned in moves {
+            match planned {
+                PlannedMove::Grant { region, granted } => {
+                    let epoch = issuer.current_registration(&region).epoch;
+                    commands.push(QuotaCommand::GrantUpTo { region, epoch, pool: *id, granted });
                 }
-                Move::Ask { region, return_up_to } => {
+                PlannedMove::RequestReturn { region, return_up_to } => {
                     asked.push(region);
-                    self.asks.entry(*id).or_default().insert(region, return_up_to);
+                    self.requested_returns.entry(*id).or_default().insert(region, return_up_to);
                 }
             }
         }
         commands
     }
 
-    fn view(&mut self, state: &State, id: &PoolId, pool: &Pool, now_ms: u64) -> PoolView {
+    /// The policy's input. SliceCounters of a region without a recent report are its floor.
+    fn pool_view(
+        &mut self,
+        state: &ReplicatedState,
+        id: &PoolId,
+        pool: &Pool,
+        now_ms: u64,
+    ) -> PoolView {
         let issuer = state.issuer();
-        let free = if pool.frozen { Tickets::ZERO } else { pool.pool.minus_or_zero(self.promised(issuer, id)) };
-        let at_once = self.at_once.remove(id);
-        let mut view = PoolView { now_ms, pool: free, at_once, ..PoolView::default() };
+        let reserved = self.manual_transfers.reserved(issuer, id);
+        let free =
+            if pool.frozen { Tickets::ZERO } else { pool.unallocated.saturating_sub(reserved) };
+        let at_once = self.forced_pools.remove(id);
+        let mut view = PoolView { now_ms, grantable: free, at_once, ..PoolView::default() };
         for (region, known) in issuer.regions() {
             if known.state == RegionState::WrittenOff || known.identity.is_none() {
                 continue;
             }
-            let heard = self.reports.get(region);
-            let heard = heard.filter(|heard| current(issuer, &heard.report) && self.fresh(heard, now_ms));
+            let report = self.reports.get(region).filter(|received| {
+                is_current(issuer, &received.report) && self.is_fresh(received, now_ms)
+            });
             let slice = pool.slices.get(region).copied().unwrap_or_default();
-            let row = heard.and_then(|heard| heard.row(id));
-            let stock = Stock {
+            let row = report.and_then(|received| received.row(id));
+            let stock = RegionStock {
                 draining: known.state == RegionState::Draining,
-                silent: heard.is_none(),
+                silent: report.is_none(),
                 weight: state.weight(&id.concert, region),
                 granted: slice.granted,
-                row: row.map_or(slice.floor, |row| row.counters),
+                counters: row.map_or(slice.floor, |row| row.counters),
                 demand: row.map(|row| row.demand.clone()).unwrap_or_default(),
             };
             view.regions.insert(*region, stock);
@@ -137,42 +154,53 @@ impl Leader {
 #[cfg(test)]
 mod tests {
     use quota_protocol::{
-        Command, Counters, Epoch, Identity, Incarnation, Report, Tickets,
-        message::{Demand, PoolReport, Register},
-        policy::Policy,
+        DatabaseIdentity, Epoch, Incarnation, QuotaCommand, RegionReport, SliceCounters, Tickets,
+        message::{DatabaseRegistration, PoolReport, QueueDemand},
+        policy::RebalancingPolicy,
     };
 
     use super::*;
     use crate::{
-        command::{LogEntry, Work},
-        leader::ReportRefused,
-        raft::Machine as _,
+        log_entry::{EntryPayload, LogEntry},
+        raft::StateMachine as _,
     };
 
-    fn apply(state: &mut State, commands: Vec<Command>) {
-        state.apply(&LogEntry::new(5, Work::Quota(commands)).encode().unwrap()).unwrap();
+    fn apply(state: &mut ReplicatedState, commands: Vec<QuotaCommand>) {
+        state.apply(&LogEntry::new(5, EntryPayload::Quota(commands)).encode().unwrap()).unwrap();
     }
 
     #[test]
-    fn a_report_of_more_than_was_granted_is_refused_and_stops_the_pool() {
+    fn a_report_of_more_than_was_granted_stops_its_pool_and_no_other() {
         let (pool, region) = ("demo/A".parse().unwrap(), "east".parse().unwrap());
-        let identity = Identity { system: 1, timeline: 1, copy: 1 };
+        let identity = DatabaseIdentity { system: 1, timeline: 1, copy: 1 };
         let (incarnation, epoch) = (Incarnation::default(), Epoch::new(1));
-        let register = Register { region, identity, incarnation, epoch_as_read: Epoch::default(), database: None };
-        let mut state = State::default();
-        let create = Command::CreatePool { pool, total: Tickets::from_u32(10) };
-        apply(&mut state, vec![create, Command::Register(register)]);
-        let mut leader = Leader::new(Policy::default());
-        let counters = Counters { granted: Tickets::from_u32(3), ..Counters::ZERO };
-        let row = PoolReport { pool, counters, demand: Demand::default() };
-        let heard = leader.hear(state.issuer(), 0, Report { region, incarnation, epoch, pools: vec![row] });
-        assert!(matches!(heard, Err(ReportRefused::GrantedTooMuch { .. })), "{heard:?}");
+        let register = DatabaseRegistration {
+            region,
+            identity,
+            incarnation,
+            epoch_as_read: Epoch::default(),
+            database: None,
+        };
+        let mut state = ReplicatedState::default();
+        let other = "demo/B".parse().unwrap();
+        let create = |pool| QuotaCommand::CreatePool { pool, total: Tickets::from_u32(10) };
+        apply(&mut state, vec![create(pool), create(other), QuotaCommand::Register(register)]);
+        let mut leader = QuotaLeader::new(RebalancingPolicy::default());
+        let counters = SliceCounters { granted: Tickets::from_u32(3), ..SliceCounters::ZERO };
+        let row = PoolReport { pool, counters, demand: QueueDemand::default() };
+        let report = RegionReport { region, incarnation, epoch, pools: vec![row] };
+        leader.receive_report(0, report.clone());
         for commands in leader.round(&state, 0).entries {
             apply(&mut state, commands);
         }
         assert!(state.issuer().forgotten().is_some());
-        let grant = Command::GrantUpTo { region, epoch, pool, granted: Tickets::from_u32(5) };
+        let grant = QuotaCommand::GrantUpTo { region, epoch, pool, granted: Tickets::from_u32(5) };
         apply(&mut state, vec![grant]);
         assert_eq!(state.issuer().slice(&region, &pool).granted, Tickets::ZERO);
+        assert_ne!(state.issuer().slice(&region, &other).granted, Tickets::ZERO);
+        // The next report of the same tickets changes nothing, so it causes no log entry.
+        leader.receive_report(100, report);
+        let is_floor = |command: &QuotaCommand| matches!(command, QuotaCommand::RaiseFloors { .. });
+        assert!(!leader.round(&state, 100).entries.iter().flatten().any(is_floor));
     }
 }

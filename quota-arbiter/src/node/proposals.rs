@@ -1,94 +1,109 @@
-//! What was proposed here and is waited for.
+//! Proposals of this node whose outcome is not known yet.
 
 use std::{
     collections::BTreeMap,
     time::{Duration, Instant},
 };
 
-use super::{Unavailable, mail::Reply};
+use super::{NodeUnavailable, request::ReplySender};
 use crate::{
-    command::Order,
     limits::PROPOSAL_WAIT_MAX_MS,
-    raft::{Acknowledged, At, MembershipRefused, ProposalId},
-    state::Applied,
+    log_entry::{EntryPayload, OperatorCommand, OperatorRequest},
+    raft::{LogPosition, MembershipRefused, ProposalId, ProposalOutcome},
+    state::AppliedEntry,
 };
 
-/// Whom to tell what became of a proposal.
-pub(super) enum Waiting {
-    /// The leader's own: nobody.
+/// The recipient of a proposal's outcome.
+pub(super) enum ProposalWaiter {
+    /// None: the leader proposed it by itself.
     Background,
     Request {
-        reply: Reply<(At, Applied)>,
-        afterwards: Option<Order>,
+        reply: ReplySender<(LogPosition, AppliedEntry)>,
+        follow_up: Option<OperatorCommand>,
     },
-    Members(Reply<Result<(), MembershipRefused>>),
+    Members(ReplySender<Result<(), MembershipRefused>>),
 }
 
-/// What is waited for.
+impl ProposalWaiter {
+    /// The command in an entry, if the leader has more to do once the entry is applied.
+    pub(super) fn follow_up(payload: &EntryPayload) -> Option<OperatorCommand> {
+        use OperatorCommand::{Move, Rebalance};
+        match payload {
+            EntryPayload::Request(OperatorRequest {
+                order: command @ (Move { .. } | Rebalance { .. }),
+                ..
+            }) => Some(command.clone()),
+            _ => None,
+        }
+    }
+
+    fn refuse(self, error: NodeUnavailable) {
+        match self {
+            Self::Background => {}
+            Self::Request { reply, .. } => drop(reply.send(Err(error))),
+            Self::Members(reply) => drop(reply.send(Err(error))),
+        }
+    }
+}
+
 #[derive(Default)]
-pub(super) struct Proposals {
-    waiting: BTreeMap<ProposalId, (Instant, Waiting)>,
+pub(super) struct PendingProposals {
+    waiting: BTreeMap<ProposalId, (Instant, ProposalWaiter)>,
 }
 
-impl Proposals {
-    pub(super) fn wait(&mut self, id: ProposalId, waiting: Waiting) {
-        self.waiting.insert(id, (Instant::now(), waiting));
+impl PendingProposals {
+    pub(super) fn add(&mut self, id: ProposalId, waiter: ProposalWaiter) {
+        self.waiting.insert(id, (Instant::now(), waiter));
     }
 
-    /// How many entries of the leader's own are under way.
-    pub(super) fn in_background(&self) -> usize {
-        self.waiting.values().filter(|(_, waiting)| matches!(waiting, Waiting::Background)).count()
+    /// Number of entries that the leader proposed by itself.
+    pub(super) fn background_count(&self) -> usize {
+        let waiters = self.waiting.values();
+        waiters.filter(|(_, waiter)| matches!(waiter, ProposalWaiter::Background)).count()
     }
 
-    /// Tells what became of a proposal. Returns what the leader still has to do for an order that was carried out.
-    pub(super) fn acknowledge(
+    /// Sends the outcome of a proposal. Returns the command if the leader has more to do for it.
+    pub(super) fn finish(
         &mut self,
-        acknowledged: &Acknowledged,
-        applied: &mut BTreeMap<u64, Applied>,
-    ) -> Option<(Order, Applied)> {
-        let (id, outcome) = match acknowledged {
-            Acknowledged::Committed { id, at } => (id, Ok(*at)),
-            Acknowledged::Displaced(id) => (id, Err(Unavailable::Displaced)),
-            Acknowledged::Unknown(id) => (id, Err(Unavailable::Unknown)),
+        outcome: &ProposalOutcome,
+        applied: &mut BTreeMap<u64, AppliedEntry>,
+    ) -> Option<(OperatorCommand, AppliedEntry)> {
+        let (id, result) = match outcome {
+            ProposalOutcome::Committed { id, at } => (id, Ok(*at)),
+            ProposalOutcome::Displaced(id) => (id, Err(NodeUnavailable::Displaced)),
+            ProposalOutcome::Unknown(id) => (id, Err(NodeUnavailable::Unknown)),
         };
-        let (_, waiting) = self.waiting.remove(id)?;
-        match (waiting, outcome) {
-            (Waiting::Background, _) => None,
-            (Waiting::Members(reply), outcome) => {
-                drop(reply.send(outcome.map(|_| Ok(()))));
+        let (_, waiter) = self.waiting.remove(id)?;
+        let at = match result {
+            Ok(at) => at,
+            Err(error) => {
+                waiter.refuse(error);
+                return None;
+            }
+        };
+        match waiter {
+            ProposalWaiter::Background => None,
+            ProposalWaiter::Members(reply) => {
+                drop(reply.send(Ok(Ok(()))));
                 None
             }
-            (Waiting::Request { reply, .. }, Err(unavailable)) => {
-                drop(reply.send(Err(unavailable)));
-                None
-            }
-            (Waiting::Request { reply, afterwards }, Ok(at)) => {
+            ProposalWaiter::Request { reply, follow_up } => {
                 let Some(applied) = applied.remove(&at.index) else {
-                    drop(reply.send(Err(Unavailable::Unknown)));
+                    drop(reply.send(Err(NodeUnavailable::Unknown)));
                     return None;
                 };
                 drop(reply.send(Ok((at, applied.clone()))));
-                afterwards.map(|order| (order, applied))
+                follow_up.map(|command| (command, applied))
             }
         }
     }
 
-    /// Gives up on what was not heard of for long: a node that lost its leadership may never hear.
-    pub(super) fn give_up(&mut self, now: Instant) {
-        let patience = Duration::from_millis(PROPOSAL_WAIT_MAX_MS);
-        let old = self.waiting.extract_if(.., |_, (since, _)| now.duration_since(*since) > patience);
-        for (_, (_, waiting)) in old {
-            waiting.unknown();
-        }
-    }
-}
-
-impl Waiting {
-    fn unknown(self) {
-        match self {
-            Self::Background => {}
-            Self::Request { reply, .. } => drop(reply.send(Err(Unavailable::Unknown))),
-            Self::Members(reply) => drop(reply.send(Err(Unavailable::Unknown))),
+    /// Gives up old proposals: a node that lost its leadership may never learn their outcome.
+    pub(super) fn expire(&mut self, now: Instant) {
+        let age_max = Duration::from_millis(PROPOSAL_WAIT_MAX_MS);
+        let old = self.waiting.extract_if(.., |_, (since, _)| now.duration_since(*since) > age_max);
+        for (_, (_, waiter)) in old {
+            waiter.refuse(NodeUnavailable::Unknown);
         }
     }
 }

@@ -1,59 +1,61 @@
-//! Linearizable reads. Raft may drop a question for the present index without a word, so each is asked again until it
-//! is answered or its time is up.
+//! Linearizable reads that wait until the node has applied everything committed before them.
+//!
+//! Raft may drop a read without notice, so each is requested again until it is answered or expires.
 
 use std::time::{Duration, Instant};
 
-use super::{Unavailable, mail};
+use super::{NodeUnavailable, request::ReadCallback};
 use crate::{
-    limits::{READ_AGAIN_MS, READ_WAIT_MAX_MS},
+    limits::{READ_RETRY_MS, READ_WAIT_MAX_MS},
     raft::ProposalId,
 };
 
-struct Pending {
-    /// Every name under which it was asked: the answer to any of them will do.
+struct PendingRead {
+    /// One for each attempt; an answer to any of them is valid.
     ids: Vec<ProposalId>,
     since: Instant,
-    asked: Instant,
-    read: mail::Read,
+    last_attempt: Instant,
+    read: ReadCallback,
 }
 
-/// Reads that wait for their index.
 #[derive(Default)]
-pub(super) struct Reads {
-    pending: Vec<Pending>,
+pub(super) struct PendingReads {
+    pending: Vec<PendingRead>,
 }
 
-impl Reads {
-    pub(super) fn wait(&mut self, id: ProposalId, read: mail::Read) {
+impl PendingReads {
+    pub(super) fn add(&mut self, id: ProposalId, read: ReadCallback) {
         let now = Instant::now();
-        self.pending.push(Pending { ids: vec![id], since: now, asked: now, read });
+        self.pending.push(PendingRead { ids: vec![id], since: now, last_attempt: now, read });
     }
 
-    /// The state is new enough for these.
-    pub(super) fn answered(&mut self, ids: &[ProposalId]) -> Vec<mail::Read> {
-        let done = self.pending.extract_if(.., |pending| pending.ids.iter().any(|id| ids.contains(id)));
-        done.map(|pending| pending.read).collect()
+    /// Removes the reads that may run on the present state.
+    pub(super) fn take_answered(&mut self, ids: &[ProposalId]) -> Vec<ReadCallback> {
+        let is_answered = |read: &mut PendingRead| read.ids.iter().any(|id| ids.contains(id));
+        self.pending.extract_if(.., is_answered).map(|pending| pending.read).collect()
     }
 
-    /// Gives up on what has waited for too long, and says how many have to be asked again.
-    pub(super) fn give_up(&mut self, now: Instant) -> usize {
-        let patience = Duration::from_millis(READ_WAIT_MAX_MS);
-        for pending in self.pending.extract_if(.., |pending| now.duration_since(pending.since) > patience) {
-            (pending.read)(Err(Unavailable::NotLeader(None)));
+    /// Refuses the reads that have waited for too long. Returns how many others need a retry.
+    pub(super) fn expire(&mut self, now: Instant) -> usize {
+        let age_max = Duration::from_millis(READ_WAIT_MAX_MS);
+        let is_old = |read: &mut PendingRead| now.duration_since(read.since) > age_max;
+        for pending in self.pending.extract_if(.., is_old) {
+            (pending.read)(Err(NodeUnavailable::NotLeader(None)));
         }
-        self.late(now).count()
+        self.unanswered(now).count()
     }
 
-    /// Names the late ones anew, in order.
-    pub(super) fn ask_again(&mut self, now: Instant, ids: Vec<ProposalId>) {
-        for (pending, id) in self.late(now).zip(ids) {
+    /// Notes the ids under which the unanswered reads were requested again, in order.
+    pub(super) fn retry(&mut self, now: Instant, ids: Vec<ProposalId>) {
+        for (pending, id) in self.unanswered(now).zip(ids) {
             pending.ids.push(id);
-            pending.asked = now;
+            pending.last_attempt = now;
         }
     }
 
-    fn late(&mut self, now: Instant) -> impl Iterator<Item = &mut Pending> {
-        let patience = Duration::from_millis(READ_AGAIN_MS);
-        self.pending.iter_mut().filter(move |pending| now.duration_since(pending.asked) > patience)
+    fn unanswered(&mut self, now: Instant) -> impl Iterator<Item = &mut PendingRead> {
+        let interval = Duration::from_millis(READ_RETRY_MS);
+        let reads = self.pending.iter_mut();
+        reads.filter(move |pending| now.duration_since(pending.last_attempt) > interval)
     }
 }

@@ -1,88 +1,97 @@
-//! What a read sees: the replicated state, and what this node knows beside it.
+//! Read access to a node: the replicated state, and what this node knows beside it.
 
-use std::time::Instant;
+use std::{collections::BTreeMap, time::Instant};
 
-use arbiter_api::Meta;
-use quota_protocol::{Incarnation, RegionId};
+use arbiter_api::ReplyMeta;
+use quota_protocol::RegionId;
 use region_api::Timestamp;
 
-use super::Leads;
-use crate::{leader::Leader, raft::Driver, state::State};
+use super::KnownLeader;
+use crate::{leader::QuotaLeader, raft::RaftDriver, state::ReplicatedState, store::DiskId};
 
-/// What the node knows of itself and of the leader, without asking its thread.
+/// A node's status, available without a request to its thread.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Status {
-    /// This node.
+pub struct ArbiterNodeStatus {
+    /// The node's raft id.
     pub id: u64,
-    /// Its term.
+    /// Its raft term.
     pub term: u64,
-    /// The last entry applied.
+    /// Index of the last log entry applied.
     pub applied: u64,
     /// Whether it leads.
     pub leads: bool,
-    /// Who leads, as far as it knows.
-    pub leader: Option<Leads>,
-    /// The arbiters' incarnation.
-    pub incarnation: Incarnation,
-    /// The arbiters were restored and wait for regions to register.
+    /// The leader, if the node knows one.
+    pub leader: Option<KnownLeader>,
+    /// Whether the arbiters were restored and wait for regions to register.
     pub recovering: bool,
+    /// The node's disk.
+    pub disk: DiskId,
+    /// The members' disks.
+    pub member_disks: BTreeMap<u64, DiskId>,
 }
 
-/// A node's state, for the time of a read.
-pub struct View<'a> {
-    pub(super) driver: &'a Driver<State>,
-    pub(super) leader: &'a Leader,
+/// A node's state during one read.
+pub struct NodeView<'a> {
+    pub(super) driver: &'a RaftDriver<ReplicatedState>,
+    pub(super) leader: &'a QuotaLeader,
     pub(super) started: Instant,
 }
 
-impl View<'_> {
+impl NodeView<'_> {
     /// The replicated state.
-    pub fn state(&self) -> &State {
+    pub fn state(&self) -> &ReplicatedState {
         self.driver.machine()
     }
 
-    /// What this node heard as leader; empty on others.
-    pub fn leader(&self) -> &Leader {
+    /// The reports that this node received as leader; empty on others.
+    pub fn leader(&self) -> &QuotaLeader {
         self.leader
     }
 
-    /// The raft driver: members, terms, places.
-    pub fn driver(&self) -> &Driver<State> {
+    /// The raft driver.
+    pub fn driver(&self) -> &RaftDriver<ReplicatedState> {
         self.driver
     }
 
-    /// Which arbiter this is, and how far it has come.
-    pub fn meta(&self) -> Meta {
-        meta(self.driver)
+    /// This arbiter and its position in the log.
+    pub fn meta(&self) -> ReplyMeta {
+        let applied = self.driver.applied();
+        ReplyMeta {
+            node: self.driver.id(),
+            term: self.driver.term(),
+            index: applied.index,
+            as_of: Timestamp::from_ms(wall_ms()),
+        }
     }
 
-    /// When a region was heard last by this node as leader.
+    /// When this node, as leader, received a region's latest report.
     pub fn last_report(&self, region: &RegionId) -> Option<Timestamp> {
-        self.leader.heard_at_ms(region).map(|at_ms| self.instant(at_ms))
+        self.leader.last_report_ms(region).map(|at_ms| self.timestamp(at_ms))
     }
 
-    /// Whether nothing was heard of a region for too long.
-    pub fn silent(&self, region: &RegionId) -> bool {
-        self.leader.silent(region, now_ms(self.started))
+    /// Whether a region has not reported for too long.
+    pub fn is_silent(&self, region: &RegionId) -> bool {
+        self.leader.is_silent(region, self.now_ms())
     }
 
-    /// A moment of the leader's own clock as one that people read.
-    pub fn instant(&self, at_ms: u64) -> Timestamp {
-        let ago = now_ms(self.started).saturating_sub(at_ms);
+    /// The present time on the leader's own clock.
+    pub fn now_ms(&self) -> u64 {
+        now_ms(self.started)
+    }
+
+    /// Converts a time on the leader's own clock.
+    pub fn timestamp(&self, at_ms: u64) -> Timestamp {
+        let ago = self.now_ms().saturating_sub(at_ms);
         Timestamp::from_ms(wall_ms().saturating_sub(ago))
     }
 }
 
-pub(super) fn meta(driver: &Driver<State>) -> Meta {
-    Meta { node: driver.id(), term: driver.term(), index: driver.applied().index, as_of: Timestamp::from_ms(wall_ms()) }
-}
-
-/// Milliseconds since the node started: the leader's clock, which never jumps.
+/// The leader's clock: milliseconds since the node started. It never jumps.
 pub(super) fn now_ms(started: Instant) -> u64 {
     started.elapsed().as_millis() as u64
 }
 
-/// Milliseconds since 1970, for people and for the log's stamps.
+/// Milliseconds since 1970, for operators and for entries in the log.
 pub(super) fn wall_ms() -> u64 {
     let since = std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH);
     since.map(|since| since.as_millis() as u64).unwrap_or_default()

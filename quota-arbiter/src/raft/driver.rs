@@ -1,46 +1,49 @@
-//! The driver: `step`, `tick` and `propose` go in, `ready` says what to make durable, and `persisted` what follows from
-//! its being durable. Between the two nothing else may be called: the owner persists (and, if its disk is slow, queues
-//! what arrives meanwhile). So the order *persist, then send, then apply* is not a matter of care.
+//! A wrapper around raft-rs that enforces the order *persist, send, apply*.
+//!
+//! Messages, ticks and proposals go in. [`RaftDriver::ready`] returns what must be persisted, and
+//! [`RaftDriver::persisted`] what may be sent and what was applied after that. Between these two
+//! calls no other method may be called.
 
 use std::collections::BTreeMap;
 
 use prost::Message as _;
 use raft::{
-    Config, ProgressState, ReadOnlyOption, SnapshotStatus, StateRole,
-    eraftpb::{ConfChangeV2, ConfState, Entry, EntryType, Message, MessageType, Snapshot, SnapshotMetadata},
+    Config, ReadOnlyOption, SnapshotStatus, StateRole,
+    eraftpb::{
+        ConfChangeV2, ConfState, Entry, EntryType, Message, MessageType, Snapshot, SnapshotMetadata,
+    },
     raw_node::{RawNode, Ready},
 };
 use thiserror::Error;
 
-use super::{Machine, logger::logger, members::sorted, mirror::Mirror};
+use super::{StateMachine, log_mirror::LogMirror, logger::logger, membership::sorted};
 use crate::{
     limits::{
         LOG_SIZE_MAX_BYTES, LOG_TRAIL_ENTRIES, RAFT_INFLIGHT_MAX, RAFT_MESSAGE_SIZE_MAX_BYTES,
         RAFT_UNCOMMITTED_SIZE_MAX_BYTES,
     },
-    store::{Batch, Stored},
+    store::{StoredRaftState, WriteBatch},
 };
 
-/// How a node takes part.
+/// Settings of a raft node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Settings {
-    /// This node.
+pub struct RaftSettings {
+    /// The node's raft id.
     pub id: u64,
-    /// Ticks without a leader after which a node stands for election.
+    /// Ticks without a leader after which the node calls an election.
     pub election_ticks: usize,
-    /// Ticks between two heartbeats of a leader.
+    /// Ticks between two heartbeats of the leader.
     pub heartbeat_ticks: usize,
-    /// The election timeout exactly, instead of one that raft-rs draws from its thread's generator: a simulation has to
-    /// be repeatable.
+    /// A fixed election timeout for repeatable simulations. By default raft-rs draws a random one.
     pub election_ticks_exact: Option<usize>,
-    /// Bytes of log after which a snapshot is made.
+    /// Log size in bytes that triggers a snapshot.
     pub log_size_max_bytes: u64,
-    /// Entries kept behind a snapshot.
+    /// Log entries kept behind a snapshot.
     pub log_trail_entries: u64,
 }
 
-impl Settings {
-    /// The usual settings for a node.
+impl RaftSettings {
+    /// The default settings of a node.
     pub fn new(id: u64) -> Self {
         Self {
             id,
@@ -53,96 +56,96 @@ impl Settings {
     }
 }
 
-/// The proposer's name for a proposal or a read: never used twice.
+/// Id of a proposal or a linearizable read. Must be unique.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct ProposalId(pub u128);
 
-/// A place in the log.
+/// A position in the log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct At {
-    /// Its term.
+pub struct LogPosition {
+    /// Raft term.
     pub term: u64,
-    /// Its index.
+    /// Log index.
     pub index: u64,
 }
 
-/// What became of a proposal made here.
+/// The outcome of a proposal of this node.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Acknowledged {
-    /// It was committed, and is what was applied at its place.
+pub enum ProposalOutcome {
+    /// The entry was committed and applied.
     Committed {
-        /// Which.
+        /// The proposal.
         id: ProposalId,
-        /// Where.
-        at: At,
+        /// The entry's position.
+        at: LogPosition,
     },
-    /// Another entry was committed at its place: it will never be.
+    /// Another entry was committed at its position. It will never be applied.
     Displaced(ProposalId),
-    /// Its place was skipped by a snapshot: nobody here knows. Ask again.
+    /// A snapshot replaced its position, so this node cannot know.
     Unknown(ProposalId),
 }
 
-/// One committed entry, applied.
+/// A committed log entry.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Committed<A> {
-    /// A command.
+pub enum CommittedEntry<A> {
+    /// A command was applied.
     Applied {
-        /// Where.
-        at: At,
-        /// What it did.
+        /// The entry's position.
+        at: LogPosition,
+        /// The state machine's result.
         applied: A,
     },
     /// The members changed.
     Members {
-        /// Where.
-        at: At,
-        /// Who they are now.
+        /// The entry's position.
+        at: LogPosition,
+        /// The new members.
         members: ConfState,
     },
-    /// A new state from the leader's snapshot.
+    /// A snapshot of the leader replaced the state.
     Installed {
-        /// Up to where.
-        at: At,
+        /// The last entry in the snapshot.
+        at: LogPosition,
     },
 }
 
-/// What follows once a batch is durable.
+/// The consequences of a persisted batch.
 #[derive(Debug)]
-pub struct Output<A> {
-    /// To be sent.
+pub struct DriverOutput<A> {
+    /// Messages to send.
     pub messages: Vec<Message>,
-    /// What was applied, in order.
-    pub committed: Vec<Committed<A>>,
-    /// What became of proposals made here.
-    pub acknowledged: Vec<Acknowledged>,
-    /// Reads that may be answered from the state as it is now.
+    /// Committed entries, in order.
+    pub committed: Vec<CommittedEntry<A>>,
+    /// Outcomes of this node's proposals.
+    pub acknowledged: Vec<ProposalOutcome>,
+    /// Linearizable reads that may run on the present state.
     pub reads: Vec<ProposalId>,
 }
 
-/// What to make durable.
+/// Data to persist.
 #[derive(Debug)]
-pub struct Work {
-    /// To be persisted as a whole.
-    pub batch: Batch,
-    /// A leader's appends, which may be sent before the batch is durable.
+pub struct PersistRequest {
+    /// Must be persisted as a whole.
+    pub batch: WriteBatch,
+    /// Messages that may be sent before the batch is persisted: a leader's new entries.
     pub messages: Vec<Message>,
 }
 
-/// Why a proposal was not taken.
+/// Why a proposal was refused.
 #[derive(Clone, Copy, Debug, Error, PartialEq, Eq)]
-pub enum ProposeRefused {
-    /// Another node leads.
+pub enum ProposalRefused {
+    /// Another node leads; 0 if none is known.
     #[error("this node does not lead; {0} does (0: nobody known)")]
     NotLeader(u64),
-    /// Too much is waiting for a majority, or the leadership is being handed over.
+    /// Too many entries wait for a majority, or leadership is being handed over.
     #[error("too much is under way, or leadership is being handed over")]
     Busy,
 }
 
-/// Why the node has to stop.
+/// Why the node must stop.
 #[derive(Debug, Error)]
-pub enum Stopped {
-    /// The log or a snapshot is not understood.
+pub enum DriverFailure {
+    /// A log entry or a snapshot cannot be read.
     #[error("{0}")]
     NotUnderstood(#[source] Box<dyn std::error::Error + Send + Sync>),
     /// raft-rs reports an impossible state.
@@ -150,38 +153,48 @@ pub enum Stopped {
     Raft(#[from] raft::Error),
 }
 
-struct Pending {
+struct UnfinishedPersist {
     ready: Option<Ready>,
-    batch: Batch,
+    batch: WriteBatch,
     committed: Vec<Entry>,
     messages: Vec<Message>,
 }
 
-/// A node's part in raft, with its state machine.
-pub struct Driver<M: Machine> {
-    pub(super) raw: RawNode<Mirror>,
+/// A raft node with its state machine.
+pub struct RaftDriver<M: StateMachine> {
+    pub(super) raw: RawNode<LogMirror>,
     machine: M,
-    pub(super) settings: Settings,
-    pub(super) applied: At,
-    pending: Option<Pending>,
-    /// Committed, but to be applied only once the commit itself is durable: see [`Driver::persisted`].
+    pub(super) settings: RaftSettings,
+    pub(super) applied: LogPosition,
+    pending: Option<UnfinishedPersist>,
+    /// Committed entries that wait until the commit itself is persisted: see
+    /// [`RaftDriver::persisted`].
     deferred: Vec<Entry>,
     proposals: BTreeMap<u64, (u64, ProposalId)>,
     reads: Vec<(u64, ProposalId)>,
-    /// Ticks since a follower was sent a snapshot and said nothing of it.
-    snapshots: BTreeMap<u64, usize>,
+    /// Ticks since the start.
+    ticks: u64,
+    /// The tick at which each other node sent its last message.
+    last_messages: BTreeMap<u64, u64>,
 }
 
-impl<M: Machine> Driver<M> {
-    /// A node that goes on from what is stored. `machine` is empty; it gets the stored snapshot.
+impl<M: StateMachine> RaftDriver<M> {
+    /// A node that continues from its stored state. `machine` must be empty; it receives the stored
+    /// snapshot.
     ///
     /// # Errors
-    /// When the snapshot is not understood, or the stored state contradicts itself.
-    pub fn new(settings: Settings, stored: Stored, mut machine: M) -> Result<Self, Stopped> {
+    /// If the snapshot cannot be read, or the stored state contradicts itself.
+    pub fn new(
+        settings: RaftSettings,
+        stored: StoredRaftState,
+        mut machine: M,
+    ) -> Result<Self, DriverFailure> {
         let metadata = stored.snapshot.get_metadata();
-        let applied = At { term: metadata.term, index: metadata.index };
+        let applied = LogPosition { term: metadata.term, index: metadata.index };
         if applied.index > 0 {
-            machine.restore(&stored.snapshot.data).map_err(|error| Stopped::NotUnderstood(Box::new(error)))?;
+            machine
+                .restore(&stored.snapshot.data)
+                .map_err(|error| DriverFailure::NotUnderstood(Box::new(error)))?;
         }
         assert!(
             applied.index <= stored.hard_state.commit,
@@ -208,7 +221,7 @@ impl<M: Machine> Driver<M> {
             read_only_option: ReadOnlyOption::Safe,
             ..Config::default()
         };
-        let raw = RawNode::new(&config, Mirror::new(stored), &logger())?;
+        let raw = RawNode::new(&config, LogMirror::new(stored), &logger())?;
         Ok(Self {
             raw,
             machine,
@@ -218,46 +231,47 @@ impl<M: Machine> Driver<M> {
             deferred: Vec::new(),
             proposals: BTreeMap::new(),
             reads: Vec::new(),
-            snapshots: BTreeMap::new(),
+            ticks: 0,
+            last_messages: BTreeMap::new(),
         })
     }
 
-    /// This node.
+    /// The node's raft id.
     pub fn id(&self) -> u64 {
         self.settings.id
     }
 
-    /// The state, as of the last entry applied.
+    /// The replicated state.
     pub fn machine(&self) -> &M {
         &self.machine
     }
 
-    /// The last entry applied.
-    pub fn applied(&self) -> At {
+    /// Position of the last entry applied.
+    pub fn applied(&self) -> LogPosition {
         self.applied
     }
 
-    /// This node's term.
+    /// The node's raft term.
     pub fn term(&self) -> u64 {
         self.raw.raft.term
     }
 
-    /// Whether this node leads. It may not know yet that another does.
+    /// Whether this node leads. Another leader may have been elected without its knowledge.
     pub fn leads(&self) -> bool {
         self.raw.raft.state == StateRole::Leader
     }
 
-    /// Who leads, as far as this node knows; 0 for nobody.
+    /// The leader's raft id as far as this node knows; 0 if it knows none.
     pub fn leader(&self) -> u64 {
         self.raw.raft.leader_id
     }
 
-    /// The members as of the last entry applied.
+    /// The members, as of the last entry applied.
     pub fn members(&self) -> ConfState {
         sorted(self.raw.raft.prs().conf().to_conf_state())
     }
 
-    /// How far a leader knows another node to have the log, if it leads and knows it.
+    /// The last entry that another node is known to have, if this node leads.
     pub fn matched(&self, id: u64) -> Option<u64> {
         self.raw.raft.prs().get(id).filter(|_| self.leads()).map(|progress| progress.matched)
     }
@@ -266,86 +280,96 @@ impl<M: Machine> Driver<M> {
         assert!(self.pending.is_none(), "nothing may be called between ready and persisted");
     }
 
-    /// A message from another node. What does not fit (an unknown sender, an old term) is dropped, as if it was lost.
+    /// Handles a message from another node. Invalid ones (unknown sender, old term) are dropped.
     pub fn step(&mut self, message: Message) {
         self.idle();
-        // A proposal is answered where it was made; passing it on is up to the shell, which can tell a client about it.
+        // Proposals are not forwarded: the client is redirected to the leader instead.
         if message.get_msg_type() == MessageType::MsgPropose {
             return;
         }
+        self.last_messages.insert(message.from, self.ticks);
         if let Err(error) = self.raw.step(message) {
-            tracing::debug!(target: "raft", %error, "dropped a message");
+            tracing::debug!(%error, "raft.message_dropped");
         }
     }
 
-    /// Time passed: one tick.
+    /// Advances raft's clock by one tick.
     pub fn tick(&mut self) {
         self.idle();
         self.raw.tick();
-        self.retry_snapshots();
+        self.ticks += 1;
     }
 
-    /// raft-rs sends nothing more to a follower that it has sent a snapshot, until somebody tells it what became of it.
-    /// A snapshot is a message like any other and may be lost: after an election timeout it is taken for that.
-    fn retry_snapshots(&mut self) {
-        if !self.leads() {
-            self.snapshots.clear();
-            return;
-        }
-        let under_way = self.raw.raft.prs().iter().filter(|(_, progress)| progress.state == ProgressState::Snapshot);
-        let under_way = under_way.map(|(id, _)| *id).collect::<Vec<_>>();
-        self.snapshots.retain(|id, _| under_way.contains(id));
-        for id in under_way {
-            let ticks = self.snapshots.entry(id).or_default();
-            *ticks += 1;
-            if *ticks > self.settings.election_ticks {
-                self.snapshots.remove(&id);
-                self.raw.report_snapshot(id, SnapshotStatus::Failure);
-            }
-        }
+    /// Whether this node received a message from another one within two election timeouts.
+    pub(super) fn is_active(&self, id: u64) -> bool {
+        let limit = 2 * self.settings.election_ticks as u64;
+        id == self.settings.id
+            || self.last_messages.get(&id).is_some_and(|at| self.ticks - at <= limit)
     }
 
-    /// Proposes an entry; what becomes of it is told under its id.
+    /// Proposes an entry. Its outcome is reported under the id.
     ///
     /// # Errors
-    /// When this node does not lead or too much is under way; it was not proposed then.
-    pub fn propose(&mut self, id: ProposalId, data: Vec<u8>) -> Result<At, ProposeRefused> {
+    /// If the entry was not proposed.
+    pub fn propose(
+        &mut self,
+        id: ProposalId,
+        data: Vec<u8>,
+    ) -> Result<LogPosition, ProposalRefused> {
         self.idle();
         if !self.leads() {
-            return Err(ProposeRefused::NotLeader(self.leader()));
+            return Err(ProposalRefused::NotLeader(self.leader()));
         }
-        self.raw.propose(id.0.to_be_bytes().to_vec(), data).map_err(|_| ProposeRefused::Busy)?;
+        self.raw.propose(id.0.to_be_bytes().to_vec(), data).map_err(|_| ProposalRefused::Busy)?;
         Ok(self.note_proposal(id))
     }
 
-    pub(super) fn note_proposal(&mut self, id: ProposalId) -> At {
-        let at = At { term: self.raw.raft.term, index: self.raw.raft.raft_log.last_index() };
+    pub(super) fn note_proposal(&mut self, id: ProposalId) -> LogPosition {
+        let at =
+            LogPosition { term: self.raw.raft.term, index: self.raw.raft.raft_log.last_index() };
         self.proposals.insert(at.index, (at.term, id));
         at
     }
 
-    /// Asks for a linearizable read: once [`Output::reads`] names it, the state may be read. It may be dropped without a
-    /// word (no leader, a lost message): ask again under a new id after a while.
+    /// Requests a linearizable read. The state may be read once [`DriverOutput::reads`] contains
+    /// the id. Raft may drop the request without notice; repeat it under another id then.
     pub fn read(&mut self, id: ProposalId) {
         self.idle();
         self.raw.read_index(id.0.to_be_bytes().to_vec());
     }
 
-    /// A node could not be reached; a leader sends it less until it answers.
+    /// Reports that a node could not be reached. A leader sends it less until it answers.
     pub fn unreachable(&mut self, id: u64) {
         self.idle();
         self.raw.report_unreachable(id);
     }
 
-    /// What has to be made durable now, if anything. After persisting it, call [`Driver::persisted`].
-    pub fn ready(&mut self) -> Option<Work> {
+    /// Reports whether a snapshot reached a node. A leader sends the node nothing else until then,
+    /// so every snapshot message needs a report.
+    pub fn snapshot_sent(&mut self, id: u64, arrived: bool) {
+        self.idle();
+        let status = if arrived { SnapshotStatus::Finish } else { SnapshotStatus::Failure };
+        self.raw.report_snapshot(id, status);
+    }
+
+    /// Returns data to persist, if there is any. Call [`RaftDriver::persisted`] afterwards.
+    pub fn ready(&mut self) -> Option<PersistRequest> {
         self.idle();
         let compact = self.compaction();
         if !self.raw.has_ready() && self.deferred.is_empty() && compact.is_none() {
             return None;
         }
-        let mut batch = Batch { hard_state: self.raw.store().hard_state.clone(), compact, ..Batch::default() };
-        let mut pending = Pending { ready: None, batch: Batch::default(), committed: Vec::new(), messages: Vec::new() };
+        let mut batch = WriteBatch {
+            hard_state: self.raw.store().hard_state.clone(),
+            compact,
+            ..WriteBatch::default()
+        };
+        let mut pending = UnfinishedPersist {
+            ready: None,
+            batch: WriteBatch::default(),
+            committed: Vec::new(),
+            messages: Vec::new(),
+        };
         let mut messages = Vec::new();
         batch.sync = !self.deferred.is_empty() || batch.compact.is_some();
         if self.raw.has_ready() {
@@ -359,33 +383,43 @@ impl<M: Machine> Driver<M> {
             }
             if ready.snapshot().get_metadata().index > 0 {
                 batch.install = Some(ready.snapshot().clone());
-                // What was to be dropped here is dropped with the rest.
+                // The new snapshot replaces the entries that were to be compacted.
                 batch.compact = None;
             }
-            batch.sync |= ready.must_sync() || batch.install.is_some() || pending.committed.iter().any(changes_members);
+            batch.sync |= ready.must_sync()
+                || batch.install.is_some()
+                || pending.committed.iter().any(changes_members);
             pending.ready = Some(ready);
         }
         pending.batch = batch.clone();
         self.pending = Some(pending);
-        Some(Work { batch, messages })
+        Some(PersistRequest { batch, messages })
     }
 
-    /// The batch of the last [`Driver::ready`] is durable: applies what is committed, and says what to send.
+    /// Applies the committed entries and returns the messages to send, once the batch of the last
+    /// [`RaftDriver::ready`] is persisted.
     ///
-    /// An entry that changes the members is applied only once it is durable *that it is committed*: a node that forgot
-    /// it in a crash could count votes by members of long ago. Other entries are applied again after a crash.
+    /// A change of members is applied only once its commit is persisted as well. After a crash, a
+    /// node that had lost the commit would count votes of former members. Other entries may be
+    /// applied again after a crash.
     ///
     /// # Errors
-    /// When the node has to stop.
+    /// If the node must stop.
     ///
     /// # Panics
-    /// Without a batch under way, and on states that cannot be.
-    pub fn persisted(&mut self) -> Result<Output<M::Applied>, Stopped> {
-        let Some(Pending { ready, batch, committed, messages }) = self.pending.take() else {
+    /// Without a preceding [`RaftDriver::ready`], and if raft's state contradicts itself.
+    pub fn persisted(&mut self) -> Result<DriverOutput<M::Applied>, DriverFailure> {
+        let Some(UnfinishedPersist { ready, batch, committed, messages }) = self.pending.take()
+        else {
             panic!("no batch is under way");
         };
-        let mut output = Output { messages, committed: Vec::new(), acknowledged: Vec::new(), reads: Vec::new() };
-        let Batch { entries, hard_state, install, compact, .. } = batch;
+        let mut output = DriverOutput {
+            messages,
+            committed: Vec::new(),
+            acknowledged: Vec::new(),
+            reads: Vec::new(),
+        };
+        let WriteBatch { entries, hard_state, install, compact, .. } = batch;
         if let Some(snapshot) = install {
             self.install(&snapshot, &mut output)?;
             self.raw.mut_store().install(snapshot);
@@ -424,45 +458,60 @@ impl<M: Machine> Driver<M> {
         Ok(output)
     }
 
-    fn install(&mut self, snapshot: &Snapshot, output: &mut Output<M::Applied>) -> Result<(), Stopped> {
+    fn install(
+        &mut self,
+        snapshot: &Snapshot,
+        output: &mut DriverOutput<M::Applied>,
+    ) -> Result<(), DriverFailure> {
         let metadata = snapshot.get_metadata();
-        self.machine.restore(&snapshot.data).map_err(|error| Stopped::NotUnderstood(Box::new(error)))?;
-        self.applied = At { term: metadata.term, index: metadata.index };
+        self.machine
+            .restore(&snapshot.data)
+            .map_err(|error| DriverFailure::NotUnderstood(Box::new(error)))?;
+        self.applied = LogPosition { term: metadata.term, index: metadata.index };
         self.deferred.retain(|entry| entry.index > metadata.index);
         let later = self.proposals.split_off(&(metadata.index + 1));
         let skipped = std::mem::replace(&mut self.proposals, later);
-        output.acknowledged.extend(skipped.into_values().map(|(_, id)| Acknowledged::Unknown(id)));
-        output.committed.push(Committed::Installed { at: self.applied });
+        output
+            .acknowledged
+            .extend(skipped.into_values().map(|(_, id)| ProposalOutcome::Unknown(id)));
+        output.committed.push(CommittedEntry::Installed { at: self.applied });
         Ok(())
     }
 
-    fn apply(&mut self, entries: Vec<Entry>, output: &mut Output<M::Applied>) -> Result<(), Stopped> {
+    fn apply(
+        &mut self,
+        entries: Vec<Entry>,
+        output: &mut DriverOutput<M::Applied>,
+    ) -> Result<(), DriverFailure> {
         for entry in entries {
             assert!(
-                entry.index == self.applied.index + 1 && entry.index <= self.raw.raft.raft_log.committed,
+                entry.index == self.applied.index + 1
+                    && entry.index <= self.raw.raft.raft_log.committed,
                 "entry {} after {}: applied and committed have come apart",
                 entry.index,
                 self.applied.index
             );
-            let at = At { term: entry.term, index: entry.index };
+            let at = LogPosition { term: entry.term, index: entry.index };
             match entry.get_entry_type() {
                 EntryType::EntryNormal if entry.data.is_empty() => {}
                 EntryType::EntryNormal => {
-                    let applied =
-                        self.machine.apply(&entry.data).map_err(|error| Stopped::NotUnderstood(Box::new(error)))?;
-                    output.committed.push(Committed::Applied { at, applied });
+                    let applied = self
+                        .machine
+                        .apply(&entry.data)
+                        .map_err(|error| DriverFailure::NotUnderstood(Box::new(error)))?;
+                    output.committed.push(CommittedEntry::Applied { at, applied });
                 }
                 EntryType::EntryConfChange | EntryType::EntryConfChangeV2 => {
                     let change = ConfChangeV2::decode(entry.data.as_slice())
-                        .map_err(|error| Stopped::NotUnderstood(Box::new(error)))?;
+                        .map_err(|error| DriverFailure::NotUnderstood(Box::new(error)))?;
                     let members = sorted(self.raw.apply_conf_change(&change)?);
-                    // A change that another leader proposed may remove this one. raft-rs would go on leading without a
-                    // place among its own members, and fail at the next acknowledgement.
+                    // The change may remove this node while it leads. raft-rs would continue to
+                    // lead and panic at the next acknowledgement.
                     if self.leads() && !members.voters.contains(&self.settings.id) {
                         let term = self.raw.raft.term;
                         self.raw.raft.become_follower(term, raft::INVALID_ID);
                     }
-                    output.committed.push(Committed::Members { at, members });
+                    output.committed.push(CommittedEntry::Members { at, members });
                 }
             }
             self.applied = at;
@@ -471,14 +520,23 @@ impl<M: Machine> Driver<M> {
         Ok(())
     }
 
-    /// A proposal is known by its term, its index and its id; by none of them alone.
-    fn acknowledge(&mut self, at: At, context: &[u8], output: &mut Output<M::Applied>) {
+    /// A committed entry is this node's proposal only if term, index and id are the same.
+    fn acknowledge(
+        &mut self,
+        at: LogPosition,
+        context: &[u8],
+        output: &mut DriverOutput<M::Applied>,
+    ) {
         let Some((term, id)) = self.proposals.remove(&at.index) else { return };
         let same = term == at.term && context == id.0.to_be_bytes();
-        output.acknowledged.push(if same { Acknowledged::Committed { id, at } } else { Acknowledged::Displaced(id) });
+        output.acknowledged.push(if same {
+            ProposalOutcome::Committed { id, at }
+        } else {
+            ProposalOutcome::Displaced(id)
+        });
     }
 
-    /// A new snapshot, when the log has grown or a follower needs one.
+    /// A new snapshot, if the log has grown too large or a follower needs one.
     fn compaction(&self) -> Option<(Snapshot, u64)> {
         let mirror = self.raw.store();
         let wanted = mirror.snapshot_wanted.take();
@@ -487,10 +545,11 @@ impl<M: Machine> Driver<M> {
         if !due || at.index <= mirror.snapshot.get_metadata().index {
             return None;
         }
-        let metadata = SnapshotMetadata { conf_state: Some(self.members()), index: at.index, term: at.term };
+        let metadata =
+            SnapshotMetadata { conf_state: Some(self.members()), index: at.index, term: at.term };
         let snapshot = Snapshot { data: self.machine.snapshot(), metadata: Some(metadata) };
         let mut keep_from = at.index.saturating_sub(self.settings.log_trail_entries) + 1;
-        // A trail that is itself too large would make the next snapshot due at once.
+        // If the trail itself is too large, the next snapshot would be due at once.
         if mirror.size_bytes > 2 * self.settings.log_size_max_bytes {
             keep_from = at.index + 1;
         }

@@ -1,10 +1,10 @@
-//! raft-rs speaks to slog; this hands what it says to tracing.
+//! Forwards the log lines of raft-rs, which uses slog, to tracing.
 
 use slog::{Drain, Level, Logger, Never, OwnedKVList, Record, o};
 
-struct ToTracing;
+struct TracingDrain;
 
-impl Drain for ToTracing {
+impl Drain for TracingDrain {
     type Ok = ();
     type Err = Never;
 
@@ -20,5 +20,5 @@ impl Drain for ToTracing {
 }
 
 pub(super) fn logger() -> Logger {
-    Logger::root(ToTracing, o!())
+    Logger::root(TracingDrain, o!())
 }

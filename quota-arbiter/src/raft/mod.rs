@@ -1,41 +1,20 @@
-//! Raft, as a pure driver around raft-rs: messages, ticks and proposals go in; what has to be made durable, what has to
-//! be sent and what was committed come out. Nothing here touches a disk, a socket or a clock, so the same code runs in
-//! production and, on virtual time, in the simulation.
+//! Raft as a pure state machine around raft-rs. Nothing here uses a disk, a socket or a clock, so
+//! production and the simulator run the same code.
 
 mod driver;
+mod log_mirror;
 mod logger;
-mod members;
-mod mirror;
-mod plausible;
+mod membership;
+mod message_check;
+mod state_machine;
 #[cfg(test)]
 mod tests;
 
-pub use driver::{Acknowledged, At, Committed, Driver, Output, ProposalId, ProposeRefused, Settings, Stopped, Work};
-pub use members::{Membership, MembershipRefused};
-/// The messages between arbiters, as raft-rs defines them.
-pub use raft::eraftpb::Message;
-
-/// The replicated state machine.
-pub trait Machine {
-    /// What applying an entry says.
-    type Applied;
-    /// Why an entry cannot be applied; the node stops.
-    type Unknown: std::error::Error + Send + Sync + 'static;
-    /// Why a snapshot cannot be taken in; the node stops.
-    type BadSnapshot: std::error::Error + Send + Sync + 'static;
-
-    /// Applies one committed entry.
-    ///
-    /// # Errors
-    /// When it is not understood; the state has not changed then.
-    fn apply(&mut self, entry: &[u8]) -> Result<Self::Applied, Self::Unknown>;
-
-    /// The whole state.
-    fn snapshot(&self) -> Vec<u8>;
-
-    /// Replaces the whole state.
-    ///
-    /// # Errors
-    /// When the snapshot is not understood; the state has not changed then.
-    fn restore(&mut self, snapshot: &[u8]) -> Result<(), Self::BadSnapshot>;
-}
+pub use driver::{
+    CommittedEntry, DriverFailure, DriverOutput, LogPosition, PersistRequest, ProposalId,
+    ProposalOutcome, ProposalRefused, RaftDriver, RaftSettings,
+};
+pub use membership::{MembershipChange, MembershipRefused};
+/// The messages between arbiters, as defined by raft-rs.
+pub use raft::eraftpb::{Message, MessageType};
+pub use state_machine::StateMachine;

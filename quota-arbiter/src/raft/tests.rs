@@ -1,13 +1,14 @@
-//! The driver by itself: three nodes on one thread, with every message delivered. Faults are the simulator's business.
+//! The driver without faults: three nodes on one thread, with every message delivered. The
+//! simulator tests faults.
 
 use std::collections::BTreeMap;
 
 use raft::eraftpb::{Entry, HardState};
 
 use super::*;
-use crate::store::{Batch, Stored};
+use crate::store::{StoredRaftState, WriteBatch};
 
-/// Counts, and stops at an entry it does not know.
+/// Collects entries, and refuses the entry `unknown`.
 #[derive(Default)]
 struct Counter(Vec<u8>);
 
@@ -15,7 +16,7 @@ struct Counter(Vec<u8>);
 #[error("unknown")]
 struct Unknown;
 
-impl Machine for Counter {
+impl StateMachine for Counter {
     type Applied = usize;
     type Unknown = Unknown;
     type BadSnapshot = Unknown;
@@ -38,32 +39,48 @@ impl Machine for Counter {
     }
 }
 
-struct Cluster {
-    nodes: BTreeMap<u64, (Driver<Counter>, Stored)>,
-    acknowledged: Vec<Acknowledged>,
+struct ClusterConfig {
+    nodes: BTreeMap<u64, (RaftDriver<Counter>, StoredRaftState)>,
+    acknowledged: Vec<ProposalOutcome>,
     reads: Vec<ProposalId>,
     cut: Option<u64>,
+    loses_snapshots: bool,
+    lost_snapshots: usize,
 }
 
-fn settings(id: u64) -> Settings {
-    Settings {
+fn settings(id: u64) -> RaftSettings {
+    RaftSettings {
         election_ticks_exact: Some(10 + 3 * id as usize),
         log_size_max_bytes: 2_000,
         log_trail_entries: 5,
-        ..Settings::new(id)
+        ..RaftSettings::new(id)
     }
 }
 
-impl Cluster {
+impl ClusterConfig {
     fn new(ids: &[u64]) -> Self {
-        let stored = Stored::first(ids.to_vec(), Vec::new());
-        let start =
-            |id: &u64| (*id, (Driver::new(settings(*id), stored.clone(), Counter::default()).unwrap(), stored.clone()));
+        let stored = StoredRaftState::first(ids.to_vec(), Vec::new());
+        let start = |id: &u64| {
+            (
+                *id,
+                (
+                    RaftDriver::new(settings(*id), stored.clone(), Counter::default()).unwrap(),
+                    stored.clone(),
+                ),
+            )
+        };
         let nodes = ids.iter().map(start).collect();
-        Self { nodes, acknowledged: Vec::new(), reads: Vec::new(), cut: None }
+        Self {
+            nodes,
+            acknowledged: Vec::new(),
+            reads: Vec::new(),
+            cut: None,
+            loses_snapshots: false,
+            lost_snapshots: 0,
+        }
     }
 
-    /// Runs until nothing is left to do.
+    /// Delivers messages until there are none left.
     fn settle(&mut self) {
         loop {
             let mut messages = Vec::new();
@@ -84,6 +101,10 @@ impl Cluster {
                 if Some(message.to) == self.cut || Some(message.from) == self.cut {
                     continue;
                 }
+                if self.loses_snapshots && message.get_msg_type() == MessageType::MsgSnapshot {
+                    self.lost_snapshots += 1;
+                    continue;
+                }
                 if let Some((driver, _)) = self.nodes.get_mut(&message.to) {
                     driver.step(message);
                 }
@@ -100,22 +121,35 @@ impl Cluster {
         }
     }
 
-    fn leader(&mut self) -> &mut Driver<Counter> {
+    fn leader(&mut self) -> &mut RaftDriver<Counter> {
         let cut = self.cut;
-        let mut leaders = self.nodes.iter_mut().filter(|(id, node)| node.0.leads() && Some(**id) != cut);
+        let mut leaders =
+            self.nodes.iter_mut().filter(|(id, node)| node.0.leads() && Some(**id) != cut);
         &mut leaders.next().unwrap().1.0
+    }
+
+    fn start(&mut self, id: u64, stored: StoredRaftState) {
+        let driver = RaftDriver::new(settings(id), stored.clone(), Counter::default()).unwrap();
+        self.nodes.insert(id, (driver, stored));
     }
 
     fn restart(&mut self, id: u64) {
         let stored = self.nodes[&id].1.clone();
-        let driver = Driver::new(settings(id), stored.clone(), Counter::default()).unwrap();
-        self.nodes.insert(id, (driver, stored));
+        self.start(id, stored);
+    }
+
+    /// Commits the numbers below `end`, each in its own entry.
+    fn commit_numbers(&mut self, end: u8) {
+        for number in 0..end {
+            self.leader().propose(ProposalId(u128::from(number)), vec![number]).unwrap();
+            self.settle();
+        }
     }
 }
 
 #[test]
 fn a_proposal_is_committed_everywhere_and_acknowledged_once() {
-    let mut cluster = Cluster::new(&[1, 2, 3]);
+    let mut cluster = ClusterConfig::new(&[1, 2, 3]);
     cluster.tick(30);
     cluster.leader().propose(ProposalId(7), b"a".to_vec()).unwrap();
     cluster.settle();
@@ -127,12 +161,12 @@ fn a_proposal_is_committed_everywhere_and_acknowledged_once() {
     }
     let follower = cluster.nodes.values_mut().find(|node| !node.0.leads()).unwrap();
     let refused = follower.0.propose(ProposalId(8), b"b".to_vec());
-    assert!(matches!(refused, Err(ProposeRefused::NotLeader(leader)) if leader > 0));
+    assert!(matches!(refused, Err(ProposalRefused::NotLeader(leader)) if leader > 0));
 }
 
 #[test]
-fn a_proposal_of_a_leader_that_was_cut_off_is_displaced_and_said_to_be() {
-    let mut cluster = Cluster::new(&[1, 2, 3]);
+fn a_proposal_of_an_isolated_leader_is_displaced_and_reported() {
+    let mut cluster = ClusterConfig::new(&[1, 2, 3]);
     cluster.tick(30);
     let old = cluster.leader().id();
     cluster.cut = Some(old);
@@ -143,20 +177,21 @@ fn a_proposal_of_a_leader_that_was_cut_off_is_displaced_and_said_to_be() {
     cluster.cut = None;
     cluster.tick(20);
     assert_eq!(cluster.committed(), [ProposalId(2)]);
-    assert!(cluster.acknowledged.contains(&Acknowledged::Displaced(ProposalId(1))), "{:?}", cluster.acknowledged);
+    assert!(
+        cluster.acknowledged.contains(&ProposalOutcome::Displaced(ProposalId(1))),
+        "{:?}",
+        cluster.acknowledged
+    );
     for (driver, _) in cluster.nodes.values() {
         assert_eq!(driver.machine().0, b"kept");
     }
 }
 
 #[test]
-fn a_restarted_node_goes_on_from_its_store() {
-    let mut cluster = Cluster::new(&[1, 2, 3]);
+fn a_restarted_node_continues_from_its_store() {
+    let mut cluster = ClusterConfig::new(&[1, 2, 3]);
     cluster.tick(30);
-    for number in 0..200_u8 {
-        cluster.leader().propose(ProposalId(u128::from(number)), vec![number]).unwrap();
-        cluster.settle();
-    }
+    cluster.commit_numbers(200);
     cluster.tick(3);
     let all = (0..200).collect::<Vec<u8>>();
     for id in [1, 2, 3] {
@@ -172,47 +207,78 @@ fn a_restarted_node_goes_on_from_its_store() {
 
 #[test]
 fn a_new_member_learns_by_snapshot_and_is_promoted() {
-    let mut cluster = Cluster::new(&[1, 2, 3]);
+    let mut cluster = ClusterConfig::new(&[1, 2, 3]);
     cluster.tick(30);
-    for number in 0..100_u8 {
-        cluster.leader().propose(ProposalId(u128::from(number)), vec![number]).unwrap();
-        cluster.settle();
-    }
+    cluster.commit_numbers(100);
     assert_eq!(
-        cluster.leader().change_members(ProposalId(900), Membership::Promote(4)),
+        cluster.leader().change_members(ProposalId(900), MembershipChange::Promote(4)),
         Err(MembershipRefused::WrongState(4))
     );
-    cluster.leader().change_members(ProposalId(901), Membership::AddLearner(4)).unwrap();
+    cluster.leader().change_members(ProposalId(901), MembershipChange::AddLearner(4)).unwrap();
     assert_eq!(
-        cluster.leader().change_members(ProposalId(902), Membership::Remove(2)),
+        cluster.leader().change_members(ProposalId(902), MembershipChange::Remove(2)),
         Err(MembershipRefused::AnotherUnderWay)
     );
     cluster.settle();
     assert_eq!(
-        cluster.leader().change_members(ProposalId(903), Membership::Promote(4)),
+        cluster.leader().change_members(ProposalId(903), MembershipChange::Promote(4)),
         Err(MembershipRefused::Behind(4))
     );
-    let empty = Stored::default();
-    cluster.nodes.insert(4, (Driver::new(settings(4), empty.clone(), Counter::default()).unwrap(), empty));
+    cluster.start(4, StoredRaftState::default());
     cluster.tick(20);
     assert_eq!(cluster.nodes[&4].0.machine().0, (0..100).collect::<Vec<u8>>());
-    cluster.leader().change_members(ProposalId(904), Membership::Promote(4)).unwrap();
+    cluster.leader().change_members(ProposalId(904), MembershipChange::Promote(4)).unwrap();
     cluster.settle();
     cluster.tick(5);
     assert_eq!(cluster.nodes[&4].0.members().voters.len(), 4);
     assert!(cluster.committed().contains(&ProposalId(904)));
     cluster.restart(4);
     cluster.tick(10);
-    assert_eq!(cluster.nodes[&4].0.members().voters.len(), 4, "a member is not forgotten in a restart");
+    assert_eq!(
+        cluster.nodes[&4].0.members().voters.len(),
+        4,
+        "a member is not forgotten in a restart"
+    );
     let gone = if cluster.leader().id() == 1 { 2 } else { 1 };
-    cluster.leader().change_members(ProposalId(905), Membership::Remove(gone)).unwrap();
+    cluster.leader().change_members(ProposalId(905), MembershipChange::Remove(gone)).unwrap();
     cluster.tick(5);
     assert!(!cluster.leader().members().voters.contains(&gone));
 }
 
 #[test]
+fn a_member_is_removed_only_if_a_majority_of_the_others_answers() {
+    let mut cluster = ClusterConfig::new(&[1, 2, 3]);
+    cluster.tick(30);
+    let leader = cluster.leader().id();
+    let others = [1, 2, 3].into_iter().filter(|id| *id != leader).collect::<Vec<_>>();
+    cluster.cut = Some(others[0]);
+    cluster.tick(30);
+    let mut remove =
+        |id, node| cluster.leader().change_members(ProposalId(id), MembershipChange::Remove(node));
+    let refused = MembershipRefused::NoActiveMajority { active: 1, voters: 2 };
+    assert_eq!(remove(1, others[1]), Err(refused));
+    assert!(remove(2, others[0]).is_ok(), "the one that is down can leave");
+}
+
+#[test]
+fn a_lost_snapshot_is_sent_again_once_it_is_reported() {
+    let mut cluster = ClusterConfig::new(&[1, 2, 3]);
+    cluster.tick(30);
+    cluster.commit_numbers(100);
+    cluster.leader().change_members(ProposalId(901), MembershipChange::AddLearner(4)).unwrap();
+    cluster.start(4, StoredRaftState::default());
+    cluster.loses_snapshots = true;
+    cluster.tick(50);
+    assert_eq!(cluster.lost_snapshots, 1, "one at a time");
+    cluster.loses_snapshots = false;
+    cluster.leader().snapshot_sent(4, false);
+    cluster.tick(10);
+    assert_eq!(cluster.nodes[&4].0.machine().0, (0..100).collect::<Vec<u8>>());
+}
+
+#[test]
 fn a_read_is_answered_once_a_majority_confirmed_the_leader() {
-    let mut cluster = Cluster::new(&[1, 2, 3]);
+    let mut cluster = ClusterConfig::new(&[1, 2, 3]);
     cluster.tick(30);
     cluster.leader().propose(ProposalId(1), b"x".to_vec()).unwrap();
     cluster.leader().read(ProposalId(50));
@@ -228,7 +294,7 @@ fn a_read_is_answered_once_a_majority_confirmed_the_leader() {
 
 #[test]
 fn leadership_is_handed_over() {
-    let mut cluster = Cluster::new(&[1, 2, 3]);
+    let mut cluster = ClusterConfig::new(&[1, 2, 3]);
     cluster.tick(30);
     let to = if cluster.leader().id() == 3 { 1 } else { 3 };
     cluster.leader().transfer(to);
@@ -238,19 +304,19 @@ fn leadership_is_handed_over() {
 
 #[test]
 fn an_unknown_entry_stops_the_node() {
-    let mut stored = Stored::first(vec![1], Vec::new());
+    let mut stored = StoredRaftState::first(vec![1], Vec::new());
     let entry = Entry { term: 1, index: 2, data: b"unknown".to_vec(), ..Entry::default() };
     let hard_state = HardState { term: 1, vote: 1, commit: 2 };
-    stored.apply(&Batch { entries: vec![entry], hard_state, ..Batch::default() });
-    let mut driver = Driver::new(settings(1), stored, Counter::default()).unwrap();
+    stored.apply(&WriteBatch { entries: vec![entry], hard_state, ..WriteBatch::default() });
+    let mut driver = RaftDriver::new(settings(1), stored, Counter::default()).unwrap();
     driver.ready().unwrap();
-    assert!(matches!(driver.persisted(), Err(Stopped::NotUnderstood(_))));
+    assert!(matches!(driver.persisted(), Err(DriverFailure::NotUnderstood(_))));
 }
 
 #[test]
 #[should_panic(expected = "nothing may be called between ready and persisted")]
-fn nothing_is_done_while_a_batch_is_under_way() {
-    let mut cluster = Cluster::new(&[1, 2, 3]);
+fn the_driver_waits_until_a_batch_is_persisted() {
+    let mut cluster = ClusterConfig::new(&[1, 2, 3]);
     for _ in 0..30 {
         let (driver, _) = cluster.nodes.get_mut(&1).unwrap();
         driver.tick();
@@ -260,15 +326,17 @@ fn nothing_is_done_while_a_batch_is_under_way() {
     }
 }
 
-impl Cluster {
+impl ClusterConfig {
     fn committed(&self) -> Vec<ProposalId> {
         let known = self.acknowledged.iter();
         known
-            .filter_map(|known| if let Acknowledged::Committed { id, .. } = known { Some(*id) } else { None })
+            .filter_map(|known| {
+                if let ProposalOutcome::Committed { id, .. } = known { Some(*id) } else { None }
+            })
             .collect()
     }
 
-    fn leader_of(&mut self, id: u64) -> &mut Driver<Counter> {
+    fn leader_of(&mut self, id: u64) -> &mut RaftDriver<Counter> {
         &mut self.nodes.get_mut(&id).unwrap().0
     }
 }

@@ -1,83 +1,110 @@
 //! Requests, concerts and snapshots of the replicated state.
 
-use quota_protocol::{Command, Tickets};
+use quota_protocol::{CommandOutcome, ConcertId, Incarnation, QuotaCommand, RegionId, Tickets};
+use region_api::{Code, Timestamp};
 
 use super::*;
-use crate::command::Order;
+use crate::{
+    limits::REQUESTS_REMEMBERED_MAX,
+    log_entry::{
+        ClusterBootstrap, EntryPayload, LogEntry, MemberAddress, OperatorCommand, OperatorRequest,
+        OperatorRequestId,
+    },
+    raft::StateMachine as _,
+};
 
-fn entry(state: &mut State, work: Work) -> Applied {
+fn entry(state: &mut ReplicatedState, work: EntryPayload) -> AppliedEntry {
     state.apply(&LogEntry::new(5, work).encode().unwrap()).unwrap()
 }
 
-fn order(state: &mut State, id: u128, order: Order) -> Done {
-    entry(state, Work::Request(Request { id: RequestId(id), who: "ann".to_owned(), order })).done
+fn order(state: &mut ReplicatedState, id: u128, order: OperatorCommand) -> EntryOutcome {
+    entry(
+        state,
+        EntryPayload::Request(OperatorRequest {
+            id: OperatorRequestId(id),
+            who: "ann".to_owned(),
+            order,
+        }),
+    )
+    .done
 }
 
-fn create(total: u32) -> Order {
-    Order::Quota(Command::CreatePool { pool: "demo/A".parse().unwrap(), total: Tickets::from_u32(total) })
+fn create(total: u32) -> OperatorCommand {
+    OperatorCommand::Quota(QuotaCommand::CreatePool {
+        pool: "demo/A".parse().unwrap(),
+        total: Tickets::from_u32(total),
+    })
 }
 
-fn concert(title: &str, tiers: &[(&str, u64)]) -> Order {
-    let tiers = tiers.iter().map(
-        |(tier, total)| serde_json::json!({"tier": tier, "price": {"amount": 100, "currency": "EUR"}, "total": total}),
-    );
+fn concert(title: &str, tiers: &[(&str, u64)]) -> OperatorCommand {
+    let tiers = tiers.iter().map(|(tier, total)| {
+        serde_json::json!({"tier": tier, "price": {"amount": 100,
+            "currency": "EUR"}, "total": total})
+    });
     let definition = serde_json::json!({
         "title": title, "sale_opens_at": "2030-01-01T00:00:00Z", "tiers": tiers.collect::<Vec<_>>(),
         "weights": {"east": 3},
     });
     let definition = Box::new(serde_json::from_value(definition).unwrap());
-    Order::PutConcert { concert: "demo".parse().unwrap(), definition }
+    OperatorCommand::PutConcert { concert: "demo".parse().unwrap(), definition }
 }
 
-fn told(done: Done) -> Told {
+fn told(done: EntryOutcome) -> CommandResult {
     match done {
-        Done::Request(effect) => effect.told(),
+        EntryOutcome::Request(effect) => effect.result(),
         other => panic!("{other:?}"),
     }
 }
 
 #[test]
-fn a_request_is_done_once_and_answered_again() {
-    let mut state = State::default();
-    assert_eq!(order(&mut state, 1, create(10)), Done::Request(Effect::Quota(Outcome::Done)));
-    let Done::Repeated(before) = order(&mut state, 1, create(10)) else { panic!("done twice") };
-    assert!(before.told.changed && before.who == "ann");
-    assert_eq!(order(&mut state, 1, create(99)), Done::OtherContent);
+fn a_repeated_request_is_applied_once_and_gets_the_same_answer() {
+    let mut state = ReplicatedState::default();
+    assert_eq!(
+        order(&mut state, 1, create(10)),
+        EntryOutcome::Request(CommandEffect::Quota(CommandOutcome::Done))
+    );
+    let EntryOutcome::Repeated(before) = order(&mut state, 1, create(10)) else {
+        panic!("done twice")
+    };
+    assert!(before.result.changed && before.operator == "ann");
+    assert_eq!(order(&mut state, 1, create(99)), EntryOutcome::OtherContent);
     assert_eq!(told(order(&mut state, 2, create(99))).refused, Some(Code::Conflict));
 }
 
 #[test]
-fn requests_are_forgotten_in_their_order_and_survive_a_snapshot() {
-    let mut state = State::default();
+fn old_requests_are_dropped_in_order_and_recent_ones_survive_a_snapshot() {
+    let mut state = ReplicatedState::default();
     for id in 0..REQUESTS_REMEMBERED_MAX as u128 + 1 {
         order(&mut state, id, create(10));
     }
     order(&mut state, 5_000, concert("A night", &[("A", 10), ("B", 5)]));
-    assert!(state.answered(&RequestId(0)).is_none());
-    assert!(state.answered(&RequestId(2)).is_some());
-    let mut other = State::default();
+    assert!(state.answered(&OperatorRequestId(0)).is_none());
+    assert!(state.answered(&OperatorRequestId(2)).is_some());
+    let mut other = ReplicatedState::default();
     other.restore(&state.snapshot()).unwrap();
     assert_eq!(other, state);
-    assert!(matches!(other.restore(br#"{"version":9}"#), Err(BadSnapshot::Version(9))));
+    assert!(matches!(other.restore(br#"{"version":9}"#), Err(SnapshotError::Version(9))));
     assert_eq!(other, state);
 }
 
 #[test]
-fn a_concert_is_put_as_a_whole_or_not_at_all() {
-    let mut state = State::default();
+fn a_concert_is_stored_completely_or_not_at_all() {
+    let mut state = ReplicatedState::default();
     assert!(told(order(&mut state, 1, concert("A night", &[("A", 10), ("B", 5)]))).changed);
     assert_eq!(state.concerts_version(), 1);
     assert!(!told(order(&mut state, 2, concert("A night", &[("A", 10), ("B", 5)]))).changed);
     assert_eq!(state.concerts_version(), 1);
-    // Nine of B's five cannot be sold: A's growth must not stay either.
+    // Four tickets of tier B are granted, so its total cannot shrink to one. The total of tier A
+    // must not grow then either.
     let region: RegionId = "east".parse().unwrap();
-    let register = serde_json::json!({"quota": [{"register": {"region": "east", "incarnation": 0, "epoch_as_read": 0,
+    let register = serde_json::json!({"quota": [{"register": {"region": "east", "incarnation": 0,
+        "epoch_as_read": 0,
         "identity": "1:1:00000000000000000000000000000001", "database": null}}]});
     entry(&mut state, serde_json::from_value(register).unwrap());
-    let to_east = Order::Move {
+    let to_east = OperatorCommand::Move {
         pool: "demo/B".parse().unwrap(),
-        from: arbiter_api::Place::Pool,
-        to: arbiter_api::Place::Region(region),
+        from: arbiter_api::TicketPlace::Pool,
+        to: arbiter_api::TicketPlace::Region(region),
         tickets: Tickets::from_u32(4),
     };
     assert!(told(order(&mut state, 3, to_east)).changed);
@@ -94,24 +121,31 @@ fn a_concert_is_put_as_a_whole_or_not_at_all() {
 
 #[test]
 fn a_total_is_the_same_in_the_pool_and_in_the_definition() {
-    let mut state = State::default();
+    let mut state = ReplicatedState::default();
     order(&mut state, 1, concert("A night", &[("A", 10)]));
     let pool = "demo/A".parse().unwrap();
     let total = |from, to| {
-        Order::Quota(Command::SetTotal { pool, from: Tickets::from_u32(from), to: Tickets::new(to).unwrap() })
+        OperatorCommand::Quota(QuotaCommand::SetTotal {
+            pool,
+            from: Tickets::from_u32(from),
+            to: Tickets::new(to).unwrap(),
+        })
     };
     assert!(told(order(&mut state, 2, total(10, 12))).changed);
     assert_eq!(state.concerts()[&pool.concert].definition.tiers[0].total, 12);
     assert_eq!(told(order(&mut state, 3, total(10, 13))).refused, Some(Code::Conflict));
-    // Sums of counters stay in bounds whatever anybody asks for.
-    assert_eq!(told(order(&mut state, 4, total(12, (1 << 53) - 1))).refused, Some(Code::InvalidRequest));
+    // Totals are limited, so that sums of counters cannot overflow.
+    assert_eq!(
+        told(order(&mut state, 4, total(12, (1 << 53) - 1))).refused,
+        Some(Code::InvalidRequest)
+    );
     assert_eq!(state.concerts()[&pool.concert].definition.tiers[0].total, 12);
 }
 
 #[test]
-fn closing_is_done_once_and_stays() {
-    let mut state = State::default();
-    let close = || Order::CloseConcert { concert: "demo".parse().unwrap() };
+fn a_sale_is_closed_once_and_permanently() {
+    let mut state = ReplicatedState::default();
+    let close = || OperatorCommand::CloseConcert { concert: "demo".parse().unwrap() };
     assert_eq!(told(order(&mut state, 1, close())).refused, Some(Code::NotFound));
     order(&mut state, 2, concert("A night", &[("A", 10)]));
     assert!(told(order(&mut state, 3, close())).changed);
@@ -121,32 +155,92 @@ fn closing_is_done_once_and_stays() {
 }
 
 #[test]
-fn no_region_is_called_pool_and_a_cluster_is_founded_once() {
-    let mut state = State::default();
+fn a_pause_outlasts_a_new_definition_until_the_sale_is_resumed() {
+    let mut state = ReplicatedState::default();
+    let name: ConcertId = "demo".parse().unwrap();
+    let pause = |paused| OperatorCommand::PauseConcert { concert: name, paused };
+    assert_eq!(told(order(&mut state, 1, pause(true))).refused, Some(Code::NotFound));
+    order(&mut state, 2, concert("A night", &[("A", 10)]));
+    assert!(told(order(&mut state, 3, pause(true))).changed);
+    assert!(!told(order(&mut state, 4, pause(true))).changed);
+    order(&mut state, 5, concert("Another night", &[("A", 10)]));
+    assert!(state.concerts()[&name].paused);
+    assert!(told(order(&mut state, 6, pause(false))).changed);
+    assert!(!state.concerts()[&name].paused);
+    order(&mut state, 7, OperatorCommand::CloseConcert { concert: name });
+    assert_eq!(told(order(&mut state, 8, pause(true))).refused, Some(Code::Conflict));
+}
+
+#[test]
+fn a_sale_that_ended_at_its_time_cannot_be_paused() {
+    let mut state = ReplicatedState::default();
+    let mut created = concert("A night", &[("A", 10)]);
+    if let OperatorCommand::PutConcert { definition, .. } = &mut created {
+        definition.sale_closes_at = Some(Timestamp::from_ms(2_000_000_000_000));
+    }
+    assert!(told(order(&mut state, 1, created)).changed);
+    let pause = EntryPayload::Request(OperatorRequest {
+        id: OperatorRequestId(2),
+        who: "ann".to_owned(),
+        order: OperatorCommand::PauseConcert { concert: "demo".parse().unwrap(), paused: true },
+    });
+    let later = LogEntry::new(2_000_000_000_000, pause).encode().unwrap();
+    assert_eq!(told(state.apply(&later).unwrap().done).refused, Some(Code::Conflict));
+}
+
+#[test]
+fn the_time_of_a_write_off_is_still_known_after_the_region_has_restarted() {
+    let mut state = ReplicatedState::default();
+    let region: RegionId = "east".parse().unwrap();
+    order(&mut state, 1, OperatorCommand::Quota(QuotaCommand::AddRegion { region }));
+    let fenced = "its disks were wiped".to_owned();
+    let write_off = QuotaCommand::WriteOff { region, fenced, sales: Vec::new() };
+    assert!(told(order(&mut state, 2, OperatorCommand::Quota(write_off))).changed);
+    let at = Timestamp::from_ms(5);
+    let expected = |has_restarted| arbiter_api::sync::RegionWriteOff { at, has_restarted };
+    assert_eq!(state.write_offs()[&region], expected(false));
+    let epoch = state.issuer().current_registration(&region).epoch;
+    let register = serde_json::json!({"quota": [{"register": {"region": "east", "incarnation": 0,
+        "epoch_as_read": epoch,
+        "identity": "1:1:00000000000000000000000000000002", "database": null}}]});
+    entry(&mut state, serde_json::from_value(register).unwrap());
+    assert_eq!(state.write_offs()[&region], expected(true));
+}
+
+#[test]
+fn no_region_is_named_pool_and_a_cluster_is_founded_once() {
+    let mut state = ReplicatedState::default();
     let founding = |region: &str| {
-        let address = Address { address: "https://a".to_owned(), people: "https://b".to_owned() };
-        Founding { members: [(1, address)].into(), regions: vec![region.parse().unwrap(), POOL.parse().unwrap()] }
+        let address = MemberAddress {
+            peer_url: "https://a".to_owned(),
+            operator_url: "https://b".to_owned(),
+        };
+        ClusterBootstrap {
+            members: [(1, address)].into(),
+            regions: vec![region.parse().unwrap(), POOL.parse().unwrap()],
+        }
     };
-    entry(&mut state, Work::Found(founding("east")));
-    entry(&mut state, Work::Found(founding("west")));
+    entry(&mut state, EntryPayload::Bootstrap(founding("east")));
+    entry(&mut state, EntryPayload::Bootstrap(founding("west")));
     let regions = state.issuer().regions().keys().map(RegionId::as_str).collect::<Vec<_>>();
     assert_eq!(regions, ["east"]);
-    let add = Order::Quota(Command::AddRegion { region: POOL.parse().unwrap() });
+    let add = OperatorCommand::Quota(QuotaCommand::AddRegion { region: POOL.parse().unwrap() });
     assert_eq!(told(order(&mut state, 1, add)).refused, Some(Code::NotFound));
 }
 
 #[test]
-fn a_backup_comes_up_frozen_whoever_counts_and_unlike_any_other_life() {
-    let backup = State::default().snapshot();
+fn a_restored_backup_is_frozen_and_has_a_new_incarnation() {
+    let backup = ReplicatedState::default().snapshot();
     let regions = || vec!["east".parse().unwrap()];
-    let first = State::restored(&backup, Incarnation::default(), 7, regions()).unwrap();
+    let first = ReplicatedState::restored(&backup, Incarnation::default(), 7, regions()).unwrap();
     assert!(first.issuer().recovering().is_some());
-    // The same backup again, by somebody who knows of no other restore.
-    let again = State::restored(&backup, Incarnation::default(), 8, regions()).unwrap();
+    // The same backup, restored by an operator who does not know of the first restore.
+    let again = ReplicatedState::restored(&backup, Incarnation::default(), 8, regions()).unwrap();
     assert_ne!(again.issuer().incarnation(), first.issuer().incarnation());
-    // A backup of the life that was just begun, by somebody who remembers less than it does.
-    let later = State::restored(&first.snapshot(), Incarnation::default(), 1, regions()).unwrap();
+    // A backup of the new incarnation, restored by an operator who does not know that incarnation.
+    let later =
+        ReplicatedState::restored(&first.snapshot(), Incarnation::default(), 1, regions()).unwrap();
     assert!(later.issuer().incarnation() > first.issuer().incarnation());
-    let refused = State::restored(b"{}", Incarnation::default(), 1, regions());
-    assert!(matches!(refused, Err(NotRestored::Backup(BadSnapshot::Format(_)))));
+    let refused = ReplicatedState::restored(b"{}", Incarnation::default(), 1, regions());
+    assert!(matches!(refused, Err(RestoreRefused::Backup(SnapshotError::Format(_)))));
 }

@@ -1,18 +1,22 @@
-//! The store on disk: redb. Each record carries its own digest, because a page may rot long after it was written, and
-//! the first and last index are recorded, so that a log with a hole or a missing end is noticed.
+//! The log store on disk, in a redb database.
+//!
+//! Each record carries its own digest, because a page can decay long after it was written. The
+//! first and the last index are recorded too, so that a log with a gap or a missing end is noticed.
 
 use std::{panic::AssertUnwindSafe, path::Path, sync::Arc};
 
+use common::files::sync_folder_of;
 use prost::Message as _;
 use raft::eraftpb::{Entry, HardState, Snapshot};
 use redb::{
-    Database, Durability, ReadableDatabase, ReadableTable as _, ReadableTableMetadata, StorageBackend, TableDefinition,
+    Database, Durability, ReadableDatabase, ReadableTable as _, ReadableTableMetadata,
+    StorageBackend, TableDefinition,
 };
 use sha2::{Digest, Sha256};
 
 use super::{
-    Batch, LogStore, StoreError, Stored,
-    history::{History, Kept},
+    DiskId, LogStore, LogStoreError, StoredRaftState, WriteBatch,
+    history::{HistoryExtent, LogHistory},
 };
 use crate::limits::HISTORY_SIZE_DEFAULT_BYTES;
 
@@ -21,147 +25,157 @@ pub(super) const RECORDS: TableDefinition<'_, &str, &[u8]> = TableDefinition::ne
 
 const HARD_STATE: &str = "hard_state";
 pub(super) const SNAPSHOT: &str = "snapshot";
-/// The state that the history follows on, where that is not the last snapshot.
+/// Key of the state from which the history can be replayed, unless that is the last snapshot.
 pub(super) const BASE: &str = "base";
-/// Before-index, before-term, last index: what the log has to reach from and to.
+/// Key of three numbers: index and term of the entry before the log, and the last index.
 pub(super) const EXTENT: &str = "extent";
-/// First index and bytes of the entries before the log's beginning that are kept for whoever asks what was committed.
+/// Key of the extent of the history, see [`HistoryExtent`].
 pub(super) const HISTORY: &str = "history";
-/// In every store from its first moment: one without it has lost more than can be told.
+/// Key of the format version. It is written first, so a store without it is damaged.
 const FORMAT: &str = "format";
-const FORMAT_VERSION: &[u8] = b"1";
+const FORMAT_VERSION: &[u8] = b"2";
+/// Key of the [`DiskId`], written together with the format version.
+const DISK_ID: &str = "disk_id";
+/// Records in a store without a log.
+const FIRST_RECORDS: u64 = 2;
 const DIGEST_SIZE_BYTES: usize = 8;
 
 type Records<'a> = redb::Table<'a, &'static str, &'static [u8]>;
 
-/// A database whose end is no panic: redb writes down its free pages then, and asserts on damage that nobody has come
-/// across before.
+/// Closes the database without a panic. redb writes its list of free pages when it is closed, and
+/// panics if it finds damage then.
 #[derive(Debug)]
-pub(super) struct Guarded(Option<Database>);
+pub(super) struct DatabaseGuard(Option<Database>);
 
-impl Guarded {
-    pub(super) fn get(&self) -> Result<&Database, StoreError> {
-        self.0.as_ref().ok_or_else(|| StoreError::Damaged("the database is closed".to_owned()))
+impl DatabaseGuard {
+    pub(super) fn get(&self) -> Result<&Database, LogStoreError> {
+        self.0.as_ref().ok_or_else(|| LogStoreError::Damaged("the database is closed".to_owned()))
     }
 }
 
-impl Drop for Guarded {
+impl Drop for DatabaseGuard {
     fn drop(&mut self) {
         let database = self.0.take();
         if std::panic::catch_unwind(AssertUnwindSafe(move || drop(database))).is_err() {
-            tracing::error!("the database could not be closed in order; what was persisted is there all the same");
+            // Persisted data is not affected.
+            tracing::error!("store.close_failed");
         }
     }
 }
 
 /// A redb database with a node's raft state.
 pub struct DiskStore {
-    database: Arc<Guarded>,
+    database: Arc<DatabaseGuard>,
     extent: Option<[u64; 3]>,
-    /// Written with the next batch that has to be on disk.
+    /// Written with the next batch that must be persisted at once.
     waiting: Option<HardState>,
     history_size_max_bytes: u64,
 }
 
-pub(super) fn disk(error: impl std::error::Error + Send + Sync + 'static) -> StoreError {
-    StoreError::Disk(Box::new(error))
+pub(super) fn disk(error: impl std::error::Error + Send + Sync + 'static) -> LogStoreError {
+    LogStoreError::Disk(Box::new(error))
 }
 
 impl DiskStore {
-    /// Opens the store in this file, or makes one.
+    /// Opens the store in a file, or creates it.
     ///
     /// # Errors
-    /// When the disk refuses, or what is there is damaged.
-    pub fn open(path: &Path) -> Result<Self, StoreError> {
+    /// If the disk fails or the store is damaged.
+    pub fn open(path: &Path) -> Result<Self, LogStoreError> {
         if !path.exists() {
             Self::create(path)?;
         }
         Self::guarded(|| Database::open(path))
     }
 
-    /// Makes an empty store beside its place and moves it there when it is whole: a power cut while it is being made
-    /// must not leave something that looks like a damaged log.
-    fn create(path: &Path) -> Result<(), StoreError> {
-        let (mut unfinished, folder) = (path.to_owned(), path.parent().unwrap_or(Path::new("")));
-        unfinished.add_extension("unfinished");
+    /// Creates an empty store under another name and renames it. A power failure in between must
+    /// not leave a file that looks like a damaged log.
+    fn create(path: &Path) -> Result<(), LogStoreError> {
+        let unfinished = path.with_added_extension("unfinished");
         if unfinished.exists() {
             std::fs::remove_file(&unfinished).map_err(disk)?;
         }
         drop(Self::guarded(|| Database::create(&unfinished))?.begin()?);
         std::fs::rename(&unfinished, path).map_err(disk)?;
-        let folder = if folder.as_os_str().is_empty() { Path::new(".") } else { folder };
-        std::fs::File::open(folder).and_then(|folder| folder.sync_all()).map_err(disk)
+        sync_folder_of(path).map_err(disk)
     }
 
-    /// Opens the store in any storage, or makes one: for tests, which bring storage that fails.
+    /// Opens or creates a store in any storage. For tests, whose storage fails on purpose.
     ///
     /// # Errors
     /// As [`DiskStore::open`].
-    pub fn open_backend(backend: impl StorageBackend) -> Result<Self, StoreError> {
+    pub fn open_backend(backend: impl StorageBackend) -> Result<Self, LogStoreError> {
         let new = backend.len().map_err(disk)? == 0;
         let store = Self::guarded(|| Database::builder().create_with_backend(backend))?;
         if new { store.begin() } else { Ok(store) }
     }
 
-    /// Makes the tables, so that a store that has none is known to be damaged and not taken for a new one.
-    fn begin(self) -> Result<Self, StoreError> {
+    /// Creates the tables, so that a store without tables is known to be damaged.
+    fn begin(self) -> Result<Self, LogStoreError> {
         let transaction = self.database.get()?.begin_write().map_err(disk)?;
         {
             transaction.open_table(ENTRIES).map_err(disk)?;
             let mut records = transaction.open_table(RECORDS).map_err(disk)?;
-            records.insert(FORMAT, sealed(FORMAT_VERSION).as_slice()).map_err(disk)?;
+            put(&mut records, FORMAT, FORMAT_VERSION)?;
+            put(&mut records, DISK_ID, &DiskId::random().to_bytes())?;
         }
         transaction.commit().map_err(disk)?;
         Ok(self)
     }
 
-    /// Keeps so many bytes of committed commands behind the last snapshot.
+    /// Sets the size of the history: the committed entries kept behind the last snapshot.
     #[must_use]
-    pub fn keeping(mut self, history_size_max_bytes: u64) -> Self {
+    pub fn with_history_size(mut self, history_size_max_bytes: u64) -> Self {
         self.history_size_max_bytes = history_size_max_bytes;
         self
     }
 
-    /// To read what was committed, from any thread.
-    pub fn history(&self) -> History {
-        History::new(self.database.clone())
+    /// Read access to the committed entries, from any thread.
+    pub fn history(&self) -> LogHistory {
+        LogHistory::new(self.database.clone())
     }
 
-    fn guarded(open: impl FnOnce() -> Result<Database, redb::DatabaseError>) -> Result<Self, StoreError> {
+    fn guarded(
+        open: impl FnOnce() -> Result<Database, redb::DatabaseError>,
+    ) -> Result<Self, LogStoreError> {
         let database = no_panic(|| open().map_err(reading))?;
-        let (database, history_size_max_bytes) = (Arc::new(Guarded(Some(database))), HISTORY_SIZE_DEFAULT_BYTES);
+        let (database, history_size_max_bytes) =
+            (Arc::new(DatabaseGuard(Some(database))), HISTORY_SIZE_DEFAULT_BYTES);
         Ok(Self { database, extent: None, waiting: None, history_size_max_bytes })
     }
 
-    fn write(&self, batch: &Batch, extent: [u64; 3]) -> Result<(), StoreError> {
+    fn write(&self, batch: &WriteBatch, extent: [u64; 3]) -> Result<(), LogStoreError> {
         let mut transaction = self.database.get()?.begin_write().map_err(disk)?;
         transaction.set_durability(Durability::Immediate).map_err(disk)?;
-        // Both copies of the root are never in doubt at once, at the price of a second sync.
+        // Never leaves both copies of redb's root uncertain, at the price of a second sync.
         transaction.set_two_phase_commit(true);
         {
             let mut entries = transaction.open_table(ENTRIES).map_err(disk)?;
             let mut records = transaction.open_table(RECORDS).map_err(disk)?;
-            let mut history = Kept::read(&records)?;
+            let mut history = HistoryExtent::read(&records)?;
             let before = self.extent.unwrap_or_default()[0];
             if let Some(snapshot) = &batch.install {
-                // What lies between the old log and the snapshot is not here: a history with a hole would mislead.
+                // The entries between the old log and the snapshot are missing here, so the history
+                // begins anew.
                 entries.retain(|_, _| false).map_err(disk)?;
                 put(&mut records, SNAPSHOT, &snapshot.encode_to_vec())?;
                 records.remove(BASE).map_err(disk)?;
-                history = Kept { first: extent[0] + 1, bytes: 0, base: 0 };
+                history = HistoryExtent { first: extent[0] + 1, bytes: 0, base: 0 };
             }
             if let Some(first) = batch.entries.first() {
                 entries.retain_in(first.index.., |_, _| false).map_err(disk)?;
             }
             for entry in &batch.entries {
-                entries.insert(entry.index, sealed(&entry.encode_to_vec()).as_slice()).map_err(disk)?;
+                entries
+                    .insert(entry.index, sealed(&entry.encode_to_vec()).as_slice())
+                    .map_err(disk)?;
             }
             if let Some((snapshot, _)) = &batch.compact {
                 if history.base == 0 {
                     history.base = keep_as_base(&mut records)?;
                 }
                 put(&mut records, SNAPSHOT, &snapshot.encode_to_vec())?;
-                // They stay where they are, and are the history from now on.
+                // The compacted entries stay in place and become history.
                 history.add(&entries, before + 1..=extent[0])?;
                 history.trim(&mut entries, self.history_size_max_bytes)?;
                 if history.first > history.base + 1 {
@@ -176,12 +190,15 @@ impl DiskStore {
         transaction.commit().map_err(disk)
     }
 
-    /// Where the log begins and ends after this batch.
-    fn extent_after(&self, batch: &Batch) -> Result<[u64; 3], StoreError> {
+    /// Extent of the log after this batch.
+    fn extent_after(&self, batch: &WriteBatch) -> Result<[u64; 3], LogStoreError> {
         let [mut before, mut term, mut last] = self.extent.unwrap_or_default();
         if let Some(snapshot) = &batch.install {
-            (before, term, last) =
-                (snapshot.get_metadata().index, snapshot.get_metadata().term, snapshot.get_metadata().index);
+            (before, term, last) = (
+                snapshot.get_metadata().index,
+                snapshot.get_metadata().term,
+                snapshot.get_metadata().index,
+            );
         }
         if let Some(entry) = batch.entries.last() {
             last = entry.index;
@@ -195,38 +212,57 @@ impl DiskStore {
         Ok([before, term, last])
     }
 
-    fn term_at(&self, index: u64, batch: &Batch) -> Result<u64, StoreError> {
+    fn term_at(&self, index: u64, batch: &WriteBatch) -> Result<u64, LogStoreError> {
         if let Some(entry) = batch.entries.iter().find(|entry| entry.index == index) {
             return Ok(entry.term);
         }
         let transaction = self.database.get()?.begin_read().map_err(disk)?;
         let entries = transaction.open_table(ENTRIES).map_err(disk)?;
         let sealed = entries.get(index).map_err(disk)?;
-        let sealed = sealed.ok_or_else(|| StoreError::Damaged(format!("entry {index} is missing")))?;
+        let sealed =
+            sealed.ok_or_else(|| LogStoreError::Damaged(format!("entry {index} is missing")))?;
         Ok(decoded::<Entry>(sealed.value(), &format!("entry {index}"))?.term)
     }
 }
 
-fn put(records: &mut Records<'_>, key: &str, value: &[u8]) -> Result<(), StoreError> {
+fn put(records: &mut Records<'_>, key: &str, value: &[u8]) -> Result<(), LogStoreError> {
     records.insert(key, sealed(value).as_slice()).map(|_| ()).map_err(disk)
 }
 
-/// The last snapshot, before another takes its place: the history follows on it. Says which entry it ends with.
-fn keep_as_base(records: &mut Records<'_>) -> Result<u64, StoreError> {
-    let Some(sealed) = records.get(SNAPSHOT).map_err(disk)?.map(|sealed| sealed.value().to_vec()) else { return Ok(0) };
+/// Keeps the last snapshot, which is about to be replaced, as the beginning of the history. Returns
+/// the index of its last entry.
+fn keep_as_base(records: &mut Records<'_>) -> Result<u64, LogStoreError> {
+    let Some(sealed) = records.get(SNAPSHOT).map_err(disk)?.map(|sealed| sealed.value().to_vec())
+    else {
+        return Ok(0);
+    };
     let snapshot = decoded::<Snapshot>(&sealed, SNAPSHOT)?;
     records.insert(BASE, sealed.as_slice()).map_err(disk)?;
     Ok(snapshot.get_metadata().index)
 }
 
 impl LogStore for DiskStore {
-    fn load(&mut self) -> Result<Option<Stored>, StoreError> {
+    fn disk_id(&self) -> Result<DiskId, LogStoreError> {
+        let transaction = self.database.get()?.begin_read().map_err(reading)?;
+        let records = transaction.open_table(RECORDS).map_err(reading)?;
+        let sealed = records.get(DISK_ID).map_err(reading)?;
+        let id = sealed.map(|sealed| opened(sealed.value(), DISK_ID).map(DiskId::from_bytes));
+        let id = id.transpose()?.flatten();
+        id.ok_or_else(|| LogStoreError::Damaged(format!("the {DISK_ID} is missing")))
+    }
+
+    fn load(&mut self) -> Result<Option<StoredRaftState>, LogStoreError> {
         no_panic(|| self.read_all())
     }
 
-    fn persist(&mut self, batch: &Batch) -> Result<(), StoreError> {
-        // Only the commit moved: raft can learn it again, so it waits for company.
-        if !batch.sync && batch.entries.is_empty() && batch.install.is_none() && batch.compact.is_none() {
+    fn persist(&mut self, batch: &WriteBatch) -> Result<(), LogStoreError> {
+        // Only the commit index changed. Raft can learn it again, so it need not be persisted at
+        // once.
+        if !batch.sync
+            && batch.entries.is_empty()
+            && batch.install.is_none()
+            && batch.compact.is_none()
+        {
             self.waiting = Some(batch.hard_state.clone());
             return Ok(());
         }
@@ -239,26 +275,33 @@ impl LogStore for DiskStore {
 }
 
 impl DiskStore {
-    fn read_all(&mut self) -> Result<Option<Stored>, StoreError> {
+    fn read_all(&mut self) -> Result<Option<StoredRaftState>, LogStoreError> {
         let transaction = self.database.get()?.begin_read().map_err(reading)?;
         let entries = transaction.open_table(ENTRIES).map_err(reading)?;
         let records = transaction.open_table(RECORDS).map_err(reading)?;
-        let record = |key: &str| -> Result<Vec<u8>, StoreError> {
+        let record = |key: &str| -> Result<Vec<u8>, LogStoreError> {
             let sealed = records.get(key).map_err(reading)?;
-            let sealed = sealed.ok_or_else(|| StoreError::Damaged(format!("the {key} is missing")))?;
+            let sealed =
+                sealed.ok_or_else(|| LogStoreError::Damaged(format!("the {key} is missing")))?;
             Ok(opened(sealed.value(), key)?.to_vec())
         };
         if record(FORMAT)? != FORMAT_VERSION {
-            return Err(StoreError::Damaged("it is of another format than this program's".to_owned()));
+            return Err(LogStoreError::Damaged(
+                "it is of another format than this program's".to_owned(),
+            ));
         }
-        if records.len().map_err(reading)? == 1 && entries.is_empty().map_err(reading)? {
+        if records.len().map_err(reading)? == FIRST_RECORDS
+            && entries.is_empty().map_err(reading)?
+        {
             return Ok(None);
         }
         let extent = record(EXTENT)?;
         let (numbers, rest) = extent.as_chunks::<8>();
         let [before, term, last] = match numbers {
-            [before, term, last] if rest.is_empty() => [before, term, last].map(|number| u64::from_be_bytes(*number)),
-            _ => return Err(StoreError::Damaged("the extent is not three numbers".to_owned())),
+            [before, term, last] if rest.is_empty() => {
+                [before, term, last].map(|number| u64::from_be_bytes(*number))
+            }
+            _ => return Err(LogStoreError::Damaged("the extent is not three numbers".to_owned())),
         };
         let hard_state = decode::<HardState>(&record(HARD_STATE)?, HARD_STATE)?;
         let snapshot = if before > 0 || records.get(SNAPSHOT).map_err(reading)?.is_some() {
@@ -273,74 +316,96 @@ impl DiskStore {
             let entry = decoded::<Entry>(sealed.value(), &name)?;
             let expected = before + 1 + log.len() as u64;
             if entry.index != expected || index.value() != expected {
-                return Err(StoreError::Damaged(format!("entry {expected} is missing, {} follows", index.value())));
+                return Err(LogStoreError::Damaged(format!(
+                    "entry {expected} is missing, {} follows",
+                    index.value()
+                )));
             }
             log.push(entry);
         }
         let reached = before + log.len() as u64;
         if reached != last {
-            return Err(StoreError::Damaged(format!("the log ends at {reached} and should reach {last}")));
+            return Err(LogStoreError::Damaged(format!(
+                "the log ends at {reached} and should reach {last}"
+            )));
         }
         if hard_state.commit > last.max(snapshot.get_metadata().index) {
-            return Err(StoreError::Damaged(format!("{} are committed, the log ends at {last}", hard_state.commit)));
+            return Err(LogStoreError::Damaged(format!(
+                "{} are committed, the log ends at {last}",
+                hard_state.commit
+            )));
         }
         self.extent = Some([before, term, last]);
-        Ok(Some(Stored { hard_state, snapshot, before: (before, term), entries: log }))
+        Ok(Some(StoredRaftState { hard_state, snapshot, before: (before, term), entries: log }))
     }
 }
 
 impl Drop for DiskStore {
-    /// An orderly end writes the last commit, which saves the next start a question.
+    /// Writes the last commit index, so that the next start need not learn it again.
     fn drop(&mut self) {
         if let (Some(hard_state), Some(extent)) = (self.waiting.take(), self.extent)
-            && let Err(error) = self.write(&Batch { hard_state, ..Batch::default() }, extent)
+            && let Err(error) =
+                self.write(&WriteBatch { hard_state, ..WriteBatch::default() }, extent)
         {
-            tracing::debug!(%error, "the last commit was not written; it will be learned again");
+            tracing::debug!(%error, "store.last_commit_not_written");
         }
     }
 }
 
-/// redb asserts on some damage of its own pages. An end with instructions is better than one with a backtrace.
-fn no_panic<T>(work: impl FnOnce() -> Result<T, StoreError>) -> Result<T, StoreError> {
+/// Turns panics of redb about damaged pages into errors that tell the operator what to do.
+fn no_panic<T>(work: impl FnOnce() -> Result<T, LogStoreError>) -> Result<T, LogStoreError> {
     std::panic::catch_unwind(AssertUnwindSafe(work)).unwrap_or_else(|_| {
-        Err(StoreError::Damaged("the database's own pages are damaged (see the message before this one)".to_owned()))
+        Err(LogStoreError::Damaged(
+            "the database's own pages are damaged (see the message before this one)".to_owned(),
+        ))
     })
 }
 
-/// A value with its digest before it.
+/// Prepends a digest.
 pub(super) fn sealed(value: &[u8]) -> Vec<u8> {
     let digest = Sha256::digest(value);
     [&digest[..DIGEST_SIZE_BYTES], value].concat()
 }
 
-pub(super) fn opened<'a>(sealed: &'a [u8], name: &str) -> Result<&'a [u8], StoreError> {
+pub(super) fn opened<'a>(sealed: &'a [u8], name: &str) -> Result<&'a [u8], LogStoreError> {
     let (digest, value) = sealed
         .split_at_checked(DIGEST_SIZE_BYTES)
-        .ok_or_else(|| StoreError::Damaged(format!("the record of {name} is cut short")))?;
+        .ok_or_else(|| LogStoreError::Damaged(format!("the record of {name} is cut short")))?;
     if Sha256::digest(value)[..DIGEST_SIZE_BYTES] != *digest {
-        return Err(StoreError::Damaged(format!("the record of {name} does not match its digest")));
+        return Err(LogStoreError::Damaged(format!(
+            "the record of {name} does not match its digest"
+        )));
     }
     Ok(value)
 }
 
-fn decode<T: prost::Message + Default>(value: &[u8], name: &str) -> Result<T, StoreError> {
-    T::decode(value).map_err(|error| StoreError::Damaged(format!("the record of {name}: {error}")))
+fn decode<T: prost::Message + Default>(value: &[u8], name: &str) -> Result<T, LogStoreError> {
+    T::decode(value)
+        .map_err(|error| LogStoreError::Damaged(format!("the record of {name}: {error}")))
 }
 
-pub(super) fn decoded<T: prost::Message + Default>(sealed: &[u8], name: &str) -> Result<T, StoreError> {
+pub(super) fn decoded<T: prost::Message + Default>(
+    sealed: &[u8],
+    name: &str,
+) -> Result<T, LogStoreError> {
     decode(opened(sealed, name)?, name)
 }
 
-/// What went wrong while reading: the disk, or what is on it.
-fn reading(error: impl Into<redb::Error>) -> StoreError {
+/// Distinguishes a failing disk from damaged data.
+fn reading(error: impl Into<redb::Error>) -> LogStoreError {
     match error.into() {
-        // Not a database, or one that ends too early.
+        // Not a database, or a truncated one.
         redb::Error::Io(error)
-            if matches!(error.kind(), std::io::ErrorKind::InvalidData | std::io::ErrorKind::UnexpectedEof) =>
+            if matches!(
+                error.kind(),
+                std::io::ErrorKind::InvalidData | std::io::ErrorKind::UnexpectedEof
+            ) =>
         {
-            StoreError::Damaged(error.to_string())
+            LogStoreError::Damaged(error.to_string())
         }
-        error @ (redb::Error::Io(_) | redb::Error::PreviousIo | redb::Error::DatabaseAlreadyOpen) => disk(error),
-        damage => StoreError::Damaged(damage.to_string()),
+        error @ (redb::Error::Io(_)
+        | redb::Error::PreviousIo
+        | redb::Error::DatabaseAlreadyOpen) => disk(error),
+        damage => LogStoreError::Damaged(damage.to_string()),
     }
 }

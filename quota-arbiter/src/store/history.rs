@@ -1,5 +1,5 @@
-//! What was committed and lies before the log's beginning. Compaction leaves those entries where they are, so keeping
-//! them costs nothing but their place; the oldest go when they take up more than they may.
+//! The history: committed entries before the beginning of the log. Compaction leaves them in place;
+//! the oldest are removed when the history exceeds its size.
 
 use std::{ops::RangeInclusive, sync::Arc};
 
@@ -7,32 +7,41 @@ use raft::eraftpb::{Entry, Snapshot};
 use redb::{ReadableDatabase as _, ReadableTable, Table};
 
 use super::{
-    StoreError,
-    disk::{BASE, ENTRIES, Guarded, HISTORY, RECORDS, SNAPSHOT, decoded, disk, opened},
+    LogStoreError,
+    disk::{BASE, DatabaseGuard, ENTRIES, HISTORY, RECORDS, SNAPSHOT, decoded, disk, opened},
 };
 
-/// Where the history begins, how much it is, and which entry the state kept for replaying it ends with.
+/// The extent of the history.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Kept {
+pub(super) struct HistoryExtent {
     pub(super) first: u64,
     pub(super) bytes: u64,
-    /// 0: no other than the last snapshot.
+    /// Last entry in the state that is kept for replaying; 0 if that is the last snapshot.
     pub(super) base: u64,
 }
 
-impl Kept {
-    pub(super) fn read(records: &impl ReadableTable<&'static str, &'static [u8]>) -> Result<Self, StoreError> {
-        let Some(sealed) = records.get(HISTORY).map_err(disk)? else { return Ok(Self { first: 1, bytes: 0, base: 0 }) };
+impl HistoryExtent {
+    pub(super) fn read(
+        records: &impl ReadableTable<&'static str, &'static [u8]>,
+    ) -> Result<Self, LogStoreError> {
+        let Some(sealed) = records.get(HISTORY).map_err(disk)? else {
+            return Ok(Self { first: 1, bytes: 0, base: 0 });
+        };
         match opened(sealed.value(), HISTORY)?.as_chunks::<8>() {
-            // Written before a base was kept.
-            ([first, bytes], []) => {
-                Ok(Self { first: u64::from_be_bytes(*first), bytes: u64::from_be_bytes(*bytes), base: 0 })
-            }
+            // Written by a version that kept no such state.
+            ([first, bytes], []) => Ok(Self {
+                first: u64::from_be_bytes(*first),
+                bytes: u64::from_be_bytes(*bytes),
+                base: 0,
+            }),
             ([first, bytes, base], []) => {
-                let [first, bytes, base] = [first, bytes, base].map(|number| u64::from_be_bytes(*number));
+                let [first, bytes, base] =
+                    [first, bytes, base].map(|number| u64::from_be_bytes(*number));
                 Ok(Self { first, bytes, base })
             }
-            _ => Err(StoreError::Damaged("the history's extent is not three numbers".to_owned())),
+            _ => {
+                Err(LogStoreError::Damaged("the history's extent is not three numbers".to_owned()))
+            }
         }
     }
 
@@ -40,12 +49,12 @@ impl Kept {
         [self.first, self.bytes, self.base].map(u64::to_be_bytes).concat()
     }
 
-    /// These entries are history from now on.
+    /// Adds compacted entries.
     pub(super) fn add(
         &mut self,
         entries: &Table<'_, u64, &'static [u8]>,
         indexes: RangeInclusive<u64>,
-    ) -> Result<(), StoreError> {
+    ) -> Result<(), LogStoreError> {
         if indexes.is_empty() {
             return Ok(());
         }
@@ -55,8 +64,12 @@ impl Kept {
         Ok(())
     }
 
-    /// The oldest go until the rest fits.
-    pub(super) fn trim(&mut self, entries: &mut Table<'_, u64, &'static [u8]>, max: u64) -> Result<(), StoreError> {
+    /// Removes the oldest entries until the rest fits.
+    pub(super) fn trim(
+        &mut self,
+        entries: &mut Table<'_, u64, &'static [u8]>,
+        max: u64,
+    ) -> Result<(), LogStoreError> {
         while self.bytes > max {
             let Some((index, length)) = oldest(entries)? else { break };
             entries.remove(index).map_err(disk)?;
@@ -67,58 +80,66 @@ impl Kept {
     }
 }
 
-fn oldest(entries: &Table<'_, u64, &'static [u8]>) -> Result<Option<(u64, u64)>, StoreError> {
+fn oldest(entries: &Table<'_, u64, &'static [u8]>) -> Result<Option<(u64, u64)>, LogStoreError> {
     let first = entries.first().map_err(disk)?;
     Ok(first.map(|(index, sealed)| (index.value(), sealed.value().len() as u64)))
 }
 
-/// Reads what was committed.
+/// Read access to the committed entries.
 #[derive(Clone, Debug)]
-pub struct History {
-    database: Arc<Guarded>,
+pub struct LogHistory {
+    database: Arc<DatabaseGuard>,
 }
 
-/// Some of it.
+/// A page of the history.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Page {
-    /// The first index that is still there.
+pub struct HistoryPage {
+    /// The first index that is still available.
     pub first_index: u64,
-    /// Entries in order.
+    /// Entries, in order.
     pub entries: Vec<Entry>,
-    /// Ask again after this one; `None` at the end.
+    /// Continue after this index; `None` at the end.
     pub next_after: Option<u64>,
 }
 
-impl History {
-    pub(super) fn new(database: Arc<Guarded>) -> Self {
+impl LogHistory {
+    pub(super) fn new(database: Arc<DatabaseGuard>) -> Self {
         Self { database }
     }
 
-    /// The oldest state that the entries still follow on, with the index of the last entry in it; `None` in an empty
-    /// store.
+    /// The oldest state from which the entries can be replayed, with the index of its last entry;
+    /// `None` if the store is empty.
     ///
     /// # Errors
-    /// When the disk refuses, or what is there is damaged.
-    pub fn base(&self) -> Result<Option<(u64, Vec<u8>)>, StoreError> {
+    /// If the disk fails or the store is damaged.
+    pub fn base(&self) -> Result<Option<(u64, Vec<u8>)>, LogStoreError> {
         let transaction = self.database.get()?.begin_read().map_err(disk)?;
         let records = transaction.open_table(RECORDS).map_err(disk)?;
-        let key = if Kept::read(&records)?.base > 0 { BASE } else { SNAPSHOT };
+        let key = if HistoryExtent::read(&records)?.base > 0 { BASE } else { SNAPSHOT };
         let Some(sealed) = records.get(key).map_err(disk)? else { return Ok(None) };
         let snapshot = decoded::<Snapshot>(sealed.value(), key)?;
         Ok(Some((snapshot.get_metadata().index, snapshot.data)))
     }
 
-    /// At most `most` entries after `after`, up to `applied`.
+    /// At most `most` entries after index `after`, up to `applied`.
     ///
     /// # Errors
-    /// When the disk refuses, or what is there is damaged.
-    pub fn page(&self, after: u64, applied: u64, most: usize) -> Result<Page, StoreError> {
+    /// If the disk fails or the store is damaged.
+    pub fn page(
+        &self,
+        after: u64,
+        applied: u64,
+        most: usize,
+    ) -> Result<HistoryPage, LogStoreError> {
         let transaction = self.database.get()?.begin_read().map_err(disk)?;
         let records = transaction.open_table(RECORDS).map_err(disk)?;
         let entries = transaction.open_table(ENTRIES).map_err(disk)?;
-        let first_index = Kept::read(&records)?.first;
-        let mut page = Page { first_index, entries: Vec::new(), next_after: None };
-        for item in entries.range(after.saturating_add(1)..=applied.max(after.saturating_add(1))).map_err(disk)? {
+        let first_index = HistoryExtent::read(&records)?.first;
+        let mut page = HistoryPage { first_index, entries: Vec::new(), next_after: None };
+        for item in entries
+            .range(after.saturating_add(1)..=applied.max(after.saturating_add(1)))
+            .map_err(disk)?
+        {
             let (index, sealed) = item.map_err(disk)?;
             if index.value() > applied {
                 break;

@@ -1,12 +1,13 @@
-//! A disk for tests: it loses what was not synced, tears pages, fills up, and draws all of it from a seed.
+//! A simulated disk that loses unsynced writes, tears pages and fills up. A seed determines all
+//! faults.
 
 use std::{io, sync::Arc};
 
 use parking_lot::Mutex;
-use quota_arbiter::store::{DiskStore, StoreError};
+use quota_arbiter::store::{DiskStore, LogStoreError};
 use redb::StorageBackend;
 
-/// A small generator (SplitMix64): the same faults for the same seed.
+/// SplitMix64: the same faults for the same seed.
 #[derive(Debug)]
 pub(crate) struct Dice(pub(crate) u64);
 
@@ -24,18 +25,18 @@ impl Dice {
     }
 }
 
-/// A disk that forgets.
+/// A disk with faults.
 #[derive(Debug, Default)]
 pub(crate) struct Disk {
-    /// What a power cut leaves.
+    /// The contents after a power failure.
     pub(crate) synced: Vec<u8>,
-    /// What the process sees.
+    /// The contents that the process sees.
     pub(crate) seen: Vec<u8>,
-    /// Since the last sync, in order.
+    /// Writes since the last sync, in order.
     writes: Vec<Write>,
-    /// Writes and syncs until the power goes.
+    /// Number of writes and syncs until the power fails.
     pub(crate) power_fails_in: Option<u64>,
-    /// Writes until there is no room for another.
+    /// Number of writes until the disk is full.
     pub(crate) full_in: Option<u64>,
     pub(crate) size_max_bytes: Option<u64>,
 }
@@ -58,7 +59,8 @@ impl Disk {
         }
     }
 
-    /// The power goes: of what was not synced, any part may have reached the disk, in any order, and pages may be torn.
+    /// Simulates a power failure: any part of the unsynced writes may be on disk, in any order, and
+    /// pages may be torn.
     pub(crate) fn cut(&mut self, dice: &mut Dice) {
         let mut left = std::mem::take(&mut self.synced);
         for write in self.writes.drain(..) {
@@ -66,7 +68,11 @@ impl Disk {
                 (_, 0) => {}
                 (Write::Length(length), _) => left.resize(length as usize, 0),
                 (Write::Bytes(at, bytes), torn) => {
-                    let reached = if torn == 1 { bytes.len() } else { dice.below(bytes.len() as u64 + 1) as usize };
+                    let reached = if torn == 1 {
+                        bytes.len()
+                    } else {
+                        dice.below(bytes.len() as u64 + 1) as usize
+                    };
                     put(&mut left, at, &bytes[..reached]);
                 }
             }
@@ -133,6 +139,6 @@ impl StorageBackend for Backend {
     }
 }
 
-pub(crate) fn open(backend: &Backend) -> Result<DiskStore, StoreError> {
+pub(crate) fn open(backend: &Backend) -> Result<DiskStore, LogStoreError> {
     DiskStore::open_backend(backend.clone())
 }

@@ -1,118 +1,157 @@
-//! Writing a region off: its database can never commit again, an operator has said how that was made sure and counted
-//! what it sold. Silence is not fencing, and no lease or clock replaces it: a restart resets clocks, and holds made
-//! earlier still get paid.
+//! Write-off: an operator gives up a region whose database can never commit again, and counts its
+//! sales. Its other tickets go back to the pools.
+//!
+//! Silence never replaces fencing, and neither does a lease or a clock: a restart resets clocks,
+//! and buyers may still pay for holds that were made earlier.
 
 use std::collections::BTreeMap;
 
-use super::{Issuer, RegionState};
+use serde::{Deserialize, Serialize};
+use thiserror::Error;
+
+use super::{Issuer, RegionState, apply::CommandResult};
 use crate::{
-    command::{CommandRefused, Outcome, Sales, WriteOffRefused},
-    counters::{Column, Counters, Tickets},
+    command::{CommandOutcome, CommandRefused, CountedSales},
+    counters::{CounterColumn, SliceCounters},
     ids::{PoolId, RegionId},
     limits::FENCE_NOTE_SIZE_MAX_BYTES,
+    tickets::Tickets,
 };
 
+/// Why a region cannot be written off with the given sales.
+#[derive(Clone, Debug, Error, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum WriteOffRefused {
+    /// The note on fencing is missing.
+    #[error("state how the region's database was fenced; a silent database is not a fenced one")]
+    NotFenced,
+    /// The note on fencing is too long.
+    #[error("the note on fencing is longer than {FENCE_NOTE_SIZE_MAX_BYTES} bytes")]
+    NoteTooLong,
+    /// The region was granted tickets of this pool, but its sales are not given.
+    #[error("the sales of {0} are missing; count them after fencing the database")]
+    SalesMissing(PoolId),
+    /// The sales of this pool are given twice, or the region was never granted any of it.
+    #[error("the sales of {0} are given twice, or the region never had tickets of it")]
+    SalesUnexpected(PoolId),
+    /// The region has reported more than was counted.
+    #[error("{column} of {pool} is given as {given}, but {floor} was reported")]
+    BelowFloor {
+        /// The pool.
+        pool: PoolId,
+        /// `sold` or `refunded`.
+        column: CounterColumn,
+        /// The number that the operator gave.
+        given: Tickets,
+        /// The highest number ever reported.
+        floor: Tickets,
+    },
+    /// More tickets are given as refunded than as sold.
+    #[error("more tickets of {0} are refunded than sold")]
+    MoreRefundedThanSold(PoolId),
+    /// The region cannot have sold so many tickets.
+    #[error("{sold} tickets of {pool} are given as sold, but the region had only {had}")]
+    SoldTooMany {
+        /// The pool.
+        pool: PoolId,
+        /// Tickets sold and not refunded.
+        sold: Tickets,
+        /// Tickets granted to the region and not returned.
+        had: Tickets,
+    },
+}
+
 impl Issuer {
-    pub(super) fn write_off(&mut self, region: &RegionId, fenced: &str, sales: &[Sales]) -> Outcome {
-        let Some(known) = self.regions.get(region) else {
-            return Outcome::Refused(CommandRefused::NoSuchRegion(*region));
-        };
-        if known.state == RegionState::WrittenOff {
-            return Outcome::Refused(CommandRefused::WrittenOff);
+    pub(super) fn write_off(
+        &mut self,
+        region: &RegionId,
+        fenced: &str,
+        sales: &[CountedSales],
+    ) -> CommandResult {
+        if self.region_mut(region)?.state == RegionState::WrittenOff {
+            return Err(CommandRefused::WrittenOff);
         }
-        let sold = match self.check_write_off(region, fenced, sales) {
-            Ok(sold) => sold,
-            Err(refused) => return refused.into(),
-        };
+        let sold_by_pool = self.check_write_off(region, fenced, sales)?;
         let recovering = self.recovery.is_some();
-        let unknown = self.waits_for(region);
-        let mut back = Tickets::ZERO;
-        for (id, sold) in sold {
+        let grants_unknown = self.waits_for(region);
+        let mut regained_sum = Tickets::ZERO;
+        for (id, sold) in sold_by_pool {
             let Some(pool) = self.pools.get_mut(&id) else { continue };
             let slice = pool.slices.entry(*region).or_default();
-            // The arbiters' backup may know of less than the region was granted; P is recomputed when they finish.
-            if unknown {
+            if grants_unknown {
                 slice.granted = slice.granted.max(slice.accepted + sold);
             }
-            let more = slice.granted - slice.accepted - sold;
+            let regained = slice.granted - slice.accepted - sold;
             slice.accepted = slice.granted - sold;
-            slice.floor = Counters::seed(slice.granted, sold);
+            slice.floor = SliceCounters::seed(slice.granted, sold);
+            // `finish_recovery` computes the unallocated tickets anew.
             if !recovering {
-                pool.pool += more;
+                pool.unallocated += regained;
             }
-            back += more;
+            regained_sum += regained;
         }
-        if let Some(known) = self.regions.get_mut(region) {
-            known.begin(known.epoch.next());
-            // No database of this epoch or an earlier one comes back: the next one starts empty, one epoch on.
-            known.oldest = known.epoch.next();
-            known.state = RegionState::WrittenOff;
-            known.seeded = false;
-            known.fenced = Some(fenced.to_owned());
-        }
+        let record = self.region_mut(region)?;
+        record.start_epoch(record.epoch.next());
+        // The region's next database starts empty, in the epoch after this one. So this refuses
+        // every database that exists now.
+        record.oldest_epoch = record.epoch.next();
+        record.state = RegionState::WrittenOff;
+        record.seeded = false;
+        record.fenced = Some(fenced.to_owned());
         if let Some(waiting) = &mut self.recovery {
             waiting.remove(region);
         }
-        Outcome::WrittenOff(back)
+        Ok(CommandOutcome::WrittenOff(regained_sum))
     }
 
-    /// What stays sold, by pool.
+    /// Checks an operator's numbers and returns the tickets of each pool that stay sold.
     fn check_write_off(
         &self,
         region: &RegionId,
         fenced: &str,
-        sales: &[Sales],
+        sales: &[CountedSales],
     ) -> Result<BTreeMap<PoolId, Tickets>, WriteOffRefused> {
-        if fenced.trim().is_empty() && !mutated!(WriteOffWithoutAFence) {
+        if fenced.trim().is_empty() && !mutated!(WritesOffWithoutFencing) {
             return Err(WriteOffRefused::NotFenced);
         }
         if fenced.len() > FENCE_NOTE_SIZE_MAX_BYTES {
             return Err(WriteOffRefused::NoteTooLong);
         }
-        let unknown = self.waits_for(region);
-        let mut stays = BTreeMap::new();
-        for Sales { pool, sold, refunded } in sales {
-            let slice = self.slice(region, pool);
-            let expected = self.pools.contains_key(pool) && (unknown || !slice.granted.is_zero());
-            if !expected || stays.contains_key(pool) {
+        let grants_unknown = self.waits_for(region);
+        let needs_sales =
+            |pool: &PoolId| grants_unknown || !self.slice(region, pool).granted.is_zero();
+        let mut sold_by_pool = BTreeMap::new();
+        for CountedSales { pool, sold, refunded } in sales {
+            let expected = self.pools.contains_key(pool) && needs_sales(pool);
+            if !expected || sold_by_pool.contains_key(pool) {
                 return Err(WriteOffRefused::SalesUnexpected(*pool));
             }
-            // A refund after the last report lowers the difference, but neither of the two.
-            for (column, given, floor) in
-                [(Column::Sold, *sold, slice.floor.sold), (Column::Refunded, *refunded, slice.floor.refunded)]
-            {
+            let slice = self.slice(region, pool);
+            // Each counter has its own floor: a refund after the last report lowers the difference
+            // of the two, but neither counter.
+            for (column, given, floor) in [
+                (CounterColumn::Sold, *sold, slice.floor.sold),
+                (CounterColumn::Refunded, *refunded, slice.floor.refunded),
+            ] {
                 if given < floor {
                     return Err(WriteOffRefused::BelowFloor { pool: *pool, column, given, floor });
                 }
             }
-            let mut net = sold.minus(*refunded).ok_or(WriteOffRefused::MoreRefundedThanSold(*pool))?;
-            if mutated!(SoldGrossOfRefunds) {
+            let net = sold.checked_sub(*refunded);
+            let mut net = net.ok_or(WriteOffRefused::MoreRefundedThanSold(*pool))?;
+            if mutated!(IgnoresRefundsInWriteOff) {
                 net = *sold;
             }
-            let had = slice.granted.minus_or_zero(slice.accepted);
-            if net > had && !unknown {
+            let had = slice.granted.saturating_sub(slice.accepted);
+            if net > had && !grants_unknown {
                 return Err(WriteOffRefused::SoldTooMany { pool: *pool, sold: net, had });
             }
-            stays.insert(*pool, net);
+            sold_by_pool.insert(*pool, net);
         }
-        for pool in self.pools.keys() {
-            if (unknown || !self.slice(region, pool).granted.is_zero()) && !stays.contains_key(pool) {
-                return Err(WriteOffRefused::SalesMissing(*pool));
-            }
-        }
-        Ok(stays)
-    }
-}
-
-#[cfg(test)]
-impl super::Pool {
-    /// A mutant's deed: take what a silent region seems not to have sold.
-    pub(super) fn seize_from_others(&mut self, region: &RegionId) {
-        let Self { pool, slices, .. } = self;
-        for (_, slice) in slices.iter_mut().filter(|(id, _)| *id != region) {
-            let seized = (slice.granted - slice.accepted).minus_or_zero(slice.floor.sold_net());
-            slice.accepted += seized;
-            *pool += seized;
+        let given = |pool: &PoolId| sold_by_pool.contains_key(pool);
+        match self.pools.keys().find(|pool| needs_sales(pool) && !given(pool)) {
+            Some(missing) => Err(WriteOffRefused::SalesMissing(*missing)),
+            None => Ok(sold_by_pool),
         }
     }
 }

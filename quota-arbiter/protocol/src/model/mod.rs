@@ -1,13 +1,17 @@
-//! The exhaustive model: every state that the crate's own issuer and holders can reach together, within bounds, over a
-//! network where any message sent may arrive any number of times, in any order, or never; with crashes, failovers to a
-//! synchronous standby, older backups that come back, fenced write-offs with seeded restarts, and changes of the total.
-//! It drives the code that is shipped, not a copy of it, and the mutants are changes to that code.
+//! Exhaustive model: visits every state that the shipped issuer and holders can reach together,
+//! within bounds, and checks the invariants in each.
 //!
-//! What it assumes of the world, because nobody can see it otherwise: a restored backup has lost no sale, or the floor
-//! shows that it has; and what an operator counts after fencing is true. Every assumption is one line in `step.rs`.
+//! A message may arrive any number of times, in any order, or never. Databases crash, fail over to
+//! a synchronous standby, come back from older backups, and are written off and started again.
+//! Arbiters are restored from backups, and operators change totals.
+//!
+//! The model assumes what no program can verify: sales that a restored backup has lost are visible
+//! in the floor, and an operator counts correctly after fencing.
 
+mod accidents;
+mod checks;
 mod search;
-mod settle;
-mod step;
+mod state;
+mod steps;
 mod tests;
-mod world;
+mod transitions;

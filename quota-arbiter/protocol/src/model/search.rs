@@ -1,96 +1,116 @@
-//! The search: depth first through everything (little memory), or breadth first (the shortest way to a mutant's fault).
-//! States are told apart by 64 bits of a hash; among ten million states, the chance that any two are confused is about
-//! one in four hundred thousand.
+//! Search through all states: depth first, which needs little memory, or breadth first, which finds
+//! the shortest counterexample.
+//!
+//! States are compared by a 64-bit hash. Among ten million states, the probability that two have
+//! the same hash is about one in 400,000.
 
 use std::collections::{HashMap, VecDeque};
 
+use foldhash::fast::FixedState;
+
 use super::{
-    step::{Step, Wrong},
-    world::{Bounds, World},
+    checks::Violation,
+    state::{ModelBounds, ModelState},
+    steps::ModelStep,
 };
 
-/// What a finished search saw.
+/// Size of a finished search.
 #[derive(Debug)]
-pub(super) struct Searched {
+pub(super) struct SearchSize {
     pub(super) states: usize,
     pub(super) steps: usize,
-    pub(super) deepest: usize,
+    pub(super) depth: usize,
 }
 
-/// The way to a state in which something is wrong.
+/// Steps that lead to a violation.
 #[derive(Debug)]
-pub(super) struct Found {
-    pub(super) wrong: Wrong,
-    pub(super) way: Vec<(usize, Step)>,
-    pub(super) shown: String,
+pub(super) struct Counterexample {
+    pub(super) violation: Violation,
+    /// Each step with the index of its region.
+    pub(super) steps: Vec<(usize, ModelStep)>,
+    /// The last state, as text.
+    pub(super) state: String,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Order {
+pub(super) enum SearchOrder {
     DepthFirst,
     BreadthFirst,
 }
 
-struct Waiting {
-    world: World,
-    print: u64,
+struct UnvisitedState {
+    state: ModelState,
+    hash: u64,
     depth: usize,
 }
 
-/// Visits every state within the bounds, or stops at the first in which something is wrong.
-pub(super) fn search(bounds: &Bounds, order: Order) -> Result<Searched, Box<Found>> {
-    let first = World::new(bounds);
-    let print = first.fingerprint();
-    let mut from: HashMap<u64, Option<(u64, u8, Step)>, foldhash::fast::FixedState> = HashMap::default();
-    from.insert(print, None);
-    let mut waiting = VecDeque::from([Waiting { world: first, print, depth: 0 }]);
-    let mut searched = Searched { states: 1, steps: 0, deepest: 0 };
-    let pop = |waiting: &mut VecDeque<Waiting>| match order {
-        Order::DepthFirst => waiting.pop_back(),
-        Order::BreadthFirst => waiting.pop_front(),
+/// Step by which a state was first reached.
+struct Predecessor {
+    hash: u64,
+    region: u8,
+    step: ModelStep,
+}
+
+/// How every known state was first reached; `None` for the initial state.
+type Predecessors = HashMap<u64, Option<Predecessor>, FixedState>;
+
+/// Visits every state within the bounds, or stops at the first violation.
+pub(super) fn search(
+    bounds: &ModelBounds,
+    order: SearchOrder,
+) -> Result<SearchSize, Box<Counterexample>> {
+    let state = ModelState::new(bounds);
+    let hash = state.fingerprint();
+    let mut predecessors = Predecessors::default();
+    predecessors.insert(hash, None);
+    let mut unvisited = VecDeque::from([UnvisitedState { state, hash, depth: 0 }]);
+    let mut size = SearchSize { states: 1, steps: 0, depth: 0 };
+    let pop = |unvisited: &mut VecDeque<UnvisitedState>| match order {
+        SearchOrder::DepthFirst => unvisited.pop_back(),
+        SearchOrder::BreadthFirst => unvisited.pop_front(),
     };
-    while let Some(Waiting { world, print, depth }) = pop(&mut waiting) {
-        searched.deepest = searched.deepest.max(depth);
-        for site in 0..world.sites.len() {
-            for step in world.steps(site, bounds) {
-                let mut next = world.clone();
-                let changed = next.take(site, step, bounds);
+    while let Some(UnvisitedState { state, hash, depth }) = pop(&mut unvisited) {
+        size.depth = size.depth.max(depth);
+        for region in 0..state.regions.len() {
+            for step in state.possible_steps(region, bounds) {
+                let mut next = state.clone();
+                let changed = next.take_step(region, step, bounds);
                 if changed == Ok(false) {
                     continue;
                 }
-                next.after_step(site, bounds);
-                searched.steps += 1;
-                let then = next.fingerprint();
-                let judged = changed.and_then(|_| next.check(Some(&world)));
-                let new = !from.contains_key(&then);
-                let judged = judged.and_then(|()| if new { next.check_rest(bounds) } else { Ok(()) });
-                if new {
-                    from.insert(then, Some((print, site as u8, step)));
-                    searched.states += 1;
+                next.send_messages(region, bounds);
+                size.steps += 1;
+                let next_hash = next.fingerprint();
+                let is_new = !predecessors.contains_key(&next_hash);
+                let mut checked = changed.and_then(|_| next.check(Some(&state)));
+                if is_new {
+                    checked = checked.and_then(|()| next.check_at_rest(bounds));
+                    let predecessor = Predecessor { hash, region: region as u8, step };
+                    predecessors.insert(next_hash, Some(predecessor));
+                    size.states += 1;
                 }
-                if let Err(wrong) = judged {
-                    let mut way = way_to(&from, print);
-                    way.push((site, step));
-                    return Err(Box::new(Found { wrong, way, shown: next.to_string() }));
+                if let Err(violation) = checked {
+                    let mut steps = steps_to(&predecessors, hash);
+                    steps.push((region, step));
+                    let state = next.to_string();
+                    return Err(Box::new(Counterexample { violation, steps, state }));
                 }
-                if new {
-                    waiting.push_back(Waiting { world: next, print: then, depth: depth + 1 });
+                if is_new {
+                    let depth = depth + 1;
+                    unvisited.push_back(UnvisitedState { state: next, hash: next_hash, depth });
                 }
             }
         }
     }
-    Ok(searched)
+    Ok(size)
 }
 
-fn way_to(
-    from: &HashMap<u64, Option<(u64, u8, Step)>, foldhash::fast::FixedState>,
-    mut print: u64,
-) -> Vec<(usize, Step)> {
-    let mut way = Vec::new();
-    while let Some(Some((before, site, step))) = from.get(&print) {
-        way.push((usize::from(*site), *step));
-        print = *before;
+fn steps_to(predecessors: &Predecessors, mut hash: u64) -> Vec<(usize, ModelStep)> {
+    let mut steps = Vec::new();
+    while let Some(Some(predecessor)) = predecessors.get(&hash) {
+        steps.push((usize::from(predecessor.region), predecessor.step));
+        hash = predecessor.hash;
     }
-    way.reverse();
-    way
+    steps.reverse();
+    steps
 }

@@ -1,109 +1,125 @@
-//! Near the end: less is left than one batch for each region. Now it matters whom each ticket goes to, and the order is
-//! that of one queue for everybody: whoever has waited for longest, in whatever region, if there are enough for them.
-//! What nobody waits for lies where the next buyers will come. A ticket must not stay where nobody wants it while
-//! somebody elsewhere would take it.
+//! Near the end, when less than one batch per region is left: the order is that of a single queue
+//! for all regions. Free tickets go to the requests that have waited longest, wherever they are.
+//! Tickets that no waiting request can use go where the next buyers are expected.
 
-use super::{Policy, Reckoned, Wish, ordinary, split};
-use crate::counters::Tickets;
+use std::cmp::Reverse;
 
-/// The part of a queue of which only the sum is known is taken in so many pieces, each with a moment of its own.
-const PIECES: u64 = 16;
+use super::{
+    RebalancingPolicy,
+    planner::{ActiveRegion, StockGap},
+    targets,
+};
+use crate::tickets::Tickets;
 
-pub(super) fn wishes(active: &[Reckoned<'_>], all: Tickets, policy: &Policy) -> Vec<Wish> {
-    let (mut due, mut unserved) = (Vec::with_capacity(active.len()), Vec::new());
-    // What a region has and its own queue can use stays there: moving it would only make people wait.
-    for (at, region) in active.iter().enumerate() {
-        due.push(serve_at_home(at, region, &mut unserved));
+/// Parts into which the queue behind the reported head is divided. Only its sum is known, so each
+/// part gets an estimated waiting time.
+const QUEUE_PARTS: u64 = 16;
+
+/// Compares every region's tickets with its target. `free_sum` are the free tickets of the pool and
+/// of all regions.
+pub(super) fn stock_gaps(
+    active: &[ActiveRegion<'_>],
+    free_sum: Tickets,
+    policy: &RebalancingPolicy,
+) -> Vec<StockGap> {
+    // Tickets stay where they are if the region's own queue can use them: moving them would only
+    // make buyers wait.
+    let (mut needed, mut unserved) = (Vec::with_capacity(active.len()), Vec::new());
+    for (index, region) in active.iter().enumerate() {
+        needed.push(serve_locally(index, region, &mut unserved));
     }
-    let mut left = all - due.iter().copied().sum();
-    unserved.sort_by_key(|request| (std::cmp::Reverse(request.waited_ms), request.region));
+    let mut left = free_sum - needed.iter().copied().sum();
+    unserved.sort_by_key(|request| (Reverse(request.waited_ms), request.region));
     for request in unserved {
         if request.least <= left {
             let given = request.tickets.min(left);
-            due[request.region] += given;
+            needed[request.region] += given;
             left -= given;
         }
     }
-    // Nobody who waits can use the rest: it goes where the next will come.
-    let weights = active.iter().map(|region| ordinary::expected(region, policy)).collect::<Vec<_>>();
-    let cushions = split(left, &weights);
-    let mut wishes = Vec::with_capacity(active.len());
-    for ((region, due), cushion) in active.iter().zip(due).zip(cushions) {
-        let target = due + cushion.min(ordinary::hard(region, policy));
-        // Somebody waits for it; or less than half is there of what will soon be wanted.
-        let lacks = region.free < due || region.free.get() < target.get() / 2;
-        wishes.push(match (target.minus(region.free), region.free.minus(target)) {
-            (Some(more), _) if !more.is_zero() && lacks => Wish::More { need: due.minus_or_zero(region.free), more },
-            (_, Some(spare)) if !spare.is_zero() => Wish::Spare(spare),
-            _ => Wish::Keep,
-        });
-    }
-    wishes
+    let weights = active.iter().map(|region| targets::expected_demand(region, policy.horizon_ms));
+    let reserves = left.split_by_weight(&weights.collect::<Vec<_>>());
+    let gaps = active.iter().zip(needed).zip(reserves).map(|((region, needed), reserve)| {
+        let free = region.free;
+        let target = needed + reserve.min(targets::grant_limit(region, policy));
+        if free < target && (free < needed || free < target.half()) {
+            let for_queue = needed.saturating_sub(free);
+            StockGap::Missing { for_queue, total: target - free }
+        } else if free > target {
+            StockGap::Surplus(free - target)
+        } else {
+            StockGap::None
+        }
+    });
+    gaps.collect()
 }
 
-/// Somebody who waits for what is not there, or a piece of the queue behind its head.
-struct Unserved {
-    /// Its place among the active regions.
+/// A request that its region cannot serve, or a part of the queue behind the reported head.
+struct UnservedRequest {
+    /// Index among the active regions.
     region: usize,
     waited_ms: u64,
     tickets: Tickets,
-    /// Fewer are of no use.
+    /// Fewer tickets than this are of no use.
     least: Tickets,
 }
 
-/// Serves a region's queue from what the region has. Returns what that takes, and adds who is left over.
+/// Serves a region's queue from the region's own tickets. Returns the tickets used, and adds the
+/// requests that are left to `unserved`.
 ///
-/// Of the arrivals only the first one's is known: the others are taken to have come evenly since.
-fn serve_at_home(at: usize, region: &Reckoned<'_>, unserved: &mut Vec<Unserved>) -> Tickets {
+/// Only the first request's waiting time is known. The others are assumed to have arrived evenly
+/// since then.
+fn serve_locally(
+    index: usize,
+    region: &ActiveRegion<'_>,
+    unserved: &mut Vec<UnservedRequest>,
+) -> Tickets {
     let demand = &region.stock.demand;
-    let (mut left, mut before) = (region.free, Tickets::ZERO);
-    let waited_ms = |before: Tickets| {
-        let behind = u128::from(demand.queued.minus_or_zero(before).get()) * u128::from(demand.waited_ms);
-        (behind / u128::from(demand.queued.get().max(1))) as u64
+    let waited_ms = |tickets_before: Tickets| {
+        let behind = u128::from(demand.queued.saturating_sub(tickets_before).get());
+        let queued = u128::from(demand.queued.get().max(1));
+        (behind * u128::from(demand.waited_ms) / queued) as u64
     };
-    for quantity in &demand.head_quantities {
-        match left.minus(*quantity) {
-            Some(less) => left = less,
-            None => {
-                let (waited_ms, tickets) = (waited_ms(before), *quantity);
-                unserved.push(Unserved { region: at, waited_ms, tickets, least: tickets });
-            }
+    let (mut left, mut before) = (region.free, Tickets::ZERO);
+    for &quantity in &demand.head_quantities {
+        match left.checked_sub(quantity) {
+            Some(rest) => left = rest,
+            None => unserved.push(UnservedRequest {
+                region: index,
+                waited_ms: waited_ms(before),
+                tickets: quantity,
+                least: quantity,
+            }),
         }
-        before += *quantity;
+        before += quantity;
     }
     let least = demand.head_quantities.iter().min().copied().unwrap_or_default();
-    let mut rest = demand.queued.minus_or_zero(before);
+    let mut rest = demand.queued.saturating_sub(before);
     if left >= least {
-        let here = rest.min(left);
-        (left, rest, before) = (left - here, rest - here, before + here);
+        let served = rest.min(left);
+        (left, rest, before) = (left - served, rest - served, before + served);
     }
-    let piece = Tickets::from_u32(1).max(Tickets::new(rest.get().div_ceil(PIECES)).unwrap_or(rest));
+    let part = Tickets::new(rest.get().div_ceil(QUEUE_PARTS)).unwrap_or(rest);
     while !rest.is_zero() {
-        let tickets = piece.min(rest);
-        unserved.push(Unserved { region: at, waited_ms: waited_ms(before), tickets, least });
+        let (waited_ms, tickets) = (waited_ms(before), part.min(rest));
+        unserved.push(UnservedRequest { region: index, waited_ms, tickets, least });
         (rest, before) = (rest - tickets, before + tickets);
     }
     region.free - left
 }
 
-/// Of `more` tickets, as many as the region's queue could use together with what it has.
-pub(super) fn usable(region: &Reckoned<'_>, more: Tickets) -> Tickets {
-    usable_of(region, region.free + more, true).minus_or_zero(region.free).min(more)
-}
-
-/// Of `tickets`, as many as the requests of the region's queue can use: those at its head one by one in their order,
-/// passing over what is too large; and, with `beyond`, the rest of the queue, of which only the sum is known, and that
-/// nobody in it asks for less than the least at its head.
-fn usable_of(region: &Reckoned<'_>, tickets: Tickets, beyond: bool) -> Tickets {
+/// Of `more` tickets, those that the region's queue can use together with the region's own.
+pub(super) fn usable(region: &ActiveRegion<'_>, more: Tickets) -> Tickets {
     let demand = &region.stock.demand;
-    let mut left = tickets;
+    let mut left = region.free + more;
     for quantity in &demand.head_quantities {
-        left = left.minus(*quantity).unwrap_or(left);
+        // Allocators skip a request that is too large.
+        left = left.checked_sub(*quantity).unwrap_or(left);
     }
     let least = demand.head_quantities.iter().min().copied().unwrap_or_default();
-    if beyond && left >= least {
-        let rest = demand.queued.minus_or_zero(demand.head_quantities.iter().copied().sum());
-        left = left.minus_or_zero(rest);
+    if left >= least {
+        let head_sum = demand.head_quantities.iter().copied().sum();
+        left = left.saturating_sub(demand.queued.saturating_sub(head_sum));
     }
-    tickets - left
+    more.saturating_sub(left)
 }

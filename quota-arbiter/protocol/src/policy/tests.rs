@@ -1,73 +1,90 @@
-//! What the policy promises, tried on many views: grants stay within the pool and asks within what is available; steady
-//! demand comes to rest; nobody with a queue starves while another idles with stock; the same view gives the same plan.
+//! Properties of the policy, tested on many views.
 
 use proptest::prelude::*;
 
 use super::*;
+use crate::{counters::SliceCounters, ids::RegionId, message::QueueDemand, tickets::Tickets};
 
-const NAMES: [&str; 6] = ["east", "west", "south", "north", "isle", "cape"];
+const REGION_NAMES: [&str; 6] = ["east", "west", "south", "north", "isle", "cape"];
 
-fn name(number: usize) -> RegionId {
-    RegionId::new(NAMES[number]).unwrap()
+fn region(index: usize) -> RegionId {
+    RegionId::new(REGION_NAMES[index]).unwrap()
 }
 
 fn tickets(number: u64) -> Tickets {
     Tickets::new(number).unwrap()
 }
 
-/// A region with `free` available out of `granted`, the difference sold.
-fn stock(free: u64, sold: u64, queued: u64, rate: u64) -> Stock {
-    let row = Counters { granted: tickets(free + sold), held_in: tickets(sold), sold: tickets(sold), ..Counters::ZERO };
-    let heads = (0..queued.div_ceil(2).min(32)).map(|at| tickets(if at * 2 + 1 == queued { 1 } else { 2 })).collect();
-    let demand = Demand { queued: tickets(queued), head_quantities: heads, rate_per_min: tickets(rate), waited_ms: 0 };
-    Stock { granted: row.granted, row, demand, weight: 1, ..Stock::default() }
+/// A region that was granted `free + sold` tickets. Its queue asks for pairs, and for a single
+/// ticket at the end if `queued` is odd.
+fn stock(free: u64, sold: u64, queued: u64, rate_per_min: u64) -> RegionStock {
+    let counters = SliceCounters {
+        granted: tickets(free + sold),
+        held_in: tickets(sold),
+        sold: tickets(sold),
+        ..SliceCounters::ZERO
+    };
+    let pairs = (0..queued.div_ceil(2).min(32)).map(|index| (queued - 2 * index).min(2));
+    let demand = QueueDemand {
+        queued: tickets(queued),
+        head_quantities: pairs.map(tickets).collect(),
+        rate_per_min: tickets(rate_per_min),
+        waited_ms: 0,
+    };
+    let granted = counters.granted;
+    RegionStock { granted, counters, demand, weight: 1, ..RegionStock::default() }
 }
 
-fn view(pool: u64, stocks: Vec<Stock>) -> PoolView {
-    let regions = stocks.into_iter().enumerate().map(|(number, stock)| (name(number), stock)).collect();
-    PoolView { now_ms: 0, pool: tickets(pool), at_once: false, regions }
+fn view(grantable: u64, stocks: Vec<RegionStock>) -> PoolView {
+    let regions = stocks.into_iter().enumerate().map(|(index, stock)| (region(index), stock));
+    let regions = regions.collect();
+    PoolView { now_ms: 0, grantable: tickets(grantable), at_once: false, regions }
 }
 
-fn any_stock() -> impl Strategy<Value = Stock> {
+fn plan_once(view: &PoolView) -> Vec<PlannedMove> {
+    plan_moves(view, &PlannerMemory::default(), &RebalancingPolicy::default()).0
+}
+
+fn any_stock() -> impl Strategy<Value = RegionStock> {
     let amounts = (0_u64..3_000, 0_u64..3_000, 0_u64..5_000, 0_u64..10_000);
     (amounts, 0_u64..50, any::<bool>(), any::<bool>()).prop_map(
-        |((free, sold, queued, rate), due, draining, silent)| {
-            let mut stock = stock(free, sold, queued, rate);
-            stock.granted += tickets(due);
-            Stock { draining: draining && silent, silent: silent && !draining, ..stock }
+        |((free, sold, queued, rate_per_min), undelivered, inactive, silent)| {
+            let mut stock = stock(free, sold, queued, rate_per_min);
+            stock.granted += tickets(undelivered);
+            RegionStock { draining: inactive && !silent, silent: inactive && silent, ..stock }
         },
     )
 }
 
-/// A perfect world: everything arrives between two rounds. Each region sells at most `sells` a round out of its queue.
-struct World {
+/// Regions and a pool between which every move is carried out before the next round.
+struct PlannedPool {
     view: PoolView,
-    memory: Memory,
-    policy: Policy,
+    memory: PlannerMemory,
+    policy: RebalancingPolicy,
 }
 
-impl World {
+impl PlannedPool {
     fn new(view: PoolView) -> Self {
-        Self { view, memory: Memory::default(), policy: Policy::default() }
+        let (memory, policy) = (PlannerMemory::default(), RebalancingPolicy::default());
+        Self { view, memory, policy }
     }
 
-    fn round(&mut self) -> Vec<Move> {
-        let (moves, memory) = plan(&self.view, &self.memory, &self.policy);
+    fn round(&mut self) -> Vec<PlannedMove> {
+        let (moves, memory) = plan_moves(&self.view, &self.memory, &self.policy);
         self.memory = memory;
-        for made in &moves {
-            match made {
-                Move::Grant { region, granted } => {
-                    let stock = self.view.regions.get_mut(region).unwrap();
-                    self.view.pool -= *granted - stock.granted;
+        for planned in &moves {
+            let stock = self.view.regions.get_mut(&planned.region()).unwrap();
+            match planned {
+                PlannedMove::Grant { granted, .. } => {
+                    self.view.grantable -= *granted - stock.granted;
                     stock.granted = *granted;
-                    stock.row.granted = *granted;
+                    stock.counters.granted = *granted;
                 }
-                Move::Ask { region, return_up_to } => {
-                    let stock = self.view.regions.get_mut(region).unwrap();
-                    let back = *return_up_to - stock.row.returned;
-                    assert!(back <= stock.row.available());
-                    stock.row.returned = *return_up_to;
-                    self.view.pool += back;
+                PlannedMove::RequestReturn { return_up_to, .. } => {
+                    let returned = *return_up_to - stock.counters.returned;
+                    assert!(returned <= stock.counters.available());
+                    stock.counters.returned = *return_up_to;
+                    self.view.grantable += returned;
                 }
             }
         }
@@ -75,247 +92,265 @@ impl World {
         moves
     }
 
-    fn sell(&mut self, region: RegionId, most: u64) -> u64 {
+    fn rounds(&mut self, rounds: usize) {
+        for _ in 0..rounds {
+            self.round();
+        }
+    }
+
+    /// Sells at most `most` tickets of a region to its queue, and returns how many.
+    fn sell(&mut self, region: RegionId, most: u64) -> Tickets {
         let stock = self.view.regions.get_mut(&region).unwrap();
-        let sold = stock.row.available().min(stock.demand.queued).min(tickets(most));
-        stock.row.held_in += sold;
-        stock.row.sold += sold;
+        let sold = stock.counters.available().min(stock.demand.queued).min(tickets(most));
+        stock.counters.held_in += sold;
+        stock.counters.sold += sold;
         stock.demand.queued -= sold;
-        let left = stock.demand.queued.get();
-        stock.demand.head_quantities = (0..left.min(32)).map(|_| tickets(1)).collect();
-        sold.get()
+        let singles = stock.demand.queued.get().min(32) as usize;
+        stock.demand.head_quantities = vec![tickets(1); singles];
+        sold
+    }
+
+    fn available(&self, index: usize) -> Tickets {
+        self.view.regions[&region(index)].counters.available()
+    }
+
+    fn available_sum(&self) -> Tickets {
+        self.view.regions.values().map(|stock| stock.counters.available()).sum()
+    }
+
+    fn granted(&self) -> Vec<u64> {
+        (0..self.view.regions.len())
+            .map(|index| self.view.regions[&region(index)].granted.get())
+            .collect()
     }
 }
 
 proptest! {
     #[test]
-    fn moves_never_exceed_what_is_there(
-        pool in 0_u64..5_000,
+    fn moves_never_exceed_the_available_tickets(
+        grantable in 0_u64..5_000,
         stocks in prop::collection::vec(any_stock(), 1..6),
         rounds in 1_usize..4,
         at_once: bool,
     ) {
-        let view = PoolView { at_once, ..view(pool, stocks) };
-        let mut memory = Memory::default();
+        let view = PoolView { at_once, ..view(grantable, stocks) };
+        let mut memory = PlannerMemory::default();
         for _ in 0..rounds {
-            let (moves, next) = plan(&view, &memory, &Policy::default());
-            memory = next;
+            let (moves, next_memory) = plan_moves(&view, &memory, &RebalancingPolicy::default());
+            memory = next_memory;
             let mut granted_sum = Tickets::ZERO;
-            for made in &moves {
-                let stock = &view.regions[&made.region()];
-                prop_assert!(!stock.silent, "a silent region is left alone: {made:?}");
-                match made {
-                    Move::Grant { granted, .. } => {
-                        prop_assert!(!stock.draining && *granted > stock.granted, "{made:?}");
-                        granted_sum += *granted - stock.granted;
+            for planned in &moves {
+                let stock = &view.regions[&planned.region()];
+                prop_assert!(!stock.silent, "moves tickets of a silent region: {planned:?}");
+                match planned {
+                    PlannedMove::Grant { granted, .. } => {
+                        prop_assert!(*granted > stock.granted, "{planned:?}");
+                        let more = *granted - stock.granted;
+                        prop_assert!(!stock.draining || more <= stock.demand.queued, "{planned:?}");
+                        granted_sum += more;
                     }
-                    Move::Ask { return_up_to, .. } => {
-                        prop_assert!(*return_up_to > stock.row.returned, "{made:?}");
-                        prop_assert!(*return_up_to - stock.row.returned <= stock.row.available(), "{made:?}");
+                    PlannedMove::RequestReturn { return_up_to, .. } => {
+                        let returned = stock.counters.returned;
+                        prop_assert!(*return_up_to > returned, "{planned:?}");
+                        let requested = *return_up_to - returned;
+                        prop_assert!(requested <= stock.counters.available(), "{planned:?}");
                     }
                 }
             }
-            prop_assert!(granted_sum <= view.pool, "{granted_sum} of {}", view.pool);
-            let mut regions = moves.iter().map(Move::region).collect::<Vec<_>>();
+            prop_assert!(granted_sum <= view.grantable, "{granted_sum} of {}", view.grantable);
+            let mut regions = moves.iter().map(PlannedMove::region).collect::<Vec<_>>();
             regions.dedup();
-            prop_assert_eq!(regions.len(), moves.len(), "one move for each region: {:?}", moves);
+            prop_assert_eq!(regions.len(), moves.len(), "two moves for a region: {:?}", moves);
         }
     }
 
     #[test]
     fn the_same_view_gives_the_same_plan(
-        pool in 0_u64..5_000,
+        grantable in 0_u64..5_000,
         stocks in prop::collection::vec(any_stock(), 1..6),
     ) {
-        let view = view(pool, stocks);
-        let first = plan(&view, &Memory::default(), &Policy::default());
-        prop_assert_eq!(first, plan(&view, &Memory::default(), &Policy::default()));
+        let view = view(grantable, stocks);
+        prop_assert_eq!(plan_once(&view), plan_once(&view));
     }
 
     #[test]
-    fn steady_demand_comes_to_rest(
-        pool in 0_u64..50_000,
+    fn moves_stop_while_demand_is_steady(
+        grantable in 0_u64..50_000,
         demands in prop::collection::vec((0_u64..20_000, 0_u64..600, 0_u64..10_000), 2..6),
     ) {
-        let stocks = demands.iter().map(|(free, queued, rate)| stock(*free, 0, *queued, *rate)).collect();
-        let mut world = World::new(view(pool, stocks));
-        for _ in 0..60 {
-            world.round();
-        }
-        let before = world.view.clone();
+        let stocks = demands.iter().map(|(free, queued, rate)| stock(*free, 0, *queued, *rate));
+        let mut pool = PlannedPool::new(view(grantable, stocks.collect()));
+        pool.rounds(60);
+        let before = pool.view.clone();
         for _ in 0..10 {
-            let moves = world.round();
-            prop_assert!(moves.is_empty(), "still moving after a minute: {moves:?} in {before:?}");
+            let moves = pool.round();
+            prop_assert!(moves.is_empty(), "still moves after 60 rounds: {moves:?} in {before:?}");
         }
     }
 
     #[test]
-    fn tickets_do_not_go_to_and_fro_under_steady_sales(
-        pool in 5_000_u64..50_000,
+    fn no_region_returns_tickets_and_gets_them_again_while_sales_are_steady(
+        grantable in 5_000_u64..50_000,
         rates in prop::collection::vec(1_u64..40, 2..6),
     ) {
-        // Each region gets as many new requests a round as it sells.
+        // In each round as many tickets are requested as sold.
         let stocks = rates.iter().map(|rate| stock(0, 0, 10 * rate, 60 * rate)).collect();
-        let mut world = World::new(view(pool, stocks));
-        let mut last_ask = BTreeMap::new();
+        let mut pool = PlannedPool::new(view(grantable, stocks));
+        let mut last_return = std::collections::BTreeMap::new();
         for round in 0..100_u64 {
-            for made in world.round() {
-                match made {
-                    Move::Ask { region, .. } => { last_ask.insert(region, round); }
-                    Move::Grant { region, .. } => {
-                        let asked = last_ask.get(&region).is_some_and(|at| round - at <= 10);
-                        let stock = &world.view.regions[&region];
-                        prop_assert!(!asked, "{region} gave, and got again, in round {round}: {stock:?}");
-                    }
+            for planned in pool.round() {
+                let region = planned.region();
+                if matches!(planned, PlannedMove::RequestReturn { .. }) {
+                    last_return.insert(region, round);
+                    continue;
                 }
+                let returned = last_return.get(&region).is_some_and(|last| round - last <= 10);
+                prop_assert!(!returned, "{region} in round {round}: {:?}", pool.view);
             }
-            for (number, rate) in rates.iter().enumerate() {
-                let sold = world.sell(name(number), *rate);
-                world.view.regions.get_mut(&name(number)).unwrap().demand.queued += tickets(sold);
+            for (index, rate) in rates.iter().enumerate() {
+                let sold = pool.sell(region(index), *rate);
+                pool.view.regions.get_mut(&region(index)).unwrap().demand.queued += sold;
             }
-            let left = world.view.pool + world.view.regions.values().map(|stock| stock.row.available()).sum();
-            if left < tickets(200 * rates.len() as u64) {
+            if pool.view.grantable + pool.available_sum() < tickets(200 * rates.len() as u64) {
                 break;
             }
         }
     }
 
     #[test]
-    fn nobody_starves_while_another_idles(
+    fn a_region_with_a_queue_gets_the_idle_tickets_of_others(
         free in prop::collection::vec(1_u64..3_000, 1..5),
         queued in 1_u64..4_000,
     ) {
         let mut stocks = free.iter().map(|free| stock(*free, 0, 0, 0)).collect::<Vec<_>>();
         stocks.push(stock(0, 0, queued, 0));
-        let dry = name(free.len());
-        let mut world = World::new(view(0, stocks));
-        let mut waited = 0;
+        let buying = region(free.len());
+        let mut pool = PlannedPool::new(view(0, stocks));
+        let mut rounds_without_sale = 0;
         for _ in 0..2_000 {
-            world.round();
-            let sold = world.sell(dry, 500);
-            waited = if sold == 0 { waited + 1 } else { 0 };
-            let idle = world.view.regions.values().map(|stock| stock.row.available()).sum::<Tickets>();
-            let queue = world.view.regions[&dry].demand.queued;
-            if queue.is_zero() || (idle + world.view.pool).is_zero() {
+            pool.round();
+            let sold = pool.sell(buying, 500);
+            rounds_without_sale = if sold.is_zero() { rounds_without_sale + 1 } else { 0 };
+            let idle = pool.available_sum();
+            let queue = pool.view.regions[&buying].demand.queued;
+            if queue.is_zero() || (idle + pool.view.grantable).is_zero() {
                 return Ok(());
             }
-            prop_assert!(waited <= 3, "dry for {waited} rounds with {idle} idle elsewhere");
+            prop_assert!(rounds_without_sale <= 3, "no sale although {idle} tickets are idle");
         }
-        prop_assert!(false, "still selling after 2,000 rounds: {:?}", world.view);
+        prop_assert!(false, "still selling after 2,000 rounds: {:?}", pool.view);
     }
 }
 
 #[test]
-fn slices_before_the_opening_follow_the_weights() {
-    let mut view = view(100_000, vec![stock(0, 0, 0, 0), stock(0, 0, 0, 0), stock(0, 0, 0, 0)]);
-    view.regions.get_mut(&name(0)).unwrap().weight = 2;
-    let mut world = World::new(view);
-    for _ in 0..5 {
-        world.round();
-    }
-    // Two batches each: the rest stays in the pool until there is demand.
-    let granted = world.view.regions.values().map(|stock| stock.granted.get()).collect::<Vec<_>>();
-    assert_eq!(granted, [400, 400, 400]);
+fn before_the_sale_each_region_gets_two_batches() {
+    let mut view = view(100_000, vec![stock(0, 0, 0, 0); 3]);
+    view.regions.get_mut(&region(0)).unwrap().weight = 2;
+    let mut pool = PlannedPool::new(view);
+    pool.rounds(5);
+    assert_eq!(pool.granted(), [400, 400, 400]);
 }
 
 #[test]
-fn a_pair_is_put_together_from_two_regions_that_cannot_use_their_single_tickets() {
-    let mut stocks = vec![stock(1, 9, 2, 0), stock(1, 9, 2, 0)];
+fn a_region_of_weight_zero_gets_tickets_only_for_its_demand() {
+    let mut view = view(100_000, vec![stock(0, 0, 0, 0); 2]);
+    view.regions.get_mut(&region(0)).unwrap().weight = 0;
+    let mut pool = PlannedPool::new(view);
+    pool.rounds(5);
+    assert_eq!(pool.granted(), [0, 400]);
+    pool.view.regions.get_mut(&region(0)).unwrap().demand = stock(0, 0, 20, 600).demand;
+    pool.round();
+    assert!(pool.granted()[0] >= 20, "{:?}", pool.view);
+}
+
+#[test]
+fn a_draining_region_without_a_queue_is_asked_for_everything() {
+    let draining = RegionStock { draining: true, ..stock(70, 30, 0, 100) };
+    let moves = plan_once(&view(10, vec![draining, stock(5, 0, 0, 0)]));
+    let request = PlannedMove::RequestReturn { region: region(0), return_up_to: tickets(70) };
+    assert!(moves.contains(&request), "{moves:?}");
+}
+
+#[test]
+fn a_draining_region_gets_tickets_for_its_whole_queue_and_keeps_none() {
+    // With plenty of tickets, and when all are in another region.
+    for (grantable, elsewhere) in [(5_000, 0), (0, 900)] {
+        let draining = RegionStock { draining: true, ..stock(0, 30, 700, 6_000) };
+        let mut pool = PlannedPool::new(view(grantable, vec![draining, stock(elsewhere, 0, 0, 0)]));
+        for _ in 0..100 {
+            pool.round();
+            pool.sell(region(0), 500);
+        }
+        assert_eq!(pool.view.regions[&region(0)].demand.queued, Tickets::ZERO, "{:?}", pool.view);
+        assert_eq!(pool.available(0), Tickets::ZERO, "{:?}", pool.view);
+    }
+}
+
+#[test]
+fn single_tickets_of_two_regions_are_combined_for_a_pair() {
+    let mut stocks = vec![stock(1, 9, 2, 0); 2];
     for stock in &mut stocks {
         stock.demand.head_quantities = vec![tickets(2)];
     }
-    let mut world = World::new(view(0, stocks));
-    for _ in 0..4 {
-        world.round();
-    }
-    let free = world.view.regions.values().map(|stock| stock.row.available().get()).collect::<Vec<_>>();
-    assert!(free.contains(&2), "{free:?}");
+    let mut pool = PlannedPool::new(view(0, stocks));
+    pool.rounds(4);
+    assert!((0..2).any(|index| pool.available(index) == tickets(2)), "{:?}", pool.view);
 }
 
 #[test]
-fn tickets_that_nobody_can_use_alone_are_put_together_long_before_the_end() {
+fn tickets_are_combined_for_a_large_request_long_before_the_end() {
     let mut stocks = vec![stock(50, 9, 60, 0), stock(50, 9, 70, 0)];
     for (stock, quantity) in stocks.iter_mut().zip([60, 70]) {
         stock.demand.head_quantities = vec![tickets(quantity)];
     }
-    let mut world = World::new(view(0, stocks));
-    world.policy.batch = tickets(10);
+    let mut pool = PlannedPool::new(view(0, stocks));
+    pool.policy.batch = tickets(10);
     let served = (0..4).any(|_| {
-        world.round();
-        // The next moment, an allocator would have sold them.
-        world.view.regions.values().any(|stock| stock.row.available() >= stock.demand.head_quantities[0])
+        pool.round();
+        let mut stocks = pool.view.regions.values();
+        stocks.any(|stock| stock.counters.available() >= stock.demand.head_quantities[0])
     });
-    assert!(served, "{:?}", world.view);
+    assert!(served, "{:?}", pool.view);
 }
 
 #[test]
-fn what_lies_ready_for_nobody_comes_after_everybody_who_waits() {
-    // The first two wait for two each; the third has a hundred that nobody there wants. There are ten in the pool.
+fn near_the_end_waiting_buyers_come_before_reserves() {
+    // Two regions wait for a pair each. The third has 100 tickets that nobody there asks for.
     let mut stocks = vec![stock(0, 0, 2, 600), stock(0, 0, 2, 0), stock(100, 0, 0, 0)];
-    for (stock, waited_ms) in stocks.iter_mut().zip([9_000, 8_000, 0]) {
-        stock.demand.waited_ms = waited_ms;
-        stock.demand.head_quantities = vec![tickets(2)];
-    }
-    stocks[2].demand.head_quantities.clear();
-    let (moves, _) = plan(&view(10, stocks), &Memory::default(), &Policy::default());
-    let granted = |number| {
-        let of = |made: &Move| match made {
-            Move::Grant { region, granted } if *region == name(number) => Some(granted.get()),
+    (stocks[0].demand.waited_ms, stocks[1].demand.waited_ms) = (9_000, 8_000);
+    let moves = plan_once(&view(10, stocks));
+    let granted = |index| {
+        let grant = moves.iter().find_map(|planned| match planned {
+            PlannedMove::Grant { region: id, granted } if *id == region(index) => Some(*granted),
             _ => None,
-        };
-        moves.iter().find_map(of).unwrap_or(0)
+        });
+        grant.unwrap_or_default()
     };
-    assert!(granted(0) >= 2 && granted(1) >= 2, "{moves:?}");
-    assert_eq!(granted(0) + granted(1), 10, "{moves:?}");
+    assert!(granted(0) >= tickets(2) && granted(1) >= tickets(2), "{moves:?}");
+    assert_eq!(granted(0) + granted(1), tickets(10), "{moves:?}");
 }
 
 #[test]
-fn a_draining_region_is_asked_for_everything() {
-    let mut leaving = stock(70, 30, 500, 100);
-    leaving.draining = true;
-    let (moves, _) = plan(&view(10, vec![leaving, stock(5, 0, 0, 0)]), &Memory::default(), &Policy::default());
-    let ask = Move::Ask { region: name(0), return_up_to: tickets(70) };
-    assert!(moves.contains(&ask), "{moves:?}");
-}
-
-#[test]
-fn near_the_end_who_has_waited_for_longest_comes_first_in_whatever_region() {
-    // Many wait in the first region, one person in each of the others; four tickets are left.
+fn near_the_end_the_longest_waiting_buyers_come_first_in_any_region() {
+    // Four tickets are left for a long queue in one region and one buyer in each of two others.
     let mut stocks = vec![stock(0, 90, 400, 9_000), stock(0, 9, 2, 60), stock(0, 9, 2, 60)];
     for (stock, waited_ms) in stocks.iter_mut().zip([1_000, 1_200, 300]) {
         stock.demand.waited_ms = waited_ms;
     }
-    let (moves, _) = plan(&view(4, stocks), &Memory::default(), &Policy::default());
-    let grant = |number, granted| Move::Grant { region: name(number), granted: tickets(granted) };
-    let mut expected = vec![grant(0, 92), grant(1, 11)];
+    let grant =
+        |index, granted| PlannedMove::Grant { region: region(index), granted: tickets(granted) };
+    let mut expected = [grant(0, 92), grant(1, 11)];
     expected.sort();
-    assert_eq!(moves, expected);
+    assert_eq!(plan_once(&view(4, stocks)), expected);
 }
 
 #[test]
-fn near_the_end_what_nobody_waits_for_lies_where_the_next_will_come() {
-    // The second region has far more than will be asked for there; in the first it will be gone in a moment.
+fn near_the_end_spare_tickets_go_where_buyers_are_expected() {
+    // The second region has far more than its demand; the first will soon have nothing.
     let mut stocks = vec![stock(30, 90, 10, 5_400), stock(200, 9, 0, 600)];
     stocks[0].demand.waited_ms = 10;
-    let mut world = World::new(view(0, stocks));
-    for _ in 0..3 {
-        world.round();
-    }
-    let free = |number| world.view.regions[&name(number)].row.available().get();
-    assert!(free(0) > 180 && free(1) > 10, "{:?}", world.view);
-}
-
-#[test]
-fn a_region_of_weight_zero_has_a_share_only_by_its_demand() {
-    let mut view = view(100_000, vec![stock(0, 0, 0, 0), stock(0, 0, 0, 0)]);
-    view.regions.get_mut(&name(0)).unwrap().weight = 0;
-    let mut world = World::new(view);
-    for _ in 0..5 {
-        world.round();
-    }
-    let granted = |world: &World, number| world.view.regions[&name(number)].granted.get();
-    assert_eq!((granted(&world, 0), granted(&world, 1)), (0, 400));
-    world.view.regions.get_mut(&name(0)).unwrap().demand = stock(0, 0, 20, 600).demand;
-    world.round();
-    assert!(granted(&world, 0) >= 20, "{:?}", world.view);
+    let mut pool = PlannedPool::new(view(0, stocks));
+    pool.rounds(3);
+    assert!(pool.available(0) > tickets(180), "{:?}", pool.view);
+    assert!(pool.available(1) > tickets(10), "{:?}", pool.view);
 }

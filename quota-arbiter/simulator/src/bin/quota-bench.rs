@@ -1,67 +1,71 @@
-//! `quota-bench --folder FOLDER`: what the quota protocol costs, each figure beside a baseline from the same run, one
-//! JSON object a line on standard output. `cargo ops bench quota` runs it.
+//! `quota-bench`: measures what the quota protocol costs. Prints one JSON object per measurement,
+//! each with a baseline from the same run. `cargo ops bench quota` runs it.
 
 use std::{io::Write as _, path::PathBuf, time::Duration};
 
 use anyhow::Context as _;
-use clap::Parser;
-use quota_arbiter::state::State;
-use quota_simulator::{Nothing, commits_per_s, heartbeat_cost, log_sizes};
+use clap::{Parser, value_parser};
+use quota_arbiter::state::ReplicatedState;
+use quota_simulator::{EmptyMachine, commits_per_s, heartbeat_cost, log_sizes};
 
-/// Measure what the quota protocol costs
+/// Measures what the quota protocol costs
 #[derive(Parser)]
-struct Args {
-    /// Folder for the logs, on the disk that is to be measured; made, and left behind
+struct Arguments {
+    /// Folder for the logs, on the disk to measure; it is created and not deleted
     #[arg(long)]
     folder: PathBuf,
-    /// Seconds of a timed turn
-    #[arg(long, default_value_t = 5, value_parser = clap::value_parser!(u64).range(1..=60))]
+    /// Seconds of each timed measurement
+    #[arg(long, default_value_t = 5, value_parser = value_parser!(u64).range(1..=60))]
     turn_s: u64,
-    /// Turns of each; medians are printed
-    #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u32).range(1..=20))]
+    /// Repetitions of the measurement of commits, of which the median is printed
+    #[arg(long, default_value_t = 3, value_parser = value_parser!(u32).range(1..=20))]
     turns: u32,
-    /// Quota commands after which the log is weighed
-    #[arg(long, default_value_t = 1_000_000, value_parser = clap::value_parser!(u64).range(1_000..=10_000_000))]
+    /// Commands in the log whose size is measured
+    #[arg(
+        long,
+        default_value_t = 1_000_000,
+        value_parser = value_parser!(u64).range(1_000..=10_000_000),
+    )]
     commands: u64,
     /// Regions that send heartbeats
-    #[arg(long, default_value_t = 1_000, value_parser = clap::value_parser!(u64).range(1..=10_000))]
+    #[arg(long, default_value_t = 1_000, value_parser = value_parser!(u64).range(1..=10_000))]
     regions: u64,
-    /// Pools of each
-    #[arg(long, default_value_t = 100, value_parser = clap::value_parser!(u64).range(1..=1_000))]
+    /// Pools in each heartbeat
+    #[arg(long, default_value_t = 100, value_parser = value_parser!(u64).range(1..=1_000))]
     pools: u64,
 }
 
 fn main() -> anyhow::Result<()> {
-    let args = Args::parse();
-    let time = Duration::from_secs(args.turn_s);
-    let (mut with, mut without) = (Vec::new(), Vec::new());
-    for turn in 0..args.turns {
-        with.push(commits_per_s::<State>(&fresh(&args, &format!("with-{turn}"))?, time)?);
-        without.push(commits_per_s::<Nothing>(&fresh(&args, &format!("without-{turn}"))?, time)?);
+    let arguments = Arguments::parse();
+    let folder = |name: String| {
+        let folder = arguments.folder.join(name);
+        let created = std::fs::create_dir_all(&folder);
+        created.with_context(|| format!("cannot create {}", folder.display())).map(|()| folder)
+    };
+    let time = Duration::from_secs(arguments.turn_s);
+    let (mut with_protocol, mut raft_alone) = (Vec::new(), Vec::new());
+    for turn in 0..arguments.turns {
+        with_protocol
+            .push(commits_per_s::<ReplicatedState>(&folder(format!("with-{turn}"))?, time)?);
+        raft_alone.push(commits_per_s::<EmptyMachine>(&folder(format!("without-{turn}"))?, time)?);
     }
-    line("commands committed by three arbiters, beside raft alone", median(&mut with), "1/s", median(&mut without))?;
-    let (regions, pools) = (args.regions as usize, args.pools as usize);
-    for (name, busy) in
-        [("heartbeats in which nothing changed", false), ("heartbeats in which every row changed", true)]
-    {
-        let name = format!("{name}: {regions} regions x {pools} pools, beside one processor");
-        line(&name, heartbeat_cost(regions, pools, busy, args.turn_s)?, "processor s/s", 1.0)?;
-    }
-    let sizes = log_sizes(&fresh(&args, "sizes")?, args.commands)?;
-    let millions = sizes.commands as f64 / 1_000_000.0;
-    let commands = sizes.log_bytes as f64 / millions;
-    line(
-        "log per million commands, beside the snapshot that replaces it",
-        commands,
-        "bytes",
-        sizes.snapshot_bytes as f64,
-    )
-}
+    let name = "commands committed by three arbiters, beside raft alone";
+    print_result(name, median(&mut with_protocol), "1/s", median(&mut raft_alone))?;
 
-fn fresh(args: &Args, name: &str) -> anyhow::Result<PathBuf> {
-    let folder = args.folder.join(name);
-    std::fs::create_dir_all(&folder).with_context(|| format!("making {}", folder.display()))?;
-    Ok(folder)
+    let (regions, pools) = (arguments.regions as usize, arguments.pools as usize);
+    for (busy, what) in [(false, "nothing"), (true, "every row")] {
+        let name = format!(
+            "heartbeats in which {what} changed: {regions} regions x {pools} pools, beside one \
+             processor"
+        );
+        let cost = heartbeat_cost(regions, pools, busy, arguments.turn_s)?;
+        print_result(&name, cost, "processor s/s", 1.0)?;
+    }
+
+    let sizes = log_sizes(&folder("sizes".to_owned())?, arguments.commands)?;
+    let log_bytes = sizes.log_bytes as f64 * 1_000_000.0 / sizes.commands as f64;
+    let name = "log per million commands, beside the snapshot that replaces it";
+    print_result(name, log_bytes, "bytes", sizes.snapshot_bytes as f64)
 }
 
 fn median(values: &mut [f64]) -> f64 {
@@ -69,10 +73,11 @@ fn median(values: &mut [f64]) -> f64 {
     values[values.len() / 2]
 }
 
-fn line(name: &str, value: f64, unit: &str, baseline: f64) -> anyhow::Result<()> {
+fn print_result(name: &str, value: f64, unit: &str, baseline: f64) -> anyhow::Result<()> {
     let ratio = value / baseline;
     let line = serde_json::json!({
-        "bench": "quota", "name": name, "value": value, "unit": unit, "baseline": baseline, "ratio": ratio
+        "bench": "quota", "name": name, "value": value, "unit": unit, "baseline": baseline,
+        "ratio": ratio,
     });
     writeln!(std::io::stdout(), "{line}")?;
     Ok(())

@@ -1,0 +1,131 @@
+//! Test suite for implementations of a holder: the one in memory and the one in SQL. [`run_rules`]
+//! checks each rule by itself; [`run_random_walk`] compares every outcome and every state with the
+//! holder in memory, which is the reference.
+
+mod random_walk;
+mod rules;
+
+use std::collections::BTreeMap;
+
+pub use random_walk::run_random_walk;
+pub use rules::run_rules;
+
+use crate::{
+    counters::SliceCounters,
+    holder::{
+        ActionEffect, ActionRefused, BuyerOrder, HaltReason, Holder, HolderAction, SliceRow,
+        StoredRegistration,
+    },
+    ids::{DatabaseIdentity, Epoch, Incarnation, OrderId, PoolId, RegionId},
+    message::{GrantUpdate, RegistrationAccepted, SliceGrant},
+    tickets::Tickets,
+};
+
+/// A region's database under test.
+pub trait HolderUnderTest {
+    /// Runs one transaction for a node that works in epoch `node`.
+    ///
+    /// # Errors
+    /// The first broken rule, in the order of [`ActionRefused`]. Then nothing may have changed.
+    fn apply(&mut self, node: Epoch, action: &HolderAction) -> Result<ActionEffect, ActionRefused>;
+
+    /// Everything that the database stores.
+    fn snapshot(&mut self) -> HolderSnapshot;
+
+    /// Moves the rows to another database, as a promotion or a restore does.
+    fn move_to(&mut self, identity: DatabaseIdentity);
+}
+
+/// Everything that a region's database stores.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct HolderSnapshot {
+    /// Latest incarnation of the arbiters that the region knows.
+    pub incarnation: Incarnation,
+    /// The last registration.
+    pub registration: Option<StoredRegistration>,
+    /// Why this very database has halted.
+    pub halted: Option<HaltReason>,
+    /// The region's slices.
+    pub rows: BTreeMap<PoolId, SliceRow>,
+    /// All orders.
+    pub orders: BTreeMap<OrderId, BuyerOrder>,
+}
+
+impl HolderUnderTest for Holder {
+    fn apply(&mut self, node: Epoch, action: &HolderAction) -> Result<ActionEffect, ActionRefused> {
+        Holder::apply(self, node, action)
+    }
+
+    fn snapshot(&mut self) -> HolderSnapshot {
+        HolderSnapshot {
+            incarnation: self.incarnation(),
+            registration: self.stored_registration(),
+            halted: self.halted().cloned(),
+            rows: self.rows().clone(),
+            orders: self.orders().clone(),
+        }
+    }
+
+    fn move_to(&mut self, identity: DatabaseIdentity) {
+        *self = self.clone().moved_to(identity);
+    }
+}
+
+fn parsed<T: std::str::FromStr<Err: std::fmt::Debug>>(text: &str) -> T {
+    match text.parse() {
+        Ok(id) => id,
+        Err(error) => panic!("{text}: {error:?}"),
+    }
+}
+
+fn region() -> RegionId {
+    parsed("east")
+}
+
+fn pool() -> PoolId {
+    parsed("demo/A")
+}
+
+fn database(copy: u32) -> DatabaseIdentity {
+    DatabaseIdentity { system: 7, timeline: 1, copy: u128::from(copy) }
+}
+
+fn tickets(number: u32) -> Tickets {
+    Tickets::from_u32(number)
+}
+
+fn adopt(epoch: u64, copy: u32, seed: Option<SliceCounters>) -> HolderAction {
+    HolderAction::Adopt(RegistrationAccepted {
+        incarnation: Incarnation::new(1),
+        epoch: Epoch::new(epoch),
+        identity: database(copy),
+        seeds: seed.map(|seed| (pool(), seed)).into_iter().collect(),
+    })
+}
+
+fn deliver(epoch: u64, granted: u32, floor: SliceCounters) -> HolderAction {
+    let granted = tickets(granted);
+    let slice = SliceGrant { pool: pool(), granted, floor, return_up_to: Tickets::ZERO };
+    let (incarnation, epoch) = (Incarnation::new(1), Epoch::new(epoch));
+    HolderAction::Deliver(GrantUpdate { incarnation, epoch, slices: vec![slice] })
+}
+
+fn hold(order: u128, number: u32) -> HolderAction {
+    HolderAction::Hold { pool: pool(), order: OrderId::new(order), tickets: tickets(number) }
+}
+
+fn release(order: u128) -> HolderAction {
+    HolderAction::Release { order: OrderId::new(order) }
+}
+
+fn sell(order: u128) -> HolderAction {
+    HolderAction::Sell { order: OrderId::new(order) }
+}
+
+fn refund(order: u128) -> HolderAction {
+    HolderAction::Refund { order: OrderId::new(order) }
+}
+
+fn give_back(number: u32) -> HolderAction {
+    HolderAction::Return { pool: pool(), tickets: tickets(number) }
+}

@@ -1,0 +1,114 @@
+//! Applies commands, and implements the operators' simple commands on pools and regions.
+
+use std::collections::BTreeMap;
+
+use super::{Issuer, Pool, RegionRecord, RegionState};
+use crate::{
+    command::{CommandOutcome, CommandRefused, QuotaCommand},
+    ids::{PoolId, RegionId},
+    tickets::Tickets,
+};
+
+/// Result of one command, before a refusal is turned into an outcome.
+pub(super) type CommandResult = Result<CommandOutcome, CommandRefused>;
+
+impl Issuer {
+    /// Applies a committed command.
+    pub fn apply(&mut self, command: &QuotaCommand) -> CommandOutcome {
+        let result = match command {
+            QuotaCommand::CreatePool { pool, total } => self.create_pool(*pool, *total),
+            QuotaCommand::AddRegion { region } => Ok(self.add_region(*region)),
+            QuotaCommand::GrantUpTo { region, epoch, pool, granted } => {
+                self.grant_up_to(region, *epoch, pool, *granted)
+            }
+            QuotaCommand::AcceptReturn { region, epoch, pool, returned } => {
+                self.accept_return(region, *epoch, pool, *returned)
+            }
+            QuotaCommand::RaiseFloors { updates } => Ok(self.raise_floors(updates)),
+            QuotaCommand::Register(registration) => self.register(registration),
+            QuotaCommand::WriteOff { region, fenced, sales } => {
+                self.write_off(region, fenced, sales)
+            }
+            QuotaCommand::SetTotal { pool, from, to } => self.set_total(pool, *from, *to),
+            QuotaCommand::Drain { region } => self.set_state(region, RegionState::Draining),
+            QuotaCommand::Resume { region } => self.set_state(region, RegionState::Active),
+            QuotaCommand::Freeze { pool } => self.set_frozen(pool, true),
+            QuotaCommand::Thaw { pool } => self.set_frozen(pool, false),
+            QuotaCommand::BeginRecovery { incarnation, regions } => {
+                self.begin_recovery(*incarnation, regions)
+            }
+            QuotaCommand::FinishRecovery => self.finish_recovery(),
+        };
+        result.unwrap_or_else(CommandOutcome::Refused)
+    }
+
+    pub(super) fn region_mut(
+        &mut self,
+        id: &RegionId,
+    ) -> Result<&mut RegionRecord, CommandRefused> {
+        self.regions.get_mut(id).ok_or(CommandRefused::NoSuchRegion(*id))
+    }
+
+    pub(super) fn pool_mut(&mut self, id: &PoolId) -> Result<&mut Pool, CommandRefused> {
+        self.pools.get_mut(id).ok_or(CommandRefused::NoSuchPool(*id))
+    }
+
+    fn create_pool(&mut self, id: PoolId, total: Tickets) -> CommandResult {
+        match self.pools.get(&id) {
+            Some(pool) if pool.total == total => return Ok(CommandOutcome::Unchanged),
+            Some(pool) => return Err(CommandRefused::OtherTotal(pool.total)),
+            None => {}
+        }
+        let slices = BTreeMap::new();
+        let pool = Pool { total, unallocated: total, frozen: false, forgotten: None, slices };
+        self.pools.insert(id, pool);
+        Ok(CommandOutcome::Done)
+    }
+
+    pub(super) fn add_region(&mut self, region: RegionId) -> CommandOutcome {
+        if self.regions.contains_key(&region) {
+            return CommandOutcome::Unchanged;
+        }
+        self.regions.insert(region, RegionRecord::new());
+        CommandOutcome::Done
+    }
+
+    fn set_total(&mut self, id: &PoolId, from: Tickets, to: Tickets) -> CommandResult {
+        let recovering = self.recovery.is_some();
+        let pool = self.pool_mut(id)?;
+        if pool.total != from {
+            return Err(CommandRefused::TotalMoved(pool.total));
+        }
+        // The number of unallocated tickets is unknown then, so only a higher total is safe.
+        if to < from && (recovering || pool.forgotten.is_some()) {
+            return Err(CommandRefused::Recovering);
+        }
+        // `finish_recovery` computes the unallocated tickets from the total.
+        if !recovering {
+            let unallocated = (pool.unallocated + to).checked_sub(from);
+            pool.unallocated = unallocated.ok_or(CommandRefused::TotalInUse(pool.unallocated))?;
+        }
+        pool.total = to;
+        Ok(CommandOutcome::Done)
+    }
+
+    fn set_state(&mut self, region: &RegionId, state: RegionState) -> CommandResult {
+        let record = self.region_mut(region)?;
+        if record.state == RegionState::WrittenOff {
+            return Err(CommandRefused::WrittenOff);
+        }
+        Ok(replace(&mut record.state, state))
+    }
+
+    fn set_frozen(&mut self, pool: &PoolId, frozen: bool) -> CommandResult {
+        Ok(replace(&mut self.pool_mut(pool)?.frozen, frozen))
+    }
+}
+
+fn replace<T: PartialEq>(value: &mut T, new: T) -> CommandOutcome {
+    if *value == new {
+        return CommandOutcome::Unchanged;
+    }
+    *value = new;
+    CommandOutcome::Done
+}

@@ -1,0 +1,8 @@
+//! Simulated clusters: faults, skewed sales, the size of the log, and the command line.
+
+#![allow(clippy::unwrap_used, reason = "a test may panic")]
+
+mod command;
+mod log_sizes;
+mod seeds;
+mod skewed_sales;

@@ -1,0 +1,141 @@
+//! The common part of all operators' commands: authentication, path, idempotency key and body.
+
+use std::sync::Arc;
+
+use arbiter_api::{CertificateRole, CommandReply, limits::OPERATOR_BODY_MAX_BYTES};
+use axum::{
+    Extension, Json, RequestPartsExt as _,
+    body::Body,
+    extract::{FromRequest, Request},
+};
+use http::{HeaderName, HeaderValue};
+use quota_protocol::PoolId;
+use region_api::{Code, body::Checked};
+use serde::de::DeserializeOwned;
+use uuid::Uuid;
+
+use super::{
+    ApiContext, Refusal,
+    auth::AuthenticatedRole,
+    body::{self, PathSegments},
+    region::meta,
+};
+use crate::{
+    log_entry::{OperatorCommand, OperatorRequest, OperatorRequestId},
+    state::{CommandResult, EntryOutcome},
+};
+
+const IDEMPOTENCY_KEY: HeaderName = HeaderName::from_static("idempotency-key");
+
+/// The response to a command.
+pub(super) type CommandResponse = Result<Json<CommandReply>, Refusal>;
+
+/// A request with an operator's command.
+pub(super) struct CommandRequest {
+    pub(super) context: Arc<ApiContext>,
+    pub(super) path: PathSegments,
+    operator: String,
+    idempotency_key: Option<HeaderValue>,
+    body: Body,
+}
+
+impl FromRequest<Arc<ApiContext>> for CommandRequest {
+    type Rejection = Refusal;
+
+    async fn from_request(request: Request, context: &Arc<ApiContext>) -> Result<Self, Refusal> {
+        let (mut parts, body) = request.into_parts();
+        let role = parts.extract::<Extension<AuthenticatedRole>>().await;
+        let role = role.map_err(|error| Refusal::new(Code::Internal, error.to_string()))?;
+        let Extension(AuthenticatedRole(role)) = role;
+        Ok(Self {
+            context: context.clone(),
+            path: parts.extract().await?,
+            operator: match role {
+                CertificateRole::Operator(name) => name,
+                other => other.to_string(),
+            },
+            idempotency_key: parts.headers.get(IDEMPOTENCY_KEY).cloned(),
+            body,
+        })
+    }
+}
+
+impl CommandRequest {
+    /// The pool in a path of the form `{concert}/{tier}`.
+    pub(super) fn pool(&self) -> Result<PoolId, Refusal> {
+        Ok(PoolId { concert: self.path.get(0, "concert")?, tier: self.path.get(1, "tier")? })
+    }
+
+    /// Reads and checks the body.
+    pub(super) async fn body<T: DeserializeOwned + Checked>(&mut self) -> Result<T, Refusal> {
+        body::parse(std::mem::take(&mut self.body), OPERATOR_BODY_MAX_BYTES).await
+    }
+
+    /// Executes a command once for each `idempotency-key`; without one, for each request.
+    pub(super) async fn execute(self, command: OperatorCommand) -> CommandResponse {
+        let id = match &self.idempotency_key {
+            None => new_id(),
+            Some(key) => parse_id("idempotency-key", key.to_str().unwrap_or_default())?,
+        };
+        execute(&self.context, self.operator, id, command).await.map(Json)
+    }
+
+    /// Executes a command once for each `request_id` in a body.
+    pub(super) async fn execute_once(
+        self,
+        request_id: &str,
+        command: OperatorCommand,
+    ) -> CommandResponse {
+        let id = parse_id("request_id", request_id)?;
+        execute(&self.context, self.operator, id, command).await.map(Json)
+    }
+
+    /// Executes a command as one step of a larger request.
+    pub(super) async fn execute_step(
+        &mut self,
+        command: OperatorCommand,
+    ) -> Result<CommandReply, Refusal> {
+        execute(&self.context, self.operator.clone(), new_id(), command).await
+    }
+}
+
+/// Executes an operator's command once for each id.
+pub(super) async fn execute(
+    context: &ApiContext,
+    operator: String,
+    id: OperatorRequestId,
+    command: OperatorCommand,
+) -> Result<CommandReply, Refusal> {
+    tracing::info!(operator, command = ?command, "operator.command_received");
+    let request = OperatorRequest { id, who: operator, order: command };
+    let (at, applied) = context.node.request(request).await?;
+    let (result, repeated) = match applied.done {
+        EntryOutcome::Request(effect) => (effect.result(), false),
+        EntryOutcome::Repeated(answered) => (answered.result, true),
+        EntryOutcome::OtherContent => {
+            let detail = "request_id: was used before with other content";
+            return Err(Refusal::new(Code::Conflict, detail));
+        }
+        EntryOutcome::Quota(_) | EntryOutcome::Noted => {
+            return Err(Refusal::new(Code::Internal, "no answer to a request"));
+        }
+    };
+    let CommandResult { changed, refused, message } = result;
+    if let Some(code) = refused {
+        return Err(Refusal::new(code, message));
+    }
+    let meta = meta(context, at);
+    Ok(match repeated {
+        false => CommandReply { meta, changed, said: message },
+        true => CommandReply { meta, changed: false, said: format!("done before: {message}") },
+    })
+}
+
+pub(super) fn new_id() -> OperatorRequestId {
+    OperatorRequestId(Uuid::new_v4().as_u128())
+}
+
+pub(super) fn parse_id(field: &str, text: &str) -> Result<OperatorRequestId, Refusal> {
+    let id = Uuid::try_parse(text).map_err(|_| Refusal::invalid(field, "must be a UUID"))?;
+    Ok(OperatorRequestId(id.as_u128()))
+}

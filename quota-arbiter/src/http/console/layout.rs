@@ -1,0 +1,99 @@
+//! Common parts of the console's pages: headers, messages, and how numbers and times are written.
+
+use axum::response::{IntoResponse as _, Response};
+use http::{
+    StatusCode,
+    header::{
+        CACHE_CONTROL, CONTENT_SECURITY_POLICY, CONTENT_TYPE, REFERRER_POLICY,
+        X_CONTENT_TYPE_OPTIONS,
+    },
+};
+use region_api::Timestamp;
+
+use crate::http::Refusal;
+
+/// No scripts, and nothing from other sites.
+const POLICY: &str = "default-src 'none'; style-src 'self'; img-src 'self'; form-action 'self'; \
+                      base-uri 'none'; frame-ancestors 'none'";
+
+/// A page with a result or a problem.
+#[derive(askama::Template)]
+#[template(path = "message.html")]
+pub(super) struct MessagePage {
+    pub(super) heading: String,
+    pub(super) text: String,
+    /// Seconds until the page loads the console.
+    pub(super) reload_s: Option<u64>,
+}
+
+/// Renders a page. It is never stored, so that the back button shows the current state.
+pub(super) fn page(status: StatusCode, template: &impl askama::Template) -> Response {
+    let html = match template.render() {
+        Ok(html) => html,
+        Err(error) => return Refusal::internal(error).into_response(),
+    };
+    let headers = [
+        (CONTENT_TYPE, "text/html; charset=utf-8"),
+        (CACHE_CONTROL, "no-store"),
+        (CONTENT_SECURITY_POLICY, POLICY),
+        // With `no-referrer`, browsers send forms with the origin `null`, which is refused.
+        (REFERRER_POLICY, "same-origin"),
+        (X_CONTENT_TYPE_OPTIONS, "nosniff"),
+    ];
+    (status, headers, html).into_response()
+}
+
+/// A number with commas between thousands.
+pub(super) fn grouped(number: u64) -> String {
+    let digits = number.to_string();
+    let mut text = String::new();
+    for (index, digit) in digits.chars().enumerate() {
+        if index > 0 && (digits.len() - index).is_multiple_of(3) {
+            text.push(',');
+        }
+        text.push(digit);
+    }
+    text
+}
+
+/// A time span in its largest unit.
+pub(super) fn duration_text(ms: u64) -> String {
+    let seconds = ms.div_ceil(1_000);
+    if seconds < 120 {
+        format!("{seconds} s")
+    } else if seconds < 7_200 {
+        format!("{} min", seconds / 60)
+    } else {
+        format!("{} h", seconds / 3_600)
+    }
+}
+
+/// Time of day.
+pub(super) fn clock_text(at: Timestamp) -> String {
+    let at = at.to_datetime();
+    format!("{:02}:{:02}:{:02} UTC", at.hour(), at.minute(), at.second())
+}
+
+/// Date and time of day.
+pub(super) fn date_text(at: Timestamp) -> String {
+    let time = at.to_datetime();
+    format!("{} {:02}:{:02} UTC", time.date(), time.hour(), time.minute())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn numbers_and_times_are_easy_to_read() {
+        let numbers = [0, 999, 1_000, 41_200, 1_234_567].map(grouped);
+        assert_eq!(numbers, ["0", "999", "1,000", "41,200", "1,234,567"]);
+        let spans = [0, 1, 42_000, 119_001, 600_000, 7_200_000].map(duration_text);
+        assert_eq!(spans, ["0 s", "1 s", "42 s", "2 min", "10 min", "2 h"]);
+        let at = "2027-01-15T09:03:20.000Z".parse().unwrap();
+        assert_eq!(
+            (clock_text(at), date_text(at)),
+            ("09:03:20 UTC".to_owned(), "2027-01-15 09:03 UTC".to_owned())
+        );
+    }
+}

@@ -1,0 +1,82 @@
+//! The operators' console: pages that the leader renders at its operators' port. They need no
+//! script and load nothing from other sites.
+//!
+//! Only the leader has the regions' reports, so other arbiters send browsers there. Each arbiter
+//! has its own sessions.
+
+mod alarms;
+mod concerts_page;
+mod layout;
+mod overview_page;
+mod region_page;
+#[cfg(test)]
+mod render_tests;
+mod sales_overview;
+mod sessions;
+
+use std::sync::Arc;
+
+use axum::{
+    Router,
+    extract::{Request, State},
+    middleware::{self, Next},
+    response::{IntoResponse, Response},
+    routing::{get, post},
+};
+use http::{
+    Method,
+    header::{CACHE_CONTROL, CONTENT_TYPE},
+};
+
+pub use sessions::ConsoleSessions;
+
+use super::{ApiContext, Refusal};
+use crate::node::NodeUnavailable;
+
+/// The routes of the console.
+pub(super) fn routes(context: Arc<ApiContext>) -> Router<Arc<ApiContext>> {
+    Router::new()
+        .route("/console", get(overview_page::show_overview))
+        .route("/console/login", get(sessions::show_login).post(sessions::log_in))
+        .route("/console/logout", post(sessions::log_out))
+        .route("/console/concerts", get(concerts_page::show_concerts))
+        .route("/console/concerts/{concert}/pause", post(concerts_page::pause_concert))
+        .route("/console/concerts/{concert}/resume", post(concerts_page::resume_concert))
+        .route("/console/regions/{region}", get(region_page::show_region))
+        .route("/console/regions/{region}/drain", post(region_page::drain_region))
+        .route("/console/regions/{region}/resume", post(region_page::resume_region))
+        .route("/console/regions/{region}/write-off", post(region_page::write_off_region))
+        .route_layer(middleware::from_fn_with_state(context, refer_to_leader))
+        .route("/console/console.css", get(get_style))
+        .route("/console/icon.svg", get(get_icon))
+}
+
+/// Sends browsers to the leader before they log in. Forms stay here: their fields are for nobody
+/// else.
+async fn refer_to_leader(
+    State(context): State<Arc<ApiContext>>,
+    request: Request,
+    next: Next,
+) -> Response {
+    let status = context.node.status();
+    let leader = status.leader.clone();
+    let other = leader.filter(|leader| leader.id != status.id && leader.address.is_some());
+    match other {
+        Some(leader) if request.method() == Method::GET => {
+            Refusal::from(NodeUnavailable::NotLeader(Some(leader))).into_response()
+        }
+        _ => next.run(request).await,
+    }
+}
+
+/// Browsers load the style sheet again after five minutes, in case the arbiter was upgraded.
+async fn get_style() -> Response {
+    let headers =
+        [(CONTENT_TYPE, "text/css; charset=utf-8"), (CACHE_CONTROL, "private, max-age=300")];
+    (headers, include_str!("../../../web/console.css")).into_response()
+}
+
+async fn get_icon() -> Response {
+    let headers = [(CONTENT_TYPE, "image/svg+xml"), (CACHE_CONTROL, "private, max-age=86400")];
+    (headers, include_str!("../../../web/icon.svg")).into_response()
+}

@@ -1,0 +1,242 @@
+//! `/console/regions/{region}`: commands about one region, each with what buyers will notice and
+//! with the same command for a terminal. The most harmful one comes last and wants the region's
+//! name typed.
+//!
+//! Buttons run the same code as the API, so the audit records the operator's name.
+
+use std::sync::Arc;
+
+use arbiter_api::{CommandReply, WriteOffRequest};
+use axum::{extract::State, response::Response};
+use common_api::Checked as _;
+use http::StatusCode;
+use quota_protocol::{
+    PoolId, QuotaCommand, RegionId, Tickets, command::CountedSales, issuer::RegionState,
+};
+use region_api::Code;
+
+use super::{
+    layout::{MessagePage, duration_text, grouped, page},
+    sessions::{ConsoleForm, ConsoleOperator},
+};
+use crate::{
+    http::{
+        ApiContext, Refusal,
+        body::PathSegments,
+        command_request::{execute, new_id, parse_id},
+        views::unsold,
+    },
+    log_entry::OperatorCommand,
+    node::{NodeView, ReadConsistency},
+};
+
+/// Beginning of the names of the fields for sold tickets; the pool follows.
+const SOLD_FIELD: &str = "sold ";
+/// The same for refunded tickets.
+const REFUNDED_FIELD: &str = "refunded ";
+
+#[derive(askama::Template)]
+#[template(path = "region.html")]
+struct RegionPage {
+    region: RegionId,
+    state: &'static str,
+    last_report: String,
+    unsold: String,
+    is_draining: bool,
+    is_written_off: bool,
+    /// Whether it reports. A region that is running must not be written off.
+    is_running: bool,
+    /// Pools whose sales an operator has to count for a write-off.
+    pools: Vec<PoolFields>,
+    request_id: String,
+}
+
+struct PoolFields {
+    pool: PoolId,
+    /// Tickets that the region has reported as sold.
+    sold: Tickets,
+    refunded: Tickets,
+}
+
+impl RegionPage {
+    /// `None` if there is no such region.
+    fn of(view: &NodeView<'_>, region: RegionId) -> Option<Self> {
+        let issuer = view.state().issuer();
+        let record = issuer.regions().get(&region)?;
+        let is_awaited = issuer.recovering().is_some_and(|awaited| awaited.contains(&region));
+        let (mut unsold_tickets, mut pools) = (Tickets::ZERO, Vec::new());
+        for id in issuer.pools().keys() {
+            let slice = issuer.slice(&region, id);
+            unsold_tickets += unsold(&slice);
+            // While the arbiters do not know what they granted, the sales of every pool count.
+            if is_awaited || !slice.granted.is_zero() {
+                let (sold, refunded) = (slice.floor.sold, slice.floor.refunded);
+                pools.push(PoolFields { pool: *id, sold, refunded });
+            }
+        }
+        let received_ms = view.leader().last_report_ms(&region);
+        Some(Self {
+            region,
+            state: match record.state {
+                RegionState::Active => "It receives tickets.",
+                RegionState::Draining => "It is being drained: it takes no new buyers.",
+                RegionState::WrittenOff => "It was written off.",
+            },
+            last_report: match received_ms {
+                Some(at) => {
+                    let age_ms = view.now_ms().saturating_sub(at);
+                    format!("Its last report came {} ago.", duration_text(age_ms))
+                }
+                None => "It has not reported to the present leader.".to_owned(),
+            },
+            unsold: grouped(unsold_tickets.get()),
+            is_draining: record.state == RegionState::Draining,
+            is_written_off: record.state == RegionState::WrittenOff,
+            is_running: !view.is_silent(&region),
+            pools,
+            request_id: uuid::Uuid::new_v4().to_string(),
+        })
+    }
+}
+
+/// `GET /console/regions/{region}`
+pub(super) async fn show_region(
+    State(context): State<Arc<ApiContext>>,
+    _: ConsoleOperator,
+    path: PathSegments,
+) -> Result<Response, Refusal> {
+    let region: RegionId = path.get(0, "region")?;
+    let read = context.node.read(ReadConsistency::Leader, move |view| RegionPage::of(view, region));
+    let shown = read.await?.ok_or_else(|| Refusal::not_found("region"))?;
+    Ok(page(StatusCode::OK, &shown))
+}
+
+/// `POST /console/regions/{region}/drain`
+pub(super) async fn drain_region(
+    State(context): State<Arc<ApiContext>>,
+    ConsoleOperator(operator): ConsoleOperator,
+    path: PathSegments,
+    _: ConsoleForm,
+) -> Result<Response, Refusal> {
+    let command = QuotaCommand::Drain { region: path.get(0, "region")? };
+    let result = execute(&context, operator, new_id(), OperatorCommand::Quota(command)).await;
+    Ok(result_page(result))
+}
+
+/// `POST /console/regions/{region}/resume`
+pub(super) async fn resume_region(
+    State(context): State<Arc<ApiContext>>,
+    ConsoleOperator(operator): ConsoleOperator,
+    path: PathSegments,
+    _: ConsoleForm,
+) -> Result<Response, Refusal> {
+    let command = QuotaCommand::Resume { region: path.get(0, "region")? };
+    let result = execute(&context, operator, new_id(), OperatorCommand::Quota(command)).await;
+    Ok(result_page(result))
+}
+
+/// `POST /console/regions/{region}/write-off`
+pub(super) async fn write_off_region(
+    State(context): State<Arc<ApiContext>>,
+    ConsoleOperator(operator): ConsoleOperator,
+    path: PathSegments,
+    form: ConsoleForm,
+) -> Result<Response, Refusal> {
+    let region: RegionId = path.get(0, "region")?;
+    let request = match write_off_request(&region, &form) {
+        Ok(request) => request,
+        Err(refusal) => return Ok(result_page(Err(refusal))),
+    };
+    let WriteOffRequest { fenced, sales, request_id } = request;
+    let id = parse_id("request_id", &request_id)?;
+    let command = OperatorCommand::Quota(QuotaCommand::WriteOff { region, fenced, sales });
+    Ok(result_page(execute(&context, operator, id, command).await))
+}
+
+/// Reads the form of a write-off.
+fn write_off_request(region: &RegionId, form: &ConsoleForm) -> Result<WriteOffRequest, Refusal> {
+    if form.text("region") != region.as_str() {
+        let detail = format!("type {region} to confirm; nothing was done");
+        return Err(Refusal::new(Code::InvalidRequest, detail));
+    }
+    let mut sales = Vec::new();
+    for name in form.names() {
+        let Some(pool) = name.strip_prefix(SOLD_FIELD) else { continue };
+        let refunded = tickets(form, &format!("{REFUNDED_FIELD}{pool}"))?;
+        let sold = tickets(form, name)?;
+        let pool: PoolId = pool.parse().map_err(|error| Refusal::invalid(name, error))?;
+        sales.push(CountedSales { pool, sold, refunded });
+    }
+    let fenced = form.text("fenced").to_owned();
+    let request_id = form.text("request_id").to_owned();
+    let request = WriteOffRequest { fenced, sales, request_id };
+    request.check().map_err(|error| Refusal::invalid(&error.field, error.message))?;
+    Ok(request)
+}
+
+fn tickets(form: &ConsoleForm, name: &str) -> Result<Tickets, Refusal> {
+    let number = form.text(name).parse::<u64>().ok();
+    let tickets = number.and_then(|number| Tickets::new(number).ok());
+    tickets.ok_or_else(|| Refusal::invalid(name, "must be a number of tickets"))
+}
+
+/// The result of a command as a page.
+pub(super) fn result_page(result: Result<CommandReply, Refusal>) -> Response {
+    let (status, heading, text) = match result {
+        Ok(reply) if reply.changed => (StatusCode::OK, "Done", reply.said),
+        Ok(reply) => (StatusCode::OK, "Nothing to change", reply.said),
+        Err(refusal) => {
+            let status = StatusCode::from_u16(refusal.code().status());
+            let heading = match refusal.has_unknown_side_effects() {
+                true => "It is not known whether this was done",
+                false => "This was not done",
+            };
+            let status = status.unwrap_or(StatusCode::INTERNAL_SERVER_ERROR);
+            (status, heading, refusal.detail().to_owned())
+        }
+    };
+    page(status, &MessagePage { heading: heading.to_owned(), text, reload_s: None })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_write_off_needs_the_typed_name_and_the_sales_of_each_pool() {
+        let region: RegionId = "south".parse().unwrap();
+        let complete = [
+            ("region", "south"),
+            ("fenced", "disks destroyed"),
+            ("request_id", "8f9c3c1e-3f0a-4d0e-9d57-0a4f1c9b8f11"),
+            ("sold demo/A", "312"),
+            ("refunded demo/A", "4"),
+            ("sold demo/B", "0"),
+            ("refunded demo/B", "0"),
+        ];
+        let request = write_off_request(&region, &ConsoleForm::of(&complete)).unwrap();
+        let sales = request.sales.iter().map(|row| (row.pool.to_string(), row.sold.get()));
+        let sales = sales.collect::<Vec<_>>();
+        assert_eq!(sales, [("demo/A".to_owned(), 312), ("demo/B".to_owned(), 0)]);
+        assert_eq!(
+            (request.fenced.as_str(), request.sales[0].refunded.get()),
+            ("disks destroyed", 4)
+        );
+        for (field, wrong) in [
+            ("region", "west"),
+            ("region", ""),
+            ("fenced", " "),
+            ("sold demo/A", ""),
+            ("refunded demo/B", "-1"),
+        ] {
+            let mut fields = complete;
+            for (name, value) in &mut fields {
+                if *name == field {
+                    *value = wrong;
+                }
+            }
+            let refused = write_off_request(&region, &ConsoleForm::of(&fields));
+            assert!(refused.is_err(), "{field}: {wrong:?}");
+        }
+    }
+}

@@ -1,0 +1,39 @@
+//! Redirects clients to the leader if this arbiter cannot answer.
+
+use std::sync::Arc;
+
+use axum::{
+    extract::{Request, State},
+    middleware::Next,
+    response::Response,
+};
+use http::{HeaderValue, StatusCode, Uri, header::LOCATION};
+
+use super::{ApiContext, problem::LeaderHint};
+use crate::https_port::ApiPort;
+
+/// Turns a refusal with a [`LeaderHint`] into a redirect to the same port of the leader.
+pub(super) async fn redirect_to_leader(
+    State((_, port)): State<(Arc<ApiContext>, ApiPort)>,
+    request: Request,
+    next: Next,
+) -> Response {
+    let uri = request.uri().clone();
+    let mut response = next.run(request).await;
+    let leader = response.extensions().get::<LeaderHint>();
+    if let Some(location) = leader.and_then(|leader| location(leader, port, &uri)) {
+        *response.status_mut() = StatusCode::TEMPORARY_REDIRECT;
+        response.headers_mut().insert(LOCATION, location);
+    }
+    response
+}
+
+fn location(LeaderHint(leader): &LeaderHint, port: ApiPort, uri: &Uri) -> Option<HeaderValue> {
+    let address = leader.address.as_ref()?;
+    let base_url = match port {
+        ApiPort::Peers => &address.peer_url,
+        ApiPort::Operators => &address.operator_url,
+    };
+    let path = uri.path_and_query().map_or("/", |path| path.as_str());
+    HeaderValue::from_str(&format!("{base_url}{path}")).ok()
+}

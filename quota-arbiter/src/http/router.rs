@@ -1,0 +1,129 @@
+//! The routes of both ports.
+
+use std::sync::Arc;
+
+use axum::{
+    Json, Router,
+    extract::State,
+    middleware,
+    response::{IntoResponse, Response},
+    routing::{delete, get, post, put},
+};
+use http::{StatusCode, header::CONTENT_TYPE};
+use region_api::{
+    Code,
+    wire::{HealthAnswer, ReadinessAnswer, admin::HealthStatus},
+};
+
+use super::{
+    ConsoleSessions, Refusal, auth, console, leader_redirect::redirect_to_leader, log, members,
+    operator_commands, raft, region, views,
+};
+use crate::{
+    https_port::ApiPort, node::NodeHandle, operator_tokens::OperatorTokens, store::LogHistory,
+    tls::ActiveCertificates,
+};
+
+/// Shared by all handlers.
+pub struct ApiContext {
+    /// The node.
+    pub node: NodeHandle,
+    /// The committed log entries.
+    pub history: LogHistory,
+    /// Tokens accepted at the operators' port.
+    pub operator_tokens: OperatorTokens,
+    /// Operators who are logged in to the console.
+    pub console_sessions: ConsoleSessions,
+    /// Interval between two reports of a region.
+    pub heartbeat_ms: u64,
+    /// The certificates in use, to sign backups.
+    pub certificates: Arc<ActiveCertificates>,
+}
+
+/// The routes of one port.
+pub fn router(context: Arc<ApiContext>, port: ApiPort) -> Router {
+    let mut router = Router::new().merge(command_routes()).merge(read_routes());
+    if port == ApiPort::Peers {
+        // Each handler checks that the client has the one role that may use it.
+        router = router
+            .route("/v1/regions/{region}/register", post(region::register))
+            .route("/v1/regions/{region}/sync", post(region::sync))
+            .route("/raft", post(raft::receive_messages));
+    }
+    let authenticate = middleware::from_fn_with_state(context.clone(), auth::authenticate);
+    let redirect = middleware::from_fn_with_state((context.clone(), port), redirect_to_leader);
+    // The console has sessions instead of tokens.
+    let console = match port {
+        ApiPort::Operators => console::routes(context.clone()),
+        ApiPort::Peers => Router::new(),
+    };
+    router
+        .fallback(unknown_route)
+        .method_not_allowed_fallback(unknown_method)
+        .layer(authenticate)
+        .merge(console)
+        .route("/healthz", get(healthz))
+        .route("/readyz", get(readyz))
+        .layer(redirect)
+        .with_state(context)
+}
+
+fn command_routes() -> Router<Arc<ApiContext>> {
+    Router::new()
+        .route("/v1/concerts/{concert}", put(operator_commands::put_concert))
+        .route("/v1/concerts/{concert}/close", post(operator_commands::close_concert))
+        .route("/v1/concerts/{concert}/pause", post(operator_commands::pause_concert))
+        .route("/v1/concerts/{concert}/resume", post(operator_commands::resume_concert))
+        .route("/v1/quota/{concert}/{tier}/move", post(operator_commands::move_tickets))
+        .route("/v1/quota/{concert}/{tier}/total", put(operator_commands::set_total))
+        .route("/v1/quota/{concert}/rebalance", post(operator_commands::rebalance))
+        .route("/v1/quota/{concert}/freeze", post(operator_commands::freeze))
+        .route("/v1/quota/{concert}/thaw", post(operator_commands::thaw))
+        .route("/v1/regions/{region}", put(operator_commands::add_region))
+        .route("/v1/regions/{region}/drain", post(operator_commands::drain_region))
+        .route("/v1/regions/{region}/resume", post(operator_commands::resume_region))
+        .route("/v1/regions/{region}/write-off", post(operator_commands::write_off_region))
+        .route("/v1/cluster/members", post(members::add_member))
+        .route("/v1/cluster/members/{id}", delete(members::remove_member))
+        .route("/v1/cluster/transfer", post(members::transfer_leadership))
+        .route("/metrics", get(metrics))
+        .route_layer(middleware::from_fn(auth::require_operator))
+}
+
+fn read_routes() -> Router<Arc<ApiContext>> {
+    Router::new()
+        .route("/v1/concerts", get(views::concerts))
+        .route("/v1/quota/{concert}", get(views::quota))
+        .route("/v1/regions", get(views::regions))
+        .route("/v1/cluster", get(views::cluster))
+        .route("/v1/log", get(log::page))
+        .route("/v1/log/base", get(log::base))
+        .route("/v1/backup", get(views::backup))
+        .route_layer(middleware::from_fn(auth::require_reader))
+}
+
+async fn healthz() -> Response {
+    Json(HealthAnswer { status: HealthStatus::Alive }).into_response()
+}
+
+/// An arbiter is ready while it knows a leader: it can answer or redirect every request.
+async fn readyz(State(context): State<Arc<ApiContext>>) -> Response {
+    let ready = context.node.status().leader.is_some();
+    let missing = if ready { Vec::new() } else { vec!["leader".to_owned()] };
+    let code = if ready { StatusCode::OK } else { StatusCode::SERVICE_UNAVAILABLE };
+    (code, Json(ReadinessAnswer { ready, missing })).into_response()
+}
+
+async fn metrics(State(context): State<Arc<ApiContext>>) -> Response {
+    let text = crate::metrics::render(&context.node.status());
+    ([(CONTENT_TYPE, "text/plain; version=0.0.4")], text).into_response()
+}
+
+async fn unknown_route() -> Refusal {
+    Refusal::new(Code::NotFound, "no such route")
+}
+
+/// The router adds the `Allow` header.
+async fn unknown_method() -> Refusal {
+    Refusal::new(Code::MethodNotAllowed, "this route has other methods; see Allow")
+}

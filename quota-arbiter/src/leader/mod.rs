@@ -1,0 +1,19 @@
+//! The leader's work beside raft. It collects the regions' reports and derives log entries from
+//! them (accepted returns, raised floors, grants), the answers to regions, and the regions that
+//! must be notified. The server and the simulator use the same code.
+//!
+//! Pure: times are arguments. Nothing here can sell a ticket twice, because the issuer checks each
+//! command again when it is applied. All of it is lost with the leadership; the next leader needs a
+//! round or two to collect it again.
+
+mod manual_transfers;
+mod move_history;
+mod provider_calls;
+mod quota_leader;
+mod round;
+mod sales_history;
+
+pub use move_history::TicketMove;
+pub use quota_leader::QuotaLeader;
+pub use round::RoundProposals;
+pub use sales_history::SalesHistory;

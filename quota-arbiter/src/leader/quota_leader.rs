@@ -1,0 +1,251 @@
+//! The regions' reports and what the leader derives from them.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use arbiter_api::ProviderCalls;
+use quota_protocol::{
+    ArbitersBehind, Incarnation, Issuer, PoolId, RegionId, RegionReport, Tickets,
+    message::PoolReport,
+    policy::{PlannerMemory, RebalancingPolicy},
+    wire::SyncResponse,
+};
+
+use super::{
+    manual_transfers::ManualTransfers,
+    move_history::{MoveHistory, TicketMove},
+    provider_calls,
+    sales_history::SalesHistory,
+};
+use crate::{
+    limits::{DEMAND_MAX_TICKETS, SILENT_AFTER_HEARTBEATS},
+    state::{ChangeSet, ReplicatedState},
+};
+
+/// The leader's knowledge beside the replicated state.
+#[derive(Debug)]
+pub struct QuotaLeader {
+    pub(super) policy: RebalancingPolicy,
+    pub(super) reports: BTreeMap<RegionId, ReceivedReport>,
+    /// Regions whose latest report leads to commands that are not applied yet.
+    pub(super) unsettled: BTreeSet<RegionId>,
+    /// The highest incarnation that each region knows.
+    incarnations: BTreeMap<RegionId, Incarnation>,
+    /// Calls to the payment provider that wait, by region.
+    waiting_provider_calls: BTreeMap<RegionId, u64>,
+    pub(super) planner_memory: BTreeMap<PoolId, PlannerMemory>,
+    /// Totals of returns that the policy requests.
+    pub(super) requested_returns: BTreeMap<PoolId, BTreeMap<RegionId, Tickets>>,
+    /// When all pools are planned next.
+    pub(super) plan_at_ms: u64,
+    /// Pools to plan earlier: a region has run out, or tickets were returned.
+    pub(super) urgent_pools: BTreeSet<PoolId>,
+    /// Pools to plan without tolerance and cooldown, because an operator asked for it.
+    pub(super) forced_pools: BTreeSet<PoolId>,
+    pub(super) manual_transfers: ManualTransfers,
+    move_history: MoveHistory,
+    sales_history: SalesHistory,
+    /// Buyers without a decision, as each region counted them last.
+    waiting_buyers: BTreeMap<RegionId, u64>,
+    /// When this node became the leader.
+    elected_ms: u64,
+}
+
+/// A region's latest report.
+#[derive(Debug)]
+pub(super) struct ReceivedReport {
+    at_ms: u64,
+    pub(super) report: RegionReport,
+}
+
+impl QuotaLeader {
+    /// A leader that has received no report yet.
+    pub fn new(policy: RebalancingPolicy) -> Self {
+        Self {
+            policy,
+            reports: BTreeMap::new(),
+            unsettled: BTreeSet::new(),
+            incarnations: BTreeMap::new(),
+            waiting_provider_calls: BTreeMap::new(),
+            planner_memory: BTreeMap::new(),
+            requested_returns: BTreeMap::new(),
+            plan_at_ms: 0,
+            urgent_pools: BTreeSet::new(),
+            forced_pools: BTreeSet::new(),
+            manual_transfers: ManualTransfers::default(),
+            move_history: MoveHistory::default(),
+            sales_history: SalesHistory::default(),
+            waiting_buyers: BTreeMap::new(),
+            elected_ms: 0,
+        }
+    }
+
+    /// Forgets everything, because another node leads now.
+    pub fn resign(&mut self) {
+        *self = Self::new(self.policy.clone());
+    }
+
+    /// Remembers when this node became the leader.
+    pub fn note_election(&mut self, now_ms: u64) {
+        self.elected_ms = now_ms;
+    }
+
+    /// Takes a region's report. Its syntax has been checked already. The issuer judges its counters
+    /// when it applies what follows from them.
+    pub fn receive_report(&mut self, now_ms: u64, mut report: RegionReport) {
+        report.pools.sort_by_key(|row| row.pool);
+        self.sales_history.record(now_ms, &report);
+        for row in &mut report.pools {
+            let most = Tickets::from_u32(DEMAND_MAX_TICKETS);
+            row.demand.queued = row.demand.queued.min(most);
+            row.demand.rate_per_min = row.demand.rate_per_min.min(most);
+            for quantity in &mut row.demand.head_quantities {
+                *quantity = (*quantity).min(most);
+            }
+            if row.demand.queued > row.counters.available() {
+                self.urgent_pools.insert(row.pool);
+            }
+        }
+        self.unsettled.insert(report.region);
+        self.reports.insert(report.region, ReceivedReport { at_ms: now_ms, report });
+    }
+
+    /// Remembers the highest incarnation that a region knows.
+    pub fn note_incarnation(&mut self, region: RegionId, known: Incarnation) {
+        self.incarnations.insert(region, known);
+    }
+
+    /// Remembers how many calls to the payment provider wait in a region.
+    pub fn note_provider_calls(&mut self, region: RegionId, waiting: u64) {
+        self.waiting_provider_calls.insert(region, waiting.min(DEMAND_MAX_TICKETS.into()));
+    }
+
+    /// A region's part of the calls that the payment provider accepts.
+    pub fn provider_calls(
+        &self,
+        issuer: &Issuer,
+        region: &RegionId,
+        calls_per_s: u32,
+        now_ms: u64,
+    ) -> ProviderCalls {
+        let waiting = self.waiting_provider_calls.iter();
+        let in_contact = waiting.filter(|(other, _)| !self.is_silent(other, now_ms));
+        let in_contact = in_contact.map(|(other, calls)| (*other, *calls)).collect();
+        provider_calls::divide(calls_per_s, issuer.regions().len(), &in_contact, region)
+    }
+
+    /// Remembers how many buyers wait in a region.
+    pub fn note_waiting_buyers(&mut self, region: RegionId, buyers: u64) {
+        self.waiting_buyers.insert(region, buyers.min(DEMAND_MAX_TICKETS.into()));
+    }
+
+    /// Whether a region knows a later incarnation of the arbiters than this one.
+    pub fn behind(&self, issuer: &Issuer, region: &RegionId) -> Option<ArbitersBehind> {
+        self.incarnations.get(region).and_then(|known| issuer.behind(*known))
+    }
+
+    /// The present answer to a region's heartbeat.
+    pub fn answer(&self, issuer: &Issuer, region: &RegionId) -> SyncResponse {
+        let requested = |pool: &PoolId| self.requested_return(region, pool);
+        SyncResponse::new(
+            &issuer.current_registration(region),
+            issuer.grant_update(region, requested),
+        )
+    }
+
+    /// The total that a region should have returned to a pool.
+    fn requested_return(&self, region: &RegionId, pool: &PoolId) -> Tickets {
+        let by_policy = self.requested_returns.get(pool).and_then(|regions| regions.get(region));
+        let by_operators = self.manual_transfers.requested_return(region, pool);
+        by_operators.max(by_policy.copied().unwrap_or_default())
+    }
+
+    /// Processes the changes of an applied log entry. Returned tickets are planned at once, since
+    /// another region waits for them.
+    pub fn applied(&mut self, state: &ReplicatedState, now_ms: u64, changes: &ChangeSet) {
+        for (region, pool, tickets) in &changes.returned {
+            self.urgent_pools.insert(*pool);
+            self.manual_transfers.note_returned(state.issuer(), region, pool, *tickets);
+        }
+        self.move_history.record(now_ms, changes);
+    }
+
+    /// Plans these pools in the next round, without tolerance and cooldown.
+    pub fn rebalance(&mut self, pools: impl IntoIterator<Item = PoolId>) {
+        for pool in pools {
+            self.forced_pools.insert(pool);
+            self.urgent_pools.insert(pool);
+        }
+    }
+
+    /// Requests tickets from a region, for another region or for the pool.
+    pub fn begin_manual_transfer(
+        &mut self,
+        state: &ReplicatedState,
+        now_ms: u64,
+        pool: PoolId,
+        (from, to): (RegionId, Option<RegionId>),
+        tickets: Tickets,
+    ) {
+        let accepted = state.issuer().slice(&from, &pool).accepted;
+        let returned = self.row(&from, &pool).map_or(accepted, |row| row.counters.returned);
+        self.manual_transfers.begin(now_ms, pool, (from, to), returned, tickets);
+    }
+
+    /// Whether the next round should not wait for the next tick.
+    pub fn wants_early_round(&self) -> bool {
+        !self.urgent_pools.is_empty()
+    }
+
+    /// When a region's latest report arrived, on the caller's clock.
+    pub fn last_report_ms(&self, region: &RegionId) -> Option<u64> {
+        self.reports.get(region).map(|received| received.at_ms)
+    }
+
+    /// Whether a region has not reported for too long.
+    pub fn is_silent(&self, region: &RegionId, now_ms: u64) -> bool {
+        self.reports.get(region).is_none_or(|received| !self.is_fresh(received, now_ms))
+    }
+
+    /// A region's latest counters and demand for a pool.
+    pub fn row(&self, region: &RegionId, pool: &PoolId) -> Option<&PoolReport> {
+        self.reports.get(region).and_then(|received| received.row(pool))
+    }
+
+    /// How many buyers wait in a region; `None` if it has not said so.
+    pub fn waiting_buyers(&self, region: &RegionId) -> Option<u64> {
+        self.waiting_buyers.get(region).copied()
+    }
+
+    /// When this node became the leader.
+    pub fn elected_ms(&self) -> u64 {
+        self.elected_ms
+    }
+
+    /// The sales since this leader's election.
+    pub fn sales_history(&self) -> &SalesHistory {
+        &self.sales_history
+    }
+
+    /// The latest ticket moves, oldest first.
+    pub fn moves(&self) -> impl Iterator<Item = &TicketMove> {
+        self.move_history.iter()
+    }
+
+    pub(super) fn is_fresh(&self, received: &ReceivedReport, now_ms: u64) -> bool {
+        let age_max_ms = SILENT_AFTER_HEARTBEATS * self.policy.heartbeat_ms;
+        now_ms.saturating_sub(received.at_ms) < age_max_ms
+    }
+}
+
+impl ReceivedReport {
+    pub(super) fn row(&self, pool: &PoolId) -> Option<&PoolReport> {
+        let rows = &self.report.pools;
+        rows.binary_search_by_key(pool, |row| row.pool).ok().map(|index| &rows[index])
+    }
+}
+
+/// Whether a report belongs to the region's present registration.
+pub(super) fn is_current(issuer: &Issuer, report: &RegionReport) -> bool {
+    let view = issuer.current_registration(&report.region);
+    report.incarnation == view.incarnation && report.epoch == view.epoch && view.identity.is_some()
+}

@@ -1,0 +1,262 @@
+//! Log entries: commands in an envelope with a version.
+//!
+//! A node stops at an entry whose version or command it does not know. If it skipped the entry, its
+//! state would differ from that of the other nodes.
+
+use std::collections::BTreeMap;
+
+use arbiter_api::TicketPlace;
+use quota_protocol::{ConcertId, PoolId, QuotaCommand, RegionId, Tickets};
+use region_api::wire::ConcertDefinition;
+use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
+use thiserror::Error;
+use uuid::Uuid;
+
+use crate::format_version::read_version;
+use crate::limits::{COMMANDS_PER_ENTRY_MAX, ENTRY_SIZE_MAX_BYTES};
+use crate::store::DiskId;
+
+/// The version that this program writes, and the latest that it reads.
+pub const VERSION: u32 = 1;
+
+/// A log entry.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct LogEntry {
+    /// [`VERSION`]
+    pub version: u32,
+    /// Milliseconds since 1970, on the proposer's clock. The only time in the log.
+    pub proposed_at_ms: u64,
+    /// The content.
+    pub work: EntryPayload,
+}
+
+/// The content of a log entry.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case", deny_unknown_fields)]
+pub enum EntryPayload {
+    /// Quota commands, in order. Each names a target state, so repeating one has no effect.
+    Quota(Vec<QuotaCommand>),
+    /// An operator's request. A repetition with the same id has no effect.
+    Request(OperatorRequest),
+    /// The first members and regions, from the first leader's configuration.
+    #[serde(rename = "found")]
+    Bootstrap(ClusterBootstrap),
+    /// The disks of members that had none in the log.
+    #[serde(rename = "disks")]
+    MemberDisks(BTreeMap<u64, DiskId>),
+}
+
+/// An operator's request, with the id under which its result is remembered.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct OperatorRequest {
+    /// Chosen by the client.
+    pub id: OperatorRequestId,
+    /// The operator's name, for the audit.
+    pub who: String,
+    /// The command.
+    pub order: OperatorCommand,
+}
+
+/// A command of an operator.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case", deny_unknown_fields)]
+pub enum OperatorCommand {
+    /// A single quota command.
+    Quota(QuotaCommand),
+    /// Creates or changes a concert, including its totals, as a whole or not at all.
+    PutConcert {
+        /// The concert.
+        concert: ConcertId,
+        /// The new definition.
+        definition: Box<ConcertDefinition>,
+    },
+    /// Ends the sale of a concert.
+    CloseConcert {
+        /// The concert.
+        concert: ConcertId,
+    },
+    /// Pauses or resumes the sale of a concert in all regions.
+    PauseConcert {
+        /// The concert.
+        concert: ConcertId,
+        /// Whether the sale pauses.
+        paused: bool,
+    },
+    /// Stops or allows grants from all pools of a concert.
+    FreezeConcert {
+        /// The concert.
+        concert: ConcertId,
+        /// Whether grants stop.
+        frozen: bool,
+    },
+    /// Moves tickets: from the pool at once, from a region by requesting them.
+    Move {
+        /// The pool.
+        pool: PoolId,
+        /// The pool or a region.
+        from: TicketPlace,
+        /// The pool or a region.
+        to: TicketPlace,
+        /// Number of tickets.
+        tickets: Tickets,
+    },
+    /// Rebalances a concert at once, without tolerance and cooldown.
+    Rebalance {
+        /// The concert.
+        concert: ConcertId,
+    },
+    /// Records an arbiter's addresses, before it becomes a member.
+    PutMember {
+        /// Its raft id.
+        id: u64,
+        /// Its addresses.
+        address: MemberAddress,
+    },
+    /// Hands leadership over. Changes nothing in the state; the entry is for the audit.
+    Transfer {
+        /// The next leader's raft id; `None`: the present leader chooses.
+        to: Option<u64>,
+    },
+    /// Removes the addresses of an arbiter that is no longer a member.
+    ForgetMember {
+        /// Its raft id.
+        id: u64,
+    },
+}
+
+/// The addresses of an arbiter.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct MemberAddress {
+    /// Base URL for other arbiters, regions and operators with a certificate.
+    #[serde(rename = "address")]
+    pub peer_url: String,
+    /// Base URL for operators with a token.
+    #[serde(rename = "people")]
+    pub operator_url: String,
+}
+
+/// The beginning of a new cluster.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct ClusterBootstrap {
+    /// The first members.
+    pub members: BTreeMap<u64, MemberAddress>,
+    /// The first regions.
+    pub regions: Vec<RegionId>,
+}
+
+/// Id of an operator's request; a UUID in JSON.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct OperatorRequestId(pub u128);
+
+impl Serialize for OperatorRequestId {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_str(&Uuid::from_u128(self.0))
+    }
+}
+
+impl<'de> Deserialize<'de> for OperatorRequestId {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let text = String::deserialize(deserializer)?;
+        Uuid::try_parse(&text).map(|id| Self(id.as_u128())).map_err(de::Error::custom)
+    }
+}
+
+/// Why a log entry cannot be applied. The node stops.
+#[derive(Debug, Error)]
+pub enum UnreadableEntry {
+    /// Written by a later version.
+    #[error(
+        "the log has an entry of version {0}, but this program knows versions up to {VERSION}. \
+         Start the newer program on this node; no entry was skipped"
+    )]
+    Version(u32),
+    /// Not a log entry, or an unknown command.
+    #[error(
+        "the log has an entry that this program cannot read ({0}). Start the program that wrote it"
+    )]
+    Format(#[from] serde_json::Error),
+}
+
+/// Why a log entry was not created.
+#[derive(Debug, Error, PartialEq, Eq)]
+pub enum EntryTooLarge {
+    /// Too many commands.
+    #[error("{0} commands in one entry; the limit is {COMMANDS_PER_ENTRY_MAX}")]
+    Commands(usize),
+    /// Too many bytes.
+    #[error("the entry has {0} bytes; the limit is {ENTRY_SIZE_MAX_BYTES}")]
+    Bytes(usize),
+}
+
+impl LogEntry {
+    /// An entry of the present version.
+    pub fn new(proposed_at_ms: u64, work: EntryPayload) -> Self {
+        Self { version: VERSION, proposed_at_ms, work }
+    }
+
+    /// The entry's bytes in the log.
+    ///
+    /// # Errors
+    /// If it exceeds a limit.
+    pub fn encode(&self) -> Result<Vec<u8>, EntryTooLarge> {
+        if let EntryPayload::Quota(commands) = &self.work
+            && commands.len() > COMMANDS_PER_ENTRY_MAX
+        {
+            return Err(EntryTooLarge::Commands(commands.len()));
+        }
+        // Serialising plain data into memory cannot fail.
+        let bytes = serde_json::to_vec(self).unwrap_or_default();
+        if bytes.len() > ENTRY_SIZE_MAX_BYTES {
+            Err(EntryTooLarge::Bytes(bytes.len()))
+        } else {
+            Ok(bytes)
+        }
+    }
+
+    /// Reads an entry.
+    ///
+    /// # Errors
+    /// If the entry has a later version or an unknown command.
+    pub fn decode(bytes: &[u8]) -> Result<Self, UnreadableEntry> {
+        let version = read_version(bytes)?;
+        if version > VERSION {
+            return Err(UnreadableEntry::Version(version));
+        }
+        Ok(serde_json::from_slice(bytes)?)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_entry_is_read_as_it_was_written() {
+        let entry = LogEntry::new(
+            7,
+            EntryPayload::Quota(vec![QuotaCommand::AddRegion { region: "east".parse().unwrap() }]),
+        );
+        let bytes = entry.encode().unwrap();
+        assert_eq!(
+            String::from_utf8_lossy(&bytes),
+            concat!(
+                r#"{"version":1,"proposed_at_ms":7,"#,
+                r#""work":{"quota":[{"add_region":{"region":"east"}}]}}"#
+            )
+        );
+        assert_eq!(LogEntry::decode(&bytes).unwrap(), entry);
+    }
+
+    #[test]
+    fn a_later_version_and_an_unknown_command_are_refused_with_different_errors() {
+        let later = br#"{"version":2,"something":"else"}"#;
+        assert!(matches!(LogEntry::decode(later), Err(UnreadableEntry::Version(2))));
+        let unknown =
+            br#"{"version":1,"proposed_at_ms":7,"work":{"quota":[{"sell_everything":{}}]}}"#;
+        assert!(matches!(LogEntry::decode(unknown), Err(UnreadableEntry::Format(_))));
+    }
+}

@@ -1,0 +1,265 @@
+//! Starts a node, and gives others access to it through a handle.
+
+use std::{
+    sync::{Arc, mpsc},
+    time::Duration,
+};
+
+use parking_lot::RwLock;
+use quota_protocol::policy::RebalancingPolicy;
+use thiserror::Error;
+use tokio::sync::oneshot;
+
+use super::{
+    event_loop::EventLoop,
+    member_disks::PeerMessages,
+    request::{HeartbeatReply, NodeRequest, RegionHeartbeat},
+    view::{ArbiterNodeStatus, NodeView},
+};
+use crate::{
+    limits::REQUESTS_WAITING_MAX,
+    log_entry::{ClusterBootstrap, EntryPayload, MemberAddress, OperatorRequest},
+    raft::{
+        DriverFailure, LogPosition, MembershipChange, MembershipRefused, Message, RaftSettings,
+    },
+    state::AppliedEntry,
+    store::{LogStore, LogStoreError, StoredRaftState},
+};
+
+/// Sends raft messages to other arbiters. Messages may be lost. The sender reports each snapshot
+/// with [`NodeHandle::report_snapshot`] and unreachable arbiters with
+/// [`NodeHandle::report_unreachable`].
+pub trait MessageSender: Send {
+    /// Sends or drops the messages without waiting.
+    fn send(&mut self, messages: Vec<Message>);
+    /// Replaces the list of members and their addresses.
+    fn set_members(&mut self, members: &[(u64, MemberAddress)]);
+}
+
+/// The configuration of a node.
+#[derive(Clone, Debug)]
+pub struct ArbiterNodeConfig {
+    /// Raft settings, including the node's id.
+    pub raft: RaftSettings,
+    /// Interval between two raft ticks.
+    pub tick: Duration,
+    /// The policy that decides which tickets move.
+    pub policy: RebalancingPolicy,
+    /// Calls per second that the payment provider accepts from all regions together.
+    pub provider_calls_per_s: Option<u32>,
+    /// Written into the log by the first leader of a new cluster.
+    pub bootstrap: ClusterBootstrap,
+}
+
+/// Why a node ended. The process must end as well and show this text.
+#[derive(Debug, Error)]
+pub enum NodeFailure {
+    /// The log could not be read or written.
+    #[error(transparent)]
+    Store(#[from] LogStoreError),
+    /// An entry or a snapshot could not be applied.
+    #[error(transparent)]
+    Driver(#[from] DriverFailure),
+    /// The thread could not be started.
+    #[error("the node's thread could not be started: {0}")]
+    Thread(#[from] std::io::Error),
+}
+
+/// Why a request was not carried out.
+#[derive(Clone, Debug, Error, PartialEq, Eq)]
+pub enum NodeUnavailable {
+    /// Another node leads, if one does.
+    #[error("this arbiter does not lead")]
+    NotLeader(Option<KnownLeader>),
+    /// Too many requests are waiting. Nothing was done.
+    #[error("too many requests are waiting")]
+    Busy,
+    /// Another leader took over before the request was committed. Nothing was done.
+    #[error("another arbiter took over; nothing was done")]
+    Displaced,
+    /// The outcome is unknown. The client should repeat the request with the same id.
+    #[error("it is not known whether this was done; ask again with the same request_id")]
+    Unknown,
+    /// The node is shutting down.
+    #[error("this arbiter is shutting down")]
+    ShuttingDown,
+}
+
+/// Why the members were not changed.
+#[derive(Clone, Debug, Error, PartialEq, Eq)]
+pub enum ChangeMembersError {
+    /// The request did not reach a leader, or its outcome is unknown.
+    #[error(transparent)]
+    Unavailable(#[from] NodeUnavailable),
+    /// The leader refused the change.
+    #[error(transparent)]
+    Refused(#[from] MembershipRefused),
+}
+
+/// The leader as another node knows it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct KnownLeader {
+    /// Its raft id.
+    pub id: u64,
+    /// Its addresses, if known.
+    pub address: Option<MemberAddress>,
+}
+
+/// How recent the state of a read must be.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ReadConsistency {
+    /// Includes everything committed before the read.
+    Linearizable,
+    /// The leader's present state. Another leader may have been elected without its knowledge.
+    Leader,
+    /// The present state of any node.
+    Stale,
+}
+
+/// A running node.
+#[derive(Debug)]
+pub struct RunningNode {
+    /// Access to the node.
+    pub handle: NodeHandle,
+    /// Resolves when the node ends; with `Ok` after [`NodeHandle::stop`].
+    pub ended: oneshot::Receiver<Result<(), NodeFailure>>,
+}
+
+/// Access to a node. Cheap to clone.
+#[derive(Clone, Debug)]
+pub struct NodeHandle {
+    requests: mpsc::SyncSender<NodeRequest>,
+    status: Arc<RwLock<Arc<ArbiterNodeStatus>>>,
+}
+
+/// Starts a node from the contents of its store.
+///
+/// # Errors
+/// If the stored state cannot be used.
+pub fn start(
+    config: ArbiterNodeConfig,
+    store: Box<dyn LogStore + Send>,
+    stored: StoredRaftState,
+    sender: Box<dyn MessageSender>,
+) -> Result<RunningNode, NodeFailure> {
+    let (requests, inbox) = mpsc::sync_channel(REQUESTS_WAITING_MAX);
+    let (end, ended) = oneshot::channel();
+    let event_loop = EventLoop::new(config, store, stored, sender)?;
+    let status = event_loop.status();
+    std::thread::Builder::new().name("arbiter".to_owned()).spawn(move || {
+        // The receiver is dropped when the process ends for another reason.
+        drop(end.send(event_loop.run(&inbox)));
+    })?;
+    Ok(RunningNode { handle: NodeHandle { requests, status }, ended })
+}
+
+impl NodeHandle {
+    /// The node's status, without a request to its thread.
+    pub fn status(&self) -> Arc<ArbiterNodeStatus> {
+        self.status.read().clone()
+    }
+
+    /// Passes on raft messages from another arbiter. They are dropped if the node is busy.
+    pub fn step(&self, messages: PeerMessages) {
+        if self.requests.try_send(NodeRequest::Raft(messages)).is_err() {
+            metrics::counter!("boxoffice_arbiter_raft_messages_dropped_total").increment(1);
+        }
+    }
+
+    /// Reports that another arbiter could not be reached. Raft would notice it later by itself.
+    pub fn report_unreachable(&self, id: u64) {
+        drop(self.requests.try_send(NodeRequest::Unreachable(id)));
+    }
+
+    /// Reports whether a snapshot reached another arbiter. Returns `false` if the node is busy. The
+    /// report must be repeated then, because the other arbiter gets nothing else before it.
+    pub fn report_snapshot(&self, to: u64, arrived: bool) -> bool {
+        let reported = self.requests.try_send(NodeRequest::SnapshotSent { to, arrived });
+        !matches!(reported, Err(mpsc::TrySendError::Full(_)))
+    }
+
+    /// Carries out an operator's request. A repetition with the same id has no further effect.
+    ///
+    /// # Errors
+    /// [`NodeUnavailable`]
+    pub async fn request(
+        &self,
+        request: OperatorRequest,
+    ) -> Result<(LogPosition, AppliedEntry), NodeUnavailable> {
+        self.propose(EntryPayload::Request(request)).await
+    }
+
+    /// Proposes a log entry and waits until this node has applied it.
+    ///
+    /// # Errors
+    /// [`NodeUnavailable`]
+    pub async fn propose(
+        &self,
+        payload: EntryPayload,
+    ) -> Result<(LogPosition, AppliedEntry), NodeUnavailable> {
+        let payload = Box::new(payload);
+        self.call(|reply| NodeRequest::Propose { payload, reply }).await
+    }
+
+    /// Handles a region's heartbeat. The answer may wait until there is something new.
+    ///
+    /// # Errors
+    /// [`NodeUnavailable`]
+    pub async fn heartbeat(
+        &self,
+        heartbeat: RegionHeartbeat,
+    ) -> Result<HeartbeatReply, NodeUnavailable> {
+        self.call(|reply| NodeRequest::Heartbeat(Box::new((heartbeat, reply)))).await
+    }
+
+    /// Runs a function on the node's state.
+    ///
+    /// # Errors
+    /// [`NodeUnavailable`]
+    pub async fn read<T: Send + 'static>(
+        &self,
+        consistency: ReadConsistency,
+        read: impl FnOnce(&NodeView<'_>) -> T + Send + 'static,
+    ) -> Result<T, NodeUnavailable> {
+        self.call(|reply: oneshot::Sender<Result<T, NodeUnavailable>>| NodeRequest::Read {
+            consistency,
+            // The client may have disconnected meanwhile.
+            read: Box::new(move |view| drop(reply.send(view.map(read)))),
+        })
+        .await
+    }
+
+    /// Changes the members and waits until the change is committed.
+    ///
+    /// # Errors
+    /// [`ChangeMembersError`]
+    pub async fn change_members(&self, change: MembershipChange) -> Result<(), ChangeMembersError> {
+        Ok(self.call(|reply| NodeRequest::Members { change, reply }).await??)
+    }
+
+    /// Starts to hand leadership to a voter; to the one with the longest log if `to` is `None`.
+    /// Returns the voter, or `None` if there is no such voter.
+    ///
+    /// # Errors
+    /// [`NodeUnavailable`]
+    pub async fn transfer(&self, to: Option<u64>) -> Result<Option<u64>, NodeUnavailable> {
+        self.call(|reply| NodeRequest::TransferRequest { to, reply }).await
+    }
+
+    /// Stops the node.
+    pub async fn stop(&self) {
+        drop(self.call::<()>(|reply| NodeRequest::Stop { reply }).await);
+    }
+
+    async fn call<T>(
+        &self,
+        request: impl FnOnce(oneshot::Sender<Result<T, NodeUnavailable>>) -> NodeRequest,
+    ) -> Result<T, NodeUnavailable> {
+        let (reply, response) = oneshot::channel();
+        self.requests.try_send(request(reply)).map_err(|refused| match refused {
+            mpsc::TrySendError::Full(_) => NodeUnavailable::Busy,
+            mpsc::TrySendError::Disconnected(_) => NodeUnavailable::ShuttingDown,
+        })?;
+        response.await.unwrap_or(Err(NodeUnavailable::ShuttingDown))
+    }
+}

@@ -1,0 +1,131 @@
+//! Bearer tokens of operators, and the names under which the audit records them.
+//!
+//! Only digests of tokens are kept. Each request's token is compared with all of them in constant
+//! time.
+
+use anyhow::{Context as _, ensure};
+use arbiter_api::CertificateRole;
+use common::secrets::read_secret;
+use sha2::{Digest, Sha256};
+use subtle::{ConditionallySelectable as _, ConstantTimeEq as _};
+
+use crate::{
+    config::{OperatorTokenConfig, OperatorsConfig},
+    limits::OPERATORS_MAX,
+};
+
+/// Name in the audit for users of the shared token.
+const SHARED_TOKEN_NAME: &str = "operator";
+
+/// The accepted tokens.
+pub struct OperatorTokens(Vec<(CertificateRole, [u8; 32])>);
+
+impl OperatorTokens {
+    /// Reads the configured tokens.
+    ///
+    /// # Errors
+    /// If a name or digest is invalid or occurs twice, or if there is no token.
+    pub fn load(operators: &OperatorsConfig) -> anyhow::Result<Self> {
+        let mut tokens = Self(Vec::new());
+        if let Some(file) = &operators.token_file {
+            let role = CertificateRole::Operator(SHARED_TOKEN_NAME.to_owned());
+            let token = read_secret("operators.token_file", file)?;
+            tokens.0.push((role, digest(token.reveal().as_bytes())));
+        }
+        for token in &operators.tokens {
+            tokens.add(token).with_context(|| {
+                format!("configuration key `operators.tokens`: {:?}", token.name)
+            })?;
+        }
+        ensure!(!tokens.0.is_empty(), "configuration key `operators`: no token_file and no tokens");
+        ensure!(
+            tokens.0.len() <= OPERATORS_MAX,
+            "configuration key `operators.tokens`: more than {OPERATORS_MAX}"
+        );
+        Ok(tokens)
+    }
+
+    fn add(&mut self, token: &OperatorTokenConfig) -> anyhow::Result<()> {
+        // The same form as in a certificate, so that an operator has one name at both ports.
+        let role = format!("boxoffice://operator/{}", token.name).parse::<CertificateRole>()?;
+        let sha256 = parse_sha256(&token.token_sha256).context("token_sha256 is no SHA-256")?;
+        ensure!(sha256 != digest(b""), "token_sha256 is that of an empty token");
+        ensure!(!self.0.iter().any(|(known, _)| *known == role), "the name occurs twice");
+        ensure!(
+            !self.0.iter().any(|(_, known)| *known == sha256),
+            "another name has the same token"
+        );
+        self.0.push((role, sha256));
+        Ok(())
+    }
+
+    /// The operator to whom a token belongs. Takes the same time for every token.
+    pub fn operator(&self, token: &[u8]) -> Option<&CertificateRole> {
+        let given = digest(token);
+        // Index of the matching token plus one.
+        let mut found = 0_u64;
+        for (index, (_, known)) in self.0.iter().enumerate() {
+            found.conditional_assign(&(index as u64 + 1), known.ct_eq(&given));
+        }
+        self.0.get((found.checked_sub(1)?) as usize).map(|(role, _)| role)
+    }
+}
+
+fn digest(token: &[u8]) -> [u8; 32] {
+    Sha256::digest(token).into()
+}
+
+fn parse_sha256(hexadecimal: &str) -> Option<[u8; 32]> {
+    let (pairs, rest) = hexadecimal.as_bytes().as_chunks::<2>();
+    let byte = |pair: &[u8; 2]| {
+        let digit = |byte: u8| char::from(byte).to_digit(16);
+        Some((digit(pair[0])? * 16 + digit(pair[1])?) as u8)
+    };
+    let bytes = pairs.iter().map(byte).collect::<Option<Vec<u8>>>().filter(|_| rest.is_empty())?;
+    bytes.try_into().ok()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn token(name: &str, token: &str) -> OperatorTokenConfig {
+        let token_sha256 =
+            digest(token.as_bytes()).iter().map(|byte| format!("{byte:02x}")).collect();
+        OperatorTokenConfig { name: name.to_owned(), token_sha256 }
+    }
+
+    fn load(tokens: Vec<OperatorTokenConfig>) -> anyhow::Result<OperatorTokens> {
+        OperatorTokens::load(&OperatorsConfig { token_file: None, tokens })
+    }
+
+    #[test]
+    fn a_token_identifies_its_operator() {
+        let tokens = load(vec![token("ann", "one"), token("bea", "two")]).unwrap();
+        let name = |token: &str| tokens.operator(token.as_bytes()).map(ToString::to_string);
+        assert_eq!(name("one").unwrap(), CertificateRole::Operator("ann".to_owned()).to_string());
+        assert_eq!(name("two").unwrap(), CertificateRole::Operator("bea".to_owned()).to_string());
+        for wrong in ["", "three", "on", "one ", "two\0"] {
+            assert_eq!(name(wrong), None, "{wrong:?}");
+        }
+    }
+
+    #[test]
+    fn ambiguous_and_invalid_tokens_are_refused() {
+        let short = OperatorTokenConfig { token_sha256: "ab".to_owned(), ..token("ann", "one") };
+        let wrong = OperatorTokenConfig { token_sha256: "xy".repeat(32), ..token("ann", "one") };
+        for (tokens, words) in [
+            (vec![], "no token_file"),
+            (vec![token("ann", "one"), token("ann", "two")], "twice"),
+            (vec![token("ann", "one"), token("bea", "one")], "same token"),
+            (vec![token("", "one")], "operators.tokens"),
+            (vec![token("a/b", "one")], "operators.tokens"),
+            (vec![short], "no SHA-256"),
+            (vec![wrong], "no SHA-256"),
+            (vec![token("ann", "")], "empty token"),
+        ] {
+            let refused = load(tokens).err().map(|error| format!("{error:#}")).unwrap_or_default();
+            assert!(refused.contains(words), "{words}: {refused}");
+        }
+    }
+}

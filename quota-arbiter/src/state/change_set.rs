@@ -1,0 +1,58 @@
+//! The changes of an applied log entry that matter to regions and to operators.
+
+use std::collections::BTreeSet;
+
+use quota_protocol::{CommandOutcome, PoolId, QuotaCommand, RegionId, Tickets};
+
+/// The changes of one log entry.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct ChangeSet {
+    /// Tickets granted.
+    pub granted: Vec<(RegionId, PoolId, Tickets)>,
+    /// Tickets returned.
+    pub returned: Vec<(RegionId, PoolId, Tickets)>,
+    /// Regions that were registered, drained, resumed or written off.
+    pub regions: BTreeSet<RegionId>,
+    /// Something changed that concerns every region, such as a concert or the incarnation.
+    pub all_regions: bool,
+    /// The operator who ordered it.
+    pub operator: Option<String>,
+}
+
+impl ChangeSet {
+    pub(super) fn record(&mut self, command: &QuotaCommand, outcome: &CommandOutcome) {
+        match (command, outcome) {
+            (
+                _,
+                CommandOutcome::Unchanged
+                | CommandOutcome::Ignored(_)
+                | CommandOutcome::Refused(_)
+                | CommandOutcome::FloorsRaised(_),
+            ) => {}
+            (QuotaCommand::GrantUpTo { region, pool, .. }, CommandOutcome::Granted(tickets)) => {
+                self.granted.push((*region, *pool, *tickets));
+            }
+            (
+                QuotaCommand::AcceptReturn { region, pool, .. },
+                CommandOutcome::Returned(tickets),
+            ) => {
+                self.returned.push((*region, *pool, *tickets));
+            }
+            (QuotaCommand::Register(register), _) => drop(self.regions.insert(register.region)),
+            (
+                QuotaCommand::WriteOff { region, .. }
+                | QuotaCommand::Drain { region }
+                | QuotaCommand::Resume { region }
+                | QuotaCommand::AddRegion { region },
+                _,
+            ) => drop(self.regions.insert(*region)),
+            _ => self.all_regions = true,
+        }
+    }
+
+    /// Regions whose answer has changed.
+    pub fn regions_to_notify(&self) -> BTreeSet<RegionId> {
+        let granted = self.granted.iter().map(|(region, ..)| *region);
+        granted.chain(self.regions.iter().copied()).collect()
+    }
+}

@@ -1,0 +1,16 @@
+//! The replicated state: the issuer, the concerts, the members' addresses and the latest operators'
+//! requests. Applying a log entry depends on nothing but the entry and this state: no clock, no
+//! configuration, no random order.
+
+mod change_set;
+mod operator_commands;
+mod replicated_state;
+#[cfg(test)]
+mod tests;
+
+pub use change_set::ChangeSet;
+pub use operator_commands::{CommandEffect, OperatorCommandRefused};
+pub use replicated_state::{
+    AnsweredRequest, AppliedEntry, CommandResult, EntryOutcome, POOL, ReplicatedState,
+    RestoreRefused, SnapshotError,
+};

@@ -1,0 +1,428 @@
+//! Operators' commands, applied to the replicated state. Each takes effect as a whole or not at
+//! all.
+
+use arbiter_api::{ConcertOrder, TicketPlace};
+use quota_protocol::{
+    CommandOutcome, ConcertId, Issuer, PoolId, QuotaCommand, RegionId, Tickets, TierId,
+    command::{CommandIgnored, CommandRefused, CountedSales},
+    limits::{NAME_SIZE_MAX_BYTES, REPORTED_TICKETS_MAX},
+};
+use region_api::{
+    Code, ConcertName, InvalidField, Timestamp, body::Checked as _, wire::ConcertDefinition,
+};
+use thiserror::Error;
+
+use super::{ChangeSet, CommandResult, ReplicatedState};
+use crate::{
+    limits::TOTAL_MAX_TICKETS,
+    log_entry::{MemberAddress, OperatorCommand},
+};
+
+/// The effect of an operator's command.
+#[derive(Clone, Debug, PartialEq)]
+pub enum CommandEffect {
+    /// The outcome of a quota command.
+    Quota(CommandOutcome),
+    /// Something changed, as explained.
+    Changed(String),
+    /// There was nothing to change, as explained.
+    Unchanged(String),
+    /// Nothing was done.
+    Refused(OperatorCommandRefused),
+}
+
+/// Why an operator's command was refused.
+#[derive(Clone, Debug, Error, PartialEq)]
+pub enum OperatorCommandRefused {
+    /// A field of the request is invalid.
+    #[error(transparent)]
+    Invalid(#[from] InvalidField),
+    /// The concert does not exist.
+    #[error("there is no concert {0}")]
+    NoSuchConcert(ConcertId),
+    /// The issuer refuses a change of a pool.
+    #[error("{pool}: {reason}")]
+    Pool {
+        /// The pool.
+        pool: PoolId,
+        /// The issuer's reason.
+        reason: Box<CommandRefused>,
+    },
+    /// The present state does not allow it, as explained.
+    #[error("{0}")]
+    Conflict(String),
+    /// The total exceeds [`TOTAL_MAX_TICKETS`].
+    #[error("to: at most {TOTAL_MAX_TICKETS} tickets in a tier")]
+    TotalTooLarge,
+    /// The counted sales are higher than any sale.
+    #[error("sales: at most {REPORTED_TICKETS_MAX} tickets each")]
+    SalesTooLarge,
+    /// Tickets were to move from a place to itself.
+    #[error("from and to are the same")]
+    SamePlace,
+}
+
+type EffectResult = Result<CommandEffect, OperatorCommandRefused>;
+
+impl OperatorCommandRefused {
+    fn code(&self) -> Code {
+        match self {
+            Self::Invalid(_) | Self::TotalTooLarge | Self::SalesTooLarge | Self::SamePlace => {
+                Code::InvalidRequest
+            }
+            Self::NoSuchConcert(_) => Code::NotFound,
+            Self::Pool { reason, .. } => code_of(reason),
+            Self::Conflict(_) => Code::Conflict,
+        }
+    }
+}
+
+fn code_of(refused: &CommandRefused) -> Code {
+    match refused {
+        CommandRefused::NoSuchPool(_) | CommandRefused::NoSuchRegion(_) => Code::NotFound,
+        _ => Code::Conflict,
+    }
+}
+
+impl CommandEffect {
+    fn changed(message: impl Into<String>) -> Self {
+        Self::Changed(message.into())
+    }
+
+    fn unchanged(message: impl Into<String>) -> Self {
+        Self::Unchanged(message.into())
+    }
+
+    /// The result for the operator.
+    pub fn result(&self) -> CommandResult {
+        let done = |changed, message| CommandResult { changed, refused: None, message };
+        let refused =
+            |code, message| CommandResult { changed: false, refused: Some(code), message };
+        let outcome = match self {
+            Self::Changed(message) => return done(true, message.clone()),
+            Self::Unchanged(message) => return done(false, message.clone()),
+            Self::Refused(reason) => return refused(reason.code(), reason.to_string()),
+            Self::Quota(outcome) => outcome,
+        };
+        match outcome {
+            CommandOutcome::Refused(reason) => refused(code_of(reason), reason.to_string()),
+            CommandOutcome::Unchanged | CommandOutcome::Ignored(CommandIgnored::Reached) => {
+                done(false, "nothing to change".to_owned())
+            }
+            CommandOutcome::Ignored(reason) => refused(Code::Conflict, reason.to_string()),
+            CommandOutcome::Done => done(true, "done".to_owned()),
+            CommandOutcome::Granted(tickets) => done(true, format!("{tickets} tickets granted")),
+            CommandOutcome::Returned(tickets) => done(true, format!("{tickets} tickets returned")),
+            CommandOutcome::FloorsRaised(floors) => {
+                done(*floors > 0, format!("{floors} floors raised"))
+            }
+            CommandOutcome::Registered(registered) => {
+                done(true, format!("registered under epoch {}", registered.epoch))
+            }
+            CommandOutcome::WrittenOff(tickets) => {
+                done(true, format!("written off; {tickets} tickets returned to the pools"))
+            }
+        }
+    }
+}
+
+fn in_bounds(sales: &CountedSales) -> bool {
+    sales.sold.get() <= REPORTED_TICKETS_MAX && sales.refunded.get() <= REPORTED_TICKETS_MAX
+}
+
+impl ReplicatedState {
+    pub(super) fn execute(
+        &mut self,
+        now: Timestamp,
+        command: &OperatorCommand,
+        changes: &mut ChangeSet,
+    ) -> CommandEffect {
+        let result = match command {
+            OperatorCommand::Quota(QuotaCommand::SetTotal { pool, from, to }) => {
+                self.set_total(pool, *from, *to, changes)
+            }
+            OperatorCommand::Quota(QuotaCommand::WriteOff { sales, .. })
+                if !sales.iter().all(in_bounds) =>
+            {
+                Err(OperatorCommandRefused::SalesTooLarge)
+            }
+            OperatorCommand::Quota(command) => {
+                let outcome = self.apply_quota_command(command, changes);
+                if let (QuotaCommand::WriteOff { region, .. }, CommandOutcome::WrittenOff(_)) =
+                    (command, &outcome)
+                {
+                    self.written_off_at.insert(*region, now);
+                }
+                Ok(CommandEffect::Quota(outcome))
+            }
+            OperatorCommand::PutConcert { concert, definition } => {
+                self.put_concert(concert, definition, changes)
+            }
+            OperatorCommand::CloseConcert { concert } => self.close_concert(concert, now, changes),
+            OperatorCommand::PauseConcert { concert, paused } => {
+                self.pause_concert(concert, *paused, now, changes)
+            }
+            OperatorCommand::FreezeConcert { concert, frozen } => {
+                self.freeze(concert, *frozen, changes)
+            }
+            OperatorCommand::Move { pool, from, to, tickets } => {
+                self.move_tickets(pool, *from, *to, *tickets, changes)
+            }
+            // The leader does the rest once this is committed.
+            OperatorCommand::Rebalance { concert } if self.concerts.contains_key(concert) => {
+                Ok(CommandEffect::changed("rebalancing at once, without tolerance and cooldown"))
+            }
+            OperatorCommand::Rebalance { concert } => {
+                Err(OperatorCommandRefused::NoSuchConcert(*concert))
+            }
+            OperatorCommand::PutMember { id, address } => self.put_member(*id, address),
+            OperatorCommand::Transfer { .. } => {
+                Ok(CommandEffect::changed("leadership is to be handed over"))
+            }
+            OperatorCommand::ForgetMember { id } => Ok(self.forget_member(*id)),
+        };
+        result.unwrap_or_else(CommandEffect::Refused)
+    }
+
+    fn note_concert_change(&mut self, changes: &mut ChangeSet) {
+        self.concerts_version += 1;
+        changes.all_regions = true;
+    }
+
+    fn put_concert(
+        &mut self,
+        concert: &ConcertId,
+        definition: &ConcertDefinition,
+        changes: &mut ChangeSet,
+    ) -> EffectResult {
+        let name = ConcertName::new(concert.as_str())
+            .map_err(|error| InvalidField::new("concert", error.to_string()))?;
+        definition.check_name(&name)?;
+        definition.check()?;
+        let definition = ConcertDefinition { concert: Some(name), ..definition.clone() };
+        let before = self.concerts.get(concert);
+        if let Some(before) = before {
+            definition.check_change(&before.definition)?;
+            if before.definition == definition {
+                return Ok(CommandEffect::unchanged("nothing to change"));
+            }
+        }
+        let message = if before.is_none() { "created" } else { "changed" };
+        let order = ConcertOrder {
+            concert: *concert,
+            definition,
+            closed_at: before.and_then(|before| before.closed_at),
+            paused: before.is_some_and(|before| before.paused),
+            resumed_at: before.and_then(|before| before.resumed_at),
+        };
+        self.issuer = self.with_totals(concert, &order.definition)?;
+        self.concerts.insert(*concert, order);
+        self.note_concert_change(changes);
+        Ok(CommandEffect::changed(message))
+    }
+
+    /// The issuer with a concert's new totals; an error if one of them is refused.
+    fn with_totals(
+        &self,
+        concert: &ConcertId,
+        definition: &ConcertDefinition,
+    ) -> Result<Issuer, OperatorCommandRefused> {
+        let mut issuer = self.issuer.clone();
+        for (index, tier) in definition.tiers.iter().enumerate() {
+            let invalid =
+                |problem: String| InvalidField::new(format!("tiers[{index}].tier"), problem);
+            let tier_id = TierId::new(tier.tier.as_str()).map_err(|error| {
+                invalid(format!("{error} (at most {NAME_SIZE_MAX_BYTES} bytes)"))
+            })?;
+            let pool = PoolId { concert: *concert, tier: tier_id };
+            let to = Tickets::new(tier.total).map_err(|error| invalid(error.to_string()))?;
+            let command = match issuer.pools().get(&pool) {
+                None => QuotaCommand::CreatePool { pool, total: to },
+                Some(known) if known.total == to => continue,
+                Some(known) => QuotaCommand::SetTotal { pool, from: known.total, to },
+            };
+            if let CommandOutcome::Refused(reason) = issuer.apply(&command) {
+                return Err(OperatorCommandRefused::Pool { pool, reason: Box::new(reason) });
+            }
+        }
+        Ok(issuer)
+    }
+
+    fn close_concert(
+        &mut self,
+        concert: &ConcertId,
+        now: Timestamp,
+        changes: &mut ChangeSet,
+    ) -> EffectResult {
+        let known = self.concerts.get_mut(concert);
+        let known = known.ok_or(OperatorCommandRefused::NoSuchConcert(*concert))?;
+        if known.closed_at.is_some() {
+            return Ok(CommandEffect::unchanged("it was closed before"));
+        }
+        known.closed_at = Some(now);
+        self.note_concert_change(changes);
+        Ok(CommandEffect::changed("closed; each region ends its sale with its next heartbeat"))
+    }
+
+    fn pause_concert(
+        &mut self,
+        concert: &ConcertId,
+        paused: bool,
+        now: Timestamp,
+        changes: &mut ChangeSet,
+    ) -> EffectResult {
+        let known = self.concerts.get_mut(concert);
+        let known = known.ok_or(OperatorCommandRefused::NoSuchConcert(*concert))?;
+        if known.has_ended(now) {
+            let message = format!("the sale of {concert} is over");
+            return Err(OperatorCommandRefused::Conflict(message));
+        }
+        if known.paused == paused {
+            let message = if paused { "it was paused before" } else { "it is not paused" };
+            return Ok(CommandEffect::unchanged(message));
+        }
+        known.paused = paused;
+        if !paused {
+            known.resumed_at = Some(now);
+        }
+        self.note_concert_change(changes);
+        Ok(CommandEffect::changed(if paused {
+            "paused; each region stops making holds with its next heartbeat"
+        } else {
+            "resumed; each region goes on with its next heartbeat"
+        }))
+    }
+
+    /// Sets a pool's total, and the same total in the concert's definition.
+    fn set_total(
+        &mut self,
+        pool: &PoolId,
+        from: Tickets,
+        to: Tickets,
+        changes: &mut ChangeSet,
+    ) -> EffectResult {
+        if to > Tickets::from_u32(TOTAL_MAX_TICKETS) {
+            return Err(OperatorCommandRefused::TotalTooLarge);
+        }
+        let command = QuotaCommand::SetTotal { pool: *pool, from, to };
+        let outcome = self.apply_quota_command(&command, changes);
+        if outcome == CommandOutcome::Done
+            && let Some(concert) = self.concerts.get_mut(&pool.concert)
+        {
+            let mut tiers = concert.definition.tiers.iter_mut();
+            if let Some(tier) = tiers.find(|tier| tier.tier.as_str() == pool.tier.as_str()) {
+                tier.total = to.get();
+                self.note_concert_change(changes);
+            }
+        }
+        Ok(CommandEffect::Quota(outcome))
+    }
+
+    fn freeze(
+        &mut self,
+        concert: &ConcertId,
+        frozen: bool,
+        changes: &mut ChangeSet,
+    ) -> EffectResult {
+        let pools = self.issuer.pools().keys().filter(|pool| pool.concert == *concert);
+        let pools = pools.copied().collect::<Vec<_>>();
+        if pools.is_empty() {
+            return Err(OperatorCommandRefused::NoSuchConcert(*concert));
+        }
+        let mut count = 0;
+        for pool in pools {
+            let command =
+                if frozen { QuotaCommand::Freeze { pool } } else { QuotaCommand::Thaw { pool } };
+            count +=
+                usize::from(self.apply_quota_command(&command, changes) == CommandOutcome::Done);
+        }
+        let message = format!("{count} tiers {}", if frozen { "frozen" } else { "thawed" });
+        Ok(if count > 0 {
+            CommandEffect::Changed(message)
+        } else {
+            CommandEffect::Unchanged(message)
+        })
+    }
+
+    fn move_tickets(
+        &mut self,
+        pool: &PoolId,
+        from: TicketPlace,
+        to: TicketPlace,
+        tickets: Tickets,
+        changes: &mut ChangeSet,
+    ) -> EffectResult {
+        if tickets.is_zero() {
+            return Err(InvalidField::new("tickets", "must be at least 1").into());
+        }
+        if from == to {
+            return Err(OperatorCommandRefused::SamePlace);
+        }
+        let refused =
+            |reason| OperatorCommandRefused::Pool { pool: *pool, reason: Box::new(reason) };
+        let known = self.issuer.pools().get(pool);
+        let free = known.ok_or(refused(CommandRefused::NoSuchPool(*pool)))?.unallocated;
+        for place in [from, to] {
+            if let TicketPlace::Region(region) = place
+                && !self.issuer.regions().contains_key(&region)
+            {
+                return Err(refused(CommandRefused::NoSuchRegion(region)));
+            }
+        }
+        let conflict = |message| Err(OperatorCommandRefused::Conflict(message));
+        match (from, to) {
+            (TicketPlace::Pool, TicketPlace::Region(_)) if free < tickets => {
+                conflict(format!("{pool}: the pool has only {free}"))
+            }
+            (TicketPlace::Pool, TicketPlace::Region(region)) => {
+                Ok(CommandEffect::Quota(self.grant_more(pool, region, tickets, changes)))
+            }
+            (TicketPlace::Region(region), _) => {
+                let slice = self.issuer.slice(&region, pool);
+                let held = slice.granted.saturating_sub(slice.accepted);
+                if held < tickets {
+                    return conflict(format!(
+                        "{pool}: {region} has only {held}, sold ones included"
+                    ));
+                }
+                let request =
+                    format!("{region} is asked for {tickets}; it returns what it can spare");
+                Ok(CommandEffect::Changed(request))
+            }
+            (TicketPlace::Pool, TicketPlace::Pool) => Err(OperatorCommandRefused::SamePlace),
+        }
+    }
+
+    fn grant_more(
+        &mut self,
+        pool: &PoolId,
+        region: RegionId,
+        tickets: Tickets,
+        changes: &mut ChangeSet,
+    ) -> CommandOutcome {
+        let granted = self.issuer.slice(&region, pool).granted + tickets;
+        let epoch = self.issuer.current_registration(&region).epoch;
+        let command = QuotaCommand::GrantUpTo { region, epoch, pool: *pool, granted };
+        self.apply_quota_command(&command, changes)
+    }
+
+    fn put_member(&mut self, id: u64, address: &MemberAddress) -> EffectResult {
+        if self.removed_members.contains(&id) {
+            let message = format!("arbiter {id} was removed; ids are not used again");
+            return Err(OperatorCommandRefused::Conflict(message));
+        }
+        if self.members.insert(id, address.clone()).as_ref() == Some(address) {
+            return Ok(CommandEffect::unchanged("it had this address before"));
+        }
+        Ok(CommandEffect::Changed(format!("arbiter {id} has the address {}", address.peer_url)))
+    }
+
+    fn forget_member(&mut self, id: u64) -> CommandEffect {
+        if self.members.remove(&id).is_none() {
+            return CommandEffect::Unchanged(format!("arbiter {id} was not known"));
+        }
+        self.removed_members.insert(id);
+        self.member_disks.remove(&id);
+        CommandEffect::Changed(format!("arbiter {id} is forgotten"))
+    }
+}

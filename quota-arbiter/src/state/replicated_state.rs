@@ -1,0 +1,346 @@
+//! The replicated state, and how log entries and snapshots change it.
+
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+
+use arbiter_api::{ConcertOrder, sync::RegionWriteOff};
+use quota_protocol::{
+    CommandOutcome, ConcertId, Incarnation, Issuer, QuotaCommand, RegionId,
+    command::CommandRefused, issuer::RegionState,
+};
+use region_api::{Code, Timestamp};
+use serde::{Deserialize, Serialize, de::IgnoredAny};
+use sha2::{Digest, Sha256};
+use thiserror::Error;
+
+use super::{ChangeSet, CommandEffect};
+use crate::{
+    format_version::read_version,
+    limits::REQUESTS_REMEMBERED_MAX,
+    log_entry::{
+        ClusterBootstrap, EntryPayload, LogEntry, MemberAddress, OperatorRequest,
+        OperatorRequestId, UnreadableEntry,
+    },
+    raft::StateMachine,
+    store::DiskId,
+};
+
+/// Version of the snapshot format.
+const SNAPSHOT_VERSION: u32 = 1;
+
+/// Stands for the pool where an operator names a region. No region may have this name.
+pub const POOL: &str = "pool";
+
+/// The replicated state.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct ReplicatedState {
+    pub(super) issuer: Issuer,
+    #[serde(rename = "founded")]
+    bootstrapped: bool,
+    pub(super) concerts: BTreeMap<ConcertId, ConcertOrder>,
+    pub(super) concerts_version: u64,
+    /// Time of each region's latest write-off.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub(super) written_off_at: BTreeMap<RegionId, Timestamp>,
+    pub(super) members: BTreeMap<u64, MemberAddress>,
+    #[serde(default, rename = "disks")]
+    pub(super) member_disks: BTreeMap<u64, DiskId>,
+    /// Part of backups that were made before disks were recorded.
+    #[serde(default, skip_serializing)]
+    seen: IgnoredAny,
+    /// Their ids must not be used again.
+    #[serde(rename = "retired")]
+    pub(super) removed_members: BTreeSet<u64>,
+    requests: BTreeMap<OperatorRequestId, AnsweredRequest>,
+    /// The ids in `requests`, oldest first.
+    #[serde(rename = "order")]
+    request_order: VecDeque<OperatorRequestId>,
+}
+
+/// An operator's request that was carried out.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct AnsweredRequest {
+    /// The operator's name.
+    #[serde(rename = "who")]
+    pub operator: String,
+    /// When it was proposed, in milliseconds since 1970.
+    pub proposed_at_ms: u64,
+    /// Digest of the command.
+    pub digest: u64,
+    /// Its result.
+    #[serde(rename = "told")]
+    pub result: CommandResult,
+}
+
+/// The result of an operator's command.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct CommandResult {
+    /// Whether it changed anything.
+    pub changed: bool,
+    /// The error code, if it was refused.
+    pub refused: Option<Code>,
+    /// An explanation for the operator.
+    #[serde(rename = "said")]
+    pub message: String,
+}
+
+/// Why arbiters cannot start from a backup.
+#[derive(Debug, Error)]
+pub enum RestoreRefused {
+    /// The state in the backup cannot be read.
+    #[error("the backup cannot be used: {0}; take an earlier one")]
+    Backup(#[from] SnapshotError),
+    /// The issuer refuses to begin a recovery.
+    #[error("the recovery does not begin: {0:?}")]
+    Recovery(Box<CommandOutcome>),
+}
+
+/// The result of a log entry.
+#[derive(Clone, Debug, PartialEq)]
+pub struct AppliedEntry {
+    /// The result for the request that proposed the command.
+    pub done: EntryOutcome,
+    /// For regions and operators.
+    pub news: ChangeSet,
+}
+
+/// The outcome of a log entry.
+#[derive(Clone, Debug, PartialEq)]
+pub enum EntryOutcome {
+    /// One outcome for each quota command.
+    Quota(Vec<CommandOutcome>),
+    /// The operator's request was carried out.
+    Request(CommandEffect),
+    /// The same request was carried out before, with this result.
+    Repeated(AnsweredRequest),
+    /// Another request with the same id was carried out before. Nothing was done.
+    OtherContent,
+    /// The arbiters' own bookkeeping.
+    Noted,
+}
+
+/// Why a snapshot cannot be used. The node stops.
+#[derive(Debug, Error)]
+pub enum SnapshotError {
+    /// Written by a later version.
+    #[error(
+        "the snapshot has version {0}, but this program knows versions up to {SNAPSHOT_VERSION}: \
+         start the newer program here"
+    )]
+    Version(u32),
+    /// Damaged.
+    #[error("the snapshot cannot be read: {0}")]
+    Format(#[from] serde_json::Error),
+}
+
+#[derive(Serialize, Deserialize)]
+struct VersionedSnapshot<S> {
+    version: u32,
+    state: S,
+}
+
+impl ReplicatedState {
+    /// The issuer.
+    pub fn issuer(&self) -> &Issuer {
+        &self.issuer
+    }
+
+    /// Whether the first leader has written the cluster's first members and regions into the log.
+    pub fn is_bootstrapped(&self) -> bool {
+        self.bootstrapped
+    }
+
+    /// All concerts.
+    pub fn concerts(&self) -> &BTreeMap<ConcertId, ConcertOrder> {
+        &self.concerts
+    }
+
+    /// Increases with every change of a concert.
+    pub fn concerts_version(&self) -> u64 {
+        self.concerts_version
+    }
+
+    /// Regions that were ever written off.
+    pub fn write_offs(&self) -> BTreeMap<RegionId, RegionWriteOff> {
+        let has_restarted = |region: &RegionId| {
+            let known = self.issuer.regions().get(region);
+            known.is_some_and(|known| known.state != RegionState::WrittenOff)
+        };
+        let write_offs = self.written_off_at.iter().map(|(region, at)| {
+            (*region, RegionWriteOff { at: *at, has_restarted: has_restarted(region) })
+        });
+        write_offs.collect()
+    }
+
+    /// The members' addresses.
+    pub fn members(&self) -> &BTreeMap<u64, MemberAddress> {
+        &self.members
+    }
+
+    /// The members' disks. Messages of a member with another disk are dropped.
+    pub fn member_disks(&self) -> &BTreeMap<u64, DiskId> {
+        &self.member_disks
+    }
+
+    /// Replaces the members of the backup by those of the restored cluster.
+    pub fn replace_members(&mut self, members: BTreeMap<u64, MemberAddress>) {
+        let removed = self.members.keys().filter(|id| !members.contains_key(id)).copied();
+        self.removed_members.extend(removed);
+        // The leader records the disk of the restored arbiter.
+        self.member_disks.clear();
+        self.members = members;
+        self.bootstrapped = true;
+    }
+
+    /// The first state of arbiters that are restored from a backup: nothing is granted, and the
+    /// incarnation is later than the backup's and than `last`, the latest one that the operator
+    /// knows of. This is the only way to use a backup. Arbiters that simply continued from one
+    /// would grant the same tickets a second time.
+    ///
+    /// `chance` must be random each time; `regions` are all regions that ever existed.
+    ///
+    /// # Errors
+    /// [`RestoreRefused`]; the arbiters must not be started then.
+    pub fn restored(
+        backup: &[u8],
+        last: Incarnation,
+        chance: u32,
+        regions: Vec<RegionId>,
+    ) -> Result<Self, RestoreRefused> {
+        let mut state = Self::default();
+        state.restore(backup)?;
+        let incarnation = last.max(state.issuer.incarnation()).following(chance);
+        let recovery = QuotaCommand::BeginRecovery { incarnation, regions };
+        match state.apply_quota_command(&recovery, &mut ChangeSet::default()) {
+            CommandOutcome::Done => Ok(state),
+            refused => Err(RestoreRefused::Recovery(Box::new(refused))),
+        }
+    }
+
+    /// A request that was carried out and is still remembered.
+    pub fn answered(&self, id: &OperatorRequestId) -> Option<&AnsweredRequest> {
+        self.requests.get(id)
+    }
+
+    /// The weight that operators gave a region in a concert; 1 by default.
+    pub fn weight(&self, concert: &ConcertId, region: &RegionId) -> u32 {
+        let concert = self.concerts.get(concert);
+        let weights = concert.and_then(|concert| concert.definition.weights.as_ref());
+        weights.and_then(|weights| weights.get(region.as_str())).copied().unwrap_or(1)
+    }
+
+    pub(super) fn apply_quota_command(
+        &mut self,
+        command: &QuotaCommand,
+        changes: &mut ChangeSet,
+    ) -> CommandOutcome {
+        let named = match command {
+            QuotaCommand::AddRegion { region } => std::slice::from_ref(region),
+            QuotaCommand::Register(register) => std::slice::from_ref(&register.region),
+            QuotaCommand::BeginRecovery { regions, .. } => regions,
+            _ => &[],
+        };
+        if let Some(reserved) = named.iter().find(|region| region.as_str() == POOL) {
+            return CommandOutcome::Refused(CommandRefused::NoSuchRegion(*reserved));
+        }
+        let outcome = self.issuer.apply(command);
+        changes.record(command, &outcome);
+        outcome
+    }
+
+    fn apply_request(
+        &mut self,
+        proposed_at_ms: u64,
+        request: &OperatorRequest,
+        changes: &mut ChangeSet,
+    ) -> EntryOutcome {
+        let digest = command_digest(request);
+        if let Some(before) = self.requests.get(&request.id) {
+            let same = before.digest == digest && before.operator == request.who;
+            return match same {
+                true => EntryOutcome::Repeated(before.clone()),
+                false => EntryOutcome::OtherContent,
+            };
+        }
+        let operator = request.who.clone();
+        changes.operator = Some(operator.clone());
+        let effect = self.execute(Timestamp::from_ms(proposed_at_ms), &request.order, changes);
+        let answered =
+            AnsweredRequest { operator, proposed_at_ms, digest, result: effect.result() };
+        self.requests.insert(request.id, answered);
+        self.request_order.push_back(request.id);
+        if self.request_order.len() > REQUESTS_REMEMBERED_MAX
+            && let Some(oldest) = self.request_order.pop_front()
+        {
+            self.requests.remove(&oldest);
+        }
+        EntryOutcome::Request(effect)
+    }
+
+    /// Only the first bootstrap has an effect.
+    fn bootstrap(&mut self, bootstrap: &ClusterBootstrap, changes: &mut ChangeSet) {
+        if std::mem::replace(&mut self.bootstrapped, true) {
+            return;
+        }
+        self.members = bootstrap.members.clone();
+        for region in &bootstrap.regions {
+            self.apply_quota_command(&QuotaCommand::AddRegion { region: *region }, changes);
+        }
+    }
+}
+
+fn command_digest(request: &OperatorRequest) -> u64 {
+    // Serialising plain data into memory cannot fail.
+    let digest = Sha256::digest(serde_json::to_vec(&request.order).unwrap_or_default());
+    digest.iter().take(8).fold(0, |number, byte| number << 8 | u64::from(*byte))
+}
+
+impl StateMachine for ReplicatedState {
+    type Applied = AppliedEntry;
+    type Unknown = UnreadableEntry;
+    type BadSnapshot = SnapshotError;
+
+    fn apply(&mut self, entry: &[u8]) -> Result<AppliedEntry, UnreadableEntry> {
+        let entry = LogEntry::decode(entry)?;
+        let mut news = ChangeSet::default();
+        let done = match &entry.work {
+            EntryPayload::Quota(commands) => {
+                let commands = commands.iter();
+                let outcomes = commands.map(|command| self.apply_quota_command(command, &mut news));
+                EntryOutcome::Quota(outcomes.collect())
+            }
+            EntryPayload::Request(request) => {
+                self.apply_request(entry.proposed_at_ms, request, &mut news)
+            }
+            EntryPayload::Bootstrap(bootstrap) => {
+                self.bootstrap(bootstrap, &mut news);
+                EntryOutcome::Noted
+            }
+            EntryPayload::MemberDisks(disks) => {
+                for (id, disk) in disks {
+                    self.member_disks.entry(*id).or_insert(*disk);
+                }
+                EntryOutcome::Noted
+            }
+        };
+        Ok(AppliedEntry { done, news })
+    }
+
+    fn snapshot(&self) -> Vec<u8> {
+        let snapshot = VersionedSnapshot { version: SNAPSHOT_VERSION, state: self };
+        // Serialising plain data with text keys into memory cannot fail.
+        serde_json::to_vec(&snapshot).unwrap_or_default()
+    }
+
+    fn restore(&mut self, snapshot: &[u8]) -> Result<(), SnapshotError> {
+        let version = read_version(snapshot)?;
+        if version > SNAPSHOT_VERSION {
+            return Err(SnapshotError::Version(version));
+        }
+        let VersionedSnapshot { state, .. } = serde_json::from_slice(snapshot)?;
+        *self = state;
+        Ok(())
+    }
+}
