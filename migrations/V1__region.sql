@@ -1,81 +1,138 @@
--- A region's database: its slice of every concert, what it decided, and the books that prove it.
+-- The database of one region: its share of every concert's tickets, all decided reservations, and
+-- the ledger that proves both.
 --
 -- Three rules hold everywhere:
---   * `book` is the lock of a concert. Every transaction that moves a counter of `quota` first takes
---     `UPDATE book SET book = book + 1`, and its ledger rows carry that number. Lock order: book, reservation, quota.
---   * The CHECKs of `quota` make an oversell impossible even for a wrong program; its columns only ever grow.
---   * `ledger` is append-only. Whatever moves a ticket writes a row here in the same transaction.
+--   * A transaction that changes a counter of `quota` first takes the concert lock:
+--     `UPDATE concert_lock SET commit_seq = commit_seq + 1`. Its ledger rows carry that number.
+--     Lock order: region, concert_lock, reservation, quota.
+--   * The constraints of `quota` prevent an oversell even if the program is wrong. Its counters
+--     never decrease.
+--   * `ledger` is append-only. A transaction that moves tickets inserts their row here.
 --
--- The tables that the allocator fills (reservation, ledger, waiting) have no foreign keys: each would cost a look-up and
--- a row lock per reservation, and concerts and tiers are never deleted. `quota`, whose rows are few, keeps its own.
---
--- `entry` is a reservation's number within its concert and region: shard << 52 | generation << 40 | sequence.
+-- Every statement of a sale finds its rows by one index, whatever the statistics say; see
+-- `region-node/src/db/mod.rs`. Tables that grow with the number of buyers have no foreign keys to
+-- concerts and tiers: each would cost a look-up and a row lock per row, and neither is ever deleted.
 
-CREATE TYPE reservation_state AS ENUM
-    ('held', 'expiring', 'sold', 'rejected', 'expired', 'cancelled', 'voided', 'refunded', 'alias');
-
-CREATE TYPE ledger_kind AS ENUM ('grant', 'return', 'hold', 'release', 'sell', 'refund');
-
--- Which database this is: one row, written at the first start.
-CREATE TABLE region (
-    only_row          boolean PRIMARY KEY DEFAULT true CHECK (only_row),
-    region            text NOT NULL,
-    identity          uuid NOT NULL,          -- renewed on every restore or promotion that we perform
-    system_identifier text NOT NULL,          -- PostgreSQL's own, as read when `identity` was made
-    created_at        timestamptz NOT NULL DEFAULT now()
+CREATE TYPE reservation_state AS ENUM (
+    'held',        -- tickets are on hold until `hold_expires_at`
+    'expiring',    -- the hold has expired, and its payment is being cancelled at the provider
+    'sold',
+    'rejected',
+    'expired',     -- not paid in time
+    'cancelled',   -- by the buyer
+    'voided',      -- ended because of too many polls
+    'refunded',
+    'alias'        -- a repeated join: `alias_of` is the entry of the reservation
 );
+
+CREATE TYPE ledger_kind AS ENUM (
+    'grant',       -- from the pool to this region
+    'return',      -- from this region to the pool
+    'hold',        -- from available to held
+    'release',     -- from held to available
+    'sell',        -- from held to sold
+    'refund'       -- from sold to available
+);
+
+-- The region, and its registration with the arbiters. One row.
+--
+-- A database identity is the text `system:timeline:copy`, see `database_identity`. Only the database
+-- with the registered identity may hold and sell tickets.
+CREATE TABLE region (
+    only_row               boolean PRIMARY KEY DEFAULT true CHECK (only_row),
+    region                 text NOT NULL,
+    copy_id                uuid NOT NULL,     -- random; to be renewed in each copy of the database
+    mode                   text NOT NULL DEFAULT 'standalone' CHECK (mode IN ('standalone', 'arbiters')),
+    incarnation            bigint NOT NULL DEFAULT 0, -- newest known incarnation of the arbiters
+    registered_incarnation bigint,            -- incarnation of the arbiters that registered the region
+    epoch                  bigint,            -- number of the registration
+    write_offs             jsonb NOT NULL DEFAULT '{}', -- the latest write-off of each region that had one
+    registered_identity    text,              -- identity of the registered database
+    halt_reason            jsonb,             -- why the database `halted_identity` may never sell again
+    halt_text              text,              -- the same as an instruction for the operator
+    halted_identity        text,
+    last_contact_at        timestamptz,       -- last contact with an arbiter
+    draining               boolean NOT NULL DEFAULT false, -- serves its queue and takes no joins, as the arbiters say
+    CONSTRAINT registration_is_complete
+        CHECK (num_nulls(registered_incarnation, epoch, registered_identity) IN (0, 3)),
+    CONSTRAINT halt_is_complete CHECK (num_nulls(halt_reason, halt_text, halted_identity) IN (0, 3))
+);
+
+-- The identity of this database: PostgreSQL's system identifier, its timeline, which a promotion
+-- raises, and `region.copy_id`. The timeline comes from the current WAL file, because the last
+-- checkpoint still has the old one for a while after a promotion. PL/pgSQL plans the query once per
+-- connection; every transaction of a region under arbiters runs it.
+CREATE FUNCTION database_identity() RETURNS text LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN (
+        SELECT c.system_identifier || ':'
+               || ('x' || substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8))::bit(32)::bigint
+               || ':' || replace(r.copy_id::text, '-', '')
+        FROM region r, pg_control_system() c);
+END $$;
 
 CREATE TABLE concert (
     concert_id       integer GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
-    concert          text NOT NULL UNIQUE CHECK (concert ~ '^[a-z0-9][a-z0-9-]{0,31}$'),
+    concert          text NOT NULL UNIQUE CHECK (concert ~ '^[a-z0-9][a-z0-9-]{0,31}$'), -- name in URLs
     title            text NOT NULL,
     venue            text NOT NULL,
     starts_at        timestamptz,
     sale_opens_at    timestamptz NOT NULL,
     sale_closes_at   timestamptz,
-    closed_at        timestamptz,             -- when everybody who waited was answered
+    closed_at        timestamptz,             -- when the sale had ended and every buyer had an answer
     cancelled_at     timestamptz,
+    sale_paused      boolean NOT NULL DEFAULT false,  -- nobody gets tickets on hold, all keep their places
     hold_ms          bigint NOT NULL CHECK (hold_ms BETWEEN 1000 AND 86400000),
     max_per_order    smallint NOT NULL CHECK (max_per_order BETWEEN 1 AND 100),
     max_per_person   smallint NOT NULL CHECK (max_per_person BETWEEN 1 AND 1000),
-    max_per_identity smallint CHECK (max_per_identity BETWEEN 1 AND 1000),  -- NULL: no identity is asked for
-    guests           boolean NOT NULL DEFAULT true,
-    challenge        boolean NOT NULL DEFAULT false,
-    waitlist_factor  double precision CHECK (waitlist_factor >= 1),         -- NULL: everybody is kept
-    shards           smallint NOT NULL CHECK (shards BETWEEN 1 AND 1024),   -- logical queue shards, fixed for ever
-    version          bigint NOT NULL DEFAULT 1,
-    created_at       timestamptz NOT NULL DEFAULT now()
+    max_per_identity smallint CHECK (max_per_identity BETWEEN 1 AND 1000),  -- NULL: no identity needed
+    guests           boolean NOT NULL DEFAULT true,   -- whether buyers without an account are admitted
+    challenge        boolean NOT NULL DEFAULT false,  -- whether sessions need a solved challenge
+    waitlist_factor  double precision CHECK (waitlist_factor >= 1), -- requests to keep per unsold ticket; NULL: all
+    shards           smallint NOT NULL CHECK (shards BETWEEN 1 AND 1024),   -- queue shards; never changes
+    version          bigint NOT NULL DEFAULT 1        -- raised by every change of this row or its tiers
 );
 
+-- Price categories.
 CREATE TABLE tier (
     concert_id     integer NOT NULL REFERENCES concert,
-    tier           smallint NOT NULL CHECK (tier BETWEEN 0 AND 63),         -- position in the definition; never reused
+    tier           smallint NOT NULL CHECK (tier BETWEEN 0 AND 63), -- position in the definition; never reused
     name           text NOT NULL CHECK (name ~ '^[A-Za-z0-9][A-Za-z0-9_-]{0,15}$'),
     title          text NOT NULL,
-    price_amount   bigint NOT NULL CHECK (price_amount >= 0),
+    price_amount   bigint NOT NULL CHECK (price_amount >= 0),       -- minor units
     price_currency text NOT NULL CHECK (price_currency ~ '^[A-Z]{3}$'),
     PRIMARY KEY (concert_id, tier),
     UNIQUE (concert_id, name)
 );
 
-CREATE TABLE book (
-    concert_id integer PRIMARY KEY REFERENCES concert,
-    book       bigint NOT NULL DEFAULT 0 CHECK (book >= 0),
-    halted     text                            -- why nothing may be held, if so
-) WITH (fillfactor = 20);                      -- updated by every batch: keep its versions on one page
+-- The row that a transaction locks before it moves tickets of a concert.
+--
+-- A transaction that waited for this lock sees the new version of this row, but the old versions of
+-- all others. So everything that decides whether it may continue stands here: the last three columns
+-- are copies of the region's, written under this lock.
+CREATE TABLE concert_lock (
+    concert_id          integer PRIMARY KEY REFERENCES concert,
+    commit_seq          bigint NOT NULL DEFAULT 0 CHECK (commit_seq >= 0), -- number of these transactions
+    halt_reason         text,                  -- why no tickets may move; NULL: they may
+    epoch               bigint,
+    registered_identity text,
+    halted_identity     text
+) WITH (fillfactor = 20);                      -- every batch updates a row: its versions share a page
 
--- The holder's row of the quota protocol, one per tier.
+-- Ticket counters of the quota protocol, one row per tier.
 CREATE TABLE quota (
-    concert_id    integer NOT NULL,
-    tier          smallint NOT NULL,
-    granted       bigint NOT NULL DEFAULT 0 CHECK (granted >= 0),
-    returned      bigint NOT NULL DEFAULT 0 CHECK (returned >= 0),
-    held_in       bigint NOT NULL DEFAULT 0 CHECK (held_in >= 0),
-    released      bigint NOT NULL DEFAULT 0 CHECK (released >= 0),
-    sold          bigint NOT NULL DEFAULT 0 CHECK (sold >= 0),
-    refunded      bigint NOT NULL DEFAULT 0 CHECK (refunded >= 0),
-    epoch         bigint NOT NULL DEFAULT 0,
-    registered_as uuid NOT NULL,
+    concert_id integer NOT NULL,
+    tier       smallint NOT NULL,
+    granted    bigint NOT NULL DEFAULT 0 CHECK (granted >= 0),  -- from the pool to this region
+    returned   bigint NOT NULL DEFAULT 0 CHECK (returned >= 0), -- from this region to the pool
+    held_in    bigint NOT NULL DEFAULT 0 CHECK (held_in >= 0),  -- ever put on hold
+    released   bigint NOT NULL DEFAULT 0 CHECK (released >= 0), -- holds that ended without a sale
+    sold       bigint NOT NULL DEFAULT 0 CHECK (sold >= 0),     -- without those in `sale_to_roll_up`
+    refunded   bigint NOT NULL DEFAULT 0 CHECK (refunded >= 0),
+    -- Part of `held_in` and `sold` without ledger rows: sold by lost databases before a write-off.
+    seeded     bigint NOT NULL DEFAULT 0 CHECK (seeded >= 0 AND seeded <= sold),
+    -- When the last of the buyers who ever got tickets joined. Buyers without tickets can compare.
+    last_served_arrival_ms bigint NOT NULL DEFAULT 0,
     PRIMARY KEY (concert_id, tier),
     FOREIGN KEY (concert_id, tier) REFERENCES tier,
     -- available = granted - returned - held - sold + refunded, with held = held_in - released - sold
@@ -88,126 +145,148 @@ CREATE FUNCTION quota_only_grows() RETURNS trigger LANGUAGE plpgsql AS $$
 BEGIN
     IF NEW.granted < OLD.granted OR NEW.returned < OLD.returned OR NEW.held_in < OLD.held_in
         OR NEW.released < OLD.released OR NEW.sold < OLD.sold OR NEW.refunded < OLD.refunded
-        OR NEW.epoch < OLD.epoch
     THEN
-        RAISE EXCEPTION 'quota of concert % tier %: a column would go down', OLD.concert_id, OLD.tier
+        RAISE EXCEPTION 'quota of concert % tier %: a counter would decrease', OLD.concert_id, OLD.tier
             USING ERRCODE = 'check_violation';
     END IF;
     RETURN NEW;
 END $$;
 CREATE TRIGGER quota_only_grows BEFORE UPDATE ON quota FOR EACH ROW EXECUTE FUNCTION quota_only_grows();
 
--- How far each shard's queue has been decided. A generation that Redis lost keeps its row for ever.
+-- Unsold tickets of all regions together, as the arbiters reported them last. Decides what buyers are
+-- shown and whether they are rejected early, never what is sold.
+CREATE TABLE global_stock (
+    concert_id     integer NOT NULL,
+    tier           smallint NOT NULL,
+    unsold_at_most bigint NOT NULL CHECK (unsold_at_most >= 0),
+    sold_out       boolean NOT NULL,           -- no region and no arbiter has unsold tickets
+    reported_at    timestamptz NOT NULL DEFAULT now(),
+    PRIMARY KEY (concert_id, tier),
+    FOREIGN KEY (concert_id, tier) REFERENCES tier
+) WITH (fillfactor = 20);
+
+-- How far the queue of each shard is decided. A generation that Redis has lost keeps its row.
 CREATE TABLE queue_generation (
     concert_id   integer NOT NULL REFERENCES concert,
     shard        smallint NOT NULL,
     generation   smallint NOT NULL CHECK (generation BETWEEN 1 AND 4095),
-    cursor_seq   bigint NOT NULL DEFAULT 0,    -- the last sequence number decided
-    tail_seq     bigint NOT NULL DEFAULT 0,    -- the highest sequence number known to have been given out
-    lost_at      timestamptz,                  -- set when a newer generation replaced it
-    survived_seq bigint,                       -- of a lost one: the last sequence number still in Redis then
+    cursor_seq   bigint NOT NULL DEFAULT 0,    -- last sequence number that is decided
+    tail_seq     bigint NOT NULL DEFAULT 0,    -- highest sequence number known to be assigned
+    lost_at      timestamptz,                  -- when a newer generation replaced it
+    survived_seq bigint,                       -- last sequence number that Redis still had then
     PRIMARY KEY (concert_id, shard, generation),
     CHECK (cursor_seq BETWEEN 0 AND tail_seq),
     CHECK ((lost_at IS NULL) = (survived_seq IS NULL))
 ) WITH (fillfactor = 20);
--- One living generation per shard.
+-- One current generation per shard.
 CREATE UNIQUE INDEX queue_generation_current ON queue_generation (concert_id, shard) WHERE lost_at IS NULL;
 
 CREATE FUNCTION cursor_only_grows() RETURNS trigger LANGUAGE plpgsql AS $$
 BEGIN
     IF NEW.cursor_seq < OLD.cursor_seq OR NEW.tail_seq < OLD.tail_seq THEN
-        RAISE EXCEPTION 'queue of concert % shard % generation %: it would go back', OLD.concert_id, OLD.shard,
-            OLD.generation USING ERRCODE = 'check_violation';
+        RAISE EXCEPTION 'queue of concert % shard % generation %: cursor or tail would decrease',
+            OLD.concert_id, OLD.shard, OLD.generation USING ERRCODE = 'check_violation';
     END IF;
     RETURN NEW;
 END $$;
 CREATE TRIGGER cursor_only_grows BEFORE UPDATE ON queue_generation
     FOR EACH ROW EXECUTE FUNCTION cursor_only_grows();
 
--- One row per decided reservation. A reservation is `queued` as long as it has no row here (see `waiting`,
--- `rejected_range`); whoever inserts the row first decides what it becomes.
+-- Decided reservations. An entry without a row here is still queued, unless a rejected range covers
+-- it. The transaction that inserts the row first decides the reservation.
 CREATE TABLE reservation (
     concert_id      integer NOT NULL,
-    entry           bigint NOT NULL CHECK (entry >= 0),
+    entry           bigint NOT NULL CHECK (entry >= 0), -- shard << 52 | generation << 40 | sequence number
     user_hash       uuid NOT NULL,
-    request_id      uuid,                      -- NULL only where a signed id was all that was left
-    identity_hash   uuid,
-    arrival_ms      bigint NOT NULL,
+    request_id      uuid,                      -- the client's; NULL if only the signed id was left
+    identity_hash   uuid,                      -- where the concert requires an identity
+    arrival_ms      bigint NOT NULL,           -- time of the join, milliseconds since 1970
     state           reservation_state NOT NULL,
-    reason          text CHECK (reason IN ('sold_out', 'limit', 'sale_closed', 'too_many_polls', 'late_payment')),
-    tier            smallint,
+    reason          text CHECK (reason IN
+        ('sold_out', 'limit', 'sale_closed', 'too_many_polls', 'late_payment', 'held_elsewhere')),
+    tier            smallint,                  -- NULL: no ticket was ever held
     quantity        smallint NOT NULL CHECK (quantity >= 1),
-    amount          bigint,                    -- minor units of the tier's currency, fixed when held
+    amount          bigint,                    -- price in minor units, fixed when the tickets are held
     held_at         timestamptz,
+    pay_opens_at    timestamptz,               -- the buyer can pay from then on; NULL: at once
     hold_expires_at timestamptz,
-    extended        boolean NOT NULL DEFAULT false,   -- had its one extension
-    revived         boolean NOT NULL DEFAULT false,   -- held and sold again after a late payment
-    intent          text,                      -- payment intent, set once
-    alias_of        bigint,                    -- of state alias: the reservation that this entry really is
-    book            bigint,                    -- book number that held it
+    extended        boolean NOT NULL DEFAULT false, -- the hold was extended for a slow bank, which is possible once
+    more_time       boolean NOT NULL DEFAULT false, -- the hold was extended for the buyer, which is possible once
+    revived         boolean NOT NULL DEFAULT false, -- held and sold again after a late payment
+    intent          text,                      -- payment intent at the provider
+    last_payment    text CHECK (last_payment IN ('refused', 'processing')), -- by the buyer's bank; only shown
+    last_payment_at timestamptz,               -- the provider's time of that, because its webhooks may overtake one another
+    signed_id       text,                      -- the reservation id as the buyer has it, for the ticket
+    alias_of        bigint,
+    commit_seq      bigint,                    -- of the transaction that held the tickets
     changed_at      timestamptz NOT NULL DEFAULT now(),
     PRIMARY KEY (concert_id, entry),
     CHECK (state NOT IN ('held', 'expiring', 'sold', 'refunded', 'expired')
-           OR (tier IS NOT NULL AND amount IS NOT NULL AND held_at IS NOT NULL AND hold_expires_at IS NOT NULL
-               AND book IS NOT NULL)),
+           OR num_nulls(tier, amount, held_at, hold_expires_at, commit_seq) = 0),
     CHECK ((state = 'alias') = (alias_of IS NOT NULL))
 );
+-- One reservation per request. Also finds all reservations of a buyer.
 CREATE UNIQUE INDEX reservation_request ON reservation (concert_id, user_hash, request_id) WHERE state <> 'alias';
--- (What somebody has bought is found through the index above: one index less to fill for every hold.)
+-- One active reservation per buyer.
 CREATE UNIQUE INDEX reservation_active ON reservation (concert_id, user_hash) WHERE state IN ('held', 'expiring');
-CREATE INDEX reservation_identity ON reservation (concert_id, identity_hash)
+CREATE INDEX reservation_identity ON reservation (concert_id, identity_hash, arrival_ms)
     WHERE identity_hash IS NOT NULL AND state IN ('held', 'expiring', 'sold');
-CREATE INDEX reservation_due ON reservation (hold_expires_at) WHERE state IN ('held', 'expiring');
+CREATE INDEX reservation_hold_end ON reservation (hold_expires_at) WHERE state IN ('held', 'expiring');
+CREATE INDEX reservation_pay_opens ON reservation (pay_opens_at) WHERE state = 'held' AND pay_opens_at IS NOT NULL;
 CREATE UNIQUE INDEX reservation_intent ON reservation (intent) WHERE intent IS NOT NULL;
--- Who left the queue before being decided: nodes read the newest of these instead of asking for every poll.
-CREATE INDEX reservation_left ON reservation (concert_id, changed_at)
-    WHERE state IN ('cancelled', 'voided') AND book IS NULL;
+-- Entries that left the queue before they were decided: nodes read the newest, for their answers to polls.
+CREATE INDEX reservation_departure ON reservation (concert_id, changed_at)
+    WHERE state IN ('cancelled', 'voided') AND commit_seq IS NULL;
 
--- Passed over by the allocator because what they want is not there now: one row per tier that they name.
-CREATE TABLE waiting (
+-- Entries that were decided while all matching tickets were on hold: one row for each accepted tier.
+CREATE TABLE waitlist (
     concert_id    integer NOT NULL,
     entry         bigint NOT NULL,
     tier          smallint NOT NULL,
-    need          smallint NOT NULL CHECK (need >= 1),   -- fewest tickets that it would take
+    min_quantity  smallint NOT NULL CHECK (min_quantity >= 1), -- fewest tickets that the buyer accepts
     arrival_ms    bigint NOT NULL,
     user_hash     uuid NOT NULL,
     request_id    uuid,
     identity_hash uuid,
     quantity      smallint NOT NULL,
     any_quantity  boolean NOT NULL,
-    tiers         smallint[] NOT NULL,         -- all of them, in order of preference
+    tiers         smallint[] NOT NULL,         -- all accepted tiers, in order of preference
     PRIMARY KEY (concert_id, entry, tier)
 );
--- By need before arrival: with two tickets free, nobody who needs four is looked at.
-CREATE INDEX waiting_order ON waiting (concert_id, tier, need, arrival_ms, entry);
+-- With two tickets available, entries that need more are not read. `min_quantity > 0` is always true:
+-- it keeps statements that do not repeat it from using this index instead of the primary key.
+CREATE INDEX waitlist_order ON waitlist (concert_id, tier, min_quantity, arrival_ms, entry) WHERE min_quantity > 0;
+-- One row per entry, by arrival: nodes read the size of the waitlist every second.
+CREATE INDEX waitlist_arrival ON waitlist (concert_id, arrival_ms) WHERE tier = tiers[1];
 
--- "Everybody from here to there is told no", one row per shard instead of a row per person. Applies to entries that
--- have neither a reservation nor a waiting row. With `unsold`, only to those whom `unsold[tier]` tickets cannot serve
--- in any tier that they name (their signed id says what they asked for).
+-- Consecutive entries of a shard that are all rejected, as one row. Does not apply to entries with a
+-- row in `reservation` or `waitlist`.
 CREATE TABLE rejected_range (
     concert_id integer NOT NULL REFERENCES concert,
     shard      smallint NOT NULL,
     generation smallint NOT NULL,
-    from_seq   bigint NOT NULL,
-    to_seq     bigint NOT NULL,
+    from_seq   bigint NOT NULL,                -- first sequence number
+    to_seq     bigint NOT NULL,                -- last sequence number
     reason     text NOT NULL CHECK (reason IN ('sold_out', 'sale_closed')),
-    unsold     smallint[],                     -- per tier, capped at 32767; NULL: unconditional
-    book       bigint NOT NULL,
+    -- Unsold tickets by tier, at most 32767: rejects only entries that these cannot serve. NULL: all.
+    unsold     smallint[],
+    commit_seq bigint NOT NULL,
     at         timestamptz NOT NULL DEFAULT now(),
-    PRIMARY KEY (concert_id, shard, generation, book, from_seq),
+    PRIMARY KEY (concert_id, shard, generation, commit_seq, from_seq),
     CHECK (to_seq >= from_seq)
 );
 
+-- Every movement of tickets.
 CREATE TABLE ledger (
     ledger_id  bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
     concert_id integer NOT NULL,
-    book       bigint,                         -- NULL for a sale: it is folded into `quota` later, see `fold`
+    commit_seq bigint,                         -- NULL for a sale, which does not take the concert lock
     kind       ledger_kind NOT NULL,
     tier       smallint NOT NULL,
-    entry      bigint,                         -- NULL for grant and return
+    entry      bigint,                         -- of the reservation; NULL for grant and return
     tickets    integer NOT NULL CHECK (tickets > 0),
     at         timestamptz NOT NULL DEFAULT now(),
-    CHECK ((kind = 'sell') = (book IS NULL)),
+    CHECK ((kind = 'sell') = (commit_seq IS NULL)),
     CHECK ((kind IN ('grant', 'return')) = (entry IS NULL))
 );
 CREATE INDEX ledger_entry ON ledger (concert_id, entry) WHERE kind <> 'hold';
@@ -219,87 +298,105 @@ END $$;
 CREATE TRIGGER ledger_append_only BEFORE UPDATE OR DELETE OR TRUNCATE ON ledger
     FOR EACH STATEMENT EXECUTE FUNCTION append_only();
 
--- Sales whose tickets are not yet in `quota.sold`: payments never wait for the book's lock.
-CREATE TABLE unfolded (
-    ledger_id  bigint PRIMARY KEY REFERENCES ledger,
+-- Sales that are not yet counted in `quota.sold`, so that payments need no concert lock.
+CREATE TABLE sale_to_roll_up (
+    ledger_id  bigint NOT NULL REFERENCES ledger,
     concert_id integer NOT NULL,
     tier       smallint NOT NULL,
-    tickets    integer NOT NULL CHECK (tickets > 0)
+    tickets    integer NOT NULL CHECK (tickets > 0),
+    PRIMARY KEY (concert_id, ledger_id)
 );
-CREATE INDEX unfolded_concert ON unfolded (concert_id, ledger_id);
 
--- Which book number folded a sale in.
-CREATE TABLE fold (
+-- Sales that are counted in `quota.sold`, each with the commit sequence of the transaction that did it.
+CREATE TABLE sales_rollup (
     ledger_id  bigint PRIMARY KEY REFERENCES ledger,
     concert_id integer NOT NULL,
-    book       bigint NOT NULL
+    commit_seq bigint NOT NULL
 );
 
--- Reservations that reached a final state and whose dedupe entry in Redis has yet to be told.
+-- Final states of reservations that still have to be sent to Redis, so that the buyer may join again.
 CREATE TABLE outbox (
     outbox_id  bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
     concert_id integer NOT NULL,
     entry      bigint NOT NULL,
     user_hash  uuid NOT NULL,
-    state      reservation_state NOT NULL,
-    at         timestamptz NOT NULL DEFAULT now()
+    state      reservation_state NOT NULL
 );
 
+-- Payments at the provider. A reservation can have several, but only one buys it.
 CREATE TABLE payment (
-    intent        text PRIMARY KEY,
+    intent        text PRIMARY KEY,            -- the provider's id of the payment
     provider      text NOT NULL,
     concert_id    integer NOT NULL,
     entry         bigint NOT NULL,
-    amount        bigint NOT NULL,
+    amount        bigint NOT NULL,             -- minor units
     currency      text NOT NULL,
     status        text NOT NULL CHECK (status IN ('open', 'succeeded', 'cancelled', 'refunded')),
-    client_secret text NOT NULL,
-    checkout_url  text,
+    client_secret text NOT NULL,               -- authorises the buyer's browser at the provider
+    checkout_url  text,                        -- the provider's payment page
     created_at    timestamptz NOT NULL DEFAULT now(),
     changed_at    timestamptz NOT NULL DEFAULT now(),
-    check_after   timestamptz NOT NULL DEFAULT now(),  -- while open: when the provider is asked next
+    -- When to ask the provider next. Also for cancelled payments, because a bank may still deliver the
+    -- money; `infinity` after the last check.
+    check_after   timestamptz NOT NULL DEFAULT now(),
     FOREIGN KEY (concert_id, entry) REFERENCES reservation
 );
 CREATE INDEX payment_reservation ON payment (concert_id, entry);
 CREATE INDEX payment_open ON payment (check_after) WHERE status = 'open';
+CREATE INDEX payment_cancelled ON payment (check_after) WHERE status = 'cancelled' AND check_after < 'infinity';
 
--- Whoever ends a hold that somebody may be paying for makes the provider be asked (and the intent cancelled) at once.
+-- When a hold ends, its open payments are checked at once, so that they are cancelled at the provider.
+-- A sale has no open payment but its own, unless another payment bought it.
 CREATE FUNCTION payment_check_now() RETURNS trigger LANGUAGE plpgsql AS $$
 BEGIN
-    UPDATE payment SET check_after = now()
-        WHERE concert_id = NEW.concert_id AND entry = NEW.entry AND status = 'open';
+    WITH locked AS MATERIALIZED (
+        SELECT ctid, status FROM payment WHERE concert_id = NEW.concert_id AND entry = NEW.entry FOR NO KEY UPDATE
+    )
+    UPDATE payment SET check_after = now() WHERE ctid = ANY (ARRAY(SELECT ctid FROM locked WHERE status = 'open'));
     RETURN NULL;
 END $$;
 CREATE TRIGGER payment_check_now AFTER UPDATE OF state ON reservation
-    FOR EACH ROW WHEN (NEW.intent IS NOT NULL AND NEW.state NOT IN ('held', 'expiring'))
+    FOR EACH ROW
+    WHEN (NEW.intent IS NOT NULL AND NEW.state NOT IN ('held', 'expiring')
+          AND (NEW.state <> 'sold' OR NEW.intent IS DISTINCT FROM OLD.intent))
     EXECUTE FUNCTION payment_check_now();
 
+-- Webhooks of the payment provider. They are stored first and applied afterwards.
 CREATE TABLE webhook_event (
-    event_id     text PRIMARY KEY,
+    event_id     text PRIMARY KEY,             -- the provider's id; recognises repeated webhooks
     kind         text NOT NULL,
-    payload      jsonb NOT NULL,               -- what matters of it: never a buyer's name or card
-    received_at  timestamptz NOT NULL DEFAULT now(),
+    payload      jsonb NOT NULL,               -- only the needed fields: never a buyer's name or card
     processed_at timestamptz,
     attempts     integer NOT NULL DEFAULT 0,
     try_after    timestamptz NOT NULL DEFAULT now()
 );
 CREATE INDEX webhook_event_open ON webhook_event (try_after) WHERE processed_at IS NULL;
 
--- Money that goes back: asked of the provider until it says so, with refund_id as the idempotency key.
+-- Refunds. Requested from the provider until it confirms them.
 CREATE TABLE refund (
-    refund_id       uuid PRIMARY KEY,
-    intent          text NOT NULL UNIQUE,      -- in full, once
+    refund_id       uuid PRIMARY KEY,          -- also the idempotency key at the provider
+    intent          text NOT NULL UNIQUE,      -- a payment is refunded once and in full
     concert_id      integer NOT NULL,
     entry           bigint NOT NULL,
-    amount          bigint NOT NULL CHECK (amount > 0),
+    amount          bigint NOT NULL CHECK (amount > 0), -- minor units
     reason          text NOT NULL,
-    provider_refund text,
+    provider_refund text,                      -- the provider's id of the refund
     created_at      timestamptz NOT NULL DEFAULT now(),
-    done_at         timestamptz,
+    done_at         timestamptz,               -- when the provider confirmed it
     attempts        integer NOT NULL DEFAULT 0,
     try_after       timestamptz NOT NULL DEFAULT now()
 );
 CREATE INDEX refund_open ON refund (try_after) WHERE done_at IS NULL;
+
+-- Calls per second that the region may make to the payment provider. One row, or none without a limit.
+-- Follow-ups are calls that close the payments of expired holds, and refunds.
+CREATE TABLE provider_limit (
+    only_row         boolean PRIMARY KEY DEFAULT true CHECK (only_row),
+    payments_per_s   double precision NOT NULL CHECK (payments_per_s > 0),
+    follow_ups_per_s double precision NOT NULL CHECK (follow_ups_per_s > 0),
+    reserved_per_s   double precision NOT NULL CHECK (reserved_per_s > 0), -- for everything, without contact to the arbiters
+    used_until       timestamptz NOT NULL DEFAULT now() -- until then, the follow-ups made so far fill their limit
+);
 
 CREATE TABLE ticket (
     ticket_id   uuid PRIMARY KEY,
@@ -307,19 +404,179 @@ CREATE TABLE ticket (
     entry       bigint NOT NULL,
     number      smallint NOT NULL CHECK (number >= 1), -- 1..quantity within its reservation
     tier        smallint NOT NULL,
-    holder_hash uuid NOT NULL,
+    holder_hash uuid NOT NULL,                 -- the buyer's identity if the concert requires one, otherwise the user
     status      text NOT NULL CHECK (status IN ('valid', 'void', 'used')),
     issued_at   timestamptz NOT NULL DEFAULT now(),
-    used_at     timestamptz,
+    used_at     timestamptz,                   -- when it was checked at the entrance
+    changed_in  bigint NOT NULL DEFAULT pg_current_xact_id()::text::bigint, -- transaction of the last change
     UNIQUE (concert_id, entry, number),
     FOREIGN KEY (concert_id, entry) REFERENCES reservation,
     CHECK (status <> 'used' OR used_at IS NOT NULL)
 );
+-- Nodes read the newest sales, for the ticket limit per person.
+CREATE INDEX ticket_issued ON ticket (issued_at);
+-- Tickets that admit nobody any more, for doors without a connection.
+CREATE INDEX ticket_ended ON ticket (concert_id) WHERE status <> 'valid';
+-- The backup region reads changes in this order.
+CREATE INDEX ticket_changed ON ticket (changed_in);
 
--- What operators did: who, what, when.
-CREATE TABLE operator_act (
-    act_id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
-    at     timestamptz NOT NULL DEFAULT now(),
-    who    text NOT NULL,
-    what   jsonb NOT NULL
+CREATE FUNCTION note_ticket_change() RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN
+    NEW.changed_in := pg_current_xact_id()::text::bigint;
+    RETURN NEW;
+END $$;
+CREATE TRIGGER ticket_changes BEFORE UPDATE ON ticket FOR EACH ROW EXECUTE FUNCTION note_ticket_change();
+
+-- Name and e-mail address that a buyer gave for a reservation, also while it is queued and has no row.
+-- No other table contains them.
+CREATE TABLE contact (
+    concert_id  integer NOT NULL,
+    entry       bigint NOT NULL,               -- of the reservation
+    user_hash   uuid NOT NULL,                 -- the buyer: entries that Redis lost are numbered again
+    signed_id   text NOT NULL,                 -- the reservation id as the buyer has it
+    name        text NOT NULL,
+    email       text NOT NULL,
+    language    text NOT NULL,                 -- of the mails: tag of a language of the pages
+    times_given smallint NOT NULL DEFAULT 1,
+    PRIMARY KEY (concert_id, entry, user_hash)
+);
+
+-- Messages about orders: mails to buyers, and webhooks to the seller's own system. The transaction that
+-- holds, sells, refunds or checks tickets stores them, and a node sends them until they are delivered or
+-- given up.
+CREATE TABLE notification (
+    notification_id uuid PRIMARY KEY,          -- the receiver recognises repeated deliveries by it
+    channel         text NOT NULL CHECK (channel IN ('mail', 'webhook')),
+    event           text NOT NULL CHECK (event IN
+        ('tickets.held', 'order.paid', 'order.refunded', 'payment.returned', 'ticket.checked_in')),
+    concert_id      integer NOT NULL,
+    entry           bigint NOT NULL,           -- of the reservation
+    refund_id       uuid,                      -- for `payment.returned`
+    ticket_id       uuid,                      -- for `ticket.checked_in`
+    state           text NOT NULL DEFAULT 'waiting' CHECK (state IN ('waiting', 'delivered', 'obsolete', 'failed')),
+    created_at      timestamptz NOT NULL DEFAULT now(),
+    attempts        integer NOT NULL DEFAULT 0,
+    try_after       timestamptz NOT NULL DEFAULT now(),
+    last_result     text                       -- never contains a name or an address
+);
+CREATE INDEX notification_due ON notification (channel, try_after) WHERE state = 'waiting';
+
+-- Tickets with what was sold, as regions show and copy them. The limits make PostgreSQL begin with the
+-- ticket, whatever its statistics say.
+CREATE VIEW sold_ticket AS
+SELECT t.ticket_id, t.changed_in, c.concert, n.name AS tier, t.tier AS tier_no, t.number, t.status, t.issued_at, t.used_at,
+       t.entry, r.arrival_ms, r.user_hash, r.quantity, r.identity_hash, r.signed_id, r.amount, n.price_currency, r.intent
+FROM ticket t
+CROSS JOIN LATERAL (
+    SELECT * FROM reservation r WHERE r.concert_id = t.concert_id AND r.entry = t.entry LIMIT 1
+) r
+CROSS JOIN LATERAL (SELECT * FROM concert c WHERE c.concert_id = t.concert_id LIMIT 1) c
+CROSS JOIN LATERAL (SELECT * FROM tier n WHERE n.concert_id = t.concert_id AND n.tier = t.tier LIMIT 1) n;
+
+-- Tickets that another region has sold. They count while that region is lost, and for good once it was
+-- written off. Columns as in the messages between regions: concerts have other numbers there.
+CREATE TABLE ticket_copy (
+    ticket_id     uuid PRIMARY KEY,
+    region        text NOT NULL,               -- sold the ticket
+    concert       text NOT NULL,
+    tier          text NOT NULL,
+    entry         bigint NOT NULL,             -- of the reservation, in that region
+    number        smallint NOT NULL,
+    quantity      smallint NOT NULL,           -- tickets of the reservation
+    user_hash     uuid NOT NULL,
+    identity_hash uuid,
+    reservation   text NOT NULL,               -- signed id
+    amount        bigint NOT NULL,             -- price of all tickets of the reservation, minor units
+    currency      text NOT NULL,
+    intent        text,                        -- payment intent at the provider; NULL: free tickets
+    status        text NOT NULL CHECK (status IN ('valid', 'void', 'used')),
+    issued_at     timestamptz NOT NULL,
+    used_at       timestamptz,
+    use_to_report boolean                      -- true: this region admitted it, and the selling one does not know
+);
+CREATE INDEX ticket_copy_user ON ticket_copy (user_hash);
+CREATE INDEX ticket_copy_identity ON ticket_copy (identity_hash) WHERE identity_hash IS NOT NULL;
+CREATE INDEX ticket_copy_ended ON ticket_copy (concert) WHERE status <> 'valid';
+CREATE INDEX ticket_copy_intent ON ticket_copy (intent);
+CREATE INDEX ticket_copy_use_to_report ON ticket_copy (region) WHERE use_to_report;
+
+-- How far the tickets of another region are copied.
+CREATE TABLE copied_region (
+    region       text PRIMARY KEY,
+    database     text NOT NULL,                -- identity of the copied database
+    change       bigint NOT NULL,              -- its last change that is copied, see `ticket.changed_in`
+    copied_since timestamptz NOT NULL DEFAULT now(), -- tickets from before an earlier write-off are missing
+    changed_at   timestamptz NOT NULL DEFAULT now()
+);
+
+-- Searches for payments to regions that were written off. Those without a copied ticket are refunded.
+CREATE TABLE payment_search (
+    region         text,
+    written_off_at timestamptz,
+    opened_after   timestamptz NOT NULL,       -- earlier payments were decided by the region itself
+    position       text,                       -- last payment that was looked at; the newest comes first
+    try_after      timestamptz NOT NULL DEFAULT now(),
+    PRIMARY KEY (region, written_off_at)
+);
+
+-- Audit log of the operators' changes.
+CREATE TABLE operator_action (
+    action_id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
+    at        timestamptz NOT NULL DEFAULT now(),
+    operator  text NOT NULL,
+    action    text NOT NULL,
+    details   jsonb NOT NULL
+);
+
+-- Sign-ins that ended early: the buyer signed out, or an operator revoked them. Every node reads new
+-- rows once a second and refuses the sessions.
+CREATE TABLE revocation (
+    revocation_id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
+    user_hash     uuid NOT NULL,
+    signed_in_ms  bigint NOT NULL,             -- time of the sign-in, milliseconds since 1970
+    all_until     boolean NOT NULL,            -- also revokes every earlier sign-in of this user
+    revoked_at    timestamptz NOT NULL DEFAULT now(),
+    expires_at    timestamptz NOT NULL,        -- the revoked sessions have expired by then
+    UNIQUE (user_hash, signed_in_ms, all_until)
+);
+CREATE INDEX revocation_revoked ON revocation (revoked_at);
+CREATE INDEX revocation_by_operator ON revocation (revoked_at) WHERE all_until;
+CREATE INDEX revocation_expires ON revocation (expires_at);
+
+-- Revocations that still have to be sent to another region. Deleted when that region has confirmed them.
+CREATE TABLE revocation_to_send (
+    region        text NOT NULL,
+    revocation_id bigint NOT NULL REFERENCES revocation ON DELETE CASCADE,
+    PRIMARY KEY (region, revocation_id)
+);
+CREATE INDEX revocation_to_send_revocation ON revocation_to_send (revocation_id); -- for the cascade
+
+-- Buyers for whom this region is about to hold tickets. Another region that wants to do the same sees them and waits.
+-- Not logged: after a crash nothing is held that they would announce.
+CREATE UNLOGGED TABLE hold_intent (
+    concert_id integer NOT NULL,
+    buyer      uuid NOT NULL,                  -- hash of the user or of the identity document
+    batch      uuid NOT NULL,                  -- the transaction that they are for
+    expires_at timestamptz NOT NULL,
+    allocator  boolean NOT NULL,               -- made by the allocator: its successor deletes them
+    PRIMARY KEY (concert_id, buyer, batch)
+);
+CREATE INDEX hold_intent_batch ON hold_intent (batch);
+
+-- Questions of other regions about buyers whose registrar this region is. The other region may hold tickets for the
+-- buyer since. Without a question it has none, so nobody has to wait for its answer.
+CREATE TABLE buyer_question (
+    concert text NOT NULL,                     -- may be unknown here yet
+    buyer   uuid NOT NULL,                     -- hash of the user or of the identity document
+    region  text NOT NULL,                     -- the region that asked
+    PRIMARY KEY (concert, buyer, region)
+);
+
+-- Times in which tickets were held without asking a region that did not answer. Buyers may have exceeded their
+-- limits then.
+CREATE TABLE unchecked_region (
+    region   text NOT NULL,
+    began_at timestamptz NOT NULL DEFAULT now(),
+    ended_at timestamptz,                      -- NULL: still
+    PRIMARY KEY (region, began_at)
 );

@@ -1,32 +1,37 @@
-//! The yardstick of `cargo ops bench`: a bare axum server that parses the same join and answers with it.
+//! Baseline for `cargo ops bench`: a plain axum server that parses a join and returns it, or sends
+//! a number of bytes.
 //!
-//! It runs as axum itself serves (without the node's limits on connections and late headers), on the node's allocator and
-//! runtime. It stores nothing and checks nothing, so a ratio against it says what all that costs.
+//! Uses the node's memory allocator and runtime, but stores and checks nothing. The difference
+//! to a node is what these steps cost.
 
-use axum::Json;
-use axum::Router;
 use axum::extract::Path;
 use axum::http::StatusCode;
+use axum::http::header::CONTENT_TYPE;
+use axum::response::IntoResponse;
 use axum::routing::{get, post};
+use axum::{Json, Router};
+use bytes::Bytes;
 use serde::{Deserialize, Serialize};
+use std::sync::LazyLock;
 
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 #[derive(Serialize, Deserialize)]
-struct Join {
+struct EchoedJoin {
     request_id: String,
     quantity: u8,
     tiers: Vec<String>,
     any_quantity: bool,
 }
 
-async fn join(Json(join): Json<Join>) -> (StatusCode, Json<Join>) {
+async fn echo_join(Json(join): Json<EchoedJoin>) -> (StatusCode, Json<EchoedJoin>) {
     (StatusCode::ACCEPTED, Json(join))
 }
 
+/// As long as a node's answer about a queued reservation.
 #[derive(Serialize)]
-struct Status {
+struct FixedReservation {
     reservation: String,
     concert: &'static str,
     status: &'static str,
@@ -38,8 +43,8 @@ struct Status {
     region: &'static str,
 }
 
-async fn status(Path(reservation): Path<String>) -> Json<Status> {
-    Json(Status {
+async fn get_reservation(Path(reservation): Path<String>) -> Json<FixedReservation> {
+    Json(FixedReservation {
         reservation,
         concert: "bench",
         status: "queued",
@@ -52,16 +57,24 @@ async fn status(Path(reservation): Path<String>) -> Json<Status> {
     })
 }
 
+/// Answers with this many bytes, like a page that is already rendered.
+async fn get_bytes(Path(size): Path<usize>) -> impl IntoResponse {
+    static BYTES: LazyLock<Bytes> = LazyLock::new(|| vec![b'x'; 1 << 20].into());
+    ([(CONTENT_TYPE, "text/html; charset=utf-8")], BYTES.slice(..size.min(BYTES.len())))
+}
+
 fn main() -> anyhow::Result<()> {
     let mut arguments = std::env::args().skip(1);
     let (Some(address), Some(threads)) = (arguments.next(), arguments.next()) else {
         anyhow::bail!("usage: echo ADDRESS:PORT WORKER_THREADS");
     };
-    let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(threads.parse()?).enable_all().build()?;
+    let mut runtime = tokio::runtime::Builder::new_multi_thread();
+    let runtime = runtime.worker_threads(threads.parse()?).enable_all().build()?;
     runtime.block_on(async move {
         let router = Router::new()
-            .route("/v1/concerts/{concert}/reservations", post(join))
-            .route("/v1/reservations/{reservation}", get(status));
+            .route("/v1/concerts/{concert}/reservations", post(echo_join))
+            .route("/v1/reservations/{reservation}", get(get_reservation))
+            .route("/bytes/{size}", get(get_bytes));
         let listener = tokio::net::TcpListener::bind(&address).await?;
         axum::serve(listener, router).await?;
         Ok(())

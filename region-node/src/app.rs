@@ -1,117 +1,175 @@
-//! Everything that requests share: configuration, keys, connections, what is known of concerts.
+//! State shared by all requests: configuration, keys, connections and caches.
 //!
-//! Made once by [`crate::run`]; handlers hold it in an `Arc` and change nothing in it but counters and caches.
+//! Created once by [`crate::node::run`]. Handlers hold it in an `Arc` and change only counters and
+//! caches.
 
 use region_api::KeyRing;
+use std::fmt;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicU64};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use tokio::sync::Semaphore;
 use tokio_util::sync::CancellationToken;
 
 use crate::allocator::AllocatorState;
-use crate::books::Books;
-use crate::catalog::Catalog;
-use crate::config::{Config, Role, Secret};
+use crate::catalog::ConcertCatalog;
+use crate::catalog::status_reader::StatusReader;
+use crate::config::{Config, NodeRole};
 use crate::db::Db;
-use crate::http::{Gate, Jwks, Peers, Polls};
+use crate::fencing::services::RegionServices;
+use crate::http::{
+    Credentials, EventStreams, IdentityProviderKeys, PeerRegions, PollCounter, RequestAdmission,
+};
 use crate::limits;
-use crate::payments::Payments;
+use crate::notifications::{BuyerMailer, SellerWebhookSender};
+use crate::pages::PageService;
+use crate::payments::PaymentService;
+use crate::payments::tickets::TicketService;
+use crate::peers::backup_regions::BackupRegions;
+use crate::peers::outage_watch::OutageWatch;
+use crate::peers::peer_watch::{JoinIntake, PeerWatch};
 use crate::queue::Queue;
-use crate::status::Reader;
-use crate::tickets::Tickets;
 
-/// What requests share.
-pub struct App {
-    /// As configured.
+/// State shared by all requests.
+pub struct AppState {
+    /// The node's configuration.
     pub config: Config,
-    /// Signs and checks ids and tokens.
+    /// Keys that sign and verify ids and tokens.
     pub keys: Arc<KeyRing>,
     /// The region's database.
     pub db: Db,
     /// The region's queue.
     pub queue: Queue,
-    /// Books and their witnesses.
-    pub books: Arc<Books>,
-    /// Concerts as this node sees them.
-    pub catalog: Arc<Catalog>,
-    /// Reads reservations' rows.
-    pub rows: Reader,
-    /// Payments.
-    pub payments: Payments,
-    /// Tickets.
-    pub tickets: Tickets,
-    /// The other regions.
-    pub peers: Peers,
-    /// The identity provider's keys, where one is configured.
-    pub jwks: Option<Jwks>,
-    /// How often reservations are polled.
-    pub polls: Polls,
-    /// The door that every request passes.
-    pub gate: Gate,
-    /// Places for event streams.
-    pub streams: Arc<Semaphore>,
-    /// Places for those who are refused and may have been given something before.
-    pub refusing: Semaphore,
-    /// Identity of the database.
-    pub identity: uuid::Uuid,
-    /// What this node's allocator is doing.
+    /// Database, queue, fencing and notifications, shared with background tasks.
+    pub services: Arc<RegionServices>,
+    /// Concerts as of the last refresh, about a second ago.
+    pub catalog: Arc<ConcertCatalog>,
+    /// Reads reservations for polls, in batches.
+    pub status_reader: StatusReader,
+    /// Settings and cache of the pages.
+    pub pages: PageService,
+    /// Payment provider and open payments.
+    pub payments: PaymentService,
+    /// Sends mails to buyers, if a mail server is configured.
+    pub mailer: Option<BuyerMailer>,
+    /// Sends messages to the seller's own system, if one is configured.
+    pub seller_webhook: Option<SellerWebhookSender>,
+    /// Shows and checks tickets.
+    pub tickets: TicketService,
+    /// Forwards requests to other regions.
+    pub peers: PeerRegions,
+    /// Which region answers for the tickets of a lost one.
+    pub backups: Arc<BackupRegions>,
+    /// Whether other regions answer and take joins.
+    pub peer_watch: Arc<PeerWatch>,
+    /// Outages of this node and of its database.
+    pub outage_watch: Arc<OutageWatch>,
+    /// Verifies identity tokens, if an identity provider is configured.
+    pub jwks: Option<IdentityProviderKeys>,
+    /// Detects reservations that are polled too often.
+    pub poll_counter: PollCounter,
+    /// Limits requests in progress.
+    pub admission: RequestAdmission,
+    /// Open event streams.
+    pub event_streams: Arc<EventStreams>,
+    /// Limits database lookups for refused joins, which may be retries of accepted ones.
+    pub retry_lookups: Semaphore,
+    /// Identifies this physical database.
+    pub database_identity: uuid::Uuid,
+    /// State of this node's allocator.
     pub allocator: Arc<AllocatorState>,
-    /// Takes no new reservations, by an operator's wish.
+    /// Set by an operator: this node accepts no new reservations. See [`Self::is_draining`].
     pub draining: AtomicBool,
-    /// Joins refused for want of room since the start.
+    /// Joins refused for overload since the start.
     pub refused_joins: AtomicU64,
-    /// Operators' bearer token.
-    pub operator_token: Secret,
-    /// Bearer token of those who may look and change nothing.
-    pub reader_token: Option<Secret>,
-    /// The door's bearer token.
-    pub door_token: Secret,
-    /// `public.base_url` without a slash at its end.
-    pub base: String,
-    /// Fires when the node is to end.
+    /// Tokens of operators, monitoring and door staff.
+    pub credentials: Credentials,
+    /// HTTP client for other regions and the identity provider.
+    pub client: reqwest::Client,
+    /// `public.base_url` without a trailing slash.
+    pub public_url: String,
+    /// Fires when the node stops.
     pub shutdown: CancellationToken,
 }
 
-impl App {
-    /// Places for event streams.
-    pub fn stream_places() -> Arc<Semaphore> {
-        Arc::new(Semaphore::new(limits::STREAMS_MAX))
+/// A reason why a node accepts no reservations. Its text form includes the details for operators.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ReadinessProblem {
+    /// Short name, shown to everybody.
+    pub name: String,
+    /// Addresses and errors, shown to operators only.
+    pub detail: Option<String>,
+}
+
+impl fmt::Display for ReadinessProblem {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match &self.detail {
+            Some(detail) => write!(f, "{}: {detail}", self.name),
+            None => f.write_str(&self.name),
+        }
+    }
+}
+
+impl AppState {
+    /// Whether an operator has drained this node or the whole region.
+    pub fn is_draining(&self) -> bool {
+        self.draining.load(Ordering::Relaxed) || self.services.arbiter_lease.is_draining()
     }
 
-    /// What keeps this node from accepting reservations, for people; empty when it is ready.
-    pub fn missing(&self) -> Vec<String> {
-        let mut missing = Vec::new();
+    /// Whether other regions should forward joins to this node. Buyers who ask here directly can
+    /// also join while the database is lost.
+    pub fn join_intake(&self) -> JoinIntake {
+        if self.outage_watch.is_database_lost() {
+            return JoinIntake::NoDatabase;
+        }
+        if self.is_draining() {
+            return JoinIntake::HandedOver;
+        }
+        let takes_joins = self.config.has_role(NodeRole::Intake)
+            && !self.shutdown.is_cancelled()
+            && self.queue.health().ready
+            && self.catalog.waiting() < self.config.intake.queue_max
+            && self.services.arbiter_lease.halted_text().is_none();
+        if takes_joins { JoinIntake::Accepted } else { JoinIntake::Refused }
+    }
+
+    /// Reasons why this node accepts no reservations. Empty when it is ready.
+    pub fn readiness_problems(&self) -> Vec<ReadinessProblem> {
+        let mut readiness_problems = Vec::new();
+        let mut add = |name: &str, detail: Option<String>| {
+            readiness_problems.push(ReadinessProblem { name: name.to_owned(), detail })
+        };
         if self.shutdown.is_cancelled() {
-            missing.push("the node is stopping".to_owned());
+            add("the node is stopping", None);
         }
-        if !self.config.has(Role::Intake) {
-            missing.push("role intake: this node takes no reservations".to_owned());
+        if !self.config.has_role(NodeRole::Intake) {
+            add("role intake: this node accepts no reservations", None);
         }
-        if self.draining.load(std::sync::atomic::Ordering::Relaxed) {
-            missing.push("draining by an operator's wish".to_owned());
+        if self.draining.load(Ordering::Relaxed) {
+            add("draining, as requested by an operator", None);
         }
-        let queue = self.queue.state();
+        // Edges take a node out of HAProxy whose problem begins with `draining`. The nodes of a
+        // draining region go on serving its queue.
+        if self.services.arbiter_lease.is_draining() {
+            add("the region is draining, as requested by an operator", None);
+        }
+        let queue = self.queue.health();
         if !queue.ready {
-            let down = queue.servers.iter().filter(|server| !server.up);
-            let down: Vec<String> =
-                down.map(|s| format!("{} ({})", s.address, s.note.as_deref().unwrap_or("away"))).collect();
-            missing.push(format!("redis: {}", down.join(", ")));
+            let down = queue.servers.iter().filter(|server| !server.up || server.lacks_replicas);
+            let down: Vec<String> = down
+                .map(|s| format!("{} ({})", s.address, s.note.as_deref().unwrap_or("unavailable")))
+                .collect();
+            add("redis", Some(down.join(", ")));
         }
         match self.catalog.age_ms() {
-            None => missing.push("postgres: not heard yet".to_owned()),
+            None => add("postgres", Some("not read yet".to_owned())),
             Some(age_ms) if age_ms > limits::CATALOG_STALE.as_millis() as u64 => {
-                missing.push(format!("postgres: not heard for {} s", age_ms / 1000));
+                add("postgres", Some(format!("not read for {} s", age_ms / 1000)));
             }
             Some(_) => {}
         }
-        for (name, view) in self.catalog.views().iter() {
-            if let Some(why) = &view.parts().snapshot.halted {
-                missing.push(format!("books of concert {name} are halted: {why}"));
-            }
+        if let Some(why) = self.services.arbiter_lease.halted_text() {
+            add("the region is halted", Some(why));
         }
-        if let Some(why) = self.books.standing.own().and_then(|own| own.halted_text) {
-            missing.push(format!("the region is halted: {why}"));
-        }
-        missing
+        readiness_problems
     }
 }

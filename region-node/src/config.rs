@@ -1,220 +1,187 @@
-//! The node's configuration: a TOML file, overridden by `BOXOFFICE_…` variables, overridden by the command line.
-//!
-//! Every error names the key and where its value came from. Secrets are never in the file itself, only the paths of the
-//! files that hold them; what was read from those prints as `[secret]`.
+//! Configuration of a region node: a TOML file, overridden by `BOXOFFICE_NODE_…` variables (see
+//! [`common::config`]).
 
-use figment::Figment;
-use figment::providers::{Env, Format, Serialized, Toml};
-use region_api::RegionName;
-use serde::de::Error as _;
-use serde::{Deserialize, Deserializer, Serialize};
+use common::config::{self, ServerConfig, check_rules};
+use common::logging::LogConfig;
+use common::secrets::{read_optional_secret, read_secret};
+use common_api::{Checked, InvalidField, RegionName};
+use serde::Deserialize;
 use std::collections::BTreeMap;
-use std::fmt;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use url::Url;
-use zeroize::Zeroizing;
+
+pub use common::config::ConfigError;
+pub use common::secrets::Secret;
 
 use crate::limits;
 
-/// Why the configuration was refused.
-#[derive(Debug, thiserror::Error)]
-pub enum ConfigError {
-    /// A key is missing, unknown, of the wrong type or out of bounds.
-    #[error("configuration key `{key}` ({source_name}): {problem}")]
-    Key {
-        /// Dotted path of the key.
-        key: String,
-        /// The file or the environment variable that it came from.
-        source_name: String,
-        /// What is wrong with it.
-        problem: String,
-    },
-    /// A file that a key names cannot be used.
-    #[error("configuration key `{key}`: file {path}: {problem}", path = path.display())]
-    File {
-        /// Dotted path of the key.
-        key: String,
-        /// The file that it names.
-        path: PathBuf,
-        /// What is wrong with it.
-        problem: String,
-    },
-}
+mod mail;
+mod public;
+mod seller_webhook;
 
-/// Text that must not be shown: wiped when dropped, `[secret]` in every format.
-#[derive(Clone, PartialEq, Eq)]
-pub struct Secret(Zeroizing<String>);
+pub use mail::MailConfig;
+pub use public::{PublicConfig, PublicLimits};
+pub use seller_webhook::SellerWebhookConfig;
 
-impl Secret {
-    /// Takes a text as secret.
-    pub fn new(text: String) -> Self {
-        Self(Zeroizing::new(text))
-    }
-    /// The text itself, for the one place that needs it.
-    pub fn reveal(&self) -> &str {
-        &self.0
-    }
-}
-
-impl fmt::Debug for Secret {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("[secret]")
-    }
-}
-
-/// What a node does besides serving HTTP.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+/// Work of a node besides serving HTTP.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Deserialize, clap::ValueEnum)]
 #[serde(rename_all = "lowercase")]
-pub enum Role {
-    /// Takes reservations into the queue.
+pub enum NodeRole {
+    /// Accepts joins into the queue.
     Intake,
-    /// Decides them (one node at a time is active).
+    /// Decides queue entries. Only one node of the region is active at a time.
     Allocator,
-    /// Returns what was not paid for; folds sales, tells Redis about final states, retries refunds.
+    /// Releases expired holds, rolls up sales, updates final states in Redis, sends refunds.
     Recycler,
 }
 
-impl std::str::FromStr for Role {
-    type Err = String;
-    fn from_str(text: &str) -> Result<Self, String> {
-        match text {
-            "intake" => Ok(Self::Intake),
-            "allocator" => Ok(Self::Allocator),
-            "recycler" => Ok(Self::Recycler),
-            _ => Err(format!("unknown role {text:?}: one of intake, allocator, recycler")),
-        }
-    }
-}
-
-/// Everything a node is told at start.
+/// Configuration of a node.
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Config {
-    /// This region's name.
+    /// Name of this region.
     pub region: RegionName,
-    /// Where the node keeps its witness of the book numbers.
+    /// Folder of the rollback guard.
     pub state_dir: PathBuf,
-    /// What this node does.
-    pub roles: Vec<Role>,
-    /// Worker threads of the runtime; all cores when absent.
+    /// Roles of this node. Default: all.
+    #[serde(default = "all_roles")]
+    pub roles: Vec<NodeRole>,
+    /// Worker threads of the async runtime. By default one per core.
     pub worker_threads: Option<usize>,
-    /// The public interface.
-    pub public: Public,
-    /// The operators' interface.
-    pub admin: Admin,
-    /// The region's database.
-    pub postgres: Postgres,
-    /// The region's queue.
-    pub redis: Redis,
-    /// Group commit.
-    pub intake: Intake,
+    /// HTTP interface for buyers.
+    pub public: PublicConfig,
+    /// HTTP interface for operators.
+    pub admin: AdminConfig,
+    /// PostgreSQL, the region's database.
+    pub postgres: PostgresConfig,
+    /// Redis, the region's queue.
+    pub redis: RedisConfig,
+    /// Limits and batches of the queue.
+    #[serde(default)]
+    pub intake: IntakeConfig,
     /// Signing keys.
-    pub keys: Keys,
+    pub keys: KeysConfig,
     /// The payment provider.
-    pub payments: Payments,
-    /// Tokens of an identity provider, if any are accepted.
-    pub jwt: Option<Jwt>,
-    /// The arbiters; absent in a standalone region.
-    pub arbiter: Option<Arbiter>,
-    /// Public addresses of the other regions' nodes.
-    #[serde(default, deserialize_with = "addresses")]
+    pub payments: PaymentProviderConfig,
+    /// Mail server. Without it, no mails are sent to buyers.
+    pub mail: Option<MailConfig>,
+    /// The seller's own system, which gets messages about orders and tickets, if any.
+    pub seller_webhook: Option<SellerWebhookConfig>,
+    /// Identity provider whose tokens are accepted, if any.
+    pub jwt: Option<IdentityProviderConfig>,
+    /// Connection to the arbiters. Absent in a standalone region.
+    pub arbiter: Option<ArbiterClientConfig>,
+    /// Public addresses of the other regions.
+    #[serde(default)]
     pub peers: BTreeMap<RegionName, Url>,
-}
-
-/// `[public]`
-#[derive(Debug, Clone, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct Public {
-    /// Address to listen on.
-    pub listen: SocketAddr,
-    /// What users see before every path; `https` makes the cookies `Secure`.
-    #[serde(deserialize_with = "address")]
-    pub base_url: Url,
+    /// Log level and format.
+    #[serde(default)]
+    pub log: LogConfig,
 }
 
 /// `[admin]`
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Admin {
+pub struct AdminConfig {
     /// Address to listen on.
     pub listen: SocketAddr,
-    /// File with the operators' bearer token.
+    /// File with a bearer token that all operators share. Their actions are recorded as `operator`.
     pub operator_token_file: PathBuf,
-    /// File with the bearer token of those who may look at the region's state and change nothing (an edge, a monitor).
+    /// Operators with their own tokens. Their actions are recorded by name.
+    #[serde(default)]
+    pub operators: Vec<NamedOperator>,
+    /// File with a bearer token that permits only reading, for an edge or a monitor.
     pub reader_token_file: Option<PathBuf>,
-    /// File with the door's bearer token.
+    /// File with the door staff's bearer token.
     pub door_token_file: PathBuf,
+}
+
+/// `[[admin.operators]]`
+#[derive(Debug, Clone, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct NamedOperator {
+    /// Name in the records.
+    pub name: String,
+    /// SHA-256 of the token in hexadecimal: `printf %s "$TOKEN" | sha256sum`.
+    pub token_sha256: String,
 }
 
 /// `[postgres]`
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Postgres {
-    /// Host name, address or folder of the socket.
+pub struct PostgresConfig {
+    /// Host name, address, or folder of the Unix socket.
     pub host: String,
-    /// Port.
+    /// Standbys on the same port. The node changes to one of them when it was promoted.
+    #[serde(default)]
+    pub standby_hosts: Vec<String>,
+    /// TCP port.
+    #[serde(default = "postgres_port")]
     pub port: u16,
-    /// User.
+    /// Database role.
     pub user: String,
-    /// Database.
+    /// Database name.
     pub database: String,
-    /// File with the password, if one is needed.
+    /// File with the password, if the server requires one.
     pub password_file: Option<PathBuf>,
-    /// Connections that this node keeps at most.
+    /// Maximum number of connections of this node.
+    #[serde(default = "postgres_pool_size")]
     pub pool_size: usize,
 }
 
 /// `[redis]`
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Redis {
-    /// `redis://host:port`, several for a cluster.
+pub struct RedisConfig {
+    /// `redis://host:port` of the server and its replicas, or of some nodes of a cluster.
     pub urls: Vec<String>,
-    /// User, where ACLs are in use.
+    /// User name, if Redis uses ACLs.
     pub username: Option<String>,
     /// File with the password.
     pub password_file: Option<PathBuf>,
-    /// Whether it is a Redis Cluster.
+    /// Whether the servers form a Redis Cluster.
+    #[serde(default)]
     pub cluster: bool,
-    /// Replicas that must confirm before a `202`.
+    /// Replicas that must confirm a join before the response `202`.
+    #[serde(default)]
     pub wait_replicas: u32,
 }
 
 /// `[intake]`
 #[derive(Debug, Clone, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct Intake {
-    /// A batch goes out at this many items …
+#[serde(deny_unknown_fields, default)]
+pub struct IntakeConfig {
+    /// A batch is sent to Redis when it has this many joins …
     pub batch_items_max: usize,
-    /// … or after this long, whichever is first.
+    /// … or after this time, whichever comes first.
     pub batch_wait_max_ms: u64,
-    /// Reservations of this node that may await Redis at once; more are refused.
+    /// Joins of this node that may wait for Redis at the same time. Further ones are refused.
     pub inflight_max: usize,
-    /// Queue shards of a new concert.
+    /// Number of queue shards of a new concert.
     pub shards: u16,
-    /// Reservations of the region that may wait to be decided; who comes on top is refused.
+    /// Undecided entries in the region. Further joins are refused.
     pub queue_max: u64,
-    /// Joins per second that the region can take, all of its nodes together: told to the edge, which sends its share of
-    /// what is more to other regions. Refuses nobody by itself.
+    /// Joins per second that all nodes of the region can handle together. The edge sends the excess
+    /// to other regions. The node itself does not enforce it.
     pub capacity_per_s: Option<f64>,
 }
 
 /// `[keys]`
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Keys {
-    /// JSON file with the key rings of all purposes.
+pub struct KeysConfig {
+    /// JSON file with the key rings.
     pub ring_file: PathBuf,
-    /// Ed25519 key (PKCS#8 PEM) that signs tickets.
+    /// Ed25519 key (PKCS#8 PEM) that signs ticket codes.
     pub ticket_key_file: PathBuf,
 }
 
-/// Which provider takes the money.
+/// Type of the payment provider.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum ProviderKind {
-    /// The sandbox of `ops`.
+    /// The sandbox provider of `ops`.
     Sandbox,
     /// Stripe.
     Stripe,
@@ -223,236 +190,257 @@ pub enum ProviderKind {
 /// `[payments]`
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Payments {
-    /// Which provider.
+pub struct PaymentProviderConfig {
+    /// Type of the provider.
     pub provider: ProviderKind,
-    /// Its address.
-    #[serde(deserialize_with = "address")]
+    /// Address of the provider's API.
     pub api_url: Url,
-    /// File with the key for its API.
+    /// File with the API key.
     pub secret_key_file: PathBuf,
-    /// File with the secret that signs its webhooks.
+    /// File with the secrets that sign webhooks, one per line.
     pub webhook_secret_file: PathBuf,
+    /// Calls per second that the provider accepts; by default without a limit. Only for a region
+    /// without arbiters: the others get a part of `payments.calls_per_s` of the arbiters.
+    pub calls_per_s: Option<u32>,
 }
 
 /// `[jwt]`
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Jwt {
-    /// Where the identity provider publishes its keys.
-    #[serde(deserialize_with = "address")]
+pub struct IdentityProviderConfig {
+    /// Address of the identity provider's public keys.
     pub jwks_url: Url,
-    /// Required `iss`.
+    /// Required value of `iss`.
     pub issuer: String,
-    /// Required `aud`.
+    /// Required value of `aud`.
     pub audience: String,
 }
 
 /// `[arbiter]`
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Arbiter {
-    /// Where they listen for machines, in any order.
-    #[serde(deserialize_with = "list")]
+pub struct ArbiterClientConfig {
+    /// Addresses of the arbiters' peer interface, in any order.
     pub urls: Vec<Url>,
-    /// File with the certificate of the authority that signs theirs.
+    /// File with the certificate of the authority that signs the arbiters' certificates.
     pub ca_file: PathBuf,
     /// File with this region's certificate.
     pub certificate_file: PathBuf,
-    /// File with its key.
+    /// File with the certificate's key.
     pub key_file: PathBuf,
-    /// How long the region goes on making holds without word from them.
-    #[serde(default = "autonomy_ms_default")]
-    pub autonomy_ms: u64,
+    /// How long the region may make holds without contact to the arbiters; without a limit if
+    /// absent. A limit bounds what a database can sell that was replaced but not fenced.
+    pub autonomy_ms: Option<u64>,
 }
 
-fn autonomy_ms_default() -> u64 {
-    quota_protocol::autonomy::AUTONOMY_DEFAULT_MS
+fn all_roles() -> Vec<NodeRole> {
+    vec![NodeRole::Intake, NodeRole::Allocator, NodeRole::Recycler]
+}
+fn postgres_port() -> u16 {
+    5432
+}
+fn postgres_pool_size() -> usize {
+    16
 }
 
-fn list<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<Url>, D::Error> {
-    let parse =
-        |text: &String| Url::parse(text).map_err(|e| D::Error::custom(format!("{text:?} is not an address: {e}")));
-    Vec::<String>::deserialize(deserializer)?.iter().map(parse).collect()
+impl Default for IntakeConfig {
+    fn default() -> Self {
+        Self {
+            batch_items_max: 512,
+            batch_wait_max_ms: 2,
+            inflight_max: 20_000,
+            shards: 8,
+            queue_max: limits::QUEUE_MAX,
+            capacity_per_s: None,
+        }
+    }
 }
 
-fn address<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Url, D::Error> {
-    let text = String::deserialize(deserializer)?;
-    Url::parse(&text).map_err(|error| D::Error::custom(format!("{text:?} is not an address: {error}")))
-}
+impl ServerConfig for Config {
+    const ENV_PREFIX: &'static str = "BOXOFFICE_NODE_";
 
-fn addresses<'de, D: Deserializer<'de>>(deserializer: D) -> Result<BTreeMap<RegionName, Url>, D::Error> {
-    let texts = BTreeMap::<RegionName, String>::deserialize(deserializer)?;
-    let parse = |(region, text): (RegionName, String)| match Url::parse(&text) {
-        Ok(url) => Ok((region, url)),
-        Err(error) => Err(D::Error::custom(format!("{region}: {text:?} is not an address: {error}"))),
-    };
-    texts.into_iter().map(parse).collect()
-}
-
-/// What applies where the file says nothing.
-#[derive(Serialize)]
-struct Defaults {
-    roles: [Role; 3],
-    postgres: PostgresDefaults,
-    redis: RedisDefaults,
-    intake: IntakeDefaults,
-}
-#[derive(Serialize)]
-struct PostgresDefaults {
-    port: u16,
-    pool_size: usize,
-}
-#[derive(Serialize)]
-struct RedisDefaults {
-    cluster: bool,
-    wait_replicas: u32,
-}
-#[derive(Serialize)]
-struct IntakeDefaults {
-    batch_items_max: usize,
-    batch_wait_max_ms: u64,
-    inflight_max: usize,
-    shards: u16,
-    queue_max: u64,
-}
-
-const DEFAULTS: Defaults = Defaults {
-    roles: [Role::Intake, Role::Allocator, Role::Recycler],
-    postgres: PostgresDefaults { port: 5432, pool_size: 16 },
-    redis: RedisDefaults { cluster: false, wait_replicas: 0 },
-    intake: IntakeDefaults {
-        batch_items_max: 512,
-        batch_wait_max_ms: 2,
-        inflight_max: 20_000,
-        shards: 8,
-        queue_max: limits::QUEUE_MAX,
-    },
-};
-
-/// Variables with the prefix that are not configuration keys.
-const OTHER_VARIABLES: [&str; 3] = ["crash_at", "log", "config"];
-
-impl Config {
-    /// Reads the file and the `BOXOFFICE_…` variables (`__` stands for a dot: `BOXOFFICE_PUBLIC__LISTEN`).
-    pub fn load(file: &Path) -> Result<Self, ConfigError> {
-        let text = std::fs::read_to_string(file).map_err(|e| ConfigError::File {
-            key: "--config".into(),
-            path: file.into(),
-            problem: e.to_string(),
-        })?;
-        Self::from_toml(&text, &file.display().to_string())
+    fn paths(&mut self) -> Vec<&mut PathBuf> {
+        let Self { state_dir, admin, postgres, redis, keys, payments, mail, arbiter, .. } = self;
+        let mut paths = vec![
+            state_dir,
+            &mut admin.operator_token_file,
+            &mut admin.door_token_file,
+            &mut keys.ring_file,
+            &mut keys.ticket_key_file,
+            &mut payments.secret_key_file,
+            &mut payments.webhook_secret_file,
+        ];
+        let optional =
+            [&mut admin.reader_token_file, &mut postgres.password_file, &mut redis.password_file];
+        paths.extend(optional.into_iter().flatten());
+        paths.extend(mail.as_mut().and_then(|mail| mail.password_file.as_mut()));
+        paths.extend(self.seller_webhook.as_mut().map(|webhook| &mut webhook.secret_file));
+        if let Some(ArbiterClientConfig { ca_file, certificate_file, key_file, .. }) = arbiter {
+            paths.extend([ca_file, certificate_file, key_file]);
+        }
+        paths
     }
 
-    /// The same from text; `source_name` is what errors call it.
-    pub fn from_toml(text: &str, source_name: &str) -> Result<Self, ConfigError> {
-        let environment = Env::prefixed("BOXOFFICE_").ignore(&OTHER_VARIABLES).split("__");
-        let figment = Figment::from(Serialized::defaults(DEFAULTS)).merge(Toml::string(text)).merge(environment);
-        let config: Self = figment.extract().map_err(|e| explain(e, source_name))?;
-        config.check(source_name)?;
-        Ok(config)
+    fn log(&self) -> &LogConfig {
+        &self.log
     }
 
-    /// What types alone do not say.
-    fn check(&self, source_name: &str) -> Result<(), ConfigError> {
-        let bad = |key: &str, problem: &str| {
-            Err(ConfigError::Key { key: key.into(), source_name: source_name.into(), problem: problem.into() })
+    fn certificate_files(&self) -> Vec<PathBuf> {
+        let of_arbiter = |arbiter: &ArbiterClientConfig| {
+            [arbiter.certificate_file.clone(), arbiter.ca_file.clone()]
         };
-        if self.worker_threads == Some(0) {
-            return bad("worker_threads", "must be at least 1");
+        self.arbiter.iter().flat_map(of_arbiter).collect()
+    }
+}
+
+impl Checked for Config {
+    fn check(&self) -> Result<(), InvalidField> {
+        let IntakeConfig {
+            batch_items_max,
+            batch_wait_max_ms,
+            inflight_max,
+            shards,
+            queue_max,
+            capacity_per_s,
+        } = self.intake;
+        let is_rate = |per_s: f64| per_s > 0.0 && per_s <= 1e9;
+        check_rules([
+            (self.worker_threads != Some(0), "worker_threads", "must be at least 1"),
+            (
+                !self.roles.is_empty(),
+                "roles",
+                "must name at least one of intake, allocator, recycler",
+            ),
+            (!self.redis.urls.is_empty(), "redis.urls", "must name at least one server"),
+            (self.postgres.pool_size >= 2, "postgres.pool_size", "must be at least 2"),
+            ((1..=1024).contains(&shards), "intake.shards", "must be between 1 and 1024"),
+            (
+                (1..=10_000).contains(&batch_items_max),
+                "intake.batch_items_max",
+                "must be between 1 and 10000",
+            ),
+            (batch_wait_max_ms <= 1000, "intake.batch_wait_max_ms", "must be at most 1000"),
+            (inflight_max > 0, "intake.inflight_max", "must be at least 1"),
+            (queue_max > 0, "intake.queue_max", "must be at least 1"),
+            (
+                capacity_per_s.is_none_or(is_rate),
+                "intake.capacity_per_s",
+                "must be above 0 and at most 1000000000",
+            ),
+            (!self.peers.contains_key(&self.region), "peers", "names this region itself"),
+            (self.payments.calls_per_s != Some(0), "payments.calls_per_s", "must be at least 1"),
+            (
+                self.arbiter.is_none() || self.payments.calls_per_s.is_none(),
+                "payments.calls_per_s",
+                "belongs into the configuration of the arbiters, which divide the calls",
+            ),
+        ])?;
+        self.public.limits.check()?;
+        self.mail.as_ref().map_or(Ok(()), Checked::check)?;
+        self.seller_webhook.as_ref().map_or(Ok(()), Checked::check)?;
+        if let Some(ArbiterClientConfig { urls, autonomy_ms, .. }) = &self.arbiter {
+            let is_https = |url: &Url| url.scheme() == "https" && url.has_host();
+            check_rules([
+                (!urls.is_empty(), "arbiter.urls", "must name at least one arbiter"),
+                (urls.iter().all(is_https), "arbiter.urls", "must be https addresses"),
+                (*autonomy_ms != Some(0), "arbiter.autonomy_ms", "must be at least 1"),
+            ])?;
         }
-        if self.roles.is_empty() {
-            return bad("roles", "must name at least one of intake, allocator, recycler");
-        }
-        if self.redis.urls.is_empty() {
-            return bad("redis.urls", "must name at least one server");
-        }
-        if self.postgres.pool_size < 2 {
-            return bad("postgres.pool_size", "must be at least 2");
-        }
-        if !(1..=1024).contains(&self.intake.shards) {
-            return bad("intake.shards", "must be between 1 and 1024");
-        }
-        if !(1..=10_000).contains(&self.intake.batch_items_max) {
-            return bad("intake.batch_items_max", "must be between 1 and 10000");
-        }
-        if self.intake.batch_wait_max_ms > 1000 {
-            return bad("intake.batch_wait_max_ms", "must be at most 1000");
-        }
-        if self.intake.inflight_max == 0 {
-            return bad("intake.inflight_max", "must be at least 1");
-        }
-        if self.intake.queue_max == 0 {
-            return bad("intake.queue_max", "must be at least 1");
-        }
-        if self.intake.capacity_per_s.is_some_and(|per_s| !(per_s > 0.0 && per_s <= 1e9)) {
-            return bad("intake.capacity_per_s", "must be above 0 and at most a thousand million");
-        }
-        if self.peers.contains_key(&self.region) {
-            return bad("peers", "names this region itself");
-        }
-        if let Some(arbiter) = &self.arbiter {
-            if arbiter.urls.is_empty() {
-                return bad("arbiter.urls", "must name at least one arbiter");
-            }
-            if arbiter.urls.iter().any(|url| url.scheme() != "https" || url.host_str().is_none()) {
-                return bad("arbiter.urls", "must be https addresses");
-            }
-            if arbiter.autonomy_ms == 0 {
-                return bad("arbiter.autonomy_ms", "must be at least 1");
-            }
-        }
-        let urls = [("public.base_url", &self.public.base_url), ("payments.api_url", &self.payments.api_url)];
+        let urls = [
+            ("public.base_url", &self.public.base_url),
+            ("payments.api_url", &self.payments.api_url),
+        ];
         let peers = self.peers.values().map(|url| ("peers", url));
         let jwks = self.jwt.iter().map(|jwt| ("jwt.jwks_url", &jwt.jwks_url));
-        for (key, url) in urls.into_iter().chain(peers).chain(jwks) {
-            if !matches!(url.scheme(), "http" | "https") || url.host_str().is_none() {
-                return bad(key, "must be an http or https address");
-            }
-        }
-        Ok(())
+        let is_http = |url: &Url| matches!(url.scheme(), "http" | "https") && url.has_host();
+        let urls = urls.into_iter().chain(peers).chain(jwks);
+        check_rules(
+            urls.map(|(key, url)| (is_http(url), key, "must be an http or https address")),
+        )?;
+        self.log.check()
+    }
+}
+
+/// Secrets from the files that the configuration names. Bearer tokens are in
+/// [`crate::http::Credentials`].
+#[derive(Debug)]
+pub struct NodeSecrets {
+    /// Password of the database.
+    pub postgres_password: Option<Secret>,
+    /// Password of Redis.
+    pub redis_password: Option<Secret>,
+    /// JSON with the key rings.
+    pub key_ring: Secret,
+    /// PEM of the key that signs ticket codes.
+    pub ticket_key: Secret,
+    /// Key of the payment provider's API.
+    pub payment_key: Secret,
+    /// Secrets that sign webhooks, one per line. There are two during a rotation.
+    pub webhook_secrets: Secret,
+    /// Password of the mail server.
+    pub mail_password: Option<Secret>,
+    /// Secrets that sign messages to the seller's system, one per line.
+    pub seller_webhook_secrets: Option<Secret>,
+}
+
+impl Config {
+    /// Reads the file and the `BOXOFFICE_NODE_…` variables.
+    pub fn load(file: &Path) -> Result<Self, ConfigError> {
+        config::load(file)
     }
 
-    /// Whether this node has a role.
-    pub fn has(&self, role: Role) -> bool {
+    /// Like [`Config::load`], but parses `text`. Errors mention `file`.
+    pub fn from_toml(text: &str, file: &str) -> Result<Self, ConfigError> {
+        config::parse(text, Path::new(file))
+    }
+
+    /// Reads all secrets, so that missing ones are reported before anything starts.
+    pub fn read_secrets(&self) -> Result<NodeSecrets, ConfigError> {
+        let Self { postgres, redis, keys, payments, mail, .. } = self;
+        Ok(NodeSecrets {
+            postgres_password: read_optional_secret(
+                "postgres.password_file",
+                postgres.password_file.as_deref(),
+            )?,
+            redis_password: read_optional_secret(
+                "redis.password_file",
+                redis.password_file.as_deref(),
+            )?,
+            key_ring: read_secret("keys.ring_file", &keys.ring_file)?,
+            ticket_key: read_secret("keys.ticket_key_file", &keys.ticket_key_file)?,
+            payment_key: read_secret("payments.secret_key_file", &payments.secret_key_file)?,
+            webhook_secrets: read_secret(
+                "payments.webhook_secret_file",
+                &payments.webhook_secret_file,
+            )?,
+            mail_password: read_optional_secret(
+                "mail.password_file",
+                mail.as_ref().and_then(|mail| mail.password_file.as_deref()),
+            )?,
+            seller_webhook_secrets: read_optional_secret(
+                "seller_webhook.secret_file",
+                self.seller_webhook.as_ref().map(|webhook| webhook.secret_file.as_path()),
+            )?,
+        })
+    }
+
+    /// Whether the node has this role.
+    pub fn has_role(&self, role: NodeRole) -> bool {
         self.roles.contains(&role)
     }
 
-    /// Whether cookies must be `Secure`.
-    pub fn secure(&self) -> bool {
+    /// Whether this node is for development and tests only: no real payments, and reachable only
+    /// from this machine.
+    pub fn is_sandbox(&self) -> bool {
+        let listens = [self.public.listen, self.admin.listen];
+        self.payments.provider == ProviderKind::Sandbox
+            && listens.iter().all(|at| at.ip().is_loopback())
+    }
+
+    /// Whether browsers use HTTPS to reach this region.
+    pub fn uses_https(&self) -> bool {
         self.public.base_url.scheme() == "https"
     }
-}
-
-/// Reads a secret's file: its text without the newline at its end. Files that everybody may read are refused.
-pub fn read_secret(key: &str, path: &Path) -> Result<Secret, ConfigError> {
-    use std::os::unix::fs::PermissionsExt;
-    let bad = |problem: String| ConfigError::File { key: key.into(), path: path.into(), problem };
-    let mode = std::fs::metadata(path).map_err(|e| bad(e.to_string()))?.permissions().mode();
-    if mode & 0o007 != 0 {
-        return Err(bad(format!("mode {:o} lets everybody read a secret; make it 0600", mode & 0o777)));
-    }
-    let text = Zeroizing::new(std::fs::read_to_string(path).map_err(|e| bad(e.to_string()))?);
-    let trimmed = text.trim_end_matches(['\r', '\n']);
-    if trimmed.is_empty() {
-        return Err(bad("is empty".into()));
-    }
-    Ok(Secret::new(trimmed.to_owned()))
-}
-
-fn explain(error: figment::Error, file: &str) -> ConfigError {
-    let from_environment = error.metadata.as_ref().is_some_and(|m| m.name.contains("environment"));
-    let mut path = error.path.clone();
-    if let figment::error::Kind::MissingField(name) = &error.kind {
-        path.push(name.to_string());
-    }
-    let key = if path.is_empty() { "(top level)".into() } else { path.join(".") };
-    let source_name = if from_environment {
-        format!("environment BOXOFFICE_{}", path.join("__").to_uppercase())
-    } else {
-        file.to_owned()
-    };
-    ConfigError::Key { key, source_name, problem: error.kind.to_string() }
 }
 
 #[cfg(test)]
@@ -489,12 +477,26 @@ west = "http://127.0.12.1:8080"
 "#;
 
     #[test]
-    fn what_the_file_leaves_out_has_its_default() {
+    fn missing_keys_have_defaults() {
         let config = Config::from_toml(GOOD, "node.toml").unwrap();
-        assert_eq!(config.roles, [Role::Intake, Role::Allocator, Role::Recycler]);
-        assert_eq!((config.postgres.port, config.intake.batch_items_max, config.intake.shards), (5432, 512, 8));
+        assert_eq!(config.roles, [NodeRole::Intake, NodeRole::Allocator, NodeRole::Recycler]);
+        assert_eq!(
+            (config.postgres.port, config.intake.batch_items_max, config.intake.shards),
+            (5432, 512, 8)
+        );
         assert_eq!((config.intake.queue_max, config.intake.capacity_per_s), (10_000_000, None));
-        assert!(!config.secure());
+        assert!(!config.uses_https() && config.is_sandbox());
+        assert_eq!(
+            (config.public.trusted_proxies.len(), config.public.limits.requests_max),
+            (6, 30_000)
+        );
+    }
+
+    #[test]
+    fn the_example_of_the_package_is_valid() {
+        let example = include_str!("../../packages/region-node.example.toml");
+        let config = Config::from_toml(example, "config.toml").unwrap();
+        assert!(config.arbiter.is_some() && !config.is_sandbox());
     }
 
     fn check(change: impl Fn(&str) -> String, expected: Expect) {
@@ -505,7 +507,7 @@ west = "http://127.0.12.1:8080"
     fn every_error_names_the_key_and_the_file() {
         check(
             |t| t.replace("region = \"east\"", ""),
-            expect!["configuration key `region` (node.toml): missing field `region`"],
+            expect!["configuration key `region` (node.toml): is missing"],
         );
         check(
             |t| t.replace("127.0.11.1:9080", "nowhere"),
@@ -513,9 +515,10 @@ west = "http://127.0.12.1:8080"
         );
         check(
             |t| t.replace("[postgres]", "[postgres]\npool_size = \"many\""),
-            expect![[
-                r#"configuration key `postgres.pool_size` (node.toml): invalid type: found string "many", expected usize"#
-            ]],
+            expect![
+                "configuration key `postgres.pool_size` (node.toml): invalid type: found string \
+                 \"many\", expected usize"
+            ],
         );
         check(
             |t| t.replace("[intake]", "").replace("[keys]", "[intake]\nshards = 5000\n[keys]"),
@@ -528,31 +531,40 @@ west = "http://127.0.12.1:8080"
         check(
             |t| {
                 format!(
-                    "{t}\n[arbiter]\nurls = [\"http://a\"]\nca_file = \"c\"\ncertificate_file = \"c\"\nkey_file = \"k\""
+                    "{t}\n[arbiter]\nurls = [\"http://a\"]\nca_file = \"c\"\n\
+                     certificate_file = \"c\"\nkey_file = \"k\""
                 )
             },
             expect!["configuration key `arbiter.urls` (node.toml): must be https addresses"],
         );
         check(
+            |t| format!("{t}\n[mail]\nsmtp_url = \"smtps://a:b@c\"\nfrom = \"a@example.org\""),
+            expect![
+                "configuration key `mail.smtp_url` (node.toml): must not contain a password; write \
+                 it into `mail.password_file`"
+            ],
+        );
+        check(
             |t| t.replace("[keys]", "[keys]\nrings = 1"),
             expect![
-                "configuration key `keys.rings` (node.toml): unknown field: found `rings`, expected ``ring_file` or `ticket_key_file``"
+                "configuration key `keys.rings` (node.toml): is unknown; expected one of \
+                 ring_file, ticket_key_file"
             ],
         );
     }
 
     #[test]
-    fn a_secret_is_never_shown_and_its_file_must_be_private() {
-        use std::os::unix::fs::PermissionsExt;
-        let folder = tempfile::tempdir().unwrap();
-        let path = folder.path().join("token");
-        std::fs::write(&path, "hush\n").unwrap();
-        std::fs::set_permissions(&path, std::fs::Permissions::from_mode(0o644)).unwrap();
-        let refused = read_secret("admin.operator_token_file", &path).unwrap_err().to_string();
-        assert!(refused.contains("admin.operator_token_file") && refused.contains("token"), "{refused}");
-        std::fs::set_permissions(&path, std::fs::Permissions::from_mode(0o600)).unwrap();
-        let secret = read_secret("admin.operator_token_file", &path).unwrap();
-        assert_eq!(secret.reveal(), "hush");
-        assert_eq!(format!("{secret:?}"), "[secret]");
+    #[allow(clippy::result_large_err, reason = "figment's own error type")]
+    fn variables_of_other_programs_are_ignored() {
+        figment::Jail::expect_with(|jail| {
+            for variable in
+                ["BOXOFFICE_HOME", "BOXOFFICE_ARBITER_CONFIG", "BOXOFFICE_EDGE_LOG__FORMAT"]
+            {
+                jail.set_env(variable, "text");
+            }
+            jail.set_env("BOXOFFICE_NODE_INTAKE__SHARDS", "3");
+            assert_eq!(Config::from_toml(GOOD, "node.toml").unwrap().intake.shards, 3);
+            Ok(())
+        });
     }
 }

@@ -1,82 +1,201 @@
-//! Every bound of a region node, each with why it is what it is. Nothing here is computed. Bounds of what is sent and
-//! signed are in `region_api::limits`.
+//! All limits of a region node, each with its reason. Limits of messages and signatures are in
+//! `region_api::limits`.
 
+use std::ops::RangeInclusive;
 use std::time::Duration;
 
-/// Longest webhook body, bytes: Stripe's events with expanded objects are larger than what users send.
+/// Largest webhook body, bytes: Stripe's events with expanded objects exceed all other requests.
 pub const WEBHOOK_MAX_BYTES: usize = 256 * 1024;
-/// A body must be here this long after its headers: a phone on a bad line needs a second, an attacker gets no more.
+/// Time for a body after its headers: a phone with a bad connection needs a second.
 pub const BODY_TIMEOUT: Duration = Duration::from_secs(10);
-/// Headers must be complete, or the next request on an idle connection begun, this soon: what a slow sender holds is
-/// one connection for as long.
-pub const HEADER_TIMEOUT: Duration = Duration::from_secs(15);
-/// Bytes of request line and headers: two cookies, a bearer token and what browsers add fit four times.
+/// Memory for arriving bodies of all clients, bytes. A client whose body takes a round trip of 0.3
+/// s is only affected if others send 200 MB per second.
+pub const BODY_MEMORY_MAX_BYTES: usize = 64 * 1024 * 1024;
+/// Smaller bodies are not counted: they fit into the read buffer of each connection. Joins have 300
+/// bytes.
+pub const BODY_UNCOUNTED_BYTES: usize = 4 * 1024;
+/// How long a connection waits for its client: for the next request, and until a response was read.
+pub const IDLE_TIMEOUT: Duration = Duration::from_secs(15);
+/// Request line and headers, bytes: four times two cookies, a bearer token and the usual browser
+/// headers.
 pub const HEADER_MAX_BYTES: usize = 16 * 1024;
-/// Headers of a request: hyper's own default, which it keeps on the stack; any other number costs an allocation.
-pub const HEADERS_MAX: usize = 100;
-/// Open connections per listener: each costs about 10 KiB, so this many about 650 MiB.
+/// Default for open connections of buyers: each takes about 10 KiB, so all take about 650 MiB.
 pub const CONNECTIONS_MAX: usize = 65_536;
-/// Connections that wait to be accepted: when a crowd comes, whoever finds no room here tries again a second later. The
-/// kernel's `net.core.somaxconn` (4,096 by default) bounds it too.
+/// Default for open connections of one client network: providers put hundreds of customers behind
+/// one address, and a browser opens up to six.
+pub const CONNECTIONS_PER_NETWORK_MAX: usize = 1_000;
+/// Share of open files for buyers' connections, percent. The rest is for databases, other regions
+/// and files.
+pub const CONNECTION_FILES_PERCENT: usize = 85;
+/// Accept backlog. When it is full, clients retry after a second. The kernel's `net.core.somaxconn`
+/// (4,096 by default) limits it too.
 pub const BACKLOG: u32 = 16_384;
-/// Requests being answered at once, of all kinds: beyond it a request waits longer than its sender does.
-pub const INFLIGHT_MAX: usize = 30_000;
-/// Event streams per node: each is a task and a timer for as long as somebody watches.
-pub const STREAMS_MAX: usize = 10_000;
-/// Requests being passed on to other regions at once: a slow peer must not eat the node.
-pub const FORWARDS_MAX: usize = 2_000;
-/// A peer that has not answered by then counts as down.
+/// Default for requests in progress: with more, a request would wait longer than its client does.
+pub const REQUESTS_MAX: usize = 30_000;
+/// Share of request slots for joins, percent: most requests at the opening of a sale.
+pub const JOIN_SLOTS_PERCENT: usize = 50;
+/// Share for status polls: each waits for one database query that many share.
+pub const POLL_SLOTS_PERCENT: usize = 25;
+/// Share for payments, cancellations and tickets: few at a time, but each may wait seconds for the
+/// payment provider.
+pub const PAYMENT_SLOTS_PERCENT: usize = 10;
+/// Share for webhooks: separate from payments, because webhooks complete them.
+pub const WEBHOOK_SLOTS_PERCENT: usize = 5;
+/// Share for sessions and concerts, which are answered from memory.
+pub const OTHER_SLOTS_PERCENT: usize = 10;
+/// Default for event streams of a node: each needs a task and a timer while it is open.
+pub const EVENT_STREAMS_MAX: usize = 10_000;
+/// Event streams of one reservation: a phone and a computer. A further one replaces the oldest,
+/// which may belong to a lost connection.
+pub const EVENT_STREAMS_PER_RESERVATION_MAX: usize = 2;
+/// Event streams of one buyer, for all reservations: three concerts on two devices.
+pub const EVENT_STREAMS_PER_BUYER_MAX: usize = 6;
+/// Default for requests being forwarded to one other region: if that region does not respond, they
+/// occupy only a part of the request slots.
+pub const FORWARDS_PER_REGION_MAX: usize = 1_000;
+/// Longest pause in another region's response: event streams send something every
+/// [`EVENTS_KEEPALIVE`].
+pub const FORWARD_SILENCE_MAX: Duration = Duration::from_secs(45);
+/// Time for another region's response.
 pub const FORWARD_TIMEOUT: Duration = Duration::from_secs(10);
-/// How long a draining node waits for requests under way.
+/// Time without joins after which other regions take those of a region's buyers: longer than a
+/// restart behind a load balancer, shorter than a buyer's patience.
+pub const TAKEOVER_AFTER: Duration = Duration::from_secs(5);
+/// Time without an answer after which a node reports its database as lost. Other regions act
+/// [`TAKEOVER_AFTER`] later, so a restart of PostgreSQL moves no buyers.
+pub const DATABASE_LOST_AFTER: Duration = Duration::from_secs(5);
+/// Interval of asking another region whether it takes joins.
+pub const PEER_CHECK_INTERVAL: Duration = Duration::from_secs(1);
+/// Time for the answer to that: round trips around the world to open a connection and to ask, and
+/// some time for a busy region.
+pub const PEER_CHECK_TIMEOUT: Duration = Duration::from_secs(2);
+/// Interval of copying another region's tickets: a copy is to be at most five seconds old.
+pub const TICKET_COPY_INTERVAL: Duration = Duration::from_secs(1);
+/// How long a node that returns waits for the backup region to report its admissions: load
+/// balancers and the backup region each need a few seconds to notice the return.
+pub const USE_REPORT_WAIT: Duration = Duration::from_secs(10);
+/// How long one ticket check waits for that report: usually enough, and a person waits at the door.
+pub const TICKET_CHECK_WAIT: Duration = Duration::from_secs(2);
+/// Tickets in one message between regions: a megabyte of JSON.
+pub const TICKET_COPIES_PER_MESSAGE: usize = 2_000;
+/// Longest time from a hold until its money arrives: the provider closes payment pages after a day.
+pub const PAYMENT_LIFE: Duration = Duration::from_secs(26 * 3600);
+/// Reservations of one buyer in an overview: more than a person makes in a year.
+pub const OVERVIEW_RESERVATIONS_MAX: usize = 200;
+/// Copied tickets of one buyer in an overview: as many as a concert may allow one person.
+pub const OVERVIEW_TICKETS_MAX: usize = region_api::limits::PER_PERSON_MAX as usize;
+/// Times that the buyer of a reservation can change name and address. Each change after the sale
+/// sends a mail, and nobody should be able to flood a stranger with them.
+pub const CONTACT_CHANGES_MAX: i16 = 10;
+/// Names and e-mail addresses are removed so many days after the concert began.
+pub const CONTACT_DAYS: i32 = 30;
+/// Time for one attempt to deliver a notification: slow mail servers check a mail while the sender
+/// waits.
+pub const DELIVERY_TIMEOUT: Duration = Duration::from_secs(30);
+/// Pauses between the attempts to deliver a notification, three days in total: a receiver may be
+/// away for a weekend.
+pub const DELIVERY_PAUSES: [Duration; 10] = [
+    Duration::from_secs(2),
+    Duration::from_secs(30),
+    Duration::from_secs(5 * 60),
+    Duration::from_secs(30 * 60),
+    Duration::from_secs(2 * 3_600),
+    Duration::from_secs(5 * 3_600),
+    Duration::from_secs(10 * 3_600),
+    Duration::from_secs(14 * 3_600),
+    Duration::from_secs(20 * 3_600),
+    Duration::from_secs(20 * 3_600 + 25 * 60),
+];
+/// Key that signs messages to the seller's system, bytes: as the specification Standard Webhooks
+/// demands.
+pub const WEBHOOK_KEY_SIZE_BYTES: RangeInclusive<usize> = 24..=64;
+/// Time for requests in progress at shutdown.
 pub const DRAIN_TIMEOUT: Duration = Duration::from_secs(20);
-/// What a refused client is told to wait when the node is full.
-pub const OVERLOAD_RETRY: Duration = Duration::from_secs(2);
-/// A challenge must be solved within this; also how long its nonce is remembered as used.
+/// Time to solve a challenge. Its nonce is remembered as used for as long.
 pub const CHALLENGE_LIFE: Duration = Duration::from_secs(300);
-/// Zero bits of a challenge: about a million hashes, a second of a phone.
+/// Difficulty of a challenge, leading zero bits: about a quarter of a million hashes, a second on a
+/// phone.
 pub const CHALLENGE_BITS: u8 = 18;
-/// The identity provider's keys are fetched again after this.
+/// Age at which the identity provider's keys are fetched again.
 pub const JWKS_FRESH: Duration = Duration::from_secs(600);
-/// A token with an unknown key id makes us fetch keys again, but not more often than this.
+/// Shortest interval between fetches that tokens with unknown key ids cause.
 pub const JWKS_RETRY: Duration = Duration::from_secs(15);
-/// How often a node reads the catalog and the stock anew.
+/// Interval of reading concerts and stock.
 pub const CATALOG_REFRESH: Duration = Duration::from_secs(1);
-/// A node that has not heard its database for this long says so in `/readyz`; intake goes on all the same.
+/// Public pages kept for a second each: a few languages of all concerts that people look at, 10 KB
+/// each.
+pub const PUBLIC_PAGES_MAX: usize = 1_000;
+/// Age of the catalog at which `/readyz` reports the database as unavailable. Joins are still
+/// accepted.
 pub const CATALOG_STALE: Duration = Duration::from_secs(10);
-/// Status look-ups gather for this long before one query answers them all.
+/// Time during which status requests are collected for one query.
 pub const STATUS_GATHER: Duration = Duration::from_millis(2);
-/// Status look-ups in one query.
+/// Status requests in one query.
 pub const STATUS_BATCH_MAX: usize = 1_000;
-/// Status look-ups that may wait; more are refused.
+/// Status requests that may wait. Further ones are refused.
 pub const STATUS_QUEUE_MAX: usize = 20_000;
-/// A row read for one poll serves the next ones for this long.
+/// How long a reservation's row is cached for polls.
 pub const STATUS_FRESH: Duration = Duration::from_millis(900);
-/// Cached rows per node (about 200 bytes each).
+/// Cached rows of a node, about 200 bytes each.
 pub const STATUS_CACHE_MAX: usize = 500_000;
-/// People per concert who may wait in SQL for a tier or a quantity that is not there, beyond as many as there are unsold
-/// tickets (each takes one at least): they are a row per tier there, and would be served only after all before them gave
-/// up. Whoever is one too many is told that it is sold out.
-pub const WAITING_MAX: u64 = 100_000;
-/// Reservations of a region that may wait to be decided, where the configuration says nothing: 200 bytes of Redis each, so
-/// two gigabytes.
+/// Waitlist entries of a concert beyond its unsold tickets. Each needs a row per tier, and would
+/// only be served after all before it gave up. Further entries are rejected as sold out.
+pub const WAITLIST_MAX: u64 = 100_000;
+/// Default for undecided reservations of a region: 200 bytes of Redis memory each, two gigabytes in
+/// total.
 pub const QUEUE_MAX: u64 = 10_000_000;
-/// Buyers that a node remembers, 24 bytes each; beyond it only the allocator knows the limit per person.
+/// Buyers that a node remembers, 24 bytes each. For others only the allocator checks the limit per
+/// person.
 pub const BUYERS_MAX: usize = 1_000_000;
-/// Tickets read in one query for that: a fraction of a second of the database's time at the first start.
+/// Sales read in one query for that: a fraction of a second of database time at the first start.
 pub const BUYERS_READ_MAX: u32 = 50_000;
-/// Such queries in one refresh of the catalog: what is left is read with the next.
+/// Such queries in one refresh of the catalog. The next refresh reads the rest.
 pub const BUYERS_READS_MAX: u32 = 8;
-/// Longest `x-request-id` taken over from a client, bytes.
-pub const REQUEST_ID_MAX_BYTES: usize = 64;
-/// An event stream looks for a change this often: a poll's price without a poll's overhead.
+/// Interval at which an event stream checks for changes.
 pub const EVENTS_CADENCE: Duration = Duration::from_secs(1);
-/// A stream without news says that it is alive this often, for proxies.
+/// Interval of keep-alive comments in an idle event stream, so that proxies keep the connection.
 pub const EVENTS_KEEPALIVE: Duration = Duration::from_secs(15);
-/// A stream ends after this long; browsers come back by themselves.
+/// Longest life of an event stream. Browsers reconnect automatically.
 pub const EVENTS_LIFE: Duration = Duration::from_secs(30 * 60);
-/// Connections to the operators' interface: a handful of people and a scraper.
+/// Revocations that a node remembers, about 60 bytes each: as many sign-outs as a large sale has
+/// buyers. Beyond it the oldest are ignored. Revocations by operators count separately.
+pub const REVOCATIONS_MAX: usize = 1_000_000;
+/// Interval of reading all revocations, which drops expired ones. They are valid for at least a
+/// week.
+pub const REVOCATIONS_RELOAD: Duration = Duration::from_secs(3600);
+/// Shortest bearer token of operators, monitoring and door staff: 16 random bytes in Base64.
+pub const TOKEN_MIN_BYTES: usize = 22;
+/// Operators with their own tokens: each request is compared with all of them.
+pub const OPERATORS_MAX: usize = 100;
+/// Failed authentications of one client network that are answered without delay.
+pub const REFUSED_CREDENTIALS_FREE: u32 = 200;
+/// One failed authentication per network is forgiven in this time.
+pub const REFUSED_CREDENTIALS_EVERY: Duration = Duration::from_millis(500);
+/// Longest delay of a response to a failed authentication.
+pub const REFUSED_CREDENTIALS_DELAY_MAX: Duration = Duration::from_secs(5);
+/// Delayed responses at once: each occupies a connection and a request slot.
+pub const REFUSED_CREDENTIALS_WAITING_MAX: usize = 200;
+/// Networks whose failed authentications are counted. Further ones are not delayed.
+pub const REFUSED_CREDENTIALS_NETWORKS_MAX: usize = 10_000;
+/// Connections to the operators' port: a few operators and a metrics scraper.
 pub const ADMIN_CONNECTIONS_MAX: usize = 256;
-/// Queue entries read at once when an operator asks what they want.
-pub const WISHES_PAGE: usize = 1_000;
-/// Queue entries read in all for that: some seconds of Redis's time, in a thousand turns.
-pub const WISHES_READ_MAX: usize = 1_000_000;
+/// Queue entries read at once to determine the queue's demand.
+pub const QUEUE_DEMAND_PAGE: usize = 1_000;
+/// Queue entries read in total for that: a thousand reads, some seconds of Redis time.
+pub const QUEUE_DEMAND_READ_MAX: usize = 1_000_000;
+/// Extension of a hold at the buyer's request, once: enough to look for another card. The next
+/// buyer waits as long.
+pub const MORE_TIME: Duration = Duration::from_secs(180);
+/// Pause between two attempts of a starting node to reach its database.
+pub const DATABASE_RETRY: Duration = Duration::from_millis(500);
+
+/// Time that a PostgreSQL or Redis server has to say whether it is the primary. A dead machine
+/// delays each search by this.
+pub const PRIMARY_SEARCH_TIMEOUT: Duration = Duration::from_secs(2);
+/// Concerts in one answer: about 700 KiB.
+pub const CONCERTS_LISTED_MAX: usize = 1_000;
+/// Shortest wait before a payment that buyers are told of. They need that long to press the button.
+pub const PAYMENT_WAIT_MIN: Duration = Duration::from_secs(1);
+/// Calls for expired holds and refunds should be made this soon, because the next buyers wait for
+/// the tickets. Payments open slower if necessary.
+pub const FOLLOW_UPS_DONE_WITHIN: Duration = Duration::from_secs(10);

@@ -1,66 +1,61 @@
-//! The region node's program: reads its configuration, builds a runtime, runs a node until it is told to end.
+//! The `region-node` program.
 
-use anyhow::Context;
 use clap::Parser;
-use region_node::config::{Config, Role};
-use region_node::{failpoints, node};
-use std::path::PathBuf;
-use tokio::signal::unix::{SignalKind, signal};
-use tokio_util::sync::CancellationToken;
-use tracing_subscriber::EnvFilter;
+use common::config::ServerConfig as _;
+use common::fail_points;
+use common::server::{self, ServerOptions, environment_help};
+use region_node::config::{Config, NodeRole};
+use region_node::http::Credentials;
+use region_node::{node, tasks};
 
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
-/// One node of one region: takes reservations, decides them, takes payments.
+/// One node of one region: queues reservations, allocates tickets and takes payments.
 #[derive(Parser)]
-#[command(version)]
+#[command(version, after_help = environment_help(Config::ENV_PREFIX))]
 struct Arguments {
-    /// TOML file; `BOXOFFICE_…` variables override it (`BOXOFFICE_PUBLIC__LISTEN`).
-    #[arg(long, env = "BOXOFFICE_CONFIG")]
-    config: PathBuf,
-    /// What this node does besides serving HTTP: intake, allocator, recycler. Overrides the file.
+    #[command(flatten)]
+    server: ServerOptions,
+    /// Background tasks of this node, separated by commas. Overrides the configuration file.
     #[arg(long, value_delimiter = ',')]
-    roles: Option<Vec<Role>>,
-    /// Check the configuration and end.
+    roles: Option<Vec<NodeRole>>,
+    /// Allow core dumps and debuggers. Both can read the region's keys.
     #[arg(long)]
-    check: bool,
+    core_dumps: bool,
 }
 
 fn main() -> anyhow::Result<()> {
     let arguments = Arguments::parse();
-    let filter = EnvFilter::try_from_env("BOXOFFICE_LOG").unwrap_or_else(|_| EnvFilter::new("info"));
-    // It would write statements down with their parameters: payments' client secrets among them.
-    let filter = filter.add_directive("tokio_postgres=info".parse()?);
-    tracing_subscriber::fmt().json().with_env_filter(filter).with_writer(std::io::stderr).init();
-    let mut config = Config::load(&arguments.config)?;
+    let mut config: Config = arguments.server.start()?;
     if let Some(roles) = arguments.roles {
         config.roles = roles;
     }
-    if arguments.check {
+    if arguments.server.check {
+        config.read_secrets()?;
+        Credentials::load(&config.admin)?;
+        tracing::info!("config.valid");
         return Ok(());
     }
-    if let Ok(point) = std::env::var("BOXOFFICE_CRASH_AT") {
-        failpoints::arm(&point)?;
+    if fail_points::arm_from_environment(Config::ENV_PREFIX, tasks::fail_points::ALL)? {
+        let problem = "fail points are for tests: they need the payment provider `sandbox` \
+                       and listeners on loopback";
+        anyhow::ensure!(config.is_sandbox(), problem);
     }
-    let mut runtime = tokio::runtime::Builder::new_multi_thread();
-    if let Some(threads) = config.worker_threads {
-        runtime.worker_threads(threads);
+    if !arguments.core_dumps && !config.is_sandbox() {
+        node::forbid_core_dumps()?;
     }
-    let runtime = runtime.enable_all().build().context("the runtime")?;
-    runtime.block_on(async move {
-        let shutdown = CancellationToken::new();
+    let connections_max = node::connections_max()?;
+    if connections_max < config.public.limits.connections_max {
+        tracing::warn!(connections_max, "config.connections_max_reduced");
+        config.public.limits.connections_max = connections_max;
+    }
+    server::run(config.certificate_files(), config.worker_threads, async |shutdown| {
+        // Before it listens: clients of a node that waits must not wait too.
+        if !node::wait_for_database(&config, &shutdown).await? {
+            return Ok(());
+        }
         let listeners = node::listen(&config).await?;
-        let (mut terminate, mut interrupt) = (signal(SignalKind::terminate())?, signal(SignalKind::interrupt())?);
-        let stop = shutdown.clone();
-        tokio::spawn(async move {
-            tokio::select! {
-                _ = terminate.recv() => {}
-                _ = interrupt.recv() => {}
-            }
-            tracing::info!("told to end; answering what is under way");
-            stop.cancel();
-        });
         node::run(listeners, config, shutdown).await
     })
 }

@@ -1,43 +1,16 @@
-//! Prometheus metrics: one recorder per process, and handles registered beforehand for the paths that are hot.
-//!
-//! Names begin with `boxoffice_` and end with their unit. Nothing here is computed by a request.
+//! Metrics of HTTP requests and of concerts. Those of requests are registered in advance, because
+//! joins and polls use them.
 
 use metrics::{Counter, Gauge, Histogram, counter, gauge, histogram};
-use metrics_exporter_prometheus::{PrometheusBuilder, PrometheusHandle};
-use std::sync::OnceLock;
+use region_api::ConcertName;
 use std::time::Duration;
 
-/// Seconds; from a memory answer to a client that has given up.
-const LATENCY_BUCKETS_S: [f64; 12] = [0.0005, 0.001, 0.002, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1.0, 5.0];
+use crate::catalog::concert_view::ConcertView;
+use crate::db::snapshot::TierStock;
 
-/// The process's recorder; made at the first call.
-pub fn recorder() -> Option<&'static PrometheusHandle> {
-    static RECORDER: OnceLock<Option<PrometheusHandle>> = OnceLock::new();
-    RECORDER
-        .get_or_init(|| {
-            let builder = PrometheusBuilder::new().set_buckets(&LATENCY_BUCKETS_S).ok()?;
-            builder.install_recorder().ok()
-        })
-        .as_ref()
-}
+pub use common::metrics::{recorder, render};
 
-/// Everything measured so far, in Prometheus's text format.
-pub fn render() -> String {
-    recorder().map(PrometheusHandle::render).unwrap_or_default()
-}
-
-/// Keeps the recorder's own buffers small; ends with the process.
-pub async fn upkeep() {
-    let mut tick = tokio::time::interval(Duration::from_secs(5));
-    loop {
-        tick.tick().await;
-        if let Some(recorder) = recorder() {
-            recorder.run_upkeep();
-        }
-    }
-}
-
-/// Requests of one kind.
+/// Count and latency of one kind of request.
 pub struct RouteMetrics {
     by_class: [Counter; 5],
     latency: Histogram,
@@ -45,38 +18,37 @@ pub struct RouteMetrics {
 
 impl RouteMetrics {
     fn new(route: &'static str) -> Self {
-        let class =
-            |class: &'static str| counter!("boxoffice_http_requests_total", "route" => route, "status" => class);
+        let class = |class: &'static str| -> Counter {
+            counter!("boxoffice_http_requests_total", "route" => route, "status" => class)
+        };
         Self {
             by_class: [class("1xx"), class("2xx"), class("3xx"), class("4xx"), class("5xx")],
             latency: histogram!("boxoffice_http_request_duration_seconds", "route" => route),
         }
     }
 
-    /// Counts an answer.
-    pub fn answered(&self, status: http::StatusCode, took: Duration) {
+    /// Records a response.
+    pub fn record(&self, status: http::StatusCode, took: Duration) {
         let class = usize::from(status.as_u16() / 100).clamp(1, 5) - 1;
         self.by_class[class].increment(1);
         self.latency.record(took.as_secs_f64());
     }
 }
 
-/// Handles of one node's HTTP side.
+/// All HTTP metrics of a node.
 pub struct HttpMetrics {
-    /// `POST …/reservations`
+    /// `POST …/reservations`, and the form of a concert's page.
     pub join: RouteMetrics,
     /// `GET /v1/reservations/{id}`
     pub status: RouteMetrics,
+    /// `/healthz` and `/readyz`. They fail while a node drains, and at nodes without `intake`.
+    pub health: RouteMetrics,
     /// Every other request.
     pub other: RouteMetrics,
-    /// Requests refused at the door.
-    pub refused: Counter,
-    /// Requests being answered.
+    /// Requests in progress.
     pub inflight: Gauge,
-    /// Reservations voided for too many polls.
+    /// Reservations voided because they were polled too often.
     pub voided: Counter,
-    /// Requests passed on to another region.
-    pub passed_on: Counter,
 }
 
 impl Default for HttpMetrics {
@@ -85,11 +57,34 @@ impl Default for HttpMetrics {
         Self {
             join: RouteMetrics::new("join"),
             status: RouteMetrics::new("status"),
+            health: RouteMetrics::new("health"),
             other: RouteMetrics::new("other"),
-            refused: counter!("boxoffice_http_refused_total"),
-            inflight: gauge!("boxoffice_http_inflight"),
+            inflight: gauge!("boxoffice_http_requests_in_progress"),
             voided: counter!("boxoffice_reservations_voided_total"),
-            passed_on: counter!("boxoffice_http_passed_on_total"),
         }
     }
+}
+
+/// Sets the metrics of a concert from the view that answers polls, without a query. The numbers
+/// come from the region's database and Redis, so all nodes of a region export the same.
+pub fn record_concert(concert: &ConcertName, view: &ConcertView) {
+    let labels = [("concert", concert.to_string())];
+    let snapshot = &view.parts().snapshot;
+    let tickets = |of_tier: fn(&TierStock) -> u64| snapshot.stock.iter().map(of_tier).sum::<u64>();
+    let waiting = view.waiting();
+    // Not a number while nothing is decided: 0 would say that nobody has to wait.
+    let wait_s = match waiting {
+        0 => 0.0,
+        _ => view.wait_ms(waiting).map_or(f64::NAN, |wait_ms| wait_ms as f64 / 1_000.0),
+    };
+    gauge!("boxoffice_queue_waiting_reservations", &labels).set(waiting as f64);
+    gauge!("boxoffice_queue_estimated_wait_seconds", &labels).set(wait_s);
+    gauge!("boxoffice_waitlist_reservations", &labels).set(snapshot.waitlist.count as f64);
+    // While the sale is paused, nobody can get a hold.
+    let available =
+        if view.parts().concert.sale_paused { 0 } else { tickets(TierStock::available) };
+    gauge!("boxoffice_tickets_available", &labels).set(available as f64);
+    counter!("boxoffice_tickets_held_total", &labels).absolute(tickets(|tier| tier.held_in));
+    counter!("boxoffice_tickets_sold_total", &labels)
+        .absolute(tickets(|tier| tier.sold + tier.sales_to_roll_up));
 }

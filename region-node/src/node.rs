@@ -1,10 +1,15 @@
-//! A whole node: builds the parts, starts the tasks of its roles, serves HTTP, and ends in order.
+//! Runs a whole node: builds the shared state, starts the background tasks of its roles, serves
+//! HTTP, and shuts down in order.
 //!
-//! Tasks: one refreshes the catalog, one gathers status look-ups, each role has its own; all stop when `shutdown` fires,
-//! after requests under way are answered.
+//! When `shutdown` fires, tasks stop and requests in progress are still answered.
 
 use anyhow::Context;
+use common::connections::ConnectionLimits;
+use common::open_files::raise_open_files_limit;
+use common::server::install_crypto_provider;
+use nix::sys::prctl;
 use region_api::{KeyRing, TicketSigner};
+use std::io;
 use std::net::SocketAddr;
 use std::pin::pin;
 use std::sync::Arc;
@@ -14,41 +19,57 @@ use tokio::net::{TcpListener, TcpSocket};
 use tokio::sync::Semaphore;
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
+use tower::Layer as _;
+use tower::util::option_layer;
 use zeroize::Zeroizing;
 
-use crate::app::App;
-use crate::around::Around;
-use crate::books::Books;
-use crate::catalog::{self, Catalog};
-use crate::config::{Config, ProviderKind, Role, read_secret};
+use crate::app::AppState;
+use crate::catalog::revocations::{self, PeerRegion};
+use crate::catalog::status_reader::StatusReader;
+use crate::catalog::{self, ConcertCatalog};
+use crate::config::{Config, NodeRole, NodeSecrets, ProviderKind};
+use crate::db::notifications::EnabledChannels;
 use crate::db::{Db, DbConfig, holder};
-use crate::http::{Front, Gate, Jwks, Peers, Polls, ServeConfig, admin_router, router, serve};
-use crate::payments::stripe::Stripe;
-use crate::payments::{Payments, PaymentsConfig};
-use crate::queue::{self, Queue, QueueConfig};
-use crate::quota::{self, Standing};
-use crate::status::Reader;
-use crate::tickets::Tickets;
-use crate::{limits, metrics, witness};
+use crate::fencing::rollback_guard;
+use crate::fencing::services::RegionServices;
+use crate::http::{
+    Credentials, EventStreams, IdentityProviderKeys, PeerRegions, PollCounter, PublicService,
+    RequestAdmission, admin_router, cors, router, serve, with_client, with_headers,
+};
+use crate::limits;
+use crate::notifications::{self, BuyerMailer, SellerWebhookSender};
+use crate::pages::PageService;
+use crate::payments::stripe::StripeClient;
+use crate::payments::tickets::TicketService;
+use crate::payments::{PaymentService, PaymentsConfig};
+use crate::peers::backup_regions::BackupRegions;
+use crate::peers::buyer_limits::BuyerLimits;
+use crate::peers::outage_watch::{self, OutageWatch};
+use crate::peers::peer_watch::{self, PeerWatch};
+use crate::peers::ticket_copier::TicketCopier;
+use crate::queue::{Queue, QueueConfig};
+use crate::quota::{self, ArbiterLease};
 
-/// Where a node listens.
-pub struct Listeners {
-    /// For everybody.
+/// The two sockets of a node.
+pub struct NodeListeners {
+    /// For buyers.
     pub public: TcpListener,
     /// For operators.
     pub admin: TcpListener,
 }
 
-/// Listens where the configuration says.
-pub async fn listen(config: &Config) -> anyhow::Result<Listeners> {
-    let bind = |key: &str, address| bind(address).with_context(|| format!("{key}: cannot listen on {address}"));
-    Ok(Listeners {
+/// Binds the configured addresses.
+pub async fn listen(config: &Config) -> anyhow::Result<NodeListeners> {
+    let bind = |key: &str, address| {
+        bind(address).with_context(|| format!("{key}: cannot listen on {address}"))
+    };
+    Ok(NodeListeners {
         public: bind("public.listen", config.public.listen)?,
         admin: bind("admin.listen", config.admin.listen)?,
     })
 }
 
-/// Tokio's own way to listen, but for the length of the line.
+/// Like `TcpListener::bind`, with a larger accept backlog.
 fn bind(address: SocketAddr) -> std::io::Result<TcpListener> {
     let socket = if address.is_ipv4() { TcpSocket::new_v4() } else { TcpSocket::new_v6() }?;
     socket.set_reuseaddr(true)?;
@@ -56,29 +77,50 @@ fn bind(address: SocketAddr) -> std::io::Result<TcpListener> {
     socket.listen(limits::BACKLOG)
 }
 
-/// Runs a node until `shutdown` fires and what is under way is done.
-pub async fn run(listeners: Listeners, config: Config, shutdown: CancellationToken) -> anyhow::Result<()> {
-    let app = build(config, shutdown.clone()).await?;
+/// Runs a node until `shutdown` fires and requests in progress have been answered.
+pub async fn run(
+    listeners: NodeListeners,
+    config: Config,
+    shutdown: CancellationToken,
+) -> anyhow::Result<()> {
+    let app = build_app(config, shutdown.clone()).await?;
     let mut tasks = JoinSet::new();
-    spawn(&mut tasks, &app);
+    spawn_tasks(&mut tasks, &app);
     let router = router(app.clone());
-    let front = || Front::new(app.clone(), router.clone());
+    let (https, cors) = (app.config.uses_https(), cors(&app.config.public.allowed_origins));
+    let public_service = |client| {
+        let service = with_client(PublicService::new(app.clone(), router.clone()), client);
+        with_headers(option_layer(cors.clone()).layer(service), https)
+    };
     tracing::info!(
-        region = %app.config.region, public = %app.config.public.listen, admin = %app.config.admin.listen, "serving"
+        region = %app.config.region,
+        public = %app.config.public.listen,
+        admin = %app.config.admin.listen,
+        "node.serving"
     );
-    let public = serve(listeners.public, front, ServeConfig::default(), shutdown.clone());
-    let admin = ServeConfig { connections_max: limits::ADMIN_CONNECTIONS_MAX, ..ServeConfig::default() };
+    let public = app.config.public.connections();
+    let public = serve(listeners.public, public_service, public, shutdown.clone());
+    let admin = ConnectionLimits {
+        total_max: limits::ADMIN_CONNECTIONS_MAX,
+        per_network_max: limits::ADMIN_CONNECTIONS_MAX,
+        trusted_networks: Vec::new(),
+    };
     let operators = admin_router(app.clone());
-    let admin = serve(listeners.admin, || operators.clone(), admin, shutdown.clone());
-    let ((), (), watched) = tokio::join!(public, admin, watch(tasks, &shutdown));
-    watched
+    let operators = |client| with_headers(with_client(operators.clone(), client), false);
+    let admin = serve(listeners.admin, operators, admin, shutdown.clone());
+    let ((), (), supervised) = tokio::join!(public, admin, supervise_tasks(tasks, &shutdown));
+    supervised
 }
 
-/// Until all tasks have ended. One that panics ends the node: what it did nobody does now, and whoever supervises the
-/// process starts it again.
-async fn watch(mut tasks: JoinSet<()>, shutdown: &CancellationToken) -> anyhow::Result<()> {
+/// Waits until all tasks have ended. A task that panics stops the node, because nothing else would
+/// do its work; the process supervisor restarts the node.
+async fn supervise_tasks(
+    mut tasks: JoinSet<()>,
+    shutdown: &CancellationToken,
+) -> anyhow::Result<()> {
     let mut result = Ok(());
-    // The tasks are told at the same time; whoever hangs is left to the crash-safety that all of them need anyway.
+    // Tasks receive `shutdown` at the same time. Those that exceed the drain time are aborted,
+    // which is safe because all of them survive a crash.
     let mut drained = pin!(async {
         shutdown.cancelled().await;
         tokio::time::sleep(limits::DRAIN_TIMEOUT).await;
@@ -87,7 +129,7 @@ async fn watch(mut tasks: JoinSet<()>, shutdown: &CancellationToken) -> anyhow::
         let done = tokio::select! {
             done = tasks.join_next() => done,
             () = &mut drained => {
-                tracing::warn!("some tasks were still at work when the drain time was up");
+                tracing::warn!("node.drain_timed_out");
                 return result;
             }
         };
@@ -95,124 +137,218 @@ async fn watch(mut tasks: JoinSet<()>, shutdown: &CancellationToken) -> anyhow::
             None => return result,
             Some(Ok(())) => {}
             Some(Err(error)) => {
-                tracing::error!(%error, "a task ended badly; the node ends");
+                tracing::error!(%error, "node.task_panicked");
                 shutdown.cancel();
-                result = Err(error).context("a task ended badly");
+                result = Err(error).context("a background task panicked");
             }
         }
     }
 }
 
-async fn build(config: Config, shutdown: CancellationToken) -> anyhow::Result<Arc<App>> {
-    let secret = |key: &str, path| read_secret(key, path);
-    let password =
-        config.postgres.password_file.as_ref().map(|path| secret("postgres.password_file", path)).transpose()?;
-    let settings = DbConfig {
+/// Waits until the database answers: after a failure of the whole region, the node may start first.
+/// Returns `false` if the node is stopped meanwhile. A wrong password is an error at once.
+pub async fn wait_for_database(
+    config: &Config,
+    shutdown: &CancellationToken,
+) -> anyhow::Result<bool> {
+    let settings = db_config(config, &config.read_secrets()?);
+    loop {
+        match Db::connect(&settings).await {
+            Ok(_) => return Ok(true),
+            Err(error) if error.is_server_away() => {
+                tracing::warn!(%error, "node.waits_for_database");
+            }
+            Err(error) => return Err(error).context("postgres"),
+        }
+        tokio::select! {
+            () = tokio::time::sleep(limits::DATABASE_RETRY) => {}
+            () = shutdown.cancelled() => return Ok(false),
+        }
+    }
+}
+
+fn db_config(config: &Config, secrets: &NodeSecrets) -> DbConfig {
+    let password = secrets.postgres_password.as_ref();
+    DbConfig {
         host: config.postgres.host.clone(),
+        standby_hosts: config.postgres.standby_hosts.clone(),
         port: config.postgres.port,
         user: config.postgres.user.clone(),
         database: config.postgres.database.clone(),
         password: password.map(|password| Zeroizing::new(password.reveal().to_owned())),
         pool_size: config.postgres.pool_size,
-    };
-    let db = Db::connect(&settings).await.context("postgres")?;
-    let identity = db.migrate(&config.region).await.context("postgres")?.identity;
-    let password = config.redis.password_file.as_ref().map(|path| secret("redis.password_file", path)).transpose()?;
+    }
+}
+
+async fn build_app(config: Config, shutdown: CancellationToken) -> anyhow::Result<Arc<AppState>> {
+    let secrets = config.read_secrets()?;
+    let settings = db_config(&config, &secrets);
+    let channels =
+        EnabledChannels { mail: config.mail.is_some(), webhook: config.seller_webhook.is_some() };
+    let db = Db::connect(&settings).await.context("postgres")?.with_notifications(channels);
+    let database_identity = db.migrate(&config.region).await.context("postgres")?;
     let settings = QueueConfig {
         urls: config.redis.urls.clone(),
         username: config.redis.username.clone(),
-        password: password.map(|password| queue::Secret::new(password.reveal().to_owned())),
+        password: secrets.redis_password.clone(),
         cluster: config.redis.cluster,
         wait_replicas: config.redis.wait_replicas,
         batch_items_max: config.intake.batch_items_max,
         batch_wait_max: Duration::from_millis(config.intake.batch_wait_max_ms),
         inflight_max: config.intake.inflight_max,
     };
-    let queue = Queue::connect(&settings).await.context("redis")?;
-    let ring = secret("keys.ring_file", &config.keys.ring_file)?;
-    let keys = KeyRing::from_json(ring.reveal().as_bytes()).context("keys.ring_file")?;
+    let queue = Queue::start(&settings).await.context("redis")?;
+    let keys =
+        KeyRing::from_json(secrets.key_ring.reveal().as_bytes()).context("keys.ring_file")?;
     let keys = Arc::new(keys);
-    let signer = secret("keys.ticket_key_file", &config.keys.ticket_key_file)?;
-    let signer = TicketSigner::from_pem(signer.reveal()).context("keys.ticket_key_file")?;
-    holder::settle_mode(&db, config.arbiter.is_some()).await.context("postgres")?;
-    let standing = match &config.arbiter {
-        Some(arbiter) => Standing::under_arbiters(arbiter.autonomy_ms),
-        None => Standing::alone(),
+    let signer =
+        TicketSigner::from_pem(secrets.ticket_key.reveal()).context("keys.ticket_key_file")?;
+    holder::check_region_mode(&db, config.arbiter.is_some()).await.context("postgres")?;
+    let arbiter_lease = match &config.arbiter {
+        Some(arbiter) => ArbiterLease::under_arbiters(arbiter.autonomy_ms),
+        None => ArbiterLease::standalone(),
     };
     let (region, state_dir) = (config.region.clone(), config.state_dir.clone());
-    let books = Books::under(Arc::new(standing), db.clone(), queue.clone(), region, state_dir)?;
-    let catalog = Arc::new(Catalog::default());
-    let payments = payments(&config, &db, &books, &catalog)?;
-    // Whoever was first in this process chose; ring is what this program brings.
-    let _ = rustls::crypto::ring::default_provider().install_default();
+    let services = RegionServices::with_arbiter_lease(
+        Arc::new(arbiter_lease),
+        db.clone(),
+        queue.clone(),
+        region,
+        state_dir,
+    )?;
+    services.payment_pace.set_own_limit(config.payments.calls_per_s);
+    let catalog = Arc::new(ConcertCatalog::default());
+    let payments = build_payments(&config, &secrets, &db, &services)?;
+    install_crypto_provider();
     let client = reqwest::Client::builder()
         .connect_timeout(Duration::from_secs(2))
         .redirect(reqwest::redirect::Policy::none())
         .build()?;
-    Ok(Arc::new(App {
-        tickets: Tickets::new(db.clone(), config.region.clone(), keys.clone(), signer, &[]),
-        peers: Peers::new(config.region.clone(), config.peers.clone(), client.clone()),
-        jwks: config.jwt.as_ref().map(|jwt| Jwks::new(jwt, client)),
-        operator_token: secret("admin.operator_token_file", &config.admin.operator_token_file)?,
-        reader_token: config
-            .admin
-            .reader_token_file
-            .as_ref()
-            .map(|path| secret("admin.reader_token_file", path))
-            .transpose()?,
-        door_token: secret("admin.door_token_file", &config.admin.door_token_file)?,
-        base: config.public.base_url.as_str().trim_end_matches('/').to_owned(),
-        rows: Reader::start(db.clone()),
-        polls: Polls::default(),
-        gate: Gate::new(limits::INFLIGHT_MAX),
-        streams: App::stream_places(),
-        refusing: Semaphore::new((config.postgres.pool_size / 4).max(1)),
+    let public = &config.public.limits;
+    let peer_watch = Arc::new(PeerWatch::new(config.peers.keys()));
+    let backups = Arc::new(BackupRegions::new(
+        config.region.clone(),
+        config.peers.keys(),
+        peer_watch.clone(),
+        services.arbiter_lease.clone(),
+    ));
+    let buyer_limits = BuyerLimits::new(
+        config.region.clone(),
+        &config.peers,
+        client.clone(),
+        keys.clone(),
+        peer_watch.clone(),
+        backups.clone(),
+    );
+    if let Some(buyer_limits) = buyer_limits {
+        services.buyer_limits.get_or_init(|| buyer_limits);
+    }
+    let region = config.region.clone();
+    let tickets = TicketService::new(db.clone(), region, keys.clone(), signer, &[])
+        .with_backups(backups.clone());
+    let mailer = build_mailer(&config, &secrets, &db, &tickets, &catalog)?;
+    let seller_webhook = build_seller_webhook(&config, &secrets, &db, &tickets)?;
+    Ok(Arc::new(AppState {
+        tickets,
+        backups,
+        peers: PeerRegions::new(
+            config.region.clone(),
+            config.peers.clone(),
+            public.forwards_per_region_max,
+            client.clone(),
+            peer_watch.clone(),
+            keys.clone(),
+        ),
+        peer_watch,
+        outage_watch: Arc::new(OutageWatch::at_start()),
+        jwks: config.jwt.as_ref().map(|jwt| IdentityProviderKeys::new(jwt, client.clone())),
+        credentials: Credentials::load(&config.admin)?,
+        client,
+        public_url: config.public.base_url.as_str().trim_end_matches('/').to_owned(),
+        pages: PageService::new(&config),
+        status_reader: StatusReader::start(db.clone()),
+        poll_counter: PollCounter::default(),
+        admission: RequestAdmission::new(public.requests_max),
+        event_streams: EventStreams::new(public.event_streams_max),
+        retry_lookups: Semaphore::new((config.postgres.pool_size / 4).max(1)),
         allocator: Arc::default(),
         draining: AtomicBool::new(false),
         refused_joins: AtomicU64::default(),
         keys,
         db,
         queue,
-        books,
+        services,
         catalog,
         payments,
-        identity,
+        mailer,
+        seller_webhook,
+        database_identity,
         shutdown,
         config,
     }))
 }
 
-fn payments(config: &Config, db: &Db, books: &Arc<Books>, catalog: &Arc<Catalog>) -> anyhow::Result<Payments> {
-    let key = read_secret("payments.secret_key_file", &config.payments.secret_key_file)?;
-    let webhook = read_secret("payments.webhook_secret_file", &config.payments.webhook_secret_file)?;
+fn build_payments(
+    config: &Config,
+    secrets: &NodeSecrets,
+    db: &Db,
+    services: &Arc<RegionServices>,
+) -> anyhow::Result<PaymentService> {
+    let key = Zeroizing::new(secrets.payment_key.reveal().to_owned());
     let name = match config.payments.provider {
         ProviderKind::Sandbox => "sandbox",
         ProviderKind::Stripe => "stripe",
     };
-    let provider = Stripe::new(name, config.payments.api_url.clone(), Zeroizing::new(key.reveal().to_owned()))?;
-    // Two lines: the new and the old secret while one is being exchanged for the other.
-    let secrets = webhook.reveal().lines().map(|line| Zeroizing::new(line.trim().to_owned())).collect();
-    let around = Arc::new(Around { books: books.clone(), catalog: catalog.clone() });
-    let times = PaymentsConfig::new(config.region.clone(), secrets);
-    Ok(Payments::new(db.clone(), Arc::new(provider), around, times))
+    let provider = StripeClient::new(name, config.payments.api_url.clone(), key)?;
+    let webhook_secrets = secrets.webhook_secrets.reveal().lines();
+    let webhook_secrets =
+        webhook_secrets.map(|line| Zeroizing::new(line.trim().to_owned())).collect();
+    let settings = PaymentsConfig::new(config.region.clone(), webhook_secrets);
+    Ok(PaymentService::new(db.clone(), provider, services.clone(), settings))
 }
 
-/// Starts the tasks of this node's roles.
-fn spawn(tasks: &mut JoinSet<()>, app: &Arc<App>) {
+fn build_mailer(
+    config: &Config,
+    secrets: &NodeSecrets,
+    db: &Db,
+    tickets: &TicketService,
+    catalog: &Arc<ConcertCatalog>,
+) -> anyhow::Result<Option<BuyerMailer>> {
+    let Some(mail) = &config.mail else { return Ok(None) };
+    let (password, catalog) = (secrets.mail_password.as_ref(), catalog.clone());
+    let mailer =
+        BuyerMailer::new(mail, password, &config.public, db.clone(), tickets.clone(), catalog);
+    Ok(Some(mailer.context("mail.smtp_url")?))
+}
+
+fn build_seller_webhook(
+    config: &Config,
+    secrets: &NodeSecrets,
+    db: &Db,
+    tickets: &TicketService,
+) -> anyhow::Result<Option<SellerWebhookSender>> {
+    let (Some(webhook), Some(keys)) = (&config.seller_webhook, &secrets.seller_webhook_secrets)
+    else {
+        return Ok(None);
+    };
+    let sender = SellerWebhookSender::new(webhook, keys, db.clone(), tickets.clone());
+    Ok(Some(sender.context("seller_webhook")?))
+}
+
+/// Starts the background tasks of this node's roles.
+fn spawn_tasks(tasks: &mut JoinSet<()>, app: &Arc<AppState>) {
     let stop = || app.shutdown.clone();
     let (db, queue, region) = (app.db.clone(), app.queue.clone(), app.config.region.clone());
     tasks.spawn(catalog::run(app.catalog.clone(), db, queue, region, stop()));
-    tasks.spawn(witness::run(app.books.clone(), stop()));
-    let end = stop();
-    tasks.spawn(async move {
-        tokio::select! {
-            () = metrics::upkeep() => {}
-            () = end.cancelled() => {}
-        }
-    });
+    tasks.spawn(outage_watch::run(app.outage_watch.clone(), app.db.clone(), stop()));
+    tasks.spawn(rollback_guard::run(app.services.clone(), stop()));
+    for (region, address) in &app.config.peers {
+        let (watch, client) = (app.peer_watch.clone(), app.client.clone());
+        tasks.spawn(peer_watch::run(watch, region.clone(), address.clone(), client, stop()));
+    }
     if let Some(arbiter) = &app.config.arbiter {
-        let parts = quota::Parts {
-            books: app.books.clone(),
+        let parts = quota::SyncContext {
+            services: app.services.clone(),
             catalog: app.catalog.clone(),
             allocator: app.allocator.clone(),
             config: arbiter.clone(),
@@ -220,40 +356,95 @@ fn spawn(tasks: &mut JoinSet<()>, app: &Arc<App>) {
         };
         tasks.spawn(quota::run(parts, stop()));
     }
-    if app.config.has(Role::Allocator) {
-        tasks.spawn(crate::allocator::run(app.books.clone(), app.allocator.clone(), stop()));
+    if app.config.has_role(NodeRole::Allocator) {
+        tasks.spawn(crate::allocator::run(app.services.clone(), app.allocator.clone(), stop()));
     }
-    if app.config.has(Role::Recycler) {
-        tasks.spawn(crate::recycler::run(app.books.clone(), stop()));
-        tasks.spawn(crate::folder::run(app.books.clone(), stop()));
-        tasks.spawn(crate::outbox::run(app.books.clone(), stop()));
+    if app.config.has_role(NodeRole::Recycler) {
+        tasks.spawn(crate::tasks::recycler::run(app.services.clone(), stop()));
+        tasks.spawn(crate::tasks::sales_rollup::run(app.services.clone(), stop()));
+        tasks.spawn(crate::tasks::outbox::run(app.services.clone(), stop()));
+        if let Some(mailer) = &app.mailer {
+            tasks.spawn(notifications::run(app.db.clone(), mailer.clone(), stop()));
+        }
+        if let Some(webhook) = &app.seller_webhook {
+            tasks.spawn(notifications::run(app.db.clone(), webhook.clone(), stop()));
+        }
         let payments = app.payments.clone();
         let end = stop();
         tasks.spawn(async move { payments.run(end).await });
+        let (payments, backups, end) = (app.payments.clone(), app.backups.clone(), stop());
+        tasks.spawn(async move { payments.refund_lost_payments(&backups, &end).await });
+        tasks.spawn(revocations::delete_expired(app.db.clone(), stop()));
+        for (region, address) in &app.config.peers {
+            let to = PeerRegion {
+                region: region.clone(),
+                address: address.clone(),
+                client: app.client.clone(),
+            };
+            tasks.spawn(revocations::send(app.db.clone(), app.keys.clone(), to, stop()));
+            if app.backups.is_backup_of(region) {
+                let copier = TicketCopier {
+                    db: app.db.clone(),
+                    region: app.config.region.clone(),
+                    copied: (region.clone(), address.clone()),
+                    client: app.client.clone(),
+                    keys: app.keys.clone(),
+                    backups: app.backups.clone(),
+                };
+                tasks.spawn(copier.run(stop()));
+            }
+        }
     }
+}
+
+/// Forbids core dumps and debuggers of the same user, because the process memory holds the keys of
+/// all regions.
+pub fn forbid_core_dumps() -> io::Result<()> {
+    Ok(prctl::set_dumpable(false)?)
+}
+
+/// Raises the limit on open files as far as possible, and returns how many buyers' connections fit.
+/// The rest stays reserved: a node without free file descriptors could not accept anybody.
+pub fn connections_max() -> io::Result<usize> {
+    let files = usize::try_from(raise_open_files_limit()?).unwrap_or(usize::MAX);
+    Ok(files / 100 * limits::CONNECTION_FILES_PERCENT)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use nix::sys::resource::{Resource, getrlimit};
 
     #[tokio::test]
-    async fn a_task_that_panics_ends_the_node_and_one_that_is_done_does_not() {
+    async fn a_task_that_panics_stops_the_node_and_one_that_ends_does_not() {
         let (shutdown, mut tasks) = (CancellationToken::new(), JoinSet::new());
         tasks.spawn(async {});
         let stop = shutdown.clone();
         tasks.spawn(async move { stop.cancelled().await });
-        let mut watched = pin!(watch(tasks, &shutdown));
-        let before = tokio::time::timeout(Duration::from_millis(50), &mut watched).await;
+        let mut supervised = pin!(supervise_tasks(tasks, &shutdown));
+        let before = tokio::time::timeout(Duration::from_millis(50), &mut supervised).await;
         assert!(before.is_err() && !shutdown.is_cancelled());
         shutdown.cancel();
-        watched.await.unwrap();
+        supervised.await.unwrap();
 
         let (shutdown, mut tasks) = (CancellationToken::new(), JoinSet::new());
         let stop = shutdown.clone();
         tasks.spawn(async move { stop.cancelled().await });
         tasks.spawn(async { panic!("on purpose") });
-        let error = watch(tasks, &shutdown).await.unwrap_err();
-        assert!(shutdown.is_cancelled() && format!("{error:#}").contains("on purpose"), "{error:#}");
+        let error = supervise_tasks(tasks, &shutdown).await.unwrap_err();
+        assert!(
+            shutdown.is_cancelled() && format!("{error:#}").contains("on purpose"),
+            "{error:#}"
+        );
+    }
+
+    #[test]
+    fn core_dumps_are_forbidden_and_files_are_left_for_other_things() {
+        assert!(prctl::get_dumpable().unwrap());
+        forbid_core_dumps().unwrap();
+        assert!(!prctl::get_dumpable().unwrap());
+        let connections = connections_max().unwrap();
+        let (files, _) = getrlimit(Resource::RLIMIT_NOFILE).unwrap();
+        assert!(connections > 0 && (connections as u64) < files);
     }
 }

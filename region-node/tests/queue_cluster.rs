@@ -1,144 +1,120 @@
-//! The same queue on a Redis Cluster of three: every shard where its slot is, also while that slot moves under load.
+//! Tests of the queue on a Redis Cluster of three nodes: a slot moves under load, and a node fails.
 
-#![allow(clippy::unwrap_used, reason = "helpers of tests")]
-
-mod queue_support;
-
-use ops::local::redis_cluster::{RedisCluster, ask};
-use queue_support::*;
+use crate::queue_support::*;
+use harness::local::redis_cluster::{RedisCluster, ask};
 use region_node::queue::*;
-use std::collections::HashMap;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::atomic::AtomicU64;
 use std::time::{Duration, Instant};
 
-/// A call follows a moving slot, and waits for an answer, for so long (`queue::limits`).
-const PATIENCE: Duration = Duration::from_millis(1_000);
+/// How long a call follows a moving slot, and how long it waits for an answer.
+const CALL_TIMEOUT: Duration = Duration::from_millis(1_000);
 
-fn config(cluster: &RedisCluster) -> QueueConfig {
-    let mut config = QueueConfig::single(cluster.nodes[1].url());
-    config.password = Some(Secret::new(cluster.password().to_owned()));
-    config.cluster = true;
-    config
+async fn queue_on_cluster(cluster: &RedisCluster) -> Queue {
+    let config = QueueConfig { cluster: true, ..config_of(&cluster.nodes[1]) };
+    let queue = Queue::connect(&config).await.unwrap();
+    begin_all_shards(&queue).await;
+    queue
 }
 
-/// Slot of a shard's keys, as Redis says it.
-async fn slot_of(cluster: &mut RedisCluster, shard: u16) -> u16 {
-    cluster.slot_of(&format!("bq{{{}.{shard}}}q", CONCERT.concert_id)).await.unwrap()
+fn stream_of(shard: u16) -> String {
+    format!("bq{{{}.{shard}}}q", CONCERT.concert_id)
 }
 
-/// The longest time that any node says it stood still for (its disk, mostly).
-async fn longest_stall(cluster: &mut RedisCluster) -> Duration {
-    let mut longest = 0;
+/// Applies a setting to all nodes.
+async fn configure(cluster: &mut RedisCluster, setting: &str, value: &str) {
     for connection in &mut cluster.connections {
-        let events: Vec<(String, u64, u64, u64)> = ask(connection, &["LATENCY", "LATEST"]).await.unwrap();
-        longest = longest.max(events.iter().map(|event| event.3).max().unwrap_or(0));
+        let _: () = ask(connection, &["CONFIG", "SET", setting, value]).await.unwrap();
     }
-    Duration::from_millis(longest)
+}
+
+/// The longest time for which a node was blocked, usually by its disk.
+async fn longest_block(cluster: &mut RedisCluster) -> Duration {
+    let mut longest_ms = 0;
+    for connection in &mut cluster.connections {
+        // Name, time, last and longest latency of each event.
+        let events: Vec<(String, u64, u64, u64)> =
+            ask(connection, &["LATENCY", "LATEST"]).await.unwrap();
+        longest_ms = events.iter().map(|event| event.3).fold(longest_ms, u64::max);
+    }
+    Duration::from_millis(longest_ms)
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_slot_moves_while_people_join() {
+async fn joins_follow_a_slot_that_moves() {
     let mut cluster = RedisCluster::start().await.unwrap();
-    for connection in &mut cluster.connections {
-        let _: () = ask(connection, &["CONFIG", "SET", "latency-monitor-threshold", "100"]).await.unwrap();
-    }
-    let queue = Queue::connect(&config(&cluster)).await.unwrap();
-    begin_all(&queue, 1).await;
-    let mut holders = Vec::new();
+    configure(&mut cluster, "latency-monitor-threshold", "100").await;
+    let queue = queue_on_cluster(&cluster).await;
+    let mut slots = Vec::new();
     for shard in 0..CONCERT.shards {
-        holders.push(RedisCluster::first_holder(slot_of(&mut cluster, shard).await));
+        slots.push(cluster.slot_of(&stream_of(shard)).await.unwrap());
     }
-    assert!(holders.iter().any(|node| *node != holders[0]), "the shards lie on several nodes");
+    let nodes: Vec<usize> = slots.iter().map(|slot| RedisCluster::first_holder(*slot)).collect();
+    assert!(nodes.iter().any(|node| *node != nodes[0]), "the shards are on several nodes");
 
-    let (stop, next) = (Arc::new(AtomicBool::new(false)), Arc::new(AtomicU64::new(0)));
-    let mut running = Vec::new();
-    for _ in 0..64 {
-        let (queue, next, stop) = (queue.clone(), next.clone(), stop.clone());
-        running.push(tokio::spawn(async move {
-            let (mut told, mut refused) = (HashMap::new(), Vec::new());
-            while !stop.load(Ordering::Relaxed) {
-                let number = next.fetch_add(1, Ordering::Relaxed);
-                loop {
-                    match queue.join(CONCERT, item(number, 1)).await {
-                        Ok(joined) => break drop(told.insert(number, joined)),
-                        Err(error @ (JoinError::Unavailable(_) | JoinError::Unknown(_))) => refused.push(error),
-                        Err(error) => panic!("{error}"),
-                    }
-                }
-            }
-            (told, refused)
-        }));
-    }
-    tokio::time::sleep(Duration::from_millis(200)).await;
-    let (slot, from) = (slot_of(&mut cluster, 0).await, holders[0]);
-    let first = cluster.move_slot(slot, from, (from + 1) % 3, Duration::from_millis(60)).await.unwrap();
-    tokio::time::sleep(Duration::from_millis(200)).await;
-    // And the next one to where nothing of it has ever been, with the map already stale once.
-    let (slot, from) = (slot_of(&mut cluster, 1).await, holders[1]);
-    let second = cluster.move_slot(slot, from, (from + 2) % 3, Duration::from_millis(60)).await.unwrap();
-    tokio::time::sleep(Duration::from_millis(200)).await;
-    stop.store(true, Ordering::Relaxed);
+    let crowd = Crowd::start(&queue, &Arc::new(AtomicU64::new(0)));
+    let (pause, pause_per_key) = (Duration::from_millis(200), Duration::from_millis(60));
+    tokio::time::sleep(pause).await;
+    let to = (nodes[0] + 1) % 3;
+    let first = cluster.move_slot(slots[0], nodes[0], to, pause_per_key).await.unwrap();
+    tokio::time::sleep(pause).await;
+    let to = (nodes[1] + 2) % 3;
+    let second = cluster.move_slot(slots[1], nodes[1], to, pause_per_key).await.unwrap();
+    tokio::time::sleep(pause).await;
+    let answers = crowd.stop().await;
 
-    let (mut told, mut refused) = (HashMap::new(), Vec::new());
-    for task in running {
-        let (theirs, theirs_refused) = task.await.unwrap();
-        told.extend(theirs);
-        refused.extend(theirs_refused);
+    // Joins may only fail if a slot moved for longer, or a node was blocked for longer, than they
+    // wait.
+    let blocked = longest_block(&mut cluster).await;
+    let may_fail = first.took.max(second.took).max(blocked) >= CALL_TIMEOUT;
+    let failed = answers.unavailable + answers.unknown.len();
+    assert!(failed == 0 || may_fail, "{failed} failed; {first:?}, {second:?}, {blocked:?}");
+    assert!(answers.accepted.len() > 1_000);
+    let stored = read_all_entries(&queue).await;
+    for (number, accepted) in &answers.accepted {
+        assert_eq!(stored[&accepted.entry].item, item(*number, 1));
     }
-    // Longer than a call's patience no slot may be in between, and no server silent: then, and only then, some are told.
-    let stall = longest_stall(&mut cluster).await;
-    let excused = first.took.max(second.took) >= PATIENCE || stall >= PATIENCE;
-    assert!(
-        refused.is_empty() || excused,
-        "{} refused, such as {:?}: a moving slot is followed, not reported ({first:?}, {second:?}, stall {stall:?})",
-        refused.len(),
-        refused.first()
-    );
-    assert!(told.len() > 1_000);
-    let there = everything(&queue, 1).await;
-    assert_eq!(there.len(), told.len());
-    for (number, joined) in &told {
-        assert_eq!(there[&joined.entry].item, item(*number, 1));
-    }
-    let queue_of_0 = format!("bq{{{}.0}}q", CONCERT.concert_id);
-    let length: u64 = ask(&mut cluster.connections[first.to], &["XLEN", &queue_of_0]).await.unwrap();
-    assert!(length > 0, "shard 0 is where its slot went");
-    // The other operations find it too.
+    assert!(stored.len() <= answers.accepted.len() + answers.unknown.len());
+    let moved_stream = ["XLEN", &stream_of(0)];
+    let records: u64 = ask(&mut cluster.connections[first.to], &moved_stream).await.unwrap();
+    assert!(records > 0, "the stream has moved with its slot");
+
     let state = queue.shards(CONCERT).await.unwrap()[0];
     queue.trim(CONCERT, 0, 1, state.tail_seq, false).await.unwrap();
-    queue.note_book(CONCERT, 5).await.unwrap();
-    assert_eq!(queue.book(CONCERT).await.unwrap(), Some(5));
-    assert!(queue.once("n", Duration::from_secs(1)).await.unwrap());
+    queue.note_commit_seq(CONCERT, 5).await.unwrap();
+    assert_eq!(queue.noted_commit_seq(CONCERT).await.unwrap(), Some(5));
+    assert!(queue.claim_once("name", Duration::from_secs(1)).await.unwrap());
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn one_dead_node_stops_only_its_shards() {
+async fn a_dead_node_stops_only_its_own_shards() {
     let mut cluster = RedisCluster::start().await.unwrap();
-    // Without this the whole cluster stops answering, which is Redis's default.
-    for connection in &mut cluster.connections {
-        let _: () = ask(connection, &["CONFIG", "SET", "cluster-require-full-coverage", "no"]).await.unwrap();
-    }
-    let queue = Queue::connect(&config(&cluster)).await.unwrap();
-    begin_all(&queue, 1).await;
-    let dead = RedisCluster::first_holder(slot_of(&mut cluster, 0).await);
-    let mut alive = Vec::new();
+    // By default all nodes refuse all calls while one is dead.
+    configure(&mut cluster, "cluster-require-full-coverage", "no").await;
+    let queue = queue_on_cluster(&cluster).await;
+    let mut nodes = Vec::new();
     for shard in 0..CONCERT.shards {
-        if RedisCluster::first_holder(slot_of(&mut cluster, shard).await) != dead {
-            alive.push(shard);
-        }
+        let slot = cluster.slot_of(&stream_of(shard)).await.unwrap();
+        nodes.push(RedisCluster::first_holder(slot));
     }
+    let dead = nodes[0];
+    let other_shards: Vec<u16> =
+        (0..CONCERT.shards).filter(|shard| nodes[usize::from(*shard)] != dead).collect();
     cluster.nodes[dead].kill();
-    let on = |shard: u16| (0..).find(move |number| shard_of(&user(*number), CONCERT.shards) == shard).unwrap();
-    let begun = Instant::now();
-    let refused = queue.join(CONCERT, item(on(0), 1)).await;
-    assert!(matches!(refused, Err(JoinError::Unavailable(_) | JoinError::Unknown(_))), "{refused:?}");
-    assert!(begun.elapsed() < Duration::from_millis(1_500));
-    assert!(!queue.state().ready);
-    for shard in &alive {
-        assert_eq!(queue.join(CONCERT, item(on(*shard), 1)).await.unwrap().entry.shard(), *shard);
+
+    let user_in = |shard| users_of_shard(shard).next().unwrap();
+    let started = Instant::now();
+    let refused = queue.join(CONCERT, item(user_in(0), 1)).await;
+    let is_unavailable = matches!(refused, Err(JoinError::Unavailable(_) | JoinError::Unknown(_)));
+    assert!(is_unavailable, "{refused:?}");
+    assert!(started.elapsed() < Duration::from_millis(1_500), "{:?}", started.elapsed());
+    assert!(!queue.health().ready);
+    for &shard in &other_shards {
+        let accepted = queue.join(CONCERT, item(user_in(shard), 1)).await.unwrap();
+        assert_eq!(accepted.entry.shard(), shard);
     }
     cluster.nodes[dead].start_again().await.unwrap();
-    assert_eq!(join_again(&queue, &item(on(0), 1)).await.entry.shard(), 0);
-    assert_eq!(everything(&queue, 1).await.len(), alive.len() + 1);
+    let accepted = join_until_accepted(&queue, &item(user_in(0), 1)).await;
+    assert_eq!(accepted.entry.shard(), 0);
+    assert_eq!(read_all_entries(&queue).await.len(), other_shards.len() + 1);
 }

@@ -1,56 +1,70 @@
-//! Proof-of-work challenges: a signed nonce that says how hard it is and when it ends, and the check of a solution.
+//! Proof-of-work challenges: a signed nonce that contains its difficulty and expiry, and the check
+//! of a solution.
 //!
-//! Stateless but for "each nonce works once", which is the caller's: remember the nonce until it ends.
+//! Nothing is stored here. The caller must record used nonces until they expire, so that each one
+//! works once.
 
 use crate::codec::Reader;
 use crate::keys::KeyRing;
 use crate::limits;
 use crate::seal::{self, HEAD_BYTES, Kind, SealError, TAG_BYTES};
+use common_api::{Code, Problem};
 use sha2::{Digest as _, Sha256};
 
-/// What a nonce says.
+/// Contents of a nonce.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Challenge {
     /// 16 random bytes.
     pub random: [u8; 16],
-    /// Leading zero bits asked for, at most [`limits::DIFFICULTY_BITS_MAX`].
+    /// Leading zero bits that a solution needs, at most [`limits::DIFFICULTY_BITS_MAX`].
     pub difficulty_bits: u8,
-    /// When it ends, milliseconds since 1970.
+    /// Expiry, milliseconds since 1970.
     pub expires_at_ms: u64,
 }
 
-/// Why a challenge does not count as solved.
+/// Why a solution was refused.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum ChallengeError {
-    /// The nonce's text or signature.
+    /// The nonce is malformed or its signature is wrong.
     #[error("nonce: {0}")]
     Seal(#[from] SealError),
-    /// Signed by us, yet its contents make no sense.
-    #[error("nonce: signed, but out of bounds")]
+    /// The signature is right, but a field is out of bounds.
+    #[error("nonce: correctly signed, but out of bounds")]
     Contents,
-    /// Too late.
+    /// The nonce has expired.
     #[error("nonce: expired")]
     Expired,
-    /// Longer than any solution needs to be.
+    /// The solution is longer than [`limits::SOLUTION_MAX_BYTES`].
     #[error("solution: too long")]
     TooLong,
-    /// Too few leading zero bits.
-    #[error("solution: wrong")]
+    /// The hash has too few leading zero bits.
+    #[error("solution: the hash has too few leading zero bits")]
     Wrong,
+}
+
+impl From<ChallengeError> for Problem {
+    fn from(error: ChallengeError) -> Self {
+        Self::new(Code::InvalidRequest, format!("challenge.{error}"))
+    }
 }
 
 const MAX_BYTES: usize = HEAD_BYTES + 16 + 1 + 6 + TAG_BYTES;
 
 impl Challenge {
-    /// The nonce to give out.
+    /// Signs the challenge. The result is the nonce.
     pub fn sign(&self, ring: &KeyRing) -> String {
         let mut writer = seal::begin::<MAX_BYTES>(Kind::Challenge, ring);
         writer.put(&self.random).u8(self.difficulty_bits).u48(self.expires_at_ms);
         seal::finish(Kind::Challenge, ring, writer)
     }
 
-    /// Checks nonce and solution. The caller then makes sure that this nonce has not been used before.
-    pub fn check(nonce: &str, solution: &str, ring: &KeyRing, now_ms: u64) -> Result<Challenge, ChallengeError> {
+    /// Checks nonce and solution. The caller must then check that the nonce was not used before.
+    pub fn check(
+        nonce: &str,
+        solution: &str,
+        ring: &KeyRing,
+        now_ms: u64,
+    ) -> Result<Challenge, ChallengeError> {
         if solution.len() > limits::SOLUTION_MAX_BYTES {
             return Err(ChallengeError::TooLong);
         }
@@ -60,7 +74,11 @@ impl Challenge {
         if now_ms >= challenge.expires_at_ms {
             return Err(ChallengeError::Expired);
         }
-        if solves(nonce, solution, challenge.difficulty_bits) { Ok(challenge) } else { Err(ChallengeError::Wrong) }
+        if is_solution(nonce, solution, challenge.difficulty_bits) {
+            Ok(challenge)
+        } else {
+            Err(ChallengeError::Wrong)
+        }
     }
 
     fn read(body: &[u8]) -> Option<Challenge> {
@@ -69,15 +87,16 @@ impl Challenge {
         let difficulty_bits = reader.u8()?;
         let expires_at_ms = reader.u48()?;
         reader.end()?;
-        let sane = difficulty_bits <= limits::DIFFICULTY_BITS_MAX;
-        sane.then_some(Challenge { random, difficulty_bits, expires_at_ms })
+        let in_bounds = difficulty_bits <= limits::DIFFICULTY_BITS_MAX;
+        in_bounds.then_some(Challenge { random, difficulty_bits, expires_at_ms })
     }
 }
 
-/// Whether SHA-256(nonce + ":" + solution) begins with that many zero bits.
-pub fn solves(nonce: &str, solution: &str, difficulty_bits: u8) -> bool {
-    let hash: [u8; 32] = Sha256::new().chain_update(nonce).chain_update(":").chain_update(solution).finalize().into();
+/// Whether SHA-256(nonce + ":" + solution) begins with `difficulty_bits` zero bits.
+pub fn is_solution(nonce: &str, solution: &str, difficulty_bits: u8) -> bool {
+    let hash = Sha256::new().chain_update(nonce).chain_update(":").chain_update(solution);
+    let hash: [u8; 32] = hash.finalize().into();
     let zero_bytes = hash.iter().take_while(|&&byte| byte == 0).count();
-    let next = hash.get(zero_bytes).map_or(0, |byte| byte.leading_zeros() as usize);
-    zero_bytes * 8 + next >= usize::from(difficulty_bits)
+    let more_zero_bits = hash.get(zero_bytes).map_or(0, |byte| byte.leading_zeros() as usize);
+    zero_bytes * 8 + more_zero_bits >= usize::from(difficulty_bits)
 }

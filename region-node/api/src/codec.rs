@@ -1,8 +1,12 @@
-//! Bytes of ids and tokens: a writer into a buffer on the stack and a reader that never panics.
-//!
-//! The writer panics past its capacity: its callers write bounded fields only, and size the buffer for all of them.
+//! Binary fields of ids and tokens. Integers are big endian.
 
-/// Appends fields to a fixed buffer.
+/// Largest number that [`Writer::u48`] keeps: a time in milliseconds until the year 10889.
+pub(crate) const U48_MAX: u64 = (1 << 48) - 1;
+
+/// Appends fields to a buffer of `N` bytes on the stack.
+///
+/// Panics if the buffer is full: every caller writes fields of bounded length and sizes `N` for the
+/// longest of each.
 pub(crate) struct Writer<const N: usize> {
     bytes: [u8; N],
     len: usize,
@@ -20,13 +24,13 @@ impl<const N: usize> Writer<N> {
     pub(crate) fn u8(&mut self, field: u8) -> &mut Self {
         self.put(&[field])
     }
-    /// The low 48 bits, big endian.
+    /// Writes the low 48 bits.
     pub(crate) fn u48(&mut self, field: u64) -> &mut Self {
         self.put(&field.to_be_bytes()[2..])
     }
-    /// Its length in one byte, then the text; callers keep it below 256 bytes.
+    /// Writes the length in one byte, then the text.
     pub(crate) fn short(&mut self, field: &str) -> &mut Self {
-        let len = u8::try_from(field.len()).expect("callers write names and bounded subjects");
+        let len = u8::try_from(field.len()).expect("names and subjects are shorter than 256 bytes");
         self.u8(len).put(field.as_bytes())
     }
     pub(crate) fn bytes(&self) -> &[u8] {
@@ -34,7 +38,7 @@ impl<const N: usize> Writer<N> {
     }
 }
 
-/// Takes fields off the front; `None` when there is not enough.
+/// Reads fields from the front of a buffer. Every method returns `None` if too few bytes are left.
 pub(crate) struct Reader<'a>(&'a [u8]);
 
 impl<'a> Reader<'a> {
@@ -61,7 +65,7 @@ impl<'a> Reader<'a> {
         let len = self.u8()?;
         std::str::from_utf8(self.take(usize::from(len))?).ok()
     }
-    /// `Some` when nothing is left over.
+    /// Returns `Some` if all bytes were read.
     pub(crate) fn end(&self) -> Option<()> {
         self.0.is_empty().then_some(())
     }

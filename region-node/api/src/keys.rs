@@ -1,8 +1,9 @@
-//! The key ring: secrets by purpose, a current one to sign with and older ones that still verify; and the keyed
-//! hashes that stand for users and identity documents.
+//! The key ring: secrets by purpose, one that signs and older ones that still verify; and the keyed
+//! hashes that replace user ids and identity documents.
 //!
-//! Secrets never show in `Debug`, are wiped when dropped, and are compared in constant time only. Keys of purpose
-//! `user` and `identity` must not be rotated while a sale is open: the hashes are what limits per person hang on.
+//! `Debug` shows no secret, dropped secrets are wiped, and comparisons take constant time. Keys for
+//! `user` and `identity` must not be rotated while a sale is open: ticket limits compare their
+//! hashes.
 
 use crate::limits;
 use crate::names::{ConcertName, IdentityHash, UserHash};
@@ -17,47 +18,48 @@ use std::fmt;
 use subtle::ConstantTimeEq as _;
 use zeroize::{Zeroize as _, Zeroizing};
 
-/// What a key is for. A key serves one purpose only.
+/// Purpose of a key. Every key has exactly one.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
-pub enum Purpose {
+pub enum KeyPurpose {
     /// Signs reservation ids.
     Reservation,
     /// Signs session tokens, recovery tokens and challenges.
     Session,
     /// Hashes user ids.
     User,
-    /// Hashes identity documents again.
+    /// Hashes identity documents.
     Identity,
 }
 
-impl Purpose {
-    /// All of them, in the order of the file.
-    pub const ALL: [Purpose; 4] = [Purpose::Reservation, Purpose::Session, Purpose::User, Purpose::Identity];
+impl KeyPurpose {
+    /// All purposes, in the order of the key ring's file.
+    pub const ALL: [KeyPurpose; 4] =
+        [KeyPurpose::Reservation, KeyPurpose::Session, KeyPurpose::User, KeyPurpose::Identity];
 
-    /// As the file writes it.
+    /// The spelling in the key ring's file.
     pub fn as_str(self) -> &'static str {
         match self {
-            Purpose::Reservation => "reservation",
-            Purpose::Session => "session",
-            Purpose::User => "user",
-            Purpose::Identity => "identity",
+            KeyPurpose::Reservation => "reservation",
+            KeyPurpose::Session => "session",
+            KeyPurpose::User => "user",
+            KeyPurpose::Identity => "identity",
         }
     }
 }
 
-impl fmt::Display for Purpose {
+impl fmt::Display for KeyPurpose {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(self.as_str())
     }
 }
 
-/// Number of a key within its purpose, 1..=255; part of everything signed with it.
+/// Number of a key within its purpose, 1..=255. Part of every text that is signed with the key.
 pub type KeyId = u8;
 
-/// Why a key ring was refused or a rotation did not happen. Never quotes a secret.
+/// Why a key ring or a change to it was refused. Contains no secret.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum KeyRingError {
-    /// Not JSON, or not of this shape. Says where, never what stood there.
+    /// The file is not JSON of the expected shape.
     #[error("the key ring is not JSON of the expected shape (line {line}, column {column})")]
     Malformed {
         /// Line, from 1.
@@ -65,67 +67,70 @@ pub enum KeyRingError {
         /// Column, from 1.
         column: usize,
     },
-    /// Not base64, or too short or too long.
+    /// A secret is not base64, too short or too long.
     #[error("key {key} of {purpose}: a secret is base64 of 32 to 64 random bytes")]
     BadSecret {
-        /// Its purpose.
-        purpose: Purpose,
-        /// Its number.
+        /// Purpose of the key.
+        purpose: KeyPurpose,
+        /// Number of the key.
         key: KeyId,
     },
-    /// No key of that number, or number 0.
+    /// The purpose has no key of this number, or the number is 0.
     #[error("{purpose} has no key {key}")]
     NoSuchKey {
-        /// The purpose.
-        purpose: Purpose,
-        /// The number.
+        /// Purpose that was searched.
+        purpose: KeyPurpose,
+        /// Number that was searched for.
         key: KeyId,
     },
-    /// Two keys with one secret, also across purposes.
+    /// Two keys have the same secret. Not allowed across purposes either: a signature for one
+    /// purpose would be valid for the other.
     #[error("key {key} of {purpose} repeats another key's secret")]
     Repeated {
-        /// Its purpose.
-        purpose: Purpose,
-        /// Its number.
+        /// Purpose of the second key.
+        purpose: KeyPurpose,
+        /// Number of the second key.
         key: KeyId,
     },
-    /// No number left, or as many keys as there may be: retire one first.
+    /// The purpose has the highest possible number of keys, or no key number is left.
     #[error("{purpose} has as many keys as it may have; retire one first")]
     Full {
-        /// The purpose.
-        purpose: Purpose,
+        /// Purpose that is full.
+        purpose: KeyPurpose,
     },
-    /// The current key cannot be retired.
-    #[error("key {key} of {purpose} is the current one")]
+    /// The key that signs cannot be retired.
+    #[error("key {key} of {purpose} is the current one; activate another one first")]
     Current {
-        /// The purpose.
-        purpose: Purpose,
-        /// The number.
+        /// Purpose of the key.
+        purpose: KeyPurpose,
+        /// Number of the key.
         key: KeyId,
     },
 }
 
 #[derive(Clone)]
-struct Key {
+struct SigningKey {
     id: KeyId,
     secret: Zeroizing<Vec<u8>>,
-    /// HMAC with the key already mixed in: signing clones this instead of hashing two blocks again.
-    prepared: Hmac<Sha256>,
+    /// HMAC state after the key was mixed in. A copy of it saves two hash blocks per signature.
+    keyed_hmac: Hmac<Sha256>,
 }
 
 #[derive(Clone)]
-struct Keys {
+struct PurposeKeys {
+    /// Number of the key that signs.
     current: KeyId,
-    keys: Vec<Key>,
+    keys: Vec<SigningKey>,
 }
 
-/// All secrets of a deployment's tokens; the same file in every region.
+/// The secrets that sign tokens and ids. All regions use the same file.
 #[derive(Clone)]
 pub struct KeyRing {
-    purposes: [Keys; 4],
+    /// Indexed by [`KeyPurpose`].
+    purposes: [PurposeKeys; 4],
 }
 
-/// A secret as the file writes it, wiped when dropped.
+/// A secret as base64.
 #[derive(Serialize, Deserialize)]
 #[serde(transparent)]
 struct SecretText(String);
@@ -138,97 +143,102 @@ impl Drop for SecretText {
 
 #[derive(Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-struct KeysFile {
+struct PurposeKeysFile {
     current: KeyId,
     keys: BTreeMap<KeyId, SecretText>,
 }
 
 #[derive(Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-struct RingFile {
-    reservation: KeysFile,
-    session: KeysFile,
-    user: KeysFile,
-    identity: KeysFile,
+struct KeyRingFile {
+    reservation: PurposeKeysFile,
+    session: PurposeKeysFile,
+    user: PurposeKeysFile,
+    identity: PurposeKeysFile,
 }
 
 impl KeyRing {
-    /// A ring with key 1 for every purpose, in the order of [`Purpose::ALL`]; the secrets must be random.
+    /// Creates a ring with key 1 for every purpose. `secrets` must be random, in the order of
+    /// [`KeyPurpose::ALL`].
     pub fn new(secrets: &[[u8; 32]; 4]) -> Result<KeyRing, KeyRingError> {
-        let keys = |purpose: Purpose| {
-            let key = Key::new(purpose, 1, Zeroizing::new(secrets[purpose as usize].to_vec()))?;
-            Ok(Keys { current: 1, keys: vec![key] })
+        let keys = |purpose: KeyPurpose| {
+            let secret = Zeroizing::new(secrets[purpose as usize].to_vec());
+            Ok(PurposeKeys { current: 1, keys: vec![SigningKey::new(purpose, 1, secret)?] })
         };
-        let [a, b, c, d] = Purpose::ALL;
-        KeyRing { purposes: [keys(a)?, keys(b)?, keys(c)?, keys(d)?] }.checked()
+        let [a, b, c, d] = KeyPurpose::ALL;
+        KeyRing { purposes: [keys(a)?, keys(b)?, keys(c)?, keys(d)?] }.check_distinct()
     }
 
-    /// Reads the file: `{"reservation":{"current":1,"keys":{"1":"<base64>"}},"session":…,"user":…,"identity":…}`.
+    /// Reads the key ring's file:
+    /// `{"reservation":{"current":1,"keys":{"1":"<base64>"}},"session":…,"user":…,"identity":…}`.
     pub fn from_json(json: &[u8]) -> Result<KeyRing, KeyRingError> {
-        let file: RingFile = serde_json::from_slice(json)
-            .map_err(|error| KeyRingError::Malformed { line: error.line(), column: error.column() })?;
-        let keys = |purpose: Purpose, file: KeysFile| {
-            let keys = file.keys.iter().map(|(&id, text)| {
-                let bad = KeyRingError::BadSecret { purpose, key: id };
-                Key::new(purpose, id, Zeroizing::new(STANDARD.decode(&text.0).map_err(|_| bad)?))
-            });
-            let keys = Keys { current: file.current, keys: keys.collect::<Result<_, _>>()? };
-            match keys.find(keys.current) {
-                None => Err(KeyRingError::NoSuchKey { purpose, key: keys.current }),
-                Some(_) if keys.keys.len() > limits::KEYS_PER_PURPOSE_MAX => Err(KeyRingError::Full { purpose }),
-                Some(_) => Ok(keys),
-            }
-        };
+        let file: KeyRingFile = serde_json::from_slice(json).map_err(|error| {
+            KeyRingError::Malformed { line: error.line(), column: error.column() }
+        })?;
         let purposes = [
-            keys(Purpose::Reservation, file.reservation)?,
-            keys(Purpose::Session, file.session)?,
-            keys(Purpose::User, file.user)?,
-            keys(Purpose::Identity, file.identity)?,
+            PurposeKeys::from_file(KeyPurpose::Reservation, &file.reservation)?,
+            PurposeKeys::from_file(KeyPurpose::Session, &file.session)?,
+            PurposeKeys::from_file(KeyPurpose::User, &file.user)?,
+            PurposeKeys::from_file(KeyPurpose::Identity, &file.identity)?,
         ];
-        KeyRing { purposes }.checked()
+        KeyRing { purposes }.check_distinct()
     }
 
-    /// Writes the file. The text is wiped when dropped; whoever writes it to disk makes it readable by its owner only.
+    /// Writes the key ring's file. It must be readable by its owner only.
     pub fn to_json(&self) -> Zeroizing<String> {
-        let file = |purpose: Purpose| {
+        let file = |purpose: KeyPurpose| {
             let keys = &self.purposes[purpose as usize];
-            let texts = keys.keys.iter().map(|key| (key.id, SecretText(STANDARD.encode(&*key.secret))));
-            KeysFile { current: keys.current, keys: texts.collect() }
+            let texts =
+                keys.keys.iter().map(|key| (key.id, SecretText(STANDARD.encode(&*key.secret))));
+            PurposeKeysFile { current: keys.current, keys: texts.collect() }
         };
-        let [a, b, c, d] = Purpose::ALL;
-        let file = RingFile { reservation: file(a), session: file(b), user: file(c), identity: file(d) };
-        Zeroizing::new(serde_json::to_string_pretty(&file).expect("a map of texts is always JSON"))
+        let file = KeyRingFile {
+            reservation: file(KeyPurpose::Reservation),
+            session: file(KeyPurpose::Session),
+            user: file(KeyPurpose::User),
+            identity: file(KeyPurpose::Identity),
+        };
+        let json = serde_json::to_string_pretty(&file);
+        Zeroizing::new(json.expect("a map of texts is always JSON"))
     }
 
-    /// Adds a key and signs with it from now on; the older ones go on verifying. Every region must know the new key
-    /// before the first one signs with it: add with `rotate(…, false)` everywhere, then with `activate`.
-    pub fn rotate(&mut self, purpose: Purpose, secret: &[u8; 32], activate: bool) -> Result<KeyId, KeyRingError> {
+    /// Adds a key and returns its number. With `activate` it signs from now on; the older keys
+    /// still verify.
+    ///
+    /// Every region must know a key before the first region signs with it: add it everywhere
+    /// without `activate`, then call [`KeyRing::activate`].
+    pub fn rotate(
+        &mut self,
+        purpose: KeyPurpose,
+        secret: &[u8; 32],
+        activate: bool,
+    ) -> Result<KeyId, KeyRingError> {
         let keys = &self.purposes[purpose as usize];
         let highest = keys.keys.iter().map(|key| key.id).max().unwrap_or(0);
         let id = highest.checked_add(1).ok_or(KeyRingError::Full { purpose })?;
         if keys.keys.len() >= limits::KEYS_PER_PURPOSE_MAX {
             return Err(KeyRingError::Full { purpose });
         }
-        let key = Key::new(purpose, id, Zeroizing::new(secret.to_vec()))?;
+        let key = SigningKey::new(purpose, id, Zeroizing::new(secret.to_vec()))?;
         let mut changed = self.clone();
         changed.purposes[purpose as usize].keys.push(key);
         if activate {
             changed.purposes[purpose as usize].current = id;
         }
-        *self = changed.checked()?;
+        *self = changed.check_distinct()?;
         Ok(id)
     }
 
-    /// Signs with that key from now on.
-    pub fn activate(&mut self, purpose: Purpose, key: KeyId) -> Result<(), KeyRingError> {
+    /// Signs with this key from now on.
+    pub fn activate(&mut self, purpose: KeyPurpose, key: KeyId) -> Result<(), KeyRingError> {
         let keys = &mut self.purposes[purpose as usize];
         keys.find(key).ok_or(KeyRingError::NoSuchKey { purpose, key })?;
         keys.current = key;
         Ok(())
     }
 
-    /// Forgets an older key: what was signed with it is refused from now on.
-    pub fn retire(&mut self, purpose: Purpose, key: KeyId) -> Result<(), KeyRingError> {
+    /// Removes an older key. Texts that were signed with it are refused from now on.
+    pub fn retire(&mut self, purpose: KeyPurpose, key: KeyId) -> Result<(), KeyRingError> {
         let keys = &mut self.purposes[purpose as usize];
         keys.find(key).ok_or(KeyRingError::NoSuchKey { purpose, key })?;
         if keys.current == key {
@@ -239,104 +249,160 @@ impl KeyRing {
     }
 
     /// Number of the key that signs.
-    pub fn current(&self, purpose: Purpose) -> KeyId {
+    pub fn current(&self, purpose: KeyPurpose) -> KeyId {
         self.purposes[purpose as usize].current
     }
 
-    /// HMAC of `message` under that key; `None` when there is no such key.
-    pub(crate) fn tag(&self, purpose: Purpose, key: KeyId, message: &[u8]) -> Option<[u8; 32]> {
-        Some(self.mac(purpose, key)?.chain_update(message).finalize().into_bytes().into())
+    /// Numbers of all keys of a purpose.
+    pub fn key_ids(&self, purpose: KeyPurpose) -> Vec<KeyId> {
+        self.purposes[purpose as usize].keys.iter().map(|key| key.id).collect()
     }
 
-    /// Whether `tag` begins the HMAC of `message`, in constant time; `None` when there is no such key.
-    pub(crate) fn verify(&self, purpose: Purpose, key: KeyId, message: &[u8], tag: &[u8; 16]) -> Option<bool> {
-        Some(self.mac(purpose, key)?.chain_update(message).verify_truncated_left(tag).is_ok())
+    /// Computes the HMAC of `message`; `None` if the key does not exist.
+    pub(crate) fn tag(&self, purpose: KeyPurpose, key: KeyId, message: &[u8]) -> Option<[u8; 32]> {
+        let hmac = self.keyed_hmac(purpose, key)?.chain_update(message);
+        Some(hmac.finalize().into_bytes().into())
     }
 
-    fn mac(&self, purpose: Purpose, key: KeyId) -> Option<Hmac<Sha256>> {
-        self.purposes[purpose as usize].find(key).map(|key| key.prepared.clone())
+    /// Whether `tag` is the first half of the HMAC of `message`; `None` if the key does not exist.
+    pub(crate) fn verify(
+        &self,
+        purpose: KeyPurpose,
+        key: KeyId,
+        message: &[u8],
+        tag: &[u8; 16],
+    ) -> Option<bool> {
+        let hmac = self.keyed_hmac(purpose, key)?.chain_update(message);
+        Some(hmac.verify_truncated_left(tag).is_ok())
     }
 
-    /// No secret twice, whatever the purpose: a tag of one must never be one of another.
-    fn checked(self) -> Result<KeyRing, KeyRingError> {
-        let all = Purpose::ALL.into_iter().flat_map(|purpose| self.keys(purpose).map(move |key| (purpose, key)));
-        let all: Vec<_> = all.collect();
-        for (index, (purpose, key)) in all.iter().enumerate() {
-            if all[..index].iter().any(|(_, other)| bool::from(other.secret.ct_eq(&key.secret))) {
-                return Err(KeyRingError::Repeated { purpose: *purpose, key: key.id });
+    fn keyed_hmac(&self, purpose: KeyPurpose, key: KeyId) -> Option<Hmac<Sha256>> {
+        self.purposes[purpose as usize].find(key).map(|key| key.keyed_hmac.clone())
+    }
+
+    /// Refuses a ring in which two keys have the same secret.
+    fn check_distinct(self) -> Result<KeyRing, KeyRingError> {
+        let mut earlier: Vec<&SigningKey> = Vec::new();
+        for purpose in KeyPurpose::ALL {
+            for key in &self.purposes[purpose as usize].keys {
+                if earlier.iter().any(|other| bool::from(other.secret.ct_eq(&key.secret))) {
+                    return Err(KeyRingError::Repeated { purpose, key: key.id });
+                }
+                earlier.push(key);
             }
         }
-        drop(all);
         Ok(self)
-    }
-
-    fn keys(&self, purpose: Purpose) -> impl Iterator<Item = &Key> {
-        self.purposes[purpose as usize].keys.iter()
     }
 }
 
 impl fmt::Debug for KeyRing {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let mut map = f.debug_map();
-        for purpose in Purpose::ALL {
-            let ids: Vec<KeyId> = self.keys(purpose).map(|key| key.id).collect();
-            map.entry(&purpose, &format_args!("current {}, keys {ids:?}", self.current(purpose)));
+        for purpose in KeyPurpose::ALL {
+            let (current, ids) = (self.current(purpose), self.key_ids(purpose));
+            map.entry(&purpose, &format_args!("current {current}, keys {ids:?}"));
         }
         map.finish()
     }
 }
 
-impl Keys {
-    fn find(&self, id: KeyId) -> Option<&Key> {
+impl PurposeKeys {
+    fn from_file(purpose: KeyPurpose, file: &PurposeKeysFile) -> Result<Self, KeyRingError> {
+        let key = |(&id, text): (&KeyId, &SecretText)| {
+            let secret = STANDARD.decode(&text.0);
+            let secret = secret.map_err(|_| KeyRingError::BadSecret { purpose, key: id })?;
+            SigningKey::new(purpose, id, Zeroizing::new(secret))
+        };
+        let keys = file.keys.iter().map(key).collect::<Result<Vec<_>, _>>()?;
+        let keys = PurposeKeys { current: file.current, keys };
+        if keys.find(keys.current).is_none() {
+            return Err(KeyRingError::NoSuchKey { purpose, key: keys.current });
+        }
+        if keys.keys.len() > limits::KEYS_PER_PURPOSE_MAX {
+            return Err(KeyRingError::Full { purpose });
+        }
+        Ok(keys)
+    }
+
+    fn find(&self, id: KeyId) -> Option<&SigningKey> {
         self.keys.iter().find(|key| key.id == id)
     }
 }
 
-impl Key {
-    fn new(purpose: Purpose, id: KeyId, secret: Zeroizing<Vec<u8>>) -> Result<Key, KeyRingError> {
+impl SigningKey {
+    fn new(
+        purpose: KeyPurpose,
+        id: KeyId,
+        secret: Zeroizing<Vec<u8>>,
+    ) -> Result<SigningKey, KeyRingError> {
         if id == 0 {
             return Err(KeyRingError::NoSuchKey { purpose, key: id });
         }
-        let bad = || KeyRingError::BadSecret { purpose, key: id };
+        let bad_secret = || KeyRingError::BadSecret { purpose, key: id };
         if !(limits::SECRET_MIN_BYTES..=limits::SECRET_MAX_BYTES).contains(&secret.len()) {
-            return Err(bad());
+            return Err(bad_secret());
         }
-        let prepared = Hmac::new_from_slice(&secret).map_err(|_| bad())?;
-        Ok(Key { id, secret, prepared })
+        let keyed_hmac = Hmac::new_from_slice(&secret).map_err(|_| bad_secret())?;
+        Ok(SigningKey { id, secret, keyed_hmac })
     }
 }
 
-/// What stands for a user inside ids, queues and databases: cannot be turned back into the user's id without the key.
+/// The hash that replaces a user id in reservation ids, queues and databases. The user id cannot be
+/// computed from it without the key.
 pub fn user_hash(ring: &KeyRing, user: &UserId) -> UserHash {
-    UserHash(user_hash_with(ring, ring.current(Purpose::User), user).expect("the current key exists"))
+    let keys = &ring.purposes[KeyPurpose::User as usize];
+    hash_user(keys.find(keys.current).expect("the current key exists"), user)
 }
 
-/// Whether that hash is this user's, under any key of the ring (so ids made before a rotation still find their owner).
-/// In constant time per key.
-pub fn owns(ring: &KeyRing, user: &UserId, hash: UserHash) -> bool {
-    ring.keys(Purpose::User)
-        .any(|key| user_hash_with(ring, key.id, user).is_some_and(|candidate| bool::from(candidate.ct_eq(&hash.0))))
+/// The hashes of a user with every key of the ring. Rows from before a key rotation contain an
+/// older hash.
+pub fn user_hashes(ring: &KeyRing, user: &UserId) -> impl Iterator<Item = UserHash> {
+    ring.purposes[KeyPurpose::User as usize].keys.iter().map(|key| hash_user(key, user))
 }
 
-fn user_hash_with(ring: &KeyRing, key: KeyId, user: &UserId) -> Option<[u8; 16]> {
+/// Whether `hash` is the hash of `user` with any key of the ring, so that buyers keep the
+/// reservations that they made before a rotation.
+pub fn user_matches_hash(ring: &KeyRing, user: &UserId, hash: UserHash) -> bool {
+    user_hashes(ring, user).any(|other| bool::from(other.0.ct_eq(&hash.0)))
+}
+
+fn hash_user(key: &SigningKey, user: &UserId) -> UserHash {
+    // The first byte keeps a guest and a subject of the same 16 bytes apart.
     let (kind, id): (u8, &[u8]) = match user {
         UserId::Guest(id) => (0, id),
         UserId::Subject(subject) => (1, subject.as_str().as_bytes()),
     };
-    let mac = ring.mac(Purpose::User, key)?.chain_update([kind]).chain_update(id);
-    Some(first_half(&mac.finalize().into_bytes().into()))
+    UserHash(first_half(key.keyed_hmac.clone().chain_update([kind]).chain_update(id)))
 }
 
-/// What stands for an identity document within one concert: the client's hash, hashed again with the server's secret,
-/// so that neither a leak of the database nor two concerts side by side give documents away.
+/// The hash that replaces an identity document within one concert.
+///
+/// `identity` is the client's hash of the document. It is hashed again with the server's secret, so
+/// that a leaked database reveals no documents, and neither does a comparison of two concerts.
 pub fn identity_hash(ring: &KeyRing, concert: &ConcertName, identity: &str) -> IdentityHash {
-    let mac = ring.mac(Purpose::Identity, ring.current(Purpose::Identity)).expect("the current key exists");
-    let mac = mac.chain_update(concert.as_str()).chain_update([0]).chain_update(identity);
-    IdentityHash(first_half(&mac.finalize().into_bytes().into()))
+    let keys = &ring.purposes[KeyPurpose::Identity as usize];
+    hash_identity(keys.find(keys.current).expect("the current key exists"), concert, identity)
 }
 
-fn first_half(tag: &[u8; 32]) -> [u8; 16] {
-    let mut half = [0; 16];
-    half.copy_from_slice(&tag[..16]);
-    half
+/// Whether `hash` is the hash of `identity` with any key of the ring: a ticket may have been bought
+/// before a rotation.
+pub fn identity_matches_hash(
+    ring: &KeyRing,
+    concert: &ConcertName,
+    identity: &str,
+    hash: IdentityHash,
+) -> bool {
+    let mut keys = ring.purposes[KeyPurpose::Identity as usize].keys.iter();
+    keys.any(|key| bool::from(hash_identity(key, concert, identity).0.ct_eq(&hash.0)))
+}
+
+fn hash_identity(key: &SigningKey, concert: &ConcertName, identity: &str) -> IdentityHash {
+    // The zero byte ends the name: "ab" + "c" and "a" + "bc" must differ.
+    let hmac = key.keyed_hmac.clone().chain_update(concert.as_str()).chain_update([0]);
+    IdentityHash(first_half(hmac.chain_update(identity)))
+}
+
+fn first_half(hmac: Hmac<Sha256>) -> [u8; 16] {
+    let tag: [u8; 32] = hmac.finalize().into_bytes().into();
+    std::array::from_fn(|index| tag[index])
 }

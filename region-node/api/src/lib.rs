@@ -1,28 +1,42 @@
-//! Wire types of a region's public and admin API, reservation ids, session tokens and ticket codes.
+//! Wire types of a region's public and operators' API, reservation ids, session tokens and ticket
+//! codes.
 //!
-//! Pure: no I/O, no clock, no randomness; times and random bytes come in as arguments. Formats are pinned by golden
-//! tests, because ids and tokens outlive the program that made them.
+//! Pure: no I/O, no clock, no randomness; times and random bytes are arguments. Golden tests pin
+//! the formats, because ids and tokens are still in use when the program that made them is
+//! replaced.
 
-pub mod body;
 pub mod challenge;
 mod codec;
-pub mod id;
+pub mod guest_links;
 pub mod keys;
 pub mod limits;
 pub mod names;
-pub mod problem;
+pub mod peer_pass;
+pub mod redis_replication;
+pub mod reservation_id;
+pub mod revocation;
 mod seal;
 pub mod session;
+pub mod signed_json;
 pub mod ticket_code;
-pub mod units;
 pub mod wire;
 
-pub use body::{BodyError, InvalidField};
-pub use id::{IdError, ReservationId};
-pub use keys::{KeyRing, KeyRingError, Purpose, identity_hash, owns, user_hash};
-pub use names::{ConcertName, Entry, IdentityHash, NameError, RegionName, TierName, TierNo, UserHash};
-pub use problem::{Code, Problem, SideEffects};
+// Shared by all interfaces; to be named as `common_api` in new code.
+pub use common_api::{
+    BodyError, Code, Currency, InvalidField, Money, Problem, SideEffects, Timestamp,
+};
+pub use common_api::{body, problem, units};
+pub use keys::{
+    KeyPurpose, KeyRing, KeyRingError, identity_hash, identity_matches_hash, user_hash,
+    user_hashes, user_matches_hash,
+};
+pub use names::{
+    ConcertName, Entry, IdentityHash, NameError, RegionName, TierName, TierNo, UserHash,
+};
+pub use peer_pass::PeerPass;
+pub use reservation_id::{ReservationId, ReservationIdError, TierPreferences};
+pub use revocation::{Revocation, SignIns};
 pub use seal::SealError;
 pub use session::{Recovery, Session, TokenError, UserId, Verified};
-pub use ticket_code::{CodeError, TicketCode, TicketSigner, TicketVerifier};
-pub use units::{Currency, Money, Timestamp};
+pub use signed_json::{SignedJsonError, sign_json, verify_json};
+pub use ticket_code::{TicketCode, TicketCodeError, TicketSigner, TicketVerifier};

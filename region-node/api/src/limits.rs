@@ -1,16 +1,16 @@
-//! Every bound of the wire formats, each with the reason for it. Nothing else in this crate spells a bound out.
+//! Limits of the wire formats, each with its reason.
 
-/// Tickets in one order, as any concert may allow. Fits one byte of an id; nobody sells coach parties by this road.
+/// Highest number of tickets per order that a concert may allow. Fits one byte of an id.
 pub const QUANTITY_MAX: u16 = 100;
 /// Tickets of one person over all orders, as any concert may allow.
 pub const PER_PERSON_MAX: u16 = 1_000;
 /// Tiers that one request may name: an order of preference longer than this is no preference.
 pub const TIERS_PER_REQUEST_MAX: usize = 8;
-/// Tiers of one concert: tier numbers are 0..=63 for ever, so that a set of tiers fits a 64-bit word.
+/// Tiers of one concert. Tier numbers are 0..=63, so that a set of tiers fits a 64-bit word.
 pub const TIERS_PER_CONCERT_MAX: usize = 64;
 /// Tickets of one tier: far beyond any stadium, far below what the counters could overflow at.
 pub const TIER_TOTAL_MAX: u64 = 10_000_000;
-/// Price of one ticket in minor units: times [`QUANTITY_MAX`] it still fits what payment providers take.
+/// Price of one ticket in minor units. Payment providers accept [`QUANTITY_MAX`] times this amount.
 pub const PRICE_MINOR_MAX: i64 = 99_999_999;
 /// Titles and venues, in bytes of UTF-8: a line on a page.
 pub const TITLE_MAX_BYTES: usize = 200;
@@ -39,12 +39,17 @@ pub const ID_TOKEN_MAX_BYTES: usize = 12_288;
 pub const SOLUTION_MAX_BYTES: usize = 64;
 /// Leading zero bits that a challenge may ask for: 2^32 hashes are a minute on one core.
 pub const DIFFICULTY_BITS_MAX: u8 = 32;
+/// Address to which a payment page returns the buyer, in bytes: browsers and proxies accept it.
+pub const RETURN_URL_MAX_BYTES: usize = 2_000;
 /// A request body, in bytes.
 pub const BODY_MAX_BYTES: usize = 16 * 1024;
-/// What a refusal quotes of somebody's body, in characters: enough to find the place, too little to be a log's burden.
-pub const QUOTE_MAX_CHARS: usize = 300;
-/// What an operator may write as a reason, in bytes.
+/// Longest reason that an operator may give, in bytes.
 pub const REASON_MAX_BYTES: usize = 1_000;
+
+/// Name of a buyer, in characters: longer than names on identity documents.
+pub const CONTACT_NAME_MAX_CHARS: usize = 100;
+/// E-mail address, in bytes: the longest that SMTP can deliver to.
+pub const CONTACT_EMAIL_MAX_BYTES: usize = 254;
 
 /// A session lives half an hour; a sale's page renews it long before.
 pub const SESSION_MS: u64 = 30 * 60 * 1_000;
@@ -52,8 +57,25 @@ pub const SESSION_MS: u64 = 30 * 60 * 1_000;
 pub const SESSION_RENEW_MS: u64 = 24 * 60 * 60 * 1_000;
 /// A guest's recovery token: from the sale to the concert's door can be a year.
 pub const RECOVERY_MS: u64 = 400 * 24 * 60 * 60 * 1_000;
+/// Former guests in a session, and in a browser's guest links. Each costs a join one look at Redis.
+pub const FORMER_GUESTS_MAX: usize = 8;
+/// How long a revocation of a signed-in user's sessions is kept. Sessions end a day after their
+/// last renewal; the other six days are for an isolated region, where they could still be renewed.
+pub const REVOCATION_MS: u64 = 7 * 24 * 60 * 60 * 1_000;
+/// Revocations in one message from region to region: 64 bytes each, so half of a body.
+pub const REVOCATIONS_PER_MESSAGE_MAX: usize = 100;
 
-/// Rows of one page of the books: a few hundred kilobytes of JSON.
+/// Buyers in one message from region to region: 40 bytes each, so most of a body.
+pub const BUYERS_PER_MESSAGE_MAX: usize = 350;
+/// Admitted tickets in one message from region to region: 90 bytes each, so most of a body.
+pub const TICKET_USES_PER_MESSAGE_MAX: usize = 150;
+/// How long one region accepts another one's pass: the time of a request, and clocks that differ.
+pub const PEER_PASS_MS: u64 = 5 * 60 * 1_000;
+
+/// Messages to the seller's system in one list, and in one request to send them again: 39 bytes
+/// each there, so a quarter of a body.
+pub const WEBHOOK_MESSAGES_MAX: usize = 100;
+/// Rows of one page of the ledger: a few hundred kilobytes of JSON.
 pub const LEDGER_PAGE_ROWS_MAX: usize = 1_000;
 
 /// Secrets of the key ring, in bytes: no shorter than the hash's output, no longer than its block.

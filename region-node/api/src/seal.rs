@@ -1,55 +1,67 @@
-//! What ids and tokens have in common: a head (version and kind, key id), a body, 16 bytes of HMAC-SHA256, all as
-//! base64url without padding.
+//! Sealed texts, the common format of ids and tokens: a head of two bytes (version and kind, key
+//! id), a body, and 16 bytes of HMAC-SHA256, encoded as base64url without padding.
 //!
-//! Nothing of a text is believed before its HMAC has been checked, in constant time; only the head is read before, to
-//! find the key. The kind is part of what is signed, so that no token passes for another.
+//! The HMAC also covers the head, so that a token of one kind is never accepted as another. The
+//! body is read only after the HMAC was checked.
 
 use crate::codec::Writer;
-use crate::keys::{KeyRing, Purpose};
+use crate::keys::{KeyPurpose, KeyRing};
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 
-/// Version of the formats, in the upper half of the first byte.
+/// Version of the formats: the upper half of the first byte.
 const VERSION: u8 = 1;
-/// Bytes of HMAC kept: 128 bits, as RFC 2104 allows and NIST asks.
+/// Length of the truncated HMAC. RFC 2104 recommends at least half of the hash, which is 128 bits.
 pub(crate) const TAG_BYTES: usize = 16;
-/// Bytes before the body.
+/// Length of the head.
 pub(crate) const HEAD_BYTES: usize = 2;
 
-/// What a text is, in the lower half of its first byte.
+/// Kind of a sealed text: the lower half of the first byte.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Kind {
     Reservation = 1,
     Session = 2,
     Recovery = 3,
     Challenge = 4,
+    // 5 and 8 are ticket codes.
+    Revocation = 6,
+    PeerPass = 7,
+    GuestLinks = 9,
 }
 
-/// First byte of a ticket code, which shares the numbering but is signed with Ed25519 and never comes here.
-pub(crate) const TICKET_FIRST_BYTE: u8 = VERSION << 4 | 5;
+/// First byte of a ticket code. Ticket codes are signed with Ed25519 and have a format of their
+/// own; only their kind is numbered here.
+pub(crate) const TICKET_FIRST_BYTE: u8 = VERSION << 4 | 8;
+/// First byte of earlier ticket codes, which do not name their region.
+pub(crate) const TICKET_WITHOUT_REGION_FIRST_BYTE: u8 = VERSION << 4 | 5;
 
 impl Kind {
     fn first_byte(self) -> u8 {
         VERSION << 4 | self as u8
     }
-    fn purpose(self) -> Purpose {
+    fn purpose(self) -> KeyPurpose {
         match self {
-            Kind::Reservation => Purpose::Reservation,
-            Kind::Session | Kind::Recovery | Kind::Challenge => Purpose::Session,
+            Kind::Reservation => KeyPurpose::Reservation,
+            Kind::Session
+            | Kind::Recovery
+            | Kind::Challenge
+            | Kind::Revocation
+            | Kind::GuestLinks
+            | Kind::PeerPass => KeyPurpose::Session,
         }
     }
 }
 
-/// Why a text was not believed. Callers answer all of them alike; the difference is for logs and tests.
+/// Why a sealed text was refused. Clients get the same answer for all reasons.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum SealError {
-    /// Not base64url, too long, too short.
+    /// The text is not base64url, too long or too short.
     #[error("malformed")]
     Malformed,
-    /// Another kind of text, or of a version that this program does not know.
+    /// The text is of another kind, or of a version that this program does not know.
     #[error("of another kind or version")]
     UnknownVersion,
-    /// Signed with a key that the ring does not have (any more).
+    /// The ring has no key of this number, or no longer.
     #[error("signed with an unknown key")]
     UnknownKey,
     /// The signature is wrong.
@@ -57,29 +69,36 @@ pub enum SealError {
     Forged,
 }
 
-/// Begins a text; the caller appends the body.
+/// Writes the head. The caller appends the body.
 pub(crate) fn begin<const N: usize>(kind: Kind, ring: &KeyRing) -> Writer<N> {
     let mut writer = Writer::new();
     writer.u8(kind.first_byte()).u8(ring.current(kind.purpose()));
     writer
 }
 
-/// Signs and encodes. One allocation: the text itself.
+/// Signs head and body and encodes the whole text.
 pub(crate) fn finish<const N: usize>(kind: Kind, ring: &KeyRing, mut writer: Writer<N>) -> String {
     let purpose = kind.purpose();
-    let tag = ring.tag(purpose, ring.current(purpose), writer.bytes()).expect("the current key exists");
+    let tag = ring.tag(purpose, ring.current(purpose), writer.bytes());
+    let tag = tag.expect("the current key exists");
     writer.put(&tag[..TAG_BYTES]);
     let mut text = String::with_capacity(writer.bytes().len() * 4 / 3 + 1);
     URL_SAFE_NO_PAD.encode_string(writer.bytes(), &mut text);
     text
 }
 
-/// Decodes into `buffer`, checks the signature, and returns the body.
-pub(crate) fn open<'a>(kind: Kind, text: &str, ring: &KeyRing, buffer: &'a mut [u8]) -> Result<&'a [u8], SealError> {
-    // The decoder wants room for whole groups of four characters; `buffer` is what bounds the length.
+/// Decodes a sealed text into `buffer`, checks its kind and signature, and returns the body.
+pub(crate) fn open<'a>(
+    kind: Kind,
+    text: &str,
+    ring: &KeyRing,
+    buffer: &'a mut [u8],
+) -> Result<&'a [u8], SealError> {
     let len = URL_SAFE_NO_PAD.decode_slice(text, buffer).map_err(|_| SealError::Malformed)?;
-    let (message, tag) = buffer[..len].split_last_chunk::<TAG_BYTES>().ok_or(SealError::Malformed)?;
-    let (&[first, key], body) = message.split_first_chunk::<HEAD_BYTES>().ok_or(SealError::Malformed)?;
+    let (message, tag) =
+        buffer[..len].split_last_chunk::<TAG_BYTES>().ok_or(SealError::Malformed)?;
+    let (&[first, key], body) =
+        message.split_first_chunk::<HEAD_BYTES>().ok_or(SealError::Malformed)?;
     if first != kind.first_byte() {
         return Err(SealError::UnknownVersion);
     }

@@ -1,17 +1,23 @@
 //! Session tokens and the long-lived recovery token of a guest's browser.
 //!
-//! Stateless: whoever has the key can check a token without a database, in every region. A token says who somebody is
-//! and nothing about what they may buy. Expiry reads the caller's clock; nothing that guards stock hangs on it.
+//! Stateless: every region can check a token with the key alone, without a database. A token
+//! identifies a user and grants no right to tickets. Expiry depends on the caller's clock; the
+//! protection of stock does not.
+//!
+//! A renewed session keeps the time of its sign-in, and so does a guest's recovery token. User and
+//! sign-in time together identify all tokens of one sign-in, which a
+//! [`Revocation`](crate::Revocation) ends.
 
-use crate::codec::{Reader, Writer};
-use crate::keys::KeyRing;
+use crate::codec::{Reader, U48_MAX, Writer};
+use crate::keys::{KeyRing, user_matches_hash};
 use crate::limits;
-use crate::names::RegionName;
+use crate::names::{RegionName, UserHash};
 use crate::seal::{self, HEAD_BYTES, Kind, SealError, TAG_BYTES};
 use std::fmt;
+use std::str::FromStr;
 use uuid::Uuid;
 
-/// Who somebody is.
+/// Identity of a buyer.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub enum UserId {
     /// A guest: 16 random bytes.
@@ -33,7 +39,11 @@ impl Subject {
     /// Checks and takes a subject.
     pub fn new(subject: &str) -> Result<Self, SubjectError> {
         let fits = (1..=limits::SUBJECT_MAX_BYTES).contains(&subject.len());
-        if fits && !subject.chars().any(char::is_control) { Ok(Self(subject.into())) } else { Err(SubjectError) }
+        if fits && !subject.chars().any(char::is_control) {
+            Ok(Self(subject.into()))
+        } else {
+            Err(SubjectError)
+        }
     }
     /// As text.
     pub fn as_str(&self) -> &str {
@@ -48,12 +58,26 @@ impl UserId {
     }
 }
 
+/// Before a guest's id in `user_id`.
+const GUEST_PREFIX: &str = "guest:";
+
 /// As `user_id` of the API: `guest:<uuid>`, or the subject itself.
 impl fmt::Display for UserId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            UserId::Guest(id) => write!(f, "guest:{}", Uuid::from_bytes(*id)),
+            UserId::Guest(id) => write!(f, "{GUEST_PREFIX}{}", Uuid::from_bytes(*id)),
             UserId::Subject(subject) => f.write_str(&subject.0),
+        }
+    }
+}
+
+/// Reads a `user_id` of the API.
+impl FromStr for UserId {
+    type Err = SubjectError;
+    fn from_str(text: &str) -> Result<Self, SubjectError> {
+        match text.strip_prefix(GUEST_PREFIX).and_then(|id| id.parse::<Uuid>().ok()) {
+            Some(id) => Ok(UserId::Guest(id.into_bytes())),
+            None => Subject::new(text).map(UserId::Subject),
         }
     }
 }
@@ -65,15 +89,20 @@ impl fmt::Debug for UserId {
     }
 }
 
-/// What a session token says.
+/// Contents of a session token.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Session {
-    /// Who.
+    /// The user of the session.
     pub user: UserId,
+    /// The guests that this browser was before the user signed in, at most
+    /// [`limits::FORMER_GUESTS_MAX`]. Their reservations and tickets belong to the user too.
+    pub former_guests: Vec<[u8; 16]>,
     /// Has solved a challenge.
     pub challenge_solved: bool,
-    /// Where this session's places are.
+    /// Home region: it takes the joins of this session.
     pub home: RegionName,
+    /// Time of the sign-in, in milliseconds since 1970. Renewed sessions keep it.
+    pub signed_in_at_ms: u64,
     /// When this token was made, milliseconds since 1970.
     pub issued_at_ms: u64,
     /// When it ends, milliseconds since 1970.
@@ -89,13 +118,15 @@ pub enum Verified {
     Renewable(Session),
 }
 
-/// What a guest's recovery token says.
+/// Contents of the recovery token with which a guest gets a new session.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Recovery {
     /// The guest.
     pub guest: [u8; 16],
-    /// Where its places are.
+    /// Home region of the guest's sessions.
     pub home: RegionName,
+    /// [`Session::signed_in_at_ms`] of the guest's sessions.
+    pub signed_in_at_ms: u64,
     /// When this token was made, milliseconds since 1970.
     pub issued_at_ms: u64,
     /// When it ends, milliseconds since 1970.
@@ -118,22 +149,73 @@ pub enum TokenError {
 
 const GUEST: u8 = 1;
 const CHALLENGE_SOLVED: u8 = 1 << 1;
-/// Head, flags, two times, home, user, tag.
-const SESSION_MAX_BYTES: usize =
-    HEAD_BYTES + 1 + 6 + 6 + 1 + RegionName::LEN_MAX + 1 + limits::SUBJECT_MAX_BYTES + TAG_BYTES;
-/// Head, two times, home, guest, tag.
-const RECOVERY_MAX_BYTES: usize = HEAD_BYTES + 6 + 6 + 1 + RegionName::LEN_MAX + 16 + TAG_BYTES;
+const FORMER_GUEST: u8 = 1 << 2;
+/// Three times of 48 bits: of the sign-in, of this token, of its end.
+const TIMES_BYTES: usize = 3 * 6;
+/// Head, flags, times, home, user, former guests, tag.
+const SESSION_MAX_BYTES: usize = HEAD_BYTES
+    + 1
+    + TIMES_BYTES
+    + 1
+    + RegionName::LEN_MAX
+    + 1
+    + limits::SUBJECT_MAX_BYTES
+    + 16 * limits::FORMER_GUESTS_MAX
+    + TAG_BYTES;
+/// Head, times, home, guest, tag.
+const RECOVERY_MAX_BYTES: usize =
+    HEAD_BYTES + TIMES_BYTES + 1 + RegionName::LEN_MAX + 16 + TAG_BYTES;
 
 impl Session {
-    /// A session that begins now and lives half an hour.
+    /// The session of a user who signs in now; lives half an hour.
     pub fn begin(user: UserId, challenge_solved: bool, home: RegionName, now_ms: u64) -> Session {
         let expires_at_ms = now_ms.saturating_add(limits::SESSION_MS);
-        Session { user, challenge_solved, home, issued_at_ms: now_ms, expires_at_ms }
+        Session {
+            user,
+            former_guests: Vec::new(),
+            challenge_solved,
+            home,
+            signed_in_at_ms: now_ms,
+            issued_at_ms: now_ms,
+            expires_at_ms,
+        }
     }
 
-    /// The same user's next session.
+    /// The next session of the same sign-in.
     pub fn renewed(&self, now_ms: u64) -> Session {
-        Session::begin(self.user.clone(), self.challenge_solved, self.home.clone(), now_ms)
+        let next =
+            Session::begin(self.user.clone(), self.challenge_solved, self.home.clone(), now_ms);
+        let former_guests = self.former_guests.clone();
+        Session { signed_in_at_ms: self.signed_in_at_ms, former_guests, ..next }
+    }
+
+    /// The session of a user who signs in now, at `region`, in a browser with the session
+    /// `earlier`. A guest's reservations and tickets stay with the browser, and so does their home.
+    pub fn sign_in(
+        user: UserId,
+        earlier: Option<&Session>,
+        region: RegionName,
+        now_ms: u64,
+    ) -> Session {
+        match earlier {
+            Some(Session { user: UserId::Guest(guest), home, challenge_solved, .. }) => Session {
+                former_guests: vec![*guest],
+                ..Session::begin(user, *challenge_solved, home.clone(), now_ms)
+            },
+            _ => Session::begin(user, false, region, now_ms),
+        }
+    }
+
+    /// The users whose reservations and tickets belong to this session.
+    pub fn users(&self) -> impl Iterator<Item = UserId> {
+        let guests = self.former_guests.iter().copied().map(UserId::Guest);
+        std::iter::once(self.user.clone()).chain(guests)
+    }
+
+    /// Whether a reservation or ticket with this user hash belongs to the session.
+    pub fn owns(&self, ring: &KeyRing, hash: UserHash) -> bool {
+        let is_owner = |guest: &[u8; 16]| user_matches_hash(ring, &UserId::Guest(*guest), hash);
+        user_matches_hash(ring, &self.user, hash) || self.former_guests.iter().any(is_owner)
     }
 
     /// Signs with the ring's current key. Times past 48 bits are cut to it.
@@ -141,13 +223,17 @@ impl Session {
         let mut writer = seal::begin::<SESSION_MAX_BYTES>(Kind::Session, ring);
         let guest = if self.user.is_guest() { GUEST } else { 0 };
         let challenge_solved = if self.challenge_solved { CHALLENGE_SOLVED } else { 0 };
-        writer.u8(guest | challenge_solved);
-        put_lifetime(&mut writer, self.issued_at_ms, self.expires_at_ms);
+        let former_guest = if self.former_guests.is_empty() { 0 } else { FORMER_GUEST };
+        writer.u8(guest | challenge_solved | former_guest);
+        put_times(&mut writer, [self.signed_in_at_ms, self.issued_at_ms, self.expires_at_ms]);
         writer.short(self.home.as_str());
         match &self.user {
             UserId::Guest(id) => writer.put(id),
             UserId::Subject(subject) => writer.short(&subject.0),
         };
+        for guest in self.former_guests.iter().take(limits::FORMER_GUESTS_MAX) {
+            writer.put(guest);
+        }
         seal::finish(Kind::Session, ring, writer)
     }
 
@@ -168,34 +254,54 @@ impl Session {
     fn read(body: &[u8]) -> Option<Session> {
         let mut reader = Reader::new(body);
         let flags = reader.u8()?;
-        if flags & !(GUEST | CHALLENGE_SOLVED) != 0 {
+        if flags & !(GUEST | CHALLENGE_SOLVED | FORMER_GUEST) != 0 {
             return None;
         }
-        let issued_at_ms = reader.u48()?;
-        let expires_at_ms = reader.u48()?;
+        let [signed_in_at_ms, issued_at_ms, expires_at_ms] = times(&mut reader)?;
         let home = RegionName::new(reader.short()?).ok()?;
         let user = if flags & GUEST != 0 {
             UserId::Guest(reader.array()?)
         } else {
             UserId::Subject(Subject::new(reader.short()?).ok()?)
         };
+        let former_guests: Vec<[u8; 16]> = std::iter::from_fn(|| reader.array()).collect();
+        let has_flag = flags & FORMER_GUEST != 0;
+        if has_flag == former_guests.is_empty() || former_guests.len() > limits::FORMER_GUESTS_MAX {
+            return None;
+        }
         reader.end()?;
         let challenge_solved = flags & CHALLENGE_SOLVED != 0;
-        Some(Session { user, challenge_solved, home, issued_at_ms, expires_at_ms })
+        Some(Session {
+            user,
+            former_guests,
+            challenge_solved,
+            home,
+            signed_in_at_ms,
+            issued_at_ms,
+            expires_at_ms,
+        })
     }
 }
 
 impl Recovery {
-    /// A recovery token that begins now.
-    pub fn begin(guest: [u8; 16], home: RegionName, now_ms: u64) -> Recovery {
-        let expires_at_ms = now_ms.saturating_add(limits::RECOVERY_MS);
-        Recovery { guest, home, issued_at_ms: now_ms, expires_at_ms }
+    /// The recovery token that goes with a guest's session; `None` for other users.
+    pub fn of(session: &Session) -> Option<Recovery> {
+        let UserId::Guest(guest) = session.user else { return None };
+        let Session { home, signed_in_at_ms, issued_at_ms, .. } = session.clone();
+        let expires_at_ms = issued_at_ms.saturating_add(limits::RECOVERY_MS);
+        Some(Recovery { guest, home, signed_in_at_ms, issued_at_ms, expires_at_ms })
+    }
+
+    /// The guest's next session.
+    pub fn session(self, now_ms: u64) -> Session {
+        let next = Session::begin(UserId::Guest(self.guest), false, self.home, now_ms);
+        Session { signed_in_at_ms: self.signed_in_at_ms, ..next }
     }
 
     /// Signs with the ring's current key. Times past 48 bits are cut to it.
     pub fn sign(&self, ring: &KeyRing) -> String {
         let mut writer = seal::begin::<RECOVERY_MAX_BYTES>(Kind::Recovery, ring);
-        put_lifetime(&mut writer, self.issued_at_ms, self.expires_at_ms);
+        put_times(&mut writer, [self.signed_in_at_ms, self.issued_at_ms, self.expires_at_ms]);
         writer.short(self.home.as_str()).put(&self.guest);
         seal::finish(Kind::Recovery, ring, writer)
     }
@@ -210,16 +316,20 @@ impl Recovery {
 
     fn read(body: &[u8]) -> Option<Recovery> {
         let mut reader = Reader::new(body);
-        let issued_at_ms = reader.u48()?;
-        let expires_at_ms = reader.u48()?;
+        let [signed_in_at_ms, issued_at_ms, expires_at_ms] = times(&mut reader)?;
         let home = RegionName::new(reader.short()?).ok()?;
         let guest = reader.array()?;
         reader.end()?;
-        Some(Recovery { guest, home, issued_at_ms, expires_at_ms })
+        Some(Recovery { guest, home, signed_in_at_ms, issued_at_ms, expires_at_ms })
     }
 }
 
-fn put_lifetime<const N: usize>(writer: &mut Writer<N>, issued_at_ms: u64, expires_at_ms: u64) {
-    const U48_MAX: u64 = (1 << 48) - 1;
-    writer.u48(issued_at_ms.min(U48_MAX)).u48(expires_at_ms.min(U48_MAX));
+fn put_times<const N: usize>(writer: &mut Writer<N>, times_ms: [u64; 3]) {
+    for time_ms in times_ms {
+        writer.u48(time_ms.min(U48_MAX));
+    }
+}
+
+fn times(reader: &mut Reader<'_>) -> Option<[u64; 3]> {
+    Some([reader.u48()?, reader.u48()?, reader.u48()?])
 }

@@ -1,85 +1,103 @@
-//! Ticket codes: the signed text of a ticket's QR code, checkable at the door with nothing but a public key.
+//! Ticket codes: the signed text in a ticket's QR code. Door staff can check it with a public key
+//! and without a connection.
 //!
-//! A valid signature says that the ticket was issued; whether it is void or used, only its region knows. The private
-//! key never shows in `Debug` and is wiped when dropped.
+//! A valid signature proves that the ticket was issued. Whether it is void or was used, only the
+//! region that sold it knows. The code names that region, so that every region can ask it.
 
 use crate::codec::{Reader, Writer};
-use crate::names::{ConcertName, TierName};
-use crate::seal::TICKET_FIRST_BYTE;
+use crate::names::{ConcertName, RegionName, TierName};
+use crate::seal::{TICKET_FIRST_BYTE, TICKET_WITHOUT_REGION_FIRST_BYTE};
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use ed25519_dalek::pkcs8::spki::der::pem::LineEnding;
-use ed25519_dalek::pkcs8::{DecodePrivateKey as _, DecodePublicKey as _, EncodePrivateKey as _, EncodePublicKey as _};
+use ed25519_dalek::pkcs8::{
+    DecodePrivateKey as _, DecodePublicKey as _, EncodePrivateKey as _, EncodePublicKey as _,
+};
 use ed25519_dalek::{Signature, Signer as _, SigningKey, VerifyingKey};
 use std::fmt;
 use uuid::Uuid;
 use zeroize::Zeroizing;
 
-/// What a ticket code says.
+/// Contents of a ticket code.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TicketCode {
-    /// The ticket.
+    /// Region that sold the ticket; `None` in codes of version 1, which do not name it.
+    pub region: Option<RegionName>,
+    /// Id of the ticket.
     pub ticket: Uuid,
-    /// Its concert.
+    /// Concert that it admits to.
     pub concert: ConcertName,
-    /// Its tier.
+    /// Tier of the ticket.
     pub tier: TierName,
-    /// Hash that stands for the holder: of the identity where the concert asks for one, else of the user.
+    /// Keyed hash of the holder's identity document, or of the user if the concert asks for none.
     pub holder: [u8; 16],
 }
 
-/// Why a code was not believed.
+/// Why a ticket code was refused.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-pub enum CodeError {
-    /// Not base64url, too long, too short.
+pub enum TicketCodeError {
+    /// The text is not base64url, too long or too short.
     #[error("ticket code: malformed")]
     Malformed,
-    /// Something else, or of a version that this program does not know.
+    /// The text is no ticket code, or of a version that this program does not know.
     #[error("ticket code: of another kind or version")]
     UnknownVersion,
-    /// The signature is none of these keys'.
+    /// None of the keys made the signature.
     #[error("ticket code: forged")]
     Forged,
-    /// Signed by us, yet its contents make no sense.
-    #[error("ticket code: signed, but out of bounds")]
+    /// The signature is right, but a field is out of bounds.
+    #[error("ticket code: correctly signed, but out of bounds")]
     Contents,
 }
 
-/// Why a key file was refused. Never quotes it.
+/// Why a key file was refused.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error("not an Ed25519 key in PEM: {expected}")]
-pub struct PemError {
-    /// What should have been there.
+pub struct TicketKeyError {
+    /// The expected format.
     pub expected: &'static str,
 }
 
-/// Signs ticket codes.
+/// The private key that signs ticket codes. `Debug` does not show it, and it is wiped when dropped.
 #[derive(Clone)]
 pub struct TicketSigner(SigningKey);
 
-/// Checks ticket codes.
+/// The public key that checks ticket codes.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TicketVerifier(VerifyingKey);
 
 const SIGNATURE_BYTES: usize = 64;
-/// First byte, ticket, holder, concert, tier, signature.
-const MAX_BYTES: usize = 1 + 16 + 16 + 1 + ConcertName::LEN_MAX + 1 + TierName::LEN_MAX + SIGNATURE_BYTES;
+/// Length of the longest code before encoding: first byte, ticket, holder, concert, tier, region,
+/// signature.
+const MAX_BYTES: usize = 1
+    + 16
+    + 16
+    + 1
+    + ConcertName::LEN_MAX
+    + 1
+    + TierName::LEN_MAX
+    + 1
+    + RegionName::LEN_MAX
+    + SIGNATURE_BYTES;
 
 impl TicketSigner {
-    /// From 32 random bytes.
+    /// Makes a key from 32 random bytes.
     pub fn from_seed(seed: &[u8; 32]) -> Self {
         Self(SigningKey::from_bytes(seed))
     }
-    /// From PKCS#8 PEM (`BEGIN PRIVATE KEY`).
-    pub fn from_pem(pem: &str) -> Result<Self, PemError> {
-        let refused = |_| PemError { expected: "PKCS#8, BEGIN PRIVATE KEY" };
+    /// Reads PKCS#8 PEM (`BEGIN PRIVATE KEY`).
+    pub fn from_pem(pem: &str) -> Result<Self, TicketKeyError> {
+        let refused = |_| TicketKeyError { expected: "PKCS#8, BEGIN PRIVATE KEY" };
         SigningKey::from_pkcs8_pem(pem.trim_start()).map(Self).map_err(refused)
     }
-    /// As PKCS#8 PEM, wiped when dropped.
+    /// Writes PKCS#8 PEM.
     pub fn to_pem(&self) -> Zeroizing<String> {
         self.0.to_pkcs8_pem(LineEnding::LF).expect("an Ed25519 key always fits PKCS#8")
     }
-    /// The public half.
+    pub(crate) fn sign_bytes(&self, message: &[u8]) -> [u8; SIGNATURE_BYTES] {
+        self.0.sign(message).to_bytes()
+    }
+    /// The public key.
     pub fn verifier(&self) -> TicketVerifier {
         TicketVerifier(self.0.verifying_key())
     }
@@ -92,54 +110,80 @@ impl fmt::Debug for TicketSigner {
 }
 
 impl TicketVerifier {
-    /// From SubjectPublicKeyInfo PEM (`BEGIN PUBLIC KEY`).
-    pub fn from_pem(pem: &str) -> Result<Self, PemError> {
-        let refused = |_| PemError { expected: "SubjectPublicKeyInfo, BEGIN PUBLIC KEY" };
+    /// Reads SubjectPublicKeyInfo PEM (`BEGIN PUBLIC KEY`).
+    pub fn from_pem(pem: &str) -> Result<Self, TicketKeyError> {
+        let refused = |_| TicketKeyError { expected: "SubjectPublicKeyInfo, BEGIN PUBLIC KEY" };
         VerifyingKey::from_public_key_pem(pem.trim_start()).map(Self).map_err(refused)
     }
-    /// As SubjectPublicKeyInfo PEM.
+    /// Writes SubjectPublicKeyInfo PEM.
     pub fn to_pem(&self) -> String {
-        self.0.to_public_key_pem(LineEnding::LF).expect("an Ed25519 key always fits SubjectPublicKeyInfo")
+        self.0
+            .to_public_key_pem(LineEnding::LF)
+            .expect("an Ed25519 key always fits SubjectPublicKeyInfo")
+    }
+    /// The 32 bytes of the key, for browsers.
+    pub fn as_bytes(&self) -> &[u8; 32] {
+        self.0.as_bytes()
+    }
+    pub(crate) fn has_signed(&self, message: &[u8], signature: &[u8; SIGNATURE_BYTES]) -> bool {
+        self.0.verify_strict(message, &Signature::from_bytes(signature)).is_ok()
     }
 }
 
 impl TicketCode {
-    /// Longest code, in characters.
+    /// Length of the longest code in characters.
     pub const TEXT_MAX: usize = MAX_BYTES.div_ceil(3) * 4;
 
-    /// Signs. Ed25519 is deterministic: the same ticket always has the same code.
+    /// Signs the code. The same ticket always gets the same text, because Ed25519 is deterministic.
     pub fn sign(&self, signer: &TicketSigner) -> String {
         let mut writer = Writer::<MAX_BYTES>::new();
-        writer.u8(TICKET_FIRST_BYTE).put(self.ticket.as_bytes()).put(&self.holder);
+        let first = match self.region {
+            Some(_) => TICKET_FIRST_BYTE,
+            None => TICKET_WITHOUT_REGION_FIRST_BYTE,
+        };
+        writer.u8(first).put(self.ticket.as_bytes()).put(&self.holder);
         writer.short(self.concert.as_str()).short(self.tier.as_str());
-        let signature = signer.0.sign(writer.bytes());
-        writer.put(&signature.to_bytes());
+        if let Some(region) = &self.region {
+            writer.short(region.as_str());
+        }
+        let signature = signer.sign_bytes(writer.bytes());
+        writer.put(&signature);
         URL_SAFE_NO_PAD.encode(writer.bytes())
     }
 
-    /// Checks the signature against each of the keys (the current one and those of earlier sales), then reads.
-    pub fn verify(text: &str, keys: &[TicketVerifier]) -> Result<TicketCode, CodeError> {
+    /// Checks the signature with each key, then reads the fields. `keys`: the current key and older
+    /// ones, because tickets are sold long before the concert.
+    pub fn verify(text: &str, keys: &[TicketVerifier]) -> Result<TicketCode, TicketCodeError> {
         let mut buffer = [0; MAX_BYTES];
-        let len = URL_SAFE_NO_PAD.decode_slice(text, &mut buffer).map_err(|_| CodeError::Malformed)?;
-        let (message, signature) = buffer[..len].split_last_chunk::<SIGNATURE_BYTES>().ok_or(CodeError::Malformed)?;
-        let (&first, body) = message.split_first().ok_or(CodeError::Malformed)?;
-        if first != TICKET_FIRST_BYTE {
-            return Err(CodeError::UnknownVersion);
+        let len = URL_SAFE_NO_PAD
+            .decode_slice(text, &mut buffer)
+            .map_err(|_| TicketCodeError::Malformed)?;
+        let (message, signature) = buffer[..len]
+            .split_last_chunk::<SIGNATURE_BYTES>()
+            .ok_or(TicketCodeError::Malformed)?;
+        let (&first, body) = message.split_first().ok_or(TicketCodeError::Malformed)?;
+        let names_region = match first {
+            TICKET_FIRST_BYTE => true,
+            TICKET_WITHOUT_REGION_FIRST_BYTE => false,
+            _ => return Err(TicketCodeError::UnknownVersion),
+        };
+        if !keys.iter().any(|key| key.has_signed(message, signature)) {
+            return Err(TicketCodeError::Forged);
         }
-        let signature = Signature::from_bytes(signature);
-        if !keys.iter().any(|key| key.0.verify_strict(message, &signature).is_ok()) {
-            return Err(CodeError::Forged);
-        }
-        Self::read(body).ok_or(CodeError::Contents)
+        Self::read(body, names_region).ok_or(TicketCodeError::Contents)
     }
 
-    fn read(body: &[u8]) -> Option<TicketCode> {
+    fn read(body: &[u8], names_region: bool) -> Option<TicketCode> {
         let mut reader = Reader::new(body);
         let ticket = Uuid::from_bytes(reader.array()?);
         let holder = reader.array()?;
         let concert = ConcertName::new(reader.short()?).ok()?;
         let tier = TierName::new(reader.short()?).ok()?;
+        let region = match names_region {
+            true => Some(RegionName::new(reader.short()?).ok()?),
+            false => None,
+        };
         reader.end()?;
-        Some(TicketCode { ticket, concert, tier, holder })
+        Some(TicketCode { region, ticket, concert, tier, holder })
     }
 }

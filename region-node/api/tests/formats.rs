@@ -1,39 +1,18 @@
-//! The formats, pinned: ids, tokens and codes outlive the program that made them. A change here breaks what people hold.
+//! Golden tests of all signed texts, hashes and key files. Buyers keep ids and tokens for months,
+//! so these formats must not change.
 
-#![allow(clippy::unwrap_used, reason = "test code")]
-
-mod common;
-
-use common::ring;
+use crate::common::{key_ring, reservation_id, ticket_code};
 use expect_test::expect;
 use region_api::challenge::Challenge;
 use region_api::session::Subject;
-use region_api::{
-    ConcertName, Entry, IdentityHash, KeyRing, Purpose, Recovery, RegionName, ReservationId, Session, TicketCode,
-    TicketSigner, TierName, UserHash, UserId, identity_hash, user_hash,
-};
-use uuid::Uuid;
+use region_api::*;
 
 const NOW_MS: u64 = 1_700_000_000_123;
 
-fn small() -> ReservationId {
+fn longest_reservation_id() -> ReservationId {
     ReservationId {
-        region: RegionName::new("east").unwrap(),
-        concert: ConcertName::new("demo").unwrap(),
-        entry: Entry::new(3, 1, 57).unwrap(),
-        arrival_ms: NOW_MS,
-        user: UserHash([0xa5; 16]),
-        quantity: 2,
-        tiers: [0, 1].into_iter().collect(),
-        any_quantity: false,
-        identity: None,
-    }
-}
-
-fn largest() -> ReservationId {
-    ReservationId {
-        region: RegionName::new("r234567890123456").unwrap(),
-        concert: ConcertName::new("c2345678901234567890123456789012").unwrap(),
+        region: "r234567890123456".parse().unwrap(),
+        concert: "c2345678901234567890123456789012".parse().unwrap(),
         entry: Entry::new(Entry::SHARD_MAX, Entry::GENERATION_MAX, Entry::SEQUENCE_MAX).unwrap(),
         arrival_ms: ReservationId::ARRIVAL_MS_MAX,
         user: UserHash([0xff; 16]),
@@ -46,47 +25,95 @@ fn largest() -> ReservationId {
 
 #[test]
 fn golden_reservation_id() {
+    let text = reservation_id().sign(&key_ring());
     expect!["EQEIAgRlYXN0BGRlbW8AMAEAAAAAOQGLz-Voe6WlpaWlpaWlpaWlpaWlpaUAAeBZR0SP2A1w9W8JOi4-Vz4"]
-        .assert_eq(&small().sign(&ring()));
-    assert_eq!(ReservationId::parse(&small().sign(&ring()), &ring()), Ok(small()));
+        .assert_eq(&text);
+    assert_eq!(ReservationId::parse(&text, &key_ring()), Ok(reservation_id()));
 }
 
 #[test]
-fn golden_largest_reservation_id_fits_its_bound() {
-    let text = largest().sign(&ring());
-    expect!["EQEjZBByMjM0NTY3ODkwMTIzNDU2IGMyMzQ1Njc4OTAxMjM0NTY3ODkwMTIzNDU2Nzg5MDEyf_______________________________________ODk6Ozw9Pj93d3d3d3d3d3d3d3d3d3d32XCFoyOwtu_65XjQYNhtww"].assert_eq(&text);
+fn golden_longest_reservation_id() {
+    let text = longest_reservation_id().sign(&key_ring());
+    let golden = concat!(
+        "EQEjZBByMjM0NTY3ODkwMTIzNDU2IGMyMzQ1Njc4OTAxMjM0NTY3ODkwMTIzNDU2Nzg5MDEyf_______",
+        "________________________________ODk6Ozw9Pj93d3d3d3d3d3d3d3d3d3d32XCFoyOwtu_65XjQ",
+        "YNhtww",
+    );
+    assert_eq!(text, golden);
     assert!(text.len() <= ReservationId::TEXT_MAX, "{} > {}", text.len(), ReservationId::TEXT_MAX);
-    assert_eq!(ReservationId::parse(&text, &ring()), Ok(largest()));
+    assert_eq!(ReservationId::parse(&text, &key_ring()), Ok(longest_reservation_id()));
 }
 
 #[test]
 fn golden_session_tokens() {
     let home = RegionName::new("west").unwrap();
     let guest = Session::begin(UserId::Guest([7; 16]), true, home.clone(), NOW_MS);
-    expect!["EgEDAYvP5Wh7AYvQAN-7BHdlc3QHBwcHBwcHBwcHBwcHBwcHkpuhSViiDZpiKQ9pLQ04IA"].assert_eq(&guest.sign(&ring()));
+    expect!["EgEDAYvP5Wh7AYvP5Wh7AYvQAN-7BHdlc3QHBwcHBwcHBwcHBwcHBwcHrs8k6VNEjI3ilix6vVYM-g"]
+        .assert_eq(&guest.sign(&key_ring()));
     let subject = UserId::Subject(Subject::new("auth0|5f7c8ec7c33c6c004bbafe82").unwrap());
-    let known = Session::begin(subject, false, home.clone(), NOW_MS);
-    expect!["EgEAAYvP5Wh7AYvQAN-7BHdlc3QeYXV0aDB8NWY3YzhlYzdjMzNjNmMwMDRiYmFmZTgyVUmAc5Sa6SQm4IQG1kLXew"]
-        .assert_eq(&known.sign(&ring()));
-    let recovery = Recovery::begin([7; 16], home, NOW_MS);
-    expect!["EwEBi8_laHsBk9vVKHsEd2VzdAcHBwcHBwcHBwcHBwcHBweeaqvyw1Hy-cGYGUj5n3D8"].assert_eq(&recovery.sign(&ring()));
+    let signed_in = Session::begin(subject, false, home, NOW_MS);
+    let golden = concat!(
+        "EgEAAYvP5Wh7AYvP5Wh7AYvQAN-7BHdlc3QeYXV0aDB8NWY3YzhlYzdjMzNjNmMwMDRiYmFmZTgy5tnk",
+        "Ml00gV4HJ3IBpUMMyQ",
+    );
+    assert_eq!(signed_in.sign(&key_ring()), golden);
+    let recovery = Recovery::of(&guest).unwrap();
+    expect!["EwEBi8_laHsBi8_laHsBk9vVKHsEd2VzdAcHBwcHBwcHBwcHBwcHBwflK7Zk7mNoT7nbNb2DvEEs"]
+        .assert_eq(&recovery.sign(&key_ring()));
+}
+
+#[test]
+fn golden_revocations() {
+    let user = UserHash([0xa5; 16]);
+    let one = Revocation { user, sign_ins: SignIns::At(NOW_MS), expires_at_ms: NOW_MS + 1 };
+    expect!["FgEApaWlpaWlpaWlpaWlpaWlpQGLz-VoewGLz-VofF0Cz72KMpFOzRzIG4FIYDs"]
+        .assert_eq(&one.sign(&key_ring()));
+    let all = Revocation { sign_ins: SignIns::Until(NOW_MS), ..one };
+    expect!["FgEBpaWlpaWlpaWlpaWlpaWlpQGLz-VoewGLz-VofHYGm3F5O3MYh8ErZZqCiSI"]
+        .assert_eq(&all.sign(&key_ring()));
+}
+
+#[test]
+fn golden_signed_json() {
+    let signer = TicketSigner::from_seed(&[7; 32]);
+    let text = sign_json(&["demo"], &signer).unwrap();
+    let golden = concat!(
+        "eyJhbGciOiJFZERTQSJ9.WyJkZW1vIl0.",
+        "SiaBOrEtliA-Iw3nvKi4DlAZ4ZBb8emKjEkMEc5vreHJuORkNJ5EN4e894iGj8Q_oX4Ouxm8y6NIGAWhl0CuDg",
+    );
+    assert_eq!(text, golden);
+    let read = |text: &str, seed| {
+        let key = TicketSigner::from_seed(&[seed; 32]).verifier();
+        verify_json::<Vec<String>>(text, &[key]).ok()
+    };
+    assert_eq!(read(&text, 7), Some(vec!["demo".to_owned()]));
+    assert_eq!(read(&text, 8), None, "another key");
+    assert_eq!(read(&text.replace("eyJ", "eyI"), 7), None, "another header");
+    assert!(TicketCode::verify(&text, &[signer.verifier()]).is_err());
 }
 
 #[test]
 fn golden_challenge_nonce() {
     let challenge = Challenge { random: [9; 16], difficulty_bits: 16, expires_at_ms: NOW_MS };
-    expect!["FAEJCQkJCQkJCQkJCQkJCQkJEAGLz-VoeyvwvuL-H-8GKQhfE8mCtCE"].assert_eq(&challenge.sign(&ring()));
+    expect!["FAEJCQkJCQkJCQkJCQkJCQkJEAGLz-VoeyvwvuL-H-8GKQhfE8mCtCE"]
+        .assert_eq(&challenge.sign(&key_ring()));
 }
 
 #[test]
 fn golden_ticket_code() {
-    let code = TicketCode {
-        ticket: Uuid::from_u128(0x0190_0000_0000_7000_8000_0000_0000_0001),
-        concert: ConcertName::new("demo").unwrap(),
-        tier: TierName::new("A").unwrap(),
-        holder: [0xa5; 16],
-    };
-    expect!["FQGQAAAAAHAAgAAAAAAAAAGlpaWlpaWlpaWlpaWlpaWlBGRlbW8BQTUw-GfRGpA7A6ig4C1xUgY0-y2Xj9aDKZbC5p9Hz5Z-w0wjxvWE6GQ0TQnnbBZwNAMia_KsFMmYIb5zu7f5vw4"].assert_eq(&code.sign(&TicketSigner::from_seed(&[5; 32])));
+    let golden = concat!(
+        "FQGQAAAAAHAAgAAAAAAAAAGlpaWlpaWlpaWlpaWlpaWlBGRlbW8BQTUw-GfRGpA7A6ig4C1xUgY0-y2X",
+        "j9aDKZbC5p9Hz5Z-w0wjxvWE6GQ0TQnnbBZwNAMia_KsFMmYIb5zu7f5vw4",
+    );
+    let signer = TicketSigner::from_seed(&[5; 32]);
+    let without_region = TicketCode { region: None, ..ticket_code() };
+    assert_eq!(without_region.sign(&signer), golden);
+    assert_eq!(TicketCode::verify(golden, &[signer.verifier()]), Ok(without_region));
+    let with_region = concat!(
+        "GAGQAAAAAHAAgAAAAAAAAAGlpaWlpaWlpaWlpaWlpaWlBGRlbW8BQQRlYXN0QhFsxagttgxQw-n4F6vm",
+        "L5EcA1bVeNAav3yzmOaS1IpEsrQhIcUZgKGpVT-DyuvklxaCtFlrKEwHXATyvLCEAw",
+    );
+    assert_eq!(ticket_code().sign(&signer), with_region);
 }
 
 #[test]
@@ -94,9 +121,9 @@ fn golden_hashes() {
     let subject = UserId::Subject(Subject::new("somebody").unwrap());
     let demo = ConcertName::new("demo").unwrap();
     let all = [
-        user_hash(&ring(), &UserId::Guest([7; 16])).to_uuid(),
-        user_hash(&ring(), &subject).to_uuid(),
-        identity_hash(&ring(), &demo, "5e884898").to_uuid(),
+        user_hash(&key_ring(), &UserId::Guest([7; 16])).to_uuid(),
+        user_hash(&key_ring(), &subject).to_uuid(),
+        identity_hash(&key_ring(), &demo, "5e884898").to_uuid(),
     ];
     expect![[r#"
         [
@@ -110,8 +137,8 @@ fn golden_hashes() {
 
 #[test]
 fn golden_key_ring_file() {
-    let mut ring = ring();
-    ring.rotate(Purpose::Session, &[5; 32], true).unwrap();
+    let mut ring = key_ring();
+    ring.rotate(KeyPurpose::Session, &[5; 32], true).unwrap();
     expect![[r#"
         {
           "reservation": {

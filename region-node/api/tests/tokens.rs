@@ -1,341 +1,416 @@
-//! Ids, tokens, nonces and ticket codes: what was signed comes back, anything else is refused, nothing ever panics.
-#![allow(clippy::unwrap_used, reason = "test code")]
+//! Tests of ids, tokens, nonces and ticket codes: each is read back as it was signed, and
+//! everything else is refused without a panic.
 
-mod common;
-
-use common::{concert, id, region, ring, tier, user};
+use crate::common::*;
+use base64::Engine as _;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use proptest::prelude::*;
-use region_api::challenge::{Challenge, ChallengeError, solves};
+use region_api::challenge::{Challenge, ChallengeError, is_solution};
 use region_api::session::Subject;
-use region_api::{
-    CodeError, IdError, KeyRing, Purpose, Recovery, RegionName, ReservationId, SealError, Session, TicketCode,
-    TicketSigner, TicketVerifier, TokenError, UserId, Verified,
-};
+use region_api::*;
 use uuid::Uuid;
 
 const NOW_MS: u64 = 1_700_000_000_000;
 const HALF_AN_HOUR_MS: u64 = 1_800_000;
 const A_DAY_MS: u64 = 86_400_000;
+/// Length of the truncated HMAC at the end of every token.
+const TAG_BYTES: usize = 16;
 
 fn session() -> Session {
-    Session::begin(UserId::Guest([7; 16]), false, RegionName::new("east").unwrap(), NOW_MS)
+    Session::begin(UserId::Guest([7; 16]), false, "east".parse().unwrap(), NOW_MS)
 }
+
+fn recovery() -> Recovery {
+    Recovery::of(&session()).unwrap()
+}
+
+fn revocation() -> Revocation {
+    Revocation::new(&key_ring(), &session().user, SignIns::At(NOW_MS), NOW_MS)
+}
+
+fn challenge(difficulty_bits: u8) -> Challenge {
+    Challenge { random: [1; 16], difficulty_bits, expires_at_ms: NOW_MS + 1 }
+}
+
 fn signer() -> TicketSigner {
     TicketSigner::from_seed(&[5; 32])
 }
-fn other_ring() -> KeyRing {
-    KeyRing::new(&[[11; 32], [12; 32], [13; 32], [14; 32]]).unwrap()
-}
 
-fn decode(text: &str) -> Vec<u8> {
-    use base64::Engine as _;
-    base64::engine::general_purpose::URL_SAFE_NO_PAD.decode(text).unwrap()
-}
-/// Signs by hand with the ring's key for reservations or sessions, whatever the contents.
-fn signed(mut bytes: Vec<u8>) -> String {
-    use base64::Engine as _;
+/// Adds the HMAC that [`key_ring`] would compute, whatever the bytes contain.
+fn sign_bytes(mut bytes: Vec<u8>) -> String {
     use hmac::{Hmac, KeyInit as _, Mac as _};
-    let secret = if bytes.first() == Some(&0x11) { [1u8; 32] } else { [2u8; 32] };
-    let mac = Hmac::<sha2::Sha256>::new_from_slice(&secret).unwrap().chain_update(&bytes);
-    bytes.extend(&mac.finalize().into_bytes()[..16]);
-    base64::engine::general_purpose::URL_SAFE_NO_PAD.encode(bytes)
+    const FIRST_BYTE_OF_RESERVATION_ID: u8 = 0x11;
+    let is_reservation = bytes.first() == Some(&FIRST_BYTE_OF_RESERVATION_ID);
+    let secret = if is_reservation { [1u8; 32] } else { [2u8; 32] };
+    let hmac = Hmac::<sha2::Sha256>::new_from_slice(&secret).unwrap().chain_update(&bytes);
+    bytes.extend(&hmac.finalize().into_bytes()[..TAG_BYTES]);
+    URL_SAFE_NO_PAD.encode(bytes)
 }
 
-/// Every change of one character, every cut, every addition: all refused.
-fn every_mutation(text: &str, mut refused: impl FnMut(&str) -> bool) {
+/// Changes every character, cuts at every position, and adds characters at both ends.
+fn assert_mutations_are_refused(text: &str, is_refused: impl Fn(&str) -> bool) {
     const ALPHABET: &[u8] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_=+/ ";
-    for at in 0..text.len() {
-        for &other in ALPHABET.iter().filter(|&&other| other != text.as_bytes()[at]) {
+    for index in 0..text.len() {
+        for &other in ALPHABET.iter().filter(|&&other| other != text.as_bytes()[index]) {
             let mut changed = text.as_bytes().to_vec();
-            changed[at] = other;
+            changed[index] = other;
             let changed = String::from_utf8(changed).unwrap();
-            assert!(refused(&changed), "believed {changed} for {text}");
+            assert!(is_refused(&changed), "accepted {changed} for {text}");
         }
-        assert!(refused(&text[..at]), "believed the first {at} characters of {text}");
-        assert!(refused(&text[at + 1..]), "believed {text} from {at}");
+        assert!(is_refused(&text[..index]), "accepted the first {index} characters of {text}");
+        assert!(is_refused(&text[index + 1..]), "accepted {text} without its first {index} + 1");
     }
-    for &more in ALPHABET {
-        let more = char::from(more);
-        assert!(refused(&format!("{text}{more}")) && refused(&format!("{more}{text}")), "believed an addition");
+    for more in ALPHABET.iter().copied().map(char::from) {
+        assert!(is_refused(&format!("{text}{more}")), "accepted {text} followed by {more}");
+        assert!(is_refused(&format!("{more}{text}")), "accepted {text} after {more}");
     }
-    assert!(refused(&text.repeat(2)) && refused(&text.repeat(40)), "believed a repetition");
+    assert!(is_refused(&text.repeat(2)) && is_refused(&text.repeat(40)), "accepted a repetition");
 }
 
 #[test]
-fn every_mutation_of_a_text_is_refused() {
-    let ring = ring();
-    let small = ReservationId {
-        region: RegionName::new("east").unwrap(),
-        concert: region_api::ConcertName::new("demo").unwrap(),
-        entry: region_api::Entry::new(3, 1, 57).unwrap(),
-        arrival_ms: NOW_MS,
-        user: region_api::UserHash([1; 16]),
-        quantity: 2,
-        tiers: [0, 1].into_iter().collect(),
-        any_quantity: false,
-        identity: None,
-    };
-    every_mutation(&small.sign(&ring), |text| ReservationId::parse(text, &ring).is_err());
-    every_mutation(&session().sign(&ring), |text| Session::verify(text, &ring, NOW_MS).is_err());
-    let recovery = Recovery::begin([7; 16], RegionName::new("east").unwrap(), NOW_MS).sign(&ring);
-    every_mutation(&recovery, |text| Recovery::verify(text, &ring, NOW_MS).is_err());
-    let nonce = Challenge { random: [1; 16], difficulty_bits: 0, expires_at_ms: NOW_MS + 1 }.sign(&ring);
-    every_mutation(&nonce, |text| Challenge::check(text, "", &ring, NOW_MS).is_err());
+fn every_mutation_of_a_signed_text_is_refused() {
+    let ring = key_ring();
+    assert_mutations_are_refused(&reservation_id().sign(&ring), |text| {
+        ReservationId::parse(text, &ring).is_err()
+    });
+    assert_mutations_are_refused(&session().sign(&ring), |text| {
+        Session::verify(text, &ring, NOW_MS).is_err()
+    });
+    assert_mutations_are_refused(&recovery().sign(&ring), |text| {
+        Recovery::verify(text, &ring, NOW_MS).is_err()
+    });
+    assert_mutations_are_refused(&revocation().sign(&ring), |text| {
+        Revocation::verify(text, &ring).is_err()
+    });
+    assert_mutations_are_refused(&challenge(0).sign(&ring), |text| {
+        Challenge::check(text, "", &ring, NOW_MS).is_err()
+    });
     let keys = [signer().verifier()];
-    let code = TicketCode {
-        ticket: Uuid::from_u128(1),
-        concert: region_api::ConcertName::new("demo").unwrap(),
-        tier: region_api::TierName::new("A").unwrap(),
-        holder: [1; 16],
-    };
-    every_mutation(&code.sign(&signer()), |text| TicketCode::verify(text, &keys).is_err());
+    assert_mutations_are_refused(&ticket_code().sign(&signer()), |text| {
+        TicketCode::verify(text, &keys).is_err()
+    });
 }
 
 #[test]
-fn no_kind_of_text_passes_for_another() {
-    let ring = ring();
-    let unknown = SealError::UnknownVersion;
+fn a_token_of_one_kind_is_refused_as_any_other() {
+    let ring = key_ring();
+    let wrong_kind = SealError::UnknownVersion;
     let session = session().sign(&ring);
-    assert_eq!(Recovery::verify(&session, &ring, NOW_MS), Err(TokenError::Seal(unknown)));
-    assert_eq!(ReservationId::parse(&session, &ring), Err(IdError::Seal(unknown)));
-    let recovery = Recovery::begin([7; 16], RegionName::new("east").unwrap(), NOW_MS).sign(&ring);
-    assert_eq!(Session::verify(&recovery, &ring, NOW_MS), Err(TokenError::Seal(unknown)));
-    let nonce = Challenge { random: [1; 16], difficulty_bits: 0, expires_at_ms: NOW_MS + 1 }.sign(&ring);
-    assert_eq!(Session::verify(&nonce, &ring, NOW_MS), Err(TokenError::Seal(unknown)));
-    // Longer than any nonce, so refused before its head is looked at.
-    assert_eq!(Challenge::check(&recovery, "", &ring, NOW_MS), Err(ChallengeError::Seal(SealError::Malformed)));
+    assert_eq!(Recovery::verify(&session, &ring, NOW_MS), Err(TokenError::Seal(wrong_kind)));
+    let refused = ReservationId::parse(&session, &ring);
+    assert_eq!(refused, Err(ReservationIdError::Seal(wrong_kind)));
+    for text in [recovery().sign(&ring), challenge(0).sign(&ring)] {
+        assert_eq!(Session::verify(&text, &ring, NOW_MS), Err(TokenError::Seal(wrong_kind)));
+    }
+    // A recovery token is longer than any nonce, so it is refused before its kind is read.
+    let refused = Challenge::check(&recovery().sign(&ring), "", &ring, NOW_MS);
+    assert_eq!(refused, Err(ChallengeError::Seal(SealError::Malformed)));
 }
 
 #[test]
-fn another_rings_texts_are_forged() {
-    let text = session().sign(&ring());
-    assert_eq!(Session::verify(&text, &other_ring(), NOW_MS), Err(TokenError::Seal(SealError::Forged)));
-    let code_key = TicketSigner::from_seed(&[6; 32]).verifier();
-    let code = TicketCode {
-        ticket: Uuid::from_u128(1),
-        concert: region_api::ConcertName::new("demo").unwrap(),
-        tier: region_api::TierName::new("A").unwrap(),
-        holder: [1; 16],
-    };
-    let text = code.sign(&signer());
-    assert_eq!(TicketCode::verify(&text, std::slice::from_ref(&code_key)), Err(CodeError::Forged));
-    assert_eq!(TicketCode::verify(&text, &[]), Err(CodeError::Forged));
-    assert_eq!(TicketCode::verify(&text, &[code_key, signer().verifier()]), Ok(code));
+fn texts_signed_with_other_keys_are_refused() {
+    let other_ring = KeyRing::new(&[[11; 32], [12; 32], [13; 32], [14; 32]]).unwrap();
+    let refused = Session::verify(&session().sign(&key_ring()), &other_ring, NOW_MS);
+    assert_eq!(refused, Err(TokenError::Seal(SealError::Forged)));
+    let other_key = TicketSigner::from_seed(&[6; 32]).verifier();
+    let text = ticket_code().sign(&signer());
+    let forged = Err(TicketCodeError::Forged);
+    assert_eq!(TicketCode::verify(&text, std::slice::from_ref(&other_key)), forged);
+    assert_eq!(TicketCode::verify(&text, &[]), forged);
+    assert_eq!(TicketCode::verify(&text, &[other_key, signer().verifier()]), Ok(ticket_code()));
 }
 
 #[test]
-fn rotation_keeps_older_texts_until_their_key_is_retired() {
-    let mut ring = ring();
+fn tokens_stay_valid_after_a_rotation_until_their_key_is_retired() {
+    let mut ring = key_ring();
     let old = session().sign(&ring);
-    assert_eq!(ring.rotate(Purpose::Session, &[9; 32], true), Ok(2));
+    assert_eq!(ring.rotate(KeyPurpose::Session, &[9; 32], true), Ok(2));
     let new = session().sign(&ring);
     assert_ne!(old, new);
     for text in [&old, &new] {
         assert_eq!(Session::verify(text, &ring, NOW_MS), Ok(Verified::Fresh(session())));
     }
-    ring.retire(Purpose::Session, 1).unwrap();
-    assert_eq!(Session::verify(&old, &ring, NOW_MS), Err(TokenError::Seal(SealError::UnknownKey)));
+    ring.retire(KeyPurpose::Session, 1).unwrap();
+    let refused = Session::verify(&old, &ring, NOW_MS);
+    assert_eq!(refused, Err(TokenError::Seal(SealError::UnknownKey)));
     assert_eq!(Session::verify(&new, &ring, NOW_MS), Ok(Verified::Fresh(session())));
 }
 
 #[test]
-fn a_region_that_knows_a_key_already_verifies_before_it_signs_with_it() {
-    let (mut first, mut second) = (ring(), ring());
-    second.rotate(Purpose::Session, &[9; 32], false).unwrap();
-    first.rotate(Purpose::Session, &[9; 32], true).unwrap();
-    assert_eq!(second.current(Purpose::Session), 1);
+fn a_region_verifies_with_an_added_key_before_it_signs_with_it() {
+    let (mut first, mut second) = (key_ring(), key_ring());
+    second.rotate(KeyPurpose::Session, &[9; 32], false).unwrap();
+    first.rotate(KeyPurpose::Session, &[9; 32], true).unwrap();
+    assert_eq!(second.current(KeyPurpose::Session), 1);
     assert!(Session::verify(&session().sign(&first), &second, NOW_MS).is_ok());
-    second.activate(Purpose::Session, 2).unwrap();
+    second.activate(KeyPurpose::Session, 2).unwrap();
     assert_eq!(session().sign(&first), session().sign(&second));
 }
 
 #[test]
-fn a_session_is_fresh_half_an_hour_and_renewable_a_day() {
-    let ring = ring();
+fn a_session_is_valid_for_half_an_hour_and_renewable_for_a_day() {
+    let ring = key_ring();
     let text = session().sign(&ring);
-    let at = |later_ms| Session::verify(&text, &ring, NOW_MS + later_ms);
-    assert_eq!(at(0), Ok(Verified::Fresh(session())));
-    assert_eq!(at(HALF_AN_HOUR_MS - 1), Ok(Verified::Fresh(session())));
-    assert_eq!(at(HALF_AN_HOUR_MS), Ok(Verified::Renewable(session())));
-    assert_eq!(at(HALF_AN_HOUR_MS + A_DAY_MS), Ok(Verified::Renewable(session())));
-    assert_eq!(at(HALF_AN_HOUR_MS + A_DAY_MS + 1), Err(TokenError::Expired));
-    // A clock that was set back must not lock anybody out.
-    assert_eq!(Session::verify(&text, &ring, 0), Ok(Verified::Fresh(session())));
+    let after = |ms| Session::verify(&text, &ring, NOW_MS + ms);
+    assert_eq!(after(0), Ok(Verified::Fresh(session())));
+    assert_eq!(after(HALF_AN_HOUR_MS - 1), Ok(Verified::Fresh(session())));
+    assert_eq!(after(HALF_AN_HOUR_MS), Ok(Verified::Renewable(session())));
+    assert_eq!(after(HALF_AN_HOUR_MS + A_DAY_MS), Ok(Verified::Renewable(session())));
+    assert_eq!(after(HALF_AN_HOUR_MS + A_DAY_MS + 1), Err(TokenError::Expired));
+    let clock_set_back = Session::verify(&text, &ring, 0);
+    assert_eq!(clock_set_back, Ok(Verified::Fresh(session())));
     let renewed = session().renewed(NOW_MS + A_DAY_MS);
     assert_eq!((&renewed.user, &renewed.home), (&session().user, &session().home));
     assert_eq!(renewed.expires_at_ms, NOW_MS + A_DAY_MS + HALF_AN_HOUR_MS);
 }
 
 #[test]
-fn a_recovery_token_ends() {
-    let ring = ring();
-    let recovery = Recovery::begin([7; 16], RegionName::new("east").unwrap(), NOW_MS);
-    let text = recovery.sign(&ring);
-    assert_eq!(Recovery::verify(&text, &ring, recovery.expires_at_ms - 1), Ok(recovery.clone()));
-    assert_eq!(Recovery::verify(&text, &ring, recovery.expires_at_ms), Err(TokenError::Expired));
+fn sessions_and_recovery_tokens_keep_the_time_of_the_sign_in() {
+    let renewed = session().renewed(NOW_MS + 1_000);
+    let recovered = Recovery::of(&renewed).unwrap().session(NOW_MS + 2_000);
+    for follower in [&renewed, &recovered] {
+        assert_eq!((follower.signed_in_at_ms, &follower.user), (NOW_MS, &session().user));
+    }
+    assert_eq!((renewed.issued_at_ms, recovered.issued_at_ms), (NOW_MS + 1_000, NOW_MS + 2_000));
+    let subject = UserId::Subject(Subject::new("somebody").unwrap());
+    assert_eq!(Recovery::of(&Session { user: subject, ..session() }), None);
 }
 
 #[test]
-fn a_challenge_is_solved_by_work_in_time() {
-    let ring = ring();
-    let challenge = Challenge { random: [1; 16], difficulty_bits: 10, expires_at_ms: NOW_MS + 1 };
-    let nonce = challenge.sign(&ring);
-    let solution = (0u32..).map(|n| n.to_string()).find(|solution| solves(&nonce, solution, 10)).unwrap();
-    assert_eq!(Challenge::check(&nonce, &solution, &ring, NOW_MS), Ok(challenge));
-    assert_eq!(Challenge::check(&nonce, &solution, &ring, NOW_MS + 1), Err(ChallengeError::Expired));
-    let wrong = (0u32..).map(|n| n.to_string()).find(|solution| !solves(&nonce, solution, 10)).unwrap();
-    assert_eq!(Challenge::check(&nonce, &wrong, &ring, NOW_MS), Err(ChallengeError::Wrong));
-    assert_eq!(Challenge::check(&nonce, &"1".repeat(65), &ring, NOW_MS), Err(ChallengeError::TooLong));
+fn a_guest_who_signs_in_keeps_reservations_and_their_home() {
+    let (ring, guest) = (key_ring(), session());
+    let ann = UserId::Subject(Subject::new("ann").unwrap());
+    let west: RegionName = "west".parse().unwrap();
+    let signed_in = Session::sign_in(ann.clone(), Some(&guest), west.clone(), NOW_MS);
+    assert_eq!((&signed_in.user, &signed_in.home), (&ann, &guest.home));
+    let renewed = signed_in.renewed(NOW_MS + 1_000);
+    let text = renewed.sign(&ring);
+    assert_eq!(Session::verify(&text, &ring, NOW_MS), Ok(Verified::Fresh(renewed.clone())));
+    for user in [&ann, &guest.user] {
+        assert!(renewed.owns(&ring, user_hash(&ring, user)), "{user}");
+    }
+    assert!(!renewed.owns(&ring, user_hash(&ring, &UserId::Guest([8; 16]))));
+    let bea = UserId::Subject(Subject::new("bea").unwrap());
+    let other = Session::sign_in(bea, Some(&renewed), west.clone(), NOW_MS);
+    assert_eq!((other.former_guests, &other.home), (vec![], &west), "another user in this browser");
 }
 
 #[test]
-fn leading_zero_bits_are_counted_over_bytes() {
-    let hash_bits = |solution: &str| (0u8..=255).take_while(|&bits| solves("nonce", solution, bits)).last().unwrap();
-    let by_hand = |solution: &str| {
-        use sha2::{Digest as _, Sha256};
-        let bits = Sha256::digest(format!("nonce:{solution}"));
-        let text: String = bits.iter().map(|byte| format!("{byte:08b}")).collect();
-        text.find('1').unwrap() as u8
+fn a_pass_names_its_region_and_expires() {
+    let ring = key_ring();
+    let pass = PeerPass::new("west".parse().unwrap(), NOW_MS);
+    let text = pass.sign(&ring);
+    assert_eq!(PeerPass::verify(&text, &ring, NOW_MS), Ok(pass.clone()));
+    assert_eq!(PeerPass::verify(&text, &ring, pass.expires_at_ms), Err(TokenError::Expired));
+    assert_mutations_are_refused(&text, |text| PeerPass::verify(text, &ring, NOW_MS).is_err());
+    assert!(Session::verify(&text, &ring, NOW_MS).is_err());
+}
+
+#[test]
+fn user_ids_are_read_back() {
+    for text in ["guest:07070707-0707-0707-0707-070707070707", "auth0|5f7c8ec7", "guest:nobody"] {
+        assert_eq!(text.parse::<UserId>().unwrap().to_string(), text);
+    }
+    assert_eq!("guest:07070707-0707-0707-0707-070707070707".parse(), Ok(UserId::Guest([7; 16])));
+    assert!("".parse::<UserId>().is_err());
+}
+
+#[test]
+fn a_recovery_token_expires() {
+    let ring = key_ring();
+    let text = recovery().sign(&ring);
+    let expires_at_ms = recovery().expires_at_ms;
+    assert_eq!(Recovery::verify(&text, &ring, expires_at_ms - 1), Ok(recovery()));
+    assert_eq!(Recovery::verify(&text, &ring, expires_at_ms), Err(TokenError::Expired));
+}
+
+#[test]
+fn a_challenge_needs_a_solution_before_it_expires() {
+    let ring = key_ring();
+    let nonce = challenge(10).sign(&ring);
+    let attempt = |is_right: bool| {
+        let mut attempts = (0u32..).map(|number| number.to_string());
+        attempts.find(|attempt| is_solution(&nonce, attempt, 10) == is_right).unwrap()
     };
+    let check = |solution: &str, now_ms| Challenge::check(&nonce, solution, &ring, now_ms);
+    assert_eq!(check(&attempt(true), NOW_MS), Ok(challenge(10)));
+    assert_eq!(check(&attempt(true), NOW_MS + 1), Err(ChallengeError::Expired));
+    assert_eq!(check(&attempt(false), NOW_MS), Err(ChallengeError::Wrong));
+    assert_eq!(check(&"1".repeat(65), NOW_MS), Err(ChallengeError::TooLong));
+}
+
+#[test]
+fn leading_zero_bits_are_counted_across_bytes() {
+    use sha2::{Digest as _, Sha256};
     for solution in 0..5_000 {
         let solution = solution.to_string();
-        assert_eq!(hash_bits(&solution), by_hand(&solution), "{solution}");
+        let hash = Sha256::digest(format!("nonce:{solution}"));
+        let bits: String = hash.iter().map(|byte| format!("{byte:08b}")).collect();
+        let zero_bits = bits.find('1').unwrap() as u8;
+        assert!(is_solution("nonce", &solution, zero_bits), "{solution}");
+        assert!(!is_solution("nonce", &solution, zero_bits + 1), "{solution}");
     }
 }
 
 #[test]
 #[should_panic(expected = "out of bounds")]
-fn an_id_that_could_not_be_parsed_is_never_signed() {
-    let id = ReservationId {
-        region: RegionName::new("east").unwrap(),
-        concert: region_api::ConcertName::new("demo").unwrap(),
-        entry: region_api::Entry::new(0, 1, 1).unwrap(),
-        arrival_ms: 0,
-        user: region_api::UserHash([0; 16]),
-        quantity: 1,
-        tiers: [3, 3].into_iter().collect(),
-        any_quantity: false,
-        identity: None,
-    };
-    let _ = id.sign(&ring());
+fn an_id_that_could_not_be_read_back_is_not_signed() {
+    let repeated_tier = [3, 3].into_iter().collect();
+    let _ = ReservationId { tiers: repeated_tier, ..reservation_id() }.sign(&key_ring());
 }
 
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(2_000))]
 
     #[test]
-    fn ids_round_trip(id in id()) {
-        let text = id.sign(&ring());
+    fn reservation_ids_are_read_back(id in any_reservation_id()) {
+        let text = id.sign(&key_ring());
         prop_assert!(text.len() <= ReservationId::TEXT_MAX);
-        prop_assert!(text.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'-' || b == b'_'), "safe in an address");
-        prop_assert_eq!(ReservationId::parse(&text, &ring()), Ok(id));
+        let needs_no_escape = |byte: u8| byte.is_ascii_alphanumeric() || b"-_".contains(&byte);
+        prop_assert!(text.bytes().all(needs_no_escape), "ids are part of URLs");
+        prop_assert_eq!(ReservationId::parse(&text, &key_ring()), Ok(id));
     }
 
     #[test]
-    fn sessions_round_trip(user in user(), home in region(), solved: bool, now_ms in 0u64..1 << 46) {
-        let session = Session::begin(user, solved, home, now_ms);
-        prop_assert_eq!(Session::verify(&session.sign(&ring()), &ring(), now_ms), Ok(Verified::Fresh(session)));
+    fn sessions_are_read_back(
+        user in any_user(),
+        home in any_region(),
+        challenge_solved: bool,
+        now_ms in 0u64..1 << 46,
+    ) {
+        let session = Session::begin(user, challenge_solved, home, now_ms);
+        let text = session.sign(&key_ring());
+        prop_assert_eq!(Session::verify(&text, &key_ring(), now_ms), Ok(Verified::Fresh(session)));
     }
 
     #[test]
-    fn recovery_tokens_round_trip(guest: [u8; 16], home in region(), now_ms in 0u64..1 << 46) {
-        let recovery = Recovery::begin(guest, home, now_ms);
-        prop_assert_eq!(Recovery::verify(&recovery.sign(&ring()), &ring(), now_ms), Ok(recovery));
+    fn revocations_are_read_back(user in any_user(), at_ms in 0u64..1 << 46, all: bool) {
+        let sign_ins = if all { SignIns::Until(at_ms) } else { SignIns::At(at_ms) };
+        let revocation = Revocation::new(&key_ring(), &user, sign_ins, at_ms);
+        let text = revocation.sign(&key_ring());
+        prop_assert_eq!(Revocation::verify(&text, &key_ring()), Ok(revocation));
     }
 
     #[test]
-    fn ticket_codes_round_trip(ticket: u128, concert in concert(), tier in tier(), holder: [u8; 16]) {
-        let code = TicketCode { ticket: Uuid::from_u128(ticket), concert, tier, holder };
+    fn recovery_tokens_are_read_back(
+        guest: [u8; 16],
+        home in any_region(),
+        now_ms in 0u64..1 << 46,
+    ) {
+        let session = Session::begin(UserId::Guest(guest), false, home, now_ms);
+        let recovery = Recovery::of(&session).unwrap();
+        let text = recovery.sign(&key_ring());
+        prop_assert_eq!(Recovery::verify(&text, &key_ring(), now_ms), Ok(recovery));
+    }
+
+    #[test]
+    fn ticket_codes_are_read_back(
+        ticket: u128,
+        concert in any_concert(),
+        tier in any_tier(),
+        holder: [u8; 16],
+        region in prop::option::of(any_region()),
+    ) {
+        let code = TicketCode { region, ticket: Uuid::from_u128(ticket), concert, tier, holder };
         let text = code.sign(&signer());
         prop_assert!(text.len() <= TicketCode::TEXT_MAX);
         prop_assert_eq!(TicketCode::verify(&text, &[signer().verifier()]), Ok(code));
     }
 
-    /// One bit anywhere in the bytes, not only in the text.
     #[test]
-    fn a_flipped_bit_is_refused(id in id(), at: prop::sample::Index, bit in 0u8..8) {
-        use base64::Engine as _;
-        use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-        let mut bytes = URL_SAFE_NO_PAD.decode(id.sign(&ring())).unwrap();
-        let at = at.index(bytes.len());
-        bytes[at] ^= 1 << bit;
-        prop_assert!(ReservationId::parse(&URL_SAFE_NO_PAD.encode(bytes), &ring()).is_err());
+    fn a_flipped_bit_is_refused(
+        id in any_reservation_id(),
+        index: prop::sample::Index,
+        bit in 0u8..8,
+    ) {
+        let mut bytes = URL_SAFE_NO_PAD.decode(id.sign(&key_ring())).unwrap();
+        let index = index.index(bytes.len());
+        bytes[index] ^= 1 << bit;
+        prop_assert!(ReservationId::parse(&URL_SAFE_NO_PAD.encode(bytes), &key_ring()).is_err());
     }
 
     #[test]
-    fn subjects_are_bounded(text in "\\PC{0,300}") {
-        let fits = (1..=255).contains(&text.len());
-        prop_assert_eq!(Subject::new(&text).is_ok(), fits);
+    fn subjects_have_1_to_255_bytes(text in "\\PC{0,300}") {
+        prop_assert_eq!(Subject::new(&text).is_ok(), (1..=255).contains(&text.len()));
     }
+}
+
+fn assert_every_parser_refuses(text: &str) -> Result<(), TestCaseError> {
+    let ring = key_ring();
+    prop_assert!(ReservationId::parse(text, &ring).is_err());
+    prop_assert!(Session::verify(text, &ring, NOW_MS).is_err());
+    prop_assert!(Recovery::verify(text, &ring, NOW_MS).is_err());
+    prop_assert!(Revocation::verify(text, &ring).is_err());
+    prop_assert!(Challenge::check(text, "1", &ring, NOW_MS).is_err());
+    prop_assert!(TicketCode::verify(text, &[signer().verifier()]).is_err());
+    Ok(())
 }
 
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(20_000))]
 
-    /// Whatever is sent, every parser answers with an error, never a panic.
     #[test]
     fn arbitrary_text_is_refused(text in "\\PC{0,400}") {
-        let ring = ring();
-        prop_assert!(ReservationId::parse(&text, &ring).is_err());
-        prop_assert!(Session::verify(&text, &ring, NOW_MS).is_err());
-        prop_assert!(Recovery::verify(&text, &ring, NOW_MS).is_err());
-        prop_assert!(Challenge::check(&text, &text, &ring, NOW_MS).is_err());
-        prop_assert!(TicketCode::verify(&text, &[signer().verifier()]).is_err());
+        assert_every_parser_refuses(&text)?;
     }
 
-    /// The same with bytes that decode and have the right head, so that the parsers get further.
+    /// The right first bytes make the parsers read further than arbitrary text does.
     #[test]
-    fn arbitrary_bytes_with_the_right_head_are_refused(kind in 0x10u8..0x18, rest in prop::collection::vec(any::<u8>(), 0..320)) {
-        use base64::Engine as _;
-        use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-        let mut bytes = vec![kind, 1];
-        bytes.extend(rest);
-        let text = URL_SAFE_NO_PAD.encode(bytes);
-        let ring = ring();
-        prop_assert!(ReservationId::parse(&text, &ring).is_err());
-        prop_assert!(Session::verify(&text, &ring, NOW_MS).is_err());
-        prop_assert!(Recovery::verify(&text, &ring, NOW_MS).is_err());
-        prop_assert!(Challenge::check(&text, "1", &ring, NOW_MS).is_err());
-        prop_assert!(TicketCode::verify(&text, &[signer().verifier()]).is_err());
+    fn arbitrary_bytes_after_a_valid_head_are_refused(
+        first_byte in 0x10u8..0x18,
+        rest in prop::collection::vec(any::<u8>(), 0..320),
+    ) {
+        let bytes = [vec![first_byte, 1], rest].concat();
+        assert_every_parser_refuses(&URL_SAFE_NO_PAD.encode(bytes))?;
     }
 
-    /// Bodies that somebody with our key signed, but which are not ours, are read without a panic.
     #[test]
-    fn arbitrary_signed_bytes_never_panic(kind in 0x11u8..0x15, rest in prop::collection::vec(any::<u8>(), 0..200)) {
-        let mut bytes = vec![kind, 1];
-        bytes.extend(rest);
-        let (text, ring) = (signed(bytes), ring());
+    fn correctly_signed_arbitrary_bytes_cause_no_panic(
+        first_byte in 0x11u8..0x17,
+        rest in prop::collection::vec(any::<u8>(), 0..200),
+    ) {
+        let (text, ring) = (sign_bytes([vec![first_byte, 1], rest].concat()), key_ring());
         let _ = ReservationId::parse(&text, &ring);
         let _ = Session::verify(&text, &ring, NOW_MS);
         let _ = Recovery::verify(&text, &ring, NOW_MS);
+        let _ = Revocation::verify(&text, &ring);
         let _ = Challenge::check(&text, "1", &ring, NOW_MS);
     }
 
-    /// Near misses, signed with our key: what is believed is in bounds and has exactly this one text.
+    /// Changes one byte of a valid token, cuts it a little, and signs it again.
     #[test]
-    fn a_signed_near_miss_is_refused_or_has_one_text(
-        id in id(), user in user(), home in region(), at: prop::sample::Index, to: u8, cut in 0usize..3,
+    fn a_correctly_signed_token_has_only_one_text(
+        id in any_reservation_id(),
+        user in any_user(),
+        home in any_region(),
+        index: prop::sample::Index,
+        new_byte: u8,
+        cut in 0usize..3,
     ) {
-        let near = |text: &str| {
-            let mut bytes = decode(text);
-            bytes.truncate(bytes.len() - 16 - cut);
-            let at = at.index(bytes.len());
-            bytes[at] = to;
-            signed(bytes)
+        let change = |text: &str| {
+            let mut bytes = URL_SAFE_NO_PAD.decode(text).unwrap();
+            bytes.truncate(bytes.len() - TAG_BYTES - cut);
+            let index = index.index(bytes.len());
+            bytes[index] = new_byte;
+            sign_bytes(bytes)
         };
-        let ring = ring();
-        let text = near(&id.sign(&ring));
-        if let Ok(believed) = ReservationId::parse(&text, &ring) {
-            prop_assert_eq!(believed.sign(&ring), text);
+        let ring = key_ring();
+        let text = change(&id.sign(&ring));
+        if let Ok(accepted) = ReservationId::parse(&text, &ring) {
+            prop_assert_eq!(accepted.sign(&ring), text);
         }
-        let text = near(&Session::begin(user, false, home, NOW_MS).sign(&ring));
-        if let Ok(Verified::Fresh(believed) | Verified::Renewable(believed)) = Session::verify(&text, &ring, NOW_MS) {
-            prop_assert_eq!(believed.sign(&ring), text);
+        let text = change(&Session::begin(user, false, home, NOW_MS).sign(&ring));
+        let accepted = Session::verify(&text, &ring, NOW_MS);
+        if let Ok(Verified::Fresh(accepted) | Verified::Renewable(accepted)) = accepted {
+            prop_assert_eq!(accepted.sign(&ring), text);
         }
     }
 
     #[test]
-    fn arbitrary_key_files_are_refused(json in prop::collection::vec(any::<u8>(), 0..200), pem in "\\PC{0,200}") {
+    fn arbitrary_key_files_are_refused(
+        json in prop::collection::vec(any::<u8>(), 0..200),
+        pem in "\\PC{0,200}",
+    ) {
         prop_assert!(KeyRing::from_json(&json).is_err());
         prop_assert!(TicketSigner::from_pem(&pem).is_err());
         prop_assert!(TicketVerifier::from_pem(&pem).is_err());

@@ -1,144 +1,146 @@
-//! Decides a batch of reservations, in the order in which they arrived, against the stock at hand.
+//! Decides a batch of queue entries, in order of arrival, against the available tickets.
 //!
-//! Rejections have a fixed precedence: a limit first (it is true whatever the stock), then a hold if there is one, then
-//! the certain no, then waiting. Nobody ever gets more than asked for, and nobody overtakes within a tier: whoever comes
-//! first and fits is served first. Must never hold more than the stock that it was given.
+//! A candidate gets the first outcome that applies: rejected because of a ticket limit, held,
+//! rejected because its tiers can never serve it, or left to wait. It never gets more tickets than
+//! it asked for, and within a tier an earlier candidate that fits is always served first.
 
-use crate::early_no;
+use crate::early_rejection::{is_unservable, min_quantity};
 use smallvec::SmallVec;
 use std::collections::HashMap;
 
-/// Tiers that a reservation names, in order of preference.
-pub type Tiers = SmallVec<[u8; 8]>;
-
-/// One reservation to decide.
+/// A queue entry to decide.
+///
+/// A user or an identity may occur more than once in a batch: holds made for earlier candidates
+/// count towards the limits of later ones.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Candidate {
-    /// Whose: keyed hash of the user. Twice in a batch, the earlier hold counts against the later one.
+pub struct AllocationCandidate<'a> {
+    /// Keyed hash of the user.
     pub user: [u8; 16],
-    /// Hashed identity where the concert asks for one. Twice in a batch, the earlier hold counts against the later one.
+    /// Keyed hash of the identity document, where the concert asks for one.
     pub identity: Option<[u8; 16]>,
-    /// Tickets asked for, 1..=max_per_order (a lower limit may have come since).
+    /// Tickets asked for, at least 1. May exceed the limits if they were lowered since the join.
     pub quantity: u16,
-    /// Tiers in order of preference, each once.
-    pub tiers: Tiers,
-    /// Down to one ticket is welcome.
+    /// Tier numbers in order of preference, each at most once.
+    pub tiers: &'a [u8],
+    /// The buyer also accepts fewer tickets, down to one.
     pub any_quantity: bool,
-    /// Tickets that this user already has, sold, in this concert.
+    /// Tickets of this concert that the user has bought already.
     pub owned_by_user: u16,
-    /// Tickets held or sold for this identity; 0 where the concert asks for none.
+    /// Tickets of this concert that are held or sold for the identity; 0 without identity.
     pub owned_by_identity: u16,
 }
 
-/// What becomes of a candidate.
+/// The outcome for one candidate.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Decision {
-    /// Held: so many tickets of that tier.
+pub enum AllocationDecision {
+    /// Tickets are held for the buyer.
     Hold {
-        /// The tier.
+        /// Tier number.
         tier: u8,
-        /// Tickets, 1..=quantity.
+        /// Number of tickets, 1 to the quantity asked for.
         quantity: u16,
     },
-    /// Nothing that it wants is there now; it waits in order of arrival.
+    /// No wanted tier has enough tickets now, but one may have later: the entry is waitlisted.
     Wait,
-    /// Over a limit whatever the stock.
+    /// The quantity is over a ticket limit.
     RejectLimit,
-    /// No tier that it names can ever serve it.
+    /// No wanted tier can ever serve the entry.
     RejectSoldOut,
 }
 
-/// A concert's limits, in tickets.
+/// A concert's ticket limits.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Limits {
-    /// In one order.
+pub struct TicketLimits {
+    /// Tickets in one order.
     pub per_order: u16,
-    /// Of one user over all orders.
+    /// Tickets of one user over all orders.
     pub per_person: u16,
-    /// Of one identity over all users; `None`: no identity is asked for.
+    /// Tickets of one identity over all users; `None` if the concert asks for no identity.
     pub per_identity: Option<u16>,
 }
 
-impl Limits {
-    /// Tickets that somebody may still have in one more order.
-    pub fn room(&self, owned_by_user: u16, owned_by_identity: u16) -> u16 {
-        let person = self.per_person.saturating_sub(owned_by_user);
-        let identity = self.per_identity.map_or(u16::MAX, |most| most.saturating_sub(owned_by_identity));
-        self.per_order.min(person).min(identity)
+impl TicketLimits {
+    /// The most tickets that one more order may contain.
+    pub fn allowed(&self, owned_by_user: u16, owned_by_identity: u16) -> u16 {
+        let for_user = self.per_person.saturating_sub(owned_by_user);
+        let for_identity =
+            self.per_identity.map_or(u16::MAX, |limit| limit.saturating_sub(owned_by_identity));
+        self.per_order.min(for_user).min(for_identity)
     }
 }
 
-/// Tickets per tier, by tier number; a tier beyond the end has none.
+/// Number of tickets by tier number. Tiers beyond the end have none.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct Stock(SmallVec<[u64; 8]>);
+pub struct TicketsByTier(SmallVec<[u64; 8]>);
 
-impl Stock {
-    /// Tickets of tier 0, 1, 2, …
-    pub fn new(tickets: impl IntoIterator<Item = u64>) -> Stock {
-        Stock(tickets.into_iter().collect())
+impl TicketsByTier {
+    /// Takes the numbers of tiers 0, 1, 2, …
+    pub fn new(tickets: impl IntoIterator<Item = u64>) -> TicketsByTier {
+        TicketsByTier(tickets.into_iter().collect())
     }
-    /// Tickets of that tier.
-    pub fn of(&self, tier: u8) -> u64 {
+
+    /// Tickets of one tier.
+    pub fn in_tier(&self, tier: u8) -> u64 {
         self.0.get(usize::from(tier)).copied().unwrap_or(0)
     }
-    /// All tickets.
-    pub fn total(&self) -> u64 {
-        self.0.iter().sum()
-    }
-    /// Whether no tier has any.
-    pub fn is_dry(&self) -> bool {
+
+    /// Whether no tier has any tickets.
+    pub fn is_exhausted(&self) -> bool {
         self.0.iter().all(|&tickets| tickets == 0)
     }
-    /// Tickets per tier.
-    pub fn tiers(&self) -> impl Iterator<Item = u64> + '_ {
-        self.0.iter().copied()
-    }
-    fn take(&mut self, tier: u8, quantity: u16) {
+
+    fn subtract(&mut self, tier: u8, quantity: u16) {
         let tickets = &mut self.0[usize::from(tier)];
-        // Guards quota: `choose` has just seen that many; anything else is a defect that must not reach the books.
-        assert!(*tickets >= u64::from(quantity), "tier {tier} has {tickets}, asked to hold {quantity}");
+        // An oversell would be a defect of `decide`, which has just compared the two numbers. It
+        // must end the batch before anything is written.
+        assert!(
+            *tickets >= u64::from(quantity),
+            "tier {tier} has {tickets} tickets, {quantity} were to be held"
+        );
         *tickets -= u64::from(quantity);
     }
 }
 
-/// What became of a batch.
+/// The outcome of a batch.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Allocation {
-    /// One for each candidate from the front; the rest, when every tier was dry before them, stays undecided.
-    pub decisions: Vec<Decision>,
-    /// Stock afterwards.
-    pub left: Stock,
+pub struct BatchAllocation {
+    /// One decision per candidate, in their order. Shorter than the batch if the tickets ran out:
+    /// the remaining candidates stay in the queue.
+    pub decisions: Vec<AllocationDecision>,
+    /// Available tickets after the batch.
+    pub remaining: TicketsByTier,
 }
 
-impl Allocation {
-    /// How many candidates were decided before every tier was dry.
-    pub fn taken(&self) -> usize {
-        self.decisions.len()
-    }
-}
-
-/// Decides candidates in their order until every tier is dry.
+/// Decides candidates in their order until no tier has tickets left.
 ///
-/// `available` is what may be held now; `unsold` what could still come, anywhere, unpaid holds included (so never less
-/// than `available`); `None` when that is not known, then nobody is told a certain no.
-pub fn allocate(limits: &Limits, available: &Stock, unsold: Option<&Stock>, candidates: &[Candidate]) -> Allocation {
-    let mut left = available.clone();
-    let mut left_total = left.total();
+/// `available` are the tickets that may be held now. `unsold` are all that may still become
+/// available in any region, unpaid holds included. It is `None` if unknown; then nobody is rejected
+/// as sold out.
+pub fn allocate(
+    limits: &TicketLimits,
+    available: &TicketsByTier,
+    unsold: Option<&TicketsByTier>,
+    candidates: &[AllocationCandidate<'_>],
+) -> BatchAllocation {
+    let mut remaining = available.clone();
     let mut decisions = Vec::with_capacity(candidates.len());
+    // Tickets held earlier in this batch.
     let mut held_by_user: HashMap<[u8; 16], u16> = HashMap::new();
     let mut held_by_identity: HashMap<[u8; 16], u16> = HashMap::new();
     for candidate in candidates {
-        if left_total == 0 {
+        if remaining.is_exhausted() {
             break;
         }
-        let earlier = |held: &HashMap<[u8; 16], u16>, key: &[u8; 16]| held.get(key).copied().unwrap_or(0);
-        let by_user = candidate.owned_by_user.saturating_add(earlier(&held_by_user, &candidate.user));
-        let by_identity = candidate.identity.map_or(0, |identity| earlier(&held_by_identity, &identity));
-        let by_identity = candidate.owned_by_identity.saturating_add(by_identity);
-        let decision = decide(candidate, limits.room(by_user, by_identity), &left, unsold);
-        if let Decision::Hold { tier, quantity } = decision {
-            left.take(tier, quantity);
-            left_total -= u64::from(quantity);
+        let held_for_user = held_by_user.get(&candidate.user).copied().unwrap_or(0);
+        let held_for_identity =
+            candidate.identity.and_then(|identity| held_by_identity.get(&identity).copied());
+        let allowed = limits.allowed(
+            candidate.owned_by_user.saturating_add(held_for_user),
+            candidate.owned_by_identity.saturating_add(held_for_identity.unwrap_or(0)),
+        );
+        let decision = decide(candidate, allowed, &remaining, unsold);
+        if let AllocationDecision::Hold { tier, quantity } = decision {
+            remaining.subtract(tier, quantity);
             *held_by_user.entry(candidate.user).or_default() += quantity;
             if let Some(identity) = candidate.identity {
                 *held_by_identity.entry(identity).or_default() += quantity;
@@ -146,29 +148,35 @@ pub fn allocate(limits: &Limits, available: &Stock, unsold: Option<&Stock>, cand
         }
         decisions.push(decision);
     }
-    Allocation { decisions, left }
+    BatchAllocation { decisions, remaining }
 }
 
-/// Decides one candidate that may have `room` more tickets.
-fn decide(candidate: &Candidate, room: u16, left: &Stock, unsold: Option<&Stock>) -> Decision {
-    let wanted = if candidate.any_quantity { candidate.quantity.min(room) } else { candidate.quantity };
-    if wanted == 0 || wanted > room {
-        return Decision::RejectLimit;
+/// Decides one candidate. `allowed` is the most tickets that the limits leave to it.
+fn decide(
+    candidate: &AllocationCandidate<'_>,
+    allowed: u16,
+    available: &TicketsByTier,
+    unsold: Option<&TicketsByTier>,
+) -> AllocationDecision {
+    let wanted =
+        if candidate.any_quantity { candidate.quantity.min(allowed) } else { candidate.quantity };
+    if wanted == 0 || wanted > allowed {
+        return AllocationDecision::RejectLimit;
     }
-    for &tier in &candidate.tiers {
-        let there = left.of(tier);
-        if there >= u64::from(wanted) {
-            return Decision::Hold { tier, quantity: wanted };
+    for &tier in candidate.tiers {
+        let in_tier = available.in_tier(tier);
+        if in_tier >= u64::from(wanted) {
+            return AllocationDecision::Hold { tier, quantity: wanted };
         }
-        // The preferred tier wins over the larger number: whoever says "any" cares more where than how many.
-        if candidate.any_quantity && there >= 1 {
-            return Decision::Hold { tier, quantity: there as u16 };
+        // Fewer tickets of the preferred tier win over more tickets of the next one.
+        if candidate.any_quantity && in_tier >= 1 {
+            return AllocationDecision::Hold { tier, quantity: in_tier as u16 };
         }
     }
-    match unsold {
-        Some(unsold) if early_no::certain_no(&candidate.tiers, candidate.quantity, candidate.any_quantity, unsold) => {
-            Decision::RejectSoldOut
-        }
-        _ => Decision::Wait,
+    let min_quantity = min_quantity(candidate.quantity, candidate.any_quantity);
+    if unsold.is_some_and(|unsold| is_unservable(candidate.tiers, min_quantity, unsold)) {
+        AllocationDecision::RejectSoldOut
+    } else {
+        AllocationDecision::Wait
     }
 }

@@ -1,12 +1,12 @@
-//! What may be sold to whom: allocation of a batch, the reservation lifecycle, limits, late payments, certain noes.
+//! The rules of a sale: who gets tickets, who is rejected, and what a payment leads to.
 //!
-//! Pure: no tokio, no clock, no randomness, no I/O. Times come in as milliseconds since 1970.
+//! Pure functions: no I/O, no clock, no randomness. Times and counts are arguments, so that every
+//! rule can be tested without a server.
 
-pub mod again;
 pub mod allocate;
-pub mod early_no;
-pub mod invariants;
-pub mod lifecycle;
+pub mod early_rejection;
 pub mod limits;
-pub mod pace;
 pub mod payment;
+pub mod reservation_state;
+pub mod tickets_elsewhere;
+pub mod waiting;

@@ -1,31 +1,38 @@
-//! Every bound of the sale's rules, each with the reason for it.
+//! Bounds of the sale's rules, each with its reason.
 
-/// Tickets in one order, as any concert may allow.
-pub const QUANTITY_MAX: u16 = 100;
-/// Tiers of one concert.
-pub const TIERS_MAX: usize = 64;
+use std::time::Duration;
 
-/// Lapsed holds that are forgiven: the second one brings a cool-down.
-pub const LAPSES_MAX: u8 = 2;
-/// Lapses beyond this are not counted: a bounded field of a queue's record.
-pub const LAPSES_COUNTED_MAX: u8 = 15;
-/// Cool-down after lapsed holds: long enough that hoarding gets slow, short enough for an honest mishap.
-pub const LAPSE_COOL_DOWN_MS: u64 = 300_000;
-/// Cool-down after a void: polling faster must not pay.
-pub const VOID_COOL_DOWN_MS: u64 = 60_000;
-/// Polls of one reservation by its owner within [`POLL_WINDOW_MS`]; one more voids it.
+/// Polls of one reservation by its owner within [`POLL_WINDOW_MS`]. One more voids the reservation.
 pub const POLLS_MAX: u32 = 20;
-/// See [`POLLS_MAX`].
+/// Period over which polls are counted: long enough for a page that is reloaded several times.
 pub const POLL_WINDOW_MS: u64 = 10_000;
 
-/// Pause between polls near the head: a turn should be noticed while its hold is young.
-pub const POLL_MS_MIN: u64 = 5_000;
-/// Pause between polls far back: a million people then poll 33,000 times a second.
-pub const POLL_MS_MAX: u64 = 30_000;
-/// From this position on the pause is the longest: even at 5,000 decisions a second it is 10 s away.
+/// Pause between polls at the head of the queue: a hold is noticed within its first seconds.
+pub const POLL_PAUSE_MIN_MS: u64 = 5_000;
+/// Pause between polls far back: a million buyers then poll 33,000 times a second.
+pub const POLL_PAUSE_MAX_MS: u64 = 30_000;
+/// From this queue position on the pause is the longest: even at 5,000 decisions a second the
+/// buyer's turn is 10 s away.
 pub const POLL_FAR_POSITION: u64 = 50_000;
 
-/// Half-life of the moving rate of decisions: long enough to bridge a pause of a batch, short enough to follow a spike.
-pub const RATE_HALF_LIFE_MS: u64 = 10_000;
-/// Longest estimate of a wait; beyond a day nobody knows.
-pub const WAIT_MS_MAX: u64 = 86_400_000;
+/// Half-life of the average rate of decisions: it bridges the pause between two batches and follows
+/// a change of speed within seconds.
+pub const DECISION_RATE_HALF_LIFE_MS: u64 = 10_000;
+/// Longest wait that is estimated, a day: the rate of decisions does not stay the same for longer.
+pub const ESTIMATED_WAIT_MAX_MS: u64 = 86_400_000;
+
+/// Time without an answer after which tickets are held without asking a region: twice the time of a
+/// restart.
+pub const PEER_SKIPPED_AFTER: Duration = Duration::from_secs(10);
+/// Interval of asking such a region again.
+pub const SKIPPED_PEER_ASKED_EVERY: Duration = Duration::from_secs(1);
+/// Longest pause between two failed questions that count as one silence: longer than the time for
+/// an answer and the pause before a buyer is considered again.
+pub const PEER_SILENCE_GAP_MAX: Duration = Duration::from_secs(6);
+/// Time for a region to say what buyers have there. Nothing is held meanwhile.
+pub const PEER_ANSWER_TIMEOUT: Duration = Duration::from_secs(3);
+/// Longest pause before a buyer is considered again about whom another region was deciding.
+pub const BUSY_BUYER_PAUSE_MAX: Duration = Duration::from_secs(2);
+/// How long other regions wait for the decision about a buyer, if the announcement is not
+/// withdrawn: longer than the database lets a transaction take.
+pub const HOLD_INTENT_LIFE: Duration = Duration::from_secs(120);

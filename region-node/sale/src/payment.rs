@@ -1,178 +1,204 @@
-//! What a payment's news means: the decision table for successes, late or double ones, failures and refunds; and what to
-//! do with a hold whose time is up while a payment is under way.
+//! Decides the consequences of payments: tickets, a refund, or nothing.
 //!
-//! Facts in, one action out. Money that bought nothing goes back, in full, once; nothing here is ever decided by who is
-//! told first, so news may come late, twice and in any order.
+//! Payment events may arrive late, twice and in any order. The decisions here depend only on the
+//! state of the reservation and its payments, not on the order of events. Money that bought nothing
+//! is refunded, in full and once.
 
-use crate::lifecycle::State;
+use crate::reservation_state::ReservationState;
 
-/// News of one payment intent.
+/// An event of one payment intent, as the payment provider reports it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
-pub enum News {
-    /// Paid.
+pub enum PaymentEvent {
+    /// The payment succeeded.
     Succeeded,
-    /// An attempt was declined; another may follow.
+    /// An attempt to pay was declined. The buyer may try again.
     Failed,
-    /// The bank takes its time.
+    /// The bank has not decided yet.
     Processing,
     /// The intent was cancelled.
     Cancelled,
-    /// The whole payment went back to the buyer, or the buyer's bank took it back.
-    TakenBack,
+    /// The whole amount went back to the buyer: a refund or a chargeback.
+    Reversed,
 }
 
-impl News {
-    /// All of them.
-    pub const ALL: [News; 5] = [News::Succeeded, News::Failed, News::Processing, News::Cancelled, News::TakenBack];
+impl PaymentEvent {
+    /// All events.
+    pub const ALL: [PaymentEvent; 5] = [
+        PaymentEvent::Succeeded,
+        PaymentEvent::Failed,
+        PaymentEvent::Processing,
+        PaymentEvent::Cancelled,
+        PaymentEvent::Reversed,
+    ];
 }
 
-/// What is known, read under the reservation's lock.
+/// State of a payment and its reservation. The caller reads it with the reservation's row locked.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Facts {
-    /// Where the reservation stands.
-    pub state: State,
-    /// The reservation is sold, or was, by this very payment.
-    pub sold_by_this: bool,
-    /// This payment's refund is decided already, or the money is known to have gone back: it can buy nothing any more.
-    /// (News come in any order: a refund may be heard of before its success.)
-    pub money_back: bool,
-    /// Amount and currency are what the reservation costs.
-    pub amount_right: bool,
-    /// It was held and sold again before.
-    pub revived: bool,
-    /// Enough tickets of its tier are available, and nobody waits for them (neither in `waiting` nor in the queue).
-    pub free_for_it: bool,
-    /// Its user and identity stay within the limits with it, whatever else they hold or own.
-    pub limits_allow: bool,
-    /// The concert takes place and its books are not halted.
-    pub selling: bool,
+pub struct PaymentFacts {
+    /// State of the reservation.
+    pub state: ReservationState,
+    /// This payment bought the reservation's tickets, even if they were refunded since.
+    pub bought_by_this: bool,
+    /// This payment was refunded, or its refund is decided. It cannot buy tickets any more, even if
+    /// the event of its success arrives later.
+    pub is_refunded: bool,
+    /// Amount and currency are those of the reservation.
+    pub amount_matches: bool,
+    /// The reservation was revived before. It can be revived only once.
+    pub was_revived: bool,
+    /// Enough tickets of the reservation's tier are available, and no other buyer waits for them.
+    pub tickets_available: bool,
+    /// User and identity stay within the ticket limits if they get these tickets.
+    pub within_limits: bool,
+    /// The concert takes place and its sale is not halted.
+    pub sale_active: bool,
 }
 
-/// What has to be done.
+/// Consequence of a payment event.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
-pub enum Action {
-    /// Nothing.
+pub enum PaymentAction {
+    /// Nothing changes.
     Nothing,
-    /// Sell what is held.
+    /// Sell the held tickets.
     Sell,
-    /// Hold and sell again, once.
+    /// Hold and sell the tickets of a reservation that had ended.
     Revive,
-    /// Give this payment back, in full, once.
+    /// Refund this payment in full, once.
     Refund(RefundReason),
-    /// Tickets become void, the stock goes back.
-    TakeBack,
+    /// Void the tickets and make them available again: their money went back.
+    VoidTickets,
 }
 
-/// Why a payment is given back.
+/// Why a payment is refunded.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum RefundReason {
-    /// It came after the reservation had ended.
+    /// The payment came after the reservation had ended.
     Late,
-    /// The reservation is sold by another payment.
+    /// Another payment bought the reservation's tickets.
     Second,
-    /// Not what the reservation costs.
+    /// Amount or currency are not those of the reservation.
     WrongAmount,
+    /// The database does not have the reservation: it is an older copy.
+    UnknownReservation,
 }
 
 impl RefundReason {
-    /// As the database spells it.
+    /// The database's spelling.
     pub fn as_str(self) -> &'static str {
         match self {
             RefundReason::Late => "late_payment",
             RefundReason::Second => "second_payment",
             RefundReason::WrongAmount => "wrong_amount",
+            RefundReason::UnknownReservation => "unknown_reservation",
         }
     }
 }
 
-/// The decision table.
-pub fn decide(news: News, facts: &Facts) -> Action {
-    match news {
-        // It stays held until its time is up, and may be paid again.
-        News::Failed | News::Processing | News::Cancelled => Action::Nothing,
-        News::TakenBack if facts.state == State::Sold && facts.sold_by_this => Action::TakeBack,
-        // A refund of ours, or of something that bought nothing. The caller notes it, see `Facts::money_back`.
-        News::TakenBack => Action::Nothing,
-        News::Succeeded => succeeded(facts),
+/// Decides the consequence of a payment event.
+pub fn decide_payment(event: PaymentEvent, facts: &PaymentFacts) -> PaymentAction {
+    match event {
+        // The hold stays until it ends; the buyer may pay again until then.
+        PaymentEvent::Failed | PaymentEvent::Processing | PaymentEvent::Cancelled => {
+            PaymentAction::Nothing
+        }
+        PaymentEvent::Reversed if facts.state == ReservationState::Sold && facts.bought_by_this => {
+            PaymentAction::VoidTickets
+        }
+        // The refund of a payment that bought nothing.
+        PaymentEvent::Reversed => PaymentAction::Nothing,
+        PaymentEvent::Succeeded => decide_success(facts),
     }
 }
 
-fn succeeded(facts: &Facts) -> Action {
-    if facts.money_back || facts.sold_by_this {
-        return Action::Nothing;
+fn decide_success(facts: &PaymentFacts) -> PaymentAction {
+    if facts.is_refunded || facts.bought_by_this {
+        return PaymentAction::Nothing;
     }
     match facts.state {
-        State::Sold => Action::Refund(RefundReason::Second),
-        _ if !facts.amount_right => Action::Refund(RefundReason::WrongAmount),
-        State::Held | State::Expiring => Action::Sell,
-        State::Expired | State::Cancelled => {
-            let may = !facts.revived && facts.free_for_it && facts.limits_allow && facts.selling;
-            if may { Action::Revive } else { Action::Refund(RefundReason::Late) }
+        ReservationState::Sold => PaymentAction::Refund(RefundReason::Second),
+        _ if !facts.amount_matches => PaymentAction::Refund(RefundReason::WrongAmount),
+        ReservationState::Held | ReservationState::Expiring => PaymentAction::Sell,
+        ReservationState::Expired | ReservationState::Cancelled
+            if !facts.was_revived
+                && facts.tickets_available
+                && facts.within_limits
+                && facts.sale_active =>
+        {
+            PaymentAction::Revive
         }
-        // The other payment's sale was undone; this one does not stand in for it.
-        State::Refunded => Action::Refund(RefundReason::Second),
-        // Never held, so never to be paid: whatever it was, it goes back.
-        State::Queued | State::Rejected | State::Voided => Action::Refund(RefundReason::Late),
+        // The payment does not replace the one whose money went back.
+        ReservationState::Refunded => PaymentAction::Refund(RefundReason::Second),
+        ReservationState::Expired
+        | ReservationState::Cancelled
+        | ReservationState::Queued
+        | ReservationState::Rejected
+        | ReservationState::Voided => PaymentAction::Refund(RefundReason::Late),
     }
 }
 
-/// What the provider says of an intent whose hold's time is up.
+/// The provider's answer about the payment intent of a hold that has ended: to a query, or to an
+/// attempt to cancel the intent.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
-pub enum Answer {
-    /// Not paid; can be cancelled.
+pub enum ProviderAnswer {
+    /// Not paid; the intent can be cancelled.
     Open,
-    /// The bank takes its time.
+    /// The bank has not decided yet.
     Processing,
     /// Paid.
     Succeeded,
     /// Cancelled.
     Cancelled,
-    /// It refused to cancel.
+    /// The provider refused to cancel the intent.
     CannotCancel,
-    /// No clear answer.
+    /// The provider gave no clear answer.
     Unreachable,
 }
 
-impl Answer {
-    /// All of them.
-    pub const ALL: [Answer; 6] = [
-        Answer::Open,
-        Answer::Processing,
-        Answer::Succeeded,
-        Answer::Cancelled,
-        Answer::CannotCancel,
-        Answer::Unreachable,
+impl ProviderAnswer {
+    /// All answers.
+    pub const ALL: [ProviderAnswer; 6] = [
+        ProviderAnswer::Open,
+        ProviderAnswer::Processing,
+        ProviderAnswer::Succeeded,
+        ProviderAnswer::Cancelled,
+        ProviderAnswer::CannotCancel,
+        ProviderAnswer::Unreachable,
     ];
 }
 
-/// What to do with an expiring hold.
+/// Next step for a hold that has ended while a payment was begun.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
-pub enum Expiry {
-    /// Cancel the intent at the provider, then ask here again with its answer.
+pub enum ExpiryAction {
+    /// Cancel the intent at the provider, then decide again with the provider's answer.
     CancelIntent,
-    /// It was paid: ask [`decide`] about that success. If that does not sell (the amount is wrong, the money has gone
-    /// back), give the tickets back.
-    Paid,
-    /// Extend the hold; only ever once.
-    Extend,
-    /// Keep the tickets and ask again later.
-    Keep,
-    /// Give the tickets back. A late success then goes through [`decide`].
-    Recycle,
+    /// Apply the payment's success with [`decide_payment`]. If that does not sell the tickets,
+    /// release them.
+    ApplyPayment,
+    /// Extend the hold.
+    ExtendHold,
+    /// Keep the tickets and ask the provider again soon.
+    AskAgain,
+    /// Make the tickets available again. [`decide_payment`] handles a payment that succeeds later.
+    ReleaseTickets,
 }
 
-/// What to do with an expiring hold; `extended`: had its one extension, `past_cap`: its stock was kept as long as it may.
+/// Decides the next step for a hold that has ended while a payment was begun.
 ///
-/// Only a payment that is known to be under way extends a hold. Where the provider does not answer, the stock is kept
-/// and the provider asked again soon: one answer that got lost must not lock tickets for a whole extension.
-pub fn expiring(answer: Answer, extended: bool, past_cap: bool) -> Expiry {
+/// `extended`: the hold was extended before, which is possible only once. `past_deadline`: the
+/// tickets have been kept for the longest time allowed.
+pub fn decide_expiry(answer: ProviderAnswer, extended: bool, past_deadline: bool) -> ExpiryAction {
     match answer {
-        Answer::Succeeded => Expiry::Paid,
-        Answer::Cancelled => Expiry::Recycle,
-        Answer::Open => Expiry::CancelIntent,
-        Answer::Processing | Answer::CannotCancel | Answer::Unreachable if past_cap => Expiry::Recycle,
-        Answer::Processing if extended => Expiry::CancelIntent,
-        Answer::Processing => Expiry::Extend,
-        Answer::CannotCancel | Answer::Unreachable => Expiry::Keep,
+        ProviderAnswer::Succeeded => ExpiryAction::ApplyPayment,
+        ProviderAnswer::Cancelled => ExpiryAction::ReleaseTickets,
+        ProviderAnswer::Open => ExpiryAction::CancelIntent,
+        ProviderAnswer::Processing | ProviderAnswer::CannotCancel | ProviderAnswer::Unreachable
+            if past_deadline =>
+        {
+            ExpiryAction::ReleaseTickets
+        }
+        ProviderAnswer::Processing if extended => ExpiryAction::CancelIntent,
+        ProviderAnswer::Processing => ExpiryAction::ExtendHold,
+        // Not extended: one lost answer must not keep the tickets for a whole extension.
+        ProviderAnswer::CannotCancel | ProviderAnswer::Unreachable => ExpiryAction::AskAgain,
     }
 }

@@ -1,183 +1,200 @@
-//! The payment tables: every row of the design by name, then every combination of facts.
+//! Tests of the payment decisions: the important cases by name, then every combination of facts.
 
-use sale::lifecycle::State;
-use sale::payment::{Action, Answer, Expiry, Facts, News, RefundReason, decide, expiring};
+use sale::payment::*;
+use sale::reservation_state::ReservationState;
 
-const GOOD: Facts = Facts {
-    state: State::Held,
-    sold_by_this: false,
-    money_back: false,
-    amount_right: true,
-    revived: false,
-    free_for_it: true,
-    limits_allow: true,
-    selling: true,
+/// A payment that arrives in time and is correct in every respect.
+const IN_TIME: PaymentFacts = PaymentFacts {
+    state: ReservationState::Held,
+    bought_by_this: false,
+    is_refunded: false,
+    amount_matches: true,
+    was_revived: false,
+    tickets_available: true,
+    within_limits: true,
+    sale_active: true,
 };
 
-fn all_facts() -> impl Iterator<Item = Facts> {
-    State::ALL.into_iter().flat_map(|state| {
+fn all_facts() -> impl Iterator<Item = PaymentFacts> {
+    ReservationState::ALL.into_iter().flat_map(|state| {
         (0u8..128).map(move |bits| {
-            let bit = |at: u8| bits >> at & 1 == 1;
-            Facts {
+            let bit = |index: u8| bits >> index & 1 == 1;
+            PaymentFacts {
                 state,
-                sold_by_this: bit(0),
-                money_back: bit(1),
-                amount_right: bit(2),
-                revived: bit(3),
-                free_for_it: bit(4),
-                limits_allow: bit(5),
-                selling: bit(6),
+                bought_by_this: bit(0),
+                is_refunded: bit(1),
+                amount_matches: bit(2),
+                was_revived: bit(3),
+                tickets_available: bit(4),
+                within_limits: bit(5),
+                sale_active: bit(6),
             }
         })
     })
 }
 
+fn decide_success(facts: PaymentFacts) -> PaymentAction {
+    decide_payment(PaymentEvent::Succeeded, &facts)
+}
+
 #[test]
-fn held_and_paid_is_sold() {
-    for state in [State::Held, State::Expiring] {
-        assert_eq!(decide(News::Succeeded, &Facts { state, ..GOOD }), Action::Sell);
+fn a_payment_in_time_sells_the_held_tickets() {
+    for state in [ReservationState::Held, ReservationState::Expiring] {
+        assert_eq!(decide_success(PaymentFacts { state, ..IN_TIME }), PaymentAction::Sell);
     }
 }
 
 #[test]
-fn held_and_declined_stays_held() {
-    assert_eq!(decide(News::Failed, &GOOD), Action::Nothing);
-}
-
-#[test]
-fn ended_and_paid_is_revived_when_tickets_are_free() {
-    for state in [State::Expired, State::Cancelled] {
-        assert_eq!(decide(News::Succeeded, &Facts { state, ..GOOD }), Action::Revive);
+fn a_late_payment_revives_the_reservation_if_tickets_are_available() {
+    for state in [ReservationState::Expired, ReservationState::Cancelled] {
+        assert_eq!(decide_success(PaymentFacts { state, ..IN_TIME }), PaymentAction::Revive);
     }
 }
 
 #[test]
-fn ended_and_paid_is_refunded_otherwise() {
-    let expired = Facts { state: State::Expired, ..GOOD };
-    let late = Action::Refund(RefundReason::Late);
+fn a_late_payment_is_refunded_otherwise() {
+    let expired = PaymentFacts { state: ReservationState::Expired, ..IN_TIME };
     for facts in [
-        Facts { free_for_it: false, ..expired },
-        Facts { limits_allow: false, ..expired },
-        Facts { revived: true, ..expired },
-        Facts { selling: false, ..expired },
+        PaymentFacts { tickets_available: false, ..expired },
+        PaymentFacts { within_limits: false, ..expired },
+        PaymentFacts { was_revived: true, ..expired },
+        PaymentFacts { sale_active: false, ..expired },
+        PaymentFacts { state: ReservationState::Queued, ..IN_TIME },
+        PaymentFacts { state: ReservationState::Rejected, ..IN_TIME },
+        PaymentFacts { state: ReservationState::Voided, ..IN_TIME },
     ] {
-        assert_eq!(decide(News::Succeeded, &facts), late, "{facts:?}");
-    }
-    for state in [State::Queued, State::Rejected, State::Voided] {
-        assert_eq!(decide(News::Succeeded, &Facts { state, ..GOOD }), late);
+        let late = PaymentAction::Refund(RefundReason::Late);
+        assert_eq!(decide_success(facts), late, "{facts:?}");
     }
 }
 
 #[test]
-fn sold_and_the_same_event_again_is_nothing() {
-    let sold = Facts { state: State::Sold, sold_by_this: true, ..GOOD };
-    assert_eq!(decide(News::Succeeded, &sold), Action::Nothing);
+fn a_repeated_event_of_the_payment_that_bought_the_tickets_changes_nothing() {
+    let sold = PaymentFacts { state: ReservationState::Sold, bought_by_this: true, ..IN_TIME };
+    assert_eq!(decide_success(sold), PaymentAction::Nothing);
 }
 
 #[test]
-fn sold_and_a_second_payment_refunds_the_second() {
-    for state in [State::Sold, State::Refunded] {
-        let facts = Facts { state, ..GOOD };
-        assert_eq!(decide(News::Succeeded, &facts), Action::Refund(RefundReason::Second));
-        let wrong = Facts { amount_right: false, ..facts };
-        assert!(matches!(decide(News::Succeeded, &wrong), Action::Refund(_)));
+fn a_second_payment_is_refunded() {
+    for state in [ReservationState::Sold, ReservationState::Refunded] {
+        let facts = PaymentFacts { state, ..IN_TIME };
+        assert_eq!(decide_success(facts), PaymentAction::Refund(RefundReason::Second));
+        let wrong_amount = PaymentFacts { amount_matches: false, ..facts };
+        assert!(matches!(decide_success(wrong_amount), PaymentAction::Refund(_)));
     }
 }
 
 #[test]
-fn sold_and_taken_back_voids_the_tickets_once() {
-    let sold = Facts { state: State::Sold, sold_by_this: true, ..GOOD };
-    assert_eq!(decide(News::TakenBack, &sold), Action::TakeBack);
-    assert_eq!(decide(News::TakenBack, &Facts { state: State::Refunded, ..sold }), Action::Nothing);
-    // The refund of a second payment must not take the tickets of the first.
-    assert_eq!(decide(News::TakenBack, &Facts { sold_by_this: false, ..sold }), Action::Nothing);
+fn a_reversed_payment_voids_the_tickets_that_it_bought_once() {
+    let sold = PaymentFacts { state: ReservationState::Sold, bought_by_this: true, ..IN_TIME };
+    let decide = |facts| decide_payment(PaymentEvent::Reversed, &facts);
+    assert_eq!(decide(sold), PaymentAction::VoidTickets);
+    let refunded = PaymentFacts { state: ReservationState::Refunded, ..sold };
+    assert_eq!(decide(refunded), PaymentAction::Nothing);
+    // The refund of a second payment must not void the tickets of the first.
+    let second = PaymentFacts { bought_by_this: false, ..sold };
+    assert_eq!(decide(second), PaymentAction::Nothing);
 }
 
 #[test]
-fn a_success_heard_of_after_its_refund_buys_nothing() {
-    for facts in all_facts().filter(|facts| facts.money_back) {
-        assert_eq!(decide(News::Succeeded, &facts), Action::Nothing, "{facts:?}");
+fn a_success_that_is_reported_after_its_refund_buys_nothing() {
+    for facts in all_facts().filter(|facts| facts.is_refunded) {
+        assert_eq!(decide_success(facts), PaymentAction::Nothing, "{facts:?}");
     }
 }
 
 #[test]
 fn a_wrong_amount_is_refunded() {
-    let wrong = Facts { amount_right: false, ..GOOD };
-    assert_eq!(decide(News::Succeeded, &wrong), Action::Refund(RefundReason::WrongAmount));
+    let wrong_amount = PaymentFacts { amount_matches: false, ..IN_TIME };
+    assert_eq!(decide_success(wrong_amount), PaymentAction::Refund(RefundReason::WrongAmount));
 }
 
 #[test]
-fn only_success_moves_anything_before_a_sale() {
+fn failed_processing_and_cancelled_payments_change_nothing() {
     for facts in all_facts() {
-        for news in [News::Failed, News::Processing, News::Cancelled] {
-            assert_eq!(decide(news, &facts), Action::Nothing, "{news:?} {facts:?}");
+        for event in [PaymentEvent::Failed, PaymentEvent::Processing, PaymentEvent::Cancelled] {
+            assert_eq!(
+                decide_payment(event, &facts),
+                PaymentAction::Nothing,
+                "{event:?} {facts:?}"
+            );
         }
     }
 }
 
-/// What must be so whatever the table says.
+/// Independent of the decision table: conditions that every action requires.
 #[test]
-fn every_action_fits_the_state_and_no_money_is_kept_for_nothing() {
+fn every_action_fits_the_facts_and_no_money_is_kept_without_tickets() {
     for facts in all_facts() {
-        for news in News::ALL {
-            let action = decide(news, &facts);
-            let context = format!("{news:?} {facts:?}: {action:?}");
-            match action {
-                Action::Sell => assert!(facts.state.is_hold() && facts.amount_right, "{context}"),
-                Action::Revive => {
-                    assert!(matches!(facts.state, State::Expired | State::Cancelled), "{context}");
-                    assert!(
-                        facts.amount_right && facts.free_for_it && facts.limits_allow && facts.selling,
-                        "{context}"
-                    );
-                    assert!(!facts.revived, "{context}");
+        for event in PaymentEvent::ALL {
+            let action = decide_payment(event, &facts);
+            let allowed = match action {
+                PaymentAction::Sell => facts.state.is_hold() && facts.amount_matches,
+                PaymentAction::Revive => {
+                    matches!(facts.state, ReservationState::Expired | ReservationState::Cancelled)
+                        && facts.amount_matches
+                        && facts.tickets_available
+                        && facts.within_limits
+                        && facts.sale_active
+                        && !facts.was_revived
                 }
-                Action::TakeBack => assert!(facts.state == State::Sold && facts.sold_by_this, "{context}"),
-                Action::Refund(_) => {
-                    assert!(!facts.money_back && !facts.sold_by_this, "{context}");
-                    assert_eq!(news, News::Succeeded, "{context}");
+                PaymentAction::VoidTickets => {
+                    facts.state == ReservationState::Sold && facts.bought_by_this
                 }
-                Action::Nothing if news == News::Succeeded => {
-                    assert!(facts.money_back || facts.sold_by_this, "money kept for nothing: {context}");
+                PaymentAction::Refund(_) => {
+                    event == PaymentEvent::Succeeded && !facts.is_refunded && !facts.bought_by_this
                 }
-                Action::Nothing => {}
-            }
+                PaymentAction::Nothing => {
+                    event != PaymentEvent::Succeeded || facts.is_refunded || facts.bought_by_this
+                }
+            };
+            assert!(allowed, "{event:?} {facts:?}: {action:?}");
         }
     }
 }
 
 #[test]
-fn an_expiring_hold_is_asked_about_cancelled_and_recycled() {
-    let table = [
-        // answer, extended, past the cap, what to do
-        (Answer::Open, false, false, Expiry::CancelIntent),
-        (Answer::Open, true, true, Expiry::CancelIntent),
-        (Answer::Cancelled, false, false, Expiry::Recycle),
-        (Answer::Succeeded, true, true, Expiry::Paid),
-        (Answer::Processing, false, false, Expiry::Extend),
-        (Answer::Processing, true, false, Expiry::CancelIntent),
-        (Answer::Processing, true, true, Expiry::Recycle),
-        (Answer::CannotCancel, false, false, Expiry::Keep),
-        (Answer::CannotCancel, true, false, Expiry::Keep),
-        (Answer::CannotCancel, true, true, Expiry::Recycle),
-        (Answer::Unreachable, false, false, Expiry::Keep),
-        (Answer::Unreachable, true, false, Expiry::Keep),
-        (Answer::Unreachable, true, true, Expiry::Recycle),
-    ];
-    for (answer, extended, past_cap, expected) in table {
-        assert_eq!(expiring(answer, extended, past_cap), expected, "{answer:?} {extended} {past_cap}");
+fn an_expiring_hold_follows_the_providers_answer() {
+    use ExpiryAction::{ApplyPayment, AskAgain, CancelIntent, ExtendHold, ReleaseTickets};
+    use ProviderAnswer::{Cancelled, CannotCancel, Open, Processing, Succeeded, Unreachable};
+    // Answer, extended before, past the deadline, expected action.
+    for (answer, extended, past_deadline, expected) in [
+        (Open, false, false, CancelIntent),
+        (Open, true, true, CancelIntent),
+        (Cancelled, false, false, ReleaseTickets),
+        (Succeeded, true, true, ApplyPayment),
+        (Processing, false, false, ExtendHold),
+        (Processing, true, false, CancelIntent),
+        (Processing, true, true, ReleaseTickets),
+        (CannotCancel, false, false, AskAgain),
+        (CannotCancel, true, false, AskAgain),
+        (CannotCancel, true, true, ReleaseTickets),
+        (Unreachable, false, false, AskAgain),
+        (Unreachable, true, false, AskAgain),
+        (Unreachable, true, true, ReleaseTickets),
+    ] {
+        let action = decide_expiry(answer, extended, past_deadline);
+        assert_eq!(action, expected, "{answer:?} {extended} {past_deadline}");
     }
 }
 
 #[test]
-fn an_expiring_hold_is_extended_once_and_never_kept_past_the_cap() {
-    for answer in Answer::ALL {
-        assert_ne!(expiring(answer, true, false), Expiry::Extend, "{answer:?}");
-        assert!(!matches!(expiring(answer, false, true), Expiry::Extend | Expiry::Keep), "{answer:?}");
-        assert!(!matches!(expiring(answer, true, true), Expiry::Extend | Expiry::Keep), "{answer:?}");
-        // After an attempt to cancel, whatever the answer, another attempt is never the next step at once.
-        if !matches!(answer, Answer::Open | Answer::Processing) {
-            assert_ne!(expiring(answer, true, false), Expiry::CancelIntent, "{answer:?}");
+fn a_hold_is_extended_once_and_never_past_the_deadline() {
+    for answer in ProviderAnswer::ALL {
+        assert_ne!(decide_expiry(answer, true, false), ExpiryAction::ExtendHold, "{answer:?}");
+        for extended in [false, true] {
+            let action = decide_expiry(answer, extended, true);
+            let keeps_tickets = [ExpiryAction::ExtendHold, ExpiryAction::AskAgain];
+            assert!(!keeps_tickets.contains(&action), "{answer:?} {extended}");
         }
+    }
+}
+
+/// Otherwise the caller would cancel in an endless loop.
+#[test]
+fn an_answer_to_a_cancellation_never_leads_to_another_one() {
+    use ProviderAnswer::{Cancelled, CannotCancel, Succeeded, Unreachable};
+    for answer in [CannotCancel, Cancelled, Succeeded, Unreachable] {
+        assert_ne!(decide_expiry(answer, true, false), ExpiryAction::CancelIntent, "{answer:?}");
     }
 }

@@ -1,192 +1,275 @@
-//! From a batch of places and the ground read under the book's lock to what the transaction writes. Pure.
+//! Decides a batch: turns queued requests and a [`BatchSnapshot`] read under the concert lock into
+//! the rows to write. Pure, without I/O.
 //!
-//! Order: those who waited first, then the queue, each by arrival. `sale` decides stock and limits; here stand only the
-//! cases that need no decision: a row exists already, the person or the request has another row, a range says no.
+//! Requests from the waitlist come first, then those from the queue, each ordered by arrival. The
+//! crate `sale` applies stock and limits. This module handles the requests that need no such
+//! decision: their reservation exists already, the same buyer has another one here or in another
+//! region, or a rejected range covers them.
 
-use crate::db::allocate::{Becomes, CursorMove, Decided, Ground, Hold, Other, Owned, Place};
+use super::buyer_check::BuyerCheck;
+use crate::db::allocate::{
+    BatchDecision, BatchSnapshot, CursorMove, Hold, NonHoldOutcome, QueuedRequest, UserReservation,
+};
 use foldhash::{HashMap, HashMapExt as _};
 use region_api::wire::ConcertDefinition;
 use region_api::{Entry, IdentityHash, UserHash};
-use sale::allocate::{Candidate, Decision, Limits, Stock, allocate};
+use sale::allocate::{
+    AllocationCandidate, AllocationDecision, TicketLimits, TicketsByTier, allocate,
+};
+use sale::tickets_elsewhere::BuyerStatus;
 
-/// What a batch became.
+/// The decided part of a batch.
 #[derive(Debug, Default)]
-pub(crate) struct Outcome {
-    /// To be written.
-    pub(crate) decided: Decided,
-    /// How many of the places were decided, from the front; the rest stays in the queue.
+pub(crate) struct DecidedBatch {
+    /// The rows to write.
+    pub(crate) decided: BatchDecision,
+    /// Number of requests that were decided, counted from the front. The others stay in the queue.
     pub(crate) taken: usize,
-    /// Whether no tier has stock left.
-    pub(crate) dry: bool,
+    /// Whether no tier has tickets left.
+    pub(crate) no_stock: bool,
 }
 
-/// Decides `places`, of which the first `waited` come from `waiting`. `jitter` (a number below 1 for each hold) spreads
-/// the ends of holds over the last few percent.
+/// Decides `requests`. The first `from_waitlist` of them come from the waitlist. `jitter` returns a
+/// number between 0 and 1 for each hold, which spreads the expiry times.
 pub(crate) fn decide(
     definition: &ConcertDefinition,
-    ground: &Ground,
-    places: &[Place],
-    waited: usize,
-    mut room: u64,
+    snapshot: &BatchSnapshot,
+    check: &BuyerCheck,
+    requests: &[QueuedRequest],
+    from_waitlist: usize,
+    mut waitlist_room: u64,
     mut jitter: impl FnMut() -> f64,
-) -> Outcome {
-    let known = Known::of(&ground.owned);
+) -> DecidedBatch {
+    let reservations_by_user = ReservationsByUser::of(&snapshot.reservations);
     let mut first_of_user: HashMap<UserHash, usize> = HashMap::new();
-    let mut steps = Vec::with_capacity(places.len());
-    let mut candidates = Vec::with_capacity(places.len());
-    for (n, place) in places.iter().enumerate() {
-        let step = match known.stands_for(place) {
-            Some(Standing::Itself) => Step::Nothing,
-            Some(Standing::Other(entry)) => Step::Alias(entry),
-            None if n >= waited
-                && ground.ranges.iter().any(|range| range.rejects(place.entry, place.need(), &place.tiers)) =>
+    let mut steps = Vec::with_capacity(requests.len());
+    let mut candidates = Vec::with_capacity(requests.len());
+    // Candidates who get nothing now. They take no tickets from the buyers behind them.
+    let mut postponed = Vec::new();
+    for (n, request) in requests.iter().enumerate() {
+        let step = match reservations_by_user.existing_for(request) {
+            Some(ExistingReservation::Itself) => DecisionStep::Nothing,
+            Some(ExistingReservation::Other(entry)) => DecisionStep::Alias(entry),
+            None if n >= from_waitlist
+                && snapshot.rejected_ranges.iter().any(|range| {
+                    range.rejects(request.entry, request.min_quantity(), &request.tiers)
+                }) =>
             {
-                Step::Range
+                DecisionStep::Range
             }
             None => {
-                candidates.push(candidate(place, &known, ground));
-                Step::Candidate(first_of_user.insert(place.user, n))
+                let (of_user, of_identity, may_hold) = match check.status(request) {
+                    BuyerStatus::Free { of_user, of_identity } => (of_user, of_identity, true),
+                    BuyerStatus::Undecided => (0, 0, false),
+                    BuyerStatus::HasTickets => {
+                        steps.push(DecisionStep::HasTicketsElsewhere);
+                        continue;
+                    }
+                };
+                let mut candidate = candidate(request, &reservations_by_user, snapshot);
+                candidate.owned_by_user = candidate.owned_by_user.saturating_add(of_user);
+                candidate.owned_by_identity =
+                    candidate.owned_by_identity.saturating_add(of_identity);
+                if may_hold { &mut candidates } else { &mut postponed }.push(candidate);
+                let earlier = first_of_user.insert(request.user, n);
+                DecisionStep::Candidate { earlier, may_hold }
             }
         };
         steps.push(step);
     }
-    let limits = Limits {
+    let limits = TicketLimits {
         per_order: definition.max_per_order,
         per_person: definition.max_per_person,
         per_identity: definition.max_per_identity,
     };
-    let available = Stock::new(ground.stock.iter().map(|tier| tier.available()));
-    let unsold = Stock::new(ground.stock.iter().map(|tier| tier.unsold_anywhere().unwrap_or(u64::MAX)));
+    let available = TicketsByTier::new(snapshot.stock.iter().map(|tier| tier.available()));
+    let unsold = TicketsByTier::new(
+        snapshot.stock.iter().map(|tier| tier.unsold_anywhere().unwrap_or(u64::MAX)),
+    );
     let allocation = allocate(&limits, &available, Some(&unsold), &candidates);
-    let mut outcome = Outcome { dry: allocation.left.is_dry(), ..Outcome::default() };
-    let mut decisions = allocation.decisions.iter();
-    let mut held = vec![false; places.len()];
+    let postponed = allocate(&limits, &available, Some(&unsold), &postponed);
+    let mut result =
+        DecidedBatch { no_stock: allocation.remaining.is_exhausted(), ..DecidedBatch::default() };
+    let (mut decisions, mut postponed) =
+        (allocation.decisions.into_iter(), postponed.decisions.into_iter());
+    let mut held = vec![false; requests.len()];
     for (n, step) in steps.iter().enumerate() {
-        let decided = &mut outcome.decided;
+        let decided = &mut result.decided;
         match *step {
-            Step::Nothing => {}
-            Step::Range => decided.settled.push(n),
-            Step::Alias(entry) => decided.others.push(Other { place: n, becomes: Becomes::AliasOf(entry) }),
-            Step::Candidate(earlier) => {
-                let Some(&decision) = decisions.next() else { break };
-                let twin = earlier.filter(|&earlier| held[earlier]);
-                match (decision, twin) {
-                    // One hold a person at a time: the second place of somebody held in this batch is the first one's.
-                    // (The very same place can be both in `waiting` and in the queue: put back, then found to have survived.)
-                    (_, Some(twin)) if places[twin].entry == places[n].entry => {}
-                    (_, Some(twin)) => {
-                        let becomes = Becomes::AliasOf(places[twin].entry);
-                        decided.others.push(Other { place: n, becomes });
+            DecisionStep::Nothing => {}
+            DecisionStep::Range => decided.rejected_by_range.push(n),
+            DecisionStep::Alias(entry) => decided.add_non_hold(n, NonHoldOutcome::AliasOf(entry)),
+            DecisionStep::HasTicketsElsewhere => {
+                decided.add_non_hold(n, NonHoldOutcome::HeldElsewhere);
+            }
+            DecisionStep::Candidate { earlier, may_hold } => {
+                let next = if may_hold { &mut decisions } else { &mut postponed }.next();
+                let decision = match next {
+                    Some(decision) => decision,
+                    // Stays on the waitlist.
+                    None if !may_hold && n < from_waitlist => AllocationDecision::Wait,
+                    None => break,
+                };
+                let is_postponed = !may_hold && matches!(decision, AllocationDecision::Hold { .. });
+                let decision = if is_postponed { AllocationDecision::Wait } else { decision };
+                let earlier_hold = earlier.filter(|&earlier| held[earlier]);
+                match (decision, earlier_hold) {
+                    // A buyer has one hold at a time: a second request in the same batch becomes an
+                    // alias of the first. The same entry can also occur twice, on the waitlist and
+                    // in the queue: it was reclaimed, and then its generation turned out to have
+                    // survived.
+                    (_, Some(earlier_hold))
+                        if requests[earlier_hold].entry == requests[n].entry => {}
+                    (_, Some(earlier_hold)) => {
+                        decided
+                            .add_non_hold(n, NonHoldOutcome::AliasOf(requests[earlier_hold].entry));
                     }
-                    (Decision::Hold { tier, quantity }, None) => {
+                    (AllocationDecision::Hold { tier, quantity }, None) => {
                         held[n] = true;
                         decided.holds.push(hold(definition, n, tier, quantity, jitter()));
                     }
-                    (Decision::Wait, None) if n < waited => {
-                        outcome.taken = n + 1;
+                    (AllocationDecision::Wait, None) if n < from_waitlist => {
+                        result.taken = n + 1;
                         continue;
                     }
-                    (Decision::Wait, None) if room == 0 => {
-                        decided.others.push(Other { place: n, becomes: Becomes::RejectedSoldOut });
+                    (AllocationDecision::Wait, None) if waitlist_room == 0 && !is_postponed => {
+                        decided.add_non_hold(n, NonHoldOutcome::RejectedSoldOut)
                     }
-                    (Decision::Wait, None) => {
-                        room -= 1;
-                        decided.waits.push(n);
+                    (AllocationDecision::Wait, None) => {
+                        waitlist_room = waitlist_room.saturating_sub(1);
+                        decided.waitlisted.push(n);
                     }
-                    (Decision::RejectLimit, None) => {
-                        decided.others.push(Other { place: n, becomes: Becomes::RejectedLimit });
+                    (AllocationDecision::RejectLimit, None) => {
+                        decided.add_non_hold(n, NonHoldOutcome::RejectedLimit)
                     }
-                    (Decision::RejectSoldOut, None) => {
-                        decided.others.push(Other { place: n, becomes: Becomes::RejectedSoldOut });
+                    (AllocationDecision::RejectSoldOut, None) => {
+                        decided.add_non_hold(n, NonHoldOutcome::RejectedSoldOut)
                     }
                 }
             }
         }
-        if n < waited {
-            decided.done_waiting.push(places[n].entry);
+        if n < from_waitlist {
+            decided.leaving_waitlist.push(requests[n].entry);
         }
-        outcome.taken = n + 1;
+        result.taken = n + 1;
     }
-    outcome.decided.cursors = cursors(&places[waited.min(outcome.taken)..outcome.taken], ground);
-    outcome
+    result.decided.cursors =
+        cursors(&requests[from_waitlist.min(result.taken)..result.taken], snapshot);
+    result
 }
 
-enum Step {
-    /// Its row exists: cancelled or voided while queued.
+enum DecisionStep {
+    /// A reservation with this entry exists: it was cancelled or voided while queued.
     Nothing,
-    /// Told no by a range.
+    /// Covered by a rejected range.
     Range,
-    /// Stands for another row.
+    /// The buyer has another reservation.
     Alias(Entry),
-    /// To be decided; an earlier place of the same user in this batch.
-    Candidate(Option<usize>),
+    /// The buyer got tickets in another region: the request ends.
+    HasTicketsElsewhere,
+    /// To be decided by `sale`.
+    Candidate {
+        /// Index of an earlier request of the same buyer in this batch.
+        earlier: Option<usize>,
+        /// `false` while it is open what the buyer gets in another region: then the request waits
+        /// on the waitlist instead of getting tickets.
+        may_hold: bool,
+    },
 }
 
-enum Standing {
+enum ExistingReservation {
     Itself,
     Other(Entry),
 }
 
-/// Rows that the batch's users have already.
-struct Known<'a>(HashMap<UserHash, Vec<&'a Owned>>);
+/// Existing reservations of the batch's buyers.
+struct ReservationsByUser<'a>(HashMap<UserHash, Vec<&'a UserReservation>>);
 
-impl<'a> Known<'a> {
-    fn of(owned: &'a [Owned]) -> Self {
-        let mut by_user: HashMap<UserHash, Vec<&Owned>> = HashMap::new();
-        for row in owned {
+impl<'a> ReservationsByUser<'a> {
+    fn of(reservations: &'a [UserReservation]) -> Self {
+        let mut by_user: HashMap<UserHash, Vec<&UserReservation>> = HashMap::new();
+        for row in reservations {
             by_user.entry(row.user).or_default().push(row);
         }
         Self(by_user)
     }
 
-    fn stands_for(&self, place: &Place) -> Option<Standing> {
-        let rows = self.0.get(&place.user)?;
-        if rows.iter().any(|row| row.entry == place.entry) {
-            return Some(Standing::Itself);
+    fn existing_for(&self, request: &QueuedRequest) -> Option<ExistingReservation> {
+        let rows = self.0.get(&request.user)?;
+        if rows.iter().any(|row| row.entry == request.entry) {
+            return Some(ExistingReservation::Itself);
         }
-        let same_request = |row: &&&Owned| row.request_id.is_some() && row.request_id == place.request_id;
+        let same_request = |row: &&&UserReservation| {
+            row.request_id.is_some() && row.request_id == request.request_id
+        };
         let other = rows.iter().find(same_request).or_else(|| rows.iter().find(|row| row.active));
-        other.map(|row| Standing::Other(row.entry))
+        other.map(|row| ExistingReservation::Other(row.entry))
     }
 
     fn sold_to(&self, user: UserHash) -> u16 {
-        self.0.get(&user).map_or(0, |rows| rows.iter().fold(0, |sum, row| sum.saturating_add(row.sold)))
+        self.0
+            .get(&user)
+            .map_or(0, |rows| rows.iter().fold(0, |sum, row| sum.saturating_add(row.sold)))
     }
 }
 
-fn candidate(place: &Place, known: &Known<'_>, ground: &Ground) -> Candidate {
-    let of = |identity: IdentityHash| ground.identities.iter().find(|(other, _)| *other == identity);
-    Candidate {
-        user: place.user.0,
-        identity: place.identity.map(|identity| identity.0),
-        quantity: place.quantity,
-        tiers: place.tiers.clone(),
-        any_quantity: place.any_quantity,
-        owned_by_user: known.sold_to(place.user),
-        owned_by_identity: place.identity.and_then(of).map_or(0, |(_, tickets)| *tickets),
+fn candidate<'a>(
+    request: &'a QueuedRequest,
+    reservations_by_user: &ReservationsByUser<'_>,
+    snapshot: &BatchSnapshot,
+) -> AllocationCandidate<'a> {
+    let of =
+        |identity: IdentityHash| snapshot.identities.iter().find(|(other, _)| *other == identity);
+    AllocationCandidate {
+        user: request.user.0,
+        identity: request.identity.map(|identity| identity.0),
+        quantity: request.quantity,
+        tiers: &request.tiers,
+        any_quantity: request.any_quantity,
+        owned_by_user: reservations_by_user.sold_to(request.user),
+        owned_by_identity: request.identity.and_then(of).map_or(0, |(_, tickets)| *tickets),
     }
 }
 
-fn hold(definition: &ConcertDefinition, place: usize, tier: u8, quantity: u16, jitter: f64) -> Hold {
-    /// Holds made in one batch end spread over this part of their time, so that they do not all come back at once.
+fn hold(
+    definition: &ConcertDefinition,
+    request_index: usize,
+    tier: u8,
+    quantity: u16,
+    jitter: f64,
+) -> Hold {
+    /// Holds of one batch expire spread over this fraction of the hold time, so that their tickets
+    /// do not all return at once.
     const SPREAD: f64 = 0.05;
     let price = definition.tiers.get(usize::from(tier)).map_or(0, |tier| tier.price.amount);
     let hold_ms = definition.hold_ms as f64 * (1.0 + SPREAD * jitter.clamp(0.0, 1.0));
-    Hold { place, tier, quantity, amount: price * i64::from(quantity), hold_ms: hold_ms as i64 }
+    Hold {
+        request_index,
+        tier,
+        quantity,
+        amount: price * i64::from(quantity),
+        hold_ms: hold_ms as i64,
+        opens_after_ms: 0,
+    }
 }
 
-/// How far each shard's cursor goes.
-fn cursors(taken: &[Place], ground: &Ground) -> Vec<CursorMove> {
+/// Returns how far each shard's cursor moves.
+fn cursors(taken: &[QueuedRequest], snapshot: &BatchSnapshot) -> Vec<CursorMove> {
     let mut furthest: Vec<(u16, u16, u64)> = Vec::new();
-    for place in taken {
-        let (shard, generation, sequence) = (place.entry.shard(), place.entry.generation(), place.entry.sequence());
+    for request in taken {
+        let (shard, generation, sequence) =
+            (request.entry.shard(), request.entry.generation(), request.entry.sequence());
         match furthest.iter_mut().find(|(s, g, _)| (*s, *g) == (shard, generation)) {
             Some((_, _, furthest)) => *furthest = sequence.max(*furthest),
             None => furthest.push((shard, generation, sequence)),
         }
     }
     let cursor = |shard, generation| {
-        ground.generations.iter().find(|g| (g.shard, g.generation) == (shard, generation)).map_or(0, |g| g.cursor_seq)
+        snapshot
+            .generations
+            .iter()
+            .find(|g| (g.shard, g.generation) == (shard, generation))
+            .map_or(0, |g| g.cursor_seq)
     };
     furthest
         .into_iter()

@@ -1,64 +1,71 @@
-//! Concert definitions: reading, creating, changing, closing, cancelling.
+//! Reads, creates, changes, pauses, closes and cancels concerts.
 //!
-//! In a standalone region the whole quota is here: `granted - returned` of a tier follows the definition's total, and
-//! every change of it is a ledger row; under arbiters the quota is what they grant (`holder`). Must never: take back tickets that are held or sold, reuse a tier's number, or
-//! change the number of shards.
+//! In a standalone region, `granted - returned` of a tier follows the total in the definition, and
+//! every change of it gets a ledger row. Under arbiters the quota is what they grant (see
+//! `holder`).
+//!
+//! Invariants: held or sold tickets are never taken back, a tier's number is never reused, and the
+//! number of shards never changes.
 
-use super::book::{self, Floor};
-use super::{Db, DbError, to_i64, to_u64};
+use super::concert_lock::{self, FencingSource};
+use super::{Db, DbError, ReadColumns as _, to_i16, to_i64, to_u64};
 use crate::queue::ConcertQueue;
 use region_api::body::Checked as _;
 use region_api::wire::{ConcertDefinition, TierDefinition};
 use region_api::{ConcertName, Currency, InvalidField, Money, TierName, Timestamp};
+use serde_json::json;
 use tokio_postgres::{Row, Transaction};
 
-/// A concert as the database has it.
+/// A concert as stored in the database.
 #[derive(Debug, Clone, PartialEq)]
 pub struct ConcertRow {
-    /// The region's number for it.
+    /// The concert's number in this database.
     pub concert_id: i32,
-    /// Its name.
+    /// The concert's name.
     pub concert: ConcertName,
-    /// Queue shards, fixed for ever.
+    /// Number of queue shards; never changes.
     pub shards: u16,
-    /// The definition, complete: `tiers[n]` is tier number n.
+    /// The complete definition: `tiers[n]` is tier number n.
     pub definition: ConcertDefinition,
-    /// Goes up with every change of the definition or the state.
+    /// Increases with every change of the definition or the state.
     pub version: u64,
-    /// When everybody who waited was answered, milliseconds since 1970.
+    /// When the sale closed and every request had its answer, milliseconds since 1970.
     pub closed_at_ms: Option<u64>,
-    /// When it was called off.
+    /// When the concert was cancelled, milliseconds since 1970.
     pub cancelled_at_ms: Option<u64>,
-    /// Book number.
-    pub book: u64,
-    /// Why nothing may be held, if so.
+    /// Whether an operator has paused the sale: nobody gets tickets on hold, everybody keeps their
+    /// place.
+    pub sale_paused: bool,
+    /// Commit sequence.
+    pub commit_seq: u64,
+    /// Why nothing may be held, if the concert is halted.
     pub halted: Option<String>,
 }
 
 impl ConcertRow {
-    /// The concert as the queue sees it.
+    /// The concert's queue.
     pub fn queue(&self) -> ConcertQueue {
         ConcertQueue { concert_id: self.concert_id, shards: self.shards }
     }
 }
 
-/// Why a definition was not taken.
+/// Why a definition was refused.
 #[derive(Debug, thiserror::Error)]
-pub enum PutError {
+pub enum PutConcertError {
     /// Tickets that are held or sold cannot be taken back.
     #[error("tier {tier}: {in_use} tickets are held or sold, the total cannot become {wanted}")]
     TotalTooLow {
         /// The tier.
         tier: TierName,
-        /// What was asked for.
+        /// The requested total.
         wanted: u64,
-        /// What the total must be at least.
+        /// The lowest possible total.
         in_use: u64,
     },
-    /// A bound of the definition, or of what may change in it.
+    /// The definition, or the change, is not allowed.
     #[error("{0}")]
     Invalid(#[from] InvalidField),
-    /// The concert was called off or closed.
+    /// The concert was closed or cancelled.
     #[error("the concert's sale is over")]
     Over,
     /// See [`DbError`].
@@ -66,7 +73,7 @@ pub enum PutError {
     Db(#[from] DbError),
 }
 
-impl From<tokio_postgres::Error> for PutError {
+impl From<tokio_postgres::Error> for PutConcertError {
     fn from(error: tokio_postgres::Error) -> Self {
         Self::Db(error.into())
     }
@@ -81,11 +88,11 @@ SELECT c.concert_id, c.concert, c.title, c.venue,
        (extract(epoch FROM c.closed_at) * 1000)::bigint AS closed_at,
        (extract(epoch FROM c.cancelled_at) * 1000)::bigint AS cancelled_at,
        c.hold_ms, c.max_per_order, c.max_per_person, c.max_per_identity, c.guests, c.challenge,
-       c.waitlist_factor, c.shards, c.version, b.book,
+       c.waitlist_factor, c.shards, c.version, c.sale_paused, l.commit_seq,
        t.names, t.titles, t.amounts, t.currencies, t.totals, ",
-    book::halted!(),
-    " AS halted
-FROM concert c JOIN book b USING (concert_id)
+    concert_lock::halt_reason!(),
+    " AS halt_reason
+FROM concert c JOIN concert_lock l USING (concert_id)
 JOIN LATERAL (
     SELECT array_agg(t.name ORDER BY t.tier) AS names, array_agg(t.title ORDER BY t.tier) AS titles,
            array_agg(t.price_amount ORDER BY t.tier) AS amounts,
@@ -95,56 +102,44 @@ JOIN LATERAL (
 ) t ON true"
 );
 
-/// Every concert, oldest first.
+/// Loads all concerts, oldest first.
 pub async fn load_all(db: &Db) -> Result<Vec<ConcertRow>, DbError> {
-    let client = db.client().await?;
-    let statement = client.prepare_cached(&format!("{SELECT} ORDER BY c.concert_id")).await?;
-    client.query(&statement, &[]).await?.iter().map(concert_row).collect()
+    let select = format!("{SELECT} ORDER BY c.concert_id");
+    db.query(&select, &[]).await?.iter().map(concert_row).collect()
 }
 
-/// One concert by name.
+/// Loads the concerts with these ids, oldest first.
+pub async fn load_these(db: &Db, concert_ids: &[i32]) -> Result<Vec<ConcertRow>, DbError> {
+    let select = format!("{SELECT} WHERE c.concert_id = ANY ($1) ORDER BY c.concert_id");
+    db.query(&select, &[&concert_ids]).await?.iter().map(concert_row).collect()
+}
+
+/// Loads a concert by name.
 pub async fn load(db: &Db, concert: &ConcertName) -> Result<Option<ConcertRow>, DbError> {
-    let client = db.client().await?;
-    let statement = client.prepare_cached(&format!("{SELECT} WHERE c.concert = $1")).await?;
-    client.query_opt(&statement, &[&concert.as_str()]).await?.as_ref().map(concert_row).transpose()
+    let select = format!("{SELECT} WHERE c.concert = $1");
+    db.query_opt(&select, &[&concert.as_str()]).await?.as_ref().map(concert_row).transpose()
 }
 
 fn concert_row(row: &Row) -> Result<ConcertRow, DbError> {
-    let bad = |what: &str| DbError::Corrupt(format!("concert: {what}"));
-    let ms = |column: &str| row.get::<_, Option<i64>>(column).map(to_u64);
-    let small = |number: i16| u16::try_from(number).map_err(|_| bad("a negative count"));
-    let names: Vec<String> = row.get("names");
-    let (titles, currencies): (Vec<String>, Vec<String>) = (row.get("titles"), row.get("currencies"));
-    let (amounts, totals): (Vec<i64>, Vec<i64>) = (row.get("amounts"), row.get("totals"));
-    let at = |column: &str| ms(column).map(Timestamp::from_ms);
-    let mut tiers = Vec::with_capacity(names.len());
-    for (index, name) in names.iter().enumerate() {
-        let currency = Currency::new(&currencies[index]).map_err(|error| bad(&error.to_string()))?;
-        tiers.push(TierDefinition {
-            tier: TierName::new(name).map_err(|error| bad(&error.to_string()))?,
-            title: titles[index].clone(),
-            price: Money { amount: amounts[index], currency },
-            total: to_u64(totals[index]),
-        });
-    }
-    let concert = ConcertName::new(row.get("concert")).map_err(|error| bad(&error.to_string()))?;
-    let shards = small(row.get("shards"))?;
+    let at = |column: &str| row.number_or_null(column).map(Timestamp::from_ms);
+    let concert = ConcertName::new(row.get("concert")).map_err(corrupt)?;
+    let shards = row.small("shards");
     let definition = ConcertDefinition {
         concert: Some(concert.clone()),
         title: row.get("title"),
         venue: row.get("venue"),
         starts_at: at("starts_at"),
-        sale_opens_at: at("sale_opens_at").unwrap_or(Timestamp::from_ms(0)),
+        sale_opens_at: Timestamp::from_ms(row.number("sale_opens_at")),
         sale_closes_at: at("sale_closes_at"),
-        hold_ms: to_u64(row.get("hold_ms")),
-        max_per_order: small(row.get("max_per_order"))?,
-        max_per_person: small(row.get("max_per_person"))?,
-        max_per_identity: row.get::<_, Option<i16>>("max_per_identity").map(small).transpose()?,
+        hold_ms: row.number("hold_ms"),
+        max_per_order: row.small("max_per_order"),
+        max_per_person: row.small("max_per_person"),
+        max_per_identity: row.get::<_, Option<i16>>("max_per_identity").map(i16::unsigned_abs),
         guests: row.get("guests"),
         challenge: row.get("challenge"),
         waitlist_factor: row.get("waitlist_factor"),
         shards: Some(shards),
-        tiers,
+        tiers: tier_definitions(row)?,
         weights: None,
     };
     Ok(ConcertRow {
@@ -152,47 +147,70 @@ fn concert_row(row: &Row) -> Result<ConcertRow, DbError> {
         concert,
         shards,
         definition,
-        version: to_u64(row.get("version")),
-        closed_at_ms: ms("closed_at"),
-        cancelled_at_ms: ms("cancelled_at"),
-        book: to_u64(row.get("book")),
-        halted: row.get("halted"),
+        version: row.number("version"),
+        closed_at_ms: row.number_or_null("closed_at"),
+        cancelled_at_ms: row.number_or_null("cancelled_at"),
+        sale_paused: row.get("sale_paused"),
+        commit_seq: row.number("commit_seq"),
+        halted: row.get("halt_reason"),
     })
 }
 
-/// Creates a concert or changes it; idempotent. `shards` is for a new concert whose definition does not say; `floor`
-/// knows the highest book number witnessed.
+fn tier_definitions(row: &Row) -> Result<Vec<TierDefinition>, DbError> {
+    let (names, titles): (Vec<&str>, Vec<String>) = (row.get("names"), row.get("titles"));
+    let (amounts, currencies): (Vec<i64>, Vec<&str>) = (row.get("amounts"), row.get("currencies"));
+    let totals: Vec<i64> = row.get("totals");
+    let mut tiers = Vec::with_capacity(names.len());
+    for (index, title) in titles.into_iter().enumerate() {
+        let currency = Currency::new(currencies[index]).map_err(corrupt)?;
+        tiers.push(TierDefinition {
+            tier: TierName::new(names[index]).map_err(corrupt)?,
+            title,
+            price: Money { amount: amounts[index], currency },
+            total: to_u64(totals[index]),
+        });
+    }
+    Ok(tiers)
+}
+
+fn corrupt(error: impl std::fmt::Display) -> DbError {
+    DbError::Corrupt(format!("concert: {error}"))
+}
+
+/// Creates or changes a concert in a standalone region. Idempotent. `shards` applies to a new
+/// concert whose definition does not contain a number.
 pub async fn put(
     db: &Db,
     concert: &ConcertName,
     definition: &ConcertDefinition,
     shards: u16,
-    who: &str,
-    floor: &impl Floor,
-) -> Result<ConcertRow, PutError> {
-    write(db, concert, definition, shards, who, Some(floor)).await
+    operator: &str,
+    fencing: &impl FencingSource,
+) -> Result<ConcertRow, PutConcertError> {
+    write(db, concert, definition, shards, operator, Some(fencing)).await
 }
 
-/// The same in a region under arbiters: its quota is what they grant, so totals move nothing here.
+/// Creates or changes a concert in a region under arbiters. Totals do not change the quota here,
+/// because the arbiters grant it.
 pub async fn define(
     db: &Db,
     concert: &ConcertName,
     definition: &ConcertDefinition,
     shards: u16,
-    who: &str,
-) -> Result<ConcertRow, PutError> {
-    write(db, concert, definition, shards, who, None::<&book::NoFloor>).await
+    operator: &str,
+) -> Result<ConcertRow, PutConcertError> {
+    write(db, concert, definition, shards, operator, None::<&concert_lock::NoFencing>).await
 }
 
-/// With a floor, totals become quota.
+/// With `fencing`, the totals in the definition become quota.
 async fn write(
     db: &Db,
     concert: &ConcertName,
     definition: &ConcertDefinition,
     shards: u16,
-    who: &str,
-    floor: Option<&impl Floor>,
-) -> Result<ConcertRow, PutError> {
+    operator: &str,
+    fencing: Option<&impl FencingSource>,
+) -> Result<ConcertRow, PutConcertError> {
     definition.check_name(concert)?;
     definition.check()?;
     if let Some(before) = load(db, concert).await? {
@@ -201,123 +219,140 @@ async fn write(
     let mut client = db.client().await?;
     let tx = client.transaction().await?;
     let (concert_id, mut changed) = upsert(&tx, concert, definition, shards).await?;
-    let known = tiers_of(&tx, concert_id).await?;
+    let existing_tiers = tiers_of(&tx, concert_id).await?;
     let mut moves = Vec::new();
     for (index, tier) in definition.tiers.iter().enumerate() {
-        // Under the row's lock now: whoever came between the check above and here is seen.
-        let total = match known.get(index) {
-            Some((name, _)) if *name != tier.tier => return Err(PutError::Db(DbError::Raced)),
+        // Checked again under the row's lock, because another change may have come in between.
+        let total = match existing_tiers.get(index) {
+            Some((name, _)) if *name != tier.tier => {
+                return Err(PutConcertError::Db(DbError::ConcurrentWrite));
+            }
             Some((_, total)) => *total,
             None => 0,
         };
-        let number = i16::try_from(index).map_err(|_| DbError::Corrupt("more than 64 tiers".into()))?;
+        let number =
+            i16::try_from(index).map_err(|_| DbError::Corrupt("more than 64 tiers".into()))?;
         changed |= upsert_tier(&tx, concert_id, number, tier).await?;
         let change = to_i64(tier.total) - total;
         if change != 0 {
             moves.push((number, change, tier));
         }
     }
-    if known.len() > definition.tiers.len() {
-        return Err(PutError::Db(DbError::Raced));
+    if existing_tiers.len() > definition.tiers.len() {
+        return Err(PutConcertError::Db(DbError::ConcurrentWrite));
     }
-    if let Some(floor) = floor.filter(|_| !moves.is_empty()) {
+    if let Some(fencing) = fencing.filter(|_| !moves.is_empty()) {
         changed = true;
-        let locked = book::lock(&tx, concert_id, floor.of(concert_id)).await?;
+        let locked = concert_lock::lock(&tx, concert_id, fencing.fencing_token(concert_id)).await?;
         for (number, change, tier) in moves {
-            move_total(&tx, concert_id, locked.book, number, change, tier).await?;
+            move_total(&tx, concert_id, locked.commit_seq, number, change, tier).await?;
         }
     }
     if changed {
-        tx.execute("UPDATE concert SET version = version + 1 WHERE concert_id = $1", &[&concert_id]).await?;
-        book::note_act(&tx, who, &serde_json::json!({ "act": "put concert", "concert": concert })).await?;
+        let update = "UPDATE concert SET version = version + 1 WHERE concert_id = $1";
+        tx.execute(update, &[&concert_id]).await?;
+        let details = json!({ "concert": concert });
+        concert_lock::record_operator_action(&tx, operator, "put concert", &details).await?;
     }
     tx.commit().await?;
     drop(client);
     Ok(load(db, concert).await?.ok_or(DbError::NoConcert)?)
 }
 
-/// Inserts or updates the concert's row and locks it; whether it changed.
+/// Inserts or updates the concert's row and locks it. Returns its id and whether it changed.
 async fn upsert(
     tx: &Transaction<'_>,
     concert: &ConcertName,
     d: &ConcertDefinition,
     shards: u16,
-) -> Result<(i32, bool), PutError> {
-    let small = |number: u16| i16::try_from(number).unwrap_or(i16::MAX);
+) -> Result<(i32, bool), PutConcertError> {
     let ms = |at: Timestamp| to_i64(at.ms());
-    let (starts, opens, closes) = (d.starts_at.map(ms), ms(d.sale_opens_at), d.sale_closes_at.map(ms));
-    let (hold, shards) = (to_i64(d.hold_ms), small(d.shards.unwrap_or(shards)));
+    let (starts, opens, closes) =
+        (d.starts_at.map(ms), ms(d.sale_opens_at), d.sale_closes_at.map(ms));
+    let (hold, shards) = (to_i64(d.hold_ms), to_i16(d.shards.unwrap_or(shards)));
     let row = tx
         .query_opt(
-            "INSERT INTO concert AS c (concert, title, venue, starts_at, sale_opens_at, sale_closes_at, hold_ms,
-                 max_per_order, max_per_person, max_per_identity, guests, challenge, waitlist_factor, shards)
+            "INSERT INTO concert AS c (concert, title, venue, starts_at, sale_opens_at,
+                 sale_closes_at, hold_ms, max_per_order, max_per_person, max_per_identity, guests,
+                 challenge, waitlist_factor, shards)
              SELECT $1, $2, $3, 'epoch'::timestamptz + $4::bigint * interval '1 ms',
-                 'epoch'::timestamptz + $5::bigint * interval '1 ms', 'epoch'::timestamptz + $6::bigint * interval '1 ms',
-                 $7, $8, $9, $10, $11, $12, $13, $14
+                 'epoch'::timestamptz + $5::bigint * interval '1 ms',
+                 'epoch'::timestamptz + $6::bigint * interval '1 ms', $7, $8, $9, $10, $11, $12,
+                 $13, $14
              ON CONFLICT (concert) DO UPDATE SET title = excluded.title, venue = excluded.venue,
                  starts_at = excluded.starts_at, sale_opens_at = excluded.sale_opens_at,
                  sale_closes_at = excluded.sale_closes_at, hold_ms = excluded.hold_ms,
                  max_per_order = excluded.max_per_order, max_per_person = excluded.max_per_person,
                  max_per_identity = excluded.max_per_identity, guests = excluded.guests,
                  challenge = excluded.challenge, waitlist_factor = excluded.waitlist_factor
-             WHERE (c.title, c.venue, c.starts_at, c.sale_opens_at, c.sale_closes_at, c.hold_ms, c.max_per_order,
-                    c.max_per_person, c.max_per_identity, c.guests, c.challenge, c.waitlist_factor)
+             WHERE (c.title, c.venue, c.starts_at, c.sale_opens_at, c.sale_closes_at, c.hold_ms,
+                    c.max_per_order, c.max_per_person, c.max_per_identity, c.guests, c.challenge,
+                    c.waitlist_factor)
                  IS DISTINCT FROM
                    (excluded.title, excluded.venue, excluded.starts_at, excluded.sale_opens_at,
-                    excluded.sale_closes_at, excluded.hold_ms, excluded.max_per_order, excluded.max_per_person,
-                    excluded.max_per_identity, excluded.guests, excluded.challenge, excluded.waitlist_factor)
-             RETURNING concert_id, closed_at IS NOT NULL OR cancelled_at IS NOT NULL, xmax = 0",
+                    excluded.sale_closes_at, excluded.hold_ms, excluded.max_per_order,
+                    excluded.max_per_person, excluded.max_per_identity, excluded.guests,
+                    excluded.challenge, excluded.waitlist_factor)
+             RETURNING concert_id, closed_at IS NOT NULL OR cancelled_at IS NOT NULL AS is_over",
             &[
-                &concert.as_str(), &d.title, &d.venue, &starts, &opens, &closes, &hold, &small(d.max_per_order),
-                &small(d.max_per_person), &d.max_per_identity.map(small), &d.guests, &d.challenge,
-                &d.waitlist_factor, &shards,
+                &concert.as_str(),
+                &d.title,
+                &d.venue,
+                &starts,
+                &opens,
+                &closes,
+                &hold,
+                &to_i16(d.max_per_order),
+                &to_i16(d.max_per_person),
+                &d.max_per_identity.map(to_i16),
+                &d.guests,
+                &d.challenge,
+                &d.waitlist_factor,
+                &shards,
             ],
         )
         .await?;
     let Some(row) = row else {
-        // As it was: only its number is needed, and its row locked against another change.
+        // Nothing changed: only the id is needed, and the lock against other changes.
         let find = "SELECT concert_id FROM concert WHERE concert = $1 FOR NO KEY UPDATE";
         return Ok((tx.query_one(find, &[&concert.as_str()]).await?.get(0), false));
     };
-    if row.get(1) {
-        return Err(PutError::Over);
+    if row.get("is_over") {
+        return Err(PutConcertError::Over);
     }
-    let concert_id: i32 = row.get(0);
-    // Under arbiters it stands as the region does; shared, so that nobody registers in between.
+    let concert_id: i32 = row.get("concert_id");
+    // A new concert takes the region's registration. The shared lock keeps the region from being
+    // registered in between.
     tx.execute("SELECT FROM region FOR SHARE", &[]).await?;
     tx.execute(
-        "INSERT INTO book (concert_id, epoch, registered_as, halted_as)
-         SELECT $1, epoch, registered_as, halted_as FROM region ON CONFLICT DO NOTHING",
+        "INSERT INTO concert_lock (concert_id, epoch, registered_identity, halted_identity)
+         SELECT $1, epoch, registered_identity, halted_identity FROM region ON CONFLICT DO NOTHING",
         &[&concert_id],
     )
     .await?;
     Ok((concert_id, true))
 }
 
-/// Name and total of each tier, by number.
-async fn tiers_of(tx: &Transaction<'_>, concert_id: i32) -> Result<Vec<(TierName, i64)>, PutError> {
-    let rows = tx
-        .query(
-            "SELECT name, granted - returned FROM tier JOIN quota USING (concert_id, tier)
-             WHERE concert_id = $1 ORDER BY tier",
-            &[&concert_id],
-        )
-        .await?;
-    let mut tiers = Vec::with_capacity(rows.len());
-    for row in rows {
-        let name = TierName::new(row.get(0)).map_err(|error| DbError::Corrupt(error.to_string()))?;
-        tiers.push((name, row.get(1)));
-    }
-    Ok(tiers)
+/// Returns name and total of each tier, by tier number.
+async fn tiers_of(
+    tx: &Transaction<'_>,
+    concert_id: i32,
+) -> Result<Vec<(TierName, i64)>, PutConcertError> {
+    let select =
+        "SELECT name, granted - returned AS total FROM tier JOIN quota USING (concert_id, tier)
+                  WHERE concert_id = $1 ORDER BY tier";
+    let rows = tx.query(select, &[&concert_id]).await?;
+    let tier = |row: &Row| Ok((TierName::new(row.get("name")).map_err(corrupt)?, row.get("total")));
+    rows.iter().map(tier).collect()
 }
 
-/// Inserts or updates a tier and makes sure of its quota row; whether anything changed.
+/// Inserts or updates a tier and its quota row. Returns whether the tier changed.
 async fn upsert_tier(
     tx: &Transaction<'_>,
     concert_id: i32,
     number: i16,
     tier: &TierDefinition,
-) -> Result<bool, PutError> {
+) -> Result<bool, PutConcertError> {
     let changed = tx
         .execute(
             "INSERT INTO tier AS t (concert_id, tier, name, title, price_amount, price_currency)
@@ -336,74 +371,98 @@ async fn upsert_tier(
             ],
         )
         .await?;
-    tx.execute(
-        "INSERT INTO quota (concert_id, tier, registered_as, epoch) SELECT $1, $2, identity, coalesce(epoch, 0)
-         FROM region ON CONFLICT DO NOTHING",
-        &[&concert_id, &number],
-    )
-    .await?;
+    let insert = "INSERT INTO quota (concert_id, tier) VALUES ($1, $2) ON CONFLICT DO NOTHING";
+    tx.execute(insert, &[&concert_id, &number]).await?;
     Ok(changed > 0)
 }
 
-/// Grants or takes back, with its ledger row. The book is locked.
+/// Changes a tier's total and writes the ledger row. Requires the concert lock.
 async fn move_total(
     tx: &Transaction<'_>,
     concert_id: i32,
-    book: i64,
+    commit_seq: i64,
     number: i16,
     change: i64,
     tier: &TierDefinition,
-) -> Result<(), PutError> {
-    let row = tx
-        .query_one(
-            "SELECT granted - returned, granted - returned - held_in + released + refunded FROM quota
-             WHERE concert_id = $1 AND tier = $2 FOR NO KEY UPDATE",
-            &[&concert_id, &number],
-        )
-        .await?;
-    let (total, available): (i64, i64) = (row.get(0), row.get(1));
+) -> Result<(), PutConcertError> {
+    let select = "SELECT granted - returned AS total,
+                         granted - returned - held_in + released + refunded AS available
+                  FROM quota WHERE concert_id = $1 AND tier = $2 FOR NO KEY UPDATE";
+    let row = tx.query_one(select, &[&concert_id, &number]).await?;
+    let (total, available): (i64, i64) = (row.get("total"), row.get("available"));
     if available + change < 0 {
         let in_use = to_u64(total - available);
-        return Err(PutError::TotalTooLow { tier: tier.tier.clone(), wanted: tier.total, in_use });
+        return Err(PutConcertError::TotalTooLow {
+            tier: tier.tier.clone(),
+            wanted: tier.total,
+            in_use,
+        });
     }
     let (column, kind) = if change > 0 { ("granted", "grant") } else { ("returned", "return") };
-    let update = format!("UPDATE quota SET {column} = {column} + $3 WHERE concert_id = $1 AND tier = $2");
+    let update =
+        format!("UPDATE quota SET {column} = {column} + $3 WHERE concert_id = $1 AND tier = $2");
     tx.execute(&update, &[&concert_id, &number, &change.abs()]).await?;
-    let tickets = i32::try_from(change.abs()).map_err(|_| DbError::Corrupt("a total beyond 2^31".into()))?;
-    tx.execute(
-        "INSERT INTO ledger (concert_id, book, kind, tier, tickets)
-         VALUES ($1, $2, $3::text::ledger_kind, $4, $5)",
-        &[&concert_id, &book, &kind, &number, &tickets],
-    )
-    .await?;
+    let tickets =
+        i32::try_from(change.abs()).map_err(|_| DbError::Corrupt("a total beyond 2^31".into()))?;
+    let insert = "INSERT INTO ledger (concert_id, commit_seq, kind, tier, tickets)
+                  VALUES ($1, $2, $3::text::ledger_kind, $4, $5)";
+    tx.execute(insert, &[&concert_id, &commit_seq, &kind, &number, &tickets]).await?;
     Ok(())
 }
 
-/// Ends the sale now: `sale_closes_at` becomes the database's now, and the allocator answers everybody who waits.
-/// Idempotent.
-pub async fn close(db: &Db, concert: &ConcertName, who: &str) -> Result<ConcertRow, DbError> {
-    end(db, concert, who, "close", "sale_closes_at IS NULL OR sale_closes_at > now()", "sale_closes_at = now()").await
+/// Closes the sale now. The allocator then rejects everybody who is still queued. Idempotent.
+pub async fn close(db: &Db, concert: &ConcertName, operator: &str) -> Result<ConcertRow, DbError> {
+    change_sale(
+        db,
+        concert,
+        operator,
+        "close",
+        "sale_closes_at IS NULL OR sale_closes_at > now()",
+        "sale_closes_at = now()",
+    )
+    .await
 }
 
-/// Calls the concert off: closed, and shown as cancelled. Money goes back by refunds, one by one. Idempotent.
-pub async fn cancel(db: &Db, concert: &ConcertName, who: &str) -> Result<ConcertRow, DbError> {
+/// Cancels the concert: closes the sale and marks the concert as cancelled. Refunds are made
+/// separately. Idempotent.
+pub async fn cancel(db: &Db, concert: &ConcertName, operator: &str) -> Result<ConcertRow, DbError> {
     let set = "cancelled_at = now(), sale_closes_at = least(sale_closes_at, now())";
-    end(db, concert, who, "cancel concert", "cancelled_at IS NULL", set).await
+    change_sale(db, concert, operator, "cancel concert", "cancelled_at IS NULL", set).await
 }
 
-async fn end(
+/// Pauses or resumes the sale. Idempotent.
+pub async fn set_sale_paused(
     db: &Db,
     concert: &ConcertName,
-    who: &str,
-    act: &str,
+    paused: bool,
+    operator: &str,
+) -> Result<ConcertRow, DbError> {
+    if paused {
+        let set = "sale_paused = true";
+        change_sale(db, concert, operator, "pause sale", "NOT sale_paused", set).await
+    } else {
+        let set = "sale_paused = false";
+        change_sale(db, concert, operator, "resume sale", "sale_paused", set).await
+    }
+}
+
+/// Changes a concert's row where `only_if` holds, and records the operator's action.
+async fn change_sale(
+    db: &Db,
+    concert: &ConcertName,
+    operator: &str,
+    action: &str,
     only_if: &str,
     set: &str,
 ) -> Result<ConcertRow, DbError> {
     let mut client = db.client().await?;
     let tx = client.transaction().await?;
-    let update = format!("UPDATE concert SET {set}, version = version + 1 WHERE concert = $1 AND ({only_if})");
+    let update = format!(
+        "UPDATE concert SET {set}, version = version + 1 WHERE concert = $1 AND ({only_if})"
+    );
     if tx.execute(&update, &[&concert.as_str()]).await? > 0 {
-        book::note_act(&tx, who, &serde_json::json!({ "act": act, "concert": concert })).await?;
+        let details = json!({ "concert": concert });
+        concert_lock::record_operator_action(&tx, operator, action, &details).await?;
     }
     tx.commit().await?;
     drop(client);

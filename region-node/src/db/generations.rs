@@ -1,64 +1,84 @@
-//! Generations of the queue's shards, as the database records them: first here, then in Redis.
+//! Queue generations as recorded in the database. They are recorded here first and begun in Redis
+//! afterwards.
 
-use super::snapshot::{Generation, generation_row};
-use super::{Db, DbError, to_i64};
+use super::snapshot::QueueGeneration;
+use super::{Db, DbError, ReadColumns as _, to_i16, to_i64};
+use crate::queue::ShardState;
+use region_api::Entry;
 
-/// Every generation of a concert, by shard and number.
-pub async fn load(db: &Db, concert_id: i32) -> Result<Vec<Generation>, DbError> {
-    let client = db.client().await?;
-    let statement = client.prepare_cached(super::snapshot::GENERATIONS).await?;
-    Ok(client.query(&statement, &[&concert_id]).await?.iter().map(generation_row).collect())
+/// Loads all generations of a concert, by shard and number.
+pub async fn load(db: &Db, concert_id: i32) -> Result<Vec<QueueGeneration>, DbError> {
+    let rows = db.query(super::snapshot::GENERATIONS, &[&concert_id]).await?;
+    Ok(rows.iter().map(QueueGeneration::read).collect())
 }
 
-/// Records the first generation of a shard; whether it was this call that did.
-pub async fn first(db: &Db, concert_id: i32, shard: u16) -> Result<bool, DbError> {
-    let client = db.client().await?;
-    let insert =
-        "INSERT INTO queue_generation (concert_id, shard, generation) VALUES ($1, $2, 1) ON CONFLICT DO NOTHING";
-    Ok(client.execute(insert, &[&concert_id, &(shard as i16)]).await? == 1)
+/// Records the first generation of a shard. Returns whether this call recorded it.
+pub async fn record_first(db: &Db, concert_id: i32, shard: u16) -> Result<bool, DbError> {
+    let insert = "INSERT INTO queue_generation (concert_id, shard, generation) VALUES ($1, $2, 1)
+                  ON CONFLICT DO NOTHING";
+    Ok(db.execute(insert, &[&concert_id, &to_i16(shard)]).await? == 1)
 }
 
-/// Records that `lost` is lost, of which `survived_seq` and what is before it is still in Redis, and that the next one
-/// begins. Returns the generation that is current now, whoever recorded it; `None` when the numbers are used up.
-pub async fn lose(db: &Db, concert_id: i32, shard: u16, lost: u16, survived_seq: u64) -> Result<Option<u16>, DbError> {
+/// Records that Redis lost generation `lost` except for its entries up to `survived_seq`, and that
+/// the next generation begins. Returns the current generation, whichever node recorded it; `None`
+/// if all generation numbers are used up.
+pub async fn record_loss(
+    db: &Db,
+    concert_id: i32,
+    shard: u16,
+    lost: u16,
+    survived_seq: u64,
+) -> Result<Option<u16>, DbError> {
     let mut client = db.client().await?;
     let tx = client.transaction().await?;
-    let shard = shard as i16;
-    let updated = tx
-        .execute(
-            "UPDATE queue_generation SET lost_at = now(), survived_seq = greatest($4, cursor_seq),
-                 tail_seq = greatest(tail_seq, $4)
-             WHERE concert_id = $1 AND shard = $2 AND generation = $3 AND lost_at IS NULL",
-            &[&concert_id, &shard, &(lost as i16), &to_i64(survived_seq)],
-        )
-        .await?;
-    if updated == 1 {
-        if lost >= region_api::Entry::GENERATION_MAX {
+    let shard = to_i16(shard);
+    let end =
+        "UPDATE queue_generation SET lost_at = now(), survived_seq = greatest($4, cursor_seq),
+                   tail_seq = greatest(tail_seq, $4)
+               WHERE concert_id = $1 AND shard = $2 AND generation = $3 AND lost_at IS NULL";
+    let ended =
+        tx.execute(end, &[&concert_id, &shard, &to_i16(lost), &to_i64(survived_seq)]).await?;
+    if ended == 1 {
+        if lost >= Entry::GENERATION_MAX {
             return Ok(None);
         }
-        let insert = "INSERT INTO queue_generation (concert_id, shard, generation) VALUES ($1, $2, $3)";
-        tx.execute(insert, &[&concert_id, &shard, &(lost as i16 + 1)]).await?;
+        let begin =
+            "INSERT INTO queue_generation (concert_id, shard, generation) VALUES ($1, $2, $3)";
+        tx.execute(begin, &[&concert_id, &shard, &to_i16(lost + 1)]).await?;
     }
-    let current = tx
-        .query_one(
-            "SELECT generation FROM queue_generation WHERE concert_id = $1 AND shard = $2 AND lost_at IS NULL",
-            &[&concert_id, &shard],
-        )
-        .await?;
+    let current = "SELECT generation FROM queue_generation
+                   WHERE concert_id = $1 AND shard = $2 AND lost_at IS NULL";
+    let current = tx.query_one(current, &[&concert_id, &shard]).await?;
     tx.commit().await?;
-    Ok(Some(current.get::<_, i16>(0).unsigned_abs()))
+    Ok(Some(current.small("generation")))
 }
 
-/// Writes down how far a shard's numbers are known to have come.
-pub async fn note_tail(db: &Db, concert_id: i32, shard: u16, generation: u16, tail_seq: u64) -> Result<(), DbError> {
-    let client = db.client().await?;
-    let update = "UPDATE queue_generation SET tail_seq = $4
-                  WHERE concert_id = $1 AND shard = $2 AND generation = $3 AND tail_seq < $4";
-    client.execute(update, &[&concert_id, &(shard as i16), &(generation as i16), &to_i64(tail_seq)]).await?;
+/// Records the last sequence numbers that Redis has assigned. If it returns with fewer entries, the
+/// loss is noticed, also by nodes that have not seen them.
+pub async fn note_tails(
+    db: &Db,
+    concert_id: i32,
+    tails: impl Iterator<Item = ShardState>,
+) -> Result<(), DbError> {
+    let (mut shards, mut generations, mut last) = (Vec::new(), Vec::new(), Vec::new());
+    for tail in tails {
+        shards.push(to_i16(tail.shard));
+        generations.push(to_i16(tail.generation));
+        last.push(to_i64(tail.tail_seq));
+    }
+    if shards.is_empty() {
+        return Ok(());
+    }
+    let update = "UPDATE queue_generation g SET tail_seq = t.tail_seq
+                  FROM unnest($2::smallint[], $3::smallint[], $4::bigint[])
+                      t (shard, generation, tail_seq)
+                  WHERE g.concert_id = $1 AND g.shard = t.shard AND g.generation = t.generation
+                      AND g.tail_seq < t.tail_seq";
+    db.execute(update, &[&concert_id, &shards, &generations, &last]).await?;
     Ok(())
 }
 
-/// More of a lost generation survived than was known when it was recorded.
+/// Records that more of a lost generation survived than was known before.
 pub async fn raise_survived(
     db: &Db,
     concert_id: i32,
@@ -66,9 +86,10 @@ pub async fn raise_survived(
     generation: u16,
     survived_seq: u64,
 ) -> Result<(), DbError> {
-    let client = db.client().await?;
     let update = "UPDATE queue_generation SET survived_seq = $4, tail_seq = greatest(tail_seq, $4)
                   WHERE concert_id = $1 AND shard = $2 AND generation = $3 AND survived_seq < $4";
-    client.execute(update, &[&concert_id, &(shard as i16), &(generation as i16), &to_i64(survived_seq)]).await?;
+    let (shard, generation, survived_seq) =
+        (to_i16(shard), to_i16(generation), to_i64(survived_seq));
+    db.execute(update, &[&concert_id, &shard, &generation, &survived_seq]).await?;
     Ok(())
 }

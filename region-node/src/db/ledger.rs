@@ -1,30 +1,34 @@
-//! The books as auditors read them: one page of rows with the newest state, in one consistent snapshot.
+//! Pages of a concert's tables with its current state, for auditors. Each page is one consistent
+//! snapshot.
 //!
-//! PostgreSQL writes the rows as JSON in the very shape of the contract (its field names are the columns), so that nothing
-//! is added or left out in between. Must never: show a payment's client secret, or take a lock.
+//! PostgreSQL returns the rows as JSON whose field names are the column names, so that nothing is
+//! added or left out in between.
+//!
+//! Invariants: never returns a payment's client secret, never takes a lock.
 
 use super::concerts::{self, ConcertRow};
-use super::{Db, DbError, to_i64};
-use region_api::wire::books::{
-    BookKind, BookRows, BookState, CursorError, GenerationRow, KindCount, LedgerCursor, LedgerPage, QuotaRow,
+use super::{Db, DbError, ReadColumns as _, to_i64, to_u64};
+use region_api::wire::ledger::{
+    GenerationRow, LedgerCursor, LedgerCursorError, LedgerPage, LedgerRows, LedgerState,
+    LedgerTable, LedgerTableCount, QuotaRow,
 };
 use region_api::{ConcertName, Timestamp};
 use serde::de::DeserializeOwned;
 use tokio_postgres::types::ToSql;
 use tokio_postgres::{IsolationLevel, Transaction};
 
-/// Why a page cannot be given.
+/// Why a page cannot be returned.
 #[derive(Debug, thiserror::Error)]
-pub enum PageError {
-    /// `after` is not what a page's `next` was.
+pub enum LedgerPageError {
+    /// `after` is not the `next` value of a page.
     #[error(transparent)]
-    Cursor(#[from] CursorError),
-    /// See [`DbError`]; [`DbError::NoConcert`] when there is none of that name.
+    Cursor(#[from] LedgerCursorError),
+    /// See [`DbError`]; [`DbError::NoConcert`] if there is no such concert.
     #[error(transparent)]
     Db(#[from] DbError),
 }
 
-impl From<tokio_postgres::Error> for PageError {
+impl From<tokio_postgres::Error> for LedgerPageError {
     fn from(error: tokio_postgres::Error) -> Self {
         Self::Db(error.into())
     }
@@ -32,14 +36,24 @@ impl From<tokio_postgres::Error> for PageError {
 
 type Parameter = Box<dyn ToSql + Sync + Send>;
 
-/// At most `most` rows after `after`, with the newest state of the concert's books.
-pub async fn page(db: &Db, concert: &ConcertName, after: &LedgerCursor, most: u32) -> Result<LedgerPage, PageError> {
+/// Loads at most `most` rows after `after`, with the current state of the concert.
+pub async fn load_page(
+    db: &Db,
+    concert: &ConcertName,
+    after: &LedgerCursor,
+    most: u32,
+) -> Result<LedgerPage, LedgerPageError> {
     let (columns, key, keys) = select(after)?;
     let row = concerts::load(db, concert).await?.ok_or(DbError::NoConcert)?;
     let mut client = db.client().await?;
-    let tx = client.build_transaction().isolation_level(IsolationLevel::RepeatableRead).read_only(true).start().await?;
-    let state = state(&tx, row).await?;
-    let table = after.kind.as_str();
+    let tx = client
+        .build_transaction()
+        .isolation_level(IsolationLevel::RepeatableRead)
+        .read_only(true)
+        .start()
+        .await?;
+    let state = load_state(&tx, row).await?;
+    let table = after.table.as_str();
     let condition = if keys.is_empty() {
         String::new()
     } else {
@@ -48,139 +62,169 @@ pub async fn page(db: &Db, concert: &ConcertName, after: &LedgerCursor, most: u3
     };
     let query = format!(
         "SELECT coalesce(json_agg(row_to_json(t)), '[]')::text
-         FROM (SELECT {columns} FROM {table} WHERE concert_id = $1 {condition} ORDER BY {key} LIMIT $2) t"
+         FROM (SELECT {columns} FROM {table}
+               WHERE concert_id = $1 {condition} ORDER BY {key} LIMIT $2) t"
     );
     let most_rows = i64::from(most);
     let mut values: Vec<&(dyn ToSql + Sync)> = vec![&state.concert_id, &most_rows];
     values.extend(keys.iter().map(|key| &**key as &(dyn ToSql + Sync)));
     let text: String = tx.query_one(&query, &values).await?.get(0);
     tx.commit().await?;
-    let rows = rows(after.kind, &text)?;
+    let rows = parse_rows(after.table, &text)?;
     let next = rows.next(most as usize);
     Ok(LedgerPage { state, rows, next })
 }
 
-/// An instant as the contract writes it.
+/// SQL expression that formats a timestamp as in the HTTP API.
 macro_rules! at {
     ($column:literal) => {
-        concat!("to_char(", $column, " AT TIME ZONE 'UTC', 'YYYY-MM-DD\"T\"HH24:MI:SS.MS\"Z\"') AS ", $column)
+        concat!(
+            "to_char(",
+            $column,
+            " AT TIME ZONE 'UTC', 'YYYY-MM-DD\"T\"HH24:MI:SS.MS\"Z\"') AS ",
+            $column
+        )
     };
 }
 
-/// Columns of a page's kind, its key, and the key's values to begin after.
-fn select(after: &LedgerCursor) -> Result<(String, &'static str, Vec<Parameter>), PageError> {
-    let numbers = |found: Vec<i64>| found.into_iter().map(|n| Box::new(n) as Parameter).collect::<Vec<_>>();
-    let one = || Ok::<_, CursorError>(numbers(after.number()?.into_iter().collect()));
+/// Returns the columns and the key of a table, and the key values after which the page begins.
+fn select(after: &LedgerCursor) -> Result<(String, &'static str, Vec<Parameter>), LedgerPageError> {
+    let parameters =
+        |keys: Vec<i64>| keys.into_iter().map(|key| Box::new(key) as Parameter).collect::<Vec<_>>();
+    let number = || {
+        let key = after.numbers::<1>()?.map(Vec::from).unwrap_or_default();
+        Ok::<_, LedgerCursorError>(parameters(key))
+    };
     let text = || match after.after.as_str() {
         "" => vec![],
         key => vec![Box::new(key.to_owned()) as Parameter],
     };
     let uuid = || match after.after.as_str() {
-        "" => Ok::<Vec<Parameter>, CursorError>(vec![]),
-        key => Ok(vec![Box::new(key.parse::<uuid::Uuid>().map_err(|_| CursorError)?) as Parameter]),
+        "" => Ok::<Vec<Parameter>, LedgerCursorError>(vec![]),
+        key => Ok(vec![
+            Box::new(key.parse::<uuid::Uuid>().map_err(|_| LedgerCursorError)?) as Parameter
+        ]),
     };
-    Ok(match after.kind {
-        BookKind::Ledger => {
-            (["ledger_id, book, kind, tier, entry, tickets", at!("at")].join(", "), "ledger_id", one()?)
+    Ok(match after.table {
+        LedgerTable::Ledger => {
+            let plain = "ledger_id, commit_seq, kind, tier, entry, tickets";
+            ([plain, at!("at")].join(", "), "ledger_id", number()?)
         }
-        BookKind::Fold => ("ledger_id, book".into(), "ledger_id", one()?),
-        BookKind::Unfolded => ("ledger_id, tier, tickets".into(), "ledger_id", one()?),
-        BookKind::Reservation => {
-            let plain =
-                "entry, user_hash, request_id, identity_hash, arrival_ms, state, reason, tier, quantity, amount,
-                         extended, revived, intent, alias_of, book";
-            let columns = [plain, at!("held_at"), at!("hold_expires_at"), at!("changed_at")].join(", ");
-            (columns, "entry", one()?)
+        LedgerTable::SalesRollup => ("ledger_id, commit_seq".into(), "ledger_id", number()?),
+        LedgerTable::SaleToRollUp => ("ledger_id, tier, tickets".into(), "ledger_id", number()?),
+        LedgerTable::Reservation => {
+            let plain = "entry, user_hash, request_id, identity_hash, arrival_ms, state, reason,
+                         tier, quantity, amount, extended, revived, intent, alias_of, commit_seq";
+            let columns =
+                [plain, at!("held_at"), at!("hold_expires_at"), at!("changed_at")].join(", ");
+            (columns, "entry", number()?)
         }
-        BookKind::Waiting => {
-            let columns = "entry, tier, need, arrival_ms, user_hash, request_id, identity_hash, quantity, any_quantity,
-                           tiers";
+        LedgerTable::Waitlist => {
+            let columns = "entry, tier, min_quantity, arrival_ms, user_hash, request_id,
+                           identity_hash, quantity, any_quantity, tiers";
             let keys = after.numbers::<2>()?.map(Vec::from).unwrap_or_default();
-            (columns.into(), "entry, tier::bigint", numbers(keys))
+            (columns.into(), "entry, tier::bigint", parameters(keys))
         }
-        BookKind::RejectedRange => {
-            let columns = ["shard, generation, from_seq, to_seq, reason, unsold, book", at!("at")].join(", ");
+        LedgerTable::RejectedRange => {
+            let plain = "shard, generation, from_seq, to_seq, reason, unsold, commit_seq";
             let keys = after.numbers::<4>()?.map(Vec::from).unwrap_or_default();
-            (columns, "shard::bigint, generation::bigint, book, from_seq", numbers(keys))
+            let key = "shard::bigint, generation::bigint, commit_seq, from_seq";
+            ([plain, at!("at")].join(", "), key, parameters(keys))
         }
-        BookKind::Payment => {
+        LedgerTable::Payment => {
             let plain = "intent, provider, entry, amount, currency, status";
             ([plain, at!("created_at"), at!("changed_at")].join(", "), "intent", text())
         }
-        BookKind::Refund => {
+        LedgerTable::Refund => {
             let plain = "refund_id, intent, entry, amount, reason, provider_refund";
             ([plain, at!("created_at"), at!("done_at")].join(", "), "refund_id", uuid()?)
         }
-        BookKind::Ticket => {
+        LedgerTable::Ticket => {
             let plain = "ticket_id, entry, number, tier, holder_hash, status";
             ([plain, at!("issued_at"), at!("used_at")].join(", "), "ticket_id", uuid()?)
         }
     })
 }
 
-fn rows(kind: BookKind, text: &str) -> Result<BookRows, DbError> {
-    Ok(match kind {
-        BookKind::Ledger => BookRows::Ledger(parse(text)?),
-        BookKind::Fold => BookRows::Fold(parse(text)?),
-        BookKind::Unfolded => BookRows::Unfolded(parse(text)?),
-        BookKind::Reservation => BookRows::Reservation(parse(text)?),
-        BookKind::Waiting => BookRows::Waiting(parse(text)?),
-        BookKind::RejectedRange => BookRows::RejectedRange(parse(text)?),
-        BookKind::Payment => BookRows::Payment(parse(text)?),
-        BookKind::Refund => BookRows::Refund(parse(text)?),
-        BookKind::Ticket => BookRows::Ticket(parse(text)?),
+fn parse_rows(table: LedgerTable, text: &str) -> Result<LedgerRows, DbError> {
+    Ok(match table {
+        LedgerTable::Ledger => LedgerRows::Ledger(parse(text)?),
+        LedgerTable::SalesRollup => LedgerRows::SalesRollup(parse(text)?),
+        LedgerTable::SaleToRollUp => LedgerRows::SaleToRollUp(parse(text)?),
+        LedgerTable::Reservation => LedgerRows::Reservation(parse(text)?),
+        LedgerTable::Waitlist => LedgerRows::Waitlist(parse(text)?),
+        LedgerTable::RejectedRange => LedgerRows::RejectedRange(parse(text)?),
+        LedgerTable::Payment => LedgerRows::Payment(parse(text)?),
+        LedgerTable::Refund => LedgerRows::Refund(parse(text)?),
+        LedgerTable::Ticket => LedgerRows::Ticket(parse(text)?),
     })
 }
 
 fn parse<T: DeserializeOwned>(text: &str) -> Result<T, DbError> {
-    serde_json::from_str(text).map_err(|error| DbError::Corrupt(format!("the books as JSON: {error}")))
+    serde_json::from_str(text)
+        .map_err(|error| DbError::Corrupt(format!("ledger rows as JSON: {error}")))
 }
 
-async fn state(tx: &Transaction<'_>, concert: ConcertRow) -> Result<BookState, DbError> {
+const CONCERT: &str = concat!(
+    "SELECT l.commit_seq, ",
+    super::concert_lock::halt_reason!(),
+    " AS halt_reason, (extract(epoch FROM clock_timestamp()) * 1000)::bigint AS now_ms, r.region,
+     r.copy_id
+     FROM concert_lock l, region r WHERE concert_id = $1"
+);
+
+const QUOTA: &str = "
+SELECT coalesce(json_agg(row_to_json(q)), '[]')::text FROM (
+    SELECT tier, granted, returned, held_in, released, sold, refunded, coalesce(epoch, 0) AS epoch,
+           seeded
+    FROM quota JOIN concert_lock USING (concert_id) WHERE concert_id = $1 ORDER BY tier) q";
+
+const GENERATIONS: &str = concat!(
+    "SELECT coalesce(json_agg(row_to_json(g)), '[]')::text FROM (
+        SELECT shard, generation, cursor_seq, tail_seq, survived_seq, ",
+    at!("lost_at"),
+    " FROM queue_generation WHERE concert_id = $1 ORDER BY shard, generation) g"
+);
+
+const UNCHECKED_REGIONS: &str = concat!(
+    "SELECT coalesce(json_agg(row_to_json(u)), '[]')::text FROM (SELECT region, ",
+    at!("began_at"),
+    ", ",
+    at!("ended_at"),
+    " FROM unchecked_region ORDER BY unchecked_region.began_at) u"
+);
+
+async fn load_state(tx: &Transaction<'_>, concert: ConcertRow) -> Result<LedgerState, DbError> {
     let id = concert.concert_id;
-    let generations = format!(
-        "SELECT coalesce(json_agg(row_to_json(g)), '[]')::text FROM (
-            SELECT shard, generation, cursor_seq, tail_seq, {}, survived_seq FROM queue_generation
-            WHERE concert_id = $1 ORDER BY shard, generation) g",
-        at!("lost_at")
-    );
-    let quota = "SELECT coalesce(json_agg(row_to_json(q)), '[]')::text FROM (
-            SELECT tier, granted, returned, held_in, released, sold, refunded, epoch, registered_as, seeded
-            FROM quota WHERE concert_id = $1 ORDER BY tier) q";
-    let counts: Vec<String> = BookKind::ALL
-        .iter()
-        .map(|kind| format!("(SELECT count(*) FROM {} WHERE concert_id = $1)", kind.as_str()))
-        .collect();
+    let counts = LedgerTable::ALL
+        .map(|table| format!("(SELECT count(*) FROM {} WHERE concert_id = $1)", table.as_str()));
     let counts = format!("SELECT ARRAY[{}]", counts.join(", "));
-    let head = concat!(
-        "SELECT b.book, ",
-        super::book::halted!(),
-        ", (extract(epoch FROM clock_timestamp()) * 1000)::bigint, r.region, r.identity
-         FROM book b, region r WHERE concert_id = $1"
-    );
-    let head = tx.query_one(head, &[&id]).await?;
-    let quota: Vec<QuotaRow> = parse(tx.query_one(quota, &[&id]).await?.get(0))?;
-    let generations: Vec<GenerationRow> = parse(tx.query_one(&generations, &[&id]).await?.get(0))?;
+    let row = tx.query_one(CONCERT, &[&id]).await?;
+    let quota: Vec<QuotaRow> = parse(tx.query_one(QUOTA, &[&id]).await?.get(0))?;
+    let generations: Vec<GenerationRow> = parse(tx.query_one(GENERATIONS, &[&id]).await?.get(0))?;
+    let unchecked_regions = parse(tx.query_one(UNCHECKED_REGIONS, &[]).await?.get(0))?;
     let counts: Vec<i64> = tx.query_one(&counts, &[&id]).await?.get(0);
-    let region = head.get::<_, String>(3);
-    Ok(BookState {
+    let region: &str = row.get("region");
+    Ok(LedgerState {
         concert: concert.concert,
         concert_id: id,
         region: region.parse().map_err(|_| DbError::Corrupt(format!("region {region:?}")))?,
-        identity: head.get(4),
+        identity: row.get("copy_id"),
         definition: concert.definition,
         version: to_i64(concert.version),
         closed_at: concert.closed_at_ms.map(Timestamp::from_ms),
         cancelled_at: concert.cancelled_at_ms.map(Timestamp::from_ms),
-        book: head.get(0),
-        halted: head.get(1),
+        paused: concert.sale_paused,
+        commit_seq: row.get("commit_seq"),
+        halted: row.get("halt_reason"),
         quota,
         generations,
-        counts: BookKind::ALL
+        unchecked_regions,
+        counts: LedgerTable::ALL
             .into_iter()
             .zip(counts)
-            .map(|(kind, n)| KindCount { kind, rows: super::to_u64(n) })
+            .map(|(kind, rows)| LedgerTableCount { kind, rows: to_u64(rows) })
             .collect(),
-        as_of: Timestamp::from_ms(super::to_u64(head.get(2))),
+        as_of: Timestamp::from_ms(row.number("now_ms")),
     })
 }

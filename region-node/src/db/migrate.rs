@@ -1,105 +1,109 @@
-//! Brings the schema up to date, one node at a time, and knows which database this is.
+//! Migrates the schema, one node at a time, and assigns a new database to its region.
 //!
-//! Must never: change a schema that is newer than this program, or give an existing database another identity.
+//! Invariants: a schema newer than this program is never changed, and an existing database never
+//! gets a new copy id here.
 
 use super::{Db, DbError};
+use refinery_core::{Migration, Runner};
 use region_api::RegionName;
 use uuid::Uuid;
 
-mod embedded {
-    refinery::embed_migrations!("../migrations");
-}
+/// Every file in `migrations/`, in order. (refinery's macro would find them by itself, but compiles
+/// a dozen crates a second time.)
+const MIGRATIONS: [(&str, &str); 1] =
+    [("V1__region", include_str!("../../../migrations/V1__region.sql"))];
 
-/// Nodes that start together migrate one after the other (an arbitrary number, known to no other program).
+/// Key of the advisory lock that keeps nodes from migrating at the same time (an arbitrary number).
 const MIGRATION_LOCK: i64 = 0x626f_786f_6666_0001;
 
-/// Which database this is.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Identity {
-    /// The region that it belongs to.
-    pub region: RegionName,
-    /// Random, renewed whenever the database was restored or promoted.
-    pub identity: Uuid,
-    /// PostgreSQL's system identifier when `identity` was made.
-    pub system_identifier: String,
-    /// PostgreSQL's system identifier now: another one means that the rows were carried over from elsewhere.
-    pub system_identifier_now: String,
+fn runner() -> Runner {
+    let parse = |(name, sql)| Migration::unapplied(name, sql).expect("a valid migration name");
+    Runner::new(&MIGRATIONS.map(parse))
 }
 
 /// The newest schema version that this program contains.
 pub fn newest_version() -> i64 {
-    let versions = embedded::migrations::runner().get_migrations().iter().map(|m| i64::from(m.version())).max();
-    versions.unwrap_or(0)
+    runner().get_migrations().iter().map(|m| i64::from(m.version())).max().unwrap_or(0)
 }
 
-/// Changes whenever a migration does: for tests that keep a migrated database to copy from.
+/// Changes whenever a migration changes. Tests use it to cache migrated databases.
 pub fn fingerprint() -> u64 {
-    let sums =
-        embedded::migrations::runner().get_migrations().iter().map(refinery::Migration::checksum).collect::<Vec<_>>();
-    sums.iter().fold(sums.len() as u64, |all, sum| all.rotate_left(7) ^ sum)
+    let runner = runner();
+    let sums = runner.get_migrations().iter().map(Migration::checksum);
+    sums.fold(0, |all, sum| all.rotate_left(7) ^ sum)
 }
 
 impl Db {
-    /// Brings the schema up to date under an advisory lock and, in a new database, writes down whose it is.
-    pub async fn migrate(&self, region: &RegionName) -> Result<Identity, DbError> {
-        // A connection of its own: a session lock must not go back into the pool with it.
+    /// Migrates the schema under an advisory lock and returns the database's copy id. A new
+    /// database gets a random one, and is assigned to the region.
+    pub async fn migrate(&self, region: &RegionName) -> Result<Uuid, DbError> {
+        // A separate connection, because a session lock must not return to the pool.
         let mut connection = self.dedicated("region-node migrate").await?;
-        connection.client.batch_execute("SET statement_timeout = 0").await?;
-        connection.client.execute("SELECT pg_advisory_lock($1)", &[&MIGRATION_LOCK]).await?;
-        self.migrate_to(&mut connection.client, refinery::Target::Latest).await?;
-        identify(&connection.client, region).await
-        // Closing the connection frees the lock.
-    }
-
-    /// Only the first `version` migrations: for tests of the way up from an older schema.
-    pub async fn migrate_to_version(&self, version: i32) -> Result<(), DbError> {
-        let mut connection = self.dedicated("region-node migrate").await?;
-        self.migrate_to(&mut connection.client, refinery::Target::Version(version)).await
-    }
-
-    async fn migrate_to(&self, client: &mut tokio_postgres::Client, target: refinery::Target) -> Result<(), DbError> {
-        let program = newest_version();
-        let known = client.query_one("SELECT to_regclass('refinery_schema_history') IS NOT NULL", &[]).await?;
-        if known.get::<_, bool>(0) {
-            let row = client.query_one("SELECT max(version)::bigint FROM refinery_schema_history", &[]).await?;
-            let database = row.get::<_, Option<i64>>(0).unwrap_or(0);
-            if database > program {
-                return Err(DbError::NewerSchema { database, program });
-            }
-        }
-        let report = embedded::migrations::runner().set_target(target).run_async(client).await;
+        let client = &mut connection.client;
+        // Migrations may read whole tables and take long.
+        let settings = "SET statement_timeout = 0; SET enable_seqscan = on; SET enable_sort = on";
+        client.batch_execute(settings).await?;
+        client.execute("SELECT pg_advisory_lock($1)", &[&MIGRATION_LOCK]).await?;
+        check_history(client).await?;
+        let report = runner().run_async(client).await;
         let report = report.map_err(|error| DbError::Migration(error.to_string()))?;
         for migration in report.applied_migrations() {
-            tracing::info!(%migration, "migrated the database");
+            tracing::info!(%migration, "database.migrated");
         }
-        Ok(())
+        assign_region(client, region).await
+        // Closing the connection releases the lock.
     }
 }
 
-/// Reads whose database it is; writes it down in a new one.
-async fn identify(client: &tokio_postgres::Client, region: &RegionName) -> Result<Identity, DbError> {
-    client
-        .execute(
-            "INSERT INTO region (region, identity, system_identifier)
-             SELECT $1, $2, system_identifier::text FROM pg_control_system() ON CONFLICT DO NOTHING",
-            &[&region.as_str(), &Uuid::new_v4()],
-        )
-        .await?;
-    let row = client
-        .query_one(
-            "SELECT region, identity, region.system_identifier, c.system_identifier::text
-             FROM region, pg_control_system() c",
-            &[],
-        )
-        .await?;
-    let found: String = row.get(0);
+/// Checks that this program can continue with the migrations that the database has had.
+async fn check_history(client: &tokio_postgres::Client) -> Result<(), DbError> {
+    let exists = "SELECT to_regclass('refinery_schema_history') IS NOT NULL";
+    if !client.query_one(exists, &[]).await?.get::<_, bool>(0) {
+        return Ok(());
+    }
+    let history = "SELECT version, checksum FROM refinery_schema_history ORDER BY version";
+    let applied = client.query(history, &[]).await?;
+    let (Some(oldest), Some(newest)) = (applied.first(), applied.last()) else { return Ok(()) };
+    let migrations = runner();
+    let first = migrations.get_migrations().first().map(|first| first.checksum().to_string());
+    if first.as_deref() != Some(oldest.get("checksum")) {
+        return Err(DbError::UnreleasedSchema);
+    }
+    let database = i64::from(newest.get::<_, i32>("version"));
+    let program = newest_version();
+    if database > program {
+        return Err(DbError::NewerSchema { database, program });
+    }
+    Ok(())
+}
+
+/// Assigns a new database to the region. Fails if it belongs to another one.
+async fn assign_region(
+    client: &tokio_postgres::Client,
+    region: &RegionName,
+) -> Result<Uuid, DbError> {
+    let insert = "INSERT INTO region (region, copy_id) VALUES ($1, $2) ON CONFLICT DO NOTHING";
+    client.execute(insert, &[&region.as_str(), &Uuid::new_v4()]).await?;
+    let row = client.query_one("SELECT region, copy_id FROM region", &[]).await?;
+    let found: String = row.get("region");
     if found != region.as_str() {
         return Err(DbError::OtherRegion { found, expected: region.to_string() });
     }
-    Ok(Identity {
-        region: region.clone(),
-        identity: row.get(1),
-        system_identifier: row.get(2),
-        system_identifier_now: row.get(3),
-    })
+    Ok(row.get("copy_id"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::MIGRATIONS;
+    use std::path::Path;
+
+    #[test]
+    fn every_migration_file_is_embedded() {
+        let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../migrations");
+        let files = folder.read_dir().expect("the folder of migrations");
+        let files = files.map(|file| file.expect("a file").file_name());
+        let mut files: Vec<_> = files.filter_map(|name| name.into_string().ok()).collect();
+        files.sort();
+        assert_eq!(files, MIGRATIONS.map(|(name, _)| format!("{name}.sql")));
+    }
 }

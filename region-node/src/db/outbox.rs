@@ -1,46 +1,55 @@
-//! The outbox: final states that Redis has yet to be told. Told first, deleted after; telling twice is harmless.
+//! Final states of reservations that still have to be sent to Redis. Messages are sent first and
+//! deleted afterwards; sending one twice is harmless.
 
-use super::{Db, DbError};
-use crate::queue::{Settle, SettleOutcome};
-use region_api::{Entry, UserHash};
+use super::statements::statements;
+use super::{Db, DbError, ReadColumns as _};
+use crate::queue::{ConcertQueue, FinalEntry, FinalOutcome};
+use tokio_postgres::Row;
 
-/// Something to tell.
+statements! {
+    OLDEST finds ["outbox_pkey()"] = "
+SELECT outbox_id, concert_id, entry, user_hash, state::text,
+       (SELECT shards FROM concert c WHERE c.concert_id = outbox.concert_id)
+FROM outbox ORDER BY outbox_id LIMIT $1";
+
+    DELETE finds ["outbox_pkey(outbox_id)"] = "
+DELETE FROM outbox WHERE outbox_id = ANY ($1::bigint[])";
+}
+
+/// A final state to send.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Message {
-    /// Its number.
+pub struct OutboxMessage {
+    /// Number of the message.
     pub outbox_id: i64,
-    /// Which concert.
-    pub concert_id: i32,
-    /// What to tell.
-    pub settle: Settle,
+    /// The concert's queue.
+    pub queue: ConcertQueue,
+    /// The entry and its final state.
+    pub final_entry: FinalEntry,
 }
 
-/// The oldest messages, at most `most`. Several tasks may read the same: telling is idempotent.
-pub async fn read(db: &Db, most: i64) -> Result<Vec<Message>, DbError> {
-    let client = db.client().await?;
-    let statement = client
-        .prepare_cached(
-            "SELECT outbox_id, concert_id, entry, user_hash, state::text FROM outbox ORDER BY outbox_id LIMIT $1",
-        )
-        .await?;
-    let rows = client.query(&statement, &[&most]).await?;
-    let read = |row: &tokio_postgres::Row| {
-        let entry = Entry::from_i64(row.get(2)).ok_or_else(|| DbError::Corrupt("a negative entry".into()))?;
-        let outcome = match row.get::<_, &str>(4) {
-            "expired" => SettleOutcome::Lapsed,
-            "voided" => SettleOutcome::Voided,
-            _ => SettleOutcome::Done,
+impl OutboxMessage {
+    fn read(row: &Row) -> Result<Self, DbError> {
+        let outcome = match row.get::<_, &str>("state") {
+            "expired" => FinalOutcome::Lapsed,
+            "voided" => FinalOutcome::Voided,
+            _ => FinalOutcome::Done,
         };
-        let settle = Settle { user: UserHash::from_uuid(row.get(3)), entry, outcome };
-        Ok(Message { outbox_id: row.get(0), concert_id: row.get(1), settle })
-    };
-    rows.iter().map(read).collect()
+        Ok(Self {
+            outbox_id: row.get("outbox_id"),
+            queue: ConcertQueue { concert_id: row.get("concert_id"), shards: row.small("shards") },
+            final_entry: FinalEntry { user: row.user(), entry: row.entry()?, outcome },
+        })
+    }
 }
 
-/// Deletes what was told.
-pub async fn forget(db: &Db, told: &[i64]) -> Result<(), DbError> {
-    let client = db.client().await?;
-    let statement = client.prepare_cached("DELETE FROM outbox WHERE outbox_id = ANY ($1)").await?;
-    client.execute(&statement, &[&told]).await?;
+/// Loads the oldest messages, at most `most`. Several tasks may load the same ones, because sending
+/// is idempotent.
+pub async fn load_oldest(db: &Db, most: i64) -> Result<Vec<OutboxMessage>, DbError> {
+    db.query(OLDEST.sql, &[&most]).await?.iter().map(OutboxMessage::read).collect()
+}
+
+/// Deletes messages that were sent.
+pub async fn delete(db: &Db, sent: &[i64]) -> Result<(), DbError> {
+    db.execute(DELETE.sql, &[&sent]).await?;
     Ok(())
 }

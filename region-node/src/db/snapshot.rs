@@ -1,125 +1,218 @@
-//! What a node shows about a concert, read in one round trip about once a second; never by a request.
+//! Loads everything that a node shows about a concert, in one round trip. Called about once a
+//! second, never by a request.
 
-use super::{Db, DbError, to_i64, to_u64};
+use super::statements::statements;
+use super::{
+    Db, DbError, ReadColumns as _, concert_lock, query, query_one, query_opt, to_i64, to_u64,
+};
 use futures::try_join;
 use region_api::{Entry, TierNo, UserHash};
 use std::str::FromStr;
 use tokio_postgres::Row;
+use tokio_postgres::types::ToSql;
 
-/// Everything that positions, chances, availability and range rejections are worked out from.
+statements! {
+    READ_STOCK finds ["sale_to_roll_up_pkey(concert_id)"] = "
+SELECT q.tier, q.granted, q.returned, q.held_in, q.released, q.sold, q.refunded,
+       q.last_served_arrival_ms,
+       coalesce(s.tickets, 0)::bigint AS sales_to_roll_up,
+       (SELECT mode = 'arbiters' FROM region) AS has_arbiters,
+       CASE WHEN g.reported_at > now() - interval '10 seconds'
+           THEN g.unsold_at_most END AS unsold_at_most, g.sold_out
+FROM quota q LEFT JOIN (SELECT tier, sum(tickets) AS tickets FROM sale_to_roll_up
+                        WHERE concert_id = $1 GROUP BY tier) s
+    USING (tier)
+LEFT JOIN global_stock g ON g.concert_id = q.concert_id AND g.tier = q.tier
+WHERE q.concert_id = $1 ORDER BY q.tier";
+
+    /// One row per waitlist entry (that of its first tier), by arrival.
+    SAMPLE_WAITLIST finds ["waitlist_arrival(concert_id)"] = "
+WITH entries AS MATERIALIZED (
+    SELECT arrival_ms, row_number() OVER (ORDER BY arrival_ms) - 1 AS place
+    FROM waitlist WHERE concert_id = $1 AND tier = tiers[1]
+), total AS (SELECT count(*) AS entries, greatest(1, count(*) / 256) AS step FROM entries)
+SELECT total.entries, total.step,
+       coalesce((SELECT array_agg(e.arrival_ms ORDER BY e.place) FROM entries e
+                 WHERE e.place % total.step = 0), '{}')
+           AS arrivals_ms
+FROM total";
+
+    DEPARTURES finds ["reservation_departure(concert_id, changed_at)"] = "
+SELECT entry, (extract(epoch FROM changed_at) * 1000)::bigint AS at_ms
+FROM reservation WHERE concert_id = $1 AND state IN ('cancelled', 'voided') AND commit_seq IS NULL
+    AND changed_at >= 'epoch'::timestamptz + $2::bigint * interval '1 ms'
+ORDER BY changed_at LIMIT $3";
+
+    PURCHASES finds ["ticket_issued(issued_at)", "reservation_pkey(concert_id, entry)"] = "
+SELECT t.concert_id, r.user_hash, (extract(epoch FROM t.issued_at) * 1000)::bigint AS at_ms
+FROM (
+    SELECT * FROM ticket WHERE issued_at >= 'epoch'::timestamptz + $1::bigint * interval '1 ms'
+    ORDER BY issued_at LIMIT $2
+) t
+CROSS JOIN LATERAL (
+    SELECT user_hash FROM reservation r
+    WHERE r.concert_id = t.concert_id AND r.entry = t.entry LIMIT 1
+) r
+ORDER BY t.issued_at";
+}
+
+/// The data from which positions, chances, availability and early rejections are calculated.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Snapshot {
-    /// The database's clock when it was read, milliseconds since 1970.
+pub struct ConcertSnapshot {
+    /// The database's clock, milliseconds since 1970.
     pub now_ms: u64,
-    /// Book number.
-    pub book: u64,
-    /// Why nothing is held, if so.
+    /// Commit sequence.
+    pub commit_seq: u64,
+    /// Why nothing may be held, if the concert is halted.
     pub halted: Option<String>,
-    /// The concert's version: another one means that the definition or state changed.
+    /// Version of the concert; changes with its definition or state.
     pub version: u64,
     /// Stock by tier number.
     pub stock: Vec<TierStock>,
-    /// How far the queues are decided; also generations that were lost.
-    pub generations: Vec<Generation>,
-    /// Who was told no without a row of their own.
-    pub ranges: Vec<RejectedRange>,
-    /// Who waits beside the queue.
-    pub waiting: WaitingSample,
+    /// Queue generations with their cursors, including lost ones.
+    pub generations: Vec<QueueGeneration>,
+    /// Ranges of rejected entries.
+    pub rejected_ranges: Vec<RejectedRange>,
+    /// Entries on the waitlist.
+    pub waitlist: WaitlistSample,
 }
 
-/// The holder's row of one tier, and sales not yet counted in it.
+/// The region's quota of one tier, and its sales that are not rolled up yet. All counters only
+/// increase.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct TierStock {
     /// Tier number.
     pub tier: TierNo,
-    /// Tickets ever granted to this region.
+    /// Tickets granted to this region.
     pub granted: u64,
-    /// Ever returned.
+    /// Tickets returned to the arbiters.
     pub returned: u64,
-    /// Ever put on hold.
+    /// Tickets put on hold.
     pub held_in: u64,
-    /// Holds that ended without a sale.
+    /// Tickets of holds that ended without a sale.
     pub released: u64,
-    /// Sold and folded in.
+    /// Tickets sold and rolled up.
     pub sold: u64,
-    /// Refunded.
+    /// Tickets refunded.
     pub refunded: u64,
-    /// Sold and not yet folded in.
-    pub unfolded: u64,
-    /// What there is beyond this region.
-    pub beyond: Beyond,
+    /// Tickets sold and not yet rolled up.
+    pub sales_to_roll_up: u64,
+    /// When the last of the buyers who got tickets joined, milliseconds since 1970; 0 if nobody
+    /// got any.
+    pub last_served_arrival_ms: u64,
+    /// Stock of all regions together.
+    pub global: GlobalStock,
 }
 
-/// What is known of a tier's tickets in other regions and with the arbiters.
+/// A tier's unsold tickets in all regions together, as far as known.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub enum Beyond {
-    /// A standalone region: there is nothing else.
+pub enum GlobalStock {
+    /// A standalone region: there are no others.
     #[default]
-    Nothing,
-    /// No arbiter was heard lately.
+    Standalone,
+    /// The arbiters sent no report in the last 10 seconds.
     Unknown,
-    /// Heard lately.
-    Heard {
-        /// At most so many are unsold anywhere, this region and unpaid holds included.
+    /// From a recent report.
+    Reported {
+        /// Upper bound of the unsold tickets in all regions, this one and unpaid holds included.
         unsold_at_most: u64,
-        /// Every region says that there are none, and the arbiters have none.
+        /// No region and no arbiter has unsold tickets.
         sold_out: bool,
     },
 }
 
 impl TierStock {
-    /// Tickets that may be put on hold now.
+    pub(crate) fn read(row: &Row) -> Self {
+        Self {
+            tier: TierNo::try_from(row.small("tier")).unwrap_or(TierNo::MAX),
+            granted: row.number("granted"),
+            returned: row.number("returned"),
+            held_in: row.number("held_in"),
+            released: row.number("released"),
+            sold: row.number("sold"),
+            refunded: row.number("refunded"),
+            sales_to_roll_up: row.number("sales_to_roll_up"),
+            last_served_arrival_ms: row.number("last_served_arrival_ms"),
+            global: match row.number_or_null("unsold_at_most") {
+                _ if !row.get::<_, bool>("has_arbiters") => GlobalStock::Standalone,
+                Some(unsold_at_most) => {
+                    GlobalStock::Reported { unsold_at_most, sold_out: row.get("sold_out") }
+                }
+                None => GlobalStock::Unknown,
+            },
+        }
+    }
+
+    /// Tickets that can be put on hold now.
     pub fn available(&self) -> u64 {
         (self.granted + self.released + self.refunded).saturating_sub(self.returned + self.held_in)
     }
     /// Tickets on hold now.
     pub fn held(&self) -> u64 {
-        self.held_in.saturating_sub(self.released + self.sold + self.unfolded)
+        self.held_in.saturating_sub(self.released + self.sold + self.sales_to_roll_up)
     }
-    /// Tickets that are not sold, anywhere; `None` when nobody knows. Not too few, unless sales are undone elsewhere.
+    /// Unsold tickets in all regions, or `None` if unknown. An upper bound, unless another region
+    /// refunds sales later.
     pub fn unsold_anywhere(&self) -> Option<u64> {
-        match self.beyond {
-            Beyond::Nothing => Some(self.unsold()),
-            Beyond::Unknown => None,
-            Beyond::Heard { unsold_at_most, .. } => Some(unsold_at_most.max(self.unsold())),
+        match self.global {
+            GlobalStock::Standalone => Some(self.unsold()),
+            GlobalStock::Unknown => None,
+            GlobalStock::Reported { unsold_at_most, .. } => Some(unsold_at_most.max(self.unsold())),
         }
     }
-    /// Whether it may be said that there will never be any again.
+    /// Whether it is certain that no tickets remain in any region.
     pub fn is_sold_out(&self) -> bool {
-        self.unsold() == 0 && matches!(self.beyond, Beyond::Nothing | Beyond::Heard { sold_out: true, .. })
+        self.unsold() == 0
+            && matches!(
+                self.global,
+                GlobalStock::Standalone | GlobalStock::Reported { sold_out: true, .. }
+            )
     }
-    /// Tickets here that are not sold: free or on hold.
+    /// Unsold tickets of this region, on hold or not.
     pub fn unsold(&self) -> u64 {
-        (self.granted + self.refunded).saturating_sub(self.returned + self.sold + self.unfolded)
+        (self.granted + self.refunded)
+            .saturating_sub(self.returned + self.sold + self.sales_to_roll_up)
     }
 }
 
-/// How far one shard's queue of one generation is decided.
+/// How far the queue of one shard and generation is decided.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Generation {
-    /// Shard.
+pub struct QueueGeneration {
+    /// Queue shard.
     pub shard: u16,
-    /// Generation.
+    /// Generation number.
     pub generation: u16,
-    /// The last sequence number decided.
+    /// The last sequence number that is decided.
     pub cursor_seq: u64,
-    /// The highest sequence number known to have been given out.
+    /// The highest sequence number known to be assigned.
     pub tail_seq: u64,
-    /// Of a lost one: the last sequence number that was still in Redis.
+    /// For a lost generation: the last sequence number that was still in Redis.
     pub survived_seq: Option<u64>,
 }
 
-/// Why a whole range was told no.
+impl QueueGeneration {
+    pub(crate) fn read(row: &Row) -> Self {
+        Self {
+            shard: row.small("shard"),
+            generation: row.small("generation"),
+            cursor_seq: row.number("cursor_seq"),
+            tail_seq: row.number("tail_seq"),
+            survived_seq: row.number_or_null("survived_seq"),
+        }
+    }
+}
+
+/// Why a range was rejected.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum RangeReason {
-    /// Nothing that they want can come any more.
+    /// No matching tickets can become available any more.
     SoldOut,
-    /// The sale ended first.
+    /// The sale closed.
     SaleClosed,
 }
 
 impl RangeReason {
-    /// As the database and the contract spell it.
+    /// Spelling in the database and in the HTTP API.
     pub fn as_str(self) -> &'static str {
         match self {
             Self::SoldOut => "sold_out",
@@ -139,218 +232,160 @@ impl FromStr for RangeReason {
     }
 }
 
-/// One row of `rejected_range`.
+/// A range of rejected entries in one shard.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RejectedRange {
-    /// Shard.
+    /// Queue shard.
     pub shard: u16,
-    /// Generation.
+    /// Queue generation.
     pub generation: u16,
-    /// First sequence number that it covers.
+    /// First sequence number.
     pub from_seq: u64,
-    /// Last one.
+    /// Last sequence number.
     pub to_seq: u64,
-    /// Why.
+    /// Reason.
     pub reason: RangeReason,
-    /// Tickets by tier that could still come when it was written; `None`: everybody in the range.
+    /// Unsold tickets by tier when the range was rejected: only requests that they cannot serve are
+    /// rejected. `None`: all requests.
     pub unsold: Option<Vec<u16>>,
 }
 
 impl RejectedRange {
-    /// Whether somebody without a row of their own is told no by this range. `need` is the fewest tickets that they
-    /// would take.
+    pub(crate) fn read(row: &Row) -> Result<Self, DbError> {
+        let unsold: Option<Vec<i16>> = row.get("unsold");
+        Ok(Self {
+            shard: row.small("shard"),
+            generation: row.small("generation"),
+            from_seq: row.number("from_seq"),
+            to_seq: row.number("to_seq"),
+            reason: row.get::<_, &str>("reason").parse()?,
+            unsold: unsold.map(|unsold| unsold.into_iter().map(i16::unsigned_abs).collect()),
+        })
+    }
+
+    /// Whether this range rejects an entry without a reservation. `need` is the smallest number of
+    /// tickets that it accepts.
     pub fn rejects(&self, entry: Entry, need: u16, tiers: &[TierNo]) -> bool {
         let covered = entry.shard() == self.shard
             && entry.generation() == self.generation
             && (self.from_seq..=self.to_seq).contains(&entry.sequence());
-        covered && self.unsold.as_ref().is_none_or(|unsold| cannot_serve(unsold, need, tiers))
+        covered && self.unsold.as_ref().is_none_or(|unsold| is_unservable(unsold, need, tiers))
     }
 }
 
-/// Whether no tier named could ever serve `need` tickets. A tier beyond the list was added later: not judged.
-pub fn cannot_serve(unsold: &[u16], need: u16, tiers: &[TierNo]) -> bool {
+/// Whether none of `tiers` has `need` unsold tickets. A tier beyond the end of `unsold` was added
+/// later and counts as available.
+pub fn is_unservable(unsold: &[u16], need: u16, tiers: &[TierNo]) -> bool {
     tiers.iter().all(|&tier| unsold.get(usize::from(tier)).is_some_and(|&left| left < need))
 }
 
-/// How many wait in SQL, and when every `step`-th of them came.
+/// Size of the waitlist, with a sample of arrival times.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub struct WaitingSample {
-    /// People waiting.
+pub struct WaitlistSample {
+    /// Number of entries.
     pub count: u64,
-    /// One arrival in so many.
+    /// Every `step`-th arrival time is in the sample.
     pub step: u64,
-    /// Arrivals, milliseconds since 1970, ascending: of the first, the `step`+1-th, …
+    /// The sampled arrival times in ascending order, milliseconds since 1970.
     pub arrivals_ms: Vec<u64>,
 }
 
-const HEAD: &str = concat!(
-    "SELECT (extract(epoch FROM clock_timestamp()) * 1000)::bigint, b.book, ",
-    super::book::halted!(),
-    ", c.version FROM book b JOIN concert c USING (concert_id) WHERE concert_id = $1"
+const CONCERT: &str = concat!(
+    "SELECT (extract(epoch FROM clock_timestamp()) * 1000)::bigint AS now_ms, l.commit_seq, ",
+    concert_lock::halt_reason!(),
+    " AS halt_reason, c.version FROM concert_lock l JOIN concert c USING (concert_id)
+         WHERE concert_id = $1"
 );
-pub(crate) const STOCK: &str = "
-SELECT q.tier, q.granted, q.returned, q.held_in, q.released, q.sold, q.refunded, coalesce(u.tickets, 0)::bigint,
-       (SELECT mode = 'arbiters' FROM region),
-       CASE WHEN e.heard_at > now() - interval '10 seconds' THEN e.unsold_at_most END, e.sold_out
-FROM quota q LEFT JOIN (SELECT tier, sum(tickets) AS tickets FROM unfolded WHERE concert_id = $1 GROUP BY tier) u
-    USING (tier)
-LEFT JOIN elsewhere e ON e.concert_id = q.concert_id AND e.tier = q.tier
-WHERE q.concert_id = $1 ORDER BY q.tier";
+pub(crate) const STOCK: &str = READ_STOCK.sql;
 pub(crate) const GENERATIONS: &str = "
 SELECT shard, generation, cursor_seq, tail_seq, survived_seq FROM queue_generation
 WHERE concert_id = $1 ORDER BY shard, generation";
-pub(crate) const RANGES: &str = "
+pub(crate) const REJECTED_RANGES: &str = "
 SELECT shard, generation, from_seq, to_seq, reason, unsold FROM rejected_range
-WHERE concert_id = $1 ORDER BY shard, generation, from_seq, book";
-// One row per person: the one of the tier they like best. Read in order from an index of its own: nothing is sorted.
-const WAITING: &str = "
-WITH n AS (SELECT count(*) AS people FROM waiting WHERE concert_id = $1 AND tier = tiers[1])
-SELECT n.people, greatest(1, n.people / 256),
-       coalesce((SELECT array_agg(w.arrival_ms ORDER BY w.place)
-                 FROM (SELECT arrival_ms, row_number() OVER (ORDER BY arrival_ms) - 1 AS place
-                       FROM waiting WHERE concert_id = $1 AND tier = tiers[1]) w
-                 WHERE w.place % greatest(1, n.people / 256) = 0), '{}')
-FROM n";
+WHERE concert_id = $1 ORDER BY shard, generation, from_seq, commit_seq";
 
-/// Reads everything that a node shows about a concert. The statements are pipelined; each is consistent in itself.
-pub async fn snapshot(db: &Db, concert_id: i32) -> Result<Snapshot, DbError> {
+/// Loads a snapshot. The statements are pipelined; each is consistent in itself.
+pub async fn load_snapshot(db: &Db, concert_id: i32) -> Result<ConcertSnapshot, DbError> {
     let client = db.client().await?;
-    let (head, stock, generations, ranges, waiting) = try_join!(
-        client.prepare_cached(HEAD),
-        client.prepare_cached(STOCK),
-        client.prepare_cached(GENERATIONS),
-        client.prepare_cached(RANGES),
-        client.prepare_cached(WAITING),
+    let by_concert: [&(dyn ToSql + Sync); 1] = [&concert_id];
+    let (concert, stock, generations, rejected_ranges, waitlist) = try_join!(
+        query_opt(&client, CONCERT, &by_concert),
+        query(&client, STOCK, &by_concert),
+        query(&client, GENERATIONS, &by_concert),
+        query(&client, REJECTED_RANGES, &by_concert),
+        query_one(&client, SAMPLE_WAITLIST.sql, &by_concert),
     )?;
-    let id: &(dyn tokio_postgres::types::ToSql + Sync) = &concert_id;
-    let by_concert = [id];
-    let (head, stock, generations, ranges, waiting) = try_join!(
-        client.query_opt(&head, &by_concert),
-        client.query(&stock, &by_concert),
-        client.query(&generations, &by_concert),
-        client.query(&ranges, &by_concert),
-        client.query_one(&waiting, &by_concert),
-    )?;
-    let head = head.ok_or(DbError::NoConcert)?;
-    Ok(Snapshot {
-        now_ms: to_u64(head.get(0)),
-        book: to_u64(head.get(1)),
-        halted: head.get(2),
-        version: to_u64(head.get(3)),
-        stock: stock.iter().map(stock_row).collect(),
-        generations: generations.iter().map(generation_row).collect(),
-        ranges: ranges.iter().map(range_row).collect::<Result<_, _>>()?,
-        waiting: WaitingSample {
-            count: to_u64(waiting.get(0)),
-            step: to_u64(waiting.get(1)),
-            arrivals_ms: waiting.get::<_, Vec<i64>>(2).into_iter().map(to_u64).collect(),
+    let concert = concert.ok_or(DbError::NoConcert)?;
+    Ok(ConcertSnapshot {
+        now_ms: concert.number("now_ms"),
+        commit_seq: concert.number("commit_seq"),
+        halted: concert.get("halt_reason"),
+        version: concert.number("version"),
+        stock: stock.iter().map(TierStock::read).collect(),
+        generations: generations.iter().map(QueueGeneration::read).collect(),
+        rejected_ranges: rejected_ranges
+            .iter()
+            .map(RejectedRange::read)
+            .collect::<Result<_, _>>()?,
+        waitlist: WaitlistSample {
+            count: waitlist.number("entries"),
+            step: waitlist.number("step"),
+            arrivals_ms: waitlist
+                .get::<_, Vec<i64>>("arrivals_ms")
+                .into_iter()
+                .map(to_u64)
+                .collect(),
         },
     })
 }
 
-pub(crate) fn stock_row(row: &Row) -> TierStock {
-    let count = |index: usize| to_u64(row.get(index));
-    TierStock {
-        tier: TierNo::try_from(row.get::<_, i16>(0)).unwrap_or(TierNo::MAX),
-        granted: count(1),
-        returned: count(2),
-        held_in: count(3),
-        released: count(4),
-        sold: count(5),
-        refunded: count(6),
-        unfolded: count(7),
-        beyond: match (row.get::<_, Option<bool>>(8), row.get::<_, Option<i64>>(9)) {
-            (Some(true), Some(unsold_at_most)) => {
-                Beyond::Heard { unsold_at_most: to_u64(unsold_at_most), sold_out: row.get(10) }
-            }
-            (Some(true), None) => Beyond::Unknown,
-            _ => Beyond::Nothing,
-        },
-    }
-}
-
-pub(crate) fn generation_row(row: &Row) -> Generation {
-    Generation {
-        shard: row.get::<_, i16>(0).unsigned_abs(),
-        generation: row.get::<_, i16>(1).unsigned_abs(),
-        cursor_seq: to_u64(row.get(2)),
-        tail_seq: to_u64(row.get(3)),
-        survived_seq: row.get::<_, Option<i64>>(4).map(to_u64),
-    }
-}
-
-pub(crate) fn range_row(row: &Row) -> Result<RejectedRange, DbError> {
-    let unsold: Option<Vec<i16>> = row.get(5);
-    Ok(RejectedRange {
-        shard: row.get::<_, i16>(0).unsigned_abs(),
-        generation: row.get::<_, i16>(1).unsigned_abs(),
-        from_seq: to_u64(row.get(2)),
-        to_seq: to_u64(row.get(3)),
-        reason: row.get::<_, &str>(4).parse()?,
-        unsold: unsold.map(|unsold| unsold.into_iter().map(i16::unsigned_abs).collect()),
-    })
-}
-
-/// Somebody who left the queue before being decided.
+/// An entry that left the queue before a decision.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Left {
-    /// The place.
+pub struct QueueDeparture {
+    /// Queue entry.
     pub entry: Entry,
-    /// Whose.
-    pub user: UserHash,
-    /// By their own wish; otherwise voided for too many polls.
-    pub cancelled: bool,
-    /// When, milliseconds since 1970 by the database's clock.
+    /// Time by the database's clock, milliseconds since 1970.
     pub at_ms: u64,
 }
 
-/// Who left the queue undecided since a time (milliseconds since 1970), oldest first, at most `most`. A transaction
-/// becomes visible up to some seconds after its time: ask again from 30 s before the last one that you saw.
-pub async fn left_since(db: &Db, concert_id: i32, since_ms: u64, most: u32) -> Result<Vec<Left>, DbError> {
-    let client = db.client().await?;
-    let statement = client
-        .prepare_cached(
-            "SELECT entry, user_hash, state = 'cancelled', (extract(epoch FROM changed_at) * 1000)::bigint
-             FROM reservation WHERE concert_id = $1 AND state IN ('cancelled', 'voided') AND book IS NULL
-                 AND changed_at >= 'epoch'::timestamptz + $2::bigint * interval '1 ms'
-             ORDER BY changed_at LIMIT $3",
-        )
-        .await?;
-    let rows = client.query(&statement, &[&concert_id, &to_i64(since_ms), &i64::from(most)]).await?;
-    let read = |row: &Row| {
-        let entry = Entry::from_i64(row.get(0)).ok_or_else(|| DbError::Corrupt("a negative entry".into()))?;
-        let user = UserHash::from_uuid(row.get(1));
-        Ok(Left { entry, user, cancelled: row.get(2), at_ms: to_u64(row.get(3)) })
-    };
+/// Loads the departures since `since_ms` (milliseconds since 1970), oldest first, at most `most`. A
+/// transaction can become visible some seconds after its time: overlap successive calls by 30 s.
+pub async fn departures_since(
+    db: &Db,
+    concert_id: i32,
+    since_ms: u64,
+    most: u32,
+) -> Result<Vec<QueueDeparture>, DbError> {
+    let rows =
+        db.query(DEPARTURES.sql, &[&concert_id, &to_i64(since_ms), &i64::from(most)]).await?;
+    let read = |row: &Row| Ok(QueueDeparture { entry: row.entry()?, at_ms: row.number("at_ms") });
     rows.iter().map(read).collect()
 }
 
-/// Somebody who bought a ticket.
+/// A sold ticket.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Bought {
-    /// The concert's number here.
+pub struct TicketPurchase {
+    /// Concert id.
     pub concert_id: i32,
-    /// Who.
+    /// The buyer.
     pub user: UserHash,
-    /// When, milliseconds since 1970 by the database's clock.
+    /// Time of the sale by the database's clock, milliseconds since 1970.
     pub at_ms: u64,
 }
 
-/// Tickets issued since a time (milliseconds since 1970), oldest first, at most `most`. As with [`left_since`], ask
-/// again from 30 s before the last one that you saw.
-pub async fn bought_since(db: &Db, since_ms: u64, most: u32) -> Result<Vec<Bought>, DbError> {
-    let client = db.client().await?;
-    let statement = client
-        .prepare_cached(
-            "SELECT t.concert_id, r.user_hash, (extract(epoch FROM t.issued_at) * 1000)::bigint
-             FROM ticket t JOIN reservation r ON r.concert_id = t.concert_id AND r.entry = t.entry
-             WHERE t.issued_at >= 'epoch'::timestamptz + $1::bigint * interval '1 ms'
-             ORDER BY t.issued_at LIMIT $2",
-        )
-        .await?;
-    let rows = client.query(&statement, &[&to_i64(since_ms), &i64::from(most)]).await?;
-    let read =
-        |row: &Row| Bought { concert_id: row.get(0), user: UserHash::from_uuid(row.get(1)), at_ms: to_u64(row.get(2)) };
+/// Loads the tickets issued since `since_ms` (milliseconds since 1970), oldest first, at most
+/// `most`. Overlap successive calls by 30 s, as for [`departures_since`].
+pub async fn purchases_since(
+    db: &Db,
+    since_ms: u64,
+    most: u32,
+) -> Result<Vec<TicketPurchase>, DbError> {
+    let rows = db.query(PURCHASES.sql, &[&to_i64(since_ms), &i64::from(most)]).await?;
+    let read = |row: &Row| TicketPurchase {
+        concert_id: row.get("concert_id"),
+        user: row.user(),
+        at_ms: row.number("at_ms"),
+    };
     Ok(rows.iter().map(read).collect())
 }
 
@@ -359,7 +394,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_range_rejects_whom_no_named_tier_can_serve_and_nobody_else() {
+    fn a_range_rejects_only_requests_that_no_accepted_tier_can_serve() {
         let range = RejectedRange {
             shard: 2,
             generation: 1,

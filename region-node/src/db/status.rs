@@ -1,157 +1,147 @@
-//! What became of reservations, for many at once: one query per gathered batch of polls.
+//! Loads the state of many reservations with one query, for a batch of polls.
 
-use super::{Db, DbError, to_u64};
+use super::statements::statements;
+use super::{Db, DbError, ReadColumns as _};
 use region_api::{Entry, TierNo, UserHash};
-use std::str::FromStr;
+pub use sale::reservation_state::ReservationState;
 use tokio_postgres::Row;
 use uuid::Uuid;
 
-/// The state of a reservation's row.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
-pub enum State {
-    /// Tickets are kept for it.
-    Held,
-    /// Its time is up, its payment is being cancelled at the provider.
-    Expiring,
-    /// Paid.
-    Sold,
-    /// Told no.
-    Rejected,
-    /// Not paid in time.
-    Expired,
-    /// By its owner.
-    Cancelled,
-    /// For too many polls.
-    Voided,
-    /// Money and tickets went back.
-    Refunded,
+statements! {
+    STATUS finds [
+        "reservation_pkey(concert_id, entry)", "waitlist_pkey(concert_id, entry)",
+        "ticket_concert_id_entry_number_key(concert_id, entry)",
+        "contact_pkey(concert_id, entry, user_hash)",
+    ] = "
+SELECT r.entry, coalesce(r.user_hash, w.user_hash) AS user_hash, r.state::text, r.reason, r.tier,
+       r.quantity, r.amount,
+       (extract(epoch FROM r.hold_expires_at) * 1000)::bigint AS hold_expires_at_ms,
+       CASE WHEN r.pay_opens_at > now()
+           THEN (extract(epoch FROM r.pay_opens_at) * 1000)::bigint END AS pay_opens_at_ms,
+       r.state = 'held' AND r.hold_expires_at > now() AND NOT r.more_time AS more_time_available,
+       r.last_payment,
+       CASE WHEN r.state IN ('sold', 'refunded') THEN
+           array(SELECT ticket_id FROM ticket t
+                 WHERE t.concert_id = r.concert_id AND t.entry = r.entry ORDER BY number)
+       END AS tickets,
+       CASE WHEN r.state IN ('held', 'expiring', 'sold') THEN
+           (SELECT true FROM contact c
+            WHERE c.concert_id = r.concert_id AND c.entry = r.entry AND c.user_hash = r.user_hash
+            LIMIT 1)
+       END AS has_contact,
+       (extract(epoch FROM r.changed_at) * 1000)::bigint AS changed_at_ms,
+       w.arrival_ms AS waitlisted_since_ms
+FROM unnest($1::int[], $2::bigint[]) WITH ORDINALITY AS q (concert_id, entry, n)
+LEFT JOIN LATERAL (
+    SELECT alias_of FROM reservation a
+    WHERE a.concert_id = q.concert_id AND a.entry = q.entry LIMIT 1
+) a ON true
+LEFT JOIN LATERAL (
+    SELECT * FROM reservation r
+    WHERE r.concert_id = q.concert_id AND r.entry = coalesce(a.alias_of, q.entry) LIMIT 1
+) r ON r.state <> 'alias'
+LEFT JOIN LATERAL (
+    SELECT arrival_ms, user_hash FROM waitlist w
+    WHERE r.entry IS NULL AND w.concert_id = q.concert_id
+        AND w.entry = coalesce(a.alias_of, q.entry) LIMIT 1
+) w ON true
+ORDER BY q.n";
 }
 
-impl State {
-    /// As the database spells it.
-    pub fn as_str(self) -> &'static str {
-        match self {
-            Self::Held => "held",
-            Self::Expiring => "expiring",
-            Self::Sold => "sold",
-            Self::Rejected => "rejected",
-            Self::Expired => "expired",
-            Self::Cancelled => "cancelled",
-            Self::Voided => "voided",
-            Self::Refunded => "refunded",
-        }
-    }
-}
-
-impl FromStr for State {
-    type Err = DbError;
-    fn from_str(text: &str) -> Result<Self, DbError> {
-        let all = [
-            Self::Held,
-            Self::Expiring,
-            Self::Sold,
-            Self::Rejected,
-            Self::Expired,
-            Self::Cancelled,
-            Self::Voided,
-            Self::Refunded,
-        ];
-        let found = all.into_iter().find(|state| state.as_str() == text);
-        found.ok_or_else(|| DbError::Corrupt(format!("reservation state {text:?}")))
-    }
-}
-
-/// A reservation's row; of an alias, the row that it stands for.
+/// The row of a reservation. For an alias, the row of the reservation that it refers to.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ReservationRow {
-    /// The row's own entry: of an alias, not the one asked for.
+    /// The row's own entry. For an alias this is not the requested one.
     pub entry: Entry,
-    /// Whose it is. Compare it with the id's: the entry numbers of a lost queue may be given out again.
+    /// The buyer. Compare it with the signed id, because a sequence number of a lost queue may be
+    /// assigned again.
     pub user: UserHash,
     /// State.
-    pub state: State,
-    /// Why, as the contract spells it.
+    pub state: ReservationState,
+    /// Reason, spelled as in the HTTP API.
     pub reason: Option<String>,
-    /// Tier, once held.
+    /// Tier, if tickets were held.
     pub tier: Option<TierNo>,
-    /// Tickets held, or asked for.
+    /// Number of tickets held or requested.
     pub quantity: u16,
-    /// To be paid, minor units.
+    /// Price in minor currency units.
     pub amount: Option<u64>,
-    /// When the hold ends, milliseconds since 1970 by the database's clock.
+    /// When the hold expires, milliseconds since 1970 by the database's clock.
     pub hold_expires_at_ms: Option<u64>,
-    /// The payment intent, if one was made.
-    pub intent: Option<String>,
-    /// Tickets, in order.
+    /// When the buyer can pay, milliseconds since 1970; `None` if that time has come.
+    pub pay_opens_at_ms: Option<u64>,
+    /// The hold has not expired, and its buyer has not asked for more time yet.
+    pub more_time_available: bool,
+    /// What the bank answered to the last attempt to pay, spelled as in the HTTP API.
+    pub last_payment: Option<String>,
+    /// Ticket ids, in order.
     pub tickets: Vec<Uuid>,
+    /// The buyer has given an address, and has tickets or a hold.
+    pub has_contact: bool,
     /// Last change, milliseconds since 1970.
     pub changed_at_ms: u64,
 }
 
-/// What SQL knows about a reservation.
+impl ReservationRow {
+    fn read(row: &Row) -> Result<Self, DbError> {
+        Ok(Self {
+            entry: row.entry()?,
+            user: row.user(),
+            state: row.state()?,
+            reason: row.get("reason"),
+            tier: row.get::<_, Option<i16>>("tier").and_then(|tier| TierNo::try_from(tier).ok()),
+            quantity: row.small("quantity"),
+            amount: row.number_or_null("amount"),
+            hold_expires_at_ms: row.number_or_null("hold_expires_at_ms"),
+            pay_opens_at_ms: row.number_or_null("pay_opens_at_ms"),
+            more_time_available: row.get("more_time_available"),
+            last_payment: row.get("last_payment"),
+            tickets: row.get::<_, Option<Vec<Uuid>>>("tickets").unwrap_or_default(),
+            has_contact: row.get::<_, Option<bool>>("has_contact").unwrap_or_default(),
+            changed_at_ms: row.number("changed_at_ms"),
+        })
+    }
+}
+
+/// State of a queue entry in the database.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Found {
-    /// It was decided, or left the queue.
-    Row(Box<ReservationRow>),
-    /// Passed over until what it wants comes back; shown as queued.
-    Waiting {
-        /// When it came, milliseconds since 1970.
+pub enum StoredReservation {
+    /// Decided, or cancelled while queued.
+    Decided(Box<ReservationRow>),
+    /// On the waitlist; buyers see it as queued.
+    Waitlisted {
+        /// Arrival time, milliseconds since 1970.
         arrival_ms: u64,
-        /// Whose it is.
+        /// The buyer.
         user: UserHash,
     },
-    /// Nothing: in the queue, or told no with a whole range, or lost.
-    Nothing,
+    /// No row: still queued, rejected by a range, or lost.
+    NotStored,
 }
 
-const STATUS: &str = "
-SELECT q.n, r.entry, r.user_hash, r.state::text, r.reason, r.tier, r.quantity, r.amount,
-       (extract(epoch FROM r.hold_expires_at) * 1000)::bigint, r.intent,
-       CASE WHEN r.state IN ('sold', 'refunded') THEN
-           array(SELECT ticket_id FROM ticket t WHERE t.concert_id = r.concert_id AND t.entry = r.entry ORDER BY number)
-       END,
-       (extract(epoch FROM r.changed_at) * 1000)::bigint, w.arrival_ms, w.user_hash
-FROM unnest($1::int[], $2::bigint[]) WITH ORDINALITY AS q (concert_id, entry, n)
-LEFT JOIN reservation o ON o.concert_id = q.concert_id AND o.entry = q.entry
-LEFT JOIN reservation r ON r.concert_id = q.concert_id AND r.entry = coalesce(o.alias_of, q.entry)
-    AND r.state <> 'alias'
-LEFT JOIN LATERAL (
-    SELECT arrival_ms, user_hash FROM waiting w
-    WHERE r.entry IS NULL AND w.concert_id = q.concert_id AND w.entry = coalesce(o.alias_of, q.entry) LIMIT 1
-) w ON true
-ORDER BY q.n";
-
-/// What became of each, in the order asked. One query.
-pub async fn status(db: &Db, asked: &[(i32, Entry)]) -> Result<Vec<Found>, DbError> {
-    let (concerts, entries): (Vec<i32>, Vec<i64>) = asked.iter().map(|(c, e)| (*c, e.to_i64())).unzip();
-    let client = db.client().await?;
-    let statement = client.prepare_cached(STATUS).await?;
-    let rows = client.query(&statement, &[&concerts, &entries]).await?;
-    if rows.len() != asked.len() {
-        return Err(DbError::Corrupt(format!("{} answers to {} questions", rows.len(), asked.len())));
+impl StoredReservation {
+    fn read(row: &Row) -> Result<Self, DbError> {
+        if row.get::<_, Option<i64>>("entry").is_some() {
+            return Ok(Self::Decided(Box::new(ReservationRow::read(row)?)));
+        }
+        Ok(match row.number_or_null("waitlisted_since_ms") {
+            Some(arrival_ms) => Self::Waitlisted { arrival_ms, user: row.user() },
+            None => Self::NotStored,
+        })
     }
-    rows.iter().map(found).collect()
 }
 
-fn found(row: &Row) -> Result<Found, DbError> {
-    if let Some(entry) = row.get::<_, Option<i64>>(1) {
-        let entry = Entry::from_i64(entry).ok_or_else(|| DbError::Corrupt("a negative entry".into()))?;
-        return Ok(Found::Row(Box::new(ReservationRow {
-            entry,
-            user: UserHash::from_uuid(row.get(2)),
-            state: row.get::<_, &str>(3).parse()?,
-            reason: row.get(4),
-            tier: row.get::<_, Option<i16>>(5).and_then(|tier| TierNo::try_from(tier).ok()),
-            quantity: row.get::<_, i16>(6).unsigned_abs(),
-            amount: row.get::<_, Option<i64>>(7).map(to_u64),
-            hold_expires_at_ms: row.get::<_, Option<i64>>(8).map(to_u64),
-            intent: row.get(9),
-            tickets: row.get::<_, Option<Vec<Uuid>>>(10).unwrap_or_default(),
-            changed_at_ms: to_u64(row.get(11)),
-        })));
+/// Loads the states of these entries, in the same order, with one query.
+pub async fn load_statuses(
+    db: &Db,
+    entries: &[(i32, Entry)],
+) -> Result<Vec<StoredReservation>, DbError> {
+    let (concerts, numbers): (Vec<i32>, Vec<i64>) =
+        entries.iter().map(|(concert_id, entry)| (*concert_id, entry.to_i64())).unzip();
+    let rows = db.query(STATUS.sql, &[&concerts, &numbers]).await?;
+    if rows.len() != entries.len() {
+        let text = format!("{} states of {} entries", rows.len(), entries.len());
+        return Err(DbError::Corrupt(text));
     }
-    match row.get::<_, Option<i64>>(12) {
-        Some(arrival) => Ok(Found::Waiting { arrival_ms: to_u64(arrival), user: UserHash::from_uuid(row.get(13)) }),
-        None => Ok(Found::Nothing),
-    }
+    rows.iter().map(StoredReservation::read).collect()
 }

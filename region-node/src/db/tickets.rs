@@ -1,70 +1,111 @@
-//! Tickets in the database: reading one, and letting one in exactly once.
+//! Reads tickets, and checks each one in exactly once.
 //!
-//! They are issued with the sale and become void with its undoing, in `payments::settle`; nothing else changes them.
+//! [`super::payments`] issues tickets and voids them; [`super::ticket_copies`] records uses that
+//! the backup region reports.
 
-use super::{Db, DbError};
+use super::statements::statements;
+use super::{Db, DbError, ReadColumns as _};
 use region_api::wire::ticket::TicketStatus;
+use region_api::{Entry, IdentityHash, Timestamp, UserHash};
 use time::OffsetDateTime;
+use tokio_postgres::Row;
 use uuid::Uuid;
 
-/// A ticket with what its code and its reservation's id are made of.
+statements! {
+    READ finds ["ticket_pkey(ticket_id)", "reservation_pkey(concert_id, entry)"] = "
+SELECT * FROM sold_ticket WHERE ticket_id = $1";
+
+    /// `$2` is the id of the message to the seller's system, or NULL if the region sends none.
+    CHECK_IN finds ["ticket_pkey(ticket_id)"] = "
+WITH used AS (
+    UPDATE ticket SET status = 'used', used_at = now() WHERE ticket_id = $1 AND status = 'valid'
+    RETURNING ticket_id, concert_id, entry, used_at
+), message AS (
+    INSERT INTO notification (notification_id, channel, event, concert_id, entry, ticket_id)
+    SELECT $2::uuid, 'webhook', 'ticket.checked_in', concert_id, entry, ticket_id FROM used
+    WHERE $2::uuid IS NOT NULL
+)
+SELECT used_at FROM used";
+
+    USED finds ["ticket_pkey(ticket_id)"] = "
+SELECT status, used_at FROM ticket WHERE ticket_id = $1";
+
+    ENDED finds ["ticket_ended(concert_id)"] = "
+SELECT ticket_id, status FROM ticket WHERE concert_id = $1 AND status <> 'valid'";
+}
+
+/// A ticket with the data for its code and its reservation id.
 #[derive(Debug, Clone)]
 pub struct TicketRow {
-    /// Its concert's name.
+    /// Id of the ticket.
+    pub ticket: Uuid,
+    /// Name of the concert.
     pub concert: String,
-    /// Its tier's name.
+    /// Name of the tier.
     pub tier: String,
-    /// Its tier's number.
+    /// Number of the tier.
     pub tier_no: i16,
-    /// Whether it lets somebody in.
+    /// Position of the ticket in the reservation, from 1.
+    pub number: u16,
+    /// Whether the ticket is valid, used or void.
     pub status: TicketStatus,
-    /// Hash that stands for the holder.
-    pub holder_hash: Uuid,
-    /// Its reservation.
-    pub entry: i64,
-    /// When that got its place, milliseconds since 1970.
-    pub arrival_ms: i64,
-    /// Whose that is.
-    pub user_hash: Uuid,
-    /// Tickets of that.
-    pub quantity: i16,
-    /// Where the concert asks for one.
-    pub identity_hash: Option<Uuid>,
-    /// That reservation's id as its buyer has it; none where the sale did not come from a buyer's call.
-    pub id_text: Option<String>,
+    /// Time of the sale.
+    pub issued_at: Timestamp,
+    /// Time of the first check at the entrance.
+    pub used_at: Option<Timestamp>,
+    /// Queue entry of the reservation.
+    pub entry: Entry,
+    /// Arrival time of the reservation, milliseconds since 1970.
+    pub arrival_ms: u64,
+    /// The buyer.
+    pub user: UserHash,
+    /// Number of tickets in the reservation.
+    pub quantity: u16,
+    /// The buyer's identity, if the concert requires one.
+    pub identity: Option<IdentityHash>,
+    /// The reservation id as the buyer received it; `None` if the sale did not come from a buyer's
+    /// request.
+    pub signed_id: Option<String>,
+    /// Price of all tickets of the reservation, minor units.
+    pub amount: i64,
+    /// Currency of the price.
+    pub currency: String,
+    /// Payment intent at the provider; `None` for free tickets.
+    pub intent: Option<String>,
 }
 
-/// Reads a ticket.
-pub async fn read(db: &Db, ticket: Uuid) -> Result<Option<TicketRow>, DbError> {
-    let client = db.client().await?;
-    let statement = client
-        .prepare_cached(
-            "SELECT c.concert, n.name, t.tier, t.status, t.holder_hash, t.entry, r.arrival_ms, r.user_hash, r.quantity,
-                    r.identity_hash, r.id_text
-             FROM ticket t JOIN concert c USING (concert_id)
-             JOIN tier n ON n.concert_id = t.concert_id AND n.tier = t.tier
-             JOIN reservation r ON r.concert_id = t.concert_id AND r.entry = t.entry
-             WHERE t.ticket_id = $1",
-        )
-        .await?;
-    let Some(row) = client.query_opt(&statement, &[&ticket]).await? else { return Ok(None) };
-    Ok(Some(TicketRow {
-        concert: row.get(0),
-        tier: row.get(1),
-        tier_no: row.get(2),
-        status: status(row.get(3))?,
-        holder_hash: row.get(4),
-        entry: row.get(5),
-        arrival_ms: row.get(6),
-        user_hash: row.get(7),
-        quantity: row.get(8),
-        identity_hash: row.get(9),
-        id_text: row.get(10),
-    }))
+impl TicketRow {
+    pub(super) fn read(row: &Row) -> Result<Self, DbError> {
+        let used_at: Option<OffsetDateTime> = row.get("used_at");
+        Ok(Self {
+            ticket: row.get("ticket_id"),
+            concert: row.get("concert"),
+            tier: row.get("tier"),
+            tier_no: row.get("tier_no"),
+            number: row.small("number"),
+            status: status(row)?,
+            issued_at: Timestamp::from_datetime(row.get("issued_at")),
+            used_at: used_at.map(Timestamp::from_datetime),
+            entry: row.entry()?,
+            arrival_ms: row.number("arrival_ms"),
+            user: row.user(),
+            quantity: row.small("quantity"),
+            identity: row.identity(),
+            signed_id: row.get("signed_id"),
+            amount: row.get("amount"),
+            currency: row.get("price_currency"),
+            intent: row.get("intent"),
+        })
+    }
 }
 
-fn status(text: &str) -> Result<TicketStatus, DbError> {
-    match text {
+/// Loads a ticket.
+pub async fn load(db: &Db, ticket: Uuid) -> Result<Option<TicketRow>, DbError> {
+    db.query_opt(READ.sql, &[&ticket]).await?.as_ref().map(TicketRow::read).transpose()
+}
+
+fn status(row: &Row) -> Result<TicketStatus, DbError> {
+    match row.get::<_, &str>("status") {
         "valid" => Ok(TicketStatus::Valid),
         "void" => Ok(TicketStatus::Void),
         "used" => Ok(TicketStatus::Used),
@@ -72,34 +113,64 @@ fn status(text: &str) -> Result<TicketStatus, DbError> {
     }
 }
 
-/// What the door is told.
+/// Result of a check-in, for the door staff.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Use {
-    /// Let in now, for the first time.
-    First(OffsetDateTime),
-    /// Let in before, then.
-    Again(OffsetDateTime),
-    /// Void: not to be let in.
+pub enum CheckInResult {
+    /// Valid; used from now on.
+    Admitted(OffsetDateTime),
+    /// Already used, at this time.
+    AlreadyUsed(OffsetDateTime),
+    /// Void: no admission.
     Void,
-    /// No such ticket here.
+    /// This region has no such ticket.
     Unknown,
 }
 
-/// Lets a ticket in: whoever comes first gets `First`, however many ask at once.
-pub async fn check_in(db: &Db, ticket: Uuid) -> Result<Use, DbError> {
-    let client = db.client().await?;
-    let update = "UPDATE ticket SET status = 'used', used_at = now() WHERE ticket_id = $1 AND status = 'valid'
-                  RETURNING used_at";
-    let statement = client.prepare_cached(update).await?;
-    if let Some(row) = client.query_opt(&statement, &[&ticket]).await? {
-        return Ok(Use::First(row.get(0)));
+/// Marks a ticket as used. Of several concurrent calls only one gets `Admitted`.
+pub async fn check_in(db: &Db, ticket: Uuid) -> Result<CheckInResult, DbError> {
+    let message = db.enabled_channels().webhook.then(Uuid::now_v7);
+    if let Some(row) = db.query_opt(CHECK_IN.sql, &[&ticket, &message]).await? {
+        return Ok(CheckInResult::Admitted(row.get("used_at")));
     }
-    // Status never goes back to valid, so a second look is as good as the same one.
-    let statement = client.prepare_cached("SELECT status, used_at FROM ticket WHERE ticket_id = $1").await?;
-    let Some(row) = client.query_opt(&statement, &[&ticket]).await? else { return Ok(Use::Unknown) };
-    match (status(row.get(0))?, row.get::<_, Option<OffsetDateTime>>(1)) {
-        (TicketStatus::Used, Some(at)) => Ok(Use::Again(at)),
-        (TicketStatus::Void, _) => Ok(Use::Void),
+    // A ticket never becomes valid again, so a second query is safe.
+    match db.query_opt(USED.sql, &[&ticket]).await? {
+        Some(row) => used_before(&row),
+        None => Ok(CheckInResult::Unknown),
+    }
+}
+
+/// The result for a ticket that was not valid. Reads the columns `status` and `used_at`.
+pub(super) fn used_before(row: &Row) -> Result<CheckInResult, DbError> {
+    match (status(row)?, row.get::<_, Option<OffsetDateTime>>("used_at")) {
+        (TicketStatus::Used, Some(at)) => Ok(CheckInResult::AlreadyUsed(at)),
+        (TicketStatus::Void, _) => Ok(CheckInResult::Void),
         _ => Err(DbError::Corrupt("a ticket that is neither valid, used nor void".into())),
     }
+}
+
+/// Tickets of a concert that admit nobody any more.
+#[derive(Debug, Default)]
+pub struct EndedTickets {
+    /// Refunded or disputed tickets.
+    pub void: Vec<Uuid>,
+    /// Tickets that were used at a door.
+    pub used: Vec<Uuid>,
+}
+
+impl EndedTickets {
+    /// Reads the columns `ticket_id` and `status`.
+    pub(super) fn read(rows: &[Row]) -> Result<Self, DbError> {
+        let mut ended = Self::default();
+        for row in rows {
+            let list =
+                if status(row)? == TicketStatus::Used { &mut ended.used } else { &mut ended.void };
+            list.push(row.get("ticket_id"));
+        }
+        Ok(ended)
+    }
+}
+
+/// Lists the tickets of a concert that are void or used.
+pub async fn list_ended(db: &Db, concert_id: i32) -> Result<EndedTickets, DbError> {
+    EndedTickets::read(&db.query(ENDED.sql, &[&concert_id]).await?)
 }

@@ -1,221 +1,189 @@
-//! The operators' interface of one region: status, books, drain; of a standalone region also its concerts.
+//! The operators' API of one region: status, books and drain. In a standalone region it also
+//! defines concerts.
 //!
-//! Every call needs the operator's bearer token, health and metrics included; with the reader's, which an edge has, the
-//! region's state can be looked at and nothing else. Changes are written down with who made them, by the modules that
-//! make them.
+//! Every route needs an operator's token, health and metrics included. The read-only token, which
+//! edges use, grants status, metrics and health. Changes are recorded in the database with the
+//! operator's name.
 
+use axum::Extension;
+use axum::extract::rejection::QueryRejection;
 use axum::extract::{Query, Request, State};
 use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
-use http::header::CONTENT_TYPE;
+use bytes::Bytes;
+use common::http::Refusal;
+use http::header::{CACHE_CONTROL, CONTENT_TYPE};
 use http::{Method, StatusCode};
-use quota_protocol::autonomy::Autonomy;
 use region_api::wire::{
-    AcceptBooks, ArbiterStatus, Concert, ConcertDefinition, ConcertList, ConcertStatus, IntakeStatus, LedgerCursor,
-    NodeStatus, PoolStatus, QuotaColumns, ShardStatus,
+    AcceptBooksRequest, ArbiterContactStatus, ConcertStatus, IntakeStatus, LedgerCursor,
+    NodeStatus, PoolStatus, QueueDemand, QuotaCounters, RefundOrderAnswer, RefundOrderRequest,
+    ShardStatus, TierDemand,
 };
-use region_api::{Code, ConcertName, InvalidField, Timestamp};
+use region_api::{Code, TierNo, Timestamp};
 use serde::Deserialize;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
-use super::front::REQUEST_ID;
-use super::join::json;
-use super::problem::Refusal;
-use super::segment::Segment;
-use super::{acts, body, pay};
-use crate::app::App;
-use crate::db::concerts::{self, PutError};
-use crate::db::find;
-use crate::db::holder::Own;
+use super::concerts::{find_concert, parse_concert_name};
+use super::credentials::{OperatorName, TokenRole};
+use super::{PathParam, json_response};
+use crate::app::AppState;
+use crate::catalog::concert_view::ConcertView;
+use crate::db::holder::RegionHolderState;
+use crate::db::payments::manual_refund;
+use crate::db::{concerts, ledger};
+use crate::limits::{QUEUE_DEMAND_PAGE, QUEUE_DEMAND_READ_MAX};
 use crate::metrics;
-use crate::view::View;
+use crate::queue::QueueError;
 
-/// Who the books say it was.
-const WHO: &str = "operator";
-/// Longest definition of a concert, bytes: 64 tiers with long titles.
+/// Largest definition of a concert, bytes: 64 tiers with long titles.
 const DEFINITION_MAX_BYTES: usize = 128 * 1024;
+/// Routes that the read-only token grants: the state of the region, not its books.
+const READER_PATHS: [&str; 4] = ["/v1/status", "/metrics", "/healthz", "/readyz"];
 
-impl From<InvalidField> for Refusal {
-    fn from(error: InvalidField) -> Self {
-        Self::new(Code::InvalidRequest, error.to_string())
-    }
-}
-
-impl From<PutError> for Refusal {
-    fn from(error: PutError) -> Self {
-        match error {
-            PutError::Invalid(field) => field.into(),
-            PutError::TotalTooLow { .. } | PutError::Over => Self::new(Code::Conflict, error.to_string()),
-            PutError::Db(error) => error.into(),
+/// Authenticates a request to the operators' port, then reads its body.
+pub(super) async fn authorize_request(
+    State(app): State<Arc<AppState>>,
+    mut request: Request,
+    next: Next,
+) -> Result<Response, Refusal> {
+    let reads = matches!(*request.method(), Method::GET | Method::HEAD)
+        && READER_PATHS.contains(&request.uri().path());
+    match app.credentials.token_role(request.headers()).cloned() {
+        Some(TokenRole::Operator(operator)) => {
+            request.extensions_mut().insert(operator);
+        }
+        Some(TokenRole::Reader) if reads => {}
+        Some(TokenRole::Reader) => {
+            let detail = "this token only grants read access to the status";
+            return Err(Refusal::new(Code::Forbidden, detail));
+        }
+        Some(TokenRole::Door) | None => {
+            return Err(app.credentials.refuse(&request.into_parts().0).await);
         }
     }
-}
-
-/// What a reader may have: how the region is, not what stands in its books.
-const FOR_READERS: [&str; 4] = ["/v1/status", "/metrics", "/healthz", "/readyz"];
-
-/// Whether these credentials open this route.
-fn let_in(app: &App, request: &Request) -> Result<(), Refusal> {
-    let refused = match pay::credentials(request.headers(), &[&app.operator_token]) {
-        Ok(()) => return Ok(()),
-        Err(refused) => refused,
+    let (parts, body) = request.into_parts();
+    let max_bytes = match parts.method {
+        Method::PUT => DEFINITION_MAX_BYTES,
+        _ => region_api::limits::BODY_MAX_BYTES,
     };
-    let Some(reader) = &app.reader_token else { return Err(refused) };
-    pay::credentials(request.headers(), &[reader])?;
-    let looks = matches!(*request.method(), Method::GET | Method::HEAD);
-    if looks && FOR_READERS.contains(&request.uri().path()) {
-        return Ok(());
-    }
-    Err(Refusal::new(Code::Forbidden, "these credentials are for looking at the region's state only"))
-}
-
-/// Lets in who may come in and nobody else; names every request and logs what failed, as the public door does.
-pub(crate) async fn guard(State(app): State<Arc<App>>, mut request: Request, next: Next) -> Response {
-    let request_id = app.gate.request_id(request.headers());
-    let path = request.uri().path().to_owned();
-    request.headers_mut().insert(REQUEST_ID, request_id.clone());
-    let mut response = match let_in(&app, &request) {
-        Ok(()) => next.run(request).await,
-        Err(refusal) => refusal.into_response(),
-    };
-    if response.status().is_server_error() {
-        app.gate.log(&mut response, &path, &request_id);
-    }
-    response.headers_mut().insert(REQUEST_ID, request_id);
-    response
-}
-
-fn name(concert: &str) -> Result<ConcertName, Refusal> {
-    ConcertName::new(concert).map_err(|_| Refusal::not_found("concert"))
-}
-
-/// Concerts of a region under arbiters are theirs to define.
-fn standalone(app: &App) -> Result<(), Refusal> {
-    let Some(arbiter) = &app.config.arbiter else { return Ok(()) };
-    let urls: Vec<&str> = arbiter.urls.iter().map(url::Url::as_str).collect();
-    let detail = format!("this region sells what its arbiters define: ask one of {}", urls.join(", "));
-    Err(Refusal::new(Code::Conflict, detail))
-}
-
-/// `PUT /v1/concerts/{concert}`
-pub(crate) async fn put(
-    State(app): State<Arc<App>>,
-    Segment(concert): Segment,
-    request: Request,
-) -> Result<Response, Refusal> {
-    let concert = ConcertName::new(&concert).map_err(|error| Refusal::invalid("concert", error))?;
-    standalone(&app)?;
-    let bytes = body::read(request.into_body(), DEFINITION_MAX_BYTES).await?;
-    let mut definition: ConcertDefinition = region_api::body::parse(&bytes)?;
-    definition.check_name(&concert)?;
-    if definition.weights.is_some() {
-        return Err(Refusal::invalid("weights", "a standalone region has nobody to share with"));
-    }
-    definition.concert = Some(concert.clone());
-    acts::put(&app, &concert, &definition, WHO).await?;
-    app.catalog.refresh_now().await;
-    shown(&app, &concert)
-}
-
-fn shown(app: &App, concert: &ConcertName) -> Result<Response, Refusal> {
-    let view = app.catalog.view(concert.as_str());
-    let view = view.ok_or_else(|| Refusal::unavailable("stored, but it cannot be read back yet", "catalog"))?;
-    let concert: Concert = view.concert(app.catalog.now_ms());
-    Ok(json(StatusCode::OK, &concert))
-}
-
-/// `GET /v1/concerts`
-pub(crate) async fn list(State(app): State<Arc<App>>) -> Result<Response, Refusal> {
-    let mut concerts = super::concerts::all(&app)?;
-    concerts.sort_by(|a, b| a.concert.cmp(&b.concert));
-    Ok(json(StatusCode::OK, &ConcertList { concerts }))
-}
-
-/// `POST /v1/concerts/{concert}/close`
-pub(crate) async fn close(State(app): State<Arc<App>>, Segment(concert): Segment) -> Result<Response, Refusal> {
-    let concert = name(&concert)?;
-    standalone(&app)?;
-    concerts::close(&app.db, &concert, WHO).await?;
-    app.catalog.refresh_now().await;
-    shown(&app, &concert)
+    let body = app.admission.bodies.read_body(body, max_bytes).await?;
+    Ok(next.run(Request::from_parts(parts, body.into())).await)
 }
 
 /// `POST /v1/concerts/{concert}/accept-books`
-pub(crate) async fn accept_books(
-    State(app): State<Arc<App>>,
-    Segment(concert): Segment,
-    request: Request,
+pub(super) async fn accept_books(
+    State(app): State<Arc<AppState>>,
+    Extension(OperatorName(operator)): Extension<OperatorName>,
+    PathParam(concert): PathParam,
+    body: Bytes,
 ) -> Result<Response, Refusal> {
-    let concert = name(&concert)?;
-    let bytes = body::read(request.into_body(), region_api::limits::BODY_MAX_BYTES).await?;
-    let asked: AcceptBooks = region_api::body::parse(&bytes)?;
-    let book = acts::accept_books(&app, &concert, &format!("{WHO}: {}", asked.reason)).await?;
+    let concert = parse_concert_name(&concert)?;
+    let request: AcceptBooksRequest = region_api::body::parse(&body)?;
+    let row = concerts::load(&app.db, &concert).await?;
+    let row = row.ok_or_else(|| Refusal::not_found("concert"))?;
+    let operator = format!("{operator}: {}", request.reason);
+    let commit_seq = app.services.accept_database(&row, &operator).await?;
     app.catalog.refresh_now().await;
-    Ok(json(StatusCode::OK, &serde_json::json!({ "concert": concert, "book": book })))
+    Ok(json_response(
+        StatusCode::OK,
+        &serde_json::json!({ "concert": concert, "commit_seq": commit_seq }),
+    ))
 }
 
-/// Which page of the books.
+/// `POST /v1/concerts/{concert}/refund-order`
+pub(super) async fn refund_order(
+    State(app): State<Arc<AppState>>,
+    Extension(OperatorName(operator)): Extension<OperatorName>,
+    PathParam(concert): PathParam,
+    body: Bytes,
+) -> Result<Response, Refusal> {
+    let concert = parse_concert_name(&concert)?;
+    let RefundOrderRequest { entry, reason } = region_api::body::parse(&body)?;
+    let concert_id = find_concert(&app, concert.as_str())?.concert_id();
+    let services = &*app.services;
+    let commit_seq =
+        manual_refund::refund_order(&app.db, concert_id, entry, &operator, &reason, services)
+            .await?;
+    if let Some(commit_seq) = commit_seq {
+        services.note_commit_seq(concert_id, commit_seq);
+        services.stock_returned.notify_one();
+    }
+    Ok(json_response(StatusCode::OK, &RefundOrderAnswer { refunded: commit_seq.is_some() }))
+}
+
+/// Query parameters of the ledger.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(crate) struct PageOf {
+pub(super) struct LedgerQuery {
     concert: String,
     after: Option<String>,
 }
 
 /// `GET /v1/ledger?concert=&after=`
-pub(crate) async fn ledger(
-    State(app): State<Arc<App>>,
-    page: Result<Query<PageOf>, axum::extract::rejection::QueryRejection>,
+pub(super) async fn get_ledger(
+    State(app): State<Arc<AppState>>,
+    page: Result<Query<LedgerQuery>, QueryRejection>,
 ) -> Result<Response, Refusal> {
     let Query(page) = page.map_err(|error| Refusal::invalid("query", error.body_text()))?;
-    let concert = name(&page.concert)?;
+    let concert = parse_concert_name(&page.concert)?;
     let after = match page.after.as_deref() {
         None | Some("") => LedgerCursor::start(),
-        Some(text) => text.parse().map_err(|error| Refusal::new(Code::InvalidRequest, format!("{error}")))?,
+        Some(text) => {
+            text.parse().map_err(|error| Refusal::new(Code::InvalidRequest, format!("{error}")))?
+        }
     };
-    Ok(json(StatusCode::OK, &acts::ledger(&app, &concert, &after).await?))
+    let most = region_api::limits::LEDGER_PAGE_ROWS_MAX as u32;
+    Ok(json_response(StatusCode::OK, &ledger::load_page(&app.db, &concert, &after, most).await?))
 }
 
 /// `POST /v1/drain`
-pub(crate) async fn drain(State(app): State<Arc<App>>) -> Response {
+pub(super) async fn start_draining(State(app): State<Arc<AppState>>) -> Response {
     set_draining(&app, true)
 }
 
 /// `POST /v1/resume`
-pub(crate) async fn resume(State(app): State<Arc<App>>) -> Response {
+pub(super) async fn stop_draining(State(app): State<Arc<AppState>>) -> Response {
     set_draining(&app, false)
 }
 
-fn set_draining(app: &App, draining: bool) -> Response {
+fn set_draining(app: &AppState, draining: bool) -> Response {
     if app.draining.swap(draining, Ordering::Relaxed) != draining {
-        tracing::info!(draining, "told by an operator");
+        tracing::info!(draining, "node.drain_changed");
     }
-    json(StatusCode::OK, &serde_json::json!({ "draining": draining }))
+    json_response(StatusCode::OK, &serde_json::json!({ "draining": draining }))
 }
 
 /// `GET /metrics`
-pub(crate) async fn measured(State(app): State<Arc<App>>) -> Response {
-    app.gate.metrics.inflight.set(app.gate.inflight() as f64);
+pub(super) async fn get_metrics(State(app): State<Arc<AppState>>) -> Response {
+    app.admission.metrics.inflight.set(app.admission.inflight() as f64);
     for (concert, view) in app.catalog.views().iter() {
-        ::metrics::gauge!("boxoffice_queue_waiting_reservations", "concert" => concert.to_string())
-            .set(view.waiting() as f64);
+        metrics::record_concert(concert, view);
     }
-    ([(CONTENT_TYPE, "text/plain; version=0.0.4")], metrics::render()).into_response()
+    ([(CONTENT_TYPE, "text/plain; version=0.0.4"), (CACHE_CONTROL, "no-store")], metrics::render())
+        .into_response()
+}
+
+/// `GET /readyz`, with server addresses and errors, which the public route leaves out.
+pub(super) async fn get_readiness(State(app): State<Arc<AppState>>) -> Response {
+    super::readiness_response(readiness_problems(&app))
+}
+
+fn readiness_problems(app: &AppState) -> Vec<String> {
+    app.readiness_problems().iter().map(ToString::to_string).collect()
 }
 
 /// `GET /v1/status`
-pub(crate) async fn status(State(app): State<Arc<App>>) -> Result<Response, Refusal> {
-    let mut concerts = Vec::new();
-    let views: Vec<Arc<View>> = app.catalog.views().values().cloned().collect();
-    for view in views {
-        concerts.push(concert_status(&app, &view).await?);
-    }
+pub(super) async fn get_status(State(app): State<Arc<AppState>>) -> Response {
+    let views = app.catalog.views();
+    let mut concerts: Vec<ConcertStatus> =
+        views.values().map(|view| concert_status(&app, view)).collect();
     concerts.sort_by(|a, b| a.concert.cmp(&b.concert));
-    let missing = app.missing();
-    let own = app.books.standing.own();
+    let missing = readiness_problems(&app);
+    let own = app.services.arbiter_lease.holder_state();
     let roles = app.config.roles.iter().map(|role| format!("{role:?}").to_lowercase()).collect();
-    Ok(json(
+    json_response(
         StatusCode::OK,
         &NodeStatus {
             region: app.config.region.clone(),
@@ -223,21 +191,24 @@ pub(crate) async fn status(State(app): State<Arc<App>>) -> Result<Response, Refu
             version: env!("CARGO_PKG_VERSION").to_owned(),
             roles,
             allocating: app.allocator.is_active(),
-            draining: app.draining.load(Ordering::Relaxed),
+            draining: app.is_draining(),
             ready: missing.is_empty(),
             missing,
-            identity: Some(app.identity),
-            last_arbiter_contact: own.as_ref().and_then(|own| own.last_contact_ms).map(Timestamp::from_ms),
-            arbiter: arbiter(&app, own.as_ref()),
-            intake: intake(&app),
+            identity: Some(app.database_identity),
+            last_arbiter_contact: own
+                .as_ref()
+                .and_then(|own| own.last_contact_ms)
+                .map(Timestamp::from_ms),
+            arbiter: arbiter_contact_status(&app, own.as_ref()),
+            intake: intake_status(&app),
             concerts,
             as_of: Timestamp::from_ms(app.catalog.now_ms()),
         },
-    ))
+    )
 }
 
-/// What the region can take.
-fn intake(app: &App) -> IntakeStatus {
+/// How full the region's queue is.
+fn intake_status(app: &AppState) -> IntakeStatus {
     IntakeStatus {
         queue: app.catalog.waiting(),
         queue_max: app.config.intake.queue_max,
@@ -246,34 +217,39 @@ fn intake(app: &App) -> IntakeStatus {
     }
 }
 
-/// How a region stands with its arbiters.
-fn arbiter(app: &App, own: Option<&Own>) -> Option<ArbiterStatus> {
-    let standing = &app.books.standing;
-    let autonomy = standing.autonomy()?;
-    let link = standing.link();
+/// The region's connection to its arbiters. `None` in a standalone region.
+fn arbiter_contact_status(
+    app: &AppState,
+    own: Option<&RegionHolderState>,
+) -> Option<ArbiterContactStatus> {
+    let lease = &app.services.arbiter_lease;
+    if lease.is_standalone() {
+        return None;
+    }
+    let link = lease.link_status();
     let registration = own.and_then(|own| own.stored.registration);
-    Some(ArbiterStatus {
+    Some(ArbiterContactStatus {
         connected: link.connected,
         leader_url: link.leader_url,
         last_contact: own.and_then(|own| own.last_contact_ms).map(Timestamp::from_ms),
         incarnation: own.map_or(0, |own| own.stored.incarnation.get()),
         epoch: registration.map_or(0, |registration| registration.epoch.get()),
         identity: own.map(|own| own.stored.identity.to_string()),
-        registered: standing.is_registered(),
-        autonomy_left_ms: match autonomy {
-            Autonomy::Sells { for_ms } => for_ms,
-            Autonomy::Ended => 0,
-        },
-        holding: standing.may_hold(),
+        registered: lease.is_registered(),
+        autonomy_left_ms: lease.autonomy_left_ms(),
+        holding: lease.may_hold(),
         halted: own.and_then(|own| own.halted_text.clone()),
     })
 }
 
-async fn concert_status(app: &App, view: &View) -> Result<ConcertStatus, Refusal> {
+fn concert_status(app: &AppState, view: &ConcertView) -> ConcertStatus {
     let parts = view.parts();
     let (row, snapshot) = (&parts.concert, &parts.snapshot);
     let lost = |shard: u16| {
-        let of_shard = snapshot.generations.iter().filter(move |g| g.shard == shard && g.survived_seq.is_some());
+        let of_shard = snapshot
+            .generations
+            .iter()
+            .filter(move |g| g.shard == shard && g.survived_seq.is_some());
         of_shard.map(|generation| generation.generation).collect()
     };
     let shards = parts.shards.iter().enumerate().map(|(no, shard)| ShardStatus {
@@ -285,14 +261,11 @@ async fn concert_status(app: &App, view: &View) -> Result<ConcertStatus, Refusal
     });
     let signed = |number: u64| i64::try_from(number).unwrap_or(i64::MAX);
     let mut pools = Vec::new();
-    for (tier_no, epoch, registered_as) in find::registrations(&app.db, row.concert_id).await? {
-        let Some((tier, _)) = view.tier(tier_no) else { continue };
-        let stock = view.stock(tier_no);
+    for stock in &snapshot.stock {
+        let Some((tier, _)) = view.tier(stock.tier) else { continue };
         pools.push(PoolStatus {
             tier: tier.clone(),
-            epoch,
-            registered_as,
-            columns: QuotaColumns {
+            columns: QuotaCounters {
                 granted: signed(stock.granted),
                 returned: signed(stock.returned),
                 held_in: signed(stock.held_in),
@@ -300,20 +273,111 @@ async fn concert_status(app: &App, view: &View) -> Result<ConcertStatus, Refusal
                 sold: signed(stock.sold),
                 refunded: signed(stock.refunded),
             },
-            unfolded: signed(stock.unfolded),
+            sales_to_roll_up: signed(stock.sales_to_roll_up),
             held: signed(stock.held()),
             available: signed(stock.available()),
         });
     }
-    Ok(ConcertStatus {
+    ConcertStatus {
         concert: row.concert.clone(),
         state: view.state(app.catalog.now_ms()),
         version: signed(row.version),
-        book: signed(snapshot.book),
+        commit_seq: signed(snapshot.commit_seq),
         halted: snapshot.halted.clone(),
         queued: view.waiting(),
-        waiting: snapshot.waiting.count,
+        waitlist: snapshot.waitlist.count,
         shards: shards.collect(),
         pools,
-    })
+    }
+}
+
+/// Query parameters of the queue's demand.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct QueueQuery {
+    concert: String,
+}
+
+/// Demand counted so far, with the number of entries that were read for it.
+#[derive(Default)]
+struct DemandCount {
+    read: usize,
+    requests: u64,
+    cut_short: bool,
+    /// By tiers: the number of requests, and the smallest quantity that one of them accepts.
+    demand: BTreeMap<Vec<TierNo>, (u64, u64)>,
+}
+
+/// `GET /v1/queue?concert=`: the demand of all undecided queue entries, per set of tiers. Lets
+/// `ops verify` detect unsold tickets that are stranded in a region without demand. Reads the
+/// entries from Redis and changes nothing.
+pub(super) async fn get_queue_demand(
+    State(app): State<Arc<AppState>>,
+    query: Result<Query<QueueQuery>, QueryRejection>,
+) -> Result<Response, Refusal> {
+    let Query(QueueQuery { concert }) =
+        query.map_err(|error| Refusal::invalid("query", error.body_text()))?;
+    let concert = parse_concert_name(&concert)?;
+    let view = find_concert(&app, concert.as_str())?;
+    let mut count = DemandCount::default();
+    for generation in crate::db::generations::load(&app.db, view.concert_id()).await? {
+        let to = generation.survived_seq.unwrap_or(u64::MAX);
+        let of = (generation.shard, generation.generation);
+        let counted =
+            count_generation(&app, &view, of, (generation.cursor_seq, to), &mut count).await;
+        counted.map_err(|error| Refusal::new(Code::Unavailable, error.to_string()))?;
+    }
+    let wish = |(tiers, (requests, least))| TierDemand { tiers, requests, least };
+    let answer = QueueDemand {
+        concert,
+        region: app.config.region.clone(),
+        requests: count.requests,
+        complete: !count.cut_short,
+        wishes: count.demand.into_iter().map(wish).collect(),
+    };
+    Ok(json_response(StatusCode::OK, &answer))
+}
+
+async fn count_generation(
+    app: &AppState,
+    view: &ConcertView,
+    (shard, generation): (u16, u16),
+    (mut after, to): (u64, u64),
+    count: &mut DemandCount,
+) -> Result<(), QueueError> {
+    loop {
+        let entries = app
+            .services
+            .queue
+            .read_entries(view.queue(), shard, generation, after, QUEUE_DEMAND_PAGE)
+            .await?;
+        // A page may reach beyond `to`, so the end of the page decides whether to go on.
+        let Some(end) = entries.last().map(|entry| entry.entry.sequence()) else { return Ok(()) };
+        let last = entries.len() < QUEUE_DEMAND_PAGE || end >= to;
+        for entry in entries.into_iter().filter(|entry| entry.entry.sequence() <= to) {
+            let need = sale::early_rejection::min_quantity(
+                entry.item.quantity.into(),
+                entry.item.any_quantity,
+            );
+            // Rejected and cancelled entries stay in the queue until the cursor passes them.
+            let rejected = view.range_rejection_for(entry.entry, need, &entry.item.tiers).is_some();
+            if rejected || view.parts().cancelled.contains(&entry.entry) {
+                continue;
+            }
+            let need = u64::from(need);
+            let (requests, least) =
+                count.demand.entry(entry.item.tiers.to_vec()).or_insert((0, need));
+            (*requests, *least) = (*requests + 1, need.min(*least));
+            count.requests += 1;
+        }
+        if last {
+            return Ok(());
+        }
+        after = end;
+        count.read += QUEUE_DEMAND_PAGE;
+        if count.read >= QUEUE_DEMAND_READ_MAX {
+            count.cut_short = true;
+            return Ok(());
+        }
+    }
 }

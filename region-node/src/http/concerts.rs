@@ -1,79 +1,205 @@
-//! `GET /v1/concerts` and `GET /v1/concerts/{concert}`: from memory, with an `ETag` that changes when what is shown does.
-//! And where everybody else finds a concert.
+//! Concerts: buyers and operators read them from memory, where the `ETag` changes when the content
+//! does. Operators of a standalone region also define and close them.
 
-use axum::extract::State;
+use axum::Extension;
+use axum::extract::rejection::QueryRejection;
+use axum::extract::{Query, State};
 use axum::response::{IntoResponse, Response};
+use bytes::Bytes;
+use common::http::Refusal;
 use foldhash::fast::FixedState;
 use http::header::{CACHE_CONTROL, CONTENT_TYPE, ETAG, IF_NONE_MATCH};
 use http::{HeaderMap, HeaderValue, StatusCode};
-use region_api::wire::{Concert, ConcertList};
+use region_api::wire::{Concert, ConcertDefinition, ConcertList};
+use region_api::{Code, ConcertName};
 use serde::Serialize;
 use std::hash::BuildHasher;
 use std::sync::Arc;
 
-use super::problem::Refusal;
-use super::segment::Segment;
-use crate::app::App;
-use crate::view::View;
+use super::concert_search::ConcertSearch;
+use super::credentials::OperatorName;
+use super::{PathParam, json_response};
+use crate::app::AppState;
+use crate::catalog::concert_view::ConcertView;
+use crate::db::concerts;
+use crate::fencing::generations;
 
-/// The concert of that name. A node that has just started knows none: that is no answer to whoever has a place in one.
-pub(crate) fn find(app: &App, concert: &str) -> Result<Arc<View>, Refusal> {
+/// Finds a concert by name. Before the catalog has been loaded this is `503`, not `404`: the
+/// concert may well exist.
+pub(crate) fn find_concert(app: &AppState, concert: &str) -> Result<Arc<ConcertView>, Refusal> {
     match app.catalog.view(concert) {
         Some(view) => Ok(view),
         None if app.catalog.age_ms().is_some() => Err(Refusal::not_found("concert")),
-        None => Err(not_read()),
+        None => Err(catalog_not_loaded()),
     }
 }
 
-/// All concerts as they are shown now, in no order.
-pub(crate) fn all(app: &App) -> Result<Vec<Concert>, Refusal> {
-    app.catalog.age_ms().ok_or_else(not_read)?;
+/// All concerts, in no particular order.
+pub(crate) fn current_concerts(app: &AppState) -> Result<Vec<Concert>, Refusal> {
+    app.catalog.age_ms().ok_or_else(catalog_not_loaded)?;
     let now_ms = app.catalog.now_ms();
     Ok(app.catalog.views().values().map(|view| view.concert(now_ms)).collect())
 }
 
-/// Nothing has been read of it yet; it will be, within a second.
-pub(crate) fn not_read() -> Refusal {
+/// `503` for the first second after the start, until the catalog has been loaded.
+pub(super) fn catalog_not_loaded() -> Refusal {
     Refusal::unavailable("this node has not read its concerts yet", "catalog")
 }
 
-/// `GET /v1/concerts`
-pub(crate) async fn list(State(app): State<Arc<App>>, headers: HeaderMap) -> Result<Response, Refusal> {
-    let mut concerts = all(&app)?;
-    concerts.sort_by(|a, b| (a.sale_opens_at, &a.concert).cmp(&(b.sale_opens_at, &b.concert)));
-    let list = ConcertList { concerts };
-    let mut timeless = list.clone();
-    for concert in &mut timeless.concerts {
+/// `GET /v1/concerts`, by the opening of the sale.
+pub(super) async fn list_concerts(
+    State(app): State<Arc<AppState>>,
+    search: Result<Query<ConcertSearch>, QueryRejection>,
+    headers: HeaderMap,
+) -> Result<Response, Refusal> {
+    let Query(search) = search.map_err(|error| Refusal::invalid("query", error.body_text()))?;
+    let list = search.select(current_concerts(&app)?, |concert| concert.sale_opens_at)?;
+    let mut without_time = list.clone();
+    for concert in &mut without_time.concerts {
         concert.as_of = region_api::Timestamp::MAX;
     }
-    answer(&headers, &list, &timeless)
+    respond_with_etag(&headers, &list, &without_time)
 }
 
 /// `GET /v1/concerts/{concert}`
-pub(crate) async fn one(
-    State(app): State<Arc<App>>,
-    Segment(concert): Segment,
+pub(super) async fn get_concert(
+    State(app): State<Arc<AppState>>,
+    PathParam(concert): PathParam,
     headers: HeaderMap,
 ) -> Result<Response, Refusal> {
-    let view = find(&app, &concert)?;
+    let view = find_concert(&app, &concert)?;
     let concert = view.concert(app.catalog.now_ms());
-    let mut timeless = concert.clone();
-    timeless.as_of = region_api::Timestamp::MAX;
-    answer(&headers, &concert, &timeless)
+    let mut without_time = concert.clone();
+    without_time.as_of = region_api::Timestamp::MAX;
+    respond_with_etag(&headers, &concert, &without_time)
 }
 
-/// The tag is weak: two answers that differ only in their time are equally good.
-fn answer<T: Serialize>(headers: &HeaderMap, shown: &T, timeless: &T) -> Result<Response, Refusal> {
-    let stable = serde_json::to_vec(timeless).map_err(Refusal::internal)?;
+/// The `ETag` is weak, because it ignores `as_of`: responses that differ only in their time are
+/// equivalent.
+fn respond_with_etag<T: Serialize>(
+    headers: &HeaderMap,
+    shown: &T,
+    without_time: &T,
+) -> Result<Response, Refusal> {
+    let stable = serde_json::to_vec(without_time).map_err(Refusal::internal)?;
     let tag = format!("W/\"{:016x}\"", FixedState::default().hash_one(&stable));
     let etag = HeaderValue::from_str(&tag).map_err(Refusal::internal)?;
-    let asked = headers.get_all(IF_NONE_MATCH).iter().filter_map(|value| value.to_str().ok());
-    let known = asked.flat_map(|value| value.split(',')).map(str::trim).any(|value| value == tag || value == "*");
+    let etags = headers.get_all(IF_NONE_MATCH).iter().filter_map(|value| value.to_str().ok());
+    let is_current = etags
+        .flat_map(|value| value.split(','))
+        .map(str::trim)
+        .any(|value| value == tag || value == "*");
     let cache = HeaderValue::from_static("public, max-age=1");
-    if known {
-        return Ok((StatusCode::NOT_MODIFIED, [(ETAG, etag), (CACHE_CONTROL, cache)]).into_response());
+    if is_current {
+        return Ok(
+            (StatusCode::NOT_MODIFIED, [(ETAG, etag), (CACHE_CONTROL, cache)]).into_response()
+        );
     }
     let body = serde_json::to_vec(shown).map_err(Refusal::internal)?;
     let json = HeaderValue::from_static("application/json");
     Ok(([(CONTENT_TYPE, json), (ETAG, etag), (CACHE_CONTROL, cache)], body).into_response())
+}
+
+/// Parses the name of a concert that must exist.
+pub(super) fn parse_concert_name(concert: &str) -> Result<ConcertName, Refusal> {
+    ConcertName::new(concert).map_err(|_| Refusal::not_found("concert"))
+}
+
+/// Refuses to define concerts in a region that is managed by arbiters.
+fn require_standalone(app: &AppState) -> Result<(), Refusal> {
+    let Some(arbiter) = &app.config.arbiter else { return Ok(()) };
+    let urls: Vec<&str> = arbiter.urls.iter().map(url::Url::as_str).collect();
+    let detail = format!(
+        "concerts of this region are defined at its arbiters: use one of {}",
+        urls.join(", ")
+    );
+    Err(Refusal::new(Code::Conflict, detail))
+}
+
+/// Operators' `PUT /v1/concerts/{concert}`
+pub(super) async fn put_concert(
+    State(app): State<Arc<AppState>>,
+    Extension(OperatorName(operator)): Extension<OperatorName>,
+    PathParam(concert): PathParam,
+    body: Bytes,
+) -> Result<Response, Refusal> {
+    let concert = ConcertName::new(&concert).map_err(|error| Refusal::invalid("concert", error))?;
+    require_standalone(&app)?;
+    let mut definition: ConcertDefinition = region_api::body::parse(&body)?;
+    definition.check_name(&concert)?;
+    if definition.weights.is_some() {
+        return Err(Refusal::invalid("weights", "are not allowed in a standalone region"));
+    }
+    definition.concert = Some(concert.clone());
+    let (shards, services) = (app.config.intake.shards, &app.services);
+    let row = concerts::put(&app.db, &concert, &definition, shards, &operator, &**services).await?;
+    services.note_commit_seq(row.concert_id, row.commit_seq);
+    // Redis may be unavailable; the allocator then creates the generations later.
+    if let Err(error) = generations::ensure(services, &row).await {
+        tracing::warn!(%error, concert.id = %concert, "queue.not_prepared");
+    }
+    app.catalog.refresh_now().await;
+    respond_with_concert(&app, &concert)
+}
+
+fn respond_with_concert(app: &AppState, concert: &ConcertName) -> Result<Response, Refusal> {
+    let view = app.catalog.view(concert.as_str());
+    let view = view.ok_or_else(|| {
+        Refusal::unavailable("the change was stored, but cannot be read back yet", "catalog")
+    })?;
+    let concert: Concert = view.concert(app.catalog.now_ms());
+    Ok(json_response(StatusCode::OK, &concert))
+}
+
+/// Operators' `GET /v1/concerts`
+pub(super) async fn list_for_operators(
+    State(app): State<Arc<AppState>>,
+) -> Result<Response, Refusal> {
+    let mut concerts = current_concerts(&app)?;
+    concerts.sort_by(|a, b| a.concert.cmp(&b.concert));
+    Ok(json_response(StatusCode::OK, &ConcertList { concerts, next: None }))
+}
+
+/// Operators' `POST /v1/concerts/{concert}/pause`
+pub(super) async fn pause_sale(
+    State(app): State<Arc<AppState>>,
+    Extension(OperatorName(operator)): Extension<OperatorName>,
+    PathParam(concert): PathParam,
+) -> Result<Response, Refusal> {
+    set_sale_paused(&app, &concert, true, &operator).await
+}
+
+/// Operators' `POST /v1/concerts/{concert}/resume`
+pub(super) async fn resume_sale(
+    State(app): State<Arc<AppState>>,
+    Extension(OperatorName(operator)): Extension<OperatorName>,
+    PathParam(concert): PathParam,
+) -> Result<Response, Refusal> {
+    set_sale_paused(&app, &concert, false, &operator).await
+}
+
+async fn set_sale_paused(
+    app: &AppState,
+    concert: &str,
+    paused: bool,
+    operator: &str,
+) -> Result<Response, Refusal> {
+    let concert = parse_concert_name(concert)?;
+    require_standalone(app)?;
+    concerts::set_sale_paused(&app.db, &concert, paused, operator).await?;
+    app.catalog.refresh_now().await;
+    respond_with_concert(app, &concert)
+}
+
+/// Operators' `POST /v1/concerts/{concert}/close`
+pub(super) async fn close_concert(
+    State(app): State<Arc<AppState>>,
+    Extension(OperatorName(operator)): Extension<OperatorName>,
+    PathParam(concert): PathParam,
+) -> Result<Response, Refusal> {
+    let concert = parse_concert_name(&concert)?;
+    require_standalone(&app)?;
+    concerts::close(&app.db, &concert, &operator).await?;
+    app.catalog.refresh_now().await;
+    respond_with_concert(&app, &concert)
 }

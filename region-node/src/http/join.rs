@@ -1,105 +1,188 @@
-//! `POST /v1/concerts/{concert}/reservations`: a place in the queue, on disk before the answer.
+//! `POST /v1/concerts/{concert}/reservations`: adds the buyer to the queue. The entry is on disk
+//! before the response is sent.
 //!
-//! Rejections come in a fixed order: session, home, body, concert, sale window, guests, challenge, tiers, limits,
-//! identity, what was bought before, then what the queue says. Nothing is stored before all of them have passed.
+//! Checks run in a fixed order: session, home region (`takeover`), body, concert, sale window,
+//! guests, challenge, tiers, limits, identity, earlier purchases, and finally the queue's own
+//! checks. Nothing is stored before all of them have passed.
 
-use axum::body::HttpBody;
+use axum::extract::State;
 use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
-use http::header::{CACHE_CONTROL, CONTENT_TYPE};
+use common::http::Refusal;
+use http::StatusCode;
 use http::request::Parts;
-use http::{HeaderValue, StatusCode};
-use region_api::id::Tiers;
-use region_api::wire::{ConcertState, JoinAnswer, JoinRequest, Status};
-use region_api::{Code, ReservationId, UserHash, identity_hash, user_hash};
+use region_api::wire::{ConcertState, JoinAnswer, JoinRequest, ReservationStatus};
+use region_api::{
+    Code, ReservationId, Session, TierPreferences, UserHash, UserId, identity_hash, user_hash,
+};
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
-use super::body;
-use super::problem::Refusal;
-use super::standing::{self, Standing};
-use super::{acts, caller, concerts};
-use crate::app::App;
-use crate::config::Role;
-use crate::db::find;
-use crate::queue::{JoinError, JoinItem, JoinOutcome, Joined};
-use crate::view::View;
+use super::reservation_lookup::{self, ReservationLookup};
+use super::takeover::{self, ReceivedJoin};
+use super::{PathParam, authentication, concerts, json_response};
+use crate::app::AppState;
+use crate::catalog::concert_view::ConcertView;
+use crate::config::NodeRole;
+use crate::db::buyer_reservations;
+use crate::fencing::generations;
+use crate::queue::{AcceptedJoin, FinalEntry, FinalOutcome, JoinError, JoinOutcome, QueueItem};
 
-/// Answers a join.
-pub(crate) async fn join<B>(app: &Arc<App>, concert: &str, parts: &Parts, request_id: &HeaderValue, body: B) -> Response
-where
-    B: HttpBody<Data = Bytes> + Unpin,
-    B::Error: Into<axum::BoxError>,
-{
-    answer(app, concert, parts, request_id, body).await.unwrap_or_else(|refusal| {
-        if refusal.code() == Code::Overloaded && takes_joins(app).is_ok() {
+/// [`handle_join`] for a path that is spelled in another way than [`super::PublicService`] looks
+/// for.
+pub(super) async fn handle_join_routed(
+    State(app): State<Arc<AppState>>,
+    PathParam(concert): PathParam,
+    parts: Parts,
+    body: Bytes,
+) -> Response {
+    handle_join(&app, &concert, &parts, body).await
+}
+
+/// Handles a join, and counts it if it was refused for overload.
+pub(super) async fn handle_join(
+    app: &AppState,
+    concert: &str,
+    parts: &Parts,
+    body: Bytes,
+) -> Response {
+    try_join(app, concert, parts, body).await.unwrap_or_else(|refusal| {
+        if refusal.code() == Code::Overloaded && check_accepts_joins(app).is_ok() {
             app.refused_joins.fetch_add(1, Ordering::Relaxed);
         }
         refusal.into_response()
     })
 }
 
-async fn answer<B>(
-    app: &Arc<App>,
+async fn try_join(
+    app: &AppState,
     concert: &str,
     parts: &Parts,
-    request_id: &HeaderValue,
-    body: B,
-) -> Result<Response, Refusal>
-where
-    B: HttpBody<Data = Bytes> + Unpin,
-    B::Error: Into<axum::BoxError>,
-{
-    let caller = caller::writer(app, &parts.headers)?;
-    let bytes = body::read(body, region_api::limits::BODY_MAX_BYTES).await?;
-    if caller.session.home != app.config.region {
-        app.gate.metrics.passed_on.increment(1);
-        return app.peers.pass_on(&caller.session.home, parts, request_id, Some(caller.token), bytes).await;
+    body: Bytes,
+) -> Result<Response, Refusal> {
+    let caller = authentication::authenticate_change(app, &parts.headers)?;
+    let join = ReceivedJoin { concert, session: &caller.session, token: caller.token, parts, body };
+    if let Some(answer) = takeover::forward_to_home(app, &join).await? {
+        return Ok(answer);
     }
-    let asked: JoinRequest = region_api::body::parse(&bytes)?;
-    let view = concerts::find(app, concert)?;
-    let user = user_hash(&app.keys, &caller.session.user);
-    if let Err(refusal) = open(app, &view) {
-        return earlier(app, &view, user, &asked, refusal).await;
+    let request: JoinRequest = region_api::body::parse(&join.body)?;
+    match join_as(app, join.session, concert, request).await {
+        Ok((status, answer)) => Ok(json_response(status, &answer)),
+        Err(refusal) if refusal.code() == Code::Overloaded && app.is_draining() => {
+            takeover::hand_over(app, &join, refusal.into_response()).await
+        }
+        Err(refusal) => Err(refusal),
+    }
+}
+
+/// Adds the owner of a session to this region's queue. The status is `202` for a new entry, and
+/// `200` for the reservation that the buyer already has.
+pub(crate) async fn join_as(
+    app: &AppState,
+    session: &Session,
+    concert: &str,
+    request: JoinRequest,
+) -> Result<(StatusCode, JoinAnswer), Refusal> {
+    let view = concerts::find_concert(app, concert)?;
+    let user = user_hash(&app.keys, &session.user);
+    if let Err(refusal) = check_sale_open(app, &view) {
+        return existing_or_refuse(app, &view, user, &request, refusal).await;
     }
     let definition = &view.parts().concert.definition;
-    if !definition.guests && caller.session.user.is_guest() {
-        return Err(Refusal::new(Code::Forbidden, "guests may not buy for this concert; sign in"));
+    if !definition.guests && session.user.is_guest() {
+        return Err(Refusal::new(Code::Forbidden, "this concert is not open to guests; sign in"));
     }
-    if definition.challenge && !caller.session.challenge_solved {
-        return Err(Refusal::new(Code::ChallengeRequired, "solve a challenge first: GET /v1/challenge"));
+    if definition.challenge && !session.challenge_solved {
+        return Err(Refusal::new(
+            Code::ChallengeRequired,
+            "solve a challenge first: GET /v1/challenge",
+        ));
     }
-    let item = item(app, &view, user, &asked)?;
-    if app.catalog.buyers.have(view.concert_id(), user) {
-        within_limit(app, &view, user, &asked).await?;
+    let queue_item = queue_item(app, &view, user, &request)?;
+    for guest in &session.former_guests {
+        if let Some(joined) = find_place_of_guest(app, &view, *guest, &queue_item).await {
+            return respond_joined(app, &view, joined).await;
+        }
     }
-    let need = if asked.any_quantity { 1 } else { u64::from(asked.quantity) };
-    if view.sold_out(&item.tiers, need) {
-        let refusal = Refusal::new(Code::SoldOut, "nothing that you asked for is left, anywhere");
-        return earlier(app, &view, user, &asked, refusal).await;
+    check_limit_per_person(app, &view, session, &request).await?;
+    let need = if request.any_quantity { 1 } else { u64::from(request.quantity) };
+    if view.is_sold_out_for(&queue_item.tiers, need) {
+        let refusal =
+            Refusal::new(Code::SoldOut, "all requested tiers are sold out in all regions");
+        return existing_or_refuse(app, &view, user, &request, refusal).await;
     }
     if app.catalog.waiting() >= app.config.intake.queue_max {
         let refusal = Refusal::overloaded("the region's queue is full");
-        return earlier(app, &view, user, &asked, refusal).await;
+        return existing_or_refuse(app, &view, user, &request, refusal).await;
     }
-    let joined = put(app, &view, item).await?;
-    placed(app, &view, joined).await
+    let joined = enqueue(app, &view, &queue_item).await?;
+    let joined = match replace_ended(app, &view, &joined, &queue_item).await? {
+        true => enqueue(app, &view, &queue_item).await?,
+        false => joined,
+    };
+    respond_joined(app, &view, joined).await
 }
 
-/// Whether this node takes anybody at all.
-fn takes_joins(app: &App) -> Result<(), Refusal> {
-    if !app.config.has(Role::Intake) {
-        return Err(Refusal::overloaded("this node takes no reservations (role intake); ask another of the region"));
+/// Frees the buyer for this join if Redis does not know yet that the former entry has ended:
+/// because it was sold or cancelled a moment ago, or rejected as part of a range that the queue has
+/// not reached. Returns whether the buyer can join again.
+async fn replace_ended(
+    app: &AppState,
+    view: &ConcertView,
+    joined: &AcceptedJoin,
+    queue_item: &QueueItem,
+) -> Result<bool, Refusal> {
+    let is_other_request =
+        joined.outcome == JoinOutcome::Repeat && joined.item.request_id != queue_item.request_id;
+    if !is_other_request {
+        return Ok(false);
     }
-    if app.draining.load(Ordering::Relaxed) {
-        return Err(Refusal::overloaded("this node takes no new reservations at the moment"));
+    let id = joined.clone().into_id(&app.config.region, &view.parts().concert.concert);
+    let status = reservation_lookup::look_up(app, view, &id).await?.status();
+    // After an unpaid hold or too many polls, the queue decides how long the buyer has to wait.
+    let may_join_at_once = matches!(
+        status,
+        ReservationStatus::Sold
+            | ReservationStatus::Rejected
+            | ReservationStatus::Cancelled
+            | ReservationStatus::Refunded
+    );
+    if !may_join_at_once {
+        return Ok(false);
+    }
+    let former = FinalEntry { user: id.user, entry: joined.entry, outcome: FinalOutcome::Done };
+    app.queue.mark_final(view.queue(), &[former]).await?;
+    Ok(true)
+}
+
+/// The undecided or held place that a signed-in user took as a guest.
+async fn find_place_of_guest(
+    app: &AppState,
+    view: &ConcertView,
+    guest: [u8; 16],
+    queue_item: &QueueItem,
+) -> Option<AcceptedJoin> {
+    let user = user_hash(&app.keys, &UserId::Guest(guest));
+    let found = app.queue.find_entry(view.queue(), QueueItem { user, ..queue_item.clone() }).await;
+    found.ok().flatten().filter(|joined| joined.outcome == JoinOutcome::Repeat)
+}
+
+/// Refuses all joins on a node without role intake, or while it or its region drains.
+fn check_accepts_joins(app: &AppState) -> Result<(), Refusal> {
+    if !app.config.has_role(NodeRole::Intake) {
+        return Err(Refusal::overloaded(
+            "this node accepts no reservations (role intake is off); use another node",
+        ));
+    }
+    if app.is_draining() {
+        return Err(Refusal::overloaded("this node accepts no new reservations at the moment"));
     }
     Ok(())
 }
 
-/// The sale window, by the database's clock; and whether this node takes anybody.
-fn open(app: &App, view: &View) -> Result<(), Refusal> {
-    takes_joins(app)?;
+/// Refuses joins outside the sale window, by the database's clock, and on nodes that accept none.
+fn check_sale_open(app: &AppState, view: &ConcertView) -> Result<(), Refusal> {
+    check_accepts_joins(app)?;
     match view.state(app.catalog.now_ms()) {
         ConcertState::Open => Ok(()),
         ConcertState::Announced => {
@@ -111,156 +194,196 @@ fn open(app: &App, view: &View) -> Result<(), Refusal> {
     }
 }
 
-/// The limit per person over all orders, as far as it is certain now: for who has bought before, and is not asking for
-/// what they have already. The allocator decides for everybody.
-async fn within_limit(app: &App, view: &View, user: UserHash, asked: &JoinRequest) -> Result<(), Refusal> {
-    if find::earlier(&app.db, view.concert_id(), user, asked.request_id).await?.is_some() {
+/// Checks the limit per person over all orders, for users who have bought before. A retry of an
+/// earlier join passes. The allocator makes the final decision for everybody.
+async fn check_limit_per_person(
+    app: &AppState,
+    view: &ConcertView,
+    session: &Session,
+    request: &JoinRequest,
+) -> Result<(), Refusal> {
+    let mut left = u64::from(view.parts().concert.definition.max_per_person);
+    let mut known = false;
+    for user in session.users().map(|user| user_hash(&app.keys, &user)) {
+        if !app.catalog.buyers.may_have_bought(view.concert_id(), user) {
+            continue;
+        }
+        let request_id = request.request_id;
+        let earlier =
+            buyer_reservations::find_earlier(&app.db, view.concert_id(), user, request_id);
+        if earlier.await?.is_some() {
+            return Ok(());
+        }
+        let owned = buyer_reservations::count_tickets(&app.db, view.concert_id(), user).await?;
+        left = left.saturating_sub(owned);
+        known = true;
+    }
+    if !known {
         return Ok(());
     }
-    let most = u64::from(view.parts().concert.definition.max_per_person);
-    let left = most.saturating_sub(find::owned(&app.db, view.concert_id(), user).await?);
-    let need = if asked.any_quantity { 1 } else { u64::from(asked.quantity) };
+    let need = if request.any_quantity { 1 } else { u64::from(request.quantity) };
     if need <= left {
         return Ok(());
     }
-    let detail =
-        format!("quantity: {} is over the limit per person over all orders; {left} are left to you", asked.quantity);
+    let detail = format!(
+        "quantity: {} is over the limit per person over all orders; {left} are left to you",
+        request.quantity
+    );
     Err(Refusal::new(Code::LimitExceeded, detail))
 }
 
-/// Who asks again for what they were given before gets that, also when nobody new is taken any more. The database is asked
-/// for a few at a time: a crowd that is refused must not take it from those who are being served. Who then cannot be told
-/// for certain is told to ask again.
-async fn earlier(
-    app: &Arc<App>,
-    view: &View,
+/// Idempotent retry: returns the caller's existing reservation, even while new joins are refused.
+/// Few database lookups run at once, so that a refused crowd cannot slow down buyers who are being
+/// served. Beyond that limit the client is told to retry.
+async fn existing_or_refuse(
+    app: &AppState,
+    view: &ConcertView,
     user: UserHash,
-    asked: &JoinRequest,
+    request: &JoinRequest,
     refusal: Refusal,
-) -> Result<Response, Refusal> {
+) -> Result<(StatusCode, JoinAnswer), Refusal> {
     if matches!(refusal.code(), Code::SaleNotOpen) {
         return Err(refusal);
     }
-    // The queue knows its own, undecided ones too. While it is away the database is asked alone.
-    if let Ok(item) = item(app, view, user, asked) {
-        match app.queue.find(view.queue(), item).await {
-            Ok(Some(joined)) => return placed(app, view, joined).await,
+    // Redis also knows undecided entries. While it is unavailable, only the database is asked.
+    if let Ok(queue_item) = queue_item(app, view, user, request) {
+        match app.queue.find_entry(view.queue(), queue_item).await {
+            Ok(Some(joined)) => return respond_joined(app, view, joined).await,
             Err(error @ JoinError::Conflict) => return Err(error.into()),
             Ok(None) | Err(_) => {}
         }
     }
-    let Ok(_place) = app.refusing.try_acquire() else {
-        let known = refusal.code() == Code::Overloaded;
-        return Err(if known { refusal } else { Refusal::overloaded("too many are being told no at once") });
+    let Ok(_permit) = app.retry_lookups.try_acquire() else {
+        let is_overload = refusal.code() == Code::Overloaded;
+        return Err(if is_overload {
+            refusal
+        } else {
+            Refusal::overloaded("too many refused joins are being checked at once")
+        });
     };
-    match find::earlier(&app.db, view.concert_id(), user, asked.request_id).await? {
+    match buyer_reservations::find_earlier(&app.db, view.concert_id(), user, request.request_id)
+        .await?
+    {
         Some(found) => {
             let id = found.id(app.config.region.clone(), view.parts().concert.concert.clone());
-            let standing = standing::of(app, view, &id).await?;
-            let text = found.id_text().map_or_else(|| id.sign(&app.keys), str::to_owned);
-            Ok(write(app, view, &id, text, &standing, StatusCode::OK))
+            let lookup = reservation_lookup::look_up(app, view, &id).await?;
+            let text = found.signed_id.unwrap_or_else(|| id.sign(&app.keys));
+            Ok(join_response(app, view, &id, text, &lookup, StatusCode::OK))
         }
         None => Err(refusal),
     }
 }
 
-/// What goes into the queue.
-fn item(app: &App, view: &View, user: UserHash, asked: &JoinRequest) -> Result<JoinItem, Refusal> {
+/// Validates the request and builds the queue entry.
+pub(super) fn queue_item(
+    app: &AppState,
+    view: &ConcertView,
+    user: UserHash,
+    request: &JoinRequest,
+) -> Result<QueueItem, Refusal> {
     let concert = &view.parts().concert;
     let definition = &concert.definition;
-    let mut tiers = Tiers::new();
-    for (index, tier) in asked.tiers.iter().enumerate() {
+    let mut tiers = TierPreferences::new();
+    for (index, tier) in request.tiers.iter().enumerate() {
         let no = view.tier_no(tier);
-        tiers.push(no.ok_or_else(|| Refusal::invalid(&format!("tiers[{index}]"), format!("no tier {tier} here")))?);
+        tiers.push(no.ok_or_else(|| {
+            Refusal::invalid(&format!("tiers[{index}]"), format!("this concert has no tier {tier}"))
+        })?);
     }
     let over = |limit: &str, most: u16| {
-        let detail = format!("quantity: {} is over the limit {limit}; {most} are left to you", asked.quantity);
+        let detail = format!(
+            "quantity: {} is over the limit {limit}; {most} are left to you",
+            request.quantity
+        );
         Err(Refusal::new(Code::LimitExceeded, detail))
     };
-    if asked.quantity > definition.max_per_order {
+    if request.quantity > definition.max_per_order {
         return over("per order", definition.max_per_order.min(definition.max_per_person));
     }
-    if asked.quantity > definition.max_per_person {
+    if request.quantity > definition.max_per_person {
         return over("per person", definition.max_per_person);
     }
-    let identity = match (&asked.identity, definition.max_per_identity) {
+    let identity = match (&request.identity, definition.max_per_identity) {
         (_, None) => None,
-        (None, Some(_)) => return Err(Refusal::invalid("identity", "this concert asks for one")),
-        (Some(_), Some(most)) if asked.quantity > most => return over("per identity", most),
+        (None, Some(_)) => {
+            return Err(Refusal::invalid("identity", "is required for this concert"));
+        }
+        (Some(_), Some(most)) if request.quantity > most => return over("per identity", most),
         (Some(identity), Some(_)) => Some(identity_hash(&app.keys, &concert.concert, identity)),
     };
-    let quantity = u8::try_from(asked.quantity).map_err(|_| Refusal::invalid("quantity", "is too large"))?;
-    Ok(JoinItem { user, request_id: asked.request_id, quantity, tiers, any_quantity: asked.any_quantity, identity })
+    let quantity =
+        u8::try_from(request.quantity).map_err(|_| Refusal::invalid("quantity", "is too large"))?;
+    Ok(QueueItem {
+        user,
+        request_id: request.request_id,
+        quantity,
+        tiers,
+        any_quantity: request.any_quantity,
+        identity,
+    })
 }
 
-/// Into the queue; once more when its shard had no generation yet.
-async fn put(app: &App, view: &View, item: JoinItem) -> Result<Joined, Refusal> {
-    match app.queue.join(view.queue(), item.clone()).await {
+/// Adds the entry to the queue. Creates the queue generation and retries if the shard had none.
+async fn enqueue(
+    app: &AppState,
+    view: &ConcertView,
+    queue_item: &QueueItem,
+) -> Result<AcceptedJoin, Refusal> {
+    match app.queue.join(view.queue(), queue_item.clone()).await {
         Err(JoinError::NoGeneration { .. }) => {
-            acts::ensure_generations(app, view).await?;
-            Ok(app.queue.join(view.queue(), item).await?)
+            generations::ensure(&app.services, &view.parts().concert).await?;
+            Ok(app.queue.join(view.queue(), queue_item.clone()).await?)
         }
         joined => Ok(joined?),
     }
 }
 
-async fn placed(app: &Arc<App>, view: &View, joined: Joined) -> Result<Response, Refusal> {
-    let id = ReservationId {
-        region: app.config.region.clone(),
-        concert: view.parts().concert.concert.clone(),
-        entry: joined.entry,
-        arrival_ms: joined.arrival_ms,
-        user: joined.item.user,
-        quantity: joined.item.quantity,
-        tiers: joined.item.tiers,
-        any_quantity: joined.item.any_quantity,
-        identity: joined.item.identity,
-    };
-    if joined.outcome == JoinOutcome::Fresh {
+async fn respond_joined(
+    app: &AppState,
+    view: &ConcertView,
+    joined: AcceptedJoin,
+) -> Result<(StatusCode, JoinAnswer), Refusal> {
+    let outcome = joined.outcome;
+    let id = joined.into_id(&app.config.region, &view.parts().concert.concert);
+    if outcome == JoinOutcome::Fresh {
         app.catalog.note_joined();
-        return Ok(write(app, view, &id, id.sign(&app.keys), &Standing::Queued, StatusCode::ACCEPTED));
+        return Ok(join_response(
+            app,
+            view,
+            &id,
+            id.sign(&app.keys),
+            &ReservationLookup::Queued,
+            StatusCode::ACCEPTED,
+        ));
     }
-    let standing = standing::of(app, view, &id).await?;
-    Ok(write(app, view, &id, id.sign(&app.keys), &standing, StatusCode::OK))
+    let lookup = reservation_lookup::look_up(app, view, &id).await?;
+    Ok(join_response(app, view, &id, id.sign(&app.keys), &lookup, StatusCode::OK))
 }
 
-fn write(
-    app: &App,
-    view: &View,
+fn join_response(
+    app: &AppState,
+    view: &ConcertView,
     id: &ReservationId,
     reservation: String,
-    standing: &Standing,
+    lookup: &ReservationLookup,
     status: StatusCode,
-) -> Response {
-    let queued = matches!(standing, Standing::Queued);
-    let ahead = queued.then(|| view.ahead(id));
-    let mut url = String::with_capacity(app.base.len() + reservation.len() + 17);
-    url.push_str(&app.base);
+) -> (StatusCode, JoinAnswer) {
+    let queued = matches!(lookup, ReservationLookup::Queued);
+    let ahead = queued.then(|| view.entries_ahead(id));
+    let mut url = String::with_capacity(app.public_url.len() + reservation.len() + 17);
+    url.push_str(&app.public_url);
     url.push_str("/v1/reservations/");
     url.push_str(&reservation);
-    let now = standing.status();
+    let now = lookup.status();
     let answer = JoinAnswer {
         reservation,
         status: now,
         position: ahead.map(|ahead| ahead + 1),
         estimated_wait_ms: ahead.and_then(|ahead| view.wait_ms(ahead)),
-        poll_after_ms: standing::poll_after_ms(view, now, ahead),
+        poll_after_ms: reservation_lookup::poll_after_ms(view, now, ahead),
         region: app.config.region.clone(),
         url,
     };
-    debug_assert!(status != StatusCode::ACCEPTED || answer.status == Status::Queued);
-    json(status, &answer)
-}
-
-/// An answer that nobody may keep.
-pub(crate) fn json<T: serde::Serialize>(status: StatusCode, answer: &T) -> Response {
-    let mut buffer = Vec::with_capacity(768);
-    if let Err(error) = serde_json::to_writer(&mut buffer, answer) {
-        return Refusal::internal(error).into_response();
-    }
-    let mut response = Response::new(buffer.into());
-    *response.status_mut() = status;
-    response.headers_mut().insert(CONTENT_TYPE, HeaderValue::from_static("application/json"));
-    response.headers_mut().insert(CACHE_CONTROL, HeaderValue::from_static("no-store"));
-    response
+    debug_assert!(status != StatusCode::ACCEPTED || answer.status == ReservationStatus::Queued);
+    (status, answer)
 }

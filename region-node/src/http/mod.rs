@@ -1,119 +1,186 @@
-//! The region's HTTP interfaces, public and admin.
+//! The region's two HTTP APIs: the public one for buyers and the operators' one.
 //!
-//! [`Front`] is what every public request passes first; it answers the two hot calls itself and leaves the rest to
-//! [`router`]. [`serve`] knows nothing of any of this.
+//! [`serve`] owns the connections and knows nothing of the API. Every public request first passes
+//! [`PublicService`], which answers joins and polls itself and leaves the rest to [`router`].
+//!
+//! Resources that a client can occupy, and their limits:
+//!
+//! | resource | limit | module |
+//! |---|---|---|
+//! | connections | per client network; idle ones end, first those of a full node | `http_server` |
+//! | memory of request bodies | size, deadline, total | `admission` |
+//! | requests in progress | per kind of request | `admission` |
+//! | event streams | per reservation and buyer | `event_streams` |
+//! | requests forwarded to other regions | per region | `peer_regions` |
 
-mod acts;
 mod admin;
-mod body;
-mod caller;
-mod concerts;
-mod front;
-mod join;
-mod jwks;
+mod admission;
+pub(crate) mod authentication;
+mod buyer_limits;
+pub(crate) mod buyer_overview;
+pub(crate) mod concert_search;
+pub(crate) mod concerts;
+pub(crate) mod contact;
+pub(crate) mod copied_reservations;
+mod credentials;
+mod errors;
+mod event_streams;
+mod headers;
+mod http_server;
+mod identity_provider;
+pub(crate) mod join;
 mod openapi;
-mod pay;
-mod peers;
-mod polls;
-mod problem;
-mod reservations;
-mod segment;
-mod serve;
-mod session;
-mod standing;
-mod timer;
-mod unparsed;
-mod wishes;
+pub(crate) mod payments;
+pub(crate) mod peer_regions;
+mod public_service;
+pub(crate) mod reservation_lookup;
+pub(crate) mod reservations;
+pub(crate) mod sessions;
+pub(crate) mod takeover;
+mod ticket_changes;
+pub(crate) mod tickets;
+mod webhook_messages;
 
 use axum::Router;
-use axum::extract::{Request, State};
-use axum::response::Response;
+use axum::extract::{FromRequestParts, Path, State};
+use axum::response::{IntoResponse, Response};
 use axum::routing::{get, post, put};
-use http::StatusCode;
+use common::http::{Refusal, identify_requests};
+use http::header::{CACHE_CONTROL, CONTENT_TYPE};
+use http::request::Parts;
+use http::{HeaderMap, HeaderValue, StatusCode};
 use region_api::Code;
 use region_api::wire::admin::HealthStatus;
-use region_api::wire::{Health, Ready};
+use region_api::wire::{HealthAnswer, ReadinessAnswer};
 use std::sync::Arc;
 
-pub use front::{Front, Gate};
-pub use jwks::Jwks;
-pub use peers::Peers;
-pub use polls::Polls;
-pub use problem::Refusal;
-pub use serve::{ServeConfig, serve};
+pub use credentials::{Credentials, with_client};
+pub use event_streams::EventStreams;
+pub use headers::{cors, origins, with_headers};
+pub use http_server::serve;
+pub use identity_provider::IdentityProviderKeys;
+pub use peer_regions::PeerRegions;
+pub use public_service::{PublicService, RequestAdmission};
+pub use reservations::PollCounter;
 
-use self::segment::Segment;
-use crate::app::App;
+use crate::app::AppState;
+use crate::peers::peer_watch::JOINS;
 
-/// The public interface, to be put behind [`Front`].
-pub fn router(app: Arc<App>) -> Router {
+/// The public interface, to be put behind [`PublicService`].
+pub fn router(app: Arc<AppState>) -> Router {
     Router::new()
-        .route("/v1/session", post(session::begin))
-        .route("/v1/challenge", get(session::challenge))
-        .route("/v1/concerts", get(concerts::list))
-        .route("/v1/concerts/{concert}", get(concerts::one))
-        .route("/v1/concerts/{concert}/reservations", post(join_routed))
-        .route("/v1/reservations/{id}", get(reservations::status_routed).delete(reservations::cancel))
-        .route("/v1/reservations/{id}/events", get(reservations::events))
-        .route("/v1/reservations/{id}/reclaim", post(reservations::reclaim))
-        .route("/v1/reservations/{id}/payment", post(pay::start))
-        .route("/v1/webhooks/stripe", post(pay::webhook))
-        .route("/v1/tickets/{ticket}", get(pay::ticket))
-        .route("/v1/tickets/check", post(pay::check))
-        .route("/healthz", get(healthz))
-        .route("/readyz", get(readyz))
+        .route("/v1/session", post(sessions::create_session).delete(sessions::delete_session))
+        .route("/v1/revocations", post(sessions::store_peer_revocations))
+        .route("/v1/challenge", get(sessions::issue_challenge))
+        .route("/v1/concerts", get(concerts::list_concerts))
+        .route("/v1/concerts/{concert}", get(concerts::get_concert))
+        .route("/v1/concerts/{concert}/reservations", post(join::handle_join_routed))
+        .route(
+            "/v1/reservations/{id}",
+            get(reservations::handle_poll_routed).delete(reservations::cancel_reservation),
+        )
+        .route("/v1/reservations/{id}/events", get(event_streams::stream_events))
+        .route("/v1/reservations/{id}/reclaim", post(reservations::reclaim_reservation))
+        .route("/v1/reservations/{id}/payment", post(payments::start_payment))
+        .route("/v1/reservations/{id}/contact", put(contact::put_contact))
+        .route("/v1/reservations/{id}/more-time", post(payments::extend_hold))
+        .route("/v1/limits/tickets", post(buyer_limits::get_buyer_tickets))
+        .route("/v1/me", get(buyer_overview::get_buyer_overview))
+        .route("/v1/webhooks/stripe", post(payments::receive_webhook))
+        .route("/v1/tickets/{ticket}", get(tickets::get_ticket))
+        .route("/v1/tickets/check", post(tickets::check_ticket))
+        .route("/v1/tickets/void", get(tickets::get_door_list))
+        .route("/v1/tickets/changes", post(ticket_changes::get_ticket_changes))
+        .route("/healthz", get(get_health))
+        .route("/readyz", get(get_readiness))
         .route("/openapi.json", get(openapi::openapi))
         .route("/docs", get(openapi::docs))
-        .fallback(no_route)
-        .method_not_allowed_fallback(no_method)
+        .merge(crate::pages::router())
+        .fallback(unknown_route)
+        .method_not_allowed_fallback(unknown_method)
         .with_state(app)
 }
 
 /// The operators' interface, complete.
-pub fn admin_router(app: Arc<App>) -> Router {
-    let guard = axum::middleware::from_fn_with_state(app.clone(), admin::guard);
+pub fn admin_router(app: Arc<AppState>) -> Router {
+    let authorization = axum::middleware::from_fn_with_state(app.clone(), admin::authorize_request);
     Router::new()
-        .route("/v1/status", get(admin::status))
-        .route("/v1/concerts", get(admin::list))
-        .route("/v1/concerts/{concert}", put(admin::put))
-        .route("/v1/concerts/{concert}/close", post(admin::close))
+        .route("/v1/status", get(admin::get_status))
+        .route("/v1/concerts", get(concerts::list_for_operators))
+        .route("/v1/concerts/{concert}", put(concerts::put_concert))
+        .route("/v1/concerts/{concert}/close", post(concerts::close_concert))
+        .route("/v1/concerts/{concert}/pause", post(concerts::pause_sale))
+        .route("/v1/concerts/{concert}/resume", post(concerts::resume_sale))
         .route("/v1/concerts/{concert}/accept-books", post(admin::accept_books))
-        .route("/v1/ledger", get(admin::ledger))
-        .route("/v1/queue", get(wishes::wishes))
-        .route("/v1/drain", post(admin::drain))
-        .route("/v1/resume", post(admin::resume))
-        .route("/metrics", get(admin::measured))
-        .route("/healthz", get(healthz))
-        .route("/readyz", get(readyz))
-        .fallback(no_route)
-        .method_not_allowed_fallback(no_method)
-        .layer(guard)
+        .route("/v1/concerts/{concert}/refund-order", post(admin::refund_order))
+        .route("/v1/ledger", get(admin::get_ledger))
+        .route("/v1/sessions/revoke", post(sessions::revoke_user_sessions))
+        .route("/v1/queue", get(admin::get_queue_demand))
+        .route("/v1/webhooks", get(webhook_messages::list_webhook_messages))
+        .route("/v1/webhooks/replay", post(webhook_messages::replay_webhook_messages))
+        .route("/v1/drain", post(admin::start_draining))
+        .route("/v1/resume", post(admin::stop_draining))
+        .route("/metrics", get(admin::get_metrics))
+        .route("/healthz", get(get_health))
+        .route("/readyz", get(admin::get_readiness))
+        .fallback(unknown_route)
+        .method_not_allowed_fallback(unknown_method)
+        .layer(authorization)
+        .layer(axum::middleware::from_fn(identify_requests))
         .with_state(app)
 }
 
-/// A join whose path is spelled in another way than [`Front`] looks for.
-async fn join_routed(State(app): State<Arc<App>>, Segment(concert): Segment, request: Request) -> Response {
-    let (parts, body) = request.into_parts();
-    let request_id = reservations::request_id(&parts.headers);
-    join::join(&app, &concert, &parts, &request_id, body).await
+/// The percent-decoded variable segment of a route's path. One that is not valid UTF-8 gets `404`.
+pub(crate) struct PathParam(pub(crate) String);
+
+impl<S: Send + Sync> FromRequestParts<S> for PathParam {
+    type Rejection = Refusal;
+
+    async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, Refusal> {
+        let path = Path::<String>::from_request_parts(parts, state).await;
+        path.map(|Path(value)| Self(value)).map_err(|_| Refusal::not_found("route"))
+    }
 }
 
-async fn healthz() -> Response {
-    join::json(StatusCode::OK, &Health { status: HealthStatus::Alive })
+/// A JSON response that must not be cached.
+fn json_response<T: serde::Serialize>(status: StatusCode, answer: &T) -> Response {
+    let mut buffer = Vec::with_capacity(768);
+    if let Err(error) = serde_json::to_writer(&mut buffer, answer) {
+        return Refusal::internal(error).into_response();
+    }
+    let mut response = Response::new(buffer.into());
+    *response.status_mut() = status;
+    // Reserves room for the headers that every response gets, because a growing map is rehashed.
+    let mut headers = HeaderMap::with_capacity(headers::HEADERS_PER_ANSWER);
+    headers.insert(CONTENT_TYPE, HeaderValue::from_static("application/json"));
+    headers.insert(CACHE_CONTROL, HeaderValue::from_static("no-store"));
+    *response.headers_mut() = headers;
+    response
 }
 
-async fn readyz(State(app): State<Arc<App>>) -> Response {
-    let missing = app.missing();
+async fn get_health() -> Response {
+    json_response(StatusCode::OK, &HealthAnswer { status: HealthStatus::Alive })
+}
+
+/// Names what is missing; addresses and errors of our servers are for operators.
+async fn get_readiness(State(app): State<Arc<AppState>>) -> Response {
+    let problems = app.readiness_problems();
+    let mut response = readiness_response(problems.into_iter().map(|p| p.name).collect());
+    response.headers_mut().insert(JOINS, app.join_intake().to_header());
+    response
+}
+
+fn readiness_response(missing: Vec<String>) -> Response {
     let ready = missing.is_empty();
     let status = if ready { StatusCode::OK } else { StatusCode::SERVICE_UNAVAILABLE };
-    join::json(status, &Ready { ready, missing })
+    json_response(status, &ReadinessAnswer { ready, missing })
 }
 
-async fn no_route() -> Refusal {
+async fn unknown_route() -> Refusal {
     Refusal::not_found("route")
 }
 
 /// The router adds `Allow`.
-async fn no_method() -> Refusal {
+async fn unknown_method() -> Refusal {
     Refusal::new(Code::MethodNotAllowed, "this route has other methods; see Allow")
 }

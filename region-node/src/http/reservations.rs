@@ -1,269 +1,447 @@
-//! Calls about one reservation: its status (hot), its cancellation, its reclaim, its events.
+//! Routes of one reservation: status polls (the most frequent request), cancellation and reclaim.
 //!
-//! Only its owner gets anything: who is not, `403`; an id that we did not sign, `404`. Another region's reservation is
-//! passed on to its home.
+//! Only the owner has access: other users get `403`, an id with an invalid signature `404`.
+//! Requests for reservations of other regions are forwarded. A reservation that is polled far too
+//! often is voided.
 
-use axum::body::Body;
-use axum::extract::{Request, State};
+use axum::extract::State;
 use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
-use http::header::{CACHE_CONTROL, CONTENT_TYPE};
+use common::http::Refusal;
+use foldhash::fast::RandomState;
+use http::StatusCode;
 use http::request::Parts;
-use http::{HeaderMap, HeaderValue, StatusCode};
-use region_api::wire::{Reservation, Status};
-use region_api::{Code, ReservationId, owns};
+use parking_lot::Mutex;
+use region_api::wire::{Reservation, ReservationReason, ReservationStatus};
+use region_api::{Code, Entry, RegionName, ReservationId, Session, Timestamp};
+use sale::waiting;
+use std::collections::HashMap;
+use std::hash::BuildHasher;
 use std::sync::Arc;
-use std::time::Instant;
-use tokio::sync::OwnedSemaphorePermit;
+use std::time::{Duration, Instant};
 
-use super::caller::{self, Caller};
-use super::front::REQUEST_ID;
-use super::join::json;
-use super::problem::Refusal;
-use super::segment::Segment;
-use super::standing::{self, Standing};
-use super::{acts, body, concerts};
-use crate::app::App;
-use crate::limits;
-use crate::view::View;
+use super::authentication;
+use super::copied_reservations::CopiedReservation;
+use super::errors::write_error;
+use super::reservation_lookup::{self, ReservationLookup};
+use super::{PathParam, concerts, json_response};
+use crate::app::AppState;
+use crate::catalog::concert_view::ConcertView;
+use crate::db::allocate::QueuedRequest;
+use crate::db::cancel::{self, CancelReason, CancelResult};
+use crate::db::reclaim;
 
-/// A reservation of this region, its caller being its owner.
-pub(crate) struct Mine {
-    /// What its id says.
+/// A reservation of this region that belongs to the caller.
+pub(crate) struct OwnedReservation {
+    /// Content of the signed id.
     pub(crate) id: ReservationId,
-    /// Its concert.
-    pub(crate) view: Arc<View>,
+    /// The reservation's concert.
+    pub(crate) view: Arc<ConcertView>,
 }
 
-/// Where to find what an id names.
-pub(crate) enum Whose {
-    /// Here.
-    Mine(Mine),
-    /// In another region.
-    Elsewhere(ReservationId),
+/// Home region of a reservation.
+pub(crate) enum ReservationHome {
+    /// This region.
+    ThisRegion(OwnedReservation),
+    /// Another region.
+    OtherRegion(ReservationId),
+    /// A region, maybe this one, that was written off since it accepted the reservation.
+    WrittenOff(ReservationId),
 }
 
-/// Reads an id and checks that the caller owns it.
-pub(crate) fn find(app: &App, caller: &Caller<'_>, text: &str) -> Result<Whose, Refusal> {
+/// Verifies an id, and that the reservation belongs to the caller.
+pub(crate) fn find_reservation(
+    app: &AppState,
+    caller: &Session,
+    text: &str,
+) -> Result<ReservationHome, Refusal> {
     let id = ReservationId::parse(text, &app.keys)?;
-    if !owns(&app.keys, &caller.session.user, id.user) {
-        return Err(Refusal::new(Code::Forbidden, "this reservation is somebody else's"));
+    if !caller.owns(&app.keys, id.user) {
+        return Err(Refusal::new(Code::Forbidden, "this reservation belongs to another user"));
+    }
+    if is_written_off(app, &id) {
+        return Ok(ReservationHome::WrittenOff(id));
     }
     if id.region != app.config.region {
-        return Ok(Whose::Elsewhere(id));
+        return Ok(ReservationHome::OtherRegion(id));
     }
-    // We signed it: there is such a concert, also where this node has not read it yet.
-    let view = app.catalog.view(id.concert.as_str()).ok_or_else(concerts::not_read)?;
-    Ok(Whose::Mine(Mine { id, view }))
+    // The id is signed, so the concert exists, even if this node has not loaded it yet.
+    let view = app.catalog.view(id.concert.as_str()).ok_or_else(concerts::catalog_not_loaded)?;
+    Ok(ReservationHome::ThisRegion(OwnedReservation { id, view }))
 }
 
-/// `GET /v1/reservations/{id}`, past the router.
-pub(crate) async fn status(app: &Arc<App>, text: &str, parts: &Parts, request_id: &HeaderValue) -> Response {
-    poll(app, text, parts, request_id).await.unwrap_or_else(Refusal::into_response)
+/// Whether a reservation's region, which may be this one, was written off since.
+pub(super) fn is_written_off(app: &AppState, id: &ReservationId) -> bool {
+    app.backups.is_written_off(&id.region, Timestamp::from_ms(id.arrival_ms))
 }
 
-async fn poll(app: &Arc<App>, text: &str, parts: &Parts, request_id: &HeaderValue) -> Result<Response, Refusal> {
-    let caller = caller::reader(app, &parts.headers)?;
-    let Mine { id, view } = match find(app, &caller, text)? {
-        Whose::Mine(mine) => mine,
-        Whose::Elsewhere(id) => {
-            app.gate.metrics.passed_on.increment(1);
-            return app.peers.pass_on(&id.region, parts, request_id, Some(caller.token), Bytes::new()).await;
-        }
-    };
-    if app.polls.too_many(view.concert_id(), id.entry) {
-        return Err(too_many(app, &view, &id).await);
-    }
-    let mut standing = standing::of(app, &view, &id).await?;
-    if matches!(standing, Standing::Lost) {
-        acts::reclaim(app, &view, &id).await?;
-        standing = standing::of_now(app, &view, &id).await?;
-    }
-    Ok(json(StatusCode::OK, &standing::show(&view, &id, text.to_owned(), &standing)))
+/// The refusal of a change to a reservation that was lost with its region.
+pub(super) fn region_lost(region: &RegionName) -> Refusal {
+    let detail = format!("the region {region} was lost for good, and the reservation has ended");
+    Refusal::new(Code::Conflict, detail)
 }
 
-/// Polled far too often: whoever still waits loses the place; a hold or a ticket is not taken away.
-async fn too_many(app: &Arc<App>, view: &View, id: &ReservationId) -> Refusal {
-    let wait = std::time::Duration::from_millis(sale::limits::POLL_WINDOW_MS);
-    let refusal = |detail: &str| Refusal::new(Code::RateLimited, detail).retry(wait);
-    match standing::of(app, view, id).await {
-        Ok(Standing::Queued | Standing::Lost) => match acts::void(app, view, id).await {
-            Ok(()) => {
-                app.gate.metrics.voided.increment(1);
-                refusal("polled far more often than poll_after_ms allows; the reservation was voided")
-            }
-            Err(error) => error,
-        },
-        Ok(_) => refusal("polled far more often than poll_after_ms allows"),
-        Err(error) => error,
-    }
+/// The caller's reservation, or the answer of its home region.
+pub(crate) enum FoundReservation {
+    /// A reservation of this region.
+    Here(OwnedReservation),
+    /// The answer of another region, to which the request was forwarded.
+    Answered(Response),
 }
 
-/// The same through the router (other spellings of the path, `HEAD`).
-pub(crate) async fn status_routed(State(app): State<Arc<App>>, Segment(id): Segment, request: Request) -> Response {
-    let (parts, _) = request.into_parts();
-    let request_id = request_id(&parts.headers);
-    status(&app, &id, &parts, &request_id).await
+/// The caller's reservation for a request that only reads it.
+pub(crate) enum ReadableReservation {
+    /// A reservation of this region, or one that was lost with its region.
+    Here(OwnedReservation),
+    /// A sold reservation of a lost region.
+    Copied(CopiedReservation),
+    /// The answer of another region, to which the request was forwarded.
+    Answered(Response),
 }
 
-pub(crate) fn request_id(headers: &HeaderMap) -> HeaderValue {
-    headers.get(REQUEST_ID).cloned().unwrap_or_else(|| HeaderValue::from_static("none"))
-}
-
-/// The owner of a reservation that is to be changed, or the answer of the region that it was passed on to.
-pub(crate) async fn mine_or_pass_on(
-    app: &App,
+/// Like [`find_or_forward`]. While the home region is lost, its backup region answers for sold
+/// reservations.
+pub(crate) async fn find_to_read(
+    app: &AppState,
+    session: &Session,
+    token: &str,
     text: &str,
-    request: Request,
-) -> Result<Result<Mine, Response>, Refusal> {
-    let (parts, body) = request.into_parts();
-    let caller = caller::writer(app, &parts.headers)?;
-    // None of these calls has a body; what is sent is read so that the connection can go on.
-    body::read(body, region_api::limits::BODY_MAX_BYTES).await?;
-    match find(app, &caller, text)? {
-        Whose::Mine(mine) => Ok(Ok(mine)),
-        Whose::Elsewhere(id) => {
-            let request_id = request_id(&parts.headers);
-            let answer = app.peers.pass_on(&id.region, &parts, &request_id, Some(caller.token), Bytes::new());
-            answer.await.map(Err)
+    parts: &Parts,
+) -> Result<ReadableReservation, Refusal> {
+    let id = match find_reservation(app, session, text)? {
+        ReservationHome::ThisRegion(owned) => return Ok(ReadableReservation::Here(owned)),
+        ReservationHome::WrittenOff(id) => return find_written_off(app, id, token, parts).await,
+        ReservationHome::OtherRegion(id) => id,
+    };
+    if let Some(copied) = CopiedReservation::find(app, &id).await? {
+        return Ok(ReadableReservation::Copied(copied));
+    }
+    let forward = |region| app.peers.forward(region, parts, Some(token), Bytes::new());
+    let answer = forward(&id.region).await;
+    let is_away = matches!(&answer, Err(refusal) if refusal.code() == Code::Unavailable);
+    if is_away
+        && let Some(backup) = app.backups.backup_of(&id.region)
+        && let Ok(copied) = forward(backup).await
+        && copied.status().is_success()
+    {
+        return Ok(ReadableReservation::Answered(copied));
+    }
+    Ok(ReadableReservation::Answered(answer?))
+}
+
+/// Finds what became of a reservation whose region was written off. The backup region knows it.
+async fn find_written_off(
+    app: &AppState,
+    id: ReservationId,
+    token: &str,
+    parts: &Parts,
+) -> Result<ReadableReservation, Refusal> {
+    if let Some(backup) = app.backups.backup_of(&id.region)
+        && *backup != app.config.region
+    {
+        let answer = app.peers.forward(backup, parts, Some(token), Bytes::new()).await?;
+        return Ok(ReadableReservation::Answered(answer));
+    }
+    if let Some(copied) = CopiedReservation::find(app, &id).await? {
+        return Ok(ReadableReservation::Copied(copied));
+    }
+    let view = concerts::find_concert(app, id.concert.as_str())?;
+    Ok(ReadableReservation::Here(OwnedReservation { id, view }))
+}
+
+/// Finds the caller's reservation, or forwards the request to the reservation's home region.
+/// `token` is the token of `session`.
+pub(crate) async fn find_or_forward(
+    app: &AppState,
+    session: &Session,
+    token: &str,
+    text: &str,
+    parts: &Parts,
+    body: Bytes,
+) -> Result<FoundReservation, Refusal> {
+    match find_reservation(app, session, text)? {
+        ReservationHome::ThisRegion(owned) => Ok(FoundReservation::Here(owned)),
+        ReservationHome::WrittenOff(id) => Err(region_lost(&id.region)),
+        ReservationHome::OtherRegion(id) => {
+            let answer = app.peers.forward(&id.region, parts, Some(token), body).await?;
+            Ok(FoundReservation::Answered(answer))
         }
     }
+}
+
+/// Like [`find_or_forward`], for a request that changes something.
+pub(super) async fn find_to_change(
+    app: &AppState,
+    text: &str,
+    parts: &Parts,
+    body: Bytes,
+) -> Result<FoundReservation, Refusal> {
+    let caller = authentication::authenticate_change(app, &parts.headers)?;
+    find_or_forward(app, &caller.session, caller.token, text, parts, body).await
+}
+
+/// [`handle_poll`] for requests that pass the router: `HEAD`, and other spellings of the path.
+pub(super) async fn handle_poll_routed(
+    State(app): State<Arc<AppState>>,
+    PathParam(id): PathParam,
+    parts: Parts,
+) -> Response {
+    handle_poll(&app, &id, &parts).await
+}
+
+/// `GET /v1/reservations/{id}`, called without the router.
+pub(super) async fn handle_poll(app: &AppState, text: &str, parts: &Parts) -> Response {
+    poll(app, text, parts).await.unwrap_or_else(Refusal::into_response)
+}
+
+async fn poll(app: &AppState, text: &str, parts: &Parts) -> Result<Response, Refusal> {
+    let caller = authentication::authenticate(app, &parts.headers)?;
+    let (session, token) = (&caller.session, caller.token);
+    let owned = match find_to_read(app, session, token, text, parts).await? {
+        ReadableReservation::Here(owned) => owned,
+        ReadableReservation::Copied(copied) => {
+            let now = Timestamp::from_ms(app.catalog.now_ms());
+            return Ok(json_response(StatusCode::OK, &copied.show(now)));
+        }
+        ReadableReservation::Answered(answer) => return Ok(answer),
+    };
+    count_poll(app, &owned.view, &owned.id).await?;
+    let lookup = look_up_or_reclaim(app, &owned).await?;
+    let shown = reservation_lookup::show(&owned.view, &owned.id, text.to_owned(), &lookup);
+    Ok(json_response(StatusCode::OK, &shown))
+}
+
+/// Looks up a reservation. Restores its queue entry if that was lost with Redis, at most once. A
+/// reservation that was lost with its region has ended.
+pub(crate) async fn look_up_or_reclaim(
+    app: &AppState,
+    OwnedReservation { id, view }: &OwnedReservation,
+) -> Result<ReservationLookup, Refusal> {
+    if is_written_off(app, id) {
+        return Ok(ReservationLookup::Rejected(ReservationReason::RegionLost));
+    }
+    let lookup = reservation_lookup::look_up(app, view, id).await?;
+    if !matches!(lookup, ReservationLookup::Lost) {
+        return Ok(lookup);
+    }
+    let reclaimed =
+        reclaim::reclaim(&app.db, view.concert_id(), &queued_request(id), &*app.services).await;
+    app.status_reader.invalidate(view.concert_id(), id.entry);
+    reclaimed.map_err(write_error)?;
+    reservation_lookup::look_up_uncached(app, view, id).await
+}
+
+/// Counts a poll, and refuses one beyond the limit. A queued reservation is then voided; holds and
+/// tickets are kept.
+pub(super) async fn count_poll(
+    app: &AppState,
+    view: &ConcertView,
+    id: &ReservationId,
+) -> Result<(), Refusal> {
+    // The entry of a lost region may be another buyer's here.
+    if is_written_off(app, id) || !app.poll_counter.record_poll(view.concert_id(), id.entry) {
+        return Ok(());
+    }
+    let lookup = reservation_lookup::look_up(app, view, id).await?;
+    let detail = if matches!(lookup, ReservationLookup::Queued | ReservationLookup::Lost) {
+        end_reservation(app, view, id, CancelReason::TooManyPolls).await?;
+        app.admission.metrics.voided.increment(1);
+        "polled far too often (see poll_after_ms); the reservation was voided"
+    } else {
+        "polled far too often (see poll_after_ms)"
+    };
+    let wait = Duration::from_millis(sale::limits::POLL_WINDOW_MS);
+    Err(Refusal::new(Code::RateLimited, detail).retry(wait))
 }
 
 /// `DELETE /v1/reservations/{id}`
-pub(crate) async fn cancel(
-    State(app): State<Arc<App>>,
-    Segment(text): Segment,
-    request: Request,
+pub(super) async fn cancel_reservation(
+    State(app): State<Arc<AppState>>,
+    PathParam(text): PathParam,
+    parts: Parts,
 ) -> Result<Response, Refusal> {
-    let Mine { id, view } = match mine_or_pass_on(&app, &text, request).await? {
-        Ok(mine) => mine,
-        Err(answer) => return Ok(answer),
+    let owned = match find_to_change(&app, &text, &parts, Bytes::new()).await? {
+        FoundReservation::Here(owned) => owned,
+        FoundReservation::Answered(answer) => return Ok(answer),
     };
-    // Who was told no with a whole range has no row yet; a cancellation must not make that undone.
-    if let Standing::Rejected(_) = standing::of(&app, &view, &id).await? {
-        return Err(Refusal::new(Code::Conflict, "a rejected reservation cannot be cancelled"));
-    }
-    acts::cancel(&app, &view, &id).await?;
-    let standing = standing::of_now(&app, &view, &id).await?;
-    match standing.status() {
-        Status::Cancelled => Ok(json(StatusCode::OK, &standing::show(&view, &id, text, &standing))),
-        other => {
-            let detail = format!("a reservation that is {} cannot be cancelled", name(other));
-            Err(Refusal::new(Code::Conflict, detail))
-        }
-    }
+    Ok(json_response(StatusCode::OK, &cancel_owned(&app, &owned, text).await?))
 }
 
-fn name(status: Status) -> String {
-    serde_json::to_value(status).ok().and_then(|name| name.as_str().map(str::to_owned)).unwrap_or_default()
+/// Cancels a reservation. Refuses with `409` if its state does not allow it.
+pub(crate) async fn cancel_owned(
+    app: &AppState,
+    OwnedReservation { id, view }: &OwnedReservation,
+    text: String,
+) -> Result<Reservation, Refusal> {
+    // A reservation in a rejected range has no row yet. Cancelling it would create one and undo the
+    // rejection.
+    if let ReservationLookup::Rejected(_) = reservation_lookup::look_up(app, view, id).await? {
+        return Err(Refusal::new(Code::Conflict, "a rejected reservation cannot be cancelled"));
+    }
+    end_reservation(app, view, id, CancelReason::BuyerRequest).await?;
+    let lookup = reservation_lookup::look_up_uncached(app, view, id).await?;
+    let shown = reservation_lookup::show(view, id, text, &lookup);
+    if shown.status == ReservationStatus::Cancelled {
+        return Ok(shown);
+    }
+    let status = serde_json::to_value(shown.status).map_err(Refusal::internal)?;
+    let status = status.as_str().unwrap_or_default();
+    let detail = format!("a reservation that is {status} cannot be cancelled");
+    Err(Refusal::new(Code::Conflict, detail))
+}
+
+/// Leaves the queue, to join it again for other tickets. Returns `false` if tickets are held or
+/// were sold meanwhile: they are kept.
+pub(crate) async fn leave_queue(
+    app: &AppState,
+    OwnedReservation { id, view }: &OwnedReservation,
+) -> Result<bool, Refusal> {
+    // Cancelling would undo a rejection; see `cancel_owned`.
+    if let ReservationLookup::Rejected(_) = reservation_lookup::look_up(app, view, id).await? {
+        return Ok(true);
+    }
+    end_reservation(app, view, id, CancelReason::OtherTickets).await?;
+    let status = reservation_lookup::look_up_uncached(app, view, id).await?.status();
+    Ok(!matches!(status, ReservationStatus::Held | ReservationStatus::Sold))
 }
 
 /// `POST /v1/reservations/{id}/reclaim`
-pub(crate) async fn reclaim(
-    State(app): State<Arc<App>>,
-    Segment(text): Segment,
-    request: Request,
+pub(super) async fn reclaim_reservation(
+    State(app): State<Arc<AppState>>,
+    PathParam(text): PathParam,
+    parts: Parts,
 ) -> Result<Response, Refusal> {
-    let Mine { id, view } = match mine_or_pass_on(&app, &text, request).await? {
-        Ok(mine) => mine,
-        Err(answer) => return Ok(answer),
+    let owned = match find_to_change(&app, &text, &parts, Bytes::new()).await? {
+        FoundReservation::Here(owned) => owned,
+        FoundReservation::Answered(answer) => return Ok(answer),
     };
-    let mut standing = standing::of(&app, &view, &id).await?;
-    if matches!(standing, Standing::Lost) {
-        acts::reclaim(&app, &view, &id).await?;
-        standing = standing::of_now(&app, &view, &id).await?;
-    }
-    Ok(json(StatusCode::OK, &standing::show(&view, &id, text, &standing)))
+    let lookup = look_up_or_reclaim(&app, &owned).await?;
+    let shown = reservation_lookup::show(&owned.view, &owned.id, text, &lookup);
+    Ok(json_response(StatusCode::OK, &shown))
 }
 
-/// `GET /v1/reservations/{id}/events`
-pub(crate) async fn events(
-    State(app): State<Arc<App>>,
-    Segment(text): Segment,
-    request: Request,
-) -> Result<Response, Refusal> {
-    let (parts, _) = request.into_parts();
-    let caller = caller::reader(&app, &parts.headers)?;
-    let Mine { id, view } = match find(&app, &caller, &text)? {
-        Whose::Mine(mine) => mine,
-        Whose::Elsewhere(id) => {
-            let request_id = request_id(&parts.headers);
-            return app.peers.pass_on(&id.region, &parts, &request_id, Some(caller.token), Bytes::new()).await;
+fn queued_request(id: &ReservationId) -> QueuedRequest {
+    QueuedRequest {
+        entry: id.entry,
+        arrival_ms: id.arrival_ms,
+        user: id.user,
+        request_id: None,
+        identity: id.identity,
+        quantity: u16::from(id.quantity),
+        tiers: id.tiers.clone(),
+        any_quantity: id.any_quantity,
+    }
+}
+
+/// Cancels or voids a reservation. The outcome is read back from the reservation's status.
+async fn end_reservation(
+    app: &AppState,
+    view: &ConcertView,
+    id: &ReservationId,
+    reason: CancelReason,
+) -> Result<(), Refusal> {
+    let (concert_id, request) = (view.concert_id(), queued_request(id));
+    let result =
+        cancel::cancel_reservation(&app.db, concert_id, &request, reason, &*app.services).await;
+    app.status_reader.invalidate(concert_id, id.entry);
+    match result.map_err(write_error)? {
+        CancelResult::LeftQueue => app.catalog.note_cancelled(concert_id, id.entry),
+        CancelResult::HoldReleased { commit_seq, .. } => {
+            app.services.note_commit_seq(concert_id, commit_seq);
+            app.services.stock_returned.notify_waiters();
         }
-    };
-    // Opening a stream over and over is polling by another name.
-    if app.polls.too_many(view.concert_id(), id.entry) {
-        return Err(too_many(&app, &view, &id).await);
+        CancelResult::Unchanged(_) | CancelResult::OtherBuyer => {}
     }
-    let place = app.streams.clone().try_acquire_owned().map_err(|_| Refusal::overloaded("too many event streams"))?;
-    let now = Instant::now();
-    let watch = Watch { app, id, text, last: None, opened: now, spoke: now, done: false, _place: place };
-    let chunks = futures::stream::unfold(watch, |mut watch| async move {
-        let chunk = watch.next().await?;
-        Some((Ok::<_, std::convert::Infallible>(chunk), watch))
-    });
-    let mut response = Response::new(Body::from_stream(chunks));
-    response.headers_mut().insert(CONTENT_TYPE, HeaderValue::from_static("text/event-stream"));
-    response.headers_mut().insert(CACHE_CONTROL, HeaderValue::from_static("no-store"));
-    // Proxies that buffer would make news old.
-    response.headers_mut().insert("x-accel-buffering", HeaderValue::from_static("no"));
-    Ok(response)
+    Ok(())
 }
 
-/// Somebody watching a reservation.
-struct Watch {
-    app: Arc<App>,
-    id: ReservationId,
-    text: String,
-    last: Option<Reservation>,
-    opened: Instant,
-    spoke: Instant,
-    done: bool,
-    _place: OwnedSemaphorePermit,
+/// Number of locks: many more than threads, so that threads rarely wait for one another.
+const SHARDS: usize = 64;
+/// A shard with fewer entries than this is not cleaned up.
+const SWEEP_FROM: usize = 1024;
+
+struct PollShard {
+    polls: HashMap<(i32, Entry), waiting::PollHistory, RandomState>,
+    sweep_at: usize,
 }
 
-impl Watch {
-    /// The next piece of the stream: a change, or a sign of life. `None` at its end.
-    async fn next(&mut self) -> Option<Bytes> {
-        loop {
-            if self.done || self.opened.elapsed() > limits::EVENTS_LIFE || self.app.shutdown.is_cancelled() {
-                return None;
-            }
-            if self.last.is_some() {
-                tokio::select! {
-                    () = tokio::time::sleep(limits::EVENTS_CADENCE) => {}
-                    () = self.app.shutdown.cancelled() => return None,
-                }
-            }
-            let shown = self.look().await?;
-            if self.last.as_ref().is_none_or(|last| differs(last, &shown)) {
-                let data = serde_json::to_string(&shown).ok()?;
-                self.done = shown.status.is_final();
-                self.last = Some(shown);
-                self.spoke = Instant::now();
-                return Some(Bytes::from(format!("event: reservation\ndata: {data}\n\n")));
-            }
-            if self.spoke.elapsed() > limits::EVENTS_KEEPALIVE {
-                self.spoke = Instant::now();
-                return Some(Bytes::from_static(b": alive\n\n"));
-            }
-        }
-    }
+/// Recent polls by reservation, to detect those that are polled far too often: `sale::waiting`
+/// defines the limit. A reservation costs a few dozen bytes for one window. Each shard removes
+/// expired entries when it has doubled in size. Every node counts separately.
+pub struct PollCounter {
+    started: Instant,
+    hasher: RandomState,
+    shards: Box<[Mutex<PollShard>]>,
+}
 
-    /// Where it stands now; as before while the database is away. `None` when its concert is gone.
-    async fn look(&self) -> Option<Reservation> {
-        let view = self.app.catalog.view(self.id.concert.as_str())?;
-        match standing::of(&self.app, &view, &self.id).await {
-            Ok(standing) => Some(standing::show(&view, &self.id, self.text.clone(), &standing)),
-            Err(_) => self.last.clone(),
+impl Default for PollCounter {
+    fn default() -> Self {
+        let shard = || Mutex::new(PollShard { polls: HashMap::default(), sweep_at: SWEEP_FROM });
+        Self {
+            started: Instant::now(),
+            hasher: RandomState::default(),
+            shards: std::iter::repeat_with(shard).take(SHARDS).collect(),
         }
     }
 }
 
-/// Whether something changed that a person would see: not merely the time that the answer is from.
-fn differs(before: &Reservation, now: &Reservation) -> bool {
-    let mut same_time = now.clone();
-    same_time.as_of = before.as_of;
-    same_time != *before
+impl PollCounter {
+    /// Counts a poll. Returns whether it exceeds the limit.
+    pub fn record_poll(&self, concert_id: i32, entry: Entry) -> bool {
+        self.record_poll_at(concert_id, entry, self.started.elapsed().as_millis() as u64)
+    }
+
+    fn record_poll_at(&self, concert_id: i32, entry: Entry, now_ms: u64) -> bool {
+        let key = (concert_id, entry);
+        let which = self.hasher.hash_one(key) as usize % SHARDS;
+        let mut shard = self.shards[which].lock();
+        if shard.polls.len() >= shard.sweep_at {
+            let window_ms = sale::limits::POLL_WINDOW_MS;
+            shard.polls.retain(|_, history| {
+                history.last_ms().is_some_and(|last| now_ms.saturating_sub(last) < window_ms)
+            });
+            shard.sweep_at = (shard.polls.len() * 2).max(SWEEP_FROM);
+        }
+        shard.polls.entry(key).or_default().record(now_ms)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn entry(sequence: u64) -> Entry {
+        Entry::new(3, 1, sequence).unwrap()
+    }
+
+    #[test]
+    fn the_twenty_first_poll_in_ten_seconds_is_too_many() {
+        let counter = PollCounter::default();
+        let over: Vec<bool> =
+            (0..21).map(|i| counter.record_poll_at(1, entry(1), i * 100)).collect();
+        assert_eq!(over.iter().position(|&over| over), Some(20));
+        assert!(
+            !counter.record_poll_at(1, entry(2), 2_100)
+                && !counter.record_poll_at(2, entry(1), 2_100)
+        );
+        assert!(!counter.record_poll_at(1, entry(1), 30_000));
+    }
+
+    #[test]
+    fn polling_at_the_requested_interval_is_never_too_much() {
+        let counter = PollCounter::default();
+        assert!((0..10_000).all(|i| !counter.record_poll_at(1, entry(7), i * 501)));
+    }
+
+    #[test]
+    fn memory_stays_bounded() {
+        let counter = PollCounter::default();
+        for second in 0..100 {
+            for i in 0..2_000 {
+                assert!(!counter.record_poll_at(1, entry(second * 2_000 + i + 1), second * 1_000));
+            }
+        }
+        let kept: usize = counter.shards.iter().map(|s| s.lock().polls.len()).sum();
+        assert!(kept <= 2 * SHARDS * SWEEP_FROM, "{kept} kept");
+    }
 }

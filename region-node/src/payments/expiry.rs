@@ -1,218 +1,272 @@
-//! Holds whose time is up while somebody may be paying, and payments that nothing is held for any more.
+//! Expired holds with an open payment, and payments that have no hold any more.
 //!
-//! The provider is asked first, then the intent is cancelled there, and only then does the stock go back. What cannot be
-//! cancelled or asked keeps its stock up to a cap. No transaction is open while the provider is asked.
+//! The provider is asked first, then the payment is cancelled there, and only then are the tickets
+//! released. If the payment cannot be cancelled, or the provider does not answer, the hold is kept
+//! for a limited time. No transaction is open during a call to the provider.
 
-use super::provider::{Intent, IntentStatus, ProviderError};
-use super::{Payments, SettleError, pause};
-use crate::db::payments::settle::Told;
-use crate::db::payments::{self, Due, DueState, expire};
+use super::follow_ups::FollowUpPace;
+use super::stripe::{ProviderError, ProviderPayment, ProviderStatus};
+use super::{PaymentService, SettleError, pause};
+use crate::db::payments::settle::PaymentReport;
+use crate::db::payments::{self, DuePayment, DuePaymentState, expire};
 use futures::StreamExt;
-use sale::payment::{Answer, Expiry, expiring};
+use sale::payment::{ExpiryAction, ProviderAnswer, decide_expiry};
 use std::collections::BTreeMap;
 use tokio_util::sync::CancellationToken;
 
-/// Payments asked about at once.
+/// Concurrent requests to the provider.
 const AT_ONCE: usize = 16;
-/// Payments claimed at once.
+/// Payments claimed per round.
 const CLAIM: i64 = 64;
 
-/// What is to become of a payment that was due.
+/// Decision about the hold of a due payment.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Verdict {
-    /// Acted on already, or looked at again later.
-    Later,
-    /// The stock goes back; the intent is cancelled.
-    ExpireCancelled,
-    /// The stock goes back; the payment stays as it is.
-    ExpireOpen,
+enum ExpiryVerdict {
+    /// Nothing: already handled, or checked again later.
+    KeepHold,
+    /// Release the tickets; the payment is cancelled at the provider.
+    ReleaseCancelled,
+    /// Release the tickets; the payment remains open and is checked again.
+    ReleaseOpen,
 }
 
-/// Works until `shutdown`.
-pub(super) async fn run(payments: &Payments, shutdown: &CancellationToken) {
+/// Handles due payments until `shutdown`.
+pub(super) async fn run(payments: &PaymentService, shutdown: &CancellationToken) {
+    let mut pace = FollowUpPace::new(CLAIM);
     loop {
-        let more = round(payments).await.unwrap_or_else(|error| {
-            tracing::warn!(%error, "payments that are due cannot be worked on");
+        let more = handle_batch(payments, &mut pace).await.unwrap_or_else(|error| {
+            tracing::warn!(%error, "payments.expiry_failed");
             false
         });
-        if shutdown.is_cancelled() || !more && !pause(shutdown, None, payments.0.config.poll).await {
+        let rest = if more { pace.pause() } else { pace.pause().max(payments.0.config.poll) };
+        if shutdown.is_cancelled() || !rest.is_zero() && !pause(shutdown, None, rest).await {
             return;
         }
     }
 }
 
-/// One round; whether there may be more at once.
-async fn round(payments: &Payments) -> Result<bool, SettleError> {
+/// Handles one batch. Returns whether more work may be waiting.
+async fn handle_batch(
+    payments: &PaymentService,
+    pace: &mut FollowUpPace,
+) -> Result<bool, SettleError> {
     let inner = &*payments.0;
     let config = &inner.config;
     let marked = payments::mark_due(&inner.db, CLAIM, config.jitter).await?;
     fail::fail_point!("payments.expiry.after_mark");
-    let mut due = payments::claim_due(&inner.db, CLAIM, config.retry, config.keep).await?;
+    let batch_max = pace.batch_max;
+    let mut due = payments::claim_due(&inner.db, batch_max, config.retry, config.keep).await?;
     fail::fail_point!("payments.expiry.after_claim");
-    // What holds tickets comes first; what was cancelled long ago has time.
-    let room = CLAIM - due.len() as i64;
+    // Payments that hold tickets come first. Cancelled ones can wait.
+    let room = batch_max - due.len() as i64;
     if room > 0 {
         due.extend(payments::claim_cancelled(&inner.db, room, config.retry).await?);
     }
-    let full = marked == CLAIM as u64 || due.len() == CLAIM as usize;
-    let judging = due.into_iter().map(|due| async move {
-        let verdict = judge(payments, &due).await;
+    let full = marked == CLAIM as u64 || due.len() as i64 == batch_max;
+    pace.count(&inner.db, due.iter().map(|due| calls_for(due.state)).sum()).await;
+    let checks = due.into_iter().map(|due| async move {
+        let verdict = check_payment(payments, &due).await;
         (due, verdict)
     });
-    let judged: Vec<_> = futures::stream::iter(judging).buffer_unordered(AT_ONCE).collect().await;
-    let mut gone: BTreeMap<(i32, bool), Vec<i64>> = BTreeMap::new();
-    for (due, verdict) in judged {
+    let checked: Vec<_> = futures::stream::iter(checks).buffer_unordered(AT_ONCE).collect().await;
+    let mut releases: BTreeMap<(i32, bool), Vec<i64>> = BTreeMap::new();
+    for (due, verdict) in checked {
         match verdict {
-            Ok(Verdict::Later) => {}
-            Ok(Verdict::ExpireCancelled) => gone.entry((due.concert_id, true)).or_default().push(due.entry),
-            Ok(Verdict::ExpireOpen) => gone.entry((due.concert_id, false)).or_default().push(due.entry),
+            Ok(ExpiryVerdict::KeepHold) => {}
+            Ok(ExpiryVerdict::ReleaseCancelled) => {
+                releases.entry((due.concert_id, true)).or_default().push(due.entry)
+            }
+            Ok(ExpiryVerdict::ReleaseOpen) => {
+                releases.entry((due.concert_id, false)).or_default().push(due.entry)
+            }
             Err(error) => {
-                tracing::warn!(%error, payment.intent = due.intent, "a payment that is due is looked at later");
+                tracing::warn!(%error, payment.intent = due.intent, "payments.check_postponed");
             }
         }
     }
-    for (concert_id, entry) in payments::over(&inner.db, CLAIM).await? {
-        gone.entry((concert_id, false)).or_default().push(entry);
+    for (concert_id, entry) in payments::find_releasable(&inner.db, CLAIM).await? {
+        releases.entry((concert_id, false)).or_default().push(entry);
     }
     fail::fail_point!("payments.expiry.before_expire");
-    for ((concert_id, cancelled), entries) in gone {
-        let again = cancelled.then_some(config.rechecks.first);
-        let (book, expired) = expire::expire(&inner.db, concert_id, &entries, again, &*inner.around).await?;
+    for ((concert_id, cancelled), entries) in releases {
+        let recheck_after = cancelled.then_some(config.rechecks.first);
+        let batch =
+            expire::expire(&inner.db, concert_id, &entries, recheck_after, &*inner.context).await?;
         fail::fail_point!("payments.expiry.after_commit");
-        inner.around.note_book(concert_id, book).await;
-        metrics::counter!("boxoffice_holds_expired_total", "cancelled" => if cancelled { "yes" } else { "no" })
-            .increment(expired);
+        inner.context.note_commit_seq(concert_id, batch.commit_seq);
+        let cancelled = if cancelled { "yes" } else { "no" };
+        metrics::counter!("boxoffice_holds_expired_total", "cancelled" => cancelled)
+            .increment(batch.rows);
     }
     Ok(full)
 }
 
-/// Asks the provider about one payment and does what needs no counters.
-async fn judge(payments: &Payments, due: &Due) -> Result<Verdict, SettleError> {
-    let asked = payments.0.provider.retrieve_intent(&due.intent).await;
+/// Calls that a check normally needs: the first asks for the payment's state, the second closes it.
+fn calls_for(state: DuePaymentState) -> usize {
+    match state {
+        DuePaymentState::Expiring { .. } | DuePaymentState::Ended => 2,
+        DuePaymentState::Extended | DuePaymentState::Cancelled => 1,
+    }
+}
+
+/// Asks the provider for a payment's status. Applies what does not release tickets, and returns
+/// what to do with the hold.
+async fn check_payment(
+    payments: &PaymentService,
+    due: &DuePayment,
+) -> Result<ExpiryVerdict, SettleError> {
+    let response = payments.0.provider.retrieve_payment(&due.intent).await;
     fail::fail_point!("payments.expiry.after_ask");
-    if let Err(error) = &asked {
-        tracing::warn!(%error, payment.intent = due.intent, "the provider does not say what became of a payment");
+    if let Err(error) = &response {
+        tracing::warn!(%error, payment.intent = due.intent, "payments.status_unavailable");
     }
     match due.state {
-        DueState::Expiring { extended, overdue } => hold(payments, due, asked, extended, overdue).await,
-        DueState::Extended => {
-            if answer(&asked) == Answer::Succeeded {
-                sell(payments, due, asked).await?;
-            }
-            Ok(Verdict::Later)
+        DuePaymentState::Expiring { extended, overdue } => {
+            expire_hold(payments, due, response, extended, overdue).await
         }
-        DueState::Ended => left_over(payments, due, asked).await,
-        DueState::Cancelled => again(payments, due, asked).await,
+        DuePaymentState::Extended => {
+            if provider_answer(&response) == ProviderAnswer::Succeeded {
+                apply_payment(payments, response).await?;
+            }
+            Ok(ExpiryVerdict::KeepHold)
+        }
+        DuePaymentState::Ended => close_unheld_payment(payments, due, response).await,
+        DuePaymentState::Cancelled => recheck_cancelled(payments, due, response).await,
     }
 }
 
-fn answer(asked: &Result<Intent, ProviderError>) -> Answer {
-    match asked {
+fn provider_answer(response: &Result<ProviderPayment, ProviderError>) -> ProviderAnswer {
+    match response {
         Ok(intent) => match intent.status {
-            IntentStatus::Open => Answer::Open,
-            IntentStatus::Processing => Answer::Processing,
-            IntentStatus::Succeeded => Answer::Succeeded,
-            IntentStatus::Cancelled => Answer::Cancelled,
+            ProviderStatus::Open => ProviderAnswer::Open,
+            ProviderStatus::Processing => ProviderAnswer::Processing,
+            ProviderStatus::Succeeded => ProviderAnswer::Succeeded,
+            ProviderStatus::Cancelled => ProviderAnswer::Cancelled,
         },
-        Err(_) => Answer::Unreachable,
+        Err(_) => ProviderAnswer::Unreachable,
     }
 }
 
-/// A hold whose time is up.
-async fn hold(
-    payments: &Payments,
-    due: &Due,
-    mut asked: Result<Intent, ProviderError>,
+/// Handles an expired hold.
+async fn expire_hold(
+    payments: &PaymentService,
+    due: &DuePayment,
+    mut response: Result<ProviderPayment, ProviderError>,
     extended: bool,
     overdue: bool,
-) -> Result<Verdict, SettleError> {
-    let mut said = answer(&asked);
+) -> Result<ExpiryVerdict, SettleError> {
+    let mut status = provider_answer(&response);
     loop {
-        match expiring(said, extended, overdue) {
-            // What that did not sell (undone since, of a wrong amount) is given back in the next round: see `over`.
-            Expiry::Paid => {
-                sell(payments, due, asked).await?;
-                return Ok(Verdict::Later);
+        match decide_expiry(status, extended, overdue) {
+            // If this sells nothing (refunded since, or a wrong amount), the next round releases
+            // the tickets: see `find_releasable`.
+            ExpiryAction::ApplyPayment => {
+                apply_payment(payments, response).await?;
+                return Ok(ExpiryVerdict::KeepHold);
             }
-            Expiry::Extend => {
+            ExpiryAction::ExtendHold => {
                 let config = &payments.0.config;
-                expire::extend(&payments.0.db, due.concert_id, due.entry, config.extension, config.retry).await?;
+                expire::extend(
+                    &payments.0.db,
+                    due.concert_id,
+                    due.entry,
+                    config.extension,
+                    config.retry,
+                )
+                .await?;
                 fail::fail_point!("payments.expiry.after_extend");
-                return Ok(Verdict::Later);
+                return Ok(ExpiryVerdict::KeepHold);
             }
-            Expiry::Keep => return Ok(Verdict::Later),
-            Expiry::Recycle if said == Answer::Cancelled => return Ok(Verdict::ExpireCancelled),
-            Expiry::Recycle => return Ok(Verdict::ExpireOpen),
-            Expiry::CancelIntent => {
-                asked = cancel(payments, due).await;
+            ExpiryAction::AskAgain => return Ok(ExpiryVerdict::KeepHold),
+            ExpiryAction::ReleaseTickets if status == ProviderAnswer::Cancelled => {
+                return Ok(ExpiryVerdict::ReleaseCancelled);
+            }
+            ExpiryAction::ReleaseTickets => return Ok(ExpiryVerdict::ReleaseOpen),
+            ExpiryAction::CancelIntent => {
+                response = cancel_at_provider(payments, due).await;
                 fail::fail_point!("payments.expiry.after_cancel");
-                said = match answer(&asked) {
-                    // It was to be cancelled and is not.
-                    Answer::Open | Answer::Processing => Answer::CannotCancel,
-                    said => said,
+                status = match provider_answer(&response) {
+                    // The cancellation had no effect.
+                    ProviderAnswer::Open | ProviderAnswer::Processing => {
+                        ProviderAnswer::CannotCancel
+                    }
+                    status => status,
                 };
             }
         }
     }
 }
 
-/// A payment that nothing is held for.
-async fn left_over(
-    payments: &Payments,
-    due: &Due,
-    mut asked: Result<Intent, ProviderError>,
-) -> Result<Verdict, SettleError> {
-    if matches!(answer(&asked), Answer::Open | Answer::Processing) {
-        asked = cancel(payments, due).await;
+/// Handles a payment whose reservation is no longer held, or was sold by another payment.
+async fn close_unheld_payment(
+    payments: &PaymentService,
+    due: &DuePayment,
+    mut response: Result<ProviderPayment, ProviderError>,
+) -> Result<ExpiryVerdict, SettleError> {
+    if matches!(provider_answer(&response), ProviderAnswer::Open | ProviderAnswer::Processing) {
+        response = cancel_at_provider(payments, due).await;
         fail::fail_point!("payments.expiry.after_cancel");
     }
-    match answer(&asked) {
-        Answer::Succeeded => sell(payments, due, asked).await?,
-        Answer::Cancelled => note_cancelled(payments, due).await?,
+    match provider_answer(&response) {
+        ProviderAnswer::Succeeded => apply_payment(payments, response).await?,
+        ProviderAnswer::Cancelled => note_cancelled(payments, due).await?,
         _ => {}
     }
-    Ok(Verdict::Later)
+    Ok(ExpiryVerdict::KeepHold)
 }
 
-/// A payment that was cancelled before. A bank may deliver its money all the same; when the webhook about it is lost,
-/// this is how it is found.
-async fn again(payments: &Payments, due: &Due, asked: Result<Intent, ProviderError>) -> Result<Verdict, SettleError> {
-    match asked {
-        Ok(Intent { status: IntentStatus::Succeeded, .. }) => sell(payments, due, asked).await?,
-        // It does not know the payment any more: no money can be in it.
-        Ok(Intent { status: IntentStatus::Cancelled, .. }) | Err(ProviderError::Refused { .. }) => {
+/// Checks a cancelled payment again. A bank may still deliver its money, and the webhook about that
+/// may be lost.
+async fn recheck_cancelled(
+    payments: &PaymentService,
+    due: &DuePayment,
+    response: Result<ProviderPayment, ProviderError>,
+) -> Result<ExpiryVerdict, SettleError> {
+    match response {
+        Ok(ProviderPayment { status: ProviderStatus::Succeeded, .. }) => {
+            apply_payment(payments, response).await?
+        }
+        // Refused: the provider does not know the payment, so it holds no money.
+        Ok(ProviderPayment { status: ProviderStatus::Cancelled, .. })
+        | Err(ProviderError::Refused { .. }) => {
             note_cancelled(payments, due).await?;
         }
-        // Under way: asked again until it is decided.
+        // Not final yet: checked again.
         Ok(_) | Err(_) => {}
     }
-    Ok(Verdict::Later)
+    Ok(ExpiryVerdict::KeepHold)
 }
 
-async fn note_cancelled(payments: &Payments, due: &Due) -> Result<(), SettleError> {
+async fn note_cancelled(payments: &PaymentService, due: &DuePayment) -> Result<(), SettleError> {
     Ok(payments::note_cancelled(&payments.0.db, &due.intent, payments.0.config.rechecks).await?)
 }
 
-/// Cancels; where that is refused, asks what the payment is instead.
-async fn cancel(payments: &Payments, due: &Due) -> Result<Intent, ProviderError> {
-    let provider = &*payments.0.provider;
-    match provider.cancel_intent(&due.intent).await {
-        Err(ProviderError::Refused { .. }) => provider.retrieve_intent(&due.intent).await,
+/// Cancels a payment. If the provider refuses, returns the payment's current state.
+async fn cancel_at_provider(
+    payments: &PaymentService,
+    due: &DuePayment,
+) -> Result<ProviderPayment, ProviderError> {
+    let provider = &payments.0.provider;
+    match provider.cancel_payment(&due.intent).await {
+        Err(ProviderError::Refused { .. }) => provider.retrieve_payment(&due.intent).await,
         answered => answered,
     }
 }
 
-/// The provider says paid, or paid and undone since: the same as if its webhook had come.
-async fn sell(payments: &Payments, due: &Due, asked: Result<Intent, ProviderError>) -> Result<(), SettleError> {
-    let Ok(intent) = asked else { return Ok(()) };
-    let told = Told {
-        intent: &due.intent,
-        amount: intent.received,
-        currency: &intent.currency,
-        undone: intent.undone,
-        attached: None,
-        event: None,
+/// Applies a received payment, as its webhook would.
+async fn apply_payment(
+    payments: &PaymentService,
+    response: Result<ProviderPayment, ProviderError>,
+) -> Result<(), SettleError> {
+    let Ok(payment) = response else { return Ok(()) };
+    let report = PaymentReport {
+        intent: &payment.id,
+        amount: payment.received,
+        currency: &payment.currency,
+        undone: payment.undone,
+        metadata: payment.metadata.as_ref(),
+        event_id: None,
     };
-    payments.settle(told).await?;
+    payments.settle(report).await?;
     Ok(())
 }

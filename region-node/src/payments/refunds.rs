@@ -1,61 +1,89 @@
-//! Money that goes back: each row of `refund` is asked of the provider until it says so, always with the same key.
+//! Sends stored refunds to the provider until it confirms them. The refund's id is the idempotency
+//! key, so a retry never refunds twice.
 
-use super::provider::{NewRefund, ProviderError};
-use super::{Payments, pause};
-use crate::db::payments::{self, OwedRefund};
+use super::follow_ups::FollowUpPace;
+use super::stripe::{ProviderError, RefundRequest};
+use super::{PaymentService, pause};
+use crate::db::payments::{self, OwedRefund, disputes};
 use futures::StreamExt;
+use std::time::Duration;
 use tokio_util::sync::CancellationToken;
 
-/// Refunds asked for at once.
+/// Concurrent requests to the provider.
 const AT_ONCE: usize = 4;
-/// Refunds claimed at once.
+/// Refunds claimed per round.
 const CLAIM: i64 = 32;
-/// From this attempt on a refusal is an operator's business; it is still tried, ever more rarely.
+/// A refund refused this often is logged as an error for the operator. Retries continue at growing
+/// intervals.
 const ALARMING_ATTEMPTS: i32 = 5;
+/// Pause before the refund of a disputed payment is tried again. The webhook about the dispute's
+/// end normally comes first.
+const DISPUTED_PAUSE: Duration = Duration::from_secs(24 * 3600);
 
-/// Carries refunds out until `shutdown`.
-pub(super) async fn run(payments: &Payments, shutdown: &CancellationToken) {
+/// Processes refunds until `shutdown`.
+pub(super) async fn run(payments: &PaymentService, shutdown: &CancellationToken) {
     let inner = &*payments.0;
+    let mut pace = FollowUpPace::new(CLAIM);
     loop {
-        // Claimed for longer than the provider may take to answer.
+        // The lease must be longer than a call to the provider may take.
         let lease = inner.config.retry;
-        let claimed = payments::claim_refunds(&inner.db, CLAIM, lease).await.unwrap_or_else(|error| {
-            tracing::warn!(%error, "refunds that are owed cannot be read");
+        let claimed = payments::claim_refunds(&inner.db, pace.batch_max, lease).await;
+        let claimed = claimed.unwrap_or_else(|error| {
+            tracing::warn!(%error, "payments.refunds_unreadable");
             Vec::new()
         });
         let more = !claimed.is_empty();
-        let asking = claimed.into_iter().map(|owed| give_back(payments, owed));
-        futures::stream::iter(asking).buffer_unordered(AT_ONCE).for_each(async |()| {}).await;
-        if shutdown.is_cancelled() || !more && !pause(shutdown, Some(&inner.owed), inner.config.poll).await {
+        pace.count(&inner.db, claimed.len()).await;
+        let requests = claimed.into_iter().map(|owed| refund(payments, owed));
+        futures::stream::iter(requests).buffer_unordered(AT_ONCE).for_each(async |()| {}).await;
+        let rest = pace.pause();
+        if shutdown.is_cancelled()
+            || !rest.is_zero() && !pause(shutdown, None, rest).await
+            || !more && !pause(shutdown, Some(&inner.owed), inner.config.poll).await
+        {
             return;
         }
     }
 }
 
-async fn give_back(payments: &Payments, owed: OwedRefund) {
+async fn refund(payments: &PaymentService, owed: OwedRefund) {
     let inner = &*payments.0;
-    let new =
-        NewRefund { idempotency_key: owed.refund_id.to_string(), intent: owed.intent.clone(), amount: owed.amount };
-    fail::fail_point!("payments.refund.before_call");
-    let asked = inner.provider.refund(&new).await;
-    fail::fail_point!("payments.refund.after_call");
-    let done = match &asked {
-        Ok(refund) => Some(refund.as_str()),
-        // It went back before, by another way: from the provider's own pages, or by the buyer's bank.
-        Err(error) if error.is("charge_already_refunded") || error.is("charge_disputed") => None,
-        Err(error) => return complain(&owed, error),
+    let new = RefundRequest {
+        idempotency_key: owed.refund_id.to_string(),
+        intent: owed.intent.clone(),
+        amount: owed.amount,
     };
-    if let Err(error) = payments::refund_done(&inner.db, &owed, done).await {
-        tracing::warn!(%error, payment.intent = owed.intent, "a refund was made and could not be written down yet");
+    fail::fail_point!("payments.refund.before_call");
+    let response = inner.provider.refund(&new).await;
+    fail::fail_point!("payments.refund.after_call");
+    let stored = match &response {
+        Ok(refund) => payments::complete_refund(&inner.db, &owed, Some(refund.as_str())).await,
+        // Already returned, in the provider's dashboard.
+        Err(error) if error.is("charge_already_refunded") => {
+            payments::complete_refund(&inner.db, &owed, None).await
+        }
+        // The buyer's bank has the money. If the seller wins the dispute, the refund is still owed.
+        Err(error) if error.is("charge_disputed") => {
+            disputes::postpone_refund(&inner.db, owed.refund_id, DISPUTED_PAUSE).await
+        }
+        Err(error) => return log_failure(&owed, error),
+    };
+    if let Err(error) = stored {
+        tracing::warn!(%error, payment.intent = owed.intent, "payments.refund_not_stored");
     }
     fail::fail_point!("payments.refund.after_commit");
 }
 
-fn complain(owed: &OwedRefund, error: &ProviderError) {
+fn log_failure(owed: &OwedRefund, error: &ProviderError) {
     let refused = matches!(error, ProviderError::Refused { .. });
     if refused && owed.attempts >= ALARMING_ATTEMPTS {
-        tracing::error!(%error, payment.intent = owed.intent, refund.attempts = owed.attempts, "a refund is refused");
+        tracing::error!(
+            %error,
+            payment.intent = owed.intent,
+            refund.attempts = owed.attempts,
+            "payments.refund_refused"
+        );
     } else {
-        tracing::warn!(%error, payment.intent = owed.intent, "a refund is tried again later");
+        tracing::warn!(%error, payment.intent = owed.intent, "payments.refund_postponed");
     }
 }

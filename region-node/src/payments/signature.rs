@@ -1,60 +1,65 @@
-//! The `Stripe-Signature` header: who may speak for the payment provider.
+//! Verifies the `Stripe-Signature` header of webhooks.
 //!
-//! Pure: the time comes in. A header that is not believed must change nothing anywhere; every comparison takes the
-//! same time for every wrong signature.
+//! Pure: the caller passes the time. All comparisons take constant time.
 
 use hmac::{Hmac, KeyInit, Mac};
 use sha2::Sha256;
 use subtle::ConstantTimeEq;
 use zeroize::Zeroizing;
 
-/// How old, or how far ahead, a signature may be, seconds: what Stripe's own libraries take.
+/// Maximum difference between the signature's time and now, in seconds. Same value as in Stripe's
+/// own libraries.
 pub const TOLERANCE_S: i64 = 300;
-/// A header has a time and one signature per secret in use; two while rotating.
+/// A header holds a time and one signature per active secret; there are two during a rotation.
 const HEADER_BYTES_MAX: usize = 1024;
 
-/// Why a webhook was not believed.
+/// Why a signature was rejected.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum SignatureError {
-    /// No time, no `v1`, or too long.
-    #[error("the signature header cannot be read")]
+    /// The header is too long, or the time or the `v1` signature is missing.
+    #[error("the signature header is malformed")]
     Malformed,
-    /// Signed too long ago, or in the future.
+    /// The signature is too old, or from the future.
     #[error("the signature is too old or from the future")]
     Stale,
-    /// None of the signatures was made with one of our secrets over this body.
-    #[error("the signature does not fit the body")]
+    /// No signature matches the body and one of our secrets.
+    #[error("the signature does not match the body")]
     Wrong,
 }
 
-/// Checks that one of `secrets` signed this body within the tolerance around `now_s` (seconds since 1970). Several
-/// secrets, and several signatures in the header, are what a rotation looks like from either side.
-pub fn verify(secrets: &[Zeroizing<String>], header: &str, body: &[u8], now_s: i64) -> Result<(), SignatureError> {
+/// Checks that one of `secrets` signed this body, at most [`TOLERANCE_S`] away from `now_s`
+/// (seconds since 1970). Several secrets and several signatures occur during a rotation.
+pub fn verify(
+    secrets: &[Zeroizing<String>],
+    header: &str,
+    body: &[u8],
+    now_s: i64,
+) -> Result<(), SignatureError> {
     if header.len() > HEADER_BYTES_MAX {
         return Err(SignatureError::Malformed);
     }
     let mut time = None;
-    let mut given: Vec<[u8; 32]> = Vec::new();
+    let mut signatures: Vec<[u8; 32]> = Vec::new();
     for part in header.split(',') {
         match part.trim().split_once('=') {
             Some(("t", text)) if time.is_none() => time = Some((text, text.parse::<i64>().ok())),
-            Some(("v1", hex)) => given.extend(unhex(hex)),
-            // Other schemes, such as `v0` of test events, are not ours to judge.
+            Some(("v1", hex)) => signatures.extend(unhex(hex)),
+            // Ignore other schemes, such as `v0` of test events.
             _ => {}
         }
     }
     let Some((text, Some(signed_s))) = time else { return Err(SignatureError::Malformed) };
-    if given.is_empty() {
+    if signatures.is_empty() {
         return Err(SignatureError::Malformed);
     }
-    let mut fits = subtle::Choice::from(0);
+    let mut matches = subtle::Choice::from(0);
     for secret in secrets {
         let expected = sign(secret, text, body);
-        for signature in &given {
-            fits |= expected.ct_eq(signature);
+        for signature in &signatures {
+            matches |= expected.ct_eq(signature);
         }
     }
-    if !bool::from(fits) {
+    if !bool::from(matches) {
         return Err(SignatureError::Wrong);
     }
     let age_s = now_s.checked_sub(signed_s).and_then(i64::checked_abs);
@@ -66,7 +71,8 @@ pub fn verify(secrets: &[Zeroizing<String>], header: &str, body: &[u8], now_s: i
 
 /// HMAC-SHA256 of `time.body`.
 fn sign(secret: &str, time: &str, body: &[u8]) -> [u8; 32] {
-    let mut mac = Hmac::<Sha256>::new_from_slice(secret.as_bytes()).expect("HMAC takes keys of every length");
+    let mut mac =
+        Hmac::<Sha256>::new_from_slice(secret.as_bytes()).expect("HMAC takes keys of every length");
     mac.update(time.as_bytes());
     mac.update(b".");
     mac.update(body);
@@ -89,7 +95,7 @@ mod tests {
     use proptest::prelude::*;
 
     const BODY: &[u8] = br#"{"id":"evt"}"#;
-    /// printf '12345.{"id":"evt"}' | openssl dgst -sha256 -hmac whsec_test
+    /// `printf '12345.{"id":"evt"}' | openssl dgst -sha256 -hmac whsec_test`
     const V1: &str = "855315825e238523793596e15e01e30ea52325c0896858878a8a4c120dbaf1e5";
 
     fn secrets(secrets: &[&str]) -> Vec<Zeroizing<String>> {
@@ -97,13 +103,19 @@ mod tests {
     }
 
     #[test]
-    fn what_the_provider_signed_is_believed_for_a_while() {
+    fn a_valid_signature_is_accepted_within_the_tolerance() {
         let ours = secrets(&["whsec_test"]);
         let header = format!("t=12345,v1={V1}");
         assert_eq!(verify(&ours, &header, BODY, 12345), Ok(()));
         assert_eq!(verify(&ours, &header, BODY, 12345 + TOLERANCE_S), Ok(()));
-        assert_eq!(verify(&ours, &header, BODY, 12345 + TOLERANCE_S + 1), Err(SignatureError::Stale));
-        assert_eq!(verify(&ours, &header, BODY, 12345 - TOLERANCE_S - 1), Err(SignatureError::Stale));
+        assert_eq!(
+            verify(&ours, &header, BODY, 12345 + TOLERANCE_S + 1),
+            Err(SignatureError::Stale)
+        );
+        assert_eq!(
+            verify(&ours, &header, BODY, 12345 - TOLERANCE_S - 1),
+            Err(SignatureError::Stale)
+        );
         assert_eq!(verify(&ours, &header, BODY, i64::MIN), Err(SignatureError::Stale));
     }
 
@@ -116,29 +128,40 @@ mod tests {
     }
 
     #[test]
-    fn broken_headers_are_refused() {
+    fn malformed_headers_are_refused() {
         let ours = secrets(&["whsec_test"]);
         let cut = &V1[..63];
-        for header in ["", "t=12345", &format!("v1={V1}"), &format!("t=x,v1={V1}"), &format!("t=12345,v1={cut}")] {
-            assert_eq!(verify(&ours, header, BODY, 12345), Err(SignatureError::Malformed), "{header}");
+        for header in [
+            "",
+            "t=12345",
+            &format!("v1={V1}"),
+            &format!("t=x,v1={V1}"),
+            &format!("t=12345,v1={cut}"),
+        ] {
+            assert_eq!(
+                verify(&ours, header, BODY, 12345),
+                Err(SignatureError::Malformed),
+                "{header}"
+            );
         }
-        // The time that counts is the one that was signed, not one put in front or behind.
+        // Only the first time counts, and it must be the signed one.
         let header = format!("t=12999,t=12345,v1={V1}");
         assert_eq!(verify(&ours, &header, BODY, 12345), Err(SignatureError::Wrong));
     }
 
     proptest! {
         #[test]
-        fn nothing_else_is_believed(header in ".{0,300}", body: Vec<u8>, now_s: i64) {
+        fn arbitrary_headers_are_refused(header in ".{0,300}", body: Vec<u8>, now_s: i64) {
             prop_assert!(verify(&secrets(&["whsec_test"]), &header, &body, now_s).is_err());
         }
 
         #[test]
-        fn a_changed_byte_is_noticed(at in 0..BODY.len(), flip in 1u8..) {
+        fn a_changed_byte_is_detected(at in 0..BODY.len(), flip in 1u8..) {
             let mut body = BODY.to_vec();
             body[at] ^= flip;
             let header = format!("t=12345,v1={V1}");
-            prop_assert_eq!(verify(&secrets(&["whsec_test"]), &header, &body, 12345), Err(SignatureError::Wrong));
+            let verified = verify(&secrets(&["whsec_test"]), &header, &body, 12345);
+            prop_assert_eq!(verified, Err(SignatureError::Wrong));
         }
 
         #[test]

@@ -1,129 +1,264 @@
-//! `POST …/payment`: one intent per hold, however often and however concurrently it is asked for.
+//! `POST …/payment`: opens one payment per hold, even for repeated or concurrent requests.
 //!
-//! The provider's idempotency key is made of the hold itself, so two calls at once get one intent, and a call that died
-//! half way is finished by the next. The amount is the hold's; a client cannot name one. What costs nothing is sold at
-//! once: there is nothing that a provider could be asked for.
+//! A hold is paid either by a payment intent, which the client confirms itself, or on a page of the
+//! provider (a checkout session), never by both.
+//!
+//! The provider's idempotency key is derived from the hold. Two concurrent calls therefore get the
+//! same payment, and a call that was interrupted is completed by the next one. The amount comes
+//! from the hold, never from the client. Free tickets are sold at once, without the provider.
 
-use super::Payments;
-use super::provider::{NewIntent, ProviderError};
-use crate::db::DbError;
-use crate::db::payments::{self, Opened, Payable, settle};
+use super::PaymentService;
+use super::group_commit::GroupCommit;
+use super::stripe::{NewPayment, NewPaymentPage, ProviderError, ReturnUrls};
+use crate::db::payments::{
+    self, AttachOutcome, OpenedPayment, PayableReservation, PaymentToAttach, settle,
+};
+use crate::db::{Db, DbError};
+use deadpool_postgres::{PoolError, TimeoutType};
+use sha2::{Digest, Sha256};
 use std::collections::BTreeMap;
+use std::time::Duration;
 use time::OffsetDateTime;
 
-/// An opened payment, as the API gives it.
+/// How long a request waits for its turn to open a payment before it fails. Below the ten seconds
+/// that other regions wait for a forwarded request.
+const TURN_WAIT_MAX: Duration = Duration::from_secs(8);
+
+/// Payments stored in one transaction: a few milliseconds of database time, for which their
+/// reservations are locked.
+const STORE_MAX: usize = 64;
+/// A payment page stays open at the provider for at least 30 minutes. It is closed with the hold,
+/// and closes by itself if this region is lost.
+const PAGE_OPEN_AFTER_HOLD_S: i64 = 31 * 60;
+/// Longest time that a payment page can be open, less a minute for the request.
+const PAGE_OPEN_MAX_S: i64 = 24 * 3600 - 60;
+
+/// An open payment, as the API returns it.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Started {
+pub struct StartedPayment {
     /// `stripe` or `sandbox`.
     pub provider: String,
-    /// `pi_…`
+    /// `pi_…`, or `cs_…` for a payment page.
     pub intent: String,
-    /// What the buyer's browser proves itself with. Only for the owner; never logged.
+    /// Authorises the buyer's browser at the provider. Only for the owner; never logged. Empty for
+    /// a payment page.
     pub client_secret: String,
-    /// A page to pay on, where the provider has one.
+    /// The provider's payment page, if the buyer pays there.
     pub checkout_url: Option<String>,
     /// When the hold ends.
     pub expires_at: OffsetDateTime,
 }
 
+impl StartedPayment {
+    fn new(opened: OpenedPayment, expires_at: OffsetDateTime) -> Self {
+        let OpenedPayment { intent, provider, client_secret, checkout_url, .. } = opened;
+        Self { provider, intent, client_secret, checkout_url, expires_at }
+    }
+}
+
 /// Why no payment was opened.
 #[derive(Debug, thiserror::Error)]
-pub enum StartError {
-    /// Not held, or its time is up: 409 `conflict`. Nothing stored.
-    #[error("only a reservation that is held can be paid")]
+pub enum PaymentStartError {
+    /// The reservation is not held, or its hold has expired: 409 `conflict`. Nothing was stored.
+    #[error("only a held reservation can be paid")]
     NotHeld,
-    /// The provider refused: a defect of the configuration or of the price.
+    /// So many buyers want to pay that the provider would refuse: 503 `overloaded`. Contains the
+    /// time until this one can. Nothing was stored.
+    #[error("your tickets are on hold; you can pay at `pay_opens_at`")]
+    NotOpenYet(Duration),
+    /// A payment of the other kind was begun for this hold: 409 `conflict`. Nothing was stored.
+    #[error(
+        "the payment of this hold was begun in another way: a hold has either a payment intent or \
+         a payment page"
+    )]
+    OtherKind,
+    /// The provider refused the request, because of the configuration or the price.
     #[error("the payment provider refused: {0}")]
     Refused(String),
-    /// The provider cannot be asked now: 503 `unavailable`. Asking again is safe.
+    /// The provider is unavailable: 503 `unavailable`. A retry is safe.
     #[error("the payment provider cannot be reached: {0}")]
     Unavailable(String),
-    /// The database cannot be asked now.
+    /// The database is unavailable.
     #[error(transparent)]
     Db(#[from] DbError),
 }
 
-impl Payments {
-    /// Opens the payment of a hold, or gives the one that is open. `id_text`: the reservation's id as its buyer has it.
-    pub async fn start(&self, concert_id: i32, entry: region_api::Entry, id_text: &str) -> Result<Started, StartError> {
-        let inner = &*self.0;
-        let mut payable = self.payable(concert_id, entry.to_i64()).await?;
-        if payable.amount == 0 {
-            return self.give(concert_id, &payable, id_text).await;
-        }
-        if payable.opened.is_none() {
-            fail::fail_point!("payments.start.before_intent");
-            let opened = self.open(&payable).await?;
-            fail::fail_point!("payments.start.after_intent");
-            // Not attached: the hold ended meanwhile, or another call was first with another intent. Look again.
-            payments::attach(&inner.db, concert_id, &payable, &opened, id_text).await?;
-            fail::fail_point!("payments.start.after_commit");
-            payable = self.payable(concert_id, entry.to_i64()).await?;
-        }
-        let (Some(opened), Some(expires_at)) = (payable.opened.filter(|opened| opened.open), payable.hold_expires_at)
-        else {
-            return Err(StartError::NotHeld);
-        };
-        Ok(Started {
-            provider: opened.provider,
-            intent: opened.intent,
-            client_secret: opened.client_secret,
-            checkout_url: opened.checkout_url,
-            expires_at,
-        })
+/// Creates the task that stores opened payments. Those that arrive together share a transaction.
+pub(super) fn storing_task(db: Db) -> GroupCommit<PaymentToAttach, AttachOutcome> {
+    GroupCommit::spawn(STORE_MAX, move |payments: Vec<PaymentToAttach>| {
+        let db = db.clone();
+        async move { payments::attach(&db, &payments).await }
+    })
+}
+
+impl PaymentService {
+    /// Opens a payment intent for a hold, or returns the one that is open. `signed_id` is the
+    /// reservation id in the form that the buyer has.
+    pub async fn start(
+        &self,
+        concert_id: i32,
+        entry: region_api::Entry,
+        signed_id: &str,
+    ) -> Result<StartedPayment, PaymentStartError> {
+        self.open(concert_id, entry, signed_id, None).await
     }
 
-    /// Sells what costs nothing; again: the same answer.
-    async fn give(&self, concert_id: i32, payable: &Payable, id_text: &str) -> Result<Started, StartError> {
+    /// Like [`Self::start`], but opens a page of the provider. From there, buyers go to one of the
+    /// `return_urls`.
+    pub async fn start_on_page(
+        &self,
+        concert_id: i32,
+        entry: region_api::Entry,
+        signed_id: &str,
+        return_urls: &ReturnUrls,
+    ) -> Result<StartedPayment, PaymentStartError> {
+        self.open(concert_id, entry, signed_id, Some(return_urls)).await
+    }
+
+    async fn open(
+        &self,
+        concert_id: i32,
+        entry: region_api::Entry,
+        signed_id: &str,
+        return_urls: Option<&ReturnUrls>,
+    ) -> Result<StartedPayment, PaymentStartError> {
         let inner = &*self.0;
-        let Some(expires_at) = payable.hold_expires_at else { return Err(StartError::NotHeld) };
-        if !settle::sell_free(&inner.db, concert_id, payable.entry, id_text, &*inner.around).await? {
-            return Err(StartError::NotHeld);
+        let turn = tokio::time::timeout(TURN_WAIT_MAX, inner.opening.acquire()).await;
+        let _turn = turn.map_err(|_| DbError::from(PoolError::Timeout(TimeoutType::Wait)))?;
+        let mut payable = self.load_payable(concert_id, entry.to_i64()).await?;
+        if payable.amount == 0 {
+            return self.sell_free(concert_id, &payable, signed_id).await;
         }
-        Ok(Started {
+        if payable.opened.is_none() {
+            if let Some(wait) = payable.opens_after {
+                return Err(PaymentStartError::NotOpenYet(wait));
+            }
+            fail::fail_point!("payments.start.before_intent");
+            let opened = self.open_at_provider(&payable, return_urls).await?;
+            fail::fail_point!("payments.start.after_intent");
+            let signed_id = signed_id.to_owned();
+            let payment =
+                PaymentToAttach { concert_id, payable, opened: opened.clone(), signed_id };
+            let outcome = inner.openings.commit(payment).await?;
+            fail::fail_point!("payments.start.after_commit");
+            if let AttachOutcome::New { hold_expires_at } = outcome {
+                return Ok(StartedPayment::new(opened, hold_expires_at));
+            }
+            // The hold has ended, or a concurrent call stored its payment first.
+            payable = self.load_payable(concert_id, entry.to_i64()).await?;
+        }
+        match (payable.opened.filter(|opened| opened.open), payable.hold_expires_at) {
+            (Some(opened), _) if opened.checkout_url.is_some() != return_urls.is_some() => {
+                Err(PaymentStartError::OtherKind)
+            }
+            (Some(opened), Some(expires_at)) => Ok(StartedPayment::new(opened, expires_at)),
+            _ => Err(PaymentStartError::NotHeld),
+        }
+    }
+
+    /// Sells a free hold. Idempotent.
+    async fn sell_free(
+        &self,
+        concert_id: i32,
+        payable: &PayableReservation,
+        signed_id: &str,
+    ) -> Result<StartedPayment, PaymentStartError> {
+        let inner = &*self.0;
+        let Some(expires_at) = payable.hold_expires_at else {
+            return Err(PaymentStartError::NotHeld);
+        };
+        if !settle::sell_free(&inner.db, concert_id, payable.entry, signed_id, &*inner.context)
+            .await?
+        {
+            return Err(PaymentStartError::NotHeld);
+        }
+        Ok(StartedPayment {
             provider: inner.provider.name().to_owned(),
-            intent: region_api::wire::Payment::FREE.to_owned(),
+            intent: region_api::wire::PaymentAnswer::FREE.to_owned(),
             client_secret: String::new(),
             checkout_url: None,
             expires_at,
         })
     }
 
-    async fn payable(&self, concert_id: i32, entry: i64) -> Result<Payable, StartError> {
-        let payable = payments::payable(&self.0.db, concert_id, entry).await?;
-        let may = |payable: &Payable| payable.held || payable.sold && payable.amount == 0;
-        payable.filter(may).ok_or(StartError::NotHeld)
+    /// Reads the reservation and checks that it can be paid.
+    async fn load_payable(
+        &self,
+        concert_id: i32,
+        entry: i64,
+    ) -> Result<PayableReservation, PaymentStartError> {
+        let _connection = self.0.opening_connections.acquire().await;
+        let payable =
+            payments::load_payable(&self.0.db, concert_id, entry, &*self.0.context).await?;
+        let can_be_paid =
+            |payable: &PayableReservation| payable.held || payable.sold && payable.amount == 0;
+        payable.filter(can_be_paid).ok_or(PaymentStartError::NotHeld)
     }
 
-    async fn open(&self, payable: &Payable) -> Result<Opened, StartError> {
+    /// Opens the payment at the provider: on a page if there are `return_urls`.
+    async fn open_at_provider(
+        &self,
+        payable: &PayableReservation,
+        return_urls: Option<&ReturnUrls>,
+    ) -> Result<OpenedPayment, PaymentStartError> {
         let inner = &*self.0;
-        let region = &inner.config.region;
-        let held_us = payable.held_at.map_or(0, |at| at.unix_timestamp_nanos() / 1000);
-        let new = NewIntent {
-            idempotency_key: format!(
-                "boxoffice-{region}-{}-{}-{}-{held_us}",
-                payable.concert,
-                payable.entry,
-                payable.user_hash.simple()
-            ),
-            amount: payable.amount,
-            currency: payable.currency.clone(),
-            metadata: BTreeMap::from([
-                ("region", region.to_string()),
-                ("concert", payable.concert.clone()),
-                ("entry", payable.entry.to_string()),
-            ]),
-        };
-        let intent = inner.provider.create_intent(&new).await.map_err(|error| match error {
-            ProviderError::Refused { .. } => StartError::Refused(error.to_string()),
-            ProviderError::Unreachable(_) | ProviderError::Unknown(_) => StartError::Unavailable(error.to_string()),
+        let new = new_payment(inner.config.region.as_str(), payable, return_urls);
+        let payment = inner.provider.open_payment(&new).await.map_err(|error| match error {
+            ProviderError::Refused { .. } => PaymentStartError::Refused(error.to_string()),
+            ProviderError::Unreachable(_) | ProviderError::Unknown(_) => {
+                PaymentStartError::Unavailable(error.to_string())
+            }
         })?;
-        Ok(Opened {
-            intent: intent.id,
+        Ok(OpenedPayment {
+            intent: payment.id,
             provider: inner.provider.name().to_owned(),
-            client_secret: intent.client_secret,
-            checkout_url: intent.checkout_url,
+            client_secret: payment.client_secret,
+            checkout_url: payment.checkout_url,
             open: true,
         })
+    }
+}
+
+fn seconds(at: Option<OffsetDateTime>) -> i64 {
+    at.map_or(0, OffsetDateTime::unix_timestamp)
+}
+
+/// The request that opens a hold's payment. Repeated calls for the same hold make equal requests.
+fn new_payment(
+    region: &str,
+    payable: &PayableReservation,
+    return_urls: Option<&ReturnUrls>,
+) -> NewPayment {
+    let held_us = payable.held_at.map_or(0, |at| at.unix_timestamp_nanos() / 1000);
+    let user = payable.user_hash.simple();
+    let mut idempotency_key =
+        format!("boxoffice-{region}-{}-{}-{user}-{held_us}", payable.concert, payable.entry);
+    let mut metadata = BTreeMap::from([
+        ("region", region.to_owned()),
+        ("concert", payable.concert.clone()),
+        ("entry", payable.entry.to_string()),
+        ("held_at", seconds(payable.held_at).to_string()),
+    ]);
+    let page = return_urls.map(|return_urls| {
+        let closes_s = (seconds(payable.hold_expires_at) + PAGE_OPEN_AFTER_HOLD_S)
+            .min(seconds(payable.held_at) + PAGE_OPEN_MAX_S);
+        metadata.insert("checkout", "true".to_owned());
+        // The provider refuses a key that is repeated with other parameters.
+        let parameters = format!("{closes_s} {} {}", return_urls.paid, return_urls.unpaid);
+        let parameters = Sha256::digest(parameters);
+        idempotency_key.push_str("-page-");
+        idempotency_key.extend(parameters.iter().take(8).map(|byte| format!("{byte:02x}")));
+        NewPaymentPage {
+            return_urls: return_urls.clone(),
+            description: payable.description.clone(),
+            closes_s,
+        }
+    });
+    NewPayment {
+        idempotency_key,
+        amount: payable.amount,
+        currency: payable.currency.clone(),
+        metadata,
+        page,
     }
 }

@@ -1,63 +1,139 @@
-//! Stripe's API over HTTPS; the sandbox provider speaks the same. Never logs a key or a client secret, never follows a
-//! redirect (credentials would go along), never waits longer than its time-outs.
+//! Client of the payment provider: Stripe's HTTP API, which the sandbox provider implements too.
+//! Callers hold no database transaction open while they wait for it.
+//!
+//! Never logs an API key or a client secret, and follows no redirects, because the credentials
+//! would be sent along.
 
-use super::provider::{Intent, IntentStatus, NewIntent, NewRefund, Provider, ProviderError};
-use futures::future::BoxFuture;
+use super::stripe_objects::{DisputeResponse, IntentResponse, SessionResponse};
+pub use super::stripe_objects::{ProviderDispute, ProviderPayment, ProviderStatus};
+use axum::body::{Body, to_bytes};
+use common::server::install_crypto_provider;
 use serde::Deserialize;
+use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
 use std::time::Duration;
 use url::Url;
 use zeroize::Zeroizing;
 
-/// A connection that is not there within this is not there.
+/// Time limit for a connection.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
-/// Stripe answers within a second or two; longer means trouble there.
+/// Stripe normally answers within two seconds.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(15);
-/// Answers are a few KB; more is not Stripe.
-const ANSWER_BYTES_MAX: usize = 256 * 1024;
-/// The version of the API that the answers are read as.
+/// Responses are a few KB long, and pages of payments up to 200 KB. A longer one does not come from
+/// Stripe.
+const RESPONSE_BYTES_MAX: usize = 256 * 1024;
+/// Payments on a page of a list. Each has about 5 KB with its charge.
+const PAYMENTS_PER_PAGE: &str = "40";
+/// The API version that the response types below follow.
 const API_VERSION: &str = "2024-06-20";
 
+/// Request to open a payment.
+#[derive(Debug, Clone)]
+pub struct NewPayment {
+    /// Repeating a request with the same key returns the same payment.
+    pub idempotency_key: String,
+    /// Minor units; at least 1.
+    pub amount: i64,
+    /// ISO 4217.
+    pub currency: String,
+    /// Attached to the payment and to every webhook about it.
+    pub metadata: BTreeMap<&'static str, String>,
+    /// Pay on a page of the provider. `None`: the client confirms a payment intent itself.
+    pub page: Option<NewPaymentPage>,
+}
+
+/// Where the provider's page sends the buyer. Neither address proves anything.
+#[derive(Debug, Clone)]
+pub struct ReturnUrls {
+    /// After paying.
+    pub paid: String,
+    /// Instead of paying.
+    pub unpaid: String,
+}
+
+/// The provider's page for a payment.
+#[derive(Debug, Clone)]
+pub struct NewPaymentPage {
+    /// Where the buyer goes from there.
+    pub return_urls: ReturnUrls,
+    /// Number of tickets, tier and concert, as shown to the buyer.
+    pub description: String,
+    /// When the provider closes the page by itself, in seconds since 1970.
+    pub closes_s: i64,
+}
+
+/// Request for a full refund.
+#[derive(Debug, Clone)]
+pub struct RefundRequest {
+    /// Repeating a request with the same key returns the same refund.
+    pub idempotency_key: String,
+    /// The payment to refund.
+    pub intent: String,
+    /// Minor units.
+    pub amount: i64,
+}
+
+/// Why a request to the provider failed.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum ProviderError {
+    /// The provider refused the request. A retry would be refused too.
+    #[error("the payment provider refused ({code}): {message}")]
+    Refused {
+        /// The provider's error code, or the HTTP status.
+        code: String,
+        /// The provider's message.
+        message: String,
+    },
+    /// The provider did not process the request.
+    #[error("the payment provider cannot be reached: {0}")]
+    Unreachable(String),
+    /// The outcome is unknown. Retry with the same idempotency key.
+    #[error("the payment provider may have processed the request: {0}")]
+    Unknown(String),
+}
+
+impl ProviderError {
+    /// Whether the provider refused with the error code `wanted`.
+    pub fn is(&self, wanted: &str) -> bool {
+        matches!(self, Self::Refused { code, .. } if code == wanted)
+    }
+}
+
 /// A client of Stripe's API.
-pub struct Stripe {
+pub struct StripeClient {
     name: &'static str,
     base: Url,
     key: Zeroizing<String>,
     client: reqwest::Client,
 }
 
-/// The client could not be made.
+/// The HTTP client could not be created.
 #[derive(Debug, thiserror::Error)]
-#[error("no payment client: {0}")]
-pub struct BuildError(String);
+#[error("the payment client could not be created: {0}")]
+pub struct StripeClientError(String);
 
-#[derive(Deserialize)]
-struct IntentAnswer {
-    id: String,
-    status: String,
-    amount: i64,
-    #[serde(default)]
-    amount_received: i64,
-    currency: String,
-    client_secret: Option<String>,
-    checkout_url: Option<String>,
-    latest_charge: Option<Charge>,
-}
-
-/// Expanded where we ask for it, else only its id.
-#[derive(Deserialize)]
-#[serde(untagged)]
-enum Charge {
-    Expanded { refunded: bool, disputed: bool },
-    Id(#[expect(dead_code, reason = "only its shape matters: a charge that was not expanded")] String),
+/// A page of a list of payment intents.
+#[derive(Debug)]
+pub struct PaymentPage {
+    /// The newest first.
+    pub payments: Vec<ProviderPayment>,
+    /// Whether there are older ones.
+    pub more: bool,
 }
 
 #[derive(Deserialize)]
-struct RefundAnswer {
+struct IntentListResponse {
+    data: Vec<IntentResponse>,
+    has_more: bool,
+}
+
+#[derive(Deserialize)]
+struct RefundResponse {
     id: String,
 }
 
 #[derive(Deserialize)]
-struct ErrorAnswer {
+struct ErrorResponse {
     error: ErrorBody,
 }
 
@@ -69,35 +145,42 @@ struct ErrorBody {
     message: Option<String>,
 }
 
-impl Stripe {
-    /// A client of the API at `base` (`https://api.stripe.com`), called `name` in our API and database.
-    pub fn new(name: &'static str, base: Url, key: Zeroizing<String>) -> Result<Self, BuildError> {
-        // Whoever was first in this process chose; ring is what this program brings.
-        let _ = rustls::crypto::ring::default_provider().install_default();
+impl StripeClient {
+    /// Creates a client of the API at `base` (such as `https://api.stripe.com`). `name` is the
+    /// provider's name in our API and database.
+    pub fn new(
+        name: &'static str,
+        base: Url,
+        key: Zeroizing<String>,
+    ) -> Result<Self, StripeClientError> {
+        install_crypto_provider();
         let client = reqwest::Client::builder()
             .connect_timeout(CONNECT_TIMEOUT)
             .timeout(REQUEST_TIMEOUT)
             .redirect(reqwest::redirect::Policy::none())
             .user_agent(concat!("boxoffice/", env!("CARGO_PKG_VERSION")))
             .build()
-            .map_err(|error| BuildError(error.to_string()))?;
+            .map_err(|error| StripeClientError(error.to_string()))?;
         Ok(Self { name, base, key, client })
     }
 
     fn url(&self, path: &[&str]) -> Result<Url, ProviderError> {
         let mut url = self.base.clone();
-        let mut segments = url
-            .path_segments_mut()
-            .map_err(|()| ProviderError::Unreachable("the configured address cannot have paths".into()))?;
+        let mut segments = url.path_segments_mut().map_err(|()| {
+            ProviderError::Unreachable("the configured address cannot have a path".into())
+        })?;
         segments.pop_if_empty().push("v1").extend(path);
         drop(segments);
         Ok(url)
     }
 
-    async fn send<T: serde::de::DeserializeOwned>(&self, request: reqwest::RequestBuilder) -> Result<T, ProviderError> {
+    async fn send<T: serde::de::DeserializeOwned>(
+        &self,
+        request: reqwest::RequestBuilder,
+    ) -> Result<T, ProviderError> {
         let request = request.bearer_auth(self.key.as_str()).header("stripe-version", API_VERSION);
-        let mut response = request.send().await.map_err(|error| {
-            // Without the address: it may carry a client secret.
+        let response = request.send().await.map_err(|error| {
+            // The URL may contain a client secret.
             let error = error.without_url();
             if error.is_connect() {
                 ProviderError::Unreachable(error.to_string())
@@ -106,26 +189,139 @@ impl Stripe {
             }
         })?;
         let status = response.status();
-        let mut body = Vec::new();
-        loop {
-            match response.chunk().await {
-                Ok(Some(chunk)) if body.len() + chunk.len() <= ANSWER_BYTES_MAX => body.extend_from_slice(&chunk),
-                Ok(None) => break,
-                Ok(Some(_)) => return Err(ProviderError::Unknown("the answer is too long".into())),
-                Err(error) => return Err(ProviderError::Unknown(error.without_url().to_string())),
-            }
-        }
+        let body = Body::new(reqwest::Body::from(response));
+        let body = to_bytes(body, RESPONSE_BYTES_MAX).await;
+        let body = body.map_err(|error| ProviderError::Unknown(error.to_string()))?;
         if status.is_success() {
-            return serde_json::from_slice(&body)
-                .map_err(|error| ProviderError::Unknown(format!("the answer cannot be read: {error}")));
+            return serde_json::from_slice(&body).map_err(|error| {
+                ProviderError::Unknown(format!("the response is malformed: {error}"))
+            });
         }
         Err(refusal(status.as_u16(), &body))
     }
+
+    /// The provider's name in the API and the database.
+    pub fn name(&self) -> &'static str {
+        self.name
+    }
+
+    /// Opens a payment.
+    pub async fn open_payment(&self, new: &NewPayment) -> Result<ProviderPayment, ProviderError> {
+        let form = payment_form(new);
+        let post = |url| {
+            let request = self.client.post(url);
+            request.header("idempotency-key", &new.idempotency_key).form(&form)
+        };
+        if new.page.is_some() {
+            let request = post(self.url(&["checkout", "sessions"])?);
+            return self.send::<SessionResponse>(request).await?.try_into();
+        }
+        let request = post(self.url(&["payment_intents"])?);
+        self.send::<IntentResponse>(request).await?.try_into()
+    }
+
+    /// Reads a payment. The id is that of its intent or checkout session.
+    pub async fn retrieve_payment(&self, id: &str) -> Result<ProviderPayment, ProviderError> {
+        if is_checkout_session(id) {
+            let request = self.client.get(self.url(&["checkout", "sessions", id])?);
+            let request = request.query(&[("expand[]", "payment_intent.latest_charge")]);
+            return self.send::<SessionResponse>(request).await?.try_into();
+        }
+        let request = self.client.get(self.url(&["payment_intents", id])?);
+        let request = request.query(&[("expand[]", "latest_charge")]);
+        self.send::<IntentResponse>(request).await?.try_into()
+    }
+
+    /// Lists payment intents that were opened in this time (seconds since 1970), the newest first.
+    /// `after` is the id of the last one on the page before.
+    pub async fn list_payments(
+        &self,
+        opened_s: RangeInclusive<i64>,
+        after: Option<&str>,
+    ) -> Result<PaymentPage, ProviderError> {
+        let (from, until) = (opened_s.start().to_string(), opened_s.end().to_string());
+        let mut query = vec![
+            ("created[gte]", from.as_str()),
+            ("created[lte]", until.as_str()),
+            ("limit", PAYMENTS_PER_PAGE),
+            ("expand[]", "data.latest_charge"),
+        ];
+        query.extend(after.map(|id| ("starting_after", id)));
+        let request = self.client.get(self.url(&["payment_intents"])?).query(&query);
+        let IntentListResponse { data, has_more } = self.send(request).await?;
+        let payments = data.into_iter().map(ProviderPayment::try_from);
+        Ok(PaymentPage { payments: payments.collect::<Result<_, _>>()?, more: has_more })
+    }
+
+    /// Cancels a payment: cancels its intent or expires its checkout session. Refused if it is
+    /// paid, processing or already cancelled.
+    pub async fn cancel_payment(&self, id: &str) -> Result<ProviderPayment, ProviderError> {
+        if is_checkout_session(id) {
+            let url = self.url(&["checkout", "sessions", id, "expire"])?;
+            let request = self.client.post(url).form(&[("expand[]", "payment_intent")]);
+            return self.send::<SessionResponse>(request).await?.try_into();
+        }
+        let request = self.client.post(self.url(&["payment_intents", id, "cancel"])?);
+        let request = request.form(&[("cancellation_reason", "abandoned")]);
+        self.send::<IntentResponse>(request).await?.try_into()
+    }
+
+    /// Refunds a payment. Returns the provider's id of the refund.
+    pub async fn refund(&self, new: &RefundRequest) -> Result<String, ProviderError> {
+        let amount = new.amount.to_string();
+        let form = [("payment_intent", new.intent.as_str()), ("amount", amount.as_str())];
+        let request = self.client.post(self.url(&["refunds"])?);
+        let request = request.header("idempotency-key", &new.idempotency_key).form(&form);
+        Ok(self.send::<RefundResponse>(request).await?.id)
+    }
+
+    /// Reads a dispute.
+    pub async fn retrieve_dispute(&self, id: &str) -> Result<ProviderDispute, ProviderError> {
+        let request = self.client.get(self.url(&["disputes", id])?);
+        let request = request.query(&[("expand[]", "payment_intent.latest_charge")]);
+        Ok(self.send::<DisputeResponse>(request).await?.into())
+    }
 }
 
-/// What a status other than success means.
+/// Whether this is the id of a checkout session, and not of a payment intent.
+fn is_checkout_session(payment: &str) -> bool {
+    payment.starts_with("cs_")
+}
+
+/// Form fields that open a payment. Only cards, including those in Apple Pay and Google Pay: other
+/// methods may take days, and a hold lasts minutes.
+fn payment_form(new: &NewPayment) -> Vec<(String, String)> {
+    let currency = new.currency.to_ascii_lowercase();
+    let mut form = vec![("payment_method_types[0]".to_owned(), "card".to_owned())];
+    let metadata = |field: &'static str| {
+        new.metadata.iter().map(move |(name, value)| (format!("{field}[{name}]"), value.clone()))
+    };
+    form.extend(metadata("metadata"));
+    let Some(NewPaymentPage { return_urls, description, closes_s }) = &new.page else {
+        form.extend([
+            ("amount".to_owned(), new.amount.to_string()),
+            ("currency".to_owned(), currency),
+        ]);
+        return form;
+    };
+    form.extend(metadata("payment_intent_data[metadata]"));
+    let fields = [
+        ("mode", "payment".to_owned()),
+        ("success_url", return_urls.paid.clone()),
+        ("cancel_url", return_urls.unpaid.clone()),
+        ("expires_at", closes_s.to_string()),
+        ("line_items[0][quantity]", "1".to_owned()),
+        ("line_items[0][price_data][currency]", currency),
+        ("line_items[0][price_data][unit_amount]", new.amount.to_string()),
+        ("line_items[0][price_data][product_data][name]", description.clone()),
+    ];
+    form.extend(fields.map(|(name, value)| (name.to_owned(), value)));
+    form
+}
+
+/// Maps an error response to whether the request may have been processed.
 fn refusal(status: u16, body: &[u8]) -> ProviderError {
-    let error = serde_json::from_slice::<ErrorAnswer>(body).ok().map(|answer| answer.error);
+    let error = serde_json::from_slice::<ErrorResponse>(body).ok().map(|answer| answer.error);
     let (code, kind, message) = match error {
         Some(error) => (error.code, error.kind, error.message.unwrap_or_default()),
         None => (None, None, String::new()),
@@ -133,80 +329,10 @@ fn refusal(status: u16, body: &[u8]) -> ProviderError {
     let code = code.or(kind).unwrap_or_else(|| status.to_string());
     let message: String = message.chars().take(300).collect();
     match status {
-        // Too many requests, or another one with the same key under way: nothing was done by this one.
+        // Rate limit, or a concurrent request with the same key: this one was not processed.
         409 | 429 => ProviderError::Unreachable(format!("{status} {code}: {message}")),
         400..=499 => ProviderError::Refused { code, message },
         _ => ProviderError::Unknown(format!("{status} {code}: {message}")),
-    }
-}
-
-impl TryFrom<IntentAnswer> for Intent {
-    type Error = ProviderError;
-    fn try_from(answer: IntentAnswer) -> Result<Self, ProviderError> {
-        let status = match answer.status.as_str() {
-            "requires_payment_method" | "requires_confirmation" | "requires_action" => IntentStatus::Open,
-            // Never asked for; were it so, the money would be reserved and not ours: as good as processing.
-            "processing" | "requires_capture" => IntentStatus::Processing,
-            "succeeded" => IntentStatus::Succeeded,
-            "canceled" => IntentStatus::Cancelled,
-            other => return Err(ProviderError::Unknown(format!("unknown status {other:?}"))),
-        };
-        let undone =
-            matches!(answer.latest_charge, Some(Charge::Expanded { refunded, disputed }) if refunded || disputed);
-        Ok(Self {
-            id: answer.id,
-            status,
-            amount: answer.amount,
-            received: answer.amount_received,
-            currency: answer.currency.to_ascii_uppercase(),
-            client_secret: answer.client_secret.unwrap_or_default(),
-            checkout_url: answer.checkout_url,
-            undone,
-        })
-    }
-}
-
-impl Provider for Stripe {
-    fn name(&self) -> &'static str {
-        self.name
-    }
-
-    fn create_intent<'a>(&'a self, new: &'a NewIntent) -> BoxFuture<'a, Result<Intent, ProviderError>> {
-        Box::pin(async move {
-            let mut form = vec![
-                ("amount".to_owned(), new.amount.to_string()),
-                ("currency".to_owned(), new.currency.to_ascii_lowercase()),
-                ("automatic_payment_methods[enabled]".to_owned(), "true".to_owned()),
-            ];
-            form.extend(new.metadata.iter().map(|(name, value)| (format!("metadata[{name}]"), value.clone())));
-            let request = self.client.post(self.url(&["payment_intents"])?);
-            let request = request.header("idempotency-key", &new.idempotency_key).form(&form);
-            self.send::<IntentAnswer>(request).await?.try_into()
-        })
-    }
-
-    fn retrieve_intent<'a>(&'a self, intent: &'a str) -> BoxFuture<'a, Result<Intent, ProviderError>> {
-        Box::pin(async move {
-            let request = self.client.get(self.url(&["payment_intents", intent])?);
-            self.send::<IntentAnswer>(request.query(&[("expand[]", "latest_charge")])).await?.try_into()
-        })
-    }
-
-    fn cancel_intent<'a>(&'a self, intent: &'a str) -> BoxFuture<'a, Result<Intent, ProviderError>> {
-        Box::pin(async move {
-            let request = self.client.post(self.url(&["payment_intents", intent, "cancel"])?);
-            self.send::<IntentAnswer>(request.form(&[("cancellation_reason", "abandoned")])).await?.try_into()
-        })
-    }
-
-    fn refund<'a>(&'a self, new: &'a NewRefund) -> BoxFuture<'a, Result<String, ProviderError>> {
-        Box::pin(async move {
-            let amount = new.amount.to_string();
-            let form = [("payment_intent", new.intent.as_str()), ("amount", amount.as_str())];
-            let request = self.client.post(self.url(&["refunds"])?);
-            let request = request.header("idempotency-key", &new.idempotency_key).form(&form);
-            Ok(self.send::<RefundAnswer>(request).await?.id)
-        })
     }
 }
 
@@ -215,26 +341,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn errors_say_whether_anything_may_have_happened() {
-        let body = br#"{"error":{"type":"invalid_request_error","code":"resource_missing","message":"No such"}}"#;
+    fn errors_tell_whether_the_request_may_have_been_processed() {
+        let body = concat!(
+            r#"{"error":{"type":"invalid_request_error","#,
+            r#""code":"resource_missing","message":"No such"}}"#
+        )
+        .as_bytes();
         assert!(refusal(404, body).is("resource_missing"));
         assert!(refusal(400, b"<html>").is("400"));
         assert!(matches!(refusal(429, b""), ProviderError::Unreachable(_)));
         assert!(matches!(refusal(409, body), ProviderError::Unreachable(_)));
         assert!(matches!(refusal(500, body), ProviderError::Unknown(_)));
         assert!(matches!(refusal(302, b""), ProviderError::Unknown(_)));
-    }
-
-    #[test]
-    fn a_charge_says_whether_the_money_went_back() {
-        let read = |charge: &str| {
-            let text =
-                format!(r#"{{"id":"pi_1","status":"succeeded","amount":5,"currency":"eur","latest_charge":{charge}}}"#);
-            Intent::try_from(serde_json::from_str::<IntentAnswer>(&text).unwrap()).unwrap().undone
-        };
-        assert!(!read("null") && !read("\"ch_1\""));
-        assert!(!read(r#"{"id":"ch_1","refunded":false,"disputed":false}"#));
-        assert!(read(r#"{"id":"ch_1","refunded":true,"disputed":false}"#));
-        assert!(read(r#"{"id":"ch_1","refunded":false,"disputed":true}"#));
     }
 }

@@ -1,102 +1,250 @@
-//! Webhooks: checked, written down, answered; acted on afterwards, as often as it takes.
+//! Webhooks: verified, stored and acknowledged; applied afterwards, with retries.
 //!
-//! A wrong signature changes nothing. A repeat is answered like the first. Order does not matter: what a webhook does
-//! depends on what the database says then, not on which came before.
+//! Thousands arrive within seconds when a sale opens. Webhooks that arrive together are stored in
+//! one transaction, and their sales are made in one transaction. Duplicates are acknowledged like
+//! the first delivery. The order of delivery does not matter, because each effect depends only on
+//! the current state of the database.
 
-use super::notice::{self, Kind, Notice};
-use super::{Payments, SettleError, pause, signature};
-use crate::db::DbError;
-use crate::db::payments::settle::{self, Told};
-use crate::db::payments::{self};
+use super::group_commit::GroupCommit;
+use super::provider_event::{self, ProviderEvent, ProviderEventKind};
+use super::stripe::ProviderError;
+use super::{PaymentService, SettleError, pause, signature};
+use crate::db::payments::sell::sell_paid;
+use crate::db::payments::settle::PaymentReport;
+use crate::db::payments::{disputes, last_payment};
+use crate::db::{Db, DbError, payments};
 use futures::StreamExt;
+use region_api::RegionName;
+use std::collections::BTreeSet;
+use std::time::Duration;
 use tokio_util::sync::CancellationToken;
 
-/// Webhooks worked on at once.
+/// Webhooks stored in one transaction.
+const STORE_MAX: usize = 256;
+/// Webhooks claimed per round, and sales per transaction: about ten milliseconds of database time.
+const CLAIM: usize = 256;
+/// Pause after sales, so that the next ones share a transaction. Short, because buyers poll once a
+/// second.
+const SELL_PAUSE: Duration = Duration::from_millis(50);
+/// Events applied concurrently, if each needs its own transaction.
 const AT_ONCE: usize = 8;
-/// Webhooks claimed at once.
-const CLAIM: i64 = 128;
 
-/// Why a webhook was not taken.
+/// Why a webhook was rejected. Nothing was stored.
 #[derive(Debug, thiserror::Error)]
 pub enum WebhookError {
-    /// 400; nothing done.
+    /// The signature is invalid: 400.
     #[error(transparent)]
     Signature(#[from] signature::SignatureError),
-    /// 400; signed, but not to be read. Nothing done.
+    /// The signature is valid, but the body is not: 400.
     #[error(transparent)]
-    Malformed(#[from] notice::Malformed),
-    /// It is about a reservation of this other region: pass the same bytes and header on to it. Nothing done here.
+    Malformed(#[from] provider_event::MalformedEvent),
+    /// The payment belongs to this other region. Forward the same body and header to it.
     #[error("this webhook belongs to region {0}")]
     Foreign(String),
-    /// 503; the provider sends it again.
+    /// Money has moved for tickets that a region sold before its write-off. Only its backup region
+    /// has them: forward the webhook to it, or call [`ticket_copies::set_void`] there.
+    ///
+    /// [`ticket_copies::set_void`]: crate::db::ticket_copies::set_void
+    #[error("this webhook is about tickets of region {region} from before its write-off")]
+    CopiedTickets {
+        /// The region that was written off.
+        region: RegionName,
+        /// `pi_…`
+        intent: String,
+        /// Whether the tickets are void from now on.
+        void: bool,
+    },
+    /// The provider does not tell whose payment is disputed: 503. It sends the webhook again.
+    #[error(transparent)]
+    Provider(ProviderError),
+    /// The database is unavailable: 503. The provider sends the webhook again.
     #[error(transparent)]
     Db(#[from] DbError),
 }
 
-impl Payments {
-    /// Takes a webhook: on return it is on disk, or means nothing here. `header` is `Stripe-Signature`'s value.
-    /// `now_ms` is the database's clock: a machine whose own clock is wrong must not refuse what was paid.
-    pub async fn webhook(&self, body: &[u8], header: &str, now_ms: u64) -> Result<(), WebhookError> {
+/// Creates the task that stores webhooks. Those that arrive together share a transaction.
+pub(super) fn storing_task(db: Db) -> GroupCommit<ProviderEvent, ()> {
+    GroupCommit::spawn(STORE_MAX, move |events: Vec<ProviderEvent>| {
+        let db = db.clone();
+        async move {
+            let new = payments::store_events(&db, &events).await?;
+            metrics::counter!("boxoffice_webhooks_total", "repeat" => "no").increment(new);
+            metrics::counter!("boxoffice_webhooks_total", "repeat" => "yes")
+                .increment(events.len() as u64 - new);
+            Ok(vec![(); events.len()])
+        }
+    })
+}
+
+impl PaymentService {
+    /// Receives a webhook. On success the event is committed, or it is irrelevant here. `header` is
+    /// the value of `Stripe-Signature`. `now_ms` is the database's clock, because a wrong clock of
+    /// this machine must not reject payments.
+    pub async fn receive_webhook(
+        &self,
+        body: &[u8],
+        header: &str,
+        now_ms: u64,
+    ) -> Result<(), WebhookError> {
         let inner = &*self.0;
         let now_s = i64::try_from(now_ms / 1_000).unwrap_or(i64::MAX);
         signature::verify(&inner.config.webhook_secrets, header, body, now_s)?;
-        let Some(notice) = notice::parse(body)? else { return Ok(()) };
-        let other = notice.attached.as_ref().filter(|attached| attached.region != inner.config.region.as_str());
-        if let Some(attached) = other {
-            return Err(WebhookError::Foreign(attached.region.clone()));
+        let Some(event) = provider_event::parse(body)? else { return Ok(()) };
+        let Some(event) = self.refresh_dispute(event).await? else { return Ok(()) };
+        if let Some(region) = self.written_off_region(&event) {
+            let Some(void) = event.kind.voids_tickets() else { return Ok(()) };
+            return Err(WebhookError::CopiedTickets { region, intent: event.intent, void });
+        }
+        let foreign = event
+            .metadata
+            .as_ref()
+            .filter(|metadata| metadata.region != inner.config.region.as_str());
+        if let Some(metadata) = foreign {
+            return Err(WebhookError::Foreign(metadata.region.clone()));
         }
         fail::fail_point!("payments.webhook.before_store");
-        let new = payments::store_notice(&inner.db, &notice).await?;
+        inner.webhooks.commit(event).await?;
         fail::fail_point!("payments.webhook.after_store");
-        metrics::counter!("boxoffice_webhooks_total", "repeat" => if new { "no" } else { "yes" }).increment(1);
-        if new {
-            inner.arrived.notify_one();
+        inner.arrived.notify_one();
+        Ok(())
+    }
+
+    /// The region that made the hold, if it was written off afterwards. It may be this one, on a
+    /// new database. Its backup region searches for payments without a ticket.
+    fn written_off_region(&self, event: &ProviderEvent) -> Option<RegionName> {
+        let metadata = event.metadata.as_ref()?;
+        let region = RegionName::new(&metadata.region).ok()?;
+        let written_off_at = self.0.context.written_off_at(&region)?;
+        metadata.is_held_until(written_off_at).then_some(region)
+    }
+
+    /// Reads the current state of a dispute, because its event names no region, and may arrive
+    /// after later ones. Returns `None` if no money has moved. Other events are returned unchanged.
+    async fn refresh_dispute(
+        &self,
+        mut event: ProviderEvent,
+    ) -> Result<Option<ProviderEvent>, WebhookError> {
+        let Some(dispute) = &event.dispute else { return Ok(Some(event)) };
+        match self.0.provider.retrieve_dispute(dispute).await {
+            Ok(current) => {
+                let Some(kind) = current.kind else { return Ok(None) };
+                (event.kind, event.metadata) = (kind, current.metadata);
+                Ok(Some(event))
+            }
+            // The API key may be restricted.
+            Err(error @ ProviderError::Refused { .. }) => {
+                tracing::warn!(%error, payment.dispute = dispute, "payments.dispute_unreadable");
+                Ok(Some(event))
+            }
+            Err(error) => Err(WebhookError::Provider(error)),
+        }
+    }
+
+    /// Applies events: first all ordinary sales in one transaction, then the others one by one.
+    async fn apply_events(&self, events: Vec<ProviderEvent>) {
+        // Events may have been stored before this database knew of the write-off.
+        let (lost, events): (Vec<_>, Vec<_>) =
+            events.into_iter().partition(|event| self.written_off_region(event).is_some());
+        let (paid, others): (Vec<_>, Vec<_>) =
+            events.into_iter().partition(|event| event.kind == ProviderEventKind::Succeeded);
+        let sold = self.sell_batch(&paid).await;
+        let unsold =
+            paid.into_iter().enumerate().filter(|(n, _)| !sold.contains(n)).map(|(_, event)| event);
+        // After a cancelled payment the hold continues, and the buyer may pay again.
+        let has_effect = |event: &ProviderEvent| event.kind != ProviderEventKind::Cancelled;
+        let (others, without_effect): (Vec<_>, Vec<_>) = others.into_iter().partition(has_effect);
+        let settling =
+            unsold.chain(others).collect::<Vec<_>>().into_iter().map(|event| async move {
+                if let Err(error) = self.apply_event(&event).await {
+                    let event = event.event_id;
+                    tracing::warn!(%error, payment.event = event, "payments.webhook_postponed");
+                }
+            });
+        futures::stream::iter(settling).buffer_unordered(AT_ONCE).for_each(async |()| {}).await;
+        let without_effect: Vec<&str> =
+            without_effect.iter().chain(&lost).map(|event| event.event_id.as_str()).collect();
+        if let Err(error) = payments::mark_processed(&self.0.db, &without_effect).await {
+            tracing::warn!(%error, "payments.webhooks_not_marked");
+        }
+    }
+
+    /// Applies one event in a transaction of its own.
+    async fn apply_event(&self, event: &ProviderEvent) -> Result<(), SettleError> {
+        let db = &self.0.db;
+        match event.kind {
+            ProviderEventKind::Disputed => disputes::suspend_tickets(db, event).await?,
+            ProviderEventKind::DisputeWon => disputes::reinstate_tickets(db, event).await?,
+            ProviderEventKind::Failed => last_payment::note(db, event, "refused").await?,
+            ProviderEventKind::Processing => last_payment::note(db, event, "processing").await?,
+            kind => {
+                if kind == ProviderEventKind::DisputeLost {
+                    // Before the event is marked as processed, so that both happen.
+                    disputes::drop_refund(db, &event.intent).await?;
+                }
+                self.settle(to_report(event)).await?;
+            }
         }
         Ok(())
     }
 
-    async fn act_on(&self, notice: &Notice) -> Result<(), SettleError> {
-        let undone = match notice.kind {
-            Kind::Succeeded => false,
-            Kind::Refunded | Kind::Disputed => true,
-            // The hold goes on until its time is up; the buyer may try again.
-            Kind::Failed | Kind::Processing | Kind::Cancelled => {
-                return Ok(settle::mark_processed(&self.0.db, &notice.event).await?);
+    /// Sells the holds that these payments cover. Returns the indexes of the payments that are
+    /// done.
+    async fn sell_batch(&self, paid: &[ProviderEvent]) -> BTreeSet<usize> {
+        if paid.is_empty() {
+            return BTreeSet::new();
+        }
+        let inner = &*self.0;
+        let reports: Vec<PaymentReport<'_>> = paid.iter().map(to_report).collect();
+        match sell_paid(&inner.db, &reports, &*inner.context).await {
+            Ok(sold) => {
+                fail::fail_point!("payments.settle.after_commit", |_| BTreeSet::new());
+                metrics::counter!("boxoffice_payment_actions_total", "action" => "sell")
+                    .increment(sold.len() as u64);
+                tracing::info!(payments = sold.len(), "payments.sold");
+                sold
             }
-        };
-        let told = Told {
-            intent: &notice.intent,
-            amount: notice.amount,
-            currency: &notice.currency,
-            undone,
-            attached: notice.attached.as_ref(),
-            event: Some(&notice.event),
-        };
-        self.settle(told).await?;
-        Ok(())
+            Err(error) => {
+                tracing::warn!(%error, payments = paid.len(), "payments.batch_sale_failed");
+                BTreeSet::new()
+            }
+        }
     }
 }
 
-/// Acts on stored webhooks until `shutdown`.
-pub(super) async fn run(payments: &Payments, shutdown: &CancellationToken) {
+fn to_report(event: &ProviderEvent) -> PaymentReport<'_> {
+    PaymentReport {
+        intent: &event.intent,
+        amount: event.amount,
+        currency: &event.currency,
+        undone: matches!(event.kind, ProviderEventKind::Refunded | ProviderEventKind::DisputeLost),
+        metadata: event.metadata.as_ref(),
+        event_id: Some(&event.event_id),
+    }
+}
+
+/// Applies stored webhooks until `shutdown`.
+pub(super) async fn run(payments: &PaymentService, shutdown: &CancellationToken) {
     let inner = &*payments.0;
     loop {
-        let claimed = match payments::claim_notices(&inner.db, CLAIM, inner.config.retry).await {
-            Ok(claimed) => claimed,
-            Err(error) => {
-                tracing::warn!(%error, "stored webhooks cannot be read");
-                Vec::new()
-            }
+        // An unregistered database would refund payments whose tickets another one has sold.
+        let claimed = if inner.context.is_registered() {
+            payments::claim_events(&inner.db, CLAIM as i64, inner.config.retry).await
+        } else {
+            Ok(Vec::new())
         };
-        let more = !claimed.is_empty();
-        fail::fail_point!("payments.webhook.after_claim");
-        let acting = claimed.into_iter().map(|notice| async move {
-            if let Err(error) = payments.act_on(&notice).await {
-                tracing::warn!(%error, payment.event = notice.event, "a webhook is tried again later");
-            }
+        let claimed = claimed.unwrap_or_else(|error| {
+            tracing::warn!(%error, "payments.webhooks_unreadable");
+            Vec::new()
         });
-        futures::stream::iter(acting).buffer_unordered(AT_ONCE).for_each(async |()| {}).await;
-        if shutdown.is_cancelled() || !more && !pause(shutdown, Some(&inner.arrived), inner.config.poll).await {
+        let claimed_count = claimed.len();
+        fail::fail_point!("payments.webhook.after_claim");
+        payments.apply_events(claimed).await;
+        let continues = match claimed_count {
+            0 => pause(shutdown, Some(&inner.arrived), inner.config.poll).await,
+            CLAIM => !shutdown.is_cancelled(),
+            _ => pause(shutdown, None, SELL_PAUSE).await,
+        };
+        if !continues {
             return;
         }
     }

@@ -1,28 +1,35 @@
 #!lua name=boxoffice_queue_1
--- The queue's functions. Raise the number in the library's and the functions' names (and in functions.rs) whenever
--- what is stored, passed or answered changes: nodes of both versions may then run side by side only if both
--- understand what is stored.
+-- The queue's functions in Redis.
 --
--- Keys of a shard (one hash tag, so one slot):
---   m    meta: generation 2 bytes, tail 5, arrival of the tail 6, arrival of the newest sample 6
---   q    stream of the current generation; one stream entry per batch, id `<last sequence number>-0`
---   q:G  what survived of the older generation G
---   u    dedupe: user hash (16 bytes) -> place (see `place` below)
---   s    samples: list of arrival 6, generation 2, sequence 5 (the last one given out before that arrival)
+-- Raise the number in the names of the library and its functions (also in redis_names.rs) when
+-- stored data, arguments or results change. Nodes of both versions can then share a server, if
+-- both understand the stored data.
 --
--- A stream entry's value: arrival 6, count 2, then `count` items. An item:
---   length of its tail 1 (+ 128 when an identity follows), user 16,
---   tail: request id 16, quantity 1, flags 1, tiers, [hash of the identity 4]; then [identity 16].
--- A place: kind 1 (128 = final; low bits: lapsed holds), generation 2, arrival 6, sequence 5, the item's tail, and when
--- final: not before 6 (milliseconds since 1970, 0 = at once). All numbers big endian.
+-- Keys of a queue shard. Their common hash tag keeps them in one slot of a cluster.
+--   m    state of the shard: generation 2 bytes, last sequence number 5, its arrival 6, arrival
+--        of the last sample 6
+--   q    stream of the current generation. One record per group, with the id `<last sequence
+--        number>-0`
+--   q:G  stream with the surviving entries of the older generation G
+--   u    hash from user (16 bytes) to the user's last entry
+--   s    list of arrival samples: arrival 6, generation 2, last sequence number before that
+--        arrival 5
 --
--- Every function makes a constant number of calls per shard, never one per item: that is what makes intake fast.
+-- Record of a stream: arrival 6, number of items 2, items.
+-- Item: length of its tail 1 (+ 128 if an identity follows), user 16, tail, [identity 16].
+-- Tail: request id 16, quantity 1, flags 1, tiers, [first bytes of the identity 4].
+-- Stored entry of a user: kind 1 (number of lapsed holds, + 128 if final), generation 2, arrival 6,
+--   sequence number 5, tail of the item, and if final: time before which the user must not join 6.
+-- Integers are big endian; times are milliseconds since 1970; the numbers above are lengths in
+-- bytes.
+--
+-- No function calls Redis once per item: the number of calls per group is constant.
 
--- Standard libraries can be reached when a function runs, not while the library loads: see `ready`.
+-- The standard libraries are available when a function runs, not yet while this library is loaded.
 local byte, sub, concat, pack, decode, call
-local CHARS, size_of_head = {}, 14
+local CHARS = {}
 
-local function ready(callback)
+local function with_libraries(callback)
   return function(keys, argv)
     if not call then
       byte, sub, concat = string.byte, string.sub, table.concat
@@ -34,30 +41,53 @@ local function ready(callback)
   end
 end
 
+-- Length of a stored entry before the tail.
+local ENTRY_HEAD = 14
+-- Stored entries of this kind and above are final.
+local FINAL = 128
 local SAMPLE_EVERY_MS, SAMPLES_MAX = 1000, 4096
+-- Number of stream records that are read at once.
+local RECORDS_PER_READ = 16
+-- More lapsed holds are not counted.
+local LAPSED_MAX = 15
+-- How long a concert counts as active after a mark. Nodes mark it every 10 seconds.
+local ACTIVE_MS = 60000
 
 local function now_ms()
-  local t = call('TIME')
-  return tonumber(t[1]) * 1000 + math.floor(tonumber(t[2]) / 1000)
+  local time = call('TIME')
+  return tonumber(time[1]) * 1000 + math.floor(tonumber(time[2]) / 1000)
 end
 
-local function read_meta(key)
-  local meta = call('GET', key)
-  if meta then
-    return decode('>I2I5I6I6', meta)
+-- Returns generation, last sequence number, its arrival, and the arrival of the last sample.
+local function read_state(key)
+  local state = call('GET', key)
+  if state then
+    return decode('>I2I5I6I6', state)
   end
 end
 
-local function write_meta(key, generation, tail, arrival, sampled)
-  call('SET', key, pack('>I2I5I6I6', generation, tail, arrival, sampled))
+local function write_state(key, generation, last_seq, arrival, sampled)
+  call('SET', key, pack('>I2I5I6I6', generation, last_seq, arrival, sampled))
 end
 
-local function id(sequence)
+local function record_id(sequence)
   return string.format('%.0f-0', sequence)
 end
 
--- Keeps the list of samples bounded: when it is full, every second one goes.
-local function sample(key, arrival, generation, sequence)
+-- Returns the last sequence number of a stream record, its value and its number of items.
+local function parse_record(record)
+  local last_seq, value = tonumber(string.match(record[1], '^%d+')), record[2][2]
+  local _, count = decode('>I6I2', value)
+  return last_seq, value, count
+end
+
+-- Length of an item, given its first byte.
+local function item_size(length)
+  return length >= 128 and length - 128 + 33 or length + 17
+end
+
+-- Adds a sample. Removes every second one when there are too many.
+local function add_sample(key, arrival, generation, sequence)
   if call('RPUSH', key, pack('>I6I2I5', arrival, generation, sequence)) <= SAMPLES_MAX then
     return
   end
@@ -67,124 +97,130 @@ local function sample(key, arrival, generation, sequence)
   call('RPUSH', key, unpack(kept))
 end
 
--- What an existing place says to a new item. Codes: 0 a fresh place after all, 1 repeat, 2 final, 3 conflict,
--- 4 cool-down. Also the payload of the answer and the number of lapsed holds to carry over.
-local function judge(old, tail, now)
-  local kind = byte(old)
-  local final = kind >= 128
-  local was = final and sub(old, size_of_head + 1, -7) or sub(old, size_of_head + 1)
-  if sub(was, 1, 16) == sub(tail, 1, 16) then
-    if was ~= tail then return 3, '' end
-    return final and 2 or 1, sub(old, 1, size_of_head) .. was
+-- Compares a new item with the stored entry of its user. Returns a code and its payload:
+--   0  the item gets a new entry; also returns the number of lapsed holds
+--   1  the user has an undecided or held entry; payload: that entry
+--   2  the same request has ended; payload: its entry
+--   3  the same request id has other content
+--   4  the user must wait; payload: milliseconds 6
+local function compare_with_stored(stored, tail, now)
+  local kind = byte(stored)
+  local final = kind >= FINAL
+  local stored_tail = final and sub(stored, ENTRY_HEAD + 1, -7) or sub(stored, ENTRY_HEAD + 1)
+  if sub(stored_tail, 1, 16) == sub(tail, 1, 16) then
+    if stored_tail ~= tail then return 3, '' end
+    return final and 2 or 1, sub(stored, 1, ENTRY_HEAD) .. stored_tail
   end
   if not final then
-    return 1, sub(old, 1, size_of_head) .. was
+    return 1, sub(stored, 1, ENTRY_HEAD) .. stored_tail
   end
-  local not_before = decode('>I6', old, #old - 5)
+  local not_before = decode('>I6', stored, #stored - 5)
   if not_before > now then
     return 4, pack('>I6', not_before - now)
   end
-  return 0, '', kind - 128
+  return 0, '', kind - FINAL
 end
 
--- One shard's part of a batch. `blob`: generation 2 and tail 5 that the caller has seen acknowledged, count 2, items;
--- no user twice. Answer: '\1' no generation, '\2' behind what the caller has seen; else '\0', generation 2, arrival 6,
--- first sequence 5, number of odd ones 2, and each odd one: index 2, code 1, length 1, payload.
-local function join_shard(meta_key, queue_key, users_key, samples_key, blob, now)
-  local generation, tail, arrival, sampled = read_meta(meta_key)
-  if not generation then return '\1' end
-  local known_generation, known_tail, count = decode('>I2I5I2', blob)
-  if generation < known_generation or (generation == known_generation and tail < known_tail) then return '\2' end
-  local before = arrival
-  if now > arrival then arrival = now end
-
+-- Returns users and tails of the items of a group.
+local function parse_items(group, count)
   local users, tails, at = {}, {}, 10
   for i = 1, count do
-    local length = byte(blob, at)
-    if length >= 128 then
-      length = length - 128
-      users[i] = sub(blob, at + 1, at + 16)
-      tails[i] = sub(blob, at + 17, at + 16 + length)
-      at = at + 33 + length
-    else
-      users[i] = sub(blob, at + 1, at + 16)
-      tails[i] = sub(blob, at + 17, at + 16 + length)
-      at = at + 17 + length
-    end
+    local length, identity = byte(group, at), 0
+    if length >= 128 then length, identity = length - 128, 16 end
+    users[i] = sub(group, at + 1, at + 16)
+    tails[i] = sub(group, at + 17, at + 16 + length)
+    at = at + 17 + length + identity
   end
-  local had = call('HMGET', users_key, unpack(users))
-
-  local first = tail + 1
-  local stamp = pack('>I2I6', generation, arrival)
-  local head, head_of = '', -1
-  local places, n = {}, 0
-  local odd, fresh = nil, nil
-  for i = 1, count do
-    local kind = '\0'
-    local old = had[i]
-    local code = 0
-    if old then
-      local payload, lapsed
-      code, payload, lapsed = judge(old, tails[i], now)
-      if code == 0 then
-        kind = CHARS[lapsed]
-      else
-        odd = odd or {}
-        odd[#odd + 1] = pack('>I2BB', i - 1, code, #payload) .. payload
-        if not fresh then
-          fresh = {}
-          for j = 1, i - 1 do fresh[j] = j end
-        end
-      end
-    end
-    if code == 0 then
-      tail = tail + 1
-      local high = math.floor(tail / 256)
-      if high ~= head_of then
-        head, head_of = stamp .. pack('>I4', high), high
-      end
-      places[n + 1] = users[i]
-      places[n + 2] = kind .. head .. CHARS[tail % 256] .. tails[i]
-      n = n + 2
-      if fresh then fresh[#fresh + 1] = i end
-    end
-  end
-
-  if n > 0 then
-    local value
-    if not fresh then
-      value = pack('>I6', arrival) .. sub(blob, 8)
-    else
-      local parts, at, next_fresh = { pack('>I6I2', arrival, #fresh) }, 10, 1
-      for i = 1, count do
-        local length = byte(blob, at)
-        local size = length >= 128 and length - 95 or length + 17
-        if fresh[next_fresh] == i then
-          parts[#parts + 1] = sub(blob, at, at + size - 1)
-          next_fresh = next_fresh + 1
-        end
-        at = at + size
-      end
-      value = concat(parts)
-    end
-    -- The queue first: should it refuse (its ids only grow), nothing has been stored.
-    call('XADD', queue_key, id(tail), 'd', value)
-    call('HSET', users_key, unpack(places))
-    -- Not amid those of one millisecond: who of them came before is not in a sample. Before the first is nobody.
-    if (arrival > before or first == 1) and arrival - sampled >= SAMPLE_EVERY_MS then
-      sample(samples_key, arrival, generation, first - 1)
-      sampled = arrival
-    end
-    write_meta(meta_key, generation, tail, arrival, sampled)
-  end
-  local answer = pack('>BI2I6I5I2', 0, generation, arrival, first, odd and #odd or 0)
-  if odd then
-    return answer .. concat(odd)
-  end
-  return answer
+  return users, tails
 end
 
--- KEYS: m q u s of each shard in turn; ARGV: one blob per shard. One answer per shard.
+-- Returns a stream record with only the items whose indices are in `new`.
+local function record_of(group, count, arrival, new)
+  local parts, at, next_new = { pack('>I6I2', arrival, #new) }, 10, 1
+  for i = 1, count do
+    local size = item_size(byte(group, at))
+    if new[next_new] == i then
+      parts[#parts + 1] = sub(group, at, at + size - 1)
+      next_new = next_new + 1
+    end
+    at = at + size
+  end
+  return concat(parts)
+end
+
+-- Stores the joins of one shard. `group`: generation 2 and sequence number 5 that are known to be
+-- assigned, number of items 2, items of different users.
+-- Answer: '\1' if the shard has no generation, '\2' if it does not know the assigned number, else
+-- '\0', generation 2, arrival 6, sequence number of the first new entry 5, number of exceptions
+-- 2, exceptions.
+-- Exception: index of the item 2, code 1, length of the payload 1, payload; see
+-- `compare_with_stored`.
+local function join_shard(state_key, stream_key, users_key, samples_key, group, now)
+  local generation, last_seq, last_arrival, sampled = read_state(state_key)
+  if not generation then return '\1' end
+  local known_generation, known_seq, count = decode('>I2I5I2', group)
+  if generation < known_generation or (generation == known_generation and last_seq < known_seq) then
+    return '\2'
+  end
+  -- Arrivals never decrease, even if the clock is set back.
+  local arrival = math.max(now, last_arrival)
+  local users, tails = parse_items(group, count)
+  local stored = call('HMGET', users_key, unpack(users))
+
+  local first_seq = last_seq + 1
+  local generation_and_arrival = pack('>I2I6', generation, arrival)
+  -- The upper four bytes of a sequence number stay the same for 256 entries.
+  local head, head_of = '', -1
+  -- Users and their new entries in turn, as HSET takes them, and how many values these are.
+  -- Counting is faster than the operator #, which searches the table.
+  local entries, values = {}, 0
+  -- `new`: indices of the items with new entries. Both stay nil while all items get one.
+  local exceptions, new = nil, nil
+  for i = 1, count do
+    local code, payload, lapsed = 0, '', 0
+    if stored[i] then
+      code, payload, lapsed = compare_with_stored(stored[i], tails[i], now)
+    end
+    if code == 0 then
+      last_seq = last_seq + 1
+      local upper = math.floor(last_seq / 256)
+      if upper ~= head_of then
+        head, head_of = generation_and_arrival .. pack('>I4', upper), upper
+      end
+      entries[values + 1] = users[i]
+      entries[values + 2] = CHARS[lapsed] .. head .. CHARS[last_seq % 256] .. tails[i]
+      values = values + 2
+      if new then new[#new + 1] = i end
+    else
+      if not new then
+        exceptions, new = {}, {}
+        for before = 1, i - 1 do new[before] = before end
+      end
+      exceptions[#exceptions + 1] = pack('>I2BB', i - 1, code, #payload) .. payload
+    end
+  end
+
+  if values > 0 then
+    local record = new and record_of(group, count, arrival, new)
+      or pack('>I6', arrival) .. sub(group, 8)
+    -- The stream first: if it refuses the record, because ids must increase, nothing is stored.
+    call('XADD', stream_key, record_id(last_seq), 'd', record)
+    call('HSET', users_key, unpack(entries))
+    -- A sample says how many entries arrived before a time. That is known only for the first
+    -- group of a millisecond.
+    local is_new_time = arrival > last_arrival or first_seq == 1
+    if is_new_time and arrival - sampled >= SAMPLE_EVERY_MS then
+      add_sample(samples_key, arrival, generation, first_seq - 1)
+      sampled = arrival
+    end
+    write_state(state_key, generation, last_seq, arrival, sampled)
+  end
+  exceptions = exceptions or {}
+  return pack('>BI2I6I5I2', 0, generation, arrival, first_seq, #exceptions) .. concat(exceptions)
+end
+
+-- KEYS: m q u s of each shard in turn; ARGV: the group of each shard. Answer: one element per
+-- shard.
 local function join(keys, argv)
   local now, answers = now_ms(), {}
   for i = 1, #argv do
@@ -194,168 +230,187 @@ local function join(keys, argv)
   return answers
 end
 
-local function state(meta_key, queue_key)
-  local generation, tail, arrival = read_meta(meta_key)
-  if not generation then return '' end
-  local first, head = call('XRANGE', queue_key, '-', '+', 'COUNT', 1)[1], tail + 1
-  if first then
-    local last = tonumber(string.match(first[1], '^%d+'))
-    local _, count = decode('>I6I2', first[2][2])
-    head = last - count + 1
-  end
-  return pack('>I2I5I5I6', generation, head, tail, arrival)
-end
-
--- KEYS: m q. Answer: '' without a generation; else generation 2, head 5, tail 5, arrival 6.
+-- KEYS: m q. Answer: '' if the shard has no generation, else generation 2, first sequence number
+-- in the stream 5, last one 5, its arrival 6.
 local function shard_state(keys)
-  return state(keys[1], keys[2])
+  local generation, last_seq, arrival = read_state(keys[1])
+  if not generation then return '' end
+  local first_record, head_seq = call('XRANGE', keys[2], '-', '+', 'COUNT', 1)[1], last_seq + 1
+  if first_record then
+    local record_last_seq, _, count = parse_record(first_record)
+    head_seq = record_last_seq - count + 1
+  end
+  return pack('>I2I5I5I6', generation, head_seq, last_seq, arrival)
 end
 
--- KEYS: m q q:OLD; ARGV: the new generation, OLD (0: no generation yet). Only upwards; again is harmless.
--- What is left of the older generation stays readable under its own name.
+-- KEYS: m q q:CURRENT; ARGV: the new generation, CURRENT (0 if there is none).
+-- Does nothing if the shard has the new generation or a later one. Answer: see `shard_state`.
 local function begin_generation(keys, argv)
-  local wanted, expected = tonumber(argv[1]), tonumber(argv[2])
-  local generation, _, arrival = read_meta(keys[1])
-  if generation and generation >= wanted then
-    return state(keys[1], keys[2])
+  local new, expected = tonumber(argv[1]), tonumber(argv[2])
+  local current, _, arrival = read_state(keys[1])
+  if current and current >= new then
+    return shard_state(keys)
   end
-  if (generation or 0) ~= expected then
+  if (current or 0) ~= expected then
     return redis.error_reply('CHANGED another generation than expected')
   end
   if call('EXISTS', keys[2]) == 1 then
     call('RENAME', keys[2], keys[3])
   end
-  write_meta(keys[1], wanted, 0, math.max(now_ms(), arrival or 0), 0)
-  return state(keys[1], keys[2])
+  write_state(keys[1], new, 0, math.max(now_ms(), arrival or 0), 0)
+  return shard_state(keys)
 end
 
--- The stream that holds a generation: the current one, or what survived of an older one.
+-- Returns the key of a generation's stream. keys: m q q:GENERATION.
 local function stream_of(keys, generation)
-  local current = read_meta(keys[1])
+  local current = read_state(keys[1])
   return current == generation and keys[2] or keys[3]
 end
 
--- KEYS: m q q:GENERATION; ARGV: generation, after, most.
--- Answer: last sequence number and value of stream entries in turn, until `most` items are there.
-local function peek(keys, argv)
-  local stream, from, most = stream_of(keys, tonumber(argv[1])), tonumber(argv[2]) + 1, tonumber(argv[3])
+-- KEYS: m q q:GENERATION; ARGV: generation, sequence number to read after, number of items to read.
+-- Answer: last sequence number and value of stream records in turn, with at least so many items
+-- unless the stream ends.
+local function read_entries(keys, argv)
+  local stream = stream_of(keys, tonumber(argv[1]))
+  local next_seq, items_max = tonumber(argv[2]) + 1, tonumber(argv[3])
   local found, items = {}, 0
-  while items < most do
-    local entries = call('XRANGE', stream, id(from), '+', 'COUNT', 16)
-    for _, entry in ipairs(entries) do
-      local last = string.match(entry[1], '^%d+')
-      local _, count = decode('>I6I2', entry[2][2])
-      found[#found + 1] = last
-      found[#found + 1] = entry[2][2]
+  while items < items_max do
+    local records = call('XRANGE', stream, record_id(next_seq), '+', 'COUNT', RECORDS_PER_READ)
+    for _, record in ipairs(records) do
+      local last_seq, value, count = parse_record(record)
+      found[#found + 1] = string.match(record[1], '^%d+')
+      found[#found + 1] = value
       items = items + count
-      from = tonumber(last) + 1
-      if items >= most then break end
+      next_seq = last_seq + 1
+      if items >= items_max then break end
     end
-    if #entries < 16 then break end
+    if #records < RECORDS_PER_READ then break end
   end
   return found
 end
 
--- Forgets the places of a stream entry's items up to `upto`, unless the user has another place by now.
-local function forget(users_key, generation, last, value, upto)
-  local _, count = decode('>I6I2', value)
-  local users, sequences, at, sequence = {}, {}, 9, last - count
-  for _ = 1, count do
-    sequence = sequence + 1
-    local length = byte(value, at)
-    if sequence <= upto then
+-- Removes the stored entries of a stream record up to `upto_seq`, except for final ones and those
+-- of users with a newer entry.
+local function forget_users(users_key, generation, last_seq, value, count, upto_seq)
+  local users, sequences, at = {}, {}, 9
+  for sequence = last_seq - count + 1, last_seq do
+    if sequence <= upto_seq then
       users[#users + 1] = sub(value, at + 1, at + 16)
       sequences[#sequences + 1] = sequence
     end
-    at = at + (length >= 128 and length - 95 or length + 17)
+    at = at + item_size(byte(value, at))
   end
   if #users == 0 then return end
-  local had, gone = call('HMGET', users_key, unpack(users)), {}
-  for i, old in ipairs(had) do
-    if old then
-      local kind, g, _, s = decode('>BI2I6I5', old)
-      if kind < 128 and g == generation and s == sequences[i] then gone[#gone + 1] = users[i] end
+  local stored, forgotten = call('HMGET', users_key, unpack(users)), {}
+  for i, entry in ipairs(stored) do
+    if entry then
+      local kind, entry_generation, _, sequence = decode('>BI2I6I5', entry)
+      if kind < FINAL and entry_generation == generation and sequence == sequences[i] then
+        forgotten[#forgotten + 1] = users[i]
+      end
     end
   end
-  if #gone > 0 then call('HDEL', users_key, unpack(gone)) end
+  if #forgotten > 0 then call('HDEL', users_key, unpack(forgotten)) end
 end
 
--- KEYS: m q q:GENERATION u s; ARGV: generation, upto, '1' to forget the places too.
--- Removes stream entries that end at or before `upto`. Answer: 1 when there is more to do.
+-- Removes the samples of a generation up to `upto_seq`, except for the last of them.
+local function trim_samples(key, generation, upto_seq)
+  local samples, removed = call('LRANGE', key, 0, 63), 0
+  for i = 1, #samples - 1 do
+    local _, this_generation = decode('>I6I2I5', samples[i])
+    local _, next_generation, next_seq = decode('>I6I2I5', samples[i + 1])
+    if this_generation ~= generation or next_generation ~= generation or next_seq > upto_seq then
+      break
+    end
+    removed = i
+  end
+  if removed > 0 then call('LTRIM', key, removed, -1) end
+end
+
+-- KEYS: m q q:GENERATION u s; ARGV: generation, sequence number, '1' to also forget the users.
+-- Removes the stream records that end at or before the sequence number. Answer: 1 if some are left.
 local function trim(keys, argv)
-  local generation, upto = tonumber(argv[1]), tonumber(argv[2])
-  local stream, more, trimmed = stream_of(keys, generation), 0, upto
+  local generation, upto_seq = tonumber(argv[1]), tonumber(argv[2])
+  local stream, has_more, trimmed_seq = stream_of(keys, generation), 0, upto_seq
   if argv[3] == '1' then
-    local entries = call('XRANGE', stream, '-', '+', 'COUNT', 16)
-    for i, entry in ipairs(entries) do
-      local last = tonumber(string.match(entry[1], '^%d+'))
-      forget(keys[4], generation, last, entry[2][2], upto)
-      if last >= upto then break end
-      if i == 16 then more, trimmed = 1, last end
+    local records = call('XRANGE', stream, '-', '+', 'COUNT', RECORDS_PER_READ)
+    for i, record in ipairs(records) do
+      local last_seq, value, count = parse_record(record)
+      forget_users(keys[4], generation, last_seq, value, count, upto_seq)
+      if last_seq >= upto_seq then break end
+      if i == RECORDS_PER_READ then has_more, trimmed_seq = 1, last_seq end
     end
   end
-  call('XTRIM', stream, 'MINID', '=', id(trimmed + 1))
+  call('XTRIM', stream, 'MINID', '=', record_id(trimmed_seq + 1))
   if stream == keys[3] and call('XLEN', stream) == 0 then
     call('DEL', stream)
   end
-  -- Samples: of those that lie before, only the newest is of use.
-  local old, n = call('LRANGE', keys[5], 0, 63), 0
-  for i = 1, #old - 1 do
-    local _, g = decode('>I6I2I5', old[i])
-    local _, next_g, next_s = decode('>I6I2I5', old[i + 1])
-    if g ~= generation or next_g ~= generation or next_s > trimmed then break end
-    n = i
-  end
-  if n > 0 then call('LTRIM', keys[5], n, -1) end
-  return more
+  trim_samples(keys[5], generation, trimmed_seq)
+  return has_more
 end
 
--- KEYS: u; ARGV: items (user 16, generation 2, sequence 5, outcome 1: 0 done, 1 lapsed, 2 voided), lapses that bring
--- a cool-down, its length, the length after a void (milliseconds). Answer: how many places became final.
-local function settle(keys, argv)
-  local items, now = argv[1], now_ms()
+-- KEYS: u; ARGV: entries (user 16, generation 2, sequence number 5, outcome 1: 0 done, 1 lapsed,
+-- 2 voided), number of lapsed holds that cause a cool-down, its length, length of the cool-down
+-- after a void. Marks the entries as final. Answer: how many were changed.
+local function mark_final(keys, argv)
+  local entries, now = argv[1], now_ms()
   local lapses_max, lapse_ms, void_ms = tonumber(argv[2]), tonumber(argv[3]), tonumber(argv[4])
   local users = {}
-  for at = 1, #items, 24 do users[#users + 1] = sub(items, at, at + 15) end
-  local had, changed, written = call('HMGET', keys[1], unpack(users)), {}, {}
+  for at = 1, #entries, 24 do users[#users + 1] = sub(entries, at, at + 15) end
+  -- `written`: new values by user, because a user may occur twice.
+  local stored, changes, written = call('HMGET', keys[1], unpack(users)), {}, {}
   for i, user in ipairs(users) do
-    local old = written[user] or had[i]
-    if old then
-      local generation, sequence, outcome = decode('>I2I5B', items, i * 24 - 7)
-      local kind, g, _, s = decode('>BI2I6I5', old)
-      if kind < 128 and g == generation and s == sequence then
+    local entry = written[user] or stored[i]
+    if entry then
+      local generation, sequence, outcome = decode('>I2I5B', entries, i * 24 - 7)
+      local kind, stored_generation, _, stored_seq = decode('>BI2I6I5', entry)
+      if kind < FINAL and stored_generation == generation and stored_seq == sequence then
         local lapsed, not_before = kind, 0
         if outcome == 1 then
-          lapsed = math.min(lapsed + 1, 15)
+          lapsed = math.min(lapsed + 1, LAPSED_MAX)
           if lapsed >= lapses_max then not_before = now + lapse_ms end
         elseif outcome == 2 then
           not_before = now + void_ms
         end
-        written[user] = CHARS[128 + lapsed] .. sub(old, 2) .. pack('>I6', not_before)
-        changed[#changed + 1] = user
-        changed[#changed + 1] = written[user]
+        written[user] = CHARS[FINAL + lapsed] .. sub(entry, 2) .. pack('>I6', not_before)
+        changes[#changes + 1] = user
+        changes[#changes + 1] = written[user]
       end
     end
   end
-  if #changed > 0 then call('HSET', keys[1], unpack(changed)) end
-  return #changed / 2
+  if #changes > 0 then call('HSET', keys[1], unpack(changes)) end
+  return #changes / 2
 end
 
--- KEYS: the concert's witness; ARGV: a book number. Only upwards.
-local function note_book(keys, argv)
+-- KEYS: the concert's commit sequence; ARGV: a commit sequence. Keeps the higher one.
+local function note_commit_seq(keys, argv)
   local noted = tonumber(call('GET', keys[1]) or '0')
   if tonumber(argv[1]) > noted then call('SET', keys[1], argv[1]) end
   return 1
 end
 
-redis.register_function('boxoffice_queue_1_join', ready(join))
+-- KEYS: the set of active concerts, scored by their last mark; ARGV: ids of concerts to mark.
+-- Answer: the ids of all concerts that were marked in the last minute.
+local function active_concerts(keys, argv)
+  local now = now_ms()
+  for _, concert in ipairs(argv) do call('ZADD', keys[1], now, concert) end
+  call('ZREMRANGEBYSCORE', keys[1], '-inf', now - ACTIVE_MS)
+  return call('ZRANGE', keys[1], 0, -1)
+end
+
+redis.register_function('boxoffice_queue_1_join', with_libraries(join))
 redis.register_function {
-  function_name = 'boxoffice_queue_1_state', callback = ready(shard_state), flags = { 'no-writes' }
+  function_name = 'boxoffice_queue_1_state',
+  callback = with_libraries(shard_state),
+  flags = { 'no-writes' }
 }
-redis.register_function('boxoffice_queue_1_begin', ready(begin_generation))
+redis.register_function('boxoffice_queue_1_begin', with_libraries(begin_generation))
 redis.register_function {
-  function_name = 'boxoffice_queue_1_peek', callback = ready(peek), flags = { 'no-writes' }
+  function_name = 'boxoffice_queue_1_peek',
+  callback = with_libraries(read_entries),
+  flags = { 'no-writes' }
 }
-redis.register_function('boxoffice_queue_1_trim', ready(trim))
-redis.register_function('boxoffice_queue_1_settle', ready(settle))
-redis.register_function('boxoffice_queue_1_note_book', ready(note_book))
+redis.register_function('boxoffice_queue_1_trim', with_libraries(trim))
+redis.register_function('boxoffice_queue_1_settle', with_libraries(mark_final))
+redis.register_function('boxoffice_queue_1_note_commit_seq', with_libraries(note_commit_seq))
+redis.register_function('boxoffice_queue_1_active', with_libraries(active_concerts))

@@ -1,46 +1,59 @@
-//! The queue's bounds, each with the reason for its value.
+//! Bounds of the queue, each with its reason.
 
 use std::time::Duration;
 
-/// Most items of one shard in one call: Lua can pass about 7,900 values to a command, and a place takes two.
+/// Most items of one shard in one call. Lua can pass about 7,900 values to a command, and storing
+/// an item takes two.
 pub(super) const GROUP_ITEMS_MAX: usize = 2_000;
 
-/// A batch of so many says that joins are many, and the next one waits a little to become larger. Lower (32 was
-/// tried), 250 clients that each wait for their answer would halve their own rate: 65,000 joins/s became 32,000.
+/// After a batch of this size the next one waits for more joins. A lower value delays clients that
+/// send their next join after the answer: with 32, 250 such clients reached 32,000 joins/s instead
+/// of 65,000.
 pub(super) const BUSY_ITEMS: usize = 500;
 
-/// A place names at most so many tiers; the function's length byte and the 48-byte allocation class stand on it.
+/// Most tiers of an item: its stored form then fits Redis's 48-byte allocation class.
 pub(super) const TIERS_MAX: usize = 8;
 
-/// Longest wait for an answer of Redis: an fsync on a busy disk fits in, a person's patience does too.
+/// Longest wait for an answer of Redis. Covers an fsync on a busy disk.
 pub(super) const RESPONSE_MAX: Duration = Duration::from_millis(1_000);
 
-/// Longest wait for replicas; below `RESPONSE_MAX`, so that Redis says how many rather than nobody.
+/// Longest wait for replicas. Shorter than [`RESPONSE_MAX`], so that Redis answers how many
+/// confirmed.
 pub(super) const WAIT_MAX: Duration = Duration::from_millis(700);
 
-/// Longest wait for a connection, handshake included.
+/// Longest wait for a new connection.
 pub(super) const CONNECT_MAX: Duration = Duration::from_millis(1_000);
 
-/// First and longest pause between attempts to connect.
-pub(super) const RECONNECT_PAUSE: (Duration, Duration) = (Duration::from_millis(20), Duration::from_millis(500));
+/// First pause between two attempts to connect. Doubles up to [`RECONNECT_PAUSE_MAX`].
+pub(super) const RECONNECT_PAUSE_MIN: Duration = Duration::from_millis(20);
 
-/// How long a call follows a moving slot before it gives up.
+/// Longest pause between two attempts to connect: a restarted server is used within half a second.
+pub(super) const RECONNECT_PAUSE_MAX: Duration = Duration::from_millis(500);
+
+/// Pause between two pings of an idle server: a hung one is noticed before the next join needs it.
+pub(super) const PING_PAUSE: Duration = Duration::from_secs(1);
+
+/// How long a call follows a slot that moves to another server.
 pub(super) const REDIRECT_MAX: Duration = Duration::from_millis(1_000);
 
 /// Pause between two attempts while a slot moves.
 pub(super) const REDIRECT_PAUSE: Duration = Duration::from_millis(10);
 
-/// How often the map of a cluster is read again though nothing asked for it.
-pub(super) const MAP_REFRESH: Duration = Duration::from_secs(5);
+/// How often the slots of a cluster are read again without a reason.
+pub(super) const SLOTS_REFRESH: Duration = Duration::from_secs(5);
 
-/// Places settled in one call: two values each, see `GROUP_ITEMS_MAX`.
-pub(super) const SETTLE_ITEMS_MAX: usize = 2_000;
+/// How often a node marks a concert that buyers join as active. A mark lasts for a minute.
+pub(super) const ACTIVE_MARK_INTERVAL: Duration = Duration::from_secs(10);
 
-/// Holds that may lapse before the next join has to wait.
+/// Most entries that are marked as final in one call: two values each, see [`GROUP_ITEMS_MAX`].
+pub(super) const FINAL_ENTRIES_MAX: usize = 2_000;
+
+/// The unpaid hold after which the user must wait: one is forgiven.
 pub const LAPSES_MAX: u32 = 2;
 
-/// The wait after that: long enough that hoarding with one account gets slow, short enough for an honest mishap.
+/// Wait after unpaid holds: long enough to slow down hoarding, short enough after an honest
+/// mistake.
 pub const LAPSE_COOL_DOWN: Duration = Duration::from_secs(300);
 
-/// The wait after a reservation was voided for too many polls.
+/// Wait after a reservation that was voided because of too many polls.
 pub const VOID_COOL_DOWN: Duration = Duration::from_secs(60);

@@ -1,198 +1,269 @@
-//! The shapes that cross the queue's boundary: what goes in, what comes out, and what can go wrong. Only data.
+//! Configuration, arguments, results and errors of the queue. Only data.
 
-use region_api::{Entry, IdentityHash, UserHash};
-use sale::allocate::Tiers;
+pub use crate::config::Secret;
+use region_api::{
+    ConcertName, Entry, IdentityHash, RegionName, ReservationId, TierPreferences, UserHash,
+};
 use std::time::Duration;
 use uuid::Uuid;
 
-/// A concert as the queue sees it.
+/// How to reach Redis, and how joins are gathered into batches.
+#[derive(Debug, Clone)]
+pub struct QueueConfig {
+    /// `redis://host:port` of the server and its replicas, or of some nodes of a Redis Cluster.
+    pub urls: Vec<String>,
+    /// Redis user; `None` for the default one.
+    pub username: Option<String>,
+    /// Password of the user.
+    pub password: Option<Secret>,
+    /// Whether the servers form a Redis Cluster.
+    pub cluster: bool,
+    /// Number of replicas that must confirm a join before it is answered.
+    pub wait_replicas: u32,
+    /// Most joins in a batch.
+    pub batch_items_max: usize,
+    /// How long a batch may wait for more joins. A single join is never delayed.
+    pub batch_wait_max: Duration,
+    /// Most joins of this node that wait for Redis. More are refused as overloaded.
+    pub inflight_max: usize,
+}
+
+impl QueueConfig {
+    /// Default configuration for the single server at `url`.
+    pub fn single(url: impl Into<String>) -> Self {
+        Self {
+            urls: vec![url.into()],
+            username: None,
+            password: None,
+            cluster: false,
+            wait_replicas: 0,
+            batch_items_max: 2_000,
+            batch_wait_max: Duration::from_millis(2),
+            inflight_max: 50_000,
+        }
+    }
+}
+
+/// Identifies the queue of a concert.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub struct ConcertQueue {
     /// The region database's number of the concert.
     pub concert_id: i32,
-    /// Logical shards, fixed when the concert was created.
+    /// Number of queue shards, fixed when the concert was created.
     pub shards: u16,
 }
 
-/// What somebody asks for; also what a queue entry holds.
+/// A buyer's request for tickets, as the queue stores it.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct JoinItem {
-    /// Who.
+pub struct QueueItem {
+    /// Keyed hash of the user.
     pub user: UserHash,
-    /// The client's id of this intent.
+    /// Idempotency key, chosen by the client.
     pub request_id: Uuid,
-    /// Tickets, 1..=100.
+    /// Number of tickets, 1..=100.
     pub quantity: u8,
     /// Tier numbers in order of preference, at most 8.
-    pub tiers: Tiers,
-    /// Down to one ticket is welcome.
+    pub tiers: TierPreferences,
+    /// The buyer also accepts fewer tickets, down to one.
     pub any_quantity: bool,
-    /// Hashed identity where the concert asks for one.
+    /// Keyed hash of the identity document, where the concert asks for one.
     pub identity: Option<IdentityHash>,
 }
 
-/// Answer to a join.
+/// A successful join: the buyer's entry, new or existing.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Joined {
-    /// The place: new, or the first one of this user.
+pub struct AcceptedJoin {
+    /// The user's entry.
     pub entry: Entry,
-    /// Redis's time when that place was given, milliseconds since 1970.
+    /// When it was stored, by Redis's clock, milliseconds since 1970.
     pub arrival_ms: u64,
-    /// What the place is for: a repeat gets the first request's content, with its identity where it names the same.
-    pub item: JoinItem,
-    /// `Fresh`: newly on disk. `Repeat`: same or another request while one is waiting or held. `Final`: the same
-    /// request as one that has already reached a final state.
+    /// Content of the entry. For an existing entry this is the item of the first join. Its
+    /// identity is contained only if the repeated join has the same one.
+    pub item: QueueItem,
+    /// Whether the entry is new.
     pub outcome: JoinOutcome,
 }
 
-/// See [`Joined::outcome`].
+impl AcceptedJoin {
+    /// Contents of the reservation's signed id.
+    pub fn into_id(self, region: &RegionName, concert: &ConcertName) -> ReservationId {
+        ReservationId {
+            region: region.clone(),
+            concert: concert.clone(),
+            entry: self.entry,
+            arrival_ms: self.arrival_ms,
+            user: self.item.user,
+            quantity: self.item.quantity,
+            tiers: self.item.tiers,
+            any_quantity: self.item.any_quantity,
+            identity: self.item.identity,
+        }
+    }
+}
+
+/// Whether a join created its entry.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum JoinOutcome {
-    /// A new place, durable.
+    /// The entry is new and durable.
     Fresh,
-    /// The place that this user has already.
+    /// The user has an undecided or held entry already, of this or of another request.
     Repeat,
-    /// The place that this very request had; it has reached a final state.
+    /// The same request has joined before, and its reservation has ended.
     Final,
 }
 
 /// Why a join was refused.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum JoinError {
-    /// The same request id with other content. Nothing stored.
+    /// The request id was used before with other content. Nothing was stored.
     #[error("this request_id was used with other content")]
     Conflict,
-    /// Too soon after a void or after two lapsed holds. Nothing stored.
+    /// The user must wait after two holds that were not paid, or after a voided reservation.
+    /// Nothing was stored.
     #[error("too soon after the last reservation; wait {0:?}")]
     CoolDown(Duration),
-    /// Redis holds no usable generation of this shard (emptied, restored, or behind what this node has seen
-    /// acknowledged). Nothing stored. Ensure the generations, then try again.
-    #[error("the queue's shard {shard} has no current generation")]
+    /// Redis has no valid generation of this shard: it is new, was emptied, or was restored from an
+    /// older copy. Nothing was stored. Begin a generation, then try again.
+    #[error("queue shard {shard} has no current generation")]
     NoGeneration {
-        /// The shard.
+        /// Number of the shard.
         shard: u16,
     },
-    /// A bound was reached. Nothing stored.
-    #[error("the queue is full")]
+    /// Too many joins wait for Redis. Nothing was stored.
+    #[error("too many joins wait for the queue")]
     Overloaded,
-    /// Redis is away and nothing was stored.
-    #[error("the queue's server is away: {0}")]
+    /// Redis cannot be reached or has refused the join. Nothing was stored.
+    #[error("the queue is unavailable: {0}")]
     Unavailable(String),
-    /// Redis did not confirm: it may or may not be stored. Ask again with the same request_id.
-    #[error("the queue's server did not confirm: {0}")]
+    /// Redis did not confirm the join, which may be stored. Repeat it with the same request id.
+    #[error("the queue did not confirm the join: {0}")]
     Unknown(String),
 }
 
-/// One entry as the allocator reads it.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct QueueEntry {
-    /// Its place.
-    pub entry: Entry,
-    /// When, by Redis's clock, milliseconds since 1970.
-    pub arrival_ms: u64,
-    /// What it asks for.
-    pub item: JoinItem,
+impl From<QueueError> for JoinError {
+    fn from(error: QueueError) -> Self {
+        match error {
+            QueueError::Unknown(text) => Self::Unknown(text),
+            error => Self::Unavailable(error.to_string()),
+        }
+    }
 }
 
-/// State of one shard of a concert in Redis.
+/// An entry as the allocator reads it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct QueueEntry {
+    /// Shard, generation and sequence number.
+    pub entry: Entry,
+    /// Time of the join by Redis's clock, milliseconds since 1970.
+    pub arrival_ms: u64,
+    /// Content of the entry.
+    pub item: QueueItem,
+}
+
+/// State of a queue shard in Redis.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ShardState {
-    /// The shard.
+    /// Number of the shard.
     pub shard: u16,
-    /// Its current generation.
+    /// Current generation.
     pub generation: u16,
-    /// First sequence number still in the list (tail + 1 when empty).
+    /// First sequence number that the stream still contains; `tail_seq + 1` if it is empty.
     pub head_seq: u64,
-    /// Last sequence number given out.
+    /// Last sequence number that was assigned.
     pub tail_seq: u64,
-    /// Arrival of the last one, milliseconds since 1970.
+    /// Arrival of the last entry, milliseconds since 1970.
     pub tail_arrival_ms: u64,
 }
 
-/// Why another operation of the queue failed.
-#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub enum QueueError {
-    /// The configuration cannot work.
-    #[error("the queue's configuration: {0}")]
-    Config(String),
-    /// The server would lose what it confirms; the text says which setting and how to change it.
-    #[error("{server} is not fit for the queue: {problem}")]
-    Unfit {
-        /// Its address.
-        server: String,
-        /// What is wrong and what would be right.
-        problem: String,
-    },
-    /// Redis is away, or refused; nothing was changed.
-    #[error("the queue's server is away: {0}")]
-    Unavailable(String),
-    /// Redis did not confirm; the operation may have happened. All operations of the queue may be repeated.
-    #[error("the queue's server did not confirm: {0}")]
-    Unknown(String),
-    /// The shard has no such generation.
-    #[error("shard {shard} has no generation {generation}")]
-    NoGeneration {
-        /// The shard.
-        shard: u16,
-        /// What was asked for.
-        generation: u16,
-    },
-    /// Redis holds something that this version cannot read.
-    #[error("the queue holds something unreadable: {0}")]
-    Corrupt(&'static str),
-}
-
-/// A reservation that reached a final state, for its place in the dedupe table.
+/// A sequence number of a queue shard that was assigned.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Settle {
-    /// Whose.
-    pub user: UserHash,
-    /// Which place; nothing happens when the user has another one by now.
-    pub entry: Entry,
-    /// How it ended.
-    pub outcome: SettleOutcome,
-}
-
-/// How a reservation ended, as far as the next join of the same user is concerned.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum SettleOutcome {
-    /// Sold, rejected, cancelled, refunded: may join again at once.
-    Done,
-    /// A hold that was not paid for in time: the second one brings a cool-down.
-    Lapsed,
-    /// Voided: a short cool-down.
-    Voided,
-}
-
-/// How far a shard's numbers had come at some time.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Sample {
-    /// Redis's time, milliseconds since 1970.
-    pub arrival_ms: u64,
-    /// Generation then.
+pub struct AssignedSequence {
+    /// Number of the shard.
+    pub shard: u16,
+    /// Its generation; 0 if nothing is known.
     pub generation: u16,
-    /// The last sequence number given out before that time.
+    /// The number.
     pub sequence: u64,
 }
 
-/// What is known about the queue's servers.
+/// Why an operation other than a join failed.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum QueueError {
+    /// The configuration is contradictory.
+    #[error("configuration of the queue: {0}")]
+    Config(String),
+    /// The server would lose entries that it has confirmed.
+    #[error("Redis at {server} must not be used for the queue: {problem}")]
+    Unfit {
+        /// Address of the server.
+        server: String,
+        /// The setting, its value and the required value.
+        problem: String,
+    },
+    /// Redis cannot be reached or has refused the operation. Nothing was changed.
+    #[error("the queue is unavailable: {0}")]
+    Unavailable(String),
+    /// Redis did not confirm the operation, which may have happened. It can be repeated safely.
+    #[error("the queue did not confirm the operation: {0}")]
+    Unknown(String),
+    /// Redis has returned data that this version cannot read.
+    #[error("the queue contains unreadable data: {0}")]
+    Corrupt(&'static str),
+}
+
+/// An entry whose reservation has ended.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct FinalEntry {
+    /// Keyed hash of the user.
+    pub user: UserHash,
+    /// The entry. Ignored if the user has a newer one.
+    pub entry: Entry,
+    /// How the reservation ended.
+    pub outcome: FinalOutcome,
+}
+
+/// How a reservation ended, as far as it affects the next join of its user.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum FinalOutcome {
+    /// Sold, rejected, cancelled or refunded: the user may join again at once.
+    Done,
+    /// The hold was not paid in time. After the second one the user must wait.
+    Lapsed,
+    /// Voided because of too many polls: the user must wait.
+    Voided,
+}
+
+/// How many entries a shard had at a time.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct ArrivalSample {
+    /// Time by Redis's clock, milliseconds since 1970.
+    pub arrival_ms: u64,
+    /// Generation at that time.
+    pub generation: u16,
+    /// Last sequence number that was assigned before that time.
+    pub sequence: u64,
+}
+
+/// State of the connections to Redis.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct QueueHealth {
-    /// One per server that should hold shards.
+    /// All servers that hold queue shards.
     pub servers: Vec<ServerHealth>,
-    /// Every slot has a server that is up.
+    /// Whether all shards can store joins.
     pub ready: bool,
-    /// Joins under way in this node.
+    /// Joins of this node that wait for Redis.
     pub joins_in_flight: usize,
 }
 
-/// One Redis server as this node sees it.
+/// State of the connection to one Redis server.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ServerHealth {
-    /// host:port
+    /// `host:port`.
     pub address: String,
-    /// Connected and checked.
+    /// Whether the server is connected and has the required settings.
     pub up: bool,
-    /// Why not, or what an operator should know although it works.
+    /// Whether joins fail because too few replicas can confirm them.
+    pub lacks_replicas: bool,
+    /// Why it is not up, or a warning although it is.
     pub note: Option<String>,
 }

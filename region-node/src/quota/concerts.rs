@@ -1,48 +1,80 @@
-//! Concerts as the arbiters define them, carried over into this region's database: created and changed with quota rows
-//! of zeros, and closed. Idempotent; totals are the arbiters' business.
+//! Copies the arbiters' concert definitions into this region's database: creates, changes,
+//! pauses and closes concerts. New quota rows are empty; tickets arrive through grants. Idempotent.
 
-use crate::books::Books;
 use crate::db::DbError;
-use crate::db::concerts::{self, PutError};
-use crate::generations;
+use crate::db::concerts::{self, PutConcertError};
+use crate::fencing::generations;
+use crate::fencing::services::RegionServices;
 use arbiter_api::ConcertOrder;
 use region_api::ConcertName;
+use std::collections::HashMap;
 
-/// Who the books say it was.
-const WHO: &str = "arbiters";
+/// Author of the changes in the database.
+const CHANGED_BY: &str = "arbiters";
 
-/// Carries all of them over. One that cannot be is logged and left; the rest goes on.
-pub(super) async fn carry_over(books: &Books, shards: u16, orders: &[ConcertOrder]) -> Result<(), DbError> {
+/// Orders that this session has applied. The arbiters send all of them after every change of one.
+pub(super) type AppliedOrders = HashMap<ConcertName, ConcertOrder>;
+
+/// Applies the orders that are new or have changed. An order that fails is logged and skipped.
+pub(super) async fn apply_orders(
+    services: &RegionServices,
+    shards: u16,
+    orders: &[ConcertOrder],
+    applied: &mut AppliedOrders,
+) -> Result<(), DbError> {
     for order in orders {
         let Ok(concert) = ConcertName::new(order.concert.as_str()) else {
-            tracing::error!(concert.id = %order.concert, "the arbiters sell a concert whose name is none here");
+            tracing::error!(concert.id = %order.concert, "quota.concert_name_invalid");
             continue;
         };
-        match one(books, shards, &concert, order).await {
-            Ok(()) => {}
-            Err(PutError::Db(error)) => return Err(error),
-            Err(error) => tracing::error!(concert.id = %concert, %error, "the arbiters' definition was not taken"),
+        if applied.get(&concert) == Some(order) {
+            continue;
+        }
+        match apply_order(services, shards, &concert, order).await {
+            Ok(()) => {
+                applied.insert(concert, order.clone());
+            }
+            Err(PutConcertError::Db(error)) => return Err(error),
+            Err(error) => {
+                tracing::error!(concert.id = %concert, %error, "quota.concert_refused")
+            }
         }
     }
     Ok(())
 }
 
-async fn one(books: &Books, shards: u16, concert: &ConcertName, order: &ConcertOrder) -> Result<(), PutError> {
-    let known = concerts::load(&books.db, concert).await?;
-    let over = known.as_ref().is_some_and(|row| row.closed_at_ms.is_some() || row.cancelled_at_ms.is_some());
-    // A closed one keeps the definition under which it was closed: its end would be undone by the one before.
-    if known.is_none() || (order.closed_at.is_none() && !over) {
+async fn apply_order(
+    services: &RegionServices,
+    shards: u16,
+    concert: &ConcertName,
+    order: &ConcertOrder,
+) -> Result<(), PutConcertError> {
+    let existing = concerts::load(&services.db, concert).await?;
+    let is_over = existing
+        .as_ref()
+        .is_some_and(|row| row.closed_at_ms.is_some() || row.cancelled_at_ms.is_some());
+    let is_paused = existing.as_ref().is_some_and(|row| row.sale_paused);
+    // A pause comes before the new definition, and its end afterwards: the definition may correct
+    // the reason of the pause. A refused definition does not prevent a pause.
+    if existing.is_some() && order.paused && !is_paused && !is_over {
+        concerts::set_sale_paused(&services.db, concert, true, CHANGED_BY).await?;
+    }
+    // A closed concert keeps its definition, because an older one could reopen it.
+    if existing.is_none() || (order.closed_at.is_none() && !is_over) {
         let mut definition = order.definition.clone();
         definition.concert = Some(concert.clone());
         definition.weights = None;
-        let row = concerts::define(&books.db, concert, &definition, shards, WHO).await?;
-        // The queue's server may be away: the allocator sees to it later.
-        if let Err(error) = generations::ensure(books, &row).await {
-            tracing::warn!(%error, concert.id = %concert, "the concert's queue is not ready yet");
+        let row = concerts::define(&services.db, concert, &definition, shards, CHANGED_BY).await?;
+        // Redis may be unavailable. The allocator creates the queue later.
+        if let Err(error) = generations::ensure(services, &row).await {
+            tracing::warn!(%error, concert.id = %concert, "quota.queue_not_ready");
         }
     }
-    if order.closed_at.is_some() && !over {
-        concerts::close(&books.db, concert, WHO).await?;
+    if order.paused != is_paused && !is_over {
+        concerts::set_sale_paused(&services.db, concert, order.paused, CHANGED_BY).await?;
+    }
+    if order.closed_at.is_some() && !is_over {
+        concerts::close(&services.db, concert, CHANGED_BY).await?;
     }
     Ok(())
 }

@@ -1,82 +1,89 @@
-//! What people in this region want of each pool, for the report: tickets queued, the quantities at the head, for how long
-//! the first has waited, the rate.
+//! Measures the demand for each pool, for the report to the arbiters: queued tickets, quantities at
+//! the head of the queue, waiting time and rate.
 //!
-//! Measured with every report from what is in Redis and in `waiting`: the first entries of each shard one by one, the
-//! rest estimated from them. While a queue stands still (nothing to hold) a little more of it is looked at each time, so
-//! that in the end the smallest quantity in it is known: near the end of a sale a single ticket has to find the one
-//! person who wants a single ticket. Somebody counts for the first tier of theirs that is not gone everywhere.
+//! Also decides how many tickets the region can return when the arbiters request some.
+//!
+//! Sources are the waitlist in SQL and the queue in Redis. The first entries of each shard are read
+//! individually and the rest is extrapolated. While a queue does not advance, each report reads
+//! further entries to find the smallest quantity: near the end of a sale, a single ticket must
+//! reach the buyer who wants just one. An entry counts for its first tier that still has unsold
+//! tickets anywhere.
 
-use crate::books::Books;
-
-use crate::catalog::Catalog;
+use crate::catalog::ConcertCatalog;
+use crate::catalog::concert_view::ConcertView;
 use crate::db::DbError;
-use crate::db::holder::{Own, pool_id};
-use crate::db::snapshot::Generation;
-use crate::db::wanted;
+use crate::db::holder::{RegionHolderState, pool_id};
+use crate::db::snapshot::QueueGeneration;
+use crate::db::waitlist;
+use crate::fencing::services::RegionServices;
 use crate::queue::{ConcertQueue, QueueEntry, QueueError, ShardState};
-use crate::view::View;
 use foldhash::HashMap;
 use quota_protocol::limits::HEAD_QUANTITIES_MAX;
-use quota_protocol::message::Demand;
+use quota_protocol::message::QueueDemand;
 use quota_protocol::{PoolId, Tickets};
 use region_api::TierNo;
 use region_api::wire::ConcertState;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
-use super::limits::{HEAD_READ, SCAN_READ};
+use super::limits::{HEAD_ENTRIES_MAX, SCAN_ENTRIES_MAX};
 
-/// A rate is worked out over at least this long.
-const RATE_OVER: Duration = Duration::from_millis(500);
-/// How much of a new rate counts.
-const RATE_NEW: f64 = 0.2;
+/// Shortest interval for measuring a rate.
+const RATE_INTERVAL_MIN: Duration = Duration::from_millis(500);
+/// Weight of a new measurement in the average rate.
+const RATE_SMOOTHING: f64 = 0.2;
 
-/// What is remembered between reports. Owned by the sync task.
+/// State that is kept between reports.
 #[derive(Default)]
-pub(super) struct Demands {
-    scans: HashMap<(i32, u16, u16), Scan>,
-    rates: BTreeMap<PoolId, Rate>,
+pub(super) struct DemandMeter {
+    scans: HashMap<(i32, u16, u16), QueueScan>,
+    rates: BTreeMap<PoolId, DemandRate>,
+    /// Pools whose latest demand lacks the queue, because Redis could not be read.
+    incomplete: BTreeSet<PoolId>,
 }
 
-/// How far into a queue that stands still somebody has looked.
-struct Scan {
+/// Progress of the search for small quantities in a shard that does not advance.
+struct QueueScan {
     cursor_seq: u64,
     read_seq: u64,
-    least: HashMap<Vec<TierNo>, u64>,
+    smallest: HashMap<Vec<TierNo>, u64>,
 }
 
-struct Rate {
+struct DemandRate {
     at: Instant,
-    asked: u64,
+    requested: u64,
     per_min: f64,
 }
 
-/// One tier's part, while it is being put together.
+/// Demand for one tier.
 #[derive(Default)]
-struct Part {
+struct TierQueue {
     tickets: f64,
     head: Vec<u64>,
-    least: Option<u64>,
-    /// When the first of them came, by the queue's clock.
+    smallest: Option<u64>,
+    /// Arrival of the first waiting buyer, by the queue's clock.
     first_ms: Option<u64>,
+    /// The queue could not be read, so this is only the demand on the waitlist.
+    is_incomplete: bool,
 }
 
-impl Part {
+impl TierQueue {
     fn note_arrival(&mut self, arrival_ms: u64) {
         self.first_ms = Some(self.first_ms.map_or(arrival_ms, |first_ms| first_ms.min(arrival_ms)));
     }
 
-    fn note_least(&mut self, least: u64) {
-        self.least = Some(self.least.map_or(least, |known| known.min(least)));
+    fn note_quantity(&mut self, quantity: u64) {
+        self.smallest = Some(self.smallest.map_or(quantity, |smallest| smallest.min(quantity)));
     }
 
-    /// The smallest takes the last place at the head, if it is not there anyway.
+    /// Quantities at the head of the queue. The smallest quantity is always included, if necessary
+    /// as the last one.
     fn head_quantities(mut self) -> Vec<u64> {
         self.head.truncate(HEAD_QUANTITIES_MAX);
-        match self.least {
-            Some(least) if !self.head.contains(&least) => {
+        match self.smallest {
+            Some(smallest) if !self.head.contains(&smallest) => {
                 self.head.truncate(HEAD_QUANTITIES_MAX - 1);
-                self.head.push(least);
+                self.head.push(smallest);
             }
             _ => {}
         }
@@ -84,163 +91,233 @@ impl Part {
     }
 }
 
-impl Demands {
-    /// What is wanted now, of every pool of which anything is.
+impl DemandMeter {
+    /// Returns the demand for every pool of the open concerts.
     pub(super) async fn measure(
         &mut self,
-        books: &Books,
-        catalog: &Catalog,
-        own: &Own,
-    ) -> Result<BTreeMap<PoolId, Demand>, DbError> {
+        services: &RegionServices,
+        catalog: &ConcertCatalog,
+        holder_state: &RegionHolderState,
+    ) -> Result<BTreeMap<PoolId, QueueDemand>, DbError> {
         let mut all = BTreeMap::new();
+        // Without Redis, only the waitlists are reported.
+        let active = services.queue.active_concerts().await;
+        let is_redis_away = active.is_err();
+        let active = active.unwrap_or_default();
+        self.incomplete.clear();
         let views: Vec<_> = catalog.views().values().cloned().collect();
         for view in views {
             if view.state(catalog.now_ms()) != ConcertState::Open {
                 continue;
             }
-            let parts = self.parts(books, &view).await?;
-            for (tier, part) in parts {
+            let is_quiet = view.waiting() == 0 && !active.contains(&view.concert_id());
+            let tier_queues = if is_quiet {
+                empty_tier_queues(&view)
+            } else {
+                self.measure_tiers(services, &view).await?
+            };
+            for (tier, tier_queue) in tier_queues {
                 let Some((name, _)) = view.tier(tier) else { continue };
                 let pool = pool_id(&view.parts().concert.concert, name)?;
-                let queued = part.tickets.round() as u64;
-                let held_in = own.stored.rows.get(&pool).map_or(0, |row| row.counters.held_in.get());
-                let rate_per_min = self.rate(pool, held_in + queued);
-                let waited_ms = part.first_ms.map_or(0, |first_ms| catalog.now_ms().saturating_sub(first_ms));
-                let head_quantities = part.head_quantities().into_iter().map(tickets).collect();
-                all.insert(pool, Demand { queued: tickets(queued), head_quantities, waited_ms, rate_per_min });
+                if is_redis_away || tier_queue.is_incomplete {
+                    self.incomplete.insert(pool);
+                }
+                let queued = tier_queue.tickets.round() as u64;
+                let held_in =
+                    holder_state.stored.rows.get(&pool).map_or(0, |row| row.counters.held_in.get());
+                let rate_per_min = self.update_rate(pool, held_in + queued);
+                let now_ms = catalog.now_ms();
+                let waited_ms = tier_queue.first_ms.map_or(0, |at| now_ms.saturating_sub(at));
+                let head_quantities = tier_queue.head_quantities();
+                let head_quantities = head_quantities.into_iter().map(to_tickets).collect();
+                let queued = to_tickets(queued);
+                let demand = QueueDemand { queued, head_quantities, waited_ms, rate_per_min };
+                all.insert(pool, demand);
             }
         }
         Ok(all)
     }
 
-    /// Tickets asked for per minute: what was put on hold and what waits, together, only grow by people who ask.
-    fn rate(&mut self, pool: PoolId, asked: u64) -> Tickets {
-        let now = Instant::now();
-        let rate = self.rates.entry(pool).or_insert(Rate { at: now, asked, per_min: 0.0 });
-        let passed = now.duration_since(rate.at);
-        if passed >= RATE_OVER {
-            let lately = asked.saturating_sub(rate.asked) as f64 * 60.0 / passed.as_secs_f64();
-            *rate = Rate { at: now, asked, per_min: rate.per_min * (1.0 - RATE_NEW) + lately * RATE_NEW };
-        }
-        tickets(rate.per_min.round() as u64)
+    /// Whether the latest demand for a pool lacks the queue. Its buyers may need every ticket.
+    pub(super) fn is_incomplete(&self, pool: &PoolId) -> bool {
+        self.incomplete.contains(pool)
     }
 
-    async fn parts(&mut self, books: &Books, view: &View) -> Result<BTreeMap<TierNo, Part>, DbError> {
-        let gone = |tier: TierNo| {
+    /// Returns the requested tickets per minute. `requested` is the sum of held and queued tickets,
+    /// which grows only with new requests.
+    fn update_rate(&mut self, pool: PoolId, requested: u64) -> Tickets {
+        let at = Instant::now();
+        let rate = self.rates.entry(pool).or_insert(DemandRate { at, requested, per_min: 0.0 });
+        let elapsed = at.duration_since(rate.at);
+        if elapsed >= RATE_INTERVAL_MIN {
+            let new = requested.saturating_sub(rate.requested) as f64;
+            let current_per_min = new * 60.0 / elapsed.as_secs_f64();
+            let per_min = rate.per_min + (current_per_min - rate.per_min) * RATE_SMOOTHING;
+            *rate = DemandRate { at, requested, per_min };
+        }
+        to_tickets(rate.per_min.round() as u64)
+    }
+
+    async fn measure_tiers(
+        &mut self,
+        services: &RegionServices,
+        view: &ConcertView,
+    ) -> Result<BTreeMap<TierNo, TierQueue>, DbError> {
+        let is_gone = |tier: TierNo| {
             let stock = view.stock(tier);
             stock.is_sold_out() || stock.unsold_anywhere() == Some(0)
         };
-        let counts_for = |tiers: &[TierNo]| tiers.iter().copied().find(|tier| !gone(*tier));
-        let tiers = view.parts().concert.definition.tiers.len();
-        let mut parts: BTreeMap<TierNo, Part> = (0..tiers).map(|tier| (tier as TierNo, Part::default())).collect();
-        // Whoever waits in SQL came first.
-        for wanted in wanted::waiting(&books.db, view.concert_id(), HEAD_QUANTITIES_MAX as u32).await? {
-            let Some(part) = counts_for(&wanted.tiers).and_then(|tier| parts.get_mut(&tier)) else { continue };
-            part.tickets += wanted.tickets as f64;
-            part.note_least(wanted.least);
-            part.note_arrival(wanted.first_ms);
-            part.head.extend(wanted.head);
+        let first_available_tier =
+            |tiers: &[TierNo]| tiers.iter().copied().find(|tier| !is_gone(*tier));
+        let mut tier_queues = empty_tier_queues(view);
+        // Buyers on the waitlist arrived before those in the queue.
+        let head = HEAD_QUANTITIES_MAX as u32;
+        for waitlist in waitlist::load_demand(&services.db, view.concert_id(), head).await? {
+            let Some(tier_queue) =
+                first_available_tier(&waitlist.tiers).and_then(|tier| tier_queues.get_mut(&tier))
+            else {
+                continue;
+            };
+            tier_queue.tickets += waitlist.tickets as f64;
+            tier_queue.note_quantity(waitlist.least);
+            tier_queue.note_arrival(waitlist.first_ms);
+            tier_queue.head.extend(waitlist.head);
         }
-        let generations = crate::db::generations::load(&books.db, view.concert_id()).await?;
-        let seen = match self.queued(books, view.queue(), generations).await {
-            Ok(seen) => seen,
-            // While Redis is away the rows are reported all the same.
+        let generations = crate::db::generations::load(&services.db, view.concert_id()).await?;
+        let shards = match self.read_shards(services, view.queue(), generations).await {
+            Ok(shards) => shards,
+            // Without Redis, the waitlist is still reported.
             Err(error) => {
-                tracing::debug!(%error, "what the queue wants is not known");
-                return Ok(parts);
+                tracing::debug!(%error, "quota.queue_unreadable");
+                tier_queues.values_mut().for_each(|tier_queue| tier_queue.is_incomplete = true);
+                return Ok(tier_queues);
             }
         };
         let mut heads: Vec<(u64, TierNo, u64)> = Vec::new();
-        for seen in seen {
-            for (tiers, least) in seen.least {
-                if let Some(part) = counts_for(&tiers).and_then(|tier| parts.get_mut(&tier)) {
-                    part.note_least(least);
+        for shard in shards {
+            for (tiers, smallest) in shard.smallest {
+                if let Some(tier_queue) =
+                    first_available_tier(&tiers).and_then(|tier| tier_queues.get_mut(&tier))
+                {
+                    tier_queue.note_quantity(smallest);
                 }
             }
-            let each = seen.undecided as f64 / seen.entries.len().max(1) as f64;
-            for entry in seen.entries {
-                let Some(tier) = counts_for(&entry.item.tiers) else { continue };
-                let Some(part) = parts.get_mut(&tier) else { continue };
-                part.tickets += f64::from(entry.item.quantity) * each;
-                let need = need(&entry);
-                part.note_least(need);
-                part.note_arrival(entry.arrival_ms);
-                heads.push((entry.arrival_ms, tier, need));
+            let weight = shard.undecided as f64 / shard.entries.len().max(1) as f64;
+            for entry in shard.entries {
+                let Some(tier) = first_available_tier(&entry.item.tiers) else { continue };
+                let Some(tier_queue) = tier_queues.get_mut(&tier) else { continue };
+                tier_queue.tickets += f64::from(entry.item.quantity) * weight;
+                let quantity = min_quantity(&entry);
+                tier_queue.note_quantity(quantity);
+                tier_queue.note_arrival(entry.arrival_ms);
+                heads.push((entry.arrival_ms, tier, quantity));
             }
         }
         heads.sort_unstable();
-        for (_, tier, need) in heads {
-            if let Some(part) = parts.get_mut(&tier) {
-                part.head.push(need);
+        for (_, tier, quantity) in heads {
+            if let Some(tier_queue) = tier_queues.get_mut(&tier) {
+                tier_queue.head.push(quantity);
             }
         }
-        Ok(parts)
+        Ok(tier_queues)
     }
 
-    async fn queued(
+    async fn read_shards(
         &mut self,
-        books: &Books,
+        services: &RegionServices,
         queue: ConcertQueue,
-        generations: Vec<Generation>,
-    ) -> Result<Vec<Seen>, QueueError> {
-        let tails = books.queue.shards(queue).await?;
-        let mut seen = Vec::with_capacity(generations.len());
+        generations: Vec<QueueGeneration>,
+    ) -> Result<Vec<ShardDemand>, QueueError> {
+        let tails = services.queue.shards(queue).await?;
+        let mut shards = Vec::with_capacity(generations.len());
         for generation in generations {
-            seen.push(self.look(books, queue, generation, &tails).await?);
+            shards.push(self.read_shard(services, queue, generation, &tails).await?);
         }
-        Ok(seen)
+        Ok(shards)
     }
 
-    async fn look(
+    async fn read_shard(
         &mut self,
-        books: &Books,
+        services: &RegionServices,
         queue: ConcertQueue,
-        generation: Generation,
+        generation: QueueGeneration,
         tails: &[ShardState],
-    ) -> Result<Seen, QueueError> {
-        let Generation { shard, generation: number, cursor_seq, tail_seq, survived_seq } = generation;
-        let here = |state: &&ShardState| (state.shard, state.generation) == (shard, number);
-        let known = tails.iter().find(here).map_or(tail_seq, |state| state.tail_seq.max(tail_seq));
-        let undecided = survived_seq.unwrap_or(known).saturating_sub(cursor_seq);
+    ) -> Result<ShardDemand, QueueError> {
+        let QueueGeneration { shard, generation: number, cursor_seq, tail_seq, survived_seq } =
+            generation;
+        let is_current = |state: &&ShardState| (state.shard, state.generation) == (shard, number);
+        let tail_seq =
+            tails.iter().find(is_current).map_or(tail_seq, |state| state.tail_seq.max(tail_seq));
+        let undecided = survived_seq.unwrap_or(tail_seq).saturating_sub(cursor_seq);
         let key = (queue.concert_id, shard, number);
         if undecided == 0 {
             self.scans.remove(&key);
-            return Ok(Seen::default());
+            return Ok(ShardDemand::default());
         }
-        let entries = books.queue.peek(queue, shard, number, cursor_seq, HEAD_READ).await?;
-        let Some(last) = entries.last().filter(|_| entries.len() >= HEAD_READ) else {
+        let entries =
+            services.queue.read_entries(queue, shard, number, cursor_seq, HEAD_ENTRIES_MAX).await?;
+        let Some(last) = entries.last().filter(|_| entries.len() >= HEAD_ENTRIES_MAX) else {
             self.scans.remove(&key);
-            return Ok(Seen { undecided, entries, least: HashMap::default() });
+            return Ok(ShardDemand { undecided, entries, smallest: HashMap::default() });
         };
-        let begin = Scan { cursor_seq, read_seq: last.entry.sequence(), least: HashMap::default() };
-        let scan = self.scans.entry(key).or_insert(begin);
+        let read_seq = last.entry.sequence();
+        let new_scan = || QueueScan { cursor_seq, read_seq, smallest: HashMap::default() };
+        let scan = self.scans.entry(key).or_insert_with(new_scan);
         if scan.cursor_seq != cursor_seq {
-            *scan = Scan { cursor_seq, read_seq: last.entry.sequence(), least: HashMap::default() };
+            *scan = new_scan();
         }
-        let more = books.queue.peek(queue, shard, number, scan.read_seq, SCAN_READ).await?;
+        let more = services
+            .queue
+            .read_entries(queue, shard, number, scan.read_seq, SCAN_ENTRIES_MAX)
+            .await?;
         for entry in &more {
-            let need = need(entry);
-            let least = scan.least.entry(entry.item.tiers.to_vec()).or_insert(need);
-            *least = need.min(*least);
+            let quantity = min_quantity(entry);
+            let smallest = scan.smallest.entry(entry.item.tiers.to_vec()).or_insert(quantity);
+            *smallest = quantity.min(*smallest);
             scan.read_seq = entry.entry.sequence();
         }
-        Ok(Seen { undecided, entries, least: scan.least.clone() })
+        Ok(ShardDemand { undecided, entries, smallest: scan.smallest.clone() })
     }
 }
 
-/// What was seen of one shard's queue.
+fn empty_tier_queues(view: &ConcertView) -> BTreeMap<TierNo, TierQueue> {
+    let tiers = view.parts().concert.definition.tiers.len();
+    (0..tiers).map(|tier| (tier as TierNo, TierQueue::default())).collect()
+}
+
+/// Demand in one queue shard.
 #[derive(Default)]
-struct Seen {
+struct ShardDemand {
     undecided: u64,
     entries: Vec<QueueEntry>,
-    least: HashMap<Vec<TierNo>, u64>,
+    smallest: HashMap<Vec<TierNo>, u64>,
 }
 
-fn need(entry: &QueueEntry) -> u64 {
-    sale::early_no::need(entry.item.quantity.into(), entry.item.any_quantity).into()
+/// Returns how many of the `available` tickets the waiting buyers cannot use. The arbiters may have
+/// them even while buyers wait: a single ticket is useless to a buyer who wants two, but may be
+/// useful in another region.
+pub(super) fn returnable_tickets(available: u64, demand: &QueueDemand) -> u64 {
+    let mut left = available;
+    for quantity in demand.head_quantities.iter().map(|quantity| quantity.get()) {
+        left -= if quantity <= left { quantity } else { 0 };
+    }
+    // The report lists only the head of the queue. Buyers behind it may need tickets too.
+    if demand.head_quantities.len() >= HEAD_QUANTITIES_MAX && left > 0 {
+        let head: u64 = demand.head_quantities.iter().map(|quantity| quantity.get()).sum();
+        let smallest =
+            demand.head_quantities.iter().map(|quantity| quantity.get()).min().unwrap_or(u64::MAX);
+        if smallest <= left {
+            left = left.saturating_sub(demand.queued.get().saturating_sub(head));
+        }
+    }
+    left
 }
 
-fn tickets(count: u64) -> Tickets {
+fn min_quantity(entry: &QueueEntry) -> u64 {
+    sale::early_rejection::min_quantity(entry.item.quantity.into(), entry.item.any_quantity).into()
+}
+
+fn to_tickets(count: u64) -> Tickets {
     Tickets::new(count).unwrap_or_default()
 }
 
@@ -250,11 +327,42 @@ mod tests {
 
     #[test]
     fn the_smallest_quantity_is_always_at_the_head() {
-        let part = |head: &[u64], least| Part { head: head.to_vec(), least, ..Part::default() };
-        assert_eq!(part(&[4, 2], Some(2)).head_quantities(), [4, 2]);
-        assert_eq!(part(&[4, 2], Some(1)).head_quantities(), [4, 2, 1]);
-        let full = part(&[4; 40], Some(1)).head_quantities();
+        let tier_queue = |head: &[u64], smallest| TierQueue {
+            head: head.to_vec(),
+            smallest,
+            ..TierQueue::default()
+        };
+        assert_eq!(tier_queue(&[4, 2], Some(2)).head_quantities(), [4, 2]);
+        assert_eq!(tier_queue(&[4, 2], Some(1)).head_quantities(), [4, 2, 1]);
+        let full = tier_queue(&[4; 40], Some(1)).head_quantities();
         assert_eq!((full.len(), full.last()), (HEAD_QUANTITIES_MAX, Some(&1)));
-        assert!(part(&[], None).head_quantities().is_empty());
+        assert!(tier_queue(&[], None).head_quantities().is_empty());
+    }
+
+    fn demand(queued: u32, head: &[u32]) -> QueueDemand {
+        QueueDemand {
+            queued: Tickets::from_u32(queued),
+            head_quantities: head.iter().map(|quantity| Tickets::from_u32(*quantity)).collect(),
+            ..QueueDemand::default()
+        }
+    }
+
+    #[test]
+    fn tickets_that_no_waiting_buyer_can_use_are_returned() {
+        assert_eq!(returnable_tickets(10, &demand(0, &[])), 10);
+        assert_eq!(returnable_tickets(10, &demand(6, &[4, 2])), 4);
+        assert_eq!(returnable_tickets(3, &demand(8, &[4, 4])), 3, "no buyer can use three tickets");
+        assert_eq!(
+            returnable_tickets(3, &demand(9, &[4, 4, 1])),
+            2,
+            "one buyer wants a single ticket"
+        );
+        assert_eq!(
+            returnable_tickets(100, &demand(500, &[2; 32])),
+            0,
+            "more buyers wait behind a full head"
+        );
+        assert_eq!(returnable_tickets(100, &demand(74, &[2; 32])), 26);
+        assert_eq!(returnable_tickets(0, &demand(9, &[1])), 0);
     }
 }

@@ -1,34 +1,39 @@
-//! Bounds of the talk with the arbiters, each with why it is what it is.
+//! Time and size limits of the exchange with the arbiters.
 
 use std::time::Duration;
 
-/// A connection that is not there by then goes to the next arbiter: a new leader serves within three seconds.
-pub(super) const CONNECT_WITHIN: Duration = Duration::from_millis(1_500);
-/// An answer that is not there so long after it was due counts as lost.
-pub(super) const ANSWER_WITHIN: Duration = Duration::from_secs(4);
-/// Redirects followed in one exchange: to the leader, and once more when it has just changed.
-pub(super) const HOPS_MAX: usize = 3;
-/// How often certificate files are looked at.
-pub(super) const CERTIFICATES_EVERY: Duration = Duration::from_secs(3);
-/// Heartbeats, whatever an arbiter says.
+/// After this the next arbiter is tried. A new leader serves within three seconds.
+pub(super) const CONNECT_TIMEOUT: Duration = Duration::from_millis(1_500);
+/// Time limit for a response, in addition to the requested long-poll time.
+pub(super) const RESPONSE_TIMEOUT: Duration = Duration::from_secs(4);
+/// Redirects per request: one to the leader, and more if the leader changes at that moment.
+pub(super) const REDIRECTS_MAX: usize = 3;
+/// How often the certificate files are checked for changes.
+pub(super) const CERTIFICATE_CHECK_INTERVAL: Duration = Duration::from_secs(3);
+/// Shortest heartbeat interval, whatever an arbiter requests.
 pub(super) const HEARTBEAT_MIN: Duration = Duration::from_millis(50);
-/// See [`HEARTBEAT_MIN`]. What is left elsewhere counts as fresh for longer than this.
+/// Longest heartbeat interval. Must stay below the time for which the stock of other regions counts
+/// as fresh.
 pub(super) const HEARTBEAT_MAX: Duration = Duration::from_secs(5);
-/// Between two reports, also when there is news every time.
-pub(super) const GAP_MIN: Duration = Duration::from_millis(10);
-/// Between two reports that could not wait for the heartbeat: each ends the long poll of the one before.
-pub(super) const URGENT_GAP: Duration = Duration::from_millis(50);
-/// The last contact is written down this often: precise enough for half an hour, one small write.
-pub(super) const CONTACT_EVERY: Duration = Duration::from_secs(2);
-/// What is left elsewhere is written down this often when nothing changed: well within what counts as fresh.
-pub(super) const STOCK_EVERY: Duration = Duration::from_secs(2);
-/// How often a node that does not sync reads how the region stands, and whether nobody syncs.
-pub(super) const WATCH_EVERY: Duration = Duration::from_secs(1);
-/// After a failed exchange the next one waits at least so long, doubling, …
+/// How many heartbeats the assigned calls to the payment provider apply: fewer than the four after
+/// which the arbiters give them to other regions.
+pub(super) const ASSIGNED_CALLS_HEARTBEATS: u32 = 3;
+/// Shortest time between two reports.
+pub(super) const REPORT_GAP_MIN: Duration = Duration::from_millis(10);
+/// Shortest time before a requested report, because it aborts the long poll of the previous one.
+pub(super) const REQUESTED_REPORT_GAP: Duration = Duration::from_millis(50);
+/// How often the time of the last contact is stored, for the status and for nodes that wait for a
+/// contact after their start.
+pub(super) const CONTACT_STORE_INTERVAL: Duration = Duration::from_secs(2);
+/// How often unchanged stock of other regions is stored, so that it counts as fresh.
+pub(super) const STOCK_STORE_INTERVAL: Duration = Duration::from_secs(2);
+/// How often a node that does not sync reads the registration and tries to take over.
+pub(super) const IDLE_READ_INTERVAL: Duration = Duration::from_secs(1);
+/// First delay after a failed exchange. It doubles with each failure.
 pub(super) const BACKOFF_MIN: Duration = Duration::from_millis(100);
-/// … up to this, so that a leader that is back is found within a second.
+/// Longest delay, so that a restarted leader is found within a second.
 pub(super) const BACKOFF_MAX: Duration = Duration::from_secs(1);
-/// Entries of a shard's queue that are read for a report.
-pub(super) const HEAD_READ: usize = 200;
-/// Entries of a shard's queue, beyond those, that are looked at with each report while the queue stands still.
-pub(super) const SCAN_READ: usize = 1_000;
+/// Entries at the head of each queue shard that are read for every report.
+pub(super) const HEAD_ENTRIES_MAX: usize = 200;
+/// Further entries of a shard that are read with each report while the queue does not advance.
+pub(super) const SCAN_ENTRIES_MAX: usize = 1_000;

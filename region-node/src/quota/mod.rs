@@ -1,18 +1,19 @@
-//! A region under arbiters: how its database stands with them, and the task that keeps it so.
+//! The region's side of the quota protocol: keeps the database in sync with the arbiters.
 //!
-//! - [`standing`]: what every task of this node may know of it, read from memory.
-//! - `sync`: the task; `link`: its HTTPS; `demand`, `spare`: what it reports and returns; `concerts`: what it carries over.
+//! - [`arbiter_lease`]: what every task of this node knows about the registration.
+//! - `sync`: the background task. `arbiter_client`: its HTTPS client.
+//! - `demand`: what the task reports and returns. `concerts`: definitions that it copies.
 //!
-//! What must hold for the tickets is in `db::holder` and `db::book`, and in the crate `quota-protocol`. A standalone region has
-//! a [`Standing`] too, which says that nobody has to be asked.
+//! The invariants for tickets are enforced in `db::holder` and `db::concert_lock`, and defined in
+//! the crate `quota-protocol`. A standalone region has an [`ArbiterLease`] too, which always
+//! permits sales.
 
+mod arbiter_client;
+pub mod arbiter_lease;
 mod concerts;
 mod demand;
 mod limits;
-mod link;
-mod spare;
-pub mod standing;
 mod sync;
 
-pub use standing::Standing;
-pub use sync::{Parts, run};
+pub use arbiter_lease::ArbiterLease;
+pub use sync::{SyncContext, run};

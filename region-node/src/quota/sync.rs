@@ -1,88 +1,93 @@
-//! The sync task: tells the arbiters what this region has and wants, takes in what they grant, gives back what they ask
-//! for and the region can spare, and registers the database where it is new to them.
+//! The sync task: reports this region's counters and demand to the arbiters, stores their grants,
+//! returns tickets on request, and registers the database.
 //!
-//! One node of the region syncs at a time: the one whose allocator is active, under an advisory lock of its own. The
-//! lock only saves work. Two at once are harmless, since only cumulative counters travel and every change is checked in
-//! its transaction; so a lock that is lost unnoticed costs nothing. The other nodes read how the region stands from the
-//! database. Must never: report what is not durable, or act on an answer without looking at the database again.
+//! One node of the region syncs at a time: the one with the active allocator, protected by an
+//! advisory lock. The lock only saves work. Two syncing nodes are harmless, because the messages
+//! contain cumulative counters and every change is checked in its transaction. The other nodes read
+//! the registration from the database.
+//!
+//! Invariants: only committed data is reported, and the state is read again before a reply is
+//! applied.
 
 use crate::allocator::AllocatorState;
-use crate::books::{Books, BooksError};
-use crate::catalog::Catalog;
-use crate::config::Arbiter;
-use crate::db::holder::{self, Did, HolderError, Own};
-use crate::db::{DbError, Dedicated, db_fail_point, elsewhere};
+use crate::catalog::ConcertCatalog;
+use crate::config::ArbiterClientConfig;
+use crate::db::holder::{self, ActionResult, HolderError, RegionHolderState, WriteOffs};
+use crate::db::{DbError, DedicatedConnection, db_fail_point};
+use crate::fencing::services::{RegionServices, RegionServicesError};
 use arbiter_api::limits::WAIT_MS_MAX;
 use arbiter_api::{PoolStock, SyncBody, SyncReply};
 use metrics::{counter, gauge};
-use quota_protocol::autonomy::Autonomy;
-use quota_protocol::holder::{Contact, HaltReason};
-use quota_protocol::message::{Demand, PoolReport, RegionView};
-use quota_protocol::wire::{RegisterAnswer, RegisterRequest, SyncRequest, WireError};
-use quota_protocol::{Answer, Counters, Done, Epoch, PoolId, Refused, Report};
+use quota_protocol::holder::{HaltReason, RegistrationStep};
+use quota_protocol::message::{CurrentRegistration, PoolReport, QueueDemand};
+use quota_protocol::wire::{RegisterRequest, RegisterResponse, SyncRequest, WireError};
+use quota_protocol::{
+    ActionEffect, ActionRefused, GrantUpdate, PoolId, RegionReport, SliceCounters,
+};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 use tokio_util::sync::CancellationToken;
 
-use super::demand::Demands;
+use super::arbiter_client::{ArbiterClient, ArbiterClientError};
+use super::arbiter_lease::ArbiterLinkStatus;
+use super::concerts::{self, AppliedOrders};
+use super::demand::{DemandMeter, returnable_tickets};
 use super::limits::{
-    BACKOFF_MAX, BACKOFF_MIN, CONTACT_EVERY, GAP_MIN, HEARTBEAT_MAX, HEARTBEAT_MIN, STOCK_EVERY, URGENT_GAP,
-    WATCH_EVERY,
+    ASSIGNED_CALLS_HEARTBEATS, BACKOFF_MAX, BACKOFF_MIN, CONTACT_STORE_INTERVAL, HEARTBEAT_MAX,
+    HEARTBEAT_MIN, IDLE_READ_INTERVAL, REPORT_GAP_MIN, REQUESTED_REPORT_GAP, STOCK_STORE_INTERVAL,
 };
-use super::link::{Link, LinkError};
-use super::standing::Link as LinkState;
-use super::{concerts, spare};
 
-/// The session lock of the node that syncs (an arbitrary number).
+/// Advisory lock of the syncing node. The number is arbitrary.
 const SYNC_LOCK: i64 = 0x626f_786f_6666_0004;
-/// Rounds without an active allocator here, after which another node may sync.
+/// After this many exchanges without an active allocator, the node gives up the lock.
 const IDLE_ROUNDS_MAX: u32 = 20;
 
-/// What the task works on.
-pub struct Parts {
-    /// Books and standing.
-    pub books: Arc<Books>,
-    /// Which concerts are on sale, and what is left elsewhere.
-    pub catalog: Arc<Catalog>,
-    /// Whether this node allocates.
+/// Dependencies and settings of the sync task.
+pub struct SyncContext {
+    /// The region's database, queue and arbiter lease.
+    pub services: Arc<RegionServices>,
+    /// The concerts on sale, and the stock of other regions.
+    pub catalog: Arc<ConcertCatalog>,
+    /// Tells whether the allocator of this node is active.
     pub allocator: Arc<AllocatorState>,
     /// `[arbiter]`
-    pub config: Arbiter,
-    /// Queue shards of a concert whose definition does not say.
+    pub config: ArbiterClientConfig,
+    /// Queue shards of concerts that do not define a number.
     pub shards: u16,
 }
 
 #[derive(Debug, thiserror::Error)]
 enum SyncError {
     #[error(transparent)]
-    Link(#[from] LinkError),
-    #[error("an arbiter's answer: {0}")]
+    ArbiterClient(#[from] ArbiterClientError),
+    #[error("invalid reply of an arbiter: {0}")]
     Wire(#[from] WireError),
     #[error(transparent)]
-    Books(#[from] BooksError),
+    Services(#[from] RegionServicesError),
     #[error(transparent)]
     Holder(#[from] HolderError),
 }
 
 impl From<DbError> for SyncError {
     fn from(error: DbError) -> Self {
-        Self::Books(error.into())
+        Self::Services(error.into())
     }
 }
 
-/// Runs until shutdown: reads how the region stands, and syncs where nobody else does.
-pub async fn run(parts: Parts, shutdown: CancellationToken) {
-    let mut syncing: Option<Syncing> = None;
+/// Runs until shutdown. Reads the registration, and syncs if no other node does.
+pub async fn run(context: SyncContext, shutdown: CancellationToken) {
+    let mut session: Option<SyncSession<'_>> = None;
     let mut failures = 0;
     while !shutdown.is_cancelled() {
         let round = async {
-            match &mut syncing {
-                Some(syncing) => syncing.round(&parts).await,
+            match &mut session {
+                Some(session) => session.exchange().await,
                 None => {
-                    parts.books.standing.note(holder::read(&parts.books.db).await?);
-                    syncing = Syncing::begin(&parts).await?;
-                    Ok(if syncing.is_some() { Duration::ZERO } else { WATCH_EVERY })
+                    let services = &context.services;
+                    services.arbiter_lease.update(holder::read(&services.db).await?);
+                    session = SyncSession::try_start(&context).await?;
+                    Ok(if session.is_some() { Duration::ZERO } else { IDLE_READ_INTERVAL })
                 }
             }
         };
@@ -98,17 +103,17 @@ pub async fn run(parts: Parts, shutdown: CancellationToken) {
             Err(error) => {
                 failures += 1;
                 counter!("boxoffice_quota_sync_failures_total").increment(1);
-                note_failure(&parts, &error, failures);
-                if matches!(&error, SyncError::Books(_)) {
-                    // The database: its lock may be gone as well.
-                    syncing = None;
+                note_failure(&context, &error, failures);
+                if matches!(&error, SyncError::Services(_)) {
+                    // A database error. The advisory lock may be lost too.
+                    session = None;
                 }
                 let backoff = (BACKOFF_MIN * 2u32.pow(failures.min(6))).min(BACKOFF_MAX);
                 backoff.mul_f64(0.5 + rand::random::<f64>())
             }
         };
-        if syncing.as_ref().is_some_and(|syncing| syncing.is_over()) {
-            syncing = None;
+        if session.as_ref().is_some_and(|session| session.has_ended()) {
+            session = None;
         }
         tokio::select! {
             () = tokio::time::sleep(pause) => {}
@@ -117,31 +122,37 @@ pub async fn run(parts: Parts, shutdown: CancellationToken) {
     }
 }
 
-fn note_failure(parts: &Parts, error: &SyncError, failures: u32) {
-    let standing = &parts.books.standing;
-    let lost = standing.note_link(LinkState { connected: false, leader_url: standing.link().leader_url });
+fn note_failure(context: &SyncContext, error: &SyncError, failures: u32) {
+    let arbiter_lease = &context.services.arbiter_lease;
+    let lost = arbiter_lease.set_link_status(ArbiterLinkStatus {
+        connected: false,
+        leader_url: arbiter_lease.link_status().leader_url,
+    });
     gauge!("boxoffice_quota_connected").set(0.0);
     match error {
-        // Once a round would be a flood: the first says what happened, the others are counted.
+        // Only the first failure is a warning; a log line per retry would flood the log.
         _ if lost || failures == 1 => {
-            tracing::warn!(%error, "no sync with the arbiters; the region goes on from its slice")
+            tracing::warn!(%error, "quota.sync_lost")
         }
-        _ => tracing::debug!(%error, failures, "no sync with the arbiters"),
+        _ => tracing::debug!(%error, failures, "quota.sync_failed"),
     }
 }
 
-/// The node that syncs.
-struct Syncing {
-    /// Holds the lock while it lives.
-    lock: Dedicated,
-    link: Link,
-    demands: Demands,
-    /// The version of the concerts that were carried over.
+/// State of the node that syncs.
+struct SyncSession<'a> {
+    context: &'a SyncContext,
+    services: &'a RegionServices,
+    /// The advisory lock lasts as long as this connection.
+    lock: DedicatedConnection,
+    client: ArbiterClient,
+    demand_meter: DemandMeter,
+    /// Version of the applied concert definitions.
     concerts_version: u64,
-    /// The database has to be made sure of first.
-    must_look: bool,
-    /// Under this epoch the same question was asked again, and the arbiters had no registration to repeat.
-    asked_again: Option<Epoch>,
+    applied_orders: AppliedOrders,
+    /// Whether the region drains, as stored by this session.
+    draining: Option<bool>,
+    /// The registration must be checked before the next report.
+    must_check_registration: bool,
     heartbeat: Duration,
     sent_at: Instant,
     contact_at: Option<Instant>,
@@ -149,25 +160,28 @@ struct Syncing {
     idle_rounds: u32,
 }
 
-impl Syncing {
-    /// If this node allocates and nobody else syncs.
-    async fn begin(parts: &Parts) -> Result<Option<Self>, SyncError> {
-        if !parts.allocator.is_active() {
+impl<'a> SyncSession<'a> {
+    /// Starts a session if the allocator of this node is active and no other node syncs.
+    async fn try_start(context: &'a SyncContext) -> Result<Option<Self>, SyncError> {
+        if !context.allocator.is_active() {
             return Ok(None);
         }
-        let lock = parts.books.db.dedicated("region-node quota").await?;
+        let lock = context.services.db.dedicated("region-node quota").await?;
         let locked = lock.client.query_one("SELECT pg_try_advisory_lock($1)", &[&SYNC_LOCK]).await;
         if !locked.map_err(DbError::from)?.get::<_, bool>(0) {
             return Ok(None);
         }
-        let link = Link::open(parts.config.clone(), parts.books.region.clone())?;
+        let client = ArbiterClient::open(context.config.clone(), context.services.region.clone())?;
         Ok(Some(Self {
+            context,
+            services: &context.services,
             lock,
-            link,
-            demands: Demands::default(),
+            client,
+            demand_meter: DemandMeter::default(),
             concerts_version: 0,
-            must_look: true,
-            asked_again: None,
+            applied_orders: AppliedOrders::default(),
+            draining: None,
+            must_check_registration: true,
             heartbeat: Duration::from_secs(1),
             sent_at: Instant::now(),
             contact_at: None,
@@ -176,267 +190,335 @@ impl Syncing {
         }))
     }
 
-    fn is_over(&self) -> bool {
+    fn has_ended(&self) -> bool {
         self.lock.client.is_closed() || self.idle_rounds > IDLE_ROUNDS_MAX
     }
 
-    /// One exchange; how long to wait before the next.
-    async fn round(&mut self, parts: &Parts) -> Result<Duration, SyncError> {
-        self.idle_rounds = if parts.allocator.is_active() { 0 } else { self.idle_rounds + 1 };
-        self.link.refresh();
-        let own = self.read(parts).await?;
-        if own.holder().halted().is_some() {
-            return Ok(WATCH_EVERY);
+    /// Exchanges one message. Returns the delay before the next one.
+    async fn exchange(&mut self) -> Result<Duration, SyncError> {
+        self.idle_rounds =
+            if self.context.allocator.is_active() { 0 } else { self.idle_rounds + 1 };
+        self.client.refresh();
+        let state = self.load_state().await?;
+        if state.holder().halted().is_some() {
+            return Ok(IDLE_READ_INTERVAL);
         }
         self.sent_at = Instant::now();
-        let news = if self.must_look { self.look(parts, own).await? } else { self.report(parts, own).await? };
-        let passed = self.sent_at.elapsed();
-        let pause = if news { GAP_MIN } else { self.heartbeat };
-        Ok(pause.saturating_sub(passed).max(if news { GAP_MIN } else { Duration::ZERO }))
-    }
-
-    async fn read(&self, parts: &Parts) -> Result<Own, SyncError> {
-        let own = holder::read(&parts.books.db).await?;
-        let standing = &parts.books.standing;
-        standing.note(own.clone());
-        gauge!("boxoffice_quota_halted").set(f64::from(u8::from(own.holder().halted().is_some())));
-        gauge!("boxoffice_quota_epoch").set(own.holder().epoch().map_or(0, |epoch| epoch.get()) as f64);
-        let left_ms = match standing.autonomy() {
-            Some(Autonomy::Sells { for_ms }) => for_ms,
-            _ => 0,
+        let changed = if self.must_check_registration {
+            self.check_registration(state).await?
+        } else {
+            self.report(state).await?
         };
-        gauge!("boxoffice_quota_autonomy_seconds").set(left_ms as f64 / 1_000.0);
-        Ok(own)
+        let passed = self.sent_at.elapsed();
+        let pause = if changed { REPORT_GAP_MIN } else { self.heartbeat };
+        Ok(pause.saturating_sub(passed).max(if changed { REPORT_GAP_MIN } else { Duration::ZERO }))
     }
 
-    fn body(&self, own: &Own, report: Option<Report>, wait_ms: u64, look: bool) -> SyncBody {
-        let stored = &own.stored;
-        // A report counts under the incarnation that registered the database, whatever was heard of since.
+    async fn load_state(&self) -> Result<RegionHolderState, SyncError> {
+        let state = holder::read(&self.services.db).await?;
+        let arbiter_lease = &self.services.arbiter_lease;
+        arbiter_lease.update(state.clone());
+        gauge!("boxoffice_quota_halted")
+            .set(f64::from(u8::from(state.holder().halted().is_some())));
+        gauge!("boxoffice_quota_epoch")
+            .set(state.holder().epoch().map_or(0, |epoch| epoch.get()) as f64);
+        if let Some(left_ms) = arbiter_lease.autonomy_left_ms() {
+            gauge!("boxoffice_quota_autonomy_seconds").set(left_ms as f64 / 1_000.0);
+        }
+        Ok(state)
+    }
+
+    fn request_body(
+        &self,
+        state: &RegionHolderState,
+        report: Option<RegionReport>,
+        wait_ms: u64,
+    ) -> SyncBody {
+        let stored = &state.stored;
+        // A report belongs to the incarnation that registered the database, even if a newer one is
+        // known.
         let incarnation = report.as_ref().map_or(stored.incarnation, |report| report.incarnation);
         let sync = SyncRequest::new(stored.region, stored.identity, incarnation, report);
-        SyncBody { sync, concerts_version: self.concerts_version, wait_ms, look }
+        let provider_calls = self.services.payment_pace.waiting_calls();
+        let waiting_buyers = Some(self.context.catalog.waiting());
+        SyncBody {
+            sync,
+            concerts_version: self.concerts_version,
+            wait_ms,
+            provider_calls,
+            waiting_buyers,
+        }
     }
 
-    /// A heartbeat. Waits for news at the arbiters'; when there is news here meanwhile, it reports again at once.
-    async fn report(&mut self, parts: &Parts, own: Own) -> Result<bool, SyncError> {
-        let demands = self.demands.measure(&parts.books, &parts.catalog, &own).await?;
-        let Some(mut report) = own.holder().report(|pool| demands.get(pool).cloned().unwrap_or_default()) else {
-            self.must_look = true;
+    /// Sends a heartbeat with a report. The arbiters answer when they have changes. Stops waiting
+    /// if this region requests a new report.
+    async fn report(&mut self, state: RegionHolderState) -> Result<bool, SyncError> {
+        let demands =
+            self.demand_meter.measure(self.services, &self.context.catalog, &state).await?;
+        let Some(mut report) =
+            state.holder().report(|pool| demands.get(pool).cloned().unwrap_or_default())
+        else {
+            self.must_check_registration = true;
             return Ok(true);
         };
-        // A pool of which nothing was granted yet has no row, and may have a queue.
+        // Pools without a grant have no row, but may have a queue.
         for (pool, demand) in &demands {
-            if !own.stored.rows.contains_key(pool) && *demand != Demand::default() {
-                report.pools.push(PoolReport { pool: *pool, counters: Counters::ZERO, demand: demand.clone() });
+            if !state.stored.rows.contains_key(pool) && *demand != QueueDemand::default() {
+                report.pools.push(PoolReport {
+                    pool: *pool,
+                    counters: SliceCounters::ZERO,
+                    demand: demand.clone(),
+                });
             }
         }
         db_fail_point!("quota.before_report");
         let wait_ms = (self.heartbeat.as_millis() as u64).min(WAIT_MS_MAX);
-        let body = self.body(&own, Some(report), wait_ms, false);
-        let gap = URGENT_GAP.saturating_sub(self.sent_at.elapsed());
-        let urgent = async {
+        let body = self.request_body(&state, Some(report), wait_ms);
+        let gap = REQUESTED_REPORT_GAP.saturating_sub(self.sent_at.elapsed());
+        let services = self.services;
+        let report_requested = async {
             tokio::time::sleep(gap).await;
-            parts.books.standing.urgent().await;
+            services.arbiter_lease.report_requested().await;
         };
         let reply = tokio::select! {
-            reply = self.link.sync(&body) => reply?,
-            () = urgent => return Ok(true),
+            reply = self.client.sync(&body) => reply?,
+            () = report_requested => return Ok(true),
         };
         counter!("boxoffice_quota_syncs_total").increment(1);
-        self.hear(parts, reply, &demands).await
+        self.handle_reply(reply, &demands).await
     }
 
-    /// What came back: concerts, then grants, then what is asked back. Whether there is something to report at once.
-    async fn hear(
+    /// Applies a reply: concerts, then grants, then requests for returns. Returns whether to report
+    /// again at once.
+    async fn handle_reply(
         &mut self,
-        parts: &Parts,
         reply: SyncReply,
-        demands: &BTreeMap<PoolId, Demand>,
+        demands: &BTreeMap<PoolId, QueueDemand>,
     ) -> Result<bool, SyncError> {
-        let (view, answer) = self.take_rest(parts, reply).await?;
-        let own = self.read(parts).await?;
-        match own.holder().contact(&view) {
-            Contact::Registered => {}
-            Contact::Superseded(reason) => {
-                self.halt(parts, &reason).await?;
+        let (registration, grants) = self.apply_general_part(reply).await?;
+        let state = self.load_state().await?;
+        match state.holder().next_registration_step(&registration) {
+            RegistrationStep::Registered => {}
+            RegistrationStep::Superseded(reason) => {
+                self.halt(&reason).await?;
                 return Ok(false);
             }
-            Contact::AskAgain | Contact::Register => {
-                self.must_look = true;
+            RegistrationStep::Register => {
+                self.must_check_registration = true;
                 return Ok(true);
             }
-            Contact::ArbitersBehind(behind) => {
-                tracing::warn!(%behind, "took nothing from the arbiters");
+            RegistrationStep::Outdated => return Ok(false),
+            RegistrationStep::ArbitersBehind(behind) => {
+                tracing::warn!(%behind, "quota.arbiters_behind");
                 return Ok(false);
             }
         }
-        self.note_contact(parts).await?;
-        let did = match holder::deliver(&parts.books.db, &own, &answer, &*parts.books).await {
-            Ok(Did { done: Done::Halted(reason), .. }) => {
-                self.halted(parts, &reason).await?;
+        self.note_contact().await?;
+        let result = match holder::deliver(&self.services.db, &state, &grants, self.services).await
+        {
+            Ok(ActionResult { effect: ActionEffect::Halted(reason), .. }) => {
+                self.log_halt(&reason).await?;
                 return Ok(false);
             }
             other => other?,
         };
-        let mut news = did.done == Done::Changed;
-        if news {
-            let before: u64 = own.stored.rows.values().map(|row| row.counters.granted.get()).sum();
-            self.used(parts, &did);
-            parts.books.stock_back.notify_one();
-            let after = self.read(parts).await?.stored.rows.values().map(|row| row.counters.granted.get()).sum::<u64>();
-            counter!("boxoffice_quota_granted_tickets_total").increment(after.saturating_sub(before));
+        let mut changed = result.effect == ActionEffect::Changed;
+        if changed {
+            self.note_commits(&result);
+            self.services.stock_returned.notify_one();
+            let granted = |state: &RegionHolderState| -> u64 {
+                state.stored.rows.values().map(|row| row.counters.granted.get()).sum()
+            };
+            let new = granted(&self.load_state().await?).saturating_sub(granted(&state));
+            counter!("boxoffice_quota_granted_tickets_total").increment(new);
         }
-        news |= self.give_back(parts, &answer, demands).await?;
-        Ok(news)
+        changed |= self.return_tickets(&grants, demands).await?;
+        Ok(changed)
     }
 
-    /// Everything of a reply that needs no registration.
-    async fn take_rest(&mut self, parts: &Parts, reply: SyncReply) -> Result<(RegionView, Answer), SyncError> {
-        let (view, answer) = reply.sync.parts()?;
-        self.heartbeat = Duration::from_millis(reply.heartbeat_ms).clamp(HEARTBEAT_MIN, HEARTBEAT_MAX);
-        let leader_url = self.link.leader().map(ToString::to_string);
-        if parts.books.standing.note_link(LinkState { connected: true, leader_url }) {
-            tracing::info!(arbiter = reply.meta.node, term = reply.meta.term, "in sync with the arbiters");
+    /// Applies the parts of a reply that do not depend on the registration. Returns the
+    /// registration and the grants.
+    async fn apply_general_part(
+        &mut self,
+        reply: SyncReply,
+    ) -> Result<(CurrentRegistration, GrantUpdate), SyncError> {
+        let (registration, grants) = reply.sync.into_parts()?;
+        self.heartbeat =
+            Duration::from_millis(reply.heartbeat_ms).clamp(HEARTBEAT_MIN, HEARTBEAT_MAX);
+        let valid_until = self.sent_at + self.heartbeat * ASSIGNED_CALLS_HEARTBEATS;
+        self.services.payment_pace.assign(reply.provider_calls, valid_until);
+        let leader_url = self.client.leader().map(ToString::to_string);
+        let status = ArbiterLinkStatus { connected: true, leader_url };
+        if self.services.arbiter_lease.set_link_status(status) {
+            let (arbiter, term) = (reply.meta.node, reply.meta.term);
+            tracing::info!(arbiter, term, "quota.sync_established");
         }
+        self.note_write_offs(&reply.write_offs).await?;
         gauge!("boxoffice_quota_connected").set(1.0);
+        if self.draining != Some(reply.draining) {
+            if holder::store_draining(&self.services.db, reply.draining).await? {
+                tracing::info!(draining = reply.draining, "quota.region_drain_changed");
+            }
+            self.draining = Some(reply.draining);
+        }
         if let Some(orders) = &reply.concerts {
-            concerts::carry_over(&parts.books, parts.shards, orders).await?;
+            let applied = &mut self.applied_orders;
+            concerts::apply_orders(self.services, self.context.shards, orders, applied).await?;
         }
         self.concerts_version = reply.concerts_version;
-        let fresh = self.stock.1.is_some_and(|at| at.elapsed() < STOCK_EVERY);
+        let fresh = self.stock.1.is_some_and(|at| at.elapsed() < STOCK_STORE_INTERVAL);
         if !fresh || self.stock.0 != reply.stock {
-            elsewhere::note(&parts.books.db, &reply.stock).await?;
+            holder::store_global_stock(&self.services.db, &reply.stock).await?;
             self.stock = (reply.stock, Some(Instant::now()));
         }
-        Ok((view, answer))
+        Ok((registration, grants))
     }
 
-    async fn note_contact(&mut self, parts: &Parts) -> Result<(), SyncError> {
-        let every = CONTACT_EVERY.min(Duration::from_millis(parts.config.autonomy_ms / 4));
+    /// Stores new write-offs. Before the concerts of a reply: a region that starts again must know
+    /// that it was written off when buyers ask for what they had.
+    async fn note_write_offs(&self, write_offs: &WriteOffs) -> Result<(), SyncError> {
+        let stored = self.services.arbiter_lease.write_offs();
+        if write_offs.iter().any(|(region, new)| stored.get(region) != Some(new)) {
+            holder::store_write_offs(&self.services.db, write_offs).await?;
+            self.load_state().await?;
+        }
+        Ok(())
+    }
+
+    async fn note_contact(&mut self) -> Result<(), SyncError> {
+        let autonomy = self.context.config.autonomy_ms.map(Duration::from_millis);
+        let every =
+            autonomy.map_or(CONTACT_STORE_INTERVAL, |most| CONTACT_STORE_INTERVAL.min(most / 4));
         if self.contact_at.is_none_or(|at| at.elapsed() >= every) {
-            parts.books.standing.note(holder::note_contact(&parts.books.db).await?);
+            self.services.arbiter_lease.update(holder::note_contact(&self.services.db).await?);
             self.contact_at = Some(Instant::now());
         }
         Ok(())
     }
 
-    /// Returns what was asked back and can be spared: durable first, reported after.
-    async fn give_back(
+    /// Returns the requested tickets that the region can spare. The return is committed before it
+    /// is reported.
+    async fn return_tickets(
         &mut self,
-        parts: &Parts,
-        answer: &Answer,
-        demands: &BTreeMap<PoolId, Demand>,
+        grants: &GrantUpdate,
+        demands: &BTreeMap<PoolId, QueueDemand>,
     ) -> Result<bool, SyncError> {
-        let mut news = false;
-        let own = holder::read(&parts.books.db).await?;
-        for slice in &answer.slices {
-            let Some(row) = own.stored.rows.get(&slice.pool) else { continue };
-            let asked = slice.return_up_to.minus_or_zero(row.counters.returned).get();
-            if asked == 0 {
+        let mut changed = false;
+        let state = holder::read(&self.services.db).await?;
+        for slice in &grants.slices {
+            let Some(row) = state.stored.rows.get(&slice.pool) else { continue };
+            let requested = slice.return_up_to.saturating_sub(row.counters.returned).get();
+            if requested == 0 {
                 continue;
             }
-            let nothing = Demand::default();
+            // A draining region keeps the tickets for its queue, also while it cannot read that.
+            if self.draining == Some(true) && self.demand_meter.is_incomplete(&slice.pool) {
+                continue;
+            }
+            let nothing = QueueDemand::default();
             let demand = demands.get(&slice.pool).unwrap_or(&nothing);
-            let spare = spare::spare(row.counters.available().get(), demand);
-            let Ok(tickets) = quota_protocol::Tickets::new(asked.min(spare)) else { continue };
+            let returnable = returnable_tickets(row.counters.available().get(), demand);
+            let Ok(tickets) = quota_protocol::Tickets::new(requested.min(returnable)) else {
+                continue;
+            };
             if tickets.is_zero() {
                 continue;
             }
-            match holder::give_back(&parts.books.db, &slice.pool, tickets, &*parts.books).await {
-                Ok(did) => {
-                    self.used(parts, &did);
+            match holder::return_tickets(&self.services.db, &slice.pool, tickets, self.services)
+                .await
+            {
+                Ok(result) => {
+                    self.note_commits(&result);
                     counter!("boxoffice_quota_returned_tickets_total").increment(tickets.get());
-                    news = true;
+                    changed = true;
                 }
-                // Somebody here was quicker, or the concert is halted: nothing is returned of it now.
-                Err(HolderError::Refused(Refused::TooFew(_)) | HolderError::Db(DbError::Halted { .. })) => {}
+                // A buyer got the tickets first, or the concert is halted.
+                Err(
+                    HolderError::Refused(ActionRefused::TooFew(_))
+                    | HolderError::Db(DbError::Halted { .. }),
+                ) => {}
                 Err(error) => return Err(error.into()),
             }
         }
-        Ok(news)
+        Ok(changed)
     }
 
-    fn used(&self, parts: &Parts, did: &Did) {
-        for (concert_id, book) in &did.books {
-            parts.books.note_book(*concert_id, *book);
+    fn note_commits(&self, result: &ActionResult) {
+        for (concert_id, commit_seq) in &result.commits {
+            self.services.note_commit_seq(*concert_id, *commit_seq);
         }
     }
 
-    /// Reads how the arbiters know this region, and does what follows.
-    async fn look(&mut self, parts: &Parts, own: Own) -> Result<bool, SyncError> {
-        let reply = self.link.sync(&self.body(&own, None, 0, true)).await?;
-        let (view, _) = self.take_rest(parts, reply).await?;
-        let mut own = self.read(parts).await?;
-        let mut read = view;
-        match own.holder().contact(&view) {
-            Contact::Registered => {
-                self.must_look = false;
-                self.note_contact(parts).await?;
+    /// Reads the registration at the arbiters. Registers this database if necessary.
+    async fn check_registration(&mut self, state: RegionHolderState) -> Result<bool, SyncError> {
+        let reply = self.client.sync(&self.request_body(&state, None, 0)).await?;
+        let (registration, _) = self.apply_general_part(reply).await?;
+        let mut state = self.load_state().await?;
+        match state.holder().next_registration_step(&registration) {
+            RegistrationStep::Registered => {
+                self.must_check_registration = false;
+                self.note_contact().await?;
                 return Ok(true);
             }
-            Contact::Superseded(reason) => {
-                self.halt(parts, &reason).await?;
+            RegistrationStep::Superseded(reason) => {
+                self.halt(&reason).await?;
                 return Ok(false);
             }
-            Contact::ArbitersBehind(behind) => {
-                tracing::warn!(%behind, "took nothing from the arbiters");
+            RegistrationStep::ArbitersBehind(behind) => {
+                tracing::warn!(%behind, "quota.arbiters_behind");
                 return Ok(false);
             }
-            // Registered, and the answer was lost: the same question gets the same answer, where another one would
-            // register anew, which an empty database may do but once. If there is no answer either, the region was written
-            // off since: that is for the arbiters to say.
-            Contact::AskAgain if self.asked_again == Some(view.epoch) => {}
-            Contact::AskAgain => read.epoch = Epoch::new(view.epoch.get().saturating_sub(1)),
-            Contact::Register => {
-                if own.stored.incarnation < view.incarnation {
-                    holder::observe(&parts.books.db, view.incarnation).await?;
-                    own = self.read(parts).await?;
+            RegistrationStep::Outdated => return Ok(false),
+            RegistrationStep::Register => {
+                if state.stored.incarnation < registration.incarnation {
+                    holder::observe(&self.services.db, registration.incarnation).await?;
+                    state = self.load_state().await?;
                 }
             }
         }
         db_fail_point!("quota.before_register");
-        let register = RegisterRequest::new(own.holder().register_request(&read));
-        match self.link.register(&register).await?.answer {
-            RegisterAnswer::Registered(registered) => {
-                let did = match holder::adopt(&parts.books.db, &registered).await {
-                    // Its concert is not known here yet: all of them are asked for with the next look.
+        let register = RegisterRequest::new(state.holder().registration_request(&registration));
+        match self.client.register(&register).await?.answer {
+            RegisterResponse::Registered(registered) => {
+                let result = match holder::adopt(&self.services.db, &registered).await {
+                    // Its concert is missing here. Version 0 requests all concerts with the next
+                    // exchange.
                     Err(HolderError::UnknownPool(pool)) => {
-                        tracing::warn!(%pool, "seeded, and not known here yet");
+                        tracing::warn!(%pool, "quota.seeded_pool_unknown");
                         self.concerts_version = 0;
+                        self.applied_orders.clear();
                         return Ok(false);
                     }
                     other => other?,
                 };
-                self.used(parts, &did);
-                if did.done == Done::Changed {
-                    tracing::info!(epoch = %registered.epoch, identity = %registered.identity, "registered with the arbiters");
+                self.note_commits(&result);
+                if result.effect == ActionEffect::Changed {
+                    let (epoch, identity) = (registered.epoch, registered.identity);
+                    tracing::info!(%epoch, %identity, "quota.registered");
                 }
                 self.contact_at = None;
-                self.must_look = false;
-                self.read(parts).await?;
-                parts.books.stock_back.notify_one();
+                self.must_check_registration = false;
+                self.load_state().await?;
+                self.services.stock_returned.notify_one();
                 Ok(true)
             }
-            RegisterAnswer::ReadAgain => {
-                self.asked_again = (read.epoch != view.epoch).then_some(view.epoch);
-                Ok(true)
-            }
-            RegisterAnswer::Refused(reason) => {
-                self.halt(parts, &reason).await?;
+            RegisterResponse::ReadAgain => Ok(true),
+            RegisterResponse::Refused(reason) => {
+                self.halt(&reason).await?;
                 Ok(false)
             }
         }
     }
 
-    async fn halt(&mut self, parts: &Parts, reason: &HaltReason) -> Result<(), SyncError> {
-        holder::halt(&parts.books.db, reason).await?;
-        self.halted(parts, reason).await
+    async fn halt(&mut self, reason: &HaltReason) -> Result<(), SyncError> {
+        holder::halt(&self.services.db, reason).await?;
+        self.log_halt(reason).await
     }
 
-    /// Said once: from now on the region rests, and its status says why.
-    async fn halted(&mut self, parts: &Parts, reason: &HaltReason) -> Result<(), SyncError> {
-        tracing::error!(reason = %reason, "the region is halted: nothing is sold until an operator has acted");
-        self.read(parts).await?;
+    /// Logs the halt. Nothing is sold until an operator acts; the status page shows the reason.
+    async fn log_halt(&mut self, reason: &HaltReason) -> Result<(), SyncError> {
+        tracing::error!(reason = %reason, "quota.region_halted");
+        self.load_state().await?;
         Ok(())
     }
 }

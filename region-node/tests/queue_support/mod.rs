@@ -1,96 +1,177 @@
-//! What the queue's tests share: items, a queue on a private Redis, and the check that every acknowledged join is there.
+//! Shared by the queue's tests: items to join with, a queue on a private Redis, a crowd of buyers,
+//! and reading back everything that the queue contains.
 
-#![allow(dead_code, clippy::unwrap_used, reason = "only tests use it, and every test binary its own part")]
-
-use ops::local::Redis;
-use region_api::{Entry, UserHash};
+use harness::local::LocalRedis;
+use region_api::{Entry, TierPreferences, UserHash};
 use region_node::queue::*;
-use sale::allocate::Tiers;
 use std::collections::HashMap;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
+use tokio::task::JoinHandle;
 use uuid::Uuid;
 
-/// Four shards: some batches touch several, some one.
+/// With four shards some batches contain one shard and some several.
 pub(crate) const CONCERT: ConcertQueue = ConcertQueue { concert_id: 7, shards: 4 };
 
 pub(crate) fn user(number: u64) -> UserHash {
-    let mut hash = [0; 16];
-    hash[..8].copy_from_slice(&number.wrapping_mul(0x9E37_79B9_7F4A_7C15).to_be_bytes());
-    hash[8..].copy_from_slice(&number.to_be_bytes());
-    UserHash(hash)
+    // Users with consecutive numbers belong to different shards.
+    let scattered = number.wrapping_mul(0x9E37_79B9_7F4A_7C15);
+    UserHash((u128::from(scattered) << 64 | u128::from(number)).to_be_bytes())
 }
 
-/// `user`'s request number `request`, always the same content.
-pub(crate) fn item(user_number: u64, request: u64) -> JoinItem {
-    JoinItem {
+/// The numbers of all users whose joins go to a shard.
+pub(crate) fn users_of_shard(shard: u16) -> impl Iterator<Item = u64> {
+    (0..).filter(move |number| shard_of(&user(*number), CONCERT.shards) == shard)
+}
+
+/// The item that a user asks for with the given request. Always the same content.
+pub(crate) fn item(user_number: u64, request: u64) -> QueueItem {
+    QueueItem {
         user: user(user_number),
         request_id: Uuid::from_u64_pair(user_number, request),
         quantity: 2,
-        tiers: Tiers::from_slice(&[1, 0]),
+        tiers: TierPreferences::from_slice(&[1, 0]),
         any_quantity: false,
         identity: None,
     }
 }
 
-pub(crate) fn config_of(redis: &Redis) -> QueueConfig {
-    let mut config = QueueConfig::single(redis.url());
-    config.password = Some(Secret::new(redis.password().to_owned()));
-    config
+pub(crate) fn config_of(redis: &LocalRedis) -> QueueConfig {
+    let password = Some(Secret::new(redis.password().to_owned()));
+    QueueConfig { password, ..QueueConfig::single(redis.url()) }
 }
 
-/// A queue on `redis` whose every shard has generation 1.
-pub(crate) async fn queue_on(redis: &Redis) -> Queue {
+/// A queue on `redis` whose shards all have generation 1.
+pub(crate) async fn queue_on(redis: &LocalRedis) -> Queue {
     let queue = Queue::connect(&config_of(redis)).await.unwrap();
-    begin_all(&queue, 1).await;
+    begin_all_shards(&queue).await;
     queue
 }
 
-pub(crate) async fn begin_all(queue: &Queue, generation: u16) {
+/// Begins generation 1 of every shard.
+pub(crate) async fn begin_all_shards(queue: &Queue) {
     for shard in 0..CONCERT.shards {
-        queue.begin_generation(CONCERT, shard, generation).await.unwrap();
+        queue.begin_generation(CONCERT, shard, 1).await.unwrap();
     }
 }
 
-/// Everything that the queue holds of a generation, by entry; panics when a number or a user is there twice.
-pub(crate) async fn everything(queue: &Queue, generation: u16) -> HashMap<Entry, QueueEntry> {
-    let (mut found, mut users) = (HashMap::new(), HashMap::new());
+/// Reads all entries of generation 1. Panics if a sequence number is missing or a user occurs
+/// twice.
+pub(crate) async fn read_all_entries(queue: &Queue) -> HashMap<Entry, QueueEntry> {
+    let (mut entries, mut users) = (HashMap::new(), HashMap::new());
     for shard in 0..CONCERT.shards {
-        let mut after = 0;
+        let (mut last_seq, mut last_arrival_ms) = (0, 0);
         loop {
-            let page = queue.peek(CONCERT, shard, generation, after, 700).await.unwrap();
-            let Some(last) = page.last() else { break };
-            let mut arrival_ms = 0;
-            for entry in &page {
-                assert_eq!(entry.entry.sequence(), after + 1, "numbers leave no gap");
-                assert!(entry.arrival_ms >= arrival_ms, "arrivals never go back");
-                assert_eq!(entry.entry.shard(), shard_of(&entry.item.user, CONCERT.shards));
-                (after, arrival_ms) = (after + 1, entry.arrival_ms);
-                let twice = users.insert(entry.item.user, entry.entry);
-                assert_eq!(twice, None, "a user has one place");
+            let page = queue.read_entries(CONCERT, shard, 1, last_seq, 700).await.unwrap();
+            if page.is_empty() {
+                break;
             }
-            assert_eq!(last.entry.sequence(), after);
-            found.extend(page.into_iter().map(|entry| (entry.entry, entry)));
+            for entry in page {
+                assert_eq!(entry.entry.sequence(), last_seq + 1, "sequence numbers have no gap");
+                assert!(entry.arrival_ms >= last_arrival_ms, "arrivals never decrease");
+                assert_eq!(entry.entry.shard(), shard_of(&entry.item.user, CONCERT.shards));
+                (last_seq, last_arrival_ms) = (last_seq + 1, entry.arrival_ms);
+                let other = users.insert(entry.item.user, entry.entry);
+                assert_eq!(other, None, "a user has one entry");
+                entries.insert(entry.entry, entry);
+            }
         }
     }
-    found
+    entries
 }
 
-/// Joins until the queue takes it again, at most ten seconds.
-pub(crate) async fn join_again(queue: &Queue, item: &JoinItem) -> Joined {
-    let begun = Instant::now();
+/// Repeats a join until it succeeds, for at most ten seconds.
+pub(crate) async fn join_until_accepted(queue: &Queue, item: &QueueItem) -> AcceptedJoin {
+    let started = Instant::now();
     loop {
         match queue.join(CONCERT, item.clone()).await {
-            Ok(joined) => return joined,
-            Err(error) => assert!(begun.elapsed() < Duration::from_secs(10), "still refused: {error}"),
+            Ok(accepted) => return accepted,
+            Err(error) => {
+                assert!(started.elapsed() < Duration::from_secs(10), "still refused: {error}");
+            }
         }
         tokio::time::sleep(Duration::from_millis(5)).await;
     }
 }
 
-pub(crate) async fn until_ready(queue: &Queue) {
-    let begun = Instant::now();
-    while !queue.state().ready {
-        assert!(begun.elapsed() < Duration::from_secs(10), "not ready: {queue:?}");
+/// Waits until all shards can be reached, for at most ten seconds.
+pub(crate) async fn wait_until_ready(queue: &Queue) {
+    let started = Instant::now();
+    while !queue.health().ready {
+        assert!(started.elapsed() < Duration::from_secs(10), "not ready: {queue:?}");
         tokio::time::sleep(Duration::from_millis(5)).await;
     }
+}
+
+/// The answers that a [`Crowd`] got, by user.
+#[derive(Default)]
+pub(crate) struct CrowdAnswers {
+    pub(crate) accepted: HashMap<u64, AcceptedJoin>,
+    /// Users whose joins were not confirmed.
+    pub(crate) unknown: Vec<u64>,
+    /// Number of joins that failed because Redis was unavailable.
+    pub(crate) unavailable: usize,
+    /// The longest wait for an answer.
+    pub(crate) slowest: Duration,
+}
+
+impl CrowdAnswers {
+    pub(crate) fn add(&mut self, other: CrowdAnswers) {
+        self.accepted.extend(other.accepted);
+        self.unknown.extend(other.unknown);
+        self.unavailable += other.unavailable;
+        self.slowest = self.slowest.max(other.slowest);
+    }
+}
+
+/// 64 tasks that join without a pause, each time as a new user, until they are stopped.
+pub(crate) struct Crowd {
+    stop: Arc<AtomicBool>,
+    tasks: Vec<JoinHandle<CrowdAnswers>>,
+}
+
+impl Crowd {
+    /// `next_user` assigns the user numbers.
+    pub(crate) fn start(queue: &Queue, next_user: &Arc<AtomicU64>) -> Crowd {
+        let stop = Arc::new(AtomicBool::new(false));
+        let tasks = (0..64)
+            .map(|_| tokio::spawn(join_until(queue.clone(), next_user.clone(), stop.clone())));
+        Crowd { tasks: tasks.collect(), stop }
+    }
+
+    pub(crate) async fn stop(self) -> CrowdAnswers {
+        self.stop.store(true, Ordering::Relaxed);
+        let mut answers = CrowdAnswers::default();
+        for task in self.tasks {
+            answers.add(task.await.unwrap());
+        }
+        answers
+    }
+}
+
+async fn join_until(
+    queue: Queue,
+    next_user: Arc<AtomicU64>,
+    stop: Arc<AtomicBool>,
+) -> CrowdAnswers {
+    let mut answers = CrowdAnswers::default();
+    while !stop.load(Ordering::Relaxed) {
+        let number = next_user.fetch_add(1, Ordering::Relaxed);
+        let started = Instant::now();
+        match queue.join(CONCERT, item(number, 1)).await {
+            Ok(accepted) => {
+                assert_eq!(accepted.outcome, JoinOutcome::Fresh);
+                answers.accepted.insert(number, accepted);
+            }
+            Err(JoinError::Unknown(_)) => answers.unknown.push(number),
+            Err(JoinError::Unavailable(_)) => {
+                answers.unavailable += 1;
+                tokio::time::sleep(Duration::from_millis(1)).await;
+            }
+            Err(error) => panic!("{error}"),
+        }
+        answers.slowest = answers.slowest.max(started.elapsed());
+    }
+    answers
 }

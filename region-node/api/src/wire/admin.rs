@@ -1,4 +1,5 @@
-//! Admin bodies: `GET /v1/status`, health, and what operators send.
+//! The operators' API: status of a node, health checks, demand in the queue, and the bodies of
+//! `accept-books` and `refund-order`.
 
 use crate::body::{Checked, InvalidField};
 use crate::limits;
@@ -12,201 +13,261 @@ use uuid::Uuid;
 /// Answer to `GET /v1/status`.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct NodeStatus {
-    /// Region of the node that answers.
+    /// Region of the node.
     pub region: RegionName,
-    /// The node that answers.
+    /// Name of the node.
     pub node: String,
-    /// Its program's version.
+    /// Version of its program.
     pub version: String,
-    /// What it does: `intake`, `allocator`, `recycler`.
+    /// Its roles: `intake`, `allocator`, `recycler`.
     pub roles: Vec<String>,
-    /// Whether this node holds the allocator's lock.
+    /// Whether this node is the region's allocator at the moment.
     pub allocating: bool,
-    /// Whether it takes no new reservations by an operator's wish.
+    /// Whether an operator stopped new reservations on this node or in the whole region.
     pub draining: bool,
-    /// Whether it accepts reservations.
+    /// Whether the node accepts reservations.
     pub ready: bool,
-    /// What it lacks, when not ready.
+    /// Reasons why the node is not ready.
     pub missing: Vec<String>,
     /// Identity of the region's database.
     pub identity: Option<Uuid>,
-    /// When an arbiter was last heard; null in a standalone region.
+    /// Last contact with an arbiter; null in a standalone region.
     pub last_arbiter_contact: Option<Timestamp>,
-    /// How the region stands with its arbiters; absent in a standalone region.
+    /// Contact with the arbiters; absent in a standalone region.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub arbiter: Option<ArbiterStatus>,
-    /// What the region can take, and what is refused for want of room.
+    pub arbiter: Option<ArbiterContactStatus>,
+    /// Load and capacity of the region's intake.
     pub intake: IntakeStatus,
-    /// All concerts that are not over.
+    /// All concerts whose sale has not ended.
     pub concerts: Vec<ConcertStatus>,
-    /// When this was true.
+    /// Time of this status.
     pub as_of: Timestamp,
 }
 
-/// What a region can take, as the answering node knows: what an edge goes by when it hands users over.
+/// Load and capacity of a region's intake. Edges use it to send buyers to another region when this
+/// one is full.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct IntakeStatus {
-    /// Reservations not yet decided, over all concerts of the region.
+    /// Undecided reservations of all concerts.
     pub queue: u64,
-    /// At so many of them newcomers are refused.
+    /// At this number of undecided reservations, joins are refused.
     pub queue_max: u64,
-    /// Joins per second that the region can take, all of its nodes together; null where nobody has said.
+    /// Joins per second that all nodes of the region can accept together; null if not configured.
     pub capacity_per_s: Option<f64>,
-    /// Joins that this node refused for want of room since it was started.
+    /// Joins that this node has refused since its start because the region was full.
     pub refused: u64,
 }
 
-/// How a region stands with its arbiters, as the answering node knows.
+/// A region's contact with the arbiters, as the answering node knows it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
-pub struct ArbiterStatus {
-    /// Whether this node's last exchange with them went well; of several nodes, one speaks with them.
+pub struct ArbiterContactStatus {
+    /// Whether this node's last request to an arbiter succeeded. One node of a region sends them.
     pub connected: bool,
-    /// Who leads them, as far as this node knows.
+    /// Address of the leader, if known.
     pub leader_url: Option<String>,
-    /// When the region last had contact.
+    /// The region's last contact.
     pub last_contact: Option<Timestamp>,
-    /// The newest incarnation of theirs that was heard of.
+    /// Newest incarnation of the arbiters that the region knows: a restore from a backup begins a
+    /// new one.
     pub incarnation: u64,
-    /// The region's epoch; 0 before it is registered.
+    /// Number of the region's registration; 0 before the first.
     pub epoch: u64,
-    /// The database's identity: system, timeline, copy.
+    /// Identity of the database: system, timeline, copy.
     pub identity: Option<String>,
     /// Whether this database is the registered one.
     pub registered: bool,
-    /// How long the region goes on making holds without word from them.
-    pub autonomy_left_ms: u64,
-    /// Whether new holds are made.
+    /// How long the region will continue to hold tickets without contact; null without a limit.
+    pub autonomy_left_ms: Option<u64>,
+    /// Whether the region holds tickets for new buyers.
     pub holding: bool,
-    /// Why nothing is sold any more, and what to do, if so.
+    /// Why the sale is halted and what an operator can do; null if it is not.
     pub halted: Option<String>,
 }
 
-/// One concert in one region.
+/// A concert in one region.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct ConcertStatus {
-    /// Its name.
+    /// Name of the concert.
     pub concert: ConcertName,
-    /// Where its sale stands.
+    /// State of its sale.
     pub state: ConcertState,
     /// Version of its definition.
     pub version: i64,
-    /// The last book number.
-    pub book: i64,
-    /// Why nothing is sold, if so.
+    /// Commit sequence: number of transactions that moved tickets of this concert.
+    pub commit_seq: i64,
+    /// Why the sale is halted; null if it is not.
     pub halted: Option<String>,
-    /// Reservations not yet decided: in the queues and in `waiting`.
+    /// Undecided reservations, in the queue and on the waitlist.
     pub queued: u64,
-    /// Of those, in `waiting`.
-    pub waiting: u64,
+    /// Reservations on the waitlist.
+    pub waitlist: u64,
     /// Queue shards.
     pub shards: Vec<ShardStatus>,
-    /// Stock, one per tier.
+    /// Tickets, one element per tier.
     pub pools: Vec<PoolStatus>,
 }
 
-/// One shard of a concert's queue.
+/// A shard of a concert's queue.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct ShardStatus {
-    /// The shard.
+    /// Number of the shard.
     pub shard: u16,
-    /// Its current generation.
+    /// Current generation.
     pub generation: u16,
-    /// The last sequence number decided.
+    /// Last sequence number that was decided.
     pub cursor_seq: u64,
-    /// The last sequence number given out.
+    /// Last sequence number that was assigned.
     pub tail_seq: u64,
-    /// Generations that were lost.
+    /// Generations of which Redis lost entries.
     pub lost_generations: Vec<u16>,
 }
 
-/// The holder's columns of one pool, as the quota protocol names them. Every one only ever grows.
+/// Ticket counters of one tier in one region, as the quota protocol defines them. They never
+/// decrease.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
-pub struct QuotaColumns {
-    /// Tickets ever granted.
+pub struct QuotaCounters {
+    /// Tickets ever granted to the region.
     pub granted: i64,
-    /// Tickets ever returned.
+    /// Tickets ever returned to the pool.
     pub returned: i64,
     /// Tickets ever put on hold.
     pub held_in: i64,
-    /// Of those, given up without a sale.
+    /// Tickets whose hold ended without a sale.
     pub released: i64,
-    /// Of those, sold.
+    /// Tickets ever sold.
     pub sold: i64,
-    /// Of the sold, refunded.
+    /// Tickets ever refunded.
     pub refunded: i64,
 }
 
-impl QuotaColumns {
+impl QuotaCounters {
     /// Tickets on hold now.
     pub fn held(&self) -> i64 {
         self.held_in - self.released - self.sold
     }
-    /// Tickets that may be held now. Does not depend on `sold`.
+
+    /// Tickets that may be held now.
     pub fn available(&self) -> i64 {
         self.granted - self.returned - self.held_in + self.released + self.refunded
     }
 }
 
-/// One pool: a tier of a concert.
+/// Tickets of one tier in one region.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct PoolStatus {
-    /// The tier.
+    /// Name of the tier.
     pub tier: TierName,
-    /// Quota epoch; 0 in a standalone region.
-    pub epoch: i64,
-    /// Identity of the database that registered.
-    pub registered_as: Uuid,
-    /// The row's columns.
+    /// Cumulative counters.
     #[serde(flatten)]
-    pub columns: QuotaColumns,
-    /// Sales not yet folded into `sold`.
-    pub unfolded: i64,
-    /// On hold now, sales not yet folded taken off.
+    pub columns: QuotaCounters,
+    /// Sold tickets that are not yet added to `sold`.
+    pub sales_to_roll_up: i64,
+    /// Tickets on hold, without those in `sales_to_roll_up`.
     pub held: i64,
-    /// May be held now.
+    /// Tickets that may be held now.
     pub available: i64,
 }
 
-/// Answer to `GET /healthz`: alive.
+/// Answer to `GET /healthz`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
-pub struct Health {
+pub struct HealthAnswer {
     /// Always `alive`.
     pub status: HealthStatus,
 }
 
-/// See [`Health`].
+/// The only value of [`HealthAnswer::status`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum HealthStatus {
-    /// It answers.
+    /// The program answers.
     Alive,
 }
 
-/// Answer to `GET /readyz`: `200` when it accepts reservations, else `503`.
+/// Answer to `GET /readyz`, with status `200` if ready and `503` otherwise.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
-pub struct Ready {
-    /// Whether it accepts reservations.
+pub struct ReadinessAnswer {
+    /// Whether the node accepts reservations.
     pub ready: bool,
-    /// What it lacks, for people.
+    /// Reasons why the node is not ready, in words.
     pub missing: Vec<String>,
 }
 
-/// Body of `POST /v1/concerts/{concert}/accept-books`: go on with these books although a witness knew newer ones.
+/// Answer to `GET /v1/queue?concert=`: the tickets that undecided queue entries ask for.
+///
+/// `ops verify` uses it to find tickets that are available in one region while buyers wait for them
+/// in another.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct QueueDemand {
+    /// Name of the concert.
+    pub concert: ConcertName,
+    /// Region of the queue.
+    pub region: RegionName,
+    /// Number of entries that were read.
+    pub requests: u64,
+    /// Whether all entries were read. Of a long queue only the head is.
+    pub complete: bool,
+    /// Demand by accepted tiers.
+    pub wishes: Vec<TierDemand>,
+}
+
+/// The queue entries that accept the same tiers.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct TierDemand {
+    /// Tier numbers in order of preference.
+    pub tiers: Vec<u8>,
+    /// Number of entries.
+    pub requests: u64,
+    /// Fewest tickets that one of them accepts.
+    pub least: u64,
+}
+
+/// Body of `POST /v1/concerts/{concert}/accept-books`: continues a sale that was halted because the
+/// database seemed to be an older copy.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
-pub struct AcceptBooks {
-    /// Why that is right; kept for ever.
+pub struct AcceptBooksRequest {
+    /// Why the database is the right one. Stored for ever.
     pub reason: String,
 }
 
-impl Checked for AcceptBooks {
+impl Checked for AcceptBooksRequest {
     fn check(&self) -> Result<(), InvalidField> {
-        if self.reason.trim().is_empty() {
-            return Err(InvalidField::new("reason", "must say why"));
-        }
-        if self.reason.len() > limits::REASON_MAX_BYTES {
-            return Err(InvalidField::new("reason", format!("longer than {} bytes", limits::REASON_MAX_BYTES)));
-        }
-        Ok(())
+        check_reason(&self.reason)
     }
+}
+
+/// Body of `POST /v1/concerts/{concert}/refund-order`: voids the tickets of an order and returns
+/// the money.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct RefundOrderRequest {
+    /// Queue entry of the order, as in the ledger.
+    pub entry: i64,
+    /// Why. Stored for ever.
+    pub reason: String,
+}
+
+impl Checked for RefundOrderRequest {
+    fn check(&self) -> Result<(), InvalidField> {
+        check_reason(&self.reason)
+    }
+}
+
+/// Answer to `POST /v1/concerts/{concert}/refund-order`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct RefundOrderAnswer {
+    /// Whether this request refunded the order. False if the order is not sold, or was refunded
+    /// before.
+    pub refunded: bool,
+}
+
+fn check_reason(reason: &str) -> Result<(), InvalidField> {
+    if reason.trim().is_empty() {
+        return Err(InvalidField::new("reason", "must say why"));
+    }
+    if reason.len() > limits::REASON_MAX_BYTES {
+        let message = format!("longer than {} bytes", limits::REASON_MAX_BYTES);
+        return Err(InvalidField::new("reason", message));
+    }
+    Ok(())
 }

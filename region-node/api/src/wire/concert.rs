@@ -8,96 +8,103 @@ use utoipa::ToSchema;
 /// Answer to `GET /v1/concerts`.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct ConcertList {
-    /// All that are announced or open, and those closed not long ago.
+    /// Concerts whose sale is announced or open, or has closed recently.
     pub concerts: Vec<Concert>,
+    /// `after` of the request for the next page. Null if there are no more concerts.
+    #[serde(default)]
+    pub next: Option<String>,
 }
 
 /// A concert as buyers see it.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct Concert {
-    /// Its name in addresses.
+    /// Name in URLs.
     pub concert: ConcertName,
-    /// Its title.
+    /// Title for people.
     pub title: String,
-    /// Where.
+    /// Venue.
     pub venue: String,
-    /// When the doors open; null when the definition does not say.
+    /// When the doors open; null if not defined.
     pub starts_at: Option<Timestamp>,
-    /// When the sale begins.
+    /// When the sale opens.
     pub sale_opens_at: Timestamp,
-    /// When the sale ends; null: when all is sold, or by hand.
+    /// When the sale closes; null if it ends when all tickets are sold or an operator closes it.
     pub sale_closes_at: Option<Timestamp>,
-    /// Where it stands.
+    /// State of the sale.
     pub state: ConcertState,
-    /// How long a hold lasts.
+    /// Whether the sale is paused: buyers can join and keep their places, but nobody gets tickets
+    /// on hold.
+    #[serde(default)]
+    pub paused: bool,
+    /// How long tickets are held for a buyer who has not paid.
     pub hold_ms: u64,
-    /// Tickets in one order.
+    /// Most tickets in one order.
     pub max_per_order: u16,
-    /// Tickets of one person over all orders.
+    /// Most tickets of one user over all orders.
     pub max_per_person: u16,
-    /// Tickets of one identity over all users; null: no identity is asked for.
+    /// Most tickets of one identity over all users; null if the concert asks for no identity.
     #[serde(default)]
     pub max_per_identity: Option<u16>,
     /// Whether guests may buy.
     pub guests: bool,
-    /// Whether a session needs a solved challenge.
+    /// Whether a session needs a solved challenge to join.
     pub challenge: bool,
-    /// In the order of the definition.
-    pub tiers: Vec<Tier>,
-    /// Who waits.
-    pub queue: QueueInfo,
-    /// When this was true.
+    /// Tiers in the order of the definition.
+    pub tiers: Vec<ConcertTier>,
+    /// The queue of this region.
+    pub queue: QueueSummary,
+    /// Time of this answer.
     pub as_of: Timestamp,
-    /// Who says so.
+    /// Region that answers.
     pub region: RegionName,
 }
 
-/// Where a concert's sale stands.
+/// State of a concert's sale.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum ConcertState {
-    /// Before the sale.
+    /// The sale has not opened yet.
     Announced,
-    /// On sale.
+    /// The sale is open.
     Open,
-    /// After the sale.
+    /// The sale has closed.
     Closed,
-    /// Will not take place.
+    /// The concert was cancelled.
     Cancelled,
 }
 
 /// A tier as buyers see it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
-pub struct Tier {
-    /// Its name.
+pub struct ConcertTier {
+    /// Name in requests.
     pub tier: TierName,
-    /// Its title.
+    /// Title for people.
     pub title: String,
-    /// Of one ticket.
+    /// Price of one ticket.
     pub price: Money,
-    /// What is left here.
-    pub availability: Availability,
+    /// How many tickets are left.
+    pub availability: TierAvailability,
 }
 
-/// What is left of a tier.
+/// How many tickets of a tier are left.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
-pub enum Availability {
-    /// Enough for now.
+pub enum TierAvailability {
+    /// Many tickets are available.
     Plenty,
-    /// Nearly gone here.
+    /// Few tickets are available in this region.
     Few,
-    /// None here now; some may still come.
+    /// No ticket is available in this region now. Some may come from unpaid holds or other regions.
     NoneHere,
-    /// Never again, except for refunds.
+    /// All tickets are sold. Only refunds can make one available again.
     SoldOut,
 }
 
-/// Who waits for a concert in this region.
+/// The queue for a concert in one region.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
-pub struct QueueInfo {
-    /// Reservations not yet decided.
+pub struct QueueSummary {
+    /// Number of undecided reservations.
     pub waiting: u64,
-    /// For somebody who joins now; null when unknown.
+    /// Estimated wait of a buyer who joins now; null if unknown.
     pub estimated_wait_ms: Option<u64>,
 }

@@ -1,25 +1,47 @@
-//! Bodies of the region's public and admin API, as the contract writes them.
+//! Request and response bodies of the region's public and operators' API.
 //!
-//! Only shapes and their bounds: what they mean is decided elsewhere. Requests refuse unknown fields; answers are
-//! closed types that tests pin.
+//! Defines their fields and the bounds of each. Requests with unknown fields are refused.
 
 pub mod admin;
-pub mod books;
+pub mod buyer_tickets;
 pub mod concert;
+pub mod contact;
 pub mod definition;
+pub mod ledger;
 pub mod payment;
 pub mod reservation;
 pub mod session;
 pub mod ticket;
+pub mod ticket_changes;
+pub mod webhook_message;
 
 pub use admin::{
-    AcceptBooks, ArbiterStatus, ConcertStatus, Health, IntakeStatus, NodeStatus, PoolStatus, QuotaColumns, Ready,
-    ShardStatus,
+    AcceptBooksRequest, ArbiterContactStatus, ConcertStatus, HealthAnswer, IntakeStatus,
+    NodeStatus, PoolStatus, QueueDemand, QuotaCounters, ReadinessAnswer, RefundOrderAnswer,
+    RefundOrderRequest, ShardStatus, TierDemand,
 };
-pub use books::{BookKind, BookRows, BookState, LedgerCursor, LedgerPage, QueueWish, QueueWishes};
-pub use concert::{Availability, Concert, ConcertList, ConcertState, QueueInfo, Tier};
+pub use buyer_tickets::{BuyerQuestion, BuyerTickets, BuyerTicketsAnswer, BuyerTicketsRequest};
+pub use concert::{
+    Concert, ConcertList, ConcertState, ConcertTier, QueueSummary, TierAvailability,
+};
+pub use contact::Contact;
 pub use definition::{ConcertDefinition, TierDefinition};
-pub use payment::{Payment, ProviderName};
-pub use reservation::{Chance, JoinAnswer, JoinRequest, Reason, Reservation, Status};
-pub use session::{ChallengeAnswer, ChallengeSolution, SessionAnswer, SessionRequest};
-pub use ticket::{Ticket, TicketCheckAnswer, TicketCheckRequest, TicketStatus};
+pub use ledger::{LedgerCursor, LedgerPage, LedgerRows, LedgerState, LedgerTable};
+pub use payment::{PaymentAnswer, PaymentRequest, ProviderName};
+pub use reservation::{
+    Chance, JoinAnswer, JoinRequest, LastPayment, Reservation, ReservationReason, ReservationStatus,
+};
+pub use session::{
+    ChallengeAnswer, ChallengeSolution, RevocationMessage, RevokeSessions, SessionAnswer,
+    SessionRequest, SessionsRevoked,
+};
+pub use ticket::{
+    BuyerOverview, DoorTicketList, Ticket, TicketCheckAnswer, TicketCheckRequest, TicketStatus,
+};
+pub use ticket_changes::{
+    CopyPosition, SoldTicket, TicketChangesAnswer, TicketChangesRequest, TicketUse,
+};
+pub use webhook_message::{
+    WebhookMessage, WebhookMessageList, WebhookMessageState, WebhookReplayAnswer,
+    WebhookReplayRequest,
+};

@@ -1,4 +1,5 @@
-//! `POST /v1/concerts/{concert}/reservations`, `GET|DELETE /v1/reservations/{id}`, `…/events`, `…/reclaim`.
+//! Joining the queue, and what became of a reservation: `POST /v1/concerts/{concert}/reservations`
+//! and `GET|DELETE /v1/reservations/{id}` with `/events` and `/reclaim`.
 
 use crate::body::{Checked, InvalidField};
 use crate::limits;
@@ -14,24 +15,25 @@ use uuid::Uuid;
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct JoinRequest {
-    /// The client's, one per intent: the same again is the same request.
+    /// Idempotency key, chosen by the client: a repeated request needs the same one.
     pub request_id: Uuid,
-    /// Tickets, 1..=100; the concert's limit is usually lower.
+    /// Number of tickets, 1..=100. The concert's limit is usually lower.
     #[schema(minimum = 1, maximum = 100)]
     pub quantity: u16,
-    /// Tiers in order of preference, 1..=8, each once.
+    /// 1 to 8 different tiers in order of preference.
     #[schema(value_type = Vec<TierName>, min_items = 1, max_items = 8)]
     pub tiers: SmallVec<[TierName; 4]>,
-    /// Down to one ticket is welcome.
+    /// Whether the buyer also accepts fewer tickets, down to one.
     #[serde(default)]
     pub any_quantity: bool,
-    /// The client's hash of an identity document, where the concert asks for one: 1..=128 visible ASCII characters.
+    /// The client's hash of an identity document, where the concert asks for one: 1 to 128 visible
+    /// ASCII characters.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(min_length = 1, max_length = 128, pattern = "^[!-~]+$")]
     pub identity: Option<String>,
 }
 
-// Whose document it is belongs in no log, not even hashed.
+/// Hides the identity: logs must not contain it, not even hashed.
 impl fmt::Debug for JoinRequest {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("JoinRequest")
@@ -46,161 +48,207 @@ impl fmt::Debug for JoinRequest {
 
 impl Checked for JoinRequest {
     fn check(&self) -> Result<(), InvalidField> {
+        let must_be_1_to = |field: &str, most: usize| {
+            Err(InvalidField::new(field, format!("must be 1 to {most}")))
+        };
         if !(1..=limits::QUANTITY_MAX).contains(&self.quantity) {
-            return Err(InvalidField::new("quantity", format!("must be 1 to {}", limits::QUANTITY_MAX)));
+            return must_be_1_to("quantity", limits::QUANTITY_MAX.into());
         }
         if !(1..=limits::TIERS_PER_REQUEST_MAX).contains(&self.tiers.len()) {
-            return Err(InvalidField::new("tiers", format!("must be 1 to {}", limits::TIERS_PER_REQUEST_MAX)));
+            return must_be_1_to("tiers", limits::TIERS_PER_REQUEST_MAX);
         }
         for (index, tier) in self.tiers.iter().enumerate() {
             if self.tiers[..index].contains(tier) {
-                return Err(InvalidField::new(format!("tiers[{index}]"), format!("{tier} is named twice")));
+                let message = format!("{tier} is named twice");
+                return Err(InvalidField::new(format!("tiers[{index}]"), message));
             }
         }
-        let identity_ok = |identity: &String| {
-            (1..=limits::IDENTITY_MAX_BYTES).contains(&identity.len()) && identity.bytes().all(|b| b.is_ascii_graphic())
-        };
-        if !self.identity.as_ref().is_none_or(identity_ok) {
-            let message = format!("must be 1 to {} visible ASCII characters", limits::IDENTITY_MAX_BYTES);
-            return Err(InvalidField::new("identity", message));
-        }
-        Ok(())
+        check_identity(self.identity.as_deref())
     }
 }
 
-/// Answer to a join: `202` for a new place, `200` for the one that this user has already.
+/// Checks the client's hash of an identity document, if there is one.
+pub(super) fn check_identity(identity: Option<&str>) -> Result<(), InvalidField> {
+    let most = limits::IDENTITY_MAX_BYTES;
+    let is_valid = |text: &str| {
+        (1..=most).contains(&text.len()) && text.bytes().all(|byte| byte.is_ascii_graphic())
+    };
+    if identity.is_none_or(is_valid) {
+        return Ok(());
+    }
+    Err(InvalidField::new("identity", format!("must be 1 to {most} visible ASCII characters")))
+}
+
+/// Answer to a join: `202` for a new reservation, `200` for the one that the user already has.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct JoinAnswer {
-    /// The signed id.
+    /// Signed reservation id.
     pub reservation: String,
-    /// `queued`, unless it is a repeat.
-    pub status: Status,
-    /// How many are before it; null once decided.
+    /// `queued` for a new reservation.
+    pub status: ReservationStatus,
+    /// Position in the queue, from 1; null once decided.
     pub position: Option<u64>,
-    /// Null when unknown.
+    /// Estimated wait; null if unknown.
     pub estimated_wait_ms: Option<u64>,
-    /// When to ask; null in a final state.
+    /// Pause until the next poll; null in a final state.
     pub poll_after_ms: Option<u64>,
-    /// Home region.
+    /// Home region of the reservation.
     pub region: RegionName,
-    /// Absolute status address, in the home region.
+    /// Absolute URL of the reservation in its home region.
     pub url: String,
 }
 
 /// A reservation as its owner sees it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct Reservation {
-    /// The signed id.
+    /// Signed reservation id.
     pub reservation: String,
-    /// For which concert.
+    /// Name of the concert.
     pub concert: ConcertName,
-    /// Where it stands.
-    pub status: Status,
-    /// Why, where there is a why.
-    pub reason: Option<Reason>,
-    /// How many are before it, while queued.
+    /// Current state.
+    pub status: ReservationStatus,
+    /// Why it ended; null if there is nothing to explain.
+    pub reason: Option<ReservationReason>,
+    /// Position in the queue, from 1, while queued.
     pub position: Option<u64>,
-    /// While queued; null when unknown.
+    /// Estimated wait while queued; null if unknown.
     pub estimated_wait_ms: Option<u64>,
-    /// While queued.
+    /// Chance of getting tickets, while queued.
     pub chance: Option<Chance>,
-    /// When to ask again: 5 s near the head to 30 s far back; null in a final state.
+    /// Pause until the next poll, 5 s near the head of the queue to 30 s far back; null in a final
+    /// state.
     pub poll_after_ms: Option<u64>,
-    /// Of which tier, once held.
+    /// Tier of the tickets, once held.
     pub tier: Option<TierName>,
-    /// Tickets: asked for while queued, held once held.
+    /// Number of tickets: asked for while queued, held afterwards.
     pub quantity: u16,
-    /// To be paid, once held.
+    /// Price of all tickets, once held.
     pub amount: Option<Money>,
-    /// While held.
+    /// When the buyer can pay, if that time has not come yet.
+    #[serde(default)]
+    pub pay_opens_at: Option<Timestamp>,
+    /// End of the hold, while held; null until `pay_opens_at`.
     pub hold_expires_at: Option<Timestamp>,
+    /// Whether the buyer can get more time to pay, once.
+    #[serde(default)]
+    pub more_time_available: bool,
+    /// What the bank answered to the last attempt to pay, while held; null without an answer.
+    #[serde(default)]
+    pub last_payment: Option<LastPayment>,
     /// Ids of the tickets, once sold.
     pub tickets: Vec<Uuid>,
-    /// Home region.
+    /// Home region of the reservation.
     pub region: RegionName,
-    /// When this was true.
+    /// Time of this answer.
     pub as_of: Timestamp,
 }
 
-/// Where a reservation stands.
+/// State of a reservation as its owner sees it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
-pub enum Status {
-    /// Waits for its turn.
+pub enum ReservationStatus {
+    /// In the queue or on the waitlist.
     Queued,
-    /// Tickets are kept for it, until paid or too late.
+    /// Tickets are held until `hold_expires_at`.
     Held,
-    /// Paid; has tickets.
+    /// Paid, tickets are issued.
     Sold,
-    /// Told no; `reason` says why.
+    /// Rejected; `reason` says why.
     Rejected,
     /// Not paid in time.
     Expired,
-    /// By its owner.
+    /// Cancelled by the buyer.
     Cancelled,
-    /// For too many polls.
+    /// Ended because its owner polled too often.
     Voided,
-    /// Money and tickets went back.
+    /// The money was paid back and the tickets are void.
     Refunded,
 }
 
-impl Status {
-    /// Whether nothing more is to come, except a refund of something sold. The same `request_id` answers with it for ever.
+impl ReservationStatus {
+    /// Whether the reservation has ended. Only `sold` can change after that, to `refunded`.
     pub fn is_final(self) -> bool {
-        !matches!(self, Status::Queued | Status::Held)
+        !matches!(self, ReservationStatus::Queued | ReservationStatus::Held)
     }
 }
 
-/// Why a reservation ended as it did.
+/// Why a reservation ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
-pub enum Reason {
-    /// Nothing that it wants can come any more.
+pub enum ReservationReason {
+    /// No accepted tier can get enough tickets any more.
     SoldOut,
-    /// Over a limit.
+    /// Over a ticket limit.
     Limit,
-    /// The sale ended first.
+    /// The sale closed before the reservation was decided.
     SaleClosed,
-    /// More than 20 polls in 10 s.
+    /// More than 20 polls within 10 s.
     TooManyPolls,
-    /// Paid after its end, and refunded.
+    /// Paid after the end of the hold, and refunded.
     LatePayment,
+    /// The buyer got tickets in another region.
+    HeldElsewhere,
+    /// The region was lost for good before it sold any tickets. Money that it received is refunded.
+    RegionLost,
 }
 
-impl Reason {
-    /// As the contract and the database spell it.
+impl ReservationReason {
+    /// All reasons.
+    pub const ALL: [ReservationReason; 7] = [
+        ReservationReason::SoldOut,
+        ReservationReason::Limit,
+        ReservationReason::SaleClosed,
+        ReservationReason::TooManyPolls,
+        ReservationReason::LatePayment,
+        ReservationReason::HeldElsewhere,
+        ReservationReason::RegionLost,
+    ];
+
+    /// The spelling in JSON and in the database.
     pub fn as_str(self) -> &'static str {
         match self {
-            Reason::SoldOut => "sold_out",
-            Reason::Limit => "limit",
-            Reason::SaleClosed => "sale_closed",
-            Reason::TooManyPolls => "too_many_polls",
-            Reason::LatePayment => "late_payment",
+            ReservationReason::SoldOut => "sold_out",
+            ReservationReason::Limit => "limit",
+            ReservationReason::SaleClosed => "sale_closed",
+            ReservationReason::TooManyPolls => "too_many_polls",
+            ReservationReason::LatePayment => "late_payment",
+            ReservationReason::HeldElsewhere => "held_elsewhere",
+            ReservationReason::RegionLost => "region_lost",
         }
     }
 }
 
-impl std::str::FromStr for Reason {
+impl std::str::FromStr for ReservationReason {
     type Err = UnknownReason;
     fn from_str(text: &str) -> Result<Self, UnknownReason> {
-        let all = [Reason::SoldOut, Reason::Limit, Reason::SaleClosed, Reason::TooManyPolls, Reason::LatePayment];
-        all.into_iter().find(|reason| reason.as_str() == text).ok_or(UnknownReason)
+        let mut all = ReservationReason::ALL.into_iter();
+        all.find(|reason| reason.as_str() == text).ok_or(UnknownReason)
     }
 }
 
-/// A text that is no [`Reason`].
+/// A text that is no [`ReservationReason`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-#[error("no such reason")]
+#[error("unknown reason")]
 pub struct UnknownReason;
 
-/// How likely tickets are, while queued.
+/// What the buyer's bank answered to the last attempt to pay.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum LastPayment {
+    /// Nothing was charged. The buyer can try again.
+    Refused,
+    /// Not decided yet. The tickets stay on hold.
+    Processing,
+}
+
+/// Chance of getting tickets, while queued.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Chance {
-    /// What is free now will do.
+    /// The available tickets and those that usually come back are enough.
     Likely,
-    /// If some of the holds are not paid for.
+    /// Only if more holds end unpaid than usual.
     Unlikely,
-    /// If nearly none are.
+    /// Only if nearly all holds end unpaid.
     Slight,
 }

@@ -1,8 +1,9 @@
-//! `POST /v1/session` and `GET /v1/challenge`.
+//! Sessions and challenges; revocations, from operators and from region to region.
 
 use crate::body::{Checked, InvalidField, object_or_null};
 use crate::limits;
 use crate::names::RegionName;
+use crate::session::UserId;
 use crate::units::Timestamp;
 use serde::{Deserialize, Serialize};
 use std::fmt;
@@ -12,10 +13,10 @@ use utoipa::ToSchema;
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct SessionRequest {
-    /// A JWT of the configured issuer; without it, a guest.
+    /// JWT of the configured issuer. Without it the session is a guest's.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub id_token: Option<String>,
-    /// A solved challenge.
+    /// Solved challenge, for concerts that ask for one.
     #[serde(default, deserialize_with = "object_or_null", skip_serializing_if = "Option::is_none")]
     pub challenge: Option<ChallengeSolution>,
 }
@@ -24,35 +25,35 @@ pub struct SessionRequest {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ChallengeSolution {
-    /// As `GET /v1/challenge` gave it.
+    /// Nonce from `GET /v1/challenge`.
     pub nonce: String,
-    /// Any text such that SHA-256(nonce + ":" + solution) begins with the zero bits asked for.
+    /// Text for which SHA-256(nonce + ":" + solution) begins with enough zero bits.
     pub solution: String,
 }
 
 /// Answer to `POST /v1/session`.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct SessionAnswer {
-    /// Goes into `Authorization: Bearer …`.
+    /// Token for the header `Authorization: Bearer …`.
     pub session: String,
-    /// Who.
+    /// Id of the user: `guest:<uuid>`, or the subject of the JWT.
     pub user_id: String,
-    /// When the session ends.
+    /// End of the session.
     pub expires_at: Timestamp,
-    /// Where its places are.
+    /// Region that keeps the user's reservations.
     pub home_region: RegionName,
 }
 
 /// Answer to `GET /v1/challenge`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct ChallengeAnswer {
-    /// Works once.
+    /// Signed nonce. Works once.
     pub nonce: String,
-    /// Zero bits asked for.
+    /// Number of leading zero bits that a solution needs.
     pub difficulty_bits: u8,
     /// Always `sha256`.
     pub algorithm: ChallengeAlgorithm,
-    /// When the nonce ends.
+    /// When the nonce expires.
     pub expires_at: Timestamp,
 }
 
@@ -60,36 +61,85 @@ pub struct ChallengeAnswer {
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum ChallengeAlgorithm {
-    /// SHA-256(nonce + ":" + solution) begins with zero bits.
+    /// SHA-256(nonce + ":" + solution) begins with `difficulty_bits` zero bits.
     #[default]
     Sha256,
 }
 
-impl Checked for SessionRequest {
+/// Body of `POST /v1/revocations`, from one region to another.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct RevocationMessage {
+    /// Signed texts, see [`Revocation`](crate::Revocation).
+    pub revocations: Vec<String>,
+}
+
+/// Body of the operators' `POST /v1/sessions/revoke`.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct RevokeSessions {
+    /// As `POST /v1/session` answered it.
+    pub user_id: String,
+}
+
+/// Answer to `POST /v1/sessions/revoke`.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct SessionsRevoked {
+    /// Whose.
+    pub user_id: String,
+    /// Sessions of sign-ins until then are refused.
+    pub signed_in_until: Timestamp,
+}
+
+impl Checked for RevocationMessage {
     fn check(&self) -> Result<(), InvalidField> {
-        if self.id_token.as_ref().is_some_and(|token| token.len() > limits::ID_TOKEN_MAX_BYTES) {
-            return Err(InvalidField::new("id_token", format!("longer than {} bytes", limits::ID_TOKEN_MAX_BYTES)));
+        if self.revocations.len() > limits::REVOCATIONS_PER_MESSAGE_MAX {
+            let message = format!("more than {}", limits::REVOCATIONS_PER_MESSAGE_MAX);
+            return Err(InvalidField::new("revocations", message));
         }
-        match &self.challenge {
-            Some(challenge) if challenge.solution.len() > limits::SOLUTION_MAX_BYTES => {
-                let message = format!("longer than {} bytes", limits::SOLUTION_MAX_BYTES);
-                Err(InvalidField::new("challenge.solution", message))
-            }
-            _ => Ok(()),
+        Ok(())
+    }
+}
+
+impl Checked for RevokeSessions {
+    fn check(&self) -> Result<(), InvalidField> {
+        match self.user_id.parse::<UserId>() {
+            Ok(_) => Ok(()),
+            Err(error) => Err(InvalidField::new("user_id", error.to_string())),
         }
     }
 }
 
-// Tokens are credentials: never in a log.
-impl fmt::Debug for SessionRequest {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let id_token = self.id_token.as_ref().map(|_| "…");
-        f.debug_struct("SessionRequest").field("id_token", &id_token).field("challenge", &self.challenge).finish()
+impl Checked for SessionRequest {
+    fn check(&self) -> Result<(), InvalidField> {
+        let check_length = |field: &str, text: Option<&String>, max_bytes: usize| match text {
+            Some(text) if text.len() > max_bytes => {
+                Err(InvalidField::new(field, format!("longer than {max_bytes} bytes")))
+            }
+            _ => Ok(()),
+        };
+        let solution = self.challenge.as_ref().map(|challenge| &challenge.solution);
+        check_length("id_token", self.id_token.as_ref(), limits::ID_TOKEN_MAX_BYTES)?;
+        check_length("challenge.solution", solution, limits::SOLUTION_MAX_BYTES)
     }
 }
+
+/// Hides the token: logs must not contain credentials.
+impl fmt::Debug for SessionRequest {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("SessionRequest")
+            .field("id_token", &self.id_token.as_ref().map(|_| "…"))
+            .field("challenge", &self.challenge)
+            .finish()
+    }
+}
+
+/// Hides the token and the user: logs must not contain credentials, nor who bought.
 impl fmt::Debug for SessionAnswer {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let mut shown = f.debug_struct("SessionAnswer");
-        shown.field("expires_at", &self.expires_at).field("home_region", &self.home_region).finish_non_exhaustive()
+        f.debug_struct("SessionAnswer")
+            .field("expires_at", &self.expires_at)
+            .field("home_region", &self.home_region)
+            .finish_non_exhaustive()
     }
 }

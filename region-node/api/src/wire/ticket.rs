@@ -1,9 +1,10 @@
-//! `GET /v1/tickets/{ticket}` and `POST /v1/tickets/check`.
+//! `GET /v1/tickets/{ticket}`, `POST /v1/tickets/check` and `GET /v1/me`.
 
 use crate::body::{Checked, InvalidField};
-use crate::names::{ConcertName, TierName};
+use crate::names::{ConcertName, RegionName, TierName};
 use crate::ticket_code::TicketCode;
 use crate::units::Timestamp;
+use crate::wire::reservation::{Reservation, check_identity};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use utoipa::ToSchema;
@@ -12,29 +13,29 @@ use uuid::Uuid;
 /// A ticket as its owner sees it.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct Ticket {
-    /// Its id.
+    /// Id of the ticket.
     pub ticket: Uuid,
-    /// Its concert.
+    /// Name of the concert.
     pub concert: ConcertName,
-    /// Its tier.
+    /// Tier of the ticket.
     pub tier: TierName,
-    /// The signed id of the reservation that it came from.
+    /// Signed id of the reservation that bought it.
     pub reservation: String,
-    /// Whether it lets somebody in.
+    /// Whether the ticket admits its holder.
     pub status: TicketStatus,
-    /// The signed text of its QR code.
+    /// Signed text of its QR code.
     pub code: String,
 }
 
-/// Whether a ticket lets somebody in.
+/// Whether a ticket admits its holder.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum TicketStatus {
-    /// It does.
+    /// The ticket admits its holder.
     Valid,
-    /// Refunded or disputed.
+    /// The ticket was refunded or its payment charged back.
     Void,
-    /// It did.
+    /// The ticket was checked at the door.
     Used,
 }
 
@@ -42,17 +43,37 @@ pub enum TicketStatus {
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct TicketCheckRequest {
-    /// What the QR code says.
+    /// Text of the QR code.
     pub code: String,
+    /// Hash of the document that the holder shows, as in a join. With it the answer says whether
+    /// the ticket is this person's.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(min_length = 1, max_length = 128, pattern = "^[!-~]+$")]
+    pub identity: Option<String>,
 }
 
-// Whoever has a code gets in with it: never in a log.
+/// Answer to `GET /v1/me`: everything that a buyer has, in all regions.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct BuyerOverview {
+    /// The buyer's reservations, newest first.
+    pub reservations: Vec<Reservation>,
+    /// The tickets of these reservations.
+    pub tickets: Vec<Ticket>,
+    /// Regions that did not answer, or not completely. What is missing here is kept there.
+    pub unreachable: Vec<RegionName>,
+}
+
+/// Hides the code: it admits whoever shows it.
 impl fmt::Debug for Ticket {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let mut shown = f.debug_struct("Ticket");
-        shown.field("ticket", &self.ticket).field("status", &self.status).finish_non_exhaustive()
+        f.debug_struct("Ticket")
+            .field("ticket", &self.ticket)
+            .field("status", &self.status)
+            .finish_non_exhaustive()
     }
 }
+
+/// Hides the code: it admits whoever shows it.
 impl fmt::Debug for TicketCheckRequest {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("TicketCheckRequest(…)")
@@ -61,38 +82,61 @@ impl fmt::Debug for TicketCheckRequest {
 
 impl Checked for TicketCheckRequest {
     fn check(&self) -> Result<(), InvalidField> {
-        let fits = (1..=TicketCode::TEXT_MAX).contains(&self.code.len());
-        if fits { Ok(()) } else { Err(InvalidField::new("code", "is not a ticket's code")) }
+        if !(1..=TicketCode::TEXT_MAX).contains(&self.code.len()) {
+            return Err(InvalidField::new("code", "is not a ticket's code"));
+        }
+        check_identity(self.identity.as_deref())
     }
 }
 
 /// Answer to `POST /v1/tickets/check`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct TicketCheckAnswer {
-    /// Whether this ticket lets somebody in: genuine and not void. Whether it did before, `first_use` says.
+    /// Whether the ticket is genuine and not void. Also true for a ticket that was used before.
     pub valid: bool,
-    /// Whether this was the first check.
+    /// Whether this was the first check. Door staff admit the holder only if `valid` and
+    /// `first_use`.
     pub first_use: bool,
-    /// When the first check was.
+    /// Time of the first check.
     pub first_used_at: Option<Timestamp>,
-    /// Why not, if not.
+    /// Why the ticket is not valid.
     pub reason: Option<TicketRefusal>,
-    /// Which ticket, if genuine.
+    /// Id of the ticket, if genuine.
     pub ticket: Option<Uuid>,
-    /// For which concert, if genuine.
+    /// Name of the concert, if genuine.
     pub concert: Option<ConcertName>,
-    /// Of which tier, if genuine.
+    /// Tier of the ticket, if genuine.
     pub tier: Option<TierName>,
+    /// Whether the ticket is the person's whose `identity` was sent. Null without an `identity`,
+    /// and for tickets that were sold without one.
+    #[serde(default)]
+    pub holder: Option<bool>,
 }
 
-/// Why a ticket does not let anybody in.
+/// Content of the signed answer to `GET /v1/tickets/void`: tickets of a concert that admit nobody
+/// any more, for doors without a connection.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct DoorTicketList {
+    /// Name of the concert.
+    pub concert: ConcertName,
+    /// Time of the list.
+    pub as_of: Timestamp,
+    /// Tickets that were refunded or whose payment is disputed.
+    pub void: Vec<Uuid>,
+    /// Tickets that were used at a door.
+    pub used: Vec<Uuid>,
+    /// Regions that did not answer. Of their tickets, the list has those that were copied.
+    pub unreachable: Vec<RegionName>,
+}
+
+/// Why a ticket is not valid.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum TicketRefusal {
-    /// Not signed by this seller.
+    /// The code has no valid signature.
     Forged,
-    /// Genuine, but this region does not know it.
+    /// The signature is valid, but no region has sold the ticket.
     Unknown,
-    /// Refunded or disputed.
+    /// The ticket was refunded or its payment charged back.
     Void,
 }

@@ -1,196 +1,233 @@
-//! The SQL of the allocator's transaction, and its plans.
-//!
-//! Prepared once on the allocator's own connection. Must never depend on what a table held when it was prepared.
+//! The SQL statements of the allocator's transaction, prepared on the allocator's connection.
 
-use crate::db::{DbError, book, snapshot};
+use crate::db::statements::statements;
+use crate::db::{DbError, concert_lock, notifications, snapshot};
 use tokio_postgres::{Client, Statement};
 
-/// All of them, prepared.
-pub(super) struct Statements {
+/// The prepared statements.
+pub(super) struct AllocatorStatements {
     pub(super) lock: Statement,
     pub(super) concert: Statement,
     pub(super) stock: Statement,
     pub(super) generations: Statement,
-    pub(super) ranges: Statement,
-    pub(super) owned: Statement,
+    pub(super) rejected_ranges: Statement,
+    pub(super) reservations: Statement,
     pub(super) identities: Statement,
-    pub(super) waiting: Statement,
-    pub(super) cursors: Statement,
-    pub(super) booked: Statement,
-    pub(super) counted: Statement,
-    pub(super) held: Statement,
-    pub(super) holds: Statement,
-    pub(super) missing: Statement,
-    pub(super) others: Statement,
-    pub(super) waits: Statement,
-    pub(super) done_waiting: Statement,
-    pub(super) settled: Statement,
+    pub(super) waitlist: Statement,
+    pub(super) move_cursors: Statement,
+    pub(super) copy_ledger: Statement,
+    pub(super) count_held_tickets: Statement,
+    pub(super) copy_reservations: Statement,
+    pub(super) insert_holds: Statement,
+    pub(super) find_conflicts: Statement,
+    pub(super) insert_non_holds: Statement,
+    pub(super) insert_waitlisted: Statement,
+    pub(super) delete_waitlisted: Statement,
+    pub(super) send_range_rejections: Statement,
+    pub(super) store_notifications: Statement,
 }
 
-const CONCERT: &str = "
-SELECT version, closed_at IS NOT NULL OR cancelled_at IS NOT NULL OR coalesce(sale_closes_at <= now(), false),
+statements! {
+    CONCERT finds [] = "
+SELECT version,
+       closed_at IS NOT NULL OR cancelled_at IS NOT NULL
+           OR coalesce(sale_closes_at <= now(), false) AS sale_ended,
        (extract(epoch FROM now() - timestamptz '2000-01-01 00:00:00+00') * 1000000)::bigint
+           AS now_us
 FROM concert WHERE concert_id = $1";
 
-// These plans are made once, perhaps on empty tables: OFFSET 0 keeps the look-up of each user inside, where only an index
-// on the user serves it. (Flattened, it reads the whole concert and joins: 3,700 decisions a second, not 15,600.)
-// `state <> 'alias'` and no more, so that the index on requests serves it.
-const OWNED: &str = "
-SELECT r.user_hash, r.entry, r.state IN ('held', 'expiring'), CASE WHEN r.state = 'sold' THEN r.quantity ELSE 0 END,
-       r.request_id
+    BUYER_RESERVATIONS finds ["reservation_request(concert_id, user_hash)"] = "
+SELECT r.user_hash, r.entry, r.state IN ('held', 'expiring') AS active,
+       CASE WHEN r.state = 'sold' THEN r.quantity ELSE 0::smallint END AS sold, r.request_id
 FROM unnest($2::uuid[]) u (user_hash)
 CROSS JOIN LATERAL (
-    SELECT * FROM reservation r WHERE r.concert_id = $1 AND r.user_hash = u.user_hash AND r.state <> 'alias' OFFSET 0
+    SELECT * FROM reservation r
+    WHERE r.concert_id = $1 AND r.user_hash = u.user_hash AND r.state <> 'alias'
+    ORDER BY r.request_id
 ) r";
 
-const IDENTITIES: &str = "
-SELECT i.identity_hash, least(sum(r.quantity), 32767)::smallint
+    IDENTITIES finds ["reservation_identity(concert_id, identity_hash)"] = "
+SELECT i.identity_hash, least(sum(r.quantity), 32767)::smallint AS tickets
 FROM unnest($2::uuid[]) i (identity_hash)
 CROSS JOIN LATERAL (
-    SELECT r.quantity FROM reservation r
-    WHERE r.concert_id = $1 AND r.identity_hash = i.identity_hash AND r.state IN ('held', 'expiring', 'sold') OFFSET 0
+    SELECT * FROM reservation r
+    WHERE r.concert_id = $1 AND r.identity_hash = i.identity_hash
+        AND r.state IN ('held', 'expiring', 'sold')
+    ORDER BY r.arrival_ms
 ) r
 GROUP BY 1";
 
-// For each tier with stock and each need that the stock could meet, the first ones by arrival; one look where nobody waits.
-const WAITING: &str = "
+    /// For each tier with stock, and for each number of tickets that the stock can serve, the first
+    /// waitlist entries by arrival.
+    SERVABLE_WAITLIST finds [
+        "waitlist_pkey(concert_id)",
+        "waitlist_order(concert_id, tier, min_quantity)",
+    ] = "
 SELECT DISTINCT ON (w.arrival_ms, w.entry)
-       w.entry, w.arrival_ms, w.user_hash, w.request_id, w.identity_hash, w.quantity, w.any_quantity, w.tiers
+       w.entry, w.arrival_ms, w.user_hash, w.request_id, w.identity_hash, w.quantity,
+       w.any_quantity, w.tiers
 FROM quota q
-CROSS JOIN LATERAL generate_series(1, least(q.granted - q.returned - q.held_in + q.released + q.refunded, 100)) n
+CROSS JOIN LATERAL generate_series(1,
+    least(q.granted - q.returned - q.held_in + q.released + q.refunded, 100)) n
 CROSS JOIN LATERAL (
-    SELECT * FROM waiting w WHERE w.concert_id = $1 AND w.tier = q.tier AND w.need = n
+    SELECT * FROM waitlist w
+    WHERE w.concert_id = $1 AND w.tier = q.tier AND w.min_quantity = n AND w.min_quantity > 0
     ORDER BY w.arrival_ms, w.entry LIMIT $2
 ) w
-WHERE q.concert_id = $1 AND EXISTS (SELECT FROM waiting anybody WHERE anybody.concert_id = $1)
+WHERE q.concert_id = $1 AND EXISTS (SELECT FROM waitlist WHERE concert_id = $1)
 ORDER BY w.arrival_ms, w.entry LIMIT $2";
 
-const CURSORS: &str = "
-UPDATE queue_generation g SET cursor_seq = c.to_seq, tail_seq = greatest(g.tail_seq, c.tail_seq, c.to_seq)
+    MOVE_CURSORS finds [] = "
+UPDATE queue_generation g
+SET cursor_seq = c.to_seq, tail_seq = greatest(g.tail_seq, c.tail_seq, c.to_seq)
 FROM unnest($2::smallint[], $3::smallint[], $4::bigint[], $5::bigint[], $6::bigint[])
     c (shard, generation, from_seq, to_seq, tail_seq)
-WHERE g.concert_id = $1 AND g.shard = c.shard AND g.generation = c.generation AND g.cursor_seq = c.from_seq";
+WHERE g.concert_id = $1 AND g.shard = c.shard AND g.generation = c.generation
+    AND g.cursor_seq = c.from_seq";
 
-// In the order of `write::ledger_of`.
-const BOOKED: &str = "COPY ledger (concert_id, book, kind, tier, entry, tickets) FROM STDIN BINARY";
+    /// Columns in the order of `write::encode_ledger_rows`.
+    COPY_LEDGER finds [] = "
+COPY ledger (concert_id, commit_seq, kind, tier, entry, tickets) FROM STDIN BINARY";
 
-const COUNTED: &str = "
-UPDATE quota q SET held_in = q.held_in + s.tickets
-FROM unnest($2::smallint[], $3::bigint[]) s (tier, tickets)
+    COUNT_HELD_TICKETS finds [] = "
+UPDATE quota q SET held_in = q.held_in + s.tickets,
+    last_served_arrival_ms = greatest(q.last_served_arrival_ms, s.arrival_ms)
+FROM unnest($2::smallint[], $3::bigint[], $4::bigint[]) s (tier, tickets, arrival_ms)
 WHERE q.concert_id = $1 AND q.tier = s.tier";
 
-// In the order of `write::rows_of`.
-const HELD: &str = "
-COPY reservation (concert_id, entry, user_hash, request_id, identity_hash, arrival_ms, state, tier, quantity, amount,
-    held_at, hold_expires_at, book) FROM STDIN BINARY";
+    /// Columns in the order of `write::encode_reservations`.
+    COPY_RESERVATIONS finds [] = "
+COPY reservation (concert_id, entry, user_hash, request_id, identity_hash, arrival_ms, state, tier,
+    quantity, amount, held_at, hold_expires_at, commit_seq, pay_opens_at) FROM STDIN BINARY";
 
-// Where COPY met a row that was there already: the same for whoever has none in the way.
-const HOLDS: &str = "
+    /// Used when a row written by `COPY` conflicted with an existing one: writes the holds that
+    /// have no conflict.
+    INSERT_HOLDS finds [] = "
 WITH held AS (
-    INSERT INTO reservation (concert_id, entry, user_hash, request_id, identity_hash, arrival_ms, state, tier, quantity,
-        amount, held_at, hold_expires_at, book)
-    SELECT $1, h.entry, h.user_hash, h.request_id, h.identity_hash, h.arrival_ms, 'held', h.tier, h.quantity,
-        h.amount, now(), now() + h.hold_ms * interval '1 ms', $2
-    FROM unnest($3::bigint[], $4::uuid[], $5::uuid[], $6::uuid[], $7::bigint[], $8::smallint[], $9::smallint[],
-        $10::bigint[], $11::bigint[])
-        h (entry, user_hash, request_id, identity_hash, arrival_ms, tier, quantity, amount, hold_ms)
+    INSERT INTO reservation (concert_id, entry, user_hash, request_id, identity_hash, arrival_ms,
+        state, tier, quantity, amount, held_at, hold_expires_at, commit_seq, pay_opens_at)
+    SELECT $1, h.entry, h.user_hash, h.request_id, h.identity_hash, h.arrival_ms, 'held', h.tier,
+        h.quantity, h.amount, now(), now() + (h.opens_after_ms + h.hold_ms) * interval '1 ms', $2,
+        now() + nullif(h.opens_after_ms, 0) * interval '1 ms'
+    FROM unnest($3::bigint[], $4::uuid[], $5::uuid[], $6::uuid[], $7::bigint[], $8::smallint[],
+        $9::smallint[], $10::bigint[], $11::bigint[], $12::bigint[])
+        h (entry, user_hash, request_id, identity_hash, arrival_ms, tier, quantity, amount, hold_ms,
+            opens_after_ms)
     ON CONFLICT DO NOTHING
-    RETURNING entry, tier, quantity
-), booked AS (
-    INSERT INTO ledger (concert_id, book, kind, tier, entry, tickets)
+    RETURNING entry, tier, quantity, arrival_ms
+), ledger_rows AS (
+    INSERT INTO ledger (concert_id, commit_seq, kind, tier, entry, tickets)
     SELECT $1, $2, 'hold', tier, entry, quantity FROM held
-), counted AS (
-    UPDATE quota q SET held_in = q.held_in + s.tickets
-    FROM (SELECT tier, sum(quantity) AS tickets FROM held GROUP BY tier) s
+), counters AS (
+    UPDATE quota q SET held_in = q.held_in + s.tickets,
+        last_served_arrival_ms = greatest(q.last_served_arrival_ms, s.arrival_ms)
+    FROM (SELECT tier, sum(quantity) AS tickets, max(arrival_ms) AS arrival_ms
+          FROM held GROUP BY tier) s
     WHERE q.concert_id = $1 AND q.tier = s.tier
 )
 SELECT count(*) FROM held";
 
-// Of places that should have got a row: those that have none, with the row that stands in their way.
-const MISSING: &str = "
-SELECT p.n, o.entry
-FROM unnest($2::bigint[], $3::uuid[], $4::uuid[]) WITH ORDINALITY p (entry, user_hash, request_id, n)
+    /// Requests that got no row because of a conflict, each with the reservation that caused it.
+    FIND_CONFLICTS finds [
+        "reservation_pkey(concert_id, entry)",
+        "reservation_request(concert_id, user_hash)",
+    ] = "
+SELECT h.n, existing.entry
+FROM unnest($2::bigint[], $3::uuid[], $4::uuid[]) WITH ORDINALITY
+    h (entry, user_hash, request_id, n)
+CROSS JOIN LATERAL (
+    SELECT min(r.entry) AS entry FROM (
+        SELECT * FROM reservation r
+        WHERE r.concert_id = $1 AND r.user_hash = h.user_hash AND r.state <> 'alias'
+        ORDER BY r.request_id
+    ) r WHERE r.state IN ('held', 'expiring') OR r.request_id = h.request_id
+) existing
 LEFT JOIN LATERAL (
-    SELECT r.entry FROM reservation r
-    WHERE r.concert_id = $1 AND r.user_hash = p.user_hash AND r.state <> 'alias'
-        AND (r.state IN ('held', 'expiring') OR r.request_id = p.request_id)
-    ORDER BY r.entry LIMIT 1
-) o ON true
-WHERE NOT EXISTS (SELECT FROM reservation r WHERE r.concert_id = $1 AND r.entry = p.entry)";
+    SELECT entry FROM reservation r WHERE r.concert_id = $1 AND r.entry = h.entry LIMIT 1
+) own ON true
+WHERE own.entry IS NULL";
 
-const OTHERS: &str = "
-WITH told AS (
+    INSERT_NON_HOLDS finds [] = "
+WITH decided AS (
     INSERT INTO reservation
-        (concert_id, entry, user_hash, request_id, identity_hash, arrival_ms, state, reason, quantity, alias_of)
-    SELECT $1, o.entry, o.user_hash, o.request_id, o.identity_hash, o.arrival_ms, o.state::reservation_state, o.reason,
-        o.quantity, o.alias_of
-    FROM unnest($2::bigint[], $3::uuid[], $4::uuid[], $5::uuid[], $6::bigint[], $7::text[], $8::text[],
-        $9::smallint[], $10::bigint[])
-        o (entry, user_hash, request_id, identity_hash, arrival_ms, state, reason, quantity, alias_of)
+        (concert_id, entry, user_hash, request_id, identity_hash, arrival_ms, state, reason,
+            quantity, alias_of)
+    SELECT $1, o.entry, o.user_hash, o.request_id, o.identity_hash, o.arrival_ms,
+        o.state::reservation_state, o.reason, o.quantity, o.alias_of
+    FROM unnest($2::bigint[], $3::uuid[], $4::uuid[], $5::uuid[], $6::bigint[], $7::text[],
+        $8::text[], $9::smallint[], $10::bigint[])
+        o (entry, user_hash, request_id, identity_hash, arrival_ms, state, reason, quantity,
+            alias_of)
     ON CONFLICT DO NOTHING
     RETURNING entry, user_hash, state
 )
-INSERT INTO outbox (concert_id, entry, user_hash, state) SELECT $1, entry, user_hash, state FROM told";
+INSERT INTO outbox (concert_id, entry, user_hash, state)
+SELECT $1, entry, user_hash, state FROM decided";
 
-const WAITS: &str = "
-INSERT INTO waiting (concert_id, entry, tier, need, arrival_ms, user_hash, request_id, identity_hash, quantity,
-    any_quantity, tiers)
-SELECT $1, w.entry, t.tier, w.need, w.arrival_ms, w.user_hash, w.request_id, w.identity_hash, w.quantity,
-    w.any_quantity, w.tiers::smallint[]
-FROM unnest($2::bigint[], $3::smallint[], $4::bigint[], $5::uuid[], $6::uuid[], $7::uuid[], $8::smallint[],
-    $9::boolean[], $10::text[])
-    w (entry, need, arrival_ms, user_hash, request_id, identity_hash, quantity, any_quantity, tiers)
+    INSERT_WAITLISTED finds [] = "
+INSERT INTO waitlist (concert_id, entry, tier, min_quantity, arrival_ms, user_hash, request_id,
+    identity_hash, quantity, any_quantity, tiers)
+SELECT $1, w.entry, t.tier, w.min_quantity, w.arrival_ms, w.user_hash, w.request_id,
+    w.identity_hash, w.quantity, w.any_quantity, w.tiers::smallint[]
+FROM unnest($2::bigint[], $3::smallint[], $4::bigint[], $5::uuid[], $6::uuid[], $7::uuid[],
+    $8::smallint[], $9::boolean[], $10::text[])
+    w (entry, min_quantity, arrival_ms, user_hash, request_id, identity_hash, quantity,
+        any_quantity, tiers)
 CROSS JOIN LATERAL unnest(w.tiers::smallint[]) t (tier)
 ON CONFLICT DO NOTHING";
 
-const DONE_WAITING: &str = "DELETE FROM waiting WHERE concert_id = $1 AND entry = ANY ($2::bigint[])";
+    DELETE_WAITLISTED finds ["waitlist_pkey(concert_id, entry)"] = "
+WITH rows AS MATERIALIZED (
+    SELECT w.ctid FROM unnest($2::bigint[]) decided (entry) CROSS JOIN LATERAL (
+        SELECT ctid FROM waitlist w WHERE w.concert_id = $1 AND w.entry = decided.entry OFFSET 0
+    ) w
+)
+DELETE FROM waitlist WHERE ctid = ANY (ARRAY(SELECT ctid FROM rows))";
 
-const SETTLED: &str = "
+    SEND_RANGE_REJECTIONS finds [] = "
 INSERT INTO outbox (concert_id, entry, user_hash, state)
-SELECT $1, s.entry, s.user_hash, 'rejected' FROM unnest($2::bigint[], $3::uuid[]) s (entry, user_hash)";
-
-// Batches are large and tables may be fresh: never a plan that scans a whole table because of old statistics.
-const PLANS: &str = "
-SET enable_seqscan = off; SET enable_hashjoin = off; SET enable_mergejoin = off; SET plan_cache_mode = force_generic_plan";
-
-/// Of the connection that looks ahead.
-pub(super) struct AheadStatements {
-    pub(super) book: Statement,
-    pub(super) owned: Statement,
+SELECT $1, s.entry, s.user_hash, 'rejected'
+FROM unnest($2::bigint[], $3::uuid[]) s (entry, user_hash)";
 }
 
-impl AheadStatements {
-    /// Prepares them there.
+/// Statements of the prefetching connection.
+pub(super) struct PrefetchStatements {
+    pub(super) commit_seq: Statement,
+    pub(super) reservations: Statement,
+}
+
+impl PrefetchStatements {
+    /// Prepares the statements on the prefetching connection.
     pub(super) async fn prepare(client: &Client) -> Result<Self, DbError> {
-        client.batch_execute(PLANS).await?;
-        let book = client.prepare("SELECT book FROM book WHERE concert_id = $1").await?;
-        Ok(Self { book, owned: client.prepare(OWNED).await? })
+        let commit_seq = "SELECT commit_seq FROM concert_lock WHERE concert_id = $1";
+        let commit_seq = client.prepare(commit_seq).await?;
+        Ok(Self { commit_seq, reservations: client.prepare(BUYER_RESERVATIONS.sql).await? })
     }
 }
 
-impl Statements {
-    /// Prepares everything on the allocator's connection.
+impl AllocatorStatements {
+    /// Prepares the statements on the allocator's connection.
     pub(super) async fn prepare(client: &Client) -> Result<Self, DbError> {
-        client.batch_execute(PLANS).await?;
         Ok(Self {
-            lock: client.prepare(book::LOCK).await?,
-            concert: client.prepare(CONCERT).await?,
+            lock: client.prepare(concert_lock::LOCK).await?,
+            concert: client.prepare(CONCERT.sql).await?,
             stock: client.prepare(snapshot::STOCK).await?,
             generations: client.prepare(snapshot::GENERATIONS).await?,
-            ranges: client.prepare(snapshot::RANGES).await?,
-            owned: client.prepare(OWNED).await?,
-            identities: client.prepare(IDENTITIES).await?,
-            waiting: client.prepare(WAITING).await?,
-            cursors: client.prepare(CURSORS).await?,
-            booked: client.prepare(BOOKED).await?,
-            counted: client.prepare(COUNTED).await?,
-            held: client.prepare(HELD).await?,
-            holds: client.prepare(HOLDS).await?,
-            missing: client.prepare(MISSING).await?,
-            others: client.prepare(OTHERS).await?,
-            waits: client.prepare(WAITS).await?,
-            done_waiting: client.prepare(DONE_WAITING).await?,
-            settled: client.prepare(SETTLED).await?,
+            rejected_ranges: client.prepare(snapshot::REJECTED_RANGES).await?,
+            reservations: client.prepare(BUYER_RESERVATIONS.sql).await?,
+            identities: client.prepare(IDENTITIES.sql).await?,
+            waitlist: client.prepare(SERVABLE_WAITLIST.sql).await?,
+            move_cursors: client.prepare(MOVE_CURSORS.sql).await?,
+            copy_ledger: client.prepare(COPY_LEDGER.sql).await?,
+            count_held_tickets: client.prepare(COUNT_HELD_TICKETS.sql).await?,
+            copy_reservations: client.prepare(COPY_RESERVATIONS.sql).await?,
+            insert_holds: client.prepare(INSERT_HOLDS.sql).await?,
+            find_conflicts: client.prepare(FIND_CONFLICTS.sql).await?,
+            insert_non_holds: client.prepare(INSERT_NON_HOLDS.sql).await?,
+            insert_waitlisted: client.prepare(INSERT_WAITLISTED.sql).await?,
+            delete_waitlisted: client.prepare(DELETE_WAITLISTED.sql).await?,
+            send_range_rejections: client.prepare(SEND_RANGE_REJECTIONS.sql).await?,
+            store_notifications: client.prepare(notifications::store::STORE.sql).await?,
         })
     }
 }

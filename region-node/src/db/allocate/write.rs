@@ -1,10 +1,16 @@
-//! What the allocator's transaction writes, kind by kind.
+//! Writes the rows of an allocator batch, one kind at a time.
 //!
-//! Must never: write a hold's row without its ledger row and its tickets in `quota`, or the other way round.
+//! Invariant: every held reservation has its ledger row and is counted in `quota.held_in`, and vice
+//! versa.
 
-use super::rows::Rows;
-use super::{Batches, Becomes, CursorMove, Ground, Hold, Other, Parameter, Place};
-use crate::db::{DbError, db_fail_point, to_i64};
+use super::copy_rows::CopyRows;
+use super::{
+    AllocatorConnection, BatchSnapshot, CursorMove, Hold, NonHoldOutcome, NonHoldRow, Parameter,
+    QueuedRequest,
+};
+use crate::db::notifications::NotificationEvent;
+use crate::db::notifications::store::{NewNotifications, NotificationSubject};
+use crate::db::{DbError, db_fail_point, to_i16, to_i64};
 use bytes::Bytes;
 use futures::{SinkExt as _, try_join};
 use region_api::{Entry, IdentityHash, TierNo};
@@ -15,132 +21,161 @@ use tokio_postgres::Statement;
 use tokio_postgres::error::SqlState;
 use uuid::Uuid;
 
-impl Batches {
-    pub(super) async fn write_cursors(&self, concert_id: i32, cursors: &[CursorMove]) -> Result<u64, DbError> {
+impl AllocatorConnection {
+    pub(super) async fn write_cursors(
+        &self,
+        concert_id: i32,
+        cursors: &[CursorMove],
+    ) -> Result<u64, DbError> {
         if cursors.is_empty() {
             return Ok(0);
         }
-        let small = |number: u16| i16::try_from(number).unwrap_or(i16::MAX);
-        let shards: Vec<i16> = cursors.iter().map(|c| small(c.shard)).collect();
-        let generations: Vec<i16> = cursors.iter().map(|c| small(c.generation)).collect();
+        let shards: Vec<i16> = cursors.iter().map(|c| to_i16(c.shard)).collect();
+        let generations: Vec<i16> = cursors.iter().map(|c| to_i16(c.generation)).collect();
         let from: Vec<i64> = cursors.iter().map(|c| to_i64(c.from_seq)).collect();
         let to: Vec<i64> = cursors.iter().map(|c| to_i64(c.to_seq)).collect();
         let tails: Vec<i64> = cursors.iter().map(|c| to_i64(c.tail_seq)).collect();
         let values: [Parameter<'_>; 6] = [&concert_id, &shards, &generations, &from, &to, &tails];
-        Ok(self.dedicated.client.execute(&self.statements.cursors, &values).await?)
+        Ok(self.dedicated.client.execute(&self.statements.move_cursors, &values).await?)
     }
 
-    /// Holds with ledger and counters, behind a savepoint, sent one behind the other (each `COPY` waits for the server to be
-    /// ready for it, and for nothing else). `false`: a row was there already, and the
-    /// transaction has to go back to the savepoint. Says when there are only rows left to write.
+    /// Writes holds, ledger rows and counters behind a savepoint, pipelined. Returns `false` if a
+    /// reservation already existed: the caller then has to return to the savepoint. Notifies
+    /// `writing` when only rows are left to write.
     pub(super) async fn copy_holds(
         &self,
         concert_id: i32,
-        ground: &Ground,
-        all: &[Place],
+        snapshot: &BatchSnapshot,
+        all: &[QueuedRequest],
         holds: &[Hold],
         writing: &Notify,
     ) -> Result<bool, DbError> {
         if holds.is_empty() {
             return Ok(true);
         }
-        let (client, s) = (&self.dedicated.client, &self.statements);
-        let (of_tiers, sums) = sums_of(holds);
-        let counted: [Parameter<'_>; 3] = [&concert_id, &of_tiers, &sums];
-        let ((), counted, booked, held) = try_join!(
+        let (client, statements) = (&self.dedicated.client, &self.statements);
+        let HeldTickets { tiers, tickets, last_arrivals_ms } = HeldTickets::by_tier(all, holds);
+        let counters: [Parameter<'_>; 4] = [&concert_id, &tiers, &tickets, &last_arrivals_ms];
+        let ((), counted_tiers, ledger_rows, held) = try_join!(
             async { Ok::<_, DbError>(client.batch_execute("SAVEPOINT held").await?) },
-            async { Ok::<_, DbError>(client.execute(&s.counted, &counted).await?) },
             async {
-                let booked = self.copy(&s.booked, ledger_of(concert_id, ground, all, holds)).await;
-                writing.notify_one();
-                db_fail_point!("allocator.after_booked");
-                Ok::<_, DbError>(booked?)
+                Ok::<_, DbError>(client.execute(&statements.count_held_tickets, &counters).await?)
             },
             async {
-                match self.copy(&s.held, rows_of(concert_id, ground, all, holds)).await {
+                let rows = encode_ledger_rows(concert_id, snapshot, all, holds);
+                let copied = self.copy(&statements.copy_ledger, rows).await;
+                writing.notify_one();
+                db_fail_point!("allocator.after_ledger");
+                Ok::<_, DbError>(copied?)
+            },
+            async {
+                let rows = encode_reservations(concert_id, snapshot, all, holds);
+                match self.copy(&statements.copy_reservations, rows).await {
                     Ok(_) => Ok(true),
                     Err(error) if error.code() == Some(&SqlState::UNIQUE_VIOLATION) => Ok(false),
                     Err(error) => Err(error.into()),
                 }
             },
         )?;
-        // Guards quota: what is held is in the ledger and in the counters, each once.
-        if booked != holds.len() as u64 || counted != of_tiers.len() as u64 {
-            let found = format!("{} holds made {booked} rows in the ledger, {counted} tiers changed", holds.len());
+        // Every hold must be in the ledger and in the counters exactly once.
+        if ledger_rows != holds.len() as u64 || counted_tiers != tiers.len() as u64 {
+            let found = format!(
+                "{} holds made {ledger_rows} rows in the ledger, {counted_tiers} tiers changed",
+                holds.len()
+            );
             return Err(DbError::Corrupt(found));
         }
         Ok(held)
     }
 
-    /// How many rows there were.
+    /// Runs a `COPY` and returns the number of rows.
     async fn copy(&self, statement: &Statement, rows: Bytes) -> Result<u64, tokio_postgres::Error> {
         let mut sink = pin!(self.dedicated.client.copy_in(statement).await?);
-        // Why it was refused, or that the connection is gone, is said at the end.
+        // A failure to send is reported by `finish`, with its cause.
         let _ = sink.send(rows).await;
         sink.finish().await
     }
 
-    /// Holds with ledger and counters, of those who have nothing in the way; returns how many.
-    pub(super) async fn write_holds(
+    /// Writes holds, ledger rows and counters for all requests without a conflict. Returns the
+    /// number of holds.
+    pub(super) async fn insert_holds(
         &self,
         concert_id: i32,
-        book: i64,
-        all: &[Place],
+        commit_seq: i64,
+        all: &[QueuedRequest],
         holds: &[Hold],
     ) -> Result<usize, DbError> {
-        let columns = Columns::of(all, holds.iter().map(|hold| hold.place));
+        let columns = RequestColumns::of(all, holds.iter().map(|hold| hold.request_index));
         let tiers: Vec<i16> = holds.iter().map(|hold| hold.tier.into()).collect();
-        let quantities: Vec<i16> = holds.iter().map(|hold| hold.quantity as i16).collect();
+        let quantities: Vec<i16> = holds.iter().map(|hold| to_i16(hold.quantity)).collect();
         let amounts: Vec<i64> = holds.iter().map(|hold| hold.amount).collect();
         let hold_ms: Vec<i64> = holds.iter().map(|hold| hold.hold_ms).collect();
-        let values: [Parameter<'_>; 11] = [
+        let opens_after_ms: Vec<i64> = holds.iter().map(|hold| hold.opens_after_ms).collect();
+        let values: [Parameter<'_>; 12] = [
             &concert_id,
-            &book,
+            &commit_seq,
             &columns.entries,
             &columns.users,
-            &columns.requests,
+            &columns.request_ids,
             &columns.identities,
             &columns.arrivals,
             &tiers,
             &quantities,
             &amounts,
             &hold_ms,
+            &opens_after_ms,
         ];
-        let row = self.dedicated.client.query_one(&self.statements.holds, &values).await?;
+        let row = self.dedicated.client.query_one(&self.statements.insert_holds, &values).await?;
         Ok(row.get::<_, i64>(0) as usize)
     }
 
-    /// Some holds met a row that appeared after `open`: whoever has no row now becomes an alias of what was in the way.
-    pub(super) async fn write_missing(&self, concert_id: i32, places: &[Place], holds: &[Hold]) -> Result<(), DbError> {
-        let columns = Columns::of(places, holds.iter().map(|hold| hold.place));
-        let values: [Parameter<'_>; 4] = [&concert_id, &columns.entries, &columns.users, &columns.requests];
-        let missing = self.dedicated.client.query(&self.statements.missing, &values).await?;
-        let mut aliases = Vec::with_capacity(missing.len());
-        for row in missing {
-            let place = holds[row.get::<_, i64>(0) as usize - 1].place;
-            let other = row.get::<_, Option<i64>>(1).and_then(Entry::from_i64).ok_or(DbError::Raced)?;
-            aliases.push(Other { place, becomes: Becomes::AliasOf(other) });
-        }
-        self.write_others(concert_id, places, &aliases).await
-    }
-
-    pub(super) async fn write_others(
+    /// Some holds conflicted with rows that appeared after `open`. Their requests become aliases of
+    /// the conflicting reservations.
+    pub(super) async fn write_aliases_of_conflicts(
         &self,
         concert_id: i32,
-        places: &[Place],
-        others: &[Other],
+        requests: &[QueuedRequest],
+        holds: &[Hold],
     ) -> Result<(), DbError> {
-        if others.is_empty() {
+        let columns = RequestColumns::of(requests, holds.iter().map(|hold| hold.request_index));
+        let values: [Parameter<'_>; 4] =
+            [&concert_id, &columns.entries, &columns.users, &columns.request_ids];
+        let missing = self.dedicated.client.query(&self.statements.find_conflicts, &values).await?;
+        let mut aliases = Vec::with_capacity(missing.len());
+        for row in missing {
+            let request = holds[row.get::<_, i64>("n") as usize - 1].request_index;
+            let other = row
+                .get::<_, Option<i64>>("entry")
+                .and_then(Entry::from_i64)
+                .ok_or(DbError::ConcurrentWrite)?;
+            aliases.push(NonHoldRow {
+                request_index: request,
+                outcome: NonHoldOutcome::AliasOf(other),
+            });
+        }
+        self.write_non_holds(concert_id, requests, &aliases).await
+    }
+
+    pub(super) async fn write_non_holds(
+        &self,
+        concert_id: i32,
+        requests: &[QueuedRequest],
+        non_holds: &[NonHoldRow],
+    ) -> Result<(), DbError> {
+        if non_holds.is_empty() {
             return Ok(());
         }
-        let columns = Columns::of(places, others.iter().map(|other| other.place));
-        let quantities: Vec<i16> = others.iter().map(|other| places[other.place].quantity as i16).collect();
+        let columns =
+            RequestColumns::of(requests, non_holds.iter().map(|other| other.request_index));
+        let quantities: Vec<i16> =
+            non_holds.iter().map(|other| to_i16(requests[other.request_index].quantity)).collect();
         let (mut states, mut reasons, mut aliases) = (Vec::new(), Vec::new(), Vec::new());
-        for other in others {
-            let (state, reason, alias) = match other.becomes {
-                Becomes::RejectedLimit => ("rejected", Some("limit"), None),
-                Becomes::RejectedSoldOut => ("rejected", Some("sold_out"), None),
-                Becomes::AliasOf(entry) => ("alias", None, Some(entry.to_i64())),
+        for other in non_holds {
+            let (state, reason, alias) = match other.outcome {
+                NonHoldOutcome::RejectedLimit => ("rejected", Some("limit"), None),
+                NonHoldOutcome::RejectedSoldOut => ("rejected", Some("sold_out"), None),
+                NonHoldOutcome::AliasOf(entry) => ("alias", None, Some(entry.to_i64())),
+                NonHoldOutcome::HeldElsewhere => ("cancelled", Some("held_elsewhere"), None),
             };
             states.push(state);
             reasons.push(reason);
@@ -150,7 +185,7 @@ impl Batches {
             &concert_id,
             &columns.entries,
             &columns.users,
-            &columns.requests,
+            &columns.request_ids,
             &columns.identities,
             &columns.arrivals,
             &states,
@@ -158,112 +193,170 @@ impl Batches {
             &quantities,
             &aliases,
         ];
-        self.dedicated.client.execute(&self.statements.others, &values).await?;
+        self.dedicated.client.execute(&self.statements.insert_non_holds, &values).await?;
         Ok(())
     }
 
-    pub(super) async fn write_waits(&self, concert_id: i32, places: &[Place], waits: &[usize]) -> Result<(), DbError> {
-        if waits.is_empty() {
+    pub(super) async fn write_waitlisted(
+        &self,
+        concert_id: i32,
+        requests: &[QueuedRequest],
+        waitlisted: &[usize],
+    ) -> Result<(), DbError> {
+        if waitlisted.is_empty() {
             return Ok(());
         }
-        let columns = Columns::of(places, waits.iter().copied());
-        let waiting = || waits.iter().map(|&n| &places[n]);
-        let needs: Vec<i16> = waiting().map(|place| place.need() as i16).collect();
-        let quantities: Vec<i16> = waiting().map(|place| place.quantity as i16).collect();
-        let any: Vec<bool> = waiting().map(|place| place.any_quantity).collect();
-        let tiers: Vec<String> = waiting().map(|place| array_text(&place.tiers)).collect();
+        let columns = RequestColumns::of(requests, waitlisted.iter().copied());
+        let waitlist = || waitlisted.iter().map(|&n| &requests[n]);
+        let min_quantities: Vec<i16> =
+            waitlist().map(|request| to_i16(request.min_quantity())).collect();
+        let quantities: Vec<i16> = waitlist().map(|request| to_i16(request.quantity)).collect();
+        let any: Vec<bool> = waitlist().map(|request| request.any_quantity).collect();
+        let tiers: Vec<String> = waitlist().map(|request| array_text(&request.tiers)).collect();
         let values: [Parameter<'_>; 10] = [
             &concert_id,
             &columns.entries,
-            &needs,
+            &min_quantities,
             &columns.arrivals,
             &columns.users,
-            &columns.requests,
+            &columns.request_ids,
             &columns.identities,
             &quantities,
             &any,
             &tiers,
         ];
-        self.dedicated.client.execute(&self.statements.waits, &values).await?;
+        self.dedicated.client.execute(&self.statements.insert_waitlisted, &values).await?;
+        Ok(())
+    }
+
+    /// Stores mails to the buyers whose tickets are on hold now. A buyer who gives an address at
+    /// the same moment may get none, but is looking at the page.
+    pub(super) async fn notify_holders(
+        &self,
+        concert_id: i32,
+        requests: &[QueuedRequest],
+        holds: &[Hold],
+    ) -> Result<(), DbError> {
+        let held = holds.iter().map(|hold| {
+            NotificationSubject::order(concert_id, requests[hold.request_index].entry.to_i64())
+        });
+        let event = NotificationEvent::TicketsHeld;
+        if let Some(new) = NewNotifications::new(self.enabled_channels, event, held) {
+            let statement = &self.statements.store_notifications;
+            self.dedicated.client.execute(statement, &new.values()).await?;
+        }
         Ok(())
     }
 }
 
-/// What every kind of row has, as columns.
-struct Columns {
+/// The columns that all kinds of rows have in common.
+struct RequestColumns {
     entries: Vec<i64>,
     users: Vec<Uuid>,
-    requests: Vec<Option<Uuid>>,
+    request_ids: Vec<Option<Uuid>>,
     identities: Vec<Option<Uuid>>,
     arrivals: Vec<i64>,
 }
 
-impl Columns {
-    fn of(places: &[Place], which: impl Iterator<Item = usize> + Clone) -> Self {
-        let picked = || which.clone().map(|n| &places[n]);
+impl RequestColumns {
+    fn of(requests: &[QueuedRequest], which: impl Iterator<Item = usize> + Clone) -> Self {
+        let picked = || which.clone().map(|n| &requests[n]);
         Self {
-            entries: picked().map(|place| place.entry.to_i64()).collect(),
-            users: picked().map(|place| place.user.to_uuid()).collect(),
-            requests: picked().map(|place| place.request_id).collect(),
-            identities: picked().map(|place| place.identity.map(IdentityHash::to_uuid)).collect(),
-            arrivals: picked().map(|place| to_i64(place.arrival_ms)).collect(),
+            entries: picked().map(|request| request.entry.to_i64()).collect(),
+            users: picked().map(|request| request.user.to_uuid()).collect(),
+            request_ids: picked().map(|request| request.request_id).collect(),
+            identities: picked()
+                .map(|request| request.identity.map(IdentityHash::to_uuid))
+                .collect(),
+            arrivals: picked().map(|request| to_i64(request.arrival_ms)).collect(),
         }
     }
 }
 
-/// Tickets held by tier.
-fn sums_of(holds: &[Hold]) -> (Vec<i16>, Vec<i64>) {
-    let mut sums = BTreeMap::<i16, i64>::new();
-    for hold in holds {
-        *sums.entry(hold.tier.into()).or_default() += i64::from(hold.quantity);
-    }
-    sums.into_iter().unzip()
+/// Parameters of the statement `COUNT_HELD_TICKETS`: one element per tier.
+#[derive(Default)]
+struct HeldTickets {
+    tiers: Vec<i16>,
+    tickets: Vec<i64>,
+    last_arrivals_ms: Vec<i64>,
 }
 
-/// The holds' ledger as [`statements`] names its columns.
-fn ledger_of(concert_id: i32, ground: &Ground, all: &[Place], holds: &[Hold]) -> Bytes {
+impl HeldTickets {
+    fn by_tier(all: &[QueuedRequest], holds: &[Hold]) -> Self {
+        let mut by_tier = BTreeMap::<i16, (i64, u64)>::new();
+        for hold in holds {
+            let (tickets, last_ms) = by_tier.entry(hold.tier.into()).or_default();
+            *tickets += i64::from(hold.quantity);
+            *last_ms = all[hold.request_index].arrival_ms.max(*last_ms);
+        }
+        let mut held = Self::default();
+        for (tier, (tickets, last_ms)) in by_tier {
+            held.tiers.push(tier);
+            held.tickets.push(tickets);
+            held.last_arrivals_ms.push(to_i64(last_ms));
+        }
+        held
+    }
+}
+
+/// The ledger rows of the holds, with the columns of the statement `COPY_LEDGER`.
+fn encode_ledger_rows(
+    concert_id: i32,
+    snapshot: &BatchSnapshot,
+    all: &[QueuedRequest],
+    holds: &[Hold],
+) -> Bytes {
     const COLUMNS: i16 = 6;
-    let mut rows = Rows::new(holds.len(), COLUMNS);
+    let mut rows = CopyRows::new(holds.len(), COLUMNS);
     for hold in holds {
         rows.row()
             .integer(concert_id)
-            .big(ground.locked.book)
+            .big(snapshot.locked.commit_seq)
             .text("hold")
             .small(hold.tier.into())
-            .big(all[hold.place].entry.to_i64())
+            .big(all[hold.request_index].entry.to_i64())
             .integer(hold.quantity.into());
     }
     rows.finish()
 }
 
-/// Held reservations as [`statements`] names their columns.
-fn rows_of(concert_id: i32, ground: &Ground, all: &[Place], holds: &[Hold]) -> Bytes {
-    const COLUMNS: i16 = 13;
+/// The held reservations, with the columns of the statement `COPY_RESERVATIONS`.
+fn encode_reservations(
+    concert_id: i32,
+    snapshot: &BatchSnapshot,
+    all: &[QueuedRequest],
+    holds: &[Hold],
+) -> Bytes {
+    const COLUMNS: i16 = 14;
     let mut by_user: Vec<&Hold> = holds.iter().collect();
-    // Two of the indexes begin with the user: neighbours there are found in the cache.
-    by_user.sort_unstable_by_key(|hold| all[hold.place].user.0);
-    let mut rows = Rows::new(holds.len(), COLUMNS);
+    // Two indexes begin with the user: sorted rows find their index pages in the cache.
+    by_user.sort_unstable_by_key(|hold| all[hold.request_index].user.0);
+    let mut rows = CopyRows::new(holds.len(), COLUMNS);
     for hold in by_user {
-        let place = &all[hold.place];
+        let request = &all[hold.request_index];
         rows.row()
             .integer(concert_id)
-            .big(place.entry.to_i64())
-            .uuid(Some(place.user.to_uuid()))
-            .uuid(place.request_id)
-            .uuid(place.identity.map(IdentityHash::to_uuid))
-            .big(to_i64(place.arrival_ms))
+            .big(request.entry.to_i64())
+            .uuid(Some(request.user.to_uuid()))
+            .uuid(request.request_id)
+            .uuid(request.identity.map(IdentityHash::to_uuid))
+            .big(to_i64(request.arrival_ms))
             .text("held")
             .small(hold.tier.into())
-            .small(hold.quantity as i16)
+            .small(to_i16(hold.quantity))
             .big(hold.amount)
-            .big(ground.now_us)
-            .big(ground.now_us + hold.hold_ms * 1_000)
-            .big(ground.locked.book);
+            .big(snapshot.now_us)
+            .big(snapshot.now_us + (hold.opens_after_ms + hold.hold_ms) * 1_000)
+            .big(snapshot.locked.commit_seq);
+        match hold.opens_after_ms {
+            0 => rows.null(),
+            opens_after_ms => rows.big(snapshot.now_us + opens_after_ms * 1_000),
+        };
     }
     rows.finish()
 }
 
-/// `{0,3}`: arrays of arrays must be rectangular, texts need not.
+/// Formats an array as text (`{0,3}`), because SQL arrays of arrays must be rectangular.
 fn array_text(tiers: &[TierNo]) -> String {
     let numbers: Vec<String> = tiers.iter().map(TierNo::to_string).collect();
     format!("{{{}}}", numbers.join(","))

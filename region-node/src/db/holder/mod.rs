@@ -1,36 +1,47 @@
-//! The holder of the quota protocol in SQL: what the region's database stores for it, and the transactions that only a
-//! region under arbiters has. Holds, releases, sales and refunds are the ordinary transactions of the other modules;
-//! that they keep the protocol's rules is the business of [`super::book::lock`].
+//! The region's side of the quota protocol in SQL: its stored state, and the transactions that only
+//! a region with arbiters has.
 //!
-//! What follows from a message is decided by `quota_protocol::Holder`, filled with what is stored: first without locks,
-//! since nearly always nothing follows; then again with them. Must never: spend or return anything here without the
-//! book's lock, or take a row of zeros for a row (a tier of which nothing was ever granted has none, for the protocol).
+//! Holds, releases, sales and refunds are ordinary transactions of other modules;
+//! [`super::concert_lock::lock`] makes them follow the protocol. `quota_protocol::Holder` decides
+//! what follows from a message. It runs without locks first, because most messages change nothing,
+//! and again under the locks.
+//!
+//! Invariants: tickets move only under the concert lock. A quota row without grants does not exist
+//! for the protocol.
 
-mod give;
-mod hear;
+mod arbiter_messages;
+mod return_tickets;
+mod write_offs;
 
-pub use give::give_back;
-pub use hear::{adopt, deliver, halt, note_contact, observe};
+pub use arbiter_messages::{
+    adopt, deliver, halt, note_contact, observe, store_draining, store_global_stock,
+};
+pub use return_tickets::return_tickets;
+use write_offs::read_write_offs;
+pub use write_offs::{WriteOffs, store_write_offs};
 
-use super::{Db, DbError, to_u64};
-use quota_protocol::holder::{HaltReason, Halted, Registration, Row, Stored};
+use super::statements::statements;
+use super::{Db, DbError, ReadColumns as _, query, query_opt, to_u64};
+use deadpool_postgres::GenericClient;
+use quota_protocol::holder::{HaltReason, HaltRecord, SliceRow, StoredHolder, StoredRegistration};
 use quota_protocol::{
-    ConcertId, Counters, Done, Epoch, Holder, Identity, Incarnation, PoolId, Refused, RegionId, Tickets, TierId,
+    ActionEffect, ActionRefused, ConcertId, DatabaseIdentity, Epoch, Holder, Incarnation, PoolId,
+    RegionId, SliceCounters, Tickets, TierId,
 };
 use region_api::{ConcertName, TierName};
-use std::collections::BTreeMap;
-use tokio_postgres::GenericClient;
+use tokio_postgres::Row;
 
-/// Why something of the protocol was not done.
+/// Why an action of the protocol failed.
 #[derive(Debug, thiserror::Error)]
 pub enum HolderError {
-    /// By its rules; nothing has changed.
+    /// Refused by the rules of the protocol. Nothing has changed.
     #[error(transparent)]
-    Refused(#[from] Refused),
-    /// A seed for a tier that this database does not know yet: its concert has to be fetched first.
-    #[error("{0} is not known here yet")]
+    Refused(#[from] ActionRefused),
+    /// The message contains tickets of a tier that is not in this database. Fetch its concert
+    /// first.
+    #[error("pool {0} is not in this database")]
     UnknownPool(PoolId),
-    /// See [`DbError`].
+    /// A database error.
     #[error(transparent)]
     Db(DbError),
 }
@@ -38,9 +49,9 @@ pub enum HolderError {
 impl From<DbError> for HolderError {
     fn from(error: DbError) -> Self {
         match error {
-            DbError::RegionHalted { .. } => Self::Refused(Refused::Halted),
-            DbError::Unregistered => Self::Refused(Refused::NotRegistered),
-            DbError::OtherEpoch => Self::Refused(Refused::OtherEpoch),
+            DbError::RegionHalted { .. } => Self::Refused(ActionRefused::Halted),
+            DbError::Unregistered => Self::Refused(ActionRefused::NotRegistered),
+            DbError::OtherEpoch => Self::Refused(ActionRefused::OtherEpoch),
             other => Self::Db(other),
         }
     }
@@ -52,118 +63,141 @@ impl From<tokio_postgres::Error> for HolderError {
     }
 }
 
-/// What was done.
+/// Result of a protocol action.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Did {
-    /// See [`Done`].
-    pub done: Done,
-    /// Book numbers that were used, for the witnesses: concert's number, book number.
-    pub books: Vec<(i32, u64)>,
+pub struct ActionResult {
+    /// Effect on the stored state.
+    pub effect: ActionEffect,
+    /// Concert id and new commit sequence of each changed concert, for the rollback guard.
+    pub commits: Vec<(i32, u64)>,
 }
 
-impl From<Done> for Did {
-    fn from(done: Done) -> Self {
-        Self { done, books: Vec::new() }
+impl From<ActionEffect> for ActionResult {
+    fn from(effect: ActionEffect) -> Self {
+        Self { effect, commits: Vec::new() }
     }
 }
 
-/// What is stored, with the times that go with it.
+/// The stored state of the protocol, with its times.
 #[derive(Debug, Clone)]
-pub struct Own {
-    /// For `quota_protocol`.
-    pub stored: Stored,
-    /// Why this database halted, in words that tell an operator what to do.
+pub struct RegionHolderState {
+    /// Input of `quota_protocol::Holder`.
+    pub stored: StoredHolder,
+    /// Why this database was halted, as an instruction for the operator.
     pub halted_text: Option<String>,
-    /// When the arbiters were last heard, by the database's clock, milliseconds since 1970.
+    /// An operator has drained the region: it serves its queue and takes no joins.
+    pub draining: bool,
+    /// Last contact with the arbiters, by the database's clock, in milliseconds since 1970.
     pub last_contact_ms: Option<u64>,
-    /// The database's clock.
+    /// The latest write-off of each region that had one, this one included.
+    pub write_offs: WriteOffs,
+    /// The database's clock, in milliseconds since 1970.
     pub now_ms: u64,
 }
 
-impl Own {
-    /// The protocol's holder, filled with this.
+impl RegionHolderState {
+    /// Creates the protocol state machine with this state.
     pub fn holder(&self) -> Holder {
         Holder::from_stored(self.stored.clone())
     }
 }
 
-const STORED: &str = "
-SELECT r.region, database_identity() AS identity, r.incarnation, r.registered_incarnation, r.epoch AS region_epoch,
-       r.registered_as AS region_registered_as, r.halted::text, r.halted_as, r.halted_text,
+statements! {
+    /// One row per quota row with a grant, each with the columns of the region. Without grants, one
+    /// row without a concert.
+    STORED finds ["sale_to_roll_up_pkey(concert_id)"] = "
+SELECT r.region, (SELECT database_identity()) AS identity, r.incarnation, r.registered_incarnation,
+       r.epoch, r.registered_identity, r.halt_reason::text, r.halted_identity, r.halt_text,
+       r.draining,
        (extract(epoch FROM r.last_contact_at) * 1000)::bigint AS last_contact_ms,
-       (extract(epoch FROM clock_timestamp()) * 1000)::bigint AS now_ms,
-       q.concert, q.tier, q.granted, q.returned, q.held_in, q.released, q.sold, q.refunded, q.epoch, q.registered_as,
-       q.seeded
+       (extract(epoch FROM clock_timestamp()) * 1000)::bigint AS now_ms, r.write_offs::text,
+       q.concert, q.tier, q.granted, q.returned, q.held_in, q.released, q.sold, q.refunded,
+       q.seeded,
+       q.epoch AS quota_epoch, q.registered_identity AS quota_identity
 FROM region r LEFT JOIN (
     SELECT c.concert, t.name AS tier, q.granted, q.returned, q.held_in, q.released,
-           q.sold + coalesce(u.tickets, 0)::bigint AS sold, q.refunded, q.epoch, b.registered_as, q.seeded
-    FROM quota q JOIN concert c USING (concert_id) JOIN tier t USING (concert_id, tier) JOIN book b USING (concert_id)
-    LEFT JOIN (SELECT concert_id, tier, sum(tickets) AS tickets FROM unfolded GROUP BY 1, 2) u USING (concert_id, tier)
+           q.sold + coalesce(s.tickets, 0)::bigint AS sold, q.refunded, q.seeded, l.epoch,
+           l.registered_identity
+    FROM quota q JOIN concert c USING (concert_id) JOIN tier t USING (concert_id, tier)
+    JOIN concert_lock l USING (concert_id)
+    CROSS JOIN LATERAL (
+        SELECT sum(tickets) AS tickets FROM sale_to_roll_up s
+        WHERE s.concert_id = q.concert_id AND s.tier = q.tier
+    ) s
     WHERE q.granted > 0) q ON true";
-
-/// Reads everything that is stored, in one snapshot. Sales that are appended and not yet counted count.
-pub async fn read(db: &Db) -> Result<Own, DbError> {
-    let client = db.client().await?;
-    read_in(&**client).await
 }
 
-pub(super) async fn read_in(client: &impl GenericClient) -> Result<Own, DbError> {
-    let found = client.query(STORED, &[]).await?;
-    let first = found.first().ok_or_else(|| DbError::Corrupt("a database that belongs to no region".into()))?;
-    let mut rows = BTreeMap::new();
-    for row in found.iter().filter(|row| row.get::<_, Option<i64>>("granted").is_some()) {
-        let count = |column: &str| tickets(row.get(column));
-        let counters = Counters {
-            granted: count("granted")?,
-            returned: count("returned")?,
-            held_in: count("held_in")?,
-            released: count("released")?,
-            sold: count("sold")?,
-            refunded: count("refunded")?,
-        };
-        let registered_as = row.get::<_, Option<&str>>("registered_as").ok_or_else(|| {
-            DbError::Corrupt("tickets that no arbiter granted, in the database of a region under arbiters".into())
-        })?;
-        let row_of = Row {
-            counters,
-            epoch: Epoch::new(to_u64(row.get("epoch"))),
-            registered_as: parse(registered_as)?,
-            seeded: count("seeded")?,
-        };
-        let pool = PoolId { concert: parse(row.get("concert"))?, tier: parse(row.get("tier"))? };
-        rows.insert(pool, row_of);
-    }
-    let registration = match first.get::<_, Option<i64>>("region_epoch") {
+/// Reads the state in one snapshot. Includes sales that are not yet added to `quota.sold`.
+pub async fn read(db: &Db) -> Result<RegionHolderState, DbError> {
+    read_in(&db.client().await?).await
+}
+
+pub(super) async fn read_in(client: &impl GenericClient) -> Result<RegionHolderState, DbError> {
+    let rows = query(client, STORED.sql, &[]).await?;
+    let region =
+        rows.first().ok_or_else(|| DbError::Corrupt("the table `region` is empty".into()))?;
+    let slices = rows.iter().filter(|row| row.get::<_, Option<&str>>("concert").is_some());
+    let identity: DatabaseIdentity = parse(region.get("identity"))?;
+    let registration = match region.number_or_null("epoch") {
         None => None,
-        Some(epoch) => Some(Registration {
-            incarnation: Incarnation::new(to_u64(first.get("registered_incarnation"))),
-            epoch: Epoch::new(to_u64(epoch)),
-            registered_as: parse(first.get("region_registered_as"))?,
+        Some(epoch) => Some(StoredRegistration {
+            incarnation: Incarnation::new(region.number("registered_incarnation")),
+            epoch: Epoch::new(epoch),
+            registered_as: parse(region.get("registered_identity"))?,
         }),
     };
-    let identity: Identity = parse(first.get("identity"))?;
-    let halted = match first.get::<_, Option<&str>>("halted") {
+    let halted = match region.get::<_, Option<&str>>("halt_reason") {
         None => None,
-        Some(text) => Some(Halted { identity: parse(first.get("halted_as"))?, reason: reason(text)? }),
+        Some(reason) => Some(HaltRecord {
+            identity: parse(region.get("halted_identity"))?,
+            reason: parse_halt_reason(reason)?,
+        }),
     };
-    let halted_text = first.get::<_, Option<String>>("halted_text");
-    Ok(Own {
-        halted_text: halted_text.filter(|_| halted.as_ref().is_some_and(|halted| halted.identity == identity)),
-        stored: Stored {
-            region: parse::<RegionId>(first.get("region"))?,
+    let is_halted = halted.as_ref().is_some_and(|halted| halted.identity == identity);
+    Ok(RegionHolderState {
+        halted_text: if is_halted { region.get("halt_text") } else { None },
+        stored: StoredHolder {
+            region: parse::<RegionId>(region.get("region"))?,
             identity,
-            incarnation: Incarnation::new(to_u64(first.get("incarnation"))),
+            incarnation: Incarnation::new(region.number("incarnation")),
             registration,
             halted,
-            rows,
+            rows: slices.map(read_slice).collect::<Result<_, _>>()?,
         },
-        last_contact_ms: first.get::<_, Option<i64>>("last_contact_ms").map(to_u64),
-        now_ms: to_u64(first.get("now_ms")),
+        draining: region.get("draining"),
+        last_contact_ms: region.number_or_null("last_contact_ms"),
+        write_offs: read_write_offs(region)?,
+        now_ms: region.number("now_ms"),
     })
 }
 
-fn reason(text: &str) -> Result<HaltReason, DbError> {
-    serde_json::from_str(text).map_err(|error| DbError::Corrupt(format!("region.halted: {error}")))
+fn read_slice(row: &Row) -> Result<(PoolId, SliceRow), DbError> {
+    let count = |column: &str| tickets(row.get(column));
+    let counters = SliceCounters {
+        granted: count("granted")?,
+        returned: count("returned")?,
+        held_in: count("held_in")?,
+        released: count("released")?,
+        sold: count("sold")?,
+        refunded: count("refunded")?,
+    };
+    let registered = row.get::<_, Option<&str>>("quota_identity").ok_or_else(|| {
+        DbError::Corrupt(
+            "the database of a region with arbiters contains tickets without a grant".into(),
+        )
+    })?;
+    let slice = SliceRow {
+        counters,
+        epoch: Epoch::new(row.number("quota_epoch")),
+        registered_as: parse(registered)?,
+        seeded: count("seeded")?,
+    };
+    Ok((PoolId { concert: parse(row.get("concert"))?, tier: parse(row.get("tier"))? }, slice))
+}
+
+fn parse_halt_reason(text: &str) -> Result<HaltReason, DbError> {
+    serde_json::from_str(text)
+        .map_err(|error| DbError::Corrupt(format!("region.halt_reason: {error}")))
 }
 
 fn parse<T: std::str::FromStr<Err: std::fmt::Display>>(text: &str) -> Result<T, DbError> {
@@ -174,36 +208,44 @@ fn tickets(count: i64) -> Result<Tickets, DbError> {
     Tickets::new(to_u64(count)).map_err(|error| DbError::Corrupt(error.to_string()))
 }
 
-/// A pool's name for the arbiters.
+/// Returns the id of a tier in the quota protocol.
 pub fn pool_id(concert: &ConcertName, tier: &TierName) -> Result<PoolId, DbError> {
-    Ok(PoolId { concert: parse::<ConcertId>(concert.as_str())?, tier: parse::<TierId>(tier.as_str())? })
+    Ok(PoolId {
+        concert: parse::<ConcertId>(concert.as_str())?,
+        tier: parse::<TierId>(tier.as_str())?,
+    })
 }
 
-/// The numbers of a pool here, if its tier is known.
-async fn place(client: &impl GenericClient, pool: &PoolId) -> Result<Option<(i32, i16)>, DbError> {
-    let find = "SELECT concert_id, tier FROM tier JOIN concert USING (concert_id) WHERE concert = $1 AND name = $2";
-    let row = client.query_opt(find, &[&pool.concert.as_str(), &pool.tier.as_str()]).await?;
-    Ok(row.map(|row| (row.get(0), row.get(1))))
+/// Returns the concert id and the tier number of a pool, if it exists here.
+async fn find_tier(
+    client: &impl GenericClient,
+    pool: &PoolId,
+) -> Result<Option<(i32, i16)>, DbError> {
+    let find = "SELECT concert_id, tier FROM tier JOIN concert USING (concert_id)
+                WHERE concert = $1 AND name = $2";
+    let row = query_opt(client, find, &[&pool.concert.as_str(), &pool.tier.as_str()]).await?;
+    Ok(row.map(|row| (row.get("concert_id"), row.get("tier"))))
 }
 
-/// Whether a node with or without arbiters may run on this database; in one that is new, writes down which it is.
-/// A standalone region owns its whole quota, one under arbiters only what was granted: neither may become the other
-/// while there are concerts.
-pub async fn settle_mode(db: &Db, arbiters: bool) -> Result<(), DbError> {
-    let client = db.client().await?;
+/// Checks that the configuration fits the database: with or without arbiters. Stores the mode in a
+/// new database. A standalone region owns its whole quota, a region with arbiters only what they
+/// granted. The mode can change only while there are no concerts.
+pub async fn check_region_mode(db: &Db, arbiters: bool) -> Result<(), DbError> {
     if arbiters {
-        let set = "UPDATE region SET mode = 'arbiters' WHERE mode = 'standalone' AND NOT EXISTS (SELECT FROM concert)";
-        client.execute(set, &[]).await?;
+        let set = "UPDATE region SET mode = 'arbiters'
+                   WHERE mode = 'standalone' AND NOT EXISTS (SELECT FROM concert)";
+        db.execute(set, &[]).await?;
     }
-    let mode: String = client.query_one("SELECT mode FROM region", &[]).await?.get(0);
+    let mode: String = db.query_one("SELECT mode FROM region", &[]).await?.get(0);
     match (arbiters, mode.as_str()) {
         (true, "arbiters") | (false, "standalone") => Ok(()),
         (true, _) => Err(DbError::OtherMode(
-            "this database sells its own concerts as a standalone region; one under arbiters ([arbiter] in the \
-             configuration) begins on an empty database",
+            "this is the database of a standalone region; a region with arbiters ([arbiter] in the \
+             configuration) needs an empty database",
         )),
         (false, _) => Err(DbError::OtherMode(
-            "this database belongs to a region under arbiters; the configuration has no [arbiter]",
+            "this is the database of a region with arbiters, but the configuration has no \
+             [arbiter]",
         )),
     }
 }

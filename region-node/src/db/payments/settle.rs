@@ -1,407 +1,481 @@
-//! What a payment's news does: one transaction per piece of news, which also marks its webhook as dealt with.
+//! Applies payment reports: one transaction per report, which also marks the webhook as processed.
 //!
-//! A sale locks its reservation's row and nothing that others share. Only what moves counters (holding again after a
-//! late payment, undoing a sale) takes the book. The payment's own status tells a repeat from news: it leaves `open` or
-//! `cancelled` once, in the transaction that acts on it. Never calls the provider: money that must go back becomes a
-//! row of `refund`.
+//! A sale locks only the rows of its reservation and payment. Only actions that change counters
+//! (reviving an expired hold, undoing a sale) take the concert lock. Duplicates are recognised by
+//! the payment's status, because it leaves `open` or `cancelled` only once, in the transaction that
+//! applies the report. Refunds are stored in the table `refund` and sent to the provider later.
 
-use super::super::book::{self, Floor};
-use super::super::{Db, DbError, to_u64};
-use crate::payments::notice::Attached;
+use super::checkout::replace_session_ids;
+use super::refunds::{store_refund, undo_sale};
+use super::sell::{HoldToSell, SUCCEEDED, sell};
+use super::webhooks::MARK_PROCESSED;
+use crate::db::concert_lock::{self, FencingSource};
+use crate::db::notifications::NotificationEvent;
+use crate::db::notifications::store::{NotificationSubject, store};
+use crate::db::statements::statements;
+use crate::db::{
+    Db, DbError, ReadColumns as _, execute, query_one, query_opt, to_i16, to_i64, to_u64,
+};
+use crate::payments::provider_event::PaymentMetadata;
 use deadpool_postgres::Transaction;
-use sale::lifecycle::State;
-use sale::payment::{Action, Facts, News, RefundReason, decide};
+use futures::try_join;
+use sale::payment::{PaymentAction, PaymentEvent, PaymentFacts, RefundReason, decide_payment};
+use sale::reservation_state::ReservationState;
+use std::iter;
+use tokio_postgres::Row;
 use uuid::Uuid;
 
-/// News of a payment.
+/// Columns of a reservation `r` for [`PaidReservation`].
+macro_rules! paid_columns {
+    () => {
+        "r.state::text, r.intent, r.quantity, r.amount, r.revived,
+       (SELECT price_currency FROM tier t
+        WHERE t.concert_id = r.concert_id AND t.tier = r.tier) AS currency,
+       (SELECT cancelled_at IS NULL FROM concert c WHERE c.concert_id = r.concert_id) AS selling"
+    };
+}
+pub(super) use paid_columns;
+
+statements! {
+    FIND finds ["payment_pkey(intent)"] = "SELECT concert_id, entry FROM payment WHERE intent = $1";
+
+    FIND_BY_METADATA finds ["reservation_pkey(concert_id, entry)"] = "
+SELECT concert_id, coalesce(alias_of, entry) AS entry FROM reservation
+WHERE concert_id = (SELECT concert_id FROM concert WHERE concert = $1) AND entry = $2";
+
+    LOCK_RESERVATION finds ["reservation_pkey(concert_id, entry)"] = concat!("
+SELECT ", paid_columns!(), "
+FROM reservation r WHERE r.concert_id = $1 AND r.entry = $2 FOR NO KEY UPDATE OF r");
+
+    LOCK_PAYMENT finds ["payment_pkey(intent)"] = "
+SELECT status FROM payment WHERE intent = $1 FOR NO KEY UPDATE";
+
+    STORE_PAYMENT finds [] = "
+INSERT INTO payment (intent, provider, concert_id, entry, amount, currency, status, client_secret)
+VALUES ($1, $2, $3, $4, $5, $6, 'open', '') ON CONFLICT DO NOTHING";
+
+    REVERSED finds ["payment_pkey(intent)"] = "
+UPDATE payment SET status = 'refunded', changed_at = now() WHERE intent = ANY ($1::text[])";
+
+    STORE_SIGNED_ID finds ["reservation_pkey(concert_id, entry)"] = "
+UPDATE reservation SET signed_id = coalesce(signed_id, $3) WHERE concert_id = $1 AND entry = $2";
+
+    REVIVABLE finds [
+        "reservation_pkey(concert_id, entry)", "reservation_request(concert_id, user_hash)",
+        "reservation_identity(concert_id, identity_hash)",
+        "waitlist_order(concert_id, tier, min_quantity)",
+    ] = "
+WITH paid AS MATERIALIZED (
+    SELECT user_hash, identity_hash, tier, quantity FROM reservation
+    WHERE concert_id = $1 AND entry = $2
+), stock AS MATERIALIZED (
+    SELECT q.tier, q.granted - q.returned - q.held_in + q.released + q.refunded AS available
+    FROM paid JOIN quota q ON q.concert_id = $1 AND q.tier = paid.tier
+), of_user AS MATERIALIZED (
+    SELECT coalesce(sum(r.quantity), 0) AS tickets FROM paid CROSS JOIN LATERAL (
+        SELECT * FROM reservation r
+        WHERE r.concert_id = $1 AND r.user_hash = paid.user_hash AND r.state <> 'alias'
+        ORDER BY r.request_id
+    ) r WHERE r.entry <> $2 AND r.state IN ('held', 'expiring', 'sold')
+), of_identity AS MATERIALIZED (
+    SELECT coalesce(sum(r.quantity), 0) AS tickets FROM paid CROSS JOIN LATERAL (
+        SELECT * FROM reservation r
+        WHERE r.concert_id = $1 AND r.identity_hash = paid.identity_hash
+            AND r.state IN ('held', 'expiring', 'sold')
+        ORDER BY r.arrival_ms
+    ) r WHERE r.entry <> $2
+)
+SELECT of_user.tickets + paid.quantity <= c.max_per_person
+       AND (c.max_per_identity IS NULL OR paid.identity_hash IS NULL
+            OR of_identity.tickets + paid.quantity <= c.max_per_identity) AS within_limits,
+       stock.available >= paid.quantity
+       AND NOT EXISTS (
+           SELECT FROM waitlist w WHERE w.concert_id = $1 AND w.tier = stock.tier
+               AND w.min_quantity <= stock.available AND w.min_quantity > 0)
+       AND NOT EXISTS (
+           SELECT FROM unnest($3::smallint[], $4::smallint[], $5::bigint[])
+               AS s (shard, generation, tail)
+           LEFT JOIN queue_generation g ON g.concert_id = $1 AND g.shard = s.shard
+               AND g.generation = s.generation
+           WHERE s.tail > coalesce(g.cursor_seq, 0) AND NOT EXISTS (
+               SELECT FROM rejected_range x
+               WHERE x.concert_id = $1 AND x.shard = s.shard AND x.generation = s.generation
+                 AND x.unsold IS NULL AND x.from_seq <= coalesce(g.cursor_seq, 0) + 1
+                 AND x.to_seq >= s.tail))
+           AS tickets_available
+FROM paid, stock, of_user, of_identity, concert c WHERE c.concert_id = $1";
+}
+
+/// The provider's statement about a payment, from a webhook or a status request.
 #[derive(Debug, Clone, Copy)]
-pub struct Told<'a> {
+pub struct PaymentReport<'a> {
     /// `pi_…`
     pub intent: &'a str,
-    /// Minor units received or undone.
+    /// Minor units received or returned.
     pub amount: i64,
     /// ISO 4217, upper case.
     pub currency: &'a str,
-    /// Paid, or undone.
+    /// `false`: paid. `true`: refunded or disputed.
     pub undone: bool,
-    /// Whose it says it is: for intents that are not in the database.
-    pub attached: Option<&'a Attached>,
-    /// The webhook that said so, marked as dealt with in the same transaction.
-    pub event: Option<&'a str>,
+    /// The reservation according to the provider. Used for payments that are missing in the
+    /// database.
+    pub metadata: Option<&'a PaymentMetadata>,
+    /// The webhook to mark as processed in the same transaction.
+    pub event_id: Option<&'a str>,
 }
 
-/// The end of one shard's queue, as Redis has it.
+/// Last sequence number of one queue shard in Redis.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Tail {
+pub struct QueueTail {
     /// The shard.
     pub shard: u16,
-    /// Its generation.
+    /// The shard's queue generation.
     pub generation: u16,
-    /// The last sequence number given out.
+    /// Last assigned sequence number.
     pub tail_seq: u64,
 }
 
-/// Whether free tickets may be had for a hold that has ended.
+/// Whether to take the concert lock, and whether an expired hold may be revived.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Spare<'a> {
-    /// Not looked at: the book is not taken.
-    Unasked,
-    /// None: to take them would be a new hold, and the region makes none now.
-    NoneNow,
-    /// Those that nobody waits for, with the queue's ends here.
-    After(&'a [Tail]),
+pub enum SettleMode<'a> {
+    /// First attempt, without the concert lock.
+    Unlocked,
+    /// With the concert lock. The region may not make new holds, so an expired hold stays expired.
+    LockedWithoutRevival,
+    /// With the concert lock. An expired hold is revived if its tickets are free and no earlier
+    /// buyer waits for them. Contains the ends of the queue.
+    LockedWithRevival(&'a [QueueTail]),
 }
 
-/// What came of it.
+/// Result of [`settle`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Settled {
-    /// This was done.
-    Done {
-        /// What the table says.
-        deed: Action,
-        /// Which concert.
+pub enum SettleOutcome {
+    /// The report was applied.
+    Applied {
+        /// The action that the decision table prescribes.
+        action: PaymentAction,
+        /// The concert.
         concert_id: i32,
-        /// Which reservation.
+        /// The queue entry of the reservation.
         entry: i64,
-        /// The book number, if counters moved.
-        book: Option<i64>,
+        /// The new commit sequence, if the concert lock was taken.
+        commit_seq: Option<u64>,
     },
-    /// Nothing was done: the book is needed, and for a late payment to know what may be had.
-    NeedsBook {
+    /// Nothing was changed. Call [`settle`] again with the concert lock.
+    NeedsConcertLock {
         /// Of this concert.
         concert_id: i32,
-        /// Whether it may be late and still be had.
-        revives: bool,
+        /// The queue entry of the reservation.
+        entry: i64,
+        /// Whether an expired hold might be revived.
+        may_revive: bool,
     },
-    /// A payment that belongs to no reservation here.
-    NotOurs,
+    /// The payment belongs to no reservation of this region. If it was opened here, its money goes
+    /// back: the reservation was lost with a newer copy of the database.
+    UnknownReservation,
 }
 
-struct Row {
-    state: State,
+/// The locked row of a reservation that has a payment.
+pub(super) struct PaidReservation {
+    state: ReservationState,
     intent: Option<String>,
-    quantity: i16,
+    pub(super) quantity: i16,
     amount: Option<i64>,
     currency: Option<String>,
     revived: bool,
-    /// The concert takes place.
+    /// The concert is not cancelled.
     selling: bool,
 }
 
-struct Place {
-    concert_id: i32,
-    entry: i64,
+impl PaidReservation {
+    /// Reads the columns of `paid_columns!`.
+    pub(super) fn read(row: &Row) -> Result<Self, DbError> {
+        Ok(Self {
+            state: row.state()?,
+            intent: row.get("intent"),
+            quantity: row.get("quantity"),
+            amount: row.get("amount"),
+            currency: row.get("currency"),
+            revived: row.get("revived"),
+            selling: row.get("selling"),
+        })
+    }
+
+    /// Input of the decision table, assuming that no tickets are free for an expired hold. `status`
+    /// is the payment's.
+    pub(super) fn facts(&self, report: &PaymentReport<'_>, status: &str) -> PaymentFacts {
+        PaymentFacts {
+            state: self.state,
+            bought_by_this: self.state == ReservationState::Sold
+                && self.intent.as_deref() == Some(report.intent),
+            is_refunded: status == "refunded",
+            amount_matches: self.amount == Some(report.amount)
+                && self.currency.as_deref() == Some(report.currency),
+            was_revived: self.revived || !self.has_ended(),
+            tickets_available: false,
+            within_limits: false,
+            sale_active: self.selling,
+        }
+    }
+
+    fn has_ended(&self) -> bool {
+        matches!(self.state, ReservationState::Expired | ReservationState::Cancelled)
+            && self.amount.is_some()
+    }
 }
 
-/// Acts on a payment's news. Called with `Spare::Unasked` first; when it answers `NeedsBook`, again with what is so.
+/// Primary key of a reservation.
+#[derive(Clone, Copy)]
+pub(super) struct ReservationKey {
+    pub(super) concert_id: i32,
+    pub(super) entry: i64,
+}
+
+impl ReservationKey {
+    fn read(row: &Row) -> Self {
+        Self { concert_id: row.get("concert_id"), entry: row.get("entry") }
+    }
+}
+
+/// Applies a payment report. Call it with [`SettleMode::Unlocked`] first. If it returns
+/// [`SettleOutcome::NeedsConcertLock`], call it again with a locked mode.
 pub async fn settle(
     db: &Db,
-    told: Told<'_>,
-    spare: Spare<'_>,
-    floor: &(impl Floor + ?Sized),
+    report: PaymentReport<'_>,
+    mode: SettleMode<'_>,
+    fencing: &(impl FencingSource + ?Sized),
     provider: &str,
-) -> Result<Settled, DbError> {
+) -> Result<SettleOutcome, DbError> {
     let mut client = db.client().await?;
     let tx = client.transaction().await?;
-    let Some(place) = find(&tx, &told).await? else {
-        mark(&tx, told.event).await?;
+    let Some(key) = find_reservation(&tx, &report).await? else {
+        refund_unknown_reservation(&tx, &report).await?;
+        mark_event(&tx, report.event_id).await?;
         tx.commit().await?;
-        return Ok(Settled::NotOurs);
+        return Ok(SettleOutcome::UnknownReservation);
     };
-    let Place { concert_id, entry } = place;
-    let book = match spare {
-        Spare::Unasked => {
-            book::may_sell(&tx, concert_id, floor.of(concert_id)).await?;
+    let ReservationKey { concert_id, entry } = key;
+    let commit_seq = match mode {
+        SettleMode::Unlocked => {
+            concert_lock::check_may_write(&tx, concert_id, fencing.fencing_token(concert_id))
+                .await?;
             None
         }
-        Spare::NoneNow | Spare::After(_) => Some(book::lock(&tx, concert_id, floor.of(concert_id)).await?.book),
+        SettleMode::LockedWithoutRevival | SettleMode::LockedWithRevival(_) => {
+            let token = fencing.fencing_token(concert_id);
+            Some(concert_lock::lock(&tx, concert_id, token).await?.commit_seq)
+        }
     };
-    let row = lock_reservation(&tx, &place).await?;
-    let status = lock_payment(&tx, &place, &told, provider).await?;
-    let facts = facts(&tx, &place, &row, &told, &status, spare).await?;
-    let news = if told.undone { News::TakenBack } else { News::Succeeded };
-    // A success counts once; a taking back counts unless it was counted before.
-    let counted = status == "refunded" || status == "succeeded" && !told.undone;
-    let deed = if counted { Action::Nothing } else { decide(news, &facts) };
-    let maybe_revived = decide(news, &Facts { free_for_it: true, limits_allow: true, ..facts }) == Action::Revive;
-    if spare == Spare::Unasked && !counted && (maybe_revived || deed == Action::TakeBack) {
-        return Ok(Settled::NeedsBook { concert_id, revives: maybe_revived });
+    let reservation = lock_reservation(&tx, &key).await?;
+    replace_session_ids(&tx, &[report]).await?;
+    let status = lock_payment(&tx, &key, &report, provider).await?;
+    let mut facts = reservation.facts(&report, &status);
+    if let (SettleMode::LockedWithRevival(tails), true) = (mode, reservation.has_ended()) {
+        check_revival(&tx, &key, tails, &mut facts).await?;
     }
-    carry_out(&tx, &place, &row, &told, deed, book).await?;
-    if !counted {
-        let status = if told.undone { "refunded" } else { "succeeded" };
-        let update = "UPDATE payment SET status = $2, changed_at = now() WHERE intent = $1";
-        tx.execute(&tx.prepare_cached(update).await?, &[&told.intent, &status]).await?;
+    let event = if report.undone { PaymentEvent::Reversed } else { PaymentEvent::Succeeded };
+    // A payment is applied once, and so is its reversal.
+    let already_applied = status == "refunded" || status == "succeeded" && !report.undone;
+    let action =
+        if already_applied { PaymentAction::Nothing } else { decide_payment(event, &facts) };
+    let maybe_revived = decide_payment(
+        event,
+        &PaymentFacts { tickets_available: true, within_limits: true, ..facts },
+    ) == PaymentAction::Revive;
+    if mode == SettleMode::Unlocked
+        && !already_applied
+        && (maybe_revived || action == PaymentAction::VoidTickets)
+    {
+        return Ok(SettleOutcome::NeedsConcertLock {
+            concert_id,
+            entry,
+            may_revive: maybe_revived,
+        });
     }
-    mark(&tx, told.event).await?;
+    let refund_id = Uuid::now_v7();
+    try_join!(
+        apply_action(&tx, &key, &reservation, &report, action, commit_seq, refund_id),
+        notify(&tx, db, &key, action, refund_id),
+    )?;
+    if !already_applied {
+        let update = if report.undone { REVERSED } else { SUCCEEDED };
+        execute(&tx, update.sql, &[&[report.intent].as_slice()]).await?;
+    }
+    mark_event(&tx, report.event_id).await?;
     fail::fail_point!("payments.settle.before_commit");
     tx.commit().await?;
-    Ok(Settled::Done { deed, concert_id, entry, book })
+    let commit_seq = commit_seq.map(to_u64);
+    Ok(SettleOutcome::Applied { action, concert_id, entry, commit_seq })
 }
 
-/// Sells a hold that costs nothing, at once and without a provider. Whether it is sold now, by this call or before.
-/// `id_text`: the reservation's id as its buyer has it.
+/// Sells a hold that costs nothing. Returns whether the reservation is sold, by this call or an
+/// earlier one. `signed_id` is the reservation id in the form that the buyer has.
 pub async fn sell_free(
     db: &Db,
     concert_id: i32,
     entry: i64,
-    id_text: &str,
-    floor: &(impl Floor + ?Sized),
+    signed_id: &str,
+    fencing: &(impl FencingSource + ?Sized),
 ) -> Result<bool, DbError> {
     let mut client = db.client().await?;
     let tx = client.transaction().await?;
-    let place = Place { concert_id, entry };
-    let row = lock_reservation(&tx, &place).await?;
-    if row.amount != Some(0) || !matches!(row.state, State::Held | State::Sold) {
+    let key = ReservationKey { concert_id, entry };
+    let reservation = lock_reservation(&tx, &key).await?;
+    if reservation.amount != Some(0)
+        || !matches!(reservation.state, ReservationState::Held | ReservationState::Sold)
+    {
         return Ok(false);
     }
-    if row.state == State::Held {
-        book::may_sell(&tx, concert_id, floor.of(concert_id)).await?;
-        sell(&tx, &place, &row, None, None).await?;
-        let update = "UPDATE reservation SET id_text = coalesce(id_text, $3) WHERE concert_id = $1 AND entry = $2";
-        tx.execute(&tx.prepare_cached(update).await?, &[&concert_id, &entry, &id_text]).await?;
+    if reservation.state == ReservationState::Held {
+        concert_lock::check_may_write(&tx, concert_id, fencing.fencing_token(concert_id)).await?;
+        sell(
+            &tx,
+            &[HoldToSell { concert_id, entry, intent: None, quantity: reservation.quantity }],
+            None,
+        )
+        .await?;
+        let order = NotificationSubject::order(concert_id, entry);
+        try_join!(
+            async { execute(&tx, STORE_SIGNED_ID.sql, &[&concert_id, &entry, &signed_id]).await },
+            store(&tx, db.enabled_channels(), NotificationEvent::OrderPaid, iter::once(order)),
+        )?;
         tx.commit().await?;
     }
     Ok(true)
 }
 
-/// What the decision table wants to know. Unless the queue's ends are known nothing counts as free.
-async fn facts(
+async fn mark_event(tx: &Transaction<'_>, event_id: Option<&str>) -> Result<(), DbError> {
+    let Some(event_id) = event_id else { return Ok(()) };
+    execute(tx, MARK_PROCESSED.sql, &[&[event_id].as_slice()]).await?;
+    Ok(())
+}
+
+/// Finds the reservation of a payment: by the stored payment, otherwise by the metadata.
+async fn find_reservation(
     tx: &Transaction<'_>,
-    place: &Place,
-    row: &Row,
-    told: &Told<'_>,
-    status: &str,
-    spare: Spare<'_>,
-) -> Result<Facts, DbError> {
-    let ended = matches!(row.state, State::Expired | State::Cancelled) && row.amount.is_some();
-    let (free_for_it, limits_allow) = match spare {
-        Spare::After(tails) if ended => revivable(tx, place, tails).await?,
-        _ => (false, false),
+    report: &PaymentReport<'_>,
+) -> Result<Option<ReservationKey>, DbError> {
+    if let Some(row) = query_opt(tx, FIND.sql, &[&report.intent]).await? {
+        return Ok(Some(ReservationKey::read(&row)));
+    }
+    let Some(metadata) = report.metadata else { return Ok(None) };
+    let row = query_opt(tx, FIND_BY_METADATA.sql, &[&metadata.concert, &metadata.entry]).await?;
+    Ok(row.as_ref().map(ReservationKey::read))
+}
+
+async fn lock_reservation(
+    tx: &Transaction<'_>,
+    key: &ReservationKey,
+) -> Result<PaidReservation, DbError> {
+    let row = query_opt(tx, LOCK_RESERVATION.sql, &[&key.concert_id, &key.entry]).await?;
+    let row = row.ok_or_else(|| {
+        DbError::Corrupt(format!("a payment refers to the missing reservation {}", key.entry))
+    })?;
+    PaidReservation::read(&row)
+}
+
+/// Locks the payment row. Inserts it first if it is unknown.
+async fn lock_payment(
+    tx: &Transaction<'_>,
+    key: &ReservationKey,
+    report: &PaymentReport<'_>,
+    provider: &str,
+) -> Result<String, DbError> {
+    if let Some(row) = query_opt(tx, LOCK_PAYMENT.sql, &[&report.intent]).await? {
+        return Ok(row.get(0));
+    }
+    execute(
+        tx,
+        STORE_PAYMENT.sql,
+        &[&report.intent, &provider, &key.concert_id, &key.entry, &report.amount, &report.currency],
+    )
+    .await?;
+    Ok(query_one(tx, LOCK_PAYMENT.sql, &[&report.intent]).await?.get(0))
+}
+
+/// Adds whether the tickets of an expired hold are available and no buyer in the queue waits for
+/// them, and whether the buyer stays within the limits. Valid only under the concert lock.
+async fn check_revival(
+    tx: &Transaction<'_>,
+    key: &ReservationKey,
+    tails: &[QueueTail],
+    facts: &mut PaymentFacts,
+) -> Result<(), DbError> {
+    let shards: Vec<i16> = tails.iter().map(|tail| to_i16(tail.shard)).collect();
+    let generations: Vec<i16> = tails.iter().map(|tail| to_i16(tail.generation)).collect();
+    let ends: Vec<i64> = tails.iter().map(|tail| to_i64(tail.tail_seq)).collect();
+    let row =
+        query_opt(tx, REVIVABLE.sql, &[&key.concert_id, &key.entry, &shards, &generations, &ends])
+            .await?;
+    if let Some(row) = row {
+        facts.tickets_available = row.get("tickets_available");
+        facts.within_limits = row.get("within_limits");
+    }
+    Ok(())
+}
+
+/// Stores the notifications of an action.
+async fn notify(
+    tx: &Transaction<'_>,
+    db: &Db,
+    &ReservationKey { concert_id, entry }: &ReservationKey,
+    action: PaymentAction,
+    refund_id: Uuid,
+) -> Result<(), DbError> {
+    let order = NotificationSubject::order(concert_id, entry);
+    let (event, about) = match action {
+        PaymentAction::Nothing => return Ok(()),
+        PaymentAction::Sell | PaymentAction::Revive => (NotificationEvent::OrderPaid, order),
+        PaymentAction::VoidTickets => (NotificationEvent::OrderRefunded, order),
+        PaymentAction::Refund(_) => {
+            let refund_id = Some(refund_id);
+            (NotificationEvent::PaymentReturned, NotificationSubject { refund_id, ..order })
+        }
     };
-    Ok(Facts {
-        state: row.state,
-        sold_by_this: row.state == State::Sold && row.intent.as_deref() == Some(told.intent),
-        money_back: status == "refunded",
-        amount_right: row.amount == Some(told.amount) && row.currency.as_deref() == Some(told.currency),
-        revived: row.revived || !ended,
-        free_for_it,
-        limits_allow,
-        selling: row.selling,
-    })
+    store(tx, db.enabled_channels(), event, iter::once(about)).await
 }
 
-/// A webhook needs nothing more.
-pub async fn mark_processed(db: &Db, event: &str) -> Result<(), DbError> {
-    let mut client = db.client().await?;
-    let tx = client.transaction().await?;
-    mark(&tx, Some(event)).await?;
-    Ok(tx.commit().await?)
-}
-
-async fn mark(tx: &Transaction<'_>, event: Option<&str>) -> Result<(), DbError> {
-    let Some(event) = event else { return Ok(()) };
-    let update = "UPDATE webhook_event SET processed_at = now() WHERE event_id = $1 AND processed_at IS NULL";
-    tx.execute(&tx.prepare_cached(update).await?, &[&event]).await?;
-    Ok(())
-}
-
-/// Which reservation a payment is for: what we wrote down when we opened it, else what it says itself.
-async fn find(tx: &Transaction<'_>, told: &Told<'_>) -> Result<Option<Place>, DbError> {
-    let known = tx.prepare_cached("SELECT concert_id, entry FROM payment WHERE intent = $1").await?;
-    if let Some(row) = tx.query_opt(&known, &[&told.intent]).await? {
-        return Ok(Some(Place { concert_id: row.get(0), entry: row.get(1) }));
-    }
-    let Some(attached) = told.attached else { return Ok(None) };
-    let claimed = tx
-        .prepare_cached(
-            "SELECT r.concert_id, coalesce(r.alias_of, r.entry) FROM reservation r JOIN concert c USING (concert_id)
-             WHERE c.concert = $1 AND r.entry = $2",
-        )
-        .await?;
-    let row = tx.query_opt(&claimed, &[&attached.concert, &attached.entry]).await?;
-    Ok(row.map(|row| Place { concert_id: row.get(0), entry: row.get(1) }))
-}
-
-async fn lock_reservation(tx: &Transaction<'_>, place: &Place) -> Result<Row, DbError> {
-    let statement = tx
-        .prepare_cached(
-            "SELECT r.state::text, r.intent, r.quantity, r.amount, t.price_currency, r.revived,
-                    (SELECT cancelled_at IS NULL FROM concert c WHERE c.concert_id = r.concert_id)
-             FROM reservation r LEFT JOIN tier t ON t.concert_id = r.concert_id AND t.tier = r.tier
-             WHERE r.concert_id = $1 AND r.entry = $2 FOR NO KEY UPDATE OF r",
-        )
-        .await?;
-    let row = tx.query_opt(&statement, &[&place.concert_id, &place.entry]).await?;
-    let row = row.ok_or_else(|| DbError::Corrupt(format!("a payment for no reservation ({})", place.entry)))?;
-    let state: String = row.get(0);
-    let state = State::parse(&state).ok_or_else(|| DbError::Corrupt(format!("state {state} of a paid reservation")))?;
-    Ok(Row {
-        state,
-        intent: row.get(1),
-        quantity: row.get(2),
-        amount: row.get(3),
-        currency: row.get(4),
-        revived: row.get(5),
-        selling: row.get(6),
-    })
-}
-
-/// Locks the payment's row, after writing it down if it is one that we did not know.
-async fn lock_payment(tx: &Transaction<'_>, place: &Place, told: &Told<'_>, provider: &str) -> Result<String, DbError> {
-    let insert = tx
-        .prepare_cached(
-            "INSERT INTO payment (intent, provider, concert_id, entry, amount, currency, status, client_secret)
-             VALUES ($1, $2, $3, $4, $5, $6, 'open', '') ON CONFLICT DO NOTHING",
-        )
-        .await?;
-    tx.execute(&insert, &[&told.intent, &provider, &place.concert_id, &place.entry, &told.amount, &told.currency])
-        .await?;
-    let lock = tx.prepare_cached("SELECT status FROM payment WHERE intent = $1 FOR NO KEY UPDATE").await?;
-    Ok(tx.query_one(&lock, &[&told.intent]).await?.get(0))
-}
-
-/// Whether the tickets of an ended hold may be had again: free and wanted by nobody who still waits; and within the
-/// limits. True only under the book's lock.
-async fn revivable(tx: &Transaction<'_>, place: &Place, tails: &[Tail]) -> Result<(bool, bool), DbError> {
-    let statement = tx
-        .prepare_cached(
-            "WITH mine AS (SELECT * FROM reservation WHERE concert_id = $1 AND entry = $2),
-             stock AS (
-                SELECT q.tier, q.granted - q.returned - q.held_in + q.released + q.refunded AS free
-                FROM quota q, mine WHERE q.concert_id = $1 AND q.tier = mine.tier),
-             others AS (
-                SELECT coalesce(sum(r.quantity) FILTER (WHERE r.user_hash = mine.user_hash), 0) AS by_user,
-                       coalesce(sum(r.quantity) FILTER (WHERE r.identity_hash = mine.identity_hash), 0) AS by_identity
-                FROM reservation r, mine
-                WHERE r.concert_id = $1 AND r.entry <> $2 AND r.state IN ('held', 'expiring', 'sold')
-                  AND (r.user_hash = mine.user_hash OR r.identity_hash = mine.identity_hash))
-             SELECT others.by_user + mine.quantity <= c.max_per_person
-                AND (c.max_per_identity IS NULL OR mine.identity_hash IS NULL
-                     OR others.by_identity + mine.quantity <= c.max_per_identity),
-                stock.free >= mine.quantity
-                AND NOT EXISTS (SELECT FROM waiting w
-                                WHERE w.concert_id = $1 AND w.tier = stock.tier AND w.need <= stock.free)
-                AND NOT EXISTS (
-                    SELECT FROM unnest($3::smallint[], $4::smallint[], $5::bigint[]) AS s (shard, generation, tail)
-                    LEFT JOIN queue_generation g
-                        ON g.concert_id = $1 AND g.shard = s.shard AND g.generation = s.generation
-                    WHERE s.tail > coalesce(g.cursor_seq, 0) AND NOT EXISTS (
-                        SELECT FROM rejected_range x
-                        WHERE x.concert_id = $1 AND x.shard = s.shard AND x.generation = s.generation
-                          AND x.unsold IS NULL AND x.from_seq <= coalesce(g.cursor_seq, 0) + 1 AND x.to_seq >= s.tail))
-             FROM mine, stock, others, concert c WHERE c.concert_id = $1",
-        )
-        .await?;
-    let narrow = |number: u16| i16::try_from(number).unwrap_or(i16::MAX);
-    let shards: Vec<i16> = tails.iter().map(|tail| narrow(tail.shard)).collect();
-    let generations: Vec<i16> = tails.iter().map(|tail| narrow(tail.generation)).collect();
-    let ends: Vec<i64> = tails.iter().map(|tail| super::super::to_i64(tail.tail_seq)).collect();
-    let row = tx.query_opt(&statement, &[&place.concert_id, &place.entry, &shards, &generations, &ends]).await?;
-    Ok(row.map_or((false, false), |row| (row.get(1), row.get(0))))
-}
-
-async fn carry_out(
+/// `refund_id` is the id of the refund, if the money goes back.
+async fn apply_action(
     tx: &Transaction<'_>,
-    place: &Place,
-    row: &Row,
-    told: &Told<'_>,
-    deed: Action,
-    book: Option<i64>,
+    key: &ReservationKey,
+    reservation: &PaidReservation,
+    report: &PaymentReport<'_>,
+    action: PaymentAction,
+    commit_seq: Option<i64>,
+    refund_id: Uuid,
 ) -> Result<(), DbError> {
-    match (deed, book) {
-        (Action::Nothing, _) => Ok(()),
-        (Action::Sell, _) => sell(tx, place, row, Some(told.intent), None).await,
-        (Action::Revive, Some(book)) => sell(tx, place, row, Some(told.intent), Some(book)).await,
-        (Action::TakeBack, Some(book)) => undo(tx, place, book).await,
-        (Action::Refund(why), _) => refund(tx, place, told, why).await,
-        (Action::Revive | Action::TakeBack, None) => Err(DbError::Corrupt("counters move without the book".into())),
+    let ReservationKey { concert_id, entry } = *key;
+    let sale = HoldToSell {
+        concert_id,
+        entry,
+        intent: Some(report.intent),
+        quantity: reservation.quantity,
+    };
+    match (action, commit_seq) {
+        (PaymentAction::Nothing, _) => Ok(()),
+        (PaymentAction::Sell, _) => sell(tx, &[sale], None).await,
+        (PaymentAction::Revive, Some(commit_seq)) => sell(tx, &[sale], Some(commit_seq)).await,
+        (PaymentAction::VoidTickets, Some(commit_seq)) => undo_sale(tx, key, commit_seq).await,
+        (PaymentAction::Refund(reason), _) => {
+            store_refund(tx, key, report, reason, refund_id).await
+        }
+        (PaymentAction::Revive | PaymentAction::VoidTickets, None) => {
+            Err(DbError::Corrupt("a payment action needs the concert lock".into()))
+        }
     }
 }
 
-const SELL: &str = "
-WITH sold AS (
-    UPDATE reservation SET state = 'sold', reason = NULL, intent = $3, changed_at = now(),
-           revived = revived OR $5::bigint IS NOT NULL, book = coalesce($5, book),
-           held_at = CASE WHEN $5 IS NULL THEN held_at ELSE now() END,
-           hold_expires_at = CASE WHEN $5 IS NULL THEN hold_expires_at ELSE now() END
-    WHERE concert_id = $1 AND entry = $2
-    RETURNING tier, quantity, user_hash, identity_hash),
-again AS (
-    INSERT INTO ledger (concert_id, book, kind, tier, entry, tickets)
-    SELECT $1, $5, 'hold', tier, $2, quantity FROM sold WHERE $5 IS NOT NULL),
-counted AS (
-    UPDATE quota q SET held_in = q.held_in + sold.quantity FROM sold
-    WHERE q.concert_id = $1 AND q.tier = sold.tier AND $5 IS NOT NULL),
-booked AS (
-    INSERT INTO ledger (concert_id, kind, tier, entry, tickets) SELECT $1, 'sell', tier, $2, quantity FROM sold
-    RETURNING ledger_id, tier, tickets),
-to_fold AS (
-    INSERT INTO unfolded (ledger_id, concert_id, tier, tickets) SELECT ledger_id, $1, tier, tickets FROM booked),
-told AS (
-    INSERT INTO outbox (concert_id, entry, user_hash, state) SELECT $1, $2, user_hash, 'sold' FROM sold)
-INSERT INTO ticket (ticket_id, concert_id, entry, number, tier, holder_hash, status)
-SELECT new.id, $1, $2, new.number::smallint, sold.tier, coalesce(sold.identity_hash, sold.user_hash), 'valid'
-FROM sold, unnest($4::uuid[]) WITH ORDINALITY AS new (id, number)";
-
-/// Held becomes sold, with its tickets; with a book number an ended hold is held again first, in the same breath.
-async fn sell(
+/// Stores the refund of money for a reservation that this database does not have.
+async fn refund_unknown_reservation(
     tx: &Transaction<'_>,
-    place: &Place,
-    row: &Row,
-    intent: Option<&str>,
-    book: Option<i64>,
+    report: &PaymentReport<'_>,
 ) -> Result<(), DbError> {
-    let ids: Vec<Uuid> = (0..row.quantity).map(|_| Uuid::now_v7()).collect();
-    let statement = tx.prepare_cached(SELL).await?;
-    let made = tx.execute(&statement, &[&place.concert_id, &place.entry, &intent, &ids, &book]).await?;
-    assert_eq!(made, to_u64(i64::from(row.quantity)), "a sale issues as many tickets as were paid");
-    Ok(())
-}
-
-const UNDO: &str = "
-WITH undone AS (
-    UPDATE reservation SET state = 'refunded', changed_at = now() WHERE concert_id = $1 AND entry = $2
-    RETURNING tier, quantity, user_hash),
-due AS (
-    DELETE FROM unfolded WHERE ledger_id IN
-        (SELECT ledger_id FROM ledger WHERE concert_id = $1 AND entry = $2 AND kind = 'sell')
-    RETURNING ledger_id, tickets),
-folded AS (
-    INSERT INTO fold (ledger_id, concert_id, book) SELECT ledger_id, $1, $3 FROM due),
-booked AS (
-    INSERT INTO ledger (concert_id, book, kind, tier, entry, tickets)
-    SELECT $1, $3, 'refund', tier, $2, quantity FROM undone),
-counted AS (
-    UPDATE quota q SET refunded = q.refunded + undone.quantity,
-           sold = q.sold + coalesce((SELECT sum(tickets) FROM due), 0)::bigint
-    FROM undone WHERE q.concert_id = $1 AND q.tier = undone.tier),
-told AS (
-    INSERT INTO outbox (concert_id, entry, user_hash, state) SELECT $1, $2, user_hash, 'refunded' FROM undone)
-UPDATE ticket SET status = 'void' WHERE concert_id = $1 AND entry = $2";
-
-/// Sold becomes refunded: the sale is folded in if it was not yet, tickets are void, stock comes back.
-async fn undo(tx: &Transaction<'_>, place: &Place, book: i64) -> Result<(), DbError> {
-    let statement = tx.prepare_cached(UNDO).await?;
-    tx.execute(&statement, &[&place.concert_id, &place.entry, &book]).await?;
-    Ok(())
-}
-
-/// Money that must go back: once per payment, in full. Where there is no sale, the reservation says why.
-async fn refund(tx: &Transaction<'_>, place: &Place, told: &Told<'_>, why: RefundReason) -> Result<(), DbError> {
-    let insert = tx
-        .prepare_cached(
-            "INSERT INTO refund (refund_id, intent, concert_id, entry, amount, reason) VALUES ($1, $2, $3, $4, $5, $6)
-             ON CONFLICT (intent) DO NOTHING",
-        )
-        .await?;
-    let id = Uuid::now_v7();
-    let why_text = why.as_str();
-    tx.execute(&insert, &[&id, &told.intent, &place.concert_id, &place.entry, &told.amount, &why_text]).await?;
-    if why == RefundReason::Late {
-        let update = "UPDATE reservation SET reason = 'late_payment', changed_at = now()
-                      WHERE concert_id = $1 AND entry = $2 AND state IN ('expired', 'cancelled', 'voided')";
-        tx.execute(&tx.prepare_cached(update).await?, &[&place.concert_id, &place.entry]).await?;
-    }
-    Ok(())
+    let Some(metadata) = report.metadata.filter(|_| !report.undone && report.amount > 0) else {
+        return Ok(());
+    };
+    let find = "SELECT coalesce((SELECT concert_id FROM concert WHERE concert = $1), 0)";
+    let concert_id: i32 = query_one(tx, find, &[&metadata.concert]).await?.get(0);
+    let key = ReservationKey { concert_id, entry: metadata.entry };
+    store_refund(tx, &key, report, RefundReason::UnknownReservation, Uuid::now_v7()).await
 }

@@ -1,0 +1,301 @@
+//! Rows of the ledger pages. Every field is the database column of the same name.
+
+use crate::names::RegionName;
+use crate::units::Timestamp;
+use crate::wire::admin::QuotaCounters;
+use crate::wire::reservation::ReservationReason;
+use crate::wire::ticket::TicketStatus;
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+use uuid::Uuid;
+
+/// Ticket counters of one tier.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct QuotaRow {
+    /// Tier number: position in the concert's definition.
+    pub tier: i16,
+    /// Cumulative counters of the quota protocol.
+    #[serde(flatten)]
+    pub columns: QuotaCounters,
+    /// Number of the region's registration with the arbiters; 0 in a standalone region.
+    pub epoch: i64,
+    /// Part of `held_in` and `sold` without ledger rows here: tickets that databases sold which
+    /// were lost before the region was written off.
+    #[serde(default)]
+    pub seeded: i64,
+}
+
+/// A generation of one queue shard.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct GenerationRow {
+    /// Queue shard.
+    pub shard: i16,
+    /// Number of the generation, from 1.
+    pub generation: i16,
+    /// Last sequence number that was decided.
+    pub cursor_seq: i64,
+    /// Highest sequence number known to have been assigned.
+    pub tail_seq: i64,
+    /// When Redis had lost entries of it and a new generation began; null for the current one.
+    pub lost_at: Option<Timestamp>,
+    /// Last sequence number that Redis still had then; null for the current generation.
+    pub survived_seq: Option<i64>,
+}
+
+/// A time in which the region held tickets without asking another one what its buyers have there.
+/// Ticket limits may be exceeded then.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct UncheckedPeriod {
+    /// The region that did not answer.
+    pub region: RegionName,
+    /// Beginning.
+    pub began_at: Timestamp,
+    /// End; null if it still lasts.
+    pub ended_at: Option<Timestamp>,
+}
+
+/// Kind of a ticket movement.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum LedgerKind {
+    /// From the pool to the region.
+    Grant,
+    /// From the region back to the pool.
+    Return,
+    /// From available to held.
+    Hold,
+    /// From held to available.
+    Release,
+    /// From held to sold.
+    Sell,
+    /// From sold to available.
+    Refund,
+}
+
+/// A ticket movement.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct LedgerRow {
+    /// Number of the row.
+    pub ledger_id: i64,
+    /// Commit sequence of its transaction; null for a sale.
+    pub commit_seq: Option<i64>,
+    /// Kind of the movement.
+    pub kind: LedgerKind,
+    /// Tier number.
+    pub tier: i16,
+    /// Queue entry of the reservation; null for grants and returns.
+    pub entry: Option<i64>,
+    /// Number of tickets.
+    pub tickets: i32,
+    /// Time of the transaction.
+    pub at: Timestamp,
+}
+
+/// A sale that was added to the ticket counters.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct SalesRollupRow {
+    /// Ledger row of the sale.
+    pub ledger_id: i64,
+    /// Commit sequence of the transaction that added it.
+    pub commit_seq: i64,
+}
+
+/// A sale that is not yet added to the ticket counters.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct SaleToRollUpRow {
+    /// Ledger row of the sale.
+    pub ledger_id: i64,
+    /// Tier number.
+    pub tier: i16,
+    /// Number of tickets.
+    pub tickets: i32,
+}
+
+/// State of a reservation in the database.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum ReservationRowState {
+    /// Tickets are held.
+    Held,
+    /// The hold has ended and the payment provider is being asked. The tickets are still held.
+    Expiring,
+    /// Paid.
+    Sold,
+    /// Rejected; `reason` says why.
+    Rejected,
+    /// Not paid in time.
+    Expired,
+    /// Cancelled by the buyer.
+    Cancelled,
+    /// Ended because its owner polled too often.
+    Voided,
+    /// The money was paid back and the tickets are void.
+    Refunded,
+    /// A second entry of the same request; `alias_of` is the first.
+    Alias,
+}
+
+/// A decided reservation.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct ReservationRow {
+    /// Queue entry.
+    pub entry: i64,
+    /// Keyed hash of the user.
+    pub user_hash: Uuid,
+    /// Request id of the client; null if the reservation was restored from its signed id.
+    pub request_id: Option<Uuid>,
+    /// Keyed hash of the identity document, where the concert asks for one.
+    pub identity_hash: Option<Uuid>,
+    /// Time of the join, milliseconds since 1970.
+    pub arrival_ms: i64,
+    /// Current state.
+    pub state: ReservationRowState,
+    /// Why the reservation ended.
+    pub reason: Option<ReservationReason>,
+    /// Tier number; null if it never held tickets.
+    pub tier: Option<i16>,
+    /// Number of tickets.
+    pub quantity: i16,
+    /// Price of all tickets in minor units, fixed when they are held.
+    pub amount: Option<i64>,
+    /// Begin of the hold.
+    pub held_at: Option<Timestamp>,
+    /// End of the hold.
+    pub hold_expires_at: Option<Timestamp>,
+    /// Whether the hold was extended, which is possible once.
+    pub extended: bool,
+    /// Whether a late payment revived the reservation, which is possible once.
+    pub revived: bool,
+    /// Payment intent.
+    pub intent: Option<String>,
+    /// Of an alias: the first entry of the request.
+    pub alias_of: Option<i64>,
+    /// Commit sequence of the transaction that held the tickets.
+    pub commit_seq: Option<i64>,
+    /// Time of the last change.
+    pub changed_at: Timestamp,
+}
+
+/// A waitlisted entry: one row for each tier that it accepts.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct WaitlistRow {
+    /// Queue entry.
+    pub entry: i64,
+    /// Tier number.
+    pub tier: i16,
+    /// Fewest tickets that the buyer accepts.
+    pub min_quantity: i16,
+    /// Time of the join, milliseconds since 1970.
+    pub arrival_ms: i64,
+    /// Keyed hash of the user.
+    pub user_hash: Uuid,
+    /// Request id of the client; null if the entry was restored from its signed id.
+    pub request_id: Option<Uuid>,
+    /// Keyed hash of the identity document, where the concert asks for one.
+    pub identity_hash: Option<Uuid>,
+    /// Number of tickets asked for.
+    pub quantity: i16,
+    /// Whether the buyer also accepts fewer tickets.
+    pub any_quantity: bool,
+    /// All tiers that the buyer accepts, in order of preference.
+    pub tiers: Vec<i16>,
+}
+
+/// A range of rejected queue entries: one row instead of one per entry.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct RejectedRangeRow {
+    /// Queue shard.
+    pub shard: i16,
+    /// Queue generation.
+    pub generation: i16,
+    /// First sequence number.
+    pub from_seq: i64,
+    /// Last sequence number.
+    pub to_seq: i64,
+    /// `sold_out` or `sale_closed`.
+    pub reason: ReservationReason,
+    /// Unsold tickets per tier, capped at 32767: rejects only entries that these cannot serve.
+    /// Null: rejects all entries of the range.
+    pub unsold: Option<Vec<i16>>,
+    /// Commit sequence of its transaction.
+    pub commit_seq: i64,
+    /// Time of the transaction.
+    pub at: Timestamp,
+}
+
+/// State of a payment intent.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum PaymentStatus {
+    /// Not yet paid.
+    Open,
+    /// Paid.
+    Succeeded,
+    /// Cancelled at the provider.
+    Cancelled,
+    /// Paid and refunded.
+    Refunded,
+}
+
+/// A payment intent.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct PaymentRow {
+    /// Id at the payment provider.
+    pub intent: String,
+    /// Payment provider.
+    pub provider: String,
+    /// Queue entry of the reservation.
+    pub entry: i64,
+    /// Amount in minor units.
+    pub amount: i64,
+    /// ISO 4217 code.
+    pub currency: String,
+    /// Current state.
+    pub status: PaymentStatus,
+    /// Time of its creation.
+    pub created_at: Timestamp,
+    /// Time of the last change.
+    pub changed_at: Timestamp,
+}
+
+/// A refund.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct RefundRow {
+    /// Id of the refund, also its idempotency key at the provider.
+    pub refund_id: Uuid,
+    /// Payment intent that is refunded.
+    pub intent: String,
+    /// Queue entry of the reservation.
+    pub entry: i64,
+    /// Amount in minor units.
+    pub amount: i64,
+    /// Why the payment is refunded.
+    pub reason: String,
+    /// Id at the payment provider; null until the provider has confirmed the refund.
+    pub provider_refund: Option<String>,
+    /// Time of the decision.
+    pub created_at: Timestamp,
+    /// When the provider confirmed the refund.
+    pub done_at: Option<Timestamp>,
+}
+
+/// A ticket.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct TicketRow {
+    /// Id of the ticket.
+    pub ticket_id: Uuid,
+    /// Queue entry of the reservation.
+    pub entry: i64,
+    /// Number within its reservation, 1..=quantity.
+    pub number: i16,
+    /// Tier number.
+    pub tier: i16,
+    /// Keyed hash of the holder.
+    pub holder_hash: Uuid,
+    /// Whether the ticket admits its holder.
+    pub status: TicketStatus,
+    /// Time of issue.
+    pub issued_at: Timestamp,
+    /// When it was checked at the door.
+    pub used_at: Option<Timestamp>,
+}

@@ -1,0 +1,12 @@
+//! Formats of bodies, ids, tokens and keys, which clients and stored data rely on.
+
+#![allow(clippy::unwrap_used, reason = "a test may panic")]
+
+mod bodies;
+mod common;
+mod formats;
+mod keys;
+mod ledger_pages;
+mod requests;
+mod tokens;
+mod values;

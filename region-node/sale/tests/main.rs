@@ -1,0 +1,8 @@
+//! The rules of a sale.
+
+#![allow(clippy::unwrap_used, reason = "a test may panic")]
+
+mod allocate;
+mod payment;
+mod tickets_elsewhere;
+mod waiting;

@@ -1,0 +1,87 @@
+//! `[mail]` of the node configuration: how mails reach buyers.
+
+use common::config::check_rules;
+use common_api::{Checked, InvalidField};
+use lettre::message::Mailbox;
+use serde::de::Error as _;
+use serde::{Deserialize, Deserializer};
+use std::path::PathBuf;
+use url::Url;
+
+/// `[mail]`
+#[derive(Debug, Clone, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct MailConfig {
+    /// The mail server. `smtps://user@smtp.example` uses TLS,
+    /// `smtp://user@smtp.example?tls=required` STARTTLS, and `smtp://127.0.0.1` neither.
+    pub smtp_url: Url,
+    /// File with the password of the user in `smtp_url`.
+    pub password_file: Option<PathBuf>,
+    /// Sender, such as `Boxoffice <tickets@example.org>`.
+    #[serde(deserialize_with = "mailbox")]
+    pub from: Mailbox,
+    /// Address of the shop for links in mails. Default: `public.base_url`. Regions that share a
+    /// name need it, because a buyer's cookies belong to that name.
+    pub shop_url: Option<Url>,
+}
+
+fn mailbox<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Mailbox, D::Error> {
+    String::deserialize(deserializer)?.parse().map_err(D::Error::custom)
+}
+
+impl Checked for MailConfig {
+    fn check(&self) -> Result<(), InvalidField> {
+        let Self { smtp_url, password_file, shop_url, .. } = self;
+        let is_smtp = matches!(smtp_url.scheme(), "smtp" | "smtps") && smtp_url.has_host();
+        let is_encrypted = smtp_url.scheme() == "smtps"
+            || smtp_url.query_pairs().any(|(key, value)| key == "tls" && value == "required");
+        let is_page = |url: &Url| matches!(url.scheme(), "http" | "https") && url.has_host();
+        check_rules([
+            (is_smtp, "mail.smtp_url", "must be an smtp or smtps address"),
+            (
+                smtp_url.password().is_none(),
+                "mail.smtp_url",
+                "must not contain a password; write it into `mail.password_file`",
+            ),
+            (
+                smtp_url.username().is_empty() == password_file.is_none(),
+                "mail.password_file",
+                "must be given exactly if `mail.smtp_url` names a user",
+            ),
+            (
+                smtp_url.username().is_empty() || is_encrypted,
+                "mail.smtp_url",
+                "must begin with `smtps:` or end with `?tls=required`, because it names a user",
+            ),
+            (
+                shop_url.as_ref().is_none_or(is_page),
+                "mail.shop_url",
+                "must be an http or https address",
+            ),
+        ])
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn passwords_are_sent_only_over_encrypted_connections() {
+        let refused_field = |smtp_url: &str, has_password: bool| {
+            let config = MailConfig {
+                smtp_url: smtp_url.parse().unwrap(),
+                password_file: has_password.then(|| PathBuf::from("mail-password")),
+                from: "Boxoffice <tickets@example.org>".parse().unwrap(),
+                shop_url: None,
+            };
+            config.check().err().map(|error| error.field)
+        };
+        assert_eq!(refused_field("smtps://a@smtp.example", true), None);
+        assert_eq!(refused_field("smtp://a@smtp.example?tls=required", true), None);
+        assert_eq!(refused_field("smtp://127.0.0.1", false), None);
+        for url in ["smtp://a@smtp.example", "smtp://a@smtp.example?tls=opportunistic"] {
+            assert_eq!(refused_field(url, true).as_deref(), Some("mail.smtp_url"), "{url}");
+        }
+    }
+}

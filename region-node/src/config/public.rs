@@ -1,0 +1,101 @@
+//! `[public]` of the node configuration: the HTTP interface for buyers, and its limits.
+
+use common::config::check_rules;
+use common::connections::ConnectionLimits;
+use common_api::{Checked, InvalidField};
+use http::HeaderValue;
+use ipnet::IpNet;
+use jiff::tz::TimeZone;
+use serde::de::Error as _;
+use serde::{Deserialize, Deserializer};
+use std::net::SocketAddr;
+use url::Url;
+
+use crate::limits;
+
+/// `[public]`
+#[derive(Debug, Clone, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct PublicConfig {
+    /// Address to listen on.
+    pub listen: SocketAddr,
+    /// Address of the region for browsers. With `https` the cookies are `Secure`.
+    pub base_url: Url,
+    /// Networks of HAProxy and of other regions' nodes, which forward requests of many clients. The
+    /// number of their connections is not limited. Default: loopback and private networks.
+    #[serde(default = "private_networks")]
+    pub trusted_proxies: Vec<IpNet>,
+    /// Origins whose pages may send requests with a bearer token, such as
+    /// `https://tickets.example`.
+    #[serde(default, deserialize_with = "crate::http::origins")]
+    pub allowed_origins: Vec<HeaderValue>,
+    /// Zone of the times on the pages, such as `Europe/Amsterdam`. Default: the machine's.
+    #[serde(default = "TimeZone::system", deserialize_with = "time_zone")]
+    pub time_zone: TimeZone,
+    /// Limits of connections and requests.
+    #[serde(default)]
+    pub limits: PublicLimits,
+}
+
+fn time_zone<'de, D: Deserializer<'de>>(deserializer: D) -> Result<TimeZone, D::Error> {
+    let name = String::deserialize(deserializer)?;
+    TimeZone::get(&name).map_err(D::Error::custom)
+}
+
+fn private_networks() -> Vec<IpNet> {
+    let networks =
+        ["127.0.0.0/8", "10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "::1/128", "fc00::/7"];
+    networks.map(|network| network.parse().expect("a valid network")).into()
+}
+
+impl PublicConfig {
+    /// Limits for the connections of this interface.
+    pub fn connections(&self) -> ConnectionLimits {
+        ConnectionLimits {
+            total_max: self.limits.connections_max,
+            per_network_max: self.limits.connections_per_network_max,
+            trusted_networks: self.trusted_proxies.clone(),
+        }
+    }
+}
+
+/// `[public.limits]`: limits of concurrent use. The defaults suit a machine with 4 GB of memory.
+#[derive(Debug, Clone, Deserialize)]
+#[serde(deny_unknown_fields, default)]
+pub struct PublicLimits {
+    /// Open connections.
+    pub connections_max: usize,
+    /// Open connections of one client network (an IPv4 address or IPv6 /56) that is not trusted.
+    pub connections_per_network_max: usize,
+    /// Requests in progress. Divided among joins, polls, payments and others.
+    pub requests_max: usize,
+    /// Open event streams.
+    pub event_streams_max: usize,
+    /// Requests in progress that are forwarded to one other region.
+    pub forwards_per_region_max: usize,
+}
+
+impl Checked for PublicLimits {
+    fn check(&self) -> Result<(), InvalidField> {
+        let limits = [
+            ("public.limits.connections_max", self.connections_max),
+            ("public.limits.connections_per_network_max", self.connections_per_network_max),
+            ("public.limits.requests_max", self.requests_max),
+            ("public.limits.event_streams_max", self.event_streams_max),
+            ("public.limits.forwards_per_region_max", self.forwards_per_region_max),
+        ];
+        check_rules(limits.map(|(key, limit)| (limit > 0, key, "must be at least 1")))
+    }
+}
+
+impl Default for PublicLimits {
+    fn default() -> Self {
+        Self {
+            connections_max: limits::CONNECTIONS_MAX,
+            connections_per_network_max: limits::CONNECTIONS_PER_NETWORK_MAX,
+            requests_max: limits::REQUESTS_MAX,
+            event_streams_max: limits::EVENT_STREAMS_MAX,
+            forwards_per_region_max: limits::FORWARDS_PER_REGION_MAX,
+        }
+    }
+}

@@ -1,0 +1,226 @@
+//! Ticket limits over all regions: what buyers have in this one, and for whom it is about to hold
+//! tickets. See `sale::tickets_elsewhere` for the protocol.
+
+use super::statements::statements;
+use super::{Db, DbError, ReadColumns as _, query, query_opt};
+use region_api::wire::{BuyerQuestion, BuyerTickets, BuyerTicketsRequest};
+use region_api::{ConcertName, RegionName, Timestamp};
+use sale::limits::HOLD_INTENT_LIFE;
+use std::collections::BTreeMap;
+use tokio_postgres::Row;
+use uuid::Uuid;
+
+statements! {
+    TICKETS_OF_USERS finds ["reservation_request(concert_id, user_hash)"] = "
+SELECT u.buyer, sum(r.quantity) AS tickets, bool_or(r.state <> 'sold') AS on_hold,
+       (extract(epoch FROM max(r.held_at)) * 1000)::bigint AS last_held_at_ms
+FROM unnest($2::uuid[]) u (buyer)
+CROSS JOIN LATERAL (
+    SELECT * FROM reservation r
+    WHERE r.concert_id = $1 AND r.user_hash = u.buyer AND r.state <> 'alias'
+    ORDER BY r.request_id
+) r
+WHERE r.state IN ('held', 'expiring', 'sold') AND r.held_at > $3 GROUP BY 1";
+
+    TICKETS_OF_IDENTITIES finds ["reservation_identity(concert_id, identity_hash)"] = "
+SELECT i.buyer, sum(r.quantity) AS tickets, bool_or(r.state <> 'sold') AS on_hold,
+       (extract(epoch FROM max(r.held_at)) * 1000)::bigint AS last_held_at_ms
+FROM unnest($2::uuid[]) i (buyer)
+CROSS JOIN LATERAL (
+    SELECT * FROM reservation r
+    WHERE r.concert_id = $1 AND r.identity_hash = i.buyer
+        AND r.state IN ('held', 'expiring', 'sold')
+    ORDER BY r.arrival_ms
+) r
+WHERE r.held_at > $3 GROUP BY 1";
+
+    COPIES_OF_USERS finds ["ticket_copy_user(user_hash)"] = "
+SELECT b.buyer, count(*) AS tickets FROM unnest($2::uuid[]) b (buyer)
+CROSS JOIN LATERAL (SELECT * FROM ticket_copy c WHERE c.user_hash = b.buyer OFFSET 0) c
+WHERE c.concert = $1 AND c.region = $3 AND c.issued_at <= $4 AND c.status <> 'void' GROUP BY 1";
+
+    COPIES_OF_IDENTITIES finds ["ticket_copy_identity(identity_hash)"] = "
+SELECT b.buyer, count(*) AS tickets FROM unnest($2::uuid[]) b (buyer)
+CROSS JOIN LATERAL (SELECT * FROM ticket_copy c WHERE c.identity_hash = b.buyer OFFSET 0) c
+WHERE c.concert = $1 AND c.region = $3 AND c.issued_at <= $4 AND c.status <> 'void' GROUP BY 1";
+
+    QUESTIONS_ABOUT finds ["buyer_question_pkey(concert, buyer)"] = "
+SELECT q.buyer, q.region FROM unnest($2::uuid[]) b (buyer)
+CROSS JOIN LATERAL (
+    SELECT * FROM buyer_question q WHERE q.concert = $1 AND q.buyer = b.buyer ORDER BY q.region
+) q";
+
+    BUYERS_OF_ENTRY finds ["reservation_pkey(concert_id, entry)"] = "
+SELECT user_hash, identity_hash FROM reservation WHERE concert_id = $1 AND entry = $2";
+}
+
+/// Who announces that tickets will be held.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum HoldIntentOrigin {
+    /// The allocator, for a batch of requests.
+    Allocator,
+    /// A payment that came after its hold had ended.
+    LatePayment,
+}
+
+/// Announces that this region is about to hold tickets for these buyers. Returns the batch, to be
+/// withdrawn after the transaction that holds them.
+pub async fn announce(
+    db: &Db,
+    concert_id: i32,
+    buyers: &[Uuid],
+    by: HoldIntentOrigin,
+) -> Result<Uuid, DbError> {
+    let (batch, life_s) = (Uuid::now_v7(), HOLD_INTENT_LIFE.as_secs_f64());
+    let insert = "INSERT INTO hold_intent (concert_id, buyer, batch, expires_at, allocator)
+                  SELECT DISTINCT $1::integer, buyer, $3::uuid, now() + make_interval(secs => $4),
+                         $5::boolean
+                  FROM unnest($2::uuid[]) buyer";
+    let by_allocator = by == HoldIntentOrigin::Allocator;
+    db.execute(insert, &[&concert_id, &buyers, &batch, &life_s, &by_allocator]).await?;
+    Ok(batch)
+}
+
+/// Withdraws what an earlier allocator announced before it ended, and deletes what has expired.
+/// Only for the allocator that holds the advisory lock: then the earlier one's transactions have
+/// ended.
+pub async fn withdraw_of_earlier_allocator(db: &Db) -> Result<(), DbError> {
+    db.execute("DELETE FROM hold_intent WHERE allocator OR expires_at < now()", &[]).await?;
+    Ok(())
+}
+
+/// Withdraws an announcement. Each batch does this, so it must not read the whole table.
+pub async fn withdraw(db: &Db, batch: Uuid) -> Result<(), DbError> {
+    db.execute("DELETE FROM hold_intent WHERE batch = $1", &[&batch]).await?;
+    Ok(())
+}
+
+/// Stores that a region has asked about buyers whose registrar this one is.
+pub async fn note_questions(
+    db: &Db,
+    concert: &ConcertName,
+    asked_by: &RegionName,
+    buyers: &[Uuid],
+) -> Result<(), DbError> {
+    // In one order, so that two questions about the same buyers do not wait for each other.
+    let insert = "INSERT INTO buyer_question (concert, buyer, region)
+                  SELECT $1::text, buyer, $3::text FROM unnest($2::uuid[]) buyer ORDER BY buyer
+                  ON CONFLICT DO NOTHING";
+    db.execute(insert, &[&concert.as_str(), &buyers, &asked_by.as_str()]).await?;
+    Ok(())
+}
+
+/// Returns which regions have asked about buyers whose registrar this one is.
+pub async fn load_questions(
+    db: &Db,
+    concert: &ConcertName,
+    buyers: Vec<Uuid>,
+) -> Result<Vec<BuyerQuestion>, DbError> {
+    if buyers.is_empty() {
+        return Ok(Vec::new());
+    }
+    let client = db.client().await?;
+    let rows = query(&client, QUESTIONS_ABOUT.sql, &[&concert.as_str(), &buyers]).await?;
+    let question = |row: Row| {
+        let region = RegionName::new(row.get("region")).ok()?;
+        Some(BuyerQuestion { buyer: row.get("buyer"), region })
+    };
+    Ok(rows.into_iter().filter_map(question).collect())
+}
+
+/// Reads what buyers have in this region, for another one. Leaves out tickets from before this
+/// region's write-off, which its backup region counts.
+///
+/// Reads the announcements before the holds: if one was withdrawn by then, its holds are committed,
+/// and the later queries include them.
+pub async fn load(
+    db: &Db,
+    asked: &BuyerTicketsRequest,
+    written_off_at: Option<Timestamp>,
+) -> Result<Vec<BuyerTickets>, DbError> {
+    let client = db.client().await?;
+    let find = "SELECT concert_id FROM concert WHERE concert = $1";
+    let Some(row) = query_opt(&client, find, &[&asked.concert.as_str()]).await? else {
+        return Ok(Vec::new());
+    };
+    let concert_id: i32 = row.get(0);
+    let both: Vec<Uuid> = asked.users.iter().chain(&asked.identities).copied().collect();
+    let announced = "SELECT DISTINCT buyer FROM hold_intent
+                     WHERE concert_id = $1 AND buyer = ANY ($2::uuid[]) AND expires_at > now()";
+    let mut found: BTreeMap<Uuid, BuyerTickets> = BTreeMap::new();
+    for row in query(&client, announced, &[&concert_id, &both]).await? {
+        found.insert(row.get(0), BuyerTickets { is_deciding: true, ..nothing(row.get(0)) });
+    }
+    let held_after = written_off_at.unwrap_or(Timestamp::from_ms(0)).to_datetime();
+    for (statement, buyers) in
+        [(TICKETS_OF_USERS, &asked.users), (TICKETS_OF_IDENTITIES, &asked.identities)]
+    {
+        if buyers.is_empty() {
+            continue;
+        }
+        for row in query(&client, statement.sql, &[&concert_id, buyers, &held_after]).await? {
+            let buyer = row.get("buyer");
+            let buyer = found.entry(buyer).or_insert_with(|| nothing(buyer));
+            buyer.tickets += u32::try_from(row.number("tickets")).unwrap_or(u32::MAX);
+            buyer.on_hold |= row.get::<_, bool>("on_hold");
+            let last_held_at = row.number_or_null("last_held_at_ms").map(Timestamp::from_ms);
+            buyer.last_held_at = buyer.last_held_at.max(last_held_at);
+        }
+    }
+    Ok(found.into_values().collect())
+}
+
+/// Counts the copied tickets that buyers bought in these regions before their write-off. A buyer
+/// has one result for each region.
+pub async fn load_copied(
+    db: &Db,
+    asked: &BuyerTicketsRequest,
+    write_offs: &[(RegionName, Timestamp)],
+) -> Result<Vec<BuyerTickets>, DbError> {
+    let lookups = [(COPIES_OF_USERS, &asked.users), (COPIES_OF_IDENTITIES, &asked.identities)];
+    let (concert, mut found) = (asked.concert.as_str(), Vec::new());
+    for (region, written_off_at) in write_offs {
+        let (region, sold_until) = (region.as_str(), written_off_at.to_datetime());
+        for (statement, buyers) in lookups.iter().filter(|(_, buyers)| !buyers.is_empty()) {
+            for row in db.query(statement.sql, &[&concert, buyers, &region, &sold_until]).await? {
+                let tickets = u32::try_from(row.number("tickets")).unwrap_or(u32::MAX);
+                found.push(BuyerTickets { tickets, ..nothing(row.get("buyer")) });
+            }
+        }
+    }
+    Ok(found)
+}
+
+fn nothing(buyer: Uuid) -> BuyerTickets {
+    BuyerTickets { buyer, tickets: 0, on_hold: false, last_held_at: None, is_deciding: false }
+}
+
+/// The user and the identity document of a reservation.
+pub async fn buyers_of_entry(
+    db: &Db,
+    concert_id: i32,
+    entry: i64,
+) -> Result<(Vec<Uuid>, Vec<Uuid>), DbError> {
+    let row = db.query_opt(BUYERS_OF_ENTRY.sql, &[&concert_id, &entry]).await?;
+    Ok(row.map_or_else(Default::default, |row| {
+        let identity: Option<Uuid> = row.get("identity_hash");
+        (vec![row.get("user_hash")], identity.into_iter().collect())
+    }))
+}
+
+/// Records that tickets are held without asking a region from now on.
+pub async fn begin_unchecked(db: &Db, region: &RegionName) -> Result<(), DbError> {
+    let insert = "INSERT INTO unchecked_region (region) SELECT $1
+                  WHERE NOT EXISTS (
+                      SELECT FROM unchecked_region WHERE region = $1 AND ended_at IS NULL)
+                  ON CONFLICT DO NOTHING";
+    db.execute(insert, &[&region.as_str()]).await?;
+    Ok(())
+}
+
+/// Records that the region is asked again.
+pub async fn end_unchecked(db: &Db, region: &RegionName) -> Result<(), DbError> {
+    let end = "UPDATE unchecked_region SET ended_at = now() WHERE region = $1 AND ended_at IS NULL";
+    db.execute(end, &[&region.as_str()]).await?;
+    Ok(())
+}

@@ -1,0 +1,292 @@
+//! The connection pool, and single connections outside it.
+//!
+//! Connections lead to the primary. When none can be had, the node looks for a promoted standby.
+
+use super::DbError;
+use super::notifications::EnabledChannels;
+use crate::fencing::primary_choice::PrimaryChoice;
+use deadpool_postgres::{
+    GenericClient, Hook, Manager, ManagerConfig, Pool, RecyclingMethod, Runtime,
+};
+use std::fmt;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::Duration;
+use tokio_postgres::config::TargetSessionAttrs;
+use tokio_postgres::types::ToSql;
+use tokio_postgres::{NoTls, Row};
+use zeroize::Zeroizing;
+
+/// Maximum time to wait for a pooled connection. After that the request is refused.
+const POOL_WAIT_MAX: Duration = Duration::from_secs(3);
+/// Opening a connection takes milliseconds; after this time the server counts as unavailable.
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
+/// The server ends statements that run longer, so that no lock is kept for ever. It does not end a
+/// `COPY` whose client stopped sending: [`SERVER_KEEPALIVE`] and
+/// `allocator::terminate_stuck_allocator` handle that.
+const STATEMENT_MAX_MS: u32 = 30_000;
+/// The server ends transactions whose client was silent for this long.
+const IDLE_TRANSACTION_MAX_MS: u32 = 10_000;
+/// With these TCP settings the server notices within about 20 s that a client machine is gone. A
+/// local socket ignores them.
+const SERVER_KEEPALIVE: &str = "-c tcp_keepalives_idle=10 -c tcp_keepalives_interval=5 \
+                                -c tcp_keepalives_count=2 -c tcp_user_timeout=20000";
+
+/// Planner settings; see [`super`].
+const PLANNING: &str =
+    "-c enable_seqscan=off -c enable_sort=off -c plan_cache_mode=force_generic_plan -c jit=off";
+
+/// Address and credentials of the database.
+#[derive(Clone)]
+pub struct DbConfig {
+    /// Host name, IP address, or folder of the Unix socket.
+    pub host: String,
+    /// Hosts of standbys that may be promoted.
+    pub standby_hosts: Vec<String>,
+    /// Port.
+    pub port: u16,
+    /// Role.
+    pub user: String,
+    /// Database name.
+    pub database: String,
+    /// The role's password, if it needs one.
+    pub password: Option<Zeroizing<String>>,
+    /// Maximum number of pooled connections. The allocator has two more of its own.
+    pub pool_size: usize,
+}
+
+impl fmt::Debug for DbConfig {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}@{}:{}/{}", self.user, self.host, self.port, self.database)
+    }
+}
+
+impl DbConfig {
+    fn to_postgres(&self, host: &str, application: &str) -> tokio_postgres::Config {
+        let mut config = tokio_postgres::Config::new();
+        config.host(host).port(self.port).user(&self.user).dbname(&self.database);
+        if let Some(password) = &self.password {
+            config.password(password.as_bytes());
+        }
+        config.application_name(application).target_session_attrs(TargetSessionAttrs::ReadWrite);
+        config.connect_timeout(CONNECT_TIMEOUT);
+        config.keepalives_idle(Duration::from_secs(10)).tcp_user_timeout(Duration::from_secs(20));
+        // `synchronous_commit` may be stricter than `on` (a standby), never laxer: a confirmed
+        // commit has to be durable.
+        config.options(format!(
+            "-c synchronous_commit=on -c default_transaction_isolation=read\\ committed {PLANNING} \
+             -c statement_timeout={STATEMENT_MAX_MS} \
+             -c idle_in_transaction_session_timeout={IDLE_TRANSACTION_MAX_MS} \
+             {SERVER_KEEPALIVE}"
+        ));
+        config
+    }
+}
+
+/// Parameters of a statement.
+type Values<'a> = &'a [&'a (dyn ToSql + Sync)];
+
+/// Runs a query on a connection or in a transaction. The connection keeps the statement prepared.
+pub(super) async fn query(
+    client: &impl GenericClient,
+    sql: &str,
+    values: Values<'_>,
+) -> Result<Vec<Row>, DbError> {
+    Ok(client.query(&client.prepare_cached(sql).await?, values).await?)
+}
+
+/// Like [`query`], for at most one row.
+pub(super) async fn query_opt(
+    client: &impl GenericClient,
+    sql: &str,
+    values: Values<'_>,
+) -> Result<Option<Row>, DbError> {
+    Ok(client.query_opt(&client.prepare_cached(sql).await?, values).await?)
+}
+
+/// Like [`query`], for exactly one row.
+pub(super) async fn query_one(
+    client: &impl GenericClient,
+    sql: &str,
+    values: Values<'_>,
+) -> Result<Row, DbError> {
+    Ok(client.query_one(&client.prepare_cached(sql).await?, values).await?)
+}
+
+/// Like [`query`], for a change. Returns the number of changed rows.
+pub(super) async fn execute(
+    client: &impl GenericClient,
+    sql: &str,
+    values: Values<'_>,
+) -> Result<u64, DbError> {
+    Ok(client.execute(&client.prepare_cached(sql).await?, values).await?)
+}
+
+/// The primary or a standby.
+struct DbServer {
+    host: String,
+    pool: Pool,
+}
+
+impl DbServer {
+    /// Prepares the pool without connecting. `connects` counts its connections.
+    fn new(config: &DbConfig, host: &str, connects: Arc<AtomicU64>) -> Result<Self, DbError> {
+        let manager = Manager::from_config(
+            config.to_postgres(host, "region-node"),
+            NoTls,
+            ManagerConfig { recycling_method: RecyclingMethod::Fast },
+        );
+        let pool = Pool::builder(manager)
+            .max_size(config.pool_size)
+            .wait_timeout(Some(POOL_WAIT_MAX))
+            .create_timeout(Some(CONNECT_TIMEOUT))
+            .recycle_timeout(Some(CONNECT_TIMEOUT))
+            .runtime(Runtime::Tokio1)
+            .post_create(Hook::sync_fn(move |_, _| {
+                connects.fetch_add(1, Ordering::Relaxed);
+                Ok(())
+            }))
+            .build()
+            .map_err(|error| DbError::Build(error.to_string()))?;
+        Ok(Self { host: host.to_owned(), pool })
+    }
+
+    /// The timeline, which each promotion raises. `None` if the server is no primary.
+    async fn timeline(&self) -> Option<u64> {
+        let query = "SELECT left(pg_walfile_name(pg_current_wal_lsn()), 8) AS timeline";
+        let row = self.pool.get().await.ok()?.query_one(query, &[]).await.ok()?;
+        u64::from_str_radix(row.get("timeline"), 16).ok()
+    }
+}
+
+/// The region's database. Cheap to clone.
+#[derive(Clone)]
+pub struct Db {
+    servers: Arc<[DbServer]>,
+    primary: Arc<PrimaryChoice>,
+    config: Arc<DbConfig>,
+    connects: Arc<AtomicU64>,
+    enabled_channels: EnabledChannels,
+}
+
+impl fmt::Debug for Db {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "Db({:?})", self.config)
+    }
+}
+
+impl Db {
+    /// Creates the pool and opens one connection, so that a wrong address or password is reported
+    /// at once.
+    pub async fn connect(config: &DbConfig) -> Result<Self, DbError> {
+        let connects = Arc::new(AtomicU64::new(0));
+        let mut servers = Vec::new();
+        for host in std::iter::once(&config.host).chain(&config.standby_hosts) {
+            servers.push(DbServer::new(config, host, connects.clone())?);
+        }
+        let db = Self {
+            servers: servers.into(),
+            primary: Arc::default(),
+            config: Arc::new(config.clone()),
+            connects,
+            enabled_channels: EnabledChannels::default(),
+        };
+        db.clone().find_primary().await;
+        drop(db.client().await?);
+        Ok(db)
+    }
+
+    async fn find_primary(self) {
+        let timelines = self.servers.iter().map(DbServer::timeline).collect();
+        if self.primary.search(timelines).await {
+            self.connects.fetch_add(1, Ordering::Relaxed);
+            tracing::warn!(host = self.primary.of(&self.servers).host, "database.primary_changed");
+        }
+    }
+
+    /// Lets transactions store notifications for these channels. By default they store none.
+    pub fn with_notifications(self, enabled_channels: EnabledChannels) -> Self {
+        Self { enabled_channels, ..self }
+    }
+
+    /// Channels for which transactions store notifications.
+    pub(crate) fn enabled_channels(&self) -> EnabledChannels {
+        self.enabled_channels
+    }
+
+    /// Takes a pooled connection. If a dropped future left a transaction open, it is rolled back
+    /// before the next use.
+    pub async fn client(&self) -> Result<deadpool_postgres::Object, DbError> {
+        let client = self.primary.of(&self.servers).pool.get().await;
+        if client.is_err() {
+            // A task of its own, because the caller may give up before a dead server times out.
+            tokio::spawn(self.clone().find_primary());
+        }
+        Ok(client?)
+    }
+
+    /// Runs [`query`] on a pooled connection.
+    pub(crate) async fn query(&self, sql: &str, values: Values<'_>) -> Result<Vec<Row>, DbError> {
+        query(&self.client().await?, sql, values).await
+    }
+
+    /// Runs [`query_opt`] on a pooled connection.
+    pub(crate) async fn query_opt(
+        &self,
+        sql: &str,
+        values: Values<'_>,
+    ) -> Result<Option<Row>, DbError> {
+        query_opt(&self.client().await?, sql, values).await
+    }
+
+    /// Runs [`query_one`] on a pooled connection.
+    pub(crate) async fn query_one(&self, sql: &str, values: Values<'_>) -> Result<Row, DbError> {
+        query_one(&self.client().await?, sql, values).await
+    }
+
+    /// Runs [`execute`] on a pooled connection.
+    pub(crate) async fn execute(&self, sql: &str, values: Values<'_>) -> Result<u64, DbError> {
+        execute(&self.client().await?, sql, values).await
+    }
+
+    /// Opens a connection outside the pool, for session locks. It closes when dropped.
+    pub(crate) async fn dedicated(
+        &self,
+        application: &str,
+    ) -> Result<DedicatedConnection, DbError> {
+        let config = self.config.to_postgres(&self.primary.of(&self.servers).host, application);
+        let (client, connection) = config.connect(NoTls).await?;
+        let driver = tokio::spawn(async move {
+            if let Err(error) = connection.await {
+                tracing::warn!(%error, "database.connection_lost");
+            }
+        });
+        Ok(DedicatedConnection { client, driver: driver.abort_handle() })
+    }
+
+    /// Maximum number of pooled connections.
+    pub(crate) fn pool_size(&self) -> usize {
+        self.config.pool_size
+    }
+
+    /// Number of connections opened so far. If it changed, the server may be another one: check the
+    /// rollback guard again.
+    pub fn connects(&self) -> u64 {
+        self.connects.load(Ordering::Relaxed)
+    }
+}
+
+/// A connection outside the pool; see [`Db::dedicated`].
+#[derive(Debug)]
+pub(crate) struct DedicatedConnection {
+    /// The connection.
+    pub(crate) client: tokio_postgres::Client,
+    driver: tokio::task::AbortHandle,
+}
+
+impl Drop for DedicatedConnection {
+    fn drop(&mut self) {
+        // Closes the socket even while statements are running; the server rolls back.
+        self.driver.abort();
+    }
+}

@@ -1,0 +1,259 @@
+//! Applies messages of the arbiters to the database. Late or duplicate messages, and those for
+//! another database, change nothing. Lock order: region, concert lock, quota.
+//!
+//! Invariants: a grant is raised only by an update of the newest known incarnation. A seed never
+//! overwrites an existing row. A transaction that waited for a concert lock fails if the database
+//! was registered again or halted in the meantime.
+
+use super::{ActionResult, HolderError, RegionHolderState, find_tier, read, read_in};
+use crate::db::concert_lock::{self, FencingSource, FencingToken};
+use crate::db::{Db, DbError, db_fail_point, execute, query_one, to_i64, to_u64};
+use arbiter_api::PoolStock;
+use deadpool_postgres::Transaction;
+use quota_protocol::holder::HaltReason;
+use quota_protocol::{
+    ActionEffect, GrantUpdate, HolderAction, Incarnation, PoolId, RegistrationAccepted, Tickets,
+};
+use std::collections::BTreeMap;
+
+/// Applies grants. They only increase. If a counter is below its floor, the database is halted.
+/// Grants for unknown pools are skipped, because the arbiters repeat them. `state` is a recent
+/// read.
+pub async fn deliver(
+    db: &Db,
+    state: &RegionHolderState,
+    update: &GrantUpdate,
+    fencing: &impl FencingSource,
+) -> Result<ActionResult, HolderError> {
+    let mut holder = state.holder();
+    match holder.apply(update.epoch, &HolderAction::Deliver(update.clone()))? {
+        ActionEffect::Halted(reason) => return Ok(halt(db, &reason).await?.into()),
+        ActionEffect::Unchanged => return Ok(ActionEffect::Unchanged.into()),
+        ActionEffect::Changed => {}
+    }
+    let mut increases: BTreeMap<i32, Vec<(i16, Tickets)>> = BTreeMap::new();
+    let client = db.client().await?;
+    for (pool, row) in holder.rows() {
+        let before =
+            state.stored.rows.get(pool).map(|row| row.counters.granted).unwrap_or_default();
+        if row.counters.granted > before {
+            match find_tier(&client, pool).await? {
+                Some((concert_id, tier)) => {
+                    increases.entry(concert_id).or_default().push((tier, row.counters.granted))
+                }
+                None => tracing::debug!(%pool, "quota.granted_pool_unknown"),
+            }
+        }
+    }
+    drop(client);
+    let mut result = ActionResult::from(ActionEffect::Unchanged);
+    let mut last_error = None;
+    for (concert_id, tiers) in increases {
+        match raise_grants(db, concert_id, &tiers, update, fencing.fencing_token(concert_id)).await
+        {
+            Ok(Some(commit_seq)) => {
+                result.effect = ActionEffect::Changed;
+                result.commits.push((concert_id, commit_seq));
+            }
+            Ok(None) => {}
+            // The other concerts still get their grants.
+            Err(error) => last_error = Some(error),
+        }
+    }
+    match last_error {
+        Some(error) if result.commits.is_empty() => Err(error),
+        Some(error) => {
+            tracing::warn!(%error, "quota.grant_postponed");
+            Ok(result)
+        }
+        None => Ok(result),
+    }
+}
+
+const RAISE_GRANT: &str = "
+WITH before AS (
+    SELECT granted FROM quota WHERE concert_id = $1 AND tier = $2 AND granted < $3 FOR NO KEY UPDATE
+), raised AS (
+    UPDATE quota q SET granted = $3 FROM before WHERE q.concert_id = $1 AND q.tier = $2
+)
+INSERT INTO ledger (concert_id, commit_seq, kind, tier, tickets)
+SELECT $1, $4, 'grant', $2, ($3 - before.granted)::integer FROM before";
+
+/// Raises the grants of one concert. Returns the commit sequence, or `None` if the update is
+/// outdated or changes nothing.
+async fn raise_grants(
+    db: &Db,
+    concert_id: i32,
+    tiers: &[(i16, Tickets)],
+    update: &GrantUpdate,
+    token: FencingToken,
+) -> Result<Option<u64>, HolderError> {
+    let mut client = db.client().await?;
+    let tx = client.transaction().await?;
+    // The shared lock prevents `observe` from storing a newer incarnation during this transaction.
+    let current = "SELECT incarnation = $1 AND registered_incarnation = $1 AND epoch = $2
+                   FROM region FOR SHARE";
+    let (incarnation, epoch) = (to_i64(update.incarnation.get()), to_i64(update.epoch.get()));
+    let current = query_one(&tx, current, &[&incarnation, &epoch]).await?;
+    if current.get::<_, Option<bool>>(0) != Some(true) {
+        return Ok(None);
+    }
+    let token = FencingToken { epoch: Some(update.epoch.get()), ..token };
+    let locked = concert_lock::lock(&tx, concert_id, token).await?;
+    let mut raised = 0;
+    for (tier, granted) in tiers {
+        let granted = to_i64(granted.get());
+        raised +=
+            execute(&tx, RAISE_GRANT, &[&concert_id, tier, &granted, &locked.commit_seq]).await?;
+    }
+    if raised == 0 {
+        return Ok(None);
+    }
+    db_fail_point!("quota.deliver.before_commit");
+    tx.commit().await?;
+    db_fail_point!("quota.deliver.after_commit");
+    Ok(Some(to_u64(locked.commit_seq)))
+}
+
+/// Stores the incarnation of the arbiters. Messages of earlier incarnations are ignored from now
+/// on.
+pub async fn observe(db: &Db, incarnation: Incarnation) -> Result<ActionEffect, DbError> {
+    let set = "UPDATE region SET incarnation = $1 WHERE incarnation < $1";
+    let changed = db.execute(set, &[&to_i64(incarnation.get())]).await?;
+    Ok(if changed > 0 { ActionEffect::Changed } else { ActionEffect::Unchanged })
+}
+
+/// Stores a registration. Tickets can move only after that. An empty database also stores the
+/// seeds.
+pub async fn adopt(
+    db: &Db,
+    registration: &RegistrationAccepted,
+) -> Result<ActionResult, HolderError> {
+    let mut client = db.client().await?;
+    let tx = client.transaction().await?;
+    tx.execute("SELECT FROM region FOR NO KEY UPDATE", &[]).await?;
+    let state = read_in(&tx).await?;
+    let mut holder = state.holder();
+    let effect = holder.apply(registration.epoch, &HolderAction::Adopt(registration.clone()))?;
+    if effect != ActionEffect::Changed {
+        return Ok(effect.into());
+    }
+    let (epoch, identity) = (to_i64(registration.epoch.get()), registration.identity.to_string());
+    let incarnation = to_i64(registration.incarnation.get());
+    let update = "UPDATE region SET incarnation = $1, registered_incarnation = $1, epoch = $2,
+                      registered_identity = $3";
+    tx.execute(update, &[&incarnation, &epoch, &identity]).await?;
+    lock_all_concerts(&tx).await?;
+    let update =
+        "UPDATE concert_lock SET commit_seq = commit_seq + 1, epoch = $1, registered_identity = $2
+                  RETURNING concert_id, commit_seq";
+    let locked = tx.query(update, &[&epoch, &identity]).await?;
+    let commit_seqs: BTreeMap<i32, i64> =
+        locked.iter().map(|row| (row.get("concert_id"), row.get("commit_seq"))).collect();
+    if state.stored.registration.is_none() {
+        for (pool, row) in
+            holder.rows().iter().filter(|(pool, _)| !state.stored.rows.contains_key(pool))
+        {
+            insert_seed(&tx, pool, row.counters.granted, row.seeded, &commit_seqs).await?;
+        }
+    }
+    db_fail_point!("quota.adopt.before_commit");
+    tx.commit().await?;
+    db_fail_point!("quota.adopt.after_commit");
+    Ok(ActionResult {
+        effect,
+        commits: commit_seqs
+            .into_iter()
+            .map(|(concert_id, commit_seq)| (concert_id, to_u64(commit_seq)))
+            .collect(),
+    })
+}
+
+/// Creates the first row of a pool after a write-off: `sold` tickets were sold by lost databases,
+/// the rest was returned.
+async fn insert_seed(
+    tx: &Transaction<'_>,
+    pool: &PoolId,
+    granted: Tickets,
+    sold: Tickets,
+    commit_seqs: &BTreeMap<i32, i64>,
+) -> Result<(), HolderError> {
+    let unknown = || HolderError::UnknownPool(*pool);
+    let (concert_id, tier) = find_tier(tx, pool).await?.ok_or_else(unknown)?;
+    let commit_seq = commit_seqs.get(&concert_id).ok_or_else(unknown)?;
+    let (granted, sold) = (to_i64(granted.get()), to_i64(sold.get()));
+    tx.execute(
+        "WITH seeded AS (
+            UPDATE quota SET granted = $3, returned = $3::bigint - $4::bigint, held_in = $4,
+                sold = $4, seeded = $4
+            WHERE concert_id = $1 AND tier = $2 AND granted = 0 RETURNING tier
+        )
+        INSERT INTO ledger (concert_id, commit_seq, kind, tier, tickets)
+        SELECT $1, $5, l.kind::ledger_kind, $2, l.tickets::integer
+        FROM seeded, (VALUES ('grant', $3::bigint), ('return', $3::bigint - $4::bigint))
+            l (kind, tickets)
+        WHERE l.tickets > 0",
+        &[&concert_id, &tier, &granted, &sold, commit_seq],
+    )
+    .await?;
+    Ok(())
+}
+
+/// Halts this database permanently. An earlier reason is kept.
+pub async fn halt(db: &Db, reason: &HaltReason) -> Result<ActionEffect, DbError> {
+    let mut client = db.client().await?;
+    let tx = client.transaction().await?;
+    let stored =
+        serde_json::to_value(reason).map_err(|error| DbError::Corrupt(error.to_string()))?;
+    tx.execute(
+        "UPDATE region SET halt_reason = $1, halt_text = $2, halted_identity = database_identity()
+         WHERE halted_identity IS DISTINCT FROM database_identity()",
+        &[&stored, &reason.to_string()],
+    )
+    .await?;
+    lock_all_concerts(&tx).await?;
+    let copy = "UPDATE concert_lock SET halted_identity = r.halted_identity FROM region r";
+    tx.execute(copy, &[]).await?;
+    tx.commit().await?;
+    Ok(ActionEffect::Halted(reason.clone()))
+}
+
+/// Locks all concerts, always in the same order.
+async fn lock_all_concerts(tx: &Transaction<'_>) -> Result<(), DbError> {
+    tx.execute("SELECT FROM concert_lock ORDER BY concert_id FOR NO KEY UPDATE", &[]).await?;
+    Ok(())
+}
+
+/// Stores the unsold tickets of all regions together. Unknown pools are ignored.
+pub async fn store_global_stock(
+    db: &Db,
+    stock: &BTreeMap<PoolId, PoolStock>,
+) -> Result<(), DbError> {
+    let concerts: Vec<&str> = stock.keys().map(|pool| pool.concert.as_str()).collect();
+    let tiers: Vec<&str> = stock.keys().map(|pool| pool.tier.as_str()).collect();
+    let unsold: Vec<i64> = stock.values().map(|stock| to_i64(stock.unsold_at_most.get())).collect();
+    let sold_out: Vec<bool> = stock.values().map(|stock| stock.sold_out).collect();
+    db.execute(STORE_GLOBAL_STOCK, &[&concerts, &tiers, &unsold, &sold_out]).await?;
+    Ok(())
+}
+
+const STORE_GLOBAL_STOCK: &str = "
+INSERT INTO global_stock (concert_id, tier, unsold_at_most, sold_out)
+SELECT c.concert_id, t.tier, s.unsold, s.sold_out
+FROM unnest($1::text[], $2::text[], $3::bigint[], $4::boolean[]) s (concert, name, unsold, sold_out)
+JOIN concert c ON c.concert = s.concert
+JOIN tier t ON t.concert_id = c.concert_id AND t.name = s.name
+ON CONFLICT (concert_id, tier) DO UPDATE SET unsold_at_most = excluded.unsold_at_most,
+    sold_out = excluded.sold_out, reported_at = excluded.reported_at";
+
+/// Stores whether the region drains, for all its nodes. Returns whether that has changed.
+pub async fn store_draining(db: &Db, draining: bool) -> Result<bool, DbError> {
+    let set = "UPDATE region SET draining = $1 WHERE draining <> $1";
+    Ok(db.execute(set, &[&draining]).await? > 0)
+}
+
+/// Stores the time of a successful contact with the arbiters.
+pub async fn note_contact(db: &Db) -> Result<RegionHolderState, DbError> {
+    db.execute("UPDATE region SET last_contact_at = clock_timestamp()", &[]).await?;
+    read(db).await
+}

@@ -1,0 +1,84 @@
+//! Events that are reported, and the channels that report them.
+
+/// Ways in which notifications are delivered.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum NotificationChannel {
+    /// Mails to buyers who gave an address.
+    Mail,
+    /// Messages to the seller's own system.
+    Webhook,
+}
+
+impl NotificationChannel {
+    /// Name in the database, in logs and in metrics.
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Mail => "mail",
+            Self::Webhook => "webhook",
+        }
+    }
+}
+
+/// Channels that this region is configured to use. Notifications are stored only for these.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct EnabledChannels {
+    /// Mails to buyers.
+    pub mail: bool,
+    /// Messages to the seller's own system.
+    pub webhook: bool,
+}
+
+/// An event that is reported.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum NotificationEvent {
+    /// Tickets are on hold and have to be paid.
+    TicketsHeld,
+    /// A reservation was sold.
+    OrderPaid,
+    /// A sale was undone.
+    OrderRefunded,
+    /// Money that bought nothing goes back, for instance because it came too late.
+    PaymentReturned,
+    /// A ticket was used at the entrance.
+    TicketCheckedIn,
+}
+
+impl NotificationEvent {
+    const ALL: [Self; 5] = [
+        Self::TicketsHeld,
+        Self::OrderPaid,
+        Self::OrderRefunded,
+        Self::PaymentReturned,
+        Self::TicketCheckedIn,
+    ];
+
+    /// Name in the database and in logs.
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::TicketsHeld => "tickets.held",
+            Self::OrderPaid => "order.paid",
+            Self::OrderRefunded => "order.refunded",
+            Self::PaymentReturned => "payment.returned",
+            Self::TicketCheckedIn => "ticket.checked_in",
+        }
+    }
+
+    pub(super) fn parse(text: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|event| event.as_str() == text)
+    }
+
+    /// Enabled channels that report this event.
+    pub(super) fn channels(
+        self,
+        enabled: EnabledChannels,
+    ) -> impl Iterator<Item = NotificationChannel> {
+        let (by_mail, by_webhook) = match self {
+            Self::TicketsHeld | Self::PaymentReturned => (true, false),
+            Self::OrderPaid | Self::OrderRefunded => (true, true),
+            Self::TicketCheckedIn => (false, true),
+        };
+        let mail = (enabled.mail && by_mail).then_some(NotificationChannel::Mail);
+        let webhook = (enabled.webhook && by_webhook).then_some(NotificationChannel::Webhook);
+        mail.into_iter().chain(webhook)
+    }
+}

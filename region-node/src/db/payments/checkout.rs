@@ -1,0 +1,53 @@
+//! Payments on the provider's page. Such a payment is stored under the id of its checkout session.
+//! When the buyer has paid, the id of the payment intent replaces it, because refunds and disputes
+//! refer to the intent.
+
+use super::settle::PaymentReport;
+use crate::db::statements::statements;
+use crate::db::{DbError, execute};
+use deadpool_postgres::Transaction;
+
+statements! {
+    /// Skips locked reservations, because a transaction that locks many rows could deadlock if it
+    /// waited. Payments are locked after their reservation, and are waited for: a skipped one would
+    /// keep the id of its session.
+    REPLACE_SESSION_IDS finds ["reservation_pkey(concert_id, entry)", "payment_pkey(intent)"] = "
+WITH paid AS MATERIALIZED (
+    SELECT r.ctid, payment.ctid AS payment, report.intent
+    FROM unnest($1::text[], $2::text[], $3::bigint[]) report (intent, concert, entry)
+    CROSS JOIN LATERAL (
+        SELECT ctid, intent FROM reservation r
+        WHERE r.concert_id = (SELECT concert_id FROM concert c WHERE c.concert = report.concert)
+          AND r.entry = report.entry
+        LIMIT 1 FOR NO KEY UPDATE SKIP LOCKED
+    ) r
+    CROSS JOIN LATERAL (
+        SELECT ctid FROM payment p WHERE p.intent = r.intent LIMIT 1 FOR UPDATE
+    ) payment
+    WHERE r.intent LIKE 'cs\\_%'
+      AND (SELECT p.intent FROM payment p WHERE p.intent = report.intent LIMIT 1) IS NULL
+), payments AS (
+    UPDATE payment p SET intent = paid.intent FROM paid WHERE p.ctid = paid.payment
+)
+UPDATE reservation r SET intent = paid.intent FROM paid WHERE r.ctid = paid.ctid";
+}
+
+/// Replaces the ids of paid checkout sessions by those of their payment intents. Does nothing for
+/// other payments.
+pub(super) async fn replace_session_ids(
+    tx: &Transaction<'_>,
+    reports: &[PaymentReport<'_>],
+) -> Result<(), DbError> {
+    let (mut intents, mut concerts, mut entries) = (Vec::new(), Vec::new(), Vec::new());
+    for report in reports {
+        if let Some(metadata) = report.metadata.filter(|metadata| metadata.checkout) {
+            intents.push(report.intent);
+            concerts.push(metadata.concert.as_str());
+            entries.push(metadata.entry);
+        }
+    }
+    if !intents.is_empty() {
+        execute(tx, REPLACE_SESSION_IDS.sql, &[&intents, &concerts, &entries]).await?;
+    }
+    Ok(())
+}

@@ -1,0 +1,76 @@
+//! Disputed payments. While the buyer's bank has the money, the tickets are void but not on sale
+//! again: the seller may win.
+//!
+//! A lost dispute is a reversed payment, see [`super::settle`].
+
+use super::seconds;
+use super::webhooks::MARK_PROCESSED;
+use crate::db::statements::statements;
+use crate::db::{Db, DbError, execute};
+use crate::payments::provider_event::ProviderEvent;
+use std::time::Duration;
+use uuid::Uuid;
+
+statements! {
+    /// Locks the reservation, so that no refund voids the tickets at the same time.
+    SET_VOID finds [
+        "reservation_intent(intent)",
+        "ticket_concert_id_entry_number_key(concert_id, entry)",
+    ] = "
+WITH disputed AS MATERIALIZED (
+    SELECT concert_id, entry, state FROM reservation WHERE intent = $1 FOR NO KEY UPDATE
+), tickets AS MATERIALIZED (
+    SELECT t.ctid FROM disputed CROSS JOIN LATERAL (
+        SELECT ctid FROM ticket t
+        WHERE t.concert_id = disputed.concert_id AND t.entry = disputed.entry
+        ORDER BY t.number
+    ) t WHERE disputed.state = 'sold'
+)
+UPDATE ticket
+SET status = CASE WHEN $2 THEN 'void' WHEN used_at IS NULL THEN 'valid' ELSE 'used' END
+WHERE ctid = ANY (ARRAY(SELECT ctid FROM tickets))";
+
+    /// Requests an owed refund now that the money is back.
+    RESUME_REFUND finds ["refund_intent_key(intent)"] = "
+UPDATE refund SET try_after = CASE WHEN done_at IS NULL THEN now() ELSE try_after END
+WHERE intent = $1";
+
+    POSTPONE_REFUND finds ["refund_pkey(refund_id)"] = "
+UPDATE refund SET try_after = now() + make_interval(secs => $2) WHERE refund_id = $1";
+
+    DROP_REFUND finds ["refund_intent_key(intent)"] = "
+UPDATE refund SET done_at = coalesce(done_at, now()) WHERE intent = $1";
+}
+
+/// Voids the tickets of a disputed payment.
+pub async fn suspend_tickets(db: &Db, event: &ProviderEvent) -> Result<(), DbError> {
+    set_void(db, event, true).await
+}
+
+/// Makes the tickets of a payment valid again, because the seller has won the dispute.
+pub async fn reinstate_tickets(db: &Db, event: &ProviderEvent) -> Result<(), DbError> {
+    set_void(db, event, false).await
+}
+
+async fn set_void(db: &Db, event: &ProviderEvent, void: bool) -> Result<(), DbError> {
+    let mut client = db.client().await?;
+    let tx = client.transaction().await?;
+    execute(&tx, SET_VOID.sql, &[&event.intent, &void]).await?;
+    if !void {
+        execute(&tx, RESUME_REFUND.sql, &[&event.intent]).await?;
+    }
+    execute(&tx, MARK_PROCESSED.sql, &[&[event.event_id.as_str()].as_slice()]).await?;
+    Ok(tx.commit().await?)
+}
+
+/// Tries a refund again after this time, because the buyer's bank has the money.
+pub async fn postpone_refund(db: &Db, refund_id: Uuid, by: Duration) -> Result<(), DbError> {
+    db.execute(POSTPONE_REFUND.sql, &[&refund_id, &seconds(by)]).await?;
+    Ok(())
+}
+
+/// Ends an owed refund, because the buyer got the money back through the bank.
+pub async fn drop_refund(db: &Db, intent: &str) -> Result<(), DbError> {
+    db.execute(DROP_REFUND.sql, &[&intent]).await?;
+    Ok(())
+}

@@ -1,0 +1,136 @@
+//! Payments to regions that were written off: the progress of the search for them at the provider,
+//! and their refunds.
+
+use super::seconds;
+use crate::db::statements::statements;
+use crate::db::{Db, DbError};
+use crate::limits;
+use region_api::{RegionName, Timestamp};
+use sale::payment::RefundReason;
+use std::ops::RangeInclusive;
+use std::time::Duration;
+use time::OffsetDateTime;
+
+statements! {
+    /// The entry is that of the lost region.
+    REFUND_WITHOUT_TICKET finds ["ticket_copy_intent(intent)"] = "
+INSERT INTO refund (refund_id, intent, concert_id, entry, amount, reason)
+SELECT gen_random_uuid(), paid.intent,
+       coalesce((SELECT c.concert_id FROM concert c WHERE c.concert = paid.concert), 0),
+       paid.entry, paid.amount, $5::text
+FROM unnest($1::text[], $2::bigint[], $3::text[], $4::bigint[])
+    paid (intent, amount, concert, entry)
+CROSS JOIN LATERAL (
+    SELECT count(*) AS tickets FROM ticket_copy t
+    WHERE t.intent = paid.intent AND t.status <> 'void'
+) copied
+WHERE copied.tickets = 0
+ON CONFLICT (intent) DO NOTHING";
+}
+
+/// A payment that a lost region received.
+#[derive(Debug)]
+pub struct LostPayment {
+    /// `pi_…`
+    pub intent: String,
+    /// Minor units.
+    pub amount: i64,
+    /// Name of the concert.
+    pub concert: String,
+    /// Queue entry in the lost region.
+    pub entry: i64,
+}
+
+/// A search through the payments of a region that was written off.
+#[derive(Debug)]
+pub struct PaymentSearch {
+    /// The region.
+    pub region: String,
+    /// Time of the write-off.
+    pub written_off_at: Timestamp,
+    /// When the payments were opened, seconds since 1970.
+    pub opened_s: RangeInclusive<i64>,
+    /// The last payment that was looked at.
+    pub position: Option<String>,
+}
+
+/// Begins a search, once for each write-off. Without effect if this region did not copy the other
+/// one's tickets before the write-off, because then it cannot tell which payments bought some.
+pub async fn begin_search(
+    db: &Db,
+    region: &RegionName,
+    written_off_at: Timestamp,
+) -> Result<(), DbError> {
+    // Until its last change was copied, the region itself has dealt with older payments.
+    let begin = "
+        INSERT INTO payment_search (region, written_off_at, opened_after)
+        SELECT region, $2::timestamptz,
+               least(changed_at, $2::timestamptz) - make_interval(secs => $3)
+        FROM copied_region WHERE region = $1 AND copied_since <= $2::timestamptz
+        ON CONFLICT DO NOTHING";
+    let life = seconds(limits::PAYMENT_LIFE);
+    db.execute(begin, &[&region.as_str(), &written_off_at.to_datetime(), &life]).await?;
+    Ok(())
+}
+
+/// Claims a search for one page. Another node may claim it after `lease`.
+pub async fn claim_search(db: &Db, lease: Duration) -> Result<Option<PaymentSearch>, DbError> {
+    let claim = "
+        UPDATE payment_search SET try_after = now() + make_interval(secs => $1)
+        WHERE (region, written_off_at) = (
+            SELECT region, written_off_at FROM payment_search WHERE try_after <= now()
+            ORDER BY try_after LIMIT 1 FOR NO KEY UPDATE SKIP LOCKED
+        )
+        RETURNING region, written_off_at, opened_after, position";
+    let Some(row) = db.query_opt(claim, &[&seconds(lease)]).await? else { return Ok(None) };
+    let written_off_at: OffsetDateTime = row.get("written_off_at");
+    let opened_after: OffsetDateTime = row.get("opened_after");
+    let opened_until = written_off_at + limits::PAYMENT_LIFE;
+    Ok(Some(PaymentSearch {
+        region: row.get("region"),
+        written_off_at: Timestamp::from_datetime(written_off_at),
+        opened_s: opened_after.unix_timestamp()..=opened_until.unix_timestamp(),
+        position: row.get("position"),
+    }))
+}
+
+/// Stores that a search has come to this payment.
+pub async fn advance_search(
+    db: &Db,
+    search: &PaymentSearch,
+    position: &str,
+) -> Result<(), DbError> {
+    let advance = "
+        UPDATE payment_search SET position = $3, try_after = now()
+        WHERE region = $1 AND written_off_at = $2";
+    let written_off_at = search.written_off_at.to_datetime();
+    db.execute(advance, &[&search.region, &written_off_at, &position]).await?;
+    Ok(())
+}
+
+/// Stores that a search has come to its end. It begins again after `pause`, as long as buyers may
+/// still pay.
+pub async fn end_search(db: &Db, search: &PaymentSearch, pause: Duration) -> Result<(), DbError> {
+    let end = "
+        UPDATE payment_search SET position = NULL, try_after = CASE
+            WHEN now() < written_off_at + make_interval(secs => $3)
+                THEN now() + make_interval(secs => $4)
+            ELSE 'infinity' END
+        WHERE region = $1 AND written_off_at = $2";
+    let written_off_at = search.written_off_at.to_datetime();
+    let (life, pause) = (seconds(limits::PAYMENT_LIFE), seconds(pause));
+    db.execute(end, &[&search.region, &written_off_at, &life, &pause]).await?;
+    Ok(())
+}
+
+/// Stores refunds for those payments that bought no ticket, as far as tickets are copied here. Each
+/// payment is refunded once. Returns the number of new refunds.
+pub async fn refund_without_ticket(db: &Db, paid: &[LostPayment]) -> Result<u64, DbError> {
+    let intents: Vec<&str> = paid.iter().map(|payment| payment.intent.as_str()).collect();
+    let amounts: Vec<i64> = paid.iter().map(|payment| payment.amount).collect();
+    let concerts: Vec<&str> = paid.iter().map(|payment| payment.concert.as_str()).collect();
+    let entries: Vec<i64> = paid.iter().map(|payment| payment.entry).collect();
+    let reason = RefundReason::UnknownReservation.as_str();
+    let sql = REFUND_WITHOUT_TICKET.sql;
+    db.execute(sql, &[&intents, &amounts, &concerts, &entries, &reason]).await
+}

@@ -1,0 +1,306 @@
+//! Detects that Redis lost queue entries that it had acknowledged, and begins a new queue
+//! generation.
+//!
+//! A shard's queue is lost if Redis has no generation for it, an older generation than SQL, or a
+//! lower sequence number than SQL or this node has seen. Entries that survived in the lost
+//! generation are still decided, before those of the new one.
+//!
+//! Invariant: no sequence number is assigned twice. A generation is recorded in SQL before it
+//! begins in Redis, and one that is missing in Redis is never begun again under its own number.
+
+use crate::db::DbError;
+use crate::db::concerts::ConcertRow;
+use crate::db::generations;
+use crate::db::snapshot::QueueGeneration;
+use crate::fencing::services::{RegionServices, RegionServicesError};
+use crate::queue::{AssignedSequence, ShardState};
+
+/// Compares SQL and Redis for every shard of a concert, records losses, and begins missing
+/// generations. Also tells the queue client the highest sequence numbers known. Idempotent; several
+/// nodes may call it at once. Returns the generations recorded in SQL.
+pub async fn ensure(
+    services: &RegionServices,
+    concert: &ConcertRow,
+) -> Result<Vec<QueueGeneration>, RegionServicesError> {
+    let states = load_shard_states(services, concert).await?;
+    if states
+        .shards
+        .iter()
+        .all(|(_, sql, redis)| compare_shard(*sql, *redis) == ShardCondition::Consistent)
+    {
+        for (shard, sql, redis) in states.shards {
+            ensure_shard(services, concert, shard, sql, redis).await?;
+        }
+        return Ok(states.recorded);
+    }
+    // A generation is recorded in SQL first and then begun in Redis. In between the shard looks
+    // lost, so only one node at a time may compare and act. The lock ends with the connection, also
+    // if this process dies.
+    let _turn = services.generation_changes.lock().await;
+    let mut client = services.db.client().await?;
+    let locked = client.transaction().await.map_err(DbError::from)?;
+    let lock = "SELECT pg_advisory_xact_lock($1, $2)";
+    locked.execute(lock, &[&GENERATIONS_LOCK, &concert.concert_id]).await.map_err(DbError::from)?;
+    for (shard, sql, redis) in load_shard_states(services, concert).await?.shards {
+        ensure_shard(services, concert, shard, sql, redis).await?;
+    }
+    locked.commit().await.map_err(DbError::from)?;
+    Ok(generations::load(&services.db, concert.concert_id).await?)
+}
+
+/// First key of the advisory lock for generation changes (an arbitrary number). The second key is
+/// the concert id.
+const GENERATIONS_LOCK: i32 = 0x626f_0003;
+
+/// The state of every shard in SQL and in Redis.
+struct ShardStates {
+    recorded: Vec<QueueGeneration>,
+    shards: Vec<(u16, Option<QueueGeneration>, Option<ShardState>)>,
+}
+
+async fn load_shard_states(
+    services: &RegionServices,
+    concert: &ConcertRow,
+) -> Result<ShardStates, RegionServicesError> {
+    // Read before Redis, which must then have at least these numbers.
+    let assigned = services.queue.assigned(concert.queue());
+    let recorded = generations::load(&services.db, concert.concert_id).await?;
+    let redis = services.queue.shards(concert.queue()).await?;
+    let shards = (0..concert.shards)
+        .map(|shard| {
+            let sql = recorded.iter().rfind(|g| g.shard == shard && g.survived_seq.is_none());
+            let sql = sql.map(|sql| with_assigned(*sql, &assigned));
+            (shard, sql, redis.iter().find(|state| state.shard == shard).copied())
+        })
+        .collect();
+    Ok(ShardStates { recorded, shards })
+}
+
+/// Adds what this node knows: SQL learns of new entries only about once a second.
+fn with_assigned(sql: QueueGeneration, assigned: &[AssignedSequence]) -> QueueGeneration {
+    let here =
+        |known: &&AssignedSequence| (known.shard, known.generation) == (sql.shard, sql.generation);
+    let sequence = assigned.iter().find(here).map_or(0, |known| known.sequence);
+    QueueGeneration { tail_seq: sql.tail_seq.max(sequence), ..sql }
+}
+
+/// Result of comparing one shard's state in SQL with that in Redis.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum ShardCondition {
+    /// SQL and Redis agree.
+    Consistent,
+    /// Neither has a generation yet.
+    New,
+    /// Redis lost entries of SQL's current generation. Those up to `survived_seq` are still there.
+    Lost { survived_seq: u64 },
+    /// Redis has a newer generation than was read from SQL, because another node has just begun it.
+    /// It has to be recorded.
+    RedisAhead,
+}
+
+fn compare_shard(sql: Option<QueueGeneration>, redis: Option<ShardState>) -> ShardCondition {
+    let highest_seq = |g: QueueGeneration| g.tail_seq.max(g.cursor_seq);
+    match (sql, redis) {
+        (None, None) => ShardCondition::New,
+        (None, Some(_)) => ShardCondition::RedisAhead,
+        (Some(_), None) => ShardCondition::Lost { survived_seq: 0 },
+        (Some(sql), Some(redis)) if redis.generation > sql.generation => ShardCondition::RedisAhead,
+        // Redis was reset to an older generation: nothing of the current one survived.
+        (Some(sql), Some(redis)) if redis.generation < sql.generation => {
+            ShardCondition::Lost { survived_seq: 0 }
+        }
+        (Some(sql), Some(redis)) if redis.tail_seq < highest_seq(sql) => {
+            ShardCondition::Lost { survived_seq: redis.tail_seq }
+        }
+        (Some(_), Some(_)) => ShardCondition::Consistent,
+    }
+}
+
+async fn ensure_shard(
+    services: &RegionServices,
+    concert: &ConcertRow,
+    shard: u16,
+    sql: Option<QueueGeneration>,
+    redis: Option<ShardState>,
+) -> Result<(), RegionServicesError> {
+    let (id, queue) = (concert.concert_id, concert.queue());
+    match compare_shard(sql, redis) {
+        ShardCondition::Consistent => {
+            if let (Some(sql), Some(redis)) = (sql, redis) {
+                services.queue.note_assigned(
+                    queue,
+                    shard,
+                    redis.generation,
+                    redis.tail_seq.max(sql.tail_seq),
+                );
+            }
+            Ok(())
+        }
+        ShardCondition::New => {
+            let ours = generations::record_first(&services.db, id, shard).await?;
+            fail_point_after_record()?;
+            if ours {
+                services.queue.begin_generation(queue, shard, 1).await?;
+            }
+            Ok(())
+        }
+        ShardCondition::Lost { survived_seq } => {
+            let Some(sql) = sql else { return Ok(()) };
+            let lost = sql.generation;
+            tracing::error!(
+                concert = %concert.concert, shard, generation = lost, survived_seq,
+                tail_seq = sql.tail_seq, "queue.acknowledged_entries_lost"
+            );
+            let Some(next) =
+                generations::record_loss(&services.db, id, shard, lost, survived_seq).await?
+            else {
+                let text = format!(
+                    "shard {shard} of {} has used all of its generation numbers",
+                    concert.concert
+                );
+                return Err(DbError::Corrupt(text).into());
+            };
+            fail_point_after_record()?;
+            services.queue.begin_generation(queue, shard, next).await?;
+            // Another node may have begun the lost generation and assigned entries in it just
+            // before. They are still in Redis.
+            let last = find_last_entry(services, concert, shard, lost, survived_seq).await?;
+            generations::raise_survived(&services.db, id, shard, lost, last).await?;
+            Ok(())
+        }
+        ShardCondition::RedisAhead => {
+            let Some(redis) = redis else { return Ok(()) };
+            let reached = catch_up(services, id, shard, sql, redis.generation).await?;
+            if reached {
+                generations::note_tails(&services.db, id, std::iter::once(redis)).await?;
+            }
+            Ok(())
+        }
+    }
+}
+
+/// Records how far the queue reaches in Redis, where that is further than `recorded`.
+pub(crate) async fn note_tails(
+    services: &RegionServices,
+    concert_id: i32,
+    recorded: &[QueueGeneration],
+    tails: &[ShardState],
+) -> Result<(), DbError> {
+    let is_new = |state: &&ShardState| {
+        recorded.iter().any(|known| {
+            (known.shard, known.generation) == (state.shard, state.generation)
+                && known.tail_seq < state.tail_seq
+        })
+    };
+    generations::note_tails(&services.db, concert_id, tails.iter().filter(is_new).copied()).await
+}
+
+/// Begins a new generation for every shard of which entries are missing between the cursor in SQL
+/// and the first entry in Redis. An older copy of the database leaves such a gap: what was decided
+/// since is unknown to it and no longer in Redis. The buyers reclaim their entries when they poll.
+///
+/// Only for a halted concert: otherwise the allocator moves the cursor at the same time.
+pub(crate) async fn replace_after_rollback(
+    services: &RegionServices,
+    concert: &ConcertRow,
+) -> Result<(), RegionServicesError> {
+    ensure(services, concert).await?;
+    let _turn = services.generation_changes.lock().await;
+    let id = concert.concert_id;
+    for (shard, sql, redis) in load_shard_states(services, concert).await?.shards {
+        let (Some(sql), Some(redis)) = (sql, redis) else { continue };
+        if redis.generation != sql.generation || redis.head_seq <= sql.cursor_seq + 1 {
+            continue;
+        }
+        tracing::error!(
+            concert = %concert.concert, shard, cursor_seq = sql.cursor_seq,
+            head_seq = redis.head_seq, "queue.decisions_lost_with_the_database"
+        );
+        let lost = sql.generation;
+        let next = generations::record_loss(&services.db, id, shard, lost, sql.cursor_seq).await?;
+        let Some(next) = next else { continue };
+        services.queue.begin_generation(concert.queue(), shard, next).await?;
+        services.queue.trim(concert.queue(), shard, lost, redis.tail_seq, false).await?;
+    }
+    Ok(())
+}
+
+/// Records every generation up to Redis's current one. If SQL really lost the generations in
+/// between, nothing of them is known, and their buyers can reclaim their entries.
+async fn catch_up(
+    services: &RegionServices,
+    concert_id: i32,
+    shard: u16,
+    sql: Option<QueueGeneration>,
+    wanted: u16,
+) -> Result<bool, RegionServicesError> {
+    let mut current = match sql {
+        Some(sql) => sql.generation,
+        None => {
+            generations::record_first(&services.db, concert_id, shard).await?;
+            1
+        }
+    };
+    while current < wanted {
+        match generations::record_loss(&services.db, concert_id, shard, current, 0).await? {
+            Some(next) if next > current => current = next,
+            _ => return Ok(false),
+        }
+    }
+    Ok(true)
+}
+
+/// Returns the last sequence number that Redis still has of a generation that gets no new entries.
+async fn find_last_entry(
+    services: &RegionServices,
+    concert: &ConcertRow,
+    shard: u16,
+    generation: u16,
+    after: u64,
+) -> Result<u64, RegionServicesError> {
+    const PAGE: usize = 10_000;
+    let mut last = after;
+    loop {
+        let page =
+            services.queue.read_entries(concert.queue(), shard, generation, last, PAGE).await?;
+        let Some(end) = page.last() else { return Ok(last) };
+        last = end.entry.sequence();
+    }
+}
+
+/// Fail point between recording a generation in SQL and beginning it in Redis.
+fn fail_point_after_record() -> Result<(), DbError> {
+    crate::db::db_fail_point!("generations.after_record");
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn sql(generation: u16, cursor_seq: u64, tail_seq: u64) -> Option<QueueGeneration> {
+        Some(QueueGeneration { shard: 0, generation, cursor_seq, tail_seq, survived_seq: None })
+    }
+    fn redis(generation: u16, tail_seq: u64) -> Option<ShardState> {
+        Some(ShardState { shard: 0, generation, head_seq: 1, tail_seq, tail_arrival_ms: 1 })
+    }
+
+    #[test]
+    fn a_queue_is_lost_when_it_is_missing_older_or_shorter_than_known() {
+        assert_eq!(compare_shard(None, None), ShardCondition::New);
+        assert_eq!(compare_shard(sql(1, 0, 0), redis(1, 0)), ShardCondition::Consistent);
+        assert_eq!(compare_shard(sql(1, 5, 9), redis(1, 9)), ShardCondition::Consistent);
+        assert_eq!(compare_shard(sql(1, 5, 9), redis(1, 50)), ShardCondition::Consistent);
+        assert_eq!(
+            compare_shard(sql(1, 5, 9), redis(1, 8)),
+            ShardCondition::Lost { survived_seq: 8 }
+        );
+        assert_eq!(compare_shard(sql(1, 0, 0), None), ShardCondition::Lost { survived_seq: 0 });
+        assert_eq!(
+            compare_shard(sql(2, 0, 0), redis(1, 70)),
+            ShardCondition::Lost { survived_seq: 0 }
+        );
+        assert_eq!(compare_shard(sql(1, 0, 0), redis(2, 3)), ShardCondition::RedisAhead);
+        assert_eq!(compare_shard(None, redis(1, 3)), ShardCondition::RedisAhead);
+    }
+}

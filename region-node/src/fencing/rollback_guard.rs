@@ -1,0 +1,194 @@
+//! Notes each concert's commit sequence outside the database, to detect when the database was
+//! replaced by an older copy of itself.
+//!
+//! This module keeps one small file per concert in the node's state folder; Redis has a second
+//! copy. The numbers only go up, and a number counts as written only once it is on disk.
+
+use crate::fencing::services::{RegionServices, backoff};
+use common::files::replace_durably;
+use foldhash::HashMap;
+use parking_lot::Mutex;
+use region_api::ConcertName;
+use std::io::ErrorKind;
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::sync::Notify;
+use tokio_util::sync::CancellationToken;
+
+/// Minimum time between two writes. Each write costs two fsyncs.
+const WRITE_INTERVAL: Duration = Duration::from_millis(50);
+
+/// A file of the rollback guard cannot be read or written.
+#[derive(Debug, thiserror::Error)]
+#[error("rollback guard file {}: {problem}", .path.display())]
+pub struct RollbackGuardError {
+    /// The file.
+    pub path: PathBuf,
+    /// The cause.
+    pub problem: String,
+}
+
+/// The highest commit sequence of each concert that this node has seen, and the files that store
+/// them.
+#[derive(Debug)]
+pub struct RollbackGuard {
+    folder: PathBuf,
+    highest: Mutex<HashMap<i32, NotedSeq>>,
+    changed: Notify,
+}
+
+#[derive(Debug, Default, Clone, Copy)]
+struct NotedSeq {
+    commit_seq: u64,
+    unwritten: bool,
+}
+
+impl RollbackGuard {
+    /// Creates the folder if it is missing.
+    pub(crate) fn open(folder: PathBuf) -> Result<Self, RollbackGuardError> {
+        std::fs::create_dir_all(&folder).map_err(|error| RollbackGuardError {
+            path: folder.clone(),
+            problem: error.to_string(),
+        })?;
+        Ok(Self { folder, highest: Mutex::default(), changed: Notify::new() })
+    }
+
+    /// The highest commit sequence seen by this node, whether written yet or not; 0 if none.
+    pub(crate) fn highest(&self, concert_id: i32) -> u64 {
+        self.highest.lock().get(&concert_id).map_or(0, |noted| noted.commit_seq)
+    }
+
+    pub(crate) fn note(&self, concert_id: i32, commit_seq: u64) {
+        let mut all = self.highest.lock();
+        let noted = all.entry(concert_id).or_default();
+        if commit_seq > noted.commit_seq {
+            *noted = NotedSeq { commit_seq, unwritten: true };
+            self.changed.notify_one();
+        }
+    }
+
+    /// Marks a number as unwritten again, after a failed write.
+    pub(crate) fn mark_unwritten(&self, concert_id: i32) {
+        if let Some(noted) = self.highest.lock().get_mut(&concert_id) {
+            noted.unwritten = true;
+        }
+        self.changed.notify_one();
+    }
+
+    pub(crate) fn take_unwritten(&self) -> Vec<(i32, u64)> {
+        let mut all = self.highest.lock();
+        let mut unwritten = Vec::new();
+        for (concert_id, noted) in all.iter_mut() {
+            if std::mem::take(&mut noted.unwritten) {
+                unwritten.push((*concert_id, noted.commit_seq));
+            }
+        }
+        unwritten
+    }
+
+    pub(crate) async fn changed(&self) {
+        self.changed.notified().await;
+    }
+
+    fn path(&self, concert: &ConcertName) -> PathBuf {
+        self.folder.join(concert.as_str())
+    }
+
+    /// Reads the number in the concert's file; 0 if there is none.
+    pub(crate) fn read(&self, concert: &ConcertName) -> Result<u64, RollbackGuardError> {
+        let path = self.path(concert);
+        let text = match std::fs::read_to_string(&path) {
+            Err(error) if error.kind() == ErrorKind::NotFound => return Ok(0),
+            other => other.map_err(|error| RollbackGuardError {
+                path: path.clone(),
+                problem: error.to_string(),
+            })?,
+        };
+        text.trim()
+            .parse()
+            .map_err(|_| RollbackGuardError { path, problem: format!("not a number: {text:?}") })
+    }
+
+    /// Writes the number unless the file has a higher one. It is on disk when this returns.
+    pub(crate) async fn write(
+        &self,
+        concert: &ConcertName,
+        commit_seq: u64,
+    ) -> Result<(), RollbackGuardError> {
+        if self.read(concert)? >= commit_seq {
+            return Ok(());
+        }
+        let path = self.path(concert);
+        let failed = path.clone();
+        let written = tokio::task::spawn_blocking(move || {
+            replace_durably(&path, format!("{commit_seq}\n").as_bytes())
+        })
+        .await;
+        let problem = match written {
+            Ok(Ok(())) => return Ok(()),
+            Ok(Err(error)) => error.to_string(),
+            Err(error) => error.to_string(),
+        };
+        Err(RollbackGuardError { path: failed, problem })
+    }
+}
+
+/// Writes noted commit sequences to the state folder and to Redis until shutdown, and a last time
+/// then.
+pub async fn run(services: Arc<RegionServices>, shutdown: CancellationToken) {
+    let mut failures = 0;
+    loop {
+        tokio::select! {
+            () = services.guard_changed() => {}
+            () = shutdown.cancelled() => break,
+        }
+        match services.write_rollback_guard().await {
+            Ok(_) => failures = 0,
+            Err(error) => {
+                failures += 1;
+                tracing::warn!(%error, "rollback_guard.write_failed");
+            }
+        }
+        let pause = if failures == 0 { WRITE_INTERVAL } else { backoff(failures) };
+        tokio::select! {
+            () = tokio::time::sleep(pause) => {}
+            () = shutdown.cancelled() => break,
+        }
+    }
+    if let Err(error) = services.write_rollback_guard().await {
+        tracing::warn!(%error, "rollback_guard.last_write_failed");
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn a_stored_number_only_goes_up_and_survives_a_restart() {
+        let folder = tempfile::tempdir().unwrap();
+        let demo = ConcertName::new("demo").unwrap();
+        let rollback_guard = RollbackGuard::open(folder.path().join("books")).unwrap();
+        assert_eq!(rollback_guard.read(&demo).unwrap(), 0);
+        rollback_guard.write(&demo, 7).await.unwrap();
+        rollback_guard.write(&demo, 5).await.unwrap();
+        assert_eq!(
+            RollbackGuard::open(folder.path().join("books")).unwrap().read(&demo).unwrap(),
+            7
+        );
+        std::fs::write(folder.path().join("books/demo"), "rubbish").unwrap();
+        assert!(rollback_guard.read(&demo).is_err(), "an unreadable file is not the same as none");
+    }
+
+    #[test]
+    fn a_noted_number_is_returned_once_for_writing() {
+        let folder = tempfile::tempdir().unwrap();
+        let rollback_guard = RollbackGuard::open(folder.path().to_path_buf()).unwrap();
+        rollback_guard.note(1, 4);
+        rollback_guard.note(1, 3);
+        assert_eq!(rollback_guard.take_unwritten(), [(1, 4)]);
+        assert!(rollback_guard.take_unwritten().is_empty());
+        assert_eq!(rollback_guard.highest(1), 4);
+    }
+}

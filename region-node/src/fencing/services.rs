@@ -1,0 +1,288 @@
+//! Services shared by all tasks that move tickets: the database, the queue, the rollback guard and
+//! the arbiter lease.
+//!
+//! Invariant: no task works on a concert whose database is older than the commit sequence noted
+//! outside it. A task that finds such a database halts the concert durably before it does anything
+//! else.
+
+use crate::db::concert_lock::{self, FencingSource, FencingToken};
+use crate::db::concerts::ConcertRow;
+use crate::db::{Db, DbError};
+use crate::fencing::generations;
+use crate::fencing::rollback_guard::{RollbackGuard, RollbackGuardError};
+use crate::payments::pace::PaymentPace;
+use crate::peers::buyer_limits::BuyerLimits;
+use crate::queue::{ConcertQueue, Queue, QueueError};
+use crate::quota::ArbiterLease;
+use foldhash::HashMap;
+use parking_lot::RwLock;
+use region_api::{ConcertName, RegionName};
+use std::path::PathBuf;
+use std::sync::{Arc, OnceLock};
+use std::time::Duration;
+use tokio::sync::Notify;
+
+/// One per node; shared by the allocator, the recycler, the sales rollup, the outbox, payments and
+/// the admin API.
+#[derive(Debug)]
+pub struct RegionServices {
+    /// The region's database.
+    pub db: Db,
+    /// The region's queue.
+    pub queue: Queue,
+    /// This region's name.
+    pub region: RegionName,
+    /// Concerts that passed [`RegionServices::check_not_rolled_back`], by concert id.
+    concerts: RwLock<HashMap<i32, VerifiedConcert>>,
+    rollback_guard: RollbackGuard,
+    /// Cached state of the region's registration with the arbiters.
+    pub arbiter_lease: Arc<ArbiterLease>,
+    /// Asks the other regions about buyers; empty in a region without others.
+    pub buyer_limits: OnceLock<BuyerLimits>,
+    /// How fast payments may open.
+    pub payment_pace: PaymentPace,
+    /// Notified when tickets were returned, so that an allocator without stock looks again at once.
+    pub stock_returned: Notify,
+    /// Serialises generation changes on this node, because each holds a pooled connection while it
+    /// waits for the advisory lock.
+    pub(crate) generation_changes: tokio::sync::Mutex<()>,
+}
+
+#[derive(Debug, Clone)]
+struct VerifiedConcert {
+    name: ConcertName,
+    queue: ConcertQueue,
+    checked_at_connect: u64,
+}
+
+/// Commits that a crash can leave unnoted outside the database: notes are written some 20 times a
+/// second. A region must sell after a crash, also without arbiters.
+const COMMITS_NOT_NOTED_MAX: u64 = 100;
+
+/// Why a task cannot work on a concert.
+#[derive(Debug, thiserror::Error)]
+pub enum RegionServicesError {
+    /// See [`DbError`].
+    #[error(transparent)]
+    Db(#[from] DbError),
+    /// See [`QueueError`].
+    #[error(transparent)]
+    Queue(#[from] QueueError),
+    /// The state folder cannot be read or written.
+    #[error(transparent)]
+    RollbackGuard(#[from] RollbackGuardError),
+    /// Only under arbiters, right after a start: the commit sequence in the database is much higher
+    /// than the noted one. Only the arbiters can tell whether it is the current database.
+    #[error(
+        "the database is at commit sequence {found}, but this node knows only {noted_seq}: waiting \
+         for the arbiters to confirm that it is the current database"
+    )]
+    AwaitingArbiters {
+        /// Commit sequence in the database.
+        found: u64,
+        /// Highest commit sequence noted outside the database.
+        noted_seq: u64,
+    },
+}
+
+impl RegionServicesError {
+    /// Whether a later attempt may succeed without an operator.
+    pub fn is_transient(&self) -> bool {
+        match self {
+            Self::Db(error) => error.is_transient(),
+            Self::Queue(error) => {
+                matches!(error, QueueError::Unavailable(_) | QueueError::Unknown(_))
+            }
+            Self::RollbackGuard(_) | Self::AwaitingArbiters { .. } => true,
+        }
+    }
+}
+
+impl FencingSource for RegionServices {
+    fn fencing_token(&self, concert_id: i32) -> FencingToken {
+        FencingToken {
+            commit_seq: self.rollback_guard.highest(concert_id),
+            epoch: self.arbiter_lease.epoch(),
+        }
+    }
+}
+
+impl RegionServices {
+    /// Creates the services of a standalone region. The rollback guard writes to `books/` in
+    /// `state_dir`.
+    pub fn new(
+        db: Db,
+        queue: Queue,
+        region: RegionName,
+        state_dir: PathBuf,
+    ) -> Result<Arc<Self>, RollbackGuardError> {
+        Self::with_arbiter_lease(Arc::new(ArbiterLease::standalone()), db, queue, region, state_dir)
+    }
+
+    /// Creates the services of a region that may be under arbiters.
+    pub fn with_arbiter_lease(
+        arbiter_lease: Arc<ArbiterLease>,
+        db: Db,
+        queue: Queue,
+        region: RegionName,
+        state_dir: PathBuf,
+    ) -> Result<Arc<Self>, RollbackGuardError> {
+        let rollback_guard = RollbackGuard::open(state_dir.join("books"))?;
+        let concerts = RwLock::default();
+        Ok(Arc::new(Self {
+            db,
+            queue,
+            region,
+            concerts,
+            rollback_guard,
+            arbiter_lease,
+            buyer_limits: OnceLock::new(),
+            payment_pace: PaymentPace::default(),
+            stock_returned: Notify::new(),
+            generation_changes: tokio::sync::Mutex::default(),
+        }))
+    }
+
+    /// Notes the commit sequence of a committed transaction. Cheap: the rollback guard's task
+    /// writes it to disk and Redis.
+    pub fn note_commit_seq(&self, concert_id: i32, commit_seq: u64) {
+        self.rollback_guard.note(concert_id, commit_seq);
+    }
+
+    /// The highest commit sequence of a concert noted in Redis, on disk or in memory.
+    async fn noted_seq(&self, concert: &ConcertRow) -> Result<u64, RegionServicesError> {
+        let in_redis = self.queue.noted_commit_seq(concert.queue()).await?.unwrap_or(0);
+        let in_file = self.rollback_guard.read(&concert.concert)?;
+        Ok(in_redis.max(in_file).max(self.rollback_guard.highest(concert.concert_id)))
+    }
+
+    /// Checks that the database is not older than the commit sequences noted in Redis and in the
+    /// state folder, and halts the concert if it is. Cheap unless the pool has opened a new
+    /// connection since the last check, because only then the server can be another one.
+    pub async fn check_not_rolled_back(
+        &self,
+        concert: &ConcertRow,
+    ) -> Result<(), RegionServicesError> {
+        let connects = self.db.connects();
+        let verified = self
+            .concerts
+            .read()
+            .get(&concert.concert_id)
+            .is_some_and(|k| k.checked_at_connect == connects);
+        if verified {
+            return Ok(());
+        }
+        let noted_seq = self.noted_seq(concert).await?;
+        let (found, halted) = concert_lock::read(&self.db, concert.concert_id).await?;
+        if found < noted_seq {
+            // Stops this node's transactions at once. The halt may have to wait for a standby.
+            self.rollback_guard.note(concert.concert_id, noted_seq);
+            let error =
+                DbError::DatabaseRolledBack { concert_id: concert.concert_id, found, noted_seq };
+            if halted.is_none() {
+                self.halt_if_rolled_back(&concert.concert, &error).await?;
+                tracing::error!(
+                    concert = %concert.concert, found, noted_seq, "concert.halted_older_database"
+                );
+            }
+            return Err(error.into());
+        }
+        let first = !self.concerts.read().contains_key(&concert.concert_id);
+        let is_far_ahead = found > noted_seq.saturating_add(COMMITS_NOT_NOTED_MAX);
+        if first && is_far_ahead && !self.arbiter_lease.contacted_since_start() {
+            return Err(RegionServicesError::AwaitingArbiters { found, noted_seq });
+        }
+        self.rollback_guard.note(concert.concert_id, noted_seq);
+        let verified = VerifiedConcert {
+            name: concert.concert.clone(),
+            queue: concert.queue(),
+            checked_at_connect: connects,
+        };
+        self.concerts.write().insert(concert.concert_id, verified);
+        Ok(())
+    }
+
+    /// Halts a concert if `error` says that its database is an older copy.
+    pub async fn halt_if_rolled_back(
+        &self,
+        concert: &ConcertName,
+        error: &DbError,
+    ) -> Result<(), DbError> {
+        match error {
+            DbError::DatabaseRolledBack { concert_id, found, noted_seq } => {
+                concert_lock::halt(
+                    &self.db,
+                    *concert_id,
+                    &rollback_instructions(concert, *found, *noted_seq),
+                )
+                .await
+            }
+            _ => Ok(()),
+        }
+    }
+
+    /// An operator accepts the database as it is. Its commit sequence is raised above every noted
+    /// one, and the concert is no longer halted. Buyers whose decisions the database lacks can
+    /// reclaim their places. Returns the new commit sequence.
+    pub async fn accept_database(
+        &self,
+        concert: &ConcertRow,
+        operator: &str,
+    ) -> Result<u64, RegionServicesError> {
+        let noted_seq = self.noted_seq(concert).await?;
+        generations::replace_after_rollback(self, concert).await?;
+        let (concert_id, commit_seq) =
+            concert_lock::accept(&self.db, &concert.concert, noted_seq, operator).await?;
+        self.note_commit_seq(concert_id, commit_seq);
+        tracing::warn!(
+            concert = %concert.concert, commit_seq, operator, "concert.database_accepted"
+        );
+        Ok(commit_seq)
+    }
+
+    /// Writes newly noted commit sequences to the state folder and to Redis. Returns the number of
+    /// concerts written. A concert that fails is written again later, and does not keep the others
+    /// from being written.
+    pub async fn write_rollback_guard(&self) -> Result<usize, RegionServicesError> {
+        let unwritten = self.rollback_guard.take_unwritten();
+        let mut result = Ok(unwritten.len());
+        for &(concert_id, commit_seq) in &unwritten {
+            let Some(verified) = self.concerts.read().get(&concert_id).cloned() else { continue };
+            let written = self
+                .rollback_guard
+                .write(&verified.name, commit_seq)
+                .await
+                .map_err(RegionServicesError::from);
+            let noted = self
+                .queue
+                .note_commit_seq(verified.queue, commit_seq)
+                .await
+                .map_err(RegionServicesError::from);
+            if let Err(error) = written.and(noted) {
+                self.rollback_guard.mark_unwritten(concert_id);
+                result = Err(error);
+            }
+        }
+        result
+    }
+
+    /// Waits until a commit sequence was noted.
+    pub async fn guard_changed(&self) {
+        self.rollback_guard.changed().await;
+    }
+}
+
+fn rollback_instructions(concert: &ConcertName, found: u64, noted_seq: u64) -> String {
+    format!(
+        "the database of {concert} is an older copy (a restore, a snapshot or an outdated \
+         standby): it is at commit sequence {found}, but {noted_seq} was noted outside it. No \
+         tickets are held until this is resolved. Bring the newer database back. If it is lost \
+         for good and can never commit again, continue with this one: POST \
+         /v1/concerts/{concert}/accept-books"
+    )
+}
+
+/// Pause after `failures` failures in a row: 50 ms, doubling up to 5 s.
+pub fn backoff(failures: u32) -> Duration {
+    Duration::from_millis(50u64 << failures.min(7)).min(Duration::from_secs(5))
+}

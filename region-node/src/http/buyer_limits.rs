@@ -1,0 +1,42 @@
+//! `POST /v1/limits/tickets`: tells another region how many tickets buyers have here.
+
+use axum::extract::State;
+use axum::response::Response;
+use bytes::Bytes;
+use common::http::Refusal;
+use http::StatusCode;
+use http::request::Parts;
+use region_api::Code;
+use region_api::wire::{BuyerTicketsAnswer, BuyerTicketsRequest};
+use std::sync::Arc;
+use uuid::Uuid;
+
+use super::{json_response, peer_regions};
+use crate::app::AppState;
+use crate::db::buyer_limits;
+
+/// `POST /v1/limits/tickets`
+pub(super) async fn get_buyer_tickets(
+    State(app): State<Arc<AppState>>,
+    parts: Parts,
+    body: Bytes,
+) -> Result<Response, Refusal> {
+    let Some(asked_by) = peer_regions::sender(&app.keys, &parts.headers) else {
+        return Err(Refusal::new(Code::Unauthenticated, "only other regions may ask this"));
+    };
+    let asked: BuyerTicketsRequest = region_api::body::parse(&body)?;
+    let all = asked.users.iter().chain(&asked.identities).copied();
+    let registered: Vec<Uuid> = match app.services.buyer_limits.get() {
+        Some(buyer_limits) => all.filter(|buyer| buyer_limits.is_registrar_of(*buyer)).collect(),
+        None => Vec::new(),
+    };
+    // Stored before anything is read: of two regions that ask at once, one sees the other.
+    if !registered.is_empty() {
+        buyer_limits::note_questions(&app.db, &asked.concert, &asked_by, &registered).await?;
+    }
+    let questions = buyer_limits::load_questions(&app.db, &asked.concert, registered).await?;
+    let written_off_at = app.backups.written_off_at(&app.config.region);
+    let mut buyers = buyer_limits::load(&app.db, &asked, written_off_at).await?;
+    buyers.extend(buyer_limits::load_copied(&app.db, &asked, &app.backups.written_off()).await?);
+    Ok(json_response(StatusCode::OK, &BuyerTicketsAnswer { buyers, questions }))
+}

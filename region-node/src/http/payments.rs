@@ -1,0 +1,156 @@
+//! Routes for payments and provider webhooks. Authenticates callers and forwards requests to their
+//! home region; [`crate::payments`] does the rest.
+
+use axum::extract::State;
+use axum::response::Response;
+use bytes::Bytes;
+use common::http::Refusal;
+use http::StatusCode;
+use http::request::Parts;
+use region_api::wire::{PaymentAnswer, PaymentRequest, ProviderName, Reservation};
+use region_api::{Code, RegionName, Timestamp};
+use std::sync::Arc;
+use url::Url;
+
+use super::errors::write_error;
+use super::reservation_lookup;
+use super::reservations::{self, FoundReservation, OwnedReservation};
+use super::{PathParam, json_response};
+use crate::app::AppState;
+use crate::db::{more_time, ticket_copies};
+use crate::limits;
+use crate::payments::stripe::ReturnUrls;
+use crate::payments::{StartedPayment, WebhookError};
+
+/// `POST /v1/reservations/{id}/payment`
+pub(super) async fn start_payment(
+    State(app): State<Arc<AppState>>,
+    PathParam(text): PathParam,
+    parts: Parts,
+    body: Bytes,
+) -> Result<Response, Refusal> {
+    let owned = match reservations::find_to_change(&app, &text, &parts, body.clone()).await? {
+        FoundReservation::Here(owned) => owned,
+        FoundReservation::Answered(answer) => return Ok(answer),
+    };
+    let return_urls = parse_return_url(&body)?;
+    let started = open_payment(&app, &owned, &text, return_urls.as_ref()).await?;
+    let provider =
+        if started.provider == "stripe" { ProviderName::Stripe } else { ProviderName::Sandbox };
+    let payment = PaymentAnswer {
+        provider,
+        intent: started.intent,
+        client_secret: started.checkout_url.is_none().then_some(started.client_secret),
+        checkout_url: started.checkout_url,
+        expires_at: Timestamp::from_datetime(started.expires_at),
+    };
+    Ok(json_response(StatusCode::OK, &payment))
+}
+
+/// Opens the payment of a hold, or returns the one that is open. With `return_urls`, buyers pay on
+/// a page of the provider, which sends them there afterwards.
+pub(crate) async fn open_payment(
+    app: &AppState,
+    OwnedReservation { id, view }: &OwnedReservation,
+    text: &str,
+    return_urls: Option<&ReturnUrls>,
+) -> Result<StartedPayment, Refusal> {
+    let concert_id = view.concert_id();
+    let started = match return_urls {
+        Some(urls) => app.payments.start_on_page(concert_id, id.entry, text, urls).await?,
+        None => app.payments.start(concert_id, id.entry, text).await?,
+    };
+    app.status_reader.invalidate(concert_id, id.entry);
+    Ok(started)
+}
+
+/// Parses the body of a payment request. Returns where the provider's page sends the buyer, or
+/// `None` if the client confirms a payment intent itself.
+fn parse_return_url(body: &[u8]) -> Result<Option<ReturnUrls>, Refusal> {
+    if body.is_empty() {
+        return Ok(None);
+    }
+    let request: PaymentRequest = region_api::body::parse(body)?;
+    let parse = |text: String| match Url::parse(&text) {
+        Ok(url) if matches!(url.scheme(), "http" | "https") => {
+            Ok(ReturnUrls { paid: url.to_string(), unpaid: url.into() })
+        }
+        _ => Err(Refusal::invalid("return_url", "must be an http or https URL")),
+    };
+    request.return_url.map(parse).transpose()
+}
+
+/// `POST /v1/reservations/{id}/more-time`
+pub(super) async fn extend_hold(
+    State(app): State<Arc<AppState>>,
+    PathParam(text): PathParam,
+    parts: Parts,
+) -> Result<Response, Refusal> {
+    let owned = match reservations::find_to_change(&app, &text, &parts, Bytes::new()).await? {
+        FoundReservation::Here(owned) => owned,
+        FoundReservation::Answered(answer) => return Ok(answer),
+    };
+    Ok(json_response(StatusCode::OK, &extend_owned(&app, &owned, text).await?))
+}
+
+/// Extends a hold because its buyer asks for it. Refuses with `409` if it was done before, or if
+/// there is no hold.
+pub(crate) async fn extend_owned(
+    app: &AppState,
+    OwnedReservation { id, view }: &OwnedReservation,
+    text: String,
+) -> Result<Reservation, Refusal> {
+    let concert_id = view.concert_id();
+    let extended = more_time::extend(&app.db, concert_id, id.entry, limits::MORE_TIME).await;
+    app.status_reader.invalidate(concert_id, id.entry);
+    if !extended.map_err(write_error)? {
+        let detail = "only a held reservation gets more time, and only once";
+        return Err(Refusal::new(Code::Conflict, detail));
+    }
+    let lookup = reservation_lookup::look_up_uncached(app, view, id).await?;
+    Ok(reservation_lookup::show(view, id, text, &lookup))
+}
+
+fn webhook_received() -> Response {
+    json_response(StatusCode::OK, &serde_json::json!({ "received": true }))
+}
+
+/// `POST /v1/webhooks/stripe`. Those for a region that was written off change only the copies of
+/// its tickets: its backup region searches for its payments.
+pub(super) async fn receive_webhook(
+    State(app): State<Arc<AppState>>,
+    parts: Parts,
+    body: Bytes,
+) -> Result<Response, Refusal> {
+    let signature = parts.headers.get("stripe-signature");
+    let signature = signature.and_then(|value| value.to_str().ok()).unwrap_or_default();
+    match app.payments.receive_webhook(&body, signature, app.catalog.now_ms()).await {
+        Ok(()) => Ok(webhook_received()),
+        Err(WebhookError::Signature(error)) => Err(Refusal::invalid("Stripe-Signature", error)),
+        Err(WebhookError::Malformed(error)) => Err(Refusal::invalid("body", error)),
+        Err(WebhookError::Db(error)) => Err(error.into()),
+        Err(WebhookError::Provider(error)) => {
+            Err(Refusal::unavailable("the payment provider cannot be reached", error))
+        }
+        Err(WebhookError::CopiedTickets { region, intent, void }) => {
+            match app.backups.backup_of(&region) {
+                Some(backup) if app.backups.is_gone(backup) => Ok(webhook_received()),
+                Some(backup) if !app.backups.is_backup_of(&region) => {
+                    app.peers.forward(backup, &parts, None, body).await
+                }
+                _ => {
+                    ticket_copies::set_void(&app.db, &intent, void).await?;
+                    Ok(webhook_received())
+                }
+            }
+        }
+        Err(WebhookError::Foreign(region)) => {
+            let region =
+                RegionName::new(&region).map_err(|error| Refusal::invalid("body", error))?;
+            if app.backups.is_gone(&region) {
+                return Ok(webhook_received());
+            }
+            app.peers.forward(&region, &parts, None, body).await
+        }
+    }
+}

@@ -1,0 +1,237 @@
+//! Routes for tickets and their check at the entrance. Every region answers for every ticket.
+//!
+//! A ticket's code names the region that sold it, which alone knows whether it was used. While that
+//! region is lost, its backup region decides. Ticket ids and earlier codes name no region: then
+//! this one looks first, and asks the others if it does not have the ticket. While a region that
+//! may have it cannot be reached, the answer is `503`, never that there is no such ticket.
+
+use axum::extract::rejection::QueryRejection;
+use axum::extract::{Query, State};
+use axum::response::{IntoResponse, Response};
+use bytes::Bytes;
+use common::http::Refusal;
+use http::StatusCode;
+use http::header::{CACHE_CONTROL, CONTENT_TYPE};
+use http::request::Parts;
+use region_api::wire::ticket::TicketRefusal;
+use region_api::wire::{DoorTicketList, TicketCheckAnswer, TicketCheckRequest};
+use region_api::{Code, RegionName, Session, Timestamp, UserHash};
+use serde::Deserialize;
+use std::sync::Arc;
+use uuid::Uuid;
+
+use super::credentials::TokenRole;
+use super::peer_regions;
+use super::{PathParam, authentication, concerts, json_response};
+use crate::app::AppState;
+use crate::db::tickets;
+use crate::payments::tickets::refusal;
+
+/// `GET /v1/tickets/{ticket}`; with the suffix `.svg`, the ticket's QR code.
+pub(super) async fn get_ticket(
+    State(app): State<Arc<AppState>>,
+    PathParam(name): PathParam,
+    parts: Parts,
+) -> Result<Response, Refusal> {
+    let caller = authentication::authenticate(&app, &parts.headers)?;
+    let (number, as_picture) = match name.strip_suffix(".svg") {
+        Some(number) => (number, true),
+        None => (name.as_str(), false),
+    };
+    let number: Uuid = number.parse().map_err(|_| Refusal::not_found("ticket"))?;
+    let here = show_ticket(&app, &caller.session, number, as_picture).await;
+    or_elsewhere(&app, &parts, caller.token, here).await
+}
+
+/// Returns `here`, this region's answer to a request for a ticket. If this region does not have the
+/// ticket, asks the other ones. `token` is the caller's session token.
+pub(crate) async fn or_elsewhere(
+    app: &AppState,
+    parts: &Parts,
+    token: &str,
+    here: Result<Response, Refusal>,
+) -> Result<Response, Refusal> {
+    let may_be_elsewhere = matches!(
+        &here,
+        Err(refusal) if matches!(refusal.code(), Code::NotFound | Code::Unavailable)
+    );
+    if !may_be_elsewhere || peer_regions::is_from_peer(&app.keys, &parts.headers) {
+        return here;
+    }
+    let answers = app.peers.forward_to_all(parts, Some(token), &Bytes::new()).await;
+    let mut unreachable = Vec::new();
+    for (region, answer) in answers {
+        match answer.map(|answer| (answer.status(), answer)) {
+            Ok((StatusCode::OK | StatusCode::FORBIDDEN, answer)) => return Ok(answer),
+            Ok((StatusCode::NOT_FOUND, _)) => {}
+            Ok(_) | Err(_) if app.backups.is_gone(&region) => {}
+            Ok(_) | Err(_) => unreachable.push(region),
+        }
+    }
+    if unreachable.is_empty() { here } else { Err(regions_away(&unreachable)) }
+}
+
+/// Shows a ticket of this region, or the copy of one of a lost region.
+async fn show_ticket(
+    app: &AppState,
+    session: &Session,
+    number: Uuid,
+    as_picture: bool,
+) -> Result<Response, Refusal> {
+    let owner = |hash: UserHash| session.owns(&app.keys, hash);
+    if as_picture {
+        let picture = app.tickets.svg(number, owner).await?;
+        let headers = [(CONTENT_TYPE, "image/svg+xml"), (CACHE_CONTROL, "private, no-store")];
+        return Ok((headers, picture).into_response());
+    }
+    Ok(json_response(StatusCode::OK, &app.tickets.get(number, owner).await?))
+}
+
+/// `503`, because these regions may have the ticket.
+fn regions_away(regions: &[RegionName]) -> Refusal {
+    let names: Vec<&str> = regions.iter().map(RegionName::as_str).collect();
+    let names = names.join(", ");
+    let detail = format!("the ticket may be in a region that cannot be reached: {names}");
+    Refusal::unavailable(detail, "no answer from another region")
+}
+
+/// Refuses everybody but door staff and other regions. Returns whether another region asks.
+async fn authorize_door(app: &AppState, parts: &Parts) -> Result<bool, Refusal> {
+    let is_from_peer = peer_regions::is_from_peer(&app.keys, &parts.headers);
+    if !is_from_peer && app.credentials.token_role(&parts.headers) != Some(&TokenRole::Door) {
+        return Err(app.credentials.refuse(parts).await);
+    }
+    Ok(is_from_peer)
+}
+
+/// Query parameters of the list for doors.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct DoorListQuery {
+    concert: String,
+}
+
+/// `GET /v1/tickets/void?concert=`: the void and used tickets of all regions, signed. The backup
+/// region of a lost one adds what it has copied.
+pub(super) async fn get_door_list(
+    State(app): State<Arc<AppState>>,
+    query: Result<Query<DoorListQuery>, QueryRejection>,
+    parts: Parts,
+) -> Result<Response, Refusal> {
+    let is_from_peer = authorize_door(&app, &parts).await?;
+    let Query(query) = query.map_err(|error| Refusal::invalid("query", error.body_text()))?;
+    let view = concerts::find_concert(&app, &query.concert)?;
+    let (concert, now) = (view.parts().concert.concert.clone(), app.catalog.now_ms());
+    let as_of = Timestamp::from_ms(now);
+    let mut list = app.tickets.list_ended(view.concert_id(), concert, as_of).await?;
+    if !is_from_peer {
+        for (region, answer) in app.peers.forward_to_all(&parts, None, &Bytes::new()).await {
+            // The other region does not sell this concert.
+            if answer.as_ref().is_ok_and(|answer| answer.status() == StatusCode::NOT_FOUND) {
+                continue;
+            }
+            match read_door_list(&app, answer).await {
+                Some(other) => {
+                    list.void.extend(other.void);
+                    list.used.extend(other.used);
+                }
+                None if app.backups.is_gone(&region) => {}
+                None => list.unreachable.push(region),
+            }
+        }
+    }
+    let signed = app.tickets.sign_list(&list).map_err(Refusal::internal)?;
+    let headers = [(CONTENT_TYPE, "application/jose"), (CACHE_CONTROL, "no-store")];
+    Ok((headers, signed).into_response())
+}
+
+/// Reads another region's list. `None` if it did not answer with one.
+async fn read_door_list(
+    app: &AppState,
+    answer: Result<Response, Refusal>,
+) -> Option<DoorTicketList> {
+    let text = peer_regions::read_text(answer).await?;
+    app.tickets.read_list(&text).ok()
+}
+
+/// `POST /v1/tickets/check`
+pub(super) async fn check_ticket(
+    State(app): State<Arc<AppState>>,
+    parts: Parts,
+    body: Bytes,
+) -> Result<Response, Refusal> {
+    let is_from_peer = authorize_door(&app, &parts).await?;
+    let check: TicketCheckRequest = region_api::body::parse(&body)?;
+    let Some(code) = app.tickets.verify_code(&check.code) else {
+        return Ok(json_response(StatusCode::OK, &refusal(Some(TicketRefusal::Forged), None)));
+    };
+    let sold_by = code.region.clone();
+    if !is_from_peer && app.outage_watch.is_database_lost() {
+        let answer = check_elsewhere(&app, &parts, &body, sold_by.as_ref()).await?;
+        return answer.ok_or_else(|| regions_away(std::slice::from_ref(&app.config.region)));
+    }
+    let may_be_here = sold_by.as_ref().is_none_or(|region| *region == app.config.region)
+        || app.tickets.has_copy(code.ticket).await?;
+    let here = if may_be_here {
+        wait_for_backup_report(&app, code.ticket).await?;
+        app.tickets.check(code, check.identity.as_deref()).await?
+    } else {
+        refusal(Some(TicketRefusal::Unknown), Some(code))
+    };
+    if !is_from_peer
+        && here.reason == Some(TicketRefusal::Unknown)
+        && let Some(answer) = check_elsewhere(&app, &parts, &body, sold_by.as_ref()).await?
+    {
+        return Ok(answer);
+    }
+    Ok(json_response(StatusCode::OK, &here))
+}
+
+/// Delays or refuses the check of a ticket of this region that the backup region may have admitted
+/// during an outage.
+async fn wait_for_backup_report(app: &AppState, ticket: Uuid) -> Result<(), Refusal> {
+    let backup = app.backups.backup_of(&app.config.region);
+    let must_wait = backup.is_some_and(|backup| !app.backups.is_gone(backup))
+        && app.outage_watch.awaits_report()
+        && tickets::load(&app.db, ticket).await?.is_some();
+    if must_wait && !app.outage_watch.wait_for_report().await {
+        let detail = "the region does not know yet which tickets were used while it was away";
+        return Err(Refusal::unavailable(detail, "no report of the backup region"));
+    }
+    Ok(())
+}
+
+/// Asks the region that sold a ticket, then its backup region; all regions if none is known. One
+/// after the other, because two could admit the same ticket. Returns `None` if all answer that they
+/// do not have the ticket.
+async fn check_elsewhere(
+    app: &AppState,
+    parts: &Parts,
+    body: &Bytes,
+    sold_by: Option<&RegionName>,
+) -> Result<Option<Response>, Refusal> {
+    let mut regions: Vec<&RegionName> = match sold_by {
+        Some(region) => [region].into_iter().chain(app.backups.backup_of(region)).collect(),
+        None => app.peers.regions().collect(),
+    };
+    regions.retain(|region| **region != app.config.region && !app.backups.is_gone(region));
+    let mut unavailable = None;
+    for region in regions {
+        let answer = app.peers.forward(region, parts, None, body.clone()).await;
+        let problem = match answer {
+            Err(refusal) => refusal,
+            answer => match peer_regions::read_json::<TicketCheckAnswer>(answer).await {
+                Some(answer) if answer.reason == Some(TicketRefusal::Unknown) => continue,
+                Some(answer) => {
+                    let home = [(peer_regions::HOME, region.to_string())];
+                    return Ok(Some(
+                        (home, json_response(StatusCode::OK, &answer)).into_response(),
+                    ));
+                }
+                None => regions_away(std::slice::from_ref(region)),
+            },
+        };
+        unavailable.get_or_insert(problem);
+    }
+    unavailable.map_or(Ok(None), Err)
+}

@@ -1,0 +1,166 @@
+//! Sends mails to buyers over SMTP.
+//!
+//! The texts come from [`crate::pages::buyer_mail`]. No name and no answer of a mail server is
+//! logged, because both may contain addresses.
+
+use super::NotificationSender;
+use crate::catalog::ConcertCatalog;
+use crate::config::{MailConfig, PublicConfig, Secret};
+use crate::db::notifications::delivery::{ClaimedNotification, DeliveryResult};
+use crate::db::notifications::order::{self, ReservedOrder};
+use crate::db::notifications::{NotificationChannel, NotificationEvent};
+use crate::db::{Db, DbError};
+use crate::limits;
+use crate::pages::buyer_mail::{self, BuyerMail};
+use crate::pages::ticket_pdf::TicketPdf;
+use crate::payments::tickets::TicketService;
+use common::errors::root_cause;
+use futures::future::try_join_all;
+use jiff::tz::TimeZone;
+use lettre::message::header::{ContentType, HeaderName, HeaderValue};
+use lettre::message::{Attachment, Mailbox, Message, MultiPart, SinglePart};
+use lettre::transport::smtp::response::Category;
+use lettre::transport::smtp::{Error as SmtpError, PoolConfig};
+use lettre::{Address, AsyncSmtpTransport, AsyncTransport as _, Tokio1Executor};
+use std::sync::Arc;
+use uuid::Uuid;
+
+/// Connection to the mail server. Cheap to clone.
+#[derive(Clone)]
+pub struct BuyerMailer {
+    db: Db,
+    tickets: TicketService,
+    catalog: Arc<ConcertCatalog>,
+    smtp: AsyncSmtpTransport<Tokio1Executor>,
+    from: Mailbox,
+    shop_url: String,
+    time_zone: TimeZone,
+}
+
+impl BuyerMailer {
+    /// Connects only when a mail is sent.
+    pub(crate) fn new(
+        config: &MailConfig,
+        password: Option<&Secret>,
+        public: &PublicConfig,
+        db: Db,
+        tickets: TicketService,
+        catalog: Arc<ConcertCatalog>,
+    ) -> Result<Self, SmtpError> {
+        let mut url = config.smtp_url.clone();
+        // Fails only for addresses without a host, which the configuration refuses.
+        let _ = url.set_password(password.map(Secret::reveal));
+        // Each mail has its own connection. After a timeout, the late answer to a mail would
+        // otherwise be taken for the answer to the next one, which could then be lost.
+        let smtp = AsyncSmtpTransport::<Tokio1Executor>::from_url(url.as_str())?
+            .pool_config(PoolConfig::new().max_size(0));
+        let shop_url = config.shop_url.as_ref().unwrap_or(&public.base_url);
+        Ok(Self {
+            db,
+            tickets,
+            catalog,
+            smtp: smtp.timeout(Some(limits::DELIVERY_TIMEOUT)).build(),
+            from: config.from.clone(),
+            shop_url: shop_url.as_str().trim_end_matches('/').to_owned(),
+            time_zone: public.time_zone.clone(),
+        })
+    }
+
+    /// Builds a mail. Its `Message-ID` is the same in every attempt, so that mail servers and
+    /// programs recognise a repeated one. The buyer's name is left out: anybody can write anything
+    /// there, and send it to a stranger.
+    fn message(
+        &self,
+        id: Uuid,
+        to: &str,
+        mail: BuyerMail,
+        tickets: Option<Vec<u8>>,
+    ) -> Result<Message, String> {
+        let to: Address = to.parse().map_err(|_| "not an address".to_owned())?;
+        let automatic = HeaderName::new_from_ascii_str("Auto-Submitted");
+        let message = Message::builder()
+            .from(self.from.clone())
+            .to(Mailbox::new(None, to))
+            .subject(mail.subject)
+            .message_id(Some(format!("<{id}@{}>", self.from.email.domain())))
+            .raw_header(HeaderValue::new(automatic, "auto-generated".to_owned()));
+        let text = SinglePart::plain(mail.text);
+        let message = match tickets {
+            Some(file) => {
+                let kind = ContentType::parse("application/pdf").map_err(|e| e.to_string())?;
+                let file = Attachment::new("tickets.pdf".to_owned()).body(file, kind);
+                message.multipart(MultiPart::mixed().singlepart(text).singlepart(file))
+            }
+            None => message.singlepart(text),
+        };
+        message.map_err(|error| error.to_string())
+    }
+
+    /// Renders the tickets as a PDF file, which works on every device and without a connection.
+    async fn render_tickets(&self, order: &ReservedOrder) -> Result<Vec<u8>, String> {
+        let view = self.catalog.view(&order.concert).ok_or("the concert is not loaded yet")?;
+        let concert = view.concert(self.catalog.now_ms());
+        let tickets = order.tickets.iter().map(|ticket| self.tickets.get(*ticket, |_| true));
+        let tickets = try_join_all(tickets).await.map_err(|error| error.to_string())?;
+        let pdf = TicketPdf {
+            language: &order.language,
+            time_zone: &self.time_zone,
+            concert: &concert,
+            buyer: None,
+            tickets: &tickets,
+            first_number: 1,
+            quantity: order.quantity,
+        };
+        pdf.render().map_err(|error| error.to_string())
+    }
+}
+
+impl NotificationSender for BuyerMailer {
+    const CHANNEL: NotificationChannel = NotificationChannel::Mail;
+
+    async fn deliver(&self, notification: &ClaimedNotification) -> Result<DeliveryResult, DbError> {
+        let ClaimedNotification { notification_id, event, concert_id, entry, refund_id, .. } =
+            notification;
+        let order = order::load(&self.db, *concert_id, *entry, *refund_id).await?;
+        let Some(order) = order else { return Ok(DeliveryResult::Obsolete) };
+        let link = format!("{}/r/{}", self.shop_url, order.signed_id);
+        let Some(mail) = buyer_mail::write_mail(*event, &order, &link, &self.time_zone) else {
+            return Ok(DeliveryResult::Obsolete);
+        };
+        let tickets = match event {
+            NotificationEvent::OrderPaid => match self.render_tickets(&order).await {
+                Ok(file) => Some(file),
+                Err(problem) => return Ok(DeliveryResult::Failed(problem)),
+            },
+            _ => None,
+        };
+        let message = self.message(*notification_id, &order.contact.email, mail, tickets);
+        let message = match message {
+            Ok(message) => message,
+            Err(problem) => return Ok(DeliveryResult::Refused(problem)),
+        };
+        let sent = tokio::time::timeout(limits::DELIVERY_TIMEOUT, self.smtp.send(message)).await;
+        Ok(match sent {
+            Ok(Ok(_)) => DeliveryResult::Delivered,
+            Ok(Err(error)) => explain_failure(&error),
+            Err(_) => DeliveryResult::Failed("no answer in time".to_owned()),
+        })
+    }
+}
+
+/// Only a refused mailbox is final. Other refusals may be mended: of our password, or for reasons
+/// of policy (5.7.x in RFC 3463), such as an unknown sender.
+fn explain_failure(error: &SmtpError) -> DeliveryResult {
+    let is_policy = || root_cause(error).starts_with("5.7.");
+    match error.status() {
+        Some(code)
+            if error.is_permanent() && code.category == Category::MailSystem && !is_policy() =>
+        {
+            DeliveryResult::Refused(format!("the mail server answered {code}"))
+        }
+        Some(code) => DeliveryResult::Failed(format!("the mail server answered {code}")),
+        // The cause contains the answer, and so perhaps the buyer's address.
+        None if error.is_response() => DeliveryResult::Failed("a malformed answer".to_owned()),
+        None => DeliveryResult::Failed(root_cause(error)),
+    }
+}

@@ -1,0 +1,121 @@
+//! Delivers notifications: mails to buyers, and webhooks to the seller's own system.
+//!
+//! One task per channel and node claims notifications in the database, so several nodes can share
+//! the work. A node that dies between sending and recording sends the notification again, with the
+//! same id.
+
+mod buyer_mailer;
+mod seller_webhook;
+
+pub use buyer_mailer::BuyerMailer;
+pub use seller_webhook::SellerWebhookSender;
+
+use crate::db::notifications::NotificationChannel;
+use crate::db::notifications::contact;
+use crate::db::notifications::delivery::{self, ClaimedNotification, DeliveryResult};
+use crate::db::{Db, DbError};
+use crate::fencing::services::backoff;
+use crate::limits;
+use futures::StreamExt as _;
+use metrics::counter;
+use std::future::Future;
+use std::time::{Duration, Instant};
+use tokio_util::sync::CancellationToken;
+
+/// Pause between two searches for notifications.
+const INTERVAL: Duration = Duration::from_millis(500);
+/// Notifications claimed at once.
+const CLAIM_MAX: usize = 64;
+/// Notifications delivered at the same time.
+const AT_ONCE: usize = 16;
+
+/// How often old names and addresses are removed.
+const REMOVAL_INTERVAL: Duration = Duration::from_secs(3600);
+
+/// Delivers the notifications of one channel.
+pub(crate) trait NotificationSender: Sync {
+    /// The channel.
+    const CHANNEL: NotificationChannel;
+
+    /// Makes one attempt. Ends within [`limits::DELIVERY_TIMEOUT`].
+    fn deliver(
+        &self,
+        notification: &ClaimedNotification,
+    ) -> impl Future<Output = Result<DeliveryResult, DbError>> + Send;
+}
+
+/// Delivers notifications until `shutdown`.
+pub(crate) async fn run<S: NotificationSender>(db: Db, sender: S, shutdown: CancellationToken) {
+    // A claim ends when all of its notifications had their time.
+    let lease = limits::DELIVERY_TIMEOUT * (CLAIM_MAX / AT_ONCE + 2) as u32;
+    let mut failures = 0;
+    let mut remove_at = Instant::now();
+    loop {
+        if remove_at <= Instant::now() {
+            remove_at = Instant::now() + REMOVAL_INTERVAL;
+            if let Err(error) = contact::remove_old(&db).await {
+                tracing::warn!(%error, "contacts.not_removed");
+            }
+        }
+        let pause = match delivery::claim(&db, S::CHANNEL, CLAIM_MAX as i64, lease).await {
+            Ok(claimed) => {
+                failures = 0;
+                let is_full = claimed.len() == CLAIM_MAX;
+                // At shutdown, deliveries in progress end. The others are claimed again later.
+                futures::stream::iter(claimed)
+                    .for_each_concurrent(AT_ONCE, |notification| {
+                        let (db, sender, shutdown) = (&db, &sender, &shutdown);
+                        async move {
+                            if !shutdown.is_cancelled() {
+                                deliver(db, sender, &notification).await;
+                            }
+                        }
+                    })
+                    .await;
+                if is_full { Duration::ZERO } else { INTERVAL }
+            }
+            Err(error) => {
+                failures += 1;
+                tracing::warn!(channel = S::CHANNEL.as_str(), %error, "notifications.unreadable");
+                backoff(failures)
+            }
+        };
+        tokio::select! {
+            () = shutdown.cancelled() => return,
+            () = tokio::time::sleep(pause) => {}
+        }
+    }
+}
+
+async fn deliver<S: NotificationSender>(db: &Db, sender: &S, notification: &ClaimedNotification) {
+    let ClaimedNotification { notification_id: id, event, attempts, .. } = notification;
+    let (channel, event) = (S::CHANNEL.as_str(), event.as_str());
+    let outcome = match attempt(db, sender, notification).await {
+        Ok((state, DeliveryResult::Failed(result) | DeliveryResult::Refused(result))) => {
+            tracing::warn!(
+                channel, event, %id, attempts, result, state,
+                "notification.not_delivered"
+            );
+            state
+        }
+        Ok((state, _)) => state,
+        // The notification is claimed again when the lease ends.
+        Err(error) => {
+            tracing::warn!(channel, event, %id, attempts, %error, "notification.interrupted");
+            "interrupted"
+        }
+    };
+    counter!("boxoffice_notification_attempts_total", "channel" => channel, "outcome" => outcome)
+        .increment(1);
+}
+
+/// Makes one attempt and records it. Returns the notification's new state.
+async fn attempt<S: NotificationSender>(
+    db: &Db,
+    sender: &S,
+    notification: &ClaimedNotification,
+) -> Result<(&'static str, DeliveryResult), DbError> {
+    let result = sender.deliver(notification).await?;
+    let state = delivery::record_attempt(db, notification, &result).await?;
+    Ok((state.as_str(), result))
+}

@@ -1,0 +1,140 @@
+//! Style sheet, script and pictures. Their addresses contain a hash of their content, so that
+//! browsers keep them for ever.
+
+use axum::response::{IntoResponse, Response};
+use bytes::Bytes;
+use common::http::Refusal;
+use flate2::Compression;
+use flate2::write::GzEncoder;
+use http::header::{ACCEPT_ENCODING, CACHE_CONTROL, CONTENT_ENCODING, CONTENT_TYPE, VARY};
+use http::{HeaderMap, HeaderValue};
+use sha2::{Digest, Sha256};
+use std::io::Write as _;
+use std::sync::LazyLock;
+
+use crate::http::PathParam;
+
+/// A file that pages load.
+struct PageAsset {
+    name: &'static str,
+    kind: HeaderValue,
+    path: String,
+    plain: Bytes,
+    /// `None` for pictures that are compressed already.
+    compressed: Option<Bytes>,
+}
+
+impl PageAsset {
+    fn new(name: &'static str, kind: &'static str, content: impl Into<Bytes>) -> Self {
+        let plain = content.into();
+        let hash = Sha256::digest(&plain);
+        let (stem, extension) = name.rsplit_once('.').unwrap_or((name, ""));
+        let path = format!(
+            "/assets/{stem}.{:02x}{:02x}{:02x}{:02x}.{extension}",
+            hash[0], hash[1], hash[2], hash[3]
+        );
+        let compressed = (extension != "png").then(|| compress(&plain, Compression::best()));
+        Self { name, kind: HeaderValue::from_static(kind), path, plain, compressed }
+    }
+}
+
+static ASSETS: LazyLock<[PageAsset; 7]> = LazyLock::new(|| {
+    const STYLE: &str = "text/css; charset=utf-8";
+    const SCRIPT: &str = "text/javascript; charset=utf-8";
+    let icon = PageAsset::new("icon.svg", "image/svg+xml", include_str!("../../web/icon.svg"));
+    let code_reader = include_bytes!("../../web/code-reader.wasm").as_slice();
+    let share_picture = include_bytes!("../../web/share.png").as_slice();
+    // The style sheet names the icon by its hashed address: browsers then load it once.
+    let style = include_str!("../../web/buyer.css").replace("icon.svg", &icon.path);
+    [
+        PageAsset::new("buyer.css", STYLE, style),
+        PageAsset::new("live.js", SCRIPT, include_str!("../../web/live.js")),
+        icon,
+        PageAsset::new("door.css", STYLE, include_str!("../../web/door.css")),
+        PageAsset::new("door.js", SCRIPT, include_str!("../../web/door.js")),
+        PageAsset::new("code-reader.wasm", "application/wasm", code_reader),
+        PageAsset::new("share.png", "image/png", share_picture),
+    ]
+});
+
+/// For browsers without icons in SVG. They ask for this address by themselves.
+static FAVICON: &[u8] = include_bytes!("../../web/favicon.ico");
+
+/// Address of a file, such as `/assets/buyer.0123abcd.css`.
+pub(super) fn asset_path(name: &str) -> &'static str {
+    ASSETS.iter().find(|asset| asset.name == name).map_or("", |asset| &asset.path)
+}
+
+/// Compresses with gzip, which every browser understands.
+pub(super) fn compress(text: &[u8], level: Compression) -> Bytes {
+    let mut encoder = GzEncoder::new(Vec::with_capacity(text.len() / 2), level);
+    let written = encoder.write_all(text).and_then(|()| encoder.finish());
+    written.expect("writing into memory cannot fail").into()
+}
+
+/// Whether the browser understands gzip.
+pub(super) fn accepts_gzip(headers: &HeaderMap) -> bool {
+    let accepted = headers.get_all(ACCEPT_ENCODING).iter().filter_map(|value| value.to_str().ok());
+    accepted
+        .flat_map(|value| value.split(','))
+        .any(|encoding| encoding.trim().split(';').next() == Some("gzip"))
+}
+
+/// `GET /assets/{file}`. While nodes are being replaced, a page of the new version may ask an old
+/// node: it gets that node's file, which browsers must not keep.
+pub(super) async fn get_asset(
+    PathParam(file): PathParam,
+    headers: HeaderMap,
+) -> Result<Response, Refusal> {
+    let same_file = |asset: &&PageAsset| {
+        let (stem, extension) = asset.name.rsplit_once('.').unwrap_or((asset.name, ""));
+        file.split('.').next() == Some(stem) && file.rsplit('.').next() == Some(extension)
+    };
+    let asset = ASSETS.iter().find(same_file).ok_or_else(|| Refusal::not_found("file"))?;
+    let is_current = asset.path.ends_with(&file);
+    let cache = if is_current { "public, max-age=31536000, immutable" } else { "no-store" };
+    let mut answer = HeaderMap::from_iter([
+        (CONTENT_TYPE, asset.kind.clone()),
+        (CACHE_CONTROL, HeaderValue::from_static(cache)),
+        (VARY, HeaderValue::from_static("accept-encoding")),
+    ]);
+    match &asset.compressed {
+        Some(compressed) if accepts_gzip(&headers) => {
+            answer.insert(CONTENT_ENCODING, HeaderValue::from_static("gzip"));
+            Ok((answer, compressed.clone()).into_response())
+        }
+        _ => Ok((answer, asset.plain.clone()).into_response()),
+    }
+}
+
+/// `GET /favicon.ico`
+pub(super) async fn get_favicon() -> Response {
+    let headers = [(CONTENT_TYPE, "image/x-icon"), (CACHE_CONTROL, "public, max-age=86400")];
+    (headers, FAVICON).into_response()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn browsers_keep_the_current_files_for_ever() {
+        for name in ["buyer.css", "live.js", "icon.svg", "share.png"] {
+            let file = asset_path(name).rsplit('/').next().unwrap().to_owned();
+            let answer = get_asset(PathParam(file), HeaderMap::new()).await.unwrap();
+            assert!(answer.headers()[CACHE_CONTROL].to_str().unwrap().contains("immutable"));
+            let (stem, extension) = name.split_once('.').unwrap();
+            let other = format!("{stem}.00000000.{extension}");
+            let answer = get_asset(PathParam(other), HeaderMap::new()).await.unwrap();
+            assert_eq!(answer.headers()[CACHE_CONTROL], "no-store");
+        }
+        assert!(get_asset(PathParam("other.css".into()), HeaderMap::new()).await.is_err());
+    }
+
+    #[test]
+    fn all_files_for_buyers_together_are_small() {
+        let compressed = ASSETS[..3].iter().filter_map(|asset| asset.compressed.as_ref());
+        let bytes: usize = compressed.map(Bytes::len).sum();
+        assert!(bytes < 6_000, "{bytes}");
+    }
+}

@@ -1,0 +1,185 @@
+//! Texts of the mails to buyers. Pure.
+
+use jiff::tz::TimeZone;
+use region_api::Money;
+use sale::reservation_state::ReservationState;
+
+use super::frame::local_time;
+use super::texts::{HtmlText, PageLanguage, clock_time};
+use crate::db::notifications::NotificationEvent;
+use crate::db::notifications::order::ReservedOrder;
+
+/// Content of a mail.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct BuyerMail {
+    pub(crate) subject: String,
+    pub(crate) text: String,
+}
+
+/// Writes a mail about an order. `link` leads to the reservation's page. `None` if the event is not
+/// true any more, for instance because a hold was paid meanwhile.
+pub(crate) fn write_mail(
+    event: NotificationEvent,
+    order: &ReservedOrder,
+    link: &str,
+    time_zone: &TimeZone,
+) -> Option<BuyerMail> {
+    let language = PageLanguage::by_tag(&order.language).unwrap_or(&PageLanguage::all()[0]);
+    let quantity = || ("quantity", order.quantity.into());
+    let price = |money: Money| [("price", language.money(money).into())];
+    let (heading, explanation) = match (event, order.state) {
+        (NotificationEvent::TicketsHeld, ReservationState::Held) => match order.hold_expires_at {
+            Some(expires_at) => {
+                let time = clock_time(&local_time(time_zone, expires_at));
+                let heading = language.fill("held", [quantity(), ("time", (&time).into())]);
+                (heading, language.fill("unpaid-why", [("time", (&time).into())]))
+            }
+            None => (language.say("mine-pay-opens"), language.say("pay-opens-why")),
+        },
+        (NotificationEvent::OrderPaid, ReservationState::Sold) => {
+            let (how, attached) =
+                (language.fill("sold-how", [quantity()]), language.say("mail-attached"));
+            (language.fill("sold", [quantity()]), HtmlText::joined(&how, "\n", &attached))
+        }
+        (NotificationEvent::OrderRefunded, ReservationState::Refunded) => {
+            (language.fill("ended-refunded", price(order.amount)), language.say("refund-when"))
+        }
+        (NotificationEvent::PaymentReturned, _) => {
+            (language.fill("mail-returned", price(order.returned?)), language.say("refund-when"))
+        }
+        _ => return None,
+    };
+    let heading = heading.to_plain_text();
+    let when = order.starts_at.map(|at| language.day_and_time(&local_time(time_zone, at)));
+    let when = when.as_ref().map_or_else(String::new, HtmlText::to_plain_text);
+    let amount = language.money(order.amount).to_plain_text();
+    let ReservedOrder { concert_title, venue, tier_title, quantity, .. } = order;
+    let text = [
+        heading.clone(),
+        String::new(),
+        concert_title.clone(),
+        when,
+        venue.clone(),
+        format!("{quantity} × {tier_title}, {amount}"),
+        String::new(),
+        explanation.to_plain_text(),
+        String::new(),
+        link.to_owned(),
+        language.say("mail-link").to_plain_text(),
+        String::new(),
+    ]
+    .join("\n");
+    Some(BuyerMail { subject: format!("{heading} – {concert_title}"), text })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use expect_test::{Expect, expect};
+    use region_api::wire::Contact;
+    use region_api::{Currency, Timestamp};
+
+    fn euros(cents: i64) -> Money {
+        Money { amount: cents, currency: Currency::new("EUR").unwrap() }
+    }
+
+    fn at(text: &str) -> Option<Timestamp> {
+        Some(text.parse().unwrap())
+    }
+
+    fn order(state: ReservationState, language: &str) -> ReservedOrder {
+        ReservedOrder {
+            concert: "rock".into(),
+            concert_title: "Rock & Roll".into(),
+            venue: "Tidal Hall".into(),
+            starts_at: at("2027-06-12T18:00:00Z"),
+            tier_title: "Front seats".into(),
+            state,
+            quantity: 2,
+            tickets: Vec::new(),
+            amount: euros(24_000),
+            hold_expires_at: at("2027-01-15T09:10:00Z"),
+            returned: Some(euros(12_000)),
+            signed_id: "abc".into(),
+            contact: Contact { name: "Ann".into(), email: "ann@example.org".into() },
+            language: language.into(),
+        }
+    }
+
+    fn write(event: NotificationEvent, order: &ReservedOrder) -> Option<BuyerMail> {
+        let zone = TimeZone::get("Europe/Amsterdam").unwrap();
+        write_mail(event, order, "https://tickets.example/r/abc", &zone)
+    }
+
+    fn check(event: NotificationEvent, order: &ReservedOrder, expected: Expect) {
+        let mail = write(event, order).unwrap();
+        expected.assert_eq(&format!("{}\n\n{}", mail.subject, mail.text));
+    }
+
+    #[test]
+    fn a_mail_has_the_facts_of_the_order_in_the_buyer_s_language() {
+        use NotificationEvent::{OrderPaid, TicketsHeld};
+        let held = expect![[r#"
+            2 tickets are yours until 10:10 – Rock & Roll
+
+            2 tickets are yours until 10:10
+
+            Rock & Roll
+            Saturday 12 June 2027, 20:00
+            Tidal Hall
+            2 × Front seats, €240.00
+
+            If you do not pay by 10:10, the next person gets the tickets and you are not charged.
+
+            https://tickets.example/r/abc
+            Open this link in the browser with which you joined the queue.
+        "#]];
+        let sold = expect![[r#"
+            购票成功，共 2 张 – Rock & Roll
+
+            购票成功，共 2 张
+
+            Rock & Roll
+            2027 年 6 月 12 日（周六）20:00
+            Tidal Hall
+            2 × Front seats, €240.00
+
+            入场时每人出示一个二维码。
+            您的票在附件中。
+
+            https://tickets.example/r/abc
+            请用您排队时使用的浏览器打开此链接。
+        "#]];
+        check(TicketsHeld, &order(ReservationState::Held, "en"), held);
+        check(OrderPaid, &order(ReservationState::Sold, "zh-Hans"), sold);
+    }
+
+    #[test]
+    fn money_that_goes_back_is_named_in_the_subject() {
+        use NotificationEvent::{OrderRefunded, PaymentReturned};
+        let subject = |event, state| write(event, &order(state, "en")).unwrap().subject;
+        assert_eq!(
+            subject(OrderRefunded, ReservationState::Refunded),
+            "Your tickets were returned. We sent €240.00 back – Rock & Roll"
+        );
+        assert_eq!(
+            subject(PaymentReturned, ReservationState::Expired),
+            "This payment bought no tickets. We sent €120.00 back – Rock & Roll"
+        );
+    }
+
+    #[test]
+    fn before_the_payment_opens_a_mail_names_no_end_of_the_hold() {
+        let held = ReservedOrder { hold_expires_at: None, ..order(ReservationState::Held, "en") };
+        let mail = write(NotificationEvent::TicketsHeld, &held).unwrap();
+        assert_eq!(mail.subject, "Your tickets are safe. Payment opens soon – Rock & Roll");
+    }
+
+    #[test]
+    fn nothing_is_said_that_is_not_true_any_more() {
+        use NotificationEvent::{OrderPaid, TicketsHeld};
+        assert_eq!(write(TicketsHeld, &order(ReservationState::Sold, "en")), None);
+        assert_eq!(write(TicketsHeld, &order(ReservationState::Expired, "en")), None);
+        assert_eq!(write(OrderPaid, &order(ReservationState::Refunded, "en")), None);
+    }
+}

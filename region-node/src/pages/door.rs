@@ -1,0 +1,80 @@
+//! `/door`: a phone of the door staff scans tickets, also without a connection.
+//!
+//! The page itself is public. Checking a ticket needs the staff's token, which they enter there.
+
+use axum::extract::State;
+use axum::response::{IntoResponse, Response};
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
+use common::http::Refusal;
+use http::HeaderValue;
+use http::header::{CACHE_CONTROL, CONTENT_SECURITY_POLICY, CONTENT_TYPE};
+use http::request::Parts;
+use region_api::Timestamp;
+use region_api::wire::Concert;
+use std::sync::Arc;
+
+use super::concerts::coming_concerts;
+use super::frame::{PageFrame, PageRequest, page_headers, render};
+use super::texts::HtmlText;
+use crate::app::AppState;
+
+/// Allows the page to run the compiled QR code reader, and no forms.
+const POLICY: &str = "default-src 'none'; style-src 'self'; script-src 'self' 'wasm-unsafe-eval'; \
+                      img-src 'self'; connect-src 'self'; form-action 'none'; base-uri 'none'; \
+                      frame-ancestors 'none'";
+/// Allows the page to ask for the camera.
+const PERMISSIONS: &str = "camera=(self), geolocation=(), microphone=()";
+/// Browsers ask for a newer version each time.
+const CACHING: &str = "no-cache";
+
+#[derive(askama::Template)]
+#[template(path = "door.html")]
+struct DoorPage<'a> {
+    page: PageFrame<'a>,
+    concerts: Vec<Concert>,
+    /// Public keys of ticket codes in base64, separated by spaces.
+    keys: String,
+    /// Why scanning cannot begin. The script shows one of them.
+    problems: [(&'static str, HtmlText); 4],
+    /// Why a ticket admits nobody.
+    refusals: [(&'static str, HtmlText); 4],
+}
+
+/// `GET /door`
+pub(super) async fn show_door(
+    State(app): State<Arc<AppState>>,
+    parts: Parts,
+) -> Result<Response, Refusal> {
+    let request = PageRequest::of(&app, &parts);
+    let language = request.language();
+    let now = Timestamp::from_ms(app.catalog.now_ms());
+    let keys = app.tickets.public_keys().map(|key| STANDARD.encode(key));
+    let html = render(&DoorPage {
+        page: PageFrame::new(&request, language.say("door"), "Boxoffice", "open", now),
+        concerts: coming_concerts(&app, now)?,
+        keys: keys.collect::<Vec<_>>().join(" "),
+        problems: [
+            ("token", language.say("door-wrong-token")),
+            ("connection", language.say("door-no-connection")),
+            ("camera", language.say("door-no-camera")),
+            ("browser", language.say("door-old-browser")),
+        ],
+        refusals: [
+            ("void", language.say("door-void")),
+            ("forged", language.say("door-forged")),
+            ("unknown", language.say("door-unknown")),
+            ("other-concert", language.say("door-other-concert")),
+        ],
+    })?;
+    let mut headers = page_headers(&app, CACHING);
+    headers.insert(CONTENT_SECURITY_POLICY, HeaderValue::from_static(POLICY));
+    headers.insert("permissions-policy", HeaderValue::from_static(PERMISSIONS));
+    Ok((headers, html).into_response())
+}
+
+/// `GET /door-worker.js`: a service worker must be at or above the address of its page.
+pub(super) async fn get_worker() -> Response {
+    let headers = [(CONTENT_TYPE, "text/javascript; charset=utf-8"), (CACHE_CONTROL, CACHING)];
+    (headers, include_str!("../../web/door-worker.js")).into_response()
+}

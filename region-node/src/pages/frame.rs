@@ -1,0 +1,306 @@
+//! Common parts of all pages: language, links, title, refresh, and the headers of the answer.
+
+use axum::response::{IntoResponse, Response};
+use common::http::Refusal;
+use http::header::{
+    CACHE_CONTROL, CONTENT_SECURITY_POLICY, CONTENT_TYPE, LOCATION, REFERRER_POLICY,
+};
+use http::request::Parts;
+use http::{HeaderMap, HeaderValue, StatusCode};
+use jiff::tz::TimeZone;
+use jiff::{Timestamp as Instant, ZonedDateTime};
+use region_api::Timestamp;
+
+use super::assets;
+use super::texts::{HtmlText, PageLanguage, clock_time};
+use crate::app::AppState;
+
+/// Shortest reload interval without scripts, while nothing urgent happens. A reload takes away the
+/// reader's place on the page.
+const RELOAD_MIN_S: u64 = 20;
+
+/// The form for name and e-mail address on a reservation's page.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum ContactForm {
+    /// The buyer can fill it in.
+    Open,
+    /// The last answer was not accepted.
+    Wrong,
+    /// The buyer has sent it, and can change the address.
+    Given,
+    /// This region sends no mails.
+    NoMail,
+}
+
+impl ContactForm {
+    pub(super) fn is_wrong(self) -> bool {
+        self == Self::Wrong
+    }
+
+    pub(super) fn is_given(self) -> bool {
+        self == Self::Given
+    }
+
+    /// `None` on other pages than a reservation's. The result of the last answer is in the address:
+    /// pages of the queue are shown without a query.
+    fn of(app: &AppState, parts: &Parts) -> Option<Self> {
+        parts.uri.path().starts_with("/r/").then(|| {
+            match query_value(parts, "contact").as_deref() {
+                _ if app.mailer.is_none() => Self::NoMail,
+                Some("given") => Self::Given,
+                Some("wrong") => Self::Wrong,
+                _ => Self::Open,
+            }
+        })
+    }
+}
+
+/// How a visitor asked for a page.
+#[derive(Clone)]
+pub(super) struct PageRequest<'a> {
+    language: &'static PageLanguage,
+    /// Whether the address names the language. Links then name it too.
+    has_chosen_language: bool,
+    is_updating: bool,
+    contact_form: Option<ContactForm>,
+    path: &'a str,
+    time_zone: &'a TimeZone,
+    /// Address of this site, without a slash at the end.
+    site: &'a str,
+}
+
+impl<'a> PageRequest<'a> {
+    /// Reads language and options of a request.
+    pub(super) fn of(app: &'a AppState, parts: &'a Parts) -> Self {
+        let chosen = query_value(parts, "lang").and_then(|tag| PageLanguage::by_tag(&tag));
+        Self {
+            language: chosen.unwrap_or_else(|| PageLanguage::accepted(&parts.headers)),
+            has_chosen_language: chosen.is_some(),
+            is_updating: query_value(parts, "updates").is_none_or(|value| value != "off"),
+            contact_form: ContactForm::of(app, parts),
+            path: parts.uri.path(),
+            time_zone: app.pages.time_zone(),
+            site: &app.public_url,
+        }
+    }
+
+    /// Closes the form for buyers who gave an address earlier, whatever address their browser asks
+    /// for.
+    #[must_use]
+    pub(super) fn with_known_contact(mut self, has_contact: bool) -> Self {
+        if has_contact && self.contact_form == Some(ContactForm::Open) {
+            self.contact_form = Some(ContactForm::Given);
+        }
+        self
+    }
+
+    /// Leaves the form out.
+    #[must_use]
+    pub(super) fn without_contact_form(self) -> Self {
+        Self { contact_form: None, ..self }
+    }
+
+    /// A request for the render tests.
+    #[cfg(test)]
+    pub(super) fn for_tests(tag: &str, path: &'a str, time_zone: &'a TimeZone) -> Self {
+        let language = PageLanguage::by_tag(tag).expect("a known language");
+        let has_chosen_language = language.tag != "en";
+        Self {
+            language,
+            has_chosen_language,
+            is_updating: true,
+            contact_form: path.starts_with("/r/").then_some(ContactForm::Open),
+            path,
+            time_zone,
+            site: "https://tickets.example",
+        }
+    }
+
+    pub(super) fn language(&self) -> &'static PageLanguage {
+        self.language
+    }
+
+    /// A link on this site that keeps the chosen language.
+    pub(super) fn link(&self, path: &str) -> String {
+        match self.chosen_language() {
+            Some(tag) => format!("{path}?lang={tag}"),
+            None => path.to_owned(),
+        }
+    }
+
+    /// Like [`Self::link`], with an option such as `updates=off`.
+    pub(super) fn link_with(&self, path: &str, option: &str) -> String {
+        let language = self.chosen_language().map(|tag| format!("&lang={tag}"));
+        format!("{path}?{option}{}", language.unwrap_or_default())
+    }
+
+    /// Address of the page itself, without options.
+    pub(super) fn own_link(&self) -> String {
+        self.link(self.path)
+    }
+
+    pub(super) fn is_updating(&self) -> bool {
+        self.is_updating
+    }
+
+    /// Tag of the language, if the address names it.
+    pub(super) fn chosen_language(&self) -> Option<&'static str> {
+        self.has_chosen_language.then_some(self.language.tag.as_str())
+    }
+
+    /// A time in the zone of the shop.
+    pub(super) fn local_time(&self, at: Timestamp) -> ZonedDateTime {
+        local_time(self.time_zone, at)
+    }
+
+    /// Hours and minutes of a time.
+    pub(super) fn clock(&self, at: Timestamp) -> String {
+        clock_time(&self.local_time(at))
+    }
+}
+
+/// A time in this zone.
+pub(super) fn local_time(time_zone: &TimeZone, at: Timestamp) -> ZonedDateTime {
+    let ms = i64::try_from(at.ms()).unwrap_or(i64::MAX);
+    Instant::from_millisecond(ms).unwrap_or(Instant::MAX).to_zoned_datetime(time_zone.clone())
+}
+
+/// Value of a parameter in the request's address.
+pub(super) fn query_value(parts: &Parts, name: &str) -> Option<String> {
+    let query = parts.uri.query()?.as_bytes();
+    let mut pairs = url::form_urlencoded::parse(query);
+    pairs.find(|(key, _)| key == name).map(|(_, value)| value.into_owned())
+}
+
+/// The frame around the content of a page, for `base.html`.
+pub(super) struct PageFrame<'a> {
+    request: &'a PageRequest<'a>,
+    /// Main heading. States of a reservation are headings.
+    pub(super) heading: HtmlText,
+    /// Title of the window.
+    pub(super) title: HtmlText,
+    /// Colours the tickets on the page.
+    pub(super) state: &'static str,
+    /// Server time, to which countdowns are set.
+    pub(super) now: Timestamp,
+    /// Whether the page needs its script.
+    pub(super) is_live: bool,
+    /// Interval at which the script refreshes the page.
+    pub(super) poll_ms: Option<u64>,
+    /// Interval at which browsers without scripts reload the page.
+    pub(super) reload_s: Option<u64>,
+}
+
+impl<'a> PageFrame<'a> {
+    /// A page that does not change by itself. `context` follows the heading in the title.
+    pub(super) fn new(
+        request: &'a PageRequest<'a>,
+        heading: HtmlText,
+        context: &str,
+        state: &'static str,
+        now: Timestamp,
+    ) -> Self {
+        let title = HtmlText::joined(&heading.without_tags(), " – ", &HtmlText::escape(context));
+        Self { request, heading, title, state, now, is_live: false, poll_ms: None, reload_s: None }
+    }
+
+    /// Makes the page refresh itself, unless the visitor has switched that off. An urgent page is
+    /// also reloaded at short intervals where scripts are off.
+    #[must_use]
+    pub(super) fn refreshing(mut self, every_ms: u64, is_urgent: bool) -> Self {
+        self.is_live = true;
+        if self.request.is_updating {
+            self.poll_ms = Some(every_ms);
+            let shortest_s = if is_urgent { 1 } else { RELOAD_MIN_S };
+            self.reload_s = Some(every_ms.div_ceil(1000).max(shortest_s));
+        }
+        self
+    }
+
+    pub(super) fn language(&self) -> &'static PageLanguage {
+        self.request.language
+    }
+    pub(super) fn other_languages(&self) -> impl Iterator<Item = &'static PageLanguage> {
+        let own = &self.request.language.tag;
+        PageLanguage::all().iter().filter(move |other| other.tag != *own)
+    }
+    pub(super) fn say(&self, id: &str) -> HtmlText {
+        self.request.language.say(id)
+    }
+    pub(super) fn asset(&self, name: &str) -> &'static str {
+        assets::asset_path(name)
+    }
+    /// Complete address of the picture in previews of a link: other sites load it.
+    pub(super) fn share_picture(&self) -> String {
+        format!("{}{}", self.request.site, assets::asset_path("share.png"))
+    }
+    pub(super) fn link(&self, path: &str) -> String {
+        self.request.link(path)
+    }
+    pub(super) fn path(&self) -> &str {
+        self.request.path
+    }
+    pub(super) fn chosen_language(&self) -> Option<&'static str> {
+        self.request.chosen_language()
+    }
+    pub(super) fn own_link(&self) -> String {
+        self.request.own_link()
+    }
+    /// Address of a form on a reservation's page.
+    pub(super) fn action(&self, action: &str) -> String {
+        self.request.link(&format!("{}/{action}", self.request.path))
+    }
+    pub(super) fn contact_form(&self) -> Option<ContactForm> {
+        self.request.contact_form
+    }
+    /// A text about mails, which differs before and after the sale.
+    pub(super) fn about_contact(&self, id: &str) -> HtmlText {
+        // Stages of a hold have names such as `held-refused`.
+        let state = self.state.split('-').next().unwrap_or_default();
+        self.request.language.fill(id, [("state", state.into())])
+    }
+    pub(super) fn is_updating(&self) -> bool {
+        self.request.is_updating
+    }
+    pub(super) fn without_updates(&self) -> String {
+        self.request.link_with("", "updates=off")
+    }
+    /// Time of the last update, for people.
+    pub(super) fn updated(&self) -> HtmlText {
+        let time = self.request.local_time(self.now).strftime("%H:%M:%S").to_string();
+        self.request.language.fill("updated", [("time", (&time).into())])
+    }
+}
+
+/// Renders a template. Fails only if a template is wrong.
+pub(super) fn render(template: &impl askama::Template) -> Result<String, Refusal> {
+    template.render().map_err(Refusal::internal)
+}
+
+/// Headers of every page.
+pub(super) fn page_headers(app: &AppState, caching: &'static str) -> HeaderMap {
+    HeaderMap::from_iter([
+        (CONTENT_TYPE, HeaderValue::from_static("text/html; charset=utf-8")),
+        (CACHE_CONTROL, HeaderValue::from_static(caching)),
+        (CONTENT_SECURITY_POLICY, app.pages.policy()),
+        // With `no-referrer`, browsers send forms with the origin `null`, which is refused.
+        (REFERRER_POLICY, HeaderValue::from_static("same-origin")),
+    ])
+}
+
+/// A page for one visitor. It is never stored, so that the back button shows the current state.
+pub(super) fn private_page(app: &AppState, status: StatusCode, html: String) -> Response {
+    (status, page_headers(app, "no-store"), html).into_response()
+}
+
+/// Redirects with `303`: the browser gets the new address, whatever method this request has.
+pub(super) fn redirect(address: &str) -> Result<Response, Refusal> {
+    redirect_with(StatusCode::SEE_OTHER, address)
+}
+
+/// Redirects with the given status.
+pub(super) fn redirect_with(status: StatusCode, address: &str) -> Result<Response, Refusal> {
+    let location = HeaderValue::from_str(address).map_err(Refusal::internal)?;
+    let headers = [(LOCATION, location), (CACHE_CONTROL, HeaderValue::from_static("no-store"))];
+    Ok((status, headers).into_response())
+}

@@ -1,0 +1,134 @@
+//! `/me`: what a person has in all regions, and which regions cannot be asked.
+
+use axum::extract::State;
+use axum::response::Response;
+use common::http::Refusal;
+use http::StatusCode;
+use http::request::Parts;
+use region_api::wire::{BuyerOverview, Concert, Reservation, ReservationStatus};
+use region_api::{RegionName, Timestamp};
+use std::sync::Arc;
+use std::time::Duration;
+
+use super::concert_view::{RowDate, TicketRow};
+use super::frame::{PageFrame, PageRequest, private_page, render};
+use super::texts::HtmlText;
+use super::visitor::PageVisitor;
+use crate::app::AppState;
+use crate::http::buyer_overview;
+
+/// Refresh interval while something can change by itself. Each refresh asks all regions.
+const POLL_MS: u64 = 30_000;
+
+#[derive(askama::Template)]
+#[template(path = "mine.html")]
+struct MyTicketsPage<'a> {
+    page: PageFrame<'a>,
+    rows: Vec<TicketRow>,
+}
+
+/// `GET /me`
+pub(super) async fn show_mine(
+    State(app): State<Arc<AppState>>,
+    parts: Parts,
+) -> Result<Response, Refusal> {
+    let page = PageRequest::of(&app, &parts);
+    let Some(visitor) = PageVisitor::of(&app, &parts.headers) else {
+        let nothing = render_mine(&app, &page, BuyerOverview::default())?;
+        return Ok(private_page(&app, StatusCode::OK, nothing));
+    };
+    let (session, token) = (&visitor.session, &visitor.token);
+    let overview = buyer_overview::read_everywhere(&app, session, token, &parts.headers).await?;
+    let answer = private_page(&app, StatusCode::OK, render_mine(&app, &page, overview)?);
+    Ok(visitor.remember(answer))
+}
+
+fn render_mine(
+    app: &AppState,
+    request: &PageRequest<'_>,
+    overview: BuyerOverview,
+) -> Result<String, Refusal> {
+    let now_ms = app.catalog.now_ms();
+    let concert_of = |reservation: Reservation| {
+        let view = app.catalog.view(reservation.concert.as_str());
+        (view.map(|view| view.concert(now_ms)), reservation)
+    };
+    let mut found: Vec<_> = overview.reservations.into_iter().map(concert_of).collect();
+    found.sort_by_key(|(concert, reservation)| {
+        let starts_at = concert.as_ref().and_then(|concert| concert.starts_at);
+        (urgency(reservation.status), starts_at, reservation.concert.clone())
+    });
+    let is_changing = !overview.unreachable.is_empty()
+        || found.iter().any(|(_, reservation)| !reservation.status.is_final());
+    let reservations =
+        found.iter().map(|(concert, place)| reservation_row(request, concert.as_ref(), place));
+    let away = overview
+        .unreachable
+        .iter()
+        .map(|region| away_row(request, region, app.peer_watch.lost_since(region, Duration::ZERO)));
+    let rows: Vec<TicketRow> = reservations.chain(away).collect();
+    let heading = request.language().say(if rows.is_empty() { "mine-none" } else { "my-tickets" });
+    let page = PageFrame::new(request, heading, "Boxoffice", "open", Timestamp::from_ms(now_ms));
+    let page = if is_changing { page.refreshing(POLL_MS, false) } else { page };
+    render(&MyTicketsPage { page, rows })
+}
+
+/// Order of the rows: first what has to be paid now.
+fn urgency(status: ReservationStatus) -> u8 {
+    match status {
+        ReservationStatus::Held => 0,
+        ReservationStatus::Queued => 1,
+        ReservationStatus::Sold => 2,
+        _ => 3,
+    }
+}
+
+fn reservation_row(
+    request: &PageRequest<'_>,
+    concert: Option<&Concert>,
+    reservation: &Reservation,
+) -> TicketRow {
+    let language = request.language();
+    let tickets = || [("quantity", reservation.quantity.into())];
+    let (state, status) = match reservation.status {
+        ReservationStatus::Queued => ("queued", language.fill("mine-queued", tickets())),
+        ReservationStatus::Held if reservation.pay_opens_at.is_some() => {
+            ("held", language.say("mine-pay-opens"))
+        }
+        ReservationStatus::Held => {
+            let until = reservation.hold_expires_at.map(|at| request.clock(at));
+            let until = until.unwrap_or_default();
+            ("held", language.fill("mine-held", [("time", (&until).into())]))
+        }
+        ReservationStatus::Sold => ("sold", language.fill("mine-sold", tickets())),
+        ReservationStatus::Refunded => ("ended", language.say("mine-refunded")),
+        _ => ("ended", language.say("mine-ended")),
+    };
+    TicketRow {
+        state,
+        date: concert.and_then(|concert| RowDate::of(request, concert)),
+        link: Some(request.link(&format!("/r/{}", reservation.reservation))),
+        title: HtmlText::escape(
+            concert.map_or(reservation.concert.as_str(), |concert| &concert.title),
+        ),
+        venue: HtmlText::escape(concert.map_or("", |concert| &concert.venue)),
+        status,
+    }
+}
+
+/// The row of a region that cannot be asked: what the person has there is not gone.
+fn away_row(request: &PageRequest<'_>, region: &RegionName, since: Option<Timestamp>) -> TicketRow {
+    let language = request.language();
+    let why = match since {
+        Some(since) => language.fill("mine-away-since", [("time", (&request.clock(since)).into())]),
+        None => language.say("mine-away-why"),
+    };
+    TicketRow {
+        state: "ended",
+        date: None,
+        link: None,
+        title: language.fill("mine-away", [("region", region.as_str().into())]),
+        venue: why,
+        status: HtmlText::escape(""),
+    }
+}

@@ -1,0 +1,133 @@
+//! Pages that are the same for everybody: rendered and compressed once a second, whatever the
+//! number of visitors.
+
+use axum::response::{IntoResponse, Response};
+use bytes::Bytes;
+use common::http::Refusal;
+use flate2::Compression;
+use foldhash::fast::FixedState;
+use http::header::{CONTENT_ENCODING, ETAG, IF_NONE_MATCH, VARY};
+use http::{HeaderMap, HeaderValue, StatusCode};
+use jiff::tz::TimeZone;
+use parking_lot::Mutex;
+use std::collections::HashMap;
+use std::hash::BuildHasher;
+use std::sync::Arc;
+use std::time::Instant;
+
+use super::assets;
+use super::frame::{PageRequest, page_headers};
+use crate::app::AppState;
+use crate::config::{Config, ProviderKind};
+use crate::limits;
+
+/// Any cache may answer with a page of the last seconds, so that a crowd does not reach the node.
+const PUBLIC_CACHING: &str = "public, max-age=1, stale-while-revalidate=5";
+/// Host of Stripe's payment pages.
+const STRIPE_CHECKOUT: &str = "https://checkout.stripe.com";
+
+/// Settings of all pages, and the public pages of the last second.
+pub struct PageService {
+    policy: HeaderValue,
+    time_zone: TimeZone,
+    pages: Mutex<HashMap<PublicPageKey, Arc<PublicPage>>>,
+}
+
+/// A public page: its address and the tag of its language.
+type PublicPageKey = (String, &'static str);
+
+struct PublicPage {
+    rendered_at: Instant,
+    etag: HeaderValue,
+    plain: Bytes,
+    compressed: Bytes,
+}
+
+impl PageService {
+    /// Reads the settings that pages need.
+    pub fn new(config: &Config) -> Self {
+        Self {
+            policy: content_policy(config),
+            time_zone: config.public.time_zone.clone(),
+            pages: Mutex::default(),
+        }
+    }
+
+    /// Content security policy of all pages.
+    pub(super) fn policy(&self) -> HeaderValue {
+        self.policy.clone()
+    }
+
+    /// Zone of the times on the pages.
+    pub(super) fn time_zone(&self) -> &TimeZone {
+        &self.time_zone
+    }
+}
+
+/// Browsers apply `form-action` also to the redirect that follows a form, so it has to name the
+/// payment provider.
+fn content_policy(config: &Config) -> HeaderValue {
+    let provider = match config.payments.provider {
+        ProviderKind::Stripe => STRIPE_CHECKOUT.to_owned(),
+        ProviderKind::Sandbox => config.payments.api_url.origin().ascii_serialization(),
+    };
+    let policy = format!(
+        "default-src 'none'; style-src 'self'; script-src 'self'; img-src 'self'; \
+         connect-src 'self'; form-action 'self' {provider}; base-uri 'none'; \
+         frame-ancestors 'none'"
+    );
+    HeaderValue::from_str(&policy).expect("an origin is ASCII")
+}
+
+/// Answers with the page of the last second, or renders it.
+pub(super) fn public_page(
+    app: &AppState,
+    headers: &HeaderMap,
+    request: &PageRequest<'_>,
+    render: impl FnOnce() -> Result<String, Refusal>,
+) -> Result<Response, Refusal> {
+    let key = (request.own_link(), request.language().tag.as_str());
+    let stored = app.pages.pages.lock().get(&key).cloned();
+    let is_fresh = |page: &Arc<PublicPage>| page.rendered_at.elapsed() < limits::CATALOG_REFRESH;
+    let page = match stored.filter(is_fresh) {
+        Some(page) => page,
+        None => {
+            let page = Arc::new(PublicPage::new(render()?));
+            let mut pages = app.pages.pages.lock();
+            if pages.len() >= limits::PUBLIC_PAGES_MAX {
+                pages.clear();
+            }
+            pages.insert(key, page.clone());
+            page
+        }
+    };
+    Ok(page.respond(app, headers))
+}
+
+impl PublicPage {
+    fn new(html: String) -> Self {
+        let hash = FixedState::default().hash_one(&html);
+        // Weak, because the compressed form has the same tag.
+        let etag = HeaderValue::from_str(&format!("W/\"{hash:016x}\""));
+        Self {
+            rendered_at: Instant::now(),
+            etag: etag.expect("hexadecimal digits are ASCII"),
+            compressed: assets::compress(html.as_bytes(), Compression::fast()),
+            plain: html.into(),
+        }
+    }
+
+    fn respond(&self, app: &AppState, headers: &HeaderMap) -> Response {
+        let mut answer = page_headers(app, PUBLIC_CACHING);
+        answer.insert(ETAG, self.etag.clone());
+        answer.insert(VARY, HeaderValue::from_static("accept-language, accept-encoding"));
+        if headers.get(IF_NONE_MATCH) == Some(&self.etag) {
+            return (StatusCode::NOT_MODIFIED, answer).into_response();
+        }
+        if assets::accepts_gzip(headers) {
+            answer.insert(CONTENT_ENCODING, HeaderValue::from_static("gzip"));
+            return (answer, self.compressed.clone()).into_response();
+        }
+        (answer, self.plain.clone()).into_response()
+    }
+}

@@ -1,0 +1,169 @@
+//! Content of the tickets' pages: QR codes, and how to use them.
+//!
+//! Pure.
+
+use askama::Template;
+use common::http::Refusal;
+use qrcode::{Color, QrCode};
+use region_api::wire::ticket::TicketStatus;
+use region_api::wire::{Concert, Ticket};
+use region_api::{Money, Timestamp};
+use std::fmt::Write as _;
+
+use super::concert_view::ConcertFacts;
+use super::frame::{ContactForm, PageFrame, PageRequest, render};
+use super::texts::HtmlText;
+
+/// White border around a QR code, in modules: scanners need it.
+const QUIET_ZONE: usize = 4;
+
+/// Tickets of one order.
+pub(super) struct TicketOrder<'a> {
+    pub(super) concert: &'a Concert,
+    /// Signed id of the reservation.
+    pub(super) reservation: &'a str,
+    /// All tickets of the order, or only the one to show.
+    pub(super) tickets: Vec<Ticket>,
+    /// Position of the first of `tickets` within the order, from 1.
+    pub(super) first_number: usize,
+    /// Number of tickets in the order.
+    pub(super) quantity: u16,
+    /// Price of the whole order.
+    pub(super) amount: Option<Money>,
+    /// Time of the sale.
+    pub(super) sold_at: Timestamp,
+}
+
+/// A QR code as one SVG path.
+struct TicketCodeImage {
+    view_size: usize,
+    path: String,
+}
+
+struct TicketView {
+    code: Option<TicketCodeImage>,
+    code_label: HtmlText,
+    invalid: HtmlText,
+    number: HtmlText,
+    tier: String,
+    price: HtmlText,
+    other_page: String,
+    other_page_text: HtmlText,
+    file: String,
+}
+
+#[derive(Template)]
+#[template(path = "tickets.html")]
+struct TicketsPage<'a> {
+    page: PageFrame<'a>,
+    concert: ConcertFacts,
+    how_to_use: HtmlText,
+    tickets: Vec<TicketView>,
+    paid: HtmlText,
+    receipt_link: String,
+}
+
+/// Renders the tickets of an order, or one of them.
+pub(super) fn render_tickets(
+    request: &PageRequest<'_>,
+    order: &TicketOrder<'_>,
+    now: Timestamp,
+) -> Result<String, Refusal> {
+    let language = request.language();
+    let is_whole_order = order.tickets.len() == usize::from(order.quantity);
+    let heading = if is_whole_order {
+        language.fill("sold", [("quantity", order.quantity.into())])
+    } else {
+        ticket_number(request, order, order.first_number)
+    };
+    let sold_at = language.day_and_time(&request.local_time(order.sold_at));
+    let paid = match order.amount.filter(|amount| amount.amount > 0) {
+        Some(amount) => {
+            let values = [("price", language.money(amount).into()), ("time", sold_at.into())];
+            language.fill("paid", values)
+        }
+        None => language.say("order-free"),
+    };
+    let tickets = order.tickets.iter().enumerate();
+    render(&TicketsPage {
+        page: PageFrame::new(request, heading, &order.concert.title, "sold", now),
+        concert: ConcertFacts::new(request, order.concert),
+        how_to_use: language.fill("sold-how", [("quantity", order.tickets.len().into())]),
+        tickets: tickets
+            .map(|(index, ticket)| {
+                view(request, order, ticket, order.first_number + index, is_whole_order)
+            })
+            .collect(),
+        paid,
+        receipt_link: request.link(&format!("/r/{}/receipt", order.reservation)),
+    })
+}
+
+fn ticket_number(request: &PageRequest<'_>, order: &TicketOrder<'_>, number: usize) -> HtmlText {
+    let values = [("number", number.into()), ("quantity", order.quantity.into())];
+    request.language().fill("ticket-of", values)
+}
+
+fn view(
+    request: &PageRequest<'_>,
+    order: &TicketOrder<'_>,
+    ticket: &Ticket,
+    number: usize,
+    is_whole_order: bool,
+) -> TicketView {
+    let language = request.language();
+    let tier = order.concert.tiers.iter().find(|tier| tier.tier == ticket.tier);
+    let (other_page, other_page_text) = if is_whole_order {
+        (format!("/tickets/{}", ticket.ticket), language.say("one-ticket"))
+    } else {
+        (format!("/r/{}", ticket.reservation), language.say("all-tickets"))
+    };
+    let code = (ticket.status == TicketStatus::Valid).then(|| draw_code(&ticket.code));
+    TicketView {
+        code: code.flatten(),
+        code_label: language.fill("ticket-qr", [("number", number.into())]),
+        invalid: language.say(match ticket.status {
+            TicketStatus::Used => "ticket-used",
+            TicketStatus::Valid | TicketStatus::Void => "ticket-void",
+        }),
+        number: ticket_number(request, order, number),
+        tier: tier.map_or_else(|| ticket.tier.to_string(), |tier| tier.title.clone()),
+        price: tier.map_or_else(|| HtmlText::escape(""), |tier| language.money(tier.price)),
+        other_page: request.link(&other_page),
+        other_page_text,
+        file: request.link(&format!("/tickets/{}.pdf", ticket.ticket)),
+    }
+}
+
+/// Draws each row of dark modules as horizontal strokes, with relative distances: a tenth of the
+/// size of separate squares, and half of it when compressed.
+fn draw_code(code: &str) -> Option<TicketCodeImage> {
+    let code = QrCode::new(code).ok()?;
+    let width = code.width();
+    let colors = code.into_colors();
+    let mut path = String::with_capacity(8_192);
+    // Writing into a string cannot fail.
+    for (row, modules) in colors.chunks(width).enumerate() {
+        let _ = write!(path, "M0 {row}.5");
+        for run in modules.chunk_by(|left, right| left == right) {
+            let _ = match run[0] {
+                Color::Dark => write!(path, "h{}", run.len()),
+                Color::Light => write!(path, "m{} 0", run.len()),
+            };
+        }
+    }
+    Some(TicketCodeImage { view_size: width + 2 * QUIET_ZONE, path })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_code_is_drawn_row_by_row() {
+        let image = draw_code("A").unwrap();
+        // The finder pattern in the corner is 7 modules wide.
+        assert!(image.path.starts_with("M0 0.5h7m") && image.view_size == 21 + 8);
+        assert!(draw_code(&"A".repeat(region_api::TicketCode::TEXT_MAX)).is_some());
+    }
+}

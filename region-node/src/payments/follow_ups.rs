@@ -1,0 +1,51 @@
+//! Keeps the calls for expired holds and refunds within the region's part of the provider's limit.
+//!
+//! All nodes of the region count their calls in one database row. A task counts the calls of a
+//! batch before it makes them, and pauses before the next batch until the limit allows more.
+
+use crate::db::Db;
+use crate::db::payments::pace;
+use std::time::{Duration, Instant};
+
+/// Payments in the first batch: few, because the limit is not known yet.
+const FIRST_BATCH_MAX: i64 = 8;
+/// Calls that close a payment: the first asks for its state.
+const CALLS_PER_PAYMENT: f64 = 2.0;
+
+/// Pace of one background task.
+pub(super) struct FollowUpPace {
+    /// Largest batch without a limit.
+    unlimited_batch_max: i64,
+    /// Largest next batch.
+    pub(super) batch_max: i64,
+    next_at: Instant,
+}
+
+impl FollowUpPace {
+    /// `unlimited_batch_max` is the largest batch if the provider has no limit.
+    pub(super) fn new(unlimited_batch_max: i64) -> Self {
+        Self { unlimited_batch_max, batch_max: FIRST_BATCH_MAX, next_at: Instant::now() }
+    }
+
+    /// Counts calls that are about to be made.
+    pub(super) async fn count(&mut self, db: &Db, calls: usize) {
+        if calls == 0 {
+            return;
+        }
+        match pace::count_follow_ups(db, calls).await {
+            Ok(Some(limit)) => {
+                // A batch makes its calls at once, so it has no more than those of one second.
+                let payments_per_s = (limit.calls_per_s / CALLS_PER_PAYMENT) as i64;
+                self.batch_max = payments_per_s.clamp(1, self.unlimited_batch_max);
+                self.next_at = Instant::now() + limit.pause;
+            }
+            Ok(None) => self.batch_max = self.unlimited_batch_max,
+            Err(error) => tracing::warn!(%error, "payments.calls_not_counted"),
+        }
+    }
+
+    /// Time until the next batch may begin.
+    pub(super) fn pause(&self) -> Duration {
+        self.next_at.saturating_duration_since(Instant::now())
+    }
+}

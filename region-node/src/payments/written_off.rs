@@ -1,0 +1,136 @@
+//! Refunds payments to regions that were written off, if no copied ticket was bought with them.
+//!
+//! Only the provider still knows all payments of a lost region. The backup region looks at them,
+//! page by page, and once an hour again, because buyers may pay until their payment page closes.
+//! The progress is in the database, so one node at a time works on a page, and another one can
+//! continue.
+
+use super::stripe::{PaymentPage, ProviderError, ProviderPayment, ProviderStatus};
+use super::{PaymentService, pause};
+use crate::db::DbError;
+use crate::db::payments::written_off::{self, LostPayment, PaymentSearch};
+use crate::peers::backup_regions::BackupRegions;
+use std::time::Duration;
+use tokio_util::sync::CancellationToken;
+
+/// Pause before the next search through the same payments.
+const REPEAT_PAUSE: Duration = Duration::from_secs(3600);
+/// Another node may repeat a page after this time. Longer than the provider may take.
+const PAGE_LEASE: Duration = Duration::from_secs(60);
+
+#[derive(Debug, thiserror::Error)]
+enum SearchError {
+    #[error(transparent)]
+    Db(#[from] DbError),
+    #[error(transparent)]
+    Provider(#[from] ProviderError),
+}
+
+impl PaymentService {
+    /// Refunds payments without a ticket to the regions that were written off and whose tickets
+    /// this region has copied. Runs until `shutdown`.
+    pub async fn refund_lost_payments(
+        &self,
+        backups: &BackupRegions,
+        shutdown: &CancellationToken,
+    ) {
+        loop {
+            let more = self.search_page(backups).await.unwrap_or_else(|error| {
+                tracing::warn!(%error, "payments.search_postponed");
+                false
+            });
+            if shutdown.is_cancelled() || !more && !pause(shutdown, None, self.0.config.retry).await
+            {
+                return;
+            }
+        }
+    }
+
+    /// Looks at the next page of payments. Returns whether there was one.
+    async fn search_page(&self, backups: &BackupRegions) -> Result<bool, SearchError> {
+        let inner = &*self.0;
+        let regions = backups.written_off();
+        // A former database of this region lacks the latest copies.
+        if regions.is_empty() || !inner.context.is_registered() {
+            return Ok(false);
+        }
+        for (region, written_off_at) in &regions {
+            written_off::begin_search(&inner.db, region, *written_off_at).await?;
+        }
+        let Some(search) = written_off::claim_search(&inner.db, PAGE_LEASE).await? else {
+            return Ok(false);
+        };
+        let opened_s = search.opened_s.clone();
+        let PaymentPage { payments, more } =
+            inner.provider.list_payments(opened_s, search.position.as_deref()).await?;
+        let last = payments.last().filter(|_| more).map(|payment| payment.id.clone());
+        let paid: Vec<LostPayment> =
+            payments.into_iter().filter_map(|payment| paid_to(&search, payment)).collect();
+        let refunds = written_off::refund_without_ticket(&inner.db, &paid).await?;
+        if refunds > 0 {
+            inner.owed.notify_one();
+            tracing::info!(region = search.region, refunds, "payments.lost_payments_refunded");
+        }
+        match last {
+            Some(last) => written_off::advance_search(&inner.db, &search, &last).await?,
+            None => written_off::end_search(&inner.db, &search, REPEAT_PAUSE).await?,
+        }
+        Ok(true)
+    }
+}
+
+/// The payment, if the lost region received it for one of its holds and nobody has returned it.
+fn paid_to(search: &PaymentSearch, payment: ProviderPayment) -> Option<LostPayment> {
+    let has_money = payment.status == ProviderStatus::Succeeded && !payment.undone;
+    let metadata = payment.metadata.filter(|metadata| {
+        metadata.region == search.region && metadata.is_held_until(search.written_off_at)
+    })?;
+    (has_money && payment.received > 0).then_some(LostPayment {
+        intent: payment.id,
+        amount: payment.received,
+        concert: metadata.concert,
+        entry: metadata.entry,
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::payments::provider_event::PaymentMetadata;
+    use region_api::Timestamp;
+
+    #[test]
+    fn only_money_for_holds_of_the_lost_database_is_refunded() {
+        let search = PaymentSearch {
+            region: "east".to_owned(),
+            written_off_at: Timestamp::from_ms(50_000),
+            opened_s: 0..=100,
+            position: None,
+        };
+        let is_refunded = |region: &str, held_at_s: i64, status: ProviderStatus, undone: bool| {
+            let payment = ProviderPayment {
+                id: "pi_1".to_owned(),
+                status,
+                received: 500,
+                currency: "EUR".to_owned(),
+                client_secret: String::new(),
+                checkout_url: None,
+                undone,
+                metadata: Some(PaymentMetadata {
+                    region: region.to_owned(),
+                    concert: "demo".to_owned(),
+                    entry: 7,
+                    checkout: false,
+                    held_at_s: Some(held_at_s),
+                }),
+            };
+            paid_to(&search, payment).is_some()
+        };
+        let paid = ProviderStatus::Succeeded;
+        assert!(is_refunded("east", 49, paid, false));
+        assert!(!is_refunded("east", 51, paid, false), "held by its new database");
+        assert!(!is_refunded("west", 49, paid, false));
+        assert!(!is_refunded("east", 49, ProviderStatus::Open, false));
+        assert!(!is_refunded("east", 49, paid, true), "refunded before");
+    }
+}

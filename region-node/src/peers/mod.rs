@@ -1,0 +1,11 @@
+//! The other regions: whether they take joins, what buyers have there, and who answers for a lost
+//! one.
+
+pub mod backup_regions;
+pub mod buyer_limits;
+pub mod outage_watch;
+pub mod peer_watch;
+pub(crate) mod ticket_copier;
+
+/// Request header that proves that a region sent the request, see [`region_api::PeerPass`].
+pub(crate) const PASS: http::HeaderName = http::HeaderName::from_static("x-boxoffice-pass");

@@ -1,0 +1,476 @@
+//! One Redis server: its two connections, and the task that keeps them open.
+//!
+//! Only this task connects. It checks that the server keeps what it confirms, loads the functions,
+//! and then makes the connections available. A failed call removes them; further calls fail at once
+//! until the task has connected again, after a failover to the promoted replica.
+
+use super::join_group::ShardIntake;
+use super::limits::*;
+use super::redis_names::FUNCTION_LIBRARY;
+use super::types::{JoinError, QueueConfig, QueueError, ServerHealth};
+use crate::fencing::primary_choice::PrimaryChoice;
+use parking_lot::{Mutex, RwLock};
+use redis::aio::MultiplexedConnection;
+use redis::{
+    AsyncConnectionConfig, Client, IntoConnectionInfo, Pipeline, ProtocolVersion, PushInfo,
+    PushKind, RedisError, ServerError, Value,
+};
+use region_api::redis_replication::{PROMOTIONS_KEY, REPLICA_RELEASED_KEY, ReplicationInfo};
+use std::collections::{HashMap, VecDeque};
+use std::sync::Arc;
+use tokio::sync::Notify;
+use tokio_util::sync::CancellationToken;
+
+pub(super) struct RedisServer {
+    /// `host:port`; with replicas that may be promoted, the list of all.
+    pub(super) address: String,
+    /// One for each address.
+    clients: Vec<Client>,
+    primary: PrimaryChoice,
+    /// Replicas that must confirm a join.
+    wait_replicas: u32,
+    state: RwLock<ConnectionState>,
+    connection_lost: Notify,
+    /// Queue shards with joins for the committer.
+    pub(super) waiting_intakes: Mutex<VecDeque<Arc<ShardIntake>>>,
+    /// Notified when `waiting_intakes` gets an element, and when the connections are lost.
+    pub(super) committer_wakeup: Notify,
+    /// Ends the tasks of this server.
+    pub(super) stop: CancellationToken,
+}
+
+#[derive(Default)]
+struct ConnectionState {
+    connections: Option<ServerConnections>,
+    /// Number of the last attempt to connect.
+    attempt: u64,
+    /// Why there are no connections, or a warning although there are.
+    note: Option<String>,
+    /// An operator lets the region confirm joins without a replica.
+    is_replica_released: bool,
+    /// Fewer replicas work than joins need.
+    lacks_replicas: bool,
+}
+
+#[derive(Clone)]
+struct ServerConnections {
+    /// Number of the attempt that opened them.
+    attempt: u64,
+    /// For joins only, because `WAIT` blocks a connection.
+    joins: MultiplexedConnection,
+    /// For all other calls.
+    other: MultiplexedConnection,
+}
+
+impl RedisServer {
+    /// Prepares a server without connecting. `addresses` are `host:port` of it and its replicas.
+    pub(super) fn new(
+        config: &QueueConfig,
+        addresses: &[&str],
+        stop: CancellationToken,
+    ) -> Result<Arc<Self>, QueueError> {
+        let clients = addresses.iter().map(|address| new_client(config, address));
+        Ok(Arc::new(Self {
+            address: addresses.join(" or "),
+            clients: clients.collect::<Result<_, _>>()?,
+            primary: PrimaryChoice::default(),
+            wait_replicas: config.wait_replicas,
+            state: RwLock::default(),
+            connection_lost: Notify::new(),
+            waiting_intakes: Mutex::default(),
+            committer_wakeup: Notify::new(),
+            stop,
+        }))
+    }
+
+    pub(super) fn health(&self) -> ServerHealth {
+        let state = self.state.read();
+        let up = state.connections.is_some();
+        let lacks_replicas = up && state.lacks_replicas;
+        let note = lacks_replicas.then(|| "a replica is missing".to_owned());
+        let note = note.or_else(|| state.note.clone());
+        ServerHealth { address: self.address.clone(), up, lacks_replicas, note }
+    }
+
+    pub(super) fn can_store_joins(&self) -> bool {
+        let state = self.state.read();
+        state.connections.is_some() && !state.lacks_replicas
+    }
+
+    /// Replicas that must confirm a join at the moment.
+    pub(super) fn required_replicas(&self) -> u32 {
+        if self.state.read().is_replica_released { 0 } else { self.wait_replicas }
+    }
+
+    /// Number of joins that wait for the committer.
+    pub(super) fn waiting_items(&self) -> usize {
+        self.waiting_intakes.lock().iter().map(|intake| intake.waiting_items()).sum()
+    }
+
+    /// Sends a pipeline of joins in one write.
+    pub(super) async fn send_joins(
+        &self,
+        pipeline: &Pipeline,
+    ) -> Result<Vec<Value>, RedisCallError> {
+        let connections = self.connections()?;
+        self.send(connections.attempt, connections.joins, pipeline).await
+    }
+
+    /// Sends a pipeline of other calls in one write.
+    pub(super) async fn send_other(
+        &self,
+        pipeline: &Pipeline,
+    ) -> Result<Vec<Value>, RedisCallError> {
+        let connections = self.connections()?;
+        self.send(connections.attempt, connections.other, pipeline).await
+    }
+
+    fn connections(&self) -> Result<ServerConnections, RedisCallError> {
+        let state = self.state.read();
+        state.connections.clone().ok_or_else(|| {
+            let reason = state.note.as_deref().unwrap_or("not connected yet");
+            RedisCallError::Refused(format!("{}: {reason}", self.address))
+        })
+    }
+
+    async fn send(
+        &self,
+        attempt: u64,
+        mut connection: MultiplexedConnection,
+        pipeline: &Pipeline,
+    ) -> Result<Vec<Value>, RedisCallError> {
+        let answers = connection.send_packed_commands(pipeline, 0, pipeline.len()).await;
+        answers.map_err(|error| {
+            self.disconnect(attempt, &error.to_string());
+            RedisCallError::from_connection(&error)
+        })
+    }
+
+    /// Removes the connections of an attempt, unless newer ones have replaced them.
+    fn disconnect(&self, attempt: u64, reason: &str) {
+        let mut state = self.state.write();
+        if state.connections.as_ref().is_none_or(|connections| connections.attempt != attempt) {
+            return;
+        }
+        tracing::warn!(redis.address = %self.address, reason, "queue.server_lost");
+        state.connections = None;
+        state.note = Some(reason.to_owned());
+        drop(state);
+        self.connection_lost.notify_one();
+        // The committer then refuses the joins that have gathered.
+        self.committer_wakeup.notify_one();
+    }
+
+    pub(super) async fn load_functions(&self) -> Result<(), QueueError> {
+        load_functions(&mut self.connections()?.other).await
+    }
+
+    /// Opens both connections, checks the server's settings, and loads the functions.
+    pub(super) async fn connect(self: &Arc<Self>) -> Result<(), QueueError> {
+        let attempt = {
+            let mut state = self.state.write();
+            state.attempt += 1;
+            state.attempt
+        };
+        self.find_primary().await;
+        let connected = async {
+            let joins = self.open(attempt).await?;
+            let mut other = self.open(attempt).await?;
+            let warning = self.check_durability(&mut other).await?;
+            self.check_replicas(&mut other).await?;
+            load_functions(&mut other).await?;
+            Ok((ServerConnections { attempt, joins, other }, warning))
+        };
+        let connected = connected.await;
+        let mut state = self.state.write();
+        match connected {
+            Ok((connections, warning)) => {
+                (state.connections, state.note) = (Some(connections), warning);
+                state.is_replica_released = false;
+                Ok(())
+            }
+            Err(error) => {
+                let error: QueueError = error;
+                state.note = Some(error.to_string());
+                Err(error)
+            }
+        }
+    }
+
+    /// Returns whether another server is the primary now.
+    async fn find_primary(&self) -> bool {
+        let promotions = self.clients.iter().map(count_promotions).collect();
+        let has_changed = self.primary.search(promotions).await;
+        if has_changed {
+            let address = self.primary.of(&self.clients).get_connection_info().addr();
+            tracing::warn!(redis.address = %address, "queue.primary_changed");
+        }
+        has_changed
+    }
+
+    async fn open(self: &Arc<Self>, attempt: u64) -> Result<MultiplexedConnection, QueueError> {
+        let server = Arc::downgrade(self);
+        let on_push = move |push: PushInfo| -> Result<(), ()> {
+            if push.kind == PushKind::Disconnection
+                && let Some(server) = server.upgrade()
+            {
+                server.disconnect(attempt, "the server closed the connection");
+            }
+            Ok(())
+        };
+        let config = AsyncConnectionConfig::new()
+            .set_connection_timeout(Some(CONNECT_MAX))
+            .set_response_timeout(Some(RESPONSE_MAX))
+            .set_push_sender(on_push);
+        let unavailable = |reason: &dyn std::fmt::Display| {
+            QueueError::Unavailable(format!("{}: {reason}", self.address))
+        };
+        // The crate's timeout covers the TCP connection, ours also the login.
+        let client = self.primary.of(&self.clients);
+        let connecting = client.get_multiplexed_async_connection_with_config(&config);
+        match tokio::time::timeout(CONNECT_MAX * 2, connecting).await {
+            Ok(connection) => connection.map_err(|error| unavailable(&error)),
+            Err(_) => Err(unavailable(&"no answer")),
+        }
+    }
+
+    /// Refuses a server that would lose or evict entries that it has confirmed. Returns a warning
+    /// if the server does not show its settings, as some hosted ones do.
+    async fn check_durability(
+        &self,
+        connection: &mut MultiplexedConnection,
+    ) -> Result<Option<String>, QueueError> {
+        const REQUIRED: [(&str, &str); 3] =
+            [("appendonly", "yes"), ("appendfsync", "always"), ("maxmemory-policy", "noeviction")];
+        let mut query = redis::cmd("CONFIG");
+        query.arg("GET");
+        for (setting, _) in REQUIRED {
+            query.arg(setting);
+        }
+        let answer = connection.send_packed_command(&query).await;
+        let answer = answer.map_err(|error| RedisCallError::from_connection(&error));
+        let settings = match answer.and_then(RedisCallError::check) {
+            Ok(settings) => settings,
+            Err(RedisCallError::Refused(text) | RedisCallError::Unknown(text))
+                if is_forbidden(&text) =>
+            {
+                let reason = text;
+                tracing::warn!(redis.address = %self.address, reason, "queue.settings_hidden");
+                let warning = "CONFIG is forbidden: make sure that appendonly is yes, appendfsync \
+                               is always and maxmemory-policy is noeviction";
+                return Ok(Some(warning.to_owned()));
+            }
+            Err(error) => return Err(error.into()),
+        };
+        let settings: HashMap<String, String> = redis::from_redis_value(settings)
+            .map_err(|_| QueueError::Corrupt("answer to CONFIG GET"))?;
+        for (setting, required) in REQUIRED {
+            let value = settings.get(setting).map_or("", String::as_str);
+            if value != required {
+                let problem = format!("{setting} is {value:?}, and must be {required:?}");
+                return Err(QueueError::Unfit { server: self.address.clone(), problem });
+            }
+        }
+        Ok(None)
+    }
+
+    /// Refuses a server with a replica that need not confirm joins: when it is promoted, it lacks
+    /// entries whose buyers have an answer. A server that does not show its replicas is accepted.
+    async fn check_replicas(
+        &self,
+        connection: &mut MultiplexedConnection,
+    ) -> Result<(), QueueError> {
+        if self.wait_replicas > 0 {
+            return Ok(());
+        }
+        let mut query = redis::cmd("INFO");
+        query.arg("replication");
+        let Ok(info) = connection.send_packed_command(&query).await else { return Ok(()) };
+        let info: String = redis::from_redis_value(info).unwrap_or_default();
+        let replicas = info.lines().find_map(|line| line.strip_prefix("connected_slaves:"));
+        if replicas.is_none_or(|replicas| replicas.trim() == "0") {
+            return Ok(());
+        }
+        let problem = "it has a replica, and redis.wait_replicas is 0: a promoted replica would \
+                       lack confirmed entries; set redis.wait_replicas to the number of replicas";
+        Err(QueueError::Unfit { server: self.address.clone(), problem: problem.to_owned() })
+    }
+
+    /// Reads the server's role and replicas. Also serves as a ping: `send` removes the connections
+    /// of a hung server, before a join needs them.
+    async fn watch_replication(&self) {
+        let mut query = redis::pipe();
+        query.cmd("INFO").arg("replication").exists(REPLICA_RELEASED_KEY);
+        let attempt = self.state.read().attempt;
+        let Ok(Ok([info, released])) = self.send_other(&query).await.map(<[_; 2]>::try_from) else {
+            return;
+        };
+        let info: String = redis::from_redis_value(info).unwrap_or_default();
+        // Some hosted servers do not show this.
+        let Some(info) = ReplicationInfo::parse(&info) else { return };
+        if !info.is_primary {
+            return self.disconnect(attempt, "the server has become a replica");
+        }
+        {
+            let mut state = self.state.write();
+            state.is_replica_released = released == Value::Int(1);
+            state.lacks_replicas =
+                !state.is_replica_released && info.working_replicas < self.wait_replicas as usize;
+        }
+        // A server without replicas may be a former primary.
+        if info.working_replicas == 0 && self.find_primary().await {
+            self.disconnect(attempt, "another server was promoted");
+        }
+    }
+
+    /// The task that keeps the server connected, until `stop` is cancelled.
+    pub(super) async fn stay_connected(self: Arc<Self>) {
+        tokio::select! {
+            () = self.stop.cancelled() => {}
+            () = self.reconnect_whenever_lost() => {}
+        }
+    }
+
+    async fn reconnect_whenever_lost(self: &Arc<Self>) {
+        let mut pause = RECONNECT_PAUSE_MIN;
+        loop {
+            if self.health().up {
+                self.watch_replication().await;
+                let _ = tokio::time::timeout(PING_PAUSE, self.connection_lost.notified()).await;
+                continue;
+            }
+            match self.connect().await {
+                Ok(()) => {
+                    pause = RECONNECT_PAUSE_MIN;
+                    tracing::info!(redis.address = %self.address, "queue.server_connected");
+                }
+                Err(error) => {
+                    tracing::debug!(redis.address = %self.address, %error, "queue.server_away");
+                    tokio::time::sleep(pause).await;
+                    pause = (pause * 2).min(RECONNECT_PAUSE_MAX);
+                }
+            }
+        }
+    }
+}
+
+fn new_client(config: &QueueConfig, address: &str) -> Result<Client, QueueError> {
+    let invalid = |error: RedisError| QueueError::Config(format!("{address}: {error}"));
+    let info = format!("redis://{address}").into_connection_info().map_err(invalid)?;
+    // RESP3 reports the end of a connection at once, not only with the next call.
+    let mut settings = info.redis_settings().clone().set_protocol(ProtocolVersion::RESP3);
+    if let Some(username) = &config.username {
+        settings = settings.set_username(username);
+    }
+    if let Some(password) = &config.password {
+        settings = settings.set_password(password.reveal());
+    }
+    let tcp = info.tcp_settings().clone().set_nodelay(true);
+    let info = info.set_redis_settings(settings).set_tcp_settings(tcp);
+    Client::open(info).map_err(invalid)
+}
+
+/// The number of promotions in a server's history. `None` if it is no primary.
+async fn count_promotions(client: &Client) -> Option<u64> {
+    let mut connection = client.get_multiplexed_async_connection().await.ok()?;
+    let mut query = redis::pipe();
+    query.cmd("INFO").arg("replication").get(PROMOTIONS_KEY);
+    let (info, promotions): (String, Option<u64>) =
+        query.query_async(&mut connection).await.ok()?;
+    ReplicationInfo::parse(&info)?.is_primary.then(|| promotions.unwrap_or(0))
+}
+
+async fn load_functions(connection: &mut MultiplexedConnection) -> Result<(), QueueError> {
+    let mut load = redis::cmd("FUNCTION");
+    load.arg("LOAD").arg("REPLACE").arg(FUNCTION_LIBRARY);
+    let answer = connection.send_packed_command(&load).await;
+    RedisCallError::check(answer.map_err(|error| RedisCallError::from_connection(&error))?)?;
+    Ok(())
+}
+
+/// Whether an error says that the command is disabled or renamed, or not allowed for this user.
+fn is_forbidden(text: &str) -> bool {
+    let text = text.to_ascii_lowercase();
+    text.starts_with("noperm") || text.contains("unknown command") || text.contains("not allowed")
+}
+
+/// Why a call has no result. Except for [`RedisCallError::Unknown`], it was not carried out.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) enum RedisCallError {
+    /// The slot belongs to the server at this `host:port`.
+    Moved(String),
+    /// The slot is moving to the server at this `host:port`, and these keys are already there.
+    Ask(String),
+    /// The call may succeed soon: a slot is moving, a server is loading, or a replica takes over.
+    Later(String),
+    /// The function library is missing.
+    NoFunction,
+    /// The server or this node refused the call.
+    Refused(String),
+    /// The function found another generation than the call expected.
+    GenerationChanged,
+    /// The connection failed after the call was sent, or the function failed halfway: the call may
+    /// have been carried out.
+    Unknown(String),
+}
+
+impl RedisCallError {
+    pub(super) fn from_server(error: &ServerError) -> Self {
+        let details = error.details().unwrap_or_default();
+        let text = || format!("{} {details}", error.code());
+        // `MOVED 3999 127.0.0.1:6381`: the details are slot and address.
+        let address = || details.split(' ').nth(1).unwrap_or_default().to_owned();
+        match error.code() {
+            "MOVED" => Self::Moved(address()),
+            "ASK" => Self::Ask(address()),
+            "TRYAGAIN" | "CLUSTERDOWN" | "MASTERDOWN" | "LOADING" | "READONLY" | "BUSY" => {
+                Self::Later(text())
+            }
+            "OOM" | "MISCONF" | "NOREPLICAS" | "NOPERM" | "NOAUTH" | "CROSSSLOT" | "WRONGPASS" => {
+                Self::Refused(text())
+            }
+            "CHANGED" => Self::GenerationChanged,
+            "ERR" if details.starts_with("Function not found") => Self::NoFunction,
+            _ => Self::Unknown(text()),
+        }
+    }
+
+    pub(super) fn from_connection(error: &RedisError) -> Self {
+        Self::Unknown(error.to_string())
+    }
+
+    /// Separates an error that the server returned from a result.
+    pub(super) fn check(value: Value) -> Result<Value, Self> {
+        match value {
+            Value::ServerError(error) => Err(Self::from_server(&error)),
+            value => Ok(value),
+        }
+    }
+
+    fn into_text(self) -> String {
+        match self {
+            Self::Moved(address) | Self::Ask(address) => format!("the slot has moved to {address}"),
+            Self::NoFunction => "the function library is missing".to_owned(),
+            Self::GenerationChanged => "another generation has begun".to_owned(),
+            Self::Later(text) | Self::Refused(text) | Self::Unknown(text) => text,
+        }
+    }
+}
+
+impl From<RedisCallError> for JoinError {
+    fn from(error: RedisCallError) -> Self {
+        match error {
+            RedisCallError::Unknown(text) => Self::Unknown(text),
+            error => Self::Unavailable(error.into_text()),
+        }
+    }
+}
+
+impl From<RedisCallError> for QueueError {
+    fn from(error: RedisCallError) -> Self {
+        match error {
+            RedisCallError::Unknown(text) => Self::Unknown(text),
+            error => Self::Unavailable(error.into_text()),
+        }
+    }
+}

@@ -1,0 +1,8 @@
+//! Background tasks that go through all concerts: they end expired holds, count sales and send
+//! final states to the queue.
+
+pub mod fail_points;
+pub mod outbox;
+pub mod recycler;
+pub mod sales_rollup;
+mod sweep;

@@ -1,0 +1,66 @@
+//! The outbox task tells Redis which reservations reached a final state, so that their buyers can
+//! join again.
+//!
+//! Messages are sent first and deleted afterwards. A crash in between sends them twice, which
+//! changes nothing.
+
+use crate::db::{DbError, db_fail_point, outbox};
+use crate::fencing::services::{RegionServices, RegionServicesError, backoff};
+use crate::queue::{ConcertQueue, FinalEntry};
+use foldhash::HashMap;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio_util::sync::CancellationToken;
+
+const INTERVAL: Duration = Duration::from_millis(100);
+/// Messages sent at once.
+const BATCH_MAX: i64 = 1_000;
+
+/// Runs until shutdown.
+pub async fn run(services: Arc<RegionServices>, shutdown: CancellationToken) {
+    let mut failures = 0;
+    loop {
+        let pause = match round(&services).await {
+            Ok(sent) => {
+                failures = 0;
+                if sent >= BATCH_MAX as usize { Duration::ZERO } else { INTERVAL }
+            }
+            Err(error) => {
+                failures += 1;
+                tracing::warn!(%error, failures, "outbox.retrying");
+                backoff(failures)
+            }
+        };
+        tokio::select! {
+            () = tokio::time::sleep(pause) => {}
+            () = shutdown.cancelled() => return,
+        }
+    }
+}
+
+/// Sends one batch of messages. Returns their number.
+pub async fn round(services: &RegionServices) -> Result<usize, RegionServicesError> {
+    let messages = outbox::load_oldest(&services.db, BATCH_MAX).await?;
+    if messages.is_empty() {
+        return Ok(0);
+    }
+    let mut by_concert: HashMap<i32, (ConcertQueue, Vec<FinalEntry>)> = HashMap::default();
+    for message in &messages {
+        let concert = by_concert
+            .entry(message.queue.concert_id)
+            .or_insert_with(|| (message.queue, Vec::new()));
+        concert.1.push(message.final_entry);
+    }
+    for (queue, items) in by_concert.into_values() {
+        services.queue.mark_final(queue, &items).await?;
+    }
+    fail_point_before_delete()?;
+    let sent: Vec<i64> = messages.iter().map(|message| message.outbox_id).collect();
+    outbox::delete(&services.db, &sent).await?;
+    Ok(sent.len())
+}
+
+fn fail_point_before_delete() -> Result<(), DbError> {
+    db_fail_point!("outbox.between_send_and_delete");
+    Ok(())
+}

@@ -1,0 +1,42 @@
+//! The sales rollup adds recorded sales to `quota.sold` in batches, so that payments do not wait
+//! for the concert lock.
+//!
+//! Everything that reads stock also counts the sales that are not rolled up yet.
+
+use crate::db::concert_lock::CommittedBatch;
+use crate::db::{DbError, sales_rollup};
+use crate::fencing::services::{RegionServices, RegionServicesError};
+use crate::tasks::sweep::{self, SweepTask};
+use std::sync::Arc;
+use std::time::Duration;
+use tokio_util::sync::CancellationToken;
+
+struct SalesRollup;
+
+impl SweepTask for SalesRollup {
+    const NAME: &'static str = "sales_rollup";
+    const INTERVAL: Duration = Duration::from_millis(500);
+    const BATCH_MAX: u64 = 5_000;
+
+    async fn concerts_with_work(services: &RegionServices) -> Result<Vec<i32>, DbError> {
+        sales_rollup::concerts_with_sales_to_roll_up(&services.db).await
+    }
+    async fn run_batch(
+        services: &RegionServices,
+        concert_id: i32,
+    ) -> Result<CommittedBatch, DbError> {
+        sales_rollup::roll_up_sales(&services.db, concert_id, Self::BATCH_MAX as i64, services)
+            .await
+    }
+    fn note_done(_: &RegionServices, _: u64) {}
+}
+
+/// Runs until shutdown.
+pub async fn run(services: Arc<RegionServices>, shutdown: CancellationToken) {
+    sweep::run::<SalesRollup>(&services, &shutdown).await;
+}
+
+/// Rolls up one batch of every concert that has new sales. Returns the number of sales.
+pub async fn round(services: &RegionServices) -> Result<u64, RegionServicesError> {
+    sweep::round::<SalesRollup>(services).await
+}

@@ -1,0 +1,266 @@
+// Checks tickets with the camera of a phone.
+//
+// The region decides whether a ticket is used for the first time. While it does not answer, the page decides with the
+// last list of void and used tickets and with the tickets that this phone has admitted since. It reports these as soon
+// as the region answers.
+const ANSWER_MAX_MS = 4000;
+// At a large concert the list has a megabyte, which takes this long over a slow connection.
+const LIST_MAX_MS = 50000;
+const LIST_REFRESH_MS = 60000;
+// An answer stays while its code is in the picture and for this time after it. Then the same code is checked again.
+const ANSWER_KEPT_MS = 2000;
+const PICTURE_MAX_PIXELS = 800;
+// First bytes of ticket codes.
+const TICKET_VERSIONS = [0x15, 0x18];
+
+const find = id => document.getElementById(id);
+const load = (name, absent) => JSON.parse(localStorage.getItem(name)) ?? absent;
+const store = (name, value) => localStorage.setItem(name, JSON.stringify(value));
+const fromBase64 = text => Uint8Array.from(atob(text.replace(/-/g, '+').replace(/_/g, '/')), byte => byte.charCodeAt());
+const toText = bytes => new TextDecoder().decode(bytes);
+
+const scanner = find('scanner'), video = document.querySelector('video');
+const canvas = document.createElement('canvas').getContext('2d', { willReadFrequently: true });
+let settings = load('door-settings', null);
+// Tickets that this phone has admitted: the time, and the code until the region knows of it.
+const admitted = load('door-admitted', {});
+let keys, cache, readerProgram, reader, list, scanning = 0, isReporting = false;
+
+async function isSigned(message, signature) {
+  const checks = await Promise.all(keys.map(key => crypto.subtle.verify('Ed25519', key, signature, message)));
+  return checks.includes(true);
+}
+
+// Reads a ticket code (region-node/api/src/ticket_code.rs). Returns nothing if we did not sign it.
+async function readTicket(code) {
+  let bytes;
+  try { bytes = fromBase64(code) } catch { return }
+  const message = bytes.subarray(0, -64);
+  if (!TICKET_VERSIONS.includes(message[0]) || !await isSigned(message, bytes.subarray(-64))) return;
+  const digits = Array.from(message.subarray(1, 17), byte => byte.toString(16).padStart(2, '0')).join('');
+  const tierAt = 34 + message[33];
+  return {
+    id: digits.replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-'),
+    concert: toText(message.subarray(34, tierAt)),
+    tier: toText(message.subarray(tierAt + 1, tierAt + 1 + message[tierAt])),
+  };
+}
+
+function ask(path, options, timeoutMs = ANSWER_MAX_MS) {
+  const headers = { authorization: `Bearer ${settings.token}` };
+  return fetch(path, { ...options, headers, signal: AbortSignal.timeout(timeoutMs) });
+}
+
+// Returns the region's answer, or nothing if there is none.
+async function checkAtRegion(code) {
+  try {
+    const answer = await ask('/v1/tickets/check', { method: 'POST', body: JSON.stringify({ code }) });
+    if (answer.ok) return await answer.json();
+  } catch { /* No connection. */ }
+}
+
+function remember(ticket, admission) {
+  admitted[ticket] = admission;
+  store('door-admitted', admitted);
+}
+
+// Returns the id of the template that answers, and the time of the first use.
+async function check(code) {
+  const ticket = await readTicket(code);
+  if (!ticket) return { answer: 'forged' };
+  // The region would mark it as used.
+  if (ticket.concert !== settings.concert) return { answer: 'other-concert' };
+  if (admitted[ticket.id]) return { answer: 'used', at: admitted[ticket.id].at };
+  const online = await checkAtRegion(code);
+  showConnection(!!online);
+  if (online && !online.valid) return { answer: online.reason };
+  if (online && !online.first_use) return { answer: 'used', at: online.first_used_at };
+  if (!online && list.void.includes(ticket.id)) return { answer: 'void' };
+  if (!online && list.used.includes(ticket.id)) return { answer: 'used' };
+  remember(ticket.id, { at: new Date().toISOString(), code: online ? undefined : code });
+  return { answer: 'valid', tier: ticket.tier };
+}
+
+async function useList(text) {
+  const [header, content, signature] = text.split('.');
+  const message = new TextEncoder().encode(`${header}.${content}`);
+  if (!await isSigned(message, fromBase64(signature))) throw new Error('the list is not signed by us');
+  list = JSON.parse(toText(fromBase64(content)));
+}
+
+// Loads the list of void and used tickets. Returns the name of the problem, if there is one. With
+// an earlier list, scanning begins soon also if the connection is bad.
+async function loadList() {
+  const path = `/v1/tickets/void?concert=${settings.concert}`, askedAt = new Date().toISOString();
+  const stored = await cache.match(path);
+  try {
+    const answer = await ask(path, {}, stored && scanner.hidden ? ANSWER_MAX_MS : LIST_MAX_MS);
+    if (answer.status === 401) return 'token';
+    if (!answer.ok) throw new Error(answer.status);
+    const text = await answer.text();
+    await useList(text);
+    // A phone without free memory still has the list until the page is closed.
+    await cache.put(path, new Response(text)).catch(() => {});
+  } catch {
+    // Without a stored list, or if it was signed with a former key.
+    try { await useList(await stored.text()) } catch { return 'connection' }
+    showConnection(false);
+    return;
+  }
+  showConnection(true);
+  reportAdmitted(askedAt);
+}
+
+// Reports the tickets that were admitted without a connection, while scanning goes on. Forgets
+// those that are in the list, which was loaded at this time.
+async function reportAdmitted(listedAt) {
+  if (isReporting) return;
+  isReporting = true;
+  // Tickets of regions that did not answer may be missing in the list.
+  const isComplete = !list.unreachable.length;
+  for (const [ticket, { at, code }] of Object.entries(admitted)) {
+    if (code && await checkAtRegion(code)) remember(ticket, { at });
+    else if (!code && at < listedAt && isComplete) delete admitted[ticket];
+  }
+  store('door-admitted', admitted);
+  isReporting = false;
+}
+
+function showConnection(isConnected) {
+  showTime(find('no-connection'), list.as_of);
+  find('no-connection').hidden = isConnected;
+}
+
+// Shows a time, with its day unless that is today.
+function showTime(element, at) {
+  const time = element.querySelector('time'), date = new Date(at);
+  const isToday = date.toDateString() === new Date().toDateString();
+  const style = { timeStyle: 'short', dateStyle: isToday ? undefined : 'medium', hourCycle: 'h23' };
+  time.dateTime = at;
+  time.textContent = date.toLocaleString(document.documentElement.lang, style);
+}
+
+function showProgress(isWaiting) {
+  for (const progress of document.querySelectorAll('progress')) progress.hidden = !isWaiting;
+}
+
+function showAnswer({ answer, at, tier }) {
+  const template = find(answer), content = template.content.cloneNode(true);
+  const when = content.querySelector('.when');
+  if (at) showTime(when, at); else when?.remove();
+  if (tier) content.querySelector('.tier').textContent = tier;
+  find('answer').replaceChildren(content);
+  find('answer').dataset.colour = template.dataset.colour;
+  find('answer').hidden = false;
+  navigator.vibrate?.(answer === 'valid' ? 100 : [300, 100, 300]);
+}
+
+// Returns the text of the QR code in the middle of the camera's picture, or an empty text.
+async function readCode() {
+  const { videoWidth, videoHeight } = video, side = Math.min(videoWidth, videoHeight);
+  const size = Math.min(side, PICTURE_MAX_PIXELS);
+  if (!size) return '';
+  Object.assign(canvas.canvas, { width: size, height: size });
+  canvas.drawImage(video, (videoWidth - side) / 2, (videoHeight - side) / 2, side, side, 0, 0, size, size);
+  const { memory, prepare_picture, read_code, code_text } = reader.exports;
+  try {
+    const address = prepare_picture(size, size);
+    new Uint8Array(memory.buffer).set(canvas.getImageData(0, 0, size, size).data, address);
+    const length = read_code(size, size);
+    return toText(new Uint8Array(memory.buffer, code_text(), length));
+  } catch {
+    reader = await WebAssembly.instantiate(readerProgram);
+    return '';
+  }
+}
+
+async function scan() {
+  const run = ++scanning;
+  let shown = '', seenAt = 0, listAt = Date.now();
+  find('answer').hidden = true;
+  while (run === scanning) {
+    const code = await readCode();
+    if (code && code !== shown) {
+      // Until the region answers, the previous answer would seem to be about this ticket.
+      find('answer').hidden = true;
+      showProgress(true);
+      const answer = await check(code);
+      showProgress(false);
+      if (run !== scanning) return;
+      showAnswer(answer);
+    }
+    if (code) [shown, seenAt] = [code, Date.now()];
+    if (shown && Date.now() - seenAt > ANSWER_KEPT_MS) {
+      shown = '';
+      find('answer').hidden = true;
+    }
+    if (Date.now() - listAt > LIST_REFRESH_MS) {
+      // The next pause begins when the list is here.
+      listAt = Infinity;
+      loadList().then(problem => {
+        listAt = Date.now();
+        // A new token has to be entered. Without a connection, the present list stays in use.
+        if (problem === 'token') location.reload();
+      });
+    }
+    await new Promise(resolve => setTimeout(resolve, 100));
+  }
+}
+
+// Prepares what works without a connection later. Returns the name of the problem, if there is one.
+async function prepare() {
+  try {
+    cache ??= await caches.open('door');
+    keys ??= await Promise.all(scanner.dataset.keys.split(' ')
+      .map(key => crypto.subtle.importKey('raw', fromBase64(key), 'Ed25519', false, ['verify'])));
+  } catch { return 'browser' }
+  try {
+    readerProgram ??= await WebAssembly.compileStreaming(fetch(scanner.dataset.reader));
+    reader = await WebAssembly.instantiate(readerProgram);
+  } catch { return 'connection' }
+  const problem = await loadList();
+  if (problem) return problem;
+  try {
+    const size = { width: { ideal: 1280 }, height: { ideal: 720 } };
+    video.srcObject = await navigator.mediaDevices.getUserMedia({ video: { facingMode: 'environment', ...size } });
+    await video.play();
+  } catch { return 'camera' }
+}
+
+async function start() {
+  const button = document.querySelector('#settings button');
+  button.disabled = true;
+  showProgress(true);
+  const problem = await prepare();
+  showProgress(false);
+  button.disabled = false;
+  for (const text of document.querySelectorAll('[data-problem]')) text.hidden = text.dataset.problem !== problem;
+  if (problem) return;
+  store('door-settings', settings);
+  find('settings').hidden = true;
+  scanner.hidden = false;
+  scan();
+}
+
+find('settings').addEventListener('submit', event => {
+  event.preventDefault();
+  settings = { token: find('token').value.trim(), concert: find('concert').value };
+  start();
+});
+
+find('end').addEventListener('click', () => {
+  scanning++;
+  video.srcObject.getTracks().forEach(track => track.stop());
+  localStorage.removeItem('door-settings');
+  scanner.hidden = true;
+  find('settings').hidden = false;
+});
+
+// The worker keeps the page for a reload without a connection. It does not see the files of the first visit.
+// Browsers have neither worker nor camera for pages without HTTPS.
+if (window.isSecureContext) {
+  navigator.serviceWorker.register('/door-worker.js', { scope: '/door' });
+  const files = Array.from(document.querySelectorAll('link[href], script[src]'), file => file.href ?? file.src);
+  caches.open('door').then(cache => cache.addAll([location.href, scanner.dataset.reader, ...files])).catch(() => {});
+}
+if (settings) start();
