@@ -1,125 +1,123 @@
-//! The configuration file: what an operator may say, with defaults, read as a whole or not at all.
+//! The edge's configuration: a TOML file, overridden by `BOXOFFICE_EDGE_…` variables (see
+//! [`common::config`]).
 //!
-//! Only shapes and defaults live here; `snapshot` turns them into checked parts, so that a bad file is refused with one
-//! message before anything of the running server changes.
+//! Checks that need several keys or other files are in `AnswerSnapshot::build`.
 
 use std::collections::BTreeMap;
 use std::net::{IpAddr, SocketAddr};
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
-use figment::Figment;
-use figment::providers::{Env, Format, Toml};
+use common::config::{self, ConfigError, ServerConfig, check_rules};
+use common::logging::LogConfig;
+use common_api::{Checked, InvalidField};
 use serde::{Deserialize, Serialize};
 
-/// Why a configuration cannot be used.
-#[derive(Debug, thiserror::Error)]
-pub enum ConfigError {
-    /// The file cannot be read, is not TOML, or has a key or type that does not belong.
-    #[error("{path}: {source}")]
-    Read {
-        /// The file.
-        path: PathBuf,
-        /// What figment found, with key and line.
-        source: Box<figment::Error>,
-    },
-}
+use crate::limits::UDP_ANSWER_PLAIN_BYTES;
 
-/// Everything an operator says to one edge.
+/// Configuration of one edge.
 #[derive(Clone, Debug, Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
-pub struct Config {
-    /// Addresses served over UDP and TCP alike.
+pub struct EdgeSettings {
+    /// Addresses served over UDP and TCP.
     pub listen: Vec<SocketAddr>,
     /// Address of the admin port (HTTP).
     pub admin: SocketAddr,
-    /// Who may change something through the admin port: a file with one bearer token. Without it, only loopback may.
+    /// File with the bearer token for writes through the admin port. Without it only this machine
+    /// may write.
     #[serde(default)]
     pub admin_token_file: Option<PathBuf>,
-    /// Where the operator's drains are kept over restarts.
+    /// Folder with the operator's drains, which outlast a restart.
     pub state_folder: PathBuf,
-    /// UDP sockets, each with a thread of its own; 0: one per core.
+    /// UDP sockets per address, each with its own thread; 0: one per core.
     #[serde(default)]
     pub udp_threads: usize,
-    /// The zone.
+    /// DNS servers that look up the names in this file; by default those of the system.
+    #[serde(default)]
+    pub resolvers: Vec<SocketAddr>,
+    /// The served zone.
     pub zone: ZoneConfig,
-    /// How answers are given.
+    /// Limits and options of answers.
     #[serde(default)]
-    pub answers: AnswersConfig,
-    /// TCP limits.
+    pub answers: AnswerConfig,
+    /// Limits of DNS over TCP.
     #[serde(default)]
-    pub tcp: TcpConfig,
+    pub tcp: DnsTcpConfig,
     /// Geo databases.
     #[serde(default)]
-    pub geo: GeoConfig,
-    /// How a region is chosen.
+    pub geo: GeoDatabaseConfig,
+    /// Preferences between regions.
     #[serde(default)]
-    pub choice: ChoiceConfig,
+    pub choice: RoutingConfig,
     /// Health checks.
     #[serde(default)]
-    pub health: HealthConfig,
-    /// Handing over users of a full region.
+    pub health: HealthCheckConfig,
+    /// Moving buyers away from full regions.
     #[serde(default)]
-    pub spill: SpillConfig,
+    pub spill: SpilloverConfig,
     /// The regions.
     #[serde(rename = "region")]
     pub regions: Vec<RegionConfig>,
     /// HAProxy in front of each region's nodes.
     #[serde(default)]
     pub haproxy: crate::haproxy::HaproxyConfig,
+    /// Logs.
+    #[serde(default)]
+    pub log: LogConfig,
 }
 
 /// The zone and its fixed records.
 #[derive(Clone, Debug, Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
 pub struct ZoneConfig {
-    /// The zone's name.
+    /// Domain name of the zone.
     pub name: String,
-    /// Names answered with the chosen region's addresses; the zone's own name when empty.
+    /// Names that are answered with the chosen region's addresses; the zone's own name when empty.
     #[serde(default)]
     pub sale_names: Vec<String>,
     /// Also serve `<region>.<zone>` with that region's addresses, whatever its health.
     #[serde(default = "yes")]
     pub region_names: bool,
-    /// The zone's name servers; addresses are needed for those inside the zone.
+    /// Name servers of the zone.
     pub nameservers: Vec<NameserverConfig>,
     /// Mailbox of the responsible person, as a domain name.
     pub contact: String,
     /// SOA serial.
     #[serde(default = "one")]
     pub serial: u32,
-    /// SOA refresh, retry, expire, in seconds.
+    /// SOA refresh, retry and expire, in seconds.
     #[serde(default = "soa_times_s")]
     pub times_s: [u32; 3],
-    /// Life of a no in caches, in seconds (RFC 2308).
+    /// Time to live of negative answers, in seconds (RFC 2308).
     #[serde(default = "negative_ttl_s")]
     pub negative_ttl_s: u32,
-    /// Life of fixed records in caches, in seconds.
+    /// Time to live of fixed records, in seconds.
     #[serde(default = "static_ttl_s")]
     pub ttl_s: u32,
     /// HTTPS records for the sale's names, with the chosen region's addresses as hints.
     #[serde(default)]
-    pub https: Option<HttpsConfig>,
+    pub https: Option<HttpsRecordConfig>,
     /// Fixed records.
     #[serde(default, rename = "record")]
-    pub records: Vec<RecordConfig>,
+    pub records: Vec<ZoneRecordConfig>,
 }
 
 /// One name server of the zone.
 #[derive(Clone, Debug, Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
 pub struct NameserverConfig {
-    /// Its name.
+    /// Domain name of the server.
     pub name: String,
-    /// Its addresses, when its name lies in the zone.
+    /// Addresses of the server; required when its name lies in the zone.
     #[serde(default)]
     pub addresses: Vec<IpAddr>,
 }
 
-/// The service binding of the sale's names (RFC 9460).
+/// Service binding of the sale's names (RFC 9460).
 #[derive(Clone, Debug, Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
-pub struct HttpsConfig {
-    /// Protocols, best first.
+pub struct HttpsRecordConfig {
+    /// ALPN protocol names, preferred ones first.
     pub alpn: Vec<String>,
     /// Port, when it is not 443.
     #[serde(default)]
@@ -129,45 +127,47 @@ pub struct HttpsConfig {
 /// One fixed record in presentation format.
 #[derive(Clone, Debug, Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
-pub struct RecordConfig {
-    /// Owner: absolute with a final dot, else below the zone; `@` is the zone itself.
+pub struct ZoneRecordConfig {
+    /// Owner: absolute with a final dot, otherwise below the zone; `@` is the zone itself.
     pub name: String,
-    /// Type, by its mnemonic.
+    /// Mnemonic of the type, such as `MX`.
     #[serde(rename = "type")]
     pub rtype: String,
-    /// Life in caches, in seconds; the zone's when absent.
+    /// Time to live in seconds; the zone's when absent.
     #[serde(default)]
     pub ttl_s: Option<u32>,
-    /// Content, as in a zone file; names in it are absolute.
+    /// Content as in a zone file; names in it are absolute.
     pub data: String,
 }
 
-/// How answers are given.
+/// Limits and options of answers.
 #[derive(Clone, Debug, Deserialize, Serialize)]
 #[serde(deny_unknown_fields, default)]
-pub struct AnswersConfig {
-    /// Shortest life of a chosen address in caches, in seconds.
+pub struct AnswerConfig {
+    /// Minimum time to live of a chosen address, in seconds.
     pub ttl_min_s: u32,
-    /// Longest, in seconds; between them lies the earliest moment at which the answer could change.
+    /// Maximum, in seconds. In between, an answer lives until the earliest moment at which it could
+    /// change.
     pub ttl_max_s: u32,
-    /// Whether client subnets (RFC 7871) are used.
+    /// Use the client subnets that resolvers send (RFC 7871).
     pub client_subnet: bool,
-    /// Largest UDP answer, in bytes.
+    /// Maximum size of a UDP answer, in bytes.
     pub udp_max_bytes: usize,
-    /// Over UDP and without a valid cookie an answer has at most this many times the query's bytes; else it is truncated.
+    /// Maximum size of a UDP answer to a client without a valid cookie, as a multiple of its
+    /// query's size. Larger answers are truncated.
     pub amplification_max: f64,
-    /// Identifier given to those who ask for it (RFC 5001); none by default.
+    /// Server identifier for clients that ask for it (RFC 5001); none by default.
     pub nsid: Option<String>,
     /// Answer to `version.bind` and `version.server` in class CHAOS; refused by default.
     pub chaos_version: Option<String>,
-    /// File of server-cookie secrets (RFC 9018): 32 hexadecimal digits a line, newest first; edges of one zone share it.
-    /// Without it a secret is made at start.
+    /// File with the secrets of server cookies (RFC 9018): one per line as 32 hexadecimal digits,
+    /// newest first; the same for all edges of a zone. Without it each start makes a new secret.
     pub cookie_secret_file: Option<PathBuf>,
     /// Response-rate limit.
-    pub rate: RateConfig,
+    pub rate: RateLimitConfig,
 }
 
-impl Default for AnswersConfig {
+impl Default for AnswerConfig {
     fn default() -> Self {
         Self {
             ttl_min_s: 2,
@@ -178,48 +178,53 @@ impl Default for AnswersConfig {
             nsid: None,
             chaos_version: None,
             cookie_secret_file: None,
-            rate: RateConfig::default(),
+            rate: RateLimitConfig::default(),
         }
     }
 }
 
-/// Limit on answers over UDP to one network, for those without a valid cookie.
+/// Limit on UDP answers to one network, for clients without a valid cookie.
 #[derive(Clone, Debug, Deserialize, Serialize)]
 #[serde(deny_unknown_fields, default)]
-pub struct RateConfig {
-    /// Answers of one kind a second to one network; 0: no limit.
+pub struct RateLimitConfig {
+    /// Answers of one kind per second to one network that are more than twice as large as their
+    /// queries; 0: no limit. The largest resolvers ask 10,000 times a second while a region sends
+    /// its buyers elsewhere. A victim whose network is forged gets at most as many answers of some
+    /// 150 bytes: 15 Mbit/s.
     pub responses_per_s: u32,
-    /// The same for errors and refusals.
+    /// Errors per second to one network, whatever their size; more are dropped. 0: no limit.
     pub errors_per_s: u32,
-    /// Of the answers held back every n-th is sent truncated, so that a real client comes back over TCP; 0: none.
+    /// Over the limit every n-th answer is truncated, so that a real client asks again over TCP,
+    /// and the others are dropped; 0: all are dropped.
     pub slip: u32,
-    /// Networks that are not limited (own resolvers, monitors).
+    /// Networks without a limit (own resolvers, monitoring).
     pub exempt: Vec<ipnet::IpNet>,
 }
 
-impl Default for RateConfig {
+impl Default for RateLimitConfig {
     fn default() -> Self {
-        Self { responses_per_s: 200, errors_per_s: 20, slip: 2, exempt: Vec::new() }
+        Self { responses_per_s: 10_000, errors_per_s: 20, slip: 1, exempt: Vec::new() }
     }
 }
 
-/// TCP limits.
+/// Limits of DNS over TCP.
 #[derive(Clone, Debug, Deserialize, Serialize)]
 #[serde(deny_unknown_fields, default)]
-pub struct TcpConfig {
-    /// Connections at once.
+pub struct DnsTcpConfig {
+    /// Open connections in total.
     pub connections_max: usize,
-    /// Connections at once from one address.
+    /// Open connections of one IPv4 address or IPv6 /56. At the total limit, each new connection
+    /// closes an idle one.
     pub connections_per_client_max: usize,
-    /// A connection is closed when it asks nothing for so long, in milliseconds.
+    /// A connection without a query for this time is closed, in milliseconds.
     pub idle_ms: u64,
-    /// A query, once begun, and the answer to it, must pass within this time, in milliseconds.
+    /// Maximum time to receive one query or to send its answer, in milliseconds.
     pub transfer_ms: u64,
-    /// A connection is closed after so many queries.
+    /// Queries per connection; then it is closed.
     pub queries_max: u32,
 }
 
-impl Default for TcpConfig {
+impl Default for DnsTcpConfig {
     fn default() -> Self {
         Self {
             connections_max: 4096,
@@ -231,32 +236,34 @@ impl Default for TcpConfig {
     }
 }
 
-/// Geo databases, in MaxMind DB format.
+/// Geo databases in MaxMind DB format.
 #[derive(Clone, Debug, Default, Deserialize, Serialize)]
 #[serde(deny_unknown_fields, default)]
-pub struct GeoConfig {
-    /// Files; of two that know the same thing the first counts (say: a country file, then an AS number file).
+pub struct GeoDatabaseConfig {
+    /// Database files. Each property of a network comes from the first file that knows it (for
+    /// example: a country file, then an AS number file).
     pub databases: Vec<PathBuf>,
 }
 
-/// How a region is chosen.
+/// Preferences between regions.
 #[derive(Clone, Debug, Deserialize, Serialize)]
 #[serde(deny_unknown_fields, default)]
-pub struct ChoiceConfig {
-    /// Regions nearer than the nearest plus this many kilometres count as equally near; weights decide between them.
+pub struct RoutingConfig {
+    /// Regions at most this much farther away than the nearest count as equally near, in
+    /// kilometres; weights decide between them.
     pub tie_km: f64,
-    /// Seed of the sticky hash; the same on every edge.
+    /// Seed that assigns client networks to equally near regions; the same for all edges.
     pub sticky_seed: u64,
-    /// Regions to prefer by country (ISO 3166-1 alpha-2).
+    /// Preferred regions by country (ISO 3166-1 alpha-2).
     pub countries: BTreeMap<String, Vec<String>>,
-    /// Regions to prefer by continent (AF, AN, AS, EU, NA, OC, SA).
+    /// Preferred regions by continent (AF, AN, AS, EU, NA, OC, SA).
     pub continents: BTreeMap<String, Vec<String>>,
-    /// Regions to prefer by network; the longest that contains the client counts.
+    /// Preferred regions by network; the longest matching prefix counts.
     #[serde(rename = "override")]
-    pub overrides: Vec<OverrideConfig>,
+    pub overrides: Vec<NetworkOverrideConfig>,
 }
 
-impl Default for ChoiceConfig {
+impl Default for RoutingConfig {
     fn default() -> Self {
         Self {
             tie_km: 100.0,
@@ -268,37 +275,37 @@ impl Default for ChoiceConfig {
     }
 }
 
-/// One network and the regions it gets first.
+/// Preferred regions of one network.
 #[derive(Clone, Debug, Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
-pub struct OverrideConfig {
+pub struct NetworkOverrideConfig {
     /// The network.
     pub network: ipnet::IpNet,
-    /// The regions, best first.
+    /// Names of regions, preferred ones first.
     pub regions: Vec<String>,
 }
 
-/// Health checks and damping.
+/// Health checks and their thresholds.
 #[derive(Clone, Debug, Deserialize, Serialize)]
 #[serde(deny_unknown_fields, default)]
-pub struct HealthConfig {
-    /// Time between checks of a region, in milliseconds.
+pub struct HealthCheckConfig {
+    /// Time between two checks of a region, in milliseconds.
     pub interval_ms: u64,
-    /// A check that takes longer is a bad one, in milliseconds.
+    /// Timeout of an answer to a check, in milliseconds. Opening a connection may take 3 s.
     pub timeout_ms: u64,
-    /// A region that is down comes up after so many good checks in a row.
+    /// Successful checks in a row until a region that is down counts as up.
     pub up_after: u32,
-    /// A region that is up goes down after so many bad checks.
+    /// Failed checks until a region that is up counts as down.
     pub down_after: u32,
-    /// Bad checks are forgotten after so many good ones in a row.
+    /// Successful checks in a row that reset the count of failed ones.
     pub ok_after: u32,
-    /// What a region reported counts for so long, in milliseconds.
+    /// Time until a load report expires, in milliseconds.
     pub report_life_ms: u64,
-    /// Certificate (PEM) of who signed the regions' admin ports' certificates, where those speak TLS.
+    /// CA certificates (PEM) for regions whose admin ports use TLS.
     pub ca_file: Option<PathBuf>,
 }
 
-impl Default for HealthConfig {
+impl Default for HealthCheckConfig {
     fn default() -> Self {
         Self {
             interval_ms: 1_000,
@@ -312,23 +319,36 @@ impl Default for HealthConfig {
     }
 }
 
-/// How users of a region that is full, empty or gone are handed over.
+impl HealthCheckConfig {
+    /// Time between two checks; at least 10 ms.
+    pub fn interval(&self) -> Duration {
+        Duration::from_millis(self.interval_ms.max(10))
+    }
+
+    /// Timeout of an answer; at least 10 ms.
+    pub fn timeout(&self) -> Duration {
+        Duration::from_millis(self.timeout_ms.max(10))
+    }
+}
+
+/// Moving buyers away from regions that are full, sold out or down.
 #[derive(Clone, Debug, Deserialize, Serialize)]
 #[serde(deny_unknown_fields, default)]
-pub struct SpillConfig {
-    /// Time between steps, in milliseconds: not below the shortest life of an answer, or a step acts before it is seen.
+pub struct SpilloverConfig {
+    /// Time between two steps, in milliseconds. At least `ttl_min_s`, or a step is taken before the
+    /// last one shows.
     pub step_ms: u64,
-    /// At most this share of a region's users is moved in one step (0 to 1).
+    /// Maximum share of a region's buyers that one step moves (0 to 1).
     pub step_share: f64,
-    /// A region gives away users above this part of its capacity (0 to 1).
+    /// Load above which a region sends buyers away, as a share of its capacity (0 to 1).
     pub high_water: f64,
-    /// A region takes in users up to this part of its capacity (0 to 1).
+    /// Load up to which a region accepts buyers of others, as a share of its capacity (0 to 1).
     pub low_water: f64,
-    /// At most this share of a living region's users goes elsewhere (0 to 1): some want to be where they are.
+    /// Maximum share of a living region's buyers that goes elsewhere (0 to 1).
     pub share_max: f64,
 }
 
-impl Default for SpillConfig {
+impl Default for SpilloverConfig {
     fn default() -> Self {
         Self { step_ms: 5_000, step_share: 0.1, high_water: 0.9, low_water: 0.8, share_max: 0.9 }
     }
@@ -338,40 +358,48 @@ impl Default for SpillConfig {
 #[derive(Clone, Debug, Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
 pub struct RegionConfig {
-    /// Its name, one DNS label.
+    /// Name of the region: one DNS label.
     pub name: String,
-    /// Addresses of its front door.
+    /// Addresses that buyers connect to.
+    #[serde(default)]
     pub addresses: Vec<IpAddr>,
-    /// Where it stands: a country, by its code.
+    /// Names whose addresses belong to `addresses`, as long as DNS says so.
+    #[serde(default)]
+    pub address_names: Vec<String>,
+    /// Country of the region, for distances.
     #[serde(default)]
     pub country: Option<String>,
-    /// Where it stands exactly, in degrees: latitude, longitude.
+    /// Exact position in degrees: latitude, longitude.
     #[serde(default)]
     pub position: Option<[f64; 2]>,
-    /// Distances to it are multiplied by this: below 1 draws users, above 1 keeps them off.
+    /// Factor on distances to this region: below 1 attracts buyers, above 1 repels them.
     #[serde(default = "bias")]
     pub bias: f64,
-    /// Its part of users who are equally near to several.
+    /// Share of the buyers who are equally near to several regions, relative to the others'
+    /// weights.
     #[serde(default = "one")]
     pub weight: u32,
-    /// Operators (autonomous systems) whose users come here first.
+    /// Autonomous system numbers whose customers prefer this region.
     #[serde(default)]
     pub asns: Vec<u32>,
-    /// Address of its readiness check; without it the region counts as up.
+    /// URL of the readiness check; without it the region always counts as up.
     #[serde(default)]
     pub ready_url: Option<String>,
-    /// Address of its status, for load and stock; without it only pushed reports count.
+    /// URL of the region's status, for load and stock; without it only pushed reports count.
     #[serde(default)]
     pub status_url: Option<String>,
     /// File with the bearer token for `status_url`.
     #[serde(default)]
     pub status_token_file: Option<PathBuf>,
-    /// Arrivals a second that it can take, until it reports its own figure.
+    /// Joins per second that the region can handle, until it reports its own figure.
     #[serde(default)]
     pub capacity_per_s: Option<f64>,
-    /// Its nodes behind HAProxy: host and port of each.
+    /// Addresses of the nodes behind HAProxy.
     #[serde(default)]
     pub nodes: Vec<SocketAddr>,
+    /// Names with ports, as in `nodes.example:8080`, whose addresses belong to `nodes`.
+    #[serde(default)]
+    pub node_names: Vec<String>,
 }
 
 fn yes() -> bool {
@@ -393,36 +421,82 @@ fn static_ttl_s() -> u32 {
     3_600
 }
 
-impl Config {
-    /// Reads a TOML file; `EDGE_ADMIN`, `EDGE_STATE_FOLDER` and the like in the environment go before it.
+impl ServerConfig for EdgeSettings {
+    const ENV_PREFIX: &'static str = "BOXOFFICE_EDGE_";
+
+    fn paths(&mut self) -> Vec<&mut PathBuf> {
+        let haproxy = &mut self.haproxy;
+        let mut paths = vec![&mut self.state_folder, &mut haproxy.chroot];
+        paths.extend(&mut self.admin_token_file);
+        paths.extend(&mut self.geo.databases);
+        paths.extend(&mut self.health.ca_file);
+        paths.extend(&mut self.answers.cookie_secret_file);
+        paths.extend(self.regions.iter_mut().flat_map(|region| &mut region.status_token_file));
+        paths.extend(&mut haproxy.certificate);
+        paths.extend(&mut haproxy.socket);
+        paths.extend(&mut haproxy.file);
+        paths.extend(&mut haproxy.master_socket);
+        paths
+    }
+
+    fn log(&self) -> &LogConfig {
+        &self.log
+    }
+
+    fn certificate_files(&self) -> Vec<PathBuf> {
+        self.haproxy.certificate.iter().chain(&self.health.ca_file).cloned().collect()
+    }
+}
+
+impl Checked for EdgeSettings {
+    fn check(&self) -> Result<(), InvalidField> {
+        let answers = &self.answers;
+        let udp_bytes = UDP_ANSWER_PLAIN_BYTES..=4096;
+        let is_nsid = |id: &String| (1..=32).contains(&id.len());
+        let is_version = |version: &String| version.len() <= 64;
+        let mut alpn = self.zone.https.iter().flat_map(|https| &https.alpn);
+        let alpn_is_valid = alpn.all(|id| (1..=255).contains(&id.len()));
+        check_rules([
+            (!self.listen.is_empty(), "listen", "must name at least one address"),
+            (
+                answers.ttl_min_s <= answers.ttl_max_s,
+                "answers.ttl_min_s",
+                "must be at most answers.ttl_max_s",
+            ),
+            (answers.ttl_max_s <= 86_400, "answers.ttl_max_s", "must be at most 86400"),
+            (
+                udp_bytes.contains(&answers.udp_max_bytes),
+                "answers.udp_max_bytes",
+                "must be between 512 and 4096",
+            ),
+            // With less, a query with a cookie and NSID could get no answer even without records.
+            (
+                (2.5..=100.0).contains(&answers.amplification_max),
+                "answers.amplification_max",
+                "must be between 2.5 and 100",
+            ),
+            (
+                answers.nsid.as_ref().is_none_or(is_nsid),
+                "answers.nsid",
+                "must have 1 to 32 characters",
+            ),
+            (
+                answers.chaos_version.as_ref().is_none_or(is_version),
+                "answers.chaos_version",
+                "must have at most 64 characters",
+            ),
+            (alpn_is_valid, "zone.https.alpn", "must have ids of 1 to 255 characters"),
+        ])?;
+        self.log.check()
+    }
+}
+
+impl EdgeSettings {
+    /// Reads the file and the `BOXOFFICE_EDGE_…` variables.
     ///
     /// # Errors
-    /// [`ConfigError`] naming the file, the key and the place.
+    /// [`ConfigError`] with the key.
     pub fn load(path: &Path) -> Result<Self, ConfigError> {
-        let figment = Figment::from(Toml::file_exact(path)).merge(Env::prefixed("EDGE_").only(&[
-            "admin",
-            "state_folder",
-            "udp_threads",
-        ]));
-        let mut config: Self = figment
-            .extract()
-            .map_err(|source| ConfigError::Read { path: path.to_owned(), source: Box::new(source) })?;
-        // Paths in the file are relative to the file, so that a folder can be moved as a whole.
-        let base = path.parent().unwrap_or(Path::new("."));
-        let absolute = |p: &mut PathBuf| {
-            if p.is_relative() {
-                *p = base.join(&p);
-            }
-        };
-        absolute(&mut config.state_folder);
-        config.geo.databases.iter_mut().for_each(absolute);
-        config.admin_token_file.iter_mut().for_each(absolute);
-        config.health.ca_file.iter_mut().for_each(absolute);
-        config.answers.cookie_secret_file.iter_mut().for_each(absolute);
-        config.regions.iter_mut().filter_map(|r| r.status_token_file.as_mut()).for_each(absolute);
-        let haproxy = &mut config.haproxy;
-        let paths = [&mut haproxy.certificate, &mut haproxy.socket, &mut haproxy.file, &mut haproxy.master_socket];
-        paths.into_iter().flatten().for_each(absolute);
-        Ok(config)
+        config::load(path)
     }
 }

@@ -1,30 +1,34 @@
-//! The edge: authoritative DNS for the sale's name that knows where clients are, which regions are healthy, and which have
-//! stock; and the configuration of what stands in front of a region's nodes.
+//! Authoritative DNS that sends every client network to the nearest healthy region with stock, and
+//! the configuration of the HAProxy in front of a region's nodes.
 //!
-//! | module | what | pure |
+//! | module | contents | pure |
 //! |---|---|---|
-//! | `wire` | reading queries, writing answers | yes |
+//! | `wire` | DNS wire format: reads queries, writes answers | yes |
 //! | `zone` | the zone's fixed records | yes |
-//! | `geo` | country, place, operator of a network | yes, once read |
-//! | `choice` | which region a network gets, and why | yes |
-//! | `dns` | the one function from query bytes to answer bytes; cookies; rate limits | yes |
-//! | `live` | health, load, drains, hand-overs | but `watch` and `drains` |
-//! | `snapshot` | all that an answer is made from, as one value | yes, once read |
-//! | `config`, `haproxy` | what an operator says; what HAProxy is told | but for reading files |
-//! | `net`, `admin`, `server` | sockets, admin port, reload | no |
+//! | `geo` | country, position and operator of a network | yes, once read |
+//! | `routing` | the region for a client network, and the reasons | yes |
+//! | `dns` | the answer to a query; cookies; rate limits | yes |
+//! | `regions` | health, load, drains, spillover | except `table_task`, `drains` |
+//! | `snapshot` | everything that answers are made from | yes, once read |
+//! | `config`, `config_reloader` | configuration and secrets | no |
+//! | `name_lookup` | addresses of names in the configuration | no |
+//! | `haproxy` | HAProxy's file, and keeping HAProxy in step | no |
+//! | `net`, `admin`, `server` | DNS sockets, admin port, start and stop | no |
 //!
-//! Invariant: an answer is made by `dns::answer` from one `snapshot::Snapshot`, whichever way the query came.
+//! Invariant: `dns::answer` makes every answer from one `snapshot::AnswerSnapshot`, over UDP and
+//! TCP.
 
 pub mod admin;
-pub mod choice;
-pub mod compare;
 pub mod config;
+pub mod config_reloader;
 pub mod dns;
 pub mod geo;
 pub mod haproxy;
 pub mod limits;
-pub mod live;
+pub mod name_lookup;
 pub mod net;
+pub mod regions;
+pub mod routing;
 pub mod server;
 pub mod snapshot;
 pub mod wire;

@@ -1,34 +1,69 @@
-//! Every bound of the edge in one place, each with the reason for its value.
-//!
-//! This file must never hold anything but constants: what an operator may change is in `config`.
+//! All fixed limits of the edge, each with its reason. Limits that an operator may change are in
+//! `config`.
 
-/// Largest answer over UDP, in bytes: what fits an IPv6 packet of 1,280 bytes without fragments (DNS flag day 2020).
+use std::time::Duration;
+
+/// Maximum size of a UDP answer, in bytes: fits an IPv6 packet of 1,280 bytes without fragmentation
+/// (DNS flag day 2020).
 pub const UDP_ANSWER_MAX_BYTES: usize = 1232;
-/// What every resolver takes without EDNS, in bytes (RFC 1035 §4.2.1).
+/// UDP answer size that every resolver accepts without EDNS, in bytes (RFC 1035 §4.2.1).
 pub const UDP_ANSWER_PLAIN_BYTES: usize = 512;
-/// Largest answer over TCP, in bytes: the length prefix has 16 bits.
+/// Maximum size of a TCP answer, in bytes: the length prefix has 16 bits.
 pub const TCP_ANSWER_MAX_BYTES: usize = 65_535;
-/// Largest query read, in bytes. A question of 255 octets with every option known is below 600; more is padding or mischief.
+/// Maximum size of a query, in bytes. The longest name with all known options needs below 600.
 pub const QUERY_MAX_BYTES: usize = 4096;
-/// Records looked through in one query: a sane one has an OPT and perhaps a TSIG. More is work without a use.
+/// Records read in one query: a normal one has an OPT record and at most a TSIG.
 pub const QUERY_RECORDS_MAX: usize = 16;
-/// Regions of one edge: shares and rankings are arrays of this size, and listings stay readable.
+/// Regions of one edge: shares and rankings are arrays of this size.
 pub const REGIONS_MAX: usize = 64;
-/// Static names in a zone. The edge serves one sale, not a hosting business.
+/// Fixed names in a zone. The edge serves one sale.
 pub const ZONE_NAMES_MAX: usize = 10_000;
-/// Networks an operator may override: each costs a path in a binary trie, at most 128 nodes.
+/// Networks with preferred regions: each costs up to 128 nodes of a binary trie.
 pub const OVERRIDES_MAX: usize = 100_000;
-/// Aliases followed inside the zone: enough for a sane zone, an end for a loop.
+/// Aliases followed inside the zone; ends loops.
 pub const CNAME_DEPTH_MAX: usize = 8;
-/// Datagrams taken from and given to the kernel in one call: 32 of them are some 100 µs of work, so no answer waits long.
+/// Datagrams per system call: 32 take about 100 µs, so no answer waits long.
 pub const UDP_BATCH: usize = 32;
-/// Receive buffer asked of the kernel for each UDP socket, in bytes: half a second of a burst while a thread is descheduled.
+/// Receive buffer of each UDP socket, in bytes: half a second of a burst while its thread is not
+/// scheduled.
 pub const UDP_RECEIVE_BUFFER_BYTES: usize = 4 << 20;
-/// Slots of the response-rate limiter, 8 bytes each: collisions make a limit stricter, so there are many.
+/// Slots of the response-rate limiter, 8 bytes each. Networks that share a slot share a limit, so
+/// there are many.
 pub const RATE_SLOTS: usize = 1 << 17;
-/// Largest body that the admin port reads, in bytes: a report of load is under 300.
+/// Maximum body on the admin port, in bytes: a load report has below 300.
 pub const ADMIN_BODY_MAX_BYTES: usize = 16 * 1024;
-/// Largest answer read from a region's admin port, in bytes: its status lists every concert.
+/// Shortest token of operators: sixteen random characters cannot be guessed over a network.
+pub const ADMIN_TOKEN_MIN_BYTES: usize = 16;
+/// Maximum status of a region, in bytes: it lists every concert.
 pub const STATUS_MAX_BYTES: usize = 4 << 20;
-/// Distinct records kept from a geo database: a city file has some hundred thousand, a hostile file has no end.
+/// HAProxy's buffer for a request, in bytes: a node's largest body (16 KiB), its headers, and 1 KiB
+/// that HAProxy keeps free. HAProxy waits for a body only while the buffer has room.
+pub const HAPROXY_BUFFER_BYTES: usize = 32 * 1024;
+/// Maximum headers of a request with a body, in bytes. With HAProxy's overhead of 8 bytes for each
+/// of up to 101 headers they leave room for the largest body. Browsers send below 4 KiB.
+pub const HAPROXY_HEADERS_MAX_BYTES: usize = 14 * 1024;
+/// Time that HAProxy waits for a request's body, in milliseconds: enough to repeat two packets of a
+/// phone on a bad line. Meanwhile the request takes one of HAProxy's buffers and nothing of a node.
+pub const HAPROXY_BODY_WAIT_MS: u64 = 4_000;
+/// Limits of an IPv6 /48, as a multiple of one client's. Anybody can get a /48, with 256 times a
+/// client's /56, for free; a mobile carrier may have 65,000 phones in one.
+pub const HAPROXY_SITE_FACTOR: u32 = 8;
+/// Time to open a connection for a check: over TLS three round trips to the other side of the
+/// world, and one repeated packet.
+pub const CHECK_CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
+/// Between two looks at the names in the configuration, whose time to live counts in seconds.
+pub const NAME_CHECK_INTERVAL: Duration = Duration::from_secs(1);
+/// Shortest time for which the address of a name is used: a change takes a reload.
+pub const NAME_LIFE_MIN: Duration = Duration::from_secs(5);
+/// Time until a name that was not found is looked up again.
+pub const NAME_RETRY: Duration = Duration::from_secs(10);
+/// Failed checks in a row until a region that was never up counts as down: an edge that has just
+/// started may itself be slow.
+pub const FIRST_CHECKS_BAD: u32 = 3;
+/// Answers up to this multiple of their query's size on the wire are not rate-limited: an attacker
+/// with a forged source address gains little over sending packets to the victim directly.
+pub const UNLIMITED_AMPLIFICATION: usize = 2;
+/// Size of a packet's IPv4 and UDP headers, in bytes.
+pub const PACKET_HEADER_BYTES: usize = 28;
+/// Distinct records in a geo database: a city file has some hundred thousand.
 pub const GEO_RECORDS_MAX: usize = 4_000_000;

@@ -1,20 +1,19 @@
-//! A running edge: sockets, health from real checks, drains over restarts, reload, limits, the admin port.
-#![allow(clippy::unwrap_used, reason = "a test may panic")]
+//! A running edge: sockets, health checks, drains, reloads, limits, admin port.
 
-mod common;
-
+use std::fs::Permissions;
 use std::net::SocketAddr;
+use std::os::unix::fs::PermissionsExt;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use common::live::{Setup, read_frame, tcp, udp};
-use common::{query, subnet, with_opt};
-use edge::compare::until;
+use crate::common::running_edge::{EdgeSetup, read_frame, tcp, udp};
+use crate::common::{mmdb, query, subnet, until, with_opt};
+use edge::server::RunningEdge;
 use hickory_proto::op::Message;
 use hickory_proto::serialize::binary::BinDecodable;
-use serde_json::Value;
+use serde_json::{Value, json};
 use tokio::io::AsyncWriteExt;
-use tokio::net::TcpStream;
+use tokio::net::{TcpListener, TcpStream};
 
 const A: u16 = 1;
 const TXT: u16 = 16;
@@ -37,42 +36,58 @@ fn client() -> reqwest::Client {
 async fn get(admin: SocketAddr, path: &str) -> (u16, Value) {
     let answer = client().get(format!("http://{admin}{path}")).send().await.unwrap();
     assert!(answer.headers().contains_key("x-request-id"));
-    (answer.status().as_u16(), serde_json::from_slice(&answer.bytes().await.unwrap()).unwrap_or_default())
+    assert_eq!(answer.headers()["x-content-type-options"], "nosniff");
+    (
+        answer.status().as_u16(),
+        serde_json::from_slice(&answer.bytes().await.unwrap()).unwrap_or_default(),
+    )
 }
 
 async fn post(admin: SocketAddr, path: &str) -> (u16, Value) {
     let answer = client().post(format!("http://{admin}{path}")).send().await.unwrap();
-    (answer.status().as_u16(), serde_json::from_slice(&answer.bytes().await.unwrap()).unwrap_or_default())
+    (
+        answer.status().as_u16(),
+        serde_json::from_slice(&answer.bytes().await.unwrap()).unwrap_or_default(),
+    )
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn udp_and_tcp_give_the_same_bytes() {
-    let setup = Setup::new("").await;
+    let setup = EdgeSetup::new("").await;
     let edge = setup.start().await;
     let dns = edge.dns[0];
     let mut stream = TcpStream::connect(dns).await.unwrap();
-    for packet in
-        [query("nope.sale.test", A), query("other.test", A), query("east.sale.test", A), vec![9; 12], vec![0; 14]]
-    {
+    for packet in [
+        query("nope.sale.test", A),
+        query("other.test", A),
+        query("east.sale.test", A),
+        vec![9; 12],
+        vec![0; 14],
+    ] {
         assert_eq!(udp(dns, &packet).await, tcp(&mut stream, &packet).await, "{packet:?}");
     }
     let big = tcp(&mut stream, &query("big.sale.test", TXT)).await.unwrap();
     assert!(big.len() > 1300);
     edge.stop().await;
-    assert_eq!(udp(dns, &query("nope.sale.test", A)).await, None, "nobody is left serving");
+    assert_eq!(udp(dns, &query("nope.sale.test", A)).await, None, "the edge still answers");
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_region_that_fails_leaves_the_answers_and_comes_back() {
-    let setup = Setup::new("").await;
+async fn a_failed_region_is_removed_from_the_answers_until_it_recovers() {
+    let setup = EdgeSetup::new("").await;
     let edge = setup.start().await;
     let dns = edge.dns[0];
-    until("first checks", SECONDS(5), || async { setup.regions.iter().all(|r| r.asked.load(Ordering::Relaxed) > 2) })
-        .await;
+    until("first checks", SECONDS(5), || async {
+        setup.regions.iter().all(|r| r.asked.load(Ordering::Relaxed) > 2)
+    })
+    .await;
     assert_eq!(region_for_germany(dns).await, "192.0.2.1");
     setup.regions[0].ready.store(false, Ordering::Relaxed);
     let checks = setup.regions[0].asked.load(Ordering::Relaxed);
-    until("out of the answers", SECONDS(5), || async { region_for_germany(dns).await == "192.0.2.2" }).await;
+    until("out of the answers", SECONDS(5), || async {
+        region_for_germany(dns).await == "192.0.2.2"
+    })
+    .await;
     let took = setup.regions[0].asked.load(Ordering::Relaxed) - checks;
     assert!((9..=20).contains(&took), "ten bad checks, and no sooner: {took}");
     let (_, shown) = get(edge.admin, "/v1/regions").await;
@@ -86,7 +101,11 @@ async fn a_region_that_fails_leaves_the_answers_and_comes_back() {
     assert!((19..=35).contains(&took), "twenty good checks, and no sooner: {took}");
     setup.regions.iter().for_each(|r| r.ready.store(false, Ordering::Relaxed));
     let all_down = || async {
-        get(edge.admin, "/v1/regions").await.1["regions"].as_array().unwrap().iter().all(|r| r["state"] == "down")
+        get(edge.admin, "/v1/regions").await.1["regions"]
+            .as_array()
+            .unwrap()
+            .iter()
+            .all(|r| r["state"] == "down")
     };
     until("all down", SECONDS(5), all_down).await;
     assert_eq!(region_for_germany(dns).await, "192.0.2.1", "better a sick one than none");
@@ -94,8 +113,80 @@ async fn a_region_that_fails_leaves_the_answers_and_comes_back() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_drain_outlives_the_edge() {
-    let setup = Setup::new("").await;
+async fn two_failed_checks_after_the_start_remove_no_region() {
+    let setup = EdgeSetup::new("").await;
+    setup.regions[0].slow_checks.store(2, Ordering::Relaxed);
+    let edge = setup.start().await;
+    let asked = || async {
+        assert_eq!(region_for_germany(edge.dns[0]).await, "192.0.2.1");
+        setup.regions[0].asked.load(Ordering::Relaxed) > 10
+    };
+    until("good checks", SECONDS(5), asked).await;
+    edge.stop().await;
+}
+
+/// A port whose connections pass on nothing at first, like those that open slowly.
+async fn slow_entrance(to: SocketAddr, opening: Duration) -> SocketAddr {
+    let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let address = listener.local_addr().unwrap();
+    tokio::spawn(async move {
+        while let Ok((mut client, _)) = listener.accept().await {
+            tokio::spawn(async move {
+                tokio::time::sleep(opening).await;
+                let mut server = TcpStream::connect(to).await.unwrap();
+                let _ = tokio::io::copy_bidirectional(&mut client, &mut server).await;
+            });
+        }
+    });
+    address
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_far_region_is_up_although_its_connections_open_slowly() {
+    let setup = EdgeSetup::new("").await;
+    let near = setup.regions[0].address;
+    // Longer than the timeout of an answer, which is 500 ms in these tests.
+    let far = slow_entrance(near, Duration::from_millis(1_200)).await;
+    let config = std::fs::read_to_string(&setup.path).unwrap();
+    std::fs::write(&setup.path, config.replace(&near.to_string(), &far.to_string())).unwrap();
+    let edge = setup.start().await;
+    until("checks", SECONDS(10), || async { setup.regions[0].asked.load(Ordering::Relaxed) > 30 })
+        .await;
+    let (_, shown) = get(edge.admin, "/v1/regions").await;
+    assert_eq!(shown["regions"][0]["state"], "up", "{shown}");
+    edge.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_region_follows_the_address_of_its_name() {
+    let record = |address: &str| {
+        format!("[[zone.record]]\nname = 'lb'\ntype = 'A'\nttl_s = 1\ndata = '{address}'")
+    };
+    let names = EdgeSetup::new(&record("192.0.2.77")).await;
+    let name_server = names.start().await;
+    let setup = EdgeSetup::new("").await;
+    let config = std::fs::read_to_string(&setup.path).unwrap();
+    let resolvers = format!("resolvers = ['{}']\nstate_folder", name_server.dns[0]);
+    let config = config.replace("state_folder", &resolvers).replace(
+        "addresses = [\"192.0.2.1\", \"2001:db8::1\"]",
+        "address_names = ['lb.sale.test']",
+    );
+    std::fs::write(&setup.path, config).unwrap();
+    let edge = setup.start().await;
+    assert_eq!(region_for_germany(edge.dns[0]).await, "192.0.2.77");
+    names.write(&record("192.0.2.78"));
+    name_server.reloader.reload(&name_server.table).await.unwrap();
+    until("the new address", SECONDS(20), || async {
+        region_for_germany(edge.dns[0]).await == "192.0.2.78"
+    })
+    .await;
+    edge.stop().await;
+    name_server.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_drain_survives_a_restart_of_the_edge() {
+    let setup = EdgeSetup::new("").await;
     let edge = setup.start().await;
     let (status, view) = post(edge.admin, "/v1/regions/east/drain").await;
     assert_eq!((status, view["state"].as_str()), (200, Some("drained")));
@@ -114,12 +205,15 @@ async fn a_drain_outlives_the_edge() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_bad_configuration_changes_nothing_and_a_good_one_everything() {
-    let setup = Setup::new("").await;
+async fn an_invalid_configuration_changes_nothing_and_a_valid_one_is_applied() {
+    let setup = EdgeSetup::new("").await;
     let edge = setup.start().await;
     for (tail, says) in [
         ("[answers]\nttl_min_s = 60", "ttl_min_s"),
-        ("[[choice.override]]\nnetwork = '10.0.0.0/8'\nregions = ['nowhere']", "no region \"nowhere\""),
+        (
+            "[[choice.override]]\nnetwork = '10.0.0.0/8'\nregions = ['nowhere']",
+            "no region \"nowhere\"",
+        ),
         ("[answers]\nunknown = 1", "unknown"),
         ("not toml", "expected"),
     ] {
@@ -140,13 +234,11 @@ async fn a_bad_configuration_changes_nothing_and_a_good_one_everything() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_broken_geo_database_is_refused_and_the_old_one_goes_on() {
-    let setup = Setup::new("").await;
+async fn a_damaged_geo_database_is_refused_and_the_old_one_stays_in_use() {
+    let setup = EdgeSetup::new("").await;
     let database = setup.folder.path().join("geo.mmdb");
-    common::mmdb::write(
-        &database,
-        &[("193.99.0.0/16", common::mmdb::Value::Map(vec![("country_code", common::mmdb::Value::Text("JP"))]))],
-    );
+    let country = mmdb::Value::Map(vec![("country_code", mmdb::Value::Text("JP"))]);
+    mmdb::write(&database, &[("193.99.0.0/16", country)]);
     let text = std::fs::read_to_string(&setup.path).unwrap();
     let (head, _) = text.split_once("[geo]").unwrap();
     std::fs::write(&setup.path, format!("{head}[geo]\ndatabases = ['geo.mmdb']\n")).unwrap();
@@ -160,8 +252,8 @@ async fn a_broken_geo_database_is_refused_and_the_old_one_goes_on() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_full_region_hands_its_users_over_step_by_step() {
-    let setup = Setup::new("[spill]\nstep_ms = 100").await;
+async fn buyers_of_a_full_region_are_moved_step_by_step() {
+    let setup = EdgeSetup::new("[spill]\nstep_ms = 100").await;
     let edge = setup.start().await;
     let push = |region: &'static str, body: &'static str| async move {
         let url = format!("http://{}/v1/regions/{region}/report", edge.admin);
@@ -169,20 +261,29 @@ async fn a_full_region_hands_its_users_over_step_by_step() {
     };
     assert_eq!(push("west", r#"{"arrivals_per_s":0,"capacity_per_s":1000}"#).await, 204);
     assert_eq!(push("south", r#"{"arrivals_per_s":700,"capacity_per_s":1000}"#).await, 204);
-    assert_eq!(push("east", r#"{"arrivals_per_s":800,"capacity_per_s":1000,"stock":0}"#).await, 204);
+    assert_eq!(
+        push("east", r#"{"arrivals_per_s":800,"capacity_per_s":1000,"stock":0}"#).await,
+        204
+    );
     assert_eq!(push("east", r#"{"arrivals_per_s":-1}"#).await, 400);
     assert_eq!(push("nowhere", r#"{"arrivals_per_s":1}"#).await, 404);
     let away = || async {
         let (_, shown) = get(edge.admin, "/v1/regions").await;
-        shown["regions"][0]["handover"].as_array().unwrap().iter().map(|h| h[1].as_f64().unwrap()).sum::<f64>()
+        shown["regions"][0]["handover"]
+            .as_array()
+            .unwrap()
+            .iter()
+            .map(|h| h[1].as_f64().unwrap())
+            .sum::<f64>()
     };
     until("a first step", SECONDS(5), || async { away().await > 0.0 }).await;
     assert!(away().await <= 0.4, "not all at once");
-    // Users follow, and both regions say so.
+    // The buyers follow, and both regions report it.
     let users_follow = || async {
         let away = away().await;
         let report = |region: &str, arrivals: f64, stock: u32| {
-            let body = format!(r#"{{"arrivals_per_s":{arrivals},"capacity_per_s":1000,"stock":{stock}}}"#);
+            let body =
+                format!(r#"{{"arrivals_per_s":{arrivals},"capacity_per_s":1000,"stock":{stock}}}"#);
             let url = format!("http://{}/v1/regions/{region}/report", edge.admin);
             async move { client().put(url).body(body).send().await.unwrap() }
         };
@@ -194,8 +295,12 @@ async fn a_full_region_hands_its_users_over_step_by_step() {
     let mut west = 0;
     for third in 0..100u8 {
         let network = format!("84.140.{third}.0/24");
-        let answer = udp(edge.dns[0], &with_opt(query("sale.test", A), 1232, &[subnet(&network)])).await.unwrap();
-        west += u32::from(Message::from_bytes(&answer).unwrap().answers[0].data.to_string() == "192.0.2.2");
+        let answer = udp(edge.dns[0], &with_opt(query("sale.test", A), 1232, &[subnet(&network)]))
+            .await
+            .unwrap();
+        west += u32::from(
+            Message::from_bytes(&answer).unwrap().answers[0].data.to_string() == "192.0.2.2",
+        );
     }
     assert!(west > 70, "nine tenths go to the neighbour with room: {west}");
     edge.stop().await;
@@ -203,29 +308,37 @@ async fn a_full_region_hands_its_users_over_step_by_step() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn stock_and_joins_are_read_from_a_regions_status() {
-    let setup = Setup::new("").await;
+    let setup = EdgeSetup::new("").await;
     let edge = setup.start().await;
     let status = |tail: u64| {
-        format!(
-            r#"{{"concerts":[{{"concert":"demo","state":"open","queued":7,"shards":[{{"shard":0,"generation":1,"tail_seq":{tail}}}],"pools":[{{"available":0}}]}}]}}"#
-        )
+        let shard = json!({"shard": 0, "generation": 1, "tail_seq": tail});
+        let concert = json!({"concert": "demo", "state": "open", "queued": 7, "shards": [shard],
+            "pools": [{"available": 0}]});
+        json!({"concerts": [concert]}).to_string()
     };
     *setup.regions[0].status.lock() = status(100);
     tokio::time::sleep(Duration::from_millis(100)).await;
     *setup.regions[0].status.lock() = status(600);
-    let report = || async { get(edge.admin, "/v1/regions").await.1["regions"][0]["report"].clone() };
-    until("a report", SECONDS(5), || async { report().await["arrivals_per_s"].as_f64().unwrap_or(0.0) > 0.0 }).await;
+    let report =
+        || async { get(edge.admin, "/v1/regions").await.1["regions"][0]["report"].clone() };
+    until("a report", SECONDS(5), || async {
+        report().await["arrivals_per_s"].as_f64().unwrap_or(0.0) > 0.0
+    })
+    .await;
     let report = report().await;
     assert_eq!((report["stock"].as_u64(), report["queue"].as_u64()), (Some(0), Some(7)));
     edge.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_admin_port_answers_where_and_writes_haproxys_file() {
-    let setup = Setup::new("[haproxy]\nport = 8443").await;
+async fn the_admin_port_explains_routing_and_writes_haproxys_file() {
+    let setup = EdgeSetup::new("[haproxy]\nport = 8443").await;
     let edge = setup.start().await;
     let (status, told) = get(edge.admin, "/v1/where?ip=193.99.144.80").await;
-    assert_eq!((status, told["country"].as_str(), told["region"].as_str()), (200, Some("DE"), Some("east")));
+    assert_eq!(
+        (status, told["country"].as_str(), told["region"].as_str()),
+        (200, Some("DE"), Some("east"))
+    );
     assert_eq!(told["steps"].as_array().map(Vec::len), Some(3));
     let (_, told) = get(edge.admin, "/v1/where?ip=2001:2f8::/48").await;
     assert_eq!(told["region"].as_str(), Some("south"));
@@ -241,17 +354,39 @@ async fn the_admin_port_answers_where_and_writes_haproxys_file() {
         assert_eq!((got, problem["code"].as_str()), (status, Some(code)), "{path}: {problem}");
     }
     assert_eq!(get(edge.admin, "/healthz").await.0, 200);
-    let from_a_page =
-        client().post(format!("http://{}/v1/regions/east/drain", edge.admin)).header("origin", "http://x");
+    let from_a_page = client()
+        .post(format!("http://{}/v1/regions/east/drain", edge.admin))
+        .header("origin", "http://x");
     assert_eq!(from_a_page.send().await.unwrap().status().as_u16(), 403);
     edge.stop().await;
 }
 
+/// The configuration with a token file for the first region's status that other users can read.
+fn with_open_token(setup: &EdgeSetup, text: &str) -> String {
+    let token = setup.folder.path().join("open");
+    std::fs::write(&token, "token").unwrap();
+    std::fs::set_permissions(&token, Permissions::from_mode(0o644)).unwrap();
+    text.replacen("name = \"east\"", "name = \"east\"\nstatus_token_file = 'open'", 1)
+}
+
 #[tokio::test(flavor = "multi_thread")]
-async fn changes_need_the_token_where_one_is_configured() {
-    let setup = Setup::new("").await;
-    std::fs::write(setup.folder.path().join("token"), "correct-horse-battery\n").unwrap();
+async fn changes_need_the_configured_token() {
+    let setup = EdgeSetup::new("").await;
+    let token = setup.folder.path().join("token");
+    std::fs::write(&token, "correct-horse-battery\n").unwrap();
     let text = std::fs::read_to_string(&setup.path).unwrap();
+    std::fs::write(&setup.path, format!("admin_token_file = 'token'\n{text}")).unwrap();
+    std::fs::set_permissions(&token, Permissions::from_mode(0o644)).unwrap();
+    let refused = RunningEdge::start(&setup.path, None).await.unwrap_err().to_string();
+    assert!(refused.contains("every user") && refused.contains("0600"), "{refused}");
+    std::fs::set_permissions(&token, Permissions::from_mode(0o600)).unwrap();
+    std::fs::write(
+        &setup.path,
+        format!("admin_token_file = 'token'\n{}", with_open_token(&setup, &text)),
+    )
+    .unwrap();
+    let refused = RunningEdge::start(&setup.path, None).await.unwrap_err().to_string();
+    assert!(refused.contains("status_token_file"), "{refused}");
     std::fs::write(&setup.path, format!("admin_token_file = 'token'\n{text}")).unwrap();
     let edge = setup.start().await;
     let drain = |token: &'static str| async move {
@@ -266,30 +401,40 @@ async fn changes_need_the_token_where_one_is_configured() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_flood_over_udp_is_held_back_and_a_cookie_lifts_the_limit() {
-    let setup = Setup::new("[answers.rate]\nresponses_per_s = 20\nslip = 2").await;
+async fn a_flood_over_udp_is_limited_and_clients_with_a_cookie_are_not() {
+    let setup = EdgeSetup::new("[answers.rate]\nresponses_per_s = 20\nslip = 2").await;
     let edge = setup.start().await;
     let dns = edge.dns[0];
     let (mut full, mut slipped, mut silent) = (0, 0, 0);
     let socket = tokio::net::UdpSocket::bind("127.0.0.1:0").await.unwrap();
     socket.connect(dns).await.unwrap();
     for _ in 0..100 {
-        socket.send(&from_germany()).await.unwrap();
+        socket.send(&query("nope.sale.test", A)).await.unwrap();
     }
     let mut answer = [0; 1232];
-    while let Ok(Ok(len)) = tokio::time::timeout(Duration::from_millis(300), socket.recv(&mut answer)).await {
-        if Message::from_bytes(&answer[..len]).unwrap().metadata.truncation { slipped += 1 } else { full += 1 }
+    while let Ok(Ok(len)) =
+        tokio::time::timeout(Duration::from_millis(300), socket.recv(&mut answer)).await
+    {
+        if Message::from_bytes(&answer[..len]).unwrap().metadata.truncation {
+            slipped += 1
+        } else {
+            full += 1
+        }
     }
     silent += 100 - full - slipped;
-    assert!((20..=30).contains(&full) && (30..=45).contains(&slipped) && silent > 20, "{full} {slipped} {silent}");
-    // A client with a cookie is told one even now, and is then answered in full.
-    let cookie = with_opt(query("sale.test", A), 1232, &[(10, vec![7; 8])]);
+    assert!(
+        (20..=30).contains(&full) && (30..=45).contains(&slipped) && silent > 20,
+        "{full} {slipped} {silent}"
+    );
+    // A client with a cookie gets a new one over the limit, too, and then complete answers.
+    let cookie = with_opt(query("nope.sale.test", A), 1232, &[(10, vec![7; 8])]);
     let mut told = None;
     for _ in 0..10 {
         told = told.or(udp(dns, &cookie).await);
     }
     let told = told.unwrap();
-    let cookie = with_opt(query("sale.test", A), 1232, &[(10, told[told.len() - 24..].to_vec())]);
+    let cookie =
+        with_opt(query("nope.sale.test", A), 1232, &[(10, told[told.len() - 24..].to_vec())]);
     for _ in 0..50 {
         let answer = udp(dns, &cookie).await.expect("not limited");
         assert!(!Message::from_bytes(&answer).unwrap().metadata.truncation);
@@ -297,7 +442,7 @@ async fn a_flood_over_udp_is_held_back_and_a_cookie_lifts_the_limit() {
     edge.stop().await;
 }
 
-/// A connection that got a place: those that ended a moment ago may still hold theirs.
+/// Connects until a place is free: connections that have just ended may still have theirs.
 async fn place(dns: SocketAddr, ask: &[u8]) -> TcpStream {
     for _ in 0..200 {
         let mut stream = TcpStream::connect(dns).await.unwrap();
@@ -310,13 +455,16 @@ async fn place(dns: SocketAddr, ask: &[u8]) -> TcpStream {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn tcp_limits() {
-    let setup =
-        Setup::new("[tcp]\nconnections_per_client_max = 3\nidle_ms = 1000\ntransfer_ms = 400\nqueries_max = 50").await;
+async fn tcp_connections_and_queries_are_limited() {
+    let setup = EdgeSetup::new(
+        "[tcp]\nconnections_per_client_max = 3\nidle_ms = 1000\ntransfer_ms = 400\n\
+             queries_max = 50",
+    )
+    .await;
     let edge = setup.start().await;
     let dns = edge.dns[0];
     let ask = query("east.sale.test", A);
-    // Many queries in one packet are answered in order; the fifty-first closes the connection.
+    // Queries in one packet are answered in order; the connection closes after the fiftieth.
     let mut stream = TcpStream::connect(dns).await.unwrap();
     let mut all = Vec::new();
     for id in 0..60u8 {
@@ -330,11 +478,11 @@ async fn tcp_limits() {
         assert_eq!(read_frame(&mut stream).await.unwrap()[1], id);
     }
     assert_eq!(read_frame(&mut stream).await, None);
-    // Three connections, not four.
+    // The fourth connection is refused.
     drop(stream);
     let mut streams = vec![place(dns, &ask).await, place(dns, &ask).await, place(dns, &ask).await];
     assert_eq!(tcp(&mut TcpStream::connect(dns).await.unwrap(), &ask).await, None);
-    // Idle ones are closed, and so is one that sends a query octet by octet.
+    // Idle connections are closed, and so is one that sends a query byte by byte.
     assert_eq!(read_frame(&mut streams[0]).await, None);
     drop(streams);
     let mut slow = place(dns, &ask).await;
@@ -348,7 +496,7 @@ async fn tcp_limits() {
     }
     assert_eq!(read_frame(&mut slow).await, None);
     assert!(begun.elapsed() < SECONDS(3));
-    // A length that no query has closes the connection.
+    // An impossible length closes the connection.
     let mut stream = TcpStream::connect(dns).await.unwrap();
     stream.write_all(&[0xFF, 0xFF, 0, 0]).await.unwrap();
     assert_eq!(read_frame(&mut stream).await, None);

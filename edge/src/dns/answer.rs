@@ -1,243 +1,292 @@
-//! The one function from query bytes to answer bytes.
+//! Makes the answer to a query.
 //!
-//! Order of judgement, first match wins: no query at all (silence), not QUERY (NOTIMP), malformed (FORMERR), EDNS version
-//! (BADVERS), meta-types (NOTIMP), class, outside the zone (REFUSED), no such name (NXDOMAIN), then the name's records.
+//! The first match decides: not a query (no answer), opcode (NOTIMP), malformed (FORMERR), EDNS
+//! version (BADVERS), meta-type (NOTIMP), class or name outside the zone (REFUSED), unknown name
+//! (NXDOMAIN), otherwise the name's records.
 
 use std::net::IpAddr;
 
-use super::opt::{OptRecord, Sender};
-use super::sale;
-use crate::choice::{Client, unplaced};
+use super::opt_record::{AnswerOptRecord, QuerySender};
+use super::region_records;
 use crate::limits::{CNAME_DEPTH_MAX, TCP_ANSWER_MAX_BYTES, UDP_ANSWER_PLAIN_BYTES};
-use crate::snapshot::Snapshot;
-use crate::wire::{AnswerWriter, Malformed, Query, Rcode, Section, class, read_query, rtype};
-use crate::zone::{Found, Node};
+use crate::routing::{ClientNetwork, private_network_scope};
+use crate::snapshot::AnswerSnapshot;
+use crate::wire::{
+    AnswerSection, AnswerWriter, DnsQuery, MalformedQuery, ResponseCode, class, read_query, rtype,
+};
+use crate::zone::{ZoneLookup, ZoneNode};
 
-/// Life of the answer to ANY, in seconds: long, since it never changes (RFC 8482 §4.2 leaves it to the operator).
+/// Time to live of the answer to ANY, in seconds. It never changes (RFC 8482 §4.2).
 const HINFO_TTL_S: u32 = 3600;
 
-/// How a query came.
+/// Transport of a query.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Transport {
-    /// UDP: the address may be forged.
+pub enum DnsTransport {
+    /// UDP: the sender's address may be forged.
     Udp,
-    /// TCP: the address has answered a handshake.
+    /// TCP: the handshake has verified the sender's address.
     Tcp,
 }
 
-/// Whether the answer may carry records.
+/// Whether an answer may have records.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Mode {
-    /// Yes.
+pub enum AnswerMode {
+    /// Records as far as they fit.
     Full,
-    /// No: a rate limit lets through only a truncated answer.
+    /// None: over the rate limit, answers are truncated.
     Slip,
 }
 
-/// Who asks, how, and when.
+/// Sender, transport and time of a query.
 #[derive(Clone, Copy, Debug)]
-pub struct Asked {
-    /// The sender's address: a resolver's, most of the time.
+pub struct QueryContext {
+    /// Address of the sender, usually a resolver.
     pub from: IpAddr,
-    /// How it came.
-    pub transport: Transport,
-    /// Unix time in seconds, modulo 2³² (for cookies).
+    /// Transport of the query.
+    pub transport: DnsTransport,
+    /// Unix time in seconds modulo 2³², for cookies.
     pub now_s: u32,
-    /// What the answer may carry.
-    pub mode: Mode,
+    /// Whether the answer may have records.
+    pub mode: AnswerMode,
 }
 
-/// What sort of answer it became; rates are limited by it.
+/// Kind of an answer. Each kind has its own rate limit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Kind {
-    /// Nothing is sent.
+pub enum AnswerKind {
+    /// No answer is sent.
     Silent,
     /// Records.
     Answer,
-    /// A no with authority: NXDOMAIN or no data.
+    /// NXDOMAIN or no records of the type, with the SOA record.
     Negative,
-    /// An error or refusal.
+    /// Error or refusal.
     Error,
 }
 
-/// What became of a query.
+/// Kind of the answer, and whether its recipient is verified.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Outcome {
-    /// The sort of answer.
-    pub kind: Kind,
-    /// The sender's address is known to be real.
+pub struct AnswerOutcome {
+    /// Kind of the answer.
+    pub kind: AnswerKind,
+    /// The sender's address is verified by TCP or a valid cookie.
     pub verified: bool,
 }
 
-/// Writes the answer to `packet` into `out` (cleared first; empty when nothing is to be sent).
-pub fn answer(packet: &[u8], asked: &Asked, snapshot: &Snapshot, out: &mut Vec<u8>) -> Outcome {
+/// Writes the answer to `packet` into `out`, which is cleared first and stays empty when no answer
+/// is to be sent.
+pub fn answer(
+    packet: &[u8],
+    asked: &QueryContext,
+    snapshot: &AnswerSnapshot,
+    out: &mut Vec<u8>,
+) -> AnswerOutcome {
     out.clear();
     match read_query(packet) {
-        Ok(query) => Answering::new(packet.len(), asked, snapshot, &query).run(out),
+        Ok(query) => AnswerAssembly::new(packet.len(), asked, snapshot, &query).run(out),
         Err(malformed) => refuse_malformed(malformed, asked, snapshot, out),
     }
 }
 
-fn refuse_malformed(malformed: Malformed<'_>, asked: &Asked, snapshot: &Snapshot, out: &mut Vec<u8>) -> Outcome {
+fn refuse_malformed(
+    malformed: MalformedQuery<'_>,
+    asked: &QueryContext,
+    snapshot: &AnswerSnapshot,
+    out: &mut Vec<u8>,
+) -> AnswerOutcome {
     let (head, question, edns, rcode) = match malformed {
-        Malformed::Silent => return Outcome { kind: Kind::Silent, verified: false },
-        Malformed::Form { head, question, edns } => (head, question, edns, Rcode::FormErr),
-        Malformed::Opcode { head } => (head, None, None, Rcode::NotImp),
+        MalformedQuery::Silent => {
+            return AnswerOutcome { kind: AnswerKind::Silent, verified: false };
+        }
+        MalformedQuery::Form { head, question, edns } => {
+            (head, question, edns, ResponseCode::FormErr)
+        }
+        MalformedQuery::Opcode { head } => (head, None, None, ResponseCode::NotImp),
     };
     let flags = [0x80 | head[2] & 0x79, 0];
-    let opt = edns.map(|dnssec_ok| OptRecord::plain(snapshot.rules.udp_max_bytes, dnssec_ok, rcode));
+    let opt = edns
+        .map(|dnssec_ok| AnswerOptRecord::plain(snapshot.rules.udp_max_bytes, dnssec_ok, rcode));
     let id = u16::from_be_bytes([head[0], head[1]]);
-    let writer = AnswerWriter::new(out, UDP_ANSWER_PLAIN_BYTES, 0, id, flags, question.unwrap_or_default());
-    writer.finish(rcode, opt.as_ref().map(OptRecord::bytes));
-    Outcome { kind: Kind::Error, verified: asked.transport == Transport::Tcp }
+    let writer =
+        AnswerWriter::new(out, UDP_ANSWER_PLAIN_BYTES, 0, id, flags, question.unwrap_or_default());
+    writer.finish(rcode, opt.as_ref().map(AnswerOptRecord::bytes));
+    AnswerOutcome { kind: AnswerKind::Error, verified: asked.transport == DnsTransport::Tcp }
 }
 
-/// One query being answered.
-struct Answering<'a> {
-    asked: &'a Asked,
-    snapshot: &'a Snapshot,
-    query: &'a Query<'a>,
-    sender: Sender,
+/// The state while one answer is made.
+struct AnswerAssembly<'a> {
+    asked: &'a QueryContext,
+    snapshot: &'a AnswerSnapshot,
+    query: &'a DnsQuery<'a>,
+    sender: QuerySender,
     limit_bytes: usize,
 }
 
-/// Response code, sort, and whether with authority.
-type Judged = (Rcode, Kind);
+/// Response code and kind of an answer.
+type Judged = (ResponseCode, AnswerKind);
 
-impl<'a> Answering<'a> {
-    fn new(packet_bytes: usize, asked: &'a Asked, snapshot: &'a Snapshot, query: &'a Query<'a>) -> Self {
+impl<'a> AnswerAssembly<'a> {
+    fn new(
+        packet_bytes: usize,
+        asked: &'a QueryContext,
+        snapshot: &'a AnswerSnapshot,
+        query: &'a DnsQuery<'a>,
+    ) -> Self {
         let rules = &snapshot.rules;
-        let sender = Sender::read(query.edns.as_ref(), asked, snapshot);
+        let sender = QuerySender::read(query.edns.as_ref(), asked, snapshot);
         let udp_bytes = query.edns.map_or(UDP_ANSWER_PLAIN_BYTES, |edns| {
             usize::from(edns.udp_size_bytes).max(UDP_ANSWER_PLAIN_BYTES).min(rules.udp_max_bytes)
         });
         let limit_bytes = match asked.transport {
-            Transport::Tcp => TCP_ANSWER_MAX_BYTES,
-            Transport::Udp if sender.verified => udp_bytes,
-            Transport::Udp => udp_bytes.min((packet_bytes as f64 * rules.amplification_max) as usize),
+            DnsTransport::Tcp => TCP_ANSWER_MAX_BYTES,
+            DnsTransport::Udp if sender.verified => udp_bytes,
+            DnsTransport::Udp => {
+                udp_bytes.min((packet_bytes as f64 * rules.amplification_max) as usize)
+            }
         };
         Self { asked, snapshot, query, sender, limit_bytes }
     }
 
-    fn run(mut self, out: &mut Vec<u8>) -> Outcome {
+    fn run(mut self, out: &mut Vec<u8>) -> AnswerOutcome {
         let query = self.query;
-        // CD is cleared in authoritative answers (RFC 4035 §3.1.6).
+        // Authoritative answers clear the CD bit (RFC 4035 §3.1.6).
         let flags = [0x80 | u8::from(query.recursion_desired), 0];
         let reserve = self.sender.opt.as_ref().map_or(0, |opt| opt.bytes().len());
-        let mut writer = AnswerWriter::new(out, self.limit_bytes, reserve, query.id, flags, query.question);
+        let mut writer =
+            AnswerWriter::new(out, self.limit_bytes, reserve, query.id, flags, query.question);
         let (rcode, kind) = self.judge(&mut writer);
-        if matches!(kind, Kind::Answer | Kind::Negative) {
+        if matches!(kind, AnswerKind::Answer | AnswerKind::Negative) {
             writer.set_authoritative();
-            if self.asked.mode == Mode::Slip {
+            if self.asked.mode == AnswerMode::Slip {
                 writer.truncate();
             }
         }
         if let Some(opt) = &mut self.sender.opt {
             opt.set_rcode(rcode);
-            // What was cut off must not be cached for a network.
+            // A truncated answer must not be cached for a network.
             if writer.is_truncated() {
                 opt.set_scope(0);
             }
         }
-        writer.finish(rcode, self.sender.opt.as_ref().map(OptRecord::bytes));
-        Outcome { kind, verified: self.sender.verified }
+        writer.finish(rcode, self.sender.opt.as_ref().map(AnswerOptRecord::bytes));
+        AnswerOutcome { kind, verified: self.sender.verified }
     }
 
     fn judge(&mut self, writer: &mut AnswerWriter<'_>) -> Judged {
         let query = self.query;
         if query.edns.is_some_and(|edns| edns.version > 0) {
-            return (Rcode::BadVers, Kind::Error);
+            return (ResponseCode::BadVers, AnswerKind::Error);
         }
-        // Meta-types other than ANY (RFC 6895 §3.1): transfers, TKEY and the like, none of which is implemented.
+        // Meta-types other than ANY (RFC 6895 §3.1), such as zone transfers, are not implemented.
         if (128..255).contains(&query.qtype) {
-            return (Rcode::NotImp, Kind::Error);
+            return (ResponseCode::NotImp, AnswerKind::Error);
         }
         match query.qclass {
             class::IN | class::ANY => {}
             class::CH => return self.chaos(writer),
-            _ => return (Rcode::Refused, Kind::Error),
+            _ => return (ResponseCode::Refused, AnswerKind::Error),
         }
         match self.snapshot.zone.find(query.name.wire()) {
-            Found::Outside => (Rcode::Refused, Kind::Error),
-            Found::Missing => self.no(writer, Rcode::NxDomain, u32::MAX),
-            Found::Here(node) => self.records(writer, node),
+            ZoneLookup::Outside => (ResponseCode::Refused, AnswerKind::Error),
+            ZoneLookup::Missing => self.no(writer, ResponseCode::NxDomain, u32::MAX),
+            ZoneLookup::Here(node) => self.records(writer, node),
         }
     }
 
-    /// Records of a name, through aliases inside the zone; the code is that of the last name (RFC 6604 §3).
-    fn records(&mut self, writer: &mut AnswerWriter<'_>, mut node: &'a Node) -> Judged {
+    /// Writes the records of a name and follows aliases inside the zone. The response code is that
+    /// of the last name (RFC 6604 §3).
+    fn records(&mut self, writer: &mut AnswerWriter<'_>, mut node: &'a ZoneNode) -> Judged {
         let snapshot = self.snapshot;
         let qtype = self.query.qtype;
         let mut owner = 12;
         for _ in 0..CNAME_DEPTH_MAX {
-            let Some(alias) = node.set(rtype::CNAME).filter(|_| qtype != rtype::CNAME && qtype != rtype::ANY) else {
+            let Some(alias) =
+                node.set(rtype::CNAME).filter(|_| qtype != rtype::CNAME && qtype != rtype::ANY)
+            else {
                 return self.records_at(writer, node, owner, owner != 12);
             };
-            let Some(target) = alias.data.first() else { return (Rcode::ServFail, Kind::Error) };
+            let Some(target) = alias.data.first() else {
+                return (ResponseCode::ServFail, AnswerKind::Error);
+            };
             let target_at = writer.position() + 12;
-            writer.record(Section::Answer, owner, rtype::CNAME, alias.ttl_s, target);
+            writer.record(AnswerSection::Answer, owner, rtype::CNAME, alias.ttl_s, target);
             owner = target_at;
-            // RFC 7871 §7.2.1: one scope cannot speak for two names, so a query with a client subnet gets the first alias.
+            // One scope cannot cover two names, so a query with a client subnet gets only the first
+            // alias (RFC 7871 §7.2.1).
             if self.query.edns.is_some_and(|edns| edns.subnet.is_some()) {
-                return (Rcode::NoError, Kind::Answer);
+                return (ResponseCode::NoError, AnswerKind::Answer);
             }
             match snapshot.zone.find(target) {
-                Found::Here(next) => node = next,
-                Found::Missing => return self.no(writer, Rcode::NxDomain, u32::MAX),
-                Found::Outside => return (Rcode::NoError, Kind::Answer),
+                ZoneLookup::Here(next) => node = next,
+                ZoneLookup::Missing => return self.no(writer, ResponseCode::NxDomain, u32::MAX),
+                ZoneLookup::Outside => return (ResponseCode::NoError, AnswerKind::Answer),
             }
         }
-        // A chain this long is a mistake; what was found of it is given, as for a target outside.
-        (Rcode::NoError, Kind::Answer)
+        // The chain is longer than any sane one: answered as if the rest lay outside the zone.
+        (ResponseCode::NoError, AnswerKind::Answer)
     }
 
-    fn records_at(&mut self, writer: &mut AnswerWriter<'_>, node: &Node, owner: usize, alias: bool) -> Judged {
+    fn records_at(
+        &mut self,
+        writer: &mut AnswerWriter<'_>,
+        node: &ZoneNode,
+        owner: usize,
+        alias: bool,
+    ) -> Judged {
         let qtype = self.query.qtype;
         let exists = node.dynamic || !node.sets.is_empty();
         if qtype == rtype::ANY && exists {
-            // RFC 8482 §4.2: a made-up HINFO instead of everything, unless there is an alias.
+            // A synthetic HINFO record instead of all records, unless the name is an alias (RFC
+            // 8482 §4.2).
             match node.set(rtype::CNAME) {
                 Some(alias) => alias.data.iter().for_each(|data| {
-                    writer.record(Section::Answer, owner, rtype::CNAME, alias.ttl_s, data);
+                    writer.record(AnswerSection::Answer, owner, rtype::CNAME, alias.ttl_s, data);
                 }),
-                None => writer.record(Section::Answer, owner, rtype::HINFO, HINFO_TTL_S, b"\x07RFC8482\x00"),
+                None => writer.record(
+                    AnswerSection::Answer,
+                    owner,
+                    rtype::HINFO,
+                    HINFO_TTL_S,
+                    b"\x07RFC8482\x00",
+                ),
             }
-            return (Rcode::NoError, Kind::Answer);
+            return (ResponseCode::NoError, AnswerKind::Answer);
         }
-        if node.dynamic && sale::is_dynamic_type(self.snapshot, qtype) {
+        if node.dynamic && region_records::is_dynamic_type(self.snapshot, qtype) {
             let (client, scope) = self.client();
-            let pick = sale::choose(self.snapshot, client);
-            if sale::write(self.snapshot, writer, owner, qtype, &pick) {
+            let pick = region_records::choose(self.snapshot, client);
+            if region_records::write(self.snapshot, writer, owner, qtype, &pick) {
                 if let Some(opt) = &mut self.sender.opt {
                     opt.set_scope(match scope {
-                        Scope::Everybody => 0,
-                        Scope::AsDecided => pick.scope,
-                        Scope::Bits(bits) => bits,
+                        SubnetScope::Everybody => 0,
+                        SubnetScope::AsDecided => pick.scope,
+                        SubnetScope::Bits(bits) => bits,
                     });
                 }
-                return (Rcode::NoError, Kind::Answer);
+                return (ResponseCode::NoError, AnswerKind::Answer);
             }
-            // A no keeps a scope of 0: RFC 7871 §7.4 expects resolvers to keep it for everybody.
+            // Scope 0: resolvers cache negative answers for all clients (RFC 7871 §7.4).
             let ttl_s = self.snapshot.rules.ttl_s(&pick);
-            return self.no(writer, Rcode::NoError, ttl_s);
+            return self.no(writer, ResponseCode::NoError, ttl_s);
         }
         match node.set(qtype) {
             Some(set) => {
                 let first_at = writer.position();
-                set.data.iter().for_each(|data| writer.record(Section::Answer, owner, qtype, set.ttl_s, data));
+                set.data.iter().for_each(|data| {
+                    writer.record(AnswerSection::Answer, owner, qtype, set.ttl_s, data)
+                });
                 if qtype == rtype::NS {
                     self.glue(writer, first_at, &set.data);
                 }
-                (Rcode::NoError, Kind::Answer)
+                (ResponseCode::NoError, AnswerKind::Answer)
             }
             None => {
-                let (_, kind) = self.no(writer, Rcode::NoError, u32::MAX);
-                (Rcode::NoError, if alias { Kind::Answer } else { kind })
+                let (_, kind) = self.no(writer, ResponseCode::NoError, u32::MAX);
+                (ResponseCode::NoError, if alias { AnswerKind::Answer } else { kind })
             }
         }
     }
 
-    /// Addresses of the name servers just written, the first at `at`.
+    /// Adds the addresses of the name servers that were written from offset `at` on.
     fn glue(&self, writer: &mut AnswerWriter<'_>, mut at: usize, servers: &[Box<[u8]>]) {
         if writer.is_truncated() {
             return;
@@ -245,60 +294,70 @@ impl<'a> Answering<'a> {
         for server in servers {
             let owner = at + 12;
             at = owner + server.len();
-            let Found::Here(node) = self.snapshot.zone.find(server) else { continue };
+            let ZoneLookup::Here(node) = self.snapshot.zone.find(server) else { continue };
             for set in [rtype::A, rtype::AAAA].into_iter().filter_map(|t| node.set(t)) {
-                set.data.iter().for_each(|data| writer.record(Section::Additional, owner, set.rtype, set.ttl_s, data));
+                set.data.iter().for_each(|data| {
+                    writer.record(AnswerSection::Additional, owner, set.rtype, set.ttl_s, data)
+                });
             }
         }
     }
 
-    /// A no, with the SOA record that says how long it holds (RFC 2308 §3).
-    fn no(&self, writer: &mut AnswerWriter<'_>, rcode: Rcode, ttl_max_s: u32) -> Judged {
+    /// Writes a negative answer with the SOA record, whose time to live says how long it holds (RFC
+    /// 2308 §3).
+    fn no(&self, writer: &mut AnswerWriter<'_>, rcode: ResponseCode, ttl_max_s: u32) -> Judged {
         let zone = &self.snapshot.zone;
         let (soa, ttl_s) = zone.soa();
         let owner = 12 + zone.apex_offset(&self.query.name);
-        soa.data
-            .iter()
-            .for_each(|data| writer.record(Section::Authority, owner, rtype::SOA, ttl_s.min(ttl_max_s), data));
-        (rcode, Kind::Negative)
+        soa.data.iter().for_each(|data| {
+            writer.record(AnswerSection::Authority, owner, rtype::SOA, ttl_s.min(ttl_max_s), data)
+        });
+        (rcode, AnswerKind::Negative)
     }
 
-    /// The version, only where the operator wants it known.
+    /// Answers questions for the server's version, if configured.
     fn chaos(&self, writer: &mut AnswerWriter<'_>) -> Judged {
         let name = self.query.name.wire();
-        let asks_version = name == b"\x07version\x04bind\x00" || name == b"\x07version\x06server\x00";
+        let asks_version =
+            name == b"\x07version\x04bind\x00" || name == b"\x07version\x06server\x00";
         match &self.snapshot.rules.chaos_version {
             Some(text) if asks_version && matches!(self.query.qtype, rtype::TXT | rtype::ANY) => {
                 writer.chaos_text(text);
-                (Rcode::NoError, Kind::Answer)
+                (ResponseCode::NoError, AnswerKind::Answer)
             }
-            _ => (Rcode::Refused, Kind::Error),
+            _ => (ResponseCode::Refused, AnswerKind::Error),
         }
     }
 
-    /// The network to choose for, and for whom the answer holds. A prefix of 0 asks to leave the client's network out.
-    fn client(&self) -> (Client, Scope) {
+    /// Returns the network to route, and the networks that the answer holds for. With a prefix
+    /// length of 0 the client asks not to use its address.
+    fn client(&self) -> (ClientNetwork, SubnetScope) {
         let from = self.asked.from.to_canonical();
-        let resolver = Client { address: from, prefix: if from.is_ipv4() { 32 } else { 128 } };
-        let subnet = self.query.edns.and_then(|edns| edns.subnet).filter(|_| self.snapshot.rules.client_subnet);
+        let resolver =
+            ClientNetwork { address: from, prefix: if from.is_ipv4() { 32 } else { 128 } };
+        let subnet = self
+            .query
+            .edns
+            .and_then(|edns| edns.subnet)
+            .filter(|_| self.snapshot.rules.client_subnet);
         let Some(subnet) = subnet.filter(|subnet| subnet.source_prefix > 0) else {
-            return (resolver, Scope::Everybody);
+            return (resolver, SubnetScope::Everybody);
         };
-        let named = Client { address: subnet.address, prefix: subnet.source_prefix };
-        match unplaced(&self.snapshot.policy, named) {
-            Some(bits) => (resolver, Scope::Bits(bits)),
-            None => (named, Scope::AsDecided),
+        let named = ClientNetwork { address: subnet.address, prefix: subnet.source_prefix };
+        match private_network_scope(&self.snapshot.policy, named) {
+            Some(bits) => (resolver, SubnetScope::Bits(bits)),
+            None => (named, SubnetScope::AsDecided),
         }
     }
 }
 
-/// For whom an answer holds, as the client-subnet option says it.
+/// Networks that an answer holds for, as the client-subnet option states them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Scope {
-    /// Whoever asks that resolver.
+enum SubnetScope {
+    /// All clients of the resolver.
     Everybody,
-    /// The networks that share the bits that decided.
+    /// Networks that share the address bits that routing depended on.
     AsDecided,
-    /// The networks that share so many bits.
+    /// Networks that share this many address bits.
     Bits(u8),
 }

@@ -1,8 +1,8 @@
-//! Geo databases in MaxMind DB format, of any of the usual shapes: flat (`country_code`), GeoIP2 (`country.iso_code`,
-//! `location.latitude`), AS numbers (`autonomous_system_number`).
+//! Geo databases in MaxMind DB format with the usual fields: flat (`country_code`), GeoIP2
+//! (`country.iso_code`, `location.latitude`), AS numbers (`autonomous_system_number`).
 //!
-//! A file is walked once when it is read: every record is decoded then, so that a damaged file is refused before it is
-//! used and a look-up is a walk down the tree and one table access. Must never be changed in place: a new file is a new value.
+//! All records are decoded when a file is opened. So a damaged file is refused before it is used,
+//! and a look-up needs no decoding. A new file is a new value.
 
 use std::collections::HashMap;
 use std::net::IpAddr;
@@ -12,10 +12,10 @@ use ipnet::IpNet;
 use maxminddb::Reader;
 use serde::Deserialize;
 
-use super::{Continent, Located, Point, countries};
+use super::{Continent, GlobePosition, NetworkLocation, countries};
 use crate::limits::GEO_RECORDS_MAX;
 
-/// Why a database cannot be used.
+/// The database cannot be used.
 #[derive(Debug, thiserror::Error)]
 pub enum GeoError {
     /// The file cannot be read or is damaged.
@@ -23,15 +23,15 @@ pub enum GeoError {
     Database {
         /// The file.
         path: PathBuf,
-        /// What is wrong with it.
+        /// Error of the reader.
         source: maxminddb::MaxMindDbError,
     },
-    /// The file is sound but of no use.
+    /// The file is valid but useless.
     #[error("{path}: {why}")]
     Useless {
         /// The file.
         path: PathBuf,
-        /// Why.
+        /// Reason.
         why: String,
     },
 }
@@ -41,24 +41,24 @@ pub enum GeoError {
 pub struct GeoDatabase {
     path: PathBuf,
     reader: Reader<Vec<u8>>,
-    records: HashMap<usize, Located, foldhash::fast::RandomState>,
+    records: HashMap<usize, NetworkLocation, foldhash::fast::RandomState>,
 }
 
-/// Databases asked in order.
+/// All databases, in the order of the configuration.
 #[derive(Debug, Default)]
-pub struct GeoSet(Vec<GeoDatabase>);
+pub struct GeoDatabases(Vec<GeoDatabase>);
 
-/// The fields of all usual shapes; those absent stay empty.
+/// Fields of all supported formats.
 #[derive(Deserialize)]
-struct Record<'a> {
+struct GeoRecord<'a> {
     #[serde(borrow, default)]
     country_code: Option<&'a str>,
     #[serde(borrow, default)]
-    country: Option<CountryPart<'a>>,
+    country: Option<GeoRecordCountry<'a>>,
     #[serde(borrow, default)]
-    continent: Option<ContinentPart<'a>>,
+    continent: Option<GeoRecordContinent<'a>>,
     #[serde(default)]
-    location: Option<LocationPart>,
+    location: Option<GeoRecordLocation>,
     #[serde(default)]
     latitude: Option<f64>,
     #[serde(default)]
@@ -68,35 +68,39 @@ struct Record<'a> {
 }
 
 #[derive(Deserialize)]
-struct CountryPart<'a> {
+struct GeoRecordCountry<'a> {
     #[serde(borrow, default)]
     iso_code: Option<&'a str>,
 }
 
 #[derive(Deserialize)]
-struct ContinentPart<'a> {
+struct GeoRecordContinent<'a> {
     #[serde(borrow, default)]
     code: Option<&'a str>,
 }
 
 #[derive(Deserialize)]
-struct LocationPart {
+struct GeoRecordLocation {
     #[serde(default)]
     latitude: Option<f64>,
     #[serde(default)]
     longitude: Option<f64>,
 }
 
-impl Record<'_> {
-    fn located(&self) -> Located {
+impl GeoRecord<'_> {
+    fn located(&self) -> NetworkLocation {
         let code = self.country_code.or(self.country.as_ref().and_then(|c| c.iso_code));
         let country = code.and_then(|c| c.parse().ok());
         let known = country.and_then(|c| countries().get(&c));
-        let continent: Option<Continent> = self.continent.as_ref().and_then(|c| c.code).and_then(|c| c.parse().ok());
-        let (latitude, longitude) =
-            self.location.as_ref().map_or((self.latitude, self.longitude), |l| (l.latitude, l.longitude));
-        let position = latitude.zip(longitude).and_then(|(lat, lon)| Point::from_degrees(lat, lon));
-        Located {
+        let continent: Option<Continent> =
+            self.continent.as_ref().and_then(|c| c.code).and_then(|c| c.parse().ok());
+        let (latitude, longitude) = self
+            .location
+            .as_ref()
+            .map_or((self.latitude, self.longitude), |l| (l.latitude, l.longitude));
+        let position =
+            latitude.zip(longitude).and_then(|(lat, lon)| GlobePosition::from_degrees(lat, lon));
+        NetworkLocation {
             country,
             continent: continent.or(known.map(|(c, _)| *c)),
             position: position.or(known.map(|(_, p)| *p)),
@@ -107,15 +111,16 @@ impl Record<'_> {
 }
 
 impl GeoDatabase {
-    /// Reads and checks a file.
+    /// Opens and checks a file.
     ///
     /// # Errors
-    /// [`GeoError`] when it is unreadable, damaged, or says nothing about any network.
+    /// [`GeoError`] if the file is unreadable or damaged, or has no usable record.
     pub fn open(path: &Path) -> Result<Self, GeoError> {
         let damaged = |source| GeoError::Database { path: path.to_owned(), source };
         let useless = |why: &str| GeoError::Useless { path: path.to_owned(), why: why.to_owned() };
         let reader = Reader::open_readfile(path).map_err(damaged)?;
-        let mut records: HashMap<usize, Located, foldhash::fast::RandomState> = HashMap::default();
+        let mut records: HashMap<usize, NetworkLocation, foldhash::fast::RandomState> =
+            HashMap::default();
         for found in reader.networks(maxminddb::WithinOptions::default()).map_err(damaged)? {
             let found = found.map_err(damaged)?;
             let Some(offset) = found.offset() else { continue };
@@ -125,41 +130,42 @@ impl GeoDatabase {
             if records.len() >= GEO_RECORDS_MAX {
                 return Err(useless("too many different records"));
             }
-            let record: Option<Record<'_>> = found.decode().map_err(damaged)?;
+            let record: Option<GeoRecord<'_>> = found.decode().map_err(damaged)?;
             records.insert(offset, record.map(|r| r.located()).unwrap_or_default());
         }
-        if records.values().all(|r| *r == Located::default()) {
+        if records.values().all(|r| *r == NetworkLocation::default()) {
             return Err(useless("no country, position or AS number in any record"));
         }
         Ok(Self { path: path.to_owned(), reader, records })
     }
 
-    /// What the file says about an address; `scope` is the network's prefix length.
-    fn find(&self, address: IpAddr) -> Located {
-        let Ok(found) = self.reader.lookup(address) else { return Located::default() };
-        let mut located = found.offset().and_then(|o| self.records.get(&o)).copied().unwrap_or_default();
+    /// Location of an address; `scope` is the prefix length of its network in the file.
+    fn find(&self, address: IpAddr) -> NetworkLocation {
+        let Ok(found) = self.reader.lookup(address) else { return NetworkLocation::default() };
+        let mut located =
+            found.offset().and_then(|o| self.records.get(&o)).copied().unwrap_or_default();
         located.scope = match (address, found.network()) {
             (IpAddr::V4(_), Ok(network)) if network.is_ipv4() => network.prefix(),
             (IpAddr::V6(_), Ok(network)) => network.prefix(),
-            // A file of the other family only: every address of this one is alike.
+            // The file has only addresses of the other family.
             _ => 0,
         };
         located
     }
 }
 
-impl GeoSet {
-    /// Reads all files.
+impl GeoDatabases {
+    /// Opens all files.
     ///
     /// # Errors
-    /// [`GeoError`] of the first that is wrong.
+    /// [`GeoError`] of the first bad file.
     pub fn open(paths: &[PathBuf]) -> Result<Self, GeoError> {
         paths.iter().map(|path| GeoDatabase::open(path)).collect::<Result<_, _>>().map(Self)
     }
 
-    /// What all files say about an address: of each part, the first that knows it.
-    pub fn find(&self, address: IpAddr) -> Located {
-        let mut all = Located::default();
+    /// Location of an address; each property comes from the first file that knows it.
+    pub fn find(&self, address: IpAddr) -> NetworkLocation {
+        let mut all = NetworkLocation::default();
         for database in &self.0 {
             let one = database.find(address);
             all.country = all.country.or(one.country);
@@ -171,11 +177,11 @@ impl GeoSet {
         all
     }
 
-    /// Every network of the first file, with its country; for writing it out for other programs.
+    /// All networks of the first file with their locations.
     ///
     /// # Errors
-    /// [`GeoError`] when the file turns out damaged.
-    pub fn networks(&self) -> Result<Vec<(IpNet, Located)>, GeoError> {
+    /// [`GeoError`] if the file is damaged.
+    pub fn networks(&self) -> Result<Vec<(IpNet, NetworkLocation)>, GeoError> {
         let Some(first) = self.0.first() else { return Ok(Vec::new()) };
         let damaged = |source| GeoError::Database { path: first.path.clone(), source };
         let mut all = Vec::new();
@@ -183,13 +189,14 @@ impl GeoSet {
             let found = found.map_err(damaged)?;
             let network = found.network().map_err(damaged)?;
             let Ok(network) = IpNet::new(network.network(), network.prefix()) else { continue };
-            let located = found.offset().and_then(|o| first.records.get(&o)).copied().unwrap_or_default();
+            let located =
+                found.offset().and_then(|o| first.records.get(&o)).copied().unwrap_or_default();
             all.push((network, located));
         }
         Ok(all)
     }
 
-    /// One line for each file: path, type, when it was built, how many different records.
+    /// One line per file: path, type, build time, number of records.
     pub fn describe(&self) -> Vec<String> {
         let line = |d: &GeoDatabase| {
             let metadata = d.reader.metadata();
@@ -210,9 +217,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn reads_the_country_file_that_comes_along() {
+    fn the_included_country_database_is_read() {
         let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("data/country.mmdb");
-        let set = GeoSet(vec![GeoDatabase::open(&path).unwrap()]);
+        let set = GeoDatabases(vec![GeoDatabase::open(&path).unwrap()]);
         let google = set.find("8.8.8.8".parse().unwrap());
         assert_eq!(google.country.unwrap().to_string(), "US");
         assert_eq!(google.continent, Some(Continent::NorthAmerica));
@@ -223,13 +230,14 @@ mod tests {
     }
 
     #[test]
-    fn refuses_what_is_no_database() {
+    fn a_file_that_is_no_database_is_refused() {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("bad.mmdb");
         std::fs::write(&path, b"not a database").unwrap();
         assert!(GeoDatabase::open(&path).unwrap_err().to_string().contains("bad.mmdb"));
-        // A good file cut off in the middle is refused as well: every record is read at the start.
-        let good = std::fs::read(Path::new(env!("CARGO_MANIFEST_DIR")).join("data/country.mmdb")).unwrap();
+        // A truncated file is refused as well, because every record is read at the start.
+        let good =
+            std::fs::read(Path::new(env!("CARGO_MANIFEST_DIR")).join("data/country.mmdb")).unwrap();
         std::fs::write(&path, &good[good.len() / 2..]).unwrap();
         assert!(GeoDatabase::open(&path).is_err());
     }

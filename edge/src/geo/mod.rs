@@ -1,28 +1,29 @@
-//! Where a client's network is: country, continent, position, operator.
+//! Location of client networks: country, continent, position, autonomous system.
 //!
-//! Pure: databases are read by whoever builds a snapshot, and looked up here without I/O or allocation.
+//! Look-ups are pure and do not allocate.
 
 mod country;
 mod database;
-mod networks;
-mod point;
+mod globe_position;
+mod prefix_map;
 
-pub use country::{Continent, Country, CountryError, countries};
-pub use database::{GeoDatabase, GeoError, GeoSet};
-pub use networks::NetworkMap;
-pub use point::Point;
+pub use country::{Continent, CountryCode, GeoCodeError, countries};
+pub use database::{GeoDatabase, GeoDatabases, GeoError};
+pub use globe_position::GlobePosition;
+pub use prefix_map::NetworkPrefixMap;
 
-/// What is known about a client's network. Each part may be unknown.
+/// Location of a network. Each property may be unknown.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
-pub struct Located {
+pub struct NetworkLocation {
     /// Country.
-    pub country: Option<Country>,
-    /// Continent: the database's, else the country's.
+    pub country: Option<CountryCode>,
+    /// Continent from the database, otherwise the country's.
     pub continent: Option<Continent>,
-    /// Position: the database's, else the country's centre.
-    pub position: Option<Point>,
-    /// Operator: autonomous system number.
+    /// Position from the database, otherwise the country's centre.
+    pub position: Option<GlobePosition>,
+    /// Autonomous system number.
     pub asn: Option<u32>,
-    /// Bits of the address that this was decided by: all addresses sharing them have the same answer.
+    /// Number of address bits that this depends on: all addresses with the same bits have the same
+    /// location.
     pub scope: u8,
 }

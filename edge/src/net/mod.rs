@@ -1,9 +1,9 @@
-//! Sockets: how bytes get to `dns::answer` and back. Nothing here knows what a query means.
+//! UDP and TCP sockets around `dns::answer`.
 
-mod stats;
+mod counters;
 mod tcp;
 mod udp;
 
-pub use stats::{Shared, Stats};
-pub use tcp::TcpService;
-pub use udp::UdpService;
+pub use counters::{DnsCounters, SharedDnsState};
+pub use tcp::DnsTcpService;
+pub use udp::DnsUdpService;

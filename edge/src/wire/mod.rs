@@ -1,21 +1,21 @@
-//! The DNS wire format, as much of it as an authoritative server needs: reading queries, writing answers.
+//! The DNS wire format, as far as an authoritative server needs it: reads queries, writes answers.
 //!
-//! Reading is our own because every malformed packet must get the one answer that the RFCs give it, without
-//! allocating; records with content (`zone`) are encoded by `hickory-proto` when the configuration is read.
-//! Nothing here may panic on any bytes, do I/O, or read a clock.
+//! Own code, because each malformed packet must get the answer that the RFCs prescribe, without
+//! allocation. `hickory-proto` encodes the zone's records when the configuration is read. Nothing
+//! here panics on any input, does I/O, or reads a clock.
 
-mod name;
-mod option;
+mod domain_name;
+mod edns;
 mod query;
 mod writer;
 
-pub use name::{Name, NameError};
-pub(crate) use option::code as option_code;
-pub use option::{ClientCookie, ClientSubnet, Edns, OptionError};
-pub use query::{Malformed, Query, QueryName, read_query};
-pub use writer::{AnswerWriter, Section};
+pub use domain_name::{DomainName, DomainNameError};
+pub(crate) use edns::option_code;
+pub use edns::{ClientCookie, ClientSubnet, EdnsOptionError, EdnsRequest};
+pub use query::{DnsQuery, MalformedQuery, QueryName, read_query};
+pub use writer::{AnswerSection, AnswerWriter};
 
-/// Record types that the server itself speaks of (IANA registry "DNS parameters").
+/// Record types that the server handles itself (IANA registry "DNS parameters").
 pub mod rtype {
     /// IPv4 address.
     pub const A: u16 = 1;
@@ -25,7 +25,7 @@ pub mod rtype {
     pub const CNAME: u16 = 5;
     /// Start of authority.
     pub const SOA: u16 = 6;
-    /// Host information; carries the answer to ANY (RFC 8482).
+    /// Host information; also the answer to ANY (RFC 8482).
     pub const HINFO: u16 = 13;
     /// Text.
     pub const TXT: u16 = 16;
@@ -41,32 +41,32 @@ pub mod rtype {
     pub const ANY: u16 = 255;
 }
 
-/// Classes that the server tells apart.
+/// Record classes.
 pub mod class {
     /// The Internet.
     pub const IN: u16 = 1;
     /// Chaos: questions about the server itself.
     pub const CH: u16 = 3;
-    /// Any class, in questions only.
+    /// Any class; only in questions.
     pub const ANY: u16 = 255;
 }
 
-/// Response codes that the server gives. Those over 15 need an OPT record.
+/// Response codes. Codes above 15 need an OPT record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[repr(u16)]
-pub enum Rcode {
-    /// No error.
+pub enum ResponseCode {
+    /// Success.
     NoError = 0,
     /// The query is malformed.
     FormErr = 1,
-    /// Something is wrong here, not with the query.
+    /// The server has failed.
     ServFail = 2,
-    /// No such name.
+    /// The name does not exist.
     NxDomain = 3,
-    /// Not a kind of query that this server knows.
+    /// This kind of query is not implemented.
     NotImp = 4,
-    /// Not for this server to answer.
+    /// The server does not answer for this name.
     Refused = 5,
-    /// EDNS of a version above 0 (RFC 6891 §9).
+    /// Unsupported EDNS version (RFC 6891 §9).
     BadVers = 16,
 }

@@ -1,13 +1,13 @@
-//! Reading a query: header, the one question, the OPT record.
+//! Reads a query: header, question and OPT record.
 //!
-//! Must never panic, allocate, or follow a compression pointer: a question has nothing to point to, and a pointer in a
-//! later record's owner is stepped over, not followed, so no loop can hold us.
+//! Does not allocate. Compression pointers are skipped, not followed, so that they cannot form a
+//! loop.
 
-use super::option::Edns;
+use super::edns::EdnsRequest;
 use super::rtype;
 use crate::limits::QUERY_RECORDS_MAX;
 
-/// A name from a question, lower case, in a buffer of its own; no allocation.
+/// A name from a question in lower case, stored without allocation.
 #[derive(Clone, Copy, Debug)]
 pub struct QueryName {
     octets: [u8; 255],
@@ -15,7 +15,7 @@ pub struct QueryName {
 }
 
 impl QueryName {
-    /// The name in wire format, lower case, root label included.
+    /// The name in wire format and lower case, root label included.
     pub fn wire(&self) -> &[u8] {
         &self.octets[..usize::from(self.len)]
     }
@@ -23,40 +23,41 @@ impl QueryName {
 
 /// A well-formed query.
 #[derive(Clone, Copy, Debug)]
-pub struct Query<'a> {
-    /// The client's message id.
+pub struct DnsQuery<'a> {
+    /// Message id.
     pub id: u16,
-    /// Recursion desired: copied into the answer.
+    /// Recursion desired, copied into the answer.
     pub recursion_desired: bool,
-    /// The question as sent, in the client's mixture of cases: copied into the answer.
+    /// The question as sent, in its original case, copied into the answer.
     pub question: &'a [u8],
-    /// The name asked for.
+    /// Name in the question.
     pub name: QueryName,
-    /// The type asked for.
+    /// Record type in the question.
     pub qtype: u16,
-    /// The class asked for.
+    /// Class in the question.
     pub qclass: u16,
-    /// The OPT record, when there is one.
-    pub edns: Option<Edns<'a>>,
+    /// The OPT record, if there is one.
+    pub edns: Option<EdnsRequest<'a>>,
 }
 
-/// A query that gets an error, or nothing.
+/// A query that gets an error or no answer.
 #[derive(Clone, Copy, Debug)]
-pub enum Malformed<'a> {
-    /// Not a query at all (too short, or an answer): silence, or two servers could talk forever.
+pub enum MalformedQuery<'a> {
+    /// Too short, or itself an answer: not answered, or two servers could exchange messages for
+    /// ever.
     Silent,
-    /// FORMERR, with the question when that much could be read, and an OPT record when the query had one.
+    /// Malformed: FORMERR.
     Form {
-        /// The first four octets of the header.
+        /// The first four bytes of the header.
         head: [u8; 4],
-        /// The question, when readable.
+        /// The question, if it could be read.
         question: Option<&'a [u8]>,
-        /// The DNSSEC OK bit of the OPT record, where one was seen.
+        /// The DNSSEC OK bit of the OPT record, if there was one.
         edns: Option<bool>,
     },
-    /// Another kind of message than QUERY: NOTIMP.
+    /// An opcode other than QUERY: NOTIMP.
     Opcode {
-        /// The first four octets of the header.
+        /// The first four bytes of the header.
         head: [u8; 4],
     },
 }
@@ -64,30 +65,35 @@ pub enum Malformed<'a> {
 /// Reads a query.
 ///
 /// # Errors
-/// [`Malformed`], which says what the sender gets instead of an answer.
-pub fn read_query(packet: &[u8]) -> Result<Query<'_>, Malformed<'_>> {
-    let Some((header, body)) = packet.split_first_chunk::<12>() else { return Err(Malformed::Silent) };
+/// [`MalformedQuery`], which determines the answer.
+pub fn read_query(packet: &[u8]) -> Result<DnsQuery<'_>, MalformedQuery<'_>> {
+    let Some((header, body)) = packet.split_first_chunk::<12>() else {
+        return Err(MalformedQuery::Silent);
+    };
     let head = [header[0], header[1], header[2], header[3]];
     if header[2] & 0x80 != 0 {
-        return Err(Malformed::Silent);
+        return Err(MalformedQuery::Silent);
     }
     if header[2] & 0x78 != 0 {
-        return Err(Malformed::Opcode { head });
+        return Err(MalformedQuery::Opcode { head });
     }
     let count = |at: usize| usize::from(u16::from_be_bytes([header[at], header[at + 1]]));
-    let form = |question, edns| Malformed::Form { head, question, edns };
+    let form = |question, edns| MalformedQuery::Form { head, question, edns };
     if count(4) == 0 {
         return Err(form(None, None));
     }
     let (name, name_len) = read_question_name(body).ok_or(form(None, None))?;
-    let Some(&[t1, t2, c1, c2]) = body.get(name_len..name_len + 4) else { return Err(form(None, None)) };
+    let Some(&[t1, t2, c1, c2]) = body.get(name_len..name_len + 4) else {
+        return Err(form(None, None));
+    };
     let question = &body[..name_len + 4];
-    // A query has no answers and no authority; IXFR and UPDATE, which do, are not served.
+    // Only IXFR and UPDATE have such records, and neither is supported.
     if count(4) != 1 || count(6) != 0 || count(8) != 0 {
         return Err(form(Some(question), None));
     }
-    let edns = read_additional(&body[name_len + 4..], count(10)).map_err(|seen| form(Some(question), seen))?;
-    Ok(Query {
+    let edns = read_additional(&body[name_len + 4..], count(10))
+        .map_err(|seen| form(Some(question), seen))?;
+    Ok(DnsQuery {
         id: u16::from_be_bytes([header[0], header[1]]),
         recursion_desired: header[2] & 0x01 != 0,
         question,
@@ -98,7 +104,8 @@ pub fn read_query(packet: &[u8]) -> Result<Query<'_>, Malformed<'_>> {
     })
 }
 
-/// The question's name in lower case and its length; `None` when it is cut off, too long, or compressed.
+/// Reads the question's name and returns its length. `None` if it is incomplete, too long, or
+/// compressed.
 fn read_question_name(body: &[u8]) -> Option<(QueryName, usize)> {
     let mut name = QueryName { octets: [0; 255], len: 0 };
     let mut at = 0;
@@ -120,32 +127,38 @@ fn read_question_name(body: &[u8]) -> Option<(QueryName, usize)> {
     }
 }
 
-/// Looks through the additional records for the OPT record; the error says of one that was seen whether DNSSEC is OK.
-fn read_additional(mut rest: &[u8], records: usize) -> Result<Option<Edns<'_>>, Option<bool>> {
-    let mut edns: Option<Edns<'_>> = None;
+/// Finds the OPT record. On an error, returns the DNSSEC OK bit of an OPT record that was already
+/// read.
+fn read_additional(
+    mut rest: &[u8],
+    records: usize,
+) -> Result<Option<EdnsRequest<'_>>, Option<bool>> {
+    let mut edns: Option<EdnsRequest<'_>> = None;
     for at in 0..records {
         let seen = edns.map(|edns| edns.dnssec_ok);
         if at == QUERY_RECORDS_MAX {
             return Err(seen);
         }
         let owner_len = owner_len(rest).ok_or(seen)?;
-        let Some((fixed, data)) = rest[owner_len..].split_first_chunk::<10>() else { return Err(seen) };
+        let Some((fixed, data)) = rest[owner_len..].split_first_chunk::<10>() else {
+            return Err(seen);
+        };
         let data_len = usize::from(u16::from_be_bytes([fixed[8], fixed[9]]));
         let is_opt = u16::from_be_bytes([fixed[0], fixed[1]]) == rtype::OPT;
         let dnssec_ok = fixed[6] & 0x80 != 0;
         let data = data.get(..data_len).ok_or(seen.or(is_opt.then_some(dnssec_ok)))?;
         if is_opt {
-            // RFC 6891 §6.1.1: one OPT record, owned by the root.
+            // There is only one OPT record, and its owner is the root (RFC 6891 §6.1.1).
             if seen.is_some() || owner_len != 1 {
                 return Err(seen.or(Some(dnssec_ok)));
             }
-            let mut opt = Edns {
+            let mut opt = EdnsRequest {
                 udp_size_bytes: u16::from_be_bytes([fixed[2], fixed[3]]),
                 version: fixed[5],
                 dnssec_ok,
-                ..Edns::default()
+                ..EdnsRequest::default()
             };
-            // The options of a version that we do not know are not ours to judge.
+            // The options of unknown versions are not checked.
             if opt.version == 0 {
                 opt.read_options(data).map_err(|_| Some(dnssec_ok))?;
             }
@@ -156,7 +169,7 @@ fn read_additional(mut rest: &[u8], records: usize) -> Result<Option<Edns<'_>>, 
     Ok(edns)
 }
 
-/// Octets that a record's owner takes here: labels, or labels and a pointer. Pointers are not followed.
+/// Length of a record's owner here: labels, or labels and a pointer, which is not followed.
 fn owner_len(rest: &[u8]) -> Option<usize> {
     let mut at = 0;
     loop {
@@ -187,7 +200,7 @@ mod tests {
     }
 
     #[test]
-    fn reads_a_plain_question() {
+    fn a_query_without_edns_is_read() {
         let p = packet([1, 0, 0, 0], b"\x03WwW\x04Sale\x00\x00\x1c\x00\x01");
         let q = read_query(&p).unwrap();
         assert_eq!(q.name.wire(), b"\x03www\x04sale\x00");
@@ -197,46 +210,67 @@ mod tests {
     }
 
     #[test]
-    fn reads_an_opt_record() {
-        let p =
-            packet([1, 0, 0, 1], b"\x00\x00\x02\x00\x01\x00\x00\x29\x04\xd0\x00\x00\x80\x00\x00\x04\x00\x03\x00\x00");
+    fn an_opt_record_is_read() {
+        let p = packet(
+            [1, 0, 0, 1],
+            b"\x00\x00\x02\x00\x01\x00\x00\x29\x04\xd0\x00\x00\x80\x00\x00\x04\x00\x03\x00\x00",
+        );
         let edns = read_query(&p).unwrap().edns.unwrap();
-        assert_eq!((edns.udp_size_bytes, edns.version, edns.dnssec_ok, edns.nsid), (1232, 0, true, true));
+        assert_eq!(
+            (edns.udp_size_bytes, edns.version, edns.dnssec_ok, edns.nsid),
+            (1232, 0, true, true)
+        );
     }
 
     #[test]
-    fn silence_for_what_is_no_query() {
-        assert!(matches!(read_query(&[0; 11]), Err(Malformed::Silent)));
+    fn packets_that_are_no_query_get_no_answer() {
+        assert!(matches!(read_query(&[0; 11]), Err(MalformedQuery::Silent)));
         let mut answer = packet([1, 0, 0, 0], b"\x00\x00\x01\x00\x01");
         answer[2] |= 0x80;
-        assert!(matches!(read_query(&answer), Err(Malformed::Silent)));
+        assert!(matches!(read_query(&answer), Err(MalformedQuery::Silent)));
     }
 
     #[test]
-    fn format_errors() {
+    fn malformed_queries_are_format_errors() {
         for (why, p, question, edns) in [
             ("no question", packet([0, 0, 0, 0], b""), false, false),
-            ("two questions", packet([2, 0, 0, 0], b"\x00\x00\x01\x00\x01\x00\x00\x01\x00\x01"), true, false),
-            ("pointer in the question", packet([1, 0, 0, 0], b"\xc0\x0c\x00\x01\x00\x01"), false, false),
+            (
+                "two questions",
+                packet([2, 0, 0, 0], b"\x00\x00\x01\x00\x01\x00\x00\x01\x00\x01"),
+                true,
+                false,
+            ),
+            (
+                "pointer in the question",
+                packet([1, 0, 0, 0], b"\xc0\x0c\x00\x01\x00\x01"),
+                false,
+                false,
+            ),
             ("cut off name", packet([1, 0, 0, 0], b"\x05abc"), false, false),
             ("cut off type", packet([1, 0, 0, 0], b"\x00\x00\x01\x00"), false, false),
             ("an answer section", packet([1, 1, 0, 0], b"\x00\x00\x01\x00\x01"), true, false),
             ("a missing record", packet([1, 0, 0, 1], b"\x00\x00\x01\x00\x01"), true, false),
             (
                 "two OPT records",
-                packet([1, 0, 0, 2], &[&b"\x00\x00\x01\x00\x01"[..], &OPT_EMPTY, &OPT_EMPTY].concat()),
+                packet(
+                    [1, 0, 0, 2],
+                    &[&b"\x00\x00\x01\x00\x01"[..], &OPT_EMPTY, &OPT_EMPTY].concat(),
+                ),
                 true,
                 true,
             ),
             (
                 "OPT below a name",
-                packet([1, 0, 0, 1], b"\x00\x00\x01\x00\x01\x01a\x00\x00\x29\x04\xd0\x00\x00\x00\x00\x00\x00"),
+                packet(
+                    [1, 0, 0, 1],
+                    b"\x00\x00\x01\x00\x01\x01a\x00\x00\x29\x04\xd0\x00\x00\x00\x00\x00\x00",
+                ),
                 true,
                 true,
             ),
         ] {
             match read_query(&p) {
-                Err(Malformed::Form { question: q, edns: e, .. }) => {
+                Err(MalformedQuery::Form { question: q, edns: e, .. }) => {
                     assert_eq!((q.is_some(), e.is_some()), (question, edns), "{why}");
                 }
                 other => panic!("{why}: {other:?}"),

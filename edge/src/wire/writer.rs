@@ -1,22 +1,22 @@
-//! Writing an answer within a limit of bytes.
+//! Writes an answer within a maximum size.
 //!
-//! What does not fit is taken back whole: an answer that lost records says so (TC) and carries none of them, so that no
-//! resolver takes half a set for all of it. Room for the OPT record is kept from the start.
+//! A truncated answer has no records at all, so that no resolver takes a part of them for the
+//! whole. Room for the OPT record is reserved from the start.
 
-use super::Rcode;
+use super::ResponseCode;
 
-/// Where a record goes.
+/// Section of an answer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Section {
-    /// What was asked for.
+pub enum AnswerSection {
+    /// Records of the question.
     Answer,
-    /// The SOA record of a no.
+    /// SOA record of a negative answer.
     Authority,
-    /// Addresses of name servers; left out first when there is no room.
+    /// Addresses of name servers; omitted when there is no room.
     Additional,
 }
 
-/// An answer being written. Offsets are those of the message, so `out` holds nothing else.
+/// An answer being written. `out` contains nothing else.
 #[derive(Debug)]
 pub struct AnswerWriter<'b> {
     out: &'b mut Vec<u8>,
@@ -27,8 +27,8 @@ pub struct AnswerWriter<'b> {
 }
 
 impl<'b> AnswerWriter<'b> {
-    /// Begins an answer of at most `limit_bytes`, its OPT record of `reserve_bytes` included. `flags` are octets three and
-    /// four of the header; the response code's low bits are put in at the end.
+    /// Begins an answer of at most `limit_bytes`, including an OPT record of `reserve_bytes`.
+    /// `flags` are the third and fourth byte of the header, without the response code.
     pub fn new(
         out: &'b mut Vec<u8>,
         limit_bytes: usize,
@@ -52,13 +52,20 @@ impl<'b> AnswerWriter<'b> {
         }
     }
 
-    /// Where the next record begins, in bytes from the message's start.
+    /// Offset of the next record.
     pub fn position(&self) -> usize {
         self.out.len()
     }
 
-    /// Appends a record whose owner is a pointer to offset `owner` (below 2¹⁴) in this message.
-    pub fn record(&mut self, section: Section, owner: usize, rtype: u16, ttl_s: u32, data: &[u8]) {
+    /// Appends a record whose owner is the name at offset `owner` (below 2¹⁴).
+    pub fn record(
+        &mut self,
+        section: AnswerSection,
+        owner: usize,
+        rtype: u16,
+        ttl_s: u32,
+        data: &[u8],
+    ) {
         let Ok(data_len) = u16::try_from(data.len()) else { return self.no_room(section) };
         if self.truncated {
             return;
@@ -78,44 +85,44 @@ impl<'b> AnswerWriter<'b> {
         self.counts[section as usize] += 1;
     }
 
-    /// Says that the answer comes from the zone's own data.
+    /// Sets the AA bit.
     pub fn set_authoritative(&mut self) {
         self.out[2] |= 0x04;
     }
 
-    /// Appends a TXT record in class CHAOS; `data` is its content.
+    /// Appends a TXT record in class CHAOS.
     pub fn chaos_text(&mut self, data: &[u8]) {
         let class_at = self.out.len() + 4;
-        self.record(Section::Answer, 12, super::rtype::TXT, 0, data);
+        self.record(AnswerSection::Answer, 12, super::rtype::TXT, 0, data);
         if let Some(class) = self.out.get_mut(class_at..class_at + 2) {
             class.copy_from_slice(&super::class::CH.to_be_bytes());
         }
     }
 
-    /// Records in the additional section are a courtesy and are left out; any other loss truncates the answer.
-    fn no_room(&mut self, section: Section) {
-        if section != Section::Additional {
+    /// Additional records are optional; any other missing record truncates the answer.
+    fn no_room(&mut self, section: AnswerSection) {
+        if section != AnswerSection::Additional {
             self.truncate();
         }
     }
 
-    /// Drops every record and says so in the header.
+    /// Removes all records and sets the TC bit.
     pub fn truncate(&mut self) {
         self.out.truncate(self.question_end);
         self.counts = [0; 3];
         self.truncated = true;
     }
 
-    /// True once records were lost.
+    /// Whether records are missing.
     pub fn is_truncated(&self) -> bool {
         self.truncated
     }
 
-    /// Ends the answer: code, counts, and the OPT record when there is one (`opt` is all of it).
-    pub fn finish(mut self, rcode: Rcode, opt: Option<&[u8]>) {
+    /// Completes the header and appends the OPT record.
+    pub fn finish(mut self, rcode: ResponseCode, opt: Option<&[u8]>) {
         if let Some(opt) = opt {
             self.out.extend_from_slice(opt);
-            self.counts[Section::Additional as usize] += 1;
+            self.counts[AnswerSection::Additional as usize] += 1;
         }
         if self.truncated {
             self.out[2] |= 0x02;

@@ -1,11 +1,11 @@
-//! Writes small databases in MaxMind DB format, so that tests need none from elsewhere.
+//! Writes small databases in MaxMind DB format.
 
 use std::net::IpAddr;
 use std::path::Path;
 
 use ipnet::IpNet;
 
-/// A value of a record.
+/// A value in a record.
 pub(crate) enum Value {
     Text(&'static str),
     Number(u32),
@@ -51,7 +51,7 @@ impl Value {
     }
 }
 
-/// Writes a database of these networks, none of which lies in another; IPv4 lies at `::/96` of an IPv6 tree.
+/// Writes a database of networks that do not overlap. IPv4 networks are at `::/96` of an IPv6 tree.
 pub(crate) fn write(path: &Path, networks: &[(&str, Value)]) {
     const NONE: usize = usize::MAX;
     const DATA: usize = 1 << 40;
@@ -103,7 +103,7 @@ pub(crate) fn write(path: &Path, networks: &[(&str, Value)]) {
         ("description", Value::Map(vec![])),
     ])
     .write(&mut file);
-    // The list of languages is an array, which is an extended type: two octets instead of the map's one.
+    // `languages` is an array, an extended type with two bytes instead of the map's one.
     let at = file.windows(10).rposition(|w| w == b"\x49languages").unwrap() + 10;
     file.splice(at..=at, [0x00, 0x04]);
     std::fs::write(path, file).unwrap();

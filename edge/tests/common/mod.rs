@@ -1,21 +1,26 @@
-//! What several test files share: a configuration, queries, and an independent reader of answers (hickory-proto).
-#![allow(dead_code, clippy::unwrap_used, reason = "each test file uses a part of it; a test may panic")]
+//! Shared by several tests: configurations, queries, and a parser of answers that does not use the
+//! edge's code.
 
 use std::net::{IpAddr, Ipv4Addr};
 use std::path::Path;
+use std::time::{Duration, Instant};
 
-use edge::choice::{Handover, RegionLive};
-use edge::config::Config;
-use edge::dns::{Asked, Mode, Outcome, Transport, answer};
-use edge::snapshot::Snapshot;
+use edge::config::EdgeSettings;
+use edge::dns::{AnswerMode, AnswerOutcome, DnsTransport, QueryContext, answer};
+use edge::routing::{RegionAvailability, SpilloverShares};
+use edge::snapshot::AnswerSnapshot;
 use hickory_proto::op::Message;
 use hickory_proto::serialize::binary::BinDecodable;
 
-pub(crate) mod live;
+pub(crate) mod haproxy;
 pub(crate) mod mmdb;
-pub(crate) mod read;
+pub(crate) mod parsed_answer;
+#[allow(dead_code, reason = "`edge-bench` uses the rest")]
+#[path = "../../src/bin/edge-bench/reference_servers.rs"]
+pub(crate) mod reference_servers;
+pub(crate) mod running_edge;
 
-/// A configuration with three regions in Germany, the USA and Japan, and a bit of everything in the zone.
+/// A configuration with regions in Germany, the USA and Japan, and records of many types.
 pub(crate) const CONFIG: &str = r#"
 listen = ["127.0.0.1:0"]
 admin = "127.0.0.1:0"
@@ -23,7 +28,10 @@ state_folder = "state"
 [zone]
 name = "sale.test"
 sale_names = ["sale.test", "www.sale.test"]
-nameservers = [{ name = "ns1.sale.test", addresses = ["192.0.2.53", "2001:db8::53"] }, { name = "ns.elsewhere.test" }]
+nameservers = [
+    { name = "ns1.sale.test", addresses = ["192.0.2.53", "2001:db8::53"] },
+    { name = "ns.elsewhere.test" },
+]
 contact = "hostmaster.sale.test"
 https = { alpn = ["h2", "http/1.1"] }
 [[zone.record]]
@@ -61,7 +69,28 @@ data = "\"hello\" \"there\""
 [[zone.record]]
 name = "big"
 type = "TXT"
-data = "\"0123456789012345678901234567890123456789012345678901234567890123456789012345678901234567890123456789012345678901234567890123456789\" \"0123456789012345678901234567890123456789012345678901234567890123456789012345678901234567890123456789012345678901234567890123456789\" \"0123456789012345678901234567890123456789012345678901234567890123456789012345678901234567890123456789012345678901234567890123456789\" \"0123456789012345678901234567890123456789012345678901234567890123456789012345678901234567890123456789012345678901234567890123456789\" \"0123456789012345678901234567890123456789012345678901234567890123456789012345678901234567890123456789012345678901234567890123456789\" \"0123456789012345678901234567890123456789012345678901234567890123456789012345678901234567890123456789012345678901234567890123456789\" \"0123456789012345678901234567890123456789012345678901234567890123456789012345678901234567890123456789012345678901234567890123456789\" \"0123456789012345678901234567890123456789012345678901234567890123456789012345678901234567890123456789012345678901234567890123456789\" \"0123456789012345678901234567890123456789012345678901234567890123456789012345678901234567890123456789012345678901234567890123456789\" \"0123456789012345678901234567890123456789012345678901234567890123456789012345678901234567890123456789012345678901234567890123456789\""
+data = """\
+"0123456789012345678901234567890123456789012345678901234567890123456789\
+012345678901234567890123456789012345678901234567890123456789" \
+"0123456789012345678901234567890123456789012345678901234567890123456789\
+012345678901234567890123456789012345678901234567890123456789" \
+"0123456789012345678901234567890123456789012345678901234567890123456789\
+012345678901234567890123456789012345678901234567890123456789" \
+"0123456789012345678901234567890123456789012345678901234567890123456789\
+012345678901234567890123456789012345678901234567890123456789" \
+"0123456789012345678901234567890123456789012345678901234567890123456789\
+012345678901234567890123456789012345678901234567890123456789" \
+"0123456789012345678901234567890123456789012345678901234567890123456789\
+012345678901234567890123456789012345678901234567890123456789" \
+"0123456789012345678901234567890123456789012345678901234567890123456789\
+012345678901234567890123456789012345678901234567890123456789" \
+"0123456789012345678901234567890123456789012345678901234567890123456789\
+012345678901234567890123456789012345678901234567890123456789" \
+"0123456789012345678901234567890123456789012345678901234567890123456789\
+012345678901234567890123456789012345678901234567890123456789" \
+"0123456789012345678901234567890123456789012345678901234567890123456789\
+012345678901234567890123456789012345678901234567890123456789"\
+"""
 [[region]]
 name = "east"
 addresses = ["192.0.2.1", "2001:db8::1"]
@@ -76,31 +105,44 @@ addresses = ["192.0.2.3"]
 country = "JP"
 "#;
 
-/// The configuration with more TOML before its first table, and the country file that comes along.
-pub(crate) fn config(head: &str, tail: &str) -> Config {
+/// The configuration with more lines at its beginning and end, and the included country database.
+pub(crate) fn config(head: &str, tail: &str) -> EdgeSettings {
     let database = Path::new(env!("CARGO_MANIFEST_DIR")).join("data/country.mmdb");
     let text = format!("{head}\n{CONFIG}\n{tail}\n[geo]\ndatabases = [{:?}]\n", database);
     toml::from_str(&text).unwrap()
 }
 
-/// Every region healthy and with all its users.
-pub(crate) fn all_up(regions: usize) -> Vec<RegionLive> {
-    let one = RegionLive {
+/// Waits until a condition holds.
+pub(crate) async fn until<F: Future<Output = bool>>(
+    what: &str,
+    timeout: Duration,
+    mut holds: impl FnMut() -> F,
+) {
+    let begun = Instant::now();
+    while !holds().await {
+        assert!(begun.elapsed() < timeout, "not within {timeout:?}: {what}");
+        tokio::time::sleep(Duration::from_millis(10)).await;
+    }
+}
+
+/// All regions healthy, without spillover.
+pub(crate) fn all_up(regions: usize) -> Vec<RegionAvailability> {
+    let one = RegionAvailability {
         healthy: true,
         drained: false,
         state: "up".to_owned(),
         change_ms: 10_000,
-        handover: Handover::None,
+        handover: SpilloverShares::None,
     };
     vec![one; regions]
 }
 
-/// A snapshot of the configuration with every region up.
-pub(crate) fn snapshot(config: &Config) -> Snapshot {
-    Snapshot::build(config, all_up(config.regions.len()), 5_000, [7; 16]).unwrap()
+/// A snapshot of the configuration with all regions up.
+pub(crate) fn snapshot(config: &EdgeSettings) -> AnswerSnapshot {
+    AnswerSnapshot::build(config, all_up(config.regions.len()), 5_000, [7; 16]).unwrap()
 }
 
-/// A name in wire format; each label as it stands.
+/// A name in wire format with its case unchanged.
 pub(crate) fn wire_name(name: &str) -> Vec<u8> {
     let labels = name.split('.').filter(|l| !l.is_empty());
     labels.flat_map(|l| std::iter::once(l.len() as u8).chain(l.bytes())).chain([0]).collect()
@@ -115,12 +157,14 @@ pub(crate) fn query(name: &str, qtype: u16) -> Vec<u8> {
     packet
 }
 
-/// Adds an OPT record with options (each code and content).
+/// Adds an OPT record with options (code and content).
 pub(crate) fn with_opt(mut packet: Vec<u8>, size: u16, options: &[(u16, Vec<u8>)]) -> Vec<u8> {
     packet[11] += 1;
     let data: Vec<u8> = options
         .iter()
-        .flat_map(|(code, data)| [&code.to_be_bytes()[..], &(data.len() as u16).to_be_bytes(), data].concat())
+        .flat_map(|(code, data)| {
+            [&code.to_be_bytes()[..], &(data.len() as u16).to_be_bytes(), data].concat()
+        })
         .collect();
     packet.extend([0, 0, 41]);
     packet.extend(size.to_be_bytes());
@@ -141,16 +185,22 @@ pub(crate) fn subnet(network: &str) -> (u16, Vec<u8>) {
     (8, [&[0, family, network.prefix_len(), 0][..], &address[..octets]].concat())
 }
 
-/// Asks the pure function.
-pub(crate) fn ask_as(snapshot: &Snapshot, packet: &[u8], from: IpAddr, transport: Transport) -> (Outcome, Vec<u8>) {
+/// Answers a query without sockets.
+pub(crate) fn ask_as(
+    snapshot: &AnswerSnapshot,
+    packet: &[u8],
+    from: IpAddr,
+    transport: DnsTransport,
+) -> (AnswerOutcome, Vec<u8>) {
     let mut out = Vec::new();
-    let asked = Asked { from, transport, now_s: 1_700_000_000, mode: Mode::Full };
+    let asked = QueryContext { from, transport, now_s: 1_700_000_000, mode: AnswerMode::Full };
     let outcome = answer(packet, &asked, snapshot, &mut out);
     (outcome, out)
 }
 
-/// Asks over UDP from a documentation address, and reads the answer.
-pub(crate) fn ask(snapshot: &Snapshot, packet: &[u8]) -> Message {
-    let (_, out) = ask_as(snapshot, packet, IpAddr::V4(Ipv4Addr::new(198, 51, 100, 1)), Transport::Udp);
+/// Answers a UDP query from a documentation address.
+pub(crate) fn ask(snapshot: &AnswerSnapshot, packet: &[u8]) -> Message {
+    let (_, out) =
+        ask_as(snapshot, packet, IpAddr::V4(Ipv4Addr::new(198, 51, 100, 1)), DnsTransport::Udp);
     Message::from_bytes(&out).unwrap_or_else(|e| panic!("unreadable answer {out:02x?}: {e}"))
 }

@@ -1,6 +1,6 @@
-# Runs in a network and a process namespace of its own, in a folder of the test's ($1), with the edge's program ($2): a
-# small internet of one machine. Knot serves the root and the zone above the edge's, the edge serves its own, Zonemaster
-# looks at that. Everything ends with this script, since its namespace does.
+# Runs Zonemaster on a zone that the edge serves. Knot serves the root zone and the parent zone.
+# Usage: run.sh FOLDER EDGE_PROGRAM, in a network and process namespace of its own. All servers end
+# together with the namespace.
 set -eu
 cd "$1"
 ip link set lo up
@@ -10,8 +10,8 @@ for address in $(cat addresses); do
     *) ip addr add "$address/32" dev lo ;;
     esac
 done
-# Waits until a log ($2) says something ($1).
-said() {
+# Waits up to 20 seconds until the log file $2 contains the text $1.
+wait_for_log() {
     tries=0
     until grep -q "$1" "$2" 2> /dev/null; do
         tries=$((tries + 1))
@@ -24,7 +24,7 @@ said() {
 }
 PATH=$PATH:/usr/sbin:/sbin
 knotd -c knot.conf > knot.log 2>&1 &
-"$2" serve --config edge.toml > edge.log 2>&1 &
-said 'server started' knot.log
-said 'serving' edge.log
+"$2" --config edge.toml > edge.log 2>&1 &
+wait_for_log 'server started' knot.log
+wait_for_log 'edge.started' edge.log
 zonemaster-cli --hints hints --level INFO --no-progress --no-time tickets.example

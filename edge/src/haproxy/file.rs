@@ -1,0 +1,361 @@
+//! Writes HAProxy's configuration file.
+//!
+//! Attackers must not be able to use up what all buyers share: HAProxy's connections, and the
+//! requests that a node answers at once. So connections count from their first packet, silent ones
+//! included, and a node gets only complete requests. Requests that may last long have their own
+//! places (backend `slow`). So have webhooks that are too large to wait for (`large_bodies`).
+
+use std::collections::BTreeSet;
+use std::net::SocketAddr;
+
+use common::http::SECURITY_HEADERS;
+use common_api::{Code, Problem};
+use ipnet::IpNet;
+use region_api::limits::BODY_MAX_BYTES;
+
+use super::{HaproxyConfig, HaproxyError};
+use crate::config::RegionConfig;
+use crate::limits::{
+    HAPROXY_BODY_WAIT_MS, HAPROXY_BUFFER_BYTES, HAPROXY_HEADERS_MAX_BYTES, HAPROXY_SITE_FACTOR,
+};
+
+/// A group of servers; every node of the region is in each group.
+struct HaproxyBackend {
+    name: &'static str,
+    balance: &'static str,
+    /// Path of the health check.
+    check: &'static str,
+}
+
+/// All requests about one reservation go to the same node, which counts its polls and caches its
+/// state. Requests about nothing in particular are spread.
+const BY_RESERVATION: &str = "balance hash var(txn.reservation)\n    hash-type consistent";
+
+/// `nodes` gets joins, and all requests that no other group gets; `living` gets them when no node
+/// is ready, and explains what is missing. Pages and requests about a reservation need only a
+/// living node: without Redis, buyers must still be able to pay.
+///
+/// `pages` differs from `reservations` only in HAProxy's own errors, which are pages too.
+const BACKENDS: [HaproxyBackend; 6] = [
+    HaproxyBackend { name: "nodes", balance: "balance leastconn", check: "/readyz" },
+    HaproxyBackend { name: "living", balance: "balance leastconn", check: "/healthz" },
+    HaproxyBackend { name: "reservations", balance: BY_RESERVATION, check: "/healthz" },
+    HaproxyBackend { name: "pages", balance: BY_RESERVATION, check: "/healthz" },
+    HaproxyBackend { name: "slow", balance: BY_RESERVATION, check: "/healthz" },
+    HaproxyBackend { name: "large_bodies", balance: "balance leastconn", check: "/healthz" },
+];
+
+/// Page for a browser while no node can answer. It reloads itself.
+const BUSY_PAGE: &str = include_str!("busy.html");
+/// Content security policy of that page, which contains its style sheet.
+const BUSY_PAGE_POLICY: &str =
+    "default-src 'none'; style-src 'unsafe-inline'; frame-ancestors 'none'";
+
+/// Selects the backend of a request.
+const ROUTES: &str = "    # The rest of a large webhook may never arrive.
+    use_backend large_bodies if large_body
+    # Event streams and large documents may last long.
+    use_backend slow if { path_beg /v1/reservations/ } { path_end /events }
+    use_backend slow if { path /openapi.json }
+    use_backend reservations if { path_beg /v1/reservations/ }
+    # Forms that join a queue need a ready node, like the joins of the API.
+    use_backend pages if page !{ path_end /join }
+    use_backend living if { nbsrv(nodes) eq 0 }
+    default_backend nodes
+";
+
+/// Paths of the operators' interface, as a regular expression.
+const OPERATORS_PATHS: &str = "^/(metrics|v1/(status|ledger|drain|resume))/?$";
+
+/// Status of HAProxy's answer when a node's answer is lost or late. The node may have stored the
+/// request.
+const LOST_ANSWER_STATUS: [u16; 2] = [502, 504];
+
+/// Counters per client.
+const CLIENT_TABLES: &str = "
+backend clients
+    stick-table type ipv6 size 1m expire 10m store conn_cur,http_req_rate(10s),gpc0_rate(10m)
+
+backend sites
+    stick-table type ipv6 size 1m expire 10m store conn_cur,http_req_rate(10s),gpc0_rate(10m)
+";
+
+/// Names of the groups.
+pub(super) fn groups() -> impl Iterator<Item = &'static str> {
+    BACKENDS.iter().map(|backend| backend.name)
+}
+
+impl HaproxyConfig {
+    /// HAProxy's complete configuration for one region.
+    ///
+    /// # Errors
+    /// [`HaproxyError::NoNodes`].
+    pub fn write(
+        &self,
+        region: &RegionConfig,
+        regions: &[RegionConfig],
+    ) -> Result<String, HaproxyError> {
+        if region.nodes.is_empty() {
+            return Err(HaproxyError::NoNodes(region.name.clone()));
+        }
+        let head = format!(
+            "# HAProxy of region {}. Written by edge; changes by hand are lost.\n",
+            region.name
+        );
+        let mut text = head + &self.global() + &self.defaults();
+        text += "\nfrontend public\n";
+        text += &self.binds(region);
+        text += &self.connection_rules(region, regions);
+        text += &self.request_rules();
+        text += &self.page_rules();
+        text += &body_rules();
+        text += &security_header_rules();
+        text += ROUTES;
+        text += CLIENT_TABLES;
+        BACKENDS.iter().for_each(|backend| text += &self.backend(backend, region));
+        Ok(text)
+    }
+
+    fn global(&self) -> String {
+        let mut text = format!(
+            "global
+    maxconn {}
+    # Start also where the system grants fewer file descriptors than so many connections need.
+    no strict-limits
+    # The largest body that a node accepts fits, together with its headers.
+    tune.bufsize {HAPROXY_BUFFER_BYTES}
+",
+            self.connections_max
+        );
+        if !self.user.is_empty() {
+            let (user, chroot) = (&self.user, self.chroot.display());
+            text += &format!("    user {user}\n    group {user}\n    chroot {chroot}\n");
+        }
+        if !self.log.is_empty() {
+            text += &format!("    log {}\n", self.log);
+        }
+        if let Some(socket) = &self.socket {
+            text += &format!("    stats socket {} mode 600 level admin\n", socket.display());
+        }
+        text
+    }
+
+    fn defaults(&self) -> String {
+        let problems = [
+            Problem::new(Code::NotFound, "no such route"),
+            Problem::new(Code::TooLarge, format!("a body has at most {BODY_MAX_BYTES} bytes")),
+            Problem::new(Code::RateLimited, "too many requests from this network")
+                .retry_after_ms(10_000),
+            Problem::new(Code::Overloaded, "no node is free").retry_after_ms(2_000),
+        ];
+        let text = format!(
+            "
+defaults
+    mode http
+    log global
+    option httplog
+    # Refused and failed requests only: a line for each poll would cost more than the poll.
+    option dontlog-normal
+    timeout connect 1s
+    # For TLS handshakes and clients that do not read their answer. Event streams may be silent.
+    timeout client 10s
+    timeout server 60s
+    timeout queue {}ms
+    timeout http-request 5s
+    # Browsers open connections in advance, and would take a 408 there for their next answer.
+    option http-ignore-probes
+    timeout http-keep-alive 30s
+    option redispatch 1
+    retries 2
+    retry-on conn-failure empty-response
+    option forwardfor
+",
+            self.queue_ms
+        );
+        let text = problems
+            .iter()
+            .fold(text, |text, problem| text + &error_answer(problem.status, problem));
+        let lost = Problem::new(Code::Unavailable, "the node ended before its answer: ask again")
+            .unknown_side_effects()
+            .retry_after_ms(1_000);
+        LOST_ANSWER_STATUS.iter().fold(text, |text, status| text + &error_answer(*status, &lost))
+    }
+
+    /// Addresses that HAProxy listens on.
+    fn binds(&self, region: &RegionConfig) -> String {
+        let tls = self.certificate.as_ref().map_or(String::new(), |file| {
+            format!(" ssl crt {} alpn h2,http/1.1 ssl-min-ver TLSv1.2", file.display())
+        });
+        let bind = |port, tls| {
+            move |address| format!("    bind {}{tls}\n", SocketAddr::new(address, port))
+        };
+        let addresses = region.addresses.iter().copied();
+        let buyers: String = addresses.clone().map(bind(self.port, tls.as_str())).collect();
+        let redirected =
+            self.redirect_port().map(|port| addresses.map(bind(port, "")).collect::<String>());
+        buyers + &redirected.unwrap_or_default()
+    }
+
+    /// Limits that apply before a client has sent anything.
+    fn connection_rules(&self, region: &RegionConfig, regions: &[RegionConfig]) -> String {
+        let mut text =
+            "    # Other regions have counted the requests that they forward.\n".to_owned();
+        for peer in self.peers(region, regions) {
+            text += &format!("    tcp-request connection accept if {{ src {peer} }}\n");
+        }
+        let client_max = self.client_connections_max;
+        let site_max = client_max.saturating_mul(HAPROXY_SITE_FACTOR);
+        text + &format!(
+            "    # A client is one IPv4 address or one IPv6 /56.
+    # All clients of a /48 together get {HAPROXY_SITE_FACTOR} times as much.
+    tcp-request connection track-sc0 src,ipmask(32,56) table clients
+    tcp-request connection track-sc1 src,ipmask(32,48) table sites
+    tcp-request connection reject if {{ sc_conn_cur(0) gt {client_max} }}
+    tcp-request connection reject if {{ sc_conn_cur(1) gt {site_max} }}
+"
+        )
+    }
+
+    /// Limits per client, checked before HAProxy waits for a body.
+    fn request_rules(&self) -> String {
+        let (requests, sessions) = (self.client_requests_per_10s, self.client_sessions_per_10min);
+        let site_requests = requests.saturating_mul(HAPROXY_SITE_FACTOR);
+        let site_sessions = sessions.saturating_mul(HAPROXY_SITE_FACTOR);
+        let logged_requests = requests.saturating_add(requests / 10);
+        let https = if self.certificate.is_some() { self.https_rules() } else { String::new() };
+        let [broken, late] = LOST_ANSWER_STATUS;
+        let busy_page = busy_page();
+        format!(
+            "{https}    # Clients know one status for a server that is away.
+    http-after-response set-status 503 if {{ status {broken} {late} }}
+    acl page path -m reg ^/((concerts|r|tickets|assets)/.*|me)?$
+    acl wants_page req.hdr(accept) -m sub text/html
+    # The operators' interface has its own port.
+    http-request deny deny_status 404 if {{ path -m reg {OPERATORS_PATHS} }}
+    # Only the beginning of a flood is logged.
+    http-request set-log-level silent if {{ sc_http_req_rate(0) gt {logged_requests} }}
+    acl flood sc_http_req_rate(0) gt {requests}
+    http-request return status 429 {busy_page} hdr retry-after 10 if wants_page flood
+    http-request deny deny_status 429 if flood
+    http-request deny deny_status 429 if {{ sc_http_req_rate(1) gt {site_requests} }}
+    # Each session may be a new buyer with an allowance of tickets. Refused requests do not count.
+    acl session path /v1/session
+    http-request deny deny_status 429 if METH_POST session {{ sc_gpc0_rate(0) ge {sessions} }}
+    http-request deny deny_status 429 if METH_POST session {{ sc_gpc0_rate(1) ge {site_sessions} }}
+    http-request sc-inc-gpc0(0) if METH_POST session
+    http-request sc-inc-gpc0(1) if METH_POST session
+"
+        )
+    }
+
+    /// Rules for the pages.
+    fn page_rules(&self) -> String {
+        let sessions = self.client_sessions_per_10min;
+        let site_sessions = sessions.saturating_mul(HAPROXY_SITE_FACTOR);
+        format!(
+            "    # A node answers with 307 when the form of a concert begins a session.
+    http-response deny deny_status 429 if {{ status 307 }} {{ sc_gpc0_rate(0) ge {sessions} }}
+    http-response deny deny_status 429 if {{ status 307 }} {{ sc_gpc0_rate(1) ge {site_sessions} }}
+    http-response sc-inc-gpc0(0) if {{ status 307 }}
+    http-response sc-inc-gpc0(1) if {{ status 307 }}
+    http-request set-var(txn.reservation) path,field(4,/) if {{ path_beg /v1/reservations/ }}
+    http-request set-var(txn.reservation) path,field(3,/) if {{ path_beg /r/ }}
+"
+        )
+    }
+
+    /// Redirects to https, and makes browsers use it for a year.
+    fn https_rules(&self) -> String {
+        let host = "%[req.hdr(host),host_only]";
+        let port = if self.port == 443 { String::new() } else { format!(":{}", self.port) };
+        format!(
+            "    http-request redirect prefix https://{host}{port} code 301 unless {{ ssl_fc }}
+    http-after-response set-header strict-transport-security max-age=31536000 if {{ ssl_fc }}
+"
+        )
+    }
+
+    /// Sources of requests that other regions forward.
+    fn peers(&self, region: &RegionConfig, regions: &[RegionConfig]) -> BTreeSet<IpNet> {
+        let others = regions.iter().filter(|other| other.name != region.name);
+        let addresses = others.flat_map(|other| {
+            let nodes = other.nodes.iter().map(SocketAddr::ip);
+            other.addresses.iter().copied().chain(nodes)
+        });
+        addresses.map(IpNet::from).chain(self.peer_networks.iter().copied()).collect()
+    }
+
+    fn backend(
+        &self,
+        HaproxyBackend { name, balance, check }: &HaproxyBackend,
+        region: &RegionConfig,
+    ) -> String {
+        let head = format!(
+            "
+backend {name}
+    {balance}
+    option httpchk
+    http-check send meth GET uri {check} hdr host {}
+    http-check expect status 200
+    default-server check inter 1s fastinter 250ms downinter 1s fall 3 rise 2
+    default-server slowstart {}ms maxconn {} on-marked-down shutdown-sessions
+",
+            region.name, self.slow_start_ms, self.node_requests_max,
+        );
+        let head = if *name == "pages" { head + &page_errors() } else { head };
+        let server =
+            |(node, number): (&SocketAddr, usize)| format!("    server node{number} {node}\n");
+        region.nodes.iter().zip(1..).map(server).fold(head, |text, server| text + &server)
+    }
+}
+
+/// Rules by which nodes get only complete requests: half a request would hold one of a node's
+/// places. HAProxy waits for a body until its buffer is full, so larger bodies are refused, except
+/// webhooks.
+fn body_rules() -> String {
+    format!(
+        "    # Nodes get only complete requests. What exceeds the buffer cannot be waited for.
+    http-request wait-for-body time {HAPROXY_BODY_WAIT_MS}ms
+    acl large_body req.body_len gt {BODY_MAX_BYTES}
+    acl large_headers req.hdrs,length gt {HAPROXY_HEADERS_MAX_BYTES}
+    http-request deny deny_status 413 if large_body !{{ path_beg /v1/webhooks/ }}
+    http-request deny deny_status 413 if {{ req.body_size gt 0 }} large_headers
+    # Only the client may repeat a join: its request_id makes that harmless.
+    http-request disable-l7-retry if METH_POST
+    http-request del-header x-forwarded-for
+"
+    )
+}
+
+/// Rules that add the security headers to HAProxy's own answers. Those of a node stay as they are.
+fn security_header_rules() -> String {
+    let rules = SECURITY_HEADERS.iter().map(|(name, value)| {
+        let value = value.to_str().unwrap_or_default();
+        let is_set = format!("{{ res.hdr({name}) -m found }}");
+        format!("    http-after-response set-header {name} \"{value}\" unless {is_set}\n")
+    });
+    rules.collect()
+}
+
+/// HAProxy's own answer with this status, in the format of a node's.
+fn error_answer(status: u16, problem: &Problem) -> String {
+    let kind = Problem::CONTENT_TYPE;
+    let json = serde_json::to_string(problem).unwrap_or_default();
+    let retry = problem
+        .retry_after_seconds()
+        .map_or(String::new(), |seconds| format!(" hdr retry-after {seconds}"));
+    format!("    http-error status {status} content-type {kind} string '{json}'{retry}\n")
+}
+
+/// HAProxy's own errors as pages for browsers.
+fn page_errors() -> String {
+    let error =
+        |status: u16| format!("    http-error status {status} {} hdr retry-after 5\n", busy_page());
+    [502, 503, 504].map(error).concat()
+}
+
+fn busy_page() -> String {
+    let page = BUSY_PAGE.lines().collect::<String>();
+    let policy = format!("hdr content-security-policy \"{BUSY_PAGE_POLICY}\"");
+    format!("content-type \"text/html; charset=utf-8\" string '{page}' {policy}")
+}

@@ -1,0 +1,153 @@
+//! HAProxy settings of the edge's configuration, with defaults that suit mobile carriers.
+//!
+//! Limits apply per client: one IPv4 address or one IPv6 /56. A mobile carrier has up to about
+//! 5,000 customers behind one IPv4 address. If one in ten of them wants the same concert, 500
+//! buyers share the address. Each has up to 4 connections, sends about 10 requests in the first 10
+//! seconds, and needs one or two sessions. The three limits per client follow from that. They leave
+//! one address 2 % of all connections and 1,000 guests in ten minutes.
+
+use std::net::SocketAddr;
+use std::path::{Path, PathBuf};
+
+use ipnet::IpNet;
+use serde::{Deserialize, Serialize};
+
+use super::HaproxyError;
+use crate::config::RegionConfig;
+
+/// HAProxy settings.
+#[derive(Clone, Debug, Deserialize, Serialize)]
+#[serde(deny_unknown_fields, default)]
+pub struct HaproxyConfig {
+    /// Port for buyers on each of the region's addresses.
+    pub port: u16,
+    /// Certificate and key in one PEM file; without it buyers use plain HTTP.
+    pub certificate: Option<PathBuf>,
+    /// Port for plain HTTP that redirects to https. Default with a certificate: 80 if `port` is
+    /// 443, otherwise none.
+    pub redirect_port: Option<u16>,
+    /// Account and group of the running HAProxy. Empty if root does not start it.
+    pub user: String,
+    /// Empty folder that becomes the root directory of the running HAProxy; only used with `user`.
+    pub chroot: PathBuf,
+    /// Syslog address and facility for refused and failed requests. Empty: no log.
+    pub log: String,
+    /// Open connections in total.
+    pub connections_max: u32,
+    /// Simultaneous requests per node; more wait in HAProxy's queue.
+    pub node_requests_max: u32,
+    /// Maximum time in the queue, in milliseconds; then `503`.
+    pub queue_ms: u32,
+    /// Open connections per client, silent ones included; more are closed.
+    pub client_connections_max: u32,
+    /// Requests per client in 10 s; more get `429`.
+    pub client_requests_per_10s: u32,
+    /// New and renewed sessions per client in 10 minutes; more get `429`, other requests do not.
+    pub client_sessions_per_10min: u32,
+    /// Networks of other regions besides their configured addresses. Requests that regions forward
+    /// are not limited.
+    pub peer_networks: Vec<IpNet>,
+    /// Time until a node that came back gets its full share of requests, in milliseconds.
+    pub slow_start_ms: u32,
+    /// HAProxy's stats socket, to read and set server modes.
+    pub socket: Option<PathBuf>,
+    /// Region of the HAProxy on this machine, which the running edge keeps in step.
+    pub region: Option<String>,
+    /// HAProxy's configuration file, which the running edge writes.
+    pub file: Option<PathBuf>,
+    /// Socket of HAProxy's master process (`haproxy -W -S …`), to reload the file.
+    pub master_socket: Option<PathBuf>,
+}
+
+impl Default for HaproxyConfig {
+    fn default() -> Self {
+        Self {
+            port: 8080,
+            certificate: None,
+            redirect_port: None,
+            // As in Debian's package.
+            user: "haproxy".to_owned(),
+            chroot: "/var/lib/haproxy".into(),
+            log: "/dev/log local0".to_owned(),
+            connections_max: 100_000,
+            node_requests_max: 4_000,
+            queue_ms: 2_000,
+            client_connections_max: 2_000,
+            client_requests_per_10s: 5_000,
+            client_sessions_per_10min: 1_000,
+            peer_networks: Vec::new(),
+            slow_start_ms: 20_000,
+            socket: None,
+            region: None,
+            file: None,
+            master_socket: None,
+        }
+    }
+}
+
+impl HaproxyConfig {
+    /// Port that redirects to https.
+    pub(super) fn redirect_port(&self) -> Option<u16> {
+        self.certificate.as_ref().and(self.redirect_port.or((self.port == 443).then_some(80)))
+    }
+
+    /// Checks the values.
+    ///
+    /// # Errors
+    /// [`HaproxyError::Value`] or [`HaproxyError::NoNodes`].
+    pub fn check(&self, regions: &[RegionConfig]) -> Result<(), HaproxyError> {
+        let value = |text: String| Err(HaproxyError::Value(text));
+        let files = [&self.certificate, &self.socket, &self.file, &self.master_socket]
+            .into_iter()
+            .flatten();
+        for path in files.chain((!self.user.is_empty()).then_some(&self.chroot)) {
+            if !is_one_word(path) {
+                return value(format!("{path:?}: a path here has no spaces, quotes or '#'"));
+            }
+        }
+        if !self.user.chars().all(|c| c.is_ascii_alphanumeric() || "-_".contains(c)) {
+            return value(format!("user {:?}: letters, digits, '-' and '_' only", self.user));
+        }
+        if !self.log.is_empty()
+            && (self.log.split(' ').count() != 2 || !self.log.split(' ').all(is_one_word))
+        {
+            return value(format!(
+                "log {:?}: an address and a facility, as in \"/dev/log local0\"",
+                self.log
+            ));
+        }
+        if self.port == 0 || self.connections_max == 0 || self.node_requests_max == 0 {
+            return value("port, connections_max and node_requests_max are above 0".to_owned());
+        }
+        if self
+            .redirect_port
+            .is_some_and(|port| port == 0 || port == self.port || self.certificate.is_none())
+        {
+            return value(
+                "redirect_port is another port than port, and needs a certificate".to_owned(),
+            );
+        }
+        if let Some(name) = &self.region {
+            let nodes = regions.iter().find(|r| r.name == *name).map(|r| r.nodes.len());
+            if nodes.unwrap_or(0) == 0 {
+                return Err(HaproxyError::NoNodes(name.clone()));
+            }
+        }
+        for region in regions {
+            let is_own = |node: &&SocketAddr| {
+                node.port() == self.port && region.addresses.contains(&node.ip())
+            };
+            if let Some(node) = region.nodes.iter().find(is_own) {
+                return value(format!("node {node} of {} is HAProxy's own address", region.name));
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Whether HAProxy reads the text as one word: no spaces, quotes, escapes or comments.
+fn is_one_word(text: impl AsRef<Path>) -> bool {
+    let text = text.as_ref().to_string_lossy();
+    !text.is_empty()
+        && !text.chars().any(|c| c.is_whitespace() || c.is_control() || "\"'\\#".contains(c))
+}

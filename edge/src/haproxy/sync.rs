@@ -1,0 +1,291 @@
+//! Keeps the HAProxy on this machine in step: its file with the configuration, its servers' modes
+//! with the nodes.
+//!
+//! One task compares the desired with the actual state in every round, so a restarted HAProxy is
+//! corrected, too. Drains that the edge itself made are remembered on disk, and only those are
+//! ended again: a server that an operator drained or put into maintenance stays so. A file that
+//! `haproxy -c` refuses never replaces a good one.
+
+use std::net::SocketAddr;
+use std::path::Path;
+use std::sync::Arc;
+use std::time::Duration;
+
+use parking_lot::Mutex;
+use reqwest::Client;
+use serde::Deserialize;
+use tokio_util::sync::CancellationToken;
+
+use super::{
+    HaproxyError, HaproxyServer, ServerMode, check_with_haproxy, reload, restricted_servers,
+    servers, set_server_mode,
+};
+use crate::config::EdgeSettings;
+use crate::regions::{DrainFileError, Drains, RegionTableError, http_client, read_bounded};
+
+/// File in the state folder with the servers that the edge has drained.
+const OWN_DRAINS_FILE: &str = "haproxy-drained.json";
+
+/// Body of a node's `GET /readyz` when it is not ready.
+#[derive(Deserialize)]
+struct NodeReadiness {
+    #[serde(default)]
+    missing: Vec<String>,
+}
+
+/// Keeps HAProxy in step; see the module's documentation.
+#[derive(Debug, Default)]
+pub struct HaproxySync {
+    last_error: Mutex<Option<String>>,
+}
+
+/// Why a round failed.
+#[derive(Debug, thiserror::Error)]
+enum HaproxySyncError {
+    #[error(transparent)]
+    Haproxy(#[from] HaproxyError),
+    #[error(transparent)]
+    Client(#[from] RegionTableError),
+    #[error(transparent)]
+    Drains(#[from] DrainFileError),
+    #[error("{0}")]
+    Task(#[from] tokio::task::JoinError),
+}
+
+impl HaproxySync {
+    /// Error of the last round; `None` when HAProxy is in step or not configured.
+    pub fn last_error(&self) -> Option<String> {
+        self.last_error.lock().clone()
+    }
+
+    /// Runs until `stop`. `config` returns the configuration in force.
+    pub async fn run(
+        self: Arc<Self>,
+        config: impl Fn() -> Arc<EdgeSettings>,
+        stop: CancellationToken,
+    ) {
+        let mut own_drains = None;
+        loop {
+            let current = config();
+            let error =
+                sync_round(&current, &mut own_drains).await.err().map(|error| error.to_string());
+            let previous = std::mem::replace(&mut *self.last_error.lock(), error.clone());
+            match error {
+                Some(error) if previous.as_ref() != Some(&error) => {
+                    tracing::error!(error, "haproxy.sync_failed");
+                }
+                None if previous.is_some() => tracing::info!("haproxy.sync_recovered"),
+                _ => {}
+            }
+            tokio::select! {
+                () = stop.cancelled() => return,
+                () = tokio::time::sleep(current.health.interval()) => {}
+            }
+        }
+    }
+}
+
+/// Updates file and modes. A problem with the file does not keep nodes from being drained.
+async fn sync_round(
+    config: &Arc<EdgeSettings>,
+    own_drains: &mut Option<Drains>,
+) -> Result<(), HaproxySyncError> {
+    let name = config.haproxy.region.as_ref();
+    let Some(region) =
+        name.and_then(|name| config.regions.iter().find(|region| region.name == *name))
+    else {
+        return Ok(());
+    };
+    let text = config.haproxy.write(region, &config.regions)?;
+    let (settings, nodes) = (config.clone(), region.nodes.clone());
+    let file_updated = tokio::task::spawn_blocking(move || update_file(&settings, &text)).await?;
+    let client = http_client(&config.health)?;
+    let timeout = config.health.timeout();
+    let requests = nodes
+        .iter()
+        .map(|node| (*node, tokio::spawn(desired_mode(client.clone(), timeout, *node))));
+    let mut desired = Vec::new();
+    for (node, request) in requests.collect::<Vec<_>>() {
+        desired.push((node, request.await?));
+    }
+    keep_some_nodes(&mut desired);
+    let Some(socket) = config.haproxy.socket.clone() else {
+        return file_updated.map_err(HaproxySyncError::from);
+    };
+    let mut drains = match own_drains.take() {
+        Some(drains) => drains,
+        None => Drains::open_as(&config.state_folder, OWN_DRAINS_FILE)?,
+    };
+    let (drains, modes_updated) = tokio::task::spawn_blocking(move || {
+        let updated = update_modes(&socket, &desired, &mut drains);
+        (drains, updated)
+    })
+    .await?;
+    *own_drains = Some(drains);
+    file_updated?;
+    modes_updated
+}
+
+/// `Drain` for a node that drains or stops. HAProxy's own checks judge a node that does not answer.
+async fn desired_mode(client: Client, timeout: Duration, node: SocketAddr) -> ServerMode {
+    let request = async {
+        let answer = client.get(format!("http://{node}/readyz")).timeout(timeout);
+        let answer = answer.send().await.ok()?;
+        if answer.status().is_success() {
+            return None;
+        }
+        serde_json::from_slice::<NodeReadiness>(&read_bounded(answer).await.ok()?).ok()
+    };
+    let leaves =
+        |why: &String| why.starts_with("draining") || why.starts_with("the node is stopping");
+    match request.await {
+        Some(readiness) if readiness.missing.iter().any(leaves) => ServerMode::Drain,
+        _ => ServerMode::Ready,
+    }
+}
+
+/// If all nodes leave, they stay in HAProxy: they serve the buyers who already have a place, and
+/// hand joins over to other regions.
+fn keep_some_nodes(desired: &mut [(SocketAddr, ServerMode)]) {
+    if desired.iter().all(|(_, mode)| *mode == ServerMode::Drain) {
+        desired.iter_mut().for_each(|(_, mode)| *mode = ServerMode::Ready);
+    }
+}
+
+/// Replaces HAProxy's file when the text has changed, and makes HAProxy reload it.
+///
+/// Between the two steps a file with the extension `unread` holds the servers' modes, which a
+/// reload resets. While it exists, later rounds, also of a restarted edge, try the reload again.
+fn update_file(config: &EdgeSettings, text: &str) -> Result<(), HaproxyError> {
+    let Some(file) = &config.haproxy.file else { return Ok(()) };
+    // Without its sockets HAProxy is not running; it reads the file when it starts.
+    let master = config.haproxy.master_socket.as_deref().filter(|master| master.exists());
+    let socket = config.haproxy.socket.as_deref().filter(|socket| socket.exists());
+    let current_modes = || socket.map_or_else(|| Ok(Vec::new()), restricted_servers);
+    let unread = file.with_extension("unread");
+    let new = file.with_extension("new");
+    if std::fs::read(file).map_or(true, |current| current != text.as_bytes()) {
+        std::fs::write(&new, text).map_err(io_error(&new))?;
+        check_with_haproxy(&new)?;
+        if master.is_some() && !unread.exists() {
+            let modes = serde_json::to_vec(&current_modes()?)
+                .map_err(|error| io_error(&unread)(error.into()))?;
+            std::fs::write(&unread, modes).map_err(io_error(&unread))?;
+        }
+        std::fs::rename(&new, file).map_err(io_error(file))?;
+        tracing::info!(file = %file.display(), "haproxy.file_written");
+    }
+    if !unread.exists() {
+        return Ok(());
+    }
+    if let Some(master) = master {
+        let modes = std::fs::read(&unread).map_err(io_error(&unread))?;
+        // An incomplete file comes from an edge that ended while writing it: HAProxy still has all
+        // modes then.
+        let modes = match serde_json::from_slice::<Vec<HaproxyServer>>(&modes) {
+            Ok(modes) => modes,
+            Err(_) => current_modes()?,
+        };
+        reload(master, socket, &modes)?;
+    }
+    std::fs::remove_file(&unread).map_err(io_error(&unread))
+}
+
+fn io_error(path: &Path) -> impl FnOnce(std::io::Error) -> HaproxyError {
+    let path = path.display().to_string();
+    move |error| HaproxyError::Io(path, error)
+}
+
+/// Drains the servers of nodes that leave, and ends drains that the edge made.
+fn update_modes(
+    socket: &Path,
+    desired: &[(SocketAddr, ServerMode)],
+    own_drains: &mut Drains,
+) -> Result<(), HaproxySyncError> {
+    for server in servers(socket)? {
+        let Some((_, desired)) = desired.iter().find(|(node, _)| *node == server.node) else {
+            continue;
+        };
+        let key = format!("{} {}", server.group, server.node);
+        match drain_action(server.mode, *desired, own_drains.contains(&key)) {
+            DrainAction::None => {}
+            DrainAction::Forget => own_drains.set(&key, false)?,
+            DrainAction::Drain => {
+                // On disk first: a drain that is not recorded would never end.
+                own_drains.set(&key, true)?;
+                change_mode(socket, &server, ServerMode::Drain)?;
+            }
+            DrainAction::EndDrain => {
+                change_mode(socket, &server, ServerMode::Ready)?;
+                own_drains.set(&key, false)?;
+            }
+        }
+    }
+    Ok(())
+}
+
+fn change_mode(
+    socket: &Path,
+    server: &HaproxyServer,
+    mode: ServerMode,
+) -> Result<(), HaproxyError> {
+    tracing::info!(group = server.group, node = %server.node, ?mode, "haproxy.server_mode_set");
+    set_server_mode(socket, &server.group, &server.name, mode)
+}
+
+/// The change that one server's mode needs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum DrainAction {
+    None,
+    /// An operator has changed a server that the edge had drained: it is the operator's from now
+    /// on.
+    Forget,
+    Drain,
+    EndDrain,
+}
+
+fn drain_action(current: ServerMode, desired: ServerMode, is_own_drain: bool) -> DrainAction {
+    match (current, desired, is_own_drain) {
+        (ServerMode::Ready, ServerMode::Drain, _) => DrainAction::Drain,
+        (ServerMode::Drain, ServerMode::Ready, true) => DrainAction::EndDrain,
+        (ServerMode::Maintenance | ServerMode::Ready, _, true) => DrainAction::Forget,
+        _ => DrainAction::None,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_region_whose_nodes_all_drain_still_serves_its_buyers() {
+        use ServerMode::{Drain, Ready};
+        for (modes, expected) in [([Drain, Ready], [Drain, Ready]), ([Drain; 2], [Ready; 2])] {
+            let nodes = ["127.0.0.1:1", "127.0.0.1:2"].map(|node| node.parse().unwrap());
+            let mut desired: Vec<(SocketAddr, ServerMode)> = nodes.into_iter().zip(modes).collect();
+            keep_some_nodes(&mut desired);
+            assert_eq!(desired.iter().map(|(_, mode)| *mode).collect::<Vec<_>>(), expected);
+        }
+    }
+
+    #[test]
+    fn only_drains_of_the_edge_are_ended() {
+        use ServerMode::{Drain, Maintenance, Ready};
+        for (current, desired, is_own_drain, expected) in [
+            (Ready, Drain, false, DrainAction::Drain),
+            (Ready, Drain, true, DrainAction::Drain),
+            (Drain, Ready, true, DrainAction::EndDrain),
+            (Drain, Drain, true, DrainAction::None),
+            (Ready, Ready, true, DrainAction::Forget),
+            (Maintenance, Ready, true, DrainAction::Forget),
+            (Drain, Ready, false, DrainAction::None),
+            (Drain, Drain, false, DrainAction::None),
+            (Maintenance, Ready, false, DrainAction::None),
+            (Maintenance, Drain, false, DrainAction::None),
+            (Ready, Ready, false, DrainAction::None),
+        ] {
+            let action = drain_action(current, desired, is_own_drain);
+            assert_eq!(action, expected, "{current:?}, {desired:?}, own drain: {is_own_drain}");
+        }
+    }
+}

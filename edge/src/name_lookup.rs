@@ -1,0 +1,172 @@
+//! Names in the configuration: their addresses, followed by their time to live.
+
+use std::collections::BTreeMap;
+use std::net::{IpAddr, SocketAddr};
+use std::time::Instant;
+
+use common::errors::root_cause;
+use hickory_resolver::TokioResolver;
+use hickory_resolver::config::{ConnectionConfig, NameServerConfig, ResolverConfig};
+use hickory_resolver::net::runtime::TokioRuntimeProvider;
+use reqwest::Url;
+
+use crate::config::{EdgeSettings, RegionConfig};
+use crate::limits::{NAME_LIFE_MIN, NAME_RETRY};
+
+/// A name in the configuration cannot be used.
+#[derive(Debug, thiserror::Error)]
+pub enum NameLookupError {
+    /// The system's resolvers are not known.
+    #[error("resolvers: {0}; name them in the configuration")]
+    Resolvers(String),
+    /// The name has no address, or no resolver answers.
+    #[error("{name}: {problem}")]
+    Name {
+        /// The name.
+        name: String,
+        /// Reason.
+        problem: String,
+    },
+    /// A node's name lacks its port.
+    #[error("region.node_names: {0:?} is not of the form name:port")]
+    NoPort(String),
+}
+
+/// Addresses of all names in a configuration.
+#[derive(Clone, Debug, Default)]
+pub struct ResolvedNames {
+    addresses: BTreeMap<String, Vec<IpAddr>>,
+    /// When the first of them has to be looked up again.
+    valid_until: Option<Instant>,
+}
+
+impl ResolvedNames {
+    /// Looks up the names. One that cannot be looked up keeps its previous addresses.
+    ///
+    /// # Errors
+    /// [`NameLookupError`] if a region's address or node is not known.
+    pub async fn look_up(config: &EdgeSettings, previous: &Self) -> Result<Self, NameLookupError> {
+        let mut names = Self::default();
+        let required = config.regions.iter().map(required_names).collect::<Result<Vec<_>, _>>()?;
+        let required = required.into_iter().flatten().map(|name| (name, true));
+        let checked = config.regions.iter().flat_map(checked_hosts).map(|name| (name, false));
+        let mut wanted = required.chain(checked).peekable();
+        if wanted.peek().is_none() {
+            return Ok(names);
+        }
+        let resolver = resolver(&config.resolvers)?;
+        for (name, is_required) in wanted {
+            if names.addresses.contains_key(&name) {
+                continue;
+            }
+            let (found, valid_until) = match look_up(&resolver, &name).await {
+                Ok((found, valid_until)) => {
+                    (found, valid_until.max(Instant::now() + NAME_LIFE_MIN))
+                }
+                Err(problem) => {
+                    tracing::warn!(name, problem, "edge.name_not_found");
+                    match previous.addresses.get(&name) {
+                        Some(known) => (known.clone(), Instant::now() + NAME_RETRY),
+                        None if is_required => return Err(NameLookupError::Name { name, problem }),
+                        None => (Vec::new(), Instant::now() + NAME_RETRY),
+                    }
+                }
+            };
+            names.addresses.insert(name, found);
+            let earlier = names.valid_until.map_or(valid_until, |until| until.min(valid_until));
+            names.valid_until = Some(earlier);
+        }
+        Ok(names)
+    }
+
+    /// Looks up the names outside of a runtime's threads.
+    ///
+    /// # Errors
+    /// As [`ResolvedNames::look_up`].
+    pub fn look_up_blocking(config: &EdgeSettings) -> Result<Self, NameLookupError> {
+        let failed = |problem: String| NameLookupError::Resolvers(problem);
+        let look_up = || {
+            let runtime = tokio::runtime::Runtime::new().map_err(|e| failed(e.to_string()))?;
+            runtime.block_on(Self::look_up(config, &Self::default()))
+        };
+        let ended = std::thread::scope(|scope| scope.spawn(look_up).join());
+        ended.unwrap_or_else(|_| Err(failed("the lookup panicked".to_owned())))
+    }
+
+    /// Whether an address has to be looked up again.
+    pub fn have_expired(&self) -> bool {
+        self.valid_until.is_some_and(|until| until <= Instant::now())
+    }
+
+    /// Whether the addresses are the same, however long they are valid.
+    pub fn same_addresses(&self, other: &Self) -> bool {
+        self.addresses == other.addresses
+    }
+
+    /// The configuration with the regions' addresses instead of their names.
+    pub fn apply(&self, config: &EdgeSettings) -> EdgeSettings {
+        let mut config = config.clone();
+        let of = |name: &str| self.addresses.get(name).into_iter().flatten().copied();
+        for region in &mut config.regions {
+            for name in &region.address_names {
+                region.addresses.extend(of(name));
+            }
+            for (host, port) in region.node_names.iter().filter_map(|name| host_and_port(name)) {
+                region.nodes.extend(of(host).map(|address| SocketAddr::new(address, port)));
+            }
+        }
+        config
+    }
+}
+
+fn host_and_port(name: &str) -> Option<(&str, u16)> {
+    let (host, port) = name.rsplit_once(':')?;
+    Some((host, port.parse().ok()?))
+}
+
+/// Names without which a region cannot be served.
+fn required_names(region: &RegionConfig) -> Result<Vec<String>, NameLookupError> {
+    let host = |name: &String| match host_and_port(name) {
+        Some((host, _)) => Ok(host.to_owned()),
+        None => Err(NameLookupError::NoPort(name.clone())),
+    };
+    let nodes = region.node_names.iter().map(host);
+    region.address_names.iter().cloned().map(Ok).chain(nodes).collect()
+}
+
+/// Hosts of the checks. A new address needs new connections; without one the checks fail.
+fn checked_hosts(region: &RegionConfig) -> Vec<String> {
+    let urls = region.ready_url.iter().chain(&region.status_url);
+    let hosts = urls.filter_map(|url| Some(Url::parse(url).ok()?.domain()?.to_owned()));
+    hosts.collect()
+}
+
+/// A resolver with an empty cache, which asks these servers, or the system's if there are none.
+fn resolver(servers: &[SocketAddr]) -> Result<TokioResolver, NameLookupError> {
+    let refused = |error: &dyn std::fmt::Display| NameLookupError::Resolvers(error.to_string());
+    let builder = if servers.is_empty() {
+        TokioResolver::builder_tokio().map_err(|error| refused(&error))?
+    } else {
+        let server = |server: &SocketAddr| {
+            let mut connections = vec![ConnectionConfig::udp(), ConnectionConfig::tcp()];
+            connections.iter_mut().for_each(|connection| connection.port = server.port());
+            NameServerConfig::new(server.ip(), true, connections)
+        };
+        let servers = servers.iter().map(server).collect();
+        let config = ResolverConfig::from_parts(None, Vec::new(), servers);
+        TokioResolver::builder_with_config(config, TokioRuntimeProvider::default())
+    };
+    builder.build().map_err(|error| refused(&error))
+}
+
+async fn look_up(resolver: &TokioResolver, name: &str) -> Result<(Vec<IpAddr>, Instant), String> {
+    let answer = resolver.lookup_ip(name).await.map_err(|error| root_cause(&error))?;
+    let mut addresses = answer.iter().collect::<Vec<_>>();
+    // Servers rotate them.
+    addresses.sort_unstable();
+    addresses.dedup();
+    if addresses.is_empty() {
+        return Err("has no address".to_owned());
+    }
+    Ok((addresses, answer.valid_until()))
+}

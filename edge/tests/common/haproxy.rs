@@ -1,0 +1,190 @@
+//! HAProxy with the edge's configuration in front of small servers of this process.
+
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
+use std::path::PathBuf;
+use std::process::{Child, Command, Stdio};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::time::{Duration, Instant};
+
+use axum::Router;
+use axum::body::{Body, Bytes};
+use axum::http::{StatusCode, Uri};
+use axum::routing::{get, post};
+use edge::config::RegionConfig;
+use edge::haproxy::{HaproxyConfig, check_with_haproxy, server_statuses};
+use tokio_util::task::AbortOnDropHandle;
+
+use super::reference_servers::free_port_of;
+
+const MISSING: &str = "haproxy is not installed: apt-get install haproxy";
+
+/// A region on loopback with the given nodes.
+pub(crate) fn region(name: &str, addresses: &str, nodes: &[SocketAddr]) -> RegionConfig {
+    let nodes: Vec<String> = nodes.iter().map(|n| format!("\"{n}\"")).collect();
+    toml::from_str(&format!(
+        "name = '{name}'\naddresses = [{addresses}]\nnodes = [{}]",
+        nodes.join(", ")
+    ))
+    .unwrap()
+}
+
+/// A node that reads whole requests, like a real one, and counts them. It ends when `server` is
+/// dropped.
+pub(crate) struct FakeNode {
+    pub(crate) address: SocketAddr,
+    pub(crate) served: Arc<AtomicU64>,
+    pub(crate) ready: Arc<AtomicBool>,
+    pub(crate) server: Option<AbortOnDropHandle<()>>,
+}
+
+impl FakeNode {
+    pub(crate) async fn start() -> Self {
+        let (served, ready) = (Arc::new(AtomicU64::new(0)), Arc::new(AtomicBool::new(true)));
+        let (count, counted, is_ready) = (served.clone(), served.clone(), ready.clone());
+        let readyz = move || {
+            let ready = is_ready.load(Ordering::Relaxed);
+            async move { if ready { StatusCode::OK } else { StatusCode::SERVICE_UNAVAILABLE } }
+        };
+        let serve = move |uri: Uri, _body: Bytes| {
+            count.fetch_add(1, Ordering::Relaxed);
+            async move { uri.path().to_owned() }
+        };
+        // Sends headers at once, then nothing.
+        let events = move || {
+            counted.fetch_add(1, Ordering::Relaxed);
+            async { Body::from_stream(futures::stream::pending::<Result<Bytes, std::io::Error>>()) }
+        };
+        // A panic closes the connection, as the end of the process does.
+        let crash = async || -> StatusCode { std::panic::resume_unwind(Box::new("the node ends")) };
+        let router = Router::new()
+            .route("/v1/crash", post(crash))
+            .route("/readyz", get(readyz))
+            .route("/healthz", get(|| async { "alive" }))
+            .route("/v1/reservations/{id}/events", get(events))
+            .fallback(serve);
+        let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let address = listener.local_addr().unwrap();
+        let server = tokio::spawn(async move { axum::serve(listener, router).await.unwrap() });
+        Self { address, served, ready, server: Some(AbortOnDropHandle::new(server)) }
+    }
+}
+
+struct Process(Child);
+
+impl Drop for Process {
+    fn drop(&mut self) {
+        let _ = self.0.kill();
+        let _ = self.0.wait();
+    }
+}
+
+/// A running HAProxy on 127.0.0.1.
+pub(crate) struct TestHaproxy {
+    _process: Process,
+    folder: tempfile::TempDir,
+    pub(crate) address: SocketAddr,
+    pub(crate) url: String,
+    pub(crate) client: reqwest::Client,
+}
+
+impl TestHaproxy {
+    pub(crate) async fn start(nodes: &[&FakeNode], change: impl Fn(&mut HaproxyConfig)) -> Self {
+        Self::start_with(nodes, "'127.0.0.1'", &[], change, []).await
+    }
+
+    /// Starts HAProxy with the region's addresses, other regions, and certificates that the client
+    /// trusts.
+    pub(crate) async fn start_with<const N: usize>(
+        nodes: &[&FakeNode],
+        addresses: &str,
+        others: &[RegionConfig],
+        change: impl Fn(&mut HaproxyConfig),
+        trusted: [reqwest::Certificate; N],
+    ) -> Self {
+        let folder = tempfile::tempdir().unwrap();
+        let port = free_port_of(Ipv4Addr::LOCALHOST).unwrap();
+        let mut config = HaproxyConfig {
+            port,
+            slow_start_ms: 1_000,
+            socket: Some(folder.path().join("socket")),
+            ..HaproxyConfig::default()
+        };
+        if !nix::unistd::geteuid().is_root() {
+            config.user = String::new();
+        }
+        change(&mut config);
+        let own = region("east", addresses, &nodes.iter().map(|n| n.address).collect::<Vec<_>>());
+        let regions = [std::slice::from_ref(&own), others].concat();
+        config.check(&regions).unwrap();
+        let file = folder.path().join("haproxy.cfg");
+        std::fs::write(&file, config.write(&own, &regions).unwrap()).unwrap();
+        check_with_haproxy(&file).unwrap_or_else(|e| panic!("{e} ({MISSING})"));
+        let child = Command::new("haproxy")
+            .arg("-db")
+            .arg("-f")
+            .arg(&file)
+            .stderr(Stdio::null())
+            .stdout(Stdio::null())
+            .spawn();
+        let process = Process(child.unwrap_or_else(|_| panic!("{MISSING}")));
+        let _ = rustls::crypto::ring::default_provider().install_default();
+        let client = reqwest::Client::builder()
+            .no_proxy()
+            .tls_certs_only(trusted)
+            .pool_max_idle_per_host(0)
+            .build()
+            .unwrap();
+        let scheme = if config.certificate.is_some() { "https" } else { "http" };
+        let address = SocketAddr::from(([127, 0, 0, 1], port));
+        let proxy = Self {
+            _process: process,
+            folder,
+            address,
+            url: format!("{scheme}://{address}"),
+            client,
+        };
+        proxy.until("HAProxy answers", || proxy.client.get(&proxy.url).send(), |r| r.is_ok()).await;
+        proxy
+    }
+
+    pub(crate) fn socket(&self) -> PathBuf {
+        self.folder.path().join("socket")
+    }
+
+    pub(crate) async fn get(&self, path: &str) -> u16 {
+        self.client
+            .get(format!("{}{path}", self.url))
+            .send()
+            .await
+            .map_or(0, |r| r.status().as_u16())
+    }
+
+    pub(crate) async fn until<T, F: Future<Output = T>>(
+        &self,
+        what: &str,
+        mut ask: impl FnMut() -> F,
+        holds: impl Fn(&T) -> bool,
+    ) {
+        let begun = Instant::now();
+        while !holds(&ask().await) {
+            assert!(begun.elapsed() < Duration::from_secs(15), "{what}");
+            tokio::time::sleep(Duration::from_millis(20)).await;
+        }
+    }
+
+    /// States of a node in all groups.
+    pub(crate) fn states(&self, node: usize) -> Vec<String> {
+        let all = server_statuses(&self.socket()).unwrap();
+        all.into_iter()
+            .filter(|(_, server, _)| *server == format!("node{node}"))
+            .map(|(_, _, state)| state)
+            .collect()
+    }
+}
+
+/// A client that connects from the given loopback address and gives up after a second.
+pub(crate) fn client_at(address: IpAddr) -> reqwest::Client {
+    let client = reqwest::Client::builder().no_proxy().tls_certs_only([]).local_address(address);
+    client.timeout(Duration::from_secs(1)).build().unwrap()
+}
