@@ -1,149 +1,200 @@
-//! `ops concert create|list|show|close`: concerts, through the arbiters, or through a standalone region's admin interface.
+//! `ops concert …`: creates, lists, shows, pauses and closes concerts. [`excess_orders`] has
+//! `excess`.
 //!
-//! Under arbiters a concert is in every region; a command returns when every region that can be reached knows of it. A
-//! standalone region has concerts of its own and holds their whole quota.
+//! With arbiters, a concert exists in every region, and commands return when all reachable regions
+//! have applied the change. A standalone region has its own concerts and their whole quota.
 
-use crate::cli::Context;
-use crate::cluster::arbiters::Arbiters;
-use crate::cluster::client::{self, Admin};
-use crate::cluster::{Cluster, Region};
+use crate::cli::CommandContext;
+use crate::excess_orders::{self, ExcessArgs};
 use crate::output;
 use crate::status::state_text;
 use anyhow::{Result, anyhow};
-use arbiter_api::{Acted, Concerts};
+use arbiter_api::{CommandReply, ReplicatedConcerts};
 use clap::Subcommand;
-use region_api::wire::{Availability, Concert, ConcertDefinition, ConcertList, ConcertState, TierDefinition};
+use harness::cluster::arbiter_client::ArbiterClient;
+use harness::cluster::client::{self, AdminClient};
+use harness::cluster::{ClusterFile, RegionAccess};
+use region_api::wire::{
+    Concert, ConcertDefinition, ConcertList, ConcertState, TierAvailability, TierDefinition,
+};
 use region_api::{ConcertName, Currency, Money, RegionName, TierName, Timestamp};
 use serde_json::{Value, json};
 use std::time::{Duration, Instant};
 use time::OffsetDateTime;
 use time::format_description::well_known::Rfc3339;
 
-/// How long regions may take to hear of a concert: a heartbeat, and some for a busy machine.
+/// Time limit for a change to reach all regions: a heartbeat, and reserve for a busy machine.
 const EVERYWHERE_WITHIN: Duration = Duration::from_secs(15);
-/// How long it is waited for the first tickets: two heartbeats.
+/// Time to wait for a region's first tickets: two heartbeats.
 const STOCKED_WITHIN: Duration = Duration::from_secs(2);
-/// The concert that `up` creates.
+/// Name of the concert that `up` creates.
 const DEMO: &str = "demo";
 
 /// Arguments of `ops concert`.
 #[derive(Debug, clap::Args)]
-pub struct Args {
+pub struct ConcertArgs {
     #[command(subcommand)]
-    command: Command,
+    command: ConcertSubcommand,
 }
 
 #[derive(Debug, Subcommand)]
-enum Command {
-    /// Create a concert, or change it
-    Create(Box<Create>),
-    /// All concerts of all regions
+enum ConcertSubcommand {
+    /// Create or change a concert
+    Create(Box<CreateArgs>),
+    /// Create the concert `demo`, if it does not exist
+    Demo,
+    /// List the concerts of all regions
     List,
-    /// One concert as buyers see it
-    Show(Which),
-    /// End the sale; everybody who waits is answered
-    Close(Which),
+    /// Show a concert as buyers see it
+    Show(ConcertSelection),
+    /// Pause the sale in all regions: nobody gets tickets on hold, and waiting buyers keep their
+    /// places
+    Pause(ConcertSelection),
+    /// Resume a paused sale
+    Resume(ConcertSelection),
+    /// End the sale and reject all waiting buyers
+    Close(ConcertSelection),
+    /// List orders above a buyer's ticket limit, which can be sold while a region is away, and
+    /// refund them
+    Excess(ExcessArgs),
 }
 
 #[derive(Debug, clap::Args)]
-struct Which {
-    /// The concert
+struct ConcertSelection {
+    /// Name of the concert
     name: ConcertName,
-    /// Region that shows it, or, where it is standalone, sells it [default: the first]
+    /// Region to show the concert from; without arbiters, the region that sells it [default: the
+    /// first]
     #[arg(long)]
     region: Option<RegionName>,
 }
 
 #[derive(Debug, clap::Args)]
-struct Create {
+struct CreateArgs {
     #[command(flatten)]
-    which: Which,
-    /// A tier: NAME=TOTAL@PRICE in minor units, such as A=1000@12000EUR; once per tier
-    #[arg(long = "tier", required = true, value_parser = tier)]
+    selection: ConcertSelection,
+    /// Tier as NAME=TOTAL@PRICE, with the price in minor units, such as A=1000@12000EUR. Repeat for
+    /// each tier
+    #[arg(long = "tier", required = true, value_parser = parse_tier)]
     tiers: Vec<TierDefinition>,
-    /// When the sale begins: RFC 3339, or now
-    #[arg(long, default_value = "now", value_parser = moment)]
+    /// Start of the sale: RFC 3339, or now
+    #[arg(long, default_value = "now", value_parser = parse_time)]
     opens: Timestamp,
-    /// When the sale ends: RFC 3339 [default: when all is sold]
-    #[arg(long, value_parser = moment)]
+    /// End of the sale: RFC 3339 [default: when all tickets are sold]
+    #[arg(long, value_parser = parse_time)]
     closes: Option<Timestamp>,
-    /// When the doors open: RFC 3339
-    #[arg(long, value_parser = moment)]
+    /// Start of the concert: RFC 3339
+    #[arg(long, value_parser = parse_time)]
     starts: Option<Timestamp>,
-    /// How long a hold lasts
+    /// Time that a buyer has to pay
     #[arg(long, default_value = "10m", value_parser = humantime::parse_duration)]
     hold: Duration,
-    /// Tickets in one order
+    /// Most tickets in one order
     #[arg(long, default_value_t = 4)]
     max_per_order: u16,
-    /// Tickets of one person over all orders
+    /// Most tickets of one buyer in all orders
     #[arg(long, default_value_t = 4)]
     max_per_person: u16,
-    /// Tickets of one identity document; asks buyers for one
+    /// Most tickets for one identity document. Buyers have to enter one
     #[arg(long)]
     max_per_identity: Option<u16>,
     /// Title [default: the name]
     #[arg(long)]
     title: Option<String>,
-    /// Where it takes place
+    /// Place of the concert
     #[arg(long, default_value = "")]
     venue: String,
-    /// Sell to signed-in users only
+    /// Sell only to signed-in buyers
     #[arg(long)]
     no_guests: bool,
-    /// Ask for a solved challenge before a session
+    /// Require a solved challenge for a new session
     #[arg(long)]
     challenge: bool,
-    /// Keep at most so many times as many people waiting as could still be served
+    /// Length of the waitlist as a multiple of the unsold tickets, at least 1 [default: no limit]
     #[arg(long)]
     waitlist_factor: Option<f64>,
-    /// Queue shards; fixed once created
+    /// Number of queue shards. Cannot be changed later
     #[arg(long)]
     shards: Option<u16>,
 }
 
-/// Runs one of them.
-pub async fn run(context: &Context, args: Args) -> Result<()> {
-    let cluster = Cluster::read(&context.home)?;
+/// Runs the subcommand.
+pub async fn run(context: &CommandContext, args: ConcertArgs) -> Result<()> {
+    let cluster = ClusterFile::read(&context.home)?;
     match args.command {
-        Command::Create(create) => {
-            let which = &create.which;
-            print(context, &put(&cluster, which.region.as_ref(), &which.name, &definition(&create)).await?)
+        ConcertSubcommand::Create(create) => {
+            let selection = &create.selection;
+            print(
+                context,
+                &save_concert(
+                    &cluster,
+                    selection.region.as_ref(),
+                    &selection.name,
+                    &definition_of(&create),
+                )
+                .await?,
+            )
         }
-        Command::List => list(context, &cluster).await,
-        Command::Show(which) => print(context, &show(cluster.region(which.region.as_ref())?, &which.name).await?),
-        Command::Close(which) => {
-            let path = format!("/v1/concerts/{}/close", which.name);
-            let region = cluster.region(which.region.as_ref())?;
-            if cluster.arbiters.is_empty() {
-                let _: Value = Admin::of(region)?.post(&path, &json!({})).await?;
-            } else {
-                let _: Acted = Arbiters::of(&cluster)?.post(&path, &json!({})).await?;
-                let closed = |shown: &Concert| matches!(shown.state, ConcertState::Closed | ConcertState::Cancelled);
-                until_everywhere(&cluster, &which.name, closed).await?;
-            }
-            print(context, &show(region, &which.name).await?)
+        ConcertSubcommand::Demo => ensure_demo(&cluster).await,
+        ConcertSubcommand::List => list(context, &cluster).await,
+        ConcertSubcommand::Excess(excess) => excess_orders::run(context, &cluster, excess).await,
+        ConcertSubcommand::Show(selection) => print(
+            context,
+            &fetch_concert(cluster.region(selection.region.as_ref())?, &selection.name).await?,
+        ),
+        ConcertSubcommand::Pause(selection) => {
+            let concert = change_sale(&cluster, &selection, "pause", |shown| shown.paused).await?;
+            print(context, &concert)
+        }
+        ConcertSubcommand::Resume(selection) => {
+            let is_resumed = |shown: &Concert| !shown.paused;
+            print(context, &change_sale(&cluster, &selection, "resume", is_resumed).await?)
+        }
+        ConcertSubcommand::Close(selection) => {
+            let is_closed = |shown: &Concert| {
+                matches!(shown.state, ConcertState::Closed | ConcertState::Cancelled)
+            };
+            print(context, &change_sale(&cluster, &selection, "close", is_closed).await?)
         }
     }
 }
 
-/// Creates the demo concert, unless it is there.
-pub async fn ensure_demo(cluster: &Cluster) -> Result<()> {
+/// Pauses, resumes or closes a sale and returns the concert as buyers see it.
+async fn change_sale(
+    cluster: &ClusterFile,
+    selection: &ConcertSelection,
+    action: &str,
+    is_applied: impl Fn(&Concert) -> bool,
+) -> Result<Concert> {
+    let path = format!("/v1/concerts/{}/{action}", selection.name);
+    let mut region = cluster.region(selection.region.as_ref())?;
+    if cluster.arbiters.is_empty() {
+        let _: Value = AdminClient::of(region)?.post(&path, &json!({})).await?;
+    } else {
+        let _: CommandReply = ArbiterClient::of(cluster)?.post(&path, &json!({})).await?;
+        region = wait_until_applied(cluster, region, &selection.name, is_applied).await?;
+    }
+    fetch_concert(region, &selection.name).await
+}
+
+/// Creates the demo concert if it does not exist.
+pub async fn ensure_demo(cluster: &ClusterFile) -> Result<()> {
     let (region, name) = (cluster.region(None)?, ConcertName::new(DEMO)?);
-    let known = match cluster.arbiters.is_empty() {
+    let exists = match cluster.arbiters.is_empty() {
         true => {
-            let concerts: ConcertList = Admin::of(region)?.get("/v1/concerts").await?;
+            let concerts: ConcertList = AdminClient::of(region)?.get("/v1/concerts").await?;
             concerts.concerts.iter().any(|concert| concert.concert == name)
         }
         false => {
-            let concerts: Concerts = Arbiters::of(cluster)?.get("/v1/concerts").await?;
+            let concerts: ReplicatedConcerts =
+                ArbiterClient::of(cluster)?.get("/v1/concerts").await?;
             concerts.concerts.iter().any(|concert| concert.concert.as_str() == name.as_str())
         }
     };
-    if known {
+    if exists {
         return Ok(());
     }
-    let step = output::Step::begin("demo concert");
+    let step = output::ProgressStep::begin("demo concert");
     let now = Timestamp::from_datetime(OffsetDateTime::now_utc());
     let definition = ConcertDefinition {
         concert: None,
@@ -160,10 +211,13 @@ pub async fn ensure_demo(cluster: &Cluster) -> Result<()> {
         challenge: false,
         waitlist_factor: None,
         shards: None,
-        tiers: vec![demo_tier("A", "Stalls", 1000, 12_000)?, demo_tier("B", "Balcony", 2000, 7_500)?],
+        tiers: vec![
+            demo_tier("A", "Stalls", 1000, 12_000)?,
+            demo_tier("B", "Balcony", 2000, 7_500)?,
+        ],
         weights: None,
     };
-    put(cluster, None, &name, &definition).await?;
+    save_concert(cluster, None, &name, &definition).await?;
     step.done(format_args!("{DEMO}: 1000 tickets of tier A, 2000 of tier B"));
     Ok(())
 }
@@ -174,39 +228,44 @@ fn demo_tier(name: &str, title: &str, total: u64, amount: i64) -> Result<TierDef
 }
 
 /// Creates or changes a concert and returns it as buyers see it.
-async fn put(
-    cluster: &Cluster,
+async fn save_concert(
+    cluster: &ClusterFile,
     region: Option<&RegionName>,
     name: &ConcertName,
     definition: &ConcertDefinition,
 ) -> Result<Concert> {
     let (path, region) = (format!("/v1/concerts/{name}"), cluster.region(region)?);
     if cluster.arbiters.is_empty() {
-        let _: Value = Admin::of(region)?.put(&path, definition).await?;
+        let _: Value = AdminClient::of(region)?.put(&path, definition).await?;
     } else {
-        let _: Acted = Arbiters::of(cluster)?.put(&path, definition).await?;
-        until_everywhere(cluster, name, |shown| shows(shown, definition)).await?;
-        return stocked(region, name).await;
+        let _: CommandReply = ArbiterClient::of(cluster)?.put(&path, definition).await?;
+        let is_applied = |shown: &Concert| matches_definition(shown, definition);
+        let region = wait_until_applied(cluster, region, name, is_applied).await?;
+        return wait_until_stocked(region, name).await;
     }
-    show(region, name).await
+    fetch_concert(region, name).await
 }
 
-/// The concert once its region has been given tickets, or as it is by then: some regions get none beforehand.
-async fn stocked(region: &Region, name: &ConcertName) -> Result<Concert> {
+/// Waits until the region has tickets and returns the concert. Returns it without tickets after
+/// [`STOCKED_WITHIN`], because some regions get none in advance.
+async fn wait_until_stocked(region: &RegionAccess, name: &ConcertName) -> Result<Concert> {
     let deadline = Instant::now() + STOCKED_WITHIN;
     loop {
-        let shown = show(region, name).await?;
-        let waits = shown.tiers.iter().any(|tier| tier.availability == Availability::NoneHere);
-        if !waits || Instant::now() > deadline {
-            return Ok(shown);
+        // One node of the region may know the concert a moment before the other.
+        let shown = fetch_concert(region, name).await;
+        let is_stocked = shown.as_ref().is_ok_and(|shown| {
+            shown.tiers.iter().all(|tier| tier.availability != TierAvailability::NoneHere)
+        });
+        if is_stocked || Instant::now() > deadline {
+            return shown;
         }
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
 }
 
-/// Whether a region already shows what was defined.
-fn shows(shown: &Concert, definition: &ConcertDefinition) -> bool {
-    let tier = |(shown, defined): (&region_api::wire::Tier, &TierDefinition)| {
+/// Returns whether a region already shows this definition.
+fn matches_definition(shown: &Concert, definition: &ConcertDefinition) -> bool {
+    let tier = |(shown, defined): (&region_api::wire::ConcertTier, &TierDefinition)| {
         shown.tier == defined.tier && shown.price == defined.price
     };
     shown.title == definition.title
@@ -214,79 +273,102 @@ fn shows(shown: &Concert, definition: &ConcertDefinition) -> bool {
         && shown.sale_opens_at == definition.sale_opens_at
         && shown.sale_closes_at == definition.sale_closes_at
         && shown.hold_ms == definition.hold_ms
-        && (shown.max_per_order, shown.max_per_person) == (definition.max_per_order, definition.max_per_person)
+        && (shown.max_per_order, shown.max_per_person)
+            == (definition.max_per_order, definition.max_per_person)
         && shown.tiers.len() == definition.tiers.len()
         && shown.tiers.iter().zip(&definition.tiers).all(tier)
 }
 
-/// Waits until every region shows the concert so. One that does not in time is named and left: it will when it hears the
-/// arbiters again.
-async fn until_everywhere(cluster: &Cluster, name: &ConcertName, so: impl Fn(&Concert) -> bool) -> Result<()> {
+/// Waits until every region shows the change. Prints a message for regions that do not show it in
+/// time: they will apply it when they reach the arbiters again.
+/// Returns a region that shows it, if possible the `preferred` one.
+async fn wait_until_applied<'a>(
+    cluster: &'a ClusterFile,
+    preferred: &'a RegionAccess,
+    name: &ConcertName,
+    is_applied: impl Fn(&Concert) -> bool,
+) -> Result<&'a RegionAccess> {
     let deadline = Instant::now() + EVERYWHERE_WITHIN;
-    for region in &cluster.regions {
-        while !show(region, name).await.is_ok_and(|shown| so(&shown)) {
+    let mut showing = None;
+    'regions: for region in &cluster.regions {
+        while !fetch_concert(region, name).await.is_ok_and(|shown| is_applied(&shown)) {
             if Instant::now() > deadline {
                 output::note(format_args!(
-                    "region {} does not know of it yet: it is down or does not hear the arbiters (`cargo ops status`)",
+                    "region {} has not applied the change yet: it is not running, or cannot reach \
+                     the arbiters (`cargo ops status`)",
                     region.region
                 ));
-                break;
+                continue 'regions;
             }
             tokio::time::sleep(Duration::from_millis(50)).await;
         }
+        if showing.is_none() || region == preferred {
+            showing = Some(region);
+        }
     }
-    Ok(())
+    Ok(showing.unwrap_or(preferred))
 }
 
-async fn show(region: &Region, name: &ConcertName) -> Result<Concert> {
-    client::answer(client::http()?.get(format!("{}/v1/concerts/{name}", region.public))).await
+async fn fetch_concert(region: &RegionAccess, name: &ConcertName) -> Result<Concert> {
+    client::fetch_json(client::http()?.get(format!("{}/v1/concerts/{name}", region.public))).await
 }
 
-async fn list(context: &Context, cluster: &Cluster) -> Result<()> {
+async fn list(context: &CommandContext, cluster: &ClusterFile) -> Result<()> {
     let mut all = Vec::new();
     for region in &cluster.regions {
-        let answer: ConcertList = client::answer(client::http()?.get(format!("{}/v1/concerts", region.public))).await?;
-        all.extend(answer.concerts);
+        let mut after = Some(String::new());
+        while let Some(place) = after {
+            let url = format!("{}/v1/concerts?after={place}", region.public);
+            let answer: ConcertList = client::fetch_json(client::http()?.get(url)).await?;
+            all.extend(answer.concerts);
+            after = answer.next;
+        }
     }
     if context.json {
         return output::json(&json!({ "concerts": all }));
     }
     for concert in &all {
-        table_of(concert);
+        print_table(concert);
     }
     Ok(())
 }
 
-fn print(context: &Context, concert: &Concert) -> Result<()> {
+fn print(context: &CommandContext, concert: &Concert) -> Result<()> {
     if context.json {
         return output::json(concert);
     }
-    table_of(concert);
+    print_table(concert);
     Ok(())
 }
 
-fn table_of(concert: &Concert) {
+fn print_table(concert: &Concert) {
     output::line(format_args!(
-        "{} ({}) in {}: {}, {} waiting, as of {}",
+        "{} ({}) in {}: {}{}, {} waiting, as of {}",
         concert.concert,
         concert.title,
         concert.region,
         state_text(concert.state),
+        if concert.paused { ", paused" } else { "" },
         concert.queue.waiting,
         state_text(concert.as_of)
     ));
     let mut table = output::table(&["tier", "title", "price", "availability"]);
     for tier in &concert.tiers {
         let price = format!("{} {} (minor units)", tier.price.amount, tier.price.currency.as_str());
-        table.add_row([tier.tier.to_string(), tier.title.clone(), price, state_text(tier.availability)]);
+        table.add_row([
+            tier.tier.to_string(),
+            tier.title.clone(),
+            price,
+            state_text(tier.availability),
+        ]);
     }
     output::line(table);
 }
 
-fn definition(create: &Create) -> ConcertDefinition {
+fn definition_of(create: &CreateArgs) -> ConcertDefinition {
     ConcertDefinition {
         concert: None,
-        title: create.title.clone().unwrap_or_else(|| create.which.name.to_string()),
+        title: create.title.clone().unwrap_or_else(|| create.selection.name.to_string()),
         venue: create.venue.clone(),
         starts_at: create.starts,
         sale_opens_at: create.opens,
@@ -304,27 +386,29 @@ fn definition(create: &Create) -> ConcertDefinition {
     }
 }
 
-/// `A=1000@12000EUR`.
-fn tier(text: &str) -> Result<TierDefinition> {
-    let shape = || anyhow!("a tier is NAME=TOTAL@PRICE, such as A=1000@12000EUR (minor units)");
+/// Parses a tier such as `A=1000@12000EUR`.
+fn parse_tier(text: &str) -> Result<TierDefinition> {
+    let shape =
+        || anyhow!("write a tier as NAME=TOTAL@PRICE in minor units, such as A=1000@12000EUR");
     let (name, rest) = text.split_once('=').ok_or_else(shape)?;
     let (total, price) = rest.split_once('@').ok_or_else(shape)?;
     let split = price.find(|c: char| !c.is_ascii_digit()).ok_or_else(shape)?;
     let (amount, currency) = price.split_at(split);
-    let price = Money { amount: amount.parse().map_err(|_| shape())?, currency: Currency::new(currency)? };
+    let price =
+        Money { amount: amount.parse().map_err(|_| shape())?, currency: Currency::new(currency)? };
     let total = total.parse().map_err(|_| shape())?;
     Ok(TierDefinition { tier: TierName::new(name)?, title: String::new(), price, total })
 }
 
-/// `now` or RFC 3339.
-fn moment(text: &str) -> Result<Timestamp> {
+/// Parses `now` or an RFC 3339 time.
+fn parse_time(text: &str) -> Result<Timestamp> {
     if text == "now" {
         return Ok(Timestamp::from_datetime(OffsetDateTime::now_utc()));
     }
     let parsed = OffsetDateTime::parse(text, &Rfc3339);
     parsed
         .map(Timestamp::from_datetime)
-        .map_err(|_| anyhow!("not RFC 3339 (such as 2030-01-31T18:00:00Z) and not `now`"))
+        .map_err(|_| anyhow!("write `now` or an RFC 3339 time, such as 2030-01-31T18:00:00Z"))
 }
 
 #[cfg(test)]
@@ -332,19 +416,21 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_tier_is_read_as_documented() {
-        let read = tier("A=1000@12000EUR").unwrap();
+    fn a_tier_is_parsed_as_documented() {
+        let read = parse_tier("A=1000@12000EUR").unwrap();
         assert_eq!((read.tier.as_str(), read.total, read.price.amount), ("A", 1000, 12_000));
         assert_eq!(read.price.currency.as_str(), "EUR");
-        for wrong in ["A", "A=1", "A=1@EUR", "A=1@5", "=1@5EUR", "A=x@5EUR", "A=1@5euro", "A=-1@5EUR"] {
-            assert!(tier(wrong).is_err(), "{wrong}");
+        for wrong in
+            ["A", "A=1", "A=1@EUR", "A=1@5", "=1@5EUR", "A=x@5EUR", "A=1@5euro", "A=-1@5EUR"]
+        {
+            assert!(parse_tier(wrong).is_err(), "{wrong}");
         }
     }
 
     #[test]
-    fn a_moment_is_now_or_rfc_3339() {
-        assert_eq!(moment("2030-01-31T18:00:00Z").unwrap().ms(), 1_896_112_800_000);
-        assert!(moment("now").unwrap().ms() > 1_700_000_000_000);
-        assert!(moment("tomorrow").is_err());
+    fn a_time_is_now_or_rfc_3339() {
+        assert_eq!(parse_time("2030-01-31T18:00:00Z").unwrap().ms(), 1_896_112_800_000);
+        assert!(parse_time("now").unwrap().ms() > 1_700_000_000_000);
+        assert!(parse_time("tomorrow").is_err());
     }
 }

@@ -1,180 +1,198 @@
-//! `ops edge`: what the name servers know, why a network goes where it goes, and taking a region out of the answers.
+//! `ops edge …`: explains which region a network is sent to, shows the regions' health, and drains
+//! regions.
 //!
-//! A drain holds only when every edge has it, so drain and resume go to all of them and fail when one cannot be told.
+//! A drain is only effective if every edge applies it. The command therefore fails if one edge
+//! cannot be reached.
 
-use crate::cli::{Context, Failure};
-use crate::cluster::client::{self, http};
-use crate::cluster::{Cluster, Edge, read_secret};
+use crate::cli::{CommandContext, CommandFailure};
 use crate::output;
 use anyhow::{Context as _, Result, anyhow};
+use harness::cluster::client::{self, http};
+use harness::cluster::{ClusterFile, EdgeAccess, read_secret};
 use region_api::RegionName;
 use serde::{Deserialize, Serialize};
 use std::net::IpAddr;
 
 /// Arguments of `ops edge`.
 #[derive(Debug, clap::Args)]
-pub struct Args {
+pub struct EdgeArgs {
     #[command(subcommand)]
-    command: Command,
+    command: EdgeSubcommand,
 }
 
 #[derive(Debug, clap::Subcommand)]
-enum Command {
-    /// Which regions a network gets, in order, and why
+enum EdgeSubcommand {
+    /// Explain which region a network is sent to
     Explain {
-        /// An address or a network, such as 193.99.144.1 or 2001:db8::/48
-        #[arg(value_name = "IP", value_parser = network)]
+        /// IP address or network, such as 193.99.144.1 or 2001:db8::/48
+        #[arg(value_name = "IP", value_parser = parse_network)]
         network: String,
-        /// Ask this edge [default: the first that answers]
+        /// Name of the edge to ask [default: the first that answers]
         #[arg(long)]
         edge: Option<String>,
     },
-    /// What every edge knows of every region
+    /// Show health, load and stock of every region as each edge sees them
     Status,
-    /// Send nobody to a region any more; users who are there stay. Kept over restarts
+    /// Send no new buyers to a region. Buyers who are there stay. Survives restarts
     Drain {
         /// The region
         region: RegionName,
     },
-    /// Send users to a drained region again
+    /// Send buyers to a drained region again
     Resume {
         /// The region
         region: RegionName,
     },
 }
 
-fn network(text: &str) -> Result<String, String> {
-    let (address, prefix) = text.split_once('/').map_or((text, None), |(address, prefix)| (address, Some(prefix)));
-    let most = address.parse::<IpAddr>().map_err(|_| format!("{text:?} is no address or network"))?;
+fn parse_network(text: &str) -> Result<String, String> {
+    let (address, prefix) =
+        text.split_once('/').map_or((text, None), |(address, prefix)| (address, Some(prefix)));
+    let most = address
+        .parse::<IpAddr>()
+        .map_err(|_| format!("{text:?} is not an IP address or network"))?;
     let most = if most.is_ipv4() { 32 } else { 128 };
     match prefix.map(str::parse::<u8>) {
         None => Ok(text.to_owned()),
         Some(Ok(bits)) if bits <= most => Ok(text.to_owned()),
-        Some(_) => Err(format!("{text:?}: a prefix has 0 to {most} bits")),
+        Some(_) => Err(format!("{text:?}: the prefix must have 0 to {most} bits")),
     }
 }
 
-/// Why a network goes where it goes, as an edge says it.
+/// Explanation of an edge's answer for one network.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct Explanation {
-    /// The network asked about.
+    /// The network that was asked for.
     pub network: String,
-    /// Its country, where the databases know it.
+    /// Country, if the databases contain the network.
     pub country: Option<String>,
-    /// Its continent.
+    /// Continent, if known.
     pub continent: Option<String>,
-    /// Its operator's number.
+    /// Autonomous system number, if known.
     pub asn: Option<u32>,
-    /// The region answered.
+    /// Region that the network is sent to.
     pub region: String,
-    /// Its addresses.
+    /// IP addresses of that region.
     pub addresses: Vec<IpAddr>,
-    /// How long the answer may be kept, seconds.
+    /// Time for which resolvers may cache the answer.
     pub ttl_s: u32,
-    /// The answer holds for all that share so many bits.
+    /// Prefix length, in bits, of the networks that get the same answer.
     pub scope: u8,
-    /// All regions, in order.
-    pub steps: Vec<Step>,
-    /// Which edge says so.
+    /// All regions, in the order of preference.
+    pub steps: Vec<RoutingStep>,
+    /// Name of the edge.
     pub node: String,
-    /// When.
+    /// Time of the answer.
     pub as_of: String,
 }
 
 /// One region in an explanation.
 #[derive(Debug, Clone, Serialize, Deserialize)]
-pub struct Step {
-    /// Its name.
+pub struct RoutingStep {
+    /// Name of the region.
     pub region: String,
-    /// Why it stands here.
+    /// Reason for the region's position.
     pub why: String,
-    /// Distance times bias, kilometres.
+    /// Distance multiplied by the region's bias.
     pub effective_km: Option<u32>,
-    /// Its health and drain.
+    /// Health and drain of the region.
     pub state: String,
-    /// What became of it.
+    /// Whether the region was chosen, and why.
     pub verdict: String,
 }
 
-/// One region as an edge sees it.
+/// State of a region as region by an edge.
 #[derive(Debug, Clone, Serialize, Deserialize)]
-pub struct Seen {
-    /// Its name.
+pub struct EdgeRegionStatus {
+    /// Name of the region.
     pub region: String,
     /// `up`, `down` or `drained`.
     pub state: String,
-    /// Health in words, half-way states included.
+    /// Health in words, with the number of checks that point to a change.
     pub health: String,
-    /// Why the last check was bad.
+    /// Reason of the last failed health check.
     pub last_error: Option<String>,
-    /// What it reports of its load and stock.
-    pub report: Option<Load>,
-    /// How old that is, milliseconds.
+    /// Load and stock that the region reported.
+    pub report: Option<ReportedLoad>,
+    /// Age of the report.
     pub report_age_ms: Option<u64>,
-    /// Shares of its users that go elsewhere, by region.
+    /// Shares of buyers that are sent to other regions, by region.
     pub handover: Vec<(String, f64)>,
 }
 
 /// Load and stock of a region.
 #[derive(Debug, Clone, Serialize, Deserialize)]
-pub struct Load {
+pub struct ReportedLoad {
     /// Joins per second.
     pub arrivals_per_s: f64,
-    /// People waiting.
+    /// Number of waiting buyers.
     pub queue: u64,
-    /// Tickets that can be had there, where something is on sale.
+    /// Number of available tickets. `None` if nothing is on sale.
     pub stock: Option<u64>,
 }
 
 #[derive(Deserialize)]
-struct Regions {
-    regions: Vec<Seen>,
+pub(crate) struct EdgeRegionsReply {
+    pub(crate) regions: Vec<EdgeRegionStatus>,
     as_of: String,
 }
 
-/// One edge in `status`.
+/// State of an edge in `edge status` and `status`.
 #[derive(Debug, Clone, Serialize)]
 pub struct EdgeStatus {
-    /// Its name.
+    /// Name of the edge.
     pub edge: String,
-    /// Where it answers DNS.
+    /// Address for DNS queries.
     pub dns: String,
-    /// For operators.
+    /// Base URL for operators.
     pub admin: String,
     /// `serving`, or `unreachable: …`.
     pub state: String,
-    /// When it said what follows.
+    /// Time of the answer. `None` if the edge does not answer.
     pub as_of: Option<String>,
-    /// What it knows of the regions.
-    pub regions: Vec<Seen>,
+    /// The regions as region by the edge.
+    pub regions: Vec<EdgeRegionStatus>,
 }
 
-/// Runs it.
-pub async fn run(context: &Context, args: Args) -> Result<()> {
-    let cluster = Cluster::read(&context.home)?;
+/// Runs the subcommand.
+pub async fn run(context: &CommandContext, args: EdgeArgs) -> Result<()> {
+    let cluster = ClusterFile::read(&context.home)?;
     if cluster.edges.is_empty() {
-        return Err(Failure::Unreachable("this cluster has no edge: run `cargo ops up` again".into()).into());
+        return Err(CommandFailure::Unreachable(
+            "this cluster has no edges: start them with `cargo ops up`".into(),
+        )
+        .into());
     }
     match args.command {
-        Command::Explain { network, edge } => explain(context, &cluster, &network, edge.as_deref()).await,
-        Command::Status => status(context, &cluster).await,
-        Command::Drain { region } => set_drained(context, &cluster, &region, true).await,
-        Command::Resume { region } => set_drained(context, &cluster, &region, false).await,
+        EdgeSubcommand::Explain { network, edge } => {
+            explain(context, &cluster, &network, edge.as_deref()).await
+        }
+        EdgeSubcommand::Status => status(context, &cluster).await,
+        EdgeSubcommand::Drain { region } => set_drained(context, &cluster, &region, true).await,
+        EdgeSubcommand::Resume { region } => set_drained(context, &cluster, &region, false).await,
     }
 }
 
-async fn explain(context: &Context, cluster: &Cluster, network: &str, named: Option<&str>) -> Result<()> {
-    let asked: Vec<&Edge> = cluster.edges.iter().filter(|edge| named.is_none_or(|named| edge.edge == named)).collect();
+async fn explain(
+    context: &CommandContext,
+    cluster: &ClusterFile,
+    network: &str,
+    named: Option<&str>,
+) -> Result<()> {
+    let asked: Vec<&EdgeAccess> =
+        cluster.edges.iter().filter(|edge| named.is_none_or(|named| edge.edge == named)).collect();
     if asked.is_empty() {
         let names: Vec<&str> = cluster.edges.iter().map(|edge| edge.edge.as_str()).collect();
-        return Err(Failure::Usage(format!("no such edge; there are {}", names.join(", "))).into());
+        return Err(
+            CommandFailure::Usage(format!("no such edge; there are {}", names.join(", "))).into()
+        );
     }
     let mut last = None;
     for edge in asked {
-        match where_is(edge, network).await {
-            Ok(said) if context.json => return output::json(&said),
-            Ok(said) => {
-                show(edge, &said);
+        match explain_network(edge, network).await {
+            Ok(reply) if context.json => return output::json(&reply),
+            Ok(reply) => {
+                print_explanation(edge, &reply);
                 return Ok(());
             }
             Err(error) => last = Some(error),
@@ -183,31 +201,31 @@ async fn explain(context: &Context, cluster: &Cluster, network: &str, named: Opt
     Err(last.unwrap_or_else(|| anyhow!("no edge was asked")))
 }
 
-/// Where an edge sends a network now, and why.
-pub async fn where_is(edge: &Edge, network: &str) -> Result<Explanation> {
+/// Asks an edge which region it sends a network to.
+pub async fn explain_network(edge: &EdgeAccess, network: &str) -> Result<Explanation> {
     let request = http()?.get(format!("{}/v1/where", edge.admin)).query(&[("ip", network)]);
-    client::answer(request).await
+    client::fetch_json(request).await
 }
 
-fn show(edge: &Edge, said: &Explanation) {
+fn print_explanation(edge: &EdgeAccess, reply: &Explanation) {
     let known = |value: &Option<String>| value.clone().unwrap_or_else(|| "?".to_owned());
-    let asn = said.asn.map_or_else(|| "?".to_owned(), |asn| asn.to_string());
+    let asn = reply.asn.map_or_else(|| "?".to_owned(), |asn| asn.to_string());
     output::line(format_args!(
         "{}: country {}, continent {}, operator AS{asn}",
-        said.network,
-        known(&said.country),
-        known(&said.continent)
+        reply.network,
+        known(&reply.country),
+        known(&reply.continent)
     ));
-    let addresses: Vec<String> = said.addresses.iter().map(ToString::to_string).collect();
+    let addresses: Vec<String> = reply.addresses.iter().map(ToString::to_string).collect();
     output::line(format_args!(
-        "is sent to {} ({}) for {} s, as everybody who shares its first {} bits",
-        said.region,
+        "is sent to {} ({}) for {} s, like all addresses with the same first {} bits",
+        reply.region,
         addresses.join(", "),
-        said.ttl_s,
-        said.scope
+        reply.ttl_s,
+        reply.scope
     ));
-    let mut table = output::table(&["", "region", "why here", "km", "state", "what became of it"]);
-    for (number, step) in said.steps.iter().enumerate() {
+    let mut table = output::table(&["", "region", "why here", "km", "state", "result"]);
+    for (number, step) in reply.steps.iter().enumerate() {
         table.add_row([
             (number + 1).to_string(),
             step.region.clone(),
@@ -218,25 +236,29 @@ fn show(edge: &Edge, said: &Explanation) {
         ]);
     }
     output::line(table);
-    output::line(format_args!("said by {} at {}", edge.edge, said.as_of));
+    output::line(format_args!("answered by {} at {}", edge.edge, reply.as_of));
 }
 
-/// What every edge says, in the order of the cluster.
-pub async fn statuses(cluster: &Cluster) -> Vec<EdgeStatus> {
-    futures::future::join_all(cluster.edges.iter().map(ask)).await
+/// Fetches the state of every edge, in the order of `cluster.json`.
+pub async fn statuses(cluster: &ClusterFile) -> Vec<EdgeStatus> {
+    futures::future::join_all(cluster.edges.iter().map(fetch_status)).await
 }
 
-async fn ask(edge: &Edge) -> EdgeStatus {
-    let said = async { client::answer::<Regions>(http()?.get(format!("{}/v1/regions", edge.admin))).await }.await;
+async fn fetch_status(edge: &EdgeAccess) -> EdgeStatus {
+    let reply = async {
+        client::fetch_json::<EdgeRegionsReply>(http()?.get(format!("{}/v1/regions", edge.admin)))
+            .await
+    }
+    .await;
     let (name, dns, admin) = (edge.edge.clone(), edge.dns.to_string(), edge.admin.clone());
-    match said {
-        Ok(said) => EdgeStatus {
+    match reply {
+        Ok(reply) => EdgeStatus {
             edge: name,
             dns,
             admin,
             state: "serving".to_owned(),
-            as_of: Some(said.as_of),
-            regions: said.regions,
+            as_of: Some(reply.as_of),
+            regions: reply.regions,
         },
         Err(error) => {
             let state = format!("unreachable: {error:#}");
@@ -245,7 +267,7 @@ async fn ask(edge: &Edge) -> EdgeStatus {
     }
 }
 
-async fn status(context: &Context, cluster: &Cluster) -> Result<()> {
+async fn status(context: &CommandContext, cluster: &ClusterFile) -> Result<()> {
     let edges = statuses(cluster).await;
     if context.json {
         output::json(&serde_json::json!({ "edges": edges }))?;
@@ -253,13 +275,16 @@ async fn status(context: &Context, cluster: &Cluster) -> Result<()> {
         output::line(table(&edges));
     }
     if edges.iter().all(|edge| edge.as_of.is_none()) {
-        return Err(Failure::Unreachable("no edge answers; see their logs, or run `cargo ops up`".into()).into());
+        return Err(CommandFailure::Unreachable(
+            "no edge answers; see the edges' logs, or run `cargo ops up`".into(),
+        )
+        .into());
     }
     Ok(())
 }
 
-/// A line for every region that an edge knows.
-pub fn table(edges: &[EdgeStatus]) -> comfy_table::Table {
+/// Formats the states as a table with one row per edge and region.
+pub fn table(edges: &[EdgeStatus]) -> output::TextTable {
     let mut table = output::table(&[
         "edge",
         "DNS",
@@ -276,16 +301,22 @@ pub fn table(edges: &[EdgeStatus]) -> comfy_table::Table {
         if edge.regions.is_empty() {
             table.add_row([edge.edge.as_str(), edge.dns.as_str(), "-", edge.state.as_str()]);
         }
-        for seen in &edge.regions {
-            let load = seen.report.as_ref();
-            let shares: Vec<String> =
-                seen.handover.iter().map(|(to, share)| format!("{:.0} % to {to}", share * 100.0)).collect();
+        for region in &edge.regions {
+            let load = region.report.as_ref();
+            let shares: Vec<String> = region
+                .handover
+                .iter()
+                .map(|(to, share)| format!("{:.0} % to {to}", share * 100.0))
+                .collect();
             table.add_row([
                 edge.edge.clone(),
                 edge.dns.clone(),
-                seen.region.clone(),
-                seen.state.clone(),
-                seen.last_error.as_ref().map_or_else(|| seen.health.clone(), |why| format!("{}: {why}", seen.health)),
+                region.region.clone(),
+                region.state.clone(),
+                region.last_error.as_ref().map_or_else(
+                    || region.health.clone(),
+                    |why| format!("{}: {why}", region.health),
+                ),
                 load.map_or("?".to_owned(), |load| format!("{:.1}", load.arrivals_per_s)),
                 load.map_or("?".to_owned(), |load| load.queue.to_string()),
                 load.and_then(|load| load.stock).map_or("?".to_owned(), |stock| stock.to_string()),
@@ -298,42 +329,58 @@ pub fn table(edges: &[EdgeStatus]) -> comfy_table::Table {
 }
 
 #[derive(Serialize)]
-struct Drained {
+struct DrainResult {
     region: String,
     drained: bool,
     edges: Vec<String>,
 }
 
-async fn set_drained(context: &Context, cluster: &Cluster, region: &RegionName, drained: bool) -> Result<()> {
+async fn set_drained(
+    context: &CommandContext,
+    cluster: &ClusterFile,
+    region: &RegionName,
+    drained: bool,
+) -> Result<()> {
     if cluster.regions.iter().all(|known| known.region != *region) {
         let names: Vec<&str> = cluster.regions.iter().map(|known| known.region.as_str()).collect();
-        return Err(Failure::Usage(format!("no region {region}; there are {}", names.join(", "))).into());
+        return Err(CommandFailure::Usage(format!(
+            "no region {region}; there are {}",
+            names.join(", ")
+        ))
+        .into());
     }
-    let (mut told, mut failed) = (Vec::new(), None);
+    let (mut applied, mut failed) = (Vec::new(), None);
     for edge in &cluster.edges {
-        match tell(edge, region, drained).await {
-            Ok(()) => told.push(edge.edge.clone()),
+        match send_drain(edge, region, drained).await {
+            Ok(()) => applied.push(edge.edge.clone()),
             Err(error) => failed = failed.or(Some((edge.edge.clone(), error))),
         }
     }
     if let Some((edge, error)) = failed {
-        let have = if told.is_empty() { "no edge has it".to_owned() } else { format!("{} has it", told.join(", ")) };
-        return Err(error.context(format!("telling {edge}; {have}, so run this again when it answers")));
+        let have = if applied.is_empty() {
+            "no edge has applied it".to_owned()
+        } else {
+            format!("applied by {}", applied.join(", "))
+        };
+        return Err(error.context(format!(
+            "changing the drain at {edge}; {have}. Repeat the command when all edges answer"
+        )));
     }
-    let done = Drained { region: region.to_string(), drained, edges: told };
+    let done = DrainResult { region: region.to_string(), drained, edges: applied };
     if context.json {
         return output::json(&done);
     }
-    let what = if drained { "is named to nobody any more" } else { "is named again" };
-    output::line(format_args!("{region} {what} by {}", done.edges.join(", ")));
+    let what = if drained { "gets no new buyers" } else { "gets new buyers again" };
+    output::line(format_args!("{region} {what} from {}", done.edges.join(", ")));
     Ok(())
 }
 
-async fn tell(edge: &Edge, region: &RegionName, drained: bool) -> Result<()> {
+async fn send_drain(edge: &EdgeAccess, region: &RegionName, drained: bool) -> Result<()> {
     let act = if drained { "drain" } else { "resume" };
     let token = read_secret(&edge.operator_token_file).with_context(|| edge.edge.clone())?;
-    let request = http()?.post(format!("{}/v1/regions/{region}/{act}", edge.admin)).bearer_auth(token);
-    client::answer::<serde_json::Value>(request).await.map(drop)
+    let request =
+        http()?.post(format!("{}/v1/regions/{region}/{act}", edge.admin)).bearer_auth(token);
+    client::fetch_json::<serde_json::Value>(request).await.map(drop)
 }
 
 #[cfg(test)]
@@ -343,10 +390,10 @@ mod tests {
     #[test]
     fn a_network_is_an_address_with_or_without_a_prefix() {
         for good in ["193.99.144.1", "193.99.144.0/24", "0.0.0.0/0", "2001:db8::/48", "::1/128"] {
-            assert_eq!(network(good).as_deref(), Ok(good));
+            assert_eq!(parse_network(good).as_deref(), Ok(good));
         }
         for bad in ["", "germany", "1.2.3.4/33", "::/129", "1.2.3.4/", "1.2.3.4/-1"] {
-            assert!(network(bad).is_err(), "{bad}");
+            assert!(parse_network(bad).is_err(), "{bad}");
         }
     }
 }

@@ -1,27 +1,35 @@
-//! The command line of Boxoffice and everything that starts, drives, measures, breaks or checks a cluster.
+//! `cargo ops`: the command line that starts, loads, measures and verifies Boxoffice clusters.
 //!
-//! Stands on the pure crates and on the public interfaces of running servers; never on a server's inside.
+//! Depends on the pure crates and on the servers' public interfaces, never on a server's
+//! internals, so that what it verifies is verified from outside.
 
 pub mod arbiter;
-pub mod ask;
+pub mod backup;
 pub mod bench;
 pub mod cargo;
 pub mod cli;
-pub mod cluster;
 pub mod concert;
-pub mod dns;
+pub mod confirmation;
+pub mod docker;
 pub mod down;
+pub mod drill;
 pub mod edge;
+pub mod excess_orders;
+pub mod failover;
+pub mod full_cluster;
+pub mod keys;
 pub mod load;
-pub mod local;
+pub mod mail_viewer;
 pub mod output;
+pub mod package;
 pub mod quota;
 pub mod region;
 pub mod sandbox;
 pub mod simulate;
-pub mod stage;
 pub mod status;
 pub mod test;
+pub mod test_sale;
 pub mod ticket;
 pub mod up;
 pub mod verify;
+pub mod webhook;

@@ -1,4 +1,4 @@
-//! `cargo ops …`.
+//! The program behind `cargo ops`.
 
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;

@@ -1,45 +1,94 @@
-//! What commands print: results on standard output (one JSON document with `--json`), everything else on standard error.
+//! Output of the commands: results on standard output (one JSON document with `--json`), messages
+//! on standard error.
 
-use crate::cli::Context;
-use arbiter_api::{Acted, Meta};
-use comfy_table::{ContentArrangement, Table, presets};
+use crate::cli::CommandContext;
+use arbiter_api::{CommandReply, ReplyMeta};
+use comfy_table::{Cell, CellAlignment, ContentArrangement, Row, Table, presets};
 use indicatif::{ProgressBar, ProgressStyle};
 use region_api::Timestamp;
 use serde::Serialize;
 use std::io::Write as _;
 use std::time::Duration;
 
-/// A line of the result.
+/// Prints one line of the result.
 pub fn line(text: impl std::fmt::Display) {
-    // Standard output may be closed (`| head`): nothing to do about it.
+    // Standard output may be closed (`| head`). That is no error.
     let _ = writeln!(std::io::stdout(), "{text}");
 }
 
-/// A result as one line of JSON.
+/// Prints a result as one line of JSON.
 pub fn json(value: &impl Serialize) -> anyhow::Result<()> {
     line(serde_json::to_string(value)?);
     Ok(())
 }
 
-/// A remark for the person who watches; never part of the result.
+/// Prints a message for the user on standard error.
 pub fn note(text: impl std::fmt::Display) {
     let _ = writeln!(std::io::stderr(), "{text}");
 }
 
-/// A table in the style of all listings.
-pub fn table(headings: &[&str]) -> Table {
+/// Creates a table with these headings.
+pub fn table(headings: &[&str]) -> TextTable {
     let mut table = Table::new();
-    table.load_preset(presets::UTF8_HORIZONTAL_ONLY).set_content_arrangement(ContentArrangement::Dynamic);
-    table.set_header(headings.iter().copied());
-    table
+    table.load_preset(presets::NOTHING).set_content_arrangement(ContentArrangement::Disabled);
+    table.set_header(headings.iter().map(|heading| heading.to_uppercase()));
+    TextTable(table)
 }
 
-/// Which arbiter answered, from where in the log, and how old the answer is.
-pub fn meta(meta: &Meta) -> String {
-    format!("arbiter {}, term {}, index {}, {} old", meta.node, meta.term, meta.index, age(meta.as_of))
+/// A table without borders: headings in capitals, numeric columns aligned to the right.
+#[derive(Debug, Clone)]
+pub struct TextTable(Table);
+
+impl TextTable {
+    /// Adds a row.
+    pub fn add_row(&mut self, cells: impl Into<Row>) {
+        self.0.add_row(cells);
+    }
+
+    /// Returns whether the table has no rows.
+    pub fn is_empty(&self) -> bool {
+        self.0.row_count() == 0
+    }
+
+    /// Returns whether every cell of a column is a number, a dash or empty.
+    fn is_numeric(&self, column: usize) -> bool {
+        let mut cells =
+            self.0.row_iter().filter_map(|row| row.cell_iter().nth(column)).map(Cell::content);
+        !self.is_empty()
+            && cells.all(|text| {
+                text == "-"
+                    || text.trim_start_matches('-').parse::<f64>().is_ok()
+                    || text.is_empty()
+            })
+    }
 }
 
-/// How long ago something was, by our clock.
+impl std::fmt::Display for TextTable {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        let mut table = self.0.clone();
+        let last = table.column_count().saturating_sub(1);
+        for (number, column) in table.column_iter_mut().enumerate() {
+            column.set_padding((0, if number == last { 0 } else { 3 }));
+            if self.is_numeric(number) {
+                column.set_cell_alignment(CellAlignment::Right);
+            }
+        }
+        f.write_str(&table.trim_fmt())
+    }
+}
+
+/// Describes which arbiter answered, at which term and log index, and how old its answer is.
+pub fn reply_source(meta: &ReplyMeta) -> String {
+    format!(
+        "arbiter {}, term {}, index {}, {} old",
+        meta.node,
+        meta.term,
+        meta.index,
+        age(meta.as_of)
+    )
+}
+
+/// Formats the time since `at`, by the local clock.
 pub fn age(at: Timestamp) -> String {
     let ms = (time::OffsetDateTime::now_utc().unix_timestamp_nanos() / 1_000_000) as u64;
     match ms.saturating_sub(at.ms()) {
@@ -49,25 +98,25 @@ pub fn age(at: Timestamp) -> String {
     }
 }
 
-/// What became of an order to the arbiters.
-pub fn acted(context: &Context, acted: &Acted) -> anyhow::Result<()> {
+/// Prints the result of a command that the arbiters executed.
+pub fn print_command_reply(context: &CommandContext, reply: &CommandReply) -> anyhow::Result<()> {
     if context.json {
-        return json(acted);
+        return json(reply);
     }
-    let mark = if acted.changed { "✓" } else { "·" };
-    line(format_args!("{mark} {} ({})", acted.said, meta(&acted.meta)));
+    let mark = if reply.changed { "✓" } else { "·" };
+    line(format_args!("{mark} {} ({})", reply.said, reply_source(&reply.meta)));
     Ok(())
 }
 
-/// A progress line with a spinner for one step; call `done` or `failed` in the end.
+/// A spinner for one step of a command. End it with `done` or `failed`.
 #[derive(Debug)]
-pub struct Step {
+pub struct ProgressStep {
     bar: ProgressBar,
     what: String,
 }
 
-impl Step {
-    /// Begins a step.
+impl ProgressStep {
+    /// Starts the spinner.
     pub fn begin(what: impl Into<String>) -> Self {
         let (bar, what) = (ProgressBar::new_spinner(), what.into());
         bar.set_style(
@@ -79,15 +128,32 @@ impl Step {
         Self { bar, what }
     }
 
-    /// Ends it well, with a word on the result.
+    /// Marks the step as done and prints its result.
     pub fn done(self, result: impl std::fmt::Display) {
         self.bar.finish_and_clear();
         note(format_args!("  ✓ {} {result}", self.what));
     }
 
-    /// Ends it badly.
+    /// Marks the step as failed.
     pub fn failed(self) {
         self.bar.finish_and_clear();
         note(format_args!("  ✗ {}", self.what));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_listing_has_plain_aligned_columns() {
+        let mut listing = table(&["region", "sold", "state"]);
+        listing.add_row(["east", "120", "ready"]);
+        listing.add_row(["south-east", "7", "draining"]);
+        expect_test::expect![[r#"
+            REGION       SOLD   STATE
+            east          120   ready
+            south-east      7   draining"#]]
+        .assert_eq(&listing.to_string());
     }
 }

@@ -1,295 +1,375 @@
-//! `ops region …`: the regions as the arbiters know them, and what an operator may do to one.
+//! `ops region …`: shows the regions that the arbiters know, and adds, drains or writes them off.
 //!
-//! A silent region's tickets are nobody else's, however long it is silent: only its database's end, sworn to by an
-//! operator, frees them.
+//! Unsold tickets of a silent region stay reserved for it, because it may be selling them. They
+//! become free only when an operator confirms that its database can never commit again.
 
-use crate::ask::Consent;
-use crate::cli::{Context, Failure};
-use crate::cluster::Cluster;
-use crate::cluster::arbiters::Arbiters;
+use crate::cli::{CommandContext, CommandFailure};
+use crate::confirmation::Confirmation;
+use crate::failover::{self, FailoverCommand};
 use crate::output;
 use anyhow::{Result, anyhow};
-use arbiter_api::{Acted, Meta, RegionStatus, RegionsView, WriteOffRequest};
+use arbiter_api::{CommandReply, RegionOverview, RegionsView, ReplyMeta, WriteOffRequest};
 use clap::Subcommand;
-use quota_protocol::command::Sales;
+use harness::cluster::ClusterFile;
+use harness::cluster::arbiter_client::ArbiterClient;
+use quota_protocol::command::CountedSales;
 use quota_protocol::issuer::RegionState;
 use quota_protocol::{PoolId, RegionId, Tickets};
 use serde::Serialize;
 use serde_json::json;
 use std::collections::BTreeMap;
 
-/// How arbiters that have forgotten something are recovered.
-pub(crate) const RECOVER: &str = "To recover: stop all arbiters, put their folders away, and begin again from the newest \
-     backup with `quota-arbiter --config FILE restore --from BACKUP --regions ALL,THAT,EVER,WERE` (and `--above N` with \
-     the incarnation that is named here, if one is)";
+/// Instructions for arbiters that have lost a part of their state.
+pub(crate) const RECOVER: &str = "To recover: stop all arbiters, move their data folders away, \
+                                  and restore the newest backup with `quota-arbiter --config FILE \
+                                  restore --from BACKUP --regions ALL,REGIONS,EVER,REGISTERED` \
+                                  (add `--above N` if an incarnation N is named above)";
 
 /// Arguments of `ops region`.
 #[derive(Debug, clap::Args)]
-pub struct Args {
+pub struct RegionArgs {
     #[command(subcommand)]
-    command: Command,
+    command: RegionSubcommand,
 }
 
 #[derive(Debug, Subcommand)]
-enum Command {
-    /// All regions
+enum RegionSubcommand {
+    #[command(flatten)]
+    Membership(MembershipCommand),
+    #[command(flatten)]
+    Failover(FailoverCommand),
+}
+
+/// Subcommands that the arbiters carry out.
+#[derive(Debug, Subcommand)]
+enum MembershipCommand {
+    /// List all regions
     List,
-    /// Make a new region known; it takes part from when its nodes first register
-    Add(Which),
-    /// Grant it nothing more and ask everything back that it can spare
-    Drain(Dangerous),
-    /// Grant to it again
-    Resume(Which),
-    /// What silent regions have that nobody else gets; changes nothing
+    /// Register a new region. It participates as soon as its nodes have registered
+    Add(RegionArgument),
+    /// Stop joins in a region. Its queue is still served, and its other tickets return
+    Drain(ConfirmedRegion),
+    /// Resume joins in a drained region
+    Resume(RegionArgument),
+    /// Show the unsold tickets of silent regions, which no other region can sell
     Quarantine {
-        /// The region [default: all that are silent]
+        /// Name of the region [default: all silent regions]
         region: Option<RegionId>,
     },
-    /// Give up a region whose database can never commit again
-    WriteOff(WriteOff),
+    /// Write off a region whose database can never commit again, and free its unsold tickets
+    WriteOff(WriteOffArgs),
 }
 
 #[derive(Debug, clap::Args)]
-struct Which {
+struct RegionArgument {
     /// The region
     region: RegionId,
 }
 
 #[derive(Debug, clap::Args)]
-struct Dangerous {
+struct ConfirmedRegion {
     /// The region
     region: RegionId,
     #[command(flatten)]
-    consent: Consent,
+    confirmation: Confirmation,
 }
 
 #[derive(Debug, clap::Args)]
-struct WriteOff {
+struct WriteOffArgs {
     /// The region
     region: RegionId,
-    /// How its database was made unable ever to commit again: destroyed, or storage or credentials revoked. Silence is
-    /// not enough
+    /// How its database was prevented from ever committing again: destroyed, or storage or
+    /// credentials revoked. That the region is silent is not enough
     #[arg(long, value_name = "TEXT")]
     fenced: String,
-    /// Tickets that it sold, counted after that over all its databases: CONCERT/TIER=TICKETS; once per pool that it
-    /// was granted of
-    #[arg(long, value_name = "POOL=N", value_parser = count)]
+    /// Tickets that the region sold, counted after fencing over all its databases, such as
+    /// demo/A=312. Repeat for each pool that the region was granted tickets of
+    #[arg(long, value_name = "POOL=N", value_parser = parse_pool_tickets)]
     sold: Vec<(PoolId, Tickets)>,
-    /// Of those, refunded
-    #[arg(long, value_name = "POOL=N", value_parser = count)]
+    /// How many of the sold tickets were refunded. Repeat for each pool
+    #[arg(long, value_name = "POOL=N", value_parser = parse_pool_tickets)]
     refunded: Vec<(PoolId, Tickets)>,
     #[command(flatten)]
-    consent: Consent,
+    confirmation: Confirmation,
 }
 
-/// What `region quarantine --json` prints.
+/// Output of `region quarantine --json`.
 #[derive(Serialize)]
-struct Quarantine {
+struct QuarantineReport {
     #[serde(flatten)]
-    meta: Meta,
-    regions: Vec<Quarantined>,
+    meta: ReplyMeta,
+    regions: Vec<QuarantinedRegion>,
 }
 
 #[derive(Serialize)]
-struct Quarantined {
+struct QuarantinedRegion {
     region: RegionId,
     silent: bool,
     last_report: Option<region_api::Timestamp>,
     unsold: BTreeMap<PoolId, Tickets>,
 }
 
-/// Runs one of them.
-pub async fn run(context: &Context, args: Args) -> Result<()> {
-    let arbiters = Arbiters::of(&Cluster::read(&context.home)?)?;
-    match args.command {
-        Command::List => list(context, &arbiters).await,
-        Command::Add(Which { region }) => {
-            let acted: Acted = arbiters.put(&format!("/v1/regions/{region}"), &json!({})).await?;
-            output::acted(context, &acted)
+/// Runs the subcommand.
+pub async fn run(context: &CommandContext, args: RegionArgs) -> Result<()> {
+    let command = match args.command {
+        RegionSubcommand::Membership(command) => command,
+        RegionSubcommand::Failover(command) => return failover::run(context, command).await,
+    };
+    let arbiters = ArbiterClient::of(&ClusterFile::read(&context.home)?)?;
+    match command {
+        MembershipCommand::List => list(context, &arbiters).await,
+        MembershipCommand::Add(RegionArgument { region }) => {
+            let reply: CommandReply =
+                arbiters.put(&format!("/v1/regions/{region}"), &json!({})).await?;
+            output::print_command_reply(context, &reply)
         }
-        Command::Drain(Dangerous { region, consent }) => {
-            let known = one(&arbiters, &region).await?;
-            let unsold = known.unsold.values().copied().sum::<Tickets>();
+        MembershipCommand::Drain(ConfirmedRegion { region, confirmation }) => {
+            let overview = fetch_region(&arbiters, &region).await?;
+            let unsold = overview.unsold.values().copied().sum::<Tickets>();
             let what = format!(
-                "{region} will be granted nothing more and asked for all that it has free (of {unsold} unsold tickets, \
-                 those on hold stay until they are sold or given up). Who waits there waits for nothing. `cargo ops region \
-                 resume {region}` undoes it."
+                "{region} will hand new joins over to other regions. It still serves the buyers \
+                 who are waiting there, and returns all tickets that they do not need (it has \
+                 {unsold} unsold tickets). Undo this with `cargo ops region resume {region}`."
             );
-            consent.ask(&what, region.as_str())?;
-            act(context, &arbiters, &region, "drain").await
+            confirmation.ask(&what, region.as_str())?;
+            post_command(context, &arbiters, &region, "drain").await
         }
-        Command::Resume(Which { region }) => act(context, &arbiters, &region, "resume").await,
-        Command::Quarantine { region } => quarantine(context, &arbiters, region).await,
-        Command::WriteOff(order) => write_off(context, &arbiters, order).await,
+        MembershipCommand::Resume(RegionArgument { region }) => {
+            post_command(context, &arbiters, &region, "resume").await
+        }
+        MembershipCommand::Quarantine { region } => quarantine(context, &arbiters, region).await,
+        MembershipCommand::WriteOff(order) => write_off(context, &arbiters, order).await,
     }
 }
 
-async fn act(context: &Context, arbiters: &Arbiters, region: &RegionId, what: &str) -> Result<()> {
-    let acted: Acted = arbiters.post(&format!("/v1/regions/{region}/{what}"), &json!({})).await?;
-    output::acted(context, &acted)
+async fn post_command(
+    context: &CommandContext,
+    arbiters: &ArbiterClient,
+    region: &RegionId,
+    what: &str,
+) -> Result<()> {
+    let reply: CommandReply =
+        arbiters.post(&format!("/v1/regions/{region}/{what}"), &json!({})).await?;
+    output::print_command_reply(context, &reply)
 }
 
-async fn one(arbiters: &Arbiters, region: &RegionId) -> Result<RegionStatus> {
+async fn fetch_region(arbiters: &ArbiterClient, region: &RegionId) -> Result<RegionOverview> {
     let view: RegionsView = arbiters.get("/v1/regions").await?;
-    let names: Vec<String> = view.regions.iter().map(|known| known.region.to_string()).collect();
-    let found = view.regions.into_iter().find(|known| known.region == *region);
-    found.ok_or_else(|| anyhow!(Failure::Usage(format!("no region {region}; there are: {}", names.join(", ")))))
+    let names: Vec<String> =
+        view.regions.iter().map(|overview| overview.region.to_string()).collect();
+    let found = view.regions.into_iter().find(|overview| overview.region == *region);
+    found.ok_or_else(|| {
+        anyhow!(CommandFailure::Usage(format!(
+            "no region {region}; there are: {}",
+            names.join(", ")
+        )))
+    })
 }
 
-async fn list(context: &Context, arbiters: &Arbiters) -> Result<()> {
+async fn list(context: &CommandContext, arbiters: &ArbiterClient) -> Result<()> {
     let view: RegionsView = arbiters.get("/v1/regions").await?;
     if context.json {
         return output::json(&view);
     }
-    output::line(output::meta(&view.meta));
-    let mut table = output::table(&["region", "state", "heard", "unsold tickets", "epoch", "database"]);
-    for known in &view.regions {
+    output::line(output::reply_source(&view.meta));
+    let mut table =
+        output::table(&["region", "state", "last report", "unsold tickets", "epoch", "database"]);
+    for overview in &view.regions {
         table.add_row([
-            known.region.to_string(),
-            state(known),
-            heard(known),
-            known.unsold.values().copied().sum::<Tickets>().to_string(),
-            known.epoch.to_string(),
-            known.identity.map_or("none yet".to_owned(), |identity| identity.to_string()),
+            overview.region.to_string(),
+            state(overview),
+            last_report(overview),
+            overview.unsold.values().copied().sum::<Tickets>().to_string(),
+            overview.epoch.to_string(),
+            overview.identity.map_or("none yet".to_owned(), |identity| identity.to_string()),
         ]);
     }
     output::line(table);
-    for known in view.regions.iter().filter(|known| known.fenced.is_some()) {
-        output::line(format_args!("{}: fenced: {}", known.region, known.fenced.as_deref().unwrap_or_default()));
+    for overview in view.regions.iter().filter(|overview| overview.fenced.is_some()) {
+        output::line(format_args!(
+            "{}: fenced: {}",
+            overview.region,
+            overview.fenced.as_deref().unwrap_or_default()
+        ));
     }
-    for known in &view.regions {
-        remarks(known);
+    for overview in &view.regions {
+        print_remarks(overview);
     }
     Ok(())
 }
 
-fn state(known: &RegionStatus) -> String {
-    let state = match known.state {
+fn state(overview: &RegionOverview) -> String {
+    let state = match overview.state {
         RegionState::Active => "active",
         RegionState::Draining => "draining",
         RegionState::WrittenOff => "written off",
     };
     let more = [
-        (known.silent, ", SILENT"),
-        (known.awaited, ", awaited after a restore"),
-        (known.behind.is_some(), ", KNOWS LATER ARBITERS"),
+        (overview.silent, ", SILENT"),
+        (overview.awaited, ", awaited after a restore"),
+        (overview.behind.is_some(), ", AHEAD OF THE ARBITERS"),
     ];
     more.iter().filter(|(holds, _)| *holds).fold(state.to_owned(), |text, (_, more)| text + more)
 }
 
-/// What somebody has to do about a region, if anything.
-fn remarks(known: &RegionStatus) {
-    let region = known.region;
-    if let Some(behind) = &known.behind {
+/// Prints what an operator has to do about a region, if anything.
+fn print_remarks(overview: &RegionOverview) {
+    let region = overview.region;
+    if let Some(behind) = &overview.behind {
         output::line(format_args!("{region}: {behind}. {RECOVER}"));
     }
-    if known.awaited {
+    if overview.awaited {
         output::line(format_args!(
-            "{region}: the arbiters were restored from a backup and grant nothing to anybody until this region has \
-             registered again: start its nodes. If its database can never commit again: `cargo ops region write-off \
-             {region} --fenced HOW --sold POOL=N …`"
+            "{region}: the arbiters were restored from a backup and grant no tickets until this \
+             region has registered again: start its nodes. If its database can never commit again: \
+             `cargo ops region write-off {region} --fenced HOW --sold POOL=N …`"
         ));
-    } else if known.silent && known.state != RegionState::WrittenOff && known.identity.is_some() {
+    } else if overview.silent
+        && overview.state != RegionState::WrittenOff
+        && overview.identity.is_some()
+    {
         output::line(format_args!(
-            "{region}: silent; what it has stays its own. `cargo ops region quarantine {region}` says what can be done"
+            "{region}: silent; it keeps its tickets. `cargo ops region quarantine {region}` lists \
+             them and the possible actions"
         ));
     }
 }
 
-fn heard(known: &RegionStatus) -> String {
-    known.last_report.map_or("not since this leader leads".to_owned(), |at| format!("{} ago", output::age(at)))
+fn last_report(overview: &RegionOverview) -> String {
+    overview.last_report.map_or("none since the current leader was elected".to_owned(), |at| {
+        format!("{} ago", output::age(at))
+    })
 }
 
-async fn quarantine(context: &Context, arbiters: &Arbiters, region: Option<RegionId>) -> Result<()> {
+async fn quarantine(
+    context: &CommandContext,
+    arbiters: &ArbiterClient,
+    region: Option<RegionId>,
+) -> Result<()> {
     if let Some(region) = &region {
-        one(arbiters, region).await?;
+        fetch_region(arbiters, region).await?;
     }
     let view: RegionsView = arbiters.get("/v1/regions").await?;
-    let wanted = |known: &&RegionStatus| match &region {
-        Some(region) => known.region == *region,
-        None => known.silent && known.state != RegionState::WrittenOff,
+    let wanted = |overview: &&RegionOverview| match &region {
+        Some(region) => overview.region == *region,
+        None => overview.silent && overview.state != RegionState::WrittenOff,
     };
-    let found: Vec<&RegionStatus> = view.regions.iter().filter(wanted).collect();
+    let found: Vec<&RegionOverview> = view.regions.iter().filter(wanted).collect();
     if context.json {
-        let row = |known: &&RegionStatus| Quarantined {
-            region: known.region,
-            silent: known.silent,
-            last_report: known.last_report,
-            unsold: known.unsold.clone(),
+        let row = |overview: &&RegionOverview| QuarantinedRegion {
+            region: overview.region,
+            silent: overview.silent,
+            last_report: overview.last_report,
+            unsold: overview.unsold.clone(),
         };
-        return output::json(&Quarantine { meta: view.meta, regions: found.iter().map(row).collect() });
+        return output::json(&QuarantineReport {
+            meta: view.meta,
+            regions: found.iter().map(row).collect(),
+        });
     }
-    output::line(output::meta(&view.meta));
+    output::line(output::reply_source(&view.meta));
     if found.is_empty() {
         output::line("no region is silent: nothing is quarantined");
     }
-    for known in found {
-        tell(known);
+    for overview in found {
+        print_quarantine(overview);
     }
     Ok(())
 }
 
-fn tell(known: &RegionStatus) {
-    let region = known.region;
-    if !known.silent {
-        output::line(format_args!("{region} is not silent (heard {}): nothing of it is quarantined", heard(known)));
+fn print_quarantine(overview: &RegionOverview) {
+    let region = overview.region;
+    if !overview.silent {
+        output::line(format_args!(
+            "{region} is not silent (last report: {}): none of its tickets are quarantined",
+            last_report(overview)
+        ));
         return;
     }
-    output::line(format_args!("{region} is silent (heard {}). Not known to be sold, and nobody else's:", heard(known)));
+    output::line(format_args!(
+        "{region} is silent (last report: {}). Its unsold tickets are reserved for it:",
+        last_report(overview)
+    ));
     let mut table = output::table(&["concert", "tier", "tickets"]);
-    for (pool, tickets) in known.unsold.iter().filter(|(_, tickets)| !tickets.is_zero()) {
+    for (pool, tickets) in overview.unsold.iter().filter(|(_, tickets)| !tickets.is_zero()) {
         table.add_row([pool.concert.to_string(), pool.tier.to_string(), tickets.to_string()]);
     }
     output::line(table);
     output::line(format_args!(
-        "It may be selling them; no time that passes frees them. They are back as soon as it is heard again. If its database \
-         can never commit again: `cargo ops region write-off {region} --fenced HOW --sold POOL=N …`"
+        "The region may still be selling them, however long it is silent. They are available \
+         again as soon as it reports. If its database can never commit again: `cargo ops region \
+         write-off {region} --fenced HOW --sold POOL=N …`"
     ));
 }
 
-async fn write_off(context: &Context, arbiters: &Arbiters, order: WriteOff) -> Result<()> {
-    let WriteOff { region, fenced, sold, refunded, consent } = order;
-    let known = one(arbiters, &region).await?;
-    let sales = sales(&sold, &refunded)?;
-    let back: Vec<String> = known.unsold.iter().map(|(pool, unsold)| format!("{pool} at most {unsold}")).collect();
-    let silent = match known.silent {
-        true => format!("It was heard {}.", heard(&known)),
+async fn write_off(
+    context: &CommandContext,
+    arbiters: &ArbiterClient,
+    order: WriteOffArgs,
+) -> Result<()> {
+    let WriteOffArgs { region, fenced, sold, refunded, confirmation } = order;
+    let overview = fetch_region(arbiters, &region).await?;
+    let sales = counted_sales(&sold, &refunded)?;
+    let back: Vec<String> =
+        overview.unsold.iter().map(|(pool, unsold)| format!("{pool} at most {unsold}")).collect();
+    let silent = match overview.silent {
+        true => format!("Last report: {}.", last_report(&overview)),
         false => {
-            format!("IT IS ALIVE: it was heard {}. If it goes on, it sells what others will sell too.", heard(&known))
+            format!(
+                "IT IS STILL RUNNING (last report: {}). Tickets that it sells from now on \
+                 will be sold twice.",
+                last_report(&overview)
+            )
         }
     };
     let what = format!(
-        "{region} is given up for ever under its present database. {silent}\nYou say that this database can never commit \
-         again because: {fenced}\nIf that is not so, tickets will be sold twice. Back into the pools come, less what you \
-         say it sold: {}.\nIts name can be used again with an empty database; any older database of it will halt.",
+        "{region} is written off permanently with its current database. {silent}\nYou confirm \
+         that this database can never commit again, because: {fenced}\nIf that is wrong, tickets \
+         will be sold twice. Tickets that return to the pools, minus those that you report as \
+         sold: {}.\nIts backup region refunds payments for which it has copied no ticket. The \
+         region's name can be used again with an empty database. Nodes on an older database of it \
+         will halt.",
         if back.is_empty() { "none".to_owned() } else { back.join(", ") }
     );
-    consent.ask(&what, region.as_str())?;
+    confirmation.ask(&what, region.as_str())?;
     let body = WriteOffRequest { fenced, sales, request_id: uuid::Uuid::new_v4().to_string() };
-    let acted: Acted = arbiters.post(&format!("/v1/regions/{region}/write-off"), &body).await?;
-    output::acted(context, &acted)
+    let reply: CommandReply =
+        arbiters.post(&format!("/v1/regions/{region}/write-off"), &body).await?;
+    output::print_command_reply(context, &reply)
 }
 
-fn sales(sold: &[(PoolId, Tickets)], refunded: &[(PoolId, Tickets)]) -> Result<Vec<Sales>> {
-    let mut sales: BTreeMap<PoolId, Sales> = BTreeMap::new();
+fn counted_sales(
+    sold: &[(PoolId, Tickets)],
+    refunded: &[(PoolId, Tickets)],
+) -> Result<Vec<CountedSales>> {
+    let mut sales: BTreeMap<PoolId, CountedSales> = BTreeMap::new();
     for (pool, tickets) in sold {
-        let row = Sales { pool: *pool, sold: *tickets, refunded: Tickets::ZERO };
+        let row = CountedSales { pool: *pool, sold: *tickets, refunded: Tickets::ZERO };
         if sales.insert(*pool, row).is_some() {
-            return Err(Failure::Usage(format!("--sold names {pool} twice")).into());
+            return Err(CommandFailure::Usage(format!("--sold contains {pool} twice")).into());
         }
     }
     for (pool, tickets) in refunded {
         match sales.get_mut(pool) {
             Some(row) if row.refunded.is_zero() => row.refunded = *tickets,
-            Some(_) => return Err(Failure::Usage(format!("--refunded names {pool} twice")).into()),
-            None => return Err(Failure::Usage(format!("--refunded names {pool}, --sold does not")).into()),
+            Some(_) => {
+                return Err(
+                    CommandFailure::Usage(format!("--refunded contains {pool} twice")).into()
+                );
+            }
+            None => {
+                return Err(CommandFailure::Usage(format!(
+                    "--refunded contains {pool}, but --sold does not"
+                ))
+                .into());
+            }
         }
     }
     Ok(sales.into_values().collect())
 }
 
-/// `demo/A=312`.
-fn count(text: &str) -> Result<(PoolId, Tickets)> {
+/// Parses a number of tickets such as `demo/A=312`.
+fn parse_pool_tickets(text: &str) -> Result<(PoolId, Tickets)> {
     let shape = || anyhow!("write CONCERT/TIER=TICKETS, such as demo/A=312");
     let (pool, tickets) = text.split_once('=').ok_or_else(shape)?;
     let tickets = tickets.parse().map_err(|_| shape())?;
@@ -301,15 +381,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn sales_are_read_as_documented() {
-        let sold = [count("demo/A=312").unwrap(), count("demo/B=0").unwrap()];
-        let read = sales(&sold, &[count("demo/A=4").unwrap()]).unwrap();
-        let read: Vec<_> = read.iter().map(|s| (s.pool.to_string(), s.sold.get(), s.refunded.get())).collect();
+    fn sales_are_parsed_as_documented() {
+        let sold =
+            [parse_pool_tickets("demo/A=312").unwrap(), parse_pool_tickets("demo/B=0").unwrap()];
+        let read = counted_sales(&sold, &[parse_pool_tickets("demo/A=4").unwrap()]).unwrap();
+        let read: Vec<_> =
+            read.iter().map(|s| (s.pool.to_string(), s.sold.get(), s.refunded.get())).collect();
         assert_eq!(read, [("demo/A".to_owned(), 312, 4), ("demo/B".to_owned(), 0, 0)]);
         for wrong in ["demo=1", "demo/A", "demo/A=x", "demo/A=-1", "=1"] {
-            assert!(count(wrong).is_err(), "{wrong}");
+            assert!(parse_pool_tickets(wrong).is_err(), "{wrong}");
         }
-        assert!(sales(&[sold[0], sold[0]], &[]).is_err());
-        assert!(sales(&sold, &[count("demo/C=1").unwrap()]).is_err());
+        assert!(counted_sales(&[sold[0], sold[0]], &[]).is_err());
+        assert!(counted_sales(&sold, &[parse_pool_tickets("demo/C=1").unwrap()]).is_err());
     }
 }

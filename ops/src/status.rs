@@ -1,120 +1,235 @@
-//! `ops status`: who is there, and what each says of itself right now.
+//! `ops status`: shows the state of regions, arbiters and edges on one screen.
+//!
+//! Concerts are only listed with `--concert NAME` or `--all`, because a seller may have thousands.
 
 use crate::arbiter::{self, ArbiterStatus};
-use crate::cli::{Context, Failure};
-use crate::cluster::arbiters::Arbiters;
-use crate::cluster::client::Admin;
-use crate::cluster::{Cluster, Region};
+use crate::cli::{CommandContext, CommandFailure};
 use crate::edge::{self, EdgeStatus};
 use crate::output;
 use anyhow::Result;
-use region_api::wire::NodeStatus;
+use harness::cluster::arbiter_client::ArbiterClient;
+use harness::cluster::client::AdminClient;
+use harness::cluster::{ClusterFile, RegionAccess};
+use region_api::ConcertName;
+use region_api::wire::{ConcertStatus, NodeStatus};
 use serde::Serialize;
-use std::time::{SystemTime, UNIX_EPOCH};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Arguments of `ops status`.
+#[derive(Debug, clap::Args)]
+pub struct StatusArgs {
+    /// Show the tickets of this concert in each region
+    #[arg(long, value_name = "NAME", conflicts_with = "all")]
+    concert: Option<ConcertName>,
+    /// List every concert
+    #[arg(long)]
+    all: bool,
+}
 
 #[derive(Serialize)]
-struct Status {
-    regions: Vec<RegionStatus>,
+struct ClusterStatus {
+    regions: Vec<RegionSummary>,
     arbiters: Vec<ArbiterStatus>,
     edges: Vec<EdgeStatus>,
 }
 
 #[derive(Serialize)]
-struct RegionStatus {
+struct RegionSummary {
     region: String,
     public: String,
     admin: String,
     /// `ready`, `draining`, `not ready: …` or `unreachable: …`.
     state: String,
-    /// What the node said, when it answered.
+    /// Status of the node, if it answered, with the requested concerts only.
     node: Option<NodeStatus>,
+    /// Sum over all concerts.
+    totals: TicketTotals,
 }
 
-/// Asks every region. Exit code 3 when none answers.
-pub async fn run(context: &Context) -> Result<()> {
-    let cluster = Cluster::read(&context.home)?;
-    let asked = futures::future::join_all(cluster.regions.iter().map(ask));
-    let (regions, arbiters, edges): (Vec<RegionStatus>, _, _) =
-        tokio::join!(asked, ask_arbiters(&cluster), edge::statuses(&cluster));
-    let none = regions.iter().all(|region| region.node.is_none());
-    let status = Status { regions, arbiters: arbiters?, edges };
+/// Numbers of waiting buyers and of tickets.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
+struct TicketTotals {
+    waiting: u64,
+    available: i64,
+    held: i64,
+    sold: i64,
+}
+
+impl TicketTotals {
+    fn of(concert: &ConcertStatus) -> Self {
+        let mut stock = Self { waiting: concert.queued, ..Self::default() };
+        for pool in &concert.pools {
+            stock.available += pool.available;
+            stock.held += pool.held;
+            stock.sold += pool.columns.sold + pool.sales_to_roll_up - pool.columns.refunded;
+        }
+        stock
+    }
+
+    fn add(&mut self, other: Self) {
+        self.waiting += other.waiting;
+        self.available += other.available;
+        self.held += other.held;
+        self.sold += other.sold;
+    }
+
+    fn cells(self) -> [String; 4] {
+        [
+            self.waiting.to_string(),
+            self.available.to_string(),
+            self.held.to_string(),
+            self.sold.to_string(),
+        ]
+    }
+}
+
+/// Fetches the status of every server. Exit code 3 if no region answers.
+pub async fn run(context: &CommandContext, args: StatusArgs) -> Result<()> {
+    let cluster = ClusterFile::read(&context.home)?;
+    let regions = futures::future::join_all(cluster.regions.iter().map(region_status));
+    let (mut regions, arbiters, edges): (Vec<RegionSummary>, _, _) =
+        tokio::join!(regions, arbiter_statuses(&cluster), edge::statuses(&cluster));
+    let known: BTreeSet<ConcertName> =
+        regions.iter().flat_map(concerts).map(|known| known.concert.clone()).collect();
+    if let Some(asked) = args.concert.as_ref().filter(|asked| !known.contains(*asked)) {
+        return Err(CommandFailure::Usage(format!(
+            "no concert {asked} is on sale; `status --all` lists all"
+        ))
+        .into());
+    }
+    for node in regions.iter_mut().filter_map(|region| region.node.as_mut()) {
+        node.concerts.retain(|concert| args.all || args.concert.as_ref() == Some(&concert.concert));
+    }
+    let unreachable = regions.iter().all(|region| region.node.is_none());
+    let status = ClusterStatus { regions, arbiters: arbiters?, edges };
     if context.json {
         output::json(&status)?;
     } else {
-        show(&status);
+        print(&status, &args, known.len());
     }
-    if none {
-        let why = "no region answers; see the logs below `.boxoffice/`, or run `cargo ops up`";
-        return Err(Failure::Unreachable(why.into()).into());
+    if unreachable {
+        let detail = "no region answers; see the logs in `.boxoffice/`, or run `cargo ops up`";
+        return Err(CommandFailure::Unreachable(detail.into()).into());
     }
     Ok(())
 }
 
-async fn ask_arbiters(cluster: &Cluster) -> Result<Vec<ArbiterStatus>> {
+async fn arbiter_statuses(cluster: &ClusterFile) -> Result<Vec<ArbiterStatus>> {
     if cluster.arbiters.is_empty() {
         return Ok(Vec::new());
     }
-    Ok(arbiter::statuses(&Arbiters::of(cluster)?, &cluster.arbiters).await)
+    Ok(arbiter::statuses(&ArbiterClient::of(cluster)?, &cluster.arbiters).await)
 }
 
-async fn ask(region: &Region) -> RegionStatus {
-    let answer = async { Admin::of(region)?.get::<NodeStatus>("/v1/status").await }.await;
+async fn region_status(region: &RegionAccess) -> RegionSummary {
+    let answer = async { AdminClient::of(region)?.get::<NodeStatus>("/v1/status").await }.await;
     let state = match &answer {
         Ok(node) if node.draining => "draining".to_owned(),
         Ok(node) if node.ready => "ready".to_owned(),
         Ok(node) => format!("not ready: {}", node.missing.join(", ")),
         Err(error) => format!("unreachable: {error:#}"),
     };
-    let (name, public, admin) = (region.region.to_string(), region.public.clone(), region.admin.clone());
-    RegionStatus { region: name, public, admin, state, node: answer.ok() }
+    let mut totals = TicketTotals::default();
+    let node = answer.ok();
+    node.iter()
+        .flat_map(|node| &node.concerts)
+        .for_each(|concert| totals.add(TicketTotals::of(concert)));
+    let (public, admin) = (region.public.clone(), region.admin.clone());
+    RegionSummary { region: region.region.to_string(), public, admin, state, node, totals }
 }
 
-fn show(status: &Status) {
-    let mut table = output::table(&["region", "public", "admin", "state", "node", "answer's age"]);
+fn concerts(region: &RegionSummary) -> impl Iterator<Item = &ConcertStatus> {
+    region.node.iter().flat_map(|node| &node.concerts)
+}
+
+fn print(status: &ClusterStatus, args: &StatusArgs, concerts_known: usize) {
+    let mut regions =
+        output::table(&["region", "address", "waiting", "available", "held", "sold", "state"]);
     for region in &status.regions {
-        let node = region.node.as_ref();
-        table.add_row([
-            region.region.clone(),
-            region.public.clone(),
-            region.admin.clone(),
-            region.state.clone(),
-            node.map_or("-".into(), |node| node.node.clone()),
-            node.map_or("-".into(), |node| format!("{} ms", now_ms().saturating_sub(node.as_of.ms()))),
+        let [waiting, available, held, sold] = region.totals.cells();
+        regions.add_row([
+            &region.region,
+            &region.public,
+            &waiting,
+            &available,
+            &held,
+            &sold,
+            &region.state,
         ]);
     }
-    output::line(table);
+    output::line(regions);
     if !status.arbiters.is_empty() {
-        output::line(arbiter::table(&status.arbiters));
+        let mut arbiters = output::table(&["arbiter", "address", "state"]);
+        for arbiter in &status.arbiters {
+            let state = arbiter.problem.as_ref().map(|problem| format!("unreachable: {problem}"));
+            let state = state.unwrap_or_else(|| arbiter.role.clone());
+            arbiters.add_row([&arbiter.id.to_string(), &arbiter.operator_url, &state]);
+        }
+        output::line(format_args!("\n{arbiters}"));
     }
     if !status.edges.is_empty() {
-        output::line(edge::table(&status.edges));
+        let mut edges = output::table(&["edge", "DNS", "state", "regions"]);
+        for edge in &status.edges {
+            let regions: Vec<String> =
+                edge.regions.iter().map(|seen| format!("{} {}", seen.region, seen.state)).collect();
+            edges.add_row([&edge.edge, &edge.dns, &edge.state, &regions.join(", ")]);
+        }
+        output::line(format_args!("\n{edges}"));
     }
-    let mut stock = output::table(&["concert", "region", "state", "tier", "available", "held", "sold", "queued"]);
-    let nodes = status.regions.iter().filter_map(|region| region.node.as_ref());
-    for (node, concert) in nodes.flat_map(|node| node.concerts.iter().map(move |concert| (node, concert))) {
-        for pool in &concert.pools {
-            stock.add_row([
-                concert.concert.to_string(),
-                node.region.to_string(),
-                concert.halted.as_ref().map_or_else(|| state_text(concert.state), |why| format!("halted: {why}")),
-                pool.tier.to_string(),
-                pool.available.to_string(),
-                pool.held.to_string(),
-                (pool.columns.sold + pool.unfolded - pool.columns.refunded).to_string(),
-                concert.queued.to_string(),
-            ]);
+    if args.all || args.concert.is_some() {
+        output::line(format_args!("\n{}", concert_listing(&status.regions, args.all)));
+    } else {
+        let listed = "list them with --all, or one of them with --concert NAME";
+        output::line(format_args!("\n{concerts_known} concerts; {listed}"));
+    }
+}
+
+/// Formats all concerts with one row each, or one concert with a row per tier and region.
+fn concert_listing(regions: &[RegionSummary], summary: bool) -> output::TextTable {
+    if summary {
+        let mut sums: BTreeMap<&ConcertName, (TicketTotals, String)> = BTreeMap::new();
+        for concert in regions.iter().flat_map(concerts) {
+            let state = concert
+                .halted
+                .as_ref()
+                .map_or_else(|| state_text(concert.state), |_| "halted".to_owned());
+            let sum = sums.entry(&concert.concert).or_insert((TicketTotals::default(), state));
+            sum.0.add(TicketTotals::of(concert));
+        }
+        let mut listing =
+            output::table(&["concert", "waiting", "available", "held", "sold", "state"]);
+        for (concert, (stock, state)) in sums {
+            let [waiting, available, held, sold] = stock.cells();
+            listing.add_row([concert.to_string(), waiting, available, held, sold, state]);
+        }
+        return listing;
+    }
+    let mut listing = output::table(&["tier", "region", "available", "held", "sold", "state"]);
+    for region in regions {
+        for concert in concerts(region) {
+            let state = concert.halted.as_ref();
+            let state = state
+                .map_or_else(|| state_text(concert.state), |reason| format!("halted: {reason}"));
+            for pool in &concert.pools {
+                let sold = pool.columns.sold + pool.sales_to_roll_up - pool.columns.refunded;
+                listing.add_row([
+                    pool.tier.to_string(),
+                    region.region.clone(),
+                    pool.available.to_string(),
+                    pool.held.to_string(),
+                    sold.to_string(),
+                    state.clone(),
+                ]);
+            }
         }
     }
-    if stock.row_count() > 0 {
-        output::line(stock);
-    }
+    listing
 }
 
-/// A state as the wire writes it.
+/// Returns the name of a state in the HTTP interface.
 pub(crate) fn state_text(state: impl Serialize) -> String {
-    serde_json::to_value(state).ok().and_then(|value| value.as_str().map(str::to_owned)).unwrap_or_default()
-}
-
-fn now_ms() -> u64 {
-    SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |since| since.as_millis() as u64)
+    serde_json::to_value(state)
+        .ok()
+        .and_then(|value| value.as_str().map(str::to_owned))
+        .unwrap_or_default()
 }

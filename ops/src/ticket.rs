@@ -1,8 +1,8 @@
-//! `ops ticket check`: is this ticket genuine? Offline, with nothing but the seller's public key.
+//! `ops ticket check`: verifies a ticket's signature offline, with the seller's public key.
 //!
-//! Says nothing about whether it is void or was used: only its region knows that.
+//! Only the ticket's region knows whether the ticket is void or was already used.
 
-use crate::cli::{Context, Failure};
+use crate::cli::{CommandContext, CommandFailure};
 use crate::output;
 use anyhow::Result;
 use region_api::{TicketCode, TicketVerifier};
@@ -11,55 +11,62 @@ use std::path::{Path, PathBuf};
 
 /// Arguments of `ops ticket`.
 #[derive(Debug, clap::Args)]
-pub struct Args {
+pub struct TicketArgs {
     #[command(subcommand)]
-    command: Command,
+    command: TicketSubcommand,
 }
 
 #[derive(Debug, clap::Subcommand)]
-enum Command {
-    /// Whether a ticket is genuine, offline
-    Check(Check),
+enum TicketSubcommand {
+    /// Check offline whether a ticket is genuine
+    Check(CheckArgs),
 }
 
 #[derive(Debug, clap::Args)]
-struct Check {
-    /// The text of the QR code, or a file that holds it
+struct CheckArgs {
+    /// Text of the QR code, or a file that contains it
     #[arg(value_name = "CODE|FILE")]
     code: String,
-    /// The seller's public key, Ed25519 in PEM; several after a change of keys
+    /// Seller's public key, Ed25519 in PEM. Repeat after a change of keys
     #[arg(long = "key", required = true, value_name = "PEM")]
     keys: Vec<PathBuf>,
 }
 
-/// Prints what was found; a ticket that is not genuine is a failed check.
-pub fn run(context: &Context, args: Args) -> Result<()> {
-    let Command::Check(args) = args.command;
+/// Prints the result. A ticket that is not genuine is a failed check.
+pub fn run(context: &CommandContext, args: TicketArgs) -> Result<()> {
+    let TicketSubcommand::Check(args) = args.command;
     let keys = args.keys.iter().map(|path| key(path)).collect::<Result<Vec<_>>>()?;
     let checked = TicketCode::verify(read(&args.code)?.trim(), &keys);
     if context.json {
         output::json(&match &checked {
-            Ok(code) => json!({"valid": true, "ticket": code.ticket, "concert": code.concert, "tier": code.tier}),
+            Ok(code) => {
+                json!({"valid": true, "ticket": code.ticket, "concert": code.concert,
+                    "tier": code.tier})
+            }
             Err(error) => json!({"valid": false, "reason": error.to_string()}),
         })?;
     }
-    let code = checked.map_err(|error| Failure::Check(format!("not genuine: {error}")))?;
+    let code = checked.map_err(|error| CommandFailure::Check(format!("not genuine: {error}")))?;
     if !context.json {
-        output::line(format_args!("genuine: ticket {}, concert {}, tier {}", code.ticket, code.concert, code.tier));
+        output::line(format_args!(
+            "genuine: ticket {}, concert {}, tier {}",
+            code.ticket, code.concert, code.tier
+        ));
     }
     Ok(())
 }
 
 fn key(path: &Path) -> Result<TicketVerifier> {
-    let wrong = |why: String| Failure::Usage(format!("{}: {why}", path.display()));
+    let wrong = |why: String| CommandFailure::Usage(format!("{}: {why}", path.display()));
     let pem = std::fs::read_to_string(path).map_err(|error| wrong(error.to_string()))?;
     Ok(TicketVerifier::from_pem(&pem).map_err(|error| wrong(error.to_string()))?)
 }
 
-/// A file's text where there is one of that name; a code is never a path that exists.
+/// Reads the code from a file if one has this name. A code never matches the path of a file.
 fn read(code: &str) -> Result<String> {
     if Path::new(code).is_file() {
-        return std::fs::read_to_string(code).map_err(|error| Failure::Usage(format!("{code}: {error}")).into());
+        return std::fs::read_to_string(code)
+            .map_err(|error| CommandFailure::Usage(format!("{code}: {error}")).into());
     }
     Ok(code.to_owned())
 }
@@ -70,22 +77,27 @@ mod tests {
     use region_api::{ConcertName, TicketSigner, TierName};
 
     #[test]
-    fn a_genuine_ticket_is_told_from_a_forged_one() {
+    fn a_genuine_ticket_is_distinguished_from_a_forged_one() {
         let folder = tempfile::tempdir().unwrap();
         let signer = TicketSigner::from_seed(&[7; 32]);
         let pem = folder.path().join("key.pem");
         std::fs::write(&pem, signer.verifier().to_pem()).unwrap();
         let ticket = TicketCode {
+            region: None,
             ticket: uuid::Uuid::from_u128(5),
             concert: ConcertName::new("demo").unwrap(),
             tier: TierName::new("A").unwrap(),
             holder: [1; 16],
         };
         let check = |code: &str, key: &Path| {
-            let args = Check { code: code.to_owned(), keys: vec![key.to_owned()] };
-            let home = crate::cluster::home::Home::new(Some(folder.path().to_owned())).unwrap();
-            let ended = run(&Context { json: false, home }, Args { command: Command::Check(args) });
-            ended.map_err(|error| (Failure::exit_code(&error), error.to_string()))
+            let args = CheckArgs { code: code.to_owned(), keys: vec![key.to_owned()] };
+            let home =
+                harness::cluster::home::ClusterHome::new(Some(folder.path().to_owned())).unwrap();
+            let ended = run(
+                &CommandContext { json: false, home },
+                TicketArgs { command: TicketSubcommand::Check(args) },
+            );
+            ended.map_err(|error| (CommandFailure::exit_code(&error), error.to_string()))
         };
         let good = ticket.sign(&signer);
         let file = folder.path().join("code");

@@ -1,18 +1,19 @@
-//! `bench allocate`: decisions per second of the real allocator, beside two programs that write the same rows.
+//! `bench allocate`: decisions per second of the allocator, compared with two simpler programs that
+//! write the same rows.
 //!
-//! * One row lock per order: eight connections, each order a transaction that locks its tier's quota row, looks up what
-//!   its buyer has already (as the allocator does for everybody) and writes. What most shops do. And once without the
-//!   look-up.
-//! * The same batch by hand: one connection, the statements that one would write for a batch of 2,000, with rows made up
-//!   on the spot; no queue to read, nothing to decide, nothing to trim.
+//! * One row lock per order: eight connections, one transaction per order, as most shops do it.
+//!   Each locks the quota row, reads the buyer's other reservations as the allocator does, and
+//!   writes. Measured again without that read.
+//! * Hand-written batches: one connection that writes batches of 2,000 generated rows, without a
+//!   queue and without decisions.
 //!
-//! All three write into the same server, in turn, reservations and ledger rows alike, each into a concert of its own.
+//! All use the same database server, one after another, each with a concert of its own.
 
-use super::drive::{Drive, drive};
-use super::report::Line;
-use super::stage::Stage;
-use super::work::{Joins, Users};
-use super::{FILL_TIME_MAX, Options, rounds_note};
+use super::bench_region::BenchRegion;
+use super::bench_requests::{BenchUsers, JoinRequests};
+use super::load_generator::{GeneratorLimits, run_generator};
+use super::report::BenchResult;
+use super::{BenchOptions, FILL_TIME_MAX, print_round};
 use anyhow::{Context, Result, bail};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicI64, Ordering::Relaxed};
@@ -21,54 +22,72 @@ use tokio_postgres::Client;
 use tokio_postgres::types::ToSql;
 use uuid::Uuid;
 
-/// Reservations per round for the allocator and for the batch by hand.
+/// Reservations per round, for the allocator and the hand-written batches.
 const RESERVATIONS: u64 = 200_000;
-/// Orders of a batch, as the allocator's.
+/// Orders per batch, as in the allocator.
 const BATCH: usize = 2_000;
-/// Connections of the row-lock program.
+/// Connections of the program with row locks.
 const CONNECTIONS: usize = 8;
-/// After this an allocator counts as stuck.
+/// Time limit for the allocator.
 const DECIDED_WITHIN: Duration = Duration::from_secs(120);
 
-/// Runs it.
-pub async fn run(options: &Options) -> Result<Vec<Line>> {
+/// Runs the bench.
+pub async fn run(options: &BenchOptions) -> Result<Vec<BenchResult>> {
     let mut by_lock = Vec::new();
     let mut by_bare_lock = Vec::new();
     let mut by_hand = Vec::new();
     for round in 0..options.rounds {
-        let mut stage = Stage::start(&["intake"], options).await?;
-        stage.run_in().await?;
-        let allocated = allocator(&mut stage, options).await?;
-        let batches = batch_by_hand(&stage).await?;
-        let locks = lock_per_order(&stage, options.time, true).await?;
-        let bare = lock_per_order(&stage, options.time, false).await?;
-        rounds_note(round, allocated, batches, locks);
+        let mut region = BenchRegion::start(&["intake"], options).await?;
+        region.warm_up_log().await?;
+        let allocated = measure_allocator(&mut region, options).await?;
+        let batches = measure_batches(&region).await?;
+        let locks = measure_row_locks(&region, options.time, true).await?;
+        let bare = measure_row_locks(&region, options.time, false).await?;
+        print_round(round, allocated, batches, locks);
         by_lock.push((allocated, locks));
         by_bare_lock.push((allocated, bare));
         by_hand.push((allocated, batches));
     }
     Ok(vec![
-        Line::beside("allocate", "decisions, beside one row lock per order", "1/s", &by_lock),
-        Line::beside("allocate", "decisions, beside one that looks up nothing", "1/s", &by_bare_lock),
-        Line::beside("allocate", "decisions, beside the same batch by hand", "1/s", &by_hand),
+        BenchResult::with_baseline(
+            "allocate",
+            "decisions, beside one row lock per order",
+            "1/s",
+            &by_lock,
+        ),
+        BenchResult::with_baseline(
+            "allocate",
+            "decisions, beside one that looks up nothing",
+            "1/s",
+            &by_bare_lock,
+        ),
+        BenchResult::with_baseline(
+            "allocate",
+            "decisions, beside the same batch by hand",
+            "1/s",
+            &by_hand,
+        ),
     ])
 }
 
-/// Fills a queue, then starts the allocator on it. The clock runs from its first batch to its last.
-async fn allocator(stage: &mut Stage, options: &Options) -> Result<f64> {
-    let concert = stage.concert("bench", RESERVATIONS * 2, "30m").await?;
-    let fill = Drive {
-        address: stage.public(),
+/// Fills a queue, then starts the allocator. Measures from its first batch to its last.
+async fn measure_allocator(region: &mut BenchRegion, options: &BenchOptions) -> Result<f64> {
+    let concert = region.create_concert("bench", RESERVATIONS * 2, "30m").await?;
+    let fill = GeneratorLimits {
+        address: region.public(),
         connections: options.connections,
         requests_max: RESERVATIONS,
         time_max: FILL_TIME_MAX,
     };
-    let users = Users::new(stage.ring()?, stage.region(), 0);
-    drive(fill, Arc::new(Joins::new(users, &concert, stage.public().to_string()))).await?;
-    stage.restart_node(&["allocator"]).await?;
-    let sql = stage.sql().await?;
+    let users = BenchUsers::new(region.ring()?, region.name(), 0);
+    run_generator(fill, Arc::new(JoinRequests::new(users, &concert, region.public().to_string())))
+        .await?;
+    region.restart_node(&["allocator"]).await?;
+    let sql = region.sql().await?;
     let decided = async || -> Result<i64> {
-        let row = sql.query_one("SELECT coalesce(sum(cursor_seq), 0)::bigint FROM queue_generation", &[]).await?;
+        let row = sql
+            .query_one("SELECT coalesce(sum(cursor_seq), 0)::bigint FROM queue_generation", &[])
+            .await?;
         Ok(row.get(0))
     };
     let deadline = Instant::now() + DECIDED_WITHIN;
@@ -85,52 +104,60 @@ async fn allocator(stage: &mut Stage, options: &Options) -> Result<f64> {
         if Instant::now() > deadline {
             bail!("the allocator decided {now} of {RESERVATIONS} in {DECIDED_WITHIN:?}");
         }
-        // Rarely, on seconds: each look takes processor time from what is measured.
+        // Polls rarely, because each query takes processor time from the allocator.
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
 }
 
-/// A concert that only the baselines write to: a definition row and one tier, copied from the bench's own.
-async fn own_concert(sql: &Client, name: &str) -> Result<i32> {
+/// Creates a concert for a baseline, with one tier.
+async fn create_baseline_concert(sql: &Client, name: &str) -> Result<i32> {
     let row = sql
         .query_one(
-            "INSERT INTO concert (concert, title, venue, sale_opens_at, hold_ms, max_per_order, max_per_person, shards) \
-             VALUES ($1, 'baseline', '', now(), 600000, 4, 4, 1) RETURNING concert_id",
+            "INSERT INTO concert (concert, title, venue, sale_opens_at, hold_ms, max_per_order, \
+             max_per_person, shards) VALUES ($1, 'baseline', '', now(), 600000, 4, 4, 1) \
+             RETURNING concert_id",
             &[&name],
         )
         .await?;
     let concert: i32 = row.get(0);
     sql.execute(
-        "INSERT INTO tier (concert_id, tier, name, title, price_amount, price_currency) VALUES ($1, 0, 'A', 'A', 1, 'EUR')",
+        "INSERT INTO tier (concert_id, tier, name, title, price_amount, price_currency) VALUES \
+         ($1, 0, 'A', 'A', 1, 'EUR')",
         &[&concert],
     )
     .await?;
-    sql.execute("INSERT INTO book (concert_id) VALUES ($1)", &[&concert]).await?;
+    sql.execute("INSERT INTO concert_lock (concert_id) VALUES ($1)", &[&concert]).await?;
     sql.execute(
-        "INSERT INTO quota (concert_id, tier, granted, registered_as) VALUES ($1, 0, 1000000000, gen_random_uuid())",
+        "INSERT INTO quota (concert_id, tier, granted) VALUES ($1, 0, 1000000000)",
         &[&concert],
     )
     .await?;
     Ok(concert)
 }
 
-async fn lock_per_order(stage: &Stage, time: Duration, looks_up: bool) -> Result<f64> {
+async fn measure_row_locks(region: &BenchRegion, time: Duration, looks_up: bool) -> Result<f64> {
     let name = if looks_up { "by-lock" } else { "by-bare-lock" };
-    let concert = own_concert(&stage.sql().await?, name).await?;
+    let concert = create_baseline_concert(&region.sql().await?, name).await?;
     let next = Arc::new(AtomicI64::new(1));
     let started = Instant::now();
     let mut tasks = Vec::new();
     for _ in 0..CONNECTIONS {
-        let mut sql = stage.sql().await?;
+        let mut sql = region.sql().await?;
         let next = Arc::clone(&next);
         tasks.push(tokio::spawn(async move {
             let lock = sql
-                .prepare("UPDATE quota SET held_in = held_in + 1 WHERE concert_id = $1 AND tier = 0 AND granted > held_in")
+                .prepare(
+                    "UPDATE quota SET held_in = held_in + 1 WHERE concert_id = $1 AND tier = 0 \
+                     AND granted > held_in",
+                )
                 .await?;
             let owned = sql.prepare(OWNED_BY_ONE).await?;
             let insert = sql.prepare(INSERT_ONE).await?;
             let ledger = sql
-                .prepare("INSERT INTO ledger (concert_id, book, kind, tier, entry, tickets) VALUES ($1, 1, 'hold', 0, $2, 1)")
+                .prepare(
+                    "INSERT INTO ledger (concert_id, commit_seq, kind, tier, entry, tickets)
+                     VALUES ($1, 1, 'hold', 0, $2, 1)",
+                )
                 .await?;
             while started.elapsed() < time {
                 let entry = next.fetch_add(1, Relaxed);
@@ -148,7 +175,7 @@ async fn lock_per_order(stage: &Stage, time: Duration, looks_up: bool) -> Result
         }));
     }
     for task in tasks {
-        task.await.context("a connection's task ended badly")??;
+        task.await.context("a connection's task panicked")??;
     }
     Ok((next.load(Relaxed) - 1) as f64 / started.elapsed().as_secs_f64())
 }
@@ -157,23 +184,30 @@ const OWNED_BY_ONE: &str = "SELECT coalesce(sum(quantity), 0) FROM reservation \
      WHERE concert_id = $1 AND user_hash = $2 AND state IN ('held', 'expiring', 'sold')";
 
 const INSERT_ONE: &str = "INSERT INTO reservation \
-     (concert_id, entry, user_hash, request_id, arrival_ms, state, tier, quantity, amount, held_at, hold_expires_at, book) \
+     (concert_id, entry, user_hash, request_id, arrival_ms, state, tier, quantity, amount, \
+     held_at, hold_expires_at, commit_seq) \
      VALUES ($1, $2, $3, $4, 0, 'held', 0, 1, 1, now(), now() + interval '10 minutes', 1)";
 
 const INSERT_BATCH: &str = "INSERT INTO reservation \
-     (concert_id, entry, user_hash, request_id, arrival_ms, state, tier, quantity, amount, held_at, hold_expires_at, book) \
-     SELECT $1, entry, user_hash, request_id, 0, 'held', 0, 1, 1, now(), now() + interval '10 minutes', $5 \
-     FROM unnest($2::bigint[], $3::uuid[], $4::uuid[]) AS batch (entry, user_hash, request_id) ON CONFLICT DO NOTHING";
+     (concert_id, entry, user_hash, request_id, arrival_ms, state, tier, quantity, amount, \
+     held_at, hold_expires_at, commit_seq) \
+     SELECT $1, entry, user_hash, request_id, 0, 'held', 0, 1, 1, now(), \
+     now() + interval '10 minutes', $5 \
+     FROM unnest($2::bigint[], $3::uuid[], $4::uuid[]) AS batch (entry, user_hash, request_id) \
+     ON CONFLICT DO NOTHING";
 
-async fn batch_by_hand(stage: &Stage) -> Result<f64> {
-    let mut sql = stage.sql().await?;
-    let concert = own_concert(&sql, "by-hand").await?;
-    let book = sql.prepare("UPDATE book SET book = book + 1 WHERE concert_id = $1").await?;
-    let quota = sql.prepare("UPDATE quota SET held_in = held_in + $2 WHERE concert_id = $1 AND tier = 0").await?;
+async fn measure_batches(region: &BenchRegion) -> Result<f64> {
+    let mut sql = region.sql().await?;
+    let concert = create_baseline_concert(&sql, "by-hand").await?;
+    let lock = "UPDATE concert_lock SET commit_seq = commit_seq + 1 WHERE concert_id = $1";
+    let lock = sql.prepare(lock).await?;
+    let quota = sql
+        .prepare("UPDATE quota SET held_in = held_in + $2 WHERE concert_id = $1 AND tier = 0")
+        .await?;
     let insert = sql.prepare(INSERT_BATCH).await?;
     let ledger = sql
         .prepare(
-            "INSERT INTO ledger (concert_id, book, kind, tier, entry, tickets) \
+            "INSERT INTO ledger (concert_id, commit_seq, kind, tier, entry, tickets) \
              SELECT $1, $3, 'hold', 0, entry, 1 FROM unnest($2::bigint[]) AS batch (entry)",
         )
         .await?;
@@ -185,13 +219,13 @@ async fn batch_by_hand(stage: &Stage) -> Result<f64> {
         let requests: Vec<Uuid> = entries.iter().map(|_| Uuid::new_v4()).collect();
         let number = batch + 1;
         let transaction = sql.transaction().await?;
-        // Sent in one go; PostgreSQL works on one while the next is on its way.
+        // Pipelined: PostgreSQL executes one statement while the next one arrives.
         let tickets = BATCH as i64;
         let orders: [&(dyn ToSql + Sync); 5] = [&concert, &entries, &users, &requests, &number];
         let (moved, held): ([&(dyn ToSql + Sync); 3], [&(dyn ToSql + Sync); 2]) =
             ([&concert, &entries, &number], [&concert, &tickets]);
         futures::try_join!(
-            transaction.execute(&book, &held[..1]),
+            transaction.execute(&lock, &held[..1]),
             transaction.execute(&insert, &orders),
             transaction.execute(&ledger, &moved),
             transaction.execute(&quota, &held),

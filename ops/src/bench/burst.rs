@@ -1,65 +1,81 @@
-//! `bench burst`: half a million requests for ten thousand tickets, accepted and all decided, beside the time that the
-//! bare echo takes to answer as many.
+//! `bench burst`: time to accept and decide half a million requests for ten thousand tickets,
+//! compared with the time that an echo server needs for as many.
 //!
-//! Decided means: held, or waiting in order behind those who hold, durably, and visible so in a poll. The clock stops
-//! when every ticket is on hold, nothing more can be decided until somebody pays or lapses, and a sample of the crowd
-//! has seen its own state.
+//! A request is decided when it has a hold or a place on the waitlist, stored durably and visible
+//! to polls. The measurement ends when all tickets are on hold and a sample of buyers has polled
+//! its state.
 
-use super::drive::{Drive, drive};
-use super::report::Line;
-use super::stage::Stage;
-use super::work::{Joins, Polls, Users};
-use super::{Options, rounds_note};
+use super::bench_region::BenchRegion;
+use super::bench_requests::{BenchUsers, JoinRequests, PollRequests};
+use super::load_generator::{GeneratorLimits, run_generator};
+use super::report::BenchResult;
+use super::{BenchOptions, print_round};
 use anyhow::{Result, bail};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-/// Users polled after the burst, spread over all of them.
+/// Buyers polled after the burst, evenly distributed.
 const SAMPLE: u64 = 2_000;
-/// Tickets per tier; there are two.
+/// Tickets in each of the two tiers.
 const TICKETS: u64 = 5_000;
-/// After this the burst counts as never decided.
+/// Time limit for deciding all requests.
 const DECIDED_WITHIN: Duration = Duration::from_secs(120);
 
-/// Runs it.
-pub async fn run(options: &Options) -> Result<Vec<Line>> {
+/// Runs the bench.
+pub async fn run(options: &BenchOptions) -> Result<Vec<BenchResult>> {
     let mut rounds = Vec::new();
     let mut accept = Vec::new();
     for round in 0..options.rounds {
-        let stage = Stage::start(&["intake", "allocator", "recycler"], options).await?;
-        let concert = stage.concert("bench", TICKETS, "30m").await?;
-        let users = Users::new(stage.ring()?, stage.region(), 0);
-        let host = stage.public().to_string();
-        let bounds = |address| Drive {
+        let region = BenchRegion::start(&["intake", "allocator", "recycler"], options).await?;
+        let concert = region.create_concert("bench", TICKETS, "30m").await?;
+        let users = BenchUsers::new(region.ring()?, region.name(), 0);
+        let host = region.public().to_string();
+        let bounds = |address| GeneratorLimits {
             address,
             connections: options.connections,
             requests_max: options.requests,
             time_max: super::FILL_TIME_MAX,
         };
-        let echo = Arc::new(Joins::new(users.clone(), &concert, host.clone()));
-        let echoed = drive(bounds(stage.echo()), echo).await?;
-        let joins =
-            Arc::new(Joins::new(users.clone(), &concert, host.clone()).keeping((options.requests / SAMPLE).max(1)));
-        let accepted = drive(bounds(stage.public()), Arc::clone(&joins)).await?;
-        wait_until_decided(&stage, &concert, options.requests).await?;
+        let echo = Arc::new(JoinRequests::new(users.clone(), &concert, host.clone()));
+        let echoed = run_generator(bounds(region.echo()), echo).await?;
+        let joins = Arc::new(
+            JoinRequests::new(users.clone(), &concert, host.clone())
+                .keep_ids((options.requests / SAMPLE).max(1)),
+        );
+        let accepted = run_generator(bounds(region.public()), Arc::clone(&joins)).await?;
+        wait_until_decided(&region, &concert, options.requests).await?;
         let sample = joins.take_ids();
-        let polls = Drive { address: stage.public(), requests_max: sample.len() as u64, ..bounds(stage.public()) };
-        drive(polls, Arc::new(Polls::new(users, host, sample))).await?;
+        let polls = GeneratorLimits {
+            address: region.public(),
+            requests_max: sample.len() as u64,
+            ..bounds(region.public())
+        };
+        run_generator(polls, Arc::new(PollRequests::new(users, host, sample))).await?;
         let took = accepted.started.elapsed();
-        rounds_note(round, took.as_secs_f64(), echoed.elapsed.as_secs_f64(), accepted.elapsed.as_secs_f64() * 1e3);
+        print_round(
+            round,
+            took.as_secs_f64(),
+            echoed.elapsed.as_secs_f64(),
+            accepted.elapsed.as_secs_f64() * 1e3,
+        );
         rounds.push((took.as_secs_f64(), echoed.elapsed.as_secs_f64()));
         accept.push((accepted.elapsed.as_secs_f64(), echoed.elapsed.as_secs_f64()));
     }
     Ok(vec![
-        Line::beside("burst", format!("{} accepted", options.requests), "s", &accept),
-        Line::beside("burst", format!("{} accepted and decided", options.requests), "s", &rounds),
+        BenchResult::with_baseline("burst", format!("{} accepted", options.requests), "s", &accept),
+        BenchResult::with_baseline(
+            "burst",
+            format!("{} accepted and decided", options.requests),
+            "s",
+            &rounds,
+        ),
     ])
 }
 
-async fn wait_until_decided(stage: &Stage, concert: &str, requests: u64) -> Result<()> {
+async fn wait_until_decided(region: &BenchRegion, concert: &str, requests: u64) -> Result<()> {
     let deadline = Instant::now() + DECIDED_WITHIN;
     loop {
-        let status = stage.concert_status(concert).await?;
+        let status = region.concert_status(concert).await?;
         let held: i64 = status.pools.iter().map(|pool| pool.columns.held()).sum();
         let available: i64 = status.pools.iter().map(|pool| pool.columns.available()).sum();
         let queued = status.queued;
@@ -68,7 +84,8 @@ async fn wait_until_decided(stage: &Stage, concert: &str, requests: u64) -> Resu
         }
         if Instant::now() > deadline {
             bail!(
-                "after {DECIDED_WITHIN:?}: {available} tickets free, {held} held, {queued} waiting, {requests} accepted"
+                "after {DECIDED_WITHIN:?}: {available} tickets free, {held} held, {queued} \
+                 waiting, {requests} accepted"
             );
         }
         tokio::time::sleep(Duration::from_millis(20)).await;

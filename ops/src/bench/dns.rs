@@ -1,23 +1,24 @@
-//! `bench dns`: look-ups per second of the edge's CPU time, beside gdnsd and Knot in the same run; p99 latency at half
-//! load and memory beside them.
+//! `bench dns`: DNS queries per second of the edge's CPU time, compared with gdnsd and Knot. Also
+//! measures p99 latency at half load, and memory.
 //!
-//! The measuring is a program of the edge's own, since it needs the edge's networks; this runs it and reads its lines.
+//! The measuring program belongs to the edge, because it uses the edge's table of networks. This
+//! module runs it and reads its output.
 
-use super::Options;
-use super::report::{Line, measured_by};
-use crate::cluster::home::source_root;
-use crate::local::testing;
+use super::BenchOptions;
+use super::report::{BenchResult, run_measuring_program};
 use crate::up::{build, packages};
 use anyhow::{Result, bail};
+use harness::cluster::home::source_root;
+use harness::local::testing;
 
-/// Measures.
-pub async fn run(options: &Options) -> Result<Vec<Line>> {
+/// Runs the bench.
+pub async fn run(options: &BenchOptions) -> Result<Vec<BenchResult>> {
     packages::ensure(&packages::FOR_BENCH_DNS)?;
     let programs = build(&["edge", "edge-bench"])?;
     let [edge, bench] = &programs[..] else { bail!("cargo built too few programs") };
-    let folder = testing::own_folder("bench-dns")?;
+    let folder = testing::temporary_folder("bench-dns")?;
     let mut command = tokio::process::Command::new(bench);
     command.arg("--program").arg(edge).arg("--folder").arg(folder.path().join("work"));
     command.arg("--database").arg(source_root().join("edge/data/country.mmdb"));
-    measured_by("dns", command, options).await
+    run_measuring_program("dns", command, options).await
 }

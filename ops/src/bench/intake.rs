@@ -1,52 +1,57 @@
-//! `bench intake`: joins per second that are on disk when they are answered, beside a bare axum echo of the same join.
+//! `bench intake`: durable joins per second, compared with a bare axum echo of the same requests.
 //!
-//! Rounds alternate between the two servers, each saturated by the same generator. Every `202` is counted in Redis
-//! after.
+//! Rounds alternate between the two servers, both at full load. Afterwards, the number of `202`
+//! answers must equal the number of reservations in Redis.
 
-use super::drive::{Drive, drive};
-use super::report::Line;
-use super::stage::Stage;
-use super::work::{Joins, Users};
-use super::{Options, rounds_note};
+use super::bench_region::BenchRegion;
+use super::bench_requests::{BenchUsers, JoinRequests};
+use super::load_generator::{GeneratorLimits, run_generator};
+use super::report::BenchResult;
+use super::{BenchOptions, print_round};
 use anyhow::{Result, ensure};
 use std::sync::Arc;
 use std::time::Duration;
 
-/// A p99 above this is not "accepted at once" any more, milliseconds.
+/// Largest acceptable p99 latency in milliseconds.
 const P99_MAX_MS: f64 = 250.0;
 
-/// Runs it.
-pub async fn run(options: &Options) -> Result<Vec<Line>> {
-    let stage = Stage::start(&["intake"], options).await?;
-    let concert = stage.concert("bench", 1_000_000, "10m").await?;
+/// Runs the bench.
+pub async fn run(options: &BenchOptions) -> Result<Vec<BenchResult>> {
+    let region = BenchRegion::start(&["intake"], options).await?;
+    let concert = region.create_concert("bench", 1_000_000, "10m").await?;
     let mut rounds = Vec::new();
     let mut p99_ms = Vec::new();
     let mut accepted = 0;
     for round in 0..options.rounds {
-        let users = Users::new(stage.ring()?, stage.region(), u64::from(round) << 32);
-        let host = stage.public().to_string();
-        let bounds = |address| Drive {
+        let users = BenchUsers::new(region.ring()?, region.name(), u64::from(round) << 32);
+        let host = region.public().to_string();
+        let bounds = |address| GeneratorLimits {
             address,
             connections: options.connections,
             requests_max: u64::MAX,
             time_max: options.time,
         };
-        let echo = drive(bounds(stage.echo()), Arc::new(Joins::new(users.clone(), &concert, host.clone()))).await?;
-        let joins = Arc::new(Joins::new(users, &concert, host));
-        let driven = drive(bounds(stage.public()), Arc::clone(&joins)).await?;
+        let echo = run_generator(
+            bounds(region.echo()),
+            Arc::new(JoinRequests::new(users.clone(), &concert, host.clone())),
+        )
+        .await?;
+        let joins = Arc::new(JoinRequests::new(users, &concert, host));
+        let measured = run_generator(bounds(region.public()), Arc::clone(&joins)).await?;
         accepted += joins.accepted();
-        let p99 = Duration::from_micros(driven.latency_us.value_at_quantile(0.99)).as_secs_f64() * 1e3;
-        rounds_note(round, driven.per_second(), echo.per_second(), p99);
-        rounds.push((driven.per_second(), echo.per_second()));
+        let p99 =
+            Duration::from_micros(measured.latency_us.value_at_quantile(0.99)).as_secs_f64() * 1e3;
+        print_round(round, measured.per_second(), echo.per_second(), p99);
+        rounds.push((measured.per_second(), echo.per_second()));
         p99_ms.push(p99);
     }
-    let queued = stage.queued().await?;
+    let queued = region.count_queued().await?;
     ensure!(queued == accepted, "{accepted} joins were answered 202, but Redis holds {queued}");
     let p99 = super::report::median(p99_ms.into_iter());
-    ensure!(p99 < P99_MAX_MS, "p99 is {p99:.0} ms, the bound is {P99_MAX_MS} ms");
+    ensure!(p99 < P99_MAX_MS, "p99 is {p99:.0} ms, the limit is {P99_MAX_MS} ms");
     Ok(vec![
-        Line::beside("intake", "durable joins", "1/s", &rounds),
-        Line::alone("intake", "p99", p99, "ms"),
-        Line::alone("intake", "counted in Redis", queued as f64, "reservations"),
+        BenchResult::with_baseline("intake", "durable joins", "1/s", &rounds),
+        BenchResult::without_baseline("intake", "p99", p99, "ms"),
+        BenchResult::without_baseline("intake", "counted in Redis", queued as f64, "reservations"),
     ])
 }

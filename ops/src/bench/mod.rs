@@ -1,74 +1,86 @@
-//! `ops bench`: every figure beside a baseline that was measured in the same run.
+//! `ops bench`: measures performance, each value with a baseline from the same run.
 //!
-//! Servers, generator and databases share the processors that the bench is pinned to (two, unless told otherwise), so
-//! that a figure from a bigger machine says what two cores can do. Nothing here is a test: it prints, and fails only
-//! when a measurement is not what it claims to be, such as a `202` that Redis does not hold.
+//! Servers, databases and load generator share a fixed number of processors, two by default, so
+//! that results of different machines are comparable. A bench fails only if a result is invalid,
+//! such as a `202` that Redis does not have.
 
 pub mod allocate;
+pub mod bench_region;
+pub mod bench_requests;
 pub mod burst;
 pub mod dns;
-pub mod drive;
 pub mod intake;
+pub mod load_generator;
 pub mod memory;
+pub mod page;
 pub mod poll;
+pub mod processor_time;
+pub mod purchase;
 pub mod quota;
 pub mod report;
 pub mod sale;
-pub mod stage;
-pub mod work;
+pub mod shared_connections;
 
-use crate::cli::Context;
+use crate::cli::CommandContext;
+use crate::up::{build_targets, packages};
 use anyhow::{Context as _, Result};
 use std::time::Duration;
 
-/// Longest time to fill a queue.
+/// Time limit for filling a queue.
 const FILL_TIME_MAX: Duration = Duration::from_secs(900);
 
-/// What to measure.
+/// The available benches.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
-pub enum Name {
-    /// Durable joins, beside a bare axum echo
+pub enum BenchName {
+    /// Durable joins, compared with a bare axum echo
     Intake,
-    /// Status polls, beside a bare axum GET
+    /// Status polls, compared with a bare axum GET
     Poll,
-    /// Decisions, beside a row lock per order and beside the same batch by hand
+    /// Visits of a concert's page, compared with a bare axum GET of as many bytes
+    Page,
+    /// Paid purchases from the session to the ticket, compared with an echo of as many requests
+    Purchase,
+    /// Allocator decisions, compared with one row lock per order and with hand-written batches
     Allocate,
     /// Redis memory per reservation, and the cost of a join as the queue grows
     Memory,
-    /// Half a million requests accepted and decided, beside the echo's time for as many
+    /// Time to accept and decide half a million requests, compared with an echo
     Burst,
-    /// Name look-ups per second of the edge's CPU time, beside gdnsd and Knot
+    /// DNS queries per second of the edge's CPU time, compared with gdnsd and Knot
     Dns,
-    /// Commands committed by three arbiters, beside raft alone; a leader's work with heartbeats; the log's size
+    /// Commands committed by three arbiters, compared with raft alone; cost of heartbeats; size of
+    /// the log
     Quota,
-    /// A skewed sale in three regions with three arbiters, beside the same people at one pool
+    /// A skewed sale in three regions with three arbiters, compared with one region
     Sale,
-    /// All of them
+    /// All benches
     All,
 }
 
-/// Measure, each figure beside its baseline from the same run
+/// Measure performance, each value with a baseline from the same run
 #[derive(Debug, Clone, clap::Args)]
-pub struct Options {
-    /// What to measure
+pub struct BenchOptions {
+    /// Bench to run
     #[arg(value_enum)]
-    pub name: Name,
-    /// Rounds; value and baseline alternate, medians are printed
+    pub name: BenchName,
+    /// Rounds; value and baseline alternate, and medians are printed
     #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u32).range(1..=50))]
     pub rounds: u32,
     /// Length of a timed round
     #[arg(long, default_value = "5s", value_parser = humantime::parse_duration)]
     pub time: Duration,
-    /// Connections of the load generator, each with one request under way
+    /// Connections of the load generator, each with one request in flight
     #[arg(long, default_value_t = 1024, value_parser = connections)]
     pub connections: usize,
     /// Requests of `burst`, longest queue of `memory`
-    #[arg(long, default_value_t = 500_000, value_parser = clap::value_parser!(u64).range(10_000..=20_000_000))]
+    #[arg(long, default_value_t = 500_000,
+        value_parser = clap::value_parser!(u64).range(10_000..=20_000_000))]
     pub requests: u64,
-    /// Tickets of `sale`
-    #[arg(long, default_value_t = 10_000, value_parser = clap::value_parser!(u64).range(200..=100_000))]
+    /// Tickets of `sale`, and of each round of `purchase`
+    #[arg(long, default_value_t = 10_000,
+        value_parser = clap::value_parser!(u64).range(200..=100_000))]
     pub tickets: u64,
-    /// Processors that everything shares; 0 leaves it to the system
+    /// Processors shared by all processes; 0 means no limit
     #[arg(long, default_value_t = 2)]
     pub processors: usize,
 }
@@ -76,27 +88,41 @@ pub struct Options {
 fn connections(text: &str) -> Result<usize, String> {
     match text.parse() {
         Ok(connections @ 1..=16_384) => Ok(connections),
-        _ => Err("connections are 1 to 16384".into()),
+        _ => Err("connections must be from 1 to 16384".into()),
     }
 }
 
-/// Runs the benches named and prints their lines.
-pub async fn run(context: &Context, options: Options) -> Result<()> {
-    pin(options.processors)?;
-    let all = [Name::Intake, Name::Poll, Name::Allocate, Name::Memory, Name::Burst, Name::Dns, Name::Quota, Name::Sale];
-    let names = if options.name == Name::All { all.to_vec() } else { vec![options.name] };
+/// Runs the selected benches and prints their results.
+pub async fn run(context: &CommandContext, options: BenchOptions) -> Result<()> {
+    build_servers()?;
+    pin_processors(options.processors)?;
+    let all = [
+        BenchName::Intake,
+        BenchName::Poll,
+        BenchName::Page,
+        BenchName::Purchase,
+        BenchName::Allocate,
+        BenchName::Memory,
+        BenchName::Burst,
+        BenchName::Dns,
+        BenchName::Quota,
+        BenchName::Sale,
+    ];
+    let names = if options.name == BenchName::All { all.to_vec() } else { vec![options.name] };
     let mut lines = Vec::new();
     for name in names {
         crate::output::note(format_args!("{name:?}: starting"));
         let measured = match name {
-            Name::Intake => intake::run(&options).await,
-            Name::Poll => poll::run(&options).await,
-            Name::Allocate => allocate::run(&options).await,
-            Name::Memory => memory::run(&options).await,
-            Name::Dns => dns::run(&options).await,
-            Name::Quota => quota::run(&options).await,
-            Name::Sale => sale::run(&options).await,
-            Name::Burst | Name::All => burst::run(&options).await,
+            BenchName::Intake => intake::run(&options).await,
+            BenchName::Poll => poll::run(&options).await,
+            BenchName::Page => page::run(&options).await,
+            BenchName::Purchase => purchase::run(&options).await,
+            BenchName::Allocate => allocate::run(&options).await,
+            BenchName::Memory => memory::run(&options).await,
+            BenchName::Dns => dns::run(&options).await,
+            BenchName::Quota => quota::run(&options).await,
+            BenchName::Sale => sale::run(&options).await,
+            BenchName::Burst | BenchName::All => burst::run(&options).await,
         };
         let measured = measured.with_context(|| format!("bench {name:?}"))?;
         if context.json {
@@ -112,8 +138,14 @@ pub async fn run(context: &Context, options: Options) -> Result<()> {
     Ok(())
 }
 
-/// Keeps this process and all that it starts on the first processors.
-fn pin(processors: usize) -> Result<()> {
+/// Installs and builds the servers that benches start. Takes a second if nothing changed.
+fn build_servers() -> Result<()> {
+    packages::ensure(&[packages::POSTGRESQL, packages::REDIS, packages::PROTOC])?;
+    build_targets(&["--bin", "region-node", "--bin", "quota-arbiter", "--example", "echo"])
+}
+
+/// Restricts this process and its children to the first processors.
+fn pin_processors(processors: usize) -> Result<()> {
     if processors == 0 {
         return Ok(());
     }
@@ -121,7 +153,7 @@ fn pin(processors: usize) -> Result<()> {
     for processor in 0..processors {
         set.set(processor).with_context(|| format!("there is no processor {processor}"))?;
     }
-    // The runtime's threads exist already; those started later, and all children, inherit from the one that starts them.
+    // Existing threads are set one by one; new threads and processes inherit the setting.
     for thread in std::fs::read_dir("/proc/self/task").context("listing our threads")? {
         let Ok(thread) = thread?.file_name().to_string_lossy().parse::<i32>() else { continue };
         nix::sched::sched_setaffinity(nix::unistd::Pid::from_raw(thread), &set)
@@ -130,11 +162,11 @@ fn pin(processors: usize) -> Result<()> {
     Ok(())
 }
 
-/// Tells people how a round went, while it runs.
-fn rounds_note(round: u32, value: f64, baseline: f64, third: f64) {
+/// Prints the progress after each round.
+fn print_round(round: u32, value: f64, baseline: f64, third: f64) {
     let ratio = value / baseline;
     crate::output::note(format_args!(
-        "  round {}: {value:.1} beside {baseline:.1} ({ratio:.2}); {third:.1}",
+        "  round {}: {value:.1}, baseline {baseline:.1}, ratio {ratio:.2}; {third:.1}",
         round + 1
     ));
 }

@@ -1,46 +1,53 @@
-//! `bench poll`: status polls per second, beside a bare axum GET that answers as many bytes.
+//! `bench poll`: status polls per second, compared with a bare axum GET with a response of the same
+//! size.
 //!
-//! Reservations are polled in turn, so few enough times each that nobody is voided for polling too often.
+//! Reservations are polled in turn, so none is voided for polling too often.
 
-use super::drive::{Drive, drive};
-use super::report::Line;
-use super::stage::Stage;
-use super::work::{Joins, Polls, Users};
-use super::{Options, rounds_note};
+use super::bench_region::BenchRegion;
+use super::bench_requests::{BenchUsers, JoinRequests, PollRequests};
+use super::load_generator::{GeneratorLimits, run_generator};
+use super::report::BenchResult;
+use super::{BenchOptions, print_round};
 use anyhow::Result;
 use std::sync::Arc;
 
-/// Reservations to poll: at 80,000 polls a second each is polled less than once a second, and 20 in 10 s are allowed.
+/// At 80,000 polls per second, each reservation is polled less than once a second; 20 polls in 10 s
+/// are allowed.
 const RESERVATIONS: u64 = 100_000;
 
-/// Runs it.
-pub async fn run(options: &Options) -> Result<Vec<Line>> {
-    let stage = Stage::start(&["intake"], options).await?;
-    let concert = stage.concert("bench", 1_000_000, "10m").await?;
-    let host = stage.public().to_string();
-    let users = Users::new(stage.ring()?, stage.region(), 0);
-    let joins = Arc::new(Joins::new(users.clone(), &concert, host.clone()).keeping(1));
-    let fill = Drive {
-        address: stage.public(),
+/// Runs the bench.
+pub async fn run(options: &BenchOptions) -> Result<Vec<BenchResult>> {
+    let region = BenchRegion::start(&["intake"], options).await?;
+    let concert = region.create_concert("bench", 1_000_000, "10m").await?;
+    let host = region.public().to_string();
+    let users = BenchUsers::new(region.ring()?, region.name(), 0);
+    let joins = Arc::new(JoinRequests::new(users.clone(), &concert, host.clone()).keep_ids(1));
+    let fill = GeneratorLimits {
+        address: region.public(),
         connections: options.connections,
         requests_max: RESERVATIONS,
         time_max: super::FILL_TIME_MAX,
     };
-    drive(fill, Arc::clone(&joins)).await?;
-    stage.settle().await;
-    let polls = Arc::new(Polls::new(users, host, joins.take_ids()));
+    run_generator(fill, Arc::clone(&joins)).await?;
+    region.wait_for_queue_read().await;
+    let polls = Arc::new(PollRequests::new(users, host, joins.take_ids()));
     let mut rounds = Vec::new();
     for round in 0..options.rounds {
-        let bounds = |address| Drive { address, requests_max: u64::MAX, time_max: options.time, ..fill };
-        let bare = drive(bounds(stage.echo()), Arc::clone(&polls)).await?;
-        let driven = drive(bounds(stage.public()), Arc::clone(&polls)).await?;
-        rounds_note(
+        let bounds = |address| GeneratorLimits {
+            address,
+            requests_max: u64::MAX,
+            time_max: options.time,
+            ..fill
+        };
+        let bare = run_generator(bounds(region.echo()), Arc::clone(&polls)).await?;
+        let measured = run_generator(bounds(region.public()), Arc::clone(&polls)).await?;
+        print_round(
             round,
-            driven.per_second(),
+            measured.per_second(),
             bare.per_second(),
-            driven.latency_us.value_at_quantile(0.99) as f64 / 1e3,
+            measured.latency_us.value_at_quantile(0.99) as f64 / 1e3,
         );
-        rounds.push((driven.per_second(), bare.per_second()));
+        rounds.push((measured.per_second(), bare.per_second()));
     }
-    Ok(vec![Line::beside("poll", "status polls", "1/s", &rounds)])
+    Ok(vec![BenchResult::with_baseline("poll", "status polls", "1/s", &rounds)])
 }

@@ -1,20 +1,23 @@
-//! `bench quota`: what the quota protocol costs three arbiters on top of raft, what heartbeats cost the leader, and what
-//! the log weighs.
+//! `bench quota`: cost of the quota protocol compared with raft alone, cost of heartbeats for the
+//! leader, and size of the log.
 //!
-//! The measuring is a program beside the simulator, since it needs the arbiter's inside; this runs it and reads its lines.
+//! The measuring program is part of the simulator, because it uses the arbiter's internals. This
+//! module runs it and reads its output.
 
-use super::Options;
-use super::report::{Line, measured_by};
-use crate::local::testing;
+use super::BenchOptions;
+use super::report::{BenchResult, run_measuring_program};
 use crate::up::{build, packages};
 use anyhow::{Result, bail};
+use harness::local::testing;
 
-/// Measures.
-pub async fn run(options: &Options) -> Result<Vec<Line>> {
+/// Runs the bench.
+pub async fn run(options: &BenchOptions) -> Result<Vec<BenchResult>> {
     packages::ensure(&[packages::PROTOC])?;
-    let Some(bench) = build(&["quota-bench"])?.into_iter().next() else { bail!("cargo built no program") };
-    let folder = testing::own_folder("bench-quota")?;
+    let Some(bench) = build(&["quota-bench"])?.into_iter().next() else {
+        bail!("cargo built no program")
+    };
+    let folder = testing::temporary_folder("bench-quota")?;
     let mut command = tokio::process::Command::new(&bench);
     command.arg("--folder").arg(folder.path().join("logs"));
-    measured_by("quota", command, options).await
+    run_measuring_program("quota", command, options).await
 }

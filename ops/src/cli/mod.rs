@@ -1,116 +1,141 @@
-//! The command line: what there is, and which exit code it ends with.
+//! The command line: all subcommands and their exit codes.
 //!
-//! Exit codes everywhere: 0 done, 1 a check failed (or anything else went wrong), 2 wrong usage, 3 the cluster cannot be
-//! reached. A subcommand is a module with `Args` and `run`; results go to standard output, see [`crate::output`].
+//! Exit codes: 0 done, 1 a check or anything else failed, 2 wrong usage, 3 the cluster cannot be
+//! reached. Each subcommand is a module with its arguments and a function `run`. Results go to
+//! standard output, see [`crate::output`].
 
 mod failure;
 
-pub use failure::Failure;
+pub use failure::CommandFailure;
 
-use crate::cluster::home::Home;
 use clap::{Parser, Subcommand};
+use common::server::install_crypto_provider;
+use harness::cluster::home::ClusterHome;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-/// Starts, drives, measures, breaks and checks Boxoffice clusters.
+/// Start, load, measure and verify Boxoffice clusters.
 #[derive(Debug, Parser)]
 #[command(name = "cargo ops", bin_name = "cargo ops", version, about, max_term_width = 100)]
-struct Cli {
-    /// Print the result as JSON, and nothing else on standard output
+struct CommandLine {
+    /// Print the result as JSON; messages go to standard error
     #[arg(long, global = true)]
     json: bool,
     /// State folder of the local cluster [default: .boxoffice in the source tree]
     #[arg(long, global = true, env = "BOXOFFICE_HOME", value_name = "FOLDER")]
     home: Option<PathBuf>,
     #[command(subcommand)]
-    command: Command,
+    command: OpsCommand,
 }
 
 #[derive(Debug, Subcommand)]
-enum Command {
-    /// Start a local cluster, or what is missing of it
-    Up(crate::up::Args),
+enum OpsCommand {
+    /// Start a local cluster, or the parts of it that are not running
+    Up(crate::up::UpArgs),
     /// Stop the local cluster
-    Down(crate::down::Args),
-    /// Who is there, and what each says of itself
-    Status,
-    /// Formatting, lints, dependencies and all tests
-    Test(crate::test::Args),
+    Down(crate::down::DownArgs),
+    /// Show the state of all servers, and the tickets sold and available
+    Status(crate::status::StatusArgs),
+    /// Run three regions in containers
+    Docker(crate::docker::DockerArgs),
+    /// Build Debian packages of the servers, for machines with systemd
+    Package(crate::package::PackageArgs),
+    /// Check formatting, lints and dependencies, and run all tests
+    Test(crate::test::TestArgs),
     /// Create, list, show or close concerts
-    Concert(crate::concert::Args),
-    /// Where a concert's tickets are among the regions, and orders that move them
-    Quota(crate::quota::Args),
-    /// The regions as the arbiters know them
-    Region(crate::region::Args),
-    /// Who the arbiters are, and changes of that
-    Arbiter(crate::arbiter::Args),
-    /// Send a crowd of buyers, then verify the books
-    Load(crate::load::Options),
-    /// Read every book and recompute everything
-    Verify(crate::verify::command::Args),
-    /// Measure, each figure beside its baseline from the same run
-    Bench(crate::bench::Options),
-    /// The quota arbiter under faults, in virtual time
-    Simulate(crate::simulate::Args),
-    /// Where users are sent, and why
-    Edge(crate::edge::Args),
-    /// Payment provider that moves no money
-    Sandbox(crate::sandbox::command::Args),
-    /// Check tickets
-    Ticket(crate::ticket::Args),
+    Concert(crate::concert::ConcertArgs),
+    /// Show where a concert's tickets are, and move them between regions
+    Quota(crate::quota::QuotaArgs),
+    /// Show, add, drain or write off regions, and promote their standby servers
+    Region(crate::region::RegionArgs),
+    /// Show the arbiters, add or remove them, and back up their state
+    Arbiter(crate::arbiter::ArbiterArgs),
+    /// Make encrypted backups of regions and arbiters, and restore them
+    Backup(crate::backup::BackupArgs),
+    /// Rotate the keys that sign sessions and reservation ids
+    Keys(crate::keys::KeysArgs),
+    /// Send simulated buyers, then verify the books
+    Load(crate::load::LoadOptions),
+    /// Verify the books of all regions against the ledgers and the arbiters' logs
+    Verify(crate::verify::command::VerifyArgs),
+    /// Measure performance, each value beside a baseline from the same run
+    Bench(crate::bench::BenchOptions),
+    /// Break a server or a network during a sale, and judge what buyers noticed
+    Drill(crate::drill::DrillArgs),
+    /// Simulate arbiters, regions and buyers under faults, in virtual time
+    Simulate(crate::simulate::SimulateArgs),
+    /// Show which region buyers are sent to, and drain regions
+    Edge(crate::edge::EdgeArgs),
+    /// Run a payment provider that moves no money
+    Sandbox(crate::sandbox::SandboxArgs),
+    /// Run a mail server that delivers nothing and shows its mails in a browser
+    MailViewer(crate::mail_viewer::MailViewerArgs),
+    /// Check whether tickets are genuine
+    Ticket(crate::ticket::TicketArgs),
+    /// Show the messages to the seller's own system, and send them again
+    Webhook(crate::webhook::WebhookArgs),
 }
 
-/// What every subcommand is given.
+/// The global options, passed to every subcommand.
 #[derive(Debug, Clone)]
-pub struct Context {
-    /// Whether the result is to be JSON.
+pub struct CommandContext {
+    /// Print the result as JSON.
     pub json: bool,
-    /// The local cluster's state folder.
-    pub home: Home,
+    /// The state folder of the local cluster.
+    pub home: ClusterHome,
 }
 
-/// The names of all commands.
+/// Returns the names of all subcommands.
 pub fn commands() -> Vec<String> {
-    <Cli as clap::CommandFactory>::command().get_subcommands().map(|command| command.get_name().to_owned()).collect()
+    <CommandLine as clap::CommandFactory>::command()
+        .get_subcommands()
+        .map(|command| command.get_name().to_owned())
+        .collect()
 }
 
-/// Parses the command line, runs the command, and says how it ended.
+/// Runs the command line and returns its exit code.
 pub fn main() -> ExitCode {
-    let cli = Cli::parse();
+    let cli = CommandLine::parse();
     match run(cli) {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {
             crate::output::note(format_args!("error: {error:#}"));
-            ExitCode::from(Failure::exit_code(&error))
+            ExitCode::from(CommandFailure::exit_code(&error))
         }
     }
 }
 
-fn run(cli: Cli) -> anyhow::Result<()> {
-    // For every HTTPS client of every command; nobody chose before us.
-    let _ = rustls::crypto::ring::default_provider().install_default();
-    let context = Context { json: cli.json, home: Home::new(cli.home)? };
+fn run(cli: CommandLine) -> anyhow::Result<()> {
+    install_crypto_provider();
+    let context = CommandContext { json: cli.json, home: ClusterHome::new(cli.home)? };
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build()?;
     runtime.block_on(dispatch(&context, cli.command))
 }
 
-async fn dispatch(context: &Context, command: Command) -> anyhow::Result<()> {
+async fn dispatch(context: &CommandContext, command: OpsCommand) -> anyhow::Result<()> {
     match command {
-        Command::Up(args) => crate::up::run(context, args).await,
-        Command::Down(args) => crate::down::run(context, args).await,
-        Command::Status => crate::status::run(context).await,
-        Command::Test(args) => crate::test::run(context, args).await,
-        Command::Concert(args) => crate::concert::run(context, args).await,
-        Command::Quota(args) => crate::quota::run(context, args).await,
-        Command::Region(args) => crate::region::run(context, args).await,
-        Command::Arbiter(args) => crate::arbiter::run(context, args).await,
-        Command::Simulate(args) => crate::simulate::run(context, args).await,
-        Command::Load(options) => crate::load::command::run(context, options).await,
-        Command::Verify(args) => crate::verify::command::run(context, args).await,
-        Command::Bench(options) => crate::bench::run(context, options).await,
-        Command::Edge(args) => crate::edge::run(context, args).await,
-        Command::Sandbox(args) => crate::sandbox::command::run(context, args).await,
-        Command::Ticket(args) => crate::ticket::run(context, args),
+        OpsCommand::Up(args) => crate::up::run(context, args).await,
+        OpsCommand::Down(args) => crate::down::run(context, args).await,
+        OpsCommand::Status(args) => crate::status::run(context, args).await,
+        OpsCommand::Docker(args) => crate::docker::run(context, args).await,
+        OpsCommand::Package(args) => crate::package::run(context, args),
+        OpsCommand::Test(args) => crate::test::run(context, args).await,
+        OpsCommand::Concert(args) => crate::concert::run(context, args).await,
+        OpsCommand::Quota(args) => crate::quota::run(context, args).await,
+        OpsCommand::Region(args) => crate::region::run(context, args).await,
+        OpsCommand::Arbiter(args) => crate::arbiter::run(context, args).await,
+        OpsCommand::Backup(args) => crate::backup::run(context, args).await,
+        OpsCommand::Keys(args) => crate::keys::run(context, args),
+        OpsCommand::Simulate(args) => crate::simulate::run(context, args).await,
+        OpsCommand::Load(options) => crate::load::command::run(context, options).await,
+        OpsCommand::Verify(args) => crate::verify::command::run(context, args).await,
+        OpsCommand::Bench(options) => crate::bench::run(context, options).await,
+        OpsCommand::Drill(args) => crate::drill::run(context, args).await,
+        OpsCommand::Edge(args) => crate::edge::run(context, args).await,
+        OpsCommand::Sandbox(args) => crate::sandbox::run(context, args).await,
+        OpsCommand::MailViewer(args) => crate::mail_viewer::run(context, args).await,
+        OpsCommand::Ticket(args) => crate::ticket::run(context, args),
+        OpsCommand::Webhook(args) => crate::webhook::run(context, args).await,
     }
 }
 
@@ -121,6 +146,6 @@ mod tests {
 
     #[test]
     fn the_command_line_is_well_formed() {
-        Cli::command().debug_assert();
+        CommandLine::command().debug_assert();
     }
 }

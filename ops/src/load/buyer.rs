@@ -1,72 +1,88 @@
-//! One buyer from arrival to a final answer.
+//! Simulates one buyer, from arrival to the final state of the reservation.
 //!
-//! A task per buyer owns everything here; buyers share only the journal, the tally and the HTTP client. A buyer repeats
-//! a call only where the contract says that this is safe, and always with the same request id.
+//! Each buyer runs in a task of its own. Requests are repeated only where the API allows it, and
+//! always with the same request id.
+//!
+//! Buyers who find their region by DNS look it up again when a request fails. If nobody can answer
+//! for their place in the queue any more, they join again in another region, unless they have paid.
 
-use super::client::{CallError, Joined, Phone, Reservation, Wish};
-use super::compass::Compass;
-use super::journal::{Journal, Record};
-use super::plan::{Behaviour, User};
-use super::tally::{Outcome, Tally};
+use super::buyer_client::{
+    BuyerClient, CallError, JoinParameters, JoinResponse, PolledReservation,
+};
+use super::crowd_journal::{CrowdJournal, CrowdRecord};
+use super::crowd_plan::{BuyerBehaviour, PlannedBuyer};
+use super::crowd_tally::{BuyerOutcome, CrowdTally};
+use super::dns_routing::DnsRouting;
 use rand::rngs::SmallRng;
 use rand::{RngExt, SeedableRng};
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::{Duration, Instant};
-use tokio::time::{sleep, sleep_until};
+use tokio::time::sleep;
 use uuid::Uuid;
 
-/// What all buyers of a crowd share.
-pub struct Scene {
+/// State shared by all buyers.
+pub struct CrowdState {
     /// Concert name.
     pub concert: String,
-    /// Its tiers, in order of the definition.
+    /// Tier names, in the order of the concert definition.
     pub tiers: Vec<String>,
-    /// One per region, in the order of the crowd's spread.
-    pub phones: Vec<Phone>,
-    /// Finds a buyer's region by name, where the plan is not to say.
-    pub compass: Option<Compass>,
-    /// Start of the crowd's time.
+    /// One client per region, in the order of the load target.
+    pub clients: Vec<BuyerClient>,
+    /// Looks up each buyer's region by DNS; `None` uses the planned region.
+    pub dns_routing: Option<DnsRouting>,
+    /// Time from which planned arrivals count.
     pub started: Instant,
-    /// When everybody goes home.
-    pub until: Instant,
-    /// How often buyers poll, where not as told.
+    /// Time at which all buyers stop.
+    pub ends_at: Instant,
+    /// Polling interval; `None` follows the server.
     pub poll_every: Option<Duration>,
-    /// Every `202`.
-    pub journal: Journal,
+    /// Records joins, payments and final states.
+    pub journal: CrowdJournal,
     /// Counts and latencies.
-    pub tally: Tally,
+    pub tally: CrowdTally,
 }
 
-/// First wait before a repeated call, doubled up to the cap.
+/// First delay before a retry, doubled up to the maximum.
 const BACKOFF: Duration = Duration::from_millis(200);
 const BACKOFF_MAX: Duration = Duration::from_secs(5);
-/// One in so many of those who find their region by name goes on at another one: answers change, and are kept too long.
-const WANDERS: u64 = 5;
+/// Time without an answer after which a buyer gives up a place in the queue.
+const PLACE_LOST_AFTER: Duration = Duration::from_secs(10);
+/// With DNS routing, one buyer in this many continues in another region, as after a changed DNS
+/// answer.
+const SWITCH_REGION_EVERY: u64 = 5;
 
 struct Buyer<'a> {
-    user: &'a User,
-    scene: &'a Scene,
-    phone: &'a Phone,
+    user: &'a PlannedBuyer,
+    crowd: &'a CrowdState,
+    /// Region that gets the requests, as an index, and its client.
+    region: usize,
+    client: &'a BuyerClient,
     session: String,
-    patience: Patience,
+    joined_at: Instant,
+    /// Has a place in a queue that can be given up: nothing was paid for it.
+    may_leave: bool,
+    retries: RetryBackoff,
 }
 
-/// How long this buyer waits before a call is repeated.
-struct Patience {
+/// Delays between retries of one buyer.
+struct RetryBackoff {
     backoff: Duration,
-    draws: SmallRng,
+    /// When the request was sent first, and when to give it up.
+    began_at: Instant,
+    ends_at: Instant,
+    rng: SmallRng,
 }
 
-/// Repeats a call that failed in a way that allows it, until everybody goes home.
-macro_rules! insist {
+/// Repeats a request after retryable errors until [`Buyer::gives_up_at`].
+macro_rules! retry {
     ($buyer:expr, $call:expr) => {{
-        $buyer.patience.backoff = BACKOFF;
+        $buyer.retries.begin($buyer.gives_up_at());
         loop {
             match $call.await {
                 Ok(answer) => break Ok(answer),
-                Err(error) => match $buyer.patience.wait($buyer.scene, error).await {
-                    Ok(()) => {}
+                Err(error) => match $buyer.retries.wait(&$buyer.crowd.tally, error).await {
+                    Ok(()) => $buyer.look_up_region_again().await,
                     Err(error) => break Err(error),
                 },
             }
@@ -74,132 +90,215 @@ macro_rules! insist {
     }};
 }
 
-/// Lives one buyer's evening.
-pub async fn live(scene: Arc<Scene>, user: User) {
-    sleep_until((scene.started + user.arrives_after).into()).await;
-    let outcome = match evening(&scene, &user).await {
+/// Simulates one buyer and counts the outcome.
+pub async fn run_buyer(crowd: Arc<CrowdState>, user: PlannedBuyer) {
+    let outcome = match simulate_visit(&crowd, &user).await {
         Ok(outcome) => outcome,
         Err(error) => {
-            scene.tally.problem(&error);
-            if matches!(error, CallError::Refused { .. }) { Outcome::Refused } else { Outcome::Error }
+            crowd.tally.count_error(&error);
+            if matches!(error, CallError::Refused { .. }) {
+                BuyerOutcome::Refused
+            } else {
+                BuyerOutcome::Error
+            }
         }
     };
-    scene.tally.ended(outcome);
+    crowd.tally.count_outcome(outcome);
 }
 
-async fn evening(scene: &Scene, user: &User) -> Result<Outcome, CallError> {
-    let patience = Patience { backoff: BACKOFF, draws: SmallRng::seed_from_u64(user.seed) };
-    let mut buyer = Buyer { user, scene, phone: &scene.phones[user.region], session: String::new(), patience };
-    let named = match &scene.compass {
-        Some(compass) => Some((compass, insist!(buyer, compass.find(user.seed))?)),
-        None => None,
+async fn simulate_visit(
+    crowd: &CrowdState,
+    user: &PlannedBuyer,
+) -> Result<BuyerOutcome, CallError> {
+    let now = Instant::now();
+    let retries = RetryBackoff {
+        backoff: BACKOFF,
+        began_at: now,
+        ends_at: crowd.ends_at,
+        rng: SmallRng::seed_from_u64(user.seed),
     };
-    if let Some((_, region)) = named {
-        buyer.phone = &scene.phones[region];
+    let mut buyer = Buyer {
+        user,
+        crowd,
+        region: user.region,
+        client: &crowd.clients[user.region],
+        session: String::new(),
+        joined_at: now,
+        may_leave: false,
+        retries,
+    };
+    if let Some(dns_routing) = &crowd.dns_routing {
+        let region = retry!(buyer, dns_routing.route_buyer(user.seed))?;
+        buyer.use_region(region);
     }
-    let session = insist!(buyer, buyer.phone.session())?;
+    let session = retry!(buyer, buyer.client.begin_session())?;
     buyer.session = session.session;
-    if let Some((compass, region)) = named {
-        compass.arrived(region, &session.home_region)?;
-        if user.number.is_multiple_of(WANDERS) && scene.phones.len() > 1 {
-            buyer.phone = &scene.phones[(region + 1) % scene.phones.len()];
-            compass.wandered();
+    if let Some(dns_routing) = &crowd.dns_routing {
+        dns_routing.check_arrival(buyer.region, &session.home_region)?;
+        if user.number.is_multiple_of(SWITCH_REGION_EVERY) && crowd.clients.len() > 1 {
+            buyer.use_region((buyer.region + 1) % crowd.clients.len());
+            dns_routing.count_region_switch();
         }
     }
-    buyer.buys(&session.user_id, &session.home_region).await
+    buyer.join_and_finish(&session.user_id, &session.home_region).await
 }
 
 impl Buyer<'_> {
-    /// From the join to the end.
-    async fn buys(&mut self, user_id: &str, home: &str) -> Result<Outcome, CallError> {
-        let joined = self.join(user_id).await?;
-        if joined.region != home {
-            return Err(CallError::Broken(format!("a session of {home} got a place in {}", joined.region)));
-        }
-        self.lives_with(joined).await.map_err(|error| match error.code() {
-            "not_found" => CallError::Broken(format!("an accepted place is not known any more: {error}")),
-            _ => error,
-        })
+    fn use_region(&mut self, region: usize) {
+        (self.region, self.client) = (region, &self.crowd.clients[region]);
     }
 
-    /// From the place in the queue to the end.
-    async fn lives_with(&mut self, joined: Joined) -> Result<Outcome, CallError> {
-        if self.user.behaviour == Behaviour::Cancels && self.patience.draws.random_bool(0.5) {
-            let gone = self.cancel(&joined.reservation).await?;
-            return self.ended(gone);
+    /// Looks up the region again after a failed request, as a browser does. While the earlier
+    /// answer is valid, nothing changes.
+    async fn look_up_region_again(&mut self) {
+        let Some(dns_routing) = &self.crowd.dns_routing else { return };
+        if let Ok(region) = dns_routing.current_region(self.user.seed).await {
+            self.use_region(region);
         }
-        let ended = self.wait_and_act(joined).await?;
-        self.ended(ended)
     }
 
-    async fn join(&mut self, user_id: &str) -> Result<Joined, CallError> {
-        let (user, scene) = (self.user, self.scene);
-        let wish = Wish {
-            concert: &scene.concert,
-            request_id: Uuid::from_u128(user.request_id),
+    /// When to give up a request that is sent now.
+    fn gives_up_at(&self) -> Instant {
+        let most = self.crowd.ends_at;
+        if self.may_leave { most.min(Instant::now() + PLACE_LOST_AFTER) } else { most }
+    }
+
+    /// Joins the queue and continues until a reservation is final.
+    async fn join_and_finish(
+        &mut self,
+        user_id: &str,
+        home: &str,
+    ) -> Result<BuyerOutcome, CallError> {
+        let mut joined = self.join(user_id, self.user.request_id).await?;
+        // While a region is away and for a moment after its return, others take its buyers' joins.
+        // Then requests have failed.
+        if joined.region != home
+            && self.crowd.tally.repeats.load(Relaxed) == 0
+            && self.all_regions_are_ready().await
+        {
+            return Err(CallError::Broken(format!(
+                "a session of {home} got a reservation in {}",
+                joined.region
+            )));
+        }
+        loop {
+            let error = match self.finish_reservation(joined).await {
+                Err(error) if error.code() == "not_found" => {
+                    let detail = format!("an accepted reservation is missing: {error}");
+                    return Err(CallError::Broken(detail));
+                }
+                Err(error) if error.retryable() => error,
+                ended => return ended,
+            };
+            let Some(dns_routing) = &self.crowd.dns_routing else { return Err(error) };
+            if !self.may_leave || Instant::now() >= self.crowd.ends_at {
+                self.crowd.tally.count_error(&error);
+                return Ok(BuyerOutcome::Waiting);
+            }
+            let lost_at = self.retries.began_at;
+            self.may_leave = false;
+            let request_id = self.retries.rng.random();
+            joined = self.join(user_id, request_id).await?;
+            dns_routing.count_lost_place(lost_at.elapsed());
+        }
+    }
+
+    async fn all_regions_are_ready(&self) -> bool {
+        let ready = self.crowd.clients.iter().map(BuyerClient::is_ready);
+        futures::future::join_all(ready).await.into_iter().all(|ready| ready)
+    }
+
+    /// Continues from the accepted join until the reservation is final.
+    async fn finish_reservation(
+        &mut self,
+        joined: JoinResponse,
+    ) -> Result<BuyerOutcome, CallError> {
+        if self.user.behaviour == BuyerBehaviour::Cancels && self.retries.rng.random_bool(0.5) {
+            let cancelled = self.cancel(&joined.reservation).await?;
+            return self.record_end(cancelled);
+        }
+        let ended = self.poll_until_final(joined).await?;
+        self.record_end(ended)
+    }
+
+    async fn join(&mut self, user_id: &str, request_id: u128) -> Result<JoinResponse, CallError> {
+        let (user, crowd) = (self.user, self.crowd);
+        let parameters = JoinParameters {
+            concert: &crowd.concert,
+            request_id: Uuid::from_u128(request_id),
             quantity: user.quantity,
-            tiers: user.tiers.iter().map(|tier| scene.tiers[*tier].as_str()).collect(),
+            tiers: user.tiers.iter().map(|tier| crowd.tiers[*tier].as_str()).collect(),
             any_quantity: user.any_quantity,
         };
-        // A `200` too: the `202` before it was lost on the way, and the place is this buyer's all the same.
-        let joined = insist!(self, self.join_once(&wish))?;
-        self.note(Record::Accepted {
-            concert: wish.concert.into(),
+        // A `200` counts as well: it repeats a `202` that was lost on the way.
+        let joined = retry!(self, self.join_once(&parameters))?;
+        self.joined_at = Instant::now();
+        self.may_leave = crowd.dns_routing.is_some();
+        self.record(CrowdRecord::Accepted {
+            concert: parameters.concert.into(),
             reservation: joined.reservation.clone(),
             user: user_id.into(),
-            request_id: wish.request_id.to_string(),
-            quantity: wish.quantity,
+            request_id: parameters.request_id.to_string(),
+            quantity: parameters.quantity,
         })?;
-        scene.tally.accepted.fetch_add(1, Relaxed);
+        crowd.tally.accepted.fetch_add(1, Relaxed);
         Ok(joined)
     }
 
-    async fn join_once(&self, wish: &Wish<'_>) -> Result<Joined, CallError> {
+    async fn join_once(&self, parameters: &JoinParameters<'_>) -> Result<JoinResponse, CallError> {
         let sent = Instant::now();
         let joined = if self.user.doubles {
-            both(tokio::join!(self.phone.join(&self.session, wish), self.phone.join(&self.session, wish)))?
+            require_same_place(tokio::join!(
+                self.client.join(&self.session, parameters),
+                self.client.join(&self.session, parameters)
+            ))?
         } else {
-            self.phone.join(&self.session, wish).await?.0
+            self.client.join(&self.session, parameters).await?.0
         };
-        self.scene.tally.latency(sent.elapsed());
+        self.crowd.tally.record_latency(sent.elapsed());
         Ok(joined)
     }
 
-    fn note(&self, record: Record) -> Result<(), CallError> {
-        self.scene.journal.note(&record).map_err(|e| CallError::Broken(format!("{e:#}")))
+    fn record(&self, record: CrowdRecord) -> Result<(), CallError> {
+        self.crowd.journal.append(&record).map_err(|e| CallError::Broken(format!("{e:#}")))
     }
 
-    /// Where the reservation stands then: cancelled, or however it ended before that.
-    async fn cancel(&mut self, reservation: &str) -> Result<Reservation, CallError> {
-        match insist!(self, self.phone.cancel(&self.session, reservation)) {
-            Err::<_, CallError>(error) if error.code() == "conflict" => self.poll(reservation).await,
+    /// Cancels the reservation. If it is final already, returns its state.
+    async fn cancel(&mut self, reservation: &str) -> Result<PolledReservation, CallError> {
+        match retry!(self, self.client.cancel(&self.session, reservation)) {
+            Err::<_, CallError>(error) if error.code() == "conflict" => {
+                self.poll(reservation).await
+            }
             answered => answered,
         }
     }
 
-    async fn poll(&mut self, reservation: &str) -> Result<Reservation, CallError> {
-        self.scene.tally.polls.fetch_add(1, Relaxed);
-        insist!(self, self.phone.poll(&self.session, reservation))
+    async fn poll(&mut self, reservation: &str) -> Result<PolledReservation, CallError> {
+        self.crowd.tally.polls.fetch_add(1, Relaxed);
+        retry!(self, self.client.poll(&self.session, reservation))
     }
 
-    /// Polls as told until a final state, doing once, when held, what this buyer does.
-    async fn wait_and_act(&mut self, joined: Joined) -> Result<Reservation, CallError> {
+    /// Polls until the state is final. Acts once, when the tickets are on hold.
+    async fn poll_until_final(
+        &mut self,
+        joined: JoinResponse,
+    ) -> Result<PolledReservation, CallError> {
         let mut wait_ms = joined.poll_after_ms.unwrap_or(1_000);
         let mut acted = false;
         loop {
             let wait = self
-                .scene
+                .crowd
                 .poll_every
                 .unwrap_or(Duration::from_millis(wait_ms))
-                .mul_f64(self.patience.draws.random_range(1.0..1.2));
-            if Instant::now() + wait > self.scene.until {
+                .mul_f64(self.retries.rng.random_range(1.0..1.2));
+            if Instant::now() + wait > self.crowd.ends_at {
                 return self.poll(&joined.reservation).await;
             }
             sleep(wait).await;
             let mut seen = self.poll(&joined.reservation).await?;
             if seen.status == "held" && !acted {
                 acted = true;
-                if let Some(after) = self.act(&joined.reservation).await? {
+                if let Some(after) = self.act_on_hold(&joined.reservation).await? {
                     seen = after;
                 }
             }
@@ -210,25 +309,31 @@ impl Buyer<'_> {
         }
     }
 
-    async fn act(&mut self, reservation: &str) -> Result<Option<Reservation>, CallError> {
+    async fn act_on_hold(
+        &mut self,
+        reservation: &str,
+    ) -> Result<Option<PolledReservation>, CallError> {
         match self.user.behaviour {
-            Behaviour::Lapses => {}
-            Behaviour::Cancels => return self.cancel(reservation).await.map(Some),
-            Behaviour::StartsAndLapses => {
-                self.start(reservation).await?;
+            BuyerBehaviour::Lapses => {}
+            BuyerBehaviour::Cancels => return self.cancel(reservation).await.map(Some),
+            BuyerBehaviour::StartsAndLapses => {
+                self.start_payment(reservation).await?;
             }
-            Behaviour::Pays => self.pay(reservation, &["pm_card_visa"]).await?,
-            Behaviour::PaysSlowly => self.pay(reservation, &["pm_card_processing"]).await?,
-            Behaviour::DeclinedThenPays => {
+            BuyerBehaviour::Pays => self.pay(reservation, &["pm_card_visa"]).await?,
+            BuyerBehaviour::PaysSlowly => self.pay(reservation, &["pm_card_processing"]).await?,
+            BuyerBehaviour::DeclinedThenPays => {
                 self.pay(reservation, &["pm_card_visa_chargeDeclined", "pm_card_visa"]).await?;
             }
         }
         Ok(None)
     }
 
-    /// Starts the payment; `None` when the hold ended first.
-    async fn start(&mut self, reservation: &str) -> Result<Option<super::client::Payment>, CallError> {
-        match insist!(self, self.phone.payment(&self.session, reservation)) {
+    /// Starts the payment; `None` if the hold has ended.
+    async fn start_payment(
+        &mut self,
+        reservation: &str,
+    ) -> Result<Option<super::buyer_client::StartedPayment>, CallError> {
+        match retry!(self, self.client.start_payment(&self.session, reservation)) {
             Ok(payment) => Ok(Some(payment)),
             Err::<_, CallError>(error) if error.code() == "conflict" => Ok(None),
             Err(error) => Err(error),
@@ -236,20 +341,26 @@ impl Buyer<'_> {
     }
 
     async fn pay(&mut self, reservation: &str, methods: &[&str]) -> Result<(), CallError> {
-        let Some(payment) = self.start(reservation).await? else { return Ok(()) };
+        let Some(payment) = self.start_payment(reservation).await? else { return Ok(()) };
         if payment.is_free() {
             return Ok(());
         }
+        self.may_leave = false;
         for method in methods {
-            // A provider that does not answer may have taken the money: the hold's own end settles that.
-            match insist!(self, self.phone.confirm(&payment, method)) {
+            // The provider may have received the money without answering. The region finds out when
+            // the hold ends.
+            match retry!(self, self.client.confirm(&payment, method)) {
                 Ok(true) => {
-                    self.note(Record::Paid { reservation: reservation.into(), intent: payment.intent.clone() })?;
+                    self.crowd.tally.record_payment(self.joined_at.elapsed());
+                    self.record(CrowdRecord::Paid {
+                        reservation: reservation.into(),
+                        intent: payment.intent.clone(),
+                    })?;
                     return Ok(());
                 }
                 Ok(false) => {}
                 Err::<_, CallError>(error) => {
-                    self.scene.tally.problem(&error);
+                    self.crowd.tally.count_error(&error);
                     return Ok(());
                 }
             }
@@ -257,41 +368,58 @@ impl Buyer<'_> {
         Ok(())
     }
 
-    fn ended(&self, seen: Reservation) -> Result<Outcome, CallError> {
-        self.note(Record::Ended {
+    fn record_end(&self, seen: PolledReservation) -> Result<BuyerOutcome, CallError> {
+        self.record(CrowdRecord::Ended {
             reservation: seen.reservation.clone(),
             status: seen.status.clone(),
             tickets: seen.tickets.clone(),
         })?;
-        Outcome::of(&seen)
+        BuyerOutcome::of(&seen)
     }
 }
 
-impl Patience {
-    /// Waits before the call is repeated, or gives the error back where repeating is not allowed or too late.
-    async fn wait(&mut self, scene: &Scene, error: CallError) -> Result<(), CallError> {
-        let wait = error.retry_after().unwrap_or(self.backoff).mul_f64(self.draws.random_range(1.0..1.5));
-        if !error.retryable() || Instant::now() + wait > scene.until {
+impl RetryBackoff {
+    /// Begins a request that is given up at `ends_at`.
+    fn begin(&mut self, ends_at: Instant) {
+        (self.backoff, self.began_at, self.ends_at) = (BACKOFF, Instant::now(), ends_at);
+    }
+
+    /// Waits before a retry. Returns the error if a retry is not allowed or would come after the
+    /// end.
+    async fn wait(&mut self, tally: &CrowdTally, error: CallError) -> Result<(), CallError> {
+        let wait =
+            error.retry_after().unwrap_or(self.backoff).mul_f64(self.rng.random_range(1.0..1.5));
+        if !error.retryable() || Instant::now() + wait > self.ends_at {
             return Err(error);
         }
-        scene.tally.repeats.fetch_add(1, Relaxed);
+        tally.repeats.fetch_add(1, Relaxed);
         sleep(wait).await;
         self.backoff = (self.backoff * 2).min(BACKOFF_MAX);
         Ok(())
     }
 }
 
-type JoinAnswer = Result<(Joined, bool), CallError>;
+type JoinResult = Result<(JoinResponse, bool), CallError>;
 
-/// Two joins sent at once with one request id must lead to one place, given once.
-fn both((first, second): (JoinAnswer, JoinAnswer)) -> Result<Joined, CallError> {
+/// Checks that two simultaneous joins with one request id got one reservation, accepted once.
+fn require_same_place(
+    (first, second): (JoinResult, JoinResult),
+) -> Result<JoinResponse, CallError> {
     match (first, second) {
+        // When a takeover begins or ends, two regions may each take one of the two.
+        (Ok((a, _)), Ok((b, _))) if a.region != b.region => Ok(a),
         (Ok((a, a_fresh)), Ok((b, b_fresh))) => {
             if a.reservation != b.reservation {
-                return Err(CallError::Broken(format!("one request, two places: {} {}", a.reservation, b.reservation)));
+                return Err(CallError::Broken(format!(
+                    "one request, two places: {} {}",
+                    a.reservation, b.reservation
+                )));
             }
             if a_fresh && b_fresh {
-                return Err(CallError::Broken(format!("one request accepted twice: {}", a.reservation)));
+                return Err(CallError::Broken(format!(
+                    "one request accepted twice: {}",
+                    a.reservation
+                )));
             }
             Ok(a)
         }

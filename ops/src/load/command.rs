@@ -1,91 +1,115 @@
-//! The subcommand `load`: sends a crowd to the running cluster, then has the books verified.
+//! The subcommand `load`: simulates buyers on the running cluster, then audits the sale.
 
-use super::compass::{Found, Place, ViaDns};
-use super::tally::Report;
-use super::{Options, Target, run as send};
-use crate::cli::{Context, Failure};
-use crate::cluster::{Cluster, Region};
+use super::crowd_tally::CrowdReport;
+use super::dns_routing::{DnsTargets, RegionLocation, RoutingReport};
+use super::{LoadOptions, LoadTarget, run as run_crowd};
+use crate::cli::{CommandContext, CommandFailure};
 use crate::{output, verify};
 use anyhow::Result;
+use harness::cluster::{ClusterFile, RegionAccess};
 use region_api::ConcertName;
 
-/// Runs it; broken books or answers that break the contract are exit code 1.
-pub async fn run(context: &Context, options: Options) -> Result<()> {
-    let cluster = Cluster::read(&context.home)?;
-    let target = Target {
-        regions: cluster.regions.iter().map(|region| (region.region.to_string(), region.public.clone())).collect(),
-        sandbox: cluster.sandbox.as_ref().map(|sandbox| sandbox.url.clone()),
-        records: cluster.records_folder.clone(),
-        dns: via_dns(&cluster),
-    };
-    let done = send(&target, &options, true).await?;
-    output::note("verifying the books");
+/// Runs the command. Exit code 1 if an invariant is broken or a response breaks the API.
+pub async fn run(context: &CommandContext, options: LoadOptions) -> Result<()> {
+    let cluster = ClusterFile::read(&context.home)?;
+    let done = run_crowd(&LoadTarget::of(&cluster), &options, true).await?;
+    output::note("auditing the sale");
     let concert = ConcertName::new(&options.concert)?;
-    let verdict = verify::command::judge(&cluster, Some(concert), Vec::new()).await?;
-    let report = done.report(options.users, verdict.ok);
+    let verdict = verify::command::audit_cluster(&cluster, Some(concert), Vec::new()).await;
+    let mut report = done.report(options.users, verdict.as_ref().is_ok_and(|verdict| verdict.ok));
+    if verdict.is_err() {
+        report.books = "not read";
+    }
     if context.json {
         output::json(&report)?;
     } else {
-        print(&report);
+        print_report(&report);
     }
-    for (code, count, first) in done.scene.tally.problems() {
+    for (code, count, first) in done.crowd.tally.problems() {
         output::note(format_args!("{count} × {code}, such as: {first}"));
     }
+    let verdict = verdict?;
     for problem in &verdict.problems {
-        output::note(format_args!("✗ {} in {}: {}", problem.invariant, problem.place, problem.detail));
+        output::note(format_args!(
+            "✗ {} in {}: {}",
+            problem.invariant, problem.place, problem.detail
+        ));
     }
     output::note(format_args!("the crowd's record: {}", done.record.display()));
-    if let Some(found) = report.via_dns.as_ref().filter(|found| found.misplaced > 0) {
-        let why = format!("{} buyers were sent to a region that is not theirs, without a reason", found.misplaced);
-        return Err(Failure::Check(why).into());
+    if let Some(routing) = report.via_dns.as_ref().filter(|routing| routing.misplaced > 0) {
+        let why =
+            format!("{} buyers were sent to a distant region without a reason", routing.misplaced);
+        return Err(CommandFailure::Check(why).into());
     }
     if report.errors > 0 {
-        return Err(Failure::Check(format!("{} buyers got no proper answer", report.errors)).into());
+        return Err(CommandFailure::Check(format!(
+            "{} buyers got no valid response",
+            report.errors
+        ))
+        .into());
     }
-    if verdict.ok { Ok(()) } else { Err(Failure::Check("the books are broken".to_owned()).into()) }
+    if verdict.ok {
+        Ok(())
+    } else {
+        Err(CommandFailure::Check("the books are wrong".to_owned()).into())
+    }
 }
 
-/// The name servers, where there are any and every region has a place and an address.
-pub fn via_dns(cluster: &Cluster) -> Option<ViaDns> {
-    let place = |region: &Region| {
+/// Name servers for `--via dns`; `None` without edges, or if a region has no position or address.
+pub fn via_dns(cluster: &ClusterFile) -> Option<DnsTargets> {
+    let location = |region: &RegionAccess| {
         let url = url::Url::parse(&region.public).ok()?;
         let address = url.host_str()?.trim_matches(['[', ']']).parse().ok()?;
-        Some(Place { region: region.region.to_string(), address, position: region.position? })
+        Some(RegionLocation {
+            region: region.region.to_string(),
+            address,
+            position: region.position?,
+        })
     };
-    let regions: Vec<Place> = cluster.regions.iter().map(place).collect::<Option<_>>()?;
-    (!cluster.edges.is_empty()).then(|| ViaDns { edges: cluster.edges.clone(), regions })
+    let regions: Vec<RegionLocation> =
+        cluster.regions.iter().map(location).collect::<Option<_>>()?;
+    (!cluster.edges.is_empty()).then(|| DnsTargets { edges: cluster.edges.clone(), regions })
 }
 
-fn print_found(found: &Found) {
+fn print_routing(routing: &RoutingReport) {
     let mut table = output::table(&["country", "sent to"]);
-    for (country, regions) in &found.countries {
-        let regions: Vec<String> = regions.iter().map(|(region, buyers)| format!("{region} {buyers}")).collect();
+    for (country, regions) in &routing.countries {
+        let regions: Vec<String> =
+            regions.iter().map(|(region, buyers)| format!("{region} {buyers}")).collect();
         table.add_row([(*country).to_owned(), regions.join(", ")]);
     }
     output::line(table);
     output::line(format_args!(
-        "{} buyers were sent to the nearest region, {} elsewhere with a reason, {} without; {} went on at another one",
-        found.nearest, found.elsewhere, found.misplaced, found.wandered
+        "{} buyers were sent to the nearest region, {} elsewhere with a reason, {} without one; \
+         {} changed region",
+        routing.nearest, routing.elsewhere, routing.misplaced, routing.wandered
     ));
+    if routing.lost_places > 0 {
+        output::line(format_args!(
+            "{} buyers lost their place with a region and got another one, after {:.1} s at most",
+            routing.lost_places,
+            routing.lost_places_max_ms as f64 / 1e3
+        ));
+    }
 }
 
-fn print(report: &Report) {
-    if let Some(found) = &report.via_dns {
-        print_found(found);
+fn print_report(report: &CrowdReport) {
+    if let Some(routing) = &report.via_dns {
+        print_routing(routing);
     }
     let mut table = output::table(&["buyers", "count"]);
     let rows = [
         ("came", report.users),
         ("accepted (202)", report.accepted),
         ("with tickets", report.sold),
-        ("told no after waiting", report.rejected),
-        ("let the hold lapse", report.expired),
+        ("rejected after waiting", report.rejected),
+        ("hold expired", report.expired),
         ("cancelled", report.cancelled),
         ("voided for polling too often", report.voided),
-        ("money given back", report.refunded),
+        ("refunded", report.refunded),
         ("still waiting", report.waiting),
-        ("told no at once", report.refused),
-        ("without a proper answer", report.errors),
+        ("refused at once", report.refused),
+        ("without a valid response", report.errors),
     ];
     for (what, count) in rows {
         table.add_row([what.to_owned(), count.to_string()]);
@@ -93,7 +117,8 @@ fn print(report: &Report) {
     output::line(table);
     let latency = &report.latency_ms;
     output::line(format_args!(
-        "joins took {:.1} ms (median), {:.1} ms (p99), {:.1} ms at most; {} polls, {} calls repeated; {:.1} s in all",
+        "joins took {:.1} ms (median), {:.1} ms (p99), {:.1} ms at most; {} polls, {} calls \
+         repeated; {:.1} s in all",
         latency.p50,
         latency.p99,
         latency.max,
@@ -101,5 +126,14 @@ fn print(report: &Report) {
         report.repeats,
         report.elapsed_ms as f64 / 1e3
     ));
+    let payment = &report.join_to_payment_ms;
+    if payment.max > 0.0 {
+        output::line(format_args!(
+            "paid {:.1} s after joining (median), {:.1} s (p99), {:.1} s at most",
+            payment.p50 / 1e3,
+            payment.p99 / 1e3,
+            payment.max / 1e3
+        ));
+    }
     output::line(format_args!("books: {}", report.books));
 }

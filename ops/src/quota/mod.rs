@@ -1,19 +1,21 @@
-//! `ops quota …`: where the tickets of a concert are, and orders that move them by hand.
+//! `ops quota …`: shows where a concert's tickets are, and moves them manually.
 //!
-//! Everything goes through the arbiters, which check it again; nothing here can sell a ticket twice.
+//! The arbiters check every command, so no command can cause a ticket to be sold twice.
 
 mod flow;
 pub mod show;
 mod watch;
 
-use crate::ask::Consent;
-use crate::cli::Context;
-use crate::cluster::Cluster;
-use crate::cluster::arbiters::Arbiters;
+use crate::cli::CommandContext;
+use crate::confirmation::Confirmation;
 use crate::output;
 use anyhow::{Result, anyhow};
-use arbiter_api::{Acted, Concerts, MoveRequest, Place, QuotaView, SetTotalRequest};
+use arbiter_api::{
+    CommandReply, MoveRequest, QuotaView, ReplicatedConcerts, SetTotalRequest, TicketPlace,
+};
 use clap::Subcommand;
+use harness::cluster::ClusterFile;
+use harness::cluster::arbiter_client::ArbiterClient;
 use quota_protocol::Tickets;
 use region_api::{ConcertName, TierName};
 use serde_json::json;
@@ -21,138 +23,157 @@ use std::time::Duration;
 
 /// Arguments of `ops quota`.
 #[derive(Debug, clap::Args)]
-pub struct Args {
+pub struct QuotaArgs {
     #[command(subcommand)]
-    command: Command,
+    command: QuotaSubcommand,
 }
 
 #[derive(Debug, Subcommand)]
-enum Command {
-    /// Who has how many
-    Show(Show),
+enum QuotaSubcommand {
+    /// Show how many tickets each region has
+    Show(ShowArgs),
     /// Move tickets between regions, or between a region and the pool
-    Move(Move),
-    /// Plan now, without waiting for patience or cooldown
-    Rebalance(Which),
-    /// Stop grants: every region keeps what it has and gets no more
-    Freeze(Dangerous),
-    /// Allow grants again
-    Thaw(Which),
-    /// Refresh in place and show tickets flowing between regions
-    Watch(Watch),
-    /// Change how many tickets a tier has
-    Total(Total),
+    Move(MoveArgs),
+    /// Rebalance now, without waiting for tolerances and cooldowns
+    Rebalance(ConcertArgument),
+    /// Stop grants. Regions keep the tickets that they have
+    Freeze(ConfirmedConcert),
+    /// Resume grants
+    Thaw(ConcertArgument),
+    /// Show the tickets of each region, refreshed in place, and moves between regions
+    Watch(WatchArgs),
+    /// Change the number of tickets in a tier
+    Total(TotalArgs),
 }
 
 #[derive(Debug, clap::Args)]
-struct Which {
+struct ConcertArgument {
     /// The concert
     concert: ConcertName,
 }
 
 #[derive(Debug, clap::Args)]
-struct Show {
+struct ShowArgs {
     /// The concert [default: all]
     concert: Option<ConcertName>,
-    /// From whichever arbiter answers, even if it may be behind the others
+    /// Accept an outdated answer from any arbiter
     #[arg(long)]
     stale: bool,
 }
 
 #[derive(Debug, clap::Args)]
-struct Dangerous {
+struct ConfirmedConcert {
     /// The concert
     concert: ConcertName,
     #[command(flatten)]
-    consent: Consent,
+    confirmation: Confirmation,
 }
 
 #[derive(Debug, clap::Args)]
-struct Move {
+struct MoveArgs {
     /// The concert
     concert: ConcertName,
     /// The tier
     tier: TierName,
-    /// How many; a region gives what it can spare, never what is on hold
-    #[arg(value_parser = tickets)]
+    /// Number of tickets. A region returns only tickets that are not on hold
+    #[arg(value_parser = parse_tickets)]
     tickets: Tickets,
-    /// A region, or `pool`
+    /// Source: a region, or `pool`
     #[arg(long)]
-    from: Place,
-    /// A region, or `pool`
+    from: TicketPlace,
+    /// Destination: a region, or `pool`
     #[arg(long)]
-    to: Place,
+    to: TicketPlace,
 }
 
 #[derive(Debug, clap::Args)]
-struct Watch {
+struct WatchArgs {
     /// The concert
     concert: ConcertName,
-    /// Stop after so long [default: at Ctrl-C]
+    /// Stop after this time, such as 30s [default: at Ctrl-C]
     #[arg(long = "for", value_parser = humantime::parse_duration)]
     time: Option<Duration>,
-    /// How often to look
+    /// Refresh interval
     #[arg(long, default_value = "500ms", value_parser = humantime::parse_duration)]
     every: Duration,
 }
 
 #[derive(Debug, clap::Args)]
-struct Total {
+struct TotalArgs {
     /// The concert
     concert: ConcertName,
     /// The tier
     tier: TierName,
-    /// The new total
-    #[arg(value_parser = tickets)]
+    /// New number of tickets
+    #[arg(value_parser = parse_tickets)]
     to: Tickets,
     #[command(flatten)]
-    consent: Consent,
+    confirmation: Confirmation,
 }
 
-fn tickets(text: &str) -> Result<Tickets> {
+fn parse_tickets(text: &str) -> Result<Tickets> {
     let number = text.parse().map_err(|_| anyhow!("not a number of tickets"))?;
     Ok(Tickets::new(number)?)
 }
 
-/// Runs one of them.
-pub async fn run(context: &Context, args: Args) -> Result<()> {
-    let arbiters = Arbiters::of(&Cluster::read(&context.home)?)?;
+/// Runs the subcommand.
+pub async fn run(context: &CommandContext, args: QuotaArgs) -> Result<()> {
+    let arbiters = ArbiterClient::of(&ClusterFile::read(&context.home)?)?;
     match args.command {
-        Command::Show(Show { concert, stale }) => show_all(context, &arbiters, concert, stale).await,
-        Command::Watch(watch) => watch::run(context, &arbiters, &watch.concert, watch.every, watch.time).await,
-        Command::Move(order) => move_tickets(context, &arbiters, order).await,
-        Command::Rebalance(Which { concert }) => act(context, &arbiters, &concert, "rebalance").await,
-        Command::Thaw(Which { concert }) => act(context, &arbiters, &concert, "thaw").await,
-        Command::Freeze(Dangerous { concert, consent }) => {
-            let what = format!(
-                "No region will get tickets of {concert} any more until it is thawed, however long its queue is. Each \
-                 goes on selling what it has."
-            );
-            consent.ask(&what, "freeze")?;
-            act(context, &arbiters, &concert, "freeze").await
+        QuotaSubcommand::Show(ShowArgs { concert, stale }) => {
+            show_all(context, &arbiters, concert, stale).await
         }
-        Command::Total(total) => set_total(context, &arbiters, total).await,
+        QuotaSubcommand::Watch(watch) => {
+            watch::run(context, &arbiters, &watch.concert, watch.every, watch.time).await
+        }
+        QuotaSubcommand::Move(order) => move_tickets(context, &arbiters, order).await,
+        QuotaSubcommand::Rebalance(ConcertArgument { concert }) => {
+            post_command(context, &arbiters, &concert, "rebalance").await
+        }
+        QuotaSubcommand::Thaw(ConcertArgument { concert }) => {
+            post_command(context, &arbiters, &concert, "thaw").await
+        }
+        QuotaSubcommand::Freeze(ConfirmedConcert { concert, confirmation }) => {
+            let what = format!(
+                "No region will be granted tickets of {concert} until `cargo ops quota thaw \
+                 {concert}`, not even one with a long queue. Regions continue to sell the tickets \
+                 that they have."
+            );
+            confirmation.ask(&what, "freeze")?;
+            post_command(context, &arbiters, &concert, "freeze").await
+        }
+        QuotaSubcommand::Total(total) => set_total(context, &arbiters, total).await,
     }
 }
 
-/// The view of one concert, from the leader or, if asked for, from anybody.
-async fn view(arbiters: &Arbiters, concert: &ConcertName, stale: bool) -> Result<QuotaView> {
+/// Fetches the view of one concert from the leader, or with `stale` from any arbiter.
+async fn fetch_quota(
+    arbiters: &ArbiterClient,
+    concert: &ConcertName,
+    stale: bool,
+) -> Result<QuotaView> {
     let query = if stale { "?stale=true" } else { "" };
     arbiters.get(&format!("/v1/quota/{concert}{query}")).await
 }
 
-async fn show_all(context: &Context, arbiters: &Arbiters, concert: Option<ConcertName>, stale: bool) -> Result<()> {
+async fn show_all(
+    context: &CommandContext,
+    arbiters: &ArbiterClient,
+    concert: Option<ConcertName>,
+    stale: bool,
+) -> Result<()> {
     let concerts = match concert {
         Some(concert) => vec![concert],
         None => {
-            let known: Concerts = arbiters.get("/v1/concerts").await?;
-            let names = known.concerts.iter().map(|known| ConcertName::new(known.concert.as_str()));
+            let current: ReplicatedConcerts = arbiters.get("/v1/concerts").await?;
+            let names =
+                current.concerts.iter().map(|current| ConcertName::new(current.concert.as_str()));
             names.collect::<Result<_, _>>()?
         }
     };
     let mut views = Vec::new();
     for concert in &concerts {
-        views.push(view(arbiters, concert, stale).await?);
+        views.push(fetch_quota(arbiters, concert, stale).await?);
     }
     if context.json {
         return match &views[..] {
@@ -161,7 +182,7 @@ async fn show_all(context: &Context, arbiters: &Arbiters, concert: Option<Concer
         };
     }
     if views.is_empty() {
-        output::line("no concerts; `cargo ops concert create` makes one");
+        output::line("no concerts; create one with `cargo ops concert create`");
     }
     for view in &views {
         show::print(view);
@@ -169,32 +190,49 @@ async fn show_all(context: &Context, arbiters: &Arbiters, concert: Option<Concer
     Ok(())
 }
 
-async fn move_tickets(context: &Context, arbiters: &Arbiters, order: Move) -> Result<()> {
-    let Move { concert, tier, tickets, from, to } = order;
+async fn move_tickets(
+    context: &CommandContext,
+    arbiters: &ArbiterClient,
+    order: MoveArgs,
+) -> Result<()> {
+    let MoveArgs { concert, tier, tickets, from, to } = order;
     let body = MoveRequest { from, to, tickets, request_id: uuid::Uuid::new_v4().to_string() };
-    let acted: Acted = arbiters.post(&format!("/v1/quota/{concert}/{tier}/move"), &body).await?;
-    output::acted(context, &acted)
+    let reply: CommandReply =
+        arbiters.post(&format!("/v1/quota/{concert}/{tier}/move"), &body).await?;
+    output::print_command_reply(context, &reply)
 }
 
-async fn act(context: &Context, arbiters: &Arbiters, concert: &ConcertName, what: &str) -> Result<()> {
-    let acted: Acted = arbiters.post(&format!("/v1/quota/{concert}/{what}"), &json!({})).await?;
-    output::acted(context, &acted)
+async fn post_command(
+    context: &CommandContext,
+    arbiters: &ArbiterClient,
+    concert: &ConcertName,
+    what: &str,
+) -> Result<()> {
+    let reply: CommandReply =
+        arbiters.post(&format!("/v1/quota/{concert}/{what}"), &json!({})).await?;
+    output::print_command_reply(context, &reply)
 }
 
-async fn set_total(context: &Context, arbiters: &Arbiters, order: Total) -> Result<()> {
-    let Total { concert, tier, to, consent } = order;
-    let view = view(arbiters, &concert, false).await?;
-    let known = view.tiers.iter().find(|known| known.tier.as_str() == tier.as_str());
-    let known =
-        known.ok_or_else(|| anyhow!("{concert} has no tier {tier}; `cargo ops quota show {concert}` lists them"))?;
-    let from = known.total;
+async fn set_total(
+    context: &CommandContext,
+    arbiters: &ArbiterClient,
+    order: TotalArgs,
+) -> Result<()> {
+    let TotalArgs { concert, tier, to, confirmation } = order;
+    let view = fetch_quota(arbiters, &concert, false).await?;
+    let current = view.tiers.iter().find(|current| current.tier.as_str() == tier.as_str());
+    let current = current.ok_or_else(|| {
+        anyhow!("{concert} has no tier {tier}; `cargo ops quota show {concert}` lists them")
+    })?;
+    let from = current.total;
     let what = format!(
-        "Tier {tier} of {concert} has {from} tickets and will have {to}. {} of them are in the pool; a total can shrink by \
-         no more than that.",
-        known.pool
+        "Tier {tier} of {concert} has {from} tickets and will have {to}. The total can shrink by \
+         at most {}, the number of tickets in the pool.",
+        current.pool
     );
-    consent.ask(&what, to.to_string().as_str())?;
-    let acted: Acted =
-        arbiters.put(&format!("/v1/quota/{concert}/{tier}/total"), &SetTotalRequest { from, to }).await?;
-    output::acted(context, &acted)
+    confirmation.ask(&what, to.to_string().as_str())?;
+    let reply: CommandReply = arbiters
+        .put(&format!("/v1/quota/{concert}/{tier}/total"), &SetTotalRequest { from, to })
+        .await?;
+    output::print_command_reply(context, &reply)
 }

@@ -1,24 +1,24 @@
-//! A concert's quota as a table that an operator reads at a glance.
+//! Formats a concert's quota as a table.
 
 use crate::output;
 use crate::region::RECOVER;
 use arbiter_api::{QuotaView, RegionQuota, TierQuota};
-use comfy_table::{Cell, CellAlignment, Color, Table};
+use comfy_table::{Cell, CellAlignment, Color};
 use quota_protocol::Tickets;
 use quota_protocol::issuer::RegionState;
 
-/// Columns of the table.
-const HEADINGS: [&str; 11] =
-    ["tier", "where", "granted", "returned", "held", "sold", "refunded", "free", "queue", "earmark", "state"];
+/// Column headings.
+const HEADINGS: [&str; 10] =
+    ["tier", "where", "granted", "returned", "held", "sold", "refunded", "free", "queue", "state"];
 
-/// Prints it.
+/// Prints the quota.
 pub fn print(view: &QuotaView) {
     output::line(text(view));
 }
 
-/// The whole answer.
+/// Returns the table with its remarks.
 pub fn text(view: &QuotaView) -> String {
-    let mut lines = vec![format!("{}: {}", view.concert, output::meta(&view.meta))];
+    let mut lines = vec![format!("{}: {}", view.concert, output::reply_source(&view.meta))];
     let mut table = output::table(&HEADINGS);
     for tier in &view.tiers {
         rows(&mut table, tier);
@@ -30,20 +30,20 @@ pub fn text(view: &QuotaView) -> String {
     lines.join("\n")
 }
 
-fn rows(table: &mut Table, tier: &TierQuota) {
+fn rows(table: &mut output::TextTable, tier: &TierQuota) {
     let state = match (tier.sold_out, tier.frozen || tier.forgotten.is_some()) {
         (true, _) => "sold out",
-        (_, true) if tier.forgotten.is_some() => "FORGOTTEN",
+        (_, true) if tier.forgotten.is_some() => "STATE LOST",
         (_, true) => "FROZEN",
         _ => "",
     };
     let mut first = vec![Cell::new(tier.tier), Cell::new(format!("pool of {}", tier.total))];
     first.extend((0..5).map(|_| Cell::new("")));
-    first.extend([number(tier.pool), Cell::new(""), Cell::new(""), Cell::new(state).fg(Color::Yellow)]);
+    first.extend([number(tier.pool), Cell::new(""), Cell::new(state).fg(Color::Yellow)]);
     table.add_row(first);
     for (region, row) in &tier.regions {
         let counts =
-            [row.granted, row.returned, row.held, row.sold, row.refunded, row.available, row.queue, row.earmark];
+            [row.granted, row.returned, row.held, row.sold, row.refunded, row.available, row.queue];
         let mut cells = vec![Cell::new(""), Cell::new(region)];
         cells.extend(counts.map(number));
         let state = region_state(row);
@@ -56,14 +56,16 @@ fn number(tickets: Tickets) -> Cell {
     Cell::new(tickets).set_alignment(CellAlignment::Right)
 }
 
-/// What a region's state is, and whether somebody should look at it.
+/// Returns a region's state, and whether an operator should look at it.
 pub fn region_state(row: &RegionQuota) -> (String, bool) {
-    let heard = row.last_report.map_or("not heard yet".to_owned(), |at| format!("heard {} ago", output::age(at)));
+    let last_report = row
+        .last_report
+        .map_or("no report yet".to_owned(), |at| format!("reported {} ago", output::age(at)));
     match (row.state, row.silent) {
         (RegionState::WrittenOff, _) => ("written off".to_owned(), true),
-        (_, true) => (format!("SILENT, {heard}"), true),
-        (RegionState::Draining, false) => (format!("draining, {heard}"), true),
-        (RegionState::Active, false) => (heard, false),
+        (_, true) => (format!("SILENT, {last_report}"), true),
+        (RegionState::Draining, false) => (format!("draining, {last_report}"), true),
+        (RegionState::Active, false) => (last_report, false),
     }
 }
 
@@ -71,8 +73,8 @@ fn remarks(tier: &TierQuota) -> Vec<String> {
     let mut remarks = Vec::new();
     if !tier.quarantined.is_zero() {
         remarks.push(format!(
-            "  {}: {} tickets are quarantined: a silent region has them and may be selling them. `cargo ops region \
-             quarantine` says what can be done",
+            "  {}: {} tickets are quarantined: a silent region has them and may be selling them. \
+             `cargo ops region quarantine` lists them and the possible actions",
             tier.tier, tier.quarantined
         ));
     }
@@ -80,7 +82,10 @@ fn remarks(tier: &TierQuota) -> Vec<String> {
         remarks.push(format!("  {}: {forgotten}. {RECOVER}", tier.tier));
     }
     if tier.frozen {
-        remarks.push(format!("  {}: frozen by an operator; `cargo ops quota thaw` ends that", tier.tier));
+        remarks.push(format!(
+            "  {}: frozen by an operator; resume grants with `cargo ops quota thaw`",
+            tier.tier
+        ));
     }
     remarks
 }

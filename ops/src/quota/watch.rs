@@ -1,12 +1,12 @@
-//! `ops quota watch`: one concert, refreshed in place, with tickets flowing between regions.
+//! `ops quota watch`: shows a concert's tickets, refreshed in place, and moves between regions.
 
-use super::flow::{Flow, between};
+use super::flow::{TicketFlow, flows_between};
 use super::show::region_state;
-use crate::cli::Context;
-use crate::cluster::arbiters::Arbiters;
+use crate::cli::CommandContext;
 use crate::output;
 use anyhow::Result;
 use arbiter_api::{QuotaView, TierQuota};
+use harness::cluster::arbiter_client::ArbiterClient;
 use quota_protocol::Tickets;
 use region_api::{ConcertName, Timestamp};
 use serde_json::json;
@@ -14,35 +14,37 @@ use std::collections::VecDeque;
 use std::io::{IsTerminal as _, Write as _};
 use std::time::{Duration, Instant};
 
-/// Flows kept on the screen.
+/// Number of moves on the screen.
 const FLOWS_SHOWN: usize = 12;
-/// Widest bar, in characters.
+/// Width of a bar, in characters.
 const BAR_WIDTH: u64 = 40;
-/// How long one look may take: a new leader is looked for in the meantime, and the screen says so.
+/// Time limit for one refresh. Without a leader the screen shows the error and continues.
 const PATIENCE: Duration = Duration::from_secs(1);
 
-struct Screen {
+struct WatchScreen {
     in_place: bool,
-    flows: VecDeque<(Timestamp, Flow)>,
+    flows: VecDeque<(Timestamp, TicketFlow)>,
     moved: u64,
 }
 
-/// Looks every so often, until Ctrl-C or for `time`. Tells of a lost look, and goes on.
+/// Refreshes until Ctrl-C or the end of `time`. Errors are printed and do not end the command.
 pub(super) async fn run(
-    context: &Context,
-    arbiters: &Arbiters,
+    context: &CommandContext,
+    arbiters: &ArbiterClient,
     concert: &ConcertName,
     every: Duration,
     time: Option<Duration>,
 ) -> Result<()> {
-    let mut screen = Screen { in_place: std::io::stdout().is_terminal(), flows: VecDeque::new(), moved: 0 };
-    // The first look has all patience: an answer that is no is to be heard at once.
-    let mut before = super::view(arbiters, concert, false).await?;
-    let hasty = arbiters.clone().with_patience(PATIENCE);
+    let mut screen =
+        WatchScreen { in_place: std::io::stdout().is_terminal(), flows: VecDeque::new(), moved: 0 };
+    // The first request uses the normal time limit, and its error ends the command.
+    let mut before = super::fetch_quota(arbiters, concert, false).await?;
+    let impatient = arbiters.clone().with_patience(PATIENCE);
     let ends = time.map(|time| Instant::now() + time);
     show(context, &mut screen, &before, Vec::new())?;
     loop {
-        let wait = ends.map_or(every, |ends| every.min(ends.saturating_duration_since(Instant::now())));
+        let wait =
+            ends.map_or(every, |ends| every.min(ends.saturating_duration_since(Instant::now())));
         tokio::select! {
             () = tokio::time::sleep(wait) => {}
             _ = tokio::signal::ctrl_c() => return Ok(()),
@@ -50,9 +52,9 @@ pub(super) async fn run(
         if ends.is_some_and(|ends| Instant::now() >= ends) {
             return Ok(());
         }
-        match super::view(&hasty, concert, false).await {
+        match super::fetch_quota(&impatient, concert, false).await {
             Ok(after) => {
-                show(context, &mut screen, &after, between(&before, &after))?;
+                show(context, &mut screen, &after, flows_between(&before, &after))?;
                 before = after;
             }
             Err(error) => output::note(format_args!("{error:#}")),
@@ -60,11 +62,16 @@ pub(super) async fn run(
     }
 }
 
-fn show(context: &Context, screen: &mut Screen, view: &QuotaView, flows: Vec<Flow>) -> Result<()> {
+fn show(
+    context: &CommandContext,
+    screen: &mut WatchScreen,
+    view: &QuotaView,
+    flows: Vec<TicketFlow>,
+) -> Result<()> {
     if context.json {
-        let mut seen = serde_json::to_value(view)?;
-        seen["flows"] = json!(flows);
-        return output::json(&seen);
+        let mut snapshot = serde_json::to_value(view)?;
+        snapshot["flows"] = json!(flows);
+        return output::json(&snapshot);
     }
     for flow in flows {
         screen.moved += flow.tickets.get();
@@ -73,7 +80,8 @@ fn show(context: &Context, screen: &mut Screen, view: &QuotaView, flows: Vec<Flo
     screen.flows.truncate(FLOWS_SHOWN);
     let text = screen.text(view);
     if screen.in_place {
-        // Home, then each line with the rest of it erased, then everything below: no flicker.
+        // Moves the cursor to the top, then erases the rest of each line and of the screen.
+        // Clearing the whole screen first would flicker.
         let text = text.replace('\n', "\x1b[K\n");
         let _ = write!(std::io::stdout(), "\x1b[H{text}\x1b[K\n\x1b[J");
         let _ = std::io::stdout().flush();
@@ -83,9 +91,10 @@ fn show(context: &Context, screen: &mut Screen, view: &QuotaView, flows: Vec<Flo
     Ok(())
 }
 
-impl Screen {
+impl WatchScreen {
     fn text(&self, view: &QuotaView) -> String {
-        let mut lines = vec![format!("{}: {}", view.concert, output::meta(&view.meta)), String::new()];
+        let mut lines =
+            vec![format!("{}: {}", view.concert, output::reply_source(&view.meta)), String::new()];
         for tier in &view.tiers {
             tier_lines(tier, &mut lines);
         }
@@ -95,7 +104,11 @@ impl Screen {
         for (at, flow) in &self.flows {
             let (from, to) = (flow.from.to_string(), flow.to.to_string());
             let ago = output::age(*at);
-            lines.push(format!("  {}  {from:>8} ──{:─^7}──▶ {to:<8} {ago} ago", flow.tier, flow.tickets.to_string()));
+            lines.push(format!(
+                "  {}  {from:>8} ──{:─^7}──▶ {to:<8} {ago} ago",
+                flow.tier,
+                flow.tickets.to_string()
+            ));
         }
         lines.join("\n")
     }
@@ -118,7 +131,7 @@ fn tier_lines(tier: &TierQuota, lines: &mut Vec<String>) {
         tier.total
     ));
     for (region, row) in &tier.regions {
-        let sold = row.sold.minus_or_zero(row.refunded);
+        let sold = row.sold.saturating_sub(row.refunded);
         let bar = bar(&[("█", sold), ("▓", row.held), ("░", row.available)], tier.total);
         let (state, look) = region_state(row);
         let state = if look { format!("  {state}") } else { String::new() };
@@ -133,7 +146,7 @@ fn tier_lines(tier: &TierQuota, lines: &mut Vec<String>) {
     lines.push(String::new());
 }
 
-/// Parts of a whole, one character for each share of it; whatever there is of a part is seen.
+/// Draws the parts of a whole as a bar. Every part that is not zero has at least one character.
 fn bar(parts: &[(&str, Tickets)], whole: Tickets) -> String {
     let mut text = String::new();
     let mut left = BAR_WIDTH;
@@ -150,11 +163,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_bar_shows_whatever_there_is_and_never_more_than_its_width() {
+    fn a_bar_shows_every_part_and_never_exceeds_its_width() {
         let tickets = Tickets::from_u32;
-        assert_eq!(bar(&[("█", tickets(50)), ("░", tickets(50))], tickets(100)), "█".repeat(20) + &"░".repeat(20));
+        assert_eq!(
+            bar(&[("█", tickets(50)), ("░", tickets(50))], tickets(100)),
+            "█".repeat(20) + &"░".repeat(20)
+        );
         assert_eq!(bar(&[("█", tickets(1))], tickets(100_000)), "█".to_owned() + &" ".repeat(39));
-        assert_eq!(bar(&[("█", tickets(300)), ("░", tickets(1))], tickets(100)).chars().count(), 40);
+        assert_eq!(
+            bar(&[("█", tickets(300)), ("░", tickets(1))], tickets(100)).chars().count(),
+            40
+        );
         assert_eq!(bar(&[("█", tickets(0))], tickets(0)), " ".repeat(40));
     }
 }

@@ -1,88 +1,96 @@
-//! `ops test`: everything that must hold for a change to be taken in, with one command and one closing line.
+//! `ops test`: checks formatting, lints and dependencies, and runs all tests.
 //!
-//! Formatting, lints, what may be depended on, then all tests, every one in a process of its own: with nextest where
-//! that is installed (building it takes minutes, so it is not asked for), else with the runner here.
+//! Nextest runs each test in its own process. Tests rely on that, because fail points and simulated
+//! crashes affect the whole process.
 
 mod nextest;
-mod runner;
 
-use crate::cargo::cargo;
-use crate::cli::{Context, Failure};
-use crate::local::testing::stop_shared;
+use crate::cargo::{cargo, cargo_plugin};
+use crate::cli::{CommandContext, CommandFailure};
 use crate::output;
 use crate::up::packages;
 use anyhow::{Context as _, Result};
+use harness::local::python_program::{CARGO_DENY, CARGO_NEXTEST};
+use harness::local::testing::stop_shared;
 use serde::Serialize;
+use std::process::Command;
 use std::time::Instant;
+
+const CLIPPY: [&str; 8] =
+    ["clippy", "--quiet", "--workspace", "--all-targets", "--release", "--", "-D", "warnings"];
+/// Advisories are left out, because a new one would fail unchanged code.
+const DENY: [&str; 6] = ["--log-level", "error", "check", "bans", "licenses", "sources"];
 
 /// Arguments of `ops test`.
 #[derive(Debug, clap::Args)]
-pub struct Args {
-    /// Only tests whose name contains one of these; without formatting and lints
+pub struct TestArgs {
+    /// Run only tests whose name contains one of these texts, and skip all other checks
     filters: Vec<String>,
 }
 
-/// How many tests did what.
+/// Number of passed and failed tests.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-struct Counts {
+struct TestCounts {
     passed: usize,
     failed: usize,
 }
 
 #[derive(Serialize)]
-struct Report {
+struct TestRunReport {
     passed: usize,
     failed: usize,
     failed_steps: Vec<&'static str>,
     elapsed_ms: u128,
 }
 
-/// Runs everything, also after a failure, and says in the end what failed.
-pub async fn run(context: &Context, args: Args) -> Result<()> {
+/// Runs all checks, also after a failure, and reports those that failed.
+pub async fn run(context: &CommandContext, args: TestArgs) -> Result<()> {
     let begun = Instant::now();
     packages::ensure(&[packages::POSTGRESQL, packages::REDIS, packages::PROTOC])?;
     packages::ensure(&packages::FOR_TESTS)?;
+    let (nextest, deny) = (CARGO_NEXTEST.path()?, CARGO_DENY.path()?);
     let mut failed_steps = Vec::new();
     if args.filters.is_empty() {
-        let mut step = |name: &'static str, arguments: &[&str]| -> Result<()> {
-            output::note(format_args!("== cargo {}", arguments.join(" ")));
-            if !cargo(arguments).status().context("running cargo")?.success() {
+        let mut check = |name: &'static str, mut command: Command| -> Result<()> {
+            output::note(format_args!("== {name}"));
+            if !command.status().with_context(|| format!("checking {name}"))?.success() {
                 failed_steps.push(name);
             }
             Ok(())
         };
-        step("formatting", &["fmt", "--all", "--check"])?;
-        step("lints", &["clippy", "--quiet", "--workspace", "--all-targets", "--release", "--", "-D", "warnings"])?;
-        if packages::on_path("cargo-deny") {
-            step("dependencies", &["deny", "--log-level", "error", "check", "bans", "licenses", "sources"])?;
-        }
+        check("formatting", cargo(["fmt", "--all", "--check"]))?;
+        check("lints", cargo(CLIPPY))?;
+        check("dependencies", cargo_plugin(deny, DENY))?;
     }
-    let counts = tests(&args.filters);
-    // Ours to end: nobody else began it, and a test that still ran was ended with the rest.
+    let counts = nextest::run(&nextest, &args.filters);
+    // All tests have ended, so the shared server is no longer used.
     stop_shared();
     let counts = match counts? {
         Some(counts) => counts,
         None => {
             failed_steps.push("building the tests");
-            Counts::default()
+            TestCounts::default()
         }
     };
     finish(context, counts, failed_steps, begun)
 }
 
-/// Runs all tests; `None` when they do not build.
-fn tests(filters: &[String]) -> Result<Option<Counts>> {
-    if nextest::installed() { nextest::run(filters) } else { runner::run(filters) }
-}
-
-fn finish(context: &Context, counts: Counts, failed_steps: Vec<&'static str>, begun: Instant) -> Result<()> {
-    let Counts { passed, failed } = counts;
+fn finish(
+    context: &CommandContext,
+    counts: TestCounts,
+    failed_steps: Vec<&'static str>,
+    begun: Instant,
+) -> Result<()> {
+    let TestCounts { passed, failed } = counts;
     let elapsed_ms = begun.elapsed().as_millis();
     output::note(format_args!("in {:.0} s", begun.elapsed().as_secs_f64()));
     let bad = failed > 0 || !failed_steps.is_empty();
-    let why = format!("failed: {}", [&failed_steps[..], if failed > 0 { &["tests"] } else { &[] }].concat().join(", "));
+    let why = format!(
+        "failed: {}",
+        [&failed_steps[..], if failed > 0 { &["tests"] } else { &[] }].concat().join(", ")
+    );
     if context.json {
-        output::json(&Report { passed, failed, failed_steps, elapsed_ms })?;
+        output::json(&TestRunReport { passed, failed, failed_steps, elapsed_ms })?;
     }
     if bad {
         output::note(&why);
@@ -90,5 +98,5 @@ fn finish(context: &Context, counts: Counts, failed_steps: Vec<&'static str>, be
     if !context.json {
         output::line(format_args!("{passed} passed, {failed} failed"));
     }
-    if bad { Err(Failure::Check(why).into()) } else { Ok(()) }
+    if bad { Err(CommandFailure::Check(why).into()) } else { Ok(()) }
 }

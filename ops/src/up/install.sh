@@ -1,6 +1,6 @@
-# Installs the packages $@ without letting any of their services start, now or at the next boot: Boxoffice runs private
-# servers of its own and wants the programs only. A policy-rc.d that is already there is left as it is; ours goes away
-# again, also one that a killed run left.
+# Installs the packages $@ without starting their services, now or at the next boot. Boxoffice needs
+# only the programs, because it runs private servers. An existing policy-rc.d is kept. Our own one is
+# removed at the end, or by the next run if this one is killed.
 set -eu
 policy=/usr/sbin/policy-rc.d
 mark='# put here by cargo ops while it installs packages'

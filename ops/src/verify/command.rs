@@ -1,86 +1,116 @@
-//! The subcommand `verify`: reads the running cluster's books and judges them.
+//! The subcommand `verify`: audits the running cluster.
 
-use super::{Sources, Verdict, records_in};
-use crate::cli::{Context, Failure};
-use crate::cluster::arbiters::Arbiters;
-use crate::cluster::{Cluster, client, read_secret};
+use super::{AuditSources, AuditVerdict, RegionTickets};
+use crate::cli::{CommandContext, CommandFailure};
 use crate::output;
-use anyhow::{Context as _, Result};
-use region_api::{ConcertName, KeyRing};
+use anyhow::Result;
+use harness::cluster::{ClusterFile, client};
+use region_api::ConcertName;
+use std::collections::BTreeMap;
 use std::path::PathBuf;
 
-/// Read every book, every record of a crowd and the payment provider's record, and recompute everything
+/// Recompute all tickets and payments from the tables, logs and provider records, and report
+/// differences
 #[derive(Debug, clap::Args)]
-pub struct Args {
-    /// Only this concert
+pub struct VerifyArgs {
+    /// Check only this concert
     #[arg(long)]
     concert: Option<ConcertName>,
-    /// Records of crowds to hold the books against [default: all that `load` wrote for this cluster]
+    /// File written by `load`; may be repeated [default: all files of this cluster]
     #[arg(long, value_name = "FILE")]
     record: Vec<PathBuf>,
+    /// List every concert and tier, and every problem
+    #[arg(long)]
+    all: bool,
 }
 
-/// Runs it; a broken book is exit code 1.
-pub async fn run(context: &Context, args: Args) -> Result<()> {
-    let cluster = Cluster::read(&context.home)?;
-    let verdict = judge(&cluster, args.concert, args.record).await?;
+/// Number of problems printed without `--all`.
+const PROBLEMS_PRINTED: usize = 10;
+
+/// Runs the command. Exit code 1 if an invariant is broken.
+pub async fn run(context: &CommandContext, args: VerifyArgs) -> Result<()> {
+    let cluster = ClusterFile::read(&context.home)?;
+    let every_tier = args.all || args.concert.is_some();
+    let verdict = audit_cluster(&cluster, args.concert, args.record).await?;
     if context.json {
         output::json(&verdict)?;
     } else {
-        print(&verdict);
+        print(&verdict, every_tier, args.all);
     }
-    if verdict.ok { Ok(()) } else { Err(Failure::Check("the books are broken".to_owned()).into()) }
+    if verdict.ok {
+        Ok(())
+    } else {
+        Err(CommandFailure::Check("the books are wrong".to_owned()).into())
+    }
 }
 
-/// The verdict over a running cluster.
-pub async fn judge(cluster: &Cluster, concert: Option<ConcertName>, records: Vec<PathBuf>) -> Result<Verdict> {
-    let mut regions = Vec::new();
-    for region in &cluster.regions {
-        regions.push(super::books::AdminAccess {
-            region: region.region.clone(),
-            url: region.admin.clone(),
-            token: read_secret(&region.operator_token_file)?,
-        });
-    }
-    let provider = match &cluster.sandbox {
-        Some(sandbox) => Some((sandbox.url.clone(), read_secret(&sandbox.control_token_file)?)),
-        None => None,
-    };
-    let records = if records.is_empty() { records_in(&cluster.records_folder)? } else { records };
-    let ring = KeyRing::from_json(&std::fs::read(&cluster.key_ring_file).context("reading the key ring")?)?;
-    let arbiters = match cluster.arbiters.is_empty() {
-        true => None,
-        false => Some((Arbiters::of(cluster)?, cluster.arbiters.clone())),
-    };
-    super::verdict(&client::http()?, &Sources { regions, arbiters, provider, records, ring, concert }).await
+/// Audits a running cluster. Without `records`, uses all records that `ops load` wrote for it.
+pub async fn audit_cluster(
+    cluster: &ClusterFile,
+    concert: Option<ConcertName>,
+    records: Vec<PathBuf>,
+) -> Result<AuditVerdict> {
+    let sources = AuditSources::of(cluster, concert, records)?;
+    super::audit_until_settled(&client::http()?, &sources).await
 }
 
-fn print(verdict: &Verdict) {
-    let looked = &verdict.looked_at;
-    let mut table =
-        output::table(&["concert", "tier", "region", "granted", "returned", "held", "sold", "refunded", "available"]);
+/// Columns of ticket numbers, after those that name the tier and region.
+const COUNTERS: [&str; 6] = ["granted", "returned", "held", "sold", "refunded", "available"];
+
+fn counters(row: &RegionTickets) -> [String; 6] {
+    [row.granted, row.returned, row.held, row.sold, row.refunded, row.available]
+        .map(|number| number.to_string())
+}
+
+/// Tickets of every tier in every region.
+fn tier_table(verdict: &AuditVerdict) -> output::TextTable {
+    let mut table = output::table(&[&["concert", "tier", "region"][..], &COUNTERS].concat());
     for tier in &verdict.concerts {
-        if looked.arbiters.is_some() {
-            let mut row = vec![tier.concert.clone(), tier.tier.clone(), "(pool)".to_owned()];
-            row.extend([String::new(), String::new(), String::new(), String::new(), String::new()]);
+        let names = |region: &str| [tier.concert.clone(), tier.tier.clone(), region.to_owned()];
+        if verdict.looked_at.arbiters.is_some() {
+            let mut row = names("(pool)").to_vec();
+            row.resize(8, String::new());
             row.push(tier.pool.to_string());
             table.add_row(row);
         }
         for (region, row) in &tier.regions {
-            let numbers = [row.granted, row.returned, row.held, row.sold, row.refunded, row.available];
-            let names = [tier.concert.clone(), tier.tier.clone(), region.clone()];
-            table.add_row(names.into_iter().chain(numbers.map(|number| number.to_string())));
+            table.add_row(names(region).into_iter().chain(counters(row)));
         }
     }
-    output::line(table);
-    let provider = looked.provider_payments.map_or("not asked".to_owned(), |payments| format!("{payments} payments"));
+    table
+}
+
+/// Tickets of every region, summed over all concerts.
+fn region_table(verdict: &AuditVerdict) -> output::TextTable {
+    let mut sums: BTreeMap<&str, RegionTickets> = BTreeMap::new();
+    for (region, row) in verdict.concerts.iter().flat_map(|tier| &tier.regions) {
+        sums.entry(region).or_default().add(row);
+    }
+    let mut table = output::table(&[&["region"][..], &COUNTERS].concat());
+    for (region, sum) in sums {
+        table.add_row(std::iter::once(region.to_owned()).chain(counters(&sum)));
+    }
+    table
+}
+
+fn print(verdict: &AuditVerdict, every_tier: bool, every_problem: bool) {
+    let looked = &verdict.looked_at;
+    output::line(if every_tier { tier_table(verdict) } else { region_table(verdict) });
+    let provider = looked
+        .provider_payments
+        .map_or("not asked".to_owned(), |payments| format!("{payments} payments"));
     output::line(format_args!(
-        "looked at {} ledger rows, {} reservations, {} tickets, {} payments (provider: {provider}), {} acknowledged requests",
+        "checked {} ledger rows, {} reservations, {} tickets, {} payments (provider: {provider}), \
+         {} acknowledged requests",
         looked.ledger_rows, looked.reservations, looked.tickets, looked.payments, looked.accepted
     ));
     if let Some(arbiters) = looked.arbiters {
-        let rest = if looked.at_rest { "everything was at rest" } else { "tickets were moving meanwhile" };
-        output::line(format_args!("and at the logs of {arbiters} arbiters, {} entries; {rest}", looked.log_entries));
+        let rest =
+            if looked.at_rest { "no ticket moved meanwhile" } else { "tickets moved meanwhile" };
+        output::line(format_args!(
+            "and the logs of {arbiters} arbiters, {} entries; {rest}",
+            looked.log_entries
+        ));
     }
     if verdict.ok {
         for sentence in &verdict.proven {
@@ -90,13 +120,23 @@ fn print(verdict: &Verdict) {
     for sentence in &verdict.not_proven {
         output::line(format_args!("? not proven: {sentence}"));
     }
-    for problem in &verdict.problems {
-        output::line(format_args!("✗ {} in {}: {}", problem.invariant, problem.place, problem.detail));
+    let printed = if every_problem { verdict.problems.len() } else { PROBLEMS_PRINTED };
+    for problem in verdict.problems.iter().take(printed) {
+        output::line(format_args!(
+            "✗ {} in {}: {}",
+            problem.invariant, problem.place, problem.detail
+        ));
+    }
+    if let Some(more @ 1..) = verdict.problems.len().checked_sub(printed) {
+        output::line(format_args!("✗ and {more} more; --all prints every one"));
     }
     if verdict.ok {
         output::line(match verdict.not_proven.len() {
-            0 => "✓ the books are in order".to_owned(),
-            open => format!("✓ the books are in order, as far as they can be read ({open} not proven, see above)"),
+            0 => "✓ the books are correct".to_owned(),
+            open => format!(
+                "✓ the books are correct as far as they can be checked ({open} not proven, see \
+                 above)"
+            ),
         });
     }
 }

@@ -1,32 +1,35 @@
-//! `ops verify`: the books, from outside.
+//! `ops verify`: an independent audit of all records.
 //!
-//! Reads every region's rows, every arbiter's log, the crowd's own record of every `202` and the payment provider's own
-//! record of every payment, and recomputes everything. It trusts no counter that it can add up itself, and it changes nothing.
+//! Reads every region's tables, every arbiter's log, the record that `ops load` keeps of each
+//! `202`, and the payment provider's list of payments. Recomputes every total from single rows and
+//! changes nothing.
 
-pub mod across;
-pub mod books;
+pub mod accepted_joins;
+pub mod arbiter_history;
+pub mod arbiter_log;
+pub mod buyer_limits;
 pub mod command;
-pub mod crowd;
-pub mod history;
-pub mod log;
-pub mod money;
-pub mod people;
-pub mod problem;
+pub mod concert_books;
+pub mod cross_region;
+pub mod ledger;
+pub mod payments;
+pub mod problems;
 pub mod proof;
 pub mod replay;
-pub mod tickets_move;
+pub mod reservations;
 
-use crate::cluster::arbiters::Arbiters;
-use crate::cluster::{Arbiter, client};
-use crate::load::journal::{self, Record};
-use crate::sandbox::{PaymentRow as ProviderRow, PaymentsPage};
+use crate::load::crowd_journal::{self, CrowdRecord};
 use anyhow::{Context, Result, bail};
 use arbiter_api::{ClusterView, RegionsView};
-use books::{AdminAccess, Books};
-use history::Arbitration;
-use log::Base;
-use problem::{Found, Problem};
-use proof::Lost;
+use arbiter_history::ArbiterEvidence;
+use arbiter_log::ReplayBase;
+use concert_books::ConcertBooks;
+use harness::cluster::arbiter_client::ArbiterClient;
+use harness::cluster::client::{self, AdminAccess};
+use harness::cluster::{ArbiterAccess, ClusterFile, SandboxAccess, read_secret};
+use harness::sandbox::{ProviderPayment, ProviderPaymentsPage};
+use problems::{AuditProblem, ProblemList};
+use proof::LostRegions;
 use quota_protocol::PoolId;
 use quota_protocol::issuer::RegionState;
 use region_api::wire::{ConcertList, NodeStatus};
@@ -36,77 +39,107 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-/// What to read.
-pub struct Sources {
-    /// Every region's admin interface.
+/// Where an audit reads from.
+pub struct AuditSources {
+    /// Admin interfaces of all regions.
     pub regions: Vec<AdminAccess>,
-    /// The arbiters, where there are any.
-    pub arbiters: Option<(Arbiters, Vec<Arbiter>)>,
-    /// The sandbox provider's base URL and control token, where payments go there.
+    /// Client for the arbiters and their last known members; `None` in a cluster without arbiters.
+    pub arbiters: Option<(ArbiterClient, Vec<ArbiterAccess>)>,
+    /// Base URL and control token of the sandbox provider; `None` if payments go elsewhere.
     pub provider: Option<(String, String)>,
-    /// The crowd's records.
+    /// Files written by `ops load`.
     pub records: Vec<PathBuf>,
     /// Keys that sign reservation ids.
     pub ring: KeyRing,
-    /// Only this concert; all when absent.
+    /// Audits only this concert; `None` audits all.
     pub concert: Option<ConcertName>,
 }
 
-/// Everything that was read.
-pub struct Evidence {
-    /// Books of every concert in every region.
-    pub books: Vec<Books>,
-    /// What every region says of itself now.
+impl AuditSources {
+    /// Returns the sources of a running cluster. Without `records`, these are all records that `ops
+    /// load` wrote for it.
+    pub fn of(
+        cluster: &ClusterFile,
+        concert: Option<ConcertName>,
+        records: Vec<PathBuf>,
+    ) -> Result<Self> {
+        let provider = |sandbox: &SandboxAccess| -> Result<_> {
+            Ok((sandbox.url.clone(), read_secret(&sandbox.control_token_file)?))
+        };
+        let arbiters = match cluster.arbiters.is_empty() {
+            true => None,
+            false => Some((ArbiterClient::of(cluster)?, cluster.arbiters.clone())),
+        };
+        let ring = std::fs::read(&cluster.key_ring_file).context("reading the key ring")?;
+        Ok(Self {
+            regions: cluster.regions.iter().map(AdminAccess::of).collect::<Result<_>>()?,
+            arbiters,
+            provider: cluster.sandbox.as_ref().map(provider).transpose()?,
+            records: match records.is_empty() {
+                true => list_crowd_records(&cluster.records_folder)?,
+                false => records,
+            },
+            ring: KeyRing::from_json(&ring)?,
+            concert,
+        })
+    }
+}
+
+/// Everything that one audit has read.
+pub struct AuditEvidence {
+    /// One element per region and concert.
+    pub books: Vec<ConcertBooks>,
+    /// Current status of every region that answered.
     pub status: Vec<NodeStatus>,
-    /// Regions that were written off and could not be read, and why.
-    pub unread: Vec<(RegionName, String)>,
-    /// What was read of the arbiters, where there are any.
-    pub arbitration: Option<Arbitration>,
-    /// The provider's payments, if it could be asked.
-    pub provider: Option<Vec<ProviderRow>>,
-    /// The crowd's records.
-    pub records: Vec<Record>,
+    /// Written-off regions that could not be read, each with the error.
+    pub unreadable: Vec<(RegionName, String)>,
+    /// `None` in a cluster without arbiters.
+    pub arbiter_evidence: Option<ArbiterEvidence>,
+    /// `None` if there is no provider to ask.
+    pub provider: Option<Vec<ProviderPayment>>,
+    /// Joins, payments and final states, as simulated buyers saw them.
+    pub records: Vec<CrowdRecord>,
     /// Keys that sign reservation ids.
     pub ring: KeyRing,
 }
 
-/// What `ops verify --json` prints.
+/// Output of `ops verify --json`.
 #[derive(Debug, Clone, Serialize)]
-pub struct Verdict {
-    /// Whether nothing is wrong.
+pub struct AuditVerdict {
+    /// True if no invariant is broken.
     pub ok: bool,
-    /// What is.
-    pub problems: Vec<Problem>,
-    /// Where the tickets are.
-    pub concerts: Vec<TierBooks>,
-    /// How much was looked at.
-    pub looked_at: LookedAt,
-    /// What this verdict says for sure when it is ok, one sentence each.
+    /// Broken invariants.
+    pub problems: Vec<AuditProblem>,
+    /// Where the tickets of every tier are.
+    pub concerts: Vec<TierTickets>,
+    /// How much was read.
+    pub looked_at: AuditCoverage,
+    /// What the audit proves if `ok` is true, one statement per element.
     pub proven: Vec<String>,
-    /// What it cannot say, and why.
+    /// What the audit could not prove, each with the reason.
     pub not_proven: Vec<String>,
 }
 
-/// One tier over all regions.
+/// Tickets of one tier, over all regions.
 #[derive(Debug, Clone, Serialize)]
-pub struct TierBooks {
-    /// Concert.
+pub struct TierTickets {
+    /// Concert name.
     pub concert: String,
-    /// Tier.
+    /// Tier name.
     pub tier: String,
-    /// Tickets that there are.
+    /// Tickets on sale in total.
     pub total: u64,
-    /// Tickets that no region holds; 0 without an arbiter.
+    /// Tickets that no region holds; 0 without arbiters.
     pub pool: u64,
-    /// Free somewhere although somebody waits who would take them, with everything at rest.
+    /// Available tickets that a waiting buyer would take. Only computed while nothing moves.
     pub stranded: u64,
-    /// Per region.
-    pub regions: BTreeMap<String, RegionTier>,
+    /// Tickets by region.
+    pub regions: BTreeMap<String, RegionTickets>,
 }
 
-/// One tier in one region, recomputed from its ledger.
+/// Tickets of one tier in one region, recomputed from its ledger.
 #[derive(Debug, Clone, Copy, Default, Serialize)]
-pub struct RegionTier {
+pub struct RegionTickets {
     /// Tickets ever granted.
     pub granted: i64,
     /// Tickets ever returned.
@@ -115,37 +148,49 @@ pub struct RegionTier {
     pub held: i64,
     /// Tickets ever sold.
     pub sold: i64,
-    /// Of those, refunded.
+    /// Sold tickets that were refunded.
     pub refunded: i64,
-    /// Tickets that may be held.
+    /// Tickets that buyers can get now.
     pub available: i64,
 }
 
-/// How much an audit looked at: a verdict over nothing should look like one.
+impl RegionTickets {
+    /// Adds the tickets of another tier.
+    fn add(&mut self, other: &Self) {
+        self.granted += other.granted;
+        self.returned += other.returned;
+        self.held += other.held;
+        self.sold += other.sold;
+        self.refunded += other.refunded;
+        self.available += other.available;
+    }
+}
+
+/// How much an audit read. Shows when a result without problems rests on little data.
 #[derive(Debug, Clone, Copy, Default, Serialize)]
-pub struct LookedAt {
+pub struct AuditCoverage {
     /// Ledger rows.
     pub ledger_rows: usize,
     /// Reservation rows.
     pub reservations: usize,
     /// Tickets.
     pub tickets: usize,
-    /// Payments in the books.
+    /// Payments in the regions' tables.
     pub payments: usize,
-    /// Payments in the provider's record; none when there was no provider to ask.
+    /// Payments listed by the provider; `None` if there is no provider to ask.
     pub provider_payments: Option<usize>,
-    /// Joins answered `202`, by the crowd's records.
+    /// Joins answered with `202`, according to the records of `ops load`.
     pub accepted: u64,
-    /// Arbiters whose logs were read; none where there are no arbiters.
+    /// Arbiters whose logs were read; `None` in a cluster without arbiters.
     pub arbiters: Option<usize>,
-    /// Entries of the longest of these logs.
+    /// Entries in the longest of these logs.
     pub log_entries: usize,
-    /// Whether nothing moved meanwhile, so that it could be said that nothing is stranded.
+    /// True if no ticket moved during the audit. Stranded tickets can only be detected then.
     pub at_rest: bool,
 }
 
-/// All crowds' records in a folder, which need not be there.
-pub fn records_in(folder: &Path) -> Result<Vec<PathBuf>> {
+/// Lists the records of `ops load` in a folder. A missing folder counts as empty.
+pub fn list_crowd_records(folder: &Path) -> Result<Vec<PathBuf>> {
     let entries = match std::fs::read_dir(folder) {
         Ok(entries) => entries,
         Err(error) if error.kind() == std::io::ErrorKind::NotFound => return Ok(Vec::new()),
@@ -162,45 +207,59 @@ pub fn records_in(folder: &Path) -> Result<Vec<PathBuf>> {
     Ok(records)
 }
 
-/// How often everything is read again while tickets seem to lie stranded: they may be about to move.
+/// Readings until tickets that seem stranded count as stranded: they may be about to move.
 const STRANDED_READS_MAX: u32 = 6;
-/// Between two of these readings: two heartbeats and a round trip.
+/// Pause between two readings: two heartbeats and a round trip.
 const STRANDED_PAUSE: Duration = Duration::from_millis(2_500);
 
-/// Reads everything and judges. What only looks stranded is looked at again.
-pub async fn verdict(http: &reqwest::Client, sources: &Sources) -> Result<Verdict> {
+/// Reads everything and checks it. Repeats both while the only problems are stranded tickets.
+pub async fn audit_until_settled(
+    http: &reqwest::Client,
+    sources: &AuditSources,
+) -> Result<AuditVerdict> {
     for _ in 1..STRANDED_READS_MAX {
-        let verdict = audit(&gather(http, sources).await?);
-        let only_stranded = verdict.problems.iter().all(|problem| problem.invariant == "invariant_nothing_stranded");
+        let verdict = audit(&gather_evidence(http, sources).await?);
+        let only_stranded = verdict
+            .problems
+            .iter()
+            .all(|problem| problem.invariant == "invariant_nothing_stranded");
         if verdict.ok || !only_stranded {
             return Ok(verdict);
         }
         tokio::time::sleep(STRANDED_PAUSE).await;
     }
-    Ok(audit(&gather(http, sources).await?))
+    Ok(audit(&gather_evidence(http, sources).await?))
 }
 
-/// Reads everything.
-pub async fn gather(http: &reqwest::Client, sources: &Sources) -> Result<Evidence> {
+/// Reads all regions, arbiters, the provider and the records of `ops load`.
+pub async fn gather_evidence(
+    http: &reqwest::Client,
+    sources: &AuditSources,
+) -> Result<AuditEvidence> {
     if sources.regions.is_empty() {
         bail!("there is no region to verify");
     }
     let start = match &sources.arbiters {
-        Some((arbiters, members)) => Some(begin(arbiters, members).await?),
+        Some((arbiters, members)) => Some(read_initial_state(arbiters, members).await?),
         None => None,
     };
     let mut books = Vec::new();
     let mut status = Vec::new();
-    let mut unread = Vec::new();
+    let mut unreadable = Vec::new();
     for access in &sources.regions {
-        match region(http, access, sources.concert.as_ref()).await {
-            Ok((known, theirs)) => {
-                status.push(known);
-                books.extend(theirs);
+        match read_region(http, access, sources.concert.as_ref()).await {
+            Ok((node_status, region_books)) => {
+                status.push(node_status);
+                books.extend(region_books);
             }
-            // Its database is gone, mostly, and nobody can read it; what it sold is what its operator counted.
-            Err(error) if start.as_ref().is_some_and(|start| start.written_off.contains(access.region.as_str())) => {
-                unread.push((access.region.clone(), format!("{error:#}")));
+            // A written-off region usually has no database any more. Its sales are what the
+            // operator counted at the write-off.
+            Err(error)
+                if start
+                    .as_ref()
+                    .is_some_and(|start| start.written_off.contains(access.region.as_str())) =>
+            {
+                unreadable.push((access.region.clone(), format!("{error:#}")));
             }
             Err(error) => return Err(error),
         }
@@ -208,94 +267,129 @@ pub async fn gather(http: &reqwest::Client, sources: &Sources) -> Result<Evidenc
     if let (true, Some(concert)) = (books.is_empty(), &sources.concert) {
         bail!("no region knows a concert {concert}");
     }
-    let arbitration = match (&sources.arbiters, start) {
+    let arbiter_evidence = match (&sources.arbiters, start) {
         (Some((arbiters, _)), Some(start)) => {
-            let mut arbitration = arbitration(arbiters, start, &books).await?;
-            arbitration.at_rest = unmoved(http, sources, &books).await?;
-            Some(arbitration)
+            let mut arbiter_evidence = read_arbiter_logs(arbiters, start, &books).await?;
+            arbiter_evidence.at_rest = books_are_unchanged(http, sources, &books).await?;
+            Some(arbiter_evidence)
         }
         _ => None,
     };
     let provider = match &sources.provider {
-        Some((url, token)) => Some(provider(http, url, token).await?),
+        Some((url, token)) => Some(read_provider_payments(http, url, token).await?),
         None => None,
     };
     let mut records = Vec::new();
     for path in &sources.records {
-        records.extend(journal::read(path)?);
+        records.extend(crowd_journal::read_records(path)?);
     }
     if let Some(concert) = &sources.concert {
-        keep_concert(&mut records, concert);
+        retain_concert(&mut records, concert);
     }
-    Ok(Evidence { books, status, unread, arbitration, provider, records, ring: sources.ring.clone() })
+    Ok(AuditEvidence {
+        books,
+        status,
+        unreadable,
+        arbiter_evidence,
+        provider,
+        records,
+        ring: sources.ring.clone(),
+    })
 }
 
-/// What is read of the arbiters before any ledger.
-struct Start {
+/// State of the arbiters, read before any ledger.
+struct InitialArbiterState {
     index: u64,
     written_off: BTreeSet<String>,
-    /// With what each log begins; of who does not answer, why not.
-    bases: Vec<(Arbiter, Result<Base>)>,
+    /// The state that each arbiter's log continues, or why it could not be read.
+    bases: Vec<(ArbiterAccess, Result<ReplayBase>)>,
 }
 
-/// Members come and go, so the leader is asked who they are.
-async fn begin(arbiters: &Arbiters, known: &[Arbiter]) -> Result<Start> {
+/// Asks the leader for the current members, since the cluster file may be out of date.
+async fn read_initial_state(
+    arbiters: &ArbiterClient,
+    cluster_file_members: &[ArbiterAccess],
+) -> Result<InitialArbiterState> {
     let cluster: ClusterView = arbiters.get("/v1/cluster").await?;
     let regions: RegionsView = arbiters.get("/v1/regions").await?;
-    let written_off = regions.regions.iter().filter(|known| known.state == RegionState::WrittenOff);
-    let written_off = written_off.map(|known| known.region.to_string()).collect();
+    let written_off =
+        regions.regions.iter().filter(|region| region.state == RegionState::WrittenOff);
+    let written_off = written_off.map(|region| region.region.to_string()).collect();
     let mut bases = Vec::new();
     for member in cluster.members {
-        let data_dir = known.iter().find(|known| known.id == member.id).map(|known| known.data_dir.clone());
-        let arbiter_api::Member { id, address, people, .. } = member;
-        let arbiter = Arbiter { id, address, people, data_dir: data_dir.unwrap_or_default() };
-        let base = Base::of(arbiters, &arbiter.address).await;
+        let data_dir = cluster_file_members
+            .iter()
+            .find(|known| known.id == member.id)
+            .map(|known| known.data_dir.clone());
+        let arbiter_api::ClusterMember { id, address, people, .. } = member;
+        let arbiter = ArbiterAccess {
+            id,
+            peer_url: address,
+            operator_url: people,
+            data_dir: data_dir.unwrap_or_default(),
+        };
+        let base = ReplayBase::fetch(arbiters, &arbiter.peer_url).await;
         bases.push((arbiter, base));
     }
-    // After the states, so that none of them is younger.
+    // Read after the states, so that no state is newer than this index.
     let index = arbiters.get::<ClusterView>("/v1/cluster").await?.meta.index;
-    Ok(Start { index, written_off, bases })
+    Ok(InitialArbiterState { index, written_off, bases })
 }
 
-async fn region(
+async fn read_region(
     http: &reqwest::Client,
     access: &AdminAccess,
     only: Option<&ConcertName>,
-) -> Result<(NodeStatus, Vec<Books>)> {
+) -> Result<(NodeStatus, Vec<ConcertBooks>)> {
     let mut books = Vec::new();
-    for concert in concerts(http, access, only).await? {
-        books.push(Books::read(http, access, &concert).await?);
+    for concert in list_concerts(http, access, only).await? {
+        books.push(ConcertBooks::read(http, access, &concert).await?);
     }
-    Ok((admin(http, access, "/v1/status").await?, books))
+    Ok((get_from_region(http, access, "/v1/status").await?, books))
 }
 
-/// What the leader says of every concert, then every arbiter's log. One that does not answer is noted.
-async fn arbitration(arbiters: &Arbiters, start: Start, books: &[Books]) -> Result<Arbitration> {
+/// Reads the leader's totals of every concert, then every arbiter's log. Notes arbiters that do not
+/// answer.
+async fn read_arbiter_logs(
+    arbiters: &ArbiterClient,
+    start: InitialArbiterState,
+    books: &[ConcertBooks],
+) -> Result<ArbiterEvidence> {
     let concerts: BTreeSet<&ConcertName> = books.iter().map(|books| &books.state.concert).collect();
-    let mut views = Vec::new();
+    let mut quota_views = Vec::new();
     for concert in concerts {
-        views.push(arbiters.get(&format!("/v1/quota/{concert}")).await?);
+        quota_views.push(arbiters.get(&format!("/v1/quota/{concert}")).await?);
     }
-    let (mut logs, mut silent) = (Vec::new(), Vec::new());
+    let (mut logs, mut unreachable_arbiters) = (Vec::new(), Vec::new());
     for (member, base) in start.bases {
         let read = match base {
-            Ok(base) => log::read(arbiters, &member, base).await,
+            Ok(base) => arbiter_log::read_log(arbiters, &member, base).await,
             Err(error) => Err(error),
         };
         match read {
             Ok(log) => logs.push(log),
-            Err(error) => silent.push((member.id, format!("{error:#}"))),
+            Err(error) => unreachable_arbiters.push((member.id, format!("{error:#}"))),
         }
     }
-    Ok(Arbitration { logs, silent, before: start.index, views, at_rest: false })
+    Ok(ArbiterEvidence {
+        logs,
+        unreachable_arbiters,
+        index_before_ledgers: start.index,
+        quota_views,
+        at_rest: false,
+    })
 }
 
-/// Whether all books still stand where they were read.
-async fn unmoved(http: &reqwest::Client, sources: &Sources, books: &[Books]) -> Result<bool> {
+/// True if no region has written anything since its tables were read.
+async fn books_are_unchanged(
+    http: &reqwest::Client,
+    sources: &AuditSources,
+    books: &[ConcertBooks],
+) -> Result<bool> {
     for books in books {
         let access = sources.regions.iter().find(|access| access.region == books.state.region);
         if let Some(access) = access
-            && !books.unmoved(http, access).await?
+            && !books.is_unchanged(http, access).await?
         {
             return Ok(false);
         }
@@ -303,146 +397,204 @@ async fn unmoved(http: &reqwest::Client, sources: &Sources, books: &[Books]) -> 
     Ok(true)
 }
 
-/// Leaves out what a record says about other concerts.
-fn keep_concert(records: &mut Vec<Record>, concert: &ConcertName) {
-    let ours: BTreeSet<String> = records
+/// Removes records of other concerts.
+fn retain_concert(records: &mut Vec<CrowdRecord>, concert: &ConcertName) {
+    let reservations: BTreeSet<String> = records
         .iter()
         .filter_map(|record| match record {
-            Record::Accepted { concert: of, reservation, .. } if of == concert.as_str() => Some(reservation.clone()),
+            CrowdRecord::Accepted { concert: of, reservation, .. } if of == concert.as_str() => {
+                Some(reservation.clone())
+            }
             _ => None,
         })
         .collect();
     records.retain(|record| match record {
-        Record::Accepted { concert: of, .. } => of == concert.as_str(),
-        Record::Ended { reservation, .. } | Record::Paid { reservation, .. } => ours.contains(reservation),
+        CrowdRecord::Accepted { concert: of, .. } => of == concert.as_str(),
+        CrowdRecord::Ended { reservation, .. } | CrowdRecord::Paid { reservation, .. } => {
+            reservations.contains(reservation)
+        }
     });
 }
 
-async fn concerts(
+async fn list_concerts(
     http: &reqwest::Client,
     access: &AdminAccess,
     only: Option<&ConcertName>,
 ) -> Result<Vec<ConcertName>> {
-    let list: ConcertList = admin(http, access, "/v1/concerts").await?;
-    Ok(list.concerts.into_iter().map(|concert| concert.concert).filter(|c| only.is_none_or(|only| only == c)).collect())
+    let list: ConcertList = get_from_region(http, access, "/v1/concerts").await?;
+    Ok(list
+        .concerts
+        .into_iter()
+        .map(|concert| concert.concert)
+        .filter(|c| only.is_none_or(|only| only == c))
+        .collect())
 }
 
-async fn admin<T: serde::de::DeserializeOwned>(http: &reqwest::Client, access: &AdminAccess, path: &str) -> Result<T> {
+async fn get_from_region<T: serde::de::DeserializeOwned>(
+    http: &reqwest::Client,
+    access: &AdminAccess,
+    path: &str,
+) -> Result<T> {
     let request = http.get(format!("{}{path}", access.url)).bearer_auth(&access.token);
-    client::answer(request).await.with_context(|| format!("asking region {}", access.region))
+    client::fetch_json(request).await.with_context(|| format!("asking region {}", access.region))
 }
 
-async fn provider(http: &reqwest::Client, url: &str, token: &str) -> Result<Vec<ProviderRow>> {
-    let mut rows = Vec::new();
-    let mut after = Some(0);
+async fn read_provider_payments(
+    http: &reqwest::Client,
+    url: &str,
+    token: &str,
+) -> Result<Vec<ProviderPayment>> {
+    let (mut rows, mut after) = (Vec::new(), Some(0));
     while let Some(from) = after {
-        let request = http.get(format!("{url}/control/payments")).query(&[("after", from)]).bearer_auth(token);
-        let page: PaymentsPage = client::answer(request).await.context("asking the payment provider")?;
+        let request = http
+            .get(format!("{url}/control/payments"))
+            .query(&[("after", from)])
+            .bearer_auth(token);
+        let page: ProviderPaymentsPage =
+            client::fetch_json(request).await.context("asking the payment provider")?;
         rows.extend(page.payments);
         after = page.next;
     }
     Ok(rows)
 }
 
-/// Judges. Pure: the same evidence gives the same verdict.
-pub fn audit(evidence: &Evidence) -> Verdict {
-    let mut found = Found::default();
+/// Checks all invariants. Pure: equal evidence gives equal results.
+pub fn audit(evidence: &AuditEvidence) -> AuditVerdict {
+    let mut problems = ProblemList::default();
     for books in &evidence.books {
-        tickets_move::invariant_conservation(books, &mut found);
-        tickets_move::invariant_state_is_in_the_ledger(books, &mut found);
-        tickets_move::invariant_book_numbers(books, &mut found);
-        tickets_move::invariant_folds(books, &mut found);
-        tickets_move::invariant_tickets(books, &mut found);
-        people::invariant_limits(books, &mut found);
-        people::invariant_one_place(books, &mut found);
-        people::invariant_cursors(books, &mut found);
-        people::invariant_closed(books, &mut found);
-        money::invariant_payments(books, &mut found);
-        if evidence.arbitration.is_none() {
-            tickets_move::invariant_nothing_seeded(books, &mut found);
+        ledger::invariant_conservation(books, &mut problems);
+        ledger::invariant_state_is_in_the_ledger(books, &mut problems);
+        ledger::invariant_commit_order(books, &mut problems);
+        ledger::invariant_sales_rollup(books, &mut problems);
+        ledger::invariant_tickets(books, &mut problems);
+        reservations::invariant_limits(books, &mut problems);
+        reservations::invariant_one_place(books, &mut problems);
+        reservations::invariant_cursors(books, &mut problems);
+        reservations::invariant_closed(books, &mut problems);
+        payments::invariant_payments(books, &mut problems);
+        if evidence.arbiter_evidence.is_none() {
+            ledger::invariant_nothing_seeded(books, &mut problems);
         }
     }
-    across::invariant_people(&evidence.books, &mut found);
-    let mut accounts = None;
-    let mut together = across::Together::default();
-    if let Some(arbitration) = &evidence.arbitration {
-        accounts = history::invariant_logs(arbitration, &mut found);
-        if let Some(accounts) = &accounts {
-            across::invariant_regions(&evidence.books, accounts, &mut found);
-            together = across::invariant_all_tickets(&evidence.books, arbitration, accounts, &mut found);
+    let over_limits = buyer_limits::invariant_buyer_limits(&evidence.books, &mut problems);
+    let mut history = None;
+    let mut result = cross_region::CrossRegionResult::default();
+    if let Some(arbiter_evidence) = &evidence.arbiter_evidence {
+        history = arbiter_history::invariant_logs(arbiter_evidence, &mut problems);
+        if let Some(history) = &history {
+            cross_region::invariant_regions(&evidence.books, history, &mut problems);
+            result = cross_region::invariant_all_tickets(
+                &evidence.books,
+                arbiter_evidence,
+                history,
+                &mut problems,
+            );
         }
     }
-    let mut lost = Lost::of(accounts.as_ref(), &evidence.books);
+    let mut lost_regions = LostRegions::from_history(history.as_ref(), &evidence.books);
     if let Some(provider) = &evidence.provider {
-        money::invariant_provider(&evidence.books, provider, &mut lost, &mut found);
+        payments::invariant_provider(&evidence.books, provider, &mut lost_regions, &mut problems);
     }
-    let accepted = crowd::invariant_accepted(evidence, &mut lost, &mut found);
-    let problems = found.finish();
-    let logs = evidence.arbitration.iter().flat_map(|arbitration| &arbitration.logs);
-    let (proven, not_proven) = proof::statements(evidence, accounts.as_ref(), &together.open, &lost);
-    Verdict {
+    let accepted = accepted_joins::invariant_accepted(evidence, &mut lost_regions, &mut problems);
+    let problems = problems.into_problems();
+    let logs = evidence.arbiter_evidence.iter().flat_map(|arbiter_evidence| &arbiter_evidence.logs);
+    let (proven, mut not_proven) =
+        proof::describe_proof(evidence, history.as_ref(), &result.undecided, &lost_regions);
+    not_proven.extend(over_limits);
+    AuditVerdict {
         ok: problems.is_empty(),
         problems,
-        concerts: tiers(&evidence.books, accounts.map(|accounts| accounts.after).as_ref(), &together.stranded),
+        concerts: summarize_tiers(
+            &evidence.books,
+            history.map(|history| history.after).as_ref(),
+            &result.stranded,
+        ),
         proven,
         not_proven,
-        looked_at: LookedAt {
+        looked_at: AuditCoverage {
             ledger_rows: evidence.books.iter().map(|books| books.ledger.len()).sum(),
             reservations: evidence.books.iter().map(|books| books.reservations.len()).sum(),
             tickets: evidence.books.iter().map(|books| books.tickets.len()).sum(),
             payments: evidence.books.iter().map(|books| books.payments.len()).sum(),
             provider_payments: evidence.provider.as_ref().map(Vec::len),
             accepted,
-            arbiters: evidence.arbitration.as_ref().map(|arbitration| arbitration.logs.len()),
+            arbiters: evidence
+                .arbiter_evidence
+                .as_ref()
+                .map(|arbiter_evidence| arbiter_evidence.logs.len()),
             log_entries: logs.map(|log| log.entries.len()).max().unwrap_or(0),
-            at_rest: evidence.arbitration.as_ref().is_none_or(|arbitration| arbitration.at_rest),
+            at_rest: evidence
+                .arbiter_evidence
+                .as_ref()
+                .is_none_or(|arbiter_evidence| arbiter_evidence.at_rest),
         },
     }
 }
 
-fn tiers(all: &[Books], replay: Option<&replay::Replay>, stranded: &BTreeMap<PoolId, u64>) -> Vec<TierBooks> {
-    let mut tiers: BTreeMap<(String, usize), TierBooks> = BTreeMap::new();
+fn summarize_tiers(
+    all: &[ConcertBooks],
+    replay: Option<&replay::LogReplay>,
+    stranded: &BTreeMap<PoolId, u64>,
+) -> Vec<TierTickets> {
+    let mut tiers: BTreeMap<(String, usize), TierTickets> = BTreeMap::new();
     for books in all {
-        let sums = tickets_move::tier_sums(books);
+        let sums = ledger::tier_tickets(books);
         for (number, tier) in books.state.definition.tiers.iter().enumerate() {
-            let row = tiers.entry((books.state.concert.to_string(), number)).or_insert_with(|| TierBooks {
-                concert: books.state.concert.to_string(),
-                tier: tier.tier.to_string(),
-                total: 0,
-                pool: 0,
-                stranded: 0,
-                regions: BTreeMap::new(),
+            let row = tiers.entry((books.state.concert.to_string(), number)).or_insert_with(|| {
+                TierTickets {
+                    concert: books.state.concert.to_string(),
+                    tier: tier.tier.to_string(),
+                    total: 0,
+                    pool: 0,
+                    stranded: 0,
+                    regions: BTreeMap::new(),
+                }
             });
             let id = format!("{}/{}", books.state.concert, tier.tier).parse::<PoolId>().ok();
             let pool = id.and_then(|id| replay?.issuer.pools().get(&id));
             match pool {
-                Some(pool) => (row.total, row.pool) = (pool.total.get(), pool.pool.get()),
-                // Standalone regions each sell a total of their own.
+                Some(pool) => (row.total, row.pool) = (pool.total.get(), pool.unallocated.get()),
+                // Standalone regions have separate totals.
                 None => row.total += tier.total,
             }
             row.stranded = id.and_then(|id| stranded.get(&id).copied()).unwrap_or(0);
-            row.regions.insert(books.state.region.to_string(), sums.get(&(number as i16)).copied().unwrap_or_default());
+            row.regions.insert(
+                books.state.region.to_string(),
+                sums.get(&(number as i16)).copied().unwrap_or_default(),
+            );
         }
     }
     for row in tiers.values_mut() {
         let id = format!("{}/{}", row.concert, row.tier).parse::<PoolId>().ok();
-        for (region, gone) in id.iter().flat_map(|id| gone(replay, id)) {
-            row.regions.entry(region).or_insert(gone);
+        for (region, tickets) in id.iter().flat_map(|id| written_off_tickets(replay, id)) {
+            row.regions.entry(region).or_insert(tickets);
         }
     }
     tiers.into_values().collect()
 }
 
-/// Regions that were written off and have no books any more: what they sold is what was counted then.
-fn gone(replay: Option<&replay::Replay>, id: &PoolId) -> Vec<(String, RegionTier)> {
+/// Tickets of written-off regions without readable tables; sales are those counted at the
+/// write-off.
+fn written_off_tickets(
+    replay: Option<&replay::LogReplay>,
+    id: &PoolId,
+) -> Vec<(String, RegionTickets)> {
     let Some(issuer) = replay.map(|replay| &replay.issuer) else { return Vec::new() };
     let slices = issuer.pools().get(id).into_iter().flat_map(|pool| &pool.slices);
     let of_gone = slices.filter(|(region, _)| {
-        issuer.regions().get(*region).is_some_and(|known| known.state == RegionState::WrittenOff)
+        issuer.regions().get(*region).is_some_and(|region| region.state == RegionState::WrittenOff)
     });
     let row = |(region, slice): (&quota_protocol::RegionId, &quota_protocol::issuer::Slice)| {
         let (granted, returned) = (slice.granted.get() as i64, slice.accepted.get() as i64);
-        (region.to_string(), RegionTier { granted, returned, sold: granted - returned, ..RegionTier::default() })
+        (
+            region.to_string(),
+            RegionTickets {
+                granted,
+                returned,
+                sold: granted - returned,
+                ..RegionTickets::default()
+            },
+        )
     };
     of_gone.map(row).collect()
 }

@@ -1,171 +1,229 @@
-//! What a verdict rests on, in words: what could be proven with what there was to read, and what could not.
+//! States in words what an audit has proven and what it could not check.
 //!
-//! Must never call something proven that was only not found to be wrong.
+//! A statement counts as proven only if all data that it needs was read.
 
-use super::Evidence;
-use super::books::Books;
-use super::history::{Accounts, Start};
+use super::AuditEvidence;
+use super::arbiter_history::{ReplayStart, ReplayedHistory};
+use super::concert_books::ConcertBooks;
 use quota_protocol::issuer::RegionState;
 use quota_protocol::{PoolId, RegionId};
 use region_api::RegionName;
 use std::collections::BTreeMap;
 
-/// Regions that were given up once, and until when: whatever came in before, by the clocks of those who took it, went
-/// with a database that is gone.
+/// Regions that were written off, and until when. Requests that such a region accepted before that
+/// time were lost with its database.
 #[derive(Debug, Default)]
-pub struct Lost {
-    /// In milliseconds since 1970. Where the log does not say any more: the first thing in the books that the region has
-    /// now, or the end of time.
+pub struct LostRegions {
+    /// Milliseconds since 1970. If the log no longer contains the write-off: time of the first row
+    /// in the region's current database, or the maximum.
     until_ms: BTreeMap<String, u64>,
-    /// Requests of buyers that cannot be looked up any more.
+    /// All regions that were written off, also those whose tables could be read, and when. The
+    /// maximum if the log no longer contains the write-off.
+    written_off_ms: BTreeMap<String, u64>,
+    /// Accepted joins that were lost with a region.
     pub requests: u64,
-    /// Payments that the provider keeps for such requests.
+    /// Unrefunded payments for such joins.
     pub payments: u64,
 }
 
-impl Lost {
-    /// As the arbiters know it; of a region that was written off and not begun again, `books` may still be there.
-    pub fn of(accounts: Option<&Accounts>, books: &[Books]) -> Self {
-        let read = |region: &RegionId| books.iter().any(|books| books.state.region.as_str() == region.as_str());
-        let regions = accounts.iter().flat_map(|accounts| accounts.after.issuer.regions());
-        let lost = regions.filter(|(region, known)| {
-            known.fenced.is_some() && !(known.state == RegionState::WrittenOff && read(region))
+impl LostRegions {
+    /// Finds lost regions in the arbiters' history. Written-off regions whose tables could still be
+    /// read do not count as lost.
+    pub fn from_history(history: Option<&ReplayedHistory>, books: &[ConcertBooks]) -> Self {
+        let read = |region: &RegionId| {
+            books.iter().any(|books| books.state.region.as_str() == region.as_str())
+        };
+        let regions = history.iter().flat_map(|history| history.after.issuer.regions());
+        let regions = regions.filter(|(_, registered)| registered.fenced.is_some());
+        let logged_ms = |region: &RegionId| {
+            let write_off = history.and_then(|history| history.after.written_off.get(region));
+            write_off.map(|write_off| write_off.at_ms)
+        };
+        let written_off_ms = regions
+            .clone()
+            .map(|(region, _)| (region.to_string(), logged_ms(region).unwrap_or(u64::MAX)))
+            .collect();
+        let lost_regions = regions.filter(|(region, registered)| {
+            !(registered.state == RegionState::WrittenOff && read(region))
         });
-        let lost = lost.map(|(region, _)| {
-            let logged = accounts.and_then(|accounts| accounts.after.written_off.get(region)).map(|gone| gone.at_ms);
-            let theirs = books.iter().filter(|books| books.state.region.as_str() == region.as_str());
-            let begun = || theirs.flat_map(|books| &books.ledger).map(|row| row.at.ms()).min();
-            (region.to_string(), logged.or_else(begun).unwrap_or(u64::MAX))
+        let lost_regions = lost_regions.map(|(region, _)| {
+            let region_books =
+                books.iter().filter(|books| books.state.region.as_str() == region.as_str());
+            let first_row_ms =
+                || region_books.flat_map(|books| &books.ledger).map(|row| row.at.ms()).min();
+            (region.to_string(), logged_ms(region).or_else(first_row_ms).unwrap_or(u64::MAX))
         });
-        Self { until_ms: lost.collect(), requests: 0, payments: 0 }
+        Self { until_ms: lost_regions.collect(), written_off_ms, requests: 0, payments: 0 }
     }
 
-    /// Whether what this region took in at that moment is gone with its database.
-    pub fn has(&self, region: &str, at_ms: u64) -> bool {
+    /// True if requests that the region accepted at this time were lost.
+    pub fn covers(&self, region: &str, at_ms: u64) -> bool {
         self.until_ms.get(region).is_some_and(|until| at_ms < *until)
     }
 
-    /// Whether anything of this region's is.
-    pub fn has_some(&self, region: &str) -> bool {
+    /// True if buyers may have been told that what the region accepted at this time has ended,
+    /// whatever its tables say.
+    pub fn has_ended_all(&self, region: &str, at_ms: u64) -> bool {
+        self.written_off_ms.get(region).is_some_and(|written_off_ms| at_ms <= *written_off_ms)
+    }
+
+    /// True if the region lost any requests.
+    pub fn contains(&self, region: &str) -> bool {
         self.until_ms.contains_key(region)
     }
 }
 
-/// What could be proven, and what could not.
-pub(super) fn statements(
-    evidence: &Evidence,
-    accounts: Option<&Accounts>,
-    open: &BTreeMap<PoolId, &'static str>,
-    lost: &Lost,
+/// Lists what the audit has proven, and what it could not prove.
+pub(super) fn describe_proof(
+    evidence: &AuditEvidence,
+    history: Option<&ReplayedHistory>,
+    undecided: &BTreeMap<PoolId, &'static str>,
+    lost_regions: &LostRegions,
 ) -> (Vec<String>, Vec<String>) {
-    let (mut proven, mut not) = (Vec::new(), Vec::new());
-    let regions = names(evidence.status.iter().map(|status| status.region.to_string()));
-    proven.push(format!("every ticket of {regions} goes back to a hold, a grant and, if sold, to a payment"));
-    if let (Some(arbitration), Some(accounts)) = (&evidence.arbitration, accounts) {
-        let to = accounts.after.issuer.incarnation();
-        let last = arbitration.logs.iter().map(|log| log.read_to).max().unwrap_or(0);
-        let heard = arbitration.logs.len();
-        let leads = if accounts.lags { "" } else { " and leads to what the leader says" };
-        match accounts.start {
-            Start::Beginning => proven.push(format!(
-                "every order, grant and return since the cluster began (entry {last} is the last) follows the protocol's \
-                 rules{leads}; {heard} logs agree"
+    let (mut proven, mut not_proven) = (Vec::new(), Vec::new());
+    let regions = join_names(evidence.status.iter().map(|status| status.region.to_string()));
+    proven.push(format!("every ticket of {regions} has a hold, a grant and, if sold, a payment"));
+    if let (Some(arbiter_evidence), Some(history)) = (&evidence.arbiter_evidence, history) {
+        let incarnation = history.after.issuer.incarnation();
+        let last = arbiter_evidence.logs.iter().map(|log| log.read_to).max().unwrap_or(0);
+        let log_count = arbiter_evidence.logs.len();
+        let result = if history.is_behind { "" } else { " and gives the leader's totals" };
+        match history.start {
+            ReplayStart::Beginning => proven.push(format!(
+                "every command, grant and return since the cluster began (up to entry {last}) \
+                 follows the rules of the quota protocol{result}; {log_count} logs agree"
             )),
-            Start::Restored => {
+            ReplayStart::Restored => {
                 proven.push(format!(
-                    "every order, grant and return since the arbiters were restored from a backup (incarnation {to}) \
-                     follows the protocol's rules{leads}; {heard} logs agree"
+                    "every command, grant and return since the arbiters were restored from a \
+                     backup (incarnation {incarnation}) follows the rules of the quota \
+                     protocol{result}; {log_count} logs agree"
                 ));
-                not.push(
-                    "what was ordered, granted and returned before the restore: no arbiter remembers it. What regions \
-                     have is taken from their own ledgers, which say what they were granted and gave back"
+                not_proven.push(
+                    "commands, grants and returns before the restore: no arbiter has them. The \
+                     regions' tickets were taken from their own ledgers, which contain all grants \
+                     and returns"
                         .to_owned(),
                 );
             }
-            Start::Snapshot { index, confirmed_by } => {
+            ReplayStart::Snapshot { index, confirmed_by } => {
                 proven.push(format!(
-                    "every order, grant and return after entry {index} follows the protocol's rules{leads}; {heard} logs \
-                     agree, and so do the later states of {confirmed_by} other arbiters"
+                    "every command, grant and return after entry {index} follows the rules of the \
+                     quota protocol{result}; {log_count} logs agree, and so do later snapshots of \
+                     {confirmed_by} other arbiters"
                 ));
-                not.push(format!(
-                    "how the arbiters came to the state of entry {index}: the entries before it were dropped (the \
-                     arbiters' `history_size_max_bytes`). That state adds up, and every region's whole ledger agrees with \
-                     it"
+                not_proven.push(format!(
+                    "how the arbiters came to the state of entry {index}: the entries before it \
+                     were dropped (the arbiters' `history_size_max_bytes`). That state is \
+                     consistent and matches the complete ledgers of all regions"
                 ));
             }
         }
-        for (id, why) in &arbitration.silent {
-            not.push(format!("that arbiter {id} agrees: {why}"));
+        for (id, why) in &arbiter_evidence.unreachable_arbiters {
+            not_proven.push(format!("that arbiter {id} has the same log: {why}"));
         }
-        if accounts.after.issuer.recovering().is_some() {
-            not.push("how many tickets are in the pool: the arbiters wait for regions after a restore".to_owned());
-        }
-        gone(accounts, evidence, lost, &mut not);
-        if accounts.lags {
-            not.push(
-                "that the log leads to what the leader says: no arbiter that answers has all of its entries and a state \
-                 to begin with"
+        if history.after.issuer.recovering().is_some() {
+            not_proven.push(
+                "how many tickets are in the pool: after a restore, the arbiters wait for regions \
+                 to register"
                     .to_owned(),
             );
         }
-        if arbitration.at_rest {
-            let nothing = if open.is_empty() { ", and nothing lies stranded" } else { "" };
-            proven.push(format!("no more is held and sold over all regions than there is{nothing}"));
-            not.extend(open.iter().map(|(pool, why)| format!("that nothing of {pool} lies stranded: {why}")));
+        describe_lost_databases(history, evidence, lost_regions, &mut not_proven);
+        if history.is_behind {
+            not_proven.push(
+                "that the log gives the leader's totals: no reachable arbiter has a snapshot with \
+                 all later entries"
+                    .to_owned(),
+            );
+        }
+        if arbiter_evidence.at_rest {
+            let nothing = if undecided.is_empty() { ", and none is stranded" } else { "" };
+            proven.push(format!(
+                "all regions together hold and sell no more tickets than exist{nothing}"
+            ));
+            not_proven.extend(
+                undecided
+                    .iter()
+                    .map(|(pool, why)| format!("that no ticket of {pool} is stranded: {why}")),
+            );
         } else {
-            not.push("that nothing lies stranded: tickets were moving while the books were read".to_owned());
+            not_proven
+                .push("that no ticket is stranded: tickets moved during the audit".to_owned());
         }
     }
-    for queue in evidence.books.iter().filter(|books| books.queued.as_ref().is_none_or(|queued| !queued.complete)) {
-        not.push(format!("what everybody wants who is in the queue of {}: it was not read to its end", queue.place()));
-    }
-    if lost.requests > 0 {
-        let requests = lost.requests;
-        not.push(format!("what became of {requests} acknowledged requests: their region was written off with them"));
-    }
-    if lost.payments > 0 {
-        let payments = lost.payments;
-        not.push(format!(
-            "what {payments} payments bought that the provider keeps: their region was written off; give them back or \
-             honour them by hand"
+    for queue in evidence.books.iter().filter(|books| {
+        books.queue_demand.as_ref().is_none_or(|queue_demand| !queue_demand.complete)
+    }) {
+        not_proven.push(format!(
+            "the demand in the queue of {}: it was not read completely",
+            queue.label()
         ));
     }
-    (proven, not)
+    if lost_regions.requests > 0 {
+        let requests = lost_regions.requests;
+        not_proven.push(format!(
+            "the outcome of {requests} acknowledged requests: they were lost with a written-off \
+             region"
+        ));
+    }
+    if lost_regions.payments > 0 {
+        let payments = lost_regions.payments;
+        not_proven.push(format!(
+            "what {payments} payments bought: their region was written off; its backup region \
+             refunds those without a copied ticket"
+        ));
+    }
+    (proven, not_proven)
 }
 
-/// Databases that nobody can read any more.
-fn gone(accounts: &Accounts, evidence: &Evidence, lost: &Lost, not: &mut Vec<String>) {
-    let regions = accounts.after.issuer.regions().iter();
-    for (region, known) in regions.filter(|(region, _)| lost.has_some(region.as_str())) {
-        let sold = if known.state == RegionState::WrittenOff {
-            let pools = accounts.after.issuer.pools().values();
+/// Describes sales of databases that can no longer be read.
+fn describe_lost_databases(
+    history: &ReplayedHistory,
+    evidence: &AuditEvidence,
+    lost_regions: &LostRegions,
+    not_proven: &mut Vec<String>,
+) {
+    let regions = history.after.issuer.regions().iter();
+    for (region, registered) in regions.filter(|(region, _)| lost_regions.contains(region.as_str()))
+    {
+        let sold = if registered.state == RegionState::WrittenOff {
+            let pools = history.after.issuer.pools().values();
             let slices = pools.filter_map(|pool| pool.slices.get(region));
-            slices.map(|slice| slice.granted.minus_or_zero(slice.accepted).get()).sum::<u64>()
+            slices.map(|slice| slice.granted.saturating_sub(slice.accepted).get()).sum::<u64>()
         } else {
-            seeded(evidence, region)
+            count_seeded_sales(evidence, region)
         };
-        let why = match evidence.unread.iter().find(|(unread, _)| unread.as_str() == region.as_str()) {
-            Some((_, error)) => format!("that database is gone, or cannot be read: {error}"),
-            None if accounts.after.written_off.contains_key(region) => "that database is gone".to_owned(),
-            None => "that database is gone, and so are the entries that say how many it were".to_owned(),
+        let why = match evidence
+            .unreadable
+            .iter()
+            .find(|(unreadable, _)| unreadable.as_str() == region.as_str())
+        {
+            Some((_, error)) => format!("its database is gone or cannot be read: {error}"),
+            None if history.after.written_off.contains_key(region) => {
+                "its database is gone".to_owned()
+            }
+            None => "its database is gone, and the log no longer has the counted sales".to_owned(),
         };
-        not.push(format!(
-            "to whom {region} sold the {sold} tickets that its operator counted when it was written off ({}): {why}",
-            known.fenced.as_deref().unwrap_or_default()
+        not_proven.push(format!(
+            "who bought the {sold} tickets that {region} had sold when it was written off ({}): \
+             {why}",
+            registered.fenced.as_deref().unwrap_or_default()
         ));
     }
 }
 
-fn seeded(evidence: &Evidence, region: &RegionId) -> u64 {
-    let of_region = evidence.books.iter().filter(|books| books.state.region.as_str() == region.as_str());
+fn count_seeded_sales(evidence: &AuditEvidence, region: &RegionId) -> u64 {
+    let of_region =
+        evidence.books.iter().filter(|books| books.state.region.as_str() == region.as_str());
     of_region.flat_map(|books| &books.state.quota).map(|row| row.seeded.unsigned_abs()).sum()
 }
 
-fn names(names: impl Iterator<Item = String>) -> String {
+fn join_names(names: impl Iterator<Item = String>) -> String {
     names.collect::<Vec<_>>().join(", ")
 }
 
-/// The region that a payment at the provider was for.
-pub(super) fn region_of(metadata: &BTreeMap<String, String>) -> Option<RegionName> {
+/// The region that a payment was made for, from the metadata at the provider.
+pub(super) fn region_from_metadata(metadata: &BTreeMap<String, String>) -> Option<RegionName> {
     RegionName::new(metadata.get("region")?).ok()
 }

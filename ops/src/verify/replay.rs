@@ -1,9 +1,11 @@
-//! The issuer, rebuilt from a log with the protocol's own rules: what the arbiters must have come to.
+//! Rebuilds the quota state from an arbiter's log, with the rules of the quota protocol.
 
-use super::log::{ArbiterLog, Base, Order, Request, Work};
-use arbiter_api::Place;
+use super::arbiter_log::{ArbiterLog, LoggedEntry, LoggedOrder, LoggedRequest, ReplayBase};
+use arbiter_api::TicketPlace;
 use quota_protocol::invariant::invariant_conservation;
-use quota_protocol::{Command, ConcertId, Issuer, Outcome, PoolId, RegionId, Tickets, TierId};
+use quota_protocol::{
+    CommandOutcome, ConcertId, Issuer, PoolId, QuotaCommand, RegionId, Tickets, TierId,
+};
 use region_api::ConcertName;
 use region_api::body::Checked as _;
 use region_api::wire::ConcertDefinition;
@@ -11,49 +13,54 @@ use std::collections::{BTreeMap, HashSet};
 
 /// A region that was written off.
 #[derive(Debug, Clone)]
-pub struct WrittenOff {
-    /// When, in milliseconds since 1970.
+pub struct WrittenOffRegion {
+    /// Time of the write-off, in milliseconds since 1970.
     pub at_ms: u64,
-    /// What stays sold, as its operator counted.
+    /// Tickets sold before the write-off, as the operator counted them.
     pub sold: BTreeMap<PoolId, Tickets>,
 }
 
-/// What a log adds up to.
+/// State after replaying a log up to some entry.
 #[derive(Debug, Clone, Default)]
-pub struct Replay {
-    /// The issuer after the last entry applied.
+pub struct LogReplay {
+    /// Quota state after the last applied entry.
     pub issuer: Issuer,
-    /// The concerts, as operators defined them.
+    /// Concert definitions.
     pub concerts: BTreeMap<ConcertId, ConcertDefinition>,
-    /// The last index applied.
+    /// Index of the last applied entry.
     pub index: u64,
-    /// Regions that were written off, the last time.
-    pub written_off: BTreeMap<RegionId, WrittenOff>,
+    /// The latest write-off of each region.
+    pub written_off: BTreeMap<RegionId, WrittenOffRegion>,
     founded: bool,
-    done: HashSet<String>,
+    handled_requests: HashSet<String>,
 }
 
-impl Replay {
-    /// From what a log follows on.
-    pub fn from(base: &Base) -> Self {
-        let Base { index, founded, issuer, concerts, done } = base.clone();
-        Self { issuer, concerts, index, founded, done, written_off: BTreeMap::new() }
+impl LogReplay {
+    /// Starts at the base state of a log.
+    pub fn from(base: &ReplayBase) -> Self {
+        let ReplayBase { index, founded, issuer, concerts, handled_requests } = base.clone();
+        Self { issuer, concerts, index, founded, handled_requests, written_off: BTreeMap::new() }
     }
 
-    /// Applies the entries of `log` after its own index, up to `to`. An error is an entry that breaks a rule or that is
-    /// not understood.
+    /// Applies the entries after the current index, up to `to`. Fails if an entry is unknown or
+    /// breaks a rule.
     pub fn advance(&mut self, log: &ArbiterLog, to: u64) -> Result<(), String> {
         let from = self.index;
         for item in log.entries.iter().filter(|item| item.index > from && item.index <= to) {
-            let work = Work::read(item).map_err(|error| format!("entry {} is not understood: {error}", item.index))?;
+            let work = LoggedEntry::parse(item)
+                .map_err(|error| format!("entry {} cannot be parsed: {error}", item.index))?;
             match work {
-                Work::Quota(commands) => commands.iter().for_each(|command| drop(self.issuer.apply(command))),
-                Work::Request(request) => self.request(&request, item.proposed_at.ms()),
-                Work::Seen(_) => {}
-                Work::Found(founding) => {
+                LoggedEntry::Quota(commands) => {
+                    commands.iter().for_each(|command| drop(self.issuer.apply(command)))
+                }
+                LoggedEntry::Request(request) => {
+                    self.apply_request(&request, item.proposed_at.ms())
+                }
+                LoggedEntry::Disks(_) => {}
+                LoggedEntry::Found(founding) => {
                     if !std::mem::replace(&mut self.founded, true) {
                         for region in founding.regions {
-                            self.issuer.apply(&Command::AddRegion { region });
+                            self.issuer.apply(&QuotaCommand::AddRegion { region });
                         }
                     }
                 }
@@ -67,55 +74,91 @@ impl Replay {
         Ok(())
     }
 
-    fn request(&mut self, request: &Request, at_ms: u64) {
-        if !self.done.insert(request.id.to_string()) {
+    fn apply_request(&mut self, request: &LoggedRequest, at_ms: u64) {
+        if !self.handled_requests.insert(request.id.to_string()) {
             return;
         }
         match &request.order {
-            Order::Quota(command) => self.command(command, at_ms),
-            Order::PutConcert { concert, definition } => self.put(*concert, definition),
-            Order::FreezeConcert { concert, frozen } => {
-                let pools: Vec<PoolId> =
-                    self.issuer.pools().keys().filter(|pool| pool.concert == *concert).copied().collect();
+            LoggedOrder::Quota(command) => self.apply_command(command, at_ms),
+            LoggedOrder::PutConcert { concert, definition } => {
+                self.put_concert(*concert, definition)
+            }
+            LoggedOrder::FreezeConcert { concert, frozen } => {
+                let pools: Vec<PoolId> = self
+                    .issuer
+                    .pools()
+                    .keys()
+                    .filter(|pool| pool.concert == *concert)
+                    .copied()
+                    .collect();
                 for pool in pools {
-                    self.issuer.apply(&if *frozen { Command::Freeze { pool } } else { Command::Thaw { pool } });
+                    self.issuer.apply(&if *frozen {
+                        QuotaCommand::Freeze { pool }
+                    } else {
+                        QuotaCommand::Thaw { pool }
+                    });
                 }
             }
-            Order::Move { pool, from: Place::Pool, to: Place::Region(region), tickets } => {
-                let left = self.issuer.pools().get(pool).map_or(Tickets::ZERO, |known| known.pool);
+            LoggedOrder::Move {
+                pool,
+                from: TicketPlace::Pool,
+                to: TicketPlace::Region(region),
+                tickets,
+            } => {
+                let left = self
+                    .issuer
+                    .pools()
+                    .get(pool)
+                    .map_or(Tickets::ZERO, |existing| existing.unallocated);
                 if left >= *tickets && !tickets.is_zero() {
                     let granted = self.issuer.slice(region, pool).granted + *tickets;
-                    let epoch = self.issuer.view(region).epoch;
-                    self.issuer.apply(&Command::GrantUpTo { region: *region, epoch, pool: *pool, granted });
+                    let epoch = self.issuer.current_registration(region).epoch;
+                    self.issuer.apply(&QuotaCommand::GrantUpTo {
+                        region: *region,
+                        epoch,
+                        pool: *pool,
+                        granted,
+                    });
                 }
             }
-            // From a region it is a request: what comes of it are returns and grants of their own.
-            Order::Move { .. }
-            | Order::CloseConcert { .. }
-            | Order::Rebalance { .. }
-            | Order::Transfer { .. }
-            | Order::PutMember { .. }
-            | Order::ForgetMember { .. } => {}
+            // A move from a region only requests a return; the return and its grant are separate
+            // entries.
+            LoggedOrder::Move { .. }
+            | LoggedOrder::CloseConcert { .. }
+            | LoggedOrder::PauseConcert { .. }
+            | LoggedOrder::Rebalance { .. }
+            | LoggedOrder::Transfer { .. }
+            | LoggedOrder::PutMember { .. }
+            | LoggedOrder::ForgetMember { .. } => {}
         }
     }
 
-    fn command(&mut self, command: &Command, at_ms: u64) {
+    fn apply_command(&mut self, command: &QuotaCommand, at_ms: u64) {
         let outcome = self.issuer.apply(command);
-        if let (Command::WriteOff { region, .. }, Outcome::WrittenOff(_)) = (command, &outcome) {
-            let slices = self.issuer.pools().iter().filter_map(|(id, pool)| Some((*id, pool.slices.get(region)?)));
-            let sold = slices.map(|(id, slice)| (id, slice.granted.minus_or_zero(slice.accepted))).collect();
-            self.written_off.insert(*region, WrittenOff { at_ms, sold });
+        if let (QuotaCommand::WriteOff { region, .. }, CommandOutcome::WrittenOff(_)) =
+            (command, &outcome)
+        {
+            let slices = self
+                .issuer
+                .pools()
+                .iter()
+                .filter_map(|(id, pool)| Some((*id, pool.slices.get(region)?)));
+            let sold = slices
+                .map(|(id, slice)| (id, slice.granted.saturating_sub(slice.accepted)))
+                .collect();
+            self.written_off.insert(*region, WrittenOffRegion { at_ms, sold });
         }
-        if let (Command::SetTotal { pool, to, .. }, Outcome::Done) = (command, outcome)
+        if let (QuotaCommand::SetTotal { pool, to, .. }, CommandOutcome::Done) = (command, outcome)
             && let Some(concert) = self.concerts.get_mut(&pool.concert)
-            && let Some(tier) = concert.tiers.iter_mut().find(|tier| tier.tier.as_str() == pool.tier.as_str())
+            && let Some(tier) =
+                concert.tiers.iter_mut().find(|tier| tier.tier.as_str() == pool.tier.as_str())
         {
             tier.total = to.get();
         }
     }
 
-    /// As a whole or not at all, as the arbiters do it.
-    fn put(&mut self, concert: ConcertId, definition: &ConcertDefinition) {
+    /// Applies the whole change or nothing, as the arbiters do.
+    fn put_concert(&mut self, concert: ConcertId, definition: &ConcertDefinition) {
         let Ok(name) = ConcertName::new(concert.as_str()) else { return };
         let before = self.concerts.get(&concert);
         let allowed = definition.check_name(&name).is_ok()
@@ -126,14 +169,17 @@ impl Replay {
         }
         let mut issuer = self.issuer.clone();
         for tier in &definition.tiers {
-            let (Ok(id), Ok(to)) = (TierId::new(tier.tier.as_str()), Tickets::new(tier.total)) else { return };
+            let (Ok(id), Ok(to)) = (TierId::new(tier.tier.as_str()), Tickets::new(tier.total))
+            else {
+                return;
+            };
             let pool = PoolId { concert, tier: id };
             let command = match issuer.pools().get(&pool) {
-                None => Command::CreatePool { pool, total: to },
-                Some(known) if known.total == to => continue,
-                Some(known) => Command::SetTotal { pool, from: known.total, to },
+                None => QuotaCommand::CreatePool { pool, total: to },
+                Some(existing) if existing.total == to => continue,
+                Some(existing) => QuotaCommand::SetTotal { pool, from: existing.total, to },
             };
-            if let Outcome::Refused(_) = issuer.apply(&command) {
+            if let CommandOutcome::Refused(_) = issuer.apply(&command) {
                 return;
             }
         }

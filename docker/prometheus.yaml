@@ -1,0 +1,23 @@
+# Prometheus reads the metrics of region nodes and edges. Those of arbiters are only for operators,
+# whose token would also permit commands.
+global:
+  scrape_interval: 15s
+  evaluation_interval: 15s
+
+# From the folder `monitoring`.
+rule_files: [alarms.yaml]
+
+scrape_configs:
+  - job_name: region-node
+    authorization:
+      credentials_file: /etc/boxoffice/reader-token
+    static_configs:
+      - labels: { region: east }
+        targets: ["172.30.0.11:9080", "172.30.0.12:9080"]
+      - labels: { region: west }
+        targets: ["172.30.0.21:9080", "172.30.0.22:9080"]
+      - labels: { region: south }
+        targets: ["172.30.0.31:9080", "172.30.0.32:9080"]
+  - job_name: edge
+    static_configs:
+      - targets: ["172.30.0.51:9080", "172.30.0.52:9080"]

@@ -1,0 +1,142 @@
+# Run with: promtool test rules monitoring/alarms.test.yaml
+rule_files: [alarms.yaml]
+evaluation_interval: 15s
+
+tests:
+  - name: A region is down when none of its nodes answers
+    interval: 15s
+    input_series:
+      - series: up{job="region-node", region="east", instance="a"}
+        values: 1+0x4 0+0x30
+      - series: up{job="region-node", region="east", instance="b"}
+        values: 0+0x35
+      - series: up{job="region-node", region="west", instance="c"}
+        values: 1+0x35
+    alert_rule_test:
+      - alertname: BoxofficeRegionDown
+        eval_time: 1m
+      - alertname: BoxofficeRegionDown
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: { region: east, severity: critical }
+            exp_annotations: { summary: No node of east answers }
+
+  # In the west as many buyers wait, but the allocator decides others. In the south, all of them are
+  # on the waitlist. In the north, the sale is paused.
+  - name: A queue is stalled when nothing is decided
+    interval: 15s
+    input_series:
+      - series: boxoffice_queue_waiting_reservations{region="east", concert="spring"}
+        values: 500+0x40
+      - series: boxoffice_waitlist_reservations{region="east", concert="spring"}
+        values: 100+0x40
+      - series: boxoffice_tickets_available{region="east", concert="spring"}
+        values: 20+0x40
+      - series: boxoffice_allocator_decided_total{region="east"}
+        values: 900+0x40
+      - series: boxoffice_queue_waiting_reservations{region="west", concert="spring"}
+        values: 500+0x40
+      - series: boxoffice_waitlist_reservations{region="west", concert="spring"}
+        values: 100+0x40
+      - series: boxoffice_tickets_available{region="west", concert="spring"}
+        values: 20+0x40
+      - series: boxoffice_allocator_decided_total{region="west"}
+        values: 900+50x40
+      - series: boxoffice_queue_waiting_reservations{region="south", concert="spring"}
+        values: 100+0x40
+      - series: boxoffice_waitlist_reservations{region="south", concert="spring"}
+        values: 100+0x40
+      - series: boxoffice_tickets_available{region="south", concert="spring"}
+        values: 20+0x40
+      - series: boxoffice_queue_waiting_reservations{region="north", concert="spring"}
+        values: 500+0x40
+      - series: boxoffice_waitlist_reservations{region="north", concert="spring"}
+        values: 100+0x40
+      - series: boxoffice_tickets_available{region="north", concert="spring"}
+        values: 0+0x40
+    alert_rule_test:
+      - alertname: BoxofficeQueueStalled
+        eval_time: 1m
+      - alertname: BoxofficeQueueStalled
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: { region: east, severity: critical }
+            exp_annotations:
+              summary: Buyers wait in east, tickets are available, nobody gets any
+
+  - name: Nothing is paid
+    interval: 15s
+    input_series:
+      - series: boxoffice_tickets_held_total{region="east", concert="spring"}
+        values: 0+10x120
+      - series: boxoffice_tickets_sold_total{region="east", concert="spring"}
+        values: 0+0x120
+    alert_rule_test:
+      - alertname: BoxofficeNothingPaid
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: { severity: critical }
+            exp_annotations:
+              summary: Buyers get tickets on hold, and nobody has paid for 15 minutes
+
+  - name: One paid order is enough
+    interval: 15s
+    input_series:
+      - series: boxoffice_tickets_held_total{region="east", concert="spring"}
+        values: 0+10x120
+      - series: boxoffice_tickets_sold_total{region="west", concert="spring"}
+        values: 0+1x120
+    alert_rule_test:
+      - alertname: BoxofficeNothingPaid
+        eval_time: 25m
+
+  # In the south, which drains, only health checks fail. The north has few buyers, and half of their
+  # requests fail. In the centre, the only request of the night fails.
+  - name: A tenth of the requests fails
+    interval: 15s
+    input_series:
+      - series: boxoffice_http_requests_total{region="east", route="join", status="2xx"}
+        values: 0+1800x60
+      - series: boxoffice_http_requests_total{region="east", route="join", status="5xx"}
+        values: 0+200x60
+      - series: boxoffice_http_requests_total{region="west", route="join", status="2xx"}
+        values: 0+19800x60
+      - series: boxoffice_http_requests_total{region="west", route="join", status="5xx"}
+        values: 0+200x60
+      - series: boxoffice_http_requests_total{region="south", route="health", status="5xx"}
+        values: 0+60x60
+      - series: boxoffice_http_requests_total{region="south", route="other", status="2xx"}
+        values: 0+1x60
+      - series: boxoffice_http_requests_total{region="north", route="other", status="2xx"}
+        values: 0+1x60
+      - series: boxoffice_http_requests_total{region="north", route="other", status="5xx"}
+        values: 0+1x60
+      - series: boxoffice_http_requests_total{region="centre", route="other", status="5xx"}
+        values: 0+0x25 1+0x34
+    alert_rule_test:
+      - alertname: BoxofficeRequestsFail
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: { region: east, severity: critical }
+            exp_annotations: { summary: More than 5 % of the requests to east fail }
+          - exp_labels: { region: north, severity: critical }
+            exp_annotations: { summary: More than 5 % of the requests to north fail }
+
+  # The west lost single reports.
+  - name: A region has no contact with the arbiters
+    interval: 15s
+    input_series:
+      - series: boxoffice_quota_sync_failures_total{region="east"}
+        values: 0+1x60
+      - series: boxoffice_quota_syncs_total{region="east"}
+        values: 100+0x60
+      - series: boxoffice_quota_sync_failures_total{region="west"}
+        values: 0+1x60
+      - series: boxoffice_quota_syncs_total{region="west"}
+        values: 100+15x60
+    alert_rule_test:
+      - alertname: BoxofficeArbitersUnreachable
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: { region: east, severity: critical }
+            exp_annotations: { summary: No tickets can move to or from east }

@@ -1,0 +1,95 @@
+# Alarms on what buyers and sellers notice. README.md says for each what to do. `critical` needs a
+# person at once, `warning` within a day.
+groups:
+  - name: boxoffice
+    rules:
+      - alert: BoxofficeRegionDown
+        expr: max by (region) (up{job="region-node"}) == 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: No node of {{ $labels.region }} answers
+
+      # A queue entry counts until it is decided. While tickets are available, that takes seconds.
+      # A paused sale has no available tickets.
+      - alert: BoxofficeQueueStalled
+        expr: |
+          count by (region) (
+            max by (region, concert) (
+              boxoffice_queue_waiting_reservations - boxoffice_waitlist_reservations
+            ) > 0
+            and max by (region, concert) (boxoffice_tickets_available) > 0
+          )
+          unless on (region)
+            sum by (region) (increase(boxoffice_allocator_decided_total[2m])) > 0
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: Buyers wait in {{ $labels.region }}, tickets are available, nobody gets any
+
+      - alert: BoxofficeNothingPaid
+        expr: |
+          sum(max by (region, concert) (increase(boxoffice_tickets_held_total[15m]))) > 50
+          unless sum(max by (region, concert) (increase(boxoffice_tickets_sold_total[15m]))) > 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: Buyers get tickets on hold, and nobody has paid for 15 minutes
+
+      # Health checks do not count: they fail while a region drains, and always at nodes without the
+      # role `intake`. Ten failures are also reached at night, when few buyers are there.
+      - alert: BoxofficeRequestsFail
+        expr: |
+          sum by (region) (rate(boxoffice_http_requests_total{route!="health", status="5xx"}[5m]))
+          / sum by (region) (rate(boxoffice_http_requests_total{route!="health"}[5m])) > 0.05
+          and
+            sum by (region) (
+              increase(boxoffice_http_requests_total{route!="health", status="5xx"}[5m])
+            ) > 10
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: More than 5 % of the requests to {{ $labels.region }} fail
+
+      - alert: BoxofficeRequestsRefused
+        expr: sum by (region) (rate(boxoffice_http_refused_total[5m])) > 1
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: The nodes of {{ $labels.region }} are full and refuse requests
+
+      - alert: BoxofficeJoinsSlow
+        expr: |
+          histogram_quantile(
+            0.99,
+            sum by (region, le) (
+              rate(boxoffice_http_request_duration_seconds_bucket{route="join"}[5m])
+            )
+          ) > 1
+          and sum by (region) (rate(boxoffice_http_requests_total{route="join"}[5m])) > 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: One of 100 buyers waits over a second to join the queue in {{ $labels.region }}
+
+      - alert: BoxofficeConcertHalted
+        expr: max by (region) (boxoffice_halted_concerts) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: A concert in {{ $labels.region }} sells nothing until an operator decides
+
+      - alert: BoxofficeArbitersUnreachable
+        expr: |
+          sum by (region) (increase(boxoffice_quota_sync_failures_total[5m])) > 0
+          unless sum by (region) (increase(boxoffice_quota_syncs_total[5m])) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: No tickets can move to or from {{ $labels.region }}
+
+      - alert: BoxofficeCertificateExpires
+        expr: min by (instance, file) (boxoffice_certificate_remaining_seconds) < 14 * 86400
+        labels: { severity: warning }
+        annotations:
+          summary: A certificate of {{ $labels.instance }} expires within 14 days

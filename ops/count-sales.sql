@@ -1,0 +1,8 @@
+-- Prints the sales of a region as options for `cargo ops region write-off`. Run it on the newest
+-- copy of the region's database, after all copies are fenced.
+SELECT format('--sold %1$s/%2$s=%3$s --refunded %1$s/%2$s=%4$s', c.concert, t.name,
+              q.sold + (SELECT coalesce(sum(s.tickets), 0) FROM sale_to_roll_up s
+                        WHERE (s.concert_id, s.tier) = (q.concert_id, q.tier)),
+              q.refunded) AS options
+FROM quota q JOIN tier t USING (concert_id, tier) JOIN concert c USING (concert_id)
+ORDER BY 1

@@ -1,0 +1,163 @@
+//! The servers of a bench: a region with databases configured as by `ops up`, and the echo server
+//! for baselines.
+
+use super::BenchOptions;
+use anyhow::{Context as _, Result, bail};
+use harness::TestRegionSpec;
+use harness::local::process::{self, LaunchSpec, StartedProcess};
+use harness::local::{PostgresPurpose, ProcessLifetime, free_port, own_address};
+use nix::sys::signal::Signal;
+use region_api::wire::ConcertStatus;
+use region_api::{KeyRing, RegionName};
+use serde_json::json;
+use std::net::SocketAddr;
+use std::time::{Duration, Instant};
+
+/// A region with one node, and an echo server.
+pub struct BenchRegion {
+    region: harness::TestRegion,
+    echo: SocketAddr,
+    _echo: StartedProcess,
+}
+
+impl BenchRegion {
+    /// Starts a node with these roles. Node and echo server get as many threads as the bench has
+    /// processors.
+    pub async fn start(roles: &[&'static str], options: &BenchOptions) -> Result<BenchRegion> {
+        let worker_threads = (options.processors > 0).then_some(options.processors);
+        let region = harness::TestRegion::start(TestRegionSpec {
+            nodes: vec![roles.to_vec()],
+            worker_threads,
+            purpose: PostgresPurpose::Region,
+            // Benches also measure queues longer than a region should accept.
+            extra_config: format!("[intake]\nqueue_max = {}\n", u64::MAX >> 1),
+            ..TestRegionSpec::default()
+        })
+        .await?;
+        let threads = worker_threads
+            .unwrap_or_else(|| std::thread::available_parallelism().map_or(2, Into::into));
+        let echo = SocketAddr::from((own_address(), free_port(own_address())?));
+        let (folder, record) = (region.folder(), process::record_file(region.folder(), "echo"));
+        let started = process::launch(&LaunchSpec {
+            program: &harness::program("echo")?,
+            args: vec![echo.to_string().into(), threads.to_string().into()],
+            env: Vec::new(),
+            cwd: folder,
+            log: &folder.join("echo.log"),
+            record: &record,
+            user: None,
+            lifetime: ProcessLifetime::WithOwner(Signal::SIGKILL),
+        })?;
+        let deadline = Instant::now() + Duration::from_secs(10);
+        while tokio::net::TcpStream::connect(echo).await.is_err() {
+            if Instant::now() > deadline {
+                bail!(
+                    "the echo server does not answer: {}",
+                    harness::local::tail(&folder.join("echo.log"))
+                );
+            }
+            tokio::time::sleep(Duration::from_millis(10)).await;
+        }
+        Ok(BenchRegion { region, echo, _echo: started })
+    }
+
+    /// Public address of the node.
+    pub fn public(&self) -> SocketAddr {
+        self.region.public()
+    }
+
+    /// Address of the payment provider.
+    pub fn provider(&self) -> Result<SocketAddr> {
+        let address = self.region.sandbox_url.trim_start_matches("http://");
+        address.parse().with_context(|| format!("the provider's address {address}"))
+    }
+
+    /// Address of the echo server.
+    pub fn echo(&self) -> SocketAddr {
+        self.echo
+    }
+
+    /// Keys that sign sessions.
+    pub fn ring(&self) -> Result<KeyRing> {
+        self.region.ring()
+    }
+
+    /// Region name.
+    pub fn name(&self) -> RegionName {
+        self.region.region()
+    }
+
+    /// Connects to the region's database.
+    pub async fn sql(&self) -> Result<tokio_postgres::Client> {
+        self.region.sql().await
+    }
+
+    /// Fills PostgreSQL's write-ahead log once, because creating a log file of 16 MiB delays
+    /// commits and reusing one does not. Call before measuring writes.
+    pub async fn warm_up_log(&self) -> Result<()> {
+        const LOG_MIB: usize = 512;
+        let sql = self.region.sql_superuser().await?;
+        let write = "SELECT pg_logical_emit_message(false, 'run in', repeat('x', 1048576))";
+        for _ in 0..LOG_MIB {
+            sql.batch_execute(write).await?;
+        }
+        Ok(sql.batch_execute("CHECKPOINT").await?)
+    }
+
+    /// Creates a concert with two tiers of `tickets` each, and returns its name.
+    pub async fn create_concert(&self, name: &str, tickets: u64, hold: &str) -> Result<String> {
+        let hold_ms = humantime::parse_duration(hold)?.as_millis() as u64;
+        let tier = |name: &str| {
+            json!({"tier": name, "price": {"amount": 1000, "currency": "EUR"},
+            "total": tickets})
+        };
+        self.region
+            .create_concert(name, json!({"hold_ms": hold_ms, "tiers": [tier("A"), tier("B")]}))
+            .await?;
+        Ok(name.to_owned())
+    }
+
+    /// Status of a concert according to the node.
+    pub async fn concert_status(&self, concert: &str) -> Result<ConcertStatus> {
+        self.region.concert_status(concert).await
+    }
+
+    /// Number of queued reservations, counted in Redis. Equals the number of deduplication entries,
+    /// because every buyer of a bench joins once.
+    pub async fn count_queued(&self) -> Result<u64> {
+        let mut redis = self.region.redis.connect().await?;
+        let mut queued = 0;
+        for key in redis::cmd("KEYS").arg("bq{*}u").query_async::<Vec<String>>(&mut redis).await? {
+            queued += redis::cmd("HLEN").arg(&key).query_async::<u64>(&mut redis).await?;
+        }
+        Ok(queued)
+    }
+
+    /// Redis's `used_memory` in bytes.
+    pub async fn read_redis_memory(&self) -> Result<u64> {
+        let mut redis = self.region.redis.connect().await?;
+        let info: String = redis::cmd("INFO").arg("memory").query_async(&mut redis).await?;
+        let line = info.lines().find_map(|line| line.strip_prefix("used_memory:"));
+        line.context("INFO without used_memory")?.trim().parse().context("reading used_memory")
+    }
+
+    /// Waits until the node has read its queues again, which it does about once a second.
+    pub async fn wait_for_queue_read(&self) {
+        tokio::time::sleep(Duration::from_millis(2_500)).await;
+    }
+
+    /// Restarts the node with other roles.
+    pub async fn restart_node(&mut self, roles: &[&'static str]) -> Result<()> {
+        let node = &mut self.region.nodes[0];
+        node.stop();
+        let text = std::fs::read_to_string(node.config())?;
+        let mut config: toml::Table = text.parse()?;
+        config.insert(
+            "roles".into(),
+            toml::Value::Array(roles.iter().map(|role| (*role).into()).collect()),
+        );
+        std::fs::write(node.config(), toml::to_string(&config)?)?;
+        // Does not wait: a node without intake never becomes ready to accept.
+        node.start_again(&[])
+    }
+}

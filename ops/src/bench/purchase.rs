@@ -1,0 +1,149 @@
+//! `bench purchase`: paid purchases per second, compared with an echo server that answers as many
+//! requests.
+//!
+//! A purchase is a session, a join, two polls, a payment, the provider's webhook and the ticket,
+//! all durable. A fixed number of buyers is active at any time: when one has a ticket, the next one
+//! begins. They pause before each poll, so a slow region is polled more often. The sandbox provider
+//! runs in this process and shares the processors, like the load generator.
+
+use super::bench_region::BenchRegion;
+use super::bench_requests::{BenchUsers, JoinRequests};
+use super::load_generator::{GeneratorLimits, run_generator};
+use super::processor_time::processor_time;
+use super::report::{BenchResult, median};
+use super::shared_connections::{ReadAnswer as _, SharedConnections};
+use super::{BenchOptions, print_round};
+use anyhow::{Context as _, Result, ensure};
+use futures::future::try_join_all;
+use region_api::wire::{
+    JoinAnswer, PaymentAnswer, Reservation, ReservationStatus, SessionAnswer, Ticket,
+};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
+use std::time::{Duration, Instant};
+use uuid::Uuid;
+
+const CONCERT: &str = "bench";
+/// Requests to the region for one purchase, the provider's webhook included.
+const REQUESTS: f64 = 7.0;
+/// Buyers who are active at the same time.
+const BUYERS: u64 = 2_000;
+/// Pause before each poll. With fewer than 20 polls in ten seconds, no reservation is voided.
+const POLL_PAUSE: Duration = Duration::from_millis(700);
+/// Connections to the region, and to the payment provider.
+const CONNECTIONS: usize = 256;
+
+/// The servers that buyers use.
+struct BuyerServers {
+    region: SharedConnections,
+    provider: SharedConnections,
+}
+
+/// Runs the bench.
+pub async fn run(options: &BenchOptions) -> Result<Vec<BenchResult>> {
+    let region = BenchRegion::start(&["intake", "allocator", "recycler"], options).await?;
+    region.warm_up_log().await?;
+    region.create_concert(CONCERT, 10_000_000, "10m").await?;
+    let servers = Arc::new(BuyerServers {
+        region: SharedConnections::open(region.public(), CONNECTIONS).await?,
+        provider: SharedConnections::open(region.provider()?, CONNECTIONS).await?,
+    });
+    let (mut speeds, mut costs_ms, mut polls) = (Vec::new(), Vec::new(), 0);
+    for round in 0..options.rounds {
+        let echoed = measure_echo(&region, options).await? / REQUESTS;
+        let (began, used) = (Instant::now(), processor_time()?);
+        polls += buy_tickets(&servers, options.tickets).await?;
+        let per_second = options.tickets as f64 / began.elapsed().as_secs_f64();
+        let used = processor_time()?.saturating_sub(used);
+        let cost_ms = used.as_secs_f64() * 1e3 / options.tickets as f64;
+        print_round(round, per_second, echoed, cost_ms);
+        speeds.push((per_second, echoed));
+        costs_ms.push(cost_ms);
+    }
+    let bought = options.tickets * u64::from(options.rounds);
+    let paid = "SELECT count(*) FROM ticket JOIN reservation r USING (concert_id, entry)
+                JOIN payment p USING (intent)
+                WHERE ticket.status = 'valid' AND r.state = 'sold' AND p.status = 'succeeded'";
+    let stored: i64 = region.sql().await?.query_one(paid, &[]).await?.get(0);
+    ensure!(stored as u64 == bought, "{bought} tickets were bought, but {stored} are stored");
+    let alone = |name: &str, value, unit| {
+        BenchResult::without_baseline("purchase", name.to_owned(), value, unit)
+    };
+    Ok(vec![
+        BenchResult::with_baseline("purchase", "paid purchases", "1/s", &speeds),
+        alone("processor time of a purchase", median(costs_ms.into_iter()), "ms"),
+        alone("polls of a purchase", polls as f64 / bought as f64, "polls"),
+    ])
+}
+
+/// Requests that the echo server answers in a second.
+async fn measure_echo(region: &BenchRegion, options: &BenchOptions) -> Result<f64> {
+    let limits = GeneratorLimits {
+        address: region.echo(),
+        connections: CONNECTIONS,
+        requests_max: u64::MAX,
+        time_max: options.time,
+    };
+    let users = BenchUsers::new(region.ring()?, region.name(), 0);
+    let joins = JoinRequests::new(users, CONCERT, region.echo().to_string());
+    Ok(run_generator(limits, Arc::new(joins)).await?.per_second())
+}
+
+/// Buys this many tickets, each by another buyer. Returns the number of polls.
+async fn buy_tickets(servers: &Arc<BuyerServers>, tickets: u64) -> Result<u64> {
+    let begun = Arc::new(AtomicU64::new(0));
+    let buyers = (0..BUYERS.min(tickets)).map(|_| {
+        let (servers, begun) = (servers.clone(), begun.clone());
+        let buyer = tokio::spawn(async move {
+            let mut polls = 0;
+            while begun.fetch_add(1, Relaxed) < tickets {
+                polls += servers.buy_ticket().await?;
+            }
+            Ok::<u64, anyhow::Error>(polls)
+        });
+        async { buyer.await.context("a buyer panicked")? }
+    });
+    Ok(try_join_all(buyers).await?.into_iter().sum())
+}
+
+impl BuyerServers {
+    /// Buys one ticket as a new guest. Returns the number of polls.
+    async fn buy_ticket(&self) -> Result<u64> {
+        let session: SessionAnswer = self.region.post("/v1/session", "", "{}").await?.read()?;
+        let token = session.session.as_str();
+        let join = format!(r#"{{"request_id":"{}","quantity":1,"tiers":["A"]}}"#, Uuid::new_v4());
+        let path = format!("/v1/concerts/{CONCERT}/reservations");
+        let joined: JoinAnswer = self.region.post(&path, token, &join).await?.read()?;
+        let path = format!("/v1/reservations/{}", joined.reservation);
+        let (_, first_polls) = self.poll(&path, token, ReservationStatus::Held).await?;
+        let payment = self.region.post(&format!("{path}/payment"), token, "").await?;
+        let payment: PaymentAnswer = payment.read()?;
+        let secret = payment.client_secret.context("the payment has no client secret")?;
+        let form = format!("client_secret={secret}&payment_method=pm_card_visa");
+        let confirm = format!("/v1/payment_intents/{}/confirm", payment.intent);
+        self.provider.post_form(&confirm, &form).await?.check()?;
+        let (sold, polls) = self.poll(&path, token, ReservationStatus::Sold).await?;
+        let ticket = sold.tickets.first().context("a sold reservation has no ticket")?;
+        self.region.get(&format!("/v1/tickets/{ticket}"), token).await?.read::<Ticket>()?;
+        Ok(first_polls + polls)
+    }
+
+    /// Polls a reservation until it has this status. Returns it with the number of polls.
+    async fn poll(
+        &self,
+        path: &str,
+        token: &str,
+        wanted: ReservationStatus,
+    ) -> Result<(Reservation, u64)> {
+        for polls in 1.. {
+            tokio::time::sleep(POLL_PAUSE).await;
+            let reservation: Reservation = self.region.get(path, token).await?.read()?;
+            if reservation.status == wanted {
+                return Ok((reservation, polls));
+            }
+            let status = reservation.status;
+            ensure!(!status.is_final(), "a reservation is {status:?}, not {wanted:?}");
+        }
+        unreachable!("the numbers do not end")
+    }
+}

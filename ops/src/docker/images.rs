@@ -1,0 +1,68 @@
+//! Builds the images `boxoffice` (our programs) and `boxoffice-servers` (PostgreSQL, Redis,
+//! HAProxy and Prometheus).
+//!
+//! Both begin with Debian's image. Where it cannot be pulled, mmdebstrap builds both from Debian's
+//! packages. Our programs are compiled on this machine, so its C library must not be newer than the
+//! one of Debian 12.
+
+use super::{docker, run_step};
+use crate::package::copy_stripped;
+use crate::up::packages;
+use anyhow::{Context as _, Result};
+use harness::cluster::home::{ClusterHome, source_root};
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+/// Image with our programs.
+const PROGRAMS: &str = "boxoffice";
+/// Image with the servers that our programs use.
+const SERVERS: &str = "boxoffice-servers";
+/// Debian packages in [`SERVERS`]; `docker/servers.Dockerfile` installs the same ones.
+const SERVER_PACKAGES: &str = "haproxy,postgresql-15,prometheus,redis-server";
+/// Debian's own image.
+const DEBIAN: &str = "debian:bookworm-slim";
+/// Certificates of public authorities. The programs cannot create HTTPS clients without them.
+const AUTHORITIES: &str = "/etc/ssl/certs/ca-certificates.crt";
+
+/// Builds the images that do not contain our programs, if they are missing.
+pub(super) fn ensure_servers() -> Result<()> {
+    if exists(DEBIAN)? && exists(SERVERS)? {
+        return Ok(());
+    }
+    let folder = source_root().join("docker");
+    if docker(["pull", DEBIAN]).output().context("running docker")?.status.success() {
+        let mut build = docker(["build", "--tag", SERVERS, "--file"]);
+        build.arg(folder.join("servers.Dockerfile")).arg(&folder);
+        return run_step(&format!("image {SERVERS}"), &mut build);
+    }
+    packages::ensure(&[packages::MMDEBSTRAP])?;
+    for (image, contents) in [(DEBIAN, ""), (SERVERS, SERVER_PACKAGES)] {
+        if !exists(image)? {
+            let mut build = Command::new("sh");
+            build.arg(folder.join("debian-image.sh")).args([image, contents]);
+            run_step(&format!("image {image} from Debian's packages"), &mut build)?;
+        }
+    }
+    Ok(())
+}
+
+/// Builds the image with our programs, without their debugging information.
+pub(super) fn build_programs(home: &ClusterHome, programs: &[PathBuf]) -> Result<()> {
+    let folder = home.subfolder("image");
+    std::fs::create_dir_all(&folder).with_context(|| format!("creating {}", folder.display()))?;
+    for program in programs {
+        copy_stripped(program, &folder.join(program.file_name().unwrap_or_default()))?;
+    }
+    let dockerfile = source_root().join("docker/Dockerfile");
+    for file in [dockerfile.as_path(), Path::new(AUTHORITIES)] {
+        std::fs::copy(file, folder.join(file.file_name().unwrap_or_default()))
+            .with_context(|| format!("copying {}", file.display()))?;
+    }
+    let mut build = docker(["build", "--tag", PROGRAMS]);
+    run_step(&format!("image {PROGRAMS}"), build.arg(folder))
+}
+
+fn exists(image: &str) -> Result<bool> {
+    let inspected = docker(["image", "inspect", image]).output().context("running docker")?;
+    Ok(inspected.status.success())
+}

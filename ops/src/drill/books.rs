@@ -1,0 +1,156 @@
+//! Reads the books after a drill.
+//!
+//! Sales are read from the regions' ledgers, not sampled during the sale. So the record is complete
+//! for regions that did not answer during the fault. All databases share this machine's clock.
+
+use super::drill_run::{SCARCE, STEADY, wait_for};
+use super::record::{BooksResult, RecordedSale, RegionSales};
+use crate::failover::postgres_server::PostgresServer;
+use crate::failover::{PairRole, ServerPair};
+use crate::load::crowd_journal::CrowdRecord;
+use crate::verify::problems::AuditProblem;
+use crate::verify::{self, AuditEvidence, AuditSources, TierTickets};
+use anyhow::Result;
+use harness::cluster::{ClusterFile, RegionAccess, client};
+use region_api::ReservationId;
+use std::path::Path;
+use std::time::Duration;
+use tokio_postgres::{Client, Row};
+
+/// Time for the last holds to end and for refunds to be sent.
+const SETTLED_WITHIN: Duration = Duration::from_secs(90);
+
+/// Connects to a region's primary database, or without one to its standby.
+pub(super) async fn superuser_of(region: &RegionAccess) -> Result<Client> {
+    let pair = ServerPair::<PostgresServer>::read(region).await?;
+    let standby = pair.find(|role| *role == PairRole::Standby);
+    let PostgresServer(address) = pair.primary().or_else(|error| standby.ok_or(error))?;
+    Ok(address.connect().await?)
+}
+
+/// Returns the sales of a region as the options of `ops region write-off`.
+pub(super) async fn count_sales(region: &RegionAccess) -> Result<String> {
+    let rows =
+        superuser_of(region).await?.query(include_str!("../../count-sales.sql"), &[]).await?;
+    Ok(rows.iter().map(|row| row.get("options")).collect::<Vec<&str>>().join(" "))
+}
+
+/// Audits the books once no work is pending and no tickets move between regions.
+pub(super) async fn audit(cluster: &ClusterFile, written_off: Option<&str>) -> Result<BooksResult> {
+    let mut problems = Vec::new();
+    for region in cluster.regions.iter().filter(|it| Some(it.region.as_str()) != written_off) {
+        let settled =
+            harness::wait_until_settled(&superuser_of(region).await?, SETTLED_WITHIN).await;
+        problems.extend(settled.err().map(|error| format!("{}: {error:#}", region.region)));
+    }
+    let (http, sources) = (client::http()?, AuditSources::of(cluster, None, Vec::new())?);
+    let verdict = wait_for("no tickets move between regions", async || {
+        let verdict = verify::audit_until_settled(&http, &sources).await?;
+        Ok((verdict.looked_at.at_rest || !verdict.ok).then_some(verdict))
+    })
+    .await?;
+    let missing = verdict.problems.iter().filter(|found| found.invariant == "invariant_accepted");
+    let describe =
+        |found: &AuditProblem| format!("{} in {}: {}", found.invariant, found.place, found.detail);
+    problems.extend(verdict.problems.iter().map(describe));
+    let scarce = || verdict.concerts.iter().filter(|tier| tier.concert == SCARCE);
+    Ok(BooksResult {
+        lost: missing.count()
+            + count_lost_by_redis(&verify::gather_evidence(&http, &sources).await?),
+        oversold: verdict.concerts.iter().map(oversold).sum(),
+        scarce_total: scarce().map(|tier| tier.total).sum(),
+        scarce_sold: scarce().map(taken).sum(),
+        problems,
+        proven: if verdict.ok { verdict.proven } else { Vec::new() },
+        not_proven: verdict.not_proven,
+    })
+}
+
+/// Confirmed joins that Redis has lost. `ops verify` accepts these, because their buyers get their
+/// places back when they poll; but no fault of a drill may make that necessary.
+fn count_lost_by_redis(evidence: &AuditEvidence) -> usize {
+    let accepted = evidence.records.iter().filter(|it| matches!(it, CrowdRecord::Accepted { .. }));
+    let ids = accepted.filter_map(|it| ReservationId::parse(it.reservation(), &evidence.ring).ok());
+    let is_lost = |id: &ReservationId| {
+        let states = evidence.books.iter().map(|books| &books.state);
+        let states =
+            states.filter(|state| state.region == id.region && state.concert == id.concert);
+        states.flat_map(|state| &state.generations).any(|row| {
+            (row.shard as u16, row.generation as u16) == (id.entry.shard(), id.entry.generation())
+                && row.survived_seq.is_some_and(|last| id.entry.sequence() > last as u64)
+        })
+    };
+    ids.filter(is_lost).count()
+}
+
+/// Reads the sales of the steady concert, with times since `start_ms`.
+pub(super) async fn read_sales(cluster: &ClusterFile, start_ms: i64) -> Result<Vec<RegionSales>> {
+    const SALES: &str = "SELECT r.arrival_ms, l.tickets, \
+             (extract(epoch FROM r.held_at) * 1000)::bigint AS held_ms, \
+             (extract(epoch FROM l.at) * 1000)::bigint AS sold_ms \
+         FROM ledger l JOIN reservation r USING (concert_id, entry) \
+         JOIN concert USING (concert_id) WHERE l.kind = 'sell' AND concert = $1 ORDER BY l.at";
+    let sale = |row: &Row| RecordedSale {
+        joined_ms: row.get::<_, i64>("arrival_ms") - start_ms,
+        held_ms: row.get::<_, i64>("held_ms") - start_ms,
+        sold_ms: row.get::<_, i64>("sold_ms") - start_ms,
+        tickets: row.get::<_, i32>("tickets").into(),
+    };
+    let mut regions = Vec::new();
+    for region in &cluster.regions {
+        let rows = superuser_of(region).await?.query(SALES, &[&STEADY]).await?;
+        let sales = rows.iter().map(sale).collect();
+        regions.push(RegionSales { region: region.region.to_string(), sales });
+    }
+    Ok(regions)
+}
+
+/// Copies the buyers' records, and a dump of each database that answers, into a folder.
+pub(super) async fn keep(cluster: &ClusterFile, folder: &Path) -> Result<()> {
+    for record in verify::list_crowd_records(&cluster.records_folder)? {
+        std::fs::copy(&record, folder.join(record.file_name().unwrap_or_default()))?;
+    }
+    for region in &cluster.regions {
+        if let Ok(server) = ServerPair::<PostgresServer>::read(region).await?.primary() {
+            let file = folder.join(format!("{}-books.sql", region.region));
+            server.command("pg_dump")?.arg("--file").arg(file).status()?;
+        }
+    }
+    Ok(())
+}
+
+/// Tickets of one tier that buyers have.
+fn taken(tier: &TierTickets) -> i64 {
+    tier.regions.values().map(|row| row.held + row.sold - row.refunded).sum()
+}
+
+/// Tickets of one tier that buyers have beyond those of their region, or beyond those on sale.
+fn oversold(tier: &TierTickets) -> i64 {
+    let beyond_region: i64 = tier.regions.values().map(|row| (-row.available).max(0)).sum();
+    beyond_region.max(taken(tier) - tier.total as i64)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::verify::RegionTickets;
+
+    #[test]
+    fn a_region_that_sells_more_than_it_has_is_oversold_while_others_have_tickets() {
+        let region = |sold: i64| RegionTickets {
+            granted: 10,
+            sold,
+            available: 10 - sold,
+            ..RegionTickets::default()
+        };
+        let tier = |east: i64| TierTickets {
+            concert: SCARCE.to_owned(),
+            tier: "A".to_owned(),
+            total: 20,
+            pool: 0,
+            stranded: 0,
+            regions: [("east".to_owned(), region(east)), ("west".to_owned(), region(0))].into(),
+        };
+        assert_eq!((oversold(&tier(10)), oversold(&tier(12))), (0, 2));
+    }
+}

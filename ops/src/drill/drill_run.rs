@@ -1,0 +1,303 @@
+//! The course of one drill: two concerts, their buyers, the fault and its repair.
+//!
+//! [`STEADY`] has tickets for everybody and a constant stream of buyers; its sales show how the
+//! fault affects each region. [`SCARCE`] is paused, so that a real queue waits when the fault
+//! strikes, and has too few tickets, so that it would be oversold if any ticket counted twice.
+//!
+//! One task owns the cluster and performs the steps. Each crowd and each watcher is another task.
+
+use super::books;
+use super::catalogue::Drill;
+use super::record::{BuyerAnswers, DrillRecord, DrillSetup, FaultTimes};
+use super::steps::DrillStep;
+use super::timeline::{NodeAccess, Timeline, fetch_nodes};
+use crate::full_cluster::{FullCluster, RunMode};
+use crate::load::crowd_plan::ArrivalCurve;
+use crate::load::crowd_tally::BuyerOutcome;
+use crate::load::{self, LoadOptions, LoadResult, LoadTarget, RegionLookup};
+use anyhow::{Context as _, Result, anyhow, ensure};
+use harness::LinkQuality;
+use harness::cluster::{client, read_secret};
+use region_api::wire::{Concert, ConcertStatus};
+use std::path::PathBuf;
+use std::time::{Duration, Instant};
+use tokio::sync::oneshot;
+use tokio::task::JoinSet;
+use tokio::time::{sleep, sleep_until};
+
+pub(super) const STEADY: &str = "steady";
+pub(super) const SCARCE: &str = "scarce";
+/// The steady buyers of `--buyers` arrive within this time. More follow until the drill ends.
+const ARRIVALS: Duration = Duration::from_secs(35);
+/// Arrivals end after so many times as long, even if a repair never does.
+const ARRIVAL_PERIODS_MAX: u32 = 8;
+/// Time over which the buyers of the scarce concert arrive, and later a herd.
+const RUSH: Duration = Duration::from_secs(3);
+/// Undisturbed time before the fault and after the recovery. Speeds are measured at its end.
+const CALM: Duration = Duration::from_secs(11);
+/// Time limit of each wait for the cluster, which may run on a busy machine.
+const WAIT_MAX: Duration = Duration::from_secs(90);
+/// Index of the region that sabotage damages: west, whose books every drill can read.
+const SABOTAGED: usize = 1;
+
+/// Settings of a run.
+#[derive(Debug, Clone)]
+pub struct DrillOptions {
+    /// Processes or containers.
+    pub mode: RunMode,
+    /// Least number of buyers. A fifth of them wait in the queue when the fault strikes.
+    pub buyers: u64,
+    /// Seed of the buyers' random choices.
+    pub seed: u64,
+    /// Links between regions and arbiters, outside the fault.
+    pub links: LinkQuality,
+    /// Whether to add the drill's sabotage.
+    pub has_sabotage: bool,
+    /// Folder with the programs from which `rolling-upgrade` upgrades.
+    pub old_programs: Option<PathBuf>,
+}
+
+/// A drill in progress.
+pub(super) struct DrillRun<'a> {
+    pub(super) cluster: &'a mut FullCluster,
+    pub(super) options: &'a DrillOptions,
+    pub(super) timeline: Timeline,
+    pub(super) http: reqwest::Client,
+    /// The nodes of each region.
+    pub(super) nodes: Vec<Vec<NodeAccess>>,
+    pub(super) is_scarce_sale_open: bool,
+    pub(super) has_broken_links: bool,
+    drill: &'a Drill,
+    crowds: JoinSet<Result<LoadResult>>,
+}
+
+impl<'a> DrillRun<'a> {
+    pub(super) fn new(
+        cluster: &'a mut FullCluster,
+        drill: &'a Drill,
+        options: &'a DrillOptions,
+    ) -> Result<Self> {
+        let mut nodes = Vec::new();
+        for (region, access) in cluster.layout.regions().iter().zip(&cluster.description.regions) {
+            let token = read_secret(&access.operator_token_file)?;
+            nodes.push(Vec::from(region.nodes().map(|node| NodeAccess {
+                status_url: format!("http://{}/v1/status", region.admin_port(node.address)),
+                public_url: format!("http://{}", region.public_port(node.address)),
+                name: node.name,
+                token: token.clone(),
+            })));
+        }
+        Ok(Self {
+            cluster,
+            options,
+            drill,
+            nodes,
+            timeline: Timeline::begin(),
+            http: client::http()?,
+            is_scarce_sale_open: false,
+            has_broken_links: false,
+            crowds: JoinSet::new(),
+        })
+    }
+
+    /// Runs the whole drill on a cluster that is not started yet.
+    pub(super) async fn record(&mut self) -> Result<DrillRecord> {
+        self.prepare().await?;
+        self.timeline = Timeline::begin();
+        let watchers =
+            self.timeline.watch(&self.http, &self.cluster.description, &self.nodes[0])?;
+        let arrivals_end = tokio::time::Instant::now() + ARRIVALS;
+        let arrivals = self.send_crowds();
+        sleep(CALM).await;
+        let waiting_at_fault = self.wait_for_queue().await?;
+        if self.options.has_sabotage {
+            let (sabotage, region) =
+                (self.drill.sabotage, &self.cluster.description.regions[SABOTAGED]);
+            sabotage.apply(region).await?;
+            self.timeline.act(format!("sabotage in {}: {}", region.region, sabotage.description()));
+        }
+        let fault = self.break_and_repair().await?;
+        // The judge reports a region that does not recover.
+        let _ = self.wait_for_recovery().await;
+        tokio::join!(sleep(CALM), sleep_until(arrivals_end));
+        drop((arrivals, watchers));
+        let arrivals_end_ms = self.timeline.now_ms();
+        self.perform(&[DrillStep::OpenScarceSale]).await?;
+        let mut buyers = BuyerAnswers::default();
+        while let Some(crowd) = self.crowds.join_next().await {
+            buyers.add(&crowd??.crowd);
+        }
+        let (cluster, claims) = (&self.cluster.description, self.drill.claims.clone());
+        Ok(DrillRecord {
+            setup: DrillSetup {
+                mode: self.options.mode,
+                seed: self.options.seed,
+                links: self.options.links.to_string(),
+                waiting: self.waiting_buyers(),
+            },
+            books: books::audit(cluster, claims.written_off.as_deref()).await?,
+            regions: books::read_sales(cluster, self.timeline.start_ms).await?,
+            timeline: self.timeline.events(),
+            claims,
+            fault,
+            waiting_at_fault,
+            arrivals_end_ms,
+            buyers,
+        })
+    }
+
+    fn waiting_buyers(&self) -> u64 {
+        self.options.buyers / 5
+    }
+
+    async fn prepare(&mut self) -> Result<()> {
+        self.cluster.set_link_quality(self.options.links);
+        self.cluster.start_missing().await?;
+        // An average buyer wants more than two tickets. Buyers who do not pay delay the end of the
+        // drill by the hold time.
+        for (concert, total) in
+            [(STEADY, self.options.buyers * 20), (SCARCE, self.waiting_buyers() / 2)]
+        {
+            let tiers = format!("--tier A={total}@1000EUR --tier B={total}@1000EUR");
+            let create = format!("cargo ops concert create {concert} {tiers} --hold 10s");
+            self.cluster.run_as_operator(&create).await?;
+        }
+        self.cluster.run_as_operator(&format!("cargo ops concert pause {SCARCE}")).await?;
+        wait_for("every node knows of the pause", async || {
+            for url in self.nodes.iter().flatten().map(|node| &node.public_url) {
+                let request = self.http.get(format!("{url}/v1/concerts/{SCARCE}"));
+                ensure!(client::fetch_json::<Concert>(request).await?.paused, "{url} does not");
+            }
+            Ok(Some(()))
+        })
+        .await?;
+        self.perform(&self.drill.preparation).await
+    }
+
+    /// Starts the buyers of both concerts. Steady ones arrive until the result is dropped.
+    fn send_crowds(&mut self) -> oneshot::Sender<()> {
+        self.send_rush(self.waiting_buyers());
+        let per_period = self.options.buyers - self.waiting_buyers();
+        let options = LoadOptions {
+            over: ARRIVALS * ARRIVAL_PERIODS_MAX,
+            lapse: 0.05,
+            cancel: 0.05,
+            ..self.crowd(STEADY, per_period * u64::from(ARRIVAL_PERIODS_MAX))
+        };
+        let (target, (sender, dropped)) =
+            (LoadTarget::of(&self.cluster.description), oneshot::channel());
+        let arrivals_end = async { dropped.await.unwrap_or_default() };
+        self.crowds
+            .spawn(async move { load::run_until(&target, &options, false, arrivals_end).await });
+        sender
+    }
+
+    /// Sends buyers at 20 times the steady rate.
+    pub(super) fn send_herd(&mut self) {
+        let steady = self.options.buyers - self.waiting_buyers();
+        let buyers = 20 * steady * RUSH.as_secs() / ARRIVALS.as_secs();
+        self.send_rush(buyers);
+        self.timeline.act(format!("{buyers} more buyers arrive within {RUSH:?}"));
+    }
+
+    /// Fails if new buyers can buy in east.
+    pub(super) async fn prove_east_stopped(&self) -> Result<()> {
+        let options = LoadOptions {
+            spread: Some("east=1".to_owned()),
+            curve: ArrivalCurve::Burst,
+            until: Duration::from_secs(6),
+            ..self.crowd(STEADY, 5)
+        };
+        let tried = load::run(&LoadTarget::of(&self.cluster.description), &options, false).await?;
+        let sold = tried.crowd.tally.count(BuyerOutcome::Sold);
+        ensure!(sold == 0, "east must not sell, and has sold to {sold} new buyers");
+        self.timeline.act(format!("{} new buyers got no tickets in east", options.users));
+        Ok(())
+    }
+
+    fn send_rush(&mut self, buyers: u64) {
+        let (target, options) =
+            (LoadTarget::of(&self.cluster.description), self.crowd(SCARCE, buyers));
+        self.crowds.spawn(async move { load::run(&target, &options, false).await });
+    }
+
+    fn crowd(&self, concert: &str, users: u64) -> LoadOptions {
+        LoadOptions {
+            concert: concert.to_owned(),
+            users,
+            seed: self.options.seed.wrapping_add(self.crowds.len() as u64),
+            spread: None,
+            via: self.drill.uses_dns.then_some(RegionLookup::Dns),
+            over: RUSH,
+            curve: ArrivalCurve::Flat,
+            lapse: 0.0,
+            cancel: 0.0,
+            double: 0.1,
+            // The interval that regions recommend is made for holds of minutes.
+            poll_every: Some(Duration::from_secs(2)),
+            until: ARRIVALS * ARRIVAL_PERIODS_MAX,
+        }
+    }
+
+    async fn break_and_repair(&mut self) -> Result<FaultTimes> {
+        let begun_ms = self.timeline.now_ms();
+        self.perform(&self.drill.fault).await?;
+        let struck_ms = self.timeline.now_ms();
+        sleep(self.drill.outage).await;
+        let repair_ms = self.timeline.now_ms();
+        self.timeline.act("the repair begins".to_owned());
+        self.perform(&self.drill.repair).await?;
+        Ok(FaultTimes { begun_ms, struck_ms, repair_ms, ready_ms: self.timeline.now_ms() })
+    }
+
+    async fn concert_in(&self, region: usize, name: &str) -> Result<ConcertStatus> {
+        let nodes = fetch_nodes(&self.http, &self.nodes[region]).await;
+        let mut concerts = nodes.into_iter().flat_map(|(_, status)| status.concerts);
+        concerts.find(|status| status.concert.as_str() == name).context("no node shows the concert")
+    }
+
+    /// Waits until the regions count all buyers of the scarce concert. Returns their count.
+    async fn wait_for_queue(&self) -> Result<u64> {
+        wait_for("buyers wait in the queue", async || {
+            let mut queued = 0;
+            for region in 0..self.nodes.len() {
+                queued += self.concert_in(region, SCARCE).await?.queued;
+            }
+            Ok((queued >= self.waiting_buyers()).then_some(queued))
+        })
+        .await
+    }
+
+    /// Waits until each region has sold tickets to a buyer who arrives from now on.
+    async fn wait_for_recovery(&self) -> Result<()> {
+        let now_ms = self.timeline.start_ms + self.timeline.now_ms();
+        let sold = "SELECT FROM reservation WHERE state = 'sold' AND arrival_ms >= $1 LIMIT 1";
+        for region in &self.cluster.description.regions {
+            if Some(region.region.as_str()) != self.drill.claims.written_off.as_deref() {
+                let sql = books::superuser_of(region).await?;
+                wait_for("the region sells", async || Ok(sql.query_opt(sold, &[&now_ms]).await?))
+                    .await?;
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Repeats `look` until it finds something. Its errors count as "not yet".
+pub(super) async fn wait_for<T>(
+    what: &str,
+    mut look: impl AsyncFnMut() -> Result<Option<T>>,
+) -> Result<T> {
+    let begun = Instant::now();
+    loop {
+        let error = match look().await {
+            Ok(Some(found)) => return Ok(found),
+            Ok(None) => anyhow!("it has not happened"),
+            Err(error) => error,
+        };
+        if begun.elapsed() > WAIT_MAX {
+            return Err(error.context(format!("waited {WAIT_MAX:?} until {what}")));
+        }
+        sleep(Duration::from_millis(200)).await;
+    }
+}

@@ -1,0 +1,145 @@
+//! Everything that was measured in one drill. `report.json` contains it, so that a run can be
+//! judged again.
+
+use super::catalogue::DrillClaims;
+use super::timeline::TimelineEvent;
+use crate::full_cluster::RunMode;
+use crate::load::buyer::CrowdState;
+use crate::load::crowd_tally::BuyerOutcome;
+use serde::{Deserialize, Serialize};
+use std::sync::atomic::Ordering::Relaxed;
+
+/// Conditions of a run.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct DrillSetup {
+    /// Processes or containers.
+    pub mode: RunMode,
+    /// Seed of all random choices.
+    pub seed: u64,
+    /// Quality of the links between regions and arbiters.
+    pub links: String,
+    /// Buyers who must be in the queue when the fault strikes.
+    pub waiting: u64,
+}
+
+/// One row of a region's ledger: tickets that a buyer paid for. Times are in milliseconds since the
+/// first buyers arrived.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RecordedSale {
+    /// Time of the buyer's join.
+    pub joined_ms: i64,
+    /// Time from which the buyer had the tickets on hold.
+    pub held_ms: i64,
+    /// Time of the sale.
+    pub sold_ms: i64,
+    /// Number of tickets.
+    pub tickets: i64,
+}
+
+/// All sales of one region.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct RegionSales {
+    /// Name of the region.
+    pub region: String,
+    /// Its sales in the order of their times.
+    pub sales: Vec<RecordedSale>,
+}
+
+/// Times of the fault and its repair, in milliseconds since the first buyers arrived.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct FaultTimes {
+    /// The first step of the fault began.
+    pub begun_ms: i64,
+    /// The fault had taken effect.
+    pub struck_ms: i64,
+    /// The repair began.
+    pub repair_ms: i64,
+    /// All servers were ready again.
+    pub ready_ms: i64,
+}
+
+/// Answers that the buyers got.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+pub struct BuyerAnswers {
+    /// Buyers who arrived.
+    pub arrived: u64,
+    /// Buyers who could not reach their place in a queue, and joined in another region.
+    pub moved: u64,
+    /// Buyers with tickets.
+    pub sold: u64,
+    /// Buyers who cancelled, or did not pay before their hold ended.
+    pub unpaid: u64,
+    /// Buyers whose accepted requests ended without tickets on hold.
+    pub rejected: u64,
+    /// Buyers whose requests were refused for good.
+    pub refused: u64,
+    /// Requests that were repeated, because they got no answer or a temporary refusal.
+    pub repeated: u64,
+    /// Buyers without a final answer at the end.
+    pub stranded: u64,
+    /// Buyers who got no valid response.
+    pub errors: u64,
+    /// First message of each kind of error.
+    pub messages: Vec<String>,
+}
+
+/// Result of the audit after the sale.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+pub struct BooksResult {
+    /// Accepted joins that the regions' tables lack or contradict, or that Redis has lost.
+    pub lost: usize,
+    /// Tickets sold or on hold beyond those on sale.
+    pub oversold: i64,
+    /// Tickets of the scarce concert.
+    pub scarce_total: u64,
+    /// Those of them that buyers have.
+    pub scarce_sold: i64,
+    /// Statements that the audit has proven.
+    pub proven: Vec<String>,
+    /// All broken invariants.
+    pub problems: Vec<String>,
+    /// Statements that the audit could not prove.
+    pub not_proven: Vec<String>,
+}
+
+/// Everything that was measured in one drill.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct DrillRecord {
+    /// Name and expectations of the drill.
+    pub claims: DrillClaims,
+    /// Conditions of the run.
+    pub setup: DrillSetup,
+    /// Queue entries of the scarce concert just before the fault, as the regions counted them.
+    pub waiting_at_fault: u64,
+    /// Time at which the last buyer arrived.
+    pub arrivals_end_ms: i64,
+    /// Steps of the drill, and reports of the cluster.
+    pub timeline: Vec<TimelineEvent>,
+    /// Times of the fault and its repair.
+    pub fault: FaultTimes,
+    /// Sales of the steady concert in all regions.
+    pub regions: Vec<RegionSales>,
+    /// Answers that the buyers got.
+    pub buyers: BuyerAnswers,
+    /// Result of the audit.
+    pub books: BooksResult,
+}
+
+impl BuyerAnswers {
+    /// Adds a crowd that has ended.
+    pub(super) fn add(&mut self, crowd: &CrowdState) {
+        use BuyerOutcome::*;
+        let tally = &crowd.tally;
+        self.arrived += tally.ended_total();
+        self.moved += crowd.dns_routing.as_ref().map_or(0, |dns| dns.report().lost_places);
+        self.sold += tally.count(Sold);
+        self.unpaid += tally.count(Cancelled) + tally.count(Expired) + tally.count(Refunded);
+        self.rejected += tally.count(Rejected) + tally.count(Voided);
+        self.refused += tally.count(Refused);
+        self.repeated += tally.repeats.load(Relaxed);
+        self.stranded += tally.count(Waiting);
+        self.errors += tally.count(Error);
+        let problems = tally.problems().into_iter();
+        self.messages.extend(problems.map(|(_, count, first)| format!("{count} × {first}")));
+    }
+}

@@ -1,0 +1,364 @@
+//! The steps of which faults and repairs consist.
+//!
+//! A step returns only after it has taken effect: killed servers are gone, and a cut has stopped
+//! real traffic. It then says so in the timeline.
+
+use super::books::{self, superuser_of};
+use super::drill_run::{DrillRun, SCARCE, wait_for};
+use super::timeline::{NodeAccess, fetch_nodes};
+use anyhow::{Context as _, Result, ensure};
+use arbiter_api::{ClusterView, MemberRole};
+use harness::LinkQuality;
+use harness::cluster::arbiter_client::ArbiterClient;
+use harness::cluster::client::fetch_json;
+use harness::cluster::{ArbiterAccess, read_secret};
+use nix::sys::signal::Signal;
+use region_api::wire::SessionAnswer;
+use serde_json::json;
+use std::num::NonZeroU64;
+use std::time::Duration;
+use time::OffsetDateTime;
+use tokio::time::sleep;
+
+/// Index of the region that faults hit.
+const EAST: usize = 0;
+/// HAProxy wants two good checks of a restarted node. Only then may the other node stop.
+const RESTART_PAUSE: Duration = Duration::from_secs(2);
+const SLOW_LINK: LinkQuality = LinkQuality {
+    delay: Duration::from_millis(200),
+    jitter: Duration::from_millis(100),
+    loss: 0.05,
+    bytes_per_s: NonZeroU64::new(250_000),
+};
+
+/// Names of servers or regions.
+type NameList = &'static [&'static str];
+
+/// One action on a cluster.
+#[derive(Debug, Clone, Copy)]
+pub(super) enum DrillStep {
+    Kill(NameList),
+    /// Kills the node that decides the queue of east.
+    KillAllocator,
+    KillAllocatorMidBatch,
+    KillLeader,
+    /// Starts servers one after the other, and waits until each is ready.
+    Start(NameList),
+    /// Restarts the servers with this text in their names one after the other, with the current
+    /// programs and keys.
+    RestartEach(&'static str),
+    /// Ends all cuts, and starts all servers that are not running.
+    RepairAll,
+    Cut {
+        from: NameList,
+        to: NameList,
+    },
+    IsolateLeader,
+    SlowDown(NameList),
+    HealLinks,
+    /// Shell commands of an operator.
+    Operator(&'static str),
+    /// Shell commands in the data folders of stopped servers.
+    OnData(NameList, &'static str),
+    MoveToServer {
+        folder: &'static str,
+        server: &'static str,
+    },
+    /// Starts the arbiter with this number as a new member.
+    AddArbiter(usize),
+    WriteOffEast,
+    ForbidWrites(&'static str),
+    InstallOldPrograms,
+    /// Restarts the nodes of east with clocks that can be set.
+    InstallClocks,
+    SetClocksAhead {
+        seconds: i64,
+    },
+    ProviderFaults {
+        are_on: bool,
+    },
+    /// Resumes the paused concert, unless that was done before.
+    OpenScarceSale,
+    Herd,
+    /// Sends buyers to east, none of whom may get tickets during the fault.
+    ProveEastStopped,
+    Wait {
+        seconds: u64,
+    },
+}
+
+impl DrillRun<'_> {
+    /// Carries out steps in order.
+    pub(super) async fn perform(&mut self, steps: &[DrillStep]) -> Result<()> {
+        for step in steps {
+            self.perform_step(*step).await.with_context(|| format!("step {step:?}"))?;
+        }
+        Ok(())
+    }
+
+    async fn perform_step(&mut self, step: DrillStep) -> Result<()> {
+        match step {
+            DrillStep::Kill(servers) => self.kill(servers).await?,
+            DrillStep::KillAllocator => self.kill(&[&self.allocator().await?]).await?,
+            DrillStep::KillAllocatorMidBatch => self.kill_allocator_mid_batch().await?,
+            DrillStep::KillLeader => self.kill(&[&self.leader().await?]).await?,
+            DrillStep::Start(servers) => {
+                for server in servers {
+                    self.start(server).await?;
+                }
+            }
+            DrillStep::RestartEach(part) => {
+                self.cluster.write_configuration()?;
+                for server in self.cluster.names_with(part) {
+                    self.restart(&server, "").await?;
+                }
+            }
+            DrillStep::RepairAll => {
+                self.heal_links();
+                let started = self.cluster.start_missing().await?;
+                if !started.is_empty() {
+                    self.timeline.act(format!("started again: {}", started.join(", ")));
+                }
+            }
+            DrillStep::Cut { from, to } => self.cut(from, to).await?,
+            DrillStep::IsolateLeader => self.isolate_leader().await?,
+            DrillStep::SlowDown(servers) => {
+                servers.iter().for_each(|name| self.cluster.network.set_quality(name, SLOW_LINK));
+                self.has_broken_links = true;
+                self.timeline.act(format!("links to {}: {SLOW_LINK}", servers.join(", ")));
+            }
+            DrillStep::HealLinks => self.heal_links(),
+            DrillStep::Operator(commands) => self.operate(commands).await?,
+            DrillStep::OnData(servers, script) => {
+                for server in servers {
+                    self.cluster.run_on_data(server, script).await?;
+                }
+                self.timeline.act(format!("in the data of {}: {script}", servers.join(", ")));
+            }
+            DrillStep::MoveToServer { folder, server } => {
+                self.cluster.move_to_server(folder, server).await?;
+                self.timeline.act(format!("moved the folder `{folder}` to {server}"));
+            }
+            DrillStep::AddArbiter(number) => self.add_arbiter(number).await?,
+            DrillStep::WriteOffEast => {
+                let sales = books::count_sales(&self.cluster.description.regions[EAST]).await?;
+                let command =
+                    format!("cargo ops region write-off east --fenced killed --yes {sales}");
+                self.operate(&command).await?;
+            }
+            DrillStep::ForbidWrites(server) => self.forbid_writes(server).await?,
+            DrillStep::InstallOldPrograms => self.install_old_programs().await?,
+            DrillStep::InstallClocks => self.install_clocks().await?,
+            DrillStep::SetClocksAhead { seconds } => self.set_clocks_ahead(seconds).await?,
+            DrillStep::ProviderFaults { are_on } => self.set_provider_faults(are_on).await?,
+            DrillStep::OpenScarceSale => {
+                if !std::mem::replace(&mut self.is_scarce_sale_open, true) {
+                    self.operate(&format!("cargo ops concert resume {SCARCE}")).await?;
+                }
+            }
+            DrillStep::ProveEastStopped => self.prove_east_stopped().await?,
+            DrillStep::Herd => self.send_herd(),
+            DrillStep::Wait { seconds } => sleep(Duration::from_secs(seconds)).await,
+        }
+        Ok(())
+    }
+
+    async fn operate(&self, commands: &str) -> Result<()> {
+        self.cluster.run_as_operator(commands).await?;
+        self.timeline.act(format!("operator: {commands}"));
+        Ok(())
+    }
+
+    async fn kill(&mut self, servers: &[&str]) -> Result<()> {
+        self.cluster.end(servers, Signal::SIGKILL).await?;
+        self.timeline.act(format!("killed, and gone: {}", servers.join(", ")));
+        Ok(())
+    }
+
+    async fn start(&mut self, server: &str) -> Result<()> {
+        self.cluster.start(server).await?;
+        self.cluster.wait_until_ready(server).await?;
+        self.timeline.act(format!("started again: {server}"));
+        Ok(())
+    }
+
+    /// Stops a server in order, and starts it with these shell variables.
+    async fn restart(&mut self, server: &str, environment: &str) -> Result<()> {
+        self.cluster.end(&[server], Signal::SIGTERM).await?;
+        std::fs::write(self.cluster.folder_of(server).join("environment"), environment)?;
+        self.start(server).await?;
+        sleep(RESTART_PAUSE).await;
+        Ok(())
+    }
+
+    async fn allocator(&self) -> Result<String> {
+        wait_for("a node decides the queue of east", async || {
+            let nodes = fetch_nodes(&self.http, &self.nodes[EAST]).await;
+            Ok(nodes.into_iter().find(|(_, status)| status.allocating).map(|(name, _)| name))
+        })
+        .await
+    }
+
+    async fn arbiters(&self) -> Result<ClusterView> {
+        ArbiterClient::of(&self.cluster.description)?.get("/v1/cluster").await
+    }
+
+    async fn leader(&self) -> Result<String> {
+        Ok(format!("arbiter-{}", self.arbiters().await?.leader.context("there is no leader")?))
+    }
+
+    /// Locks the table of reservations, so that the allocator stops inside its transaction.
+    async fn kill_allocator_mid_batch(&mut self) -> Result<()> {
+        const BLOCKED: &str = "SELECT FROM pg_stat_activity WHERE wait_event_type = 'Lock' \
+             AND application_name = 'region-node allocator' AND backend_xid IS NOT NULL";
+        let node = self.allocator().await?;
+        let east = &self.cluster.description.regions[EAST];
+        let (locking, watching) = tokio::try_join!(superuser_of(east), superuser_of(east))?;
+        wait_for("the allocator is in the middle of a batch", async || {
+            // Another task may take the concert lock first and keep the allocator from beginning.
+            locking.batch_execute("ROLLBACK; BEGIN; LOCK reservation IN SHARE MODE").await?;
+            sleep(Duration::from_millis(300)).await;
+            Ok(watching.query(BLOCKED, &[]).await?.pop())
+        })
+        .await?;
+        self.timeline.act(format!("{node} has begun to write a batch, and has not committed"));
+        self.kill(&[&node]).await
+    }
+
+    async fn isolate_leader(&mut self) -> Result<()> {
+        let (leader, all) = (self.leader().await?, self.cluster.names_with("arbiter"));
+        let others: Vec<&str> = all.iter().map(String::as_str).filter(|it| *it != leader).collect();
+        others.iter().for_each(|other| self.cluster.network.cut(other, &leader));
+        self.cut(&[&leader], &others).await
+    }
+
+    async fn cut(&mut self, from: &[&str], to: &[&str]) -> Result<()> {
+        self.has_broken_links = true;
+        let network = &self.cluster.network;
+        for caller in from {
+            to.iter().for_each(|server| network.cut(caller, server));
+        }
+        wait_for("the cut stops traffic", async || {
+            let mut silenced = network.silenced_pairs().into_iter();
+            Ok(silenced
+                .find(|(caller, server)| from.contains(&&**caller) && to.contains(&&**server)))
+        })
+        .await?;
+        self.timeline.act(format!(
+            "cut: calls from {} to {} get no answer",
+            from.join(", "),
+            to.join(", ")
+        ));
+        Ok(())
+    }
+
+    fn heal_links(&mut self) {
+        if std::mem::take(&mut self.has_broken_links) {
+            self.cluster.network.heal();
+            self.cluster.set_link_quality(self.options.links);
+            self.timeline.act("all links work again".to_owned());
+        }
+    }
+
+    async fn add_arbiter(&mut self, number: usize) -> Result<()> {
+        self.cluster.renumber_arbiter(number)?;
+        self.cluster.start(&format!("arbiter-{number}")).await?;
+        let ArbiterAccess { id, peer_url, operator_url, .. } =
+            &self.cluster.description.arbiters[number - 1];
+        self.operate(&format!("cargo ops arbiter add {id} {peer_url} {operator_url}")).await?;
+        wait_for("the new arbiter votes", async || {
+            let mut members = self.arbiters().await?.members.into_iter();
+            Ok(members.find(|member| member.id == *id && member.role != MemberRole::Learner))
+        })
+        .await?;
+        self.timeline.act(format!("arbiter {id} votes"));
+        Ok(())
+    }
+
+    /// Limits the size of a server's files, because a small file system would need root. Writes
+    /// then fail with `EFBIG` instead of `ENOSPC`.
+    async fn forbid_writes(&mut self, server: &str) -> Result<()> {
+        const LIMIT: &str = r#"
+            children=$(grep -ls "^PPid:\s$PID$" /proc/[0-9]*/status | cut -d/ -f3)
+            for pid in $PID $children; do prlimit --pid $pid --fsize=16384 2>&1 || true; done"#;
+        // The script is killed if the server's container ends first.
+        let limited = self.cluster.run_beside(server, LIMIT).await;
+        let ended = wait_for("the server stops itself", async || {
+            Ok((!self.cluster.is_running(server).await?).then_some(()))
+        });
+        ended.await.with_context(|| format!("setting the limit: {limited:?}"))?;
+        self.timeline.act(format!("{server} could not write, and has stopped itself"));
+        Ok(())
+    }
+
+    async fn install_old_programs(&mut self) -> Result<()> {
+        let Some(folder) = self.options.old_programs.clone() else { return Ok(()) };
+        for (part, program) in
+            [("edge", "edge"), ("node", "region-node"), ("arbiter", "quota-arbiter")]
+        {
+            for server in self.cluster.names_with(part) {
+                let old = folder.join(program);
+                std::fs::copy(&old, self.cluster.folder_of(&server).join(program))
+                    .with_context(|| format!("copying {}", old.display()))?;
+                self.restart(&server, "PATH=$CONFIGURATION:$PATH").await?;
+            }
+        }
+        Ok(())
+    }
+
+    async fn install_clocks(&mut self) -> Result<()> {
+        const ENVIRONMENT: &str = "LD_PRELOAD=$CONFIGURATION/faketime.so \
+            FAKETIME_TIMESTAMP_FILE=$CONFIGURATION/clock FAKETIME_CACHE_DURATION=1 \
+            FAKETIME_DONT_FAKE_MONOTONIC=1";
+        let library =
+            format!("/usr/lib/{}-linux-gnu/faketime/libfaketimeMT.so.1", std::env::consts::ARCH);
+        for node in self.cluster.names_with("east-node") {
+            let folder = self.cluster.folder_of(&node);
+            std::fs::copy(&library, folder.join("faketime.so")).context(library.clone())?;
+            std::fs::write(folder.join("clock"), "+0")?;
+            self.restart(&node, ENVIRONMENT).await?;
+        }
+        Ok(())
+    }
+
+    async fn set_clocks_ahead(&self, seconds: i64) -> Result<()> {
+        for node in self.cluster.names_with("east-node") {
+            std::fs::write(self.cluster.folder_of(&node).join("clock"), format!("{seconds:+}"))?;
+        }
+        wait_for("both nodes show the new time", async || {
+            let unchanged = self.session_end(&self.nodes[EAST + 1][0]).await?;
+            for node in &self.nodes[EAST] {
+                let ahead = self.session_end(node).await? - unchanged;
+                ensure!(
+                    ahead.whole_seconds().abs_diff(seconds) < 10,
+                    "{} is {ahead} ahead",
+                    node.name
+                );
+            }
+            Ok(Some(()))
+        })
+        .await?;
+        self.timeline.act(format!("the nodes of east show a time that is {seconds} s ahead"));
+        Ok(())
+    }
+
+    /// The end of a new session, which a node computes from its own clock.
+    async fn session_end(&self, node: &NodeAccess) -> Result<OffsetDateTime> {
+        let request = self.http.post(format!("{}/v1/session", node.public_url)).json(&json!({}));
+        Ok(fetch_json::<SessionAnswer>(request).await?.expires_at.to_datetime())
+    }
+
+    async fn set_provider_faults(&self, are_on: bool) -> Result<()> {
+        let storm = json!({
+            "fail_before": 0.1, "fail_after": 0.1, "slow_ms": 100,
+            "webhook_copies": 3, "webhook_drop": 0.1, "webhook_jitter_ms": 2_000,
+        });
+        let faults = if are_on { storm } else { json!({}) };
+        let sandbox = self.cluster.description.sandbox.as_ref().context("there is no sandbox")?;
+        let request = self.http.put(format!("{}/control/faults", sandbox.url)).json(&faults);
+        let answer = request.bearer_auth(read_secret(&sandbox.control_token_file)?).send().await?;
+        ensure!(answer.status().is_success(), "{}", answer.text().await?);
+        self.timeline.act(format!("faults of the payment provider: {faults}"));
+        Ok(())
+    }
+}

@@ -1,0 +1,539 @@
+//! Writes one folder for each server of a full cluster: the configuration, and copies of only those
+//! secrets that the configuration names. A container sees it as `/etc/boxoffice`.
+//!
+//! Containers run under accounts that this machine does not know. They read the files as members of
+//! our group ([`group`]), and other users cannot read them.
+
+use super::layout::{FullLayout, FullRegion, NamedServer};
+use anyhow::{Context as _, Result, bail};
+use arbiter_api::CertificateRole;
+use harness::cluster::arbiter_config::ArbiterConfig;
+use harness::cluster::certificates::CertificateAuthority;
+use harness::cluster::edge_config::{DATABASE, EdgeConfig, EdgeRegion, read_database};
+use harness::cluster::home::ClusterHome;
+use harness::cluster::layout::{ArbiterLayout, EDGES, EdgeLayout, REGION_CAPACITY, ZONE};
+use harness::cluster::node_config::{ALL_ROLES, ArbiterSection, NodeConfig};
+use harness::cluster::secrets::{SecretFiles, server_password};
+use harness::cluster::{
+    ArbiterAccess, ClusterFile, EdgeAccess, PostgresAccess, RedisAccess, RegionAccess,
+    SandboxAccess,
+};
+use harness::local::{PostgresPurpose, PostgresSpec, ProcessLifetime, RedisSpec, postgres, redis};
+use region_api::RegionName;
+use std::collections::BTreeMap;
+use std::fs::Permissions;
+use std::hash::{DefaultHasher, Hash as _, Hasher as _};
+use std::net::{IpAddr, Ipv4Addr};
+use std::os::unix::fs::PermissionsExt as _;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+/// A container's folder inside the container.
+const CONFIGURATION: &str = "/etc/boxoffice";
+/// Folder for the data of our programs inside their containers.
+const DATA: &str = "/var/lib/boxoffice";
+/// Name of a region's database and of the role that owns it.
+const ROLE: &str = "boxoffice";
+
+/// Commits wait until the standby has them on disk. The log is kept for a standby that was away.
+const REPLICATION_SETTINGS: &str = "synchronous_standby_names = '*'\nwal_keep_size = '1GB'\n";
+
+/// Servers whose image stays the same when only their configuration changes.
+const SERVERS: [&str; 4] = ["postgres", "redis", "haproxy", "prometheus"];
+
+/// Scripts that start the servers.
+const START_REDIS: &str = include_str!("../../../docker/start-redis.sh");
+const START_POSTGRES: &str = include_str!("../../../docker/start-postgres.sh");
+
+/// HAProxy is not started by root, and logs to standard output. Docker forwards all buyers of this
+/// machine from one address of the wide-area network, which therefore has no limits; nor has
+/// loopback.
+const HAPROXY_SETTINGS: &str = r#"
+[haproxy]
+user = ""
+log = "stdout local0"
+peer_networks = ["172.30.0.0/24", "127.0.0.0/8"]
+"#;
+
+/// Returns the group that containers need to read their folders.
+pub(crate) fn group() -> u32 {
+    nix::unistd::getegid().as_raw()
+}
+
+/// Returns the folder that contains the servers' folders.
+pub fn server_folders(home: &ClusterHome) -> PathBuf {
+    home.subfolder("containers")
+}
+
+/// Returns the data folder of a server that runs without a container.
+pub(super) fn data_folder(home: &ClusterHome, server: &str) -> PathBuf {
+    home.subfolder("server-data").join(server)
+}
+
+/// Writes the folders of all servers, and `cluster.json` for commands on this machine.
+pub fn write(home: &ClusterHome, layout: &FullLayout) -> Result<ClusterFile> {
+    let authority = CertificateAuthority::ensure(&home.secrets().join("tls"))?;
+    let member = |(arbiter, id): (&ArbiterLayout, u64)| ArbiterAccess {
+        id,
+        peer_url: format!("https://{}", layout.route_to_arbiter(arbiter)),
+        operator_url: format!("https://{}", arbiter.operator_address()),
+        data_dir: PathBuf::new(),
+    };
+    let cluster = ConfigurationWriter {
+        home,
+        layout,
+        secrets: SecretFiles::ensure(home)?,
+        authority,
+        regions: layout.regions(),
+        members: layout.arbiters().iter().zip(layout.arbiter_ids).map(member).collect(),
+    };
+    for region in &cluster.regions {
+        cluster.write_postgres(region)?;
+        cluster.write_redis(region)?;
+        cluster.write_nodes(region)?;
+    }
+    cluster.write_haproxies()?;
+    for (arbiter, id) in layout.arbiters().iter().zip(layout.arbiter_ids) {
+        cluster.write_arbiter(arbiter, id)?;
+    }
+    for edge in layout.edges() {
+        cluster.write_edge(&edge)?;
+    }
+    cluster.write_sandbox()?;
+    cluster.write_prometheus()?;
+    let description = cluster.describe()?;
+    cluster.write_operator(description.clone())?;
+    description.write(home)?;
+    Ok(description)
+}
+
+/// Returns a checksum of the written configuration for each kind of server, as environment
+/// variables of `docker/compose.yaml`. They are labels there: Compose replaces a container whose
+/// label has changed.
+pub fn checksums(home: &ClusterHome) -> Result<Vec<(String, String)>> {
+    let folder = server_folders(home);
+    let variable = |server: &&str| -> Result<(String, String)> {
+        let checksum = checksum(&folder, server)
+            .with_context(|| format!("reading the configuration in {}", folder.display()))?;
+        Ok((format!("BOXOFFICE_{}_CONFIGURATION", server.to_uppercase()), checksum))
+    };
+    SERVERS.iter().map(variable).collect()
+}
+
+/// Returns the checksum of all files of the containers with `server` in their names.
+fn checksum(containers: &Path, server: &str) -> std::io::Result<String> {
+    let mut files = BTreeMap::new();
+    for container in std::fs::read_dir(containers)? {
+        let container = container?;
+        if !container.file_name().to_string_lossy().contains(server) {
+            continue;
+        }
+        for file in std::fs::read_dir(container.path())? {
+            let file = file?.path();
+            let content = std::fs::read(&file)?;
+            files.insert(file, content);
+        }
+    }
+    // `DefaultHasher` has fixed keys, so the checksum is the same in the next process.
+    let mut hasher = DefaultHasher::new();
+    files.hash(&mut hasher);
+    Ok(format!("{:016x}", hasher.finish()))
+}
+
+/// The folder of one server.
+struct ServerFolder {
+    path: PathBuf,
+    /// The same folder as the server sees it.
+    inside: PathBuf,
+    /// Data folder of one of our programs, as it sees it.
+    data: PathBuf,
+    /// Folder of all secrets of the cluster.
+    secrets: PathBuf,
+}
+
+impl ServerFolder {
+    fn create(home: &ClusterHome, layout: &FullLayout, server: &str) -> Result<Self> {
+        let path = server_folders(home).join(server);
+        std::fs::create_dir_all(&path)
+            .and_then(|()| std::fs::set_permissions(&path, Permissions::from_mode(0o750)))
+            .with_context(|| format!("creating {}", path.display()))?;
+        let (inside, data) = match layout.has_containers() {
+            true => (CONFIGURATION.into(), DATA.into()),
+            false => (path.clone(), data_folder(home, server)),
+        };
+        Ok(Self { path, inside, data, secrets: home.secrets() })
+    }
+
+    /// Replaces a file atomically, because the server may be reading it.
+    fn write(&self, name: &str, content: impl AsRef<[u8]>) -> Result<()> {
+        let (file, new) = (self.path.join(name), self.path.join(format!("{name}.new")));
+        std::fs::write(&new, content)
+            .and_then(|()| std::fs::set_permissions(&new, Permissions::from_mode(0o640)))
+            .and_then(|()| std::fs::rename(&new, &file))
+            .with_context(|| format!("writing {}", file.display()))
+    }
+
+    /// Copies a secret and returns its path for the server.
+    fn copy_secret(&self, secret: &Path) -> Result<String> {
+        let name = secret.file_name().unwrap_or_default().to_string_lossy();
+        let content =
+            std::fs::read(secret).with_context(|| format!("reading {}", secret.display()))?;
+        self.write(&name, content)?;
+        Ok(format!("{}/{name}", self.inside.display()))
+    }
+
+    /// Writes a TOML or JSON file, and copies the secrets whose paths are strings in it.
+    fn write_with_secrets(&self, name: &str, text: &str) -> Result<()> {
+        let path_start = format!("\"{}/", self.secrets.display());
+        let mut parts = text.split(&path_start);
+        let mut own_text = parts.next().unwrap_or_default().to_owned();
+        for part in parts {
+            let (secret, rest) = part.split_once('"').context("a string without an end")?;
+            let copy = self.copy_secret(&self.secrets.join(secret))?;
+            own_text += &format!("\"{copy}\"{rest}");
+        }
+        self.write(name, own_text)
+    }
+}
+
+/// Data that the configuration of several servers needs.
+struct ConfigurationWriter<'a> {
+    home: &'a ClusterHome,
+    layout: &'a FullLayout,
+    secrets: SecretFiles,
+    authority: CertificateAuthority,
+    regions: Vec<FullRegion>,
+    members: Vec<ArbiterAccess>,
+}
+
+impl ConfigurationWriter<'_> {
+    fn folder(&self, server: &str) -> Result<ServerFolder> {
+        ServerFolder::create(self.home, self.layout, server)
+    }
+
+    /// Writes the folders of PostgreSQL and its standby.
+    fn write_postgres(&self, region: &FullRegion) -> Result<()> {
+        let name = format!("{}-postgres", region.layout.region);
+        let (superuser_file, password) = server_password(self.home, &format!("{name}-superuser"))?;
+        let (standby_file, standby_password) =
+            server_password(self.home, &format!("{name}-standby"))?;
+        let (_, role_password) = server_password(self.home, &name)?;
+        let primary = self.folder(&name)?;
+        primary.write("superuser-password", std::fs::read(&superuser_file)?)?;
+        // Passwords consist of letters, digits, dashes and underscores.
+        let database = format!(
+            "CREATE ROLE standby LOGIN REPLICATION PASSWORD '{standby_password}'\n\
+             CREATE ROLE {ROLE} LOGIN PASSWORD '{role_password}'\n\
+             CREATE DATABASE {ROLE} OWNER {ROLE}\n"
+        );
+        primary.write("database.sql", database)?;
+        let private_network = region.private_network();
+        let rules = postgres::access_rules(&["127.0.0.0/8", private_network.as_str()]);
+        let [first, second] = region.postgres();
+        for (server, partner) in [(&first, &second), (&second, &first)] {
+            let folder = self.folder(&server.name)?;
+            let settings = postgres::settings(&PostgresSpec {
+                folder: folder.path.clone(),
+                address: self.layout.listen_address(server.address),
+                port: region.layout.postgres().port(),
+                password: password.clone(),
+                purpose: PostgresPurpose::Region,
+                lifetime: ProcessLifetime::Detached,
+            });
+            folder.write("postgresql.conf", settings + REPLICATION_SETTINGS)?;
+            folder.write("pg_hba.conf", &rules)?;
+            folder.write("partner", partner.address.to_string())?;
+            folder.write("standby-password", std::fs::read(&standby_file)?)?;
+            folder.write("start-postgres.sh", START_POSTGRES)?;
+        }
+        Ok(())
+    }
+
+    /// Writes the folders of Redis and its replica.
+    fn write_redis(&self, region: &FullRegion) -> Result<()> {
+        let ([primary, replica], port) = (region.redis(), region.layout.redis().port());
+        let (password_file, password) = server_password(self.home, &primary.name)?;
+        let replica_of = format!("replicaof {} {port}", primary.address);
+        let servers = [
+            (primary.clone(), replica.address, String::new()),
+            (replica, primary.address, replica_of),
+        ];
+        for (NamedServer { name, address }, partner, role) in servers {
+            let folder = self.folder(&name)?;
+            folder.write("password", std::fs::read(&password_file)?)?;
+            // Joins wait for the replica, so its first copy begins at once.
+            let no_delay = "repl-diskless-sync-delay 0".to_owned();
+            let spec = RedisSpec {
+                folder: folder.path.clone(),
+                address: self.layout.listen_address(address),
+                port,
+                password: password.clone(),
+                extra: vec![no_delay, format!("replica-announce-ip {address}"), role],
+                lifetime: ProcessLifetime::Detached,
+            };
+            let data = if self.layout.has_containers() {
+                Path::new("/var/lib/redis")
+            } else {
+                &folder.data
+            };
+            folder.write("redis.conf", redis::settings(&spec, data))?;
+            folder.write("partner", partner.to_string())?;
+            folder.write("start-redis.sh", START_REDIS)?;
+        }
+        Ok(())
+    }
+
+    /// Returns the access to the region's databases.
+    fn databases(&self, region: &FullRegion) -> Result<(PostgresAccess, RedisAccess)> {
+        let name = &region.layout.region;
+        let [primary, standby] = region.postgres();
+        let (superuser_file, _) =
+            server_password(self.home, &format!("{name}-postgres-superuser"))?;
+        let postgres = PostgresAccess {
+            host: primary.address,
+            standby_host: Some(standby.address),
+            superuser_password_file: Some(superuser_file),
+            port: region.layout.postgres().port(),
+            user: ROLE.to_owned(),
+            database: ROLE.to_owned(),
+            password_file: server_password(self.home, &format!("{name}-postgres"))?.0,
+        };
+        let port = region.layout.redis().port();
+        let [url, replica_url] =
+            region.redis().map(|server| format!("redis://{}:{port}", server.address));
+        let redis = RedisAccess {
+            url,
+            replica_url: Some(replica_url),
+            password_file: server_password(self.home, &format!("{name}-redis"))?.0,
+        };
+        Ok((postgres, redis))
+    }
+
+    fn write_nodes(&self, region: &FullRegion) -> Result<()> {
+        let name = &region.layout.region;
+        let (postgres, redis) = self.databases(region)?;
+        let others = self.regions.iter().filter(|other| other.layout.region != *name);
+        let peers: Vec<_> = others
+            .map(|other| (other.layout.region.clone(), self.layout.route_to_region(region, other)))
+            .collect();
+        let role = CertificateRole::Region(name.as_str().parse()?);
+        let arbiter = ArbiterSection {
+            urls: self.members.iter().map(|member| member.peer_url.clone()).collect(),
+            tls: self.authority.ensure_issued(name.as_str(), &role, &[])?,
+            autonomy_ms: None,
+        };
+        for node in region.nodes() {
+            let (folder, address) =
+                (self.folder(&node.name)?, self.layout.listen_address(node.address));
+            let text = NodeConfig {
+                region: name,
+                state_dir: &folder.data,
+                roles: &ALL_ROLES,
+                worker_threads: None,
+                public: region.public_port(address),
+                admin: region.admin_port(address),
+                postgres: &postgres,
+                redis: &redis,
+                secrets: &self.secrets,
+                sandbox_url: &self.layout.sandbox_url(),
+                smtp: None,
+                peers: &peers,
+                arbiter: Some(&arbiter),
+                capacity: Some(REGION_CAPACITY),
+            }
+            .text()?;
+            let mut settings: toml::Table = text.parse()?;
+            settings["public"]["base_url"] = format!("http://{}", region.shop()).into();
+            folder.write_with_secrets("node.toml", &toml::to_string(&settings)?)?;
+        }
+        Ok(())
+    }
+
+    fn write_arbiter(&self, layout: &ArbiterLayout, id: u64) -> Result<()> {
+        let route = self.layout.route_to_arbiter(layout).ip();
+        // The health check connects to loopback.
+        let addresses = [layout.address.into(), route, Ipv4Addr::LOCALHOST.into()];
+        let tls = self.authority.ensure_issued(
+            &layout.name(),
+            &CertificateRole::Arbiter(id),
+            &addresses,
+        )?;
+        let folder = self.folder(&layout.name())?;
+        let listening = ArbiterLayout { id, address: self.layout.listen_address(layout.address) };
+        let regions: Vec<RegionName> =
+            self.regions.iter().map(|region| region.layout.region.clone()).collect();
+        let text = ArbiterConfig {
+            id,
+            data_dir: &folder.data,
+            peer_listen: listening.peer_address(),
+            operator_listen: listening.operator_address(),
+            tls: &tls,
+            operator_token_file: &self.secrets.operator_token,
+            join: id != layout.id,
+            members: &self.members,
+            regions: &regions,
+            heartbeat_ms: None,
+        }
+        .text()?;
+        folder.write_with_secrets("arbiter.toml", &text)
+    }
+
+    /// Returns an edge's configuration. Buyers get the `address` of their region.
+    fn edge_config(
+        &self,
+        layout: &EdgeLayout,
+        address: impl Fn(&FullRegion) -> IpAddr,
+    ) -> Result<String> {
+        let region = |region: &FullRegion| EdgeRegion {
+            name: region.layout.region.to_string(),
+            addresses: vec![address(region)],
+            position: region.layout.position,
+            public: region.haproxy(),
+            admin: region.admin(),
+        };
+        let regions: Vec<EdgeRegion> = self.regions.iter().map(region).collect();
+        EdgeConfig {
+            dns: layout.dns(),
+            admin: (self.layout.listen_address(layout.address), layout.admin().port()).into(),
+            operator_token_file: &self.secrets.edge_token,
+            reader_token_file: &self.secrets.reader_token,
+            cookies_file: &self.secrets.edge_cookies,
+            zone: ZONE,
+            nameservers: &EDGES.map(Into::into),
+            regions: &regions,
+            check_every_ms: None,
+        }
+        .text()
+    }
+
+    fn write_edge(&self, layout: &EdgeLayout) -> Result<()> {
+        let folder = self.folder(&layout.edge)?;
+        folder.write(DATABASE, read_database()?)?;
+        let text = self.edge_config(layout, |region| region.shop().ip())?;
+        folder.write_with_secrets("edge.toml", &text)
+    }
+
+    /// Writes the configuration of every region's HAProxy with the program `edge`, whose own
+    /// configuration for this purpose stays on this machine.
+    fn write_haproxies(&self) -> Result<()> {
+        let layout = self.layout.edges().into_iter().next().context("there are no edges")?;
+        let text = self.edge_config(&layout, |region| region.haproxy().ip())?;
+        let mut settings: toml::Table = format!("{text}{HAPROXY_SETTINGS}").parse()?;
+        settings.remove("geo");
+        let sections = settings.get_mut("region").and_then(toml::Value::as_array_mut);
+        for (section, region) in sections.into_iter().flatten().zip(&self.regions) {
+            let section = section.as_table_mut().context("a region is a table")?;
+            let nodes = region.nodes().map(|node| region.public_port(node.address));
+            section.insert("nodes".to_owned(), toml::Value::try_from(nodes)?);
+        }
+        let file = self.home.subfolder("haproxy.toml");
+        std::fs::write(&file, toml::to_string(&settings)?)
+            .with_context(|| format!("writing {}", file.display()))?;
+        for region in &self.regions {
+            let name = region.layout.region.as_str();
+            let mut command = Command::new(harness::program("edge")?);
+            let written = command.arg("--config").arg(&file).args(["haproxy", name]).output();
+            let written = written.context("running edge")?;
+            if !written.status.success() {
+                let error = String::from_utf8_lossy(&written.stderr);
+                bail!("writing the HAProxy configuration of {name}: {error}");
+            }
+            self.folder(&format!("{name}-haproxy"))?.write("haproxy.cfg", written.stdout)?;
+        }
+        Ok(())
+    }
+
+    fn write_sandbox(&self) -> Result<()> {
+        let folder = self.folder("sandbox")?;
+        let SecretFiles { payment_key, webhook_secret, sandbox_control_token, .. } = &self.secrets;
+        for secret in [payment_key, webhook_secret, sandbox_control_token] {
+            folder.copy_secret(secret)?;
+        }
+        Ok(())
+    }
+
+    fn write_prometheus(&self) -> Result<()> {
+        let folder = self.folder("prometheus")?;
+        folder.copy_secret(&self.secrets.reader_token)?;
+        folder.write("alarms.yaml", include_str!("../../../monitoring/alarms.yaml"))?;
+        folder.write("prometheus.yaml", include_str!("../../../docker/prometheus.yaml"))
+    }
+
+    /// Writes the `cluster.json` of the container in which operators run `ops`. It cannot reach the
+    /// regions' databases, and gets no passwords for them.
+    fn write_operator(&self, mut cluster: ClusterFile) -> Result<()> {
+        cluster.records_folder = DATA.into();
+        for RegionAccess { postgres, redis, .. } in &mut cluster.regions {
+            (postgres.password_file, redis.password_file) = (PathBuf::new(), PathBuf::new());
+            postgres.superuser_password_file = None;
+        }
+        let text = serde_json::to_string_pretty(&cluster)?;
+        self.folder("operator")?.write_with_secrets("cluster.json", &text)
+    }
+
+    fn describe(&self) -> Result<ClusterFile> {
+        let secrets = &self.secrets;
+        let region = |region: &FullRegion| -> Result<RegionAccess> {
+            let (postgres, redis) = self.databases(region)?;
+            Ok(RegionAccess {
+                region: region.layout.region.clone(),
+                public: format!("http://{}", region.haproxy()),
+                admin: format!("http://{}", region.admin()),
+                position: Some(region.layout.position),
+                operator_token_file: secrets.operator_token.clone(),
+                door_token_file: secrets.door_token.clone(),
+                ticket_public_key_file: secrets.ticket_public_key.clone(),
+                postgres,
+                redis,
+                node_folder: PathBuf::new(),
+            })
+        };
+        let edge = |layout: EdgeLayout| EdgeAccess {
+            dns: layout.dns(),
+            admin: format!("http://{}", layout.admin()),
+            edge: layout.edge,
+            zone: ZONE.to_owned(),
+            operator_token_file: secrets.edge_token.clone(),
+            folder: PathBuf::new(),
+        };
+        let role = CertificateRole::Operator("local".to_owned());
+        let certificate = self.authority.ensure_issued("operator", &role, &[])?;
+        Ok(ClusterFile {
+            regions: self.regions.iter().map(region).collect::<Result<_>>()?,
+            edges: self.layout.edges().into_iter().map(edge).collect(),
+            arbiters: self.members.clone(),
+            operator_certificate: Some(certificate),
+            arbiter_token_file: Some(secrets.operator_token.clone()),
+            sandbox: Some(SandboxAccess::of(format!("http://{}", self.layout.sandbox()), secrets)),
+            mail_viewer: None,
+            key_ring_file: secrets.ring.clone(),
+            records_folder: self.home.subfolder("records"),
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const COMPOSE: &str = include_str!("../../../docker/compose.yaml");
+
+    #[test]
+    fn a_changed_file_changes_only_the_label_of_its_kind_of_server() {
+        let folder = tempfile::tempdir().unwrap();
+        let home = ClusterHome::new(Some(folder.path().to_owned())).unwrap();
+        let redis = server_folders(&home).join("east-redis");
+        std::fs::create_dir_all(&redis).unwrap();
+        let write = |text: &str| {
+            std::fs::write(redis.join("redis.conf"), text).unwrap();
+            checksums(&home).unwrap()
+        };
+        let (before, same, after) = (write("port 1"), write("port 1"), write("port 2"));
+        assert_eq!(before, same);
+        for ((variable, old), (_, new)) in before.iter().zip(&after) {
+            assert_eq!(old != new, variable == "BOXOFFICE_REDIS_CONFIGURATION", "{variable}");
+            let label = format!("labels: {{ boxoffice.configuration: \"${{{variable}:-}}\" }}");
+            assert!(COMPOSE.contains(&label), "{label}");
+        }
+    }
+}

@@ -1,0 +1,13 @@
+//! A full cluster: three regions, each with HAProxy, two nodes, and PostgreSQL and Redis with
+//! standbys; three arbiters; two edges; the sandbox payment provider.
+//!
+//! `ops docker up` runs one in containers. Drills run one in containers or as processes, with the
+//! same configuration.
+
+pub mod configuration;
+pub mod layout;
+mod running;
+mod server_runner;
+
+pub use running::FullCluster;
+pub use server_runner::RunMode;

@@ -1,0 +1,368 @@
+//! HTTP client of a simulated buyer.
+//!
+//! Has its own response types, written after the API documentation, in order to detect responses
+//! that break it.
+
+use common::errors::root_cause;
+use reqwest::{Client, Method, RequestBuilder, StatusCode};
+use serde::Deserialize;
+use serde_json::json;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::sync::Semaphore;
+use uuid::Uuid;
+
+/// Why a request failed.
+#[derive(Debug, Clone, thiserror::Error)]
+pub enum CallError {
+    /// An error response in the documented format.
+    #[error("{status} {code}: {detail}")]
+    Refused {
+        /// HTTP status.
+        status: u16,
+        /// Machine-readable code.
+        code: String,
+        /// Explanation by the server.
+        detail: String,
+        /// True if something may have been stored: `side_effects` is not `"none"`.
+        unknown: bool,
+        /// Delay before a retry, if the server names one.
+        retry_after: Option<Duration>,
+    },
+    /// No response: connection refused, reset or timed out. The request may have been processed.
+    #[error("no answer: {0}")]
+    NoAnswer(String),
+    /// A response that breaks the documented API.
+    #[error("broken contract: {0}")]
+    Broken(String),
+}
+
+impl CallError {
+    /// True if the same request may be repeated.
+    pub fn retryable(&self) -> bool {
+        match self {
+            CallError::Refused { status, .. } => matches!(status, 429 | 503),
+            CallError::NoAnswer(_) => true,
+            CallError::Broken(_) => false,
+        }
+    }
+    /// Delay that the server asks for.
+    pub fn retry_after(&self) -> Option<Duration> {
+        match self {
+            CallError::Refused { retry_after, .. } => *retry_after,
+            _ => None,
+        }
+    }
+    /// Error code of the API, or a code for failures without one.
+    pub fn code(&self) -> &str {
+        match self {
+            CallError::Refused { code, .. } => code,
+            CallError::NoAnswer(_) => "no_answer",
+            CallError::Broken(_) => "broken_contract",
+        }
+    }
+}
+
+#[derive(Debug, Deserialize)]
+struct ProblemBody {
+    status: u16,
+    detail: String,
+    code: String,
+    side_effects: String,
+    retry_after_ms: Option<u64>,
+}
+
+/// Response of `POST /v1/session`.
+#[derive(Debug, Clone, Deserialize)]
+pub struct SessionResponse {
+    /// Bearer token.
+    pub session: String,
+    /// User id.
+    pub user_id: String,
+    /// Region that stores this buyer's reservations.
+    pub home_region: String,
+}
+
+/// Response to a join.
+#[derive(Debug, Clone, Deserialize)]
+pub struct JoinResponse {
+    /// Signed reservation id.
+    pub reservation: String,
+    /// State of the reservation.
+    pub status: String,
+    /// Delay until the next poll, in milliseconds; `None` in a final state.
+    pub poll_after_ms: Option<u64>,
+    /// Region that stores the reservation.
+    pub region: String,
+}
+
+/// Response to a poll.
+#[derive(Debug, Clone, Deserialize)]
+pub struct PolledReservation {
+    /// Signed reservation id.
+    pub reservation: String,
+    /// State of the reservation.
+    pub status: String,
+    /// Reason of a final state, if there is one.
+    pub reason: Option<String>,
+    /// Delay until the next poll, in milliseconds; `None` in a final state.
+    pub poll_after_ms: Option<u64>,
+    /// Tier name, once tickets are on hold.
+    pub tier: Option<String>,
+    /// Number of tickets.
+    pub quantity: u16,
+    /// Ticket ids, once sold.
+    #[serde(default)]
+    pub tickets: Vec<String>,
+}
+
+impl PolledReservation {
+    /// True if the state can no longer change by itself.
+    pub fn is_final(&self) -> bool {
+        !matches!(self.status.as_str(), "queued" | "held")
+    }
+}
+
+/// Response of `POST …/payment`.
+#[derive(Debug, Clone, Deserialize)]
+pub struct StartedPayment {
+    /// Payment intent at the provider.
+    pub intent: String,
+    /// Secret with which the buyer confirms the payment.
+    pub client_secret: String,
+}
+
+/// Content of a join.
+#[derive(Debug, Clone)]
+pub struct JoinParameters<'a> {
+    /// Concert name.
+    pub concert: &'a str,
+    /// Idempotency id, chosen by the client.
+    pub request_id: Uuid,
+    /// Number of tickets.
+    pub quantity: u8,
+    /// Tier names in order of preference.
+    pub tiers: Vec<&'a str>,
+    /// True accepts fewer tickets.
+    pub any_quantity: bool,
+}
+
+/// Limits the concurrent requests of all buyers. Arrivals have places of their own: otherwise a
+/// buyer with a hold would wait in this process until the crowd that came later has joined.
+#[derive(Clone)]
+pub struct RequestPlaces {
+    arrivals: Arc<Semaphore>,
+    admitted: Arc<Semaphore>,
+}
+
+impl RequestPlaces {
+    /// Divides `requests_max` places.
+    pub fn new(requests_max: usize) -> Self {
+        let half = || Arc::new(Semaphore::new((requests_max / 2).max(1)));
+        Self { arrivals: half(), admitted: half() }
+    }
+}
+
+/// Sends a buyer's requests to one region and to the payment provider.
+#[derive(Clone)]
+pub struct BuyerClient {
+    http: Client,
+    places: RequestPlaces,
+    region_url: String,
+    sandbox_url: Option<String>,
+}
+
+impl StartedPayment {
+    /// True if the order costs nothing: the tickets are sold already.
+    pub fn is_free(&self) -> bool {
+        self.intent == region_api::wire::PaymentAnswer::FREE
+    }
+}
+
+impl BuyerClient {
+    /// `places` are shared by all clients. URLs have no trailing slash.
+    pub fn new(
+        http: Client,
+        places: RequestPlaces,
+        region_url: String,
+        sandbox_url: Option<String>,
+    ) -> Self {
+        Self { http, places, region_url, sandbox_url }
+    }
+
+    /// Starts a guest session.
+    pub async fn begin_session(&self) -> Result<SessionResponse, CallError> {
+        let request = self.http.post(format!("{}/v1/session", self.region_url)).json(&json!({}));
+        let (status, body) = self.call(&self.places.arrivals, request).await?;
+        parse_expected(status, &[StatusCode::CREATED], &body)
+    }
+
+    /// Whether the region says that it accepts reservations.
+    pub async fn is_ready(&self) -> bool {
+        let url = format!("{}/readyz", self.region_url);
+        self.http.get(url).send().await.is_ok_and(|answer| answer.status().is_success())
+    }
+
+    /// Joins the queue. The flag is true for a new reservation (`202`).
+    pub async fn join(
+        &self,
+        session: &str,
+        parameters: &JoinParameters<'_>,
+    ) -> Result<(JoinResponse, bool), CallError> {
+        let url = format!("{}/v1/concerts/{}/reservations", self.region_url, parameters.concert);
+        let body = json!({
+            "request_id": parameters.request_id, "quantity": parameters.quantity,
+            "tiers": parameters.tiers,
+            "any_quantity": parameters.any_quantity,
+        });
+        let request = self.http.post(url).bearer_auth(session).json(&body);
+        let (status, body) = self.call(&self.places.arrivals, request).await?;
+        let joined = parse_expected(status, &[StatusCode::ACCEPTED, StatusCode::OK], &body)?;
+        Ok((joined, status == StatusCode::ACCEPTED))
+    }
+
+    /// Reads the state of a reservation.
+    pub async fn poll(
+        &self,
+        session: &str,
+        reservation: &str,
+    ) -> Result<PolledReservation, CallError> {
+        self.request_reservation(Method::GET, session, reservation).await
+    }
+
+    /// Cancels a reservation.
+    pub async fn cancel(
+        &self,
+        session: &str,
+        reservation: &str,
+    ) -> Result<PolledReservation, CallError> {
+        self.request_reservation(Method::DELETE, session, reservation).await
+    }
+
+    async fn request_reservation(
+        &self,
+        method: Method,
+        session: &str,
+        reservation: &str,
+    ) -> Result<PolledReservation, CallError> {
+        let url = format!("{}/v1/reservations/{reservation}", self.region_url);
+        let (status, body) = self
+            .call(&self.places.admitted, self.http.request(method, url).bearer_auth(session))
+            .await?;
+        parse_expected(status, &[StatusCode::OK], &body)
+    }
+
+    /// Starts the payment of a held reservation.
+    pub async fn start_payment(
+        &self,
+        session: &str,
+        reservation: &str,
+    ) -> Result<StartedPayment, CallError> {
+        let url = format!("{}/v1/reservations/{reservation}/payment", self.region_url);
+        let (status, body) =
+            self.call(&self.places.admitted, self.http.post(url).bearer_auth(session)).await?;
+        parse_expected(status, &[StatusCode::OK], &body)
+    }
+
+    /// Confirms a payment at the provider. Returns false if the card was declined.
+    pub async fn confirm(&self, payment: &StartedPayment, method: &str) -> Result<bool, CallError> {
+        let Some(sandbox) = &self.sandbox_url else {
+            return Err(CallError::Broken("this cluster has no sandbox provider".into()));
+        };
+        let url = format!("{sandbox}/v1/payment_intents/{}/confirm", payment.intent);
+        let form = [("client_secret", payment.client_secret.as_str()), ("payment_method", method)];
+        match self.send(&self.places.admitted, self.http.post(url).form(&form)).await?.0 {
+            StatusCode::OK => Ok(true),
+            StatusCode::PAYMENT_REQUIRED => Ok(false),
+            // The intent is closed: cancelled, or paid by a request whose response was lost.
+            StatusCode::BAD_REQUEST => self.is_paid(sandbox, payment).await,
+            other => Err(CallError::NoAnswer(format!("the payment provider answered {other}"))),
+        }
+    }
+
+    /// True if the payment succeeded or is processing.
+    async fn is_paid(&self, sandbox: &str, payment: &StartedPayment) -> Result<bool, CallError> {
+        #[derive(Deserialize)]
+        struct Intent {
+            status: String,
+        }
+        let url = format!("{sandbox}/v1/payment_intents/{}", payment.intent);
+        let request = self.http.get(url).query(&[("client_secret", &payment.client_secret)]);
+        let (status, body) = self.send(&self.places.admitted, request).await?;
+        if !status.is_success() {
+            return Err(CallError::NoAnswer(format!("the payment provider answered {status}")));
+        }
+        let intent: Intent = serde_json::from_slice(&body).map_err(|error| {
+            CallError::NoAnswer(format!(
+                "the payment provider's response cannot be parsed: {error}"
+            ))
+        })?;
+        Ok(matches!(intent.status.as_str(), "succeeded" | "processing"))
+    }
+
+    /// Sends a request and returns the response, whatever its status.
+    async fn send(
+        &self,
+        places: &Semaphore,
+        request: RequestBuilder,
+    ) -> Result<(StatusCode, Vec<u8>), CallError> {
+        // Cannot fail: the semaphore is never closed.
+        let _place = places.acquire().await;
+        let answer = request.send().await.map_err(no_answer)?;
+        let status = answer.status();
+        Ok((status, answer.bytes().await.map_err(no_answer)?.to_vec()))
+    }
+
+    async fn call(
+        &self,
+        places: &Semaphore,
+        request: RequestBuilder,
+    ) -> Result<(StatusCode, Vec<u8>), CallError> {
+        let (status, body) = self.send(places, request).await?;
+        if status.is_success() {
+            return Ok((status, body));
+        }
+        let problem: ProblemBody = serde_json::from_slice(&body).map_err(|e| {
+            CallError::Broken(format!(
+                "{status} without a problem body ({e}): {}",
+                String::from_utf8_lossy(&body)
+            ))
+        })?;
+        if problem.status != status.as_u16() {
+            return Err(CallError::Broken(format!(
+                "{status} with a body that says {}",
+                problem.status
+            )));
+        }
+        if status == StatusCode::INTERNAL_SERVER_ERROR {
+            return Err(CallError::Broken(format!("500: {}", problem.detail)));
+        }
+        Err(CallError::Refused {
+            status: problem.status,
+            code: problem.code,
+            detail: problem.detail,
+            unknown: problem.side_effects != "none",
+            retry_after: problem.retry_after_ms.map(Duration::from_millis),
+        })
+    }
+}
+
+fn no_answer(error: reqwest::Error) -> CallError {
+    CallError::NoAnswer(root_cause(&error))
+}
+
+fn parse_expected<T: for<'a> Deserialize<'a>>(
+    status: StatusCode,
+    allowed: &[StatusCode],
+    body: &[u8],
+) -> Result<T, CallError> {
+    if !allowed.contains(&status) {
+        return Err(CallError::Broken(format!("unexpected {status}")));
+    }
+    serde_json::from_slice(body).map_err(|e| {
+        CallError::Broken(format!(
+            "{status} with an unreadable body ({e}): {}",
+            String::from_utf8_lossy(body)
+        ))
+    })
+}

@@ -1,0 +1,331 @@
+//! `ops package`: builds a Debian package of each server, for machines with systemd.
+//!
+//! `dpkg-deb` packs a folder with the program, the files in `packages/` and, for an edge, its
+//! country database. The services, accounts and folders have the names of their packages.
+
+use crate::cli::CommandContext;
+use crate::output::{self, ProgressStep};
+use crate::up::{build, packages};
+use anyhow::{Context as _, Result, bail};
+use harness::cluster::home::source_root;
+use std::fs::Permissions;
+use std::os::unix::fs::PermissionsExt as _;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+use time::OffsetDateTime;
+
+/// Arguments of `ops package`.
+#[derive(Debug, clap::Args)]
+pub struct PackageArgs {
+    /// Folder for the packages [default: target/debian in the source tree]
+    #[arg(long, value_name = "FOLDER")]
+    output: Option<PathBuf>,
+}
+
+/// A server that gets a package of its own.
+struct ServerPackage {
+    program: &'static str,
+    summary: &'static str,
+    /// Whether the server has a certificate and a key, which it reads again when they change.
+    has_certificate: bool,
+    /// Files in the source tree that the server reads, and their licences.
+    data: &'static [&'static str],
+}
+
+const SERVERS: [ServerPackage; 3] = [
+    ServerPackage {
+        program: "region-node",
+        summary: "sells concert tickets in one region",
+        has_certificate: true,
+        data: &[],
+    },
+    ServerPackage {
+        program: "quota-arbiter",
+        summary: "moves unsold concert tickets between regions",
+        has_certificate: true,
+        data: &[],
+    },
+    ServerPackage {
+        program: "edge",
+        summary: "name server that sends ticket buyers to the nearest region",
+        has_certificate: false,
+        data: &["edge/data/country.mmdb", "edge/data/NRO_LICENSE"],
+    },
+];
+
+/// Builds the programs and their packages, and prints the packages' files.
+pub fn run(context: &CommandContext, args: PackageArgs) -> Result<()> {
+    packages::ensure(&[packages::PROTOC])?;
+    let programs = build(&SERVERS.map(|server| server.program))?;
+    let folder = args.output.unwrap_or_else(|| source_root().join("target/debian"));
+    let target = TargetSystem::like_this_machine()?;
+    let mut files = Vec::new();
+    for (server, program) in SERVERS.iter().zip(&programs) {
+        let step = ProgressStep::begin(format!("package {}", server.name()));
+        files.push(server.pack(program, &folder, &target)?);
+        step.done("");
+    }
+    if context.json {
+        return output::json(&files);
+    }
+    for file in &files {
+        output::line(file.display());
+    }
+    Ok(())
+}
+
+/// Copies a program without its debugging information.
+pub(crate) fn copy_stripped(program: &Path, copy: &Path) -> Result<()> {
+    let mut strip = Command::new("strip");
+    strip.arg("--strip-debug").arg("-o").arg(copy).arg(program);
+    output_of(&mut strip).context("removing debugging information (Debian package binutils)")?;
+    set_mode(copy, 0o755)
+}
+
+/// Systems on which the programs run.
+struct TargetSystem {
+    /// Version of the packages. Contains the time, so that apt installs each build as an upgrade.
+    version: String,
+    architecture: String,
+    /// Oldest version of the C library.
+    c_library: String,
+}
+
+impl TargetSystem {
+    /// The programs need the C library that they were linked with, or a newer one.
+    fn like_this_machine() -> Result<Self> {
+        let now = OffsetDateTime::now_utc();
+        let (year, month, day) = (now.year(), u8::from(now.month()), now.day());
+        let built_at = format!("{year}{month:02}{day:02}.{:02}{:02}", now.hour(), now.minute());
+        let architecture = output_of(Command::new("dpkg").arg("--print-architecture"))?;
+        let mut query = Command::new("dpkg-query");
+        let c_library = output_of(query.args(["--show", "--showformat=${Version}", "libc6"]))?;
+        Ok(Self {
+            version: format!("{}+{built_at}", env!("CARGO_PKG_VERSION")),
+            architecture: architecture.trim().to_owned(),
+            c_library: c_library.split('-').next().unwrap_or_default().to_owned(),
+        })
+    }
+}
+
+impl ServerPackage {
+    /// Name of the package, and of its service, account and folders.
+    fn name(&self) -> String {
+        format!("boxoffice-{}", self.program)
+    }
+
+    /// Builds the package in a folder and returns its file.
+    fn pack(&self, program: &Path, folder: &Path, target: &TargetSystem) -> Result<PathBuf> {
+        let tree = PackageTree { root: folder.join(self.name()) };
+        let file = folder.join(format!("{}.deb", self.name()));
+        tree.remove()?;
+        self.fill(&tree, program, target)?;
+        let mut pack = Command::new("dpkg-deb");
+        output_of(pack.args(["--root-owner-group", "--build"]).arg(&tree.root).arg(&file))?;
+        tree.remove()?;
+        Ok(file)
+    }
+
+    fn fill(&self, tree: &PackageTree, program: &Path, target: &TargetSystem) -> Result<()> {
+        let name = self.name();
+        std::fs::create_dir_all(&tree.root)
+            .with_context(|| format!("creating {}", tree.root.display()))?;
+        set_mode(&tree.root, 0o755)?;
+        tree.write("DEBIAN", "control", self.control(target))?;
+        for script in ["postinst", "prerm"] {
+            set_mode(&tree.copy(&format!("packages/{script}"), "DEBIAN", script)?, 0o755)?;
+        }
+        copy_stripped(program, &tree.folder("usr/bin")?.join(&name))?;
+
+        let units = "usr/lib/systemd/system";
+        let (unit, settings) = (format!("{name}.service"), "10-service.conf");
+        tree.copy(&format!("packages/{unit}"), units, &unit)?;
+        tree.copy(&format!("packages/{settings}"), &format!("{units}/{unit}.d"), settings)?;
+        let account = format!("u {name} - \"Boxoffice {}\"\n", self.program);
+        tree.write("usr/lib/sysusers.d", &format!("{name}.conf"), account)?;
+
+        let (shared, documents) = (format!("usr/share/{name}"), format!("usr/share/doc/{name}"));
+        let example = format!("packages/{}.example.toml", self.program);
+        tree.copy(&example, &shared, "config.example.toml")?;
+        for data in self.data {
+            let file = data.rsplit('/').next().unwrap_or(data);
+            tree.copy(data, &shared, file)?;
+        }
+        tree.copy("packages/README.md", &documents, "README.md")?;
+        tree.copy("LICENSE", &documents, "copyright")?;
+
+        set_mode(&tree.folder(&format!("etc/{name}/secrets"))?, 0o700)?;
+        if self.has_certificate {
+            // The account does not exist yet: `postinst` lets it read the files.
+            set_mode(&tree.folder(&format!("etc/{name}/tls"))?, 0o750)?;
+        }
+        Ok(())
+    }
+
+    /// Returns the package's description for dpkg and apt.
+    fn control(&self, target: &TargetSystem) -> String {
+        let (name, summary) = (self.name(), self.summary);
+        let TargetSystem { version, architecture, c_library } = target;
+        // systemd 250 is the first that makes copies of all secrets in a folder.
+        format!(
+            "Package: {name}\nVersion: {version}\nArchitecture: {architecture}\n\
+             Maintainer: Boxoffice\nSection: net\nPriority: optional\n\
+             Depends: ca-certificates, libc6 (>= {c_library}), libgcc-s1, systemd (>= 250), \
+             tzdata\n\
+             Description: {summary}\n"
+        )
+    }
+}
+
+/// The folder that `dpkg-deb` packs. The modes in it do not depend on this machine's umask.
+struct PackageTree {
+    root: PathBuf,
+}
+
+impl PackageTree {
+    /// Creates a folder, and those above it.
+    fn folder(&self, path: &str) -> Result<PathBuf> {
+        let mut folder = self.root.clone();
+        for part in path.split('/') {
+            folder.push(part);
+            if !folder.is_dir() {
+                std::fs::create_dir(&folder)
+                    .with_context(|| format!("creating {}", folder.display()))?;
+                set_mode(&folder, 0o755)?;
+            }
+        }
+        Ok(folder)
+    }
+
+    /// Writes a file that every user can read.
+    fn write(&self, folder: &str, name: &str, content: impl AsRef<[u8]>) -> Result<PathBuf> {
+        let file = self.folder(folder)?.join(name);
+        std::fs::write(&file, content).with_context(|| format!("writing {}", file.display()))?;
+        set_mode(&file, 0o644)?;
+        Ok(file)
+    }
+
+    /// Like [`PackageTree::write`], with the content of a file in the source tree.
+    fn copy(&self, source: &str, folder: &str, name: &str) -> Result<PathBuf> {
+        let source = source_root().join(source);
+        let content =
+            std::fs::read(&source).with_context(|| format!("reading {}", source.display()))?;
+        self.write(folder, name, content)
+    }
+
+    fn remove(&self) -> Result<()> {
+        if !self.root.exists() {
+            return Ok(());
+        }
+        std::fs::remove_dir_all(&self.root)
+            .with_context(|| format!("removing {}", self.root.display()))
+    }
+}
+
+fn set_mode(path: &Path, mode: u32) -> Result<()> {
+    std::fs::set_permissions(path, Permissions::from_mode(mode))
+        .with_context(|| format!("setting the mode of {}", path.display()))
+}
+
+/// Runs a command and returns its standard output.
+fn output_of(command: &mut Command) -> Result<String> {
+    let name = command.get_program().to_string_lossy().into_owned();
+    let finished = command.output().with_context(|| format!("running {name}"))?;
+    if !finished.status.success() {
+        bail!("{name}: {}", String::from_utf8_lossy(&finished.stderr).trim_end());
+    }
+    Ok(String::from_utf8(finished.stdout)?)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use expect_test::expect;
+
+    /// Returns mode and path of every file in a package, sorted by path. Root owns all of them.
+    fn contents(package: &Path) -> String {
+        let listed = output_of(Command::new("dpkg-deb").arg("--contents").arg(package)).unwrap();
+        let mut files: Vec<(&str, &str)> = listed
+            .lines()
+            .map(|line| match line.split_whitespace().collect::<Vec<_>>()[..] {
+                [mode, "root/root", _size, _date, _time, path] => (path, mode),
+                _ => panic!("unexpected line {line:?}"),
+            })
+            .collect();
+        files.sort_unstable();
+        files.iter().map(|(path, mode)| format!("{mode} {path}\n")).collect()
+    }
+
+    /// Runs `systemd-analyze verify`, which fails on a warning about this unit.
+    fn verify(unit: &Path) -> Result<String> {
+        let mut verify = Command::new("systemd-analyze");
+        output_of(verify.args(["verify", "--man=no", "--recursive-errors=no"]).arg(unit))
+    }
+
+    #[test]
+    fn packages_contain_a_valid_service_and_private_folders() {
+        let folder = tempfile::tempdir().unwrap();
+        let target = TargetSystem::like_this_machine().unwrap();
+        let minimal_unit = folder.path().join("minimal.service");
+        std::fs::write(&minimal_unit, "[Service]\nExecStart=/bin/true\n").unwrap();
+        // Some containers have no systemd, or not what its tools need.
+        let can_verify = verify(&minimal_unit).is_ok();
+        for server in &SERVERS {
+            let package = server.pack(Path::new("/bin/true"), folder.path(), &target).unwrap();
+            let extracted = folder.path().join(server.program);
+            output_of(Command::new("dpkg-deb").arg("--extract").arg(&package).arg(&extracted))
+                .unwrap();
+            let name = server.name();
+            let unit = extracted.join(format!("usr/lib/systemd/system/{name}.service"));
+            let text = std::fs::read_to_string(&unit).unwrap();
+            let program = extracted.join("usr/bin").join(&name);
+            let own_program = text.replace(&format!("/usr/bin/{name}"), program.to_str().unwrap());
+            assert_ne!(own_program, text, "{name} does not start its program");
+            std::fs::write(&unit, own_program).unwrap();
+            if can_verify {
+                verify(&unit).unwrap();
+            }
+        }
+        expect![[r#"
+            drwxr-xr-x ./
+            drwxr-xr-x ./etc/
+            drwxr-xr-x ./etc/boxoffice-quota-arbiter/
+            drwx------ ./etc/boxoffice-quota-arbiter/secrets/
+            drwxr-x--- ./etc/boxoffice-quota-arbiter/tls/
+            drwxr-xr-x ./usr/
+            drwxr-xr-x ./usr/bin/
+            -rwxr-xr-x ./usr/bin/boxoffice-quota-arbiter
+            drwxr-xr-x ./usr/lib/
+            drwxr-xr-x ./usr/lib/systemd/
+            drwxr-xr-x ./usr/lib/systemd/system/
+            -rw-r--r-- ./usr/lib/systemd/system/boxoffice-quota-arbiter.service
+            drwxr-xr-x ./usr/lib/systemd/system/boxoffice-quota-arbiter.service.d/
+            -rw-r--r-- ./usr/lib/systemd/system/boxoffice-quota-arbiter.service.d/10-service.conf
+            drwxr-xr-x ./usr/lib/sysusers.d/
+            -rw-r--r-- ./usr/lib/sysusers.d/boxoffice-quota-arbiter.conf
+            drwxr-xr-x ./usr/share/
+            drwxr-xr-x ./usr/share/boxoffice-quota-arbiter/
+            -rw-r--r-- ./usr/share/boxoffice-quota-arbiter/config.example.toml
+            drwxr-xr-x ./usr/share/doc/
+            drwxr-xr-x ./usr/share/doc/boxoffice-quota-arbiter/
+            -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/README.md
+            -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/copyright
+        "#]]
+        .assert_eq(&contents(&folder.path().join("boxoffice-quota-arbiter.deb")));
+    }
+
+    #[test]
+    fn example_configurations_name_only_folders_of_their_own_package() {
+        for server in &SERVERS {
+            let example = format!("packages/{}.example.toml", server.program);
+            let text = std::fs::read_to_string(source_root().join(example)).unwrap();
+            for above in ["/run/credentials/", "/var/lib/", "/usr/share/", "/etc/"] {
+                for (at, _) in text.match_indices(above) {
+                    let path = &text[at..];
+                    assert!(path.starts_with(&format!("{above}{}", server.name())), "{path}");
+                }
+            }
+            assert!(text.contains(&format!("/run/credentials/{}.service/secret_", server.name())));
+        }
+    }
+}

@@ -1,0 +1,64 @@
+//! The subcommand `sandbox`: runs the payment provider as a program of its own.
+
+use anyhow::{Context as _, Result};
+use common::server::cancelled_by_signal;
+use harness::cluster::read_secret;
+use harness::sandbox::SandboxConfig;
+use std::net::SocketAddr;
+use std::path::PathBuf;
+use tokio::net::TcpListener;
+
+/// Runs a payment provider that moves no money. Secrets are read from files, since other users can
+/// see arguments.
+#[derive(Debug, clap::Args)]
+pub struct SandboxArgs {
+    /// Address to listen on
+    #[arg(long, default_value = "127.0.41.1:8090")]
+    listen: SocketAddr,
+    /// Public base URL [default: http:// and the address]
+    #[arg(long)]
+    base_url: Option<String>,
+    /// File with the seller's API key
+    #[arg(long)]
+    secret_key_file: PathBuf,
+    /// File with the bearer token of the control interface
+    #[arg(long)]
+    control_token_file: PathBuf,
+    /// File with the secret that signs webhooks
+    #[arg(long)]
+    webhook_secret_file: PathBuf,
+    /// URL that receives all webhooks; may be repeated
+    #[arg(long = "webhook-url", value_name = "URL")]
+    webhook_urls: Vec<String>,
+    /// URL that receives the webhooks of one region's payments; may be repeated
+    #[arg(long = "region-webhook-url", value_name = "REGION=URL", value_parser = parse_region_url)]
+    region_webhook_urls: Vec<(String, String)>,
+    /// File that keeps payments across restarts
+    #[arg(long)]
+    record: Option<PathBuf>,
+}
+
+fn parse_region_url(text: &str) -> Result<(String, String), &'static str> {
+    let (region, url) = text.split_once('=').ok_or("must be REGION=URL")?;
+    Ok((region.to_owned(), url.to_owned()))
+}
+
+/// Serves until SIGTERM or SIGINT.
+pub async fn run(_: &crate::cli::CommandContext, args: SandboxArgs) -> Result<()> {
+    let listener = TcpListener::bind(args.listen)
+        .await
+        .with_context(|| format!("listening on {}", args.listen))?;
+    let base_url = args.base_url.unwrap_or_else(|| format!("http://{}", args.listen));
+    let mut config = SandboxConfig::new(
+        &base_url,
+        &read_secret(&args.secret_key_file)?,
+        &read_secret(&args.control_token_file)?,
+        &read_secret(&args.webhook_secret_file)?,
+    );
+    config.webhook_urls = args.webhook_urls;
+    config.region_webhook_urls = args.region_webhook_urls.into_iter().collect();
+    config.record = args.record;
+    let shutdown = cancelled_by_signal()?;
+    crate::output::note(format_args!("sandbox payment provider at {base_url}"));
+    harness::sandbox::run(listener, config, shutdown).await
+}

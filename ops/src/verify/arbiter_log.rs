@@ -1,0 +1,248 @@
+//! Reads the arbiters' logs, page by page, from each arbiter.
+//!
+//! The entries are parsed by types of this module and not by the arbiter's code, because the audit
+//! checks that code. An unknown entry is an error. The state before the first entry is read as
+//! well: it is only empty if the cluster was never restored and never dropped an entry.
+
+use anyhow::{Context as _, Result, ensure};
+use arbiter_api::{CommittedLogItem, CommittedLogPage, ConcertOrder, LogBaseState, TicketPlace};
+use harness::cluster::ArbiterAccess;
+use harness::cluster::arbiter_client::ArbiterClient;
+use quota_protocol::{ConcertId, Issuer, PoolId, QuotaCommand, RegionId, Tickets};
+use region_api::wire::ConcertDefinition;
+use serde::Deserialize;
+use serde_json::Value;
+use std::collections::{BTreeMap, HashSet};
+
+/// Index of the state that every new cluster starts with.
+pub const INITIAL_INDEX: u64 = 1;
+/// Supported format of snapshots.
+const SNAPSHOT_VERSION: u64 = 1;
+
+/// Log of one arbiter.
+#[derive(Debug, Clone)]
+pub struct ArbiterLog {
+    /// Raft id of the arbiter.
+    pub id: u64,
+    /// State before the first entry.
+    pub base: ReplayBase,
+    /// Oldest entry that the arbiter still has.
+    pub first_index: u64,
+    /// Committed entries in order, without those of raft itself.
+    pub entries: Vec<CommittedLogItem>,
+    /// Last entry that was applied when the log was read.
+    pub read_to: u64,
+}
+
+impl ArbiterLog {
+    /// True if no entry is missing between the base state and the first entry.
+    pub fn is_whole(&self) -> bool {
+        self.first_index <= self.base.index + 1
+    }
+}
+
+/// State from which a log can be replayed. The default is the empty state of a new cluster.
+#[derive(Debug, Clone)]
+pub struct ReplayBase {
+    /// Last entry included in the state.
+    pub index: u64,
+    /// True if the founding entry was applied. At the initial index: the cluster was restored from
+    /// a backup.
+    pub founded: bool,
+    /// Quota state.
+    pub issuer: Issuer,
+    /// Concert definitions.
+    pub concerts: BTreeMap<ConcertId, ConcertDefinition>,
+    /// Ids of operators' requests that were carried out.
+    pub handled_requests: HashSet<String>,
+}
+
+impl Default for ReplayBase {
+    fn default() -> Self {
+        let (issuer, concerts, handled_requests) =
+            (Issuer::default(), BTreeMap::new(), HashSet::new());
+        Self { index: INITIAL_INDEX, founded: false, issuer, concerts, handled_requests }
+    }
+}
+
+impl ReplayBase {
+    fn from_page(page: LogBaseState) -> Result<Self> {
+        /// The parts of a snapshot that a replay needs; other fields are ignored.
+        #[derive(Deserialize)]
+        struct State {
+            issuer: Issuer,
+            founded: bool,
+            concerts: BTreeMap<ConcertId, ConcertOrder>,
+            requests: BTreeMap<String, Value>,
+        }
+        let version = page.state.get("version").and_then(Value::as_u64);
+        ensure!(
+            version == Some(SNAPSHOT_VERSION),
+            "snapshots of version {version:?} are not supported"
+        );
+        let state = State::deserialize(page.state.get("state").unwrap_or(&Value::Null))?;
+        Ok(Self {
+            index: page.base_index,
+            founded: state.founded,
+            issuer: state.issuer,
+            concerts: state
+                .concerts
+                .into_iter()
+                .map(|(name, order)| (name, order.definition))
+                .collect(),
+            handled_requests: state
+                .requests
+                .into_keys()
+                .map(|id| Value::String(id).to_string())
+                .collect(),
+        })
+    }
+
+    /// Reads the base state of one arbiter.
+    pub async fn fetch(arbiters: &ArbiterClient, address: &str) -> Result<Self> {
+        Self::from_page(arbiters.get_from(address, "/v1/log/base").await?)
+    }
+}
+
+/// Content of a log entry.
+#[derive(Debug, Clone, Deserialize)]
+#[serde(rename_all = "snake_case", deny_unknown_fields)]
+pub enum LoggedEntry {
+    /// Quota commands, applied in order.
+    Quota(Vec<QuotaCommand>),
+    /// An operator's request. Carried out once, even if the log contains it several times.
+    Request(LoggedRequest),
+    /// Founding of the cluster.
+    Found(ClusterFounding),
+    /// The members' disks; changes no quota.
+    Disks(Value),
+}
+
+/// An operator's request with its idempotency id.
+#[derive(Debug, Clone, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct LoggedRequest {
+    /// Id chosen by the client.
+    pub id: Value,
+    /// Name of the operator.
+    pub who: String,
+    /// The requested command.
+    pub order: LoggedOrder,
+}
+
+/// Commands that operators can request.
+#[derive(Debug, Clone, Deserialize)]
+#[serde(rename_all = "snake_case", deny_unknown_fields)]
+pub enum LoggedOrder {
+    /// A single quota command.
+    Quota(QuotaCommand),
+    /// Creates or changes a concert, including its totals.
+    PutConcert {
+        /// Concert name.
+        concert: ConcertId,
+        /// New definition.
+        definition: Box<ConcertDefinition>,
+    },
+    /// Ends the sale.
+    CloseConcert {
+        /// Concert name.
+        concert: ConcertId,
+    },
+    /// Pauses or resumes the sale; changes no quota.
+    PauseConcert {
+        /// Concert name.
+        concert: ConcertId,
+        /// True pauses it.
+        paused: bool,
+    },
+    /// Stops or allows grants for all pools of a concert.
+    FreezeConcert {
+        /// Concert name.
+        concert: ConcertId,
+        /// True stops grants.
+        frozen: bool,
+    },
+    /// Moves tickets by hand.
+    Move {
+        /// The pool.
+        pool: PoolId,
+        /// Source.
+        from: TicketPlace,
+        /// Destination.
+        to: TicketPlace,
+        /// Number of tickets.
+        tickets: Tickets,
+    },
+    /// Requests immediate rebalancing; changes no quota by itself.
+    Rebalance {
+        /// Concert name.
+        concert: ConcertId,
+    },
+    /// Sets the address of an arbiter.
+    PutMember {
+        /// Raft id.
+        id: u64,
+        /// New address.
+        address: Value,
+    },
+    /// Transfers leadership; changes no quota.
+    Transfer {
+        /// Raft id of the new leader.
+        to: Option<u64>,
+    },
+    /// Removes an arbiter.
+    ForgetMember {
+        /// Raft id.
+        id: u64,
+    },
+}
+
+/// First entry of a cluster.
+#[derive(Debug, Clone, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct ClusterFounding {
+    /// Addresses of the first members.
+    pub members: Value,
+    /// Regions known from the start.
+    pub regions: Vec<RegionId>,
+}
+
+impl LoggedEntry {
+    /// Parses the content of an entry.
+    pub fn parse(item: &CommittedLogItem) -> Result<Self, serde_json::Error> {
+        Self::deserialize(&item.work)
+    }
+}
+
+/// Reads the whole log of one arbiter. `base` must have been read from it before.
+pub async fn read_log(
+    arbiters: &ArbiterClient,
+    arbiter: &ArbiterAccess,
+    base: ReplayBase,
+) -> Result<ArbiterLog> {
+    let mut after = 0;
+    let mut log =
+        ArbiterLog { id: arbiter.id, base, first_index: 0, entries: Vec::new(), read_to: 0 };
+    loop {
+        let path = format!("/v1/log?after={after}&stale=true");
+        let page: CommittedLogPage = arbiters
+            .get_from(&arbiter.peer_url, &path)
+            .await
+            .with_context(|| format!("reading the log of arbiter {}", arbiter.id))?;
+        if after == 0 {
+            log.first_index = page.first_index;
+        }
+        // Without a gap, a page begins right after the previous one, or with the oldest entry.
+        ensure!(
+            page.first_index <= after.max(log.first_index) + 1,
+            "the log was truncated while it was read; run verify again"
+        );
+        log.entries.extend(page.entries);
+        log.read_to = page.meta.index;
+        match page.next_after {
+            // Stops at a page that points backwards, which would loop forever.
+            Some(next) if next > after => after = next,
+            _ => return Ok(log),
+        }
+    }
+}

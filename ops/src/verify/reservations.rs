@@ -1,0 +1,203 @@
+//! Invariants of reservations: limits, duplicates and the order of decisions.
+
+use super::concert_books::ConcertBooks;
+use super::problems::ProblemList;
+use region_api::Entry;
+use region_api::wire::ledger::{ReservationRow, ReservationRowState};
+use std::collections::{HashMap, HashSet};
+use uuid::Uuid;
+
+/// True if the reservation has tickets on hold or sold.
+pub(super) fn has_tickets(row: &ReservationRow) -> bool {
+    matches!(
+        row.state,
+        ReservationRowState::Held | ReservationRowState::Expiring | ReservationRowState::Sold
+    )
+}
+
+/// Checks the limits per order, per buyer and per identity.
+pub fn invariant_limits(books: &ConcertBooks, problems: &mut ProblemList) {
+    const INVARIANT: &str = "invariant_limits";
+    let place = books.label();
+    let rules = &books.state.definition;
+    let mut persons: HashMap<Uuid, i64> = HashMap::new();
+    let mut identities: HashMap<Uuid, i64> = HashMap::new();
+    for row in books.reservations.iter().filter(|row| has_tickets(row)) {
+        let quantity = i64::from(row.quantity);
+        if quantity > i64::from(rules.max_per_order) {
+            let detail = format!(
+                "entry {} has {quantity} tickets, the limit per order is {}",
+                row.entry, rules.max_per_order
+            );
+            problems.add(INVARIANT, &place, detail);
+        }
+        *persons.entry(row.user_hash).or_default() += quantity;
+        if let Some(identity) = row.identity_hash {
+            *identities.entry(identity).or_default() += quantity;
+        }
+    }
+    for (person, tickets) in
+        persons.into_iter().filter(|(_, tickets)| *tickets > i64::from(rules.max_per_person))
+    {
+        problems.add(
+            INVARIANT,
+            &place,
+            format!("buyer {person} has {tickets} tickets, the limit is {}", rules.max_per_person),
+        );
+    }
+    let Some(most) = rules.max_per_identity else { return };
+    for (identity, tickets) in
+        identities.into_iter().filter(|(_, tickets)| *tickets > i64::from(most))
+    {
+        problems.add(
+            INVARIANT,
+            &place,
+            format!("identity {identity} has {tickets} tickets, the limit is {most}"),
+        );
+    }
+}
+
+/// Checks that a buyer has at most one active reservation, a request has one reservation, and an
+/// alias points to a reservation of the same buyer.
+pub fn invariant_one_place(books: &ConcertBooks, problems: &mut ProblemList) {
+    const INVARIANT: &str = "invariant_one_place";
+    let place = books.label();
+    let rows: HashMap<i64, &ReservationRow> =
+        books.reservations.iter().map(|row| (row.entry, row)).collect();
+    let mut active: HashSet<Uuid> = HashSet::new();
+    let mut requests: HashSet<(Uuid, Uuid)> = HashSet::new();
+    for row in &books.reservations {
+        if matches!(row.state, ReservationRowState::Held | ReservationRowState::Expiring)
+            && !active.insert(row.user_hash)
+        {
+            problems.add(
+                INVARIANT,
+                &place,
+                format!(
+                    "buyer {} has two active reservations, one is {}",
+                    row.user_hash, row.entry
+                ),
+            );
+        }
+        if let (Some(alias_of), ReservationRowState::Alias) = (row.alias_of, row.state) {
+            match rows.get(&alias_of) {
+                Some(real)
+                    if real.user_hash == row.user_hash
+                        && real.state != ReservationRowState::Alias => {}
+                _ => problems.add(
+                    INVARIANT,
+                    &place,
+                    format!(
+                        "entry {} is an alias of {alias_of}, which belongs to another buyer",
+                        row.entry
+                    ),
+                ),
+            }
+            continue;
+        }
+        if row.request_id.is_some_and(|request| !requests.insert((row.user_hash, request))) {
+            problems.add(
+                INVARIANT,
+                &place,
+                format!("one request has two reservations, one is {}", row.entry),
+            );
+        }
+    }
+    let waitlist: HashSet<i64> = books.waitlist.iter().map(|row| row.entry).collect();
+    for entry in waitlist.into_iter().filter(|entry| rows.contains_key(entry)) {
+        problems.add(
+            INVARIANT,
+            &place,
+            format!("entry {entry} is decided but still on the waitlist"),
+        );
+    }
+}
+
+/// Checks that every entry before its shard's cursor was decided, is on the waitlist or in a
+/// rejected range, and that no later entry was decided. Entries that their owner ended early are
+/// exempt.
+pub fn invariant_cursors(books: &ConcertBooks, problems: &mut ProblemList) {
+    const INVARIANT: &str = "invariant_cursors";
+    let place = books.label();
+    let mut answered: HashSet<i64> = books.waitlist.iter().map(|row| row.entry).collect();
+    let mut decided_after_cursor = Vec::new();
+    let cursors: HashMap<(u16, u16), i64> = books
+        .state
+        .generations
+        .iter()
+        .map(|row| ((row.shard as u16, row.generation as u16), row.cursor_seq))
+        .collect();
+    for row in &books.reservations {
+        answered.insert(row.entry);
+        let Some(entry) = Entry::from_i64(row.entry) else { continue };
+        let cursor = cursors.get(&(entry.shard(), entry.generation())).copied().unwrap_or(0);
+        let early = matches!(
+            row.state,
+            ReservationRowState::Cancelled
+                | ReservationRowState::Voided
+                | ReservationRowState::Alias
+        );
+        if entry.sequence() as i64 > cursor && !early {
+            decided_after_cursor.push(row.entry);
+        }
+    }
+    for row in &books.state.generations {
+        if row.cursor_seq > row.tail_seq && row.lost_at.is_none() {
+            let (cursor, tail) = (row.cursor_seq, row.tail_seq);
+            problems.add(
+                INVARIANT,
+                &place,
+                format!("the cursor of shard {} is {cursor}, but its tail is {tail}", row.shard),
+            );
+        }
+        for sequence in 1..=row.cursor_seq {
+            let Some(entry) = Entry::new(row.shard as u16, row.generation as u16, sequence as u64)
+            else {
+                continue;
+            };
+            let in_range = || {
+                books.rejected_ranges.iter().any(|range| {
+                    (range.shard, range.generation) == (row.shard, row.generation)
+                        && (range.from_seq..=range.to_seq).contains(&sequence)
+                })
+            };
+            if !answered.contains(&entry.to_i64()) && !in_range() {
+                problems.add(
+                    INVARIANT,
+                    &place,
+                    format!("entry {entry:?} lies before its cursor but was never decided"),
+                );
+            }
+        }
+    }
+    for entry in decided_after_cursor {
+        // Reservations reclaimed from a lost generation are decided from the waitlist, beyond its
+        // cursor.
+        let lost_regions = Entry::from_i64(entry).is_some_and(|entry| {
+            books.state.generations.iter().any(|row| {
+                row.lost_at.is_some()
+                    && (row.shard as u16, row.generation as u16)
+                        == (entry.shard(), entry.generation())
+            })
+        });
+        if !lost_regions {
+            problems.add(
+                INVARIANT,
+                &place,
+                format!("entry {entry} is decided although it lies after its cursor"),
+            );
+        }
+    }
+}
+
+/// Checks that a closed concert has no waitlist.
+pub fn invariant_closed(books: &ConcertBooks, problems: &mut ProblemList) {
+    const INVARIANT: &str = "invariant_closed";
+    if books.state.closed_at.is_some() && !books.waitlist.is_empty() {
+        problems.add(
+            INVARIANT,
+            &books.label(),
+            format!("the concert is closed, but its waitlist has {} rows", books.waitlist.len()),
+        );
+    }
+}
