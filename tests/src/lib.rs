@@ -1,5 +1,58 @@
-//! What tests of several crates share. The tests themselves are in `tests/`, named after what must hold.
+//! Helpers that several tests share: buyers, raw HTTP requests, and the database of a region. The
+//! servers themselves come from the package `harness`.
 
 #![allow(clippy::unwrap_used, reason = "helpers of tests")]
 
+pub mod buyer;
+pub mod certificates;
+pub mod crowd;
+pub mod model;
+pub mod raw_http;
 pub mod region;
+
+use harness::TestCluster;
+use harness::local::own_address;
+use std::time::{Duration, Instant};
+use tokio::net::TcpListener;
+use tokio_util::sync::CancellationToken;
+
+/// Waits until a condition holds, for at most 40 seconds.
+pub async fn wait_until(what: &str, condition: impl AsyncFnMut() -> bool) {
+    wait_within(Duration::from_secs(40), what, condition).await;
+}
+
+/// Waits until a condition holds. Returns how long that took.
+pub async fn wait_within(
+    most: Duration,
+    what: &str,
+    mut condition: impl AsyncFnMut() -> bool,
+) -> Duration {
+    let begun = Instant::now();
+    while !condition().await {
+        assert!(begun.elapsed() < most, "not within {most:?}: {what}");
+        tokio::time::sleep(Duration::from_millis(10)).await;
+    }
+    begun.elapsed()
+}
+
+/// Starts a mail viewer that ends with the test. Returns the URLs of its mail server and its pages.
+pub async fn start_mail_viewer() -> (String, String) {
+    let listen = async || TcpListener::bind((own_address(), 0)).await.unwrap();
+    let (smtp, http) = (listen().await, listen().await);
+    let smtp_url = format!("smtp://{}", smtp.local_addr().unwrap());
+    let pages_url = format!("http://{}", http.local_addr().unwrap());
+    tokio::spawn(harness::mail_viewer::run(smtp, http, CancellationToken::new()));
+    (smtp_url, pages_url)
+}
+
+/// Waits until every region has tickets of the concert and could sell without the arbiters.
+pub async fn wait_until_stocked(test_cluster: &TestCluster, concert: &str) {
+    let regions = test_cluster.regions.len();
+    wait_until("every region has tickets", async || {
+        let view = test_cluster.quota(concert).await.unwrap();
+        view.tiers.iter().all(|tier| {
+            tier.regions.values().filter(|row| !row.available.is_zero()).count() == regions
+        })
+    })
+    .await;
+}

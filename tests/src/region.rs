@@ -1,19 +1,25 @@
-//! A region's database without the rest of the region: how to reach it, and what to define in it.
+//! The database and the queue of a region without a node: connections to them, joins, and the
+//! definition of a test concert.
 
-use ops::local::postgres::DatabaseAddress;
+use harness::local::LocalRedis;
+use harness::local::postgres::DatabaseAddress;
 use region_api::wire::{ConcertDefinition, TierDefinition};
-use region_api::{Currency, Money, RegionName, TierName, Timestamp};
+use region_api::{Currency, Money, RegionName, TierName, Timestamp, UserHash};
+use region_node::db::allocate::QueuedRequest;
 use region_node::db::{Db, DbConfig};
+use region_node::queue::{ConcertQueue, Queue, QueueConfig, QueueItem, Secret};
+use uuid::Uuid;
 use zeroize::Zeroizing;
 
-/// The region of every test that has one only.
+/// Name of the region in tests with a single region.
 pub fn east() -> RegionName {
     RegionName::new("east").unwrap()
 }
 
-/// How a node reaches a test's database.
+/// A node's configuration for a test database.
 pub fn db_config(address: &DatabaseAddress) -> DbConfig {
     DbConfig {
+        standby_hosts: Vec::new(),
         host: address.host.to_string(),
         port: address.port,
         user: address.user.clone(),
@@ -23,15 +29,15 @@ pub fn db_config(address: &DatabaseAddress) -> DbConfig {
     }
 }
 
-/// A node's connections to it.
+/// Opens a node's connection pool to a test database.
 pub async fn connect(address: &DatabaseAddress) -> Db {
     Db::connect(&db_config(address)).await.unwrap()
 }
 
-/// A concert with so many tickets in tiers `T0`, `T1`, …, at 10 euros each.
+/// A concert with the given numbers of tickets in tiers A, B and C, at 10 euros each.
 pub fn definition(totals: &[u64], shards: u16) -> ConcertDefinition {
     let tier = |(index, &total): (usize, &u64)| TierDefinition {
-        tier: TierName::new(&format!("T{index}")).unwrap(),
+        tier: TierName::new(["A", "B", "C"][index]).unwrap(),
         title: String::new(),
         price: Money { amount: 1000, currency: Currency::new("EUR").unwrap() },
         total,
@@ -53,5 +59,50 @@ pub fn definition(totals: &[u64], shards: u16) -> ConcertDefinition {
         shards: Some(shards),
         tiers: totals.iter().enumerate().map(tier).collect(),
         weights: None,
+    }
+}
+
+/// A node's configuration for a test Redis.
+pub fn queue_config(redis: &LocalRedis) -> QueueConfig {
+    let mut config = QueueConfig::single(redis.url());
+    config.password = Some(Secret::new(redis.password().to_owned()));
+    config
+}
+
+/// Hash of the user with this number. Users with consecutive numbers belong to different shards.
+pub fn user_hash(user: u64) -> UserHash {
+    let mut bytes = [0; 16];
+    bytes[..8].copy_from_slice(&user.wrapping_mul(0x9e37_79b9_7f4a_7c15).to_be_bytes());
+    bytes[8..].copy_from_slice(&user.to_be_bytes());
+    UserHash(bytes)
+}
+
+/// Joins the queue and returns what the allocator reads there.
+pub async fn join(
+    queue: &Queue,
+    concert: ConcertQueue,
+    user: u64,
+    quantity: u8,
+    tiers: &[u8],
+    any_quantity: bool,
+) -> QueuedRequest {
+    let item = QueueItem {
+        user: user_hash(user),
+        request_id: Uuid::new_v4(),
+        quantity,
+        tiers: tiers.iter().copied().collect(),
+        any_quantity,
+        identity: None,
+    };
+    let joined = queue.join(concert, item).await.unwrap();
+    QueuedRequest {
+        entry: joined.entry,
+        arrival_ms: joined.arrival_ms,
+        user: joined.item.user,
+        request_id: Some(joined.item.request_id),
+        identity: None,
+        quantity: joined.item.quantity.into(),
+        tiers: joined.item.tiers,
+        any_quantity,
     }
 }

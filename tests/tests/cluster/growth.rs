@@ -1,44 +1,51 @@
-//! A cluster grows while it sells: another region, another node of a region; and the node that did the work dies.
+//! A cluster grows during a sale: a new region, and a new node for a region whose first node then
+//! fails.
 
 use crate::support::{
-    Buyer, Turn, books, cluster, concert, crowd, json, ops, send, settled_sale, shown, stocked, until,
+    ExclusiveCluster, buyers, concert_definition, hold, run_ops, run_ops_json, run_ops_text,
+    start_buyers, start_cluster, verify_books, wait_until_settled, wait_until_stocked,
 };
-use ops::stage::SitesSpec;
+use harness::TestClusterSpec;
 use std::time::Duration;
+use tests::wait_until;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_region_and_a_node_are_added_while_the_others_sell() {
-    let spec = SitesSpec { regions: vec!["east", "west"], ..SitesSpec::default() };
-    let mut turn = cluster(spec).await;
-    let Turn { sites, .. } = &mut turn;
-    sites.define("grown", concert(600)).await.unwrap();
-    stocked(sites, "grown").await;
-    let buyers = send(sites, &crowd("grown", 300, Duration::from_secs(12)));
+    let spec = TestClusterSpec { regions: vec!["east", "west"], ..TestClusterSpec::default() };
+    let mut exclusive = start_cluster(spec).await;
+    let ExclusiveCluster { test_cluster, .. } = &mut exclusive;
+    test_cluster.create_concert("grown", concert_definition(600)).await.unwrap();
+    wait_until_stocked(test_cluster, "grown").await;
+    let running_sale = start_buyers(test_cluster, &buyers("grown", 300, Duration::from_secs(12)));
 
-    let reserved = ops(sites, &["region", "add", "pool"]).await;
-    assert!(!reserved.status.success(), "no region can be called so");
-    assert_eq!(json(sites, &["region", "add", "south"]).await["changed"], true);
-    assert_eq!(json(sites, &["region", "add", "south"]).await["changed"], false);
-    let listed = shown(sites, &["region", "list"]).await;
+    let reserved = run_ops(test_cluster, &["region", "add", "pool"]).await;
+    assert!(!reserved.status.success(), "`pool` is no valid name of a region");
+    assert_eq!(run_ops_json(test_cluster, &["region", "add", "south"]).await["changed"], true);
+    assert_eq!(run_ops_json(test_cluster, &["region", "add", "south"]).await["changed"], false);
+    let listed = run_ops_text(test_cluster, &["region", "list"]).await;
     assert!(listed.contains("south") && listed.contains("none yet"), "{listed}");
-    sites.another_region("south").await.unwrap();
-    sites.ready().await.unwrap();
-    stocked(sites, "grown").await;
-    Buyer::joins(sites, 2, "grown", "A", 2).await.holds().await;
+    test_cluster.add_region("south").await.unwrap();
+    test_cluster.wait_until_ready().await.unwrap();
+    wait_until_stocked(test_cluster, "grown").await;
+    hold(test_cluster, 2, "grown", "A", 2).await;
 
-    // Two nodes of the east; the one that allocates and speaks with the arbiters dies.
-    let mut second = sites.another_node(0).unwrap();
-    second.ready(sites.http()).await.unwrap();
-    let done = buyers.await.unwrap();
-    sites.regions[0].node.kill();
-    std::mem::swap(&mut sites.regions[0].node, &mut second);
-    let granted = |view: &arbiter_api::QuotaView| view.tiers[0].regions[&"east".parse().unwrap()].last_report;
-    let before = granted(&sites.quota("grown").await.unwrap());
-    Buyer::joins(sites, 0, "grown", "A", 1).await.holds().await;
-    until("the arbiters hear the other node", || async { granted(&sites.quota("grown").await.unwrap()) > before })
-        .await;
-    let east = json(sites, &["region", "list"]).await["regions"][0].clone();
+    // Two nodes in region east. The one with the allocator and the connection to the arbiters is
+    // killed.
+    let mut second = test_cluster.add_second_node(0).unwrap();
+    second.wait_until_ready(test_cluster.http()).await.unwrap();
+    let done = running_sale.await.unwrap();
+    test_cluster.regions[0].node.kill();
+    std::mem::swap(&mut test_cluster.regions[0].node, &mut second);
+    let granted =
+        |view: &arbiter_api::QuotaView| view.tiers[0].regions[&"east".parse().unwrap()].last_report;
+    let before = granted(&test_cluster.quota("grown").await.unwrap());
+    hold(test_cluster, 0, "grown", "A", 1).await;
+    wait_until("the second node reports to the arbiters", async || {
+        granted(&test_cluster.quota("grown").await.unwrap()) > before
+    })
+    .await;
+    let east = run_ops_json(test_cluster, &["region", "list"]).await["regions"][0].clone();
     assert_eq!((&east["region"], &east["silent"]), (&"east".into(), &false.into()), "{east}");
-    settled_sale(sites, &done).await;
-    books(sites).await;
+    wait_until_settled(test_cluster, &done).await;
+    verify_books(test_cluster).await;
 }

@@ -1,15 +1,21 @@
-//! Several regions and the arbiters between them: real servers, real buyers, networks that are cut, and the books of all
-//! judged after each case.
+//! Several regions and the arbiters between them, with real servers, buyers and network partitions.
+//! The books are checked after each case.
 //!
-//! Each test starts a whole cluster, so they take turns: side by side they would measure each other.
+//! Each test starts a whole cluster, so they run one after another.
 
 #![allow(missing_docs, clippy::unwrap_used)]
 
+mod arbiter_faults;
+mod arbiter_recovery;
+mod buyer_limits;
 mod certificates;
 mod commands;
-mod faults;
+mod drill;
 mod growth;
-mod loss;
-mod moves;
-mod recovery;
+mod lost_region;
+mod operations_guide;
+mod payment_pace;
 mod support;
+mod takeover;
+mod ticket_moves;
+mod write_off;

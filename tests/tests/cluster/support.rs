@@ -1,24 +1,27 @@
-//! What cluster tests share: a cluster, concerts, crowds, and the verdict over everything.
+//! Helpers of all cluster tests: a cluster, concerts, crowds of buyers, and the final checks.
 
-use ops::load::plan::Curve;
-use ops::load::tally::{Outcome, Report};
-use ops::load::{self, Options};
-use ops::stage::{Sites, SitesSpec, program};
-use ops::verify::Verdict;
+use harness::{TestCluster, TestClusterSpec, program};
+use ops::load::crowd_tally::{BuyerOutcome, CrowdReport};
+use ops::load::{self, LoadOptions};
+use ops::test_sale::TestSale as _;
+use ops::verify::AuditVerdict;
 use serde_json::{Value, json};
 use std::fs::File;
 use std::io::Write as _;
 use std::process::{Command, Output, Stdio};
 use std::time::{Duration, Instant};
+use tests::buyer::{Buyer, reservation};
+pub(crate) use tests::wait_until_stocked;
+use uuid::Uuid;
 
-/// A cluster, and the turn that its test has.
-pub(crate) struct Turn {
-    pub(crate) sites: Sites,
+/// A cluster, and the lock that makes tests run one after another.
+pub(crate) struct ExclusiveCluster {
+    pub(crate) test_cluster: TestCluster,
     _lock: File,
 }
 
-/// Waits for this test's turn, then starts a cluster.
-pub(crate) async fn cluster(spec: SitesSpec) -> Turn {
+/// Waits for the lock, then starts a cluster.
+pub(crate) async fn start_cluster(spec: TestClusterSpec) -> ExclusiveCluster {
     let path = std::env::temp_dir().join("boxoffice-cluster-tests.lock");
     let waiting = tokio::task::spawn_blocking(move || {
         let file = File::options().create(true).append(true).open(path).unwrap();
@@ -26,86 +29,85 @@ pub(crate) async fn cluster(spec: SitesSpec) -> Turn {
         file
     });
     let lock = waiting.await.unwrap();
-    Turn { sites: Sites::start(spec).await.unwrap_or_else(|error| panic!("{error:#}")), _lock: lock }
+    ExclusiveCluster {
+        test_cluster: TestCluster::start(spec).await.unwrap_or_else(|error| panic!("{error:#}")),
+        _lock: lock,
+    }
 }
 
-/// A concert with two tiers of so many tickets.
-pub(crate) fn concert(total: u64) -> Value {
-    let tier = |name: &str| json!({"tier": name, "price": {"amount": 1000, "currency": "EUR"}, "total": total});
+/// Number of buyers in tests of lost regions: `BOXOFFICE_TEST_BUYERS`, by default what a few
+/// seconds are enough for.
+pub(crate) fn crowd_size(default: usize) -> usize {
+    let size = std::env::var("BOXOFFICE_TEST_BUYERS").ok();
+    size.map_or(default, |size| size.parse().expect("BOXOFFICE_TEST_BUYERS must be a number"))
+}
+
+/// A concert with two tiers of `total` tickets each.
+pub(crate) fn concert_definition(total: u64) -> Value {
+    let tier = |name: &str| {
+        json!({"tier": name, "price": {"amount": 1000, "currency": "EUR"},
+        "total": total})
+    };
     json!({"hold_ms": 4000, "tiers": [tier("A"), tier("B")]})
 }
 
-/// A crowd that arrives evenly.
-pub(crate) fn crowd(concert: &str, users: u64, over: Duration) -> Options {
-    Options {
-        concert: concert.to_owned(),
-        users,
-        seed: 11,
-        spread: None,
-        via: None,
-        over,
-        curve: Curve::Flat,
+/// Buyers that arrive at a constant rate.
+pub(crate) fn buyers(concert: &str, users: u64, over: Duration) -> LoadOptions {
+    LoadOptions {
         lapse: 0.05,
-        cancel: 0.05,
-        double: 0.1,
         poll_every: Some(Duration::from_millis(900)),
-        until: Duration::from_secs(120),
+        ..tests::crowd::crowd(concert, users, over)
     }
 }
 
-/// Sends a crowd, in a task of its own.
-pub(crate) fn send(sites: &Sites, options: &Options) -> tokio::task::JoinHandle<load::Done> {
-    let (target, options) = (sites.load_target(), options.clone());
+/// Starts the buyers in a task of their own.
+pub(crate) fn start_buyers(
+    test_cluster: &TestCluster,
+    options: &LoadOptions,
+) -> tokio::task::JoinHandle<load::LoadResult> {
+    let (target, options) = (test_cluster.load_target(), options.clone());
     tokio::spawn(async move { load::run(&target, &options, false).await.unwrap() })
 }
 
-/// Waits until every region has some of the concert, so that each could go on alone.
-pub(crate) async fn stocked(sites: &Sites, concert: &str) {
-    let deadline = Instant::now() + Duration::from_secs(20);
-    loop {
-        let view = sites.quota(concert).await.unwrap();
-        let regions = sites.regions.len();
-        if view.tiers.iter().all(|tier| tier.regions.values().filter(|row| !row.available.is_zero()).count() == regions)
-        {
-            return;
-        }
-        assert!(Instant::now() < deadline, "no stock for every region: {view:#?}");
-        tokio::time::sleep(Duration::from_millis(50)).await;
-    }
-}
-
-/// Tickets sold or on hold in all regions that answer.
-pub(crate) async fn promised(sites: &Sites, concert: &str) -> i64 {
+/// Tickets sold or on hold, in all reachable regions.
+pub(crate) async fn tickets_sold_or_held(test_cluster: &TestCluster, concert: &str) -> i64 {
     let mut promised = 0;
-    for at in 0..sites.regions.len() {
-        let Ok(status) = sites.status(at).await else { continue };
+    for at in 0..test_cluster.regions.len() {
+        let Ok(status) = test_cluster.status(at).await else { continue };
         let ours = status.concerts.into_iter().filter(|known| known.concert.as_str() == concert);
-        promised += ours.flat_map(|known| known.pools).map(|pool| pool.columns.held_in).sum::<i64>();
+        promised +=
+            ours.flat_map(|known| known.pools).map(|pool| pool.columns.held_in).sum::<i64>();
     }
     promised
 }
 
-/// Everybody was answered properly, everything came to rest, and the books are in order.
-pub(crate) async fn settled(sites: &Sites, done: &load::Done, users: u64) -> (Report, Verdict) {
-    let problems = done.scene.tally.problems();
-    assert_eq!(done.scene.tally.count(Outcome::Error), 0, "{problems:?}");
-    sites.quiet(Duration::from_secs(60)).await.unwrap();
-    let verdict = books(sites).await;
+/// Checks that all buyers got valid answers and that the books are correct once nothing changes any
+/// more.
+pub(crate) async fn verify_sale(
+    test_cluster: &TestCluster,
+    done: &load::LoadResult,
+    users: u64,
+) -> (CrowdReport, AuditVerdict) {
+    let problems = done.crowd.tally.problems();
+    assert_eq!(done.crowd.tally.count(BuyerOutcome::Error), 0, "{problems:?}");
+    test_cluster.wait_until_settled(Duration::from_secs(60)).await.unwrap();
+    let verdict = verify_books(test_cluster).await;
     (done.report(users, true), verdict)
 }
 
-/// Everybody was answered properly and nothing is on its way any more.
-pub(crate) async fn settled_sale(sites: &Sites, done: &load::Done) {
-    let problems = done.scene.tally.problems();
-    assert_eq!(done.scene.tally.count(Outcome::Error), 0, "{problems:?}");
-    sites.quiet(Duration::from_secs(60)).await.unwrap();
+/// Checks that all buyers got valid answers, and waits until nothing changes any more.
+pub(crate) async fn wait_until_settled(test_cluster: &TestCluster, done: &load::LoadResult) {
+    let problems = done.crowd.tally.problems();
+    assert_eq!(done.crowd.tally.count(BuyerOutcome::Error), 0, "{problems:?}");
+    test_cluster.wait_until_settled(Duration::from_secs(60)).await.unwrap();
 }
 
-/// The books are in order once everything is at rest: tickets may still be moving when the last buyer has an answer.
-async fn books_at_rest(sites: &Sites) -> Verdict {
+/// Checks the books once nothing moves. Tickets may still be moving when the last buyer has an
+/// answer.
+async fn verify_books_at_rest(test_cluster: &TestCluster) -> AuditVerdict {
     let deadline = Instant::now() + Duration::from_secs(30);
     loop {
-        let verdict = sites.verify().await.unwrap();
+        let verdict = test_cluster.verify().await.unwrap();
         assert!(verdict.ok, "{:#?}", verdict.problems);
         if verdict.looked_at.at_rest {
             return verdict;
@@ -115,9 +117,12 @@ async fn books_at_rest(sites: &Sites) -> Verdict {
     }
 }
 
-/// The books are in order, and these words are among what is not proven.
-pub(crate) async fn books_without(sites: &Sites, not_proven: &[&str]) -> Verdict {
-    let verdict = books_at_rest(sites).await;
+/// Checks the books; exactly these words must be listed as not proven.
+pub(crate) async fn verify_books_except(
+    test_cluster: &TestCluster,
+    not_proven: &[&str],
+) -> AuditVerdict {
+    let verdict = verify_books_at_rest(test_cluster).await;
     let said = &verdict.not_proven;
     assert_eq!(said.len(), not_proven.len(), "{said:#?}");
     for (line, words) in said.iter().zip(not_proven) {
@@ -126,54 +131,69 @@ pub(crate) async fn books_without(sites: &Sites, not_proven: &[&str]) -> Verdict
     verdict
 }
 
-/// The books are in order.
-pub(crate) async fn books(sites: &Sites) -> Verdict {
-    let verdict = books_at_rest(sites).await;
-    assert_eq!(verdict.looked_at.arbiters, Some(sites.arbiters.len()));
+/// Checks the books.
+pub(crate) async fn verify_books(test_cluster: &TestCluster) -> AuditVerdict {
+    let verdict = verify_books_at_rest(test_cluster).await;
+    assert_eq!(verdict.looked_at.arbiters, Some(test_cluster.arbiters.len()));
     assert!(verdict.looked_at.log_entries > 0, "{:?}", verdict.looked_at);
     verdict
 }
 
 /// Runs `ops` on the cluster, without a terminal.
-pub(crate) async fn ops(sites: &Sites, arguments: &[&str]) -> Output {
+pub(crate) async fn run_ops(test_cluster: &TestCluster, arguments: &[&str]) -> Output {
     let mut command = Command::new(program("ops").unwrap());
-    command.arg("--home").arg(sites.describe().unwrap()).args(arguments).stdin(Stdio::null());
+    command
+        .arg("--home")
+        .arg(test_cluster.write_cluster_file().unwrap())
+        .args(arguments)
+        .stdin(Stdio::null());
     tokio::task::spawn_blocking(move || command.output().unwrap()).await.unwrap()
 }
 
-/// Its only line of standard output, as JSON.
-pub(crate) async fn json(sites: &Sites, arguments: &[&str]) -> Value {
-    let output = ops(sites, &[&["--json"], arguments].concat()).await;
-    let (text, said) = (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
+/// Runs `ops --json` and parses its output.
+pub(crate) async fn run_ops_json(test_cluster: &TestCluster, arguments: &[&str]) -> Value {
+    let output = run_ops(test_cluster, &[&["--json"], arguments].concat()).await;
+    let (text, said) =
+        (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
     assert!(output.status.success(), "{arguments:?}: {said}{text}");
     serde_json::from_str(&text).unwrap_or_else(|error| panic!("{arguments:?}: {error}: {text}"))
 }
 
-/// Runs `ops` and returns what a person reads; it must end well.
-pub(crate) async fn shown(sites: &Sites, arguments: &[&str]) -> String {
-    let output = ops(sites, arguments).await;
-    let (text, said) = (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
+/// Runs `ops` successfully and returns its output.
+pub(crate) async fn run_ops_text(test_cluster: &TestCluster, arguments: &[&str]) -> String {
+    let output = run_ops(test_cluster, arguments).await;
+    let (text, said) =
+        (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
     assert!(output.status.success(), "{arguments:?}: {said}{text}");
     text.into_owned()
 }
 
-/// Runs `ops` on a terminal of its own (script(1) makes one), types a line, and returns the exit code and everything
-/// that was on the screen.
-pub(crate) async fn on_terminal(sites: &Sites, arguments: &[&str], typed: &str) -> (i32, String) {
-    let words = [program("ops").unwrap().to_str().unwrap(), "--home", sites.describe().unwrap().to_str().unwrap()]
-        .into_iter()
-        .chain(arguments.iter().copied())
-        .map(|word| format!("'{}'", word.replace('\'', "'\\''")))
-        .collect::<Vec<_>>();
+/// Runs `ops` on a terminal created by script(1), and types a line. Returns the exit code and the
+/// screen's contents.
+pub(crate) async fn run_ops_on_terminal(
+    test_cluster: &TestCluster,
+    arguments: &[&str],
+    typed: &str,
+) -> (i32, String) {
+    let words = [
+        program("ops").unwrap().to_str().unwrap(),
+        "--home",
+        test_cluster.write_cluster_file().unwrap().to_str().unwrap(),
+    ]
+    .into_iter()
+    .chain(arguments.iter().copied())
+    .map(|word| format!("'{}'", word.replace('\'', "'\\''")))
+    .collect::<Vec<_>>();
     let mut command = Command::new("script");
     command.args(["--quiet", "--return", "--flush", "--command", &words.join(" "), "/dev/null"]);
     command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
     let typed = format!("{typed}\n");
     let run = move || {
-        let mut child = command.spawn().expect("script(1) makes the terminal; it is part of util-linux");
+        let mut child =
+            command.spawn().expect("script(1) makes the terminal; it is part of util-linux");
         let mut keys = child.stdin.take().unwrap();
         keys.write_all(typed.as_bytes()).unwrap();
-        // The end of what is typed would be the end of the terminal.
+        // Closing the input would close the terminal.
         let output = child.wait_with_output().unwrap();
         drop(keys);
         output
@@ -182,59 +202,27 @@ pub(crate) async fn on_terminal(sites: &Sites, arguments: &[&str], typed: &str) 
     (output.status.code().unwrap_or(-1), String::from_utf8_lossy(&output.stdout).into_owned())
 }
 
-/// Waits for something that must come true soon.
-pub(crate) async fn until<F: Future<Output = bool>>(what: &str, mut check: impl FnMut() -> F) {
-    let deadline = Instant::now() + Duration::from_secs(40);
-    while !check().await {
-        assert!(Instant::now() < deadline, "never came true: {what}");
-        tokio::time::sleep(Duration::from_millis(100)).await;
-    }
+/// Joins a concert in one region. Returns the buyer and the reservation id.
+pub(crate) async fn join(
+    test_cluster: &TestCluster,
+    at: usize,
+    concert: &str,
+    tier: &str,
+    quantity: u32,
+) -> (Buyer, String) {
+    let buyer = Buyer::at(test_cluster.regions[at].node.public).await;
+    let joined = buyer.ask_for(concert, tier, Uuid::new_v4(), quantity).await;
+    (buyer, reservation(&joined))
 }
 
-/// Somebody with a browser in one region.
-pub(crate) struct Buyer {
-    http: reqwest::Client,
-    session: String,
-    url: String,
-}
-
-impl Buyer {
-    /// Joins the queue.
-    pub(crate) async fn joins(sites: &Sites, at: usize, concert: &str, tier: &str, quantity: u32) -> Self {
-        let (http, base) = (sites.http().clone(), format!("http://{}", sites.regions[at].node.public));
-        let session = http.post(format!("{base}/v1/session")).json(&json!({})).send().await.unwrap();
-        let session: Value = session.json().await.unwrap();
-        let session = session["session"].as_str().unwrap().to_owned();
-        let join = json!({"request_id": uuid::Uuid::new_v4(), "quantity": quantity, "tiers": [tier]});
-        let joined = http.post(format!("{base}/v1/concerts/{concert}/reservations")).bearer_auth(&session).json(&join);
-        let joined: Value = joined.send().await.unwrap().json().await.unwrap();
-        let place = joined["reservation"].as_str().unwrap_or_else(|| panic!("{joined}"));
-        let url = format!("{base}/v1/reservations/{place}");
-        Self { http, session, url }
-    }
-
-    /// How it stands.
-    pub(crate) async fn sees(&self) -> Value {
-        let seen = self.http.get(&self.url).bearer_auth(&self.session).send().await.unwrap();
-        seen.json().await.unwrap()
-    }
-
-    /// Waits until it holds tickets; seldom enough not to be voided for polling.
-    pub(crate) async fn holds(&self) {
-        let deadline = Instant::now() + Duration::from_secs(30);
-        loop {
-            let seen = self.sees().await;
-            if seen["status"] == "held" {
-                return;
-            }
-            assert!(Instant::now() < deadline, "{seen}");
-            tokio::time::sleep(Duration::from_millis(700)).await;
-        }
-    }
-
-    /// Gives up.
-    pub(crate) async fn leaves(&self) {
-        let left = self.http.delete(&self.url).bearer_auth(&self.session).send().await.unwrap();
-        assert!(left.status().is_success(), "{}", left.text().await.unwrap());
-    }
+/// Joins a concert in one region, waits for the hold and returns the reservation.
+pub(crate) async fn hold(
+    test_cluster: &TestCluster,
+    at: usize,
+    concert: &str,
+    tier: &str,
+    quantity: u32,
+) -> Value {
+    let (buyer, reservation) = join(test_cluster, at, concert, tier, quantity).await;
+    buyer.until(&reservation, &["held"]).await
 }

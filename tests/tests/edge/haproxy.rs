@@ -1,247 +1,323 @@
-//! Debian's HAProxy in front of two nodes of a region, kept in step by a running edge, while people buy.
+//! HAProxy in front of two real nodes, kept in step by a running edge, during a sale.
 
-use edge::haproxy::{Held, ServerState, server_states, servers, set_server_state, tell};
+use edge::haproxy::{ServerMode, server_statuses, servers, set_node_mode, set_server_mode};
+use harness::local::process::{self, LaunchSpec, StartedProcess};
+use harness::local::{ProcessLifetime, TemporaryFolder, free_port, own_addresses, testing};
+use harness::{TestEdge, TestEdgeSpec, TestRegion, TestRegionSpec};
 use nix::sys::signal::Signal;
-use ops::load::plan::Curve;
-use ops::load::{self, Options, Target};
-use ops::local::process::{self, Launch, Started};
-use ops::local::{Lifetime, OwnFolder, free_port, own_addresses, testing};
-use ops::stage::{EdgeNode, EdgeSpec, Spec, Stage};
+use ops::load::{self, LoadOptions, LoadTarget};
+use ops::test_sale::TestSale as _;
 use serde_json::json;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
+use tests::crowd::verify_books;
+use tests::wait_within;
 
-use super::world::{ZONE, told_of, until};
+use super::edge_setup::{ZONE, edge_region};
 
-struct Front {
-    stage: Stage,
-    edge: EdgeNode,
-    door: SocketAddr,
-    haproxy: Started,
-    folder: OwnFolder,
+struct RegionBehindHaproxy {
+    test_region: TestRegion,
+    edge: TestEdge,
+    entrance: SocketAddr,
+    haproxy: StartedProcess,
+    folder: TemporaryFolder,
 }
 
-const WITHIN: Duration = Duration::from_secs(15);
+const TIMEOUT: Duration = Duration::from_secs(15);
 
 fn socket(folder: &Path) -> PathBuf {
     folder.join("socket")
 }
 
-/// What the edge is told of HAProxy and of the nodes behind it; goes after its last table, the region's.
-fn told(stage: &Stage, nodes: usize, door: SocketAddr, folder: &Path, more: &str) -> String {
-    let nodes: Vec<String> = stage.nodes[..nodes].iter().map(|node| node.public.to_string()).collect();
+/// Settings of HAProxy and its nodes, for the end of the edge's configuration.
+fn haproxy_settings(
+    test_region: &TestRegion,
+    nodes: usize,
+    entrance: SocketAddr,
+    folder: &Path,
+    more: &str,
+) -> String {
+    let nodes: Vec<String> =
+        test_region.nodes[..nodes].iter().map(|node| node.public.to_string()).collect();
     let (file, master) = (folder.join("haproxy.cfg"), folder.join("master"));
+    // Only root can start a HAProxy that changes its account.
+    let more = if nix::unistd::geteuid().is_root() {
+        more.to_owned()
+    } else {
+        format!("user = \"\"\n{more}")
+    };
     format!(
-        "nodes = {nodes:?}\n[haproxy]\nport = {}\nregion = \"east\"\nfile = {file:?}\nsocket = {:?}\nmaster_socket = {master:?}\n{more}",
-        door.port(),
+        "nodes = {nodes:?}\n[haproxy]\nport = {}\nregion = \"east\"\nfile = {file:?}\n\
+         socket = {:?}\nmaster_socket = {master:?}\n{more}",
+        entrance.port(),
         socket(folder)
     )
 }
 
-impl Front {
+impl RegionBehindHaproxy {
     async fn start() -> Self {
-        let roles = Spec::default().nodes.remove(0);
-        let stage = Stage::start(Spec { nodes: vec![roles.clone(), roles], ..Spec::default() }).await.unwrap();
-        let tier = |name: &str| json!({"tier": name, "price": {"amount": 4500, "currency": "EUR"}, "total": 200});
-        stage.define("demo", json!({"hold_ms": 4_000, "tiers": [tier("A"), tier("B")]})).await.unwrap();
-        let folder = testing::own_folder("haproxy").unwrap();
+        let roles = TestRegionSpec::default().nodes.remove(0);
+        let test_region = TestRegion::start(TestRegionSpec {
+            nodes: vec![roles.clone(), roles],
+            ..TestRegionSpec::default()
+        })
+        .await
+        .unwrap();
+        let price = json!({"amount": 4500, "currency": "EUR"});
+        let tier = |name: &str| json!({"tier": name, "price": price, "total": 200});
+        test_region
+            .create_concert("demo", json!({"hold_ms": 4_000, "tiers": [tier("A"), tier("B")]}))
+            .await
+            .unwrap();
+        let folder = testing::temporary_folder("haproxy").unwrap();
         let address = own_addresses()[1];
-        let door = SocketAddr::from((address, free_port(address).unwrap()));
-        let mut region = told_of(&stage, [50.1, 8.7]);
-        // People reach the region through HAProxy, and so does the edge's own check.
-        (region.addresses, region.public) = (vec![door.ip()], door);
-        let spec = EdgeSpec {
+        let entrance = SocketAddr::from((address, free_port(address).unwrap()));
+        let mut region = edge_region(&test_region, [50.1, 8.7]);
+        // Buyers and the edge's health checks reach the region through HAProxy.
+        (region.addresses, region.public) = (vec![entrance.ip()], entrance);
+        let spec = TestEdgeSpec {
             name: "edge-1",
             zone: ZONE,
             regions: &[region],
-            secrets: stage.secrets(),
+            secrets: test_region.secrets(),
             check_every_ms: 100,
-            more: &told(&stage, 2, door, folder.path(), ""),
+            extra_config: &haproxy_settings(&test_region, 2, entrance, folder.path(), ""),
         };
-        let edge = EdgeNode::start(&spec).await.unwrap();
+        let edge = TestEdge::start(&spec).await.unwrap();
         let file = folder.path().join("haproxy.cfg");
-        until("the edge writes HAProxy's file", WITHIN, || async { file.exists() }).await;
+        wait_within(TIMEOUT, "the edge writes HAProxy's file", || async { file.exists() }).await;
         let (haproxy, master) = (Path::new("/usr/sbin/haproxy"), folder.path().join("master"));
         assert!(haproxy.exists(), "haproxy is not installed: apt-get install haproxy");
-        let haproxy = process::launch(&Launch {
+        let haproxy = process::launch(&LaunchSpec {
             program: haproxy,
-            args: vec!["-W".into(), "-db".into(), "-S".into(), master.into(), "-f".into(), file.into()],
+            args: vec![
+                "-W".into(),
+                "-db".into(),
+                "-S".into(),
+                master.into(),
+                "-f".into(),
+                file.into(),
+            ],
             env: Vec::new(),
             cwd: folder.path(),
             log: &folder.path().join("log"),
             record: &process::record_file(folder.path(), "haproxy"),
             user: None,
-            lifetime: Lifetime::WithOwner(Signal::SIGTERM),
+            lifetime: ProcessLifetime::WithOwner(Signal::SIGTERM),
         })
         .unwrap();
-        let front = Self { stage, edge, door, haproxy, folder };
-        until("both nodes are up", WITHIN, || async { front.are(1, "UP") && front.are(2, "UP") }).await;
+        let front = Self { test_region, edge, entrance, haproxy, folder };
+        wait_within(TIMEOUT, "both nodes are up", || async {
+            front.node_has_state(1, "UP") && front.node_has_state(2, "UP")
+        })
+        .await;
         front
     }
 
-    /// Whether a node has this state in every group of HAProxy's.
-    fn are(&self, node: usize, state: &str) -> bool {
-        let servers = server_states(&socket(self.folder.path())).unwrap_or_default();
-        let mut states = servers.iter().filter(|(_, name, _)| *name == format!("node{node}")).peekable();
+    /// Whether a node has this state in all groups.
+    fn node_has_state(&self, node: usize, state: &str) -> bool {
+        let servers = server_statuses(&socket(self.folder.path())).unwrap_or_default();
+        let mut states =
+            servers.iter().filter(|(_, name, _)| *name == format!("node{node}")).peekable();
         states.peek().is_some() && states.all(|(_, _, shown)| shown.starts_with(state))
     }
 
-    /// How many nodes HAProxy knows.
-    fn nodes(&self) -> usize {
-        let servers = server_states(&socket(self.folder.path())).unwrap_or_default();
-        servers.iter().filter(|(group, name, _)| group == "nodes" && name.starts_with("node")).count()
+    /// Number of nodes that HAProxy knows.
+    fn node_count(&self) -> usize {
+        let servers = server_statuses(&socket(self.folder.path())).unwrap_or_default();
+        servers
+            .iter()
+            .filter(|(group, name, _)| group == "nodes" && name.starts_with("node"))
+            .count()
     }
 
-    async fn operator(&self, base: &str, path: &str) {
+    async fn post_as_operator(&self, base: &str, path: &str) {
         let of_edge = base == self.edge.edge.admin;
-        let secrets = self.stage.secrets();
+        let secrets = self.test_region.secrets();
         let token = if of_edge { &secrets.edge_token } else { &secrets.operator_token };
-        let token = ops::cluster::read_secret(token).unwrap();
-        let request = self.stage.http().post(format!("{base}{path}")).bearer_auth(token);
+        let token = harness::cluster::read_secret(token).unwrap();
+        let request = self.test_region.http().post(format!("{base}{path}")).bearer_auth(token);
         request.send().await.unwrap().error_for_status().unwrap();
     }
 
-    /// Has the edge read another configuration: so many nodes, and more settings of HAProxy's.
+    /// Reloads the edge with another number of nodes and more settings for HAProxy.
     async fn reload(&self, nodes: usize, more: &str) {
         let config = self.edge.edge.folder.join("edge.toml");
         let text = std::fs::read_to_string(&config).unwrap();
         let at = text.find("nodes = [").unwrap();
-        let told = told(&self.stage, nodes, self.door, self.folder.path(), more);
-        std::fs::write(&config, format!("{}{told}", &text[..at])).unwrap();
-        self.operator(&self.edge.edge.admin, "/v1/reload").await;
+        let settings =
+            haproxy_settings(&self.test_region, nodes, self.entrance, self.folder.path(), more);
+        std::fs::write(&config, format!("{}{settings}", &text[..at])).unwrap();
+        self.post_as_operator(&self.edge.edge.admin, "/v1/reload").await;
     }
 
-    /// What HAProxy was told of each server, by group and node's number.
-    fn held(&self) -> Vec<(String, Held)> {
+    /// Modes of all servers that are not ready.
+    fn modes_not_ready(&self) -> Vec<(String, ServerMode)> {
         let servers = servers(&socket(self.folder.path())).unwrap_or_default();
-        let shown = |server: edge::haproxy::Server| (format!("{}/{}", server.group, server.name), server.held);
-        servers.into_iter().map(shown).filter(|(_, held)| *held != Held::Not).collect()
+        let shown = |server: edge::haproxy::HaproxyServer| {
+            (format!("{}/{}", server.group, server.name), server.mode)
+        };
+        servers.into_iter().map(shown).filter(|(_, held)| *held != ServerMode::Ready).collect()
     }
 
-    /// Why HAProxy is not in step, as the edge says it.
-    async fn trouble(&self) -> Option<String> {
-        let request = self.stage.http().get(format!("{}/v1/status", self.edge.edge.admin));
+    /// The edge's error about HAProxy.
+    async fn haproxy_error(&self) -> Option<String> {
+        let request = self.test_region.http().get(format!("{}/v1/status", self.edge.edge.admin));
         let status: serde_json::Value = request.send().await.unwrap().json().await.unwrap();
         status["haproxy_trouble"].as_str().map(str::to_owned)
     }
 
-    fn target(&self) -> Target {
-        Target { regions: vec![("east".to_owned(), format!("http://{}", self.door))], ..self.stage.load_target() }
+    fn target(&self) -> LoadTarget {
+        LoadTarget {
+            regions: vec![("east".to_owned(), format!("http://{}", self.entrance))],
+            ..self.test_region.load_target()
+        }
     }
 }
 
-impl Drop for Front {
+impl Drop for RegionBehindHaproxy {
     fn drop(&mut self) {
         self.haproxy.stop(Signal::SIGTERM, Duration::from_secs(5));
     }
 }
 
-fn crowd(users: u64, seed: u64) -> Options {
-    Options {
-        concert: "demo".to_owned(),
-        users,
-        seed,
-        spread: None,
-        via: None,
-        over: Duration::from_secs(3),
-        curve: Curve::Flat,
-        lapse: 0.1,
-        cancel: 0.05,
-        double: 0.1,
-        poll_every: Some(Duration::from_millis(700)),
-        until: Duration::from_secs(60),
-    }
+fn crowd(users: u64, seed: u64) -> LoadOptions {
+    let until = Duration::from_secs(60);
+    LoadOptions { seed, until, ..tests::crowd::crowd("demo", users, Duration::from_secs(3)) }
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_node_dies_under_load_and_another_drains_and_nobody_is_turned_away() {
-    let mut front = Front::start().await;
+async fn every_buyer_is_served_while_one_node_crashes_and_another_drains() {
+    let mut front = RegionBehindHaproxy::start().await;
     let (target, options) = (front.target(), crowd(150, 3));
-    let people = tokio::spawn(async move { load::run(&target, &options, false).await });
-    let accepted = || async { front.stage.concert_status("demo").await.is_ok_and(|status| status.book > 5) };
-    until("people are buying", WITHIN, accepted).await;
-    front.stage.nodes[1].kill();
-    until("HAProxy notices", WITHIN, || async { front.are(2, "DOWN") }).await;
-    let done = people.await.unwrap().unwrap();
-    let verdict = front.stage.verify().await.unwrap();
-    assert!(verdict.ok, "{:#?}", verdict.problems);
-    let report = done.report(150, verdict.ok);
-    assert!(report.errors == 0 && report.accepted == 150, "{report:?} {:?}", done.scene.tally.problems());
+    let buyers = tokio::spawn(async move { load::run(&target, &options, false).await });
+    let accepted = || async {
+        front.test_region.concert_status("demo").await.is_ok_and(|status| status.commit_seq > 5)
+    };
+    wait_within(TIMEOUT, "buyers have joined", accepted).await;
+    front.test_region.nodes[1].kill();
+    wait_within(TIMEOUT, "HAProxy notices", || async { front.node_has_state(2, "DOWN") }).await;
+    let done = buyers.await.unwrap().unwrap();
+    verify_books(&front.test_region).await;
+    let report = done.report(150, true);
+    assert!(
+        report.errors == 0 && report.accepted == 150,
+        "{report:?} {:?}",
+        done.crowd.tally.problems()
+    );
     assert!(report.sold > 30, "{report:?}");
 
-    front.stage.nodes[1].start_again(&[]).unwrap();
-    front.stage.ready().await.unwrap();
-    until("the node is taken back", WITHIN, || async { front.are(2, "UP") }).await;
+    front.test_region.nodes[1].start_again(&[]).unwrap();
+    front.test_region.wait_until_ready().await.unwrap();
+    wait_within(TIMEOUT, "the node is taken back", || async { front.node_has_state(2, "UP") })
+        .await;
 
-    // A node that drains says so at its own door; the edge tells HAProxy, and people go to the other one.
-    let drained = format!("http://{}", front.stage.nodes[0].admin);
-    front.operator(&drained, "/v1/drain").await;
-    until("the draining node gets nobody", WITHIN, || async { front.are(1, "DRAIN") || front.are(1, "DOWN") }).await;
+    // A draining node says so in its readiness; the edge sets its mode, and buyers go to the other
+    // node.
+    let drained = format!("http://{}", front.test_region.nodes[0].admin);
+    front.post_as_operator(&drained, "/v1/drain").await;
+    wait_within(TIMEOUT, "the draining node gets no buyers", || async {
+        front.node_has_state(1, "DRAIN") || front.node_has_state(1, "DOWN")
+    })
+    .await;
     let done = load::run(&front.target(), &crowd(20, 4), false).await.unwrap();
-    assert_eq!(done.report(20, true).errors, 0, "{:?}", done.scene.tally.problems());
-    front.operator(&drained, "/v1/resume").await;
-    until("it gets people again", WITHIN, || async { front.are(1, "UP") }).await;
+    assert_eq!(done.report(20, true).errors, 0, "{:?}", done.crowd.tally.problems());
+    front.post_as_operator(&drained, "/v1/resume").await;
+    wait_within(TIMEOUT, "the node gets buyers again", || async { front.node_has_state(1, "UP") })
+        .await;
 
-    // A node taken out of the configuration is taken out of HAProxy.
+    // A node that is removed from the configuration is removed from HAProxy.
     front.reload(1, "").await;
-    until("HAProxy knows one node", WITHIN, || async { front.nodes() == 1 && front.are(1, "UP") }).await;
-    assert_eq!(front.trouble().await, None);
+    wait_within(TIMEOUT, "HAProxy knows one node", || async {
+        front.node_count() == 1 && front.node_has_state(1, "UP")
+    })
+    .await;
+    assert_eq!(front.haproxy_error().await, None);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn what_an_operator_told_haproxy_by_hand_stays() {
-    let front = Front::start().await;
+async fn server_modes_that_an_operator_set_in_haproxy_are_kept() {
+    let front = RegionBehindHaproxy::start().await;
     let haproxy = socket(front.folder.path());
-    set_server_state(&haproxy, 2, ServerState::Maintenance).unwrap();
-    tell(&haproxy, "nodes", "node1", ServerState::Drain).unwrap();
-    let by_hand = front.held();
-    let expected = [("nodes/node1", Held::Drain)].into_iter();
-    let expected =
-        expected.chain(["nodes/node2", "reservations/node2", "living/node2"].map(|name| (name, Held::Maintenance)));
+    set_node_mode(&haproxy, 2, ServerMode::Maintenance).unwrap();
+    set_server_mode(&haproxy, "nodes", "node1", ServerMode::Drain).unwrap();
+    let by_hand = front.modes_not_ready();
+    let expected = [("nodes/node1", ServerMode::Drain)].into_iter();
+    let expected = expected.chain(
+        [
+            "nodes/node2",
+            "living/node2",
+            "reservations/node2",
+            "pages/node2",
+            "slow/node2",
+            "large_bodies/node2",
+        ]
+        .map(|name| (name, ServerMode::Maintenance)),
+    );
     let mut sorted = by_hand.clone();
     sorted.sort_by(|a, b| a.0.cmp(&b.0));
     let mut expected: Vec<_> = expected.map(|(name, held)| (name.to_owned(), held)).collect();
     expected.sort_by(|a, b| a.0.cmp(&b.0));
     assert_eq!(sorted, expected);
-    // The edge looks ten times a second; none of that is its business.
+    // The edge looks ten times a second and changes none of them.
     for _ in 0..15 {
         tokio::time::sleep(Duration::from_millis(100)).await;
-        assert_eq!(front.held(), by_hand);
+        assert_eq!(front.modes_not_ready(), by_hand);
     }
-    // Nor does it get lost when the edge has HAProxy read another file.
+    // The modes survive a reload of HAProxy by the edge.
     front.reload(2, "queue_ms = 2345\n").await;
     let file = front.folder.path().join("haproxy.cfg");
-    let written = || async { std::fs::read_to_string(&file).is_ok_and(|text| text.contains("timeout queue 2345ms")) };
-    until("the edge writes another file", WITHIN, written).await;
+    let written = || async {
+        std::fs::read_to_string(&file).is_ok_and(|text| text.contains("timeout queue 2345ms"))
+    };
+    wait_within(TIMEOUT, "the edge writes another file", written).await;
     tokio::time::sleep(Duration::from_secs(1)).await;
-    until("HAProxy has been told again", WITHIN, || async { front.held() == by_hand }).await;
+    wait_within(TIMEOUT, "the edge has set the modes again", || async {
+        front.modes_not_ready() == by_hand
+    })
+    .await;
     for _ in 0..15 {
         tokio::time::sleep(Duration::from_millis(100)).await;
-        assert_eq!(front.held(), by_hand);
+        assert_eq!(front.modes_not_ready(), by_hand);
     }
-    // A HAProxy that could not be told to read it is told later, and what it had been told is not lost either.
+    // If HAProxy cannot be reloaded, the edge tries again later, and the modes survive that, too.
     let (master, away) = (front.folder.path().join("master"), front.folder.path().join("away"));
     std::fs::rename(&master, &away).unwrap();
     std::fs::write(&master, "").unwrap();
     front.reload(2, "queue_ms = 3456\n").await;
     let unread = file.with_extension("unread");
-    until("the edge writes it all the same", WITHIN, || async { unread.exists() && front.trouble().await.is_some() })
-        .await;
+    wait_within(TIMEOUT, "the edge writes it all the same", || async {
+        unread.exists() && front.haproxy_error().await.is_some()
+    })
+    .await;
     tokio::time::sleep(Duration::from_secs(1)).await;
-    assert!(unread.exists() && front.trouble().await.is_some(), "what was not read is not forgotten");
+    assert!(
+        unread.exists() && front.haproxy_error().await.is_some(),
+        "the unread file stays until HAProxy reads it"
+    );
     std::fs::rename(&away, &master).unwrap();
-    until("HAProxy has read it", WITHIN, || async { !unread.exists() && front.trouble().await.is_none() }).await;
-    assert_eq!(front.held(), by_hand);
-    // A drain that the node itself asks for comes and goes beside it.
-    let node = format!("http://{}", front.stage.nodes[0].admin);
-    front.operator(&node, "/v1/drain").await;
-    until("drained in its other groups", WITHIN, || async { front.held().len() == 6 }).await;
-    front.operator(&node, "/v1/resume").await;
-    until("and taken back there", WITHIN, || async { front.held().len() == 4 }).await;
-    assert_eq!(front.held(), by_hand);
-    tell(&haproxy, "nodes", "node1", ServerState::Ready).unwrap();
-    set_server_state(&haproxy, 2, ServerState::Ready).unwrap();
-    until("both serve again", WITHIN, || async { front.are(1, "UP") && front.are(2, "UP") }).await;
-    assert_eq!(front.held(), []);
+    wait_within(TIMEOUT, "HAProxy has read it", || async {
+        !unread.exists() && front.haproxy_error().await.is_none()
+    })
+    .await;
+    assert_eq!(front.modes_not_ready(), by_hand);
+    // A drain by the node itself begins and ends independently.
+    let node = format!("http://{}", front.test_region.nodes[0].admin);
+    front.post_as_operator(&node, "/v1/drain").await;
+    wait_within(TIMEOUT, "drained in its other groups", || async {
+        front.modes_not_ready().len() == 12
+    })
+    .await;
+    front.post_as_operator(&node, "/v1/resume").await;
+    wait_within(TIMEOUT, "and taken back there", || async { front.modes_not_ready().len() == 7 })
+        .await;
+    assert_eq!(front.modes_not_ready(), by_hand);
+    set_server_mode(&haproxy, "nodes", "node1", ServerMode::Ready).unwrap();
+    set_node_mode(&haproxy, 2, ServerMode::Ready).unwrap();
+    wait_within(TIMEOUT, "both serve again", || async {
+        front.node_has_state(1, "UP") && front.node_has_state(2, "UP")
+    })
+    .await;
+    assert_eq!(front.modes_not_ready(), []);
 }

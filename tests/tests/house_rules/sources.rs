@@ -1,33 +1,34 @@
-//! How source files look, and what must not stand in any tracked file.
+//! Rules for source files, and texts that no tracked file may contain.
 
-use super::{files, no_breaches, root, texts};
+use super::{files, is_test, no_breaches, root, texts};
 use regex::Regex;
 use std::path::{Path, PathBuf};
 
-/// Longer files are split.
+/// Longest source file, in lines.
 const LINES_MAX: usize = 600;
 
-/// The source files that are built for the product, with their texts.
+/// Source files of the product, without tests, and their texts.
 fn product_sources() -> Vec<(PathBuf, String)> {
     let all = texts(".rs");
-    let only_tests: Vec<PathBuf> = all.iter().flat_map(|(file, text)| test_modules(file, text)).collect();
-    let among = |file: &Path| only_tests.iter().any(|test| file.starts_with(test) || file == test.with_extension("rs"));
+    let only_tests: Vec<PathBuf> =
+        all.iter().flat_map(|(file, text)| test_modules(file, text)).collect();
+    let among = |file: &Path| {
+        only_tests.iter().any(|test| file.starts_with(test) || file == test.with_extension("rs"))
+    };
     all.into_iter().filter(|(file, _)| !is_test(file) && !among(file)).collect()
 }
 
-/// Modules in files of their own that a file declares for tests only: their paths without `.rs`.
+/// Paths, without `.rs`, of the modules that a file declares for tests only.
 fn test_modules(file: &Path, text: &str) -> Vec<PathBuf> {
-    let declared = Regex::new(r"#\[cfg\(test\)\]\s*(?:pub(?:\(\w+\))? )?mod (\w+);").expect("a valid pattern");
+    let declared =
+        Regex::new(r"#\[cfg\(test\)\]\s*(?:pub(?:\(\w+\))? )?mod (\w+);").expect("a valid pattern");
     let folder = match file.file_name().and_then(|name| name.to_str()) {
-        Some("lib.rs" | "main.rs" | "mod.rs") => file.parent().unwrap_or(Path::new("")).to_path_buf(),
+        Some("lib.rs" | "main.rs" | "mod.rs") => {
+            file.parent().unwrap_or(Path::new("")).to_path_buf()
+        }
         _ => file.with_extension(""),
     };
     declared.captures_iter(text).map(|found| folder.join(&found[1])).collect()
-}
-
-fn is_test(file: &Path) -> bool {
-    file.components().any(|part| ["tests", "benches", "fuzz"].iter().any(|name| part.as_os_str() == *name))
-        || file.file_name().is_some_and(|name| name == "tests.rs")
 }
 
 /// A source file without its unit tests: up to the first `#[cfg(test)]` that opens a module.
@@ -38,13 +39,16 @@ fn without_tests(text: &str) -> &str {
 #[test]
 fn files_are_short_enough_to_be_read() {
     let long = product_sources().into_iter();
-    let long = long.map(|(file, text)| (file, text.lines().count())).filter(|(_, lines)| *lines > LINES_MAX);
-    let breaches: Vec<String> = long.map(|(file, lines)| format!("{}: {lines} lines", file.display())).collect();
-    no_breaches("split these files by what they are for:", &breaches);
+    let long = long
+        .map(|(file, text)| (file, text.lines().count()))
+        .filter(|(_, lines)| *lines > LINES_MAX);
+    let breaches: Vec<String> =
+        long.map(|(file, lines)| format!("{}: {lines} lines", file.display())).collect();
+    no_breaches("split these files by subject:", &breaches);
 }
 
 #[test]
-fn every_file_opens_with_what_it_is_for() {
+fn every_file_begins_with_a_description() {
     let without = texts(".rs").into_iter().filter(|(_, text)| {
         let first = text.lines().find(|line| !line.is_empty() && !line.starts_with("#!["));
         !first.is_some_and(|line| line.starts_with("//! ") && line.len() > 12)
@@ -54,7 +58,7 @@ fn every_file_opens_with_what_it_is_for() {
 }
 
 #[test]
-fn every_crate_takes_the_workspace_s_lints_and_none_is_switched_off() {
+fn every_crate_uses_the_workspace_s_lints() {
     let mut breaches = Vec::new();
     for (file, text) in texts("Cargo.toml") {
         let inherits = text.contains("[lints]\nworkspace = true");
@@ -63,19 +67,61 @@ fn every_crate_takes_the_workspace_s_lints_and_none_is_switched_off() {
         }
     }
     for (file, text) in product_sources() {
-        for lint in ["clippy::unwrap_used", "unsafe_code", "clippy::todo", "missing_docs", "warnings"] {
-            let switches =
-                without_tests(&text).lines().filter(|line| line.contains("allow(") || line.contains("expect("));
-            if switches.into_iter().any(|line| line.contains(lint) && line.trim_start().starts_with('#')) {
+        for lint in
+            ["clippy::unwrap_used", "unsafe_code", "clippy::todo", "missing_docs", "warnings"]
+        {
+            let switches = without_tests(&text)
+                .lines()
+                .filter(|line| line.contains("allow(") || line.contains("expect("));
+            if switches
+                .into_iter()
+                .any(|line| line.contains(lint) && line.trim_start().starts_with('#'))
+            {
                 breaches.push(format!("{}: switches off {lint}", file.display()));
             }
         }
     }
-    no_breaches("lints hold everywhere outside tests:", &breaches);
+    no_breaches("lints must not be disabled outside tests:", &breaches);
+}
+
+/// The file that has to declare the module of a test file, or `None` if cargo finds it by itself.
+fn declaring_file(file: &Path) -> Option<PathBuf> {
+    let folder = file.parent()?;
+    let in_module = file.file_name().is_some_and(|name| name == "mod.rs");
+    let above = if in_module { folder.parent()? } else { folder };
+    let candidates = [above.join("main.rs"), above.join("mod.rs"), above.with_extension("rs")];
+    candidates.into_iter().find(|candidate| root().join(candidate).exists() && candidate != file)
 }
 
 #[test]
-fn nothing_unwraps_or_is_left_undone_outside_tests() {
+fn every_test_is_part_of_a_test_program() {
+    let mut breaches = Vec::new();
+    for (file, text) in texts(".rs") {
+        let parts: Vec<&str> = file.iter().filter_map(|part| part.to_str()).collect();
+        let is_program = parts.ends_with(&["src", "main.rs"]) || parts.contains(&"bin");
+        if is_program && text.contains("#[test]") {
+            breaches.push(format!("{}: move the tests to the library", file.display()));
+        }
+        if parts.contains(&"src") || !parts.contains(&"tests") || parts.ends_with(&["main.rs"]) {
+            continue;
+        }
+        let Some(above) = declaring_file(&file) else { continue };
+        let path = if parts.ends_with(&["mod.rs"]) { file.parent() } else { Some(&*file) };
+        let module = path.and_then(Path::file_stem).unwrap_or_default().display().to_string();
+        let declared = std::fs::read_to_string(root().join(&above)).expect("a text file");
+        if !declared.contains(&format!("mod {module};")) {
+            breaches.push(format!(
+                "{}: add `mod {module};` to {}",
+                file.display(),
+                above.display()
+            ));
+        }
+    }
+    no_breaches("these tests would never run:", &breaches);
+}
+
+#[test]
+fn product_code_contains_no_unwrap_and_no_todo() {
     let mut breaches = Vec::new();
     for (file, text) in product_sources() {
         for (number, line) in without_tests(&text).lines().enumerate() {
@@ -87,14 +133,19 @@ fn nothing_unwraps_or_is_left_undone_outside_tests() {
             }
         }
     }
-    no_breaches("return an error, or say with expect(…) why it cannot happen:", &breaches);
+    no_breaches("return an error, or state with expect(…) why it cannot happen:", &breaches);
 }
 
 #[test]
-fn pure_crates_take_time_and_chance_as_arguments() {
+fn pure_crates_take_time_and_randomness_as_arguments() {
     let mut breaches = Vec::new();
     for (file, text) in product_sources() {
-        let pure = ["region-node/sale/src", "region-node/api/src", "quota-arbiter/protocol/src"];
+        let pure = [
+            "common/api/src",
+            "region-node/sale/src",
+            "region-node/api/src",
+            "quota-arbiter/protocol/src",
+        ];
         if !pure.iter().any(|folder| file.starts_with(folder)) {
             continue;
         }
@@ -118,25 +169,26 @@ fn pure_crates_take_time_and_chance_as_arguments() {
             }
         }
     }
-    no_breaches("these crates are pure; pass it as an argument:", &breaches);
+    no_breaches("these crates must stay pure; pass the value as an argument:", &breaches);
 }
 
 #[test]
-fn no_file_names_a_machine_or_a_way_of_working() {
-    // Put together here, so that this file does not breach its own rule.
-    let paths =
-        [["/wo", "rk/"], ["/fa", "rm"], ["/ho", "me/"], ["/ro", "ot/"], ["/mn", "t/"]].map(|parts| parts.concat());
+fn no_file_contains_local_paths_or_secrets() {
+    // Concatenated, so that this file does not break its own rule.
+    let paths = [["/wo", "rk/"], ["/fa", "rm"], ["/ho", "me/"], ["/ro", "ot/"], ["/mn", "t/"]]
+        .map(|parts| parts.concat());
     let keys = [["BEGIN RSA PRIV", "ATE KEY"], ["BEGIN OPENSSH PRIV", "ATE KEY"], ["AKIA", "IOSF"]]
         .map(|parts| parts.concat());
     let mut breaches = Vec::new();
     for file in files() {
-        // Not text: a picture, a database.
+        // Skips binary files.
         let Ok(text) = std::fs::read_to_string(root().join(&file)) else { continue };
         for (number, line) in text.lines().enumerate() {
-            // A path begins after something that cannot be part of one: `net/work/` is none.
+            // Only absolute paths: `net/work/` is none.
             let path = paths.iter().find(|path| {
-                line.match_indices(path.as_str())
-                    .any(|(at, _)| !line[..at].ends_with(|c: char| c.is_alphanumeric() || "._-}>*)~".contains(c)))
+                line.match_indices(path.as_str()).any(|(at, _)| {
+                    !line[..at].ends_with(|c: char| c.is_alphanumeric() || "._-}>*)~".contains(c))
+                })
             });
             if let Some(found) = path.or(keys.iter().find(|key| line.contains(key.as_str()))) {
                 breaches.push(format!("{}:{}: {found}", file.display(), number + 1));

@@ -1,20 +1,22 @@
-//! Whatever is sent to whichever endpoint: the contract's error, nothing stored, a node that goes on.
+//! Tests of invalid input to every endpoint: the answer is the documented error, nothing is stored,
+//! and the node continues.
 
 use serde_json::{Value, json};
+use std::collections::BTreeSet;
 use std::net::SocketAddr;
+use tests::buyer::Buyer;
+use tests::raw_http::{self, assert_refused, bearer};
 use uuid::Uuid;
 
-use super::buyers::Buyer;
-use super::endpoints::{ADMIN, Endpoint, PUBLIC, Takes, Who};
-use super::ground::*;
-use super::wire::{self, must_refuse};
+use super::endpoints::{ADMIN, BodyKind, Caller, Endpoint, PUBLIC};
+use super::fixtures::*;
 
 const BODY_MAX: usize = 16 * 1024;
 const WEBHOOK_MAX: usize = 256 * 1024;
 const DEFINITION_MAX: usize = 128 * 1024;
 
-/// The operators' routes, which are on the operators' port alone.
-const OPERATORS: [&str; 7] = [
+/// Routes that exist on the operator port only.
+const OPERATOR_ROUTES: [&str; 7] = [
     "/metrics",
     "/v1/status",
     "/v1/ledger?concert=demo",
@@ -24,13 +26,16 @@ const OPERATORS: [&str; 7] = [
     "/v1/concerts/demo/accept-books",
 ];
 
-/// Bodies that are no JSON object of anything.
+/// Bodies that are not a valid JSON object of any endpoint.
 fn malformed() -> Vec<(&'static str, Vec<u8>)> {
     vec![
         ("not JSON", b"{".to_vec()),
         ("cut off", br#"{"request_id":"#.to_vec()),
         ("an array", b"[]".to_vec()),
-        ("an array in the object's place", br#"["0199d6f0-0000-7000-8000-000000000000",1,["A"],false]"#.to_vec()),
+        (
+            "an array in place of an object",
+            br#"["0199d6f0-0000-7000-8000-000000000000",1,["A"],false]"#.to_vec(),
+        ),
         ("null", b"null".to_vec()),
         ("a number", b"17".to_vec()),
         ("a text", b"\"x\"".to_vec()),
@@ -50,71 +55,99 @@ fn malformed() -> Vec<(&'static str, Vec<u8>)> {
     ]
 }
 
-struct Target<'a> {
+struct RequestTarget<'a> {
     address: SocketAddr,
     authorization: String,
     id: &'a str,
 }
 
-impl Target<'_> {
-    async fn send(&self, endpoint: &Endpoint, body: &[u8]) -> wire::Answer {
-        let headers = [("authorization", self.authorization.as_str()), ("stripe-signature", "t=1,v1=00")];
-        wire::ask(self.address, endpoint.method, &endpoint.about(self.id), &headers, body).await
+impl RequestTarget<'_> {
+    async fn send(&self, endpoint: &Endpoint, body: &[u8]) -> raw_http::RawAnswer {
+        let headers =
+            [("authorization", self.authorization.as_str()), ("stripe-signature", "t=1,v1=00")];
+        raw_http::ask(self.address, endpoint.method, &endpoint.about(self.id), &headers, body).await
     }
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn no_endpoint_takes_a_malformed_or_oversized_body() {
-    let mut stage = region(10).await;
-    let buyer = Buyer::new(&stage).await;
+async fn every_endpoint_refuses_malformed_and_oversized_bodies() {
+    let mut test_region = region(10).await;
+    let buyer = Buyer::new(&test_region).await;
     let place = buyer.hold(1).await;
-    let door = ops::cluster::read_secret(&stage.secrets().door_token).unwrap();
-    let operator = stage.admin().unwrap().token;
-    let before = settled(&stage).await;
+    let door = harness::cluster::read_secret(&test_region.secrets().door_token).unwrap();
+    let operator = test_region.admin().unwrap().token;
+    let before = settled(&test_region).await;
 
     for endpoint in PUBLIC.iter().chain(ADMIN) {
-        let (address, token) = match endpoint.who {
-            Who::Anybody | Who::Session => (stage.public(), &buyer.token),
-            Who::Door => (stage.public(), &door),
-            Who::Operator => (stage.nodes[0].admin, &operator),
+        let (address, token) = match endpoint.caller {
+            Caller::Anybody | Caller::Session => (test_region.public(), &buyer.token),
+            Caller::Door => (test_region.public(), &door),
+            Caller::Operator => (test_region.nodes[0].admin, &operator),
         };
-        let target = Target { address, authorization: bearer(token), id: &place };
+        let target = RequestTarget { address, authorization: bearer(token), id: &place };
         let what = |which: &str| format!("{} {} with {which}", endpoint.method, endpoint.path);
-        let most = match endpoint.takes {
-            Takes::Nothing => continue,
-            Takes::Json => BODY_MAX,
-            Takes::Definition => DEFINITION_MAX,
-            Takes::Webhook => WEBHOOK_MAX,
+        let most = match endpoint.body {
+            BodyKind::Nothing => continue,
+            BodyKind::Json => BODY_MAX,
+            BodyKind::Definition => DEFINITION_MAX,
+            BodyKind::Webhook => WEBHOOK_MAX,
         };
         for (which, body) in malformed() {
-            must_refuse(&target.send(endpoint, &body).await, 400, "invalid_request", &what(which));
+            assert_refused(
+                &target.send(endpoint, &body).await,
+                400,
+                "invalid_request",
+                &what(which),
+            );
         }
-        // A guest who says nothing gets a session; anybody else has to say what they want.
+        // An empty body is valid for a new guest session, but not for any other endpoint.
         if endpoint.path != "/v1/session" {
-            must_refuse(&target.send(endpoint, b"").await, 400, "invalid_request", &what("nothing"));
+            assert_refused(
+                &target.send(endpoint, b"").await,
+                400,
+                "invalid_request",
+                &what("nothing"),
+            );
         }
         let long = vec![b' '; most + 1];
-        must_refuse(&target.send(endpoint, &long).await, 413, "too_large", &what("one byte too many"));
+        assert_refused(
+            &target.send(endpoint, &long).await,
+            413,
+            "too_large",
+            &what("one byte too many"),
+        );
         let longest = vec![b' '; most];
-        must_refuse(&target.send(endpoint, &longest).await, 400, "invalid_request", &what("as many as may be"));
+        assert_refused(
+            &target.send(endpoint, &longest).await,
+            400,
+            "invalid_request",
+            &what("as many as may be"),
+        );
     }
-    // What is said to be long is refused before it is sent; what is sent in pieces, when it is too long.
-    for endpoint in PUBLIC.iter().filter(|endpoint| endpoint.takes == Takes::Json && endpoint.who == Who::Session) {
+    // A body that is too long by its `content-length` is refused before it is sent. A chunked body
+    // is refused as soon as it is too long.
+    for endpoint in PUBLIC
+        .iter()
+        .filter(|endpoint| endpoint.body == BodyKind::Json && endpoint.caller == Caller::Session)
+    {
         let path = endpoint.about(&place);
-        let head = format!("POST {path} HTTP/1.1\r\nhost: x\r\nauthorization: {}\r\n", bearer(&buyer.token));
+        let head = format!(
+            "POST {path} HTTP/1.1\r\nhost: x\r\nauthorization: {}\r\n",
+            bearer(&buyer.token)
+        );
         let promised = format!("{head}content-length: 99999999999\r\n\r\n");
-        let answers = wire::send(stage.public(), promised.as_bytes()).await;
-        must_refuse(&answers[0], 413, "too_large", "a promise of 100 GB");
+        let answers = raw_http::send(test_region.public(), promised.as_bytes()).await;
+        assert_refused(&answers[0], 413, "too_large", "a content-length of 100 GB");
         let chunk = format!("1000\r\n{}\r\n", " ".repeat(0x1000));
         let chunked = format!("{head}transfer-encoding: chunked\r\n\r\n{}", chunk.repeat(5));
-        let answers = wire::send(stage.public(), chunked.as_bytes()).await;
-        must_refuse(&answers[0], 413, "too_large", "chunks beyond the bound");
+        let answers = raw_http::send(test_region.public(), chunked.as_bytes()).await;
+        assert_refused(&answers[0], 413, "too_large", "chunks above the size limit");
     }
-    assert_eq!(settled(&stage).await, before);
-    is_well(&mut stage).await;
+    assert_eq!(settled(&test_region).await, before);
+    assert_healthy(&mut test_region).await;
 }
 
-/// A join's body that would be taken, changed.
+/// The body of a valid join, with these changes.
 fn join(change: Value) -> Vec<u8> {
     let mut body = json!({ "request_id": Uuid::new_v4(), "quantity": 1, "tiers": ["A"] });
     if let (Some(body), Value::Object(change)) = (body.as_object_mut(), change) {
@@ -130,10 +163,10 @@ fn join(change: Value) -> Vec<u8> {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_join_with_a_wrong_field_is_refused_and_the_field_named() {
-    let mut stage = region(10).await;
-    let buyer = Buyer::new(&stage).await;
-    let before = settled(&stage).await;
+async fn a_join_with_a_wrong_field_is_refused_with_the_name_of_the_field() {
+    let mut test_region = region(10).await;
+    let buyer = Buyer::new(&test_region).await;
+    let before = settled(&test_region).await;
     let long = "A".repeat(17);
     let cases = [
         ("request_id", json!({ "request_id": "(left out)" })),
@@ -160,6 +193,7 @@ async fn a_join_with_a_wrong_field_is_refused_and_the_field_named() {
         ("tiers[0]", json!({ "tiers": [1] })),
         ("tiers[0]", json!({ "tiers": ["Z"] })),
         ("tiers[0]", json!({ "tiers": [""] })),
+        ("tiers[0]", json!({ "tiers": ["é"] })),
         ("tiers[0]", json!({ "tiers": ["A'; DROP TABLE reservation; --"] })),
         ("tiers[0]", json!({ "tiers": [long] })),
         ("tiers[1]", json!({ "tiers": ["A", "A"] })),
@@ -179,35 +213,77 @@ async fn a_join_with_a_wrong_field_is_refused_and_the_field_named() {
     let path = "/v1/concerts/demo/reservations";
     for (field, change) in cases {
         let body = join(change.clone());
-        let answer = wire::ask(stage.public(), "POST", path, &[("authorization", &authorization)], &body).await;
-        must_refuse(&answer, 400, "invalid_request", &change.to_string());
+        let answer = raw_http::ask(
+            test_region.public(),
+            "POST",
+            path,
+            &[("authorization", &authorization)],
+            &body,
+        )
+        .await;
+        assert_refused(&answer, 400, "invalid_request", &change.to_string());
         let detail = answer.json()["detail"].as_str().unwrap().to_owned();
         assert!(detail.contains(field), "{change}: {detail:?} does not name {field}");
     }
-    let twice = br#"{"request_id":"0199d6f0-0000-7000-8000-000000000000","quantity":1,"quantity":2,"tiers":["A"]}"#;
-    let answer = wire::ask(stage.public(), "POST", path, &[("authorization", &authorization)], twice).await;
-    must_refuse(&answer, 400, "invalid_request", "a field twice");
+    let twice = concat!(
+        r#"{"request_id":"0199d6f0-0000-7000-8000-000000000000","#,
+        r#""quantity":1,"quantity":2,"tiers":["A"]}"#
+    )
+    .as_bytes();
+    let answer = raw_http::ask(
+        test_region.public(),
+        "POST",
+        path,
+        &[("authorization", &authorization)],
+        twice,
+    )
+    .await;
+    assert_refused(&answer, 400, "invalid_request", "a duplicate field");
     for concert in ["nowhere", "DEMO", "demo%20", "%ff", "demo%00"] {
         let path = format!("/v1/concerts/{concert}/reservations");
-        let answer =
-            wire::ask(stage.public(), "POST", &path, &[("authorization", &authorization)], &join(json!({}))).await;
-        must_refuse(&answer, 404, "not_found", concert);
+        let answer = raw_http::ask(
+            test_region.public(),
+            "POST",
+            &path,
+            &[("authorization", &authorization)],
+            &join(json!({})),
+        )
+        .await;
+        assert_refused(&answer, 404, "not_found", concert);
     }
-    assert_eq!(settled(&stage).await, before);
-    // The same name in another spelling, and everything that may be left out left out: taken.
+    assert_eq!(settled(&test_region).await, before);
+    // A percent-encoded concert name and a body without optional fields are valid.
     let path = "/v1/concerts/de%6do/reservations";
-    let answer = wire::ask(stage.public(), "POST", path, &[("authorization", &authorization)], &join(json!({}))).await;
+    let answer = raw_http::ask(
+        test_region.public(),
+        "POST",
+        path,
+        &[("authorization", &authorization)],
+        &join(json!({})),
+    )
+    .await;
     assert_eq!(answer.status, 202, "{}", answer.text());
-    assert_ne!(settled(&stage).await, before, "what is stored would be seen");
-    is_well(&mut stage).await;
+    assert_ne!(settled(&test_region).await, before, "a valid join must change the stored data");
+    assert_healthy(&mut test_region).await;
+}
+
+/// All methods of an endpoint's path on its port.
+fn methods_of(endpoint: &Endpoint) -> BTreeSet<&'static str> {
+    let port = if endpoint.caller == Caller::Operator { ADMIN } else { PUBLIC };
+    let same_path = port.iter().filter(|other| other.path == endpoint.path);
+    let mut methods: BTreeSet<&str> = same_path.map(|other| other.method).collect();
+    if methods.contains("GET") {
+        methods.insert("HEAD");
+    }
+    methods
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn ids_and_paths_that_name_nothing_are_not_found() {
-    let mut stage = region(10).await;
-    let buyer = Buyer::new(&stage).await;
+async fn unknown_ids_and_paths_are_not_found() {
+    let mut test_region = region(10).await;
+    let buyer = Buyer::new(&test_region).await;
     let place = buyer.hold(1).await;
-    let before = settled(&stage).await;
+    let before = settled(&test_region).await;
     let authorization = bearer(&buyer.token);
     let (cut, longer) = (&place[..place.len() - 1], format!("{place}A"));
     let mut flipped = place.clone().into_bytes();
@@ -241,8 +317,9 @@ async fn ids_and_paths_that_name_nothing_are_not_found() {
         for id in ids {
             let path = endpoint.about(id);
             let headers = [("authorization", authorization.as_str())];
-            let answer = wire::ask(stage.public(), endpoint.method, &path, &headers, b"").await;
-            must_refuse(&answer, 404, "not_found", &format!("{} {path:.80}", endpoint.method));
+            let answer =
+                raw_http::ask(test_region.public(), endpoint.method, &path, &headers, b"").await;
+            assert_refused(&answer, 404, "not_found", &format!("{} {path:.80}", endpoint.method));
         }
     }
     let paths = [
@@ -255,6 +332,9 @@ async fn ids_and_paths_that_name_nothing_are_not_found() {
         "/v1/concerts/demo/..",
         "/v1/concerts/%2e%2e/status",
         "/v1/concerts/demo%00",
+        "/v1/concerts/none",
+        "/v1/concerts/%ff",
+        "/nothing",
         "/v1/concerts/demo%2freservations",
         "/v1/concerts/demo;x=1",
         "/v1",
@@ -266,32 +346,47 @@ async fn ids_and_paths_that_name_nothing_are_not_found() {
         "/openapi.json/",
         "/%",
     ];
-    let operator = bearer(&stage.admin().unwrap().token);
-    for path in paths.into_iter().chain(OPERATORS) {
+    let operator = bearer(&test_region.admin().unwrap().token);
+    for path in paths.into_iter().chain(OPERATOR_ROUTES) {
         for method in ["GET", "POST"] {
-            let answer = wire::ask(stage.public(), method, path, &[("authorization", &operator)], b"").await;
+            let answer = raw_http::ask(
+                test_region.public(),
+                method,
+                path,
+                &[("authorization", &operator)],
+                b"",
+            )
+            .await;
             let what = format!("{method} {path}");
-            // What looks like the name of a concert may be asked for, and is not there; it cannot be posted to.
-            if method == "POST" && answer.status == 405 && !OPERATORS.contains(&path) {
-                must_refuse(&answer, 405, "method_not_allowed", &what);
+            // Some of these paths are valid names of concerts, which can be read but not posted to.
+            if method == "POST" && answer.status == 405 && !OPERATOR_ROUTES.contains(&path) {
+                assert_refused(&answer, 405, "method_not_allowed", &what);
             } else {
-                must_refuse(&answer, 404, "not_found", &what);
+                assert_refused(&answer, 404, "not_found", &what);
             }
         }
     }
     for endpoint in PUBLIC.iter().chain(ADMIN) {
-        let (address, token) = match endpoint.who {
-            Who::Operator => (stage.nodes[0].admin, &operator),
-            _ => (stage.public(), &authorization),
+        let (address, token) = match endpoint.caller {
+            Caller::Operator => (test_region.nodes[0].admin, &operator),
+            _ => (test_region.public(), &authorization),
         };
         for method in ["PATCH", "TRACE", "PROPFIND"] {
-            let answer = wire::ask(address, method, &endpoint.about(&place), &[("authorization", token)], b"").await;
+            let answer = raw_http::ask(
+                address,
+                method,
+                &endpoint.about(&place),
+                &[("authorization", token)],
+                b"",
+            )
+            .await;
             let what = format!("{method} {}", endpoint.path);
-            must_refuse(&answer, 405, "method_not_allowed", &what);
+            assert_refused(&answer, 405, "method_not_allowed", &what);
             let allow = answer.header("allow").unwrap_or_else(|| panic!("{what}: no Allow"));
-            assert!(allow.split(',').any(|allowed| allowed.trim() == endpoint.method), "{what}: {allow}");
+            let allow: BTreeSet<&str> = allow.split(',').map(str::trim).collect();
+            assert_eq!(allow, methods_of(endpoint), "{what}");
         }
     }
-    assert_eq!(settled(&stage).await, before);
-    is_well(&mut stage).await;
+    assert_eq!(settled(&test_region).await, before);
+    assert_healthy(&mut test_region).await;
 }

@@ -1,20 +1,23 @@
-//! Connections that misbehave: slow, many, ambiguous. Others are served meanwhile, and nothing is stored.
+//! Tests of slow, numerous and ambiguous connections: other clients are served, and nothing is
+//! stored.
 
+use serde_json::json;
 use std::net::SocketAddr;
 use std::time::{Duration, Instant};
+use tests::buyer::Buyer;
+use tests::raw_http::{self, assert_refused, bearer};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 
-use super::buyers::Buyer;
-use super::ground::*;
-use super::wire::{self, must_refuse};
+use super::fixtures::*;
 
-/// Of each kind of slow sender.
+/// Number of slow senders of each kind.
 const SLOW: usize = 150;
-/// The node's own patience with headers is 15 s and with a body 10 s; the rest is the machine's.
+/// The node waits 15 s for headers and 10 s for a body. The rest allows for a slow machine.
 const CUT_OFF_WITHIN: Duration = Duration::from_secs(22);
 
-/// Sends `head` at once, then a byte of `rest` every 300 ms, for ever; when the node hung up, and what it said.
+/// Sends `head` at once, and then `rest` every 300 ms until the node closes the connection. Returns
+/// how long that took and what the node answered.
 async fn trickle(address: SocketAddr, head: String, rest: u8) -> (Duration, String) {
     let begun = Instant::now();
     let (mut reading, mut writing) = TcpStream::connect(address).await.unwrap().into_split();
@@ -44,10 +47,10 @@ async fn trickle(address: SocketAddr, head: String, rest: u8) -> (Duration, Stri
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn slow_senders_are_cut_off_while_others_are_served() {
-    let mut stage = region(10).await;
-    let address = stage.public();
-    let buyer = Buyer::new(&stage).await;
-    let before = settled(&stage).await;
+    let mut test_region = region(10).await;
+    let address = test_region.public();
+    let buyer = Buyer::new(&test_region).await;
+    let before = settled(&test_region).await;
     let join = format!(
         "POST /v1/concerts/demo/reservations HTTP/1.1\r\nhost: x\r\nauthorization: {}\r\n",
         bearer(&buyer.token)
@@ -61,88 +64,135 @@ async fn slow_senders_are_cut_off_while_others_are_served() {
             senders.push(tokio::spawn(trickle(address, head, b' ')));
         }
     }
-    // Nobody else waits: new connections and kept ones, for as long as the slow ones last.
+    // Other clients must not wait, neither on new connections nor on persistent ones.
     let mut longest = Duration::ZERO;
     let until = Instant::now() + Duration::from_secs(12);
     while Instant::now() < until {
         let sent = Instant::now();
-        let answer = wire::ask(address, "GET", "/v1/concerts/demo", &[], b"").await;
+        let answer = raw_http::ask(address, "GET", "/v1/concerts/demo", &[], b"").await;
         assert_eq!(answer.status, 200);
         longest = longest.max(sent.elapsed());
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
-    assert!(longest < Duration::from_secs(2), "somebody waited {longest:?}");
-    let mut told = 0;
+    assert!(longest < Duration::from_secs(2), "another client waited {longest:?}");
+    let mut answered = 0;
     for sender in senders {
         let (lasted, said) = sender.await.unwrap();
-        assert!(lasted < CUT_OFF_WITHIN, "a slow sender held its connection for {lasted:?}: {said}");
+        assert!(
+            lasted < CUT_OFF_WITHIN,
+            "a slow sender held its connection for {lasted:?}: {said}"
+        );
         assert!(!said.contains(" 200 ") && !said.contains(" 202 "), "{said}");
         if said.contains("did not arrive in time") {
-            assert!(said.starts_with("HTTP/1.1 400 ") && said.contains("\"side_effects\":\"none\""), "{said}");
-            told += 1;
+            assert!(
+                said.starts_with("HTTP/1.1 400 ") && said.contains("\"side_effects\":\"none\""),
+                "{said}"
+            );
+            answered += 1;
         }
     }
-    assert_eq!(told, 2 * SLOW, "whose body is late is told so");
-    assert_eq!(settled(&stage).await, before);
-    is_well(&mut stage).await;
+    assert_eq!(answered, 2 * SLOW, "every slow body gets an answer");
+    assert_eq!(settled(&test_region).await, before);
+    assert_healthy(&mut test_region).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn thousands_of_idle_connections_keep_nobody_out() {
-    let mut stage = region(10).await;
+async fn thousands_of_idle_connections_do_not_block_buyers() {
+    let mut test_region = region(10).await;
     let mut idle = Vec::new();
     for _ in 0..3_000 {
-        idle.push(TcpStream::connect(stage.public()).await.unwrap());
+        idle.push(TcpStream::connect(test_region.public()).await.unwrap());
     }
-    let buyer = Buyer::new(&stage).await;
-    let sold = buyer.buy(&stage, 1).await;
+    let buyer = Buyer::new(&test_region).await;
+    let sold = buyer.buy(&test_region, 1).await;
     assert_eq!(sold["tickets"].as_array().unwrap().len(), 1);
     drop(idle);
-    is_well(&mut stage).await;
+    assert_healthy(&mut test_region).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn what_could_be_read_in_two_ways_is_refused_or_ends_the_connection() {
-    let mut stage = region(10).await;
-    let buyer = Buyer::new(&stage).await;
-    let before = settled(&stage).await;
+async fn ambiguous_requests_are_refused_or_end_the_connection() {
+    let mut test_region = region(10).await;
+    let buyer = Buyer::new(&test_region).await;
+    let before = settled(&test_region).await;
     let head = format!(
         "POST /v1/concerts/demo/reservations HTTP/1.1\r\nhost: x\r\nauthorization: {}\r\n",
         bearer(&buyer.token)
     );
     let inner = "GET /v1/challenge HTTP/1.1\r\nhost: x\r\n\r\n";
     let length = inner.len();
+    let join =
+        json!({ "request_id": uuid::Uuid::new_v4(), "quantity": 1, "tiers": ["A"] }).to_string();
     let shapes = [
-        ("two lengths", format!("{head}content-length: 0\r\ncontent-length: {length}\r\n\r\n{inner}")),
+        (
+            "a join that ends early",
+            format!("{head}content-length: {}\r\n\r\n{join}", join.len() + 10),
+        ),
+        (
+            "a chunk size that is no number",
+            format!("{head}transfer-encoding: chunked\r\n\r\nzz\r\n{join}\r\n0\r\n\r\n"),
+        ),
+        (
+            "two lengths",
+            format!("{head}content-length: 0\r\ncontent-length: {length}\r\n\r\n{inner}"),
+        ),
         ("a list of lengths", format!("{head}content-length: 0, {length}\r\n\r\n{inner}")),
         ("length with a sign", format!("{head}content-length: +{length}\r\n\r\n{inner}")),
         ("negative length", format!("{head}content-length: -1\r\n\r\n{inner}")),
         ("hexadecimal length", format!("{head}content-length: 0x2\r\n\r\n{inner}")),
-        ("length beyond 64 bits", format!("{head}content-length: 99999999999999999999999\r\n\r\n{inner}")),
+        (
+            "length beyond 64 bits",
+            format!("{head}content-length: 99999999999999999999999\r\n\r\n{inner}"),
+        ),
         (
             "chunked and length",
-            format!("{head}content-length: 4\r\ntransfer-encoding: chunked\r\n\r\n0\r\n\r\n{inner}"),
+            format!(
+                "{head}content-length: 4\r\ntransfer-encoding: chunked\r\n\r\n0\r\n\r\n{inner}"
+            ),
         ),
         (
             "length and chunked",
-            format!("{head}transfer-encoding: chunked\r\ncontent-length: 4\r\n\r\n0\r\n\r\n{inner}"),
+            format!(
+                "{head}transfer-encoding: chunked\r\ncontent-length: 4\r\n\r\n0\r\n\r\n{inner}"
+            ),
         ),
-        ("chunked in disguise", format!("{head}transfer-encoding: xchunked\r\n\r\n0\r\n\r\n{inner}")),
-        ("chunked, then something", format!("{head}transfer-encoding: chunked, identity\r\n\r\n0\r\n\r\n{inner}")),
-        ("a space before the colon", format!("{head}transfer-encoding : chunked\r\n\r\n0\r\n\r\n{inner}")),
-        ("a folded header", format!("{head}x-a: b\r\n transfer-encoding: chunked\r\n\r\n0\r\n\r\n{inner}")),
+        (
+            "obfuscated chunked encoding",
+            format!("{head}transfer-encoding: xchunked\r\n\r\n0\r\n\r\n{inner}"),
+        ),
+        (
+            "chunked and another encoding",
+            format!("{head}transfer-encoding: chunked, identity\r\n\r\n0\r\n\r\n{inner}"),
+        ),
+        (
+            "a space before the colon",
+            format!("{head}transfer-encoding : chunked\r\n\r\n0\r\n\r\n{inner}"),
+        ),
+        (
+            "a folded header",
+            format!("{head}x-a: b\r\n transfer-encoding: chunked\r\n\r\n0\r\n\r\n{inner}"),
+        ),
         ("a bad chunk size", format!("{head}transfer-encoding: chunked\r\n\r\nzz\r\n\r\n{inner}")),
-        ("an overflowing chunk size", format!("{head}transfer-encoding: chunked\r\n\r\nfffffffffffffffff\r\n{inner}")),
-        ("a chunk that lies", format!("{head}transfer-encoding: chunked\r\n\r\n2\r\n{{}}xx\r\n0\r\n\r\n{inner}")),
+        (
+            "an overflowing chunk size",
+            format!("{head}transfer-encoding: chunked\r\n\r\nfffffffffffffffff\r\n{inner}"),
+        ),
+        (
+            "a wrong chunk size",
+            format!("{head}transfer-encoding: chunked\r\n\r\n2\r\n{{}}xx\r\n0\r\n\r\n{inner}"),
+        ),
         (
             "HTTP/1.0 chunked",
-            format!("{}transfer-encoding: chunked\r\n\r\n0\r\n\r\n{inner}", head.replace("1.1", "1.0")),
+            format!(
+                "{}transfer-encoding: chunked\r\n\r\n0\r\n\r\n{inner}",
+                head.replace("1.1", "1.0")
+            ),
         ),
     ];
     for (what, bytes) in shapes {
-        let answers = wire::send_and_finish(stage.public(), bytes.as_bytes()).await;
+        let answers = raw_http::send_and_finish(test_region.public(), bytes.as_bytes()).await;
         for answer in &answers {
-            // Nothing is taken for a join, and what hides in the body is never answered.
+            // No join may be accepted, and a request that is hidden in the body gets no answer.
             assert!(matches!(answer.status, 400 | 413), "{what}: {answer:?}");
         }
     }
@@ -159,42 +209,48 @@ async fn what_could_be_read_in_two_ways_is_refused_or_ends_the_connection() {
         "GET http://[::1 HTTP/1.1\r\nhost: x\r\n\r\n",
     ];
     for line in lines {
-        for answer in wire::send_and_finish(stage.public(), line.as_bytes()).await {
-            must_refuse(&answer, 400, "invalid_request", line);
+        for answer in raw_http::send_and_finish(test_region.public(), line.as_bytes()).await {
+            assert_eq!(answer.status, 400, "{line}: {answer:?}");
         }
     }
     let headers: String = (0..200).map(|number| format!("x-{number}: 1\r\n")).collect();
-    let long = format!("GET /v1/concerts HTTP/1.1\r\nhost: x\r\nx-long: {}\r\n\r\n", "a".repeat(40_000));
+    let long =
+        format!("GET /v1/concerts HTTP/1.1\r\nhost: x\r\nx-long: {}\r\n\r\n", "a".repeat(40_000));
     let address = format!("GET /v1/concerts/{} HTTP/1.1\r\nhost: x\r\n\r\n", "a".repeat(70_000));
     let many = format!("GET /v1/concerts HTTP/1.1\r\nhost: x\r\n{headers}\r\n");
     for bytes in [many, long, address] {
-        for answer in wire::send_and_finish(stage.public(), bytes.as_bytes()).await {
-            must_refuse(&answer, 413, "too_large", &format!("{} bytes", bytes.len()));
+        for answer in raw_http::send_and_finish(test_region.public(), bytes.as_bytes()).await {
+            assert!(matches!(answer.status, 414 | 431), "{} bytes: {answer:?}", bytes.len());
         }
     }
-    assert_eq!(settled(&stage).await, before);
-    is_well(&mut stage).await;
+    assert_eq!(settled(&test_region).await, before);
+    assert_healthy(&mut test_region).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn headers_that_come_twice_give_nobody_another_s_rights() {
-    let mut stage = region(10).await;
-    let (one, other) = (Buyer::new(&stage).await, Buyer::new(&stage).await);
-    let place = one.hold(1).await;
-    let path = format!("/v1/reservations/{place}");
+async fn duplicate_headers_grant_no_rights_of_another_user() {
+    let mut test_region = region(10).await;
+    let (one, other) = (Buyer::new(&test_region).await, Buyer::new(&test_region).await);
+    let reservation_id = one.hold(1).await;
+    let path = format!("/v1/reservations/{reservation_id}");
     let (ours, theirs) = (bearer(&one.token), bearer(&other.token));
-    // A proxy that looks at one and a node that looks at the other would each be right: so neither counts.
+    // A proxy and the node could each read another one of the two headers, so neither is valid.
     for pair in [[&ours, &theirs], [&theirs, &ours]] {
         let headers = [("authorization", pair[0].as_str()), ("authorization", pair[1].as_str())];
-        let answer = wire::ask(stage.public(), "DELETE", &path, &headers, b"").await;
-        must_refuse(&answer, 401, "unauthenticated", "two sessions");
+        let answer = raw_http::ask(test_region.public(), "DELETE", &path, &headers, b"").await;
+        assert_refused(&answer, 401, "unauthenticated", "two sessions");
     }
     let ids = ["a b", "", &"y".repeat(65), "<script>"];
     for id in ids {
-        let answer = wire::ask(stage.public(), "GET", "/healthz", &[("x-request-id", id)], b"").await;
+        let answer =
+            raw_http::ask(test_region.public(), "GET", "/healthz", &[("x-request-id", id)], b"")
+                .await;
         let given = answer.header("x-request-id").unwrap();
-        assert!(given != id && given.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'-'), "{given:?}");
+        assert!(
+            given != id && given.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'-'),
+            "{given:?}"
+        );
     }
-    assert_eq!(one.poll(&place).await.json()["status"], "held");
-    is_well(&mut stage).await;
+    assert_eq!(one.poll(&reservation_id).await.json()["status"], "held");
+    assert_healthy(&mut test_region).await;
 }

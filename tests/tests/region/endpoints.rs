@@ -1,79 +1,91 @@
-//! Every endpoint of the contract's first two sections: what it takes, and who may call it.
+//! All endpoints of a region, with their bodies and the callers that they accept.
 
-/// Who may call.
+/// Whose credentials an endpoint requires.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Who {
+pub(crate) enum Caller {
     Anybody,
     Session,
     Door,
     Operator,
 }
 
-/// What it reads.
+/// The body that an endpoint reads.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Takes {
+pub(crate) enum BodyKind {
     Nothing,
-    /// A JSON object of the contract.
+    /// A JSON object.
     Json,
-    /// The same, of an operator: may be longer.
+    /// A JSON object of an operator, which may be longer.
     Definition,
-    /// An event of the payment provider.
+    /// A signed event of the payment provider.
     Webhook,
 }
 
-/// One call.
+/// One method of a path.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Endpoint {
     pub(crate) method: &'static str,
-    /// `{id}` and `{ticket}` stand for what a test puts there.
+    /// Tests replace `{id}` and `{ticket}`.
     pub(crate) path: &'static str,
-    pub(crate) who: Who,
-    pub(crate) takes: Takes,
+    pub(crate) caller: Caller,
+    pub(crate) body: BodyKind,
 }
 
-const fn of(method: &'static str, path: &'static str, who: Who, takes: Takes) -> Endpoint {
-    Endpoint { method, path, who, takes }
+const fn of(method: &'static str, path: &'static str, caller: Caller, body: BodyKind) -> Endpoint {
+    Endpoint { method, path, caller, body }
 }
 
-/// Section 1.
+/// Endpoints of the public port.
 pub(crate) const PUBLIC: &[Endpoint] = &[
-    of("POST", "/v1/session", Who::Anybody, Takes::Json),
-    of("GET", "/v1/challenge", Who::Anybody, Takes::Nothing),
-    of("GET", "/v1/concerts", Who::Anybody, Takes::Nothing),
-    of("GET", "/v1/concerts/demo", Who::Anybody, Takes::Nothing),
-    of("POST", "/v1/concerts/demo/reservations", Who::Session, Takes::Json),
-    of("GET", "/v1/reservations/{id}", Who::Session, Takes::Nothing),
-    of("GET", "/v1/reservations/{id}/events", Who::Session, Takes::Nothing),
-    of("DELETE", "/v1/reservations/{id}", Who::Session, Takes::Nothing),
-    of("POST", "/v1/reservations/{id}/reclaim", Who::Session, Takes::Nothing),
-    of("POST", "/v1/reservations/{id}/payment", Who::Session, Takes::Nothing),
-    of("POST", "/v1/webhooks/stripe", Who::Anybody, Takes::Webhook),
-    of("GET", "/v1/tickets/{ticket}", Who::Session, Takes::Nothing),
-    of("GET", "/v1/tickets/{ticket}.svg", Who::Session, Takes::Nothing),
-    of("POST", "/v1/tickets/check", Who::Door, Takes::Json),
-    of("GET", "/openapi.json", Who::Anybody, Takes::Nothing),
-    of("GET", "/docs", Who::Anybody, Takes::Nothing),
-    of("GET", "/healthz", Who::Anybody, Takes::Nothing),
-    of("GET", "/readyz", Who::Anybody, Takes::Nothing),
+    of("POST", "/v1/session", Caller::Anybody, BodyKind::Json),
+    of("DELETE", "/v1/session", Caller::Anybody, BodyKind::Nothing),
+    of("POST", "/v1/revocations", Caller::Anybody, BodyKind::Json),
+    of("GET", "/v1/challenge", Caller::Anybody, BodyKind::Nothing),
+    of("GET", "/v1/concerts", Caller::Anybody, BodyKind::Nothing),
+    of("GET", "/v1/concerts/demo", Caller::Anybody, BodyKind::Nothing),
+    of("POST", "/v1/concerts/demo/reservations", Caller::Session, BodyKind::Json),
+    of("GET", "/v1/reservations/{id}", Caller::Session, BodyKind::Nothing),
+    of("GET", "/v1/reservations/{id}/events", Caller::Session, BodyKind::Nothing),
+    of("DELETE", "/v1/reservations/{id}", Caller::Session, BodyKind::Nothing),
+    of("POST", "/v1/reservations/{id}/reclaim", Caller::Session, BodyKind::Nothing),
+    of("POST", "/v1/reservations/{id}/payment", Caller::Session, BodyKind::Nothing),
+    of("PUT", "/v1/reservations/{id}/contact", Caller::Session, BodyKind::Json),
+    of("POST", "/v1/reservations/{id}/more-time", Caller::Session, BodyKind::Nothing),
+    of("POST", "/v1/webhooks/stripe", Caller::Anybody, BodyKind::Webhook),
+    of("GET", "/v1/me", Caller::Session, BodyKind::Nothing),
+    of("GET", "/v1/tickets/{ticket}", Caller::Session, BodyKind::Nothing),
+    of("GET", "/v1/tickets/{ticket}.svg", Caller::Session, BodyKind::Nothing),
+    of("POST", "/v1/tickets/check", Caller::Door, BodyKind::Json),
+    of("GET", "/v1/tickets/void?concert=demo", Caller::Door, BodyKind::Nothing),
+    of("GET", "/openapi.json", Caller::Anybody, BodyKind::Nothing),
+    of("GET", "/docs", Caller::Anybody, BodyKind::Nothing),
+    of("GET", "/healthz", Caller::Anybody, BodyKind::Nothing),
+    of("GET", "/readyz", Caller::Anybody, BodyKind::Nothing),
 ];
 
-/// Section 2, and a standalone region's own.
+/// Endpoints of the operator port.
 pub(crate) const ADMIN: &[Endpoint] = &[
-    of("GET", "/metrics", Who::Operator, Takes::Nothing),
-    of("GET", "/healthz", Who::Operator, Takes::Nothing),
-    of("GET", "/readyz", Who::Operator, Takes::Nothing),
-    of("GET", "/v1/status", Who::Operator, Takes::Nothing),
-    of("GET", "/v1/ledger?concert=demo", Who::Operator, Takes::Nothing),
-    of("POST", "/v1/drain", Who::Operator, Takes::Nothing),
-    of("POST", "/v1/resume", Who::Operator, Takes::Nothing),
-    of("GET", "/v1/concerts", Who::Operator, Takes::Nothing),
-    of("PUT", "/v1/concerts/demo", Who::Operator, Takes::Definition),
-    of("POST", "/v1/concerts/demo/close", Who::Operator, Takes::Nothing),
-    of("POST", "/v1/concerts/demo/accept-books", Who::Operator, Takes::Json),
+    of("GET", "/metrics", Caller::Operator, BodyKind::Nothing),
+    of("GET", "/healthz", Caller::Operator, BodyKind::Nothing),
+    of("GET", "/readyz", Caller::Operator, BodyKind::Nothing),
+    of("GET", "/v1/status", Caller::Operator, BodyKind::Nothing),
+    of("GET", "/v1/ledger?concert=demo", Caller::Operator, BodyKind::Nothing),
+    of("GET", "/v1/webhooks", Caller::Operator, BodyKind::Nothing),
+    of("POST", "/v1/webhooks/replay", Caller::Operator, BodyKind::Json),
+    of("POST", "/v1/drain", Caller::Operator, BodyKind::Nothing),
+    of("POST", "/v1/resume", Caller::Operator, BodyKind::Nothing),
+    of("POST", "/v1/sessions/revoke", Caller::Operator, BodyKind::Json),
+    of("GET", "/v1/concerts", Caller::Operator, BodyKind::Nothing),
+    of("PUT", "/v1/concerts/demo", Caller::Operator, BodyKind::Definition),
+    of("POST", "/v1/concerts/demo/close", Caller::Operator, BodyKind::Nothing),
+    of("POST", "/v1/concerts/demo/pause", Caller::Operator, BodyKind::Nothing),
+    of("POST", "/v1/concerts/demo/resume", Caller::Operator, BodyKind::Nothing),
+    of("POST", "/v1/concerts/demo/accept-books", Caller::Operator, BodyKind::Json),
+    of("POST", "/v1/concerts/demo/refund-order", Caller::Operator, BodyKind::Json),
 ];
 
 impl Endpoint {
-    /// Its path about that reservation or ticket.
+    /// The path with this reservation or ticket id.
     pub(crate) fn about(&self, id: &str) -> String {
         self.path.replace("{id}", id).replace("{ticket}", id)
     }

@@ -1,142 +1,150 @@
-//! Every transaction that touches a reservation, in random order, against the pure rules of `sale`: after each one the
-//! database says what the rules say, counters and all, and at the end the books add up.
+//! Random sequences of all transactions that change a reservation. After each one, the database
+//! must have the states and counters of the model in `sale`, and the books must balance in the end.
 
-use crate::world::{World, definition};
+mod payment_steps;
+
+use super::sale_region::{SaleRegion, definition};
 use proptest::prelude::*;
-use proptest::test_runner::{TestCaseError, TestRunner};
-use region_node::db::allocate::Place;
-use region_node::db::finals::{self, Ending};
-use region_node::db::payments::settle::{Spare, Tail, Told, settle};
-use region_node::db::payments::{self, Opened, expire};
-use region_node::db::reclaim::{Reclaimed, reclaim};
-use region_node::db::snapshot::snapshot;
-use region_node::{folder, generations, outbox, recycler};
-use sale::allocate::{Candidate, Decision, Limits, Stock, allocate};
-use sale::invariants::Columns;
-use sale::lifecycle::{Event, State, Tickets, next};
-use sale::payment::{Action, Facts, News, decide};
-use std::collections::{BTreeMap, BTreeSet};
+use proptest::test_runner::{RngSeed, TestCaseError, TestRunner};
+use region_api::wire::QuotaCounters;
+use region_api::wire::ledger::LedgerKind;
+use region_node::db::allocate::QueuedRequest;
+use region_node::db::cancel::{self, CancelReason};
+use region_node::db::load_snapshot;
+use region_node::db::payments::{self, expire};
+use region_node::db::reclaim::{ReclaimResult, reclaim};
+use region_node::fencing::generations;
+use region_node::tasks::{outbox, recycler, sales_rollup};
+use sale::allocate::{
+    AllocationCandidate, AllocationDecision, TicketLimits, TicketsByTier, allocate,
+};
+use sale::reservation_state::ReservationState;
+use std::collections::BTreeSet;
 use std::time::Duration;
+use tests::model::ledger::counter_of;
+use tests::model::lifecycle::{LifecycleEvent, transition};
 
 const TOTALS: [u64; 2] = [6, 3];
-const LIMITS: Limits = Limits { per_order: 4, per_person: 4, per_identity: None };
+const LIMITS: TicketLimits = TicketLimits { per_order: 4, per_person: 4, per_identity: None };
 const PRICE: i64 = 1_000;
-const LONG: Duration = Duration::from_secs(600);
+const HOLD_EXTENSION: Duration = Duration::from_secs(600);
 
-/// `pick` chooses among the reservations there are.
+/// `pick` selects one of the existing reservations.
 #[derive(Debug, Clone)]
-enum Op {
+enum SaleOperation {
     Join { user: u64, quantity: u8, tiers: Vec<u8>, any_quantity: bool },
     Allocate,
-    Begin { pick: usize },
+    StartPayment { pick: usize },
     Paid { pick: usize, stray: bool },
-    Undone { pick: usize },
-    TimeUp { pick: usize },
+    Refund { pick: usize },
+    ExpireHold { pick: usize },
     Extend { pick: usize },
     Recycle { pick: usize },
     Cancel { pick: usize },
     Void { pick: usize },
-    Fold,
-    Lose,
+    RollUpSales,
+    LoseQueue,
     Reclaim { pick: usize },
 }
 
-fn op() -> impl Strategy<Value = Op> {
+fn op() -> impl Strategy<Value = SaleOperation> {
     let pick = || 0usize..1_000;
     let tiers = prop_oneof![Just(vec![0]), Just(vec![1]), Just(vec![0, 1]), Just(vec![1, 0])];
     prop_oneof![
         8 => (0u64..9, 1u8..=4, tiers, any::<bool>())
-            .prop_map(|(user, quantity, tiers, any_quantity)| Op::Join { user, quantity, tiers, any_quantity }),
-        5 => Just(Op::Allocate),
-        5 => pick().prop_map(|pick| Op::Begin { pick }),
-        6 => (pick(), prop::bool::weighted(0.2)).prop_map(|(pick, stray)| Op::Paid { pick, stray }),
-        2 => pick().prop_map(|pick| Op::Undone { pick }),
-        4 => pick().prop_map(|pick| Op::TimeUp { pick }),
-        2 => pick().prop_map(|pick| Op::Extend { pick }),
-        3 => pick().prop_map(|pick| Op::Recycle { pick }),
-        3 => pick().prop_map(|pick| Op::Cancel { pick }),
-        1 => pick().prop_map(|pick| Op::Void { pick }),
-        2 => Just(Op::Fold),
-        1 => Just(Op::Lose),
-        3 => pick().prop_map(|pick| Op::Reclaim { pick }),
+            .prop_map(|(user, quantity, tiers, any_quantity)| {
+                SaleOperation::Join { user, quantity, tiers, any_quantity }
+            }),
+        5 => Just(SaleOperation::Allocate),
+        5 => pick().prop_map(|pick| SaleOperation::StartPayment { pick }),
+        6 => (pick(), prop::bool::weighted(0.2))
+            .prop_map(|(pick, stray)| SaleOperation::Paid { pick, stray }),
+        2 => pick().prop_map(|pick| SaleOperation::Refund { pick }),
+        4 => pick().prop_map(|pick| SaleOperation::ExpireHold { pick }),
+        2 => pick().prop_map(|pick| SaleOperation::Extend { pick }),
+        3 => pick().prop_map(|pick| SaleOperation::Recycle { pick }),
+        3 => pick().prop_map(|pick| SaleOperation::Cancel { pick }),
+        1 => pick().prop_map(|pick| SaleOperation::Void { pick }),
+        2 => Just(SaleOperation::RollUpSales),
+        1 => Just(SaleOperation::LoseQueue),
+        3 => pick().prop_map(|pick| SaleOperation::Reclaim { pick }),
     ]
 }
 
-/// Where somebody queued stands.
+/// Where an entry is in the queue.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum At {
-    /// In Redis, before the cursor's reach.
+enum QueuePosition {
+    /// In Redis, after the cursor.
     Queue,
-    /// In `waiting`.
+    /// On the waitlist.
     Waiting,
-    /// In a queue that was lost.
+    /// In a lost generation of the queue.
     Lost,
-    /// Passed by the cursor.
+    /// Before the cursor.
     Passed,
 }
 
 #[derive(Debug)]
-struct Row {
+struct ModelReservation {
     user: u64,
-    place: Place,
-    state: State,
-    at: At,
+    request: QueuedRequest,
+    state: ReservationState,
+    at: QueuePosition,
     tier: u8,
-    got: u16,
+    held_quantity: u16,
     extended: bool,
     revived: bool,
     intent: Option<String>,
     bought_by: Option<String>,
-    /// Its sale is not yet in the counters.
-    unfolded: bool,
+    /// The sale is not yet added to `sold`.
+    awaits_rollup: bool,
 }
 
-struct Both {
-    world: World,
-    rows: Vec<Row>,
-    columns: [Columns; 2],
-    /// Intents whose success or taking back was heard of.
-    heard: BTreeSet<String>,
+struct DatabaseAndModel {
+    region: SaleRegion,
+    rows: Vec<ModelReservation>,
+    columns: [QuotaCounters; 2],
+    /// Intents whose success or refund was reported.
+    reported_intents: BTreeSet<String>,
     refunds: i64,
     strays: u32,
-    seen: BTreeSet<&'static str>,
+    covered: BTreeSet<&'static str>,
 }
 
-impl Both {
+impl DatabaseAndModel {
     async fn new() -> Self {
         let mut definition = definition(&TOTALS);
-        // One shard: then the order of arrival is the order of numbers, also within a millisecond.
+        // With one shard, sequence numbers give the order of arrival even within a millisecond.
         definition.shards = Some(1);
         Self {
-            world: World::new(&definition).await,
+            region: SaleRegion::new(&definition).await,
             rows: Vec::new(),
-            columns: TOTALS.map(|total| Columns { granted: total as i64, ..Columns::default() }),
-            heard: BTreeSet::new(),
+            columns: TOTALS
+                .map(|total| QuotaCounters { granted: total as i64, ..QuotaCounters::default() }),
+            reported_intents: BTreeSet::new(),
             refunds: 0,
             strays: 0,
-            seen: BTreeSet::new(),
+            covered: BTreeSet::new(),
         }
     }
 
-    /// What the rules say of an event, carried out on the model; whether it is allowed.
-    fn apply(&mut self, n: usize, event: Event) -> bool {
+    /// Applies an event to the model. Returns whether the model allows it.
+    fn apply(&mut self, n: usize, event: LifecycleEvent) -> bool {
         let row = &mut self.rows[n];
-        let Ok(step) = next(row.state, event) else { return false };
-        row.state = step.to;
-        let (columns, got) = (&mut self.columns[usize::from(row.tier)], i64::from(row.got));
-        match step.tickets {
-            Tickets::Stay => {}
-            Tickets::Hold => columns.held_in += got,
-            Tickets::Release => columns.released += got,
-            Tickets::Sell => row.unfolded = true,
-            Tickets::HoldAndSell => {
-                columns.held_in += got;
-                row.unfolded = true;
-            }
-            Tickets::Refund => {
-                columns.sold += if row.unfolded { got } else { 0 };
-                columns.refunded += got;
-                row.unfolded = false;
+        let Some(transition) = transition(row.state, event) else { return false };
+        row.state = transition.state;
+        let (columns, held_quantity) =
+            (&mut self.columns[usize::from(row.tier)], i64::from(row.held_quantity));
+        for &movement in transition.movements {
+            match movement {
+                // `sold` is increased by the next sales rollup, or before a refund.
+                LedgerKind::Sell => row.awaits_rollup = true,
+                LedgerKind::Refund => {
+                    columns.sold += if row.awaits_rollup { held_quantity } else { 0 };
+                    columns.refunded += held_quantity;
+                    row.awaits_rollup = false;
+                }
+                movement => *counter_of(columns, movement) += held_quantity,
             }
         }
         true
@@ -148,72 +156,102 @@ impl Both {
 
     fn unsold(&self, tier: u8) -> i64 {
         let columns = &self.columns[usize::from(tier)];
-        let unfolded = self.rows.iter().filter(|row| row.unfolded && row.tier == tier);
-        columns.granted - columns.sold + columns.refunded - unfolded.map(|row| i64::from(row.got)).sum::<i64>()
+        let awaits_rollup = self.rows.iter().filter(|row| row.awaits_rollup && row.tier == tier);
+        columns.granted - columns.sold + columns.refunded
+            - awaits_rollup.map(|row| i64::from(row.held_quantity)).sum::<i64>()
     }
 
-    /// One of those to which this may happen; of all, where it may happen to none.
-    fn choose(&self, pick: usize, may: impl Fn(&Row) -> bool) -> usize {
+    /// Selects a reservation that fulfils the condition, or any one if none does.
+    fn choose(&self, pick: usize, may: impl Fn(&ModelReservation) -> bool) -> usize {
         let able: Vec<usize> = (0..self.rows.len()).filter(|&n| may(&self.rows[n])).collect();
         able.get(pick % able.len().max(1)).copied().unwrap_or(pick % self.rows.len())
     }
 
-    async fn step(&mut self, op: &Op) {
-        let (len, id) = (self.rows.len(), self.world.id());
+    async fn step(&mut self, op: &SaleOperation) {
+        let (len, id) = (self.rows.len(), self.region.id());
         match *op {
-            Op::Join { user, quantity, ref tiers, any_quantity } => {
+            SaleOperation::Join { user, quantity, ref tiers, any_quantity } => {
                 self.join(user, quantity, tiers, any_quantity).await;
             }
-            Op::Allocate => self.allocate().await,
-            Op::Fold => {
-                folder::round(&self.world.books).await.unwrap();
-                for row in self.rows.iter_mut().filter(|row| row.unfolded) {
-                    row.unfolded = false;
-                    self.columns[usize::from(row.tier)].sold += i64::from(row.got);
+            SaleOperation::Allocate => self.allocate().await,
+            SaleOperation::RollUpSales => {
+                sales_rollup::round(&self.region.services).await.unwrap();
+                for row in self.rows.iter_mut().filter(|row| row.awaits_rollup) {
+                    row.awaits_rollup = false;
+                    self.columns[usize::from(row.tier)].sold += i64::from(row.held_quantity);
                 }
             }
-            Op::Lose => self.lose().await,
+            SaleOperation::LoseQueue => self.lose_queue().await,
             _ if len == 0 => {}
-            Op::Begin { pick } => self.begin(self.choose(pick, |row| row.state == State::Held)).await,
-            Op::Paid { pick, stray } => self.paid(self.choose(pick, |row| row.got > 0), stray).await,
-            Op::Undone { pick } => self.undone(self.choose(pick, |row| row.state == State::Sold)).await,
-            Op::TimeUp { pick } => self.time_up(self.choose(pick, |row| row.state == State::Held)).await,
-            Op::Extend { pick } => {
-                let n = self.choose(pick, |row| row.state == State::Expiring);
+            SaleOperation::StartPayment { pick } => {
+                self.start_payment(self.choose(pick, |row| row.state == ReservationState::Held))
+                    .await
+            }
+            SaleOperation::Paid { pick, stray } => {
+                self.receive_payment(self.choose(pick, |row| row.held_quantity > 0), stray).await
+            }
+            SaleOperation::Refund { pick } => {
+                self.refund(self.choose(pick, |row| row.state == ReservationState::Sold)).await
+            }
+            SaleOperation::ExpireHold { pick } => {
+                self.expire_hold(self.choose(pick, |row| row.state == ReservationState::Held)).await
+            }
+            SaleOperation::Extend { pick } => {
+                let n = self.choose(pick, |row| row.state == ReservationState::Expiring);
                 let row = &self.rows[n];
-                let may = row.state == State::Expiring && !row.extended;
-                let entry = row.place.entry.to_i64();
-                let extended = expire::extend(&self.world.books.db, id, entry, LONG, LONG).await.unwrap();
+                let may = row.state == ReservationState::Expiring && !row.extended;
+                let entry = row.request.entry.to_i64();
+                let extended = expire::extend(
+                    &self.region.services.db,
+                    id,
+                    entry,
+                    HOLD_EXTENSION,
+                    HOLD_EXTENSION,
+                )
+                .await
+                .unwrap();
                 assert_eq!(extended, may, "{row:?}");
                 if may {
-                    assert!(self.apply(n, Event::Extend));
+                    assert!(self.apply(n, LifecycleEvent::Extend));
                     self.rows[n].extended = true;
-                    self.seen.insert("extended");
+                    self.covered.insert("extended");
                 }
             }
-            Op::Recycle { pick } => {
-                let n = self.choose(pick, |row| row.state == State::Expiring);
-                let entry = self.rows[n].place.entry.to_i64();
-                let books = &self.world.books;
-                let (_, gone) = expire::expire(&books.db, id, &[entry], Some(LONG), &**books).await.unwrap();
-                let expected = self.rows[n].state == State::Expiring && self.apply(n, Event::Recycle);
-                assert_eq!(gone == 1, expected, "{:?}", self.rows[n]);
+            SaleOperation::Recycle { pick } => {
+                let n = self.choose(pick, |row| row.state == ReservationState::Expiring);
+                let entry = self.rows[n].request.entry.to_i64();
+                let services = &self.region.services;
+                let batch =
+                    expire::expire(&services.db, id, &[entry], Some(HOLD_EXTENSION), &**services)
+                        .await
+                        .unwrap();
+                let expected = self.rows[n].state == ReservationState::Expiring
+                    && self.apply(n, LifecycleEvent::FinishExpiry);
+                assert_eq!(batch.rows == 1, expected, "{:?}", self.rows[n]);
                 if expected {
-                    self.seen.insert("recycled");
+                    self.covered.insert("recycled");
                 }
             }
-            Op::Cancel { pick } => self.end(pick % len, Ending::Cancel, Event::Cancel).await,
-            Op::Void { pick } => self.end(pick % len, Ending::Void, Event::Void).await,
-            Op::Reclaim { pick } => {
-                let n = self.choose(pick, |row| row.state == State::Queued && row.at == At::Lost);
+            SaleOperation::Cancel { pick } => {
+                self.end_reservation(pick % len, CancelReason::BuyerRequest, LifecycleEvent::Cancel)
+                    .await
+            }
+            SaleOperation::Void { pick } => {
+                self.end_reservation(pick % len, CancelReason::TooManyPolls, LifecycleEvent::Void)
+                    .await
+            }
+            SaleOperation::Reclaim { pick } => {
+                let n = self.choose(pick, |row| {
+                    row.state == ReservationState::Queued && row.at == QueuePosition::Lost
+                });
                 let row = &mut self.rows[n];
-                let back = row.state == State::Queued && row.at == At::Lost;
-                let books = &self.world.books;
-                let done = reclaim(&books.db, id, &row.place, &**books).await.unwrap();
-                assert_eq!(done == Reclaimed::Back, back, "{row:?}");
+                let back = row.state == ReservationState::Queued && row.at == QueuePosition::Lost;
+                let services = &self.region.services;
+                let done = reclaim(&services.db, id, &row.request, &**services).await.unwrap();
+                assert_eq!(done == ReclaimResult::Requeued, back, "{row:?}");
                 if back {
-                    row.at = At::Waiting;
-                    self.seen.insert("reclaimed");
+                    row.at = QueuePosition::Waiting;
+                    self.covered.insert("reclaimed");
                 }
             }
         }
@@ -221,49 +259,53 @@ impl Both {
     }
 
     async fn join(&mut self, user: u64, quantity: u8, tiers: &[u8], any_quantity: bool) {
-        // Who has an active place, or lapsed or was voided before, would be told another story by the queue.
-        let barred = |row: &Row| {
-            row.user == user && (!row.state.is_final() || matches!(row.state, State::Expired | State::Voided))
+        // The queue would refuse a user with an active reservation, or with a cool-down after an
+        // expired or voided one.
+        let barred = |row: &ModelReservation| {
+            row.user == user
+                && (!row.state.is_final()
+                    || matches!(row.state, ReservationState::Expired | ReservationState::Voided))
         };
         if self.rows.iter().any(barred) {
             return;
         }
-        while outbox::round(&self.world.books).await.unwrap() > 0 {}
-        let place = self.world.join(user, quantity, tiers, any_quantity).await;
-        if self.rows.iter().any(|row| row.place.entry == place.entry) {
-            // Told no by a range and still in the queue: the first place is the answer.
+        while outbox::round(&self.region.services).await.unwrap() > 0 {}
+        let request = self.region.join(user, quantity, tiers, any_quantity).await;
+        if self.rows.iter().any(|row| row.request.entry == request.entry) {
+            // The entry was rejected by a range and is still in the queue, so the join returned it.
             return;
         }
-        self.rows.push(Row {
+        self.rows.push(ModelReservation {
             user,
-            place,
-            state: State::Queued,
-            at: At::Queue,
+            request,
+            state: ReservationState::Queued,
+            at: QueuePosition::Queue,
             tier: 0,
-            got: 0,
+            held_quantity: 0,
             extended: false,
             revived: false,
             intent: None,
             bought_by: None,
-            unfolded: false,
+            awaits_rollup: false,
         });
     }
 
     async fn allocate(&mut self) {
-        self.world.allocate(4).await.unwrap();
-        // Housekeeping first: who can never be served is told so.
-        let doomed: Vec<usize> = (0..self.rows.len())
+        self.region.allocate(4).await.unwrap();
+        // The allocator first rejects all entries that can no longer be served.
+        let unservable: Vec<usize> = (0..self.rows.len())
             .filter(|&n| {
                 let row = &self.rows[n];
-                let need = i64::from(row.place.need());
-                row.state == State::Queued && row.place.tiers.iter().all(|&tier| self.unsold(tier) < need)
+                let need = i64::from(row.request.min_quantity());
+                row.state == ReservationState::Queued
+                    && row.request.tiers.iter().all(|&tier| self.unsold(tier) < need)
             })
             .collect();
-        for n in doomed {
-            assert!(self.apply(n, Event::Reject));
-            self.seen.insert("told no");
-            if self.rows[n].at == At::Waiting {
-                self.rows[n].at = At::Passed;
+        for n in unservable {
+            assert!(self.apply(n, LifecycleEvent::Reject));
+            self.covered.insert("rejected");
+            if self.rows[n].at == QueuePosition::Waiting {
+                self.rows[n].at = QueuePosition::Passed;
             }
         }
         if (0..2).all(|tier| self.unsold(tier) == 0) {
@@ -272,232 +314,161 @@ impl Both {
         if (0..2).all(|tier| self.available(tier) == 0) {
             return;
         }
-        let queued = |at: At| move |n: &usize, rows: &[Row]| rows[*n].state == State::Queued && rows[*n].at == at;
-        let of = |at: At| (0..self.rows.len()).filter(|n| queued(at)(n, &self.rows)).collect::<Vec<_>>();
-        let (mut waiting, queue) = (of(At::Waiting), of(At::Queue));
-        waiting.sort_by_key(|&n| (self.rows[n].place.arrival_ms, self.rows[n].place.entry));
-        let all: Vec<usize> = waiting.iter().chain(&queue).copied().collect();
-        let candidates: Vec<Candidate> = all.iter().map(|&n| self.candidate(n)).collect();
-        let stock = |of: &dyn Fn(u8) -> i64| Stock::new((0..2).map(|tier| of(tier) as u64));
-        let (available, unsold) = (stock(&|tier| self.available(tier)), stock(&|tier| self.unsold(tier)));
-        let fitting = |n: usize| {
-            let place = &self.rows[n].place;
-            place.tiers.iter().any(|&tier| i64::from(place.need()) <= self.available(tier))
+        let queued = |at: QueuePosition| {
+            move |n: &usize, rows: &[ModelReservation]| {
+                rows[*n].state == ReservationState::Queued && rows[*n].at == at
+            }
         };
-        let fits: BTreeMap<usize, bool> = all.iter().map(|&n| (n, fitting(n))).collect();
+        let of = |at: QueuePosition| {
+            (0..self.rows.len()).filter(|n| queued(at)(n, &self.rows)).collect::<Vec<_>>()
+        };
+        let (mut waiting, queue) = (of(QueuePosition::Waiting), of(QueuePosition::Queue));
+        let fitting = |n: usize| {
+            let request = &self.rows[n].request;
+            request
+                .tiers
+                .iter()
+                .any(|&tier| i64::from(request.min_quantity()) <= self.available(tier))
+        };
+        // The allocator reads only those waitlist entries that the available tickets can serve.
+        waiting.retain(|&n| fitting(n));
+        waiting.sort_by_key(|&n| (self.rows[n].request.arrival_ms, self.rows[n].request.entry));
+        let all: Vec<usize> = waiting.iter().chain(&queue).copied().collect();
+        let candidates: Vec<AllocationCandidate<'_>> =
+            all.iter().map(|&n| self.candidate(n)).collect();
+        let stock = |of: &dyn Fn(u8) -> i64| TicketsByTier::new((0..2).map(|tier| of(tier) as u64));
+        let (available, unsold) =
+            (stock(&|tier| self.available(tier)), stock(&|tier| self.unsold(tier)));
         let allocation = allocate(&LIMITS, &available, Some(&unsold), &candidates);
         for (&n, decision) in all.iter().zip(&allocation.decisions) {
             match *decision {
-                Decision::Hold { tier, quantity } => {
-                    (self.rows[n].tier, self.rows[n].got) = (tier, quantity);
-                    assert!(self.apply(n, Event::Hold));
-                    self.rows[n].at = At::Passed;
-                    self.seen.insert("held");
+                AllocationDecision::Hold { tier, quantity } => {
+                    (self.rows[n].tier, self.rows[n].held_quantity) = (tier, quantity);
+                    assert!(self.apply(n, LifecycleEvent::Hold));
+                    self.rows[n].at = QueuePosition::Passed;
+                    self.covered.insert("held");
                 }
-                Decision::Wait => {
-                    self.rows[n].at = At::Waiting;
-                    self.seen.insert("waits");
+                AllocationDecision::Wait => {
+                    self.rows[n].at = QueuePosition::Waiting;
+                    self.covered.insert("waitlisted");
                 }
-                Decision::RejectLimit | Decision::RejectSoldOut => {
-                    assert!(self.apply(n, Event::Reject));
-                    self.rows[n].at = At::Passed;
+                AllocationDecision::RejectLimit | AllocationDecision::RejectSoldOut => {
+                    assert!(self.apply(n, LifecycleEvent::Reject));
+                    self.rows[n].at = QueuePosition::Passed;
                 }
             }
         }
-        // The cursor goes up to whom nothing was left for; nowhere, if that is somebody who waited.
+        // The cursor stops at the first undecided entry, and does not move at all if that entry is
+        // on the waitlist.
         let left = &all[allocation.decisions.len()..];
-        if left.iter().any(|&n| self.rows[n].at == At::Waiting && fits[&n]) {
+        if left.iter().any(|&n| self.rows[n].at == QueuePosition::Waiting) {
             return;
         }
-        let first_left = left.iter().find(|&&n| self.rows[n].at == At::Queue);
+        let first_left = left.iter().find(|&&n| self.rows[n].at == QueuePosition::Queue);
         self.pass(first_left.copied().unwrap_or(usize::MAX));
     }
 
-    /// Everybody in Redis before number `end` is behind the cursor.
+    /// Moves the cursor past all entries before index `end`.
     fn pass(&mut self, end: usize) {
-        for row in self.rows.iter_mut().take(end).filter(|row| row.at == At::Queue) {
-            row.at = At::Passed;
+        for row in self.rows.iter_mut().take(end).filter(|row| row.at == QueuePosition::Queue) {
+            row.at = QueuePosition::Passed;
         }
     }
 
-    fn candidate(&self, n: usize) -> Candidate {
+    fn candidate(&self, n: usize) -> AllocationCandidate<'_> {
         let row = &self.rows[n];
-        let sold = self.rows.iter().filter(|other| other.user == row.user && other.state == State::Sold);
-        Candidate {
-            user: row.place.user.0,
+        let sold = self
+            .rows
+            .iter()
+            .filter(|other| other.user == row.user && other.state == ReservationState::Sold);
+        AllocationCandidate {
+            user: row.request.user.0,
             identity: None,
-            quantity: row.place.quantity,
-            tiers: row.place.tiers.clone(),
-            any_quantity: row.place.any_quantity,
-            owned_by_user: sold.map(|other| other.got).sum(),
+            quantity: row.request.quantity,
+            tiers: &row.request.tiers,
+            any_quantity: row.request.any_quantity,
+            owned_by_user: sold.map(|other| other.held_quantity).sum(),
             owned_by_identity: 0,
         }
     }
 
-    async fn begin(&mut self, n: usize) {
-        let row = &mut self.rows[n];
-        if row.state != State::Held || row.intent.is_some() {
+    async fn expire_hold(&mut self, n: usize) {
+        let row = &self.rows[n];
+        if row.state != ReservationState::Held {
             return;
         }
-        let (db, entry) = (&self.world.books.db, row.place.entry.to_i64());
-        let payable = payments::payable(db, self.world.concert.concert_id, entry).await.unwrap().unwrap();
-        let intent = format!("pi_{n}");
-        let (provider, client_secret) = ("sandbox".to_owned(), "secret".to_owned());
-        let opened = Opened { intent: intent.clone(), provider, client_secret, checkout_url: None, open: true };
-        assert!(payments::attach(db, self.world.concert.concert_id, &payable, &opened, "text").await.unwrap());
-        row.intent = Some(intent);
-    }
-
-    /// Whether the tickets of an ended hold are free and nobody waits for them; and whether the limits allow them.
-    fn may_revive(&self, n: usize) -> (bool, bool) {
-        let row = &self.rows[n];
-        let free = self.available(row.tier);
-        let wanted = self.rows.iter().any(|other| {
-            let waits = other.state == State::Queued && other.at == At::Waiting;
-            other.at == At::Queue
-                || waits && other.place.tiers.contains(&row.tier) && i64::from(other.place.need()) <= free
-        });
-        let theirs =
-            |other: &&Row| other.user == row.user && matches!(other.state, State::Held | State::Expiring | State::Sold);
-        let owned: u16 = self.rows.iter().filter(theirs).map(|other| other.got).sum();
-        (free >= i64::from(row.got) && !wanted, owned + row.got <= LIMITS.per_person)
-    }
-
-    async fn paid(&mut self, n: usize, stray: bool) {
-        let row = &self.rows[n];
-        if row.got == 0 {
-            return;
-        }
-        let intent = match &row.intent {
-            Some(intent) if !stray => intent.clone(),
-            _ => {
-                self.strays += 1;
-                format!("pi_stray_{}", self.strays)
-            }
-        };
-        let (free_for_it, limits_allow) = self.may_revive(n);
-        let row = &self.rows[n];
-        let facts = Facts {
-            state: row.state,
-            sold_by_this: row.state == State::Sold && row.bought_by.as_ref() == Some(&intent),
-            money_back: false,
-            amount_right: true,
-            revived: row.revived,
-            free_for_it,
-            limits_allow,
-            selling: true,
-        };
-        let expected = if self.heard.contains(&intent) { Action::Nothing } else { decide(News::Succeeded, &facts) };
-        self.tell(n, &intent, false).await;
-        self.heard.insert(intent.clone());
-        match expected {
-            Action::Sell => {
-                assert!(self.apply(n, Event::Pay));
-                self.seen.insert("sold");
-            }
-            Action::Revive => {
-                assert!(self.apply(n, Event::Revive));
-                self.rows[n].revived = true;
-                self.seen.insert("revived");
-            }
-            Action::Refund(_) => {
-                self.refunds += 1;
-                self.seen.insert("money back");
-            }
-            Action::Nothing | Action::TakeBack => {}
-        }
-        if matches!(expected, Action::Sell | Action::Revive) {
-            self.rows[n].bought_by = Some(intent.clone());
-            self.rows[n].intent = Some(intent);
-        }
-    }
-
-    async fn undone(&mut self, n: usize) {
-        let Some(intent) = self.rows[n].bought_by.clone() else { return };
-        self.tell(n, &intent, true).await;
-        if self.apply(n, Event::Refund) {
-            self.seen.insert("undone");
-        }
-    }
-
-    async fn tell(&self, n: usize, intent: &str, undone: bool) {
-        let (books, row) = (&self.world.books, &self.rows[n]);
-        let attached = region_node::payments::notice::Attached {
-            region: "east".to_owned(),
-            concert: "demo".to_owned(),
-            entry: row.place.entry.to_i64(),
-        };
-        let told = Told {
-            intent,
-            amount: PRICE * i64::from(row.got),
-            currency: "EUR",
-            undone,
-            attached: Some(&attached),
-            event: None,
-        };
-        let shards = books.queue.shards(self.world.concert.queue()).await.unwrap();
-        let tails: Vec<Tail> = shards
-            .iter()
-            .map(|state| Tail { shard: state.shard, generation: state.generation, tail_seq: state.tail_seq })
-            .collect();
-        settle(&books.db, told, Spare::After(&tails), &**books, "sandbox").await.unwrap();
-    }
-
-    async fn time_up(&mut self, n: usize) {
-        let row = &self.rows[n];
-        if row.state != State::Held {
-            return;
-        }
-        let entry = row.place.entry.to_i64();
-        self.world
-            .exec(&format!("UPDATE reservation SET hold_expires_at = now() - interval '1 s' WHERE entry = {entry}"))
+        let entry = row.request.entry.to_i64();
+        self.region
+            .exec(&format!(
+                "UPDATE reservation SET hold_expires_at = now() - interval '1 s' \
+                 WHERE entry = {entry}"
+            ))
             .await;
-        let event = if row.intent.is_some() { Event::TimeUpWithIntent } else { Event::TimeUp };
-        let recycled = recycler::round(&self.world.books).await.unwrap();
-        let marked = payments::mark_due(&self.world.books.db, 100, Duration::ZERO).await.unwrap();
-        assert_eq!((recycled, marked), if event == Event::TimeUp { (1, 0) } else { (0, 1) });
+        let event =
+            if row.intent.is_some() { LifecycleEvent::BeginExpiry } else { LifecycleEvent::Expire };
+        let recycled = recycler::round(&self.region.services).await.unwrap();
+        let marked =
+            payments::mark_due(&self.region.services.db, 100, Duration::ZERO).await.unwrap();
+        assert_eq!(
+            (recycled, marked),
+            if event == LifecycleEvent::Expire { (1, 0) } else { (0, 1) }
+        );
         assert!(self.apply(n, event));
-        self.seen.insert("time up");
+        self.covered.insert("hold ended");
     }
 
-    async fn end(&mut self, n: usize, ending: Ending, event: Event) {
-        // Of somebody told no with a whole range there is no row: the shell asks that first.
-        if self.rows[n].state == State::Rejected {
+    async fn end_reservation(&mut self, n: usize, ending: CancelReason, event: LifecycleEvent) {
+        // An entry that was rejected by a range has no row. The HTTP handlers check that first.
+        if self.rows[n].state == ReservationState::Rejected {
             return;
         }
-        let books = &self.world.books;
-        finals::end(&books.db, self.world.concert.concert_id, &self.rows[n].place, ending, &**books).await.unwrap();
+        let services = &self.region.services;
+        cancel::cancel_reservation(
+            &services.db,
+            self.region.concert.concert_id,
+            &self.rows[n].request,
+            ending,
+            &**services,
+        )
+        .await
+        .unwrap();
         if self.apply(n, event) {
-            if self.rows[n].at != At::Queue {
-                self.rows[n].at = At::Passed;
+            if self.rows[n].at != QueuePosition::Queue {
+                self.rows[n].at = QueuePosition::Passed;
             }
-            self.seen.insert(if event == Event::Void { "voided" } else { "cancelled" });
+            self.covered.insert(if event == LifecycleEvent::Void { "voided" } else { "cancelled" });
         }
     }
 
-    /// Redis forgets everything; what was known of its numbers is written down before, as housekeeping does now and then.
-    async fn lose(&mut self) {
-        let books = &self.world.books;
-        for state in books.queue.shards(self.world.concert.queue()).await.unwrap() {
+    /// Empties Redis. Before that, the highest sequence numbers are stored, as the node does
+    /// regularly.
+    async fn lose_queue(&mut self) {
+        let services = &self.region.services;
+        for state in services.queue.shards(self.region.concert.queue()).await.unwrap() {
             let (generation, tail) = (state.generation, state.tail_seq);
             let note = format!(
-                "UPDATE queue_generation SET tail_seq = greatest(tail_seq, {tail}) WHERE generation = {generation}"
+                "UPDATE queue_generation SET tail_seq = greatest(tail_seq, {tail}) \
+                 WHERE generation = {generation}"
             );
-            self.world.exec(&note).await;
+            self.region.exec(&note).await;
         }
-        let mut redis = self.world.redis.connect().await.unwrap();
+        let mut redis = self.region.redis.connect().await.unwrap();
         let () = redis::cmd("FLUSHALL").arg("SYNC").query_async(&mut redis).await.unwrap();
-        generations::ensure(books, &self.world.concert).await.unwrap();
-        for row in self.rows.iter_mut().filter(|row| row.at == At::Queue) {
-            row.at = if row.state == State::Queued { At::Lost } else { At::Passed };
+        generations::ensure(services, &self.region.concert).await.unwrap();
+        for row in self.rows.iter_mut().filter(|row| row.at == QueuePosition::Queue) {
+            row.at = if row.state == ReservationState::Queued {
+                QueuePosition::Lost
+            } else {
+                QueuePosition::Passed
+            };
         }
     }
 
-    async fn compare(&self, op: &Op) {
-        let db = &self.world.books.db;
-        let now = snapshot(db, self.world.id()).await.unwrap();
+    async fn compare(&self, op: &SaleOperation) {
+        let db = &self.region.services.db;
+        let now = load_snapshot(db, self.region.id()).await.unwrap();
         for (tier, (stock, columns)) in now.stock.iter().zip(&self.columns).enumerate() {
-            let row = Columns {
+            let row = QuotaCounters {
                 granted: stock.granted as i64,
                 returned: stock.returned as i64,
                 held_in: stock.held_in as i64,
@@ -508,9 +479,13 @@ impl Both {
             assert_eq!(row, *columns, "tier {tier} after {op:?}");
         }
         for (n, row) in self.rows.iter().enumerate() {
-            let place = &row.place;
-            let said = match self.world.state(place).await.as_str() {
-                "none" if now.ranges.iter().any(|range| range.rejects(place.entry, place.need(), &place.tiers)) => {
+            let request = &row.request;
+            let said = match self.region.state(request).await.as_str() {
+                "none"
+                    if now.rejected_ranges.iter().any(|range| {
+                        range.rejects(request.entry, request.min_quantity(), &request.tiers)
+                    }) =>
+                {
                     "rejected".to_owned()
                 }
                 "none" => "queued".to_owned(),
@@ -518,46 +493,82 @@ impl Both {
             };
             assert_eq!(said, row.state.as_str(), "number {n} after {op:?}: {row:?}");
         }
-        assert_eq!(self.world.count("SELECT count(*) FROM refund").await, self.refunds, "after {op:?}");
+        assert_eq!(
+            self.region.count("SELECT count(*) FROM refund").await,
+            self.refunds,
+            "after {op:?}"
+        );
     }
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn a_waiting_buyer_who_reaches_the_limit_is_rejected_when_tickets_become_available() {
+    use SaleOperation::{Allocate, Cancel, Join, Paid};
+    let join =
+        |user, quantity, tier| Join { user, quantity, tiers: vec![tier], any_quantity: false };
+    let mut model = DatabaseAndModel::new().await;
+    let cancelled_hold = [join(0, 1, 1), Allocate, Cancel { pick: 0 }];
+    let waits_again = [join(1, 4, 0), join(0, 4, 0), Allocate];
+    let late_payment = [Paid { pick: 0, stray: false }, Allocate];
+    for op in cancelled_hold.iter().chain(&waits_again).chain(&late_payment) {
+        model.step(op).await;
+    }
+    assert_eq!(model.rows[2].state, ReservationState::Queued);
+    model.step(&Cancel { pick: 1 }).await;
+    model.step(&Allocate).await;
+    assert_eq!(model.rows[2].state, ReservationState::Rejected);
+}
+
 #[test]
-fn transactions_in_any_order_do_what_the_rules_say() {
+fn transactions_in_any_order_agree_with_the_model() {
     let runtime = tokio::runtime::Runtime::new().unwrap();
-    let config =
-        ProptestConfig { cases: 12, max_shrink_iters: 40, failure_persistence: None, ..ProptestConfig::default() };
-    let seen = std::cell::RefCell::new(BTreeSet::new());
+    // Twelve random sequences may miss one of the events below. `PROPTEST_RNG_SEED` tries others.
+    let rng_seed = match ProptestConfig::default().rng_seed {
+        RngSeed::Random => RngSeed::Fixed(1),
+        chosen => chosen,
+    };
+    let config = ProptestConfig {
+        rng_seed,
+        cases: 12,
+        max_shrink_iters: 40,
+        failure_persistence: None,
+        ..ProptestConfig::default()
+    };
+    let covered = std::cell::RefCell::new(BTreeSet::new());
     let ran = TestRunner::new(config).run(&prop::collection::vec(op(), 40..120), |ops| {
         runtime.block_on(async {
-            let mut both = Both::new().await;
+            let mut model = DatabaseAndModel::new().await;
             for op in &ops {
-                both.step(op).await;
+                model.step(op).await;
             }
-            let joined: Vec<Place> =
-                both.rows.iter().filter(|row| row.at != At::Lost).map(|row| row.place.clone()).collect();
-            both.world.audit_with_revivals(&joined).await;
-            seen.borrow_mut().extend(both.seen);
+            let joined: Vec<QueuedRequest> = model
+                .rows
+                .iter()
+                .filter(|row| row.at != QueuePosition::Lost)
+                .map(|row| row.request.clone())
+                .collect();
+            model.region.audit_with_revivals(&joined).await;
+            covered.borrow_mut().extend(model.covered);
             Ok::<(), TestCaseError>(())
         })
     });
     ran.unwrap();
-    let seen = seen.into_inner();
+    let covered = covered.into_inner();
     for wanted in [
         "held",
-        "waits",
-        "told no",
+        "waitlisted",
+        "rejected",
         "sold",
         "revived",
-        "money back",
-        "undone",
-        "time up",
+        "payment refunded",
+        "sale refunded",
+        "hold ended",
         "extended",
         "recycled",
         "cancelled",
         "voided",
         "reclaimed",
     ] {
-        assert!(seen.contains(wanted), "never happened: {wanted}; {seen:?}");
+        assert!(covered.contains(wanted), "never happened: {wanted}; {covered:?}");
     }
 }

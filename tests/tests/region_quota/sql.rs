@@ -1,88 +1,55 @@
-//! A region's database under arbiters, by itself.
+//! The database of a region under arbiters, without the rest of the region.
 
-use ops::local::postgres::DatabaseAddress;
-use ops::local::testing::{self, TestDatabase};
-use region_api::wire::{ConcertDefinition, TierDefinition};
-use region_api::{ConcertName, Currency, Money, RegionName, TierName, Timestamp};
-use region_node::db::book::{Floor, Known, NoFloor};
-use region_node::db::{Db, DbConfig, concerts, holder};
+use harness::local::testing::{self, TestDatabase};
+use region_api::wire::ConcertDefinition;
+use region_api::{ConcertName, RegionName};
+use region_node::db::concert_lock::{FencingSource, FencingToken, NoFencing};
+use region_node::db::{Db, concerts, holder};
+use tests::region::connect;
 use uuid::Uuid;
-use zeroize::Zeroizing;
 
-/// What a node brings along.
-pub(crate) struct Node(pub(crate) Known);
+/// The fencing token with which a node writes.
+pub(crate) struct FencedNode(pub(crate) FencingToken);
 
-impl Floor for Node {
-    fn of(&self, _: i32) -> Known {
+impl FencingSource for FencedNode {
+    fn fencing_token(&self, _: i32) -> FencingToken {
         self.0
     }
 }
 
-pub(crate) struct Sql {
+pub(crate) struct RegionDatabase {
     pub(crate) db: Db,
     _database: TestDatabase,
 }
 
-pub(crate) fn db_config(address: &DatabaseAddress) -> DbConfig {
-    DbConfig {
-        host: address.host.to_string(),
-        port: address.port,
-        user: address.user.clone(),
-        database: address.database.clone(),
-        password: Some(Zeroizing::new(address.password.clone())),
-        pool_size: 4,
-    }
-}
-
 pub(crate) fn definition(totals: &[u64]) -> ConcertDefinition {
-    let tier = |(index, &total): (usize, &u64)| TierDefinition {
-        tier: TierName::new(["A", "B", "C"][index]).unwrap(),
-        title: String::new(),
-        price: Money { amount: 1000, currency: Currency::new("EUR").unwrap() },
-        total,
-    };
-    ConcertDefinition {
-        concert: None,
-        title: "A concert".into(),
-        venue: "A hall".into(),
-        starts_at: None,
-        sale_opens_at: Timestamp::from_ms(1_000),
-        sale_closes_at: None,
-        hold_ms: 600_000,
-        max_per_order: 4,
-        max_per_person: 4,
-        max_per_identity: None,
-        guests: true,
-        challenge: false,
-        waitlist_factor: None,
-        shards: Some(2),
-        tiers: totals.iter().enumerate().map(tier).collect(),
-        weights: None,
-    }
+    tests::region::definition(totals, 2)
 }
 
-impl Sql {
+impl RegionDatabase {
     pub(crate) async fn new(region: &str) -> Self {
         let database = testing::database().await.unwrap();
-        let db = Db::connect(&db_config(database.address())).await.unwrap();
+        let db = connect(database.address()).await;
         db.migrate(&RegionName::new(region).unwrap()).await.unwrap();
-        holder::settle_mode(&db, true).await.unwrap();
+        holder::check_region_mode(&db, true).await.unwrap();
         Self { db, _database: database }
     }
 
     pub(crate) async fn put(&self, totals: &[u64]) {
         let name = ConcertName::new("demo").unwrap();
-        concerts::put(&self.db, &name, &definition(totals), 2, "arbiters", &NoFloor).await.unwrap();
+        concerts::put(&self.db, &name, &definition(totals), 2, "arbiters", &NoFencing)
+            .await
+            .unwrap();
     }
 
     pub(crate) fn id(&self) -> i32 {
         1
     }
 
-    /// Another copy of the database, as a restore makes one.
+    /// Makes the database another copy of itself, as a restore does.
     pub(crate) async fn renew(&self, copy: u128) {
         let client = self.db.client().await.unwrap();
-        client.execute("UPDATE region SET identity = $1", &[&Uuid::from_u128(copy)]).await.unwrap();
+        client.execute("UPDATE region SET copy_id = $1", &[&Uuid::from_u128(copy)]).await.unwrap();
     }
 
     pub(crate) async fn execute(&self, sql: &str) {
@@ -93,7 +60,7 @@ impl Sql {
         self.db.client().await.unwrap().query_one(sql, &[]).await.unwrap().get(0)
     }
 
-    /// Every row is what its ledger and its seed add up to.
+    /// Checks that every quota row equals the sum of its ledger rows and its seeded sales.
     pub(crate) async fn audit(&self) {
         let wrong = "SELECT count(*) FROM quota q CROSS JOIN LATERAL (
                 SELECT coalesce(sum(tickets) FILTER (WHERE kind = 'grant'), 0) AS granted,
@@ -105,8 +72,9 @@ impl Sql {
                 FROM ledger l WHERE l.concert_id = q.concert_id AND l.tier = q.tier) l
             WHERE (q.granted, q.returned, q.held_in, q.released, q.refunded)
                   <> (l.granted, l.returned, l.held_in + q.seeded, l.released, l.refunded)
-               OR q.sold + (SELECT coalesce(sum(tickets), 0) FROM unfolded u
-                            WHERE u.concert_id = q.concert_id AND u.tier = q.tier) <> l.sold + q.seeded";
+               OR q.sold + (SELECT coalesce(sum(tickets), 0) FROM sale_to_roll_up u
+                            WHERE u.concert_id = q.concert_id AND u.tier = q.tier) <> l.sold +
+                            q.seeded";
         assert_eq!(self.count(wrong).await, 0, "ledger and quota disagree");
     }
 }

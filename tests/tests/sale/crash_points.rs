@@ -1,121 +1,134 @@
-//! The node dies at each fail point, under load, and starts again; the books are judged in the end.
+//! Crashes a node at each fail point during a sale and restarts it. The books must balance in the
+//! end.
 
-use crate::support::{concert, crowd, start, verdict};
-use ops::load::Options;
-use ops::load::plan::Curve;
-use ops::sandbox::faults::{Faults, PaidAfterCancel};
-use ops::stage::Spec;
-use region_node::failpoints;
+use super::support::{concert, crowd, start};
+use harness::TestRegionSpec;
+use harness::sandbox::faults::{PaidAfterCancel, SandboxFaults};
+use ops::load::LoadOptions;
+use ops::load::crowd_plan::ArrivalCurve;
+use ops::test_sale::TestSale as _;
+use region_node::tasks::fail_points;
 use std::time::Duration;
+use tests::crowd::verify_books;
 
-/// Not reached by an ordinary sale; each has a test of its own where its situation is made.
+/// Fail points that an ordinary sale does not reach. Each has its own test.
 const SPECIAL: &[&str] = &["generations.after_record", "reclaim.before_commit"];
 
-/// Tests that share the list, so that they can wait side by side.
-const PARTS: usize = 4;
+/// The fail points are distributed over this number of tests, which can run in parallel.
+const TEST_COUNT: usize = 4;
 
-async fn die_at_each(part: usize) {
-    let mut stage = start(Spec { processing: Duration::from_secs(6), ..Spec::default() }).await;
-    // Money that comes after its payment was cancelled leads to the rarer paths: revivals and refunds.
-    let faults =
-        Faults { paid_after_cancel: PaidAfterCancel::CancelOk, paid_after_cancel_ms: 300, ..Faults::default() };
-    stage.provider_faults(&faults).await.unwrap();
-    // A region under arbiters dies in the tests of its own.
+async fn crash_at_each_fail_point(part: usize) {
+    let mut test_region =
+        start(TestRegionSpec { processing: Duration::from_secs(6), ..TestRegionSpec::default() })
+            .await;
+    // Payments that succeed after their cancellation lead to late sales and refunds.
+    let faults = SandboxFaults {
+        paid_after_cancel: PaidAfterCancel::CancelOk,
+        paid_after_cancel_ms: 300,
+        ..SandboxFaults::default()
+    };
+    test_region.set_provider_faults(&faults).await.unwrap();
+    // `region_quota` tests the fail points of a region under arbiters.
     let ours = |name: &&&str| !SPECIAL.contains(name) && !name.starts_with("quota.");
-    let points = failpoints::ALL.iter().filter(ours).skip(part).step_by(PARTS);
+    let points = fail_points::ALL.iter().filter(ours).skip(part).step_by(TEST_COUNT);
     let mut crowds = Vec::new();
     let mut never = Vec::new();
     for (number, name) in points.enumerate() {
         let concert_name = format!("c{number}");
-        stage.define(&concert_name, concert(30)).await.unwrap();
-        let options = Options {
-            curve: Curve::Flat,
+        test_region.create_concert(&concert_name, concert(30)).await.unwrap();
+        let options = LoadOptions {
+            curve: ArrivalCurve::Flat,
             lapse: 0.35,
             cancel: 0.15,
             ..crowd(&concert_name, 120, Duration::from_secs(3))
         };
-        let target = stage.load_target();
+        let target = test_region.load_target();
         crowds.push(tokio::spawn(async move { ops::load::run(&target, &options, false).await }));
-        // The crowd looks at the concert before it sets out.
+        // The crowd reads the concert before it joins.
         tokio::time::sleep(Duration::from_millis(300)).await;
-        stage.nodes[0].stop();
-        stage.nodes[0].start_again(&[("BOXOFFICE_CRASH_AT", name)]).unwrap();
-        if !stage.nodes[0].ends_within(Duration::from_secs(40)).await {
+        test_region.nodes[0].stop();
+        test_region.nodes[0].start_again(&[("BOXOFFICE_NODE_CRASH_AT", name)]).unwrap();
+        if !test_region.nodes[0].ends_within(Duration::from_secs(40)).await {
             never.push(name);
-            stage.nodes[0].kill();
+            test_region.nodes[0].kill();
         }
-        stage.nodes[0].start_again(&[]).unwrap();
-        stage.ready().await.unwrap();
+        test_region.nodes[0].start_again(&[]).unwrap();
+        test_region.wait_until_ready().await.unwrap();
     }
     for crowd in crowds {
         let done = crowd.await.unwrap().unwrap();
-        let problems = done.scene.tally.problems();
-        assert_eq!(done.scene.tally.count(ops::load::tally::Outcome::Error), 0, "{problems:?}");
+        let problems = done.crowd.tally.problems();
+        assert_eq!(
+            done.crowd.tally.count(ops::load::crowd_tally::BuyerOutcome::Error),
+            0,
+            "{problems:?}"
+        );
     }
-    stage.quiet(Duration::from_secs(60)).await.unwrap();
-    verdict(&stage).await;
-    assert!(never.is_empty(), "never reached: {never:?}");
+    test_region.wait_until_settled(Duration::from_secs(60)).await.unwrap();
+    verify_books(&test_region).await;
+    assert!(never.is_empty(), "fail points not reached: {never:?}");
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_node_dies_at_fail_points_1() {
-    die_at_each(0).await;
+async fn a_sale_survives_crashes_at_fail_points_1() {
+    crash_at_each_fail_point(0).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_node_dies_at_fail_points_2() {
-    die_at_each(1).await;
+async fn a_sale_survives_crashes_at_fail_points_2() {
+    crash_at_each_fail_point(1).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_node_dies_at_fail_points_3() {
-    die_at_each(2).await;
+async fn a_sale_survives_crashes_at_fail_points_3() {
+    crash_at_each_fail_point(2).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_node_dies_at_fail_points_4() {
-    die_at_each(3).await;
+async fn a_sale_survives_crashes_at_fail_points_4() {
+    crash_at_each_fail_point(3).await;
 }
 
-/// Redis forgets everything while a sale goes on, and the node that puts that right dies on the way.
-async fn die_while_a_lost_queue_is_put_right(point: &str) {
-    let mut stage = start(Spec::default()).await;
-    stage.define("lost", concert(30)).await.unwrap();
-    let options = Options { curve: Curve::Flat, ..crowd("lost", 400, Duration::from_secs(2)) };
-    let target = stage.load_target();
+/// Empties Redis during a sale, and crashes the node while it repairs the queue.
+async fn crash_while_a_lost_queue_is_repaired(point: &str) {
+    let mut test_region = start(TestRegionSpec::default()).await;
+    test_region.create_concert("lost", concert(30)).await.unwrap();
+    let options =
+        LoadOptions { curve: ArrivalCurve::Flat, ..crowd("lost", 400, Duration::from_secs(2)) };
+    let target = test_region.load_target();
     let users = options.users;
     let buyers = tokio::spawn(async move { ops::load::run(&target, &options, false).await });
     // Most of the crowd waits in Redis behind the first sixty tickets.
-    let sql = stage.sql().await.unwrap();
+    let sql = test_region.sql().await.unwrap();
     let held = "SELECT count(*) FROM reservation WHERE state IN ('held', 'expiring', 'sold')";
     let deadline = std::time::Instant::now() + Duration::from_secs(20);
     while sql.query_one(held, &[]).await.unwrap().get::<_, i64>(0) < 20 {
-        assert!(std::time::Instant::now() < deadline, "nothing is held");
+        assert!(std::time::Instant::now() < deadline, "no ticket was held");
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
-    stage.nodes[0].kill();
-    let mut redis = stage.redis.connect().await.unwrap();
+    test_region.nodes[0].kill();
+    let mut redis = test_region.redis.connect().await.unwrap();
     let () = redis::cmd("FLUSHALL").arg("SYNC").query_async(&mut redis).await.unwrap();
-    stage.nodes[0].start_again(&[("BOXOFFICE_CRASH_AT", point)]).unwrap();
-    let died = stage.nodes[0].ends_within(Duration::from_secs(40)).await;
-    stage.nodes[0].kill();
-    stage.nodes[0].start_again(&[]).unwrap();
-    stage.ready().await.unwrap();
-    assert!(died, "never came to {point}");
+    test_region.nodes[0].start_again(&[("BOXOFFICE_NODE_CRASH_AT", point)]).unwrap();
+    let died = test_region.nodes[0].ends_within(Duration::from_secs(40)).await;
+    test_region.nodes[0].kill();
+    test_region.nodes[0].start_again(&[]).unwrap();
+    test_region.wait_until_ready().await.unwrap();
+    assert!(died, "fail point not reached: {point}");
     let lost = "SELECT count(*) FROM queue_generation WHERE lost_at IS NOT NULL";
-    assert!(sql.query_one(lost, &[]).await.unwrap().get::<_, i64>(0) > 0, "nothing was lost");
+    assert!(sql.query_one(lost, &[]).await.unwrap().get::<_, i64>(0) > 0, "no generation was lost");
     let done = buyers.await.unwrap().unwrap();
-    stage.quiet(Duration::from_secs(60)).await.unwrap();
-    let (report, _) = crate::support::settled(&stage, &done, users).await;
+    test_region.wait_until_settled(Duration::from_secs(60)).await.unwrap();
+    let (report, _) = super::support::assert_sale_in_order(&test_region, &done, users).await;
     assert_eq!(report.waiting, 0, "{report:?}");
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_node_dies_between_recording_a_generation_and_beginning_it() {
-    die_while_a_lost_queue_is_put_right("generations.after_record").await;
+async fn a_sale_survives_a_crash_between_recording_and_beginning_a_generation() {
+    crash_while_a_lost_queue_is_repaired("generations.after_record").await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_node_dies_before_a_lost_place_is_put_back() {
-    die_while_a_lost_queue_is_put_right("reclaim.before_commit").await;
+async fn a_sale_survives_a_crash_before_a_reclaim_is_committed() {
+    crash_while_a_lost_queue_is_repaired("reclaim.before_commit").await;
 }

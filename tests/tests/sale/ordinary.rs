@@ -1,16 +1,17 @@
-//! Sales on a quiet night: everybody is answered, everything is sold.
+//! Sales without failures of servers: every buyer is answered, and all tickets are sold.
 
-use crate::support::{concert, crowd, settled, start};
-use ops::stage::Spec;
+use super::support::{assert_sale_in_order, concert, crowd, start};
+use harness::TestRegionSpec;
+use ops::test_sale::TestSale as _;
 use std::time::Duration;
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_crowd_buys_everything_and_everybody_is_answered() {
-    let stage = start(Spec::default()).await;
-    stage.define("night", concert(300)).await.unwrap();
+async fn a_crowd_buys_all_tickets_and_every_buyer_is_answered() {
+    let test_region = start(TestRegionSpec::default()).await;
+    test_region.create_concert("night", concert(300)).await.unwrap();
     let options = crowd("night", 1_500, Duration::from_secs(3));
-    let done = stage.crowd(&options).await.unwrap();
-    let (report, verdict) = settled(&stage, &done, options.users).await;
+    let done = test_region.run_load(&options).await.unwrap();
+    let (report, verdict) = assert_sale_in_order(&test_region, &done, options.users).await;
     assert_eq!(report.waiting, 0, "{report:?}");
     assert!(report.rejected + report.refused > 0, "more people than tickets");
     for tier in &verdict.concerts {
@@ -20,34 +21,42 @@ async fn a_crowd_buys_everything_and_everybody_is_answered() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn with_tickets_enough_whoever_pays_has_some() {
-    let stage = start(Spec::default()).await;
-    stage.define("matinee", concert(2_000)).await.unwrap();
+async fn with_enough_tickets_every_paying_buyer_gets_some() {
+    let test_region = start(TestRegionSpec::default()).await;
+    test_region.create_concert("matinee", concert(2_000)).await.unwrap();
     let options = crowd("matinee", 400, Duration::from_secs(2));
-    let done = stage.crowd(&options).await.unwrap();
-    let (report, _) = settled(&stage, &done, options.users).await;
-    assert_eq!(report.sold + report.expired + report.cancelled + report.refunded, 400, "{report:?}");
+    let done = test_region.run_load(&options).await.unwrap();
+    let (report, _) = assert_sale_in_order(&test_region, &done, options.users).await;
+    assert_eq!(
+        report.sold + report.expired + report.cancelled + report.refunded,
+        400,
+        "{report:?}"
+    );
     assert_eq!((report.rejected, report.refused, report.waiting), (0, 0, 0));
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn two_nodes_with_all_roles_sell_as_one() {
-    let nodes = vec![ops::cluster::node_config::ALL_ROLES.to_vec(); 2];
-    let stage = start(Spec { nodes, ..Spec::default() }).await;
-    stage.define("both", concert(200)).await.unwrap();
+    let nodes = vec![harness::cluster::node_config::ALL_ROLES.to_vec(); 2];
+    let test_region = start(TestRegionSpec { nodes, ..TestRegionSpec::default() }).await;
+    test_region.create_concert("both", concert(200)).await.unwrap();
     let options = crowd("both", 1_000, Duration::from_secs(2));
-    let done = stage.crowd(&options).await.unwrap();
-    let (report, verdict) = settled(&stage, &done, options.users).await;
+    let done = test_region.run_load(&options).await.unwrap();
+    let (report, verdict) = assert_sale_in_order(&test_region, &done, options.users).await;
     assert_eq!(report.waiting, 0, "{report:?}");
-    let sold: i64 = verdict.concerts.iter().map(|tier| tier.regions["east"].sold - tier.regions["east"].refunded).sum();
+    let sold: i64 = verdict
+        .concerts
+        .iter()
+        .map(|tier| tier.regions["east"].sold - tier.regions["east"].refunded)
+        .sum();
     assert_eq!(sold, 400);
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn webhooks_late_doubled_reordered_and_lost_sell_all_the_same() {
-    let stage = start(Spec::default()).await;
-    stage.define("storm", concert(200)).await.unwrap();
-    let faults = ops::sandbox::faults::Faults {
+async fn late_duplicate_reordered_and_lost_webhooks_do_not_prevent_sales() {
+    let test_region = start(TestRegionSpec::default()).await;
+    test_region.create_concert("storm", concert(200)).await.unwrap();
+    let faults = harness::sandbox::faults::SandboxFaults {
         webhook_delay_ms: 200,
         webhook_jitter_ms: 3_000,
         webhook_copies: 3,
@@ -56,10 +65,10 @@ async fn webhooks_late_doubled_reordered_and_lost_sell_all_the_same() {
         fail_before: 0.02,
         ..Default::default()
     };
-    stage.provider_faults(&faults).await.unwrap();
+    test_region.set_provider_faults(&faults).await.unwrap();
     let options = crowd("storm", 900, Duration::from_secs(3));
-    let done = stage.crowd(&options).await.unwrap();
-    stage.provider_faults(&Default::default()).await.unwrap();
-    stage.quiet(Duration::from_secs(60)).await.unwrap();
-    settled(&stage, &done, options.users).await;
+    let done = test_region.run_load(&options).await.unwrap();
+    test_region.set_provider_faults(&Default::default()).await.unwrap();
+    test_region.wait_until_settled(Duration::from_secs(60)).await.unwrap();
+    assert_sale_in_order(&test_region, &done, options.users).await;
 }

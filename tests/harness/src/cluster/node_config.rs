@@ -1,0 +1,201 @@
+//! Writes the configuration file of a region node.
+
+use crate::cluster::certificates::CertificateFiles;
+use crate::cluster::secrets::SecretFiles;
+use crate::cluster::{PostgresAccess, RedisAccess};
+use anyhow::Result;
+use region_api::RegionName;
+use serde::Serialize;
+use std::collections::BTreeMap;
+use std::net::{Ipv4Addr, SocketAddr};
+use std::path::Path;
+
+/// All roles of a node.
+pub const ALL_ROLES: [&str; 3] = ["intake", "allocator", "recycler"];
+
+/// Settings of a node. Settings not listed here keep the node's default.
+#[derive(Debug, Clone, Copy)]
+pub struct NodeConfig<'a> {
+    /// Name of the region.
+    pub region: &'a RegionName,
+    /// Folder of the rollback guard's record.
+    pub state_dir: &'a Path,
+    /// Any of [`ALL_ROLES`].
+    pub roles: &'a [&'a str],
+    /// Threads of the runtime. Default: the number of processors.
+    pub worker_threads: Option<usize>,
+    /// Address for buyers.
+    pub public: SocketAddr,
+    /// Address for operators.
+    pub admin: SocketAddr,
+    /// Access to the region's database.
+    pub postgres: &'a PostgresAccess,
+    /// Access to the region's queue.
+    pub redis: &'a RedisAccess,
+    /// Keys, tokens and passwords.
+    pub secrets: &'a SecretFiles,
+    /// Base URL of the sandbox payment provider.
+    pub sandbox_url: &'a str,
+    /// Server for mails to buyers. `None` sends none.
+    pub smtp: Option<SocketAddr>,
+    /// Names and public addresses of the other regions.
+    pub peers: &'a [(RegionName, SocketAddr)],
+    /// Access to the arbiters. `None` for a standalone region.
+    pub arbiter: Option<&'a ArbiterSection>,
+    /// Capacity that the region reports. Default: the node's.
+    pub capacity: Option<RegionCapacity>,
+}
+
+/// Limits of a region's intake.
+#[derive(Debug, Clone, Copy, PartialEq, Serialize)]
+pub struct RegionCapacity {
+    /// Joins per second. Edges divert the buyers above this rate.
+    pub capacity_per_s: f64,
+    /// Largest number of undecided queue entries.
+    pub queue_max: u64,
+}
+
+/// Access of a region to the arbiters.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct ArbiterSection {
+    /// Base URLs of all arbiters.
+    pub urls: Vec<String>,
+    /// Certificate of the region.
+    #[serde(flatten)]
+    pub tls: CertificateFiles,
+    /// Time that the region sells without contact to the arbiters. Default: the node's.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub autonomy_ms: Option<u64>,
+}
+
+#[derive(Serialize)]
+struct NodeConfigFile<'a> {
+    region: &'a str,
+    state_dir: &'a Path,
+    roles: &'a [&'a str],
+    #[serde(skip_serializing_if = "Option::is_none")]
+    worker_threads: Option<usize>,
+    public: PublicSection,
+    admin: AdminSection<'a>,
+    postgres: PostgresSection<'a>,
+    redis: RedisSection<'a>,
+    keys: KeysSection<'a>,
+    payments: PaymentsSection<'a>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    mail: Option<MailSection>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    intake: Option<RegionCapacity>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    arbiter: Option<&'a ArbiterSection>,
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    peers: BTreeMap<&'a str, String>,
+}
+
+#[derive(Serialize)]
+struct PublicSection {
+    listen: SocketAddr,
+    base_url: String,
+}
+
+#[derive(Serialize)]
+struct AdminSection<'a> {
+    listen: SocketAddr,
+    operator_token_file: &'a Path,
+    reader_token_file: &'a Path,
+    door_token_file: &'a Path,
+}
+
+#[derive(Serialize)]
+struct PostgresSection<'a> {
+    host: String,
+    standby_hosts: &'a [Ipv4Addr],
+    port: u16,
+    user: &'a str,
+    database: &'a str,
+    password_file: &'a Path,
+}
+
+#[derive(Serialize)]
+struct RedisSection<'a> {
+    urls: Vec<&'a String>,
+    wait_replicas: u32,
+    password_file: &'a Path,
+}
+
+#[derive(Serialize)]
+struct KeysSection<'a> {
+    ring_file: &'a Path,
+    ticket_key_file: &'a Path,
+}
+
+#[derive(Serialize)]
+struct PaymentsSection<'a> {
+    provider: &'a str,
+    api_url: &'a str,
+    secret_key_file: &'a Path,
+    webhook_secret_file: &'a Path,
+}
+
+#[derive(Serialize)]
+struct MailSection {
+    smtp_url: String,
+    from: &'static str,
+}
+
+impl NodeConfig<'_> {
+    /// Returns the file's text, which contains paths of secrets but no secrets.
+    pub fn text(&self) -> Result<String> {
+        let (secrets, postgres, redis) = (self.secrets, self.postgres, self.redis);
+        let file = NodeConfigFile {
+            region: self.region.as_str(),
+            state_dir: self.state_dir,
+            roles: self.roles,
+            worker_threads: self.worker_threads,
+            public: PublicSection {
+                listen: self.public,
+                base_url: format!("http://{}", self.public),
+            },
+            admin: AdminSection {
+                listen: self.admin,
+                operator_token_file: &secrets.operator_token,
+                reader_token_file: &secrets.reader_token,
+                door_token_file: &secrets.door_token,
+            },
+            postgres: PostgresSection {
+                host: postgres.host.to_string(),
+                standby_hosts: postgres.standby_host.as_slice(),
+                port: postgres.port,
+                user: &postgres.user,
+                database: &postgres.database,
+                password_file: &postgres.password_file,
+            },
+            redis: RedisSection {
+                urls: std::iter::once(&redis.url).chain(&redis.replica_url).collect(),
+                wait_replicas: redis.replica_url.is_some().into(),
+                password_file: &redis.password_file,
+            },
+            keys: KeysSection { ring_file: &secrets.ring, ticket_key_file: &secrets.ticket_key },
+            payments: PaymentsSection {
+                provider: "sandbox",
+                api_url: self.sandbox_url,
+                secret_key_file: &secrets.payment_key,
+                webhook_secret_file: &secrets.webhook_secret,
+            },
+            mail: self.smtp.map(|server| MailSection {
+                smtp_url: format!("smtp://{server}"),
+                from: "Boxoffice <tickets@tickets.example>",
+            }),
+            intake: self.capacity,
+            arbiter: self.arbiter,
+            peers: self
+                .peers
+                .iter()
+                .map(|(region, public)| (region.as_str(), format!("http://{public}")))
+                .collect(),
+        };
+        Ok(format!(
+            "# Written by `cargo ops`; changes are overwritten.\n{}",
+            toml::to_string(&file)?
+        ))
+    }
+}

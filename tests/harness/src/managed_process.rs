@@ -1,0 +1,148 @@
+//! A server process that a test starts, kills, freezes and restarts.
+
+use crate::local::ProcessLifetime;
+use crate::local::process::{self, LaunchSpec, StartedProcess};
+use anyhow::{Context as _, Result, bail};
+use nix::sys::signal::Signal;
+use std::ffi::OsString;
+use std::path::{Path, PathBuf};
+use std::process::ExitStatus;
+use std::time::{Duration, Instant};
+
+/// A program with its configuration file, running or not.
+pub struct ManagedProcess {
+    program: &'static str,
+    record: &'static str,
+    config: PathBuf,
+    started: Option<StartedProcess>,
+}
+
+impl ManagedProcess {
+    /// Creates the process without starting it. `record` names the file that identifies the
+    /// process.
+    pub(super) fn new(program: &'static str, record: &'static str, config: PathBuf) -> Self {
+        Self { program, record, config, started: None }
+    }
+
+    /// Starts the program, again with the same addresses and files if it ran before. `env` is added
+    /// to the inherited environment.
+    pub fn start_again(&mut self, env: &[(&str, &str)]) -> Result<()> {
+        if self.running() {
+            bail!("{} in {} is still running", self.program, self.folder().display());
+        }
+        let folder = self.folder().to_owned();
+        let (log, record) = (self.log(), process::record_file(&folder, self.record));
+        let env =
+            env.iter().map(|(key, value)| (OsString::from(key), OsString::from(value))).collect();
+        self.started = Some(process::launch(&LaunchSpec {
+            program: &program(self.program)?,
+            args: vec!["--config".into(), self.config.clone().into()],
+            env,
+            cwd: &folder,
+            log: &log,
+            record: &record,
+            user: None,
+            lifetime: ProcessLifetime::WithOwner(Signal::SIGKILL),
+        })?);
+        Ok(())
+    }
+
+    /// Folder of the configuration, the log and the state.
+    pub fn folder(&self) -> &Path {
+        self.config.parent().unwrap_or(Path::new("/"))
+    }
+
+    /// Log file.
+    pub fn log(&self) -> PathBuf {
+        self.folder().join("log")
+    }
+
+    /// Configuration file.
+    pub fn config(&self) -> &Path {
+        &self.config
+    }
+
+    /// Process id, unless the process was never started or was ended by [`Self::kill`] or
+    /// [`Self::stop`].
+    pub fn pid(&self) -> Option<i32> {
+        self.started.as_ref().map(|started| started.record.pid())
+    }
+
+    /// Returns whether the process is running.
+    pub fn running(&mut self) -> bool {
+        self.started.as_mut().is_some_and(|started| started.ended().is_none())
+    }
+
+    /// Kills the process with SIGKILL and waits for its end.
+    pub fn kill(&mut self) {
+        self.end(Signal::SIGKILL, Duration::from_secs(10));
+    }
+
+    /// Stops the process with SIGTERM, after 30 s with SIGKILL.
+    pub fn stop(&mut self) {
+        self.end(Signal::SIGTERM, Duration::from_secs(30));
+    }
+
+    fn end(&mut self, signal: Signal, timeout: Duration) {
+        if let Some(mut started) = self.started.take() {
+            started.stop(signal, timeout);
+        }
+    }
+
+    /// Sends a signal.
+    pub fn signal(&self, signal: Signal) {
+        if let Some(started) = &self.started {
+            started.record.signal(signal);
+        }
+    }
+
+    /// Returns whether the process exited by itself or is not started.
+    pub fn ended(&mut self) -> bool {
+        self.started.as_mut().is_none_or(|started| started.ended().is_some())
+    }
+
+    /// Waits until the process exits by itself. Returns false if it is still running after `most`.
+    pub async fn ends_within(&mut self, most: Duration) -> bool {
+        let deadline = Instant::now() + most;
+        while !self.ended() {
+            if Instant::now() > deadline {
+                return false;
+            }
+            tokio::time::sleep(Duration::from_millis(20)).await;
+        }
+        true
+    }
+
+    /// Waits until the process exits by itself and returns its status, or `None` if it is still
+    /// running after `most`.
+    pub async fn exits_within(&mut self, most: Duration) -> Option<ExitStatus> {
+        let deadline = Instant::now() + most;
+        loop {
+            let ended = self.started.as_mut().and_then(StartedProcess::ended);
+            if ended.is_some() || Instant::now() > deadline {
+                return ended;
+            }
+            tokio::time::sleep(Duration::from_millis(20)).await;
+        }
+    }
+}
+
+/// Finds a program of this workspace: beside the running one, or in the folder above if that is a
+/// test.
+pub fn program(name: &str) -> Result<PathBuf> {
+    let own = std::env::current_exe().context("finding the running program")?;
+    let beside = own.parent().into_iter();
+    let found = beside
+        .flat_map(|folder| {
+            [folder.join(name), folder.join("examples").join(name), folder.join("..").join(name)]
+        })
+        .chain(own.parent().map(|folder| folder.join("../examples").join(name)))
+        .find(|path| path.is_file());
+    found.with_context(|| {
+        format!(
+            "{name} is not built: `cargo build --release --workspace --bins --examples` builds it \
+             beside {}",
+            own.display()
+        )
+    })
+}

@@ -1,0 +1,223 @@
+//! Control interface for tests and `ops verify`: sets faults, changes payments and lists them. Has
+//! its own bearer token.
+
+use super::account::NewRefundRequest;
+use super::api::require_token;
+use super::errors::ApiError;
+use super::faults::SandboxFaults;
+use super::limits;
+use super::objects::{DisputeStatus, PaymentRefund};
+use super::state::{SandboxState, new_payment_ids, now_s, random_id};
+use axum::body::Bytes;
+use axum::extract::{Path, Query, State};
+use axum::http::HeaderMap;
+use axum::routing::{get, post};
+use axum::{Json, Router};
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::sync::atomic::Ordering;
+
+/// Routes of the control interface.
+pub(super) fn router() -> Router<Arc<SandboxState>> {
+    Router::new()
+        .route("/control/payments", get(payments))
+        .route("/control/payments/{intent}/{what}", post(change_payment))
+        .route("/control/refunds", get(refunds))
+        .route("/control/faults", get(faults).put(set_faults))
+        .route("/control/webhooks", get(webhooks))
+        .route("/control/webhooks/release", post(release))
+}
+
+/// A payment intent, as listed for audits.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct ProviderPayment {
+    /// `pi_…`
+    pub intent: String,
+    /// Stripe's name of the status.
+    pub status: String,
+    /// Minor units requested.
+    pub amount: i64,
+    /// Minor units refunded.
+    pub amount_refunded: i64,
+    /// Minor units received and not refunded.
+    pub kept: i64,
+    /// True if the buyer's bank reversed the payment.
+    pub disputed: bool,
+    /// ISO 4217 in lower case.
+    pub currency: String,
+    /// Metadata of the seller: region, concert and entry.
+    pub metadata: BTreeMap<String, String>,
+    /// Time of creation, in seconds since 1970.
+    pub created_s: i64,
+    /// Time of payment, in seconds since 1970.
+    pub succeeded_s: Option<i64>,
+    /// Ids of refunds.
+    pub refunds: Vec<String>,
+}
+
+/// A page of payment intents, oldest first.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct ProviderPaymentsPage {
+    /// Payment intents.
+    pub payments: Vec<ProviderPayment>,
+    /// Value of `after` for the next page; `None` on the last page.
+    pub next: Option<usize>,
+}
+
+/// A refund, as listed for audits.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct ProviderRefund {
+    /// `re_…`
+    pub refund: String,
+    /// `pi_…`
+    pub intent: String,
+    /// Minor units.
+    pub amount: i64,
+    /// Metadata of the seller.
+    pub metadata: BTreeMap<String, String>,
+}
+
+fn require_operator(sandbox: &SandboxState, headers: &HeaderMap) -> Result<(), ApiError> {
+    require_token(headers, &sandbox.config.control_token)
+}
+
+#[derive(Deserialize)]
+struct PageQuery {
+    #[serde(default)]
+    after: usize,
+    limit: Option<usize>,
+}
+
+async fn payments(
+    State(sandbox): State<Arc<SandboxState>>,
+    Query(paging): Query<PageQuery>,
+    headers: HeaderMap,
+) -> Result<Json<ProviderPaymentsPage>, ApiError> {
+    require_operator(&sandbox, &headers)?;
+    let most = paging.limit.unwrap_or(limits::PAGE_MAX).clamp(1, limits::PAGE_MAX);
+    Ok(Json(sandbox.read(|account| {
+        let mut refunds: BTreeMap<&str, Vec<String>> = BTreeMap::new();
+        for refund in account.refunds().values() {
+            refunds.entry(&refund.intent).or_default().push(refund.id.clone());
+        }
+        let payments: Vec<ProviderPayment> = account
+            .intents()
+            .values()
+            .skip(paging.after)
+            .take(most)
+            .map(|intent| ProviderPayment {
+                intent: intent.id.clone(),
+                status: intent.status.as_str().to_owned(),
+                amount: intent.amount,
+                amount_refunded: intent.amount_refunded,
+                kept: intent.amount_kept(),
+                disputed: intent.is_charged_back(),
+                currency: intent.currency.clone(),
+                metadata: intent.metadata.clone(),
+                created_s: intent.created_s,
+                succeeded_s: intent.succeeded_s,
+                refunds: refunds.remove(intent.id.as_str()).unwrap_or_default(),
+            })
+            .collect();
+        let next = (payments.len() == most).then_some(paging.after + most);
+        ProviderPaymentsPage { payments, next }
+    })))
+}
+
+async fn refunds(
+    State(sandbox): State<Arc<SandboxState>>,
+    headers: HeaderMap,
+) -> Result<Json<Vec<ProviderRefund>>, ApiError> {
+    require_operator(&sandbox, &headers)?;
+    let row = |refund: &PaymentRefund| ProviderRefund {
+        refund: refund.id.clone(),
+        intent: refund.intent.clone(),
+        amount: refund.amount,
+        metadata: refund.metadata.clone(),
+    };
+    Ok(Json(sandbox.read(|account| account.refunds().values().map(row).collect())))
+}
+
+/// Changes a payment from outside: `succeed` (an intent or a checkout session, in any state),
+/// `fail` (in processing), `refund` (as from the provider's dashboard), and the steps of a dispute:
+/// `inquiry`, `inquiry-closed`, `dispute`, `dispute-won`, `dispute-lost`.
+async fn change_payment(
+    State(sandbox): State<Arc<SandboxState>>,
+    Path((payment, what)): Path<(String, String)>,
+    headers: HeaderMap,
+) -> Result<Json<Value>, ApiError> {
+    require_operator(&sandbox, &headers)?;
+    let now_s = now_s();
+    let intent = sandbox.change(|account| match what.as_str() {
+        "succeed" => account.complete_late_payment(now_s, &payment, new_payment_ids()),
+        "fail" => account.fail(&payment),
+        "refund" => {
+            let new = NewRefundRequest {
+                intent: payment.clone(),
+                amount: None,
+                metadata: BTreeMap::new(),
+                key: None,
+            };
+            let (_, update) = account.create_refund(now_s, random_id("re_"), new)?;
+            Ok((account.intent(&payment)?.clone(), update))
+        }
+        "inquiry" => account.dispute(&payment, DisputeStatus::WarningNeedsResponse),
+        "inquiry-closed" => account.dispute(&payment, DisputeStatus::WarningClosed),
+        "dispute" => account.dispute(&payment, DisputeStatus::NeedsResponse),
+        "dispute-won" => account.dispute(&payment, DisputeStatus::Won),
+        "dispute-lost" => account.dispute(&payment, DisputeStatus::Lost),
+        _ => Err(ApiError::missing("control operation", &what)),
+    })?;
+    Ok(Json(json!({"intent": intent.id, "status": intent.status.as_str(),
+            "kept": intent.amount_kept()})))
+}
+
+async fn faults(
+    State(sandbox): State<Arc<SandboxState>>,
+    headers: HeaderMap,
+) -> Result<Json<SandboxFaults>, ApiError> {
+    require_operator(&sandbox, &headers)?;
+    Ok(Json((*sandbox.faults()).clone()))
+}
+
+async fn set_faults(
+    State(sandbox): State<Arc<SandboxState>>,
+    headers: HeaderMap,
+    body: Bytes,
+) -> Result<Json<SandboxFaults>, ApiError> {
+    require_operator(&sandbox, &headers)?;
+    let faults: SandboxFaults = serde_json::from_slice(&body)
+        .map_err(|error| ApiError::invalid("faults", &error.to_string()))?;
+    faults.check().map_err(|message| ApiError::invalid("faults", message))?;
+    sandbox.set_faults(faults.clone());
+    Ok(Json(faults))
+}
+
+async fn webhooks(
+    State(sandbox): State<Arc<SandboxState>>,
+    headers: HeaderMap,
+) -> Result<Json<Value>, ApiError> {
+    require_operator(&sandbox, &headers)?;
+    Ok(Json(json!({
+        "pending": sandbox.pending.load(Ordering::Relaxed),
+        "delivered": sandbox.delivered.load(Ordering::Relaxed),
+        "dropped": sandbox.dropped.load(Ordering::Relaxed),
+    })))
+}
+
+#[derive(Deserialize)]
+struct ReleaseQuery {
+    #[serde(default)]
+    reversed: bool,
+}
+
+async fn release(
+    State(sandbox): State<Arc<SandboxState>>,
+    Query(release): Query<ReleaseQuery>,
+    headers: HeaderMap,
+) -> Result<Json<Value>, ApiError> {
+    require_operator(&sandbox, &headers)?;
+    Ok(Json(json!({"released": sandbox.release(release.reversed)})))
+}

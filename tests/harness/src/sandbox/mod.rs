@@ -1,0 +1,120 @@
+//! Payment provider for tests and local clusters. Implements the part of Stripe's API that regions
+//! use.
+//!
+//! Has payment intents, checkout sessions with a payment page, refunds, disputes, idempotency keys,
+//! signed webhooks with retries, and a control interface that simulates faults. Records every
+//! payment and refund, so that `ops verify` can compare a region with it. Moves no money; never
+//! enter real card data.
+
+mod account;
+mod api;
+mod bank_page;
+mod checkout_api;
+mod checkout_page;
+mod checkout_session;
+mod control;
+mod errors;
+pub mod faults;
+mod limits;
+mod objects;
+pub(crate) mod page;
+mod record_file;
+mod state;
+mod stripe_form;
+mod stripe_format;
+mod webhooks;
+
+use common::server::install_crypto_provider;
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::net::TcpListener;
+use tokio_util::sync::CancellationToken;
+
+pub use control::{ProviderPayment, ProviderPaymentsPage, ProviderRefund};
+pub use webhooks::signature;
+
+/// Configuration of the sandbox.
+#[derive(Debug, Clone)]
+pub struct SandboxConfig {
+    /// Public base URL without a trailing slash.
+    pub base_url: String,
+    /// The seller's API key, `sk_…`.
+    pub secret_key: String,
+    /// Bearer token of the control interface; must differ from `secret_key`.
+    pub control_token: String,
+    /// URLs that receive every event.
+    pub webhook_urls: Vec<String>,
+    /// URLs by region. Each receives the events of payments whose metadata names its region.
+    pub region_webhook_urls: BTreeMap<String, String>,
+    /// Secrets that sign events; two during a rotation.
+    pub webhook_secrets: Vec<String>,
+    /// File that keeps payments across restarts; `None` keeps them in memory only.
+    pub record: Option<PathBuf>,
+    /// How long `pm_card_processing` stays in processing.
+    pub processing: Duration,
+    /// Delay before the first retry of a webhook; doubles with every retry.
+    pub retry_first: Duration,
+    /// Largest delay between retries.
+    pub retry_most: Duration,
+    /// Deliveries of an event to one URL before it is dropped.
+    pub attempts_max: u32,
+}
+
+impl SandboxConfig {
+    /// Configuration with default times and without webhooks.
+    pub fn new(
+        base_url: &str,
+        secret_key: &str,
+        control_token: &str,
+        webhook_secret: &str,
+    ) -> Self {
+        Self {
+            base_url: base_url.trim_end_matches('/').to_owned(),
+            secret_key: secret_key.to_owned(),
+            control_token: control_token.to_owned(),
+            webhook_urls: Vec::new(),
+            region_webhook_urls: BTreeMap::new(),
+            webhook_secrets: vec![webhook_secret.to_owned()],
+            record: None,
+            processing: Duration::from_secs(5),
+            retry_first: Duration::from_millis(500),
+            retry_most: Duration::from_secs(60),
+            attempts_max: 60,
+        }
+    }
+
+    /// URLs that receive the events of a payment of this region.
+    fn webhook_urls_of(&self, region: Option<&str>) -> Vec<Arc<str>> {
+        let of_region = region.and_then(|region| self.region_webhook_urls.get(region));
+        self.webhook_urls.iter().chain(of_region).map(|url| url.as_str().into()).collect()
+    }
+}
+
+/// Serves until `shutdown`, then finishes open requests. Fails if the record file cannot be read.
+pub async fn run(
+    listener: TcpListener,
+    config: SandboxConfig,
+    shutdown: CancellationToken,
+) -> anyhow::Result<()> {
+    install_crypto_provider();
+    anyhow::ensure!(
+        config.control_token != config.secret_key,
+        "control_token must differ from secret_key"
+    );
+    let (sandbox, jobs) = state::SandboxState::open(config)?;
+    let sender = tokio::spawn(webhooks::run(sandbox.clone(), jobs, shutdown.clone()));
+    let app = api::router()
+        .merge(checkout_api::router())
+        .merge(control::router())
+        .merge(checkout_page::router())
+        .merge(bank_page::router())
+        .with_state(sandbox);
+    let app = app
+        .layer(axum::extract::DefaultBodyLimit::max(limits::BODY_SIZE_MAX_BYTES))
+        .layer(tower::limit::GlobalConcurrencyLimitLayer::new(limits::IN_FLIGHT_MAX));
+    axum::serve(listener, app).with_graceful_shutdown(shutdown.cancelled_owned()).await?;
+    sender.await?;
+    Ok(())
+}

@@ -1,0 +1,297 @@
+//! Objects of the provider's account, and their changes as the record file stores them.
+
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+
+/// Status of a payment intent, with Stripe's names.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum IntentStatus {
+    /// Not paid yet, or the last attempt was declined.
+    RequiresPaymentMethod,
+    /// The buyer has to confirm the payment at the bank.
+    RequiresAction,
+    /// The bank has not decided yet.
+    Processing,
+    /// Paid.
+    Succeeded,
+    /// Cancelled by the seller, or its checkout session has expired.
+    Canceled,
+}
+
+impl IntentStatus {
+    /// Stripe's spelling.
+    pub(crate) fn as_str(self) -> &'static str {
+        match self {
+            Self::RequiresPaymentMethod => "requires_payment_method",
+            Self::RequiresAction => "requires_action",
+            Self::Processing => "processing",
+            Self::Succeeded => "succeeded",
+            Self::Canceled => "canceled",
+        }
+    }
+}
+
+/// Status of a dispute, with Stripe's names. An inquiry moves no money.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum DisputeStatus {
+    /// The bank asks the seller about the payment.
+    WarningNeedsResponse,
+    /// The inquiry ended without a chargeback.
+    WarningClosed,
+    /// The bank took the money back; the seller may object.
+    NeedsResponse,
+    /// The seller got the money back.
+    Won,
+    /// The buyer keeps the money.
+    Lost,
+}
+
+impl DisputeStatus {
+    /// Stripe's spelling.
+    pub(crate) fn as_str(self) -> &'static str {
+        match self {
+            Self::WarningNeedsResponse => "warning_needs_response",
+            Self::WarningClosed => "warning_closed",
+            Self::NeedsResponse => "needs_response",
+            Self::Won => "won",
+            Self::Lost => "lost",
+        }
+    }
+
+    /// Whether it is or was a chargeback, and not a mere inquiry.
+    pub(crate) fn is_chargeback(self) -> bool {
+        !matches!(self, Self::WarningNeedsResponse | Self::WarningClosed)
+    }
+
+    /// Whether the bank has the money.
+    pub(crate) fn withdraws_money(self) -> bool {
+        matches!(self, Self::NeedsResponse | Self::Lost)
+    }
+}
+
+/// A payment intent.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct PaymentIntent {
+    /// `pi_…`
+    pub(crate) id: String,
+    /// Secret that authorizes the buyer's browser.
+    pub(crate) client_secret: String,
+    /// Minor units.
+    pub(crate) amount: i64,
+    /// ISO 4217 in lower case, as Stripe has it.
+    pub(crate) currency: String,
+    /// Current status.
+    pub(crate) status: IntentStatus,
+    /// Seconds since 1970.
+    pub(crate) created_s: i64,
+    /// Metadata of the seller.
+    pub(crate) metadata: BTreeMap<String, String>,
+    /// Checkout session that created it.
+    pub(crate) session: Option<String>,
+    /// Where the buyer continues after confirming at the bank.
+    pub(crate) return_url: Option<String>,
+    /// `ch_…`, once paid.
+    pub(crate) charge: Option<String>,
+    /// Time of the payment, in seconds since 1970.
+    pub(crate) succeeded_s: Option<i64>,
+    /// Minor units refunded.
+    pub(crate) amount_refunded: i64,
+    /// Dispute by the buyer's bank.
+    pub(crate) dispute: Option<DisputeStatus>,
+    /// True if the last attempt was declined.
+    pub(crate) declined: bool,
+}
+
+impl PaymentIntent {
+    /// True if the buyer's bank has taken the money back.
+    pub(crate) fn is_charged_back(&self) -> bool {
+        self.dispute.is_some_and(DisputeStatus::withdraws_money)
+    }
+
+    /// Minor units that the seller has received and not refunded.
+    pub(crate) fn amount_kept(&self) -> i64 {
+        match self.status {
+            IntentStatus::Succeeded if !self.is_charged_back() => {
+                self.amount - self.amount_refunded
+            }
+            _ => 0,
+        }
+    }
+
+    /// `dp_…`: an intent has at most one dispute, so both ids end alike.
+    pub(crate) fn dispute_id(&self) -> String {
+        self.id.replacen("pi_", "dp_", 1)
+    }
+}
+
+/// Status of a checkout session, with Stripe's names.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum SessionStatus {
+    /// The buyer can pay.
+    Open,
+    /// Paid.
+    Complete,
+    /// Can no longer be paid.
+    Expired,
+}
+
+impl SessionStatus {
+    /// Stripe's spelling.
+    pub(crate) fn as_str(self) -> &'static str {
+        match self {
+            Self::Open => "open",
+            Self::Complete => "complete",
+            Self::Expired => "expired",
+        }
+    }
+}
+
+/// A checkout session: a payment on the provider's page.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct CheckoutSession {
+    /// `cs_test_…`. Authorizes the buyer's browser, as it is part of the page's URL.
+    pub(crate) id: String,
+    /// Minor units.
+    pub(crate) amount: i64,
+    /// ISO 4217 in lower case.
+    pub(crate) currency: String,
+    /// Description of the purchase.
+    pub(crate) description: String,
+    /// Current status.
+    pub(crate) status: SessionStatus,
+    /// Seconds since 1970.
+    pub(crate) created_s: i64,
+    /// When it expires by itself, in seconds since 1970.
+    pub(crate) expires_s: i64,
+    /// Where the buyer goes after paying.
+    pub(crate) success_url: String,
+    /// Where the buyer goes instead of paying.
+    pub(crate) cancel_url: Option<String>,
+    /// Metadata of the session.
+    pub(crate) metadata: BTreeMap<String, String>,
+    /// Metadata of its payment intent.
+    pub(crate) intent_metadata: BTreeMap<String, String>,
+    /// `pi_…`, from the first attempt to pay.
+    pub(crate) intent: Option<String>,
+}
+
+/// A refund.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct PaymentRefund {
+    /// `re_…`
+    pub(crate) id: String,
+    /// The refunded payment intent.
+    pub(crate) intent: String,
+    /// Minor units.
+    pub(crate) amount: i64,
+    /// Seconds since 1970.
+    pub(crate) created_s: i64,
+    /// Metadata of the seller.
+    pub(crate) metadata: BTreeMap<String, String>,
+}
+
+/// Result of an idempotent request. Refused requests are not stored, because a repetition is
+/// refused again.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct UsedIdempotencyKey {
+    /// Hash of operation and parameters.
+    pub(crate) fingerprint: u64,
+    /// Id of the created object.
+    pub(crate) made: String,
+}
+
+/// A change of the account, as stored in the record file.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum AccountChange {
+    /// Current state of a payment intent.
+    Intent(PaymentIntent),
+    /// Current state of a checkout session.
+    Session(CheckoutSession),
+    /// A new refund.
+    Refund(PaymentRefund),
+    /// An idempotency key and its result.
+    Key(String, UsedIdempotencyKey),
+}
+
+/// Something that happened to a payment intent.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum IntentEventKind {
+    /// `payment_intent.succeeded`
+    Succeeded,
+    /// `payment_intent.payment_failed`
+    Failed,
+    /// `payment_intent.requires_action`
+    RequiresAction,
+    /// `payment_intent.processing`
+    Processing,
+    /// `payment_intent.canceled`
+    Canceled,
+    /// `charge.refunded`
+    Refunded,
+    /// `charge.dispute.created`
+    DisputeCreated,
+    /// `charge.dispute.updated`
+    DisputeUpdated,
+    /// `charge.dispute.closed`
+    DisputeClosed,
+}
+
+/// An event for the seller's webhooks, with the object as it was then.
+#[derive(Debug, Clone)]
+pub(crate) enum AccountEvent {
+    /// About a payment intent, its charge or its dispute.
+    Intent(IntentEventKind, PaymentIntent),
+    /// `checkout.session.completed` or `checkout.session.expired`, depending on the status.
+    Session(CheckoutSession),
+}
+
+impl AccountEvent {
+    /// Region that the payment's metadata names.
+    pub(crate) fn region(&self) -> Option<&str> {
+        let region = match self {
+            Self::Intent(_, intent) => intent.metadata.get("region"),
+            Self::Session(session) => {
+                session.metadata.get("region").or_else(|| session.intent_metadata.get("region"))
+            }
+        };
+        region.map(String::as_str)
+    }
+}
+
+/// Stripe's test cards.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum TestCard {
+    /// `pm_card_visa`: succeeds.
+    Visa,
+    /// `pm_card_visa_chargeDeclined`: declined.
+    Declined,
+    /// `pm_card_authenticationRequired`: the buyer has to confirm the payment at the bank.
+    NeedsConfirmation,
+    /// `pm_card_processing`: stays processing, then succeeds.
+    Slow,
+}
+
+impl TestCard {
+    /// All cards.
+    pub(crate) const ALL: [Self; 4] =
+        [Self::Visa, Self::Declined, Self::NeedsConfirmation, Self::Slow];
+
+    /// Stripe's name of the payment method.
+    pub(crate) fn as_str(self) -> &'static str {
+        match self {
+            Self::Visa => "pm_card_visa",
+            Self::Declined => "pm_card_visa_chargeDeclined",
+            Self::NeedsConfirmation => "pm_card_authenticationRequired",
+            Self::Slow => "pm_card_processing",
+        }
+    }
+
+    /// Parses a test card's name.
+    pub(crate) fn parse(name: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|card| card.as_str() == name)
+    }
+}

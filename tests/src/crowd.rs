@@ -1,0 +1,35 @@
+//! Crowds of simulated buyers, and the check of the books after their sale.
+
+use ops::load::LoadOptions;
+use ops::load::crowd_plan::ArrivalCurve;
+use ops::test_sale::TestSale;
+use ops::verify::AuditVerdict;
+use std::time::Duration;
+
+/// Buyers who arrive evenly. Some cancel, some do not pay, and some send each join twice.
+pub fn crowd(concert: &str, users: u64, over: Duration) -> LoadOptions {
+    LoadOptions {
+        concert: concert.to_owned(),
+        users,
+        seed: users,
+        spread: None,
+        via: None,
+        over,
+        curve: ArrivalCurve::Flat,
+        lapse: 0.1,
+        cancel: 0.05,
+        double: 0.1,
+        // Holds are short in tests. The poll interval that the region recommends is made for holds
+        // of minutes.
+        poll_every: Some(Duration::from_millis(700)),
+        until: Duration::from_secs(150),
+    }
+}
+
+/// Runs the checks of `ops verify`, which must pass and must have had something to check.
+pub async fn verify_books(sale: &impl TestSale) -> AuditVerdict {
+    let verdict = sale.verify().await.unwrap();
+    assert!(verdict.ok, "{:#?}", verdict.problems);
+    assert!(verdict.looked_at.ledger_rows > 0, "{:?}", verdict.looked_at);
+    verdict
+}

@@ -1,0 +1,10 @@
+//! Arbiters as real processes: their API, authentication, and faults.
+
+mod access;
+mod arbiter_cluster;
+mod console;
+mod disk;
+mod faults;
+mod malformed_bodies;
+mod normal_operation;
+mod silent_connections;

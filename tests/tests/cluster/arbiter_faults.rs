@@ -1,0 +1,135 @@
+//! Arbiters crash, lose their majority or become unreachable. Regions must continue to sell, and
+//! the books must be correct afterwards.
+
+use crate::support::{
+    buyers, concert_definition, start_buyers, start_cluster, tickets_sold_or_held, verify_books,
+    verify_sale, wait_until_stocked,
+};
+use harness::{TestCluster, TestClusterSpec};
+use std::time::{Duration, Instant};
+use tokio::time::sleep;
+
+/// Runs a sale with a fault in the middle, and checks everything afterwards.
+async fn run_sale_with_fault(
+    test_cluster: &mut TestCluster,
+    name: &str,
+    fault: impl AsyncFnOnce(&mut TestCluster),
+) {
+    test_cluster.create_concert(name, concert_definition(1_200)).await.unwrap();
+    wait_until_stocked(test_cluster, name).await;
+    let options = buyers(name, 700, Duration::from_secs(7));
+    let running_sale = start_buyers(test_cluster, &options);
+    sleep(Duration::from_millis(1_500)).await;
+    fault(test_cluster).await;
+    let done = running_sale.await.unwrap();
+    let (report, _) = verify_sale(test_cluster, &done, options.users).await;
+    assert_eq!(report.waiting, 0, "{name}: {report:?}");
+    assert!(report.sold > 400, "{name}: {report:?}");
+}
+
+/// Checks that sales continue for a while.
+async fn assert_sales_continue(test_cluster: &TestCluster, concert: &str) {
+    let before = tickets_sold_or_held(test_cluster, concert).await;
+    let deadline = Instant::now() + Duration::from_secs(5);
+    while tickets_sold_or_held(test_cluster, concert).await <= before {
+        assert!(Instant::now() < deadline, "{concert}: no tickets were sold for 5 s");
+        sleep(Duration::from_millis(50)).await;
+    }
+}
+
+/// Kills the leader. Returns its id.
+async fn kill_leader(test_cluster: &mut TestCluster) -> u64 {
+    let leader = test_cluster.leader().await.unwrap();
+    test_cluster.arbiters[leader as usize - 1].kill();
+    leader
+}
+
+/// Waits until another arbiter than `killed` leads. Returns how long that took.
+async fn wait_for_new_leader(test_cluster: &TestCluster, killed: u64) -> Duration {
+    let begun = Instant::now();
+    while !test_cluster.leader().await.is_ok_and(|next| next != killed) {
+        assert!(begun.elapsed() < Duration::from_secs(20), "no new leader");
+    }
+    begun.elapsed()
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn regions_sell_while_arbiters_crash_and_networks_are_partitioned() {
+    let mut exclusive = start_cluster(TestClusterSpec::default()).await;
+    let test_cluster = &mut exclusive.test_cluster;
+    let mut took = Vec::new();
+    run_sale_with_fault(test_cluster, "leader", async |test_cluster: &mut TestCluster| {
+        let leader = kill_leader(test_cluster).await;
+        // Regions sell without a leader. On a busy machine the election may outlast the sale.
+        let (new, ()) = tokio::join!(
+            wait_for_new_leader(test_cluster, leader),
+            assert_sales_continue(test_cluster, "leader"),
+        );
+        took.push(new);
+        test_cluster.restart_arbiter(leader).unwrap();
+        test_cluster.wait_until_arbiters_ready().await.unwrap();
+    })
+    .await;
+    // A busy machine can suspend a process for seconds, so only one of three attempts must be in
+    // time.
+    while took.iter().all(|took| *took >= Duration::from_secs(3)) {
+        assert!(took.len() < 3, "new leaders served after {took:?}");
+        let leader = kill_leader(test_cluster).await;
+        took.push(wait_for_new_leader(test_cluster, leader).await);
+        test_cluster.restart_arbiter(leader).unwrap();
+        test_cluster.wait_until_arbiters_ready().await.unwrap();
+    }
+    run_sale_with_fault(test_cluster, "majority", async |test_cluster: &mut TestCluster| {
+        test_cluster.arbiters[0].kill();
+        test_cluster.arbiters[1].kill();
+        assert_sales_continue(test_cluster, "majority").await;
+        sleep(Duration::from_millis(1_500)).await;
+        assert_sales_continue(test_cluster, "majority").await;
+        test_cluster.restart_arbiter(1).unwrap();
+        test_cluster.restart_arbiter(2).unwrap();
+        test_cluster.wait_until_arbiters_ready().await.unwrap();
+    })
+    .await;
+    run_sale_with_fault(test_cluster, "link", async |test_cluster: &mut TestCluster| {
+        test_cluster.cut_region(0);
+        assert_sales_continue(test_cluster, "link").await;
+        sleep(Duration::from_secs(2)).await;
+        assert_sales_continue(test_cluster, "link").await;
+        test_cluster.partition_proxy.heal();
+    })
+    .await;
+    verify_books(test_cluster).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_killed_region_restarts_and_sells_without_reachable_arbiters() {
+    let mut exclusive = start_cluster(TestClusterSpec::default()).await;
+    let test_cluster = &mut exclusive.test_cluster;
+    run_sale_with_fault(test_cluster, "alone", async |test_cluster: &mut TestCluster| {
+        for arbiter in &mut test_cluster.arbiters {
+            arbiter.kill();
+        }
+        test_cluster.regions[0].node.kill();
+        test_cluster.restart_node(0).unwrap();
+        test_cluster.wait_until_ready().await.unwrap();
+        let before = test_cluster.status(0).await.unwrap();
+        let held = |status: &region_api::wire::NodeStatus| {
+            let pools = status.concerts.iter().flat_map(|known| &known.pools);
+            pools.map(|pool| pool.columns.held_in).sum::<i64>()
+        };
+        let deadline = Instant::now() + Duration::from_secs(10);
+        loop {
+            let now = test_cluster.status(0).await.unwrap();
+            if held(&now) > held(&before) {
+                break;
+            }
+            assert!(Instant::now() < deadline, "the region does not sell: {now:#?}");
+            sleep(Duration::from_millis(100)).await;
+        }
+        for id in 1..=3 {
+            test_cluster.restart_arbiter(id).unwrap();
+        }
+        test_cluster.wait_until_arbiters_ready().await.unwrap();
+    })
+    .await;
+}

@@ -1,0 +1,156 @@
+//! Runs the commands of the operations guide on a full cluster, while buyers keep arriving.
+
+use nix::sys::signal::Signal;
+use ops::full_cluster::{FullCluster, RunMode};
+use ops::load::crowd_tally::BuyerOutcome;
+use ops::load::{self, LoadOptions, LoadTarget};
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+use tests::wait_until;
+use tokio::sync::oneshot;
+
+const GUIDE: &str = include_str!("../../../ops/README.md");
+
+/// The shell commands of each section that has some, by its heading.
+fn commands_by_section() -> BTreeMap<&'static str, String> {
+    let section = |text: &'static str| {
+        let blocks = text.split("```sh\n").skip(1).map(|rest| rest.split("```").next().unwrap());
+        (text.lines().next().unwrap(), blocks.collect::<String>())
+    };
+    GUIDE.split("\n## ").map(section).filter(|(_, commands)| !commands.is_empty()).collect()
+}
+
+struct GuideReader {
+    cluster: FullCluster,
+    unread: BTreeSet<&'static str>,
+}
+
+impl GuideReader {
+    async fn follow(&mut self, section: &str) -> String {
+        self.unread.remove(section);
+        self.cluster.run_as_operator(&commands_by_section()[section]).await.unwrap()
+    }
+
+    async fn assert_refused(&self, command: &str, reason: &str) {
+        let error = format!("{:#}", self.cluster.run_as_operator(command).await.unwrap_err());
+        assert!(error.contains(reason), "{error}");
+    }
+
+    async fn assert_east_sells(&self) {
+        let options = LoadOptions { spread: Some("east=1".to_owned()), ..paying_buyers(3, 0) };
+        let done = load::run(&LoadTarget::of(&self.cluster.description), &options, false).await;
+        let tally = &done.unwrap().crowd.tally;
+        assert_eq!(tally.count(BuyerOutcome::Sold), 3, "{:?}", tally.problems());
+    }
+
+    async fn return_to_two_servers(&mut self) {
+        self.cluster.start_missing().await.unwrap();
+        self.follow("Back to two servers").await;
+        let shown = self.cluster.run_as_operator("cargo ops region servers east").await.unwrap();
+        assert_eq!(shown.matches("its standby confirms each write").count(), 2, "{shown}");
+    }
+
+    async fn fail_over_and_back(&mut self) {
+        self.cluster.end(&["east-postgres", "east-redis"], Signal::SIGKILL).await.unwrap();
+        for primary in ["east-postgres", "east-redis"] {
+            self.cluster.run_on_data(primary, "rm -r ./*").await.unwrap();
+            self.cluster.start(primary).await.unwrap();
+            let has_ended = async || !self.cluster.is_running(primary).await.unwrap();
+            wait_until("a primary without its data refuses to start", has_ended).await;
+        }
+        self.assert_refused("cargo ops region promote east redis --yes", "cannot be fenced").await;
+        self.follow("A primary has failed").await;
+        self.assert_east_sells().await;
+        self.assert_refused("cargo ops region promote east postgres --yes", "no standby").await;
+        self.return_to_two_servers().await;
+
+        assert!(self.follow("Switchover").await.contains("former primary"));
+        self.assert_east_sells().await;
+        // Redis must remember its new role, and PostgreSQL must become the standby.
+        let standbys = ["east-postgres-standby", "east-redis-replica"];
+        self.cluster.end(&standbys, Signal::SIGKILL).await.unwrap();
+        self.return_to_two_servers().await;
+
+        self.cluster.end(&standbys, Signal::SIGKILL).await.unwrap();
+        self.assert_refused("cargo ops region standby east redis release --yes", "--fenced").await;
+        self.follow("A standby has failed").await;
+        self.assert_east_sells().await;
+    }
+
+    async fn assert_restored_postgres_halts(&mut self) {
+        let (cluster, both) = (&mut self.cluster, ["east-postgres", "east-postgres-standby"]);
+        cluster.end(&both, Signal::SIGKILL).await.unwrap();
+        cluster.move_to_server("postgres-data", both[0]).await.unwrap();
+        cluster.run_on_data(both[0], "rm -r data; mv postgres-data data").await.unwrap();
+        cluster.run_on_data(both[1], "rm -r data").await.unwrap();
+        for server in both {
+            cluster.start(server).await.unwrap();
+            cluster.wait_until_ready(server).await.unwrap();
+        }
+        let url = format!("{}/readyz", cluster.description.regions[0].public);
+        let http = harness::cluster::client::http().unwrap();
+        wait_until("east halts", async || {
+            let answer = async { http.get(&url).send().await?.text().await };
+            answer.await.is_ok_and(|text| text.contains("halted"))
+        })
+        .await;
+    }
+
+    async fn restore_redis(&mut self) {
+        self.follow("Restore").await;
+        let damaged = "head -c -9 backup-1/arbiters.age > arbiters.age
+            cargo ops backup restore arbiters.age --key backup.key --into damaged";
+        self.assert_refused(damaged, "failed to decrypt").await;
+        assert!(!self.cluster.operator_folder().join("damaged").exists());
+        let cluster = &mut self.cluster;
+        cluster.end(&["east-node-1", "east-node-2", "east-redis"], Signal::SIGKILL).await.unwrap();
+        cluster.move_to_server("redis-data", "east-redis").await.unwrap();
+        cluster.run_on_data("east-redis", "rm -r appendonlydir; mv redis-data/* .").await.unwrap();
+        cluster.start("east-redis").await.unwrap();
+        cluster.wait_until_ready("east-redis").await.unwrap();
+        let url = &cluster.description.regions[0].redis.url;
+        let keys =
+            format!("REDISCLI_AUTH=$(cat secrets/east-redis-password) redis-cli -u {url} keys '*'");
+        let keys = cluster.run_as_operator(&keys).await.unwrap();
+        assert!(keys.contains("bq{") && !keys.contains("promotions"), "{keys}");
+        cluster.start_missing().await.unwrap();
+        self.assert_east_sells().await;
+    }
+}
+
+fn paying_buyers(users: u64, over_s: u64) -> LoadOptions {
+    let crowd = tests::crowd::crowd("spring", users, Duration::from_secs(over_s));
+    LoadOptions { lapse: 0.0, cancel: 0.0, until: Duration::from_secs(280), ..crowd }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_commands_of_the_guide_work_and_lose_nothing() {
+    let mut cluster = FullCluster::new(RunMode::Processes).await.unwrap();
+    cluster.start_missing().await.unwrap();
+    let target = LoadTarget::of(&cluster.description);
+    let mut reader = GuideReader { cluster, unread: commands_by_section().into_keys().collect() };
+    reader.follow("The day before").await;
+    reader.assert_east_sells().await;
+    reader.follow("The night").await;
+    let (arrivals, dropped) = oneshot::channel::<()>();
+    let crowd = tokio::spawn(async move {
+        let arrivals_end = async { dropped.await.unwrap_or_default() };
+        load::run_until(&target, &paying_buyers(1_000, 200), false, arrivals_end).await.unwrap()
+    });
+    reader.fail_over_and_back().await;
+    drop(arrivals);
+    let tally = &crowd.await.unwrap().crowd.tally;
+    assert_eq!(tally.count(BuyerOutcome::Sold), tally.ended_total(), "{:?}", tally.problems());
+    reader.follow("A region is lost").await;
+    reader.restore_redis().await;
+    let keys = reader.follow("Keys").await;
+    let last = keys.lines().rfind(|line| line.starts_with("session")).unwrap();
+    assert_eq!(last.split_whitespace().collect::<Vec<_>>(), ["session", "2", "active"]);
+    reader.assert_refused("cargo ops keys activate session 1", "has no key 1").await;
+    assert!(reader.follow("The day after").await.contains("the books are correct"));
+    reader.assert_restored_postgres_halts().await;
+
+    assert_eq!(reader.unread, ["Drills"].into());
+    let syntax_only = commands_by_section()["Drills"].replace('\n', " --help\n");
+    reader.cluster.run_as_operator(&syntax_only).await.unwrap();
+}

@@ -1,0 +1,50 @@
+//! A payment provider that accepts few calls: buyers wait until they can pay.
+
+use crate::support::{concert_definition, join, start_cluster, wait_until_stocked};
+use futures::future::join_all;
+use harness::TestClusterSpec;
+use serde_json::{Value, json};
+use std::time::Duration;
+use tests::raw_http::assert_refused;
+use tests::wait_until;
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_provider_s_calls_go_to_the_region_whose_buyers_wait_to_pay() {
+    // At most two payments a second, in all three regions together.
+    let arbiter_env = &[("BOXOFFICE_ARBITER_PAYMENTS__CALLS_PER_S", "4")];
+    let spec = TestClusterSpec { arbiter_env, ..TestClusterSpec::default() };
+    let exclusive = start_cluster(spec).await;
+    let test_cluster = &exclusive.test_cluster;
+    let mut definition = concert_definition(100);
+    definition["hold_ms"] = json!(60_000);
+    test_cluster.create_concert("pace", definition).await.unwrap();
+    wait_until_stocked(test_cluster, "pace").await;
+    let sql = test_cluster.sql(0).await.unwrap();
+    let payments_per_s = async || {
+        let row = sql.query_opt("SELECT payments_per_s FROM provider_limit", &[]).await.unwrap();
+        row.map_or(0.0, |row| row.get::<_, f64>(0))
+    };
+    wait_until("the region knows its limit", async || payments_per_s().await > 0.0).await;
+
+    let crowd = (0..12).map(|_| async {
+        let (buyer, id) = join(test_cluster, 0, "pace", "A", 1).await;
+        let held = buyer.until(&id, &["held"]).await;
+        (held["pay_opens_at"].as_str().map(str::to_owned), buyer, id, held)
+    });
+    let crowd = join_all(crowd).await;
+    let last = crowd.into_iter().max_by_key(|(opens_at, ..)| opens_at.clone());
+    let (opens_at, buyer, id, mut held) = last.unwrap();
+    assert!(opens_at.is_some() && held["hold_expires_at"].is_null(), "{held}");
+    // An equal part would be 0.7 payments a second.
+    wait_until("the region has most of the calls", async || payments_per_s().await > 1.5).await;
+    let path = format!("/v1/reservations/{id}/payment");
+    let early = buyer.call("POST", &path, &Value::Null).await;
+    assert_refused(&early, 503, "overloaded", "before the payment opens");
+
+    while !held["pay_opens_at"].is_null() {
+        tokio::time::sleep(Duration::from_millis(550)).await;
+        held = buyer.until(&id, &["held"]).await;
+    }
+    assert!(held["hold_expires_at"].is_string(), "{held}");
+    buyer.payment(&id).await;
+}

@@ -1,0 +1,161 @@
+//! Tickets move to the regions with demand: an uneven sale, a single buyer in a region without
+//! tickets, and the queue of a region that drains.
+
+use crate::support::{
+    buyers, concert_definition, hold, join, run_ops_json, start_buyers, start_cluster, verify_sale,
+};
+use harness::{TestCluster, TestClusterSpec, program};
+use ops::load::LoadOptions;
+use ops::load::crowd_plan::ArrivalCurve;
+use ops::test_sale::TestSale as _;
+use serde_json::{Value, json};
+use std::process::Stdio;
+use std::time::{Duration, Instant};
+use tests::wait_until;
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_skewed_sale_sells_out_and_nothing_is_stranded() {
+    let exclusive = start_cluster(TestClusterSpec::default()).await;
+    let test_cluster = &exclusive.test_cluster;
+    test_cluster.create_concert("skew", concert_definition(1_500)).await.unwrap();
+    let options = LoadOptions {
+        spread: Some("east=90,west=5,south=5".to_owned()),
+        curve: ArrivalCurve::Spike,
+        ..buyers("skew", 2_600, Duration::from_secs(10))
+    };
+    let done = start_buyers(test_cluster, &options).await.unwrap();
+    let (report, verdict) = verify_sale(test_cluster, &done, options.users).await;
+    assert_eq!(report.waiting, 0, "{report:?}");
+    assert!(
+        report.rejected + report.refused > 0,
+        "there were more buyers than tickets: {report:?}"
+    );
+    for tier in &verdict.concerts {
+        let sold: i64 = tier.regions.values().map(|row| row.sold - row.refunded).sum();
+        assert_eq!((sold, tier.pool, tier.stranded), (1_500, 0, 0), "{tier:?}");
+        let east = tier.regions["east"].sold;
+        assert!(east > 1_000, "most tickets should be sold in east: {tier:?}");
+    }
+}
+
+/// Starts `ops` on the cluster and returns its output.
+fn run_ops(
+    test_cluster: &TestCluster,
+    arguments: &[&str],
+) -> tokio::task::JoinHandle<std::process::Output> {
+    let mut command = std::process::Command::new(program("ops").unwrap());
+    command
+        .arg("--home")
+        .arg(test_cluster.write_cluster_file().unwrap())
+        .args(arguments)
+        .stdin(Stdio::null());
+    tokio::task::spawn_blocking(move || command.output().unwrap())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_buyer_in_a_region_without_tickets_gets_one_from_another_region() {
+    let exclusive = start_cluster(TestClusterSpec::default()).await;
+    let test_cluster = &exclusive.test_cluster;
+    let tiers = json!([{"tier": "A", "price": {"amount": 1000, "currency": "EUR"}, "total": 40}]);
+    // So uneven that all forty tickets belong to region west.
+    let weights = json!({"east": 1, "west": 1000, "south": 1});
+    test_cluster
+        .create_concert("dry", json!({"hold_ms": 30_000, "tiers": tiers, "weights": weights}))
+        .await
+        .unwrap();
+    wait_until_west_has_all(test_cluster).await;
+    let watch = run_ops(
+        test_cluster,
+        &["--json", "quota", "watch", "dry", "--every", "100ms", "--for", "10s"],
+    );
+    // The watch must have seen the tickets before they move.
+    tokio::time::sleep(Duration::from_secs(1)).await;
+
+    let before = test_cluster.quota("dry").await.unwrap();
+    let row = |view: &arbiter_api::QuotaView, region: &str| {
+        view.tiers[0].regions.get(&region.parse().unwrap()).cloned()
+    };
+    assert_eq!(before.tiers[0].pool.get(), 0);
+    assert!(row(&before, "east").is_none_or(|row| row.available.is_zero()), "{before:?}");
+    let begun = Instant::now();
+    let held = hold(test_cluster, 0, "dry", "A", 2).await;
+    let took = begun.elapsed();
+    // Two heartbeats, a round trip, and the interval of the buyer's polls.
+    assert!(took < Duration::from_secs(5), "it took {took:?}");
+    let after = test_cluster.quota("dry").await.unwrap();
+    let west = row(&after, "west").unwrap();
+    assert!(
+        west.returned.get() >= 2 && row(&after, "east").unwrap().granted.get() >= 2,
+        "{after:?}"
+    );
+    assert_eq!(held["region"], "east");
+
+    let watched = String::from_utf8(watch.await.unwrap().stdout).unwrap();
+    let looks: Vec<Value> =
+        watched.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
+    let flows: Vec<&Value> =
+        looks.iter().flat_map(|look| look["flows"].as_array().unwrap()).collect();
+    assert!(flows.iter().any(|flow| flow["from"] == "west"), "west gave: {flows:?}");
+    assert!(flows.iter().any(|flow| flow["to"] == "east"), "east got: {flows:?}");
+    a_draining_region_gets_tickets_for_its_queue(test_cluster).await;
+}
+
+/// A buyer waits in south for the last tickets, which are on hold in east, while south drains.
+async fn a_draining_region_gets_tickets_for_its_queue(test_cluster: &TestCluster) {
+    const SOUTH: usize = 2;
+    let mut two_tickets = concert_definition(2);
+    two_tickets["hold_ms"] = json!(600_000);
+    test_cluster.create_concert("last", two_tickets).await.unwrap();
+    let (holder, in_east) = join(test_cluster, 0, "last", "A", 2).await;
+    holder.until(&in_east, &["held"]).await;
+    let (waits, in_south) = join(test_cluster, SOUTH, "last", "A", 2).await;
+    assert_eq!(waits.poll(&in_south).await.json()["status"], "queued");
+    // `verify` knows of this demand, in whichever region it waits.
+    let evidence = test_cluster.evidence().await.unwrap();
+    let of_south = evidence.books.iter().find(|books| {
+        (books.state.region.as_str(), books.state.concert.as_str()) == ("south", "last")
+    });
+    let of_south = of_south.unwrap();
+    let queued = of_south.queue_demand.as_ref().unwrap();
+    let wishes =
+        queued.wishes.iter().filter(|wish| wish.least == 2 && wish.tiers.contains(&0)).count();
+    let waiting = of_south.waitlist.iter().filter(|row| row.min_quantity == 2).count();
+    assert!(queued.complete && wishes + waiting == 1, "{queued:?}");
+
+    run_ops_json(test_cluster, &["region", "drain", "south", "--yes"]).await;
+    wait_until("south takes no joins", async || test_cluster.status(SOUTH).await.unwrap().draining)
+        .await;
+    let (later, elsewhere) = join(test_cluster, SOUTH, "last", "B", 1).await;
+    assert_ne!(later.until(&elsewhere, &["held"]).await["region"], "south");
+    assert_eq!(waits.poll(&in_south).await.json()["status"], "queued");
+    holder.cancel(&in_east).await;
+    waits.until(&in_south, &["held"]).await;
+    waits.cancel(&in_south).await;
+    wait_until("south has returned all tickets", async || {
+        let view = test_cluster.quota("last").await.unwrap();
+        let has_none =
+            |row: &arbiter_api::RegionQuota| row.available.is_zero() && row.held.is_zero();
+        let south = |tier: &arbiter_api::TierQuota| {
+            tier.regions.get(&"south".parse().unwrap()).is_none_or(has_none)
+        };
+        view.tiers.iter().all(south)
+    })
+    .await;
+}
+
+/// The region that registered first may have received some tickets, and the policy's tolerance
+/// leaves them there. An operator's rebalancing ignores the tolerance.
+async fn wait_until_west_has_all(test_cluster: &TestCluster) {
+    let deadline = Instant::now() + Duration::from_secs(20);
+    loop {
+        let output = run_ops(test_cluster, &["quota", "rebalance", "dry"]).await.unwrap();
+        assert!(output.status.success(), "{output:?}");
+        let view = test_cluster.quota("dry").await.unwrap();
+        let west = view.tiers[0].regions.get(&"west".parse().unwrap());
+        if west.is_some_and(|row| row.available.get() == 40) {
+            return;
+        }
+        assert!(Instant::now() < deadline, "{view:#?}");
+        tokio::time::sleep(Duration::from_millis(500)).await;
+    }
+}

@@ -1,0 +1,8 @@
+//! The edge in front of real regions: where buyers are sent, and what happens when a region or node
+//! fails.
+
+mod countries;
+mod edge_setup;
+mod haproxy;
+mod ipv6;
+mod spillover;

@@ -1,0 +1,16 @@
+//! Tests that need several crates or real servers, each subject in its own module.
+//!
+//! The tests of whole clusters are another program, because they run one after another.
+
+#![allow(clippy::unwrap_used, reason = "a test may panic")]
+
+mod arbiter;
+mod containers;
+mod edge;
+mod payments;
+mod programs;
+mod region;
+mod region_books;
+mod region_database;
+mod region_quota;
+mod sale;

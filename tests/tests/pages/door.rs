@@ -1,0 +1,117 @@
+//! The page of the door staff: a phone scans tickets, with and without a connection.
+
+use harness::cluster::read_secret;
+use qrcode::{Color, QrCode};
+use region_api::{TicketCode, TicketSigner};
+use serde_json::{Value, json};
+use std::path::Path;
+use tests::buyer::{Buyer, reservation};
+use tests::wait_until;
+use uuid::Uuid;
+
+use super::shop::TestShop;
+use super::web_phone::WebPhone;
+
+/// Buys front seats and returns the codes of the tickets.
+async fn buy(shop: &TestShop, quantity: u32) -> Vec<String> {
+    let buyer = Buyer::new(&shop.region).await;
+    let joined = buyer.ask_for("night-ferries", "front", Uuid::new_v4(), quantity).await;
+    let id = reservation(&joined);
+    buyer.until(&id, &["held"]).await;
+    buyer.confirm(&shop.region, &buyer.payment(&id).await).await;
+    let sold = buyer.until(&id, &["sold"]).await;
+    let mut codes = Vec::new();
+    for ticket in sold["tickets"].as_array().unwrap() {
+        let path = format!("/v1/tickets/{}", ticket.as_str().unwrap());
+        let ticket = buyer.call("GET", &path, &Value::Null).await.json();
+        codes.push(ticket["code"].as_str().unwrap().to_owned());
+    }
+    codes
+}
+
+/// Writes a film (YUV4MPEG2) that shows a QR code. The browser uses it as its camera.
+fn film(code: &str, file: &Path) {
+    const WIDTH: usize = 640;
+    const HEIGHT: usize = 480;
+    let code = QrCode::new(code).unwrap();
+    let (modules, colors) = (code.width(), code.to_colors());
+    let module_pixels = HEIGHT / (modules + 8);
+    let (left, top) =
+        ((WIDTH - modules * module_pixels) / 2, (HEIGHT - modules * module_pixels) / 2);
+    let brightness = |pixel: usize| {
+        let column = (pixel % WIDTH).checked_sub(left).map(|x| x / module_pixels);
+        let row = (pixel / WIDTH).checked_sub(top).map(|y| y / module_pixels);
+        let is_dark = |(column, row)| {
+            column < modules && row < modules && colors[row * modules + column] == Color::Dark
+        };
+        if column.zip(row).is_some_and(is_dark) { 16 } else { 235 }
+    };
+    let mut film = format!("YUV4MPEG2 W{WIDTH} H{HEIGHT} F10:1 Ip A1:1 C420jpeg\n").into_bytes();
+    for _ in 0..2 {
+        film.extend(b"FRAME\n");
+        film.extend((0..WIDTH * HEIGHT).map(brightness));
+        // Two planes of colour, at half the resolution.
+        film.extend([128; WIDTH * HEIGHT / 2]);
+    }
+    std::fs::write(file, film).unwrap();
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn door_staff_check_tickets_with_and_without_a_connection() {
+    let mut shop = TestShop::open().await;
+    shop.announce("night-ferries", "The Night Ferries", json!({})).await;
+    let codes = buy(&shop, 3).await;
+    let sql = shop.region.sql().await.unwrap();
+    let refund = "UPDATE ticket SET status = 'void' WHERE number = 3";
+    assert_eq!(sql.execute(refund, &[]).await.unwrap(), 1);
+    let folder = tempfile::tempdir().unwrap();
+    let camera = folder.path().join("camera.y4m");
+    film(&codes[0], &camera);
+    let mut phone = WebPhone::with_camera("door", &camera).await;
+
+    phone.open(&shop.address("/door")).await;
+    phone.inspect("settings").await;
+    phone.fill("#token", "a-wrong-token").await;
+    phone.tap("button", "Start scanning").await;
+    phone.find("[role=alert]", "This access code is wrong").await;
+    phone.fill("#token", &read_secret(&shop.region.secrets().door_token).unwrap()).await;
+    phone.tap("button", "Start scanning").await;
+    phone.find("#answer h1", "Valid").await;
+    phone.inspect("valid").await;
+    phone.reload().await;
+    phone.find("#answer h1", "Already used").await;
+    phone.find("#answer .when", "Used at").await;
+    phone.inspect("used").await;
+
+    shop.region.nodes[0].kill();
+    film(&codes[1], &camera);
+    phone.reload().await;
+    phone.find("#answer h1", "Valid").await;
+    phone.reload().await;
+    phone.find("#answer h1", "Already used").await;
+    film(&codes[2], &camera);
+    phone.reload().await;
+    phone.find("#answer", "The ticket was refunded").await;
+    phone.inspect("void").await;
+    let forger = TicketSigner::from_seed(&[1; 32]);
+    let ticket = TicketCode {
+        region: None,
+        ticket: Uuid::new_v4(),
+        concert: "night-ferries".parse().unwrap(),
+        tier: "front".parse().unwrap(),
+        holder: [0; 16],
+    };
+    film(&ticket.sign(&forger), &camera);
+    phone.reload().await;
+    phone.find("#answer", "This is not one of our tickets").await;
+
+    // The region learns which ticket was admitted while it was away.
+    shop.region.nodes[0].start_again(&[]).unwrap();
+    shop.region.wait_until_ready().await.unwrap();
+    phone.reload().await;
+    wait_until("both tickets are used", async || {
+        let used = "SELECT count(*) FROM ticket WHERE status = 'used'";
+        sql.query_one(used, &[]).await.unwrap().get::<_, i64>(0) == 2
+    })
+    .await;
+}

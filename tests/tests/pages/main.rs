@@ -1,0 +1,17 @@
+//! The buyers' pages in a real browser with a phone's screen, with and without scripts.
+//!
+//! Needs the Debian packages `chromium` and `chromium-driver`. Every visited page is checked with
+//! axe-core, at 320 pixels, with text at 200 % and for its size, and photographed below
+//! `target/screenshots/`. With the variable `UPDATE_PICTURES`, the pictures of README.md in `docs/`
+//! are taken again.
+
+#![allow(clippy::unwrap_used, reason = "helpers of tests")]
+
+mod accessibility;
+mod door;
+mod lost_region;
+mod purchases;
+mod rare_states;
+mod requests;
+mod shop;
+mod web_phone;

@@ -1,0 +1,377 @@
+//! A phone: Chromium with a small touch screen, driven through WebDriver.
+//!
+//! Taps and texts use the protocol of the developer tools, because WebDriver's own clicks need the
+//! scripts of the page.
+
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
+use harness::local::free_port;
+use nix::sys::signal::{Signal, killpg};
+use nix::unistd::Pid;
+use serde_json::{Value, json};
+use std::net::Ipv4Addr;
+use std::os::unix::process::CommandExt as _;
+use std::path::Path;
+use std::process::{Child, Command, Stdio};
+use std::time::{Duration, Instant};
+use url::Url;
+
+use super::accessibility;
+
+/// Longest time for a page to change.
+const PATIENCE: Duration = Duration::from_secs(40);
+
+/// Most bytes of a page with its files, compressed.
+const PAGE_MAX_BYTES: u64 = 20_000;
+/// The page, its style sheet, script and icon. The door staff's page has a second style sheet.
+const PAGE_MAX_REQUESTS: u64 = 5;
+
+/// Chromium's WebDriver server. Ends with its browsers when it is dropped.
+struct BrowserDriver(Child);
+
+impl Drop for BrowserDriver {
+    fn drop(&mut self) {
+        // The browser belongs to the driver's process group.
+        let _ = killpg(Pid::from_raw(self.0.id() as i32), Signal::SIGKILL);
+        let _ = self.0.wait();
+    }
+}
+
+/// A key of a keyboard.
+#[derive(Clone, Copy)]
+pub(crate) enum Key {
+    Tab,
+    Enter,
+    Space,
+}
+
+/// A browser with one or more tabs.
+pub(crate) struct WebPhone {
+    client: reqwest::Client,
+    /// Address of the WebDriver session.
+    session: String,
+    has_scripts: bool,
+    /// Name of the screenshots.
+    name: &'static str,
+    photos: u32,
+    _driver: BrowserDriver,
+}
+
+impl WebPhone {
+    /// Starts a browser that prefers this language.
+    pub(crate) async fn start(name: &'static str, language: &str, has_scripts: bool) -> Self {
+        Self::start_with(name, language, has_scripts, &[]).await
+    }
+
+    /// Starts a browser whose camera shows a film. It is read again whenever a page opens the
+    /// camera.
+    pub(crate) async fn with_camera(name: &'static str, film: &Path) -> Self {
+        let camera = [
+            "--use-fake-ui-for-media-stream",
+            "--use-fake-device-for-media-stream",
+            &format!("--use-file-for-fake-video-capture={}", film.display()),
+        ];
+        Self::start_with(name, "en", true, &camera).await
+    }
+
+    async fn start_with(
+        name: &'static str,
+        language: &str,
+        has_scripts: bool,
+        more_arguments: &[&str],
+    ) -> Self {
+        // The driver listens on this address only.
+        let port = free_port(Ipv4Addr::LOCALHOST).unwrap();
+        let driver = Command::new("chromedriver")
+            .arg(format!("--port={port}"))
+            .stdout(Stdio::null())
+            .stderr(Stdio::null())
+            .process_group(0)
+            .spawn()
+            .expect("chromedriver is not installed: apt-get install chromium-driver");
+        let driver = BrowserDriver(driver);
+        let screen = json!({ "width": 390, "height": 844, "pixelRatio": 2, "touch": true });
+        let language_argument = format!("--lang={language}");
+        let arguments = [
+            "--headless=new",
+            "--no-sandbox",
+            "--disable-dev-shm-usage",
+            "--hide-scrollbars",
+            &language_argument,
+        ];
+        let arguments = [&arguments[..], more_arguments].concat();
+        let options = json!({
+            "args": arguments,
+            "prefs": { "intl.accept_languages": language },
+            "mobileEmulation": { "deviceMetrics": screen },
+        });
+        let browser = json!({ "browserName": "chrome", "goog:chromeOptions": options });
+        let capabilities = json!({ "capabilities": { "alwaysMatch": browser } });
+        let client = reqwest::Client::builder().no_proxy().build().unwrap();
+        let sessions = format!("http://127.0.0.1:{port}/session");
+        let begun = Instant::now();
+        let opened = loop {
+            match client.post(&sessions).json(&capabilities).send().await {
+                Ok(answer) => break answer.json::<Value>().await.unwrap(),
+                Err(error) if begun.elapsed() > PATIENCE => panic!("{error}"),
+                Err(_) => tokio::time::sleep(Duration::from_millis(50)).await,
+            }
+        };
+        let id = opened["value"]["sessionId"].as_str();
+        let id = id.unwrap_or_else(|| panic!("Chromium does not start: {opened}"));
+        let session = format!("{sessions}/{id}");
+        let phone = Self { client, session, has_scripts, name, photos: 0, _driver: driver };
+        phone.allow_scripts(has_scripts).await;
+        phone
+    }
+
+    /// Sends a WebDriver command and returns its value.
+    async fn send(&self, command: &str, parameters: Value) -> Value {
+        let request = self.client.post(format!("{}/{command}", self.session)).json(&parameters);
+        let answer: Value = request.send().await.unwrap().json().await.unwrap();
+        answer["value"].clone()
+    }
+
+    /// Sends a command of the developer tools.
+    async fn command(&self, name: &str, parameters: Value) -> Value {
+        self.send("goog/cdp/execute", json!({ "cmd": name, "params": parameters })).await
+    }
+
+    async fn allow_scripts(&self, allowed: bool) {
+        self.command("Emulation.setScriptExecutionDisabled", json!({ "value": !allowed })).await;
+    }
+
+    /// Runs a script as the developer tools do, also where pages may run none.
+    pub(crate) async fn evaluate(&self, script: &str, values: Vec<Value>) -> Value {
+        self.send("execute/sync", json!({ "script": script, "args": values })).await
+    }
+
+    pub(crate) async fn open(&self, address: &str) {
+        self.send("url", json!({ "url": address })).await;
+    }
+
+    pub(crate) async fn reload(&self) {
+        self.send("refresh", json!({})).await;
+    }
+
+    pub(crate) async fn go_back(&self) {
+        self.send("back", json!({})).await;
+    }
+
+    pub(crate) async fn address(&self) -> Url {
+        let answer = self.client.get(format!("{}/url", self.session)).send().await.unwrap();
+        let answer: Value = answer.json().await.unwrap();
+        answer["value"].as_str().unwrap().parse().unwrap()
+    }
+
+    /// Opens an address in a new tab and stays there.
+    pub(crate) async fn open_in_new_tab(&self, address: &str) {
+        let tab = self.send("window/new", json!({ "type": "tab" })).await;
+        self.send("window", json!({ "handle": tab["handle"] })).await;
+        self.allow_scripts(self.has_scripts).await;
+        self.open(address).await;
+    }
+
+    /// Waits for the first visible element of this kind that contains the text. Returns the centre
+    /// of its first line.
+    pub(crate) async fn find(&self, selector: &str, text: &str) -> Value {
+        const FIND: &str = "
+const [selector, text] = arguments;
+const found = [...document.querySelectorAll(selector)]
+    .find(element => element.textContent.includes(text) && element.checkVisibility());
+if (!found) return null;
+found.scrollIntoView({ block: 'center', behavior: 'instant' });
+// A link can have several lines, with gaps between them.
+const { x, y, width, height } = found.getClientRects()[0];
+return [x + width / 2, y + height / 2];";
+        let begun = Instant::now();
+        loop {
+            let centre = self.evaluate(FIND, vec![selector.into(), text.into()]).await;
+            if centre.is_array() {
+                return centre;
+            }
+            assert!(
+                begun.elapsed() < PATIENCE,
+                "no {selector} with {text:?}: {}",
+                self.text().await
+            );
+            tokio::time::sleep(Duration::from_millis(100)).await;
+        }
+    }
+
+    /// Taps the first visible element of this kind that contains the text.
+    pub(crate) async fn tap(&self, selector: &str, text: &str) {
+        let centre = self.find(selector, text).await;
+        for kind in ["mousePressed", "mouseReleased"] {
+            let (x, y) = (&centre[0], &centre[1]);
+            let tap = json!({ "type": kind, "x": x, "y": y, "button": "left", "clickCount": 1 });
+            self.command("Input.dispatchMouseEvent", tap).await;
+        }
+    }
+
+    /// Types a text into a field.
+    pub(crate) async fn fill(&self, selector: &str, text: &str) {
+        const FILL: &str = "document.querySelector(arguments[0]).value = arguments[1]";
+        self.find(selector, "").await;
+        self.evaluate(FILL, vec![selector.into(), text.into()]).await;
+    }
+
+    /// Presses the tabulator key until the field, button or link with this text has the focus, and
+    /// then `key`. Fails if the page does not show where the focus is.
+    pub(crate) async fn press_at(&self, text: &str, key: Key) {
+        const FOCUSED: &str = "
+const focused = document.activeElement;
+const text = (focused.labels?.[0] ?? focused).textContent.trim();
+return [text, getComputedStyle(focused).outlineStyle];";
+        let mut passed = Vec::new();
+        loop {
+            self.press(Key::Tab).await;
+            let focused = self.evaluate(FOCUSED, vec![]).await;
+            let found = focused[0].as_str().unwrap_or_default().to_owned();
+            assert_ne!(focused[1], "none", "nothing shows that {found:?} has the focus");
+            let is_there = found.contains(text);
+            passed.push(found);
+            if is_there {
+                return self.press(key).await;
+            }
+            assert!(passed.len() < 50, "the keyboard does not reach {text:?} but {passed:?}");
+        }
+    }
+
+    async fn press(&self, key: Key) {
+        let (name, number, text) = match key {
+            Key::Tab => ("Tab", 9, ""),
+            Key::Enter => ("Enter", 13, "\r"),
+            Key::Space => (" ", 32, " "),
+        };
+        for kind in ["keyDown", "keyUp"] {
+            let event = json!({ "type": kind, "key": name, "windowsVirtualKeyCode": number,
+                                "text": if kind == "keyDown" { text } else { "" } });
+            self.command("Input.dispatchKeyEvent", event).await;
+        }
+    }
+
+    /// The visible text of the page.
+    pub(crate) async fn text(&self) -> String {
+        let text = self.evaluate("return document.body?.innerText ?? ''", vec![]).await;
+        text.as_str().unwrap_or_default().to_owned()
+    }
+
+    /// Waits until the main heading contains this text.
+    pub(crate) async fn wait_for_heading(&self, text: &str) {
+        const HEADING: &str = "return document.querySelector('h1')?.innerText ?? ''";
+        let begun = Instant::now();
+        loop {
+            // Between two pages there is no document, and the answer is an error.
+            let heading = self.evaluate(HEADING, vec![]).await;
+            let heading = heading.as_str().unwrap_or_default().replace('\n', " ");
+            if heading.contains(text) {
+                return;
+            }
+            assert!(begun.elapsed() < PATIENCE, "no heading {text:?} but {heading:?}");
+            tokio::time::sleep(Duration::from_millis(100)).await;
+        }
+    }
+
+    /// Like [`Self::wait_for_heading`], for a page that refreshes itself late or never.
+    pub(crate) async fn reload_until_heading(&self, text: &str) {
+        tests::wait_until(text, async || {
+            self.reload().await;
+            self.text().await.contains(text)
+        })
+        .await;
+        self.wait_for_heading(text).await;
+    }
+
+    /// Checks the current page for its size, for barriers, and for lines wider than a small screen,
+    /// and takes a photo of it.
+    pub(crate) async fn inspect(&mut self, state: &str) {
+        self.photograph(state).await;
+        self.check_size(state).await;
+        self.command("Emulation.setDeviceMetricsOverride", screen(320)).await;
+        let width = self.evaluate("return document.documentElement.scrollWidth", vec![]).await;
+        self.command("Emulation.setDeviceMetricsOverride", screen(390)).await;
+        assert!(width.as_u64().unwrap() <= 320, "{state} is {width} pixels wide");
+        self.check_large_text(state).await;
+        // The policy of the page does not apply to the developer tools.
+        self.allow_scripts(true).await;
+        for colours in ["light", "dark"] {
+            let scheme = json!({ "name": "prefers-color-scheme", "value": colours });
+            self.command("Emulation.setEmulatedMedia", json!({ "features": [scheme] })).await;
+            assert_eq!(self.find_barriers().await, json!([]), "{state}, {colours}");
+        }
+        self.command("Emulation.setEmulatedMedia", json!({ "features": [] })).await;
+        self.allow_scripts(self.has_scripts).await;
+    }
+
+    /// With text of twice the size, the page must fit the screen, and each text its box.
+    async fn check_large_text(&self, state: &str) {
+        const TOO_WIDE: &str = "
+const root = document.documentElement;
+root.style.fontSize = '200%';
+const found = [root, ...document.querySelectorAll('h1, h2, p, button, label, dt, dd')]
+    .filter(box => !box.closest('.visually-hidden') && box.scrollWidth > box.clientWidth + 1)
+    .map(box => `${box.scrollWidth} in ${box.clientWidth} pixels: ${box.outerHTML.slice(0, 120)}`);
+root.style.fontSize = '';
+return found;";
+        assert_eq!(self.evaluate(TOO_WIDE, vec![]).await, json!([]), "{state}, text at 200 %");
+    }
+
+    async fn find_barriers(&self) -> Value {
+        let script = format!("{};\n{}", *accessibility::AXE_CORE, accessibility::FIND_BARRIERS);
+        let begun = Instant::now();
+        loop {
+            let search = json!({ "script": script, "args": [] });
+            let found = self.send("execute/async", search).await;
+            // Pages without scripts reload themselves. That ends a search with an error.
+            if found.is_array() || begun.elapsed() > PATIENCE {
+                return found;
+            }
+        }
+    }
+
+    /// Counts the files of the page and their bytes. Chromium lists the icon a second time when it
+    /// takes it from its cache.
+    async fn check_size(&self, state: &str) {
+        // What a service worker answers has no compressed size.
+        const SIZE: &str = "
+if (navigator.serviceWorker?.controller) return null;
+const loaded = ['navigation', 'resource'].flatMap(kind => performance.getEntriesByType(kind))
+    .filter(({ initiatorType }) => initiatorType !== 'fetch');
+const sizes = new Map(loaded.map(({ name, encodedBodySize }) => [name, encodedBodySize]));
+return [sizes.size, [...sizes.values()].reduce((sum, size) => sum + size, 0)];";
+        let size = self.evaluate(SIZE, vec![]).await;
+        if size.is_null() {
+            return;
+        }
+        let [requests, bytes] = [0, 1].map(|index| size[index].as_u64().unwrap());
+        assert!((1..=PAGE_MAX_REQUESTS).contains(&requests), "{state}: {requests} requests");
+        assert!((500..=PAGE_MAX_BYTES).contains(&bytes), "{state}: {bytes} bytes");
+    }
+
+    async fn photograph(&mut self, state: &str) {
+        let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
+        let folder = root.join("target/screenshots");
+        std::fs::create_dir_all(&folder).unwrap();
+        self.photos += 1;
+        let file = folder.join(format!("{}-{:02}-{state}.png", self.name, self.photos));
+        std::fs::write(&file, self.take_photo(true).await).unwrap();
+        self.command("Emulation.setDeviceMetricsOverride", screen(1280)).await;
+        std::fs::write(file.with_extension("wide.png"), self.take_photo(true).await).unwrap();
+        self.command("Emulation.setDeviceMetricsOverride", screen(390)).await;
+        let picture = root.join(format!("docs/{}-{state}.png", self.name));
+        if std::env::var_os("UPDATE_PICTURES").is_some() && picture.exists() {
+            std::fs::write(picture, self.take_photo(false).await).unwrap();
+        }
+    }
+
+    async fn take_photo(&self, whole_page: bool) -> Vec<u8> {
+        let parameters = json!({ "captureBeyondViewport": whole_page });
+        let photo = self.command("Page.captureScreenshot", parameters).await;
+        STANDARD.decode(photo["data"].as_str().unwrap()).unwrap()
+    }
+}
+
+fn screen(width: u32) -> Value {
+    json!({ "width": width, "height": 844, "deviceScaleFactor": 2, "mobile": true })
+}

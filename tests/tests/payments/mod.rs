@@ -1,0 +1,10 @@
+//! Tests of payments with a real PostgreSQL and the sandbox provider: every decision about a
+//! payment, faults of the provider, races, and the check of tickets at the venue.
+
+mod checkout;
+mod disputes;
+mod expiry;
+mod outages;
+mod payment_region;
+mod settlement;
+mod tickets;

@@ -1,0 +1,75 @@
+//! Command line and environment of the programs: common options, one prefix of environment
+//! variables for each server, and what `ops up` refuses.
+
+use std::process::{Command, Output};
+
+const SERVERS: [(&str, &str); 3] = [
+    ("region-node", "BOXOFFICE_NODE_"),
+    ("quota-arbiter", "BOXOFFICE_ARBITER_"),
+    ("edge", "BOXOFFICE_EDGE_"),
+];
+
+fn run(program: &str, arguments: &[&str], variables: &[(String, &str)]) -> Output {
+    let mut command = Command::new(harness::program(program).unwrap());
+    command
+        .args(arguments)
+        .envs(variables.iter().map(|(name, value)| (name, value)))
+        .output()
+        .unwrap()
+}
+
+#[test]
+fn every_server_documents_the_common_options_and_its_prefix() {
+    for (program, prefix) in SERVERS {
+        let help = String::from_utf8(run(program, &["--help"], &[]).stdout).unwrap();
+        for part in
+            ["--config <FILE>", "--check", "--version", "SIGTERM", &format!("{prefix}CONFIG")]
+        {
+            assert!(help.contains(part), "{program} does not mention {part}:\n{help}");
+        }
+        assert!(!help.starts_with("Command-line options"), "{program} describes itself:\n{help}");
+    }
+}
+
+#[test]
+fn a_server_reads_its_own_variables_and_no_others() {
+    let folder = tempfile::tempdir().unwrap();
+    let file = folder.path().join("empty.toml");
+    std::fs::write(&file, "").unwrap();
+    for (program, prefix) in SERVERS {
+        let error = |variables: &[(String, &str)]| {
+            let ended = run(program, &["--check"], variables);
+            assert_eq!(ended.status.code(), Some(1), "{program}");
+            String::from_utf8(ended.stderr).unwrap()
+        };
+        let missing =
+            format!("configuration key `--config` ({prefix}CONFIG): name the configuration file");
+        assert!(error(&[]).contains(&missing), "{program}");
+        let config = (format!("{prefix}CONFIG"), file.to_str().unwrap());
+        let own = error(&[config.clone(), (format!("{prefix}NOTHING"), "1")]);
+        assert!(
+            own.contains(&format!("configuration key `nothing` ({prefix}NOTHING): is unknown")),
+            "{own}"
+        );
+        let others = SERVERS.iter().filter(|(other, _)| *other != program);
+        let mut variables: Vec<_> =
+            others.map(|(_, prefix)| (format!("{prefix}NOTHING"), "1")).collect();
+        variables.extend([("BOXOFFICE_HOME".to_owned(), "/tmp"), config]);
+        let others = error(&variables);
+        assert!(others.contains("is missing") && others.contains("empty.toml"), "{others}");
+    }
+}
+
+#[test]
+fn up_refuses_a_cluster_of_an_older_schema_and_changes_nothing() {
+    let home = tempfile::tempdir().unwrap();
+    let data = home.path().join("east/postgres/data");
+    std::fs::create_dir_all(&data).unwrap();
+    let path = home.path().to_str().unwrap();
+    let ended = run("ops", &["--home", path, "up"], &[]);
+    let error = String::from_utf8(ended.stderr).unwrap();
+    assert_eq!(ended.status.code(), Some(2), "{error}");
+    assert!(error.contains("cargo ops down --wipe"), "{error}");
+    let entries = |folder: &std::path::Path| std::fs::read_dir(folder).unwrap().count();
+    assert_eq!((entries(home.path()), entries(&data)), (1, 0), "something was written");
+}

@@ -1,0 +1,94 @@
+//! Test of a Redis that returns without entries that it had confirmed, while the queue is long.
+
+use harness::TestRegionSpec;
+use std::os::unix::fs::{MetadataExt as _, chown};
+use std::path::Path;
+use std::time::{Duration, Instant};
+use tests::buyer::Buyer;
+use tests::crowd::verify_books;
+
+use super::fixtures::*;
+use super::repeated_requests::one_ticket_concert;
+
+/// Copies a folder with its owner, because Redis runs as another user.
+fn copy_folder(from: &Path, to: &Path) {
+    let own = |from: &Path, to: &Path| {
+        let owner = std::fs::metadata(from).unwrap();
+        chown(to, Some(owner.uid()), Some(owner.gid())).unwrap();
+    };
+    std::fs::create_dir_all(to).unwrap();
+    own(from, to);
+    for file in std::fs::read_dir(from).unwrap() {
+        let file = file.unwrap();
+        let copy = to.join(file.file_name());
+        std::fs::copy(file.path(), &copy).unwrap();
+        own(&file.path(), &copy);
+    }
+}
+
+/// Nobody is served meanwhile, so the cursors say nothing about the lost entries.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn joins_go_on_after_redis_lost_confirmed_entries_of_a_long_queue() {
+    let mut test_region =
+        region_with_spec(TestRegionSpec::default(), 1, one_ticket_concert()).await;
+    let first = Buyer::new(&test_region).await;
+    let held = first.hold(1).await;
+    let mut waiting = Vec::new();
+    for _ in 0..6 {
+        let buyer = Buyer::new(&test_region).await;
+        let reservation = buyer.join(1).await;
+        waiting.push((buyer, reservation));
+    }
+    test_region.redis.stop();
+    let folder = test_region.redis.folder();
+    let (log, backup) = (folder.join("appendonlydir"), folder.join("backup"));
+    copy_folder(&log, &backup);
+    test_region.redis.start_again().await.unwrap();
+    test_region.wait_until_ready().await.unwrap();
+    for _ in 0..24 {
+        let buyer = Buyer::new(&test_region).await;
+        let reservation = buyer.join(1).await;
+        waiting.push((buyer, reservation));
+    }
+    test_region.redis.kill();
+    std::fs::remove_dir_all(&log).unwrap();
+    copy_folder(&backup, &log);
+    test_region.redis.start_again().await.unwrap();
+    // One join per shard meets the loss.
+    for _ in 0..16 {
+        let newcomer = Buyer::new(&test_region).await;
+        let begun = Instant::now();
+        loop {
+            let answer = newcomer.ask(uuid::Uuid::new_v4(), 1).await;
+            if answer.status == 202 {
+                break;
+            }
+            assert_eq!(answer.status, 503, "{}", answer.text());
+            assert!(begun.elapsed() < Duration::from_secs(10), "still refused: {}", answer.text());
+            tokio::time::sleep(Duration::from_millis(100)).await;
+        }
+    }
+    // The lost entries return to their places when their buyers poll.
+    let begun = Instant::now();
+    let reclaimed = "SELECT count(DISTINCT entry) FROM waitlist";
+    while query_number(&test_region, reclaimed).await < 24 {
+        assert!(begun.elapsed() < Duration::from_secs(20), "not all entries came back");
+        for (buyer, reservation) in &waiting {
+            assert_eq!(buyer.poll(reservation).await.json()["status"], "queued");
+        }
+        tokio::time::sleep(Duration::from_millis(600)).await;
+    }
+    first.cancel(&held).await;
+    let begun = Instant::now();
+    // The ticket goes to somebody who waited before the loss, not to a newcomer.
+    'served: loop {
+        for (buyer, reservation) in &waiting {
+            if buyer.poll(reservation).await.json()["status"] == "held" {
+                break 'served;
+            }
+        }
+        assert!(begun.elapsed() < Duration::from_secs(20), "nobody gets the returned ticket");
+        tokio::time::sleep(Duration::from_millis(600)).await;
+    }
+    verify_books(&test_region).await;
+}

@@ -1,0 +1,173 @@
+//! Mails to buyers, from the hold to the refund, and the form in which they give their address.
+
+use harness::mail_server::{MailServer, ReceivedMail};
+use harness::{TestRegion, TestRegionSpec};
+use serde_json::json;
+use tests::buyer::{Buyer, change_payment};
+use tests::{start_mail_viewer, wait_until};
+
+use super::fixtures::*;
+
+const ADDRESS: &str = "ann@example.org";
+
+/// Starts a region whose mails go to the SMTP server at this URL.
+async fn region_with_mail(smtp_url: &str, tickets: u32) -> TestRegion {
+    let from = "Box office <tickets@shop.example>";
+    let extra_config = format!("\n[mail]\nsmtp_url = \"{smtp_url}\"\nfrom = \"{from}\"\n");
+    let spec = TestRegionSpec { extra_config, ..TestRegionSpec::default() };
+    region_with_spec(spec, tickets, json!({})).await
+}
+
+async fn give_address(buyer: &Buyer, reservation: &str, email: &str) -> u16 {
+    let path = format!("/v1/reservations/{reservation}/contact");
+    buyer.call("PUT", &path, &json!({ "name": "Ann", "email": email })).await.status
+}
+
+fn assert_about(mail: &ReceivedMail, recipient: &str, subject: &str, reservation: &str) {
+    assert_eq!(mail.recipients, [recipient]);
+    assert!(mail.header("Subject").contains(subject), "{subject}: {}", mail.content);
+    assert!(mail.content.contains(&format!("/r/{reservation}\n")), "{}", mail.content);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_buyer_gets_a_mail_for_the_hold_the_tickets_and_the_refund() {
+    let server = MailServer::start().await.unwrap();
+    let mut test_region = region_with_mail(&server.url(), 2).await;
+    let other = Buyer::new(&test_region).await;
+    let taken = other.hold(2).await;
+    let buyer = Buyer::new(&test_region).await;
+    let reservation = buyer.join(2).await;
+    assert_eq!(give_address(&buyer, &reservation, "not an address").await, 400);
+    assert_eq!(give_address(&other, &reservation, ADDRESS).await, 403);
+    assert_eq!(give_address(&buyer, &reservation, ADDRESS).await, 204);
+
+    // The mail server is busy at first. The repeated mail has the same id.
+    server.refuse_next(1);
+    assert_eq!(other.cancel(&taken).await.status, 200);
+    buyer.until(&reservation, &["held"]).await;
+    let mails = server.wait_for(2).await.unwrap();
+    assert!(!mails[0].is_accepted && mails[1].is_accepted);
+    assert_about(&mails[1], ADDRESS, "2 tickets are yours until", &reservation);
+    let id = mails[1].header("Message-ID");
+    assert!(id.ends_with("@shop.example>") && id == mails[0].header("Message-ID"), "{mails:?}");
+
+    let payment = buyer.payment(&reservation).await;
+    buyer.confirm(&test_region, &payment).await;
+    buyer.until(&reservation, &["sold"]).await;
+    let mails = server.wait_for(3).await.unwrap();
+    assert_about(&mails[2], ADDRESS, "You have 2 tickets", &reservation);
+    assert!(mails[2].content.contains("Content-Type: application/pdf"), "{}", mails[2].content);
+
+    // A corrected address gets the tickets, too.
+    assert_eq!(give_address(&buyer, &reservation, "ann@example.net").await, 204);
+    let mails = server.wait_for(4).await.unwrap();
+    assert_about(&mails[3], "ann@example.net", "You have 2 tickets", &reservation);
+    assert_ne!(mails[3].header("Message-ID"), mails[2].header("Message-ID"));
+
+    let intent = payment["intent"].as_str().unwrap();
+    change_payment(test_region.http(), &test_region.cluster_file(), intent, "refund").await;
+    buyer.until(&reservation, &["refunded"]).await;
+    let mails = server.wait_for(5).await.unwrap();
+    assert_about(&mails[4], "ann@example.net", "Your tickets were returned", &reservation);
+    let log = std::fs::read_to_string(test_region.nodes[0].log()).unwrap();
+    assert!(log.contains("notification.not_delivered") && !log.contains("ann@"), "{log}");
+    assert_healthy(&mut test_region).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_mail_viewer_shows_the_tickets_and_leads_to_their_page() {
+    let (smtp_url, viewer) = start_mail_viewer().await;
+    let test_region = region_with_mail(&smtp_url, 2).await;
+    let buyer = Buyer::new(&test_region).await;
+    let reservation = buyer.hold(2).await;
+    assert_eq!(give_address(&buyer, &reservation, ADDRESS).await, 204);
+    let payment = buyer.payment(&reservation).await;
+    buyer.confirm(&test_region, &payment).await;
+
+    let get = async |path: &str| {
+        let request = test_region.http().get(format!("{viewer}{path}"));
+        request.send().await.unwrap().error_for_status().unwrap()
+    };
+    wait_until("the mail with the tickets arrives", async || {
+        get("/").await.text().await.unwrap().contains(">You have 2 tickets")
+    })
+    .await;
+    let list = get("/").await.text().await.unwrap();
+    let before_subject = list.split("\">You have 2 tickets").next().unwrap();
+    let path = before_subject.rsplit("href=\"").next().unwrap();
+    let answer = get(path).await;
+    let policy = answer.headers()["content-security-policy"].to_str().unwrap();
+    assert!(policy.starts_with("default-src 'none'"), "{policy}");
+    let mail = answer.text().await.unwrap();
+    let page = format!("href=\"http://{}/r/{reservation}\"", test_region.public());
+    assert!(mail.contains(&page) && mail.contains(">tickets.pdf</a>"), "{mail}");
+    let file = get(&format!("{path}/files/0")).await;
+    assert_eq!(file.headers()["content-type"], "application/pdf");
+    assert!(file.bytes().await.unwrap().starts_with(b"%PDF"));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_mail_that_a_crash_interrupts_is_sent_again_with_the_same_id() {
+    let server = MailServer::start().await.unwrap();
+    let mut test_region = region_with_mail(&server.url(), 2).await;
+    let buyer = Buyer::new(&test_region).await;
+    let reservation = buyer.hold(2).await;
+    assert_eq!(give_address(&buyer, &reservation, ADDRESS).await, 204);
+    server.refuse_next(1);
+    let payment = buyer.payment(&reservation).await;
+    buyer.confirm(&test_region, &payment).await;
+    server.wait_for(1).await.unwrap();
+    test_region.nodes[0].kill();
+    test_region.nodes[0].start_again(&[]).unwrap();
+    test_region.wait_until_ready().await.unwrap();
+
+    // The claim of the killed node would last for minutes.
+    let sql = test_region.sql().await.unwrap();
+    sql.execute("UPDATE notification SET try_after = now()", &[]).await.unwrap();
+    let mails = server.wait_for(2).await.unwrap();
+    assert!(!mails[0].is_accepted && mails[1].is_accepted);
+    assert_about(&mails[1], ADDRESS, "You have 2 tickets", &reservation);
+    assert_eq!(mails[1].header("Message-ID"), mails[0].header("Message-ID"));
+
+    // A month after the concert, the address is removed.
+    let month_ago = "UPDATE concert SET starts_at = now() - interval '31 days'";
+    sql.execute(month_ago, &[]).await.unwrap();
+    test_region.nodes[0].kill();
+    test_region.nodes[0].start_again(&[]).unwrap();
+    wait_until("the address is removed", async || {
+        let count = sql.query_one("SELECT count(*) FROM contact", &[]).await.unwrap();
+        count.get::<_, i64>(0) == 0
+    })
+    .await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_page_asks_for_an_address_only_where_mails_are_sent() {
+    let server = MailServer::start().await.unwrap();
+    let with_mail = region_with_mail(&server.url(), 2).await;
+    let without_mail = region(2).await;
+    let when_paid = "We will send you your tickets by e-mail when you have paid.";
+    for (test_region, expected, expected_after_mistake) in [
+        (&with_mail, when_paid, "Enter your name, and an address"),
+        (&without_mail, "This shop sends no e-mails.", "This shop sends no e-mails."),
+    ] {
+        let buyer = Buyer::new(test_region).await;
+        let page = format!("http://{}/r/{}", test_region.public(), buyer.hold(1).await);
+        let post = |email| {
+            let form = [("name", "Ann"), ("email", email)];
+            let request = test_region.http().post(format!("{page}/contact")).form(&form);
+            request.bearer_auth(&buyer.token).send()
+        };
+        // The client follows the redirect to the reservation's page.
+        let answer = post(ADDRESS).await.unwrap();
+        assert!(!answer.url().as_str().contains("example"), "{}", answer.url());
+        let html = answer.text().await.unwrap();
+        assert!(html.contains(expected), "{html}");
+        // Also where the address of the page does not say so, as after a payment.
+        let request = test_region.http().get(&page).bearer_auth(&buyer.token);
+        let html = request.send().await.unwrap().text().await.unwrap();
+        assert!(html.contains(expected), "{html}");
+        let html = post("ann").await.unwrap().text().await.unwrap();
+        assert!(html.contains(expected_after_mistake), "{html}");
+    }
+}

@@ -1,0 +1,276 @@
+//! Tests of failures around a node: an emptied queue, an older database, a shutdown during a sale.
+
+use harness::{TestRegion, TestRegionSpec};
+use nix::sys::signal::Signal;
+use ops::load;
+use ops::test_sale::TestSale as _;
+use serde_json::{Value, json};
+use std::time::{Duration, Instant};
+use tests::buyer::{Buyer, reservation};
+use tests::crowd::verify_books;
+use tests::raw_http::assert_refused;
+use tests::wait_until;
+
+use super::fixtures::*;
+use super::repeated_requests::{crowd, one_ticket_concert};
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn entries_of_an_emptied_queue_are_reclaimed_once_and_in_order() {
+    let mut test_region =
+        region_with_spec(TestRegionSpec::default(), 1, one_ticket_concert()).await;
+    let first = Buyer::new(&test_region).await;
+    let held = first.hold(1).await;
+    let mut waiting = Vec::new();
+    for _ in 0..4 {
+        let buyer = Buyer::new(&test_region).await;
+        let reservation_id = buyer.join(1).await;
+        waiting.push((buyer, reservation_id));
+    }
+    test_region.redis.kill();
+    std::fs::remove_dir_all(test_region.redis.folder().join("appendonlydir")).unwrap();
+    test_region.redis.start_again().await.unwrap();
+    // The first join after the loss begins a new generation of the queue.
+    let newcomer = Buyer::new(&test_region).await;
+    let begun = Instant::now();
+    let late = loop {
+        let answer = newcomer.ask(uuid::Uuid::new_v4(), 1).await;
+        if answer.status == 202 {
+            break reservation(&answer);
+        }
+        assert_eq!(answer.status, 503, "{}", answer.text());
+        assert!(begun.elapsed() < Duration::from_secs(20), "{}", answer.text());
+        tokio::time::sleep(Duration::from_millis(100)).await;
+    };
+    let sql = test_region.sql().await.unwrap();
+    let one = "SELECT count(*) FROM queue_generation WHERE lost_at IS NOT NULL";
+    while sql.query_one(one, &[]).await.unwrap().get::<_, i64>(0) == 0 {
+        assert!(
+            begun.elapsed() < Duration::from_secs(20),
+            "the loss of the queue was not detected"
+        );
+        tokio::time::sleep(Duration::from_millis(50)).await;
+    }
+    // Only the owner can reclaim an entry, by a poll or by a reclaim call, also by several at once.
+    for (number, (buyer, reservation_id)) in waiting.iter().enumerate() {
+        let reclaim = format!("/v1/reservations/{reservation_id}/reclaim");
+        assert_refused(
+            &newcomer.call("POST", &reclaim, &Value::Null).await,
+            403,
+            "forbidden",
+            "an entry of another buyer",
+        );
+        for _ in 0..2 {
+            let answer = match number {
+                0 | 1 => buyer.call("POST", &reclaim, &Value::Null).await,
+                _ => buyer.poll(reservation_id).await,
+            };
+            assert_eq!(
+                (answer.status, &answer.json()["status"]),
+                (200, &json!("queued")),
+                "{}",
+                answer.text()
+            );
+        }
+    }
+    let begun = Instant::now();
+    loop {
+        let rows: i64 = sql.query_one("SELECT count(*) FROM waitlist", &[]).await.unwrap().get(0);
+        assert!(rows <= 4, "{rows} rows for four entries");
+        if rows == 4 {
+            break;
+        }
+        // A node notices a lost generation within a second.
+        assert!(begun.elapsed() < Duration::from_secs(20), "{rows} of 4 came back");
+        for (buyer, reservation_id) in &waiting {
+            assert_eq!(buyer.poll(reservation_id).await.json()["status"], "queued");
+        }
+        tokio::time::sleep(Duration::from_millis(600)).await;
+    }
+    first.cancel(&held).await;
+    for (buyer, reservation_id) in &waiting {
+        buyer.until(reservation_id, &["held"]).await;
+        let reclaim = format!("/v1/reservations/{reservation_id}/reclaim");
+        let unchanged = buyer.call("POST", &reclaim, &Value::Null).await;
+        assert_eq!((unchanged.status, &unchanged.json()["status"]), (200, &json!("held")));
+        assert_eq!(
+            newcomer.poll(&late).await.json()["status"],
+            "queued",
+            "later buyers have later positions"
+        );
+        assert_eq!(buyer.cancel(reservation_id).await.json()["status"], "cancelled");
+    }
+    newcomer.until(&late, &["held"]).await;
+    verify_books(&test_region).await;
+    // Not `assert_healthy`, because the node has logged the loss as an error.
+    assert!(!test_region.nodes[0].ended());
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn without_redis_joins_are_refused_and_polls_still_work() {
+    let mut test_region = region(10).await;
+    let (buyer, other) = (Buyer::new(&test_region).await, Buyer::new(&test_region).await);
+    let reservation_id = buyer.join(1).await;
+    test_region.redis.kill();
+    let refused = other.ask(uuid::Uuid::new_v4(), 1).await;
+    assert_refused(&refused, 503, "unavailable", "a join without Redis");
+    assert_eq!(buyer.poll(&reservation_id).await.status, 200);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_node_that_starts_before_its_database_waits_for_it() {
+    let mut test_region = region(10).await;
+    test_region.nodes[0].kill();
+    test_region.postgres.kill();
+    test_region.nodes[0].start_again(&[]).unwrap();
+    let log = test_region.nodes[0].log();
+    wait_until("the node waits", async || {
+        std::fs::read_to_string(&log).unwrap().contains("node.waits_for_database")
+    })
+    .await;
+    test_region.postgres.start_again().await.unwrap();
+    test_region.wait_until_ready().await.unwrap();
+    Buyer::new(&test_region).await.hold(1).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_node_that_has_not_loaded_its_concerts_answers_unavailable_instead_of_not_found() {
+    let mut test_region = region(10).await;
+    let buyer = Buyer::new(&test_region).await;
+    let reservation_id = buyer.hold(1).await;
+    test_region.nodes[0].kill();
+    let books = test_region.sql_superuser().await.unwrap();
+    books.batch_execute("BEGIN; LOCK TABLE tier IN ACCESS EXCLUSIVE MODE").await.unwrap();
+    test_region.nodes[0].start_again(&[]).unwrap();
+    let begun = Instant::now();
+    while tokio::net::TcpStream::connect(test_region.public()).await.is_err() {
+        assert!(begun.elapsed() < Duration::from_secs(20), "the node did not restart");
+        tokio::time::sleep(Duration::from_millis(10)).await;
+    }
+    let reservation = format!("/v1/reservations/{reservation_id}");
+    for (method, path) in [
+        ("GET", reservation.as_str()),
+        ("DELETE", &reservation),
+        ("POST", &format!("{reservation}/payment")),
+        ("GET", &format!("{reservation}/events")),
+        ("GET", "/v1/concerts/demo"),
+        ("GET", "/v1/concerts"),
+    ] {
+        assert_refused(&buyer.call(method, path, &Value::Null).await, 503, "unavailable", path);
+    }
+    assert_refused(&buyer.ask(uuid::Uuid::new_v4(), 1).await, 503, "unavailable", "a join");
+    let admin = test_region.admin().unwrap();
+    let listed = test_region
+        .http()
+        .get(format!("{}/v1/concerts", admin.url))
+        .bearer_auth(&admin.token)
+        .send()
+        .await
+        .unwrap();
+    assert_eq!(listed.status(), 503, "an empty list would look like a valid answer");
+    books.batch_execute("COMMIT").await.unwrap();
+    test_region.wait_until_ready().await.unwrap();
+    assert_eq!(buyer.poll(&reservation_id).await.json()["status"], "held");
+    verify_books(&test_region).await;
+}
+
+/// Replaces the region's database with the copy of this name while the node runs.
+async fn swap_in(test_region: &TestRegion, copy: &str) {
+    let admin = test_region.postgres.superuser("postgres").connect().await.unwrap();
+    let statements = [
+        "ALTER DATABASE boxoffice ALLOW_CONNECTIONS false".to_owned(),
+        "SELECT pg_terminate_backend(pid, 5000) FROM pg_stat_activity WHERE datname = 'boxoffice'"
+            .to_owned(),
+        "ALTER DATABASE boxoffice RENAME TO newer".to_owned(),
+        format!("ALTER DATABASE {copy} RENAME TO boxoffice"),
+    ];
+    for statement in statements {
+        admin.batch_execute(&statement).await.unwrap();
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_older_copy_of_the_database_sells_nothing_until_an_operator_accepts_it() {
+    let mut test_region = region(20).await;
+    Buyer::new(&test_region).await.buy(&test_region, 1).await;
+    // PostgreSQL copies only a database without connections.
+    test_region.nodes[0].stop();
+    let admin = test_region.postgres.superuser("postgres").connect().await.unwrap();
+    admin.batch_execute("CREATE DATABASE older TEMPLATE boxoffice OWNER boxoffice").await.unwrap();
+    test_region.nodes[0].start_again(&[]).unwrap();
+    test_region.wait_until_ready().await.unwrap();
+    Buyer::new(&test_region).await.buy(&test_region, 2).await;
+    let before = test_region.concert_status("demo").await.unwrap();
+    // The rollback guard stores the commit sequence a moment after the commit.
+    tokio::time::sleep(Duration::from_millis(500)).await;
+    swap_in(&test_region, "older").await;
+
+    let late = Buyer::new(&test_region).await;
+    let reservation_id = late.join(1).await;
+    let begun = Instant::now();
+    let why = loop {
+        let status = test_region.concert_status("demo").await;
+        if let Some(why) = status.ok().and_then(|status| status.halted) {
+            break why;
+        }
+        assert!(begun.elapsed() < Duration::from_secs(20), "the concert is not halted");
+        tokio::time::sleep(Duration::from_millis(100)).await;
+    };
+    assert!(why.contains("older") && why.contains("accept-books"), "{why}");
+    // The node is ready for other concerts.
+    test_region.wait_until_ready().await.unwrap();
+    tokio::time::sleep(Duration::from_millis(1_500)).await;
+    assert_eq!(
+        late.poll(&reservation_id).await.json()["status"],
+        "queued",
+        "an older database makes no holds"
+    );
+
+    let access = test_region.admin().unwrap();
+    let accept = async |body: &Value| {
+        let url = format!("{}/v1/concerts/demo/accept-books", access.url);
+        test_region.http().post(url).bearer_auth(&access.token).json(body).send().await.unwrap()
+    };
+    for body in [json!({}), json!({ "reason": " " })] {
+        assert_eq!(accept(&body).await.status().as_u16(), 400, "a reason is required");
+    }
+    let accepted = accept(&json!({ "reason": "the newer database is lost for good" })).await;
+    assert_eq!(accepted.status().as_u16(), 200, "{}", accepted.text().await.unwrap());
+    late.until(&reservation_id, &["held"]).await;
+    let after = test_region.concert_status("demo").await.unwrap();
+    assert!(
+        after.commit_seq > before.commit_seq,
+        "not above the rollback guard: {} {}",
+        after.commit_seq,
+        before.commit_seq
+    );
+    let sql = test_region.sql().await.unwrap();
+    let actions = "SELECT count(*) FROM operator_action WHERE operator LIKE '%lost for good%'";
+    assert_eq!(
+        sql.query_one(actions, &[]).await.unwrap().get::<_, i64>(0),
+        1,
+        "the operator is recorded"
+    );
+    test_region.wait_until_ready().await.unwrap();
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_node_that_shuts_down_under_load_answers_accepted_requests_and_ends_in_time() {
+    let mut test_region =
+        region_with_spec(TestRegionSpec::default(), 300, json!({ "hold_ms": 12_000 })).await;
+    let (target, options) = (test_region.load_target(), crowd(300, 0.2));
+    let buyers = tokio::spawn(async move { load::run(&target, &options, false).await });
+    for _ in 0..2 {
+        tokio::time::sleep(Duration::from_millis(1_500)).await;
+        test_region.nodes[0].signal(Signal::SIGTERM);
+        let status = test_region.nodes[0].exits_within(Duration::from_secs(30)).await;
+        assert!(status.is_some_and(|status| status.success()), "{status:?}");
+        test_region.nodes[0].start_again(&[]).unwrap();
+        test_region.wait_until_ready().await.unwrap();
+    }
+    let done = buyers.await.unwrap().unwrap();
+    let report = done.report(300, true);
+    assert_eq!(report.errors, 0, "{report:?}");
+    assert!(report.sold > 50, "{report:?}");
+    verify_books(&test_region).await;
+    assert_healthy(&mut test_region).await;
+}

@@ -1,0 +1,84 @@
+//! Signed webhooks to the seller's own system, from the sale to the refund.
+
+use harness::cluster::home::ClusterHome;
+use harness::cluster::secrets::write_once;
+use harness::local::testing::temporary_folder;
+use harness::webhook_receiver::WebhookReceiver;
+use harness::{TestRegion, TestRegionSpec, program};
+use serde_json::{Value, json};
+use tests::buyer::{Buyer, change_payment};
+
+use super::fixtures::*;
+use super::other_regions::check_ticket;
+
+/// Runs `ops --json webhook …` on the region and parses its output.
+async fn run_ops(test_region: &TestRegion, arguments: &[&str]) -> Value {
+    let home = ClusterHome::new(Some(test_region.folder().to_owned())).unwrap();
+    test_region.cluster_file().write(&home).unwrap();
+    let mut command = tokio::process::Command::new(program("ops").unwrap());
+    command.arg("--home").arg(home.path()).args(["--json", "webhook"]).args(arguments);
+    let output = command.output().await.unwrap();
+    let said = String::from_utf8_lossy(&output.stderr);
+    assert!(output.status.success(), "{arguments:?}: {said}");
+    serde_json::from_slice(&output.stdout).unwrap()
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_seller_gets_signed_webhooks_for_the_sale_the_entry_and_the_refund() {
+    let receiver = WebhookReceiver::start().await.unwrap();
+    let folder = temporary_folder("seller").unwrap();
+    let secret_file = folder.path().join("webhook-secret");
+    write_once(&secret_file, &receiver.secret()).unwrap();
+    let extra_config = format!(
+        "\n[seller_webhook]\nurl = \"{}\"\nsecret_file = \"{}\"\n",
+        receiver.url(),
+        secret_file.display()
+    );
+    let spec = TestRegionSpec { extra_config, ..TestRegionSpec::default() };
+    let mut test_region = region_with_spec(spec, 2, json!({})).await;
+
+    // The seller's system is away at first. The repeated message has the same id and content.
+    receiver.refuse_next(1);
+    let buyer = Buyer::new(&test_region).await;
+    let sold = buyer.buy(&test_region, 2).await;
+    let received = receiver.wait_for(2).await.unwrap();
+    assert!(!received[0].is_accepted && received[1].is_accepted, "{received:?}");
+    assert_eq!((&received[0].id, &received[0].body), (&received[1].id, &received[1].body));
+    let paid = &received[1].body;
+    assert_eq!(paid["type"], "order.paid");
+    for field in ["reservation", "concert", "tier", "tickets", "amount"] {
+        assert!(!sold[field].is_null(), "{sold}");
+        assert_eq!(paid["data"][field], sold[field], "{field}: {paid}");
+    }
+
+    let ticket = &sold["tickets"][0];
+    let path = format!("/v1/tickets/{}", ticket.as_str().unwrap());
+    let shown = buyer.call("GET", &path, &Value::Null).await.json();
+    // Only the first check admits somebody, so only that one is reported.
+    for _ in 0..2 {
+        let answer = check_ticket(&test_region, shown["code"].as_str().unwrap(), None).await;
+        assert_eq!(answer.json()["valid"], true, "{}", answer.text());
+    }
+    let checked_in = &receiver.wait_for(3).await.unwrap()[2].body;
+    assert_eq!(checked_in["type"], "ticket.checked_in");
+    assert_eq!(checked_in["data"]["tickets"], json!([ticket]));
+
+    let intent = paid["data"]["intent"].as_str().unwrap();
+    change_payment(test_region.http(), &test_region.cluster_file(), intent, "refund").await;
+    let refunded = &receiver.wait_for(4).await.unwrap()[3].body;
+    assert_eq!(refunded["type"], "order.refunded");
+    assert_eq!(refunded["data"], paid["data"]);
+
+    // An operator finds the first message in the log and has it sent again.
+    let listed = run_ops(&test_region, &["list"]).await;
+    let listed = listed["messages"].as_array().unwrap();
+    let events: Vec<&Value> = listed.iter().map(|message| &message["event"]).collect();
+    assert_eq!(events, ["order.refunded", "ticket.checked_in", "order.paid"]);
+    assert_eq!((&listed[2]["id"], &listed[2]["attempts"]), (&json!(received[1].id), &json!(2)));
+    let replayed = run_ops(&test_region, &["replay", &received[1].id]).await;
+    assert_eq!(replayed["messages"], json!([received[1].id]));
+    let received = receiver.wait_for(5).await.unwrap();
+    assert_eq!(received[4], received[1]);
+    assert!(received.iter().all(|webhook| webhook.is_signed), "{received:?}");
+    assert_healthy(&mut test_region).await;
+}

@@ -1,0 +1,167 @@
+//! Tests of batches whose reservations were prefetched, and of batches that conflict with rows of
+//! other transactions.
+
+use super::sale_region::{SaleRegion, definition};
+use region_node::db::allocate::{
+    AllocatorConnection, BatchDecision, BatchSnapshot, CursorMove, Hold, QueuedRequest,
+};
+use region_node::db::cancel::{self, CancelReason, CancelResult};
+use region_node::db::concert_lock::{FencingToken, NoFencing};
+use tokio::sync::Notify;
+
+/// Decides to hold two tickets of the only tier for each entry.
+fn hold_all(requests: &[QueuedRequest], snapshot: &BatchSnapshot) -> BatchDecision {
+    let hold = |request| Hold {
+        request_index: request,
+        tier: 0,
+        quantity: 2,
+        amount: 2_000,
+        hold_ms: 60_000,
+        opens_after_ms: 0,
+    };
+    let moved = snapshot.generations.iter().filter_map(|g| {
+        let of_shard = requests.iter().filter(|request| request.entry.shard() == g.shard);
+        let to_seq = of_shard.map(|request| request.entry.sequence()).max()?;
+        Some(CursorMove {
+            shard: g.shard,
+            generation: g.generation,
+            from_seq: g.cursor_seq,
+            to_seq,
+            tail_seq: to_seq,
+        })
+    });
+    BatchDecision {
+        cursors: moved.collect(),
+        holds: (0..requests.len()).map(hold).collect(),
+        ..BatchDecision::default()
+    }
+}
+
+#[tokio::test]
+async fn a_concurrent_cancel_costs_no_other_entry_its_hold() {
+    let region = SaleRegion::new(&definition(&[100])).await;
+    let mut requests = Vec::new();
+    for user in 0..6 {
+        requests.push(region.join(user, 2, &[0], false).await);
+    }
+    let batches = AllocatorConnection::connect(&region.services.db).await.unwrap();
+    let snapshot =
+        batches.open(region.id(), FencingToken::default(), &requests, None, 0).await.unwrap();
+    let ended = cancel::cancel_reservation(
+        &region.services.db,
+        region.id(),
+        &requests[2],
+        CancelReason::BuyerRequest,
+        &NoFencing,
+    )
+    .await
+    .unwrap();
+    assert_eq!(ended, CancelResult::LeftQueue);
+    let whole = batches
+        .commit(region.id(), &snapshot, &requests, &hold_all(&requests, &snapshot), &Notify::new())
+        .await
+        .unwrap();
+    assert!(!whole, "the batch conflicts with the cancelled entry");
+    for (n, request) in requests.iter().enumerate() {
+        assert_eq!(
+            region.state(request).await,
+            if n == 2 { "cancelled" } else { "held" },
+            "number {n}"
+        );
+    }
+    assert_eq!(region.count("SELECT held_in FROM quota").await, 10);
+    assert_eq!(
+        region.count("SELECT count(*) FROM ledger WHERE kind = 'hold'").await,
+        5,
+        "the first attempt must be rolled back"
+    );
+    region.audit(&requests).await;
+
+    // The connection remains usable after the refusal, and a batch without conflicts is written
+    // completely.
+    let more = [region.join(20, 2, &[0], false).await];
+    let snapshot =
+        batches.open(region.id(), FencingToken::default(), &more, None, 0).await.unwrap();
+    assert!(
+        batches
+            .commit(region.id(), &snapshot, &more, &hold_all(&more, &snapshot), &Notify::new())
+            .await
+            .unwrap()
+    );
+    region.audit(&more).await;
+    let times = "SELECT count(*) FROM reservation WHERE state = 'held' AND (held_at > now() OR
+        held_at < now() - interval '30 s' OR hold_expires_at <> held_at + interval '60 s')";
+    assert_eq!(region.count(times).await, 0, "times come from the database");
+}
+
+#[tokio::test]
+async fn prefetched_reservations_are_discarded_when_the_commit_sequence_changes() {
+    let region = SaleRegion::new(&definition(&[100])).await;
+    let request = region.join(1, 2, &[0], false).await;
+    let batches = AllocatorConnection::connect(&region.services.db).await.unwrap();
+    let requests = [request];
+    let early = batches.prefetch(region.id(), &requests).await.unwrap();
+    region.allocate(2).await.unwrap();
+    assert_eq!(region.state(&requests[0]).await, "held");
+    for ahead in [early, batches.prefetch(region.id(), &requests).await.unwrap()] {
+        let snapshot = batches
+            .open(region.id(), FencingToken::default(), &requests, Some(&ahead), 0)
+            .await
+            .unwrap();
+        let found: Vec<_> =
+            snapshot.reservations.iter().map(|row| (row.entry, row.active)).collect();
+        assert_eq!(
+            found,
+            [(requests[0].entry, true)],
+            "the hold of the other transaction must be found"
+        );
+        batches.roll_back().await.unwrap();
+    }
+}
+
+/// Several full batches follow each other, all but the first with prefetched reservations, until
+/// the stock is used up.
+#[tokio::test]
+async fn a_deep_queue_is_served_in_order_of_arrival() {
+    const BUYERS: u64 = 4_500;
+    const TICKETS: u64 = 3_300;
+    let region = SaleRegion::new(&definition(&[TICKETS])).await;
+    let mut requests = Vec::new();
+    for first in (0..BUYERS).step_by(500) {
+        requests.extend(
+            futures::future::join_all(
+                (first..first + 500).map(|user| region.join(user, 1, &[0], false)),
+            )
+            .await,
+        );
+    }
+    for request in requests.iter().step_by(450) {
+        let ended = cancel::cancel_reservation(
+            &region.services.db,
+            region.id(),
+            request,
+            CancelReason::BuyerRequest,
+            &NoFencing,
+        )
+        .await
+        .unwrap();
+        assert_eq!(ended, CancelResult::LeftQueue);
+    }
+    region.allocate(12).await.unwrap();
+    assert_eq!(region.count("SELECT held_in FROM quota").await, TICKETS as i64);
+    region.audit(&requests).await;
+    let overtaken = "SELECT count(*) FROM queue_generation g
+        JOIN reservation r ON r.concert_id = g.concert_id
+        AND r.entry >> 52 = g.shard WHERE r.state = 'held'
+        AND (r.entry & ((1::bigint << 40) - 1)) > g.cursor_seq";
+    assert_eq!(region.count(overtaken).await, 0);
+    let latest = region.count("SELECT max(arrival_ms) FROM reservation WHERE state = 'held'").await;
+    for request in requests.iter().filter(|request| (request.arrival_ms as i64) < latest) {
+        assert_ne!(
+            region.state(request).await,
+            "none",
+            "{:?} arrived before an entry that was served",
+            request.entry
+        );
+    }
+}
