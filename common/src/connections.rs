@@ -310,8 +310,8 @@ mod tests {
         let permit = table.admit(address("198.51.100.1")).unwrap();
         permit.set_busy();
         assert!(tokio::time::timeout(limit * 3, permit.idle_for(limit)).await.is_err());
-        permit.set_idle();
         let begun = Instant::now();
+        permit.set_idle();
         permit.idle_for(limit).await;
         assert!(begun.elapsed() >= limit - Duration::from_millis(1));
     }

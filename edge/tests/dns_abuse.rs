@@ -44,7 +44,7 @@ async fn silent_connections_do_not_keep_resolvers_out() {
             }
         });
     }
-    until("all places are taken", Duration::from_secs(5), || async {
+    until("all places are taken", Duration::from_secs(30), || async {
         connected.load(Ordering::Relaxed) >= 160
     })
     .await;
@@ -75,7 +75,7 @@ async fn a_flood_with_a_resolver_s_address_does_not_silence_it() {
         }
         resolver.send_to(&buyers_query(number), dns).await.unwrap();
         let answered =
-            tokio::time::timeout(Duration::from_millis(300), resolver.recv(&mut answer)).await;
+            tokio::time::timeout(Duration::from_secs(2), resolver.recv(&mut answer)).await;
         let Ok(Ok(len)) = answered else { continue };
         full += u32::from(!Message::from_bytes(&answer[..len]).unwrap().metadata.truncation);
     }

@@ -22,8 +22,7 @@ async fn connect(from: impl Into<IpAddr>, to: SocketAddr) -> std::io::Result<Tcp
     socket.connect(to).await
 }
 
-/// Share of buyers who get a session and a poll within a second each. Every buyer has an own
-/// address.
+/// Share of buyers who get a session and a poll in time. Every buyer has an own address.
 async fn share_of_buyers_served(proxy: &TestHaproxy) -> f64 {
     const BUYERS: u8 = 60;
     let mut buyers = JoinSet::new();
@@ -59,7 +58,7 @@ fn half_requests() -> [Vec<u8>; 4] {
 async fn incomplete_requests_do_not_reach_a_node() {
     let node = FakeNode::start().await;
     let proxy = TestHaproxy::start(&[&node], |config| {
-        (config.node_requests_max, config.queue_ms) = (20, 200)
+        (config.node_requests_max, config.queue_ms) = (20, 3_000)
     })
     .await;
     let mut open = Vec::new();
@@ -96,7 +95,7 @@ async fn silent_connections_leave_room_for_buyers() {
 async fn event_streams_do_not_block_polls() {
     let node = FakeNode::start().await;
     let proxy = TestHaproxy::start(&[&node], |config| {
-        (config.node_requests_max, config.queue_ms) = (20, 200)
+        (config.node_requests_max, config.queue_ms) = (20, 3_000)
     })
     .await;
     let mut open = Vec::new();

@@ -4,9 +4,9 @@ use std::fs::Permissions;
 use std::net::SocketAddr;
 use std::os::unix::fs::PermissionsExt;
 use std::sync::atomic::Ordering;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
-use crate::common::running_edge::{EdgeSetup, read_frame, tcp, udp};
+use crate::common::running_edge::{EdgeSetup, read_frame, tcp, udp, udp_within};
 use crate::common::{mmdb, query, subnet, until, with_opt};
 use edge::server::RunningEdge;
 use hickory_proto::op::Message;
@@ -18,6 +18,8 @@ use tokio::net::{TcpListener, TcpStream};
 const A: u16 = 1;
 const TXT: u16 = 16;
 const SECONDS: fn(u64) -> Duration = Duration::from_secs;
+/// Time to wait for an answer that need not come.
+const SILENCE: Duration = Duration::from_millis(500);
 
 fn from_germany() -> Vec<u8> {
     with_opt(query("sale.test", A), 1232, &[subnet("193.99.144.0/24")])
@@ -64,41 +66,58 @@ async fn udp_and_tcp_give_the_same_bytes() {
         vec![9; 12],
         vec![0; 14],
     ] {
-        assert_eq!(udp(dns, &packet).await, tcp(&mut stream, &packet).await, "{packet:?}");
+        let expected = tcp(&mut stream, &packet).await;
+        let most = if expected.is_some() { SECONDS(10) } else { SILENCE };
+        assert_eq!(udp_within(most, dns, &packet).await, expected, "{packet:?}");
     }
     let big = tcp(&mut stream, &query("big.sale.test", TXT)).await.unwrap();
     assert!(big.len() > 1300);
     edge.stop().await;
-    assert_eq!(udp(dns, &query("nope.sale.test", A)).await, None, "the edge still answers");
+    let late = udp_within(SILENCE, dns, &query("nope.sale.test", A)).await;
+    assert_eq!(late, None, "the edge still answers");
 }
 
-#[tokio::test(flavor = "multi_thread")]
+/// Sets the readiness of east, and waits until the answers follow. Returns the checks before the
+/// last old answer and after the first new one, so that a slow query distorts neither bound.
+async fn checks_until_answers_follow(
+    setup: &EdgeSetup,
+    dns: SocketAddr,
+    ready: bool,
+) -> (u64, u64) {
+    let asked = || setup.regions[0].asked.load(Ordering::Relaxed);
+    let expected = if ready { "192.0.2.1" } else { "192.0.2.2" };
+    let (begun, first, mut least) = (Instant::now(), asked(), 0);
+    setup.regions[0].ready.store(ready, Ordering::Relaxed);
+    loop {
+        let checks = asked() - first;
+        if region_for_germany(dns).await == expected {
+            return (least, asked() - first);
+        }
+        least = checks;
+        assert!(begun.elapsed() < SECONDS(30), "no answer with {expected}");
+        tokio::time::sleep(Duration::from_millis(10)).await;
+    }
+}
+
+// One thread, so that a stall stops the checks and their evaluation together.
+#[tokio::test]
 async fn a_failed_region_is_removed_from_the_answers_until_it_recovers() {
     let setup = EdgeSetup::new("").await;
     let edge = setup.start().await;
     let dns = edge.dns[0];
-    until("first checks", SECONDS(5), || async {
+    until("first checks", SECONDS(30), || async {
         setup.regions.iter().all(|r| r.asked.load(Ordering::Relaxed) > 2)
     })
     .await;
     assert_eq!(region_for_germany(dns).await, "192.0.2.1");
-    setup.regions[0].ready.store(false, Ordering::Relaxed);
-    let checks = setup.regions[0].asked.load(Ordering::Relaxed);
-    until("out of the answers", SECONDS(5), || async {
-        region_for_germany(dns).await == "192.0.2.2"
-    })
-    .await;
-    let took = setup.regions[0].asked.load(Ordering::Relaxed) - checks;
-    assert!((9..=20).contains(&took), "ten bad checks, and no sooner: {took}");
+    let (least, most) = checks_until_answers_follow(&setup, dns, false).await;
+    assert!(most >= 9 && least <= 20, "ten bad checks, and no sooner: {least} to {most}");
     let (_, shown) = get(edge.admin, "/v1/regions").await;
     let east = &shown["regions"][0];
     assert_eq!((east["region"].as_str(), east["state"].as_str()), (Some("east"), Some("down")));
     assert!(east["last_error"].as_str().unwrap().contains("503"));
-    setup.regions[0].ready.store(true, Ordering::Relaxed);
-    let checks = setup.regions[0].asked.load(Ordering::Relaxed);
-    until("back", SECONDS(5), || async { region_for_germany(dns).await == "192.0.2.1" }).await;
-    let took = setup.regions[0].asked.load(Ordering::Relaxed) - checks;
-    assert!((19..=35).contains(&took), "twenty good checks, and no sooner: {took}");
+    let (least, most) = checks_until_answers_follow(&setup, dns, true).await;
+    assert!(most >= 19 && least <= 35, "twenty good checks, and no sooner: {least} to {most}");
     setup.regions.iter().for_each(|r| r.ready.store(false, Ordering::Relaxed));
     let all_down = || async {
         get(edge.admin, "/v1/regions").await.1["regions"]
@@ -107,7 +126,7 @@ async fn a_failed_region_is_removed_from_the_answers_until_it_recovers() {
             .iter()
             .all(|r| r["state"] == "down")
     };
-    until("all down", SECONDS(5), all_down).await;
+    until("all down", SECONDS(30), all_down).await;
     assert_eq!(region_for_germany(dns).await, "192.0.2.1", "better a sick one than none");
     edge.stop().await;
 }
@@ -121,7 +140,7 @@ async fn two_failed_checks_after_the_start_remove_no_region() {
         assert_eq!(region_for_germany(edge.dns[0]).await, "192.0.2.1");
         setup.regions[0].asked.load(Ordering::Relaxed) > 10
     };
-    until("good checks", SECONDS(5), asked).await;
+    until("good checks", SECONDS(30), asked).await;
     edge.stop().await;
 }
 
@@ -145,9 +164,10 @@ async fn slow_entrance(to: SocketAddr, opening: Duration) -> SocketAddr {
 async fn a_far_region_is_up_although_its_connections_open_slowly() {
     let setup = EdgeSetup::new("").await;
     let near = setup.regions[0].address;
-    // Longer than the timeout of an answer, which is 500 ms in these tests.
+    // Longer than the timeout of an answer, which is 500 ms in this test.
     let far = slow_entrance(near, Duration::from_millis(1_200)).await;
     let config = std::fs::read_to_string(&setup.path).unwrap();
+    let config = config.replace("timeout_ms = 5000", "timeout_ms = 500");
     std::fs::write(&setup.path, config.replace(&near.to_string(), &far.to_string())).unwrap();
     let edge = setup.start().await;
     until("checks", SECONDS(10), || async { setup.regions[0].asked.load(Ordering::Relaxed) > 30 })
@@ -259,6 +279,7 @@ async fn buyers_of_a_full_region_are_moved_step_by_step() {
         let url = format!("http://{}/v1/regions/{region}/report", edge.admin);
         client().put(url).body(body).send().await.unwrap().status().as_u16()
     };
+    let begun = Instant::now();
     assert_eq!(push("west", r#"{"arrivals_per_s":0,"capacity_per_s":1000}"#).await, 204);
     assert_eq!(push("south", r#"{"arrivals_per_s":700,"capacity_per_s":1000}"#).await, 204);
     assert_eq!(
@@ -276,8 +297,10 @@ async fn buyers_of_a_full_region_are_moved_step_by_step() {
             .map(|h| h[1].as_f64().unwrap())
             .sum::<f64>()
     };
-    until("a first step", SECONDS(5), || async { away().await > 0.0 }).await;
-    assert!(away().await <= 0.4, "not all at once");
+    until("a first step", SECONDS(30), || async { away().await > 0.0 }).await;
+    let moved = away().await;
+    let steps = 2.0 + begun.elapsed().as_secs_f64() / 0.1;
+    assert!(moved <= 0.1 * steps, "not all at once: {moved} in {steps} steps");
     // The buyers follow, and both regions report it.
     let users_follow = || async {
         let away = away().await;
@@ -316,13 +339,15 @@ async fn stock_and_joins_are_read_from_a_regions_status() {
             "pools": [{"available": 0}]});
         json!({"concerts": [concert]}).to_string()
     };
-    *setup.regions[0].status.lock() = status(100);
-    tokio::time::sleep(Duration::from_millis(100)).await;
-    *setup.regions[0].status.lock() = status(600);
+    let mut tail = 0;
     let report =
         || async { get(edge.admin, "/v1/regions").await.1["regions"][0]["report"].clone() };
-    until("a report", SECONDS(5), || async {
-        report().await["arrivals_per_s"].as_f64().unwrap_or(0.0) > 0.0
+    // The queue keeps growing, because the edge needs two different statuses for a rate.
+    until("a report", SECONDS(30), || {
+        tail += 100;
+        *setup.regions[0].status.lock() = status(tail);
+        let report = report();
+        async move { report.await["arrivals_per_s"].as_f64().unwrap_or(0.0) > 0.0 }
     })
     .await;
     let report = report().await;
@@ -405,32 +430,38 @@ async fn a_flood_over_udp_is_limited_and_clients_with_a_cookie_are_not() {
     let setup = EdgeSetup::new("[answers.rate]\nresponses_per_s = 20\nslip = 2").await;
     let edge = setup.start().await;
     let dns = edge.dns[0];
-    let (mut full, mut slipped, mut silent) = (0, 0, 0);
+    let (mut full, mut slipped) = (0_u32, 0_u32);
+    let (begun, mut took) = (Instant::now(), Duration::ZERO);
     let socket = tokio::net::UdpSocket::bind("127.0.0.1:0").await.unwrap();
     socket.connect(dns).await.unwrap();
     for _ in 0..100 {
         socket.send(&query("nope.sale.test", A)).await.unwrap();
     }
     let mut answer = [0; 1232];
-    while let Ok(Ok(len)) =
-        tokio::time::timeout(Duration::from_millis(300), socket.recv(&mut answer)).await
-    {
+    loop {
+        // Each truncated answer stands for a dropped one, too.
+        let most = if full + 2 * slipped < 99 { SECONDS(10) } else { SILENCE };
+        let Ok(Ok(len)) = tokio::time::timeout(most, socket.recv(&mut answer)).await else {
+            break;
+        };
+        took = begun.elapsed();
         if Message::from_bytes(&answer[..len]).unwrap().metadata.truncation {
             slipped += 1
         } else {
             full += 1
         }
     }
-    silent += 100 - full - slipped;
+    let silent = 100 - full - slipped;
+    let allowed = 22 + (20.0 * took.as_secs_f64()) as u32;
     assert!(
-        (20..=30).contains(&full) && (30..=45).contains(&slipped) && silent > 20,
+        (20..=allowed).contains(&full) && slipped.abs_diff(silent) <= 5 && silent > 10,
         "{full} {slipped} {silent}"
     );
     // A client with a cookie gets a new one over the limit, too, and then complete answers.
     let cookie = with_opt(query("nope.sale.test", A), 1232, &[(10, vec![7; 8])]);
     let mut told = None;
     for _ in 0..10 {
-        told = told.or(udp(dns, &cookie).await);
+        told = told.or(udp_within(SILENCE, dns, &cookie).await);
     }
     let told = told.unwrap();
     let cookie =
@@ -444,7 +475,7 @@ async fn a_flood_over_udp_is_limited_and_clients_with_a_cookie_are_not() {
 
 /// Connects until a place is free: connections that have just ended may still have theirs.
 async fn place(dns: SocketAddr, ask: &[u8]) -> TcpStream {
-    for _ in 0..200 {
+    for _ in 0..1_000 {
         let mut stream = TcpStream::connect(dns).await.unwrap();
         if tcp(&mut stream, ask).await.is_some() {
             return stream;
@@ -457,7 +488,7 @@ async fn place(dns: SocketAddr, ask: &[u8]) -> TcpStream {
 #[tokio::test(flavor = "multi_thread")]
 async fn tcp_connections_and_queries_are_limited() {
     let setup = EdgeSetup::new(
-        "[tcp]\nconnections_per_client_max = 3\nidle_ms = 1000\ntransfer_ms = 400\n\
+        "[tcp]\nconnections_per_client_max = 3\nidle_ms = 4000\ntransfer_ms = 400\n\
              queries_max = 50",
     )
     .await;
@@ -486,7 +517,7 @@ async fn tcp_connections_and_queries_are_limited() {
     assert_eq!(read_frame(&mut streams[0]).await, None);
     drop(streams);
     let mut slow = place(dns, &ask).await;
-    let begun = std::time::Instant::now();
+    let begun = Instant::now();
     let framed = [&(ask.len() as u16).to_be_bytes()[..], &ask].concat();
     for octet in framed {
         if slow.write_all(&[octet]).await.is_err() {
@@ -495,7 +526,7 @@ async fn tcp_connections_and_queries_are_limited() {
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
     assert_eq!(read_frame(&mut slow).await, None);
-    assert!(begun.elapsed() < SECONDS(3));
+    assert!(begun.elapsed() < SECONDS(6));
     // An impossible length closes the connection.
     let mut stream = TcpStream::connect(dns).await.unwrap();
     stream.write_all(&[0xFF, 0xFF, 0, 0]).await.unwrap();

@@ -52,7 +52,8 @@ async fn joins_follow_a_slot_that_moves() {
     let nodes: Vec<usize> = slots.iter().map(|slot| RedisCluster::first_holder(*slot)).collect();
     assert!(nodes.iter().any(|node| *node != nodes[0]), "the shards are on several nodes");
 
-    let crowd = Crowd::start(&queue, &Arc::new(AtomicU64::new(0)));
+    let next_user = Arc::new(AtomicU64::new(0));
+    let crowd = Crowd::start(&queue, &next_user);
     let (pause, pause_per_key) = (Duration::from_millis(200), Duration::from_millis(60));
     tokio::time::sleep(pause).await;
     let to = (nodes[0] + 1) % 3;
@@ -61,6 +62,7 @@ async fn joins_follow_a_slot_that_moves() {
     let to = (nodes[1] + 2) % 3;
     let second = cluster.move_slot(slots[1], nodes[1], to, pause_per_key).await.unwrap();
     tokio::time::sleep(pause).await;
+    wait_for_joins(&next_user, 1_100).await;
     let answers = crowd.stop().await;
 
     // Joins may only fail if a slot moved for longer, or a node was blocked for longer, than they
@@ -107,7 +109,7 @@ async fn a_dead_node_stops_only_its_own_shards() {
     let refused = queue.join(CONCERT, item(user_in(0), 1)).await;
     let is_unavailable = matches!(refused, Err(JoinError::Unavailable(_) | JoinError::Unknown(_)));
     assert!(is_unavailable, "{refused:?}");
-    assert!(started.elapsed() < Duration::from_millis(1_500), "{:?}", started.elapsed());
+    assert!(started.elapsed() < ANSWER_WITHIN, "{:?}", started.elapsed());
     assert!(!queue.health().ready);
     for &shard in &other_shards {
         let accepted = queue.join(CONCERT, item(user_in(shard), 1)).await.unwrap();

@@ -241,11 +241,11 @@ async fn the_highest_commit_sequence_is_kept() {
 async fn a_name_can_be_claimed_again_after_its_time() {
     let redis = testing::redis().await.unwrap();
     let queue = queue_on(&redis).await;
-    let claim = async || queue.claim_once("nonce", Duration::from_millis(300)).await.unwrap();
-    assert!(claim().await);
-    assert!(!claim().await);
+    let claim = async |ms: u64| queue.claim_once("nonce", Duration::from_millis(ms)).await.unwrap();
+    assert!(claim(300).await);
     tokio::time::sleep(Duration::from_millis(400)).await;
-    assert!(claim().await);
+    assert!(claim(600_000).await);
+    assert!(!claim(600_000).await);
 }
 
 #[tokio::test]

@@ -183,8 +183,9 @@ impl TestHaproxy {
     }
 }
 
-/// A client that connects from the given loopback address and gives up after a second.
+/// A client that connects from the given loopback address and gives up after four seconds:
+/// before HAProxy closes the connections of attackers, after five.
 pub(crate) fn client_at(address: IpAddr) -> reqwest::Client {
     let client = reqwest::Client::builder().no_proxy().tls_certs_only([]).local_address(address);
-    client.timeout(Duration::from_secs(1)).build().unwrap()
+    client.timeout(Duration::from_secs(4)).build().unwrap()
 }

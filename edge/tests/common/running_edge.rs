@@ -86,7 +86,8 @@ impl EdgeSetup {
             );
             text = text.replace(&format!("name = \"{name}\""), &urls);
         }
-        let health = "[health]\ninterval_ms = 20\ntimeout_ms = 500\nup_after = 20\ndown_after = 10";
+        let health =
+            "[health]\ninterval_ms = 20\ntimeout_ms = 5000\nup_after = 20\ndown_after = 10";
         text = format!("{text}\n{tail}\n{health}\n[geo]\ndatabases = [{database:?}]\n");
         std::fs::write(&self.path, text).unwrap();
     }
@@ -96,15 +97,17 @@ impl EdgeSetup {
     }
 }
 
-/// Sends one query over UDP; `None` if no answer comes within half a second.
+/// Sends one query over UDP, to which an answer is expected.
 pub(crate) async fn udp(to: SocketAddr, packet: &[u8]) -> Option<Vec<u8>> {
+    udp_within(Duration::from_secs(10), to, packet).await
+}
+
+/// Sends one query over UDP; `None` if no answer comes in time.
+pub(crate) async fn udp_within(most: Duration, to: SocketAddr, packet: &[u8]) -> Option<Vec<u8>> {
     let socket = UdpSocket::bind("127.0.0.1:0").await.unwrap();
     socket.send_to(packet, to).await.unwrap();
     let mut answer = vec![0; 4096];
-    let len = tokio::time::timeout(Duration::from_millis(500), socket.recv(&mut answer))
-        .await
-        .ok()?
-        .unwrap();
+    let len = tokio::time::timeout(most, socket.recv(&mut answer)).await.ok()?.unwrap();
     answer.truncate(len);
     Some(answer)
 }
@@ -123,5 +126,5 @@ pub(crate) async fn read_frame(stream: &mut TcpStream) -> Option<Vec<u8>> {
         stream.read_exact(&mut answer).await.ok()?;
         Some(answer)
     };
-    tokio::time::timeout(Duration::from_secs(5), read).await.unwrap()
+    tokio::time::timeout(Duration::from_secs(9), read).await.unwrap()
 }

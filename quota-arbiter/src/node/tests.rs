@@ -63,8 +63,13 @@ fn config(id: u64, voters: &[u64]) -> ArbiterNodeConfig {
             },
         )
     };
+    let mut raft = RaftSettings::new(id);
+    if voters.len() > 1 {
+        // A leader must stay through a slow write to its disk.
+        raft.election_ticks = 250;
+    }
     ArbiterNodeConfig {
-        raft: RaftSettings::new(id),
+        raft,
         tick: Duration::from_millis(10),
         policy: RebalancingPolicy::default(),
         provider_calls_per_s: None,
@@ -102,7 +107,7 @@ impl ClusterConfig {
 
     /// Waits for a leader that can be reached and has committed an entry.
     async fn leader(&self) -> NodeHandle {
-        let end = Instant::now() + Duration::from_secs(20);
+        let end = Instant::now() + Duration::from_secs(40);
         loop {
             for (id, node) in &self.nodes {
                 let reachable = !self.wire.cut.lock().contains(id);

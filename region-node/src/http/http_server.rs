@@ -224,17 +224,29 @@ mod tests {
     use axum::routing::{get, post};
     use tokio::io::{AsyncReadExt, AsyncWriteExt};
 
+    /// Lets a test decide how long a request to `/slow` is in progress.
+    #[derive(Clone, Default)]
+    struct SlowRequest {
+        begun: CancellationToken,
+        may_end: CancellationToken,
+    }
+
     async fn start(
         total_max: usize,
         per_network_max: usize,
+        slow: SlowRequest,
     ) -> (std::net::SocketAddr, CancellationToken, tokio::task::JoinHandle<()>) {
         let limits = ConnectionLimits { total_max, per_network_max, trusted_networks: Vec::new() };
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let address = listener.local_addr().unwrap();
+        let wait = move || {
+            slow.begun.cancel();
+            slow.may_end.clone().cancelled_owned()
+        };
         let router = Router::new()
             .route("/", get(|| async { "hello" }))
             .route("/echo", post(|body: String| async { body }))
-            .route("/slow", get(|| async { tokio::time::sleep(Duration::from_millis(300)).await }));
+            .route("/slow", get(wait));
         let shutdown = CancellationToken::new();
         let task = tokio::spawn(serve(listener, move |_| router.clone(), limits, shutdown.clone()));
         (address, shutdown, task)
@@ -258,14 +270,17 @@ mod tests {
 
     #[tokio::test]
     async fn a_full_server_refuses_connections_only_while_all_others_are_busy() {
-        let (address, shutdown, _task) = start(1, 1_000).await;
+        let slow = SlowRequest::default();
+        let (address, shutdown, _task) = start(1, 1_000, slow.clone()).await;
         let mut first = connect(address, SLOW).await;
+        slow.begun.cancelled().await;
         let answer = read_all(&mut connect(address, "").await).await;
         assert!(
             answer.starts_with("HTTP/1.1 503 ") && answer.contains("retry-after: 2"),
             "{answer}"
         );
         assert_eq!(problem(&answer).code, Code::Overloaded);
+        slow.may_end.cancel();
         let mut begun = [0; 12];
         first.read_exact(&mut begun).await.unwrap();
         assert_eq!(&begun, b"HTTP/1.1 200", "the busy connection was kept");
@@ -278,7 +293,7 @@ mod tests {
 
     #[tokio::test]
     async fn a_half_sent_body_does_not_keep_a_connection_open_on_a_full_server() {
-        let (address, shutdown, _task) = start(1, 1_000).await;
+        let (address, shutdown, _task) = start(1, 1_000, SlowRequest::default()).await;
         let head = "POST /echo HTTP/1.1\r\nhost: x\r\ncontent-length: 9\r\n\r\nhalf";
         let mut half = connect(address, head).await;
         let _newcomer = connect(address, SLOW).await;
@@ -288,7 +303,7 @@ mod tests {
 
     #[tokio::test]
     async fn a_network_with_too_many_connections_gets_a_problem_document() {
-        let (address, shutdown, _task) = start(100, 2).await;
+        let (address, shutdown, _task) = start(100, 2, SlowRequest::default()).await;
         let _open = [connect(address, "").await, connect(address, "").await];
         assert_eq!(
             problem(&read_all(&mut connect(address, "").await).await).code,
@@ -299,11 +314,15 @@ mod tests {
 
     #[tokio::test]
     async fn shutdown_waits_for_requests_in_progress() {
-        let (address, shutdown, task) = start(100, 100).await;
+        let slow = SlowRequest::default();
+        let (address, shutdown, task) = start(100, 100, slow.clone()).await;
         let mut stream = TcpStream::connect(address).await.unwrap();
         stream.write_all(b"GET /slow HTTP/1.1\r\nhost: x\r\n\r\n").await.unwrap();
-        tokio::time::sleep(Duration::from_millis(50)).await;
+        slow.begun.cancelled().await;
         shutdown.cancel();
+        tokio::time::sleep(Duration::from_millis(50)).await;
+        assert!(!task.is_finished(), "the server did not wait");
+        slow.may_end.cancel();
         assert!(read_all(&mut stream).await.starts_with("HTTP/1.1 200 "));
         task.await.unwrap();
         assert!(
@@ -323,7 +342,7 @@ mod tests {
 
     #[tokio::test]
     async fn a_malformed_request_gets_an_error_and_ends_its_connection() {
-        let (address, shutdown, _task) = start(100, 100).await;
+        let (address, shutdown, _task) = start(100, 100, SlowRequest::default()).await;
         let valid = "GET / HTTP/1.1\r\nhost: x\r\n\r\n";
         let after_valid = format!("{valid}hello\r\n\r\n");
         // Exactly as many bytes as the server reads before it responds: with unread bytes, closing

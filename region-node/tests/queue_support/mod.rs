@@ -14,6 +14,9 @@ use uuid::Uuid;
 /// With four shards some batches contain one shard and some several.
 pub(crate) const CONCERT: ConcertQueue = ConcertQueue { concert_id: 7, shards: 4 };
 
+/// A join waits for Redis for one second. The rest allows for a slow machine.
+pub(crate) const ANSWER_WITHIN: Duration = Duration::from_secs(4);
+
 pub(crate) fn user(number: u64) -> UserHash {
     // Users with consecutive numbers belong to different shards.
     let scattered = number.wrapping_mul(0x9E37_79B9_7F4A_7C15);
@@ -98,8 +101,18 @@ pub(crate) async fn join_until_accepted(queue: &Queue, item: &QueueItem) -> Acce
 /// Waits until all shards can be reached, for at most ten seconds.
 pub(crate) async fn wait_until_ready(queue: &Queue) {
     let started = Instant::now();
-    while !queue.health().ready {
+    // The health alone may be that of a connection whose end is not noticed yet.
+    while !queue.health().ready || queue.shards(CONCERT).await.is_err() {
         assert!(started.elapsed() < Duration::from_secs(10), "not ready: {queue:?}");
+        tokio::time::sleep(Duration::from_millis(5)).await;
+    }
+}
+
+/// Waits until a [`Crowd`] has begun this number of further joins.
+pub(crate) async fn wait_for_joins(next_user: &AtomicU64, joins: u64) {
+    let (started, first) = (Instant::now(), next_user.load(Ordering::Relaxed));
+    while next_user.load(Ordering::Relaxed) < first + joins {
+        assert!(started.elapsed() < Duration::from_secs(40), "the crowd makes no progress");
         tokio::time::sleep(Duration::from_millis(5)).await;
     }
 }

@@ -98,7 +98,7 @@ pub(super) async fn start_sandbox(
     stop: CancellationToken,
     configure: impl FnOnce(&mut SandboxConfig),
 ) -> Result<String> {
-    let listener = tokio::net::TcpListener::bind((own_address(), 0))
+    let listener = tokio::net::TcpListener::bind(free_address()?)
         .await
         .context("binding the sandbox provider")?;
     let url = format!("http://{}", listener.local_addr()?);

@@ -106,7 +106,7 @@ impl TestCluster {
     pub async fn add_arbiter(&mut self) -> Result<ArbiterAccess> {
         let id = self.arbiters.len() as u64 + 1;
         let (peer_listen, operator_listen) = (free_address()?, free_address()?);
-        let proxy_listener = tokio::net::TcpListener::bind((own_address(), 0))
+        let proxy_listener = tokio::net::TcpListener::bind(free_address()?)
             .await
             .context("binding the proxy's port of an arbiter")?;
         let name = arbiter_name(id);

@@ -144,7 +144,7 @@ impl TestCluster {
         let http = client::http()?;
         let mut peers = Vec::new();
         for PreparedRegion { region, public, .. } in &prepared_regions {
-            let listener = TcpListener::bind((own_address(), 0)).await;
+            let listener = TcpListener::bind(free_address()?).await;
             let listener = listener.context("binding the proxy's port of a region")?;
             peers.push((region.clone(), listener.local_addr()?));
             partition_proxy.open(region.as_str(), listener, *public);
@@ -437,7 +437,7 @@ async fn start_arbiters(
     let (mut members, mut listen_addresses) = (Vec::new(), Vec::new());
     for id in 1..=spec.arbiters {
         let (peer_listen, operator_listen) = (free_address()?, free_address()?);
-        let proxy_listener = TcpListener::bind((own_address(), 0))
+        let proxy_listener = TcpListener::bind(free_address()?)
             .await
             .context("binding the proxy's port of an arbiter")?;
         let data_dir = home.subfolder(&arbiter_name(id)).join("data");

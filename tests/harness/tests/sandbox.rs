@@ -126,7 +126,7 @@ impl TestSandbox {
         self.control(reqwest::Method::PUT, "/control/faults", faults).await;
     }
     async fn event_types(&self, count: usize) -> Vec<String> {
-        for _ in 0..500 {
+        for _ in 0..3_000 {
             if self.inbox.received.lock().len() >= count {
                 break;
             }
@@ -265,10 +265,13 @@ async fn webhooks_can_be_retried_duplicated_dropped_and_reordered() {
         .control(reqwest::Method::POST, "/control/webhooks/release?reversed=true", Value::Null)
         .await;
     sandbox.event_types(2).await;
-    assert_eq!(
-        sandbox.control(reqwest::Method::GET, "/control/webhooks", Value::Null).await["pending"],
-        0
-    );
+    // The inbox has an event before the sandbox has the answer.
+    let begun = std::time::Instant::now();
+    let webhooks = || sandbox.control(reqwest::Method::GET, "/control/webhooks", Value::Null);
+    while webhooks().await["pending"] != 0 {
+        assert!(begun.elapsed() < Duration::from_secs(30), "webhooks stay pending");
+        tokio::time::sleep(Duration::from_millis(10)).await;
+    }
     assert_eq!(sandbox.inbox.received.lock().len(), 2);
 }
 

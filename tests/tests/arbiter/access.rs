@@ -252,7 +252,7 @@ async fn an_open_connection_is_refused_once_its_certificate_expires() {
     cluster.put_concert("demo", 100).await;
     let arbiter = &cluster.arbiters[&1];
     let url = arbiter.url("/v1/concerts/demo/close");
-    let ends = time::OffsetDateTime::now_utc() + Duration::from_secs(4);
+    let ends = time::OffsetDateTime::now_utc() + Duration::from_secs(6);
     let short = cluster.authority.issue_until(&["boxoffice://operator/ann"], &[], ends);
     let client = cluster.authority.client(Some(&short));
     assert_eq!(client.get(arbiter.url("/v1/cluster")).send().await.unwrap().status(), 200);

@@ -137,6 +137,21 @@ impl ArbiterCluster {
         cluster
     }
 
+    /// Starts three arbiters whose leader stays through a stall of two seconds, and waits until
+    /// all of them know the leader. An election takes three to six seconds.
+    pub(crate) async fn start_steady(extra: &str) -> Self {
+        let cluster = Self::start(3, &format!("tick_ms = 300\n{extra}")).await;
+        let anonymous = cluster.authority.client(None);
+        for arbiter in cluster.arbiters.values() {
+            tests::wait_until("the arbiter knows the leader", async || {
+                let answer = anonymous.get(arbiter.operator_url("/readyz")).send().await;
+                answer.is_ok_and(|answer| answer.status() == 200)
+            })
+            .await;
+        }
+        cluster
+    }
+
     pub(crate) fn prepare(count: u64, extra: &str) -> Self {
         let authority = CertificateAuthority::new("the cluster's");
         let operator = authority.client(Some(&authority.issue(&["boxoffice://operator/ann"], &[])));
@@ -388,10 +403,17 @@ impl RegionClient {
         path: &str,
         body: &Value,
     ) -> (u16, Value) {
-        let leader = cluster.wait_for_leader().await;
-        let url = cluster.arbiters[&leader].url(&format!("/v1/regions/{}/{path}", self.name));
-        let answer = self.client.post(url).json(body).send().await.unwrap();
-        (answer.status().as_u16(), answer.json().await.unwrap_or_default())
+        let end = Instant::now() + Duration::from_secs(30);
+        loop {
+            let leader = cluster.wait_for_leader().await;
+            let url = cluster.arbiters[&leader].url(&format!("/v1/regions/{}/{path}", self.name));
+            let answer = self.client.post(url).json(body).send().await.unwrap();
+            let status = answer.status().as_u16();
+            // Like a real region, the client follows a change of leadership.
+            if ![307, 503].contains(&status) || Instant::now() > end {
+                return (status, answer.json().await.unwrap_or_default());
+            }
+        }
     }
 
     /// Registers an empty database.

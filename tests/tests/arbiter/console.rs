@@ -31,7 +31,7 @@ fn location(response: &Response) -> &str {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn operators_log_in_to_see_the_regions_and_to_drain_one() {
-    let cluster = ArbiterCluster::start(3, "").await;
+    let cluster = ArbiterCluster::start_steady("").await;
     let leader = cluster.wait_for_leader().await;
     let definition = json!({"title": "The Night Ferries", "sale_opens_at": "2020-01-01T00:00:00Z",
         "tiers": [{"tier": "A", "price": {"amount": 100, "currency": "EUR"}, "total": 5000}]});

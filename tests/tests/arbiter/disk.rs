@@ -119,6 +119,9 @@ async fn a_cluster_restored_from_a_backup_waits_for_its_regions() {
     cluster.put_concert("demo", 100).await;
     let mut east = RegionClient::new(&cluster, "east");
     east.register(&cluster).await;
+    for id in [1, 2] {
+        cluster.wait_for_concert(id, "demo").await;
+    }
     let file = cluster.folder.path().join("backup.json");
     let name = file.to_str().unwrap();
     let made = run(&cluster.arbiters[&1].config(), &["backup", "--out", name]);

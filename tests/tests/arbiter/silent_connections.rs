@@ -118,7 +118,7 @@ async fn leader_and_term(cluster: &ArbiterCluster) -> (Value, Value) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn silent_connections_do_not_separate_arbiters_from_each_other_or_from_regions() {
-    let mut cluster = ArbiterCluster::start(3, "").await;
+    let mut cluster = ArbiterCluster::start_steady("").await;
     cluster.put_concert("before", 10).await;
     let mut east = RegionClient::new(&cluster, "east");
     east.register(&cluster).await;

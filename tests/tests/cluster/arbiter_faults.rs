@@ -2,11 +2,12 @@
 //! the books must be correct afterwards.
 
 use crate::support::{
-    buyers, concert_definition, start_buyers, start_cluster, tickets_sold_or_held, verify_books,
-    verify_sale, wait_until_stocked,
+    buyers, concert_definition, join, start_buyers, start_cluster, tickets_sold_or_held,
+    verify_books, verify_sale, wait_until_stocked,
 };
 use harness::{TestCluster, TestClusterSpec};
 use std::time::{Duration, Instant};
+use tests::wait_until;
 use tokio::time::sleep;
 
 /// Runs a sale with a fault in the middle, and checks everything afterwards.
@@ -20,6 +21,8 @@ async fn run_sale_with_fault(
     let options = buyers(name, 700, Duration::from_secs(7));
     let running_sale = start_buyers(test_cluster, &options);
     sleep(Duration::from_millis(1_500)).await;
+    wait_until("the sale has begun", async || tickets_sold_or_held(test_cluster, name).await > 0)
+        .await;
     fault(test_cluster).await;
     let done = running_sale.await.unwrap();
     let (report, _) = verify_sale(test_cluster, &done, options.users).await;
@@ -27,14 +30,27 @@ async fn run_sale_with_fault(
     assert!(report.sold > 400, "{name}: {report:?}");
 }
 
-/// Checks that sales continue for a while.
-async fn assert_sales_continue(test_cluster: &TestCluster, concert: &str) {
-    let before = tickets_sold_or_held(test_cluster, concert).await;
-    let deadline = Instant::now() + Duration::from_secs(5);
-    while tickets_sold_or_held(test_cluster, concert).await <= before {
-        assert!(Instant::now() < deadline, "{concert}: no tickets were sold for 5 s");
+/// Waits until more tickets are held. After a slow fault the crowd may have left, so one more buyer
+/// comes to each region if nothing happens.
+async fn wait_for_sales(test_cluster: &TestCluster, concert: &str, held: impl AsyncFn() -> i64) {
+    let before = held().await;
+    let (begun, mut has_joined) = (Instant::now(), false);
+    while held().await <= before {
+        assert!(begun.elapsed() < Duration::from_secs(15), "{concert}: no tickets are sold");
+        if !has_joined && begun.elapsed() > Duration::from_secs(3) {
+            has_joined = true;
+            for at in 0..test_cluster.regions.len() {
+                join(test_cluster, at, concert, "A", 1).await;
+            }
+        }
         sleep(Duration::from_millis(50)).await;
     }
+}
+
+/// Checks that sales continue for a while.
+async fn assert_sales_continue(test_cluster: &TestCluster, concert: &str) {
+    let held = async || tickets_sold_or_held(test_cluster, concert).await;
+    wait_for_sales(test_cluster, concert, held).await;
 }
 
 /// Kills the leader. Returns its id.
@@ -112,20 +128,12 @@ async fn a_killed_region_restarts_and_sells_without_reachable_arbiters() {
         test_cluster.regions[0].node.kill();
         test_cluster.restart_node(0).unwrap();
         test_cluster.wait_until_ready().await.unwrap();
-        let before = test_cluster.status(0).await.unwrap();
-        let held = |status: &region_api::wire::NodeStatus| {
+        let held = async || {
+            let status = test_cluster.status(0).await.unwrap();
             let pools = status.concerts.iter().flat_map(|known| &known.pools);
             pools.map(|pool| pool.columns.held_in).sum::<i64>()
         };
-        let deadline = Instant::now() + Duration::from_secs(10);
-        loop {
-            let now = test_cluster.status(0).await.unwrap();
-            if held(&now) > held(&before) {
-                break;
-            }
-            assert!(Instant::now() < deadline, "the region does not sell: {now:#?}");
-            sleep(Duration::from_millis(100)).await;
-        }
+        wait_for_sales(test_cluster, "alone", held).await;
         for id in 1..=3 {
             test_cluster.restart_arbiter(id).unwrap();
         }

@@ -2,8 +2,9 @@
 //! backups. The books can always be verified, and the verdict states the evidence that it used.
 
 use crate::support::{
-    ExclusiveCluster, buyers, concert_definition, hold, run_ops, run_ops_json, run_ops_on_terminal,
-    run_ops_text, start_buyers, start_cluster, wait_until_settled, wait_until_stocked,
+    ExclusiveCluster, buyers, concert_definition, finish_transfer, hold, run_ops, run_ops_json,
+    run_ops_on_terminal, run_ops_text, start_buyers, start_cluster, wait_until_settled,
+    wait_until_stocked,
 };
 use harness::{TestCluster, TestClusterSpec};
 use serde_json::Value;
@@ -118,10 +119,7 @@ async fn an_arbiter_joins_leads_and_leaves(test_cluster: &mut TestCluster) {
     );
     let said = run_ops_text(test_cluster, &["arbiter", "transfer", "--to", "4"]).await;
     assert!(said.contains("arbiter 4 takes over") && said.contains(", term "), "{said}");
-    wait_until("the new one leads", async || {
-        test_cluster.leader().await.is_ok_and(|leader| leader == 4)
-    })
-    .await;
+    finish_transfer(test_cluster, "4").await;
     let refused = run_ops(test_cluster, &["arbiter", "transfer", "--to", "9"]).await;
     assert!(String::from_utf8_lossy(&refused.stderr).contains("no such voter"), "{refused:?}");
     let unknown = run_ops(test_cluster, &["arbiter", "remove", "9", "--yes"]).await;
@@ -132,10 +130,7 @@ async fn an_arbiter_joins_leads_and_leaves(test_cluster: &mut TestCluster) {
         "{leads:?}"
     );
     run_ops_json(test_cluster, &["arbiter", "transfer", "--to", "1"]).await;
-    wait_until("the first leads", async || {
-        test_cluster.leader().await.is_ok_and(|leader| leader == 1)
-    })
-    .await;
+    finish_transfer(test_cluster, "1").await;
     let (code, screen) = run_ops_on_terminal(test_cluster, &["arbiter", "remove", "4"], "3").await;
     assert!(
         code == 2 && screen.contains("removed permanently") && screen.contains("nothing was done"),

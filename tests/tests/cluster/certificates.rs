@@ -70,10 +70,12 @@ async fn an_authority_and_its_certificates_are_replaced_without_a_restart() {
     std::fs::write(&ca_file, &new).unwrap();
     wait_for_reloads(test_cluster, &seen).await;
 
-    let cluster = run_ops_json(test_cluster, &["arbiter", "status"]).await;
-    let roles =
-        cluster["arbiters"].as_array().unwrap().iter().map(|row| row["role"].as_str().unwrap());
-    assert_eq!(roles.filter(|role| ["leader", "follower"].contains(role)).count(), 3, "{cluster}");
+    wait_until("all three arbiters lead or follow", async || {
+        let cluster = run_ops_json(test_cluster, &["arbiter", "status"]).await;
+        let rows = cluster["arbiters"].as_array().unwrap().iter();
+        rows.filter(|row| row["role"] == "leader" || row["role"] == "follower").count() == 3
+    })
+    .await;
     // An open connection gets at most one more answer.
     let hasty = before.with_patience(Duration::ZERO);
     for _ in 0..2 * test_cluster.arbiters.len() {

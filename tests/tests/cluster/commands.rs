@@ -1,12 +1,12 @@
 //! The operator's commands on a running cluster, and the output that scripts rely on.
 
 use crate::support::{
-    concert_definition, run_ops, run_ops_json, run_ops_on_terminal, run_ops_text, start_cluster,
-    wait_until_stocked,
+    concert_definition, finish_transfer, run_ops, run_ops_json, run_ops_on_terminal, run_ops_text,
+    start_cluster, wait_until_stocked,
 };
 use harness::{TestCluster, TestClusterSpec};
 use serde_json::Value;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 use tests::wait_until;
 
 fn assert_has_metadata(answer: &Value) {
@@ -20,11 +20,27 @@ async fn granted(test_cluster: &TestCluster, region: &str) -> u64 {
     shown["tiers"][0]["regions"][region]["granted"].as_u64().unwrap()
 }
 
+/// Waits until no tickets have moved for more than two heartbeats.
+async fn wait_until_moves_end(test_cluster: &TestCluster) {
+    let (mut before, mut since) = (0, Instant::now());
+    wait_until("no tickets move", async || {
+        let view = test_cluster.quota("shown").await.unwrap();
+        let rows = view.tiers.iter().flat_map(|tier| tier.regions.values());
+        let moved: u64 = rows.map(|row| row.granted.get() + row.returned.get()).sum();
+        if moved != before {
+            (before, since) = (moved, Instant::now());
+        }
+        since.elapsed() > Duration::from_millis(2_500)
+    })
+    .await;
+}
+
 /// On a terminal the display is refreshed in place; in a pipe there is only text.
 async fn tickets_are_moved_by_hand_and_watched(test_cluster: &TestCluster) {
+    wait_until_moves_end(test_cluster).await;
     let before = granted(test_cluster, "east").await;
     let moves = async {
-        tokio::time::sleep(Duration::from_secs(2)).await;
+        tokio::time::sleep(Duration::from_secs(3)).await;
         let said = run_ops_text(
             test_cluster,
             &["quota", "move", "shown", "A", "5", "--from", "west", "--to", "east"],
@@ -36,7 +52,7 @@ async fn tickets_are_moved_by_hand_and_watched(test_cluster: &TestCluster) {
         })
         .await;
     };
-    let watch = ["quota", "watch", "shown", "--every", "200ms", "--for", "8s"];
+    let watch = ["quota", "watch", "shown", "--every", "200ms", "--for", "11s"];
     let (screen, piped, ()) = tokio::join!(
         run_ops_on_terminal(test_cluster, &watch, ""),
         run_ops_text(test_cluster, &watch),
@@ -179,6 +195,9 @@ async fn commands_print_the_documented_output_and_dangerous_ones_ask_first() {
         true
     );
     assert_eq!(run_ops_json(test_cluster, &["quota", "thaw", "shown"]).await["changed"], true);
+    // Before the drain, whose moves the watch would count.
+    tickets_are_moved_by_hand_and_watched(test_cluster).await;
+
     assert_eq!(
         run_ops_json(test_cluster, &["region", "drain", "west", "--yes"]).await["changed"],
         true
@@ -189,15 +208,11 @@ async fn commands_print_the_documented_output_and_dangerous_ones_ask_first() {
     let verdict = run_ops_json(test_cluster, &["verify"]).await;
     assert_eq!(verdict["ok"], true, "{verdict}");
 
-    tickets_are_moved_by_hand_and_watched(test_cluster).await;
     totals_change_and_a_sale_is_closed(test_cluster).await;
     let leader = test_cluster.leader().await.unwrap();
     let to = if leader == 1 { "2" } else { "1" };
     run_ops_json(test_cluster, &["arbiter", "transfer", "--to", to]).await;
-    let deadline = std::time::Instant::now() + std::time::Duration::from_secs(5);
-    while test_cluster.leader().await.unwrap().to_string() != to {
-        assert!(std::time::Instant::now() < deadline, "leadership was not transferred");
-    }
+    finish_transfer(test_cluster, to).await;
     let file = test_cluster.write_cluster_file().unwrap().join("backup");
     let file = file.to_str().unwrap();
     assert!(

@@ -142,6 +142,15 @@ async fn a_lost_region_is_written_off(test_cluster: &mut TestCluster) {
     test_cluster.wait_until_settled(Duration::from_secs(60)).await.unwrap();
     let counted = sold(test_cluster, SOUTH).await;
     assert!(counted[0].0 > 0 && counted[1].0 > 0, "{counted:?}");
+    wait_until("the arbiters know of all sales", async || {
+        let cells = [(0, "sold"), (1, "sold"), (0, "available"), (1, "available")];
+        let reported = quota(test_cluster, &cells).await;
+        // A report reaches the log a round later.
+        let logged = region(test_cluster, "south").await;
+        let unsold = |pool: &str| logged["unsold"][pool].as_u64().unwrap_or(0);
+        reported == [counted[0].0 as u64, counted[1].0 as u64, unsold("far/A"), unsold("far/B")]
+    })
+    .await;
     test_cluster.regions[SOUTH].node.kill();
     let unsold = region(test_cluster, "south").await["unsold"].clone();
     let unsold: u64 =

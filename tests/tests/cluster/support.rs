@@ -150,6 +150,19 @@ pub(crate) async fn run_ops(test_cluster: &TestCluster, arguments: &[&str]) -> O
     tokio::task::spawn_blocking(move || command.output().unwrap()).await.unwrap()
 }
 
+/// Waits for the end of a transfer of leadership. Raft gives a transfer up after a second, so the
+/// command is repeated.
+pub(crate) async fn finish_transfer(test_cluster: &TestCluster, to: &str) {
+    tests::wait_until("leadership is transferred", async || {
+        let leads = test_cluster.leader().await.is_ok_and(|leader| leader.to_string() == to);
+        if !leads {
+            run_ops(test_cluster, &["arbiter", "transfer", "--to", to]).await;
+        }
+        leads
+    })
+    .await;
+}
+
 /// Runs `ops --json` and parses its output.
 pub(crate) async fn run_ops_json(test_cluster: &TestCluster, arguments: &[&str]) -> Value {
     let output = run_ops(test_cluster, &[&["--json"], arguments].concat()).await;

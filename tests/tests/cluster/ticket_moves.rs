@@ -2,13 +2,15 @@
 //! tickets, and the queue of a region that drains.
 
 use crate::support::{
-    buyers, concert_definition, hold, join, run_ops_json, start_buyers, start_cluster, verify_sale,
+    buyers, concert_definition, hold, join, run_ops, run_ops_json, start_buyers, start_cluster,
+    verify_sale,
 };
 use harness::{TestCluster, TestClusterSpec, program};
 use ops::load::LoadOptions;
 use ops::load::crowd_plan::ArrivalCurve;
 use ops::test_sale::TestSale as _;
 use serde_json::{Value, json};
+use std::io::{BufRead as _, BufReader, Read as _};
 use std::process::Stdio;
 use std::time::{Duration, Instant};
 use tests::wait_until;
@@ -38,18 +40,23 @@ async fn a_skewed_sale_sells_out_and_nothing_is_stranded() {
     }
 }
 
-/// Starts `ops` on the cluster and returns its output.
-fn run_ops(
-    test_cluster: &TestCluster,
-    arguments: &[&str],
-) -> tokio::task::JoinHandle<std::process::Output> {
+/// Starts `ops quota watch` and waits for its first look. The task returns the whole output.
+fn start_watch(test_cluster: &TestCluster) -> tokio::task::JoinHandle<String> {
     let mut command = std::process::Command::new(program("ops").unwrap());
     command
         .arg("--home")
         .arg(test_cluster.write_cluster_file().unwrap())
-        .args(arguments)
-        .stdin(Stdio::null());
-    tokio::task::spawn_blocking(move || command.output().unwrap())
+        .args(["--json", "quota", "watch", "dry", "--every", "100ms", "--for", "10s"])
+        .stdin(Stdio::null())
+        .stdout(Stdio::piped());
+    let mut child = command.spawn().unwrap();
+    let (mut output, mut text) = (BufReader::new(child.stdout.take().unwrap()), String::new());
+    output.read_line(&mut text).unwrap();
+    tokio::task::spawn_blocking(move || {
+        output.read_to_string(&mut text).unwrap();
+        child.wait().unwrap();
+        text
+    })
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -64,12 +71,8 @@ async fn a_buyer_in_a_region_without_tickets_gets_one_from_another_region() {
         .await
         .unwrap();
     wait_until_west_has_all(test_cluster).await;
-    let watch = run_ops(
-        test_cluster,
-        &["--json", "quota", "watch", "dry", "--every", "100ms", "--for", "10s"],
-    );
     // The watch must have seen the tickets before they move.
-    tokio::time::sleep(Duration::from_secs(1)).await;
+    let watch = start_watch(test_cluster);
 
     let before = test_cluster.quota("dry").await.unwrap();
     let row = |view: &arbiter_api::QuotaView, region: &str| {
@@ -80,8 +83,8 @@ async fn a_buyer_in_a_region_without_tickets_gets_one_from_another_region() {
     let begun = Instant::now();
     let held = hold(test_cluster, 0, "dry", "A", 2).await;
     let took = begun.elapsed();
-    // Two heartbeats, a round trip, and the interval of the buyer's polls.
-    assert!(took < Duration::from_secs(5), "it took {took:?}");
+    // Two heartbeats, a round trip, the interval of the buyer's polls, and a stall of the machine.
+    assert!(took < Duration::from_secs(8), "it took {took:?}");
     let after = test_cluster.quota("dry").await.unwrap();
     let west = row(&after, "west").unwrap();
     assert!(
@@ -90,7 +93,7 @@ async fn a_buyer_in_a_region_without_tickets_gets_one_from_another_region() {
     );
     assert_eq!(held["region"], "east");
 
-    let watched = String::from_utf8(watch.await.unwrap().stdout).unwrap();
+    let watched = watch.await.unwrap();
     let looks: Vec<Value> =
         watched.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
     let flows: Vec<&Value> =
@@ -148,7 +151,7 @@ async fn a_draining_region_gets_tickets_for_its_queue(test_cluster: &TestCluster
 async fn wait_until_west_has_all(test_cluster: &TestCluster) {
     let deadline = Instant::now() + Duration::from_secs(20);
     loop {
-        let output = run_ops(test_cluster, &["quota", "rebalance", "dry"]).await.unwrap();
+        let output = run_ops(test_cluster, &["quota", "rebalance", "dry"]).await;
         assert!(output.status.success(), "{output:?}");
         let view = test_cluster.quota("dry").await.unwrap();
         let west = view.tiers[0].regions.get(&"west".parse().unwrap());

@@ -128,7 +128,9 @@ async fn everything_in_a_written_off_region_gets_a_final_answer() {
     let spec = TestClusterSpec { regions: vec!["east", "west"], arbiters: 1, ..Default::default() };
     let mut exclusive = start_cluster(spec).await;
     let ExclusiveCluster { test_cluster, .. } = &mut exclusive;
-    test_cluster.create_concert("far", concert_definition(100)).await.unwrap();
+    let mut definition = concert_definition(100);
+    definition["hold_ms"] = json!(15_000);
+    test_cluster.create_concert("far", definition).await.unwrap();
     wait_until_stocked(test_cluster, "far").await;
     let (bought, code) = buy_ticket(test_cluster).await;
     let unsold = BegunPayment::new(test_cluster).await;

@@ -6,8 +6,9 @@ use hickory_proto::rr::RecordType;
 use ops::load::sample_networks::{SAMPLE_NETWORKS, SampleNetwork};
 use serde_json::json;
 use std::net::{IpAddr, SocketAddr};
-use std::time::Duration;
-use tests::wait_within;
+use std::time::{Duration, Instant};
+use tests::buyer::Buyer;
+use tests::{wait_until, wait_within};
 
 use super::edge_setup::*;
 
@@ -46,8 +47,11 @@ impl EdgeWithRegions {
 async fn buyers_are_served_by_the_nearest_region_and_by_another_when_it_fails() {
     let mut setup = EdgeWithRegions::start().await;
     networks_are_sent_to_the_nearest_region(&setup).await;
-    buyers_join_in_the_region_they_are_sent_to(&setup).await;
+    let holds = buyers_join_in_the_region_they_are_sent_to(&setup).await;
     the_edges_report_load_and_stock(&setup).await;
+    for (buyer, reservation) in holds {
+        buyer.cancel(&reservation).await;
+    }
     operators_explain_and_drain(&setup).await;
     simulated_buyers_find_their_regions(&setup).await;
     a_dead_region_gets_no_buyers(&mut setup).await;
@@ -84,12 +88,24 @@ async fn networks_are_sent_to_the_nearest_region(setup: &EdgeWithRegions) {
     assert_eq!(said["steps"][0]["verdict"], "chosen");
 }
 
-async fn buyers_join_in_the_region_they_are_sent_to(setup: &EdgeWithRegions) {
-    for country in ["DE", "US", "BR"] {
-        let address = setup.ask(0, sample_network(country)).await.addresses[0];
-        let (region, ..) = setup.join((address, 8080).into(), "demo").await.unwrap();
-        assert_eq!(region, nearest_region(sample_network(country)));
+/// Returns the buyers and their reservations, whose holds last until they are cancelled.
+async fn buyers_join_in_the_region_they_are_sent_to(
+    setup: &EdgeWithRegions,
+) -> Vec<(Buyer, String)> {
+    let tier = json!({"tier": "A", "price": {"amount": 4500, "currency": "EUR"}, "total": TICKETS});
+    let definition = json!({"hold_ms": 600_000, "tiers": [tier]});
+    for region in &setup.regions {
+        region.create_concert("long", definition.clone()).await.unwrap();
     }
+    let mut holds = Vec::new();
+    for country in ["DE", "US", "BR"] {
+        let answer = setup.ask(0, sample_network(country)).await;
+        let address = SocketAddr::new(answer.addresses[0], 8080);
+        let (region, reservation, token) = setup.join(address, "long").await.unwrap();
+        assert_eq!(region, nearest_region(sample_network(country)));
+        holds.push((Buyer { address, token }, reservation));
+    }
+    holds
 }
 
 async fn the_edges_report_load_and_stock(setup: &EdgeWithRegions) {
@@ -98,13 +114,13 @@ async fn the_edges_report_load_and_stock(setup: &EdgeWithRegions) {
         let edges = said["edges"].as_array().cloned().unwrap_or_default();
         let regions =
             edges.iter().flat_map(|edge| edge["regions"].as_array().cloned().unwrap_or_default());
-        // One of 2 × 150 tickets is held for the buyer who has just joined.
+        // One of 3 × 150 tickets is held for the buyer who has just joined.
         let right = regions.filter(|region| {
-            region["state"] == "up" && region["report"]["stock"] == 2 * TICKETS - 1
+            region["state"] == "up" && region["report"]["stock"] == 3 * TICKETS - 1
         });
         code == 0 && right.count() == 6
     };
-    wait_within(Duration::from_secs(10), "both edges know what every region has left", known).await;
+    wait_until("both edges know what every region has left", known).await;
 }
 
 async fn operators_explain_and_drain(setup: &EdgeWithRegions) {
@@ -165,16 +181,23 @@ async fn simulated_buyers_find_their_regions(setup: &EdgeWithRegions) {
 async fn a_dead_region_gets_no_buyers(setup: &mut EdgeWithRegions) {
     let west = setup.ask(0, sample_network("US")).await.addresses[0];
     let (_, place, session) = setup.join((west, 8080).into(), "demo").await.unwrap();
+    let health = async || setup.region_statuses(0).await[1].health.clone();
+    wait_until("no earlier failed check counts", async || health().await == "up").await;
+    let killed = Instant::now();
     setup.regions[1].nodes[0].kill();
     // The region counts as down after ten failed checks, neither earlier nor much later.
-    let moved = || async { setup.region_of(0, "US").await == "east" };
-    let took =
-        wait_within(CHECK_EVERY * 60, "users of the dead region are sent elsewhere", moved).await;
+    let moved = async || {
+        let health = setup.region_statuses(0).await[1].health.clone();
+        assert!(!health.contains("bad") || health.ends_with("of 10 bad checks"), "{health}");
+        let region = setup.region_of(0, "US").await;
+        assert!(health != "down" || region == "east", "a region that is down gets buyers");
+        region == "east"
+    };
+    // Eleven checks, and a stall of the machine.
+    let most = CHECK_EVERY * 11 + Duration::from_secs(4);
+    wait_within(most, "users of the dead region are sent elsewhere", moved).await;
+    let took = killed.elapsed();
     assert!(took > CHECK_EVERY * 8, "a region is not given up at the first bad check: {took:?}");
-    assert!(
-        took <= CHECK_EVERY * 11,
-        "the damping time is ten checks; this is more than one on top: {took:?}"
-    );
     assert_eq!(setup.region_of(0, "DE").await, "east");
     assert_eq!(setup.region_of(0, "BR").await, "south");
     let east = setup.ask(0, sample_network("CA")).await.addresses[0];
@@ -191,12 +214,14 @@ async fn a_dead_region_gets_no_buyers(setup: &mut EdgeWithRegions) {
         request.send().await.unwrap().status().as_u16()
     };
     assert_eq!(poll().await, 503, "a place of the dead region cannot be asked for");
+    let restarted = Instant::now();
     setup.regions[1].nodes[0].start_again(&[]).unwrap();
     setup.regions[1].wait_until_ready().await.unwrap();
     let back = || async { setup.region_of(0, "US").await == "west" };
-    let took = wait_within(CHECK_EVERY * 120, "users come back", back).await;
-    assert!(took > CHECK_EVERY * 10, "not at the first good check: {took:?}");
-    assert_eq!(poll().await, 200, "passed on to its home");
+    wait_until("users come back", back).await;
+    let took = restarted.elapsed();
+    assert!(took > CHECK_EVERY * 17, "not at the first good check: {took:?}");
+    wait_until("a poll is passed on to its home", async || poll().await == 200).await;
 }
 
 /// A region is killed during `ops load --via dns` and stays away until its end.

@@ -24,7 +24,7 @@ struct RegionBehindHaproxy {
     folder: TemporaryFolder,
 }
 
-const TIMEOUT: Duration = Duration::from_secs(15);
+const TIMEOUT: Duration = Duration::from_secs(40);
 
 fn socket(folder: &Path) -> PathBuf {
     folder.join("socket")
@@ -233,7 +233,8 @@ async fn every_buyer_is_served_while_one_node_crashes_and_another_drains() {
         front.node_count() == 1 && front.node_has_state(1, "UP")
     })
     .await;
-    assert_eq!(front.haproxy_error().await, None);
+    wait_within(TIMEOUT, "HAProxy is in step", async || front.haproxy_error().await.is_none())
+        .await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -272,7 +273,8 @@ async fn server_modes_that_an_operator_set_in_haproxy_are_kept() {
         std::fs::read_to_string(&file).is_ok_and(|text| text.contains("timeout queue 2345ms"))
     };
     wait_within(TIMEOUT, "the edge writes another file", written).await;
-    tokio::time::sleep(Duration::from_secs(1)).await;
+    let unread = file.with_extension("unread");
+    wait_within(TIMEOUT, "the reload is over", async || !unread.exists()).await;
     wait_within(TIMEOUT, "the edge has set the modes again", || async {
         front.modes_not_ready() == by_hand
     })
@@ -286,7 +288,6 @@ async fn server_modes_that_an_operator_set_in_haproxy_are_kept() {
     std::fs::rename(&master, &away).unwrap();
     std::fs::write(&master, "").unwrap();
     front.reload(2, "queue_ms = 3456\n").await;
-    let unread = file.with_extension("unread");
     wait_within(TIMEOUT, "the edge writes it all the same", || async {
         unread.exists() && front.haproxy_error().await.is_some()
     })

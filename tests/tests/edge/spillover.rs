@@ -161,10 +161,13 @@ async fn more_buyers_than_capacity(setup: &Arc<EdgeWithRegions>) {
         tokio::time::sleep(STEP.1).await;
         setup.wait_for_handover("it stays about there", Duration::from_secs(10), settled).await;
     }
-    let seen = setup.region_statuses(0).await;
-    let load = |at: usize| seen[at].report.as_ref().unwrap().arrivals_per_s;
-    assert!(load(0) < 46.0, "fewer come to east: {seen:#?}");
-    assert!(load(1) + load(2) > 5.0, "and the others have them: {seen:#?}");
+    // Buyers who were held up by a stall arrive together, and distort the rates for two steps.
+    wait_within(STEP.1 * 5, "fewer come to east, and the others have them", async || {
+        let seen = setup.region_statuses(0).await;
+        let load = |at: usize| seen[at].report.as_ref().unwrap().arrivals_per_s;
+        load(0) < 46.0 && load(1) + load(2) > 5.0
+    })
+    .await;
     crowd.set_rate(5);
     setup
         .wait_for_handover("all buyers are back in east", Duration::from_secs(60), |away| {

@@ -163,6 +163,7 @@ async fn the_last_tickets_go_to_the_next_buyer_when_nobody_pays() {
     second.inspect("more-time").await;
     second.press_at("Pay €240.00", Key::Enter).await;
     pay_with(&second, "pm_card_visa").await;
+    second.wait_for_heading("You have 2 tickets").await;
     first.wait_for_heading("Your time to pay is over").await;
     first.inspect("expired").await;
     first.tap("main a", "The Night Ferries").await;

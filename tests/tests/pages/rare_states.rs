@@ -33,6 +33,7 @@ async fn pages_of_a_delayed_join_and_a_cancelled_hold_are_accessible() {
     phone.inspect("search").await;
     phone.tap("a", "The Night Ferries").await;
 
+    phone.find("button", "Join the queue").await;
     operate(&shop, "/v1/drain").await;
     join(&phone, "Join the queue").await;
     phone.wait_for_heading("Too many people at once").await;

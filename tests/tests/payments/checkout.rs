@@ -1,9 +1,13 @@
 //! Tests of payments on the provider's page.
 
-use super::payment_region::{ID_TEXT, LONG_HOLD_MS, PRICE, PaymentRegion};
+use super::payment_region::{
+    ID_TEXT, LONG_HOLD_MS, LONG_TIMEOUT, PRICE, PaymentRegion, lasting_extension,
+};
 use region_node::payments::stripe::ReturnUrls;
 use region_node::payments::{PaymentStartError, StartedPayment};
 use serde_json::json;
+use std::sync::atomic::{AtomicU32, Ordering};
+use tests::wait_until;
 
 impl PaymentRegion {
     async fn try_open_page(
@@ -120,9 +124,21 @@ async fn a_hold_has_either_a_payment_intent_or_a_page() {
     assert!(matches!(intent, Err(PaymentStartError::OtherKind)), "{intent:?}");
 
     // Of two simultaneous calls one is refused, and its payment is cancelled at the provider.
-    region.faults(json!({"slow_ms": 100, "operations": ["create"]})).await;
     let third = region.hold(1, LONG_HOLD_MS).await;
-    let (page, intent) = tokio::join!(
+    static OPENED: AtomicU32 = AtomicU32::new(0);
+    fail::cfg_callback("payments.start.after_intent", || {
+        OPENED.fetch_add(1, Ordering::Relaxed);
+    })
+    .unwrap();
+    // The lock keeps either payment from being stored until both are open.
+    region.sql.batch_execute("BEGIN; SELECT FROM reservation FOR NO KEY UPDATE").await.unwrap();
+    let unlock = async {
+        wait_until("both payments are open", async || OPENED.load(Ordering::Relaxed) >= 2).await;
+        fail::remove("payments.start.after_intent");
+        region.sql.batch_execute("COMMIT").await.unwrap();
+    };
+    let ((), page, intent) = tokio::join!(
+        unlock,
         region.try_open_page(third),
         region.payments.start(region.concert_id, third, ID_TEXT)
     );
@@ -137,10 +153,11 @@ async fn a_hold_has_either_a_payment_intent_or_a_page() {
 
 #[tokio::test]
 async fn a_page_is_closed_before_the_tickets_of_its_hold_are_released() {
-    let region = PaymentRegion::new(1).await;
-    let entry = region.hold(1, 200.0).await;
+    let region = PaymentRegion::with(1, |config| config.keep = LONG_TIMEOUT).await;
+    let entry = region.hold(1, LONG_HOLD_MS).await;
     let started = region.open_page(entry).await;
     region.faults(json!({"fail_before": 1.0, "operations": ["cancel"]})).await;
+    region.end_hold(entry).await;
     region.wait_for_state(entry, "expiring").await;
     assert_eq!(region.session_status(&started).await, "open");
     region.faults(json!({})).await;
@@ -155,18 +172,20 @@ async fn a_page_is_closed_before_the_tickets_of_its_hold_are_released() {
 async fn a_page_that_was_paid_without_a_webhook_is_honoured_when_time_is_up() {
     let region = PaymentRegion::new(3).await;
     region.faults(json!({"webhook_drop": 1.0})).await;
-    let entry = region.hold(1, 400.0).await;
+    let entry = region.hold(1, LONG_HOLD_MS).await;
     region.pay_on_page(&region.open_page(entry).await, "pm_card_visa").await;
+    region.end_hold(entry).await;
     region.wait_for_state(entry, "sold").await;
     region.assert_books_balance().await;
 }
 
 #[tokio::test]
 async fn a_page_whose_bank_is_slow_extends_its_hold_once() {
-    let region = PaymentRegion::new(3).await;
-    let entry = region.hold(1, 200.0).await;
+    let region = PaymentRegion::with(3, lasting_extension).await;
+    let entry = region.hold(1, LONG_HOLD_MS).await;
     let started = region.open_page(entry).await;
     region.pay_on_page(&started, "pm_card_processing").await;
+    region.end_hold(entry).await;
     region.wait_until_true("SELECT extended AND state = 'held' FROM reservation").await;
     let intent = region.provider_payments().await[0].intent.clone();
     region.provider_action(&intent, "succeed").await;
@@ -177,12 +196,13 @@ async fn a_page_whose_bank_is_slow_extends_its_hold_once() {
 #[tokio::test]
 async fn money_for_a_closed_page_is_refunded_when_the_tickets_are_gone() {
     for fault in ["cancel_ok", "cancel_fails"] {
-        let region = PaymentRegion::new(1).await;
+        let region = PaymentRegion::without_background(1, |_| {}).await;
         region.faults(json!({"paid_after_cancel": fault, "paid_after_cancel_ms": 300})).await;
         let entry = region.hold(1, LONG_HOLD_MS).await;
         region.open_page(entry).await;
         assert!(region.cancel(entry).await);
         let other = region.hold(1, LONG_HOLD_MS).await;
+        region.start_background();
         region
             .wait_until_true(
                 "SELECT count(*) = 1 FROM refund

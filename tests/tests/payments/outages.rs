@@ -1,7 +1,7 @@
 //! Tests of payments during faults: calls that fail before or after they take effect, webhooks that
 //! are late, duplicate or lost, and crashes at every fail point.
 
-use super::payment_region::{ID_TEXT, LONG_HOLD_MS, PaymentRegion};
+use super::payment_region::{ID_TEXT, LONG_HOLD_MS, PaymentRegion, WAIT_MAX};
 use serde_json::json;
 use std::time::Duration;
 
@@ -71,7 +71,7 @@ async fn a_manual_refund_at_the_provider_is_not_repeated() {
 async fn buy_as_crowd(region: &PaymentRegion, buyers: u64, strays: bool) {
     let mut opened = Vec::new();
     for number in 0..buyers {
-        let entry = region.hold(1, 400.0 + (number * 31 % 200) as f64).await;
+        let entry = region.hold(1, LONG_HOLD_MS).await;
         if let Ok(started) = region.payments.start(region.concert_id, entry, ID_TEXT).await {
             opened.push((number, entry, started));
         }
@@ -101,6 +101,7 @@ async fn buy_as_crowd(region: &PaymentRegion, buyers: u64, strays: bool) {
             4 => drop(region.pay(started, "pm_card_visa_chargeDeclined").await),
             _ => {}
         }
+        region.end_hold_in(*entry, (number * 31 % 200) as f64).await;
     }
 }
 
@@ -140,13 +141,19 @@ async fn the_books_balance_after_a_crowd_meets_every_provider_fault() {
 async fn a_crash_at_any_fail_point_neither_loses_nor_repeats_a_payment() {
     let mut missed = Vec::new();
     for point in FAIL_POINTS {
-        let region = PaymentRegion::without_background(6, |_| {}).await;
+        let region = PaymentRegion::without_background(6, |config| {
+            // A hold is extended only if its payment is checked within this time.
+            if *point == "payments.expiry.after_extend" {
+                config.keep = Duration::from_secs(4);
+            }
+        })
+        .await;
         // The task panics there. Its transaction is either rolled back or committed, and another
         // task continues.
         fail::cfg(*point, "1*panic").unwrap();
         let first = region.start_background();
         buy_as_crowd(&region, 6, true).await;
-        let died = tokio::time::timeout(Duration::from_secs(4), first).await;
+        let died = tokio::time::timeout(WAIT_MAX, first).await;
         if !died.is_ok_and(|ended| ended.is_err()) {
             missed.push(*point);
         }

@@ -33,6 +33,10 @@ pub(crate) const SECRET: &str = "whsec_test";
 pub(crate) const PRICE: i64 = 5000;
 /// Length of holds that last for a whole test.
 pub(crate) const LONG_HOLD_MS: f64 = 600_000.0;
+/// A timeout that does not pass during a test.
+pub(crate) const LONG_TIMEOUT: Duration = Duration::from_secs(600);
+/// Longest wait for the background work.
+pub(crate) const WAIT_MAX: Duration = Duration::from_secs(40);
 /// Query for the number of tickets that may be held.
 pub(crate) const AVAILABLE: &str =
     "SELECT granted - returned - held_in + released + refunded FROM quota";
@@ -125,13 +129,20 @@ pub(crate) fn shorten_timeouts(config: &mut PaymentsConfig) {
         RecheckSchedule { first: Duration::from_millis(600), last: Duration::from_millis(1_500) };
 }
 
+/// A processing payment gets its extension however late it is checked, and the extension lasts.
+pub(crate) fn lasting_extension(config: &mut PaymentsConfig) {
+    config.keep = LONG_TIMEOUT;
+    config.extension = LONG_TIMEOUT;
+}
+
 impl PaymentRegion {
     /// Creates a concert with this number of tickets and starts the background work.
     pub(crate) async fn new(tickets: i64) -> Self {
         Self::with(tickets, |_| {}).await
     }
 
-    pub(crate) async fn with(tickets: i64, change: impl FnOnce(&mut SandboxConfig)) -> Self {
+    /// Like [`Self::new`], with other timeouts.
+    pub(crate) async fn with(tickets: i64, change: impl FnOnce(&mut PaymentsConfig)) -> Self {
         let region = Self::without_background(tickets, change).await;
         region.start_background();
         region
@@ -140,7 +151,7 @@ impl PaymentRegion {
     /// Like [`Self::with`], without background work.
     pub(crate) async fn without_background(
         tickets: i64,
-        change: impl FnOnce(&mut SandboxConfig),
+        change: impl FnOnce(&mut PaymentsConfig),
     ) -> Self {
         // The test runner shows warnings and errors if the test fails.
         let _ = tracing_subscriber::fmt()
@@ -158,7 +169,6 @@ impl PaymentRegion {
         sandbox.webhook_urls = vec![format!("http://{}/hook", hooks.local_addr().unwrap())];
         sandbox.processing = Duration::from_secs(3600);
         sandbox.retry_first = Duration::from_millis(50);
-        change(&mut sandbox);
         let token = stop.clone();
         tokio::spawn(async move { sandbox::run(listener, sandbox, token).await.unwrap() });
         let provider = StripeClient::new(
@@ -171,6 +181,7 @@ impl PaymentRegion {
         let secrets = vec![Zeroizing::new(SECRET.to_owned())];
         let mut config = PaymentsConfig::new(east(), secrets);
         shorten_timeouts(&mut config);
+        change(&mut config);
         let payments = PaymentService::new(db.clone(), provider, context.clone(), config);
         let app = Router::new().route("/hook", post(receive_webhook)).with_state(payments.clone());
         tokio::spawn(
@@ -241,6 +252,24 @@ impl PaymentRegion {
             .unwrap();
         assert_eq!(held, 1);
         entry
+    }
+
+    /// Lets the time of a hold run out. A short hold could end before its test is set up.
+    pub(crate) async fn end_hold(&self, entry: Entry) {
+        self.end_hold_in(entry, 0.0).await;
+    }
+
+    pub(crate) async fn end_hold_in(&self, entry: Entry, left_ms: f64) {
+        let end = "UPDATE reservation SET hold_expires_at = now() + make_interval(secs => $2)
+                   WHERE entry = $1 AND state = 'held'";
+        self.sql.execute(end, &[&entry.to_i64(), &(left_ms / 1000.0)]).await.unwrap();
+    }
+
+    /// Brings the next check of a payment forward by [`LONG_TIMEOUT`].
+    pub(crate) async fn bring_check_forward(&self, intent: &str) {
+        let update = "UPDATE payment SET check_after = check_after - make_interval(secs => $2)
+                      WHERE intent = $1";
+        self.sql.execute(update, &[&intent, &LONG_TIMEOUT.as_secs_f64()]).await.unwrap();
     }
 
     /// Cancels a held reservation, which frees its tickets at once.
@@ -345,9 +374,9 @@ impl PaymentRegion {
         (row.get(0), row.get(1))
     }
 
-    /// Waits until a reservation has this state, for at most ten seconds.
+    /// Waits until a reservation has this state.
     pub(crate) async fn wait_for_state(&self, entry: Entry, state: &str) {
-        let deadline = Instant::now() + Duration::from_secs(10);
+        let deadline = Instant::now() + WAIT_MAX;
         loop {
             let now = self.state(entry).await;
             if now.0 == state {
@@ -360,7 +389,7 @@ impl PaymentRegion {
 
     /// Waits until a query returns true.
     pub(crate) async fn wait_until_true(&self, query: &str) {
-        let deadline = Instant::now() + Duration::from_secs(10);
+        let deadline = Instant::now() + WAIT_MAX;
         while !self
             .sql
             .query_one(query, &[])
@@ -381,7 +410,7 @@ impl PaymentRegion {
     /// Waits until nothing is left to do: no webhook under way or unprocessed, no refund owed, and
     /// no payment to check again.
     pub(crate) async fn wait_until_settled(&self) {
-        let deadline = Instant::now() + Duration::from_secs(15);
+        let deadline = Instant::now() + WAIT_MAX;
         loop {
             let url = format!("{}/control/webhooks", self.url);
             let hooks: Value = self

@@ -174,8 +174,9 @@ async fn a_payment_of_a_wrong_amount_is_refunded_and_sells_nothing() {
 
 /// Pays for a hold after it has expired.
 async fn pay_after_expiry(region: &PaymentRegion, user: Uuid, quantity: i16) -> region_api::Entry {
-    let entry = region.hold_for(user, quantity, 150.0).await;
+    let entry = region.hold_for(user, quantity, LONG_HOLD_MS).await;
     let started = region.start_payment(entry).await;
+    region.end_hold(entry).await;
     region.wait_for_state(entry, "expired").await;
     region.provider_action(&started.intent, "succeed").await;
     entry
@@ -230,8 +231,9 @@ async fn without_permission_for_new_holds_late_payments_are_refunded_and_current
 #[tokio::test]
 async fn a_late_payment_is_refunded_when_the_tickets_are_gone() {
     let region = PaymentRegion::new(2).await;
-    let entry = region.hold(2, 150.0).await;
+    let entry = region.hold(2, LONG_HOLD_MS).await;
     let started = region.start_payment(entry).await;
+    region.end_hold(entry).await;
     region.wait_for_state(entry, "expired").await;
     region.hold(1, LONG_HOLD_MS).await;
     region.provider_action(&started.intent, "succeed").await;
@@ -318,7 +320,7 @@ async fn a_refund_at_the_provider_voids_the_tickets_and_frees_the_stock() {
 async fn a_payment_whose_refund_is_reported_first_sells_nothing() {
     let region = PaymentRegion::new(3).await;
     region.faults(json!({"webhook_drop": 1.0})).await;
-    let entry = region.hold(1, 800.0).await;
+    let entry = region.hold(1, LONG_HOLD_MS).await;
     let started = region.start_payment(entry).await;
     region.pay(&started, "pm_card_visa").await;
     region.provider_action(&started.intent, "refund").await;
@@ -328,6 +330,8 @@ async fn a_payment_whose_refund_is_reported_first_sells_nothing() {
     region.wait_until_true("SELECT count(*) = 1 FROM payment WHERE status = 'refunded'").await;
     let paid = json!({"id": started.intent, "amount_received": PRICE, "currency": "eur"});
     region.webhook("evt_success", "payment_intent.succeeded", paid).await.unwrap();
+    region.wait_until_settled().await;
+    region.end_hold(entry).await;
     region.wait_for_state(entry, "expired").await;
     region.assert_books_balance().await;
     assert_eq!(region.query_number("SELECT count(*) FROM ticket").await, 0);
@@ -357,7 +361,8 @@ async fn a_webhook_with_a_wrong_signature_changes_nothing() {
     let body =
         json!({"id": "evt_1", "type": "payment_intent.succeeded", "data": {"object": object}})
             .to_string();
-    let now = time::OffsetDateTime::now_utc().unix_timestamp();
+    let now_ms = region_node::clock::now_ms();
+    let now = i64::try_from(now_ms / 1_000).unwrap();
     let sign = |secret: &str, t: i64, text: &str| {
         harness::sandbox::signature(&[secret.to_owned()], t, text)
     };
@@ -370,24 +375,18 @@ async fn a_webhook_with_a_wrong_signature_changes_nothing() {
         sign(secret, now, &format!("{body} ")),
         sign(secret, now, &body).replace("v1=", "v0="),
     ] {
-        let refused = region
-            .payments
-            .receive_webhook(body.as_bytes(), &header, region_node::clock::now_ms())
-            .await;
+        let refused = region.payments.receive_webhook(body.as_bytes(), &header, now_ms).await;
         assert!(matches!(refused, Err(WebhookError::Signature(_))), "{header}");
     }
     assert!(matches!(
-        region
-            .payments
-            .receive_webhook(b"{", &sign(secret, now, "{"), region_node::clock::now_ms())
-            .await,
+        region.payments.receive_webhook(b"{", &sign(secret, now, "{"), now_ms).await,
         Err(WebhookError::Malformed(_))
     ));
     assert_eq!(region.query_number("SELECT count(*) FROM webhook_event").await, 0);
     assert_eq!(region.state(entry).await.0, "held");
     region
         .payments
-        .receive_webhook(body.as_bytes(), &sign(secret, now, &body), region_node::clock::now_ms())
+        .receive_webhook(body.as_bytes(), &sign(secret, now, &body), now_ms)
         .await
         .unwrap();
     region.wait_for_state(entry, "sold").await;

@@ -319,26 +319,25 @@ async fn failed_authentication_is_logged_and_slows_down_its_client_only() {
     let mut test_region = region(10).await;
     let door = harness::cluster::read_secret(&test_region.secrets().door_token).unwrap();
     let check = async |token: &str| {
-        let begun = Instant::now();
-        let answer =
-            call(test_region.public(), token, "POST", "/v1/tickets/check", &json!({ "code": "x" }))
-                .await;
-        (answer, begun.elapsed())
+        call(test_region.public(), token, "POST", "/v1/tickets/check", &json!({ "code": "x" }))
+            .await
     };
     let (every, free) = (limits::REFUSED_CREDENTIALS_EVERY, limits::REFUSED_CREDENTIALS_FREE);
     let begun = Instant::now();
     for _ in 0..free {
-        assert_refused(&check("guessed").await.0, 401, "unauthenticated", "a wrong token");
+        assert_refused(&check("guessed").await, 401, "unauthenticated", "a wrong token");
     }
     // The failures of a client are forgiven one by one after a while.
     let forgiven = begun.elapsed().as_millis() / every.as_millis();
     for _ in 0..=forgiven {
         check("guessed").await;
     }
-    let (answer, took) = check("guessed").await;
+    let answer = check("guessed").await;
     assert_refused(&answer, 401, "unauthenticated", "a wrong token above the limit");
-    assert!(took >= every / 2, "answered within {took:?}");
-    assert_eq!(check(&door).await.0.status, 200, "a valid token is accepted without delay");
+    // Measured from the first failure, because a pause between two calls shortens the next delay.
+    let took = begun.elapsed();
+    assert!(took.as_millis() >= (forgiven + 2) * every.as_millis(), "answered within {took:?}");
+    assert_eq!(check(&door).await.status, 200, "a valid token is accepted without delay");
     let log = std::fs::read_to_string(test_region.nodes[0].log()).unwrap();
     let lines = log.lines().filter(|line| line.contains("http.credentials_refused")).count();
     assert!((1..free as usize).contains(&lines), "{lines} lines");

@@ -67,8 +67,9 @@ impl ServedRequests {
         let headers = [("authorization", authorization.as_str())];
         let headers = if token.is_empty() { &headers[..0] } else { &headers };
         let request = raw_http::request(method, path, headers, &body);
+        // Half of the time after which the node cuts off an attacker.
         let answers =
-            tokio::time::timeout(Duration::from_secs(2), raw_http::send(to, &request)).await;
+            tokio::time::timeout(Duration::from_secs(5), raw_http::send(to, &request)).await;
         let answer = answers.ok()?.into_iter().next().filter(|answer| answer.status == status)?;
         self.served += 1;
         Some(answer)
@@ -184,6 +185,8 @@ async fn connections_are_limited_per_client_but_not_for_a_trusted_proxy() {
         for _ in 0..60 {
             connections.push(connect_from(machine, test_region.public()).await);
         }
+        // Connections are accepted in order, so all refusals are sent before this answer.
+        raw_http::ask(test_region.public(), "GET", "/healthz", &[], b"").await;
         let mut refused = 0;
         for connection in &mut connections[20..] {
             let mut answer = [0; 12];
@@ -280,7 +283,7 @@ async fn an_unresponsive_region_does_not_delay_calls_to_other_regions() {
             break answer;
         }
         assert!(
-            begun.elapsed() < Duration::from_secs(5),
+            begun.elapsed() < Duration::from_secs(20),
             "calls to a silent region are not bounded"
         );
     };

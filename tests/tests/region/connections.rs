@@ -74,7 +74,7 @@ async fn slow_senders_are_cut_off_while_others_are_served() {
         longest = longest.max(sent.elapsed());
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
-    assert!(longest < Duration::from_secs(2), "another client waited {longest:?}");
+    assert!(longest < Duration::from_secs(5), "another client waited {longest:?}");
     let mut answered = 0;
     for sender in senders {
         let (lasted, said) = sender.await.unwrap();

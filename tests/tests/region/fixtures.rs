@@ -7,6 +7,7 @@ use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::time::{SystemTime, UNIX_EPOCH};
 use tests::raw_http::call;
+use tests::wait_until;
 
 /// Starts a region of one node with the concert `demo`: this number of tickets in tier A, 100 in
 /// tier B.
@@ -108,6 +109,9 @@ pub(crate) async fn stored(test_region: &TestRegion) -> StoredData {
 /// Waits until the stored data stops changing, because the effects of an earlier sale are written
 /// later.
 pub(crate) async fn settled(test_region: &TestRegion) -> StoredData {
+    let pending = "SELECT (SELECT count(*) FROM outbox) + (SELECT count(*) FROM sale_to_roll_up)
+                   + (SELECT count(*) FROM webhook_event WHERE processed_at IS NULL)";
+    wait_until("no work is pending", async || query_number(test_region, pending).await == 0).await;
     let mut before = stored(test_region).await;
     loop {
         tokio::time::sleep(std::time::Duration::from_millis(400)).await;

@@ -58,6 +58,13 @@ pub(crate) async fn east_and_west_with(
     for region in [&east, &west] {
         region.create_concert("demo", definition(100, concert.clone())).await.unwrap();
     }
+    // West started alone, and counts east as lost until its next check. Each outage is logged
+    // twice: at its beginning and at its end.
+    wait_until("west sees that east takes joins", async || {
+        let log = std::fs::read_to_string(west.nodes[0].log()).unwrap();
+        log.matches("peers.intake_changed").count().is_multiple_of(2)
+    })
+    .await;
     (east, west)
 }
 

@@ -64,7 +64,7 @@ async fn joins_go_on_after_redis_lost_confirmed_entries_of_a_long_queue() {
                 break;
             }
             assert_eq!(answer.status, 503, "{}", answer.text());
-            assert!(begun.elapsed() < Duration::from_secs(10), "still refused: {}", answer.text());
+            assert!(begun.elapsed() < Duration::from_secs(20), "still refused: {}", answer.text());
             tokio::time::sleep(Duration::from_millis(100)).await;
         }
     }

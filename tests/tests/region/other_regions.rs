@@ -109,8 +109,8 @@ async fn a_buyer_of_a_lost_region_joins_in_another_one_with_the_same_session() {
     let at_east = Buyer::new(&east).await;
     let there = at_east.join(1).await;
     let buyer = Buyer { address: west.public(), ..at_east };
-    east.nodes[0].kill();
     let (begun, request) = (Instant::now(), Uuid::new_v4());
+    east.nodes[0].kill();
     let joined = loop {
         let answer = buyer.ask(request, 2).await;
         if answer.status == 202 {

@@ -498,6 +498,8 @@ async fn an_allocator_that_never_finishes_loses_its_connection() {
     tokio::time::sleep(Duration::from_millis(20)).await;
     assert!(terminate_stuck_allocator(&standby, Duration::from_millis(10)).await.unwrap());
     assert!(std::pin::pin!(copy).finish().await.is_err());
+    // PostgreSQL reports the error before it releases the locks of the connection.
+    standby.query_one("SELECT pg_advisory_xact_lock($1)", &[&ALLOCATOR_LOCK]).await.unwrap();
     assert!(
         !terminate_stuck_allocator(&standby, Duration::ZERO).await.unwrap(),
         "no stuck allocator is left"

@@ -63,6 +63,8 @@ impl SaleRegion {
         any_quantity: bool,
     ) -> QueuedRequest {
         let queue = (&self.services.queue, self.concert.queue());
+        // Entries of the same millisecond would be ordered by their shards.
+        tokio::time::sleep(std::time::Duration::from_millis(1)).await;
         tests::region::join(queue.0, queue.1, user, quantity, tiers, any_quantity).await
     }
 

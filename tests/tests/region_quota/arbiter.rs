@@ -18,6 +18,7 @@ use quota_protocol::wire::{RegisterRequest, RegisterResponse, SyncResponse};
 use quota_protocol::{Issuer, PoolId, QuotaCommand, RegionId, SliceCounters, Tickets};
 use region_api::Timestamp;
 use region_api::wire::ConcertDefinition;
+use region_node::db::{Db, holder};
 use reqwest::StatusCode;
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -186,12 +187,21 @@ impl TestArbiter {
     }
 
     /// Checks the invariants between the issuer and the region's rows.
-    pub(crate) fn audit(&self, rows: &BTreeMap<PoolId, quota_protocol::holder::SliceRow>) {
+    pub(crate) async fn audit(&self, db: &Db) {
+        // The region goes on working, so the smaller side of each inequality is read first.
+        let accepted: BTreeMap<PoolId, Tickets> = {
+            let state = self.state.lock();
+            let pools = state.issuer.pools().keys();
+            pools.map(|id| (*id, state.issuer.slice(&east(), id).accepted)).collect()
+        };
+        let rows = holder::read(db).await.unwrap().stored.rows;
         let state = self.state.lock();
         for (id, pool) in state.issuer.pools() {
             assert_eq!(invariant_conservation(&state.issuer, pool), Ok(()));
             let row = rows.get(id).map(|row| row.counters).unwrap_or_default();
-            assert_eq!(invariant_agreement(&state.issuer.slice(&east(), id), &row), Ok(()));
+            let mut slice = state.issuer.slice(&east(), id);
+            slice.accepted = accepted[id];
+            assert_eq!(invariant_agreement(&slice, &row), Ok(()));
         }
     }
 }

@@ -71,7 +71,7 @@ async fn a_region_without_stock_is_granted_tickets_and_returns_those_without_dem
     arbiter.grant("A", 4);
     arbiter.request_return("A", 4);
     region.held(&late).await;
-    arbiter.audit(&region.own().await.stored.rows);
+    arbiter.audit(&region.services().db).await;
     let ledger = region
         .count(
             "SELECT sum(CASE kind WHEN 'grant' THEN tickets ELSE -tickets END) FROM ledger \
@@ -106,7 +106,7 @@ async fn an_unreliable_network_neither_repeats_nor_loses_a_ticket_move() {
             region.wait_until_on_sale().await;
         }
         tokio::time::sleep(Duration::from_millis(rand::random::<u64>() % 60)).await;
-        arbiter.audit(&region.own().await.stored.rows);
+        arbiter.audit(&region.services().db).await;
     }
     arbiter.state.lock().asks.clear();
     arbiter.state.lock().faults = [0; 4];
@@ -163,6 +163,9 @@ async fn a_tier_is_shown_as_sold_out_only_while_the_arbiters_confirm_it() {
     assert_eq!(arbiter.pool("A").3.sold, Tickets::from_u32(3), "sales count before their rollup");
     // Without contact to the arbiters, the region does not know whether others have tickets.
     arbiter.away(true);
+    // A reply that is still under way would renew the report.
+    wait_until("no contact", || async { !region.services().arbiter_lease.link_status().connected })
+        .await;
     region
         .services()
         .db

@@ -77,7 +77,7 @@ impl CrashingNode {
     async fn wait_until_consistent(&self, point: &str) {
         wait_until(point, || async {
             let rows = self.rows().await;
-            self.arbiter.audit(&rows);
+            self.arbiter.audit(&self.db).await;
             let row = rows[&pool("A")].counters;
             let (free, granted, accepted, floor) = self.arbiter.pool("A");
             let same =

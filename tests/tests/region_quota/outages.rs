@@ -144,7 +144,7 @@ async fn a_promoted_standby_sells_nothing_until_it_is_registered_even_over_an_ol
         (before.system, before.timeline + 1, before.copy)
     );
     assert_eq!(own.stored.registration.unwrap().epoch.get(), 2);
-    arbiter.audit(&own.stored.rows);
+    arbiter.audit(&region.services().db).await;
     region.stop().await;
 }
 
@@ -200,7 +200,7 @@ async fn a_region_restarts_and_sells_with_no_arbiter_reachable() {
     arbiter.away(false);
     region.held(&request).await;
     wait_until_known(&region, &arbiter).await;
-    arbiter.audit(&region.own().await.stored.rows);
+    arbiter.audit(&region.services().db).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -208,7 +208,7 @@ async fn after_its_autonomy_a_region_accepts_joins_and_makes_no_holds_until_an_a
     let arbiter = TestArbiter::start().await;
     arbiter.define(&definition(&[100]));
     let database = testing::database().await.unwrap();
-    let mut region = Region::new(database.address().clone(), &arbiter, Some(3_000)).await;
+    let mut region = Region::new(database.address().clone(), &arbiter, Some(6_000)).await;
     region.registered().await;
     region.wait_until_on_sale().await;
     arbiter.grant("A", 5);

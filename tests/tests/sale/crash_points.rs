@@ -1,12 +1,11 @@
 //! Crashes a node at each fail point during a sale and restarts it. The books must balance in the
 //! end.
 
-use super::support::{concert, crowd, start};
+use super::support::{concert, crowd, start, start_crowd};
 use harness::TestRegionSpec;
 use harness::sandbox::faults::{PaidAfterCancel, SandboxFaults};
 use ops::load::LoadOptions;
 use ops::load::crowd_plan::ArrivalCurve;
-use ops::test_sale::TestSale as _;
 use region_node::tasks::fail_points;
 use std::time::Duration;
 use tests::crowd::verify_books;
@@ -42,9 +41,8 @@ async fn crash_at_each_fail_point(part: usize) {
             cancel: 0.15,
             ..crowd(&concert_name, 120, Duration::from_secs(3))
         };
-        let target = test_region.load_target();
-        crowds.push(tokio::spawn(async move { ops::load::run(&target, &options, false).await }));
-        // The crowd reads the concert before it joins.
+        crowds.push(start_crowd(&test_region, options).await);
+        // The first buyers join before the restart.
         tokio::time::sleep(Duration::from_millis(300)).await;
         test_region.nodes[0].stop();
         test_region.nodes[0].start_again(&[("BOXOFFICE_NODE_CRASH_AT", name)]).unwrap();
@@ -56,7 +54,7 @@ async fn crash_at_each_fail_point(part: usize) {
         test_region.wait_until_ready().await.unwrap();
     }
     for crowd in crowds {
-        let done = crowd.await.unwrap().unwrap();
+        let done = crowd.await.unwrap();
         let problems = done.crowd.tally.problems();
         assert_eq!(
             done.crowd.tally.count(ops::load::crowd_tally::BuyerOutcome::Error),
@@ -95,9 +93,8 @@ async fn crash_while_a_lost_queue_is_repaired(point: &str) {
     test_region.create_concert("lost", concert(30)).await.unwrap();
     let options =
         LoadOptions { curve: ArrivalCurve::Flat, ..crowd("lost", 400, Duration::from_secs(2)) };
-    let target = test_region.load_target();
     let users = options.users;
-    let buyers = tokio::spawn(async move { ops::load::run(&target, &options, false).await });
+    let buyers = start_crowd(&test_region, options).await;
     // Most of the crowd waits in Redis behind the first sixty tickets.
     let sql = test_region.sql().await.unwrap();
     let held = "SELECT count(*) FROM reservation WHERE state IN ('held', 'expiring', 'sold')";
@@ -117,7 +114,7 @@ async fn crash_while_a_lost_queue_is_repaired(point: &str) {
     assert!(died, "fail point not reached: {point}");
     let lost = "SELECT count(*) FROM queue_generation WHERE lost_at IS NOT NULL";
     assert!(sql.query_one(lost, &[]).await.unwrap().get::<_, i64>(0) > 0, "no generation was lost");
-    let done = buyers.await.unwrap().unwrap();
+    let done = buyers.await.unwrap();
     test_region.wait_until_settled(Duration::from_secs(60)).await.unwrap();
     let (report, _) = super::support::assert_sale_in_order(&test_region, &done, users).await;
     assert_eq!(report.waiting, 0, "{report:?}");

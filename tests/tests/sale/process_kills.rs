@@ -1,6 +1,6 @@
 //! Kills the node, Redis, PostgreSQL or one of two allocators repeatedly during a sale.
 
-use super::support::{assert_sale_in_order, concert, crowd, start};
+use super::support::{assert_sale_in_order, concert, crowd, start, start_crowd};
 use harness::{TestRegion, TestRegionSpec};
 use ops::load::LoadOptions;
 use ops::test_sale::TestSale as _;
@@ -14,12 +14,11 @@ async fn sale_during(mut test_region: TestRegion, outage: impl AsyncFnOnce(&mut 
         curve: ops::load::crowd_plan::ArrivalCurve::Flat,
         ..crowd("trouble", 2_500, Duration::from_secs(12))
     };
-    let target = test_region.load_target();
     let users = options.users;
-    let buyers = tokio::spawn(async move { ops::load::run(&target, &options, false).await });
+    let buyers = start_crowd(&test_region, options).await;
     outage(&mut test_region).await;
     test_region.wait_until_ready().await.unwrap();
-    let done = buyers.await.unwrap().unwrap();
+    let done = buyers.await.unwrap();
     test_region.wait_until_settled(Duration::from_secs(60)).await.unwrap();
     assert_sale_in_order(&test_region, &done, users).await;
 }

@@ -4,13 +4,34 @@ use harness::TestRegion;
 use ops::load::crowd_plan::ArrivalCurve;
 use ops::load::crowd_tally::{BuyerOutcome, CrowdReport};
 use ops::load::{LoadOptions, LoadResult};
+use ops::test_sale::TestSale as _;
 use ops::verify::AuditVerdict;
 use serde_json::{Value, json};
 use std::time::Duration;
 use tests::crowd::verify_books;
+use tokio::task::JoinHandle;
 
 pub(crate) fn crowd(concert: &str, users: u64, over: Duration) -> LoadOptions {
     LoadOptions { curve: ArrivalCurve::Spike, ..tests::crowd::crowd(concert, users, over) }
+}
+
+/// Starts a crowd and waits until it has read the concert. From then on it survives outages.
+pub(crate) async fn start_crowd(
+    test_region: &TestRegion,
+    options: LoadOptions,
+) -> JoinHandle<LoadResult> {
+    let target = test_region.load_target();
+    let (begin, begun) = tokio::sync::oneshot::channel();
+    // First polled when the buyers begin to arrive.
+    let arrivals_end = async move {
+        begin.send(()).unwrap();
+        std::future::pending::<()>().await;
+    };
+    let buyers = tokio::spawn(async move {
+        ops::load::run_until(&target, &options, false, arrivals_end).await.unwrap()
+    });
+    begun.await.expect("the crowd did not start");
+    buyers
 }
 
 /// Tiers A and B with this number of tickets each, and holds of three seconds.
