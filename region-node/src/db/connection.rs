@@ -264,11 +264,6 @@ impl Db {
         Ok(DedicatedConnection { client, driver: driver.abort_handle() })
     }
 
-    /// Maximum number of pooled connections.
-    pub(crate) fn pool_size(&self) -> usize {
-        self.config.pool_size
-    }
-
     /// Number of connections opened so far. If it changed, the server may be another one: check the
     /// rollback guard again.
     pub fn connects(&self) -> u64 {

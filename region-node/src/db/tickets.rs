@@ -13,7 +13,8 @@ use uuid::Uuid;
 
 statements! {
     READ finds ["ticket_pkey(ticket_id)", "reservation_pkey(concert_id, entry)"] = "
-SELECT * FROM sold_ticket WHERE ticket_id = $1";
+SELECT asked.n, t.* FROM unnest($1::uuid[]) WITH ORDINALITY asked (ticket_id, n)
+CROSS JOIN LATERAL (SELECT * FROM sold_ticket t WHERE t.ticket_id = asked.ticket_id LIMIT 1) t";
 
     /// `$2` is the id of the message to the seller's system, or NULL if the region sends none.
     CHECK_IN finds ["ticket_pkey(ticket_id)"] = "
@@ -101,7 +102,16 @@ impl TicketRow {
 
 /// Loads a ticket.
 pub async fn load(db: &Db, ticket: Uuid) -> Result<Option<TicketRow>, DbError> {
-    db.query_opt(READ.sql, &[&ticket]).await?.as_ref().map(TicketRow::read).transpose()
+    Ok(load_many(db, &[ticket]).await?.pop().flatten())
+}
+
+/// Loads tickets with one query, in the same order.
+pub async fn load_many(db: &Db, tickets: &[Uuid]) -> Result<Vec<Option<TicketRow>>, DbError> {
+    let mut found = vec![None; tickets.len()];
+    for row in db.query(READ.sql, &[&tickets]).await? {
+        found[row.number("n") as usize - 1] = Some(TicketRow::read(&row)?);
+    }
+    Ok(found)
 }
 
 fn status(row: &Row) -> Result<TicketStatus, DbError> {

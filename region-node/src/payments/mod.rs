@@ -11,9 +11,9 @@
 //! Invariants: a reservation has at most one payment, a payment without tickets is refunded, and no
 //! payment is refunded twice.
 
+mod batcher;
 mod expiry;
 mod follow_ups;
-mod group_commit;
 pub mod pace;
 pub mod provider_event;
 mod refunds;
@@ -30,13 +30,13 @@ pub use webhook::WebhookError;
 
 use crate::db::concert_lock::FencingSource;
 use crate::db::payments::settle::{self, PaymentReport, QueueTail, SettleMode, SettleOutcome};
-use crate::db::payments::{AttachOutcome, PaymentToAttach, RecheckSchedule};
+use crate::db::payments::{AttachOutcome, PayableLookup, PaymentToAttach, RecheckSchedule};
 use crate::db::{Db, DbError, buyer_limits, concerts};
 use crate::fencing::services::RegionServices;
 use crate::queue::ShardState;
+use batcher::DbBatcher;
 use futures::FutureExt as _;
 use futures::future::BoxFuture;
-use group_commit::GroupCommit;
 use provider_event::ProviderEvent;
 use region_api::{RegionName, Timestamp};
 use sale::payment::PaymentAction;
@@ -194,13 +194,12 @@ struct ServiceState {
     config: PaymentsConfig,
     /// Limits how many payments are opened at the same time.
     opening: Semaphore,
-    /// Limits the database connections used for opening payments. The rest is reserved for holds
-    /// and sales.
-    opening_connections: Semaphore,
+    /// Reads the reservations that buyers want to pay, by concert and entry.
+    payables: DbBatcher<(i32, i64), PayableLookup>,
     /// Stores opened payments.
-    openings: GroupCommit<PaymentToAttach, AttachOutcome>,
+    openings: DbBatcher<PaymentToAttach, AttachOutcome>,
     /// Stores webhooks.
-    webhooks: GroupCommit<ProviderEvent, ()>,
+    webhooks: DbBatcher<ProviderEvent, ()>,
     /// Notified when a webhook was stored.
     arrived: Notify,
     /// Notified when a refund was stored.
@@ -226,7 +225,7 @@ impl PaymentService {
     ) -> Self {
         Self(Arc::new(ServiceState {
             opening: Semaphore::new(OPENING_MAX),
-            opening_connections: Semaphore::new((db.pool_size() / 4).max(1)),
+            payables: start::reading_task(db.clone(), context.clone()),
             arrived: Notify::new(),
             owed: Notify::new(),
             openings: start::storing_task(db.clone()),

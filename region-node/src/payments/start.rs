@@ -7,16 +7,17 @@
 //! same payment, and a call that was interrupted is completed by the next one. The amount comes
 //! from the hold, never from the client. Free tickets are sold at once, without the provider.
 
-use super::PaymentService;
-use super::group_commit::GroupCommit;
+use super::batcher::DbBatcher;
 use super::stripe::{NewPayment, NewPaymentPage, ProviderError, ReturnUrls};
+use super::{OPENING_MAX, PaymentContext, PaymentService};
 use crate::db::payments::{
-    self, AttachOutcome, OpenedPayment, PayableReservation, PaymentToAttach, settle,
+    self, AttachOutcome, OpenedPayment, PayableLookup, PayableReservation, PaymentToAttach, settle,
 };
 use crate::db::{Db, DbError};
 use deadpool_postgres::{PoolError, TimeoutType};
 use sha2::{Digest, Sha256};
 use std::collections::BTreeMap;
+use std::sync::Arc;
 use std::time::Duration;
 use time::OffsetDateTime;
 
@@ -24,9 +25,6 @@ use time::OffsetDateTime;
 /// that other regions wait for a forwarded request.
 const TURN_WAIT_MAX: Duration = Duration::from_secs(8);
 
-/// Payments stored in one transaction: a few milliseconds of database time, for which their
-/// reservations are locked.
-const STORE_MAX: usize = 64;
 /// A payment page stays open at the provider for at least 30 minutes. It is closed with the hold,
 /// and closes by itself if this region is lost.
 const PAGE_OPEN_AFTER_HOLD_S: i64 = 31 * 60;
@@ -83,9 +81,20 @@ pub enum PaymentStartError {
     Db(#[from] DbError),
 }
 
+/// Creates the task that reads reservations. Requests that arrive together share a query.
+pub(super) fn reading_task(
+    db: Db,
+    context: Arc<dyn PaymentContext>,
+) -> DbBatcher<(i32, i64), PayableLookup> {
+    DbBatcher::spawn(OPENING_MAX, move |asked: Vec<(i32, i64)>| {
+        let (db, context) = (db.clone(), context.clone());
+        async move { payments::load_payables(&db, &asked, &*context).await }
+    })
+}
+
 /// Creates the task that stores opened payments. Those that arrive together share a transaction.
-pub(super) fn storing_task(db: Db) -> GroupCommit<PaymentToAttach, AttachOutcome> {
-    GroupCommit::spawn(STORE_MAX, move |payments: Vec<PaymentToAttach>| {
+pub(super) fn storing_task(db: Db) -> DbBatcher<PaymentToAttach, AttachOutcome> {
+    DbBatcher::spawn(OPENING_MAX, move |payments: Vec<PaymentToAttach>| {
         let db = db.clone();
         async move { payments::attach(&db, &payments).await }
     })
@@ -139,7 +148,7 @@ impl PaymentService {
             let signed_id = signed_id.to_owned();
             let payment =
                 PaymentToAttach { concert_id, payable, opened: opened.clone(), signed_id };
-            let outcome = inner.openings.commit(payment).await?;
+            let outcome = inner.openings.run(payment).await?;
             fail::fail_point!("payments.start.after_commit");
             if let AttachOutcome::New { hold_expires_at } = outcome {
                 return Ok(StartedPayment::new(opened, hold_expires_at));
@@ -187,9 +196,7 @@ impl PaymentService {
         concert_id: i32,
         entry: i64,
     ) -> Result<PayableReservation, PaymentStartError> {
-        let _connection = self.0.opening_connections.acquire().await;
-        let payable =
-            payments::load_payable(&self.0.db, concert_id, entry, &*self.0.context).await?;
+        let payable = self.0.payables.run((concert_id, entry)).await??;
         let can_be_paid =
             |payable: &PayableReservation| payable.held || payable.sold && payable.amount == 0;
         payable.filter(can_be_paid).ok_or(PaymentStartError::NotHeld)

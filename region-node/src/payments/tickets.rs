@@ -6,6 +6,7 @@
 //! While another region is lost, its backup region answers for its tickets, from copies. After a
 //! write-off it always does, also if the old database of the region returns.
 
+use super::batcher::DbBatcher;
 use crate::db::tickets::{self, CheckInResult, EndedTickets, TicketRow};
 use crate::db::{Db, DbError, ticket_copies};
 use crate::limits;
@@ -26,6 +27,8 @@ use uuid::Uuid;
 
 /// Size of a QR module in pixels: large enough for a phone's camera and a printed page.
 const MODULE_PIXELS: u32 = 6;
+/// Tickets read by one query: a few milliseconds of database time.
+const READ_MAX: usize = 256;
 
 /// Why a ticket could not be shown.
 #[derive(Debug, thiserror::Error)]
@@ -48,6 +51,7 @@ pub enum TicketError {
 #[derive(Clone)]
 pub struct TicketService {
     db: Db,
+    reader: DbBatcher<Uuid, Option<TicketRow>>,
     region: RegionName,
     ring: Arc<KeyRing>,
     signer: TicketSigner,
@@ -66,7 +70,12 @@ impl TicketService {
         earlier: &[TicketVerifier],
     ) -> Self {
         let verifiers = std::iter::once(signer.verifier()).chain(earlier.iter().cloned()).collect();
-        Self { db, region, ring, signer, verifiers, backups: None }
+        let shared = db.clone();
+        let reader = DbBatcher::spawn(READ_MAX, move |asked: Vec<Uuid>| {
+            let db = shared.clone();
+            async move { tickets::load_many(&db, &asked).await }
+        });
+        Self { db, reader, region, ring, signer, verifiers, backups: None }
     }
 
     /// Also answers for lost regions whose tickets are copied here.
@@ -116,7 +125,7 @@ impl TicketService {
 
     /// Loads a ticket of this region, or the copy of one of a lost region.
     async fn load(&self, ticket: Uuid) -> Result<Option<SoldTicket>, DbError> {
-        match tickets::load(&self.db, ticket).await? {
+        match self.reader.run(ticket).await? {
             Some(row) if !self.is_written_off(&row) => Ok(Some(self.to_sold_ticket(row)?)),
             _ => self.load_copy(ticket).await,
         }

@@ -5,7 +5,7 @@
 //! the first delivery. The order of delivery does not matter, because each effect depends only on
 //! the current state of the database.
 
-use super::group_commit::GroupCommit;
+use super::batcher::DbBatcher;
 use super::provider_event::{self, ProviderEvent, ProviderEventKind};
 use super::stripe::ProviderError;
 use super::{PaymentService, SettleError, pause, signature};
@@ -63,8 +63,8 @@ pub enum WebhookError {
 }
 
 /// Creates the task that stores webhooks. Those that arrive together share a transaction.
-pub(super) fn storing_task(db: Db) -> GroupCommit<ProviderEvent, ()> {
-    GroupCommit::spawn(STORE_MAX, move |events: Vec<ProviderEvent>| {
+pub(super) fn storing_task(db: Db) -> DbBatcher<ProviderEvent, ()> {
+    DbBatcher::spawn(STORE_MAX, move |events: Vec<ProviderEvent>| {
         let db = db.clone();
         async move {
             let new = payments::store_events(&db, &events).await?;
@@ -103,7 +103,7 @@ impl PaymentService {
             return Err(WebhookError::Foreign(metadata.region.clone()));
         }
         fail::fail_point!("payments.webhook.before_store");
-        inner.webhooks.commit(event).await?;
+        inner.webhooks.run(event).await?;
         fail::fail_point!("payments.webhook.after_store");
         inner.arrived.notify_one();
         Ok(())

@@ -4,7 +4,7 @@
 use super::sale_region::{SaleRegion, definition};
 use region_api::Timestamp;
 use region_node::db::cancel::{CancelReason, cancel_reservation};
-use region_node::db::payments::load_payable;
+use region_node::db::payments::load_payables;
 use region_node::db::payments::settle::sell_free;
 use region_node::db::reclaim::{ReclaimResult, reclaim};
 use region_node::db::{DbError, concerts};
@@ -78,7 +78,7 @@ async fn an_older_database_confirms_no_sale_cancellation_or_payment() {
     let left =
         cancel_reservation(&services.db, id, &queued, CancelReason::BuyerRequest, services).await;
     assert!(matches!(left, Err(DbError::DatabaseRolledBack { .. })), "{left:?}");
-    let payable = load_payable(&services.db, id, held, services).await;
+    let payable = load_payables(&services.db, &[(id, held)], services).await.unwrap().remove(0);
     assert!(matches!(payable, Err(DbError::DatabaseRolledBack { .. })), "{payable:?}");
 }
 

@@ -34,7 +34,8 @@ pub use due::{
     mark_due, note_cancelled,
 };
 pub use open::{
-    AttachOutcome, OpenedPayment, PayableReservation, PaymentToAttach, attach, load_payable,
+    AttachOutcome, OpenedPayment, PayableLookup, PayableReservation, PaymentToAttach, attach,
+    load_payables,
 };
 pub use refunds::{OwedRefund, claim_refunds, complete_refund};
 pub use webhooks::{claim_events, mark_processed, store_events};

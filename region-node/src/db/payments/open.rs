@@ -3,22 +3,25 @@
 
 use crate::db::concert_lock::{FencingSource, check_permission, permission_columns};
 use crate::db::statements::statements;
-use crate::db::{Db, DbError, ReadColumns as _};
-use deadpool_postgres::Transaction;
-use futures::future::try_join_all;
+use crate::db::{Db, DbError, ReadColumns as _, query};
+use std::collections::{HashMap, HashSet};
 use std::time::Duration;
 use time::OffsetDateTime;
-use tokio_postgres::types::ToSql;
-use tokio_postgres::{Row, Statement};
+use tokio_postgres::Row;
 use uuid::Uuid;
 
 statements! {
     PAYABLE finds ["reservation_pkey(concert_id, entry)", "payment_pkey(intent)"] = concat!("
 WITH request AS MATERIALIZED (
-    SELECT concert_id, coalesce(alias_of, entry) AS entry FROM reservation
-    WHERE concert_id = $1 AND entry = $2
+    SELECT asked.n, asked.concert_id, coalesce(a.alias_of, asked.entry) AS entry
+    FROM unnest($1::integer[], $2::bigint[]) WITH ORDINALITY asked (concert_id, entry, n)
+    CROSS JOIN LATERAL (
+        SELECT alias_of FROM reservation a
+        WHERE a.concert_id = asked.concert_id AND a.entry = asked.entry LIMIT 1
+    ) a
 )
-SELECT r.entry, r.state = 'held' AND r.hold_expires_at > now() AS held, r.state = 'sold' AS sold,
+SELECT request.n, r.entry,
+       r.state = 'held' AND r.hold_expires_at > now() AS held, r.state = 'sold' AS sold,
        extract(epoch FROM r.pay_opens_at - now())::double precision AS opens_after_s,
        r.hold_expires_at, coalesce(r.amount, 0) AS amount,
        (SELECT price_currency FROM tier t
@@ -35,27 +38,43 @@ CROSS JOIN LATERAL (
     WHERE r.concert_id = request.concert_id AND r.entry = request.entry LIMIT 1
 ) r
 LEFT JOIN LATERAL (SELECT * FROM payment p WHERE p.intent = r.intent LIMIT 1) p ON true
-JOIN concert_lock l ON l.concert_id = $1");
+CROSS JOIN LATERAL (SELECT * FROM concert_lock l WHERE l.concert_id = r.concert_id LIMIT 1) l");
 
+    /// Locks reservations in the order of the arrays.
+    LOCK_HOLDS finds ["reservation_pkey(concert_id, entry)"] = "
+SELECT asked.concert_id, asked.entry, r.intent, r.hold_expires_at,
+       r.state = 'held' AND r.hold_expires_at > now() AS held
+FROM unnest($1::integer[], $2::bigint[]) asked (concert_id, entry)
+CROSS JOIN LATERAL (
+    SELECT state, hold_expires_at, intent FROM reservation r
+    WHERE r.concert_id = asked.concert_id AND r.entry = asked.entry LIMIT 1 FOR NO KEY UPDATE
+) r";
+
+    /// The reservations are locked. A payment without `hold_expires_at` is not linked to its
+    /// reservation, and is due to be cancelled. Returns the payments that are new.
     ATTACH finds ["reservation_pkey(concert_id, entry)"] = "
-WITH hold AS MATERIALIZED (
-    SELECT state, hold_expires_at, intent FROM reservation
-    WHERE concert_id = $1 AND entry = $2 FOR NO KEY UPDATE
+WITH opened AS MATERIALIZED (
+    SELECT opened.*, r.ctid
+    FROM unnest($1::integer[], $2::bigint[], $3::text[], $4::text[], $5::text[], $6::bigint[],
+                $7::text[], $8::text[], $9::text[], $10::timestamptz[])
+        opened (concert_id, entry, intent, signed_id, provider, amount, currency, client_secret,
+                checkout_url, hold_expires_at)
+    LEFT JOIN LATERAL (
+        SELECT ctid FROM reservation r
+        WHERE r.concert_id = opened.concert_id AND r.entry = opened.entry LIMIT 1
+    ) r ON true
 ), attached AS (
-    UPDATE reservation SET intent = $3, signed_id = coalesce(signed_id, $4)
-    WHERE concert_id = $1 AND entry = $2 AND (
-        SELECT state = 'held' AND hold_expires_at > now() AND (intent IS NULL OR intent = $3)
-        FROM hold)
-    RETURNING hold_expires_at
-), stored AS (
-    INSERT INTO payment (intent, provider, concert_id, entry, amount, currency, status,
-        client_secret, checkout_url, check_after)
-    SELECT $3, $5, $1, $2, $6, $7, 'open', $8, $9,
-           coalesce((SELECT hold_expires_at FROM attached), now())
-    ON CONFLICT (intent) DO NOTHING
-    RETURNING intent
+    UPDATE reservation r
+    SET intent = opened.intent, signed_id = coalesce(r.signed_id, opened.signed_id)
+    FROM opened WHERE r.ctid = opened.ctid AND opened.hold_expires_at IS NOT NULL
 )
-SELECT (SELECT hold_expires_at FROM attached), EXISTS (SELECT FROM stored) AS is_new";
+INSERT INTO payment (intent, provider, concert_id, entry, amount, currency, status,
+    client_secret, checkout_url, check_after)
+SELECT intent, provider, concert_id, entry, amount, currency, 'open',
+       client_secret, checkout_url, coalesce(hold_expires_at, now())
+FROM opened
+ON CONFLICT (intent) DO NOTHING
+RETURNING intent";
 }
 
 /// A reservation with the data that opening a payment needs.
@@ -130,20 +149,31 @@ impl PayableReservation {
     }
 }
 
-/// Reads a reservation for a payment. Returns `None` if the entry is not decided yet.
-pub async fn load_payable(
+/// Result for one entry of [`load_payables`]: `None` if it is not decided yet, an error if its
+/// concert is halted or fenced.
+pub type PayableLookup = Result<Option<PayableReservation>, DbError>;
+
+/// Reads reservations for their payments, by concert and entry. The results have the same order.
+pub async fn load_payables(
     db: &Db,
-    concert_id: i32,
-    entry: i64,
+    asked: &[(i32, i64)],
     fencing: &(impl FencingSource + ?Sized),
-) -> Result<Option<PayableReservation>, DbError> {
-    let token = fencing.fencing_token(concert_id);
-    let Some(row) = db.query_opt(PAYABLE.sql, &[&concert_id, &entry]).await? else {
-        return Ok(None);
-    };
-    // The newer database would not know of a payment that an older copy opens.
-    check_permission(concert_id, &row, row.number("commit_seq"), token)?;
-    Ok(Some(PayableReservation::read(&row)))
+) -> Result<Vec<PayableLookup>, DbError> {
+    let (concerts, entries): (Vec<i32>, Vec<i64>) = asked.iter().copied().unzip();
+    let tokens = column(&concerts, |concert_id| fencing.fencing_token(*concert_id));
+    let mut lookups = column(asked, |_| Ok(None));
+    for row in db.query(PAYABLE.sql, &[&concerts, &entries]).await? {
+        let index = row.number("n") as usize - 1;
+        // The newer database would not know of a payment that an older copy opens.
+        let permitted =
+            check_permission(concerts[index], &row, row.number("commit_seq"), tokens[index]);
+        lookups[index] = permitted.map(|_| Some(PayableReservation::read(&row)));
+    }
+    Ok(lookups)
+}
+
+fn column<'a, T, V>(items: &'a [T], value: impl FnMut(&'a T) -> V) -> Vec<V> {
+    items.iter().map(value).collect()
 }
 
 /// Result of [`attach`].
@@ -178,42 +208,52 @@ pub struct PaymentToAttach {
 pub async fn attach(db: &Db, payments: &[PaymentToAttach]) -> Result<Vec<AttachOutcome>, DbError> {
     let mut client = db.client().await?;
     let tx = client.transaction().await?;
-    let statement = tx.prepare_cached(ATTACH.sql).await?;
     // All nodes lock reservations in this order, so that they do not wait for one another.
-    let mut order: Vec<usize> = (0..payments.len()).collect();
-    order.sort_by_key(|&index| (payments[index].concert_id, payments[index].payable.entry));
-    let attaching = order.iter().map(|&index| attach_one(&tx, &statement, &payments[index]));
-    let attached = try_join_all(attaching).await?;
+    let mut holds = column(payments, |payment| (payment.concert_id, payment.payable.entry));
+    holds.sort_unstable();
+    let (concerts, entries): (Vec<i32>, Vec<i64>) = holds.into_iter().unzip();
+    let locked = query(&tx, LOCK_HOLDS.sql, &[&concerts, &entries]).await?;
+    let hold_ends = match_holds(payments, &locked);
+    let stored = query(
+        &tx,
+        ATTACH.sql,
+        &[
+            &column(payments, |payment| payment.concert_id),
+            &column(payments, |payment| payment.payable.entry),
+            &column(payments, |payment| &payment.opened.intent),
+            &column(payments, |payment| &payment.signed_id),
+            &column(payments, |payment| &payment.opened.provider),
+            &column(payments, |payment| payment.payable.amount),
+            &column(payments, |payment| &payment.payable.currency),
+            &column(payments, |payment| &payment.opened.client_secret),
+            &column(payments, |payment| &payment.opened.checkout_url),
+            &hold_ends,
+        ],
+    )
+    .await?;
     fail::fail_point!("payments.start.before_commit");
     tx.commit().await?;
-    let mut outcomes = vec![AttachOutcome::NotWanted; payments.len()];
-    for (index, outcome) in order.into_iter().zip(attached) {
-        outcomes[index] = outcome;
-    }
-    Ok(outcomes)
+    let mut new: HashSet<&str> = stored.iter().map(|row| row.get("intent")).collect();
+    let outcomes = payments.iter().zip(hold_ends).map(|(payment, hold_end)| match hold_end {
+        Some(hold_expires_at) if new.remove(payment.opened.intent.as_str()) => {
+            AttachOutcome::New { hold_expires_at }
+        }
+        Some(_) => AttachOutcome::Known,
+        None => AttachOutcome::NotWanted,
+    });
+    Ok(outcomes.collect())
 }
 
-async fn attach_one(
-    tx: &Transaction<'_>,
-    statement: &Statement,
-    payment: &PaymentToAttach,
-) -> Result<AttachOutcome, DbError> {
-    let PaymentToAttach { concert_id, payable, opened, signed_id } = payment;
-    let values: [&(dyn ToSql + Sync); 9] = [
-        concert_id,
-        &payable.entry,
-        &opened.intent,
-        signed_id,
-        &opened.provider,
-        &payable.amount,
-        &payable.currency,
-        &opened.client_secret,
-        &opened.checkout_url,
-    ];
-    let row = tx.query_one(statement, &values).await?;
-    Ok(match (row.get("hold_expires_at"), row.get("is_new")) {
-        (Some(hold_expires_at), true) => AttachOutcome::New { hold_expires_at },
-        (Some(_), false) => AttachOutcome::Known,
-        (None, _) => AttachOutcome::NotWanted,
+/// Returns the end of each payment's hold; `None` if the hold has ended or has another payment,
+/// which may be an earlier one of the same batch. `locked`: rows of [`LOCK_HOLDS`].
+fn match_holds(payments: &[PaymentToAttach], locked: &[Row]) -> Vec<Option<OffsetDateTime>> {
+    let mut holds: HashMap<(i32, i64), (Option<&str>, OffsetDateTime)> = HashMap::new();
+    for row in locked.iter().filter(|row| row.get("held")) {
+        let key = (row.get("concert_id"), row.get("entry"));
+        holds.insert(key, (row.get("intent"), row.get("hold_expires_at")));
+    }
+    column(payments, |PaymentToAttach { concert_id, payable, opened, .. }| {
+        let (intent, hold_end) = holds.get_mut(&(*concert_id, payable.entry))?;
+        (*intent.get_or_insert(&opened.intent) == opened.intent).then_some(*hold_end)
     })
 }

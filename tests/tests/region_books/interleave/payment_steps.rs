@@ -15,15 +15,9 @@ impl DatabaseAndModel {
             return;
         }
         let (db, entry) = (&self.region.services.db, row.request.entry.to_i64());
-        let payable = payments::load_payable(
-            db,
-            self.region.concert.concert_id,
-            entry,
-            &*self.region.services,
-        )
-        .await
-        .unwrap()
-        .unwrap();
+        let asked = [(self.region.concert.concert_id, entry)];
+        let payables = payments::load_payables(db, &asked, &*self.region.services).await;
+        let payable = payables.unwrap().remove(0).unwrap().unwrap();
         let intent = format!("pi_{n}");
         let (provider, client_secret) = ("sandbox".to_owned(), "secret".to_owned());
         let opened = OpenedPayment {
