@@ -26,12 +26,13 @@ use uuid::Uuid;
 const CONCERT: &str = "bench";
 /// Requests to the region for one purchase, the provider's webhook included.
 const REQUESTS: f64 = 7.0;
-/// Buyers who are active at the same time.
-const BUYERS: u64 = 2_000;
+/// Buyers who are active at the same time. Each pauses for at least 1.4 s, so fewer of them would
+/// limit the result.
+const BUYERS: u64 = 4_000;
 /// Pause before each poll. With fewer than 20 polls in ten seconds, no reservation is voided.
 const POLL_PAUSE: Duration = Duration::from_millis(700);
 /// Connections to the region, and to the payment provider.
-const CONNECTIONS: usize = 256;
+const CONNECTIONS: usize = 1_024;
 
 /// The servers that buyers use.
 struct BuyerServers {
