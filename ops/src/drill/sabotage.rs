@@ -4,7 +4,7 @@
 //! servers' data from outside, so that the programs contain no switches that make them unsafe.
 
 use super::books::superuser_of;
-use super::drill_run::SCARCE;
+use super::drill_run::{SCARCE, STEADY};
 use crate::failover::ServerPair;
 use crate::failover::redis_server::RedisServer;
 use anyhow::{Result, ensure};
@@ -38,8 +38,9 @@ impl Sabotage {
 
     /// Causes the damage. Buyers must be waiting for the scarce concert.
     pub(super) async fn apply(self, region: &RegionAccess) -> Result<()> {
-        let scarce =
-            format!("concert_id = (SELECT concert_id FROM concert WHERE concert = '{SCARCE}')");
+        let [scarce, steady] = [SCARCE, STEADY].map(|name| {
+            format!("concert_id = (SELECT concert_id FROM concert WHERE concert = '{name}')")
+        });
         let statement = match self {
             Self::LostQueue => {
                 return ServerPair::<RedisServer>::read(region)
@@ -48,9 +49,10 @@ impl Sabotage {
                     .call("FLUSHALL")
                     .await;
             }
+            // In a concert that sells out, skipped entries would end as rejected, like others.
             Self::SkippedEntries => format!(
                 "UPDATE queue_generation SET cursor_seq = cursor_seq + 1, \
-                 tail_seq = greatest(tail_seq, cursor_seq + 1) WHERE {scarce}"
+                 tail_seq = greatest(tail_seq, cursor_seq + 1) WHERE {steady}"
             ),
             Self::LostSale => "DELETE FROM ticket WHERE (concert_id, entry) = \
                  (SELECT concert_id, entry FROM ticket ORDER BY issued_at LIMIT 1)"
