@@ -486,6 +486,7 @@ CREATE TABLE ticket_copy (
     user_hash     uuid NOT NULL,
     identity_hash uuid,
     reservation   text NOT NULL,               -- signed id
+    code          text NOT NULL,               -- text of the QR code, signed by the selling region
     amount        bigint NOT NULL,             -- price of all tickets of the reservation, minor units
     currency      text NOT NULL,
     intent        text,                        -- payment intent at the provider; NULL: free tickets

@@ -1,30 +1,51 @@
-//! `ops keys`: rotates the keys that sign sessions and reservation ids.
+//! `ops keys`: creates, rotates and revokes the keys of the regions.
 //!
-//! The commands change the key ring's file, which nodes read when they start. The keys that hash
-//! people cannot be rotated, because ticket limits compare those hashes.
+//! The commands change the master keys and write each region's key ring beside them. Nodes read
+//! their ring when they start. The keys that hash people cannot be rotated, because ticket limits
+//! compare those hashes.
 
 use crate::cli::CommandContext;
 use crate::confirmation::Confirmation;
 use crate::output;
-use anyhow::{Context as _, Result};
-use harness::cluster::secrets::write_once;
-use harness::cluster::{ClusterFile, read_secret};
+use anyhow::{Result, ensure};
+use harness::cluster::ClusterFile;
+use harness::cluster::secrets::{read_master_keys, write_keys};
 use region_api::keys::{KeyId, KeyPurpose, KeyRing};
+use region_api::{MasterKeys, RegionName};
 use serde_json::json;
 use std::path::PathBuf;
 
 /// Arguments of `ops keys`.
 #[derive(Debug, clap::Args)]
 pub struct KeysArgs {
-    /// The key ring [default: the local cluster's]
+    /// The master keys; the regions' key rings are written beside them [default: the local
+    /// cluster's]
     #[arg(long, global = true, value_name = "FILE")]
-    ring: Option<PathBuf>,
+    master: Option<PathBuf>,
     #[command(subcommand)]
     command: KeysSubcommand,
 }
 
 #[derive(Debug, clap::Subcommand)]
 enum KeysSubcommand {
+    /// Create master keys in a new file, and a key ring for each region
+    Create {
+        /// Names of the regions
+        #[arg(required = true)]
+        regions: Vec<RegionName>,
+    },
+    /// Create the key ring of one more region, and add its public keys to the other rings
+    AddRegion {
+        /// Name of the region
+        region: RegionName,
+    },
+    /// Replace the session keys of a region, after one of its nodes was stolen
+    Revoke {
+        /// Name of the region
+        region: RegionName,
+        #[command(flatten)]
+        confirmation: Confirmation,
+    },
     /// List the numbers of all keys
     List,
     /// Add a key that nodes accept, but do not sign with yet
@@ -57,6 +78,28 @@ enum RotatedPurpose {
     Session,
     /// Signs reservation ids
     Reservation,
+    /// Signs ticket codes
+    Ticket,
+}
+
+impl RotatedPurpose {
+    /// What buyers notice when a key is removed.
+    fn consequences(self) -> &'static str {
+        match self {
+            Self::Session => {
+                "Sessions signed with the key end. Guests with such a session can no longer open \
+                 their tickets in the shop. Printed and mailed tickets stay valid."
+            }
+            Self::Reservation => {
+                "Links to reservations that were signed with the key stop working, also for \
+                 buyers who are waiting. Tickets stay valid."
+            }
+            Self::Ticket => {
+                "Doors refuse printed and mailed tickets that were signed with the key, and their \
+                 copies in a backup region. The selling region shows them with a new code."
+            }
+        }
+    }
 }
 
 impl From<RotatedPurpose> for KeyPurpose {
@@ -64,45 +107,46 @@ impl From<RotatedPurpose> for KeyPurpose {
         match purpose {
             RotatedPurpose::Session => Self::Session,
             RotatedPurpose::Reservation => Self::Reservation,
+            RotatedPurpose::Ticket => Self::Ticket,
         }
     }
 }
 
 /// Runs the subcommand, then lists the keys.
 pub fn run(context: &CommandContext, args: KeysArgs) -> Result<()> {
-    let file = match args.ring {
+    let file = match args.master {
         Some(file) => file,
-        None => ClusterFile::read(&context.home)?.key_ring_file,
+        None => ClusterFile::read(&context.home)?.master_keys_file,
     };
-    let ring = KeyRing::from_json(read_secret(&file)?.as_bytes());
-    let mut ring = ring.with_context(|| file.display().to_string())?;
+    let mut master = if matches!(args.command, KeysSubcommand::Create { .. }) {
+        ensure!(!file.exists(), "{} exists: name a new file with --master", file.display());
+        MasterKeys::new(&rand::random())?
+    } else {
+        read_master_keys(&file)?
+    };
     match args.command {
-        KeysSubcommand::List => return list(context, &ring),
-        KeysSubcommand::Add { purpose } => {
-            ring.rotate(purpose.into(), &rand::random(), false)?;
+        KeysSubcommand::List => return list(context, &master.keys),
+        KeysSubcommand::Create { regions } => regions.iter().for_each(|it| master.add_region(it)),
+        KeysSubcommand::AddRegion { region } => master.add_region(&region),
+        KeysSubcommand::Revoke { region, confirmation } => {
+            master.revoke(&region)?;
+            confirmation.ask(RotatedPurpose::Session.consequences(), region.as_str())?;
         }
-        KeysSubcommand::Activate(key) => ring.activate(key.purpose.into(), key.number)?,
+        KeysSubcommand::Add { purpose } => {
+            master.keys.rotate(purpose.into(), &rand::random(), false)?;
+        }
+        KeysSubcommand::Activate(key) => master.keys.activate(key.purpose.into(), key.number)?,
         KeysSubcommand::Retire { key, confirmation } => {
-            ring.retire(key.purpose.into(), key.number)?;
-            let consequences = match key.purpose {
-                RotatedPurpose::Session => {
-                    "Sessions signed with this key end. Guests with such a session can no longer \
-                     open their tickets in the shop. Printed and mailed tickets stay valid."
-                }
-                RotatedPurpose::Reservation => {
-                    "Links to reservations that were signed with this key stop working, also for \
-                     buyers who are waiting. Tickets stay valid."
-                }
-            };
-            confirmation.ask(consequences, &key.number.to_string())?;
+            master.keys.retire(key.purpose.into(), key.number)?;
+            confirmation.ask(key.purpose.consequences(), &key.number.to_string())?;
         }
     }
-    write_once(&file, &ring.to_json())?;
+    write_keys(&file, &master)?;
     output::note(format_args!(
-        "changed {}: copy it to all nodes of all regions, and restart them one after the other",
-        file.display()
+        "wrote {}: copy each to the nodes of its region, and restart them one after the other",
+        file.with_file_name("REGION-key-ring.json").display()
     ));
-    list(context, &ring)
+    list(context, &master.keys)
 }
 
 fn list(context: &CommandContext, ring: &KeyRing) -> Result<()> {

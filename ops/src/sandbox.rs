@@ -3,7 +3,9 @@
 use anyhow::{Context as _, Result};
 use common::server::cancelled_by_signal;
 use harness::cluster::read_secret;
+use harness::cluster::secrets::RegionSecretFiles;
 use harness::sandbox::SandboxConfig;
+use region_api::RegionName;
 use std::net::SocketAddr;
 use std::path::PathBuf;
 use tokio::net::TcpListener;
@@ -24,23 +26,20 @@ pub struct SandboxArgs {
     /// File with the bearer token of the control interface
     #[arg(long)]
     control_token_file: PathBuf,
-    /// File with the secret that signs webhooks
+    /// Folder with the secrets that sign webhooks, each in a file `REGION-webhook-secret`
     #[arg(long)]
-    webhook_secret_file: PathBuf,
-    /// URL that receives all webhooks; may be repeated
-    #[arg(long = "webhook-url", value_name = "URL")]
-    webhook_urls: Vec<String>,
+    webhook_secrets_folder: PathBuf,
     /// URL that receives the webhooks of one region's payments; may be repeated
     #[arg(long = "region-webhook-url", value_name = "REGION=URL", value_parser = parse_region_url)]
-    region_webhook_urls: Vec<(String, String)>,
+    region_webhook_urls: Vec<(RegionName, String)>,
     /// File that keeps payments across restarts
     #[arg(long)]
     record: Option<PathBuf>,
 }
 
-fn parse_region_url(text: &str) -> Result<(String, String), &'static str> {
+fn parse_region_url(text: &str) -> Result<(RegionName, String), &'static str> {
     let (region, url) = text.split_once('=').ok_or("must be REGION=URL")?;
-    Ok((region.to_owned(), url.to_owned()))
+    Ok((RegionName::new(region).map_err(|_| "REGION is not a region name")?, url.to_owned()))
 }
 
 /// Serves until SIGTERM or SIGINT.
@@ -53,10 +52,11 @@ pub async fn run(_: &crate::cli::CommandContext, args: SandboxArgs) -> Result<()
         &base_url,
         &read_secret(&args.secret_key_file)?,
         &read_secret(&args.control_token_file)?,
-        &read_secret(&args.webhook_secret_file)?,
     );
-    config.webhook_urls = args.webhook_urls;
-    config.region_webhook_urls = args.region_webhook_urls.into_iter().collect();
+    for (region, url) in args.region_webhook_urls {
+        let secrets = RegionSecretFiles::at(&args.webhook_secrets_folder, &region);
+        config.add_webhook(Some(region.as_str()), url, &read_secret(&secrets.webhook_secret)?);
+    }
     config.record = args.record;
     let shutdown = cancelled_by_signal()?;
     crate::output::note(format_args!("sandbox payment provider at {base_url}"));

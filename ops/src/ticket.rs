@@ -5,7 +5,7 @@
 use crate::cli::{CommandContext, CommandFailure};
 use crate::output;
 use anyhow::Result;
-use region_api::{TicketCode, TicketVerifier};
+use region_api::{PublicKey, TicketCode};
 use serde_json::json;
 use std::path::{Path, PathBuf};
 
@@ -27,7 +27,7 @@ struct CheckArgs {
     /// Text of the QR code, or a file that contains it
     #[arg(value_name = "CODE|FILE")]
     code: String,
-    /// Seller's public key, Ed25519 in PEM. Repeat after a change of keys
+    /// File with the seller's public keys, such as `ticket-public-keys.pem`; may be repeated
     #[arg(long = "key", required = true, value_name = "PEM")]
     keys: Vec<PathBuf>,
 }
@@ -35,7 +35,7 @@ struct CheckArgs {
 /// Prints the result. A ticket that is not genuine is a failed check.
 pub fn run(context: &CommandContext, args: TicketArgs) -> Result<()> {
     let TicketSubcommand::Check(args) = args.command;
-    let keys = args.keys.iter().map(|path| key(path)).collect::<Result<Vec<_>>>()?;
+    let keys = args.keys.iter().map(|path| read_keys(path)).collect::<Result<Vec<_>>>()?.concat();
     let checked = TicketCode::verify(read(&args.code)?.trim(), &keys);
     if context.json {
         output::json(&match &checked {
@@ -56,10 +56,10 @@ pub fn run(context: &CommandContext, args: TicketArgs) -> Result<()> {
     Ok(())
 }
 
-fn key(path: &Path) -> Result<TicketVerifier> {
+fn read_keys(path: &Path) -> Result<Vec<PublicKey>> {
     let wrong = |why: String| CommandFailure::Usage(format!("{}: {why}", path.display()));
     let pem = std::fs::read_to_string(path).map_err(|error| wrong(error.to_string()))?;
-    Ok(TicketVerifier::from_pem(&pem).map_err(|error| wrong(error.to_string()))?)
+    Ok(PublicKey::all_from_pem(&pem).map_err(|error| wrong(error.to_string()))?)
 }
 
 /// Reads the code from a file if one has this name. A code never matches the path of a file.
@@ -74,16 +74,16 @@ fn read(code: &str) -> Result<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use region_api::{ConcertName, TicketSigner, TierName};
+    use region_api::{ConcertName, PrivateKey, TierName};
 
     #[test]
     fn a_genuine_ticket_is_distinguished_from_a_forged_one() {
         let folder = tempfile::tempdir().unwrap();
-        let signer = TicketSigner::from_seed(&[7; 32]);
+        let signer = PrivateKey::from_seed(&[7; 32]);
         let pem = folder.path().join("key.pem");
-        std::fs::write(&pem, signer.verifier().to_pem()).unwrap();
+        std::fs::write(&pem, signer.public_key().to_pem()).unwrap();
         let ticket = TicketCode {
-            region: None,
+            region: "east".parse().unwrap(),
             ticket: uuid::Uuid::from_u128(5),
             concert: ConcertName::new("demo").unwrap(),
             tier: TierName::new("A").unwrap(),
@@ -104,7 +104,7 @@ mod tests {
         std::fs::write(&file, format!("{good}\n")).unwrap();
         assert_eq!(check(&good, &pem), Ok(()));
         assert_eq!(check(file.to_str().unwrap(), &pem), Ok(()));
-        let forged = check(&ticket.sign(&TicketSigner::from_seed(&[8; 32])), &pem);
+        let forged = check(&ticket.sign(&PrivateKey::from_seed(&[8; 32])), &pem);
         assert_eq!(forged, Err((1, "not genuine: ticket code: forged".to_owned())));
         assert_eq!(check("rubbish", &pem).unwrap_err().0, 1);
         assert_eq!(check(&good, &folder.path().join("none")).unwrap_err().0, 2);

@@ -5,6 +5,7 @@ use common::config::{self, ServerConfig, check_rules};
 use common::logging::LogConfig;
 use common::secrets::{read_optional_secret, read_secret};
 use common_api::{Checked, InvalidField, RegionName};
+use region_api::KeyRing;
 use serde::Deserialize;
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -19,6 +20,8 @@ use crate::limits;
 mod mail;
 mod public;
 mod seller_webhook;
+#[cfg(test)]
+mod tests;
 
 pub use mail::MailConfig;
 pub use public::{PublicConfig, PublicLimits};
@@ -171,10 +174,8 @@ pub struct IntakeConfig {
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct KeysConfig {
-    /// JSON file with the key rings.
+    /// The key ring of this region, written by `cargo ops keys`.
     pub ring_file: PathBuf,
-    /// Ed25519 key (PKCS#8 PEM) that signs ticket codes.
-    pub ticket_key_file: PathBuf,
 }
 
 /// Type of the payment provider.
@@ -266,7 +267,6 @@ impl ServerConfig for Config {
             &mut admin.operator_token_file,
             &mut admin.door_token_file,
             &mut keys.ring_file,
-            &mut keys.ticket_key_file,
             &mut payments.secret_key_file,
             &mut payments.webhook_secret_file,
         ];
@@ -369,10 +369,8 @@ pub struct NodeSecrets {
     pub postgres_password: Option<Secret>,
     /// Password of Redis.
     pub redis_password: Option<Secret>,
-    /// JSON with the key rings.
-    pub key_ring: Secret,
-    /// PEM of the key that signs ticket codes.
-    pub ticket_key: Secret,
+    /// Keys of this region, and the public keys of all its peers.
+    pub key_ring: KeyRing,
     /// Key of the payment provider's API.
     pub payment_key: Secret,
     /// Secrets that sign webhooks, one per line. There are two during a rotation.
@@ -396,7 +394,7 @@ impl Config {
 
     /// Reads all secrets, so that missing ones are reported before anything starts.
     pub fn read_secrets(&self) -> Result<NodeSecrets, ConfigError> {
-        let Self { postgres, redis, keys, payments, mail, .. } = self;
+        let Self { postgres, redis, payments, mail, .. } = self;
         Ok(NodeSecrets {
             postgres_password: read_optional_secret(
                 "postgres.password_file",
@@ -406,8 +404,7 @@ impl Config {
                 "redis.password_file",
                 redis.password_file.as_deref(),
             )?,
-            key_ring: read_secret("keys.ring_file", &keys.ring_file)?,
-            ticket_key: read_secret("keys.ticket_key_file", &keys.ticket_key_file)?,
+            key_ring: self.read_key_ring()?,
             payment_key: read_secret("payments.secret_key_file", &payments.secret_key_file)?,
             webhook_secrets: read_secret(
                 "payments.webhook_secret_file",
@@ -422,6 +419,21 @@ impl Config {
                 self.seller_webhook.as_ref().map(|webhook| webhook.secret_file.as_path()),
             )?,
         })
+    }
+
+    fn read_key_ring(&self) -> Result<KeyRing, ConfigError> {
+        let (key, file) = ("keys.ring_file", &self.keys.ring_file);
+        let problem = match KeyRing::from_json(read_secret(key, file)?.reveal().as_bytes()) {
+            Err(error) => error.to_string(),
+            Ok(ring) if ring.region() != Some(&self.region) => {
+                format!("is not the key ring of the region {}", self.region)
+            }
+            Ok(ring) => match self.peers.keys().find(|peer| !ring.has_other_region(peer)) {
+                Some(peer) => format!("has no public keys of the region {peer}"),
+                None => return Ok(ring),
+            },
+        };
+        Err(ConfigError::in_file(key, file, format!("{problem}; see `cargo ops keys --help`")))
     }
 
     /// Whether the node has this role.
@@ -440,131 +452,5 @@ impl Config {
     /// Whether browsers use HTTPS to reach this region.
     pub fn uses_https(&self) -> bool {
         self.public.base_url.scheme() == "https"
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use expect_test::{Expect, expect};
-
-    const GOOD: &str = r#"
-region = "east"
-state_dir = "state"
-[public]
-listen = "127.0.11.1:8080"
-base_url = "http://127.0.11.1:8080"
-[admin]
-listen = "127.0.11.1:9080"
-operator_token_file = "op"
-door_token_file = "door"
-[postgres]
-host = "127.0.11.1"
-user = "boxoffice"
-database = "boxoffice"
-[redis]
-urls = ["redis://127.0.11.1:6379"]
-[keys]
-ring_file = "ring.json"
-ticket_key_file = "ticket.pem"
-[payments]
-provider = "sandbox"
-api_url = "http://127.0.41.1:8090"
-secret_key_file = "sk"
-webhook_secret_file = "whsec"
-[peers]
-west = "http://127.0.12.1:8080"
-"#;
-
-    #[test]
-    fn missing_keys_have_defaults() {
-        let config = Config::from_toml(GOOD, "node.toml").unwrap();
-        assert_eq!(config.roles, [NodeRole::Intake, NodeRole::Allocator, NodeRole::Recycler]);
-        assert_eq!(
-            (config.postgres.port, config.intake.batch_items_max, config.intake.shards),
-            (5432, 512, 8)
-        );
-        assert_eq!((config.intake.queue_max, config.intake.capacity_per_s), (10_000_000, None));
-        assert!(!config.uses_https() && config.is_sandbox());
-        assert_eq!(
-            (config.public.trusted_proxies.len(), config.public.limits.requests_max),
-            (6, 30_000)
-        );
-    }
-
-    #[test]
-    fn the_example_of_the_package_is_valid() {
-        let example = include_str!("../../packages/region-node.example.toml");
-        let config = Config::from_toml(example, "config.toml").unwrap();
-        assert!(config.arbiter.is_some() && !config.is_sandbox());
-    }
-
-    fn check(change: impl Fn(&str) -> String, expected: Expect) {
-        expected.assert_eq(&Config::from_toml(&change(GOOD), "node.toml").unwrap_err().to_string());
-    }
-
-    #[test]
-    fn every_error_names_the_key_and_the_file() {
-        check(
-            |t| t.replace("region = \"east\"", ""),
-            expect!["configuration key `region` (node.toml): is missing"],
-        );
-        check(
-            |t| t.replace("127.0.11.1:9080", "nowhere"),
-            expect!["configuration key `admin.listen` (node.toml): invalid socket address syntax"],
-        );
-        check(
-            |t| t.replace("[postgres]", "[postgres]\npool_size = \"many\""),
-            expect![
-                "configuration key `postgres.pool_size` (node.toml): invalid type: found string \
-                 \"many\", expected usize"
-            ],
-        );
-        check(
-            |t| t.replace("[intake]", "").replace("[keys]", "[intake]\nshards = 5000\n[keys]"),
-            expect!["configuration key `intake.shards` (node.toml): must be between 1 and 1024"],
-        );
-        check(
-            |t| t.replace("west =", "east ="),
-            expect!["configuration key `peers` (node.toml): names this region itself"],
-        );
-        check(
-            |t| {
-                format!(
-                    "{t}\n[arbiter]\nurls = [\"http://a\"]\nca_file = \"c\"\n\
-                     certificate_file = \"c\"\nkey_file = \"k\""
-                )
-            },
-            expect!["configuration key `arbiter.urls` (node.toml): must be https addresses"],
-        );
-        check(
-            |t| format!("{t}\n[mail]\nsmtp_url = \"smtps://a:b@c\"\nfrom = \"a@example.org\""),
-            expect![
-                "configuration key `mail.smtp_url` (node.toml): must not contain a password; write \
-                 it into `mail.password_file`"
-            ],
-        );
-        check(
-            |t| t.replace("[keys]", "[keys]\nrings = 1"),
-            expect![
-                "configuration key `keys.rings` (node.toml): is unknown; expected one of \
-                 ring_file, ticket_key_file"
-            ],
-        );
-    }
-
-    #[test]
-    #[allow(clippy::result_large_err, reason = "figment's own error type")]
-    fn variables_of_other_programs_are_ignored() {
-        figment::Jail::expect_with(|jail| {
-            for variable in
-                ["BOXOFFICE_HOME", "BOXOFFICE_ARBITER_CONFIG", "BOXOFFICE_EDGE_LOG__FORMAT"]
-            {
-                jail.set_env(variable, "text");
-            }
-            jail.set_env("BOXOFFICE_NODE_INTAKE__SHARDS", "3");
-            assert_eq!(Config::from_toml(GOOD, "node.toml").unwrap().intake.shards, 3);
-            Ok(())
-        });
     }
 }

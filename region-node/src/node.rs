@@ -8,7 +8,6 @@ use common::connections::ConnectionLimits;
 use common::open_files::raise_open_files_limit;
 use common::server::install_crypto_provider;
 use nix::sys::prctl;
-use region_api::{KeyRing, TicketSigner};
 use std::io;
 use std::net::SocketAddr;
 use std::pin::pin;
@@ -198,11 +197,7 @@ async fn build_app(config: Config, shutdown: CancellationToken) -> anyhow::Resul
         inflight_max: config.intake.inflight_max,
     };
     let queue = Queue::start(&settings).await.context("redis")?;
-    let keys =
-        KeyRing::from_json(secrets.key_ring.reveal().as_bytes()).context("keys.ring_file")?;
-    let keys = Arc::new(keys);
-    let signer =
-        TicketSigner::from_pem(secrets.ticket_key.reveal()).context("keys.ticket_key_file")?;
+    let keys = Arc::new(secrets.key_ring.clone());
     holder::check_region_mode(&db, config.arbiter.is_some()).await.context("postgres")?;
     let arbiter_lease = match &config.arbiter {
         Some(arbiter) => ArbiterLease::under_arbiters(arbiter.autonomy_ms),
@@ -244,8 +239,8 @@ async fn build_app(config: Config, shutdown: CancellationToken) -> anyhow::Resul
         services.buyer_limits.get_or_init(|| buyer_limits);
     }
     let region = config.region.clone();
-    let tickets = TicketService::new(db.clone(), region, keys.clone(), signer, &[])
-        .with_backups(backups.clone());
+    let tickets =
+        TicketService::new(db.clone(), region, keys.clone()).with_backups(backups.clone());
     let mailer = build_mailer(&config, &secrets, &db, &tickets, &catalog)?;
     let seller_webhook = build_seller_webhook(&config, &secrets, &db, &tickets)?;
     Ok(Arc::new(AppState {
@@ -397,8 +392,7 @@ fn spawn_tasks(tasks: &mut JoinSet<()>, app: &Arc<AppState>) {
     }
 }
 
-/// Forbids core dumps and debuggers of the same user, because the process memory holds the keys of
-/// all regions.
+/// Forbids core dumps and debuggers of the same user, because the process memory holds keys.
 pub fn forbid_core_dumps() -> io::Result<()> {
     Ok(prctl::set_dumpable(false)?)
 }

@@ -10,8 +10,8 @@ const LIST_REFRESH_MS = 60000;
 // An answer stays while its code is in the picture and for this time after it. Then the same code is checked again.
 const ANSWER_KEPT_MS = 2000;
 const PICTURE_MAX_PIXELS = 800;
-// First bytes of ticket codes.
-const TICKET_VERSIONS = [0x15, 0x18];
+// First byte of ticket codes.
+const TICKET_VERSION = 0x18;
 
 const find = id => document.getElementById(id);
 const load = (name, absent) => JSON.parse(localStorage.getItem(name)) ?? absent;
@@ -36,7 +36,7 @@ async function readTicket(code) {
   let bytes;
   try { bytes = fromBase64(code) } catch { return }
   const message = bytes.subarray(0, -64);
-  if (!TICKET_VERSIONS.includes(message[0]) || !await isSigned(message, bytes.subarray(-64))) return;
+  if (message[0] !== TICKET_VERSION || !await isSigned(message, bytes.subarray(-64))) return;
   const digits = Array.from(message.subarray(1, 17), byte => byte.toString(16).padStart(2, '0')).join('');
   const tierAt = 34 + message[33];
   return {

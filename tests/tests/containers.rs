@@ -56,18 +56,23 @@ fn every_container_has_a_valid_configuration_and_only_its_own_secrets() {
         "east-postgres-password",
         "east-redis-password",
         "east.pem",
-        "key-ring.json",
+        "east-key-ring.json",
         "node.toml",
-        "operator-token",
+        "east-operator-token",
         "payment-key",
         "reader-token",
-        "ticket-key.pem",
-        "webhook-secret",
+        "east-webhook-secret",
     ]);
     assert_eq!(files(&containers.join("east-node-1")), node);
     let edge =
         expected(&["country.mmdb", "edge-cookies", "edge-token", "edge.toml", "reader-token"]);
     assert_eq!(files(&containers.join("edge-1")), edge);
-    let sandbox = expected(&["payment-key", "sandbox-control-token", "webhook-secret"]);
+    let sandbox = expected(&[
+        "payment-key",
+        "sandbox-control-token",
+        "east-webhook-secret",
+        "south-webhook-secret",
+        "west-webhook-secret",
+    ]);
     assert_eq!(files(&containers.join("sandbox")), sandbox);
 }

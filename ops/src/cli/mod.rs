@@ -52,7 +52,7 @@ enum OpsCommand {
     Arbiter(crate::arbiter::ArbiterArgs),
     /// Make encrypted backups of regions and arbiters, and restore them
     Backup(crate::backup::BackupArgs),
-    /// Rotate the keys that sign sessions and reservation ids
+    /// Create, rotate and revoke the keys that sign sessions, reservation ids and tickets
     Keys(crate::keys::KeysArgs),
     /// Send simulated buyers, then verify the books
     Load(crate::load::LoadOptions),

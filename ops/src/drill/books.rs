@@ -70,7 +70,7 @@ pub(super) async fn audit(cluster: &ClusterFile, written_off: Option<&str>) -> R
 /// places back when they poll; but no fault of a drill may make that necessary.
 fn count_lost_by_redis(evidence: &AuditEvidence) -> usize {
     let accepted = evidence.records.iter().filter(|it| matches!(it, CrowdRecord::Accepted { .. }));
-    let ids = accepted.filter_map(|it| ReservationId::parse(it.reservation(), &evidence.ring).ok());
+    let ids = accepted.filter_map(|it| ReservationId::parse_unverified(it.reservation()).ok());
     let is_lost = |id: &ReservationId| {
         let states = evidence.books.iter().map(|books| &books.state);
         let states =

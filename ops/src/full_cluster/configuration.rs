@@ -82,7 +82,7 @@ pub fn write(home: &ClusterHome, layout: &FullLayout) -> Result<ClusterFile> {
     let cluster = ConfigurationWriter {
         home,
         layout,
-        secrets: SecretFiles::ensure(home)?,
+        secrets: SecretFiles::ensure(home, layout.regions().iter().map(|it| &it.layout.region))?,
         authority,
         regions: layout.regions(),
         members: layout.arbiters().iter().zip(layout.arbiter_ids).map(member).collect(),
@@ -368,7 +368,7 @@ impl ConfigurationWriter<'_> {
             peer_listen: listening.peer_address(),
             operator_listen: listening.operator_address(),
             tls: &tls,
-            operator_token_file: &self.secrets.operator_token,
+            operator_token_file: &self.secrets.arbiter_token,
             join: id != layout.id,
             members: &self.members,
             regions: &regions,
@@ -445,9 +445,10 @@ impl ConfigurationWriter<'_> {
 
     fn write_sandbox(&self) -> Result<()> {
         let folder = self.folder("sandbox")?;
-        let SecretFiles { payment_key, webhook_secret, sandbox_control_token, .. } = &self.secrets;
-        for secret in [payment_key, webhook_secret, sandbox_control_token] {
-            folder.copy_secret(secret)?;
+        folder.copy_secret(&self.secrets.payment_key)?;
+        folder.copy_secret(&self.secrets.sandbox_control_token)?;
+        for region in &self.regions {
+            folder.copy_secret(&self.secrets.of(&region.layout.region).webhook_secret)?;
         }
         Ok(())
     }
@@ -480,9 +481,9 @@ impl ConfigurationWriter<'_> {
                 public: format!("http://{}", region.haproxy()),
                 admin: format!("http://{}", region.admin()),
                 position: Some(region.layout.position),
-                operator_token_file: secrets.operator_token.clone(),
+                operator_token_file: secrets.of(&region.layout.region).operator_token,
                 door_token_file: secrets.door_token.clone(),
-                ticket_public_key_file: secrets.ticket_public_key.clone(),
+                ticket_public_key_file: secrets.ticket_public_keys.clone(),
                 postgres,
                 redis,
                 node_folder: PathBuf::new(),
@@ -503,10 +504,10 @@ impl ConfigurationWriter<'_> {
             edges: self.layout.edges().into_iter().map(edge).collect(),
             arbiters: self.members.clone(),
             operator_certificate: Some(certificate),
-            arbiter_token_file: Some(secrets.operator_token.clone()),
+            arbiter_token_file: Some(secrets.arbiter_token.clone()),
             sandbox: Some(SandboxAccess::of(format!("http://{}", self.layout.sandbox()), secrets)),
             mail_viewer: None,
-            key_ring_file: secrets.ring.clone(),
+            master_keys_file: secrets.master_keys.clone(),
             records_folder: self.home.subfolder("records"),
         })
     }

@@ -205,7 +205,7 @@ impl FullCluster {
     }
 
     /// Folder of a server's configuration. A file `environment` there sets variables at its start.
-    pub(crate) fn folder_of(&self, server: &str) -> PathBuf {
+    pub fn folder_of(&self, server: &str) -> PathBuf {
         self.runner.folder(server)
     }
 

@@ -140,7 +140,7 @@ impl ServerRunner {
         }
         let mut command = format!(
             "ops sandbox --listen={} --secret-key-file=payment-key --record=\"$DATA/record\" \
-             --control-token-file=sandbox-control-token --webhook-secret-file=webhook-secret",
+             --control-token-file=sandbox-control-token --webhook-secrets-folder=.",
             self.layout.sandbox()
         );
         for region in self.layout.regions() {

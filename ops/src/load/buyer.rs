@@ -409,7 +409,9 @@ fn require_same_place(
         // When a takeover begins or ends, two regions may each take one of the two.
         (Ok((a, _)), Ok((b, _))) if a.region != b.region => Ok(a),
         (Ok((a, a_fresh)), Ok((b, b_fresh))) => {
-            if a.reservation != b.reservation {
+            // During a key rotation, two nodes sign the same place with different keys.
+            let place = region_api::ReservationId::parse_unverified;
+            if place(&a.reservation) != place(&b.reservation) {
                 return Err(CallError::Broken(format!(
                     "one request, two places: {} {}",
                     a.reservation, b.reservation

@@ -106,7 +106,7 @@ fn launch(
         peer_listen: layout.peer_address(),
         operator_listen: layout.operator_address(),
         tls: &tls,
-        operator_token_file: &setup.secrets.operator_token,
+        operator_token_file: &setup.secrets.arbiter_token,
         join: false,
         members: &arbiter_set.members,
         regions: &regions,

@@ -53,7 +53,7 @@ pub async fn run(context: &CommandContext, args: UpArgs) -> Result<()> {
     }
     let programs = ClusterPrograms::build(args.standalone)?;
     let _lock = home.lock()?;
-    let secrets = SecretFiles::ensure(home)?;
+    let secrets = SecretFiles::ensure(home, regions.iter().map(|layout| &layout.region))?;
     let arbiter_set = if args.standalone { None } else { Some(ArbiterSet::prepare(home)?) };
     let setup = ClusterSetup {
         home,
@@ -134,10 +134,10 @@ async fn start(setup: &ClusterSetup<'_>) -> Result<ClusterFile> {
         edges,
         arbiters: arbiter_set.map(|arbiter_set| arbiter_set.members.clone()).unwrap_or_default(),
         operator_certificate: arbiter_set.map(|arbiter_set| arbiter_set.operator.clone()),
-        arbiter_token_file: arbiter_set.map(|_| setup.secrets.operator_token.clone()),
+        arbiter_token_file: arbiter_set.map(|_| setup.secrets.arbiter_token.clone()),
         sandbox: Some(sandbox),
         mail_viewer: Some(mail_viewer),
-        key_ring_file: setup.secrets.ring.clone(),
+        master_keys_file: setup.secrets.master_keys.clone(),
         records_folder,
     })
 }

@@ -57,9 +57,9 @@ pub(super) async fn start_region(
         public: format!("http://{}", layout.public()),
         admin: format!("http://{}", layout.admin()),
         position: Some(layout.position),
-        operator_token_file: setup.secrets.operator_token.clone(),
+        operator_token_file: setup.secrets.of(&layout.region).operator_token,
         door_token_file: setup.secrets.door_token.clone(),
-        ticket_public_key_file: setup.secrets.ticket_public_key.clone(),
+        ticket_public_key_file: setup.secrets.ticket_public_keys.clone(),
         postgres,
         redis,
         node_folder,
@@ -207,7 +207,7 @@ async fn launch_sandbox(setup: &ClusterSetup<'_>) -> Result<((), WasRunning)> {
     let files = [
         ("--secret-key-file", setup.secrets.payment_key.clone()),
         ("--control-token-file", setup.secrets.sandbox_control_token.clone()),
-        ("--webhook-secret-file", setup.secrets.webhook_secret.clone()),
+        ("--webhook-secrets-folder", setup.secrets.folder.clone()),
         ("--record", folder.join("record")),
     ];
     args.extend(files.into_iter().flat_map(|(flag, file)| [flag.into(), file.into_os_string()]));

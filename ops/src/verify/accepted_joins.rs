@@ -9,8 +9,11 @@ use crate::load::crowd_journal::CrowdRecord;
 use region_api::session::Subject;
 use region_api::wire::ledger::{ReservationRow, ReservationRowState};
 use region_api::wire::{NodeStatus, TicketStatus};
-use region_api::{ConcertName, KeyRing, ReservationId, UserId, user_matches_hash};
-use std::collections::{HashMap, HashSet};
+use region_api::{
+    ConcertName, KeyRing, RegionName, ReservationId, ReservationIdError, SealError, UserId,
+    user_matches_hash,
+};
+use std::collections::{BTreeMap, HashMap, HashSet};
 
 const INVARIANT: &str = "invariant_accepted";
 
@@ -123,7 +126,8 @@ pub fn invariant_accepted(
     lost_regions: &mut LostRegions,
     problems: &mut ProblemList,
 ) -> u64 {
-    let AuditEvidence { books, status, records, ring, .. } = evidence;
+    let AuditEvidence { books, status, records, keys, .. } = evidence;
+    let rings = keys.rings();
     let entries: HashMap<(&str, &ConcertName), EntryLookup<'_>> = books
         .iter()
         .map(|books| {
@@ -137,7 +141,7 @@ pub fn invariant_accepted(
         let CrowdRecord::Accepted { reservation, user, request_id, quantity, .. } = record else {
             continue;
         };
-        let id = match ReservationId::parse(reservation, ring) {
+        let id = match parse_id(reservation, &rings) {
             Ok(id) => id,
             Err(error) => {
                 problems.add(
@@ -177,7 +181,7 @@ pub fn invariant_accepted(
     lost_regions.requests += lost_joins.len() as u64;
     for (_, join) in crowd.iter().filter(|(reservation, _)| !lost_joins.contains(**reservation)) {
         if let Some(entries) = entries.get(&(join.id.region.as_str(), &join.id.concert)) {
-            check_join(join, entries, ring, problems);
+            check_join(join, entries, &keys.keys, problems);
         } else {
             problems.add(
                 INVARIANT,
@@ -190,6 +194,15 @@ pub fn invariant_accepted(
         check_final_state(record, &crowd, &entries, lost_regions, problems);
     }
     crowd.len() as u64
+}
+
+/// Checks an id with the keys of the region that it names.
+fn parse_id(
+    text: &str,
+    rings: &BTreeMap<RegionName, KeyRing>,
+) -> Result<ReservationId, ReservationIdError> {
+    let ring = rings.get(&ReservationId::parse_unverified(text)?.region);
+    ReservationId::parse(text, ring.ok_or(SealError::UnknownKey)?)
 }
 
 fn check_join(

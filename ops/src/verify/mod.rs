@@ -26,6 +26,7 @@ use arbiter_log::ReplayBase;
 use concert_books::ConcertBooks;
 use harness::cluster::arbiter_client::ArbiterClient;
 use harness::cluster::client::{self, AdminAccess};
+use harness::cluster::secrets::read_master_keys;
 use harness::cluster::{ArbiterAccess, ClusterFile, SandboxAccess, read_secret};
 use harness::sandbox::{ProviderPayment, ProviderPaymentsPage};
 use problems::{AuditProblem, ProblemList};
@@ -33,7 +34,7 @@ use proof::LostRegions;
 use quota_protocol::PoolId;
 use quota_protocol::issuer::RegionState;
 use region_api::wire::{ConcertList, NodeStatus};
-use region_api::{ConcertName, KeyRing, RegionName};
+use region_api::{ConcertName, MasterKeys, RegionName};
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -50,7 +51,7 @@ pub struct AuditSources {
     /// Files written by `ops load`.
     pub records: Vec<PathBuf>,
     /// Keys that sign reservation ids.
-    pub ring: KeyRing,
+    pub keys: MasterKeys,
     /// Audits only this concert; `None` audits all.
     pub concert: Option<ConcertName>,
 }
@@ -70,7 +71,6 @@ impl AuditSources {
             true => None,
             false => Some((ArbiterClient::of(cluster)?, cluster.arbiters.clone())),
         };
-        let ring = std::fs::read(&cluster.key_ring_file).context("reading the key ring")?;
         Ok(Self {
             regions: cluster.regions.iter().map(AdminAccess::of).collect::<Result<_>>()?,
             arbiters,
@@ -79,7 +79,7 @@ impl AuditSources {
                 true => list_crowd_records(&cluster.records_folder)?,
                 false => records,
             },
-            ring: KeyRing::from_json(&ring)?,
+            keys: read_master_keys(&cluster.master_keys_file)?,
             concert,
         })
     }
@@ -100,7 +100,7 @@ pub struct AuditEvidence {
     /// Joins, payments and final states, as simulated buyers saw them.
     pub records: Vec<CrowdRecord>,
     /// Keys that sign reservation ids.
-    pub ring: KeyRing,
+    pub keys: MasterKeys,
 }
 
 /// Output of `ops verify --json`.
@@ -293,7 +293,7 @@ pub async fn gather_evidence(
         arbiter_evidence,
         provider,
         records,
-        ring: sources.ring.clone(),
+        keys: sources.keys.clone(),
     })
 }
 

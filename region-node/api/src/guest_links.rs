@@ -62,7 +62,7 @@ mod tests {
 
     #[test]
     fn the_newest_links_are_kept_and_fit_into_a_session() {
-        let ring = KeyRing::new(&[[1; 32], [2; 32], [3; 32], [4; 32]]).unwrap();
+        let ring = KeyRing::new(&[[1; 32], [2; 32], [3; 32], [4; 32], [6; 32]]).unwrap();
         let user: UserId = "a".repeat(SUBJECT_MAX_BYTES).parse().unwrap();
         let mut links = GuestLinks::default();
         for guest in (0..20).chain([19]) {

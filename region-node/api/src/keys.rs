@@ -1,12 +1,15 @@
 //! The key ring: secrets by purpose, one that signs and older ones that still verify; and the keyed
-//! hashes that replace user ids and identity documents.
+//! hashes that replace user ids and identity documents. Each region has a ring of its own, derived
+//! from the [`MasterKeys`](crate::MasterKeys).
 //!
 //! `Debug` shows no secret, dropped secrets are wiped, and comparisons take constant time. Keys for
 //! `user` and `identity` must not be rotated while a sale is open: ticket limits compare their
 //! hashes.
 
+use crate::key_pairs::{PrivateKey, PublicKey};
 use crate::limits;
-use crate::names::{ConcertName, IdentityHash, UserHash};
+use crate::names::{ConcertName, IdentityHash, RegionName, UserHash};
+use crate::region_keys::{RegionKeys, RegionPublicKeys};
 use crate::session::UserId;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
@@ -23,18 +26,20 @@ use zeroize::{Zeroize as _, Zeroizing};
 pub enum KeyPurpose {
     /// Signs reservation ids.
     Reservation,
-    /// Signs session tokens, recovery tokens and challenges.
+    /// Signs session tokens, recovery tokens, challenges and calls between regions.
     Session,
     /// Hashes user ids.
     User,
     /// Hashes identity documents.
     Identity,
+    /// Signs ticket codes and the lists for doors.
+    Ticket,
 }
 
 impl KeyPurpose {
     /// All purposes, in the order of the key ring's file.
-    pub const ALL: [KeyPurpose; 4] =
-        [KeyPurpose::Reservation, KeyPurpose::Session, KeyPurpose::User, KeyPurpose::Identity];
+    pub const ALL: [KeyPurpose; 5] =
+        [Self::Reservation, Self::Session, Self::User, Self::Identity, Self::Ticket];
 
     /// The spelling in the key ring's file.
     pub fn as_str(self) -> &'static str {
@@ -43,6 +48,7 @@ impl KeyPurpose {
             KeyPurpose::Session => "session",
             KeyPurpose::User => "user",
             KeyPurpose::Identity => "identity",
+            KeyPurpose::Ticket => "ticket",
         }
     }
 }
@@ -60,7 +66,7 @@ pub type KeyId = u8;
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum KeyRingError {
     /// The file is not JSON of the expected shape.
-    #[error("the key ring is not JSON of the expected shape (line {line}, column {column})")]
+    #[error("the key file is not JSON of the expected shape (line {line}, column {column})")]
     Malformed {
         /// Line, from 1.
         line: usize,
@@ -106,6 +112,16 @@ pub enum KeyRingError {
         /// Number of the key.
         key: KeyId,
     },
+    /// The master keys have no region of this name.
+    #[error("the master keys have no region {0}")]
+    NoSuchRegion(RegionName),
+}
+
+/// Drops the parser's message, which may quote a secret.
+impl From<serde_json::Error> for KeyRingError {
+    fn from(error: serde_json::Error) -> Self {
+        Self::Malformed { line: error.line(), column: error.column() }
+    }
 }
 
 #[derive(Clone)]
@@ -114,6 +130,8 @@ struct SigningKey {
     secret: Zeroizing<Vec<u8>>,
     /// HMAC state after the key was mixed in. A copy of it saves two hash blocks per signature.
     keyed_hmac: Hmac<Sha256>,
+    /// Derived from the secret. Makes the signatures that doors and other regions check.
+    private_key: PrivateKey,
 }
 
 #[derive(Clone)]
@@ -123,11 +141,13 @@ struct PurposeKeys {
     keys: Vec<SigningKey>,
 }
 
-/// The secrets that sign tokens and ids. All regions use the same file.
+/// The secrets that sign tokens and ids. All nodes of a region use the same file.
 #[derive(Clone)]
 pub struct KeyRing {
     /// Indexed by [`KeyPurpose`].
-    purposes: [PurposeKeys; 4],
+    purposes: [PurposeKeys; 5],
+    /// `None` in the master keys.
+    pub(crate) region: Option<RegionKeys>,
 }
 
 /// A secret as base64.
@@ -150,56 +170,116 @@ struct PurposeKeysFile {
 
 #[derive(Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-struct KeyRingFile {
+pub(crate) struct KeyRingFile {
     reservation: PurposeKeysFile,
     session: PurposeKeysFile,
     user: PurposeKeysFile,
     identity: PurposeKeysFile,
+    ticket: PurposeKeysFile,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    region: Option<RegionKeys>,
 }
 
 impl KeyRing {
     /// Creates a ring with key 1 for every purpose. `secrets` must be random, in the order of
     /// [`KeyPurpose::ALL`].
-    pub fn new(secrets: &[[u8; 32]; 4]) -> Result<KeyRing, KeyRingError> {
+    pub fn new(secrets: &[[u8; 32]; 5]) -> Result<KeyRing, KeyRingError> {
         let keys = |purpose: KeyPurpose| {
             let secret = Zeroizing::new(secrets[purpose as usize].to_vec());
-            Ok(PurposeKeys { current: 1, keys: vec![SigningKey::new(purpose, 1, secret)?] })
+            Ok::<_, KeyRingError>(PurposeKeys {
+                current: 1,
+                keys: vec![SigningKey::new(purpose, 1, secret)?],
+            })
         };
-        let [a, b, c, d] = KeyPurpose::ALL;
-        KeyRing { purposes: [keys(a)?, keys(b)?, keys(c)?, keys(d)?] }.check_distinct()
+        let [a, b, c, d, e] = KeyPurpose::ALL.map(keys);
+        KeyRing { purposes: [a?, b?, c?, d?, e?], region: None }.check_distinct()
     }
 
-    /// Reads the key ring's file:
-    /// `{"reservation":{"current":1,"keys":{"1":"<base64>"}},"session":…,"user":…,"identity":…}`.
+    /// Reads the key ring's file.
     pub fn from_json(json: &[u8]) -> Result<KeyRing, KeyRingError> {
-        let file: KeyRingFile = serde_json::from_slice(json).map_err(|error| {
-            KeyRingError::Malformed { line: error.line(), column: error.column() }
-        })?;
+        Self::from_file(serde_json::from_slice(json)?)
+    }
+
+    pub(crate) fn from_file(file: KeyRingFile) -> Result<KeyRing, KeyRingError> {
         let purposes = [
             PurposeKeys::from_file(KeyPurpose::Reservation, &file.reservation)?,
             PurposeKeys::from_file(KeyPurpose::Session, &file.session)?,
             PurposeKeys::from_file(KeyPurpose::User, &file.user)?,
             PurposeKeys::from_file(KeyPurpose::Identity, &file.identity)?,
+            PurposeKeys::from_file(KeyPurpose::Ticket, &file.ticket)?,
         ];
-        KeyRing { purposes }.check_distinct()
+        KeyRing { purposes, region: file.region }.check_distinct()
     }
 
     /// Writes the key ring's file. It must be readable by its owner only.
     pub fn to_json(&self) -> Zeroizing<String> {
+        let json = serde_json::to_string_pretty(&self.to_file());
+        Zeroizing::new(json.expect("a map of texts is always JSON"))
+    }
+
+    pub(crate) fn to_file(&self) -> KeyRingFile {
         let file = |purpose: KeyPurpose| {
             let keys = &self.purposes[purpose as usize];
             let texts =
                 keys.keys.iter().map(|key| (key.id, SecretText(STANDARD.encode(&*key.secret))));
             PurposeKeysFile { current: keys.current, keys: texts.collect() }
         };
-        let file = KeyRingFile {
+        KeyRingFile {
             reservation: file(KeyPurpose::Reservation),
             session: file(KeyPurpose::Session),
             user: file(KeyPurpose::User),
             identity: file(KeyPurpose::Identity),
+            ticket: file(KeyPurpose::Ticket),
+            region: self.region.clone(),
+        }
+    }
+
+    /// Derives the secrets of a region from master keys. Keys that hash people stay the same.
+    pub(crate) fn derive(&self, region: &RegionName, revocations: u32) -> KeyRing {
+        let mut derived = self.clone();
+        for (purpose, label) in [
+            (KeyPurpose::Reservation, format!("region {region}")),
+            (KeyPurpose::Session, format!("region {region} {revocations}")),
+            (KeyPurpose::Ticket, format!("region {region}")),
+        ] {
+            for key in &mut derived.purposes[purpose as usize].keys {
+                let secret = Zeroizing::new(derive_secret(&key.keyed_hmac, &label).to_vec());
+                *key = SigningKey::new(purpose, key.id, secret).expect("32 bytes are a secret");
+            }
+        }
+        derived
+    }
+
+    pub(crate) fn public_keys(&self) -> RegionPublicKeys {
+        let of = |purpose: KeyPurpose| {
+            let keys = self.purposes[purpose as usize].keys.iter();
+            keys.map(|key| (key.id, key.private_key.public_key())).collect()
         };
-        let json = serde_json::to_string_pretty(&file);
-        Zeroizing::new(json.expect("a map of texts is always JSON"))
+        RegionPublicKeys { session: of(KeyPurpose::Session), ticket: of(KeyPurpose::Ticket) }
+    }
+
+    /// The region that this ring was derived for.
+    pub fn region(&self) -> Option<&RegionName> {
+        self.region.as_ref().map(|region| &region.name)
+    }
+
+    /// Whether this is another region, whose public keys are in the ring.
+    pub fn has_other_region(&self, other: &RegionName) -> bool {
+        self.region.as_ref().is_some_and(|region| region.others.contains_key(other))
+    }
+
+    /// The Ed25519 key that signs now.
+    pub fn private_key(&self, purpose: KeyPurpose) -> &PrivateKey {
+        let keys = &self.purposes[purpose as usize];
+        &keys.find(keys.current).expect("the current key exists").private_key
+    }
+
+    /// The public keys of ticket codes, by region.
+    pub fn ticket_keys(&self) -> BTreeMap<RegionName, Vec<PublicKey>> {
+        let Some(region) = &self.region else { return BTreeMap::new() };
+        let own = (region.name.clone(), self.public_keys());
+        let all = region.others.clone().into_iter().chain([own]);
+        all.map(|(name, keys)| (name, keys.ticket.into_values().collect())).collect()
     }
 
     /// Adds a key and returns its number. With `activate` it signs from now on; the older keys
@@ -343,8 +423,14 @@ impl SigningKey {
             return Err(bad_secret());
         }
         let keyed_hmac = Hmac::new_from_slice(&secret).map_err(|_| bad_secret())?;
-        Ok(SigningKey { id, secret, keyed_hmac })
+        let private_key = PrivateKey::from_seed(&derive_secret(&keyed_hmac, "private key"));
+        Ok(SigningKey { id, secret, keyed_hmac, private_key })
     }
+}
+
+/// No published HMAC reveals the result: labels begin with a letter, and sealed texts never do.
+fn derive_secret(key: &Hmac<Sha256>, label: &str) -> Zeroizing<[u8; 32]> {
+    Zeroizing::new(key.clone().chain_update(label).finalize().into_bytes().into())
 }
 
 /// The hash that replaces a user id in reservation ids, queues and databases. The user id cannot be

@@ -8,11 +8,14 @@
 pub mod challenge;
 mod codec;
 pub mod guest_links;
+pub mod key_pairs;
 pub mod keys;
 pub mod limits;
+mod master_keys;
 pub mod names;
 pub mod peer_pass;
 pub mod redis_replication;
+mod region_keys;
 pub mod reservation_id;
 pub mod revocation;
 mod seal;
@@ -26,10 +29,12 @@ pub use common_api::{
     BodyError, Code, Currency, InvalidField, Money, Problem, SideEffects, Timestamp,
 };
 pub use common_api::{body, problem, units};
+pub use key_pairs::{PrivateKey, PublicKey};
 pub use keys::{
     KeyPurpose, KeyRing, KeyRingError, identity_hash, identity_matches_hash, user_hash,
     user_hashes, user_matches_hash,
 };
+pub use master_keys::MasterKeys;
 pub use names::{
     ConcertName, Entry, IdentityHash, NameError, RegionName, TierName, TierNo, UserHash,
 };
@@ -39,4 +44,4 @@ pub use revocation::{Revocation, SignIns};
 pub use seal::SealError;
 pub use session::{Recovery, Session, TokenError, UserId, Verified};
 pub use signed_json::{SignedJsonError, sign_json, verify_json};
-pub use ticket_code::{TicketCode, TicketCodeError, TicketSigner, TicketVerifier};
+pub use ticket_code::{TicketCode, TicketCodeError};

@@ -84,3 +84,8 @@ pub const SECRET_MIN_BYTES: usize = 32;
 pub const SECRET_MAX_BYTES: usize = 64;
 /// Keys of one purpose: the current one and those that still verify.
 pub const KEYS_PER_PURPOSE_MAX: usize = 16;
+/// Signatures of other regions that a node remembers as correct: the buyers of a lost region, in
+/// 35 MB. Beyond that, all are checked once more.
+pub const VERIFIED_SIGNATURES_MAX: usize = 900_000;
+/// Passes that are made within this time are equal, so that their signature is checked once.
+pub const PEER_PASS_STEP_MS: u64 = 10_000;

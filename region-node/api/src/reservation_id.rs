@@ -1,6 +1,6 @@
 //! Reservation ids: a signed text that contains the request and its place in the queue.
 //!
-//! With an id every node of every region can answer for a reservation, even if the queue that held
+//! With an id every node of its region can answer for a reservation, even if the queue that held
 //! it was lost. The user is contained only as a keyed hash. Every join and every poll handles an
 //! id, so signing allocates only the text, and parsing allocates nothing.
 
@@ -114,6 +114,22 @@ impl ReservationId {
         let body = seal::open(Kind::Reservation, text, ring, &mut buffer)?;
         let id = Self::read(body).ok_or(ReservationIdError::Contents)?;
         if id.is_in_bounds() { Ok(id) } else { Err(ReservationIdError::Contents) }
+    }
+
+    /// Reads the fields without checking the signature. Anybody can make up such an id.
+    pub fn parse_unverified(text: &str) -> Result<ReservationId, ReservationIdError> {
+        let mut buffer = [0; MAX_BYTES];
+        let body = seal::decode(Kind::Reservation, text, &mut buffer)?.body;
+        Self::read(body).filter(Self::is_in_bounds).ok_or(SealError::Malformed.into())
+    }
+
+    /// Like [`Self::parse`], but also reads ids of the other regions. Only those regions can check
+    /// them: nothing may be stored or changed here because of such an id.
+    pub fn parse_for_routing(text: &str, ring: &KeyRing) -> Result<Self, ReservationIdError> {
+        Self::parse(text, ring).or_else(|error| {
+            let id = Self::parse_unverified(text).ok();
+            id.filter(|id| ring.has_other_region(&id.region)).ok_or(error)
+        })
     }
 
     fn read(body: &[u8]) -> Option<ReservationId> {

@@ -1,7 +1,7 @@
 //! Which sign-ins of a user were ended before their time, as one region tells the others.
 //!
-//! Signed like a session, with the keys that all regions have: whoever can revoke a session can
-//! also make one. A message that is repeated changes nothing.
+//! Signed like a session: a region that can revoke a session can also make one. A message that is
+//! repeated changes nothing.
 
 use crate::codec::{Reader, U48_MAX};
 use crate::keys::{KeyRing, user_hash};

@@ -3,9 +3,14 @@
 //!
 //! The HMAC also covers the head, so that a token of one kind is never accepted as another. The
 //! body is read only after the HMAC was checked.
+//!
+//! Only the region that sealed a text can check its HMAC. For other regions, it appends its name
+//! and an Ed25519 signature: `SEALED.REGION.SIGNATURE`. Reservation ids have none, because every
+//! join makes one; other regions forward calls about them.
 
 use crate::codec::Writer;
 use crate::keys::{KeyPurpose, KeyRing};
+use crate::names::RegionName;
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 
@@ -23,7 +28,7 @@ pub(crate) enum Kind {
     Session = 2,
     Recovery = 3,
     Challenge = 4,
-    // 5 and 8 are ticket codes.
+    // 8 is a ticket code.
     Revocation = 6,
     PeerPass = 7,
     GuestLinks = 9,
@@ -32,8 +37,6 @@ pub(crate) enum Kind {
 /// First byte of a ticket code. Ticket codes are signed with Ed25519 and have a format of their
 /// own; only their kind is numbered here.
 pub(crate) const TICKET_FIRST_BYTE: u8 = VERSION << 4 | 8;
-/// First byte of earlier ticket codes, which do not name their region.
-pub(crate) const TICKET_WITHOUT_REGION_FIRST_BYTE: u8 = VERSION << 4 | 5;
 
 impl Kind {
     fn first_byte(self) -> u8 {
@@ -84,23 +87,79 @@ pub(crate) fn finish<const N: usize>(kind: Kind, ring: &KeyRing, mut writer: Wri
     writer.put(&tag[..TAG_BYTES]);
     let mut text = String::with_capacity(writer.bytes().len() * 4 / 3 + 1);
     URL_SAFE_NO_PAD.encode_string(writer.bytes(), &mut text);
+    if let Some(region) = &ring.region
+        && kind != Kind::Reservation
+        && !region.others.is_empty()
+    {
+        let signature = ring.private_key(purpose).sign_bytes(text.as_bytes());
+        text.extend([".", region.name.as_str(), "."]);
+        URL_SAFE_NO_PAD.encode_string(signature, &mut text);
+    }
     text
 }
 
-/// Decodes a sealed text into `buffer`, checks its kind and signature, and returns the body.
-pub(crate) fn open<'a>(
+/// A decoded text whose HMAC was not checked yet.
+pub(crate) struct UncheckedText<'a> {
+    /// Head and body.
+    message: &'a [u8],
+    tag: &'a [u8; TAG_BYTES],
+    key: u8,
+    pub(crate) body: &'a [u8],
+}
+
+/// Decodes a sealed text into `buffer` and checks its kind.
+pub(crate) fn decode<'a>(
     kind: Kind,
-    text: &str,
-    ring: &KeyRing,
+    sealed: &str,
     buffer: &'a mut [u8],
-) -> Result<&'a [u8], SealError> {
-    let len = URL_SAFE_NO_PAD.decode_slice(text, buffer).map_err(|_| SealError::Malformed)?;
+) -> Result<UncheckedText<'a>, SealError> {
+    let len = URL_SAFE_NO_PAD.decode_slice(sealed, buffer).map_err(|_| SealError::Malformed)?;
     let (message, tag) =
         buffer[..len].split_last_chunk::<TAG_BYTES>().ok_or(SealError::Malformed)?;
     let (&[first, key], body) =
         message.split_first_chunk::<HEAD_BYTES>().ok_or(SealError::Malformed)?;
     if first != kind.first_byte() {
         return Err(SealError::UnknownVersion);
+    }
+    Ok(UncheckedText { message, tag, key, body })
+}
+
+/// A text with the signature for other regions.
+pub(crate) struct SignedText<'a> {
+    sealed: &'a str,
+    /// The region that claims to have signed.
+    pub(crate) signer: &'a str,
+    signature: &'a str,
+}
+
+impl<'a> SignedText<'a> {
+    pub(crate) fn split(text: &'a str) -> Option<Self> {
+        let (sealed, rest) = text.split_once('.')?;
+        let (signer, signature) = rest.split_once('.')?;
+        Some(Self { sealed, signer, signature })
+    }
+}
+
+/// Decodes a text into `buffer` and returns the body. Checks the kind, and the HMAC of this region
+/// or the signature of another one.
+pub(crate) fn open<'a>(
+    kind: Kind,
+    text: &str,
+    ring: &KeyRing,
+    buffer: &'a mut [u8],
+) -> Result<&'a [u8], SealError> {
+    let signed = if kind == Kind::Reservation { None } else { SignedText::split(text) };
+    let sealed = signed.as_ref().map_or(text, |signed| signed.sealed);
+    let UncheckedText { message, tag, key, body } = decode(kind, sealed, buffer)?;
+    if let (Some(signed), Some(region)) = (signed, &ring.region)
+        && signed.signer != region.name.as_str()
+    {
+        let signer = RegionName::new(signed.signer).map_err(|_| SealError::Malformed)?;
+        let mut signature = [0; 64];
+        if URL_SAFE_NO_PAD.decode_slice(signed.signature, &mut signature) != Ok(64) {
+            return Err(SealError::Malformed);
+        }
+        return region.verify(&signer, key, sealed, &signature).map(|()| body);
     }
     match ring.verify(kind.purpose(), key, message, tag) {
         None => Err(SealError::UnknownKey),

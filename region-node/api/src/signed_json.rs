@@ -4,7 +4,7 @@
 //! Such a text is never accepted as a ticket code, nor the reverse, because the first signed bytes
 //! differ.
 
-use crate::ticket_code::{TicketSigner, TicketVerifier};
+use crate::key_pairs::{PrivateKey, PublicKey};
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use serde::Serialize;
@@ -25,7 +25,7 @@ pub enum SignedJsonError {
 }
 
 /// Signs a document.
-pub fn sign_json(document: &impl Serialize, signer: &TicketSigner) -> serde_json::Result<String> {
+pub fn sign_json(document: &impl Serialize, signer: &PrivateKey) -> serde_json::Result<String> {
     let mut text = format!("{HEADER}.");
     URL_SAFE_NO_PAD.encode_string(serde_json::to_vec(document)?, &mut text);
     let signature = signer.sign_bytes(text.as_bytes());
@@ -37,7 +37,7 @@ pub fn sign_json(document: &impl Serialize, signer: &TicketSigner) -> serde_json
 /// Checks the signature with each key, then reads the document.
 pub fn verify_json<T: DeserializeOwned>(
     text: &str,
-    keys: &[TicketVerifier],
+    keys: &[PublicKey],
 ) -> Result<T, SignedJsonError> {
     let (message, signature) = text.trim().rsplit_once('.').ok_or(SignedJsonError::Forged)?;
     let content = message.strip_prefix(HEADER).and_then(|rest| rest.strip_prefix('.'));

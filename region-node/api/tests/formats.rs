@@ -75,7 +75,7 @@ fn golden_revocations() {
 
 #[test]
 fn golden_signed_json() {
-    let signer = TicketSigner::from_seed(&[7; 32]);
+    let signer = PrivateKey::from_seed(&[7; 32]);
     let text = sign_json(&["demo"], &signer).unwrap();
     let golden = concat!(
         "eyJhbGciOiJFZERTQSJ9.WyJkZW1vIl0.",
@@ -83,13 +83,13 @@ fn golden_signed_json() {
     );
     assert_eq!(text, golden);
     let read = |text: &str, seed| {
-        let key = TicketSigner::from_seed(&[seed; 32]).verifier();
+        let key = PrivateKey::from_seed(&[seed; 32]).public_key();
         verify_json::<Vec<String>>(text, &[key]).ok()
     };
     assert_eq!(read(&text, 7), Some(vec!["demo".to_owned()]));
     assert_eq!(read(&text, 8), None, "another key");
     assert_eq!(read(&text.replace("eyJ", "eyI"), 7), None, "another header");
-    assert!(TicketCode::verify(&text, &[signer.verifier()]).is_err());
+    assert!(TicketCode::verify(&text, &[signer.public_key()]).is_err());
 }
 
 #[test]
@@ -101,19 +101,12 @@ fn golden_challenge_nonce() {
 
 #[test]
 fn golden_ticket_code() {
+    let signer = PrivateKey::from_seed(&[5; 32]);
     let golden = concat!(
-        "FQGQAAAAAHAAgAAAAAAAAAGlpaWlpaWlpaWlpaWlpaWlBGRlbW8BQTUw-GfRGpA7A6ig4C1xUgY0-y2X",
-        "j9aDKZbC5p9Hz5Z-w0wjxvWE6GQ0TQnnbBZwNAMia_KsFMmYIb5zu7f5vw4",
-    );
-    let signer = TicketSigner::from_seed(&[5; 32]);
-    let without_region = TicketCode { region: None, ..ticket_code() };
-    assert_eq!(without_region.sign(&signer), golden);
-    assert_eq!(TicketCode::verify(golden, &[signer.verifier()]), Ok(without_region));
-    let with_region = concat!(
         "GAGQAAAAAHAAgAAAAAAAAAGlpaWlpaWlpaWlpaWlpaWlBGRlbW8BQQRlYXN0QhFsxagttgxQw-n4F6vm",
         "L5EcA1bVeNAav3yzmOaS1IpEsrQhIcUZgKGpVT-DyuvklxaCtFlrKEwHXATyvLCEAw",
     );
-    assert_eq!(ticket_code().sign(&signer), with_region);
+    assert_eq!(ticket_code().sign(&signer), golden);
 }
 
 #[test]
@@ -165,6 +158,12 @@ fn golden_key_ring_file() {
             "keys": {
               "1": "BAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQ="
             }
+          },
+          "ticket": {
+            "current": 1,
+            "keys": {
+              "1": "BgYGBgYGBgYGBgYGBgYGBgYGBgYGBgYGBgYGBgYGBgY="
+            }
           }
         }"#]]
     .assert_eq(&ring.to_json());
@@ -174,18 +173,11 @@ fn golden_key_ring_file() {
 
 #[test]
 fn golden_ticket_keys() {
-    let signer = TicketSigner::from_seed(&[5; 32]);
-    expect![[r#"
-        -----BEGIN PRIVATE KEY-----
-        MFECAQEwBQYDK2VwBCIEIAUFBQUFBQUFBQUFBQUFBQUFBQUFBQUFBQUFBQUFBQUF
-        gSEAbnoc3Smwt4/ROvTFWY/v9O8qlxZuPKby5Pv8zYBQW/E=
-        -----END PRIVATE KEY-----
-    "#]]
-    .assert_eq(&signer.to_pem());
+    let signer = PrivateKey::from_seed(&[5; 32]);
     expect![[r#"
         -----BEGIN PUBLIC KEY-----
         MCowBQYDK2VwAyEAbnoc3Smwt4/ROvTFWY/v9O8qlxZuPKby5Pv8zYBQW/E=
         -----END PUBLIC KEY-----
     "#]]
-    .assert_eq(&signer.verifier().to_pem());
+    .assert_eq(&signer.public_key().to_pem());
 }

@@ -16,9 +16,10 @@ fn one_key(id: u8, secret: &str) -> String {
 
 /// Reads a key ring file that is valid except for the given `reservation` keys.
 fn read_ring(reservation: &str) -> Result<KeyRing, KeyRingError> {
-    let [session, user, identity] = [2, 3, 4].map(|byte| one_key(1, &secret(byte)));
+    let [session, user, identity, ticket] = [2, 3, 4, 6].map(|byte| one_key(1, &secret(byte)));
     let json = format!(
-        r#"{{"reservation":{reservation},"session":{session},"user":{user},"identity":{identity}}}"#
+        r#"{{"reservation":{reservation},"session":{session},"user":{user},
+            "identity":{identity},"ticket":{ticket}}}"#
     );
     KeyRing::from_json(json.as_bytes())
 }
@@ -55,7 +56,7 @@ fn errors_and_debug_output_show_no_secret() {
     assert_eq!(
         format!("{:?}", key_ring()),
         "{Reservation: current 1, keys [1], Session: current 1, keys [1], \
-         User: current 1, keys [1], Identity: current 1, keys [1]}"
+         User: current 1, keys [1], Identity: current 1, keys [1], Ticket: current 1, keys [1]}"
     );
     let half_right = one_key(1, &format!("{}!", secret(1)));
     let wrong_type = format!(r#"{{"current":"{}","keys":{{}}}}"#, secret(1));
@@ -63,8 +64,8 @@ fn errors_and_debug_output_show_no_secret() {
         let error = read_ring(&keys).unwrap_err();
         assert!(!format!("{error} {error:?}").contains(&secret(1)[..8]), "{error}");
     }
-    let signer = TicketSigner::from_seed(&[5; 32]);
-    assert_eq!(format!("{signer:?}"), "TicketSigner(…)");
+    let signer = PrivateKey::from_seed(&[5; 32]);
+    assert_eq!(format!("{signer:?}"), "PrivateKey(…)");
     let subject = UserId::Subject(Subject::new("somebody").unwrap());
     let guest = UserId::Guest([7; 16]);
     assert_eq!(format!("{subject:?} {guest:?}"), "UserId(subject) UserId(guest)");
@@ -122,24 +123,13 @@ fn an_identity_has_a_different_hash_at_each_concert() {
 }
 
 #[test]
-fn ticket_keys_are_read_back_from_pem() {
-    let signer = TicketSigner::from_seed(&[5; 32]);
-    let public = signer.verifier();
-    let read = TicketSigner::from_pem(&signer.to_pem()).unwrap();
-    assert_eq!(read.verifier(), public);
-    assert_eq!(TicketVerifier::from_pem(&public.to_pem()), Ok(public.clone()));
-    assert!(TicketVerifier::from_pem(&signer.to_pem()).is_err(), "a private key is no public one");
-    assert!(TicketSigner::from_pem(&public.to_pem()).is_err());
-}
-
-/// `openssl genpkey -algorithm ed25519` writes version 1 of the format, without the public key.
-#[test]
-fn a_private_key_from_openssl_is_read() {
-    let pem = "-----BEGIN PRIVATE KEY-----\n\
-               MC4CAQAwBQYDK2VwBCIEIAUFBQUFBQUFBQUFBQUFBQUFBQUFBQUFBQUFBQUFBQUF\n\
-               -----END PRIVATE KEY-----\n";
-    let expected = TicketSigner::from_seed(&[5; 32]).verifier();
-    assert_eq!(TicketSigner::from_pem(pem).unwrap().verifier(), expected);
+fn public_keys_are_read_back_from_pem() {
+    let keys = [5, 6].map(|byte| PrivateKey::from_seed(&[byte; 32]).public_key());
+    let pem: String = keys.iter().map(PublicKey::to_pem).collect();
+    assert_eq!(PublicKey::all_from_pem(&pem).unwrap(), keys);
+    for wrong in ["", &pem[..150], &pem.replace("PUBLIC", "PRIVATE")] {
+        assert!(PublicKey::all_from_pem(wrong).is_err(), "{wrong}");
+    }
 }
 
 proptest! {

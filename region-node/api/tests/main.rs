@@ -7,6 +7,7 @@ mod common;
 mod formats;
 mod keys;
 mod ledger_pages;
+mod master_keys;
 mod requests;
 mod tokens;
 mod values;

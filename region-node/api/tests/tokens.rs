@@ -32,8 +32,8 @@ fn challenge(difficulty_bits: u8) -> Challenge {
     Challenge { random: [1; 16], difficulty_bits, expires_at_ms: NOW_MS + 1 }
 }
 
-fn signer() -> TicketSigner {
-    TicketSigner::from_seed(&[5; 32])
+fn signer() -> PrivateKey {
+    PrivateKey::from_seed(&[5; 32])
 }
 
 /// Adds the HMAC that [`key_ring`] would compute, whatever the bytes contain.
@@ -48,7 +48,7 @@ fn sign_bytes(mut bytes: Vec<u8>) -> String {
 }
 
 /// Changes every character, cuts at every position, and adds characters at both ends.
-fn assert_mutations_are_refused(text: &str, is_refused: impl Fn(&str) -> bool) {
+pub(crate) fn assert_mutations_are_refused(text: &str, is_refused: impl Fn(&str) -> bool) {
     const ALPHABET: &[u8] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_=+/ ";
     for index in 0..text.len() {
         for &other in ALPHABET.iter().filter(|&&other| other != text.as_bytes()[index]) {
@@ -85,7 +85,7 @@ fn every_mutation_of_a_signed_text_is_refused() {
     assert_mutations_are_refused(&challenge(0).sign(&ring), |text| {
         Challenge::check(text, "", &ring, NOW_MS).is_err()
     });
-    let keys = [signer().verifier()];
+    let keys = [signer().public_key()];
     assert_mutations_are_refused(&ticket_code().sign(&signer()), |text| {
         TicketCode::verify(text, &keys).is_err()
     });
@@ -109,15 +109,15 @@ fn a_token_of_one_kind_is_refused_as_any_other() {
 
 #[test]
 fn texts_signed_with_other_keys_are_refused() {
-    let other_ring = KeyRing::new(&[[11; 32], [12; 32], [13; 32], [14; 32]]).unwrap();
+    let other_ring = KeyRing::new(&[[11; 32], [12; 32], [13; 32], [14; 32], [15; 32]]).unwrap();
     let refused = Session::verify(&session().sign(&key_ring()), &other_ring, NOW_MS);
     assert_eq!(refused, Err(TokenError::Seal(SealError::Forged)));
-    let other_key = TicketSigner::from_seed(&[6; 32]).verifier();
+    let other_key = PrivateKey::from_seed(&[6; 32]).public_key();
     let text = ticket_code().sign(&signer());
     let forged = Err(TicketCodeError::Forged);
     assert_eq!(TicketCode::verify(&text, std::slice::from_ref(&other_key)), forged);
     assert_eq!(TicketCode::verify(&text, &[]), forged);
-    assert_eq!(TicketCode::verify(&text, &[other_key, signer().verifier()]), Ok(ticket_code()));
+    assert_eq!(TicketCode::verify(&text, &[other_key, signer().public_key()]), Ok(ticket_code()));
 }
 
 #[test]
@@ -193,17 +193,6 @@ fn a_guest_who_signs_in_keeps_reservations_and_their_home() {
     let bea = UserId::Subject(Subject::new("bea").unwrap());
     let other = Session::sign_in(bea, Some(&renewed), west.clone(), NOW_MS);
     assert_eq!((other.former_guests, &other.home), (vec![], &west), "another user in this browser");
-}
-
-#[test]
-fn a_pass_names_its_region_and_expires() {
-    let ring = key_ring();
-    let pass = PeerPass::new("west".parse().unwrap(), NOW_MS);
-    let text = pass.sign(&ring);
-    assert_eq!(PeerPass::verify(&text, &ring, NOW_MS), Ok(pass.clone()));
-    assert_eq!(PeerPass::verify(&text, &ring, pass.expires_at_ms), Err(TokenError::Expired));
-    assert_mutations_are_refused(&text, |text| PeerPass::verify(text, &ring, NOW_MS).is_err());
-    assert!(Session::verify(&text, &ring, NOW_MS).is_err());
 }
 
 #[test]
@@ -309,12 +298,12 @@ proptest! {
         concert in any_concert(),
         tier in any_tier(),
         holder: [u8; 16],
-        region in prop::option::of(any_region()),
+        region in any_region(),
     ) {
         let code = TicketCode { region, ticket: Uuid::from_u128(ticket), concert, tier, holder };
         let text = code.sign(&signer());
         prop_assert!(text.len() <= TicketCode::TEXT_MAX);
-        prop_assert_eq!(TicketCode::verify(&text, &[signer().verifier()]), Ok(code));
+        prop_assert_eq!(TicketCode::verify(&text, &[signer().public_key()]), Ok(code));
     }
 
     #[test]
@@ -342,7 +331,7 @@ fn assert_every_parser_refuses(text: &str) -> Result<(), TestCaseError> {
     prop_assert!(Recovery::verify(text, &ring, NOW_MS).is_err());
     prop_assert!(Revocation::verify(text, &ring).is_err());
     prop_assert!(Challenge::check(text, "1", &ring, NOW_MS).is_err());
-    prop_assert!(TicketCode::verify(text, &[signer().verifier()]).is_err());
+    prop_assert!(TicketCode::verify(text, &[signer().public_key()]).is_err());
     Ok(())
 }
 
@@ -412,7 +401,7 @@ proptest! {
         pem in "\\PC{0,200}",
     ) {
         prop_assert!(KeyRing::from_json(&json).is_err());
-        prop_assert!(TicketSigner::from_pem(&pem).is_err());
-        prop_assert!(TicketVerifier::from_pem(&pem).is_err());
+        prop_assert!(MasterKeys::from_json(&json).is_err());
+        prop_assert!(PublicKey::all_from_pem(&pem).is_err());
     }
 }

@@ -289,7 +289,7 @@ mod tests {
     }
 
     fn ring() -> KeyRing {
-        KeyRing::new(&[[1; 32], [2; 32], [3; 32], [4; 32]]).unwrap()
+        KeyRing::new(&[[1; 32], [2; 32], [3; 32], [4; 32], [6; 32]]).unwrap()
     }
 
     #[test]

@@ -68,7 +68,7 @@ pub(crate) async fn read_everywhere(
         answers.push((region, peer_regions::read_json::<BuyerOverview>(answer).await));
     }
     let is_written_off = |reservation: &Reservation| {
-        let id = ReservationId::parse(&reservation.reservation, &app.keys);
+        let id = ReservationId::parse_unverified(&reservation.reservation);
         id.is_ok_and(|id| reservations::is_written_off(app, &id))
     };
     let mut overview = join_answers(answers, is_written_off);
@@ -161,7 +161,7 @@ async fn add_copied(
     for copied in CopiedReservation::of_buyer(app, &user_hashes_of(app, session)).await? {
         let shown = copied.show(now);
         if shown.status == ReservationStatus::Sold {
-            overview.tickets.extend(copied.0.iter().map(|ticket| app.tickets.show(ticket)));
+            overview.tickets.extend(copied.0.iter().map(|ticket| ticket.show()));
         }
         overview.reservations.push(shown);
     }

@@ -26,7 +26,7 @@ impl CopiedReservation {
         let all = Self::of_buyer(app, &[id.user]).await?;
         // After a new start on an empty database, a region gives entries again.
         let is_same = |text: &str| {
-            ReservationId::parse(text, &app.keys).is_ok_and(|known| {
+            ReservationId::parse_unverified(text).is_ok_and(|known| {
                 (&known.region, &known.concert, known.entry, known.arrival_ms)
                     == (&id.region, &id.concert, id.entry, id.arrival_ms)
             })

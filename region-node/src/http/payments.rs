@@ -15,7 +15,7 @@ use url::Url;
 use super::errors::write_error;
 use super::reservation_lookup;
 use super::reservations::{self, FoundReservation, OwnedReservation};
-use super::{PathParam, json_response};
+use super::{PathParam, json_response, peer_regions};
 use crate::app::AppState;
 use crate::db::{more_time, ticket_copies};
 use crate::limits;
@@ -124,7 +124,12 @@ pub(super) async fn receive_webhook(
 ) -> Result<Response, Refusal> {
     let signature = parts.headers.get("stripe-signature");
     let signature = signature.and_then(|value| value.to_str().ok()).unwrap_or_default();
-    match app.payments.receive_webhook(&body, signature, app.catalog.now_ms()).await {
+    let received = if peer_regions::is_from_peer(&app.keys, &parts.headers) {
+        app.payments.receive_forwarded_webhook(&body).await
+    } else {
+        app.payments.receive_webhook(&body, signature, app.catalog.now_ms()).await
+    };
+    match received {
         Ok(()) => Ok(webhook_received()),
         Err(WebhookError::Signature(error)) => Err(Refusal::invalid("Stripe-Signature", error)),
         Err(WebhookError::Malformed(error)) => Err(Refusal::invalid("body", error)),

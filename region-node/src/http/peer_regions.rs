@@ -37,9 +37,8 @@ pub(crate) const HOME: HeaderName = HeaderName::from_static("x-boxoffice-home");
 /// Request header: the name under which the buyer's browser knows this site.
 pub(crate) const SITE: HeaderName = HeaderName::from_static("x-boxoffice-site");
 
-const STRIPE_SIGNATURE: HeaderName = HeaderName::from_static("stripe-signature");
-const FORWARDED_HEADERS: [HeaderName; 6] =
-    [ACCEPT, ACCEPT_LANGUAGE, CONTENT_TYPE, IF_NONE_MATCH, REQUEST_ID, STRIPE_SIGNATURE];
+const FORWARDED_HEADERS: [HeaderName; 5] =
+    [ACCEPT, ACCEPT_LANGUAGE, CONTENT_TYPE, IF_NONE_MATCH, REQUEST_ID];
 const RETURNED_HEADERS: [HeaderName; 12] = [
     ALLOW,
     CACHE_CONTROL,
@@ -124,7 +123,8 @@ impl PeerRegions {
             );
             return Err(Refusal::unavailable(detail, "no answer to the checks"));
         }
-        if is_from_peer(&self.keys, &parts.headers) {
+        // Also with a pass for a third region, after a wrong address in the configuration.
+        if read_pass(&self.keys, &parts.headers).is_some() {
             return Err(unreachable(home, "the request was already passed on once"));
         }
         let Some(url) = url_at(&peer.address, &parts.uri) else {
@@ -140,6 +140,7 @@ impl PeerRegions {
             .client
             .request(parts.method.clone(), url)
             .headers(self.headers(&parts.headers, session)?)
+            .header(PASS, self.pass(home)?)
             .body(body);
         match tokio::time::timeout(limits::FORWARD_TIMEOUT, exchange(request)).await {
             Ok(Ok(mut answer)) => {
@@ -158,8 +159,8 @@ impl PeerRegions {
     }
 
     /// A pass of this region, for the header [`PASS`].
-    fn pass(&self) -> Result<HeaderValue, Refusal> {
-        let pass = PeerPass::new(self.region.clone(), clock::now_ms()).sign(&self.keys);
+    fn pass(&self, to: &RegionName) -> Result<HeaderValue, Refusal> {
+        let pass = PeerPass::new(self.region.clone(), to.clone(), clock::now_ms()).sign(&self.keys);
         let mut value = HeaderValue::from_str(&pass).map_err(Refusal::internal)?;
         value.set_sensitive(true);
         Ok(value)
@@ -181,7 +182,6 @@ impl PeerRegions {
         if let Some(site) = from.get(HOST) {
             headers.insert(SITE, site.clone());
         }
-        headers.insert(PASS, self.pass()?);
         Ok(headers)
     }
 }
@@ -193,8 +193,12 @@ pub(crate) fn is_from_peer(keys: &KeyRing, headers: &HeaderMap) -> bool {
 
 /// The region that sent the request; `None` if it came from somebody else.
 pub(crate) fn sender(keys: &KeyRing, headers: &HeaderMap) -> Option<RegionName> {
-    let pass = headers.get(PASS)?.to_str().ok()?;
-    Some(PeerPass::verify(pass, keys, clock::now_ms()).ok()?.region)
+    let pass = read_pass(keys, headers)?;
+    (keys.region() == Some(&pass.to)).then_some(pass.region)
+}
+
+fn read_pass(keys: &KeyRing, headers: &HeaderMap) -> Option<PeerPass> {
+    PeerPass::verify(headers.get(PASS)?.to_str().ok()?, keys, clock::now_ms()).ok()
 }
 
 /// Reads the body of another region's successful answer. `None` for any other answer.

@@ -43,7 +43,7 @@ pub(crate) struct OwnedReservation {
 pub(crate) enum ReservationHome {
     /// This region.
     ThisRegion(OwnedReservation),
-    /// Another region.
+    /// Another region, which alone can verify the id.
     OtherRegion(ReservationId),
     /// A region, maybe this one, that was written off since it accepted the reservation.
     WrittenOff(ReservationId),
@@ -55,7 +55,7 @@ pub(crate) fn find_reservation(
     caller: &Session,
     text: &str,
 ) -> Result<ReservationHome, Refusal> {
-    let id = ReservationId::parse(text, &app.keys)?;
+    let id = ReservationId::parse_for_routing(text, &app.keys)?;
     if !caller.owns(&app.keys, id.user) {
         return Err(Refusal::new(Code::Forbidden, "this reservation belongs to another user"));
     }

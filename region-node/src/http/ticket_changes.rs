@@ -20,8 +20,9 @@ pub(super) async fn get_ticket_changes(
     parts: Parts,
     body: Bytes,
 ) -> Result<Response, Refusal> {
-    if !peer_regions::is_from_peer(&app.keys, &parts.headers) {
-        return Err(Refusal::new(Code::Unauthenticated, "only other regions may ask this"));
+    let sender = peer_regions::sender(&app.keys, &parts.headers);
+    if sender.is_none() || sender.as_ref() != app.backups.backup_of(&app.config.region) {
+        return Err(Refusal::new(Code::Unauthenticated, "only the backup region may ask this"));
     }
     let asked: TicketChangesRequest = region_api::body::parse(&body)?;
     if !asked.used.is_empty() {

@@ -1,9 +1,9 @@
 //! Routes for tickets and their check at the entrance. Every region answers for every ticket.
 //!
 //! A ticket's code names the region that sold it, which alone knows whether it was used. While that
-//! region is lost, its backup region decides. Ticket ids and earlier codes name no region: then
-//! this one looks first, and asks the others if it does not have the ticket. While a region that
-//! may have it cannot be reached, the answer is `503`, never that there is no such ticket.
+//! region is lost, its backup region decides. Ticket ids name no region: this one looks first, and
+//! asks the others if it does not have the ticket. While a region that may have it cannot be
+//! reached, the answer is `503`, never that there is no such ticket.
 
 use axum::extract::rejection::QueryRejection;
 use axum::extract::{Query, State};
@@ -130,7 +130,7 @@ pub(super) async fn get_door_list(
             if answer.as_ref().is_ok_and(|answer| answer.status() == StatusCode::NOT_FOUND) {
                 continue;
             }
-            match read_door_list(&app, answer).await {
+            match read_door_list(&app, &region, answer).await {
                 Some(other) => {
                     list.void.extend(other.void);
                     list.used.extend(other.used);
@@ -148,10 +148,11 @@ pub(super) async fn get_door_list(
 /// Reads another region's list. `None` if it did not answer with one.
 async fn read_door_list(
     app: &AppState,
+    region: &RegionName,
     answer: Result<Response, Refusal>,
 ) -> Option<DoorTicketList> {
     let text = peer_regions::read_text(answer).await?;
-    app.tickets.read_list(&text).ok()
+    app.tickets.read_list(region, &text).ok()
 }
 
 /// `POST /v1/tickets/check`
@@ -167,11 +168,10 @@ pub(super) async fn check_ticket(
     };
     let sold_by = code.region.clone();
     if !is_from_peer && app.outage_watch.is_database_lost() {
-        let answer = check_elsewhere(&app, &parts, &body, sold_by.as_ref()).await?;
+        let answer = check_elsewhere(&app, &parts, &body, &sold_by).await?;
         return answer.ok_or_else(|| regions_away(std::slice::from_ref(&app.config.region)));
     }
-    let may_be_here = sold_by.as_ref().is_none_or(|region| *region == app.config.region)
-        || app.tickets.has_copy(code.ticket).await?;
+    let may_be_here = sold_by == app.config.region || app.tickets.has_copy(&code).await?;
     let here = if may_be_here {
         wait_for_backup_report(&app, code.ticket).await?;
         app.tickets.check(code, check.identity.as_deref()).await?
@@ -180,7 +180,7 @@ pub(super) async fn check_ticket(
     };
     if !is_from_peer
         && here.reason == Some(TicketRefusal::Unknown)
-        && let Some(answer) = check_elsewhere(&app, &parts, &body, sold_by.as_ref()).await?
+        && let Some(answer) = check_elsewhere(&app, &parts, &body, &sold_by).await?
     {
         return Ok(answer);
     }
@@ -201,19 +201,16 @@ async fn wait_for_backup_report(app: &AppState, ticket: Uuid) -> Result<(), Refu
     Ok(())
 }
 
-/// Asks the region that sold a ticket, then its backup region; all regions if none is known. One
-/// after the other, because two could admit the same ticket. Returns `None` if all answer that they
-/// do not have the ticket.
+/// Asks the region that sold a ticket, then its backup region: one after the other, because both
+/// could admit the same ticket. Returns `None` if they answer that they do not have the ticket.
 async fn check_elsewhere(
     app: &AppState,
     parts: &Parts,
     body: &Bytes,
-    sold_by: Option<&RegionName>,
+    sold_by: &RegionName,
 ) -> Result<Option<Response>, Refusal> {
-    let mut regions: Vec<&RegionName> = match sold_by {
-        Some(region) => [region].into_iter().chain(app.backups.backup_of(region)).collect(),
-        None => app.peers.regions().collect(),
-    };
+    let mut regions: Vec<&RegionName> =
+        [sold_by].into_iter().chain(app.backups.backup_of(sold_by)).collect();
     regions.retain(|region| **region != app.config.region && !app.backups.is_gone(region));
     let mut unavailable = None;
     for region in regions {

@@ -80,7 +80,7 @@ fn with_order<T>(
     let order = TicketOrder {
         concert: &concert,
         reservation: &first.reservation,
-        tickets: sold.iter().map(|ticket| app.tickets.show(ticket)).collect(),
+        tickets: sold.iter().map(|ticket| ticket.show()).collect(),
         first_number: first.number.into(),
         quantity: first.quantity,
         amount: Some(Money { amount: first.amount, currency: first.currency }),

@@ -281,6 +281,11 @@ impl StripeClient {
         let request = request.query(&[("expand[]", "payment_intent.latest_charge")]);
         Ok(self.send::<DisputeResponse>(request).await?.into())
     }
+
+    /// Reads an event, in the same form as the body of its webhook.
+    pub async fn retrieve_event(&self, id: &str) -> Result<serde_json::Value, ProviderError> {
+        self.send(self.client.get(self.url(&["events", id])?)).await
+    }
 }
 
 /// Whether this is the id of a checkout session, and not of a payment intent.

@@ -1,6 +1,6 @@
 //! Tickets: showing them to their owner, QR codes, and their check at the entrance.
 //!
-//! Codes are signed on request and never stored, because Ed25519 signatures are deterministic. A
+//! The selling region signs codes on request, because Ed25519 signatures are deterministic. A
 //! ticket is only shown to its owner, and admits only once.
 //!
 //! While another region is lost, its backup region answers for its tickets, from copies. After a
@@ -18,10 +18,11 @@ use region_api::wire::ticket::{
 };
 use region_api::wire::{CopyPosition, SoldTicket, TicketChangesAnswer, TicketUse};
 use region_api::{
-    ConcertName, Currency, IdentityHash, KeyRing, RegionName, ReservationId, SignedJsonError,
-    TicketCode, TicketSigner, TicketVerifier, TierName, TierPreferences, Timestamp, UserHash,
+    ConcertName, Currency, IdentityHash, KeyPurpose, KeyRing, PublicKey, RegionName, ReservationId,
+    SignedJsonError, TicketCode, TierName, TierPreferences, Timestamp, UserHash,
     identity_matches_hash, sign_json, verify_json,
 };
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use uuid::Uuid;
 
@@ -54,28 +55,21 @@ pub struct TicketService {
     reader: DbBatcher<Uuid, Option<TicketRow>>,
     region: RegionName,
     ring: Arc<KeyRing>,
-    signer: TicketSigner,
-    verifiers: Arc<[TicketVerifier]>,
+    public_keys: Arc<BTreeMap<RegionName, Vec<PublicKey>>>,
     /// `None` without other regions.
     backups: Option<Arc<BackupRegions>>,
 }
 
 impl TicketService {
-    /// `earlier`: public keys of replaced signing keys, whose codes remain valid.
-    pub fn new(
-        db: Db,
-        region: RegionName,
-        ring: Arc<KeyRing>,
-        signer: TicketSigner,
-        earlier: &[TicketVerifier],
-    ) -> Self {
-        let verifiers = std::iter::once(signer.verifier()).chain(earlier.iter().cloned()).collect();
+    /// Creates the service and starts the task that reads tickets.
+    pub fn new(db: Db, region: RegionName, ring: Arc<KeyRing>) -> Self {
+        let public_keys = Arc::new(ring.ticket_keys());
         let shared = db.clone();
         let reader = DbBatcher::spawn(READ_MAX, move |asked: Vec<Uuid>| {
             let db = shared.clone();
             async move { tickets::load_many(&db, &asked).await }
         });
-        Self { db, reader, region, ring, signer, verifiers, backups: None }
+        Self { db, reader, region, ring, public_keys, backups: None }
     }
 
     /// Also answers for lost regions whose tickets are copied here.
@@ -89,7 +83,7 @@ impl TicketService {
         ticket: Uuid,
         is_owner: impl Fn(UserHash) -> bool,
     ) -> Result<Ticket, TicketError> {
-        Ok(self.show(&self.find(ticket, is_owner).await?))
+        Ok(self.find(ticket, is_owner).await?.show())
     }
 
     /// Finds a ticket for its owner. `is_owner` compares the stored user hash with the caller,
@@ -102,25 +96,6 @@ impl TicketService {
         let sold = self.load(ticket).await?.ok_or(TicketError::NotFound)?;
         let is_owners = is_owner(UserHash::from_uuid(sold.user_hash));
         if is_owners { Ok(sold) } else { Err(TicketError::NotOwner) }
-    }
-
-    /// Signs a ticket's code.
-    pub fn show(&self, sold: &SoldTicket) -> Ticket {
-        let code = TicketCode {
-            region: Some(sold.region.clone()),
-            ticket: sold.ticket_id,
-            concert: sold.concert.clone(),
-            tier: sold.tier.clone(),
-            holder: sold.holder_hash().into_bytes(),
-        };
-        Ticket {
-            ticket: sold.ticket_id,
-            reservation: sold.reservation.clone(),
-            status: sold.status,
-            code: code.sign(&self.signer),
-            concert: code.concert,
-            tier: code.tier,
-        }
     }
 
     /// Loads a ticket of this region, or the copy of one of a lost region.
@@ -138,8 +113,11 @@ impl TicketService {
     }
 
     /// Marks a ticket of this region as used.
-    async fn check_in_own(&self, ticket: Uuid) -> Result<CheckInResult, DbError> {
-        let backups = self.backups.as_ref();
+    async fn check_in_own(&self, code: &TicketCode) -> Result<CheckInResult, DbError> {
+        if code.region != self.region {
+            return Ok(CheckInResult::Unknown);
+        }
+        let (ticket, backups) = (code.ticket, self.backups.as_ref());
         if backups.is_some_and(|backups| backups.written_off_at(&self.region).is_some())
             && tickets::load(&self.db, ticket).await?.is_some_and(|sold| self.is_written_off(&sold))
         {
@@ -149,8 +127,8 @@ impl TicketService {
     }
 
     /// Whether this region answers for a ticket that another one sold.
-    pub async fn has_copy(&self, ticket: Uuid) -> Result<bool, DbError> {
-        Ok(self.load_copy(ticket).await?.is_some())
+    pub async fn has_copy(&self, code: &TicketCode) -> Result<bool, DbError> {
+        Ok(self.load_copy(code.ticket).await?.is_some_and(|copy| copy.region == code.region))
     }
 
     /// Loads the copy of a ticket, if this region answers for the one that sold it.
@@ -197,7 +175,7 @@ impl TicketService {
 
     /// Public keys of ticket codes and of [`Self::sign_list`].
     pub fn public_keys(&self) -> impl Iterator<Item = &[u8; 32]> {
-        self.verifiers.iter().map(TicketVerifier::as_bytes)
+        self.public_keys.values().flatten().map(PublicKey::as_bytes)
     }
 
     /// Lists the tickets of a concert that admit nobody any more: those of this region, and copied
@@ -222,17 +200,23 @@ impl TicketService {
 
     /// Signs a list for doors without a connection.
     pub fn sign_list(&self, list: &DoorTicketList) -> serde_json::Result<String> {
-        sign_json(list, &self.signer)
+        sign_json(list, self.ring.private_key(KeyPurpose::Ticket))
     }
 
     /// Reads the list of another region.
-    pub fn read_list(&self, signed: &str) -> Result<DoorTicketList, SignedJsonError> {
-        verify_json(signed, &self.verifiers)
+    pub fn read_list(
+        &self,
+        region: &RegionName,
+        signed: &str,
+    ) -> Result<DoorTicketList, SignedJsonError> {
+        verify_json(signed, self.public_keys.get(region).ok_or(SignedJsonError::Forged)?)
     }
 
-    /// Verifies a code. `None` if it was not signed with a ticket key.
+    /// Verifies a code. `None` if the region that it names has not signed it.
     pub fn verify_code(&self, code: &str) -> Option<TicketCode> {
-        TicketCode::verify(code, &self.verifiers).ok()
+        self.public_keys.iter().find_map(|(region, keys)| {
+            TicketCode::verify(code, keys).ok().filter(|code| code.region == *region)
+        })
     }
 
     /// Checks a ticket of this region, or of a lost one, at the entrance: whether it is valid, and
@@ -249,8 +233,8 @@ impl TicketService {
         if holder == Some(false) {
             return Ok(TicketCheckAnswer { valid: true, holder, ..refusal(None, Some(code)) });
         }
-        let used = match self.check_in_own(code.ticket).await? {
-            CheckInResult::Unknown if self.load_copy(code.ticket).await?.is_some() => {
+        let used = match self.check_in_own(&code).await? {
+            CheckInResult::Unknown if self.has_copy(&code).await? => {
                 ticket_copies::check_in(&self.db, code.ticket).await?
             }
             used => used,
@@ -287,10 +271,18 @@ impl TicketService {
     fn to_sold_ticket(&self, row: TicketRow) -> Result<SoldTicket, DbError> {
         let corrupt = |error: &dyn std::fmt::Display| DbError::Corrupt(error.to_string());
         let concert = ConcertName::new(&row.concert).map_err(|error| corrupt(&error))?;
+        let code = TicketCode {
+            region: self.region.clone(),
+            ticket: row.ticket,
+            concert: concert.clone(),
+            tier: TierName::new(&row.tier).map_err(|error| corrupt(&error))?,
+            holder: row.identity.map_or(row.user.to_uuid(), IdentityHash::to_uuid).into_bytes(),
+        };
         Ok(SoldTicket {
             ticket_id: row.ticket,
-            region: self.region.clone(),
-            tier: TierName::new(&row.tier).map_err(|error| corrupt(&error))?,
+            code: code.sign(self.ring.private_key(KeyPurpose::Ticket)),
+            region: code.region,
+            tier: code.tier,
             entry: row.entry.to_i64(),
             number: row.number,
             quantity: row.quantity,

@@ -38,7 +38,7 @@ pub enum WebhookError {
     /// The signature is valid, but the body is not: 400.
     #[error(transparent)]
     Malformed(#[from] provider_event::MalformedEvent),
-    /// The payment belongs to this other region. Forward the same body and header to it.
+    /// The payment belongs to this other region. Forward the body to it.
     #[error("this webhook belongs to region {0}")]
     Foreign(String),
     /// Money has moved for tickets that a region sold before its write-off. Only its backup region
@@ -54,7 +54,7 @@ pub enum WebhookError {
         /// Whether the tickets are void from now on.
         void: bool,
     },
-    /// The provider does not tell whose payment is disputed: 503. It sends the webhook again.
+    /// A dispute or a forwarded event cannot be read: 503. The provider sends the webhook again.
     #[error(transparent)]
     Provider(ProviderError),
     /// The database is unavailable: 503. The provider sends the webhook again.
@@ -89,6 +89,24 @@ impl PaymentService {
         let inner = &*self.0;
         let now_s = i64::try_from(now_ms / 1_000).unwrap_or(i64::MAX);
         signature::verify(&inner.config.webhook_secrets, header, body, now_s)?;
+        self.store_event(body).await
+    }
+
+    /// Receives a webhook that another region has forwarded. The signature is for that region, so
+    /// only the event's id is used, and the event is read from the provider.
+    pub async fn receive_forwarded_webhook(&self, body: &[u8]) -> Result<(), WebhookError> {
+        let Some(claimed) = provider_event::parse(body)? else { return Ok(()) };
+        // A provider may send every event to every region.
+        if payments::is_event_stored(&self.0.db, &claimed.event_id).await? {
+            return Ok(());
+        }
+        let event = self.0.provider.retrieve_event(&claimed.event_id).await;
+        self.store_event(event.map_err(WebhookError::Provider)?.to_string().as_bytes()).await
+    }
+
+    /// Stores an event that is known to come from the provider.
+    async fn store_event(&self, body: &[u8]) -> Result<(), WebhookError> {
+        let inner = &*self.0;
         let Some(event) = provider_event::parse(body)? else { return Ok(()) };
         let Some(event) = self.refresh_dispute(event).await? else { return Ok(()) };
         if let Some(region) = self.written_off_region(&event) {

@@ -268,7 +268,8 @@ impl BuyerLimits {
         let users = request.users.chunks(most).map(|users| message(users, &[]));
         let identities = request.identities.chunks(most).map(|all| message(&[], all));
         let answers = users.chain(identities).map(|message| async move {
-            let pass = PeerPass::new(self.region.clone(), clock::now_ms()).sign(&self.keys);
+            let pass = PeerPass::new(self.region.clone(), peer.region.clone(), clock::now_ms())
+                .sign(&self.keys);
             let request = self.client.post(peer.url.clone()).header(PASS, pass).json(&message);
             let answer = request.timeout(PEER_ANSWER_TIMEOUT).send().await?;
             answer.error_for_status()?.json::<BuyerTicketsAnswer>().await

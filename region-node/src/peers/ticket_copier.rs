@@ -72,7 +72,8 @@ impl TicketCopier {
         let used = ticket_copies::uses_to_report(&self.db, region, most).await?;
         let more_used = still_admits || used.len() == most;
         let message = TicketChangesRequest { copied, used, more_used };
-        let pass = PeerPass::new(self.region.clone(), clock::now_ms()).sign(&self.keys);
+        let pass =
+            PeerPass::new(self.region.clone(), region.clone(), clock::now_ms()).sign(&self.keys);
         let request = self
             .client
             .post(address.join("/v1/tickets/changes")?)
@@ -84,7 +85,7 @@ impl TicketCopier {
         // The old database of a region that was written off may return. Payments for tickets that
         // were not copied before are refunded.
         let is_final = |at| self.backups.is_written_off(region, at);
-        answer.tickets.retain(|ticket| !is_final(ticket.issued_at));
+        answer.tickets.retain(|ticket| ticket.region == *region && !is_final(ticket.issued_at));
         let TicketChangesRequest { copied, used, .. } = message;
         if copied.as_ref() == Some(&answer.position) && used.is_empty() {
             return Ok(false);

@@ -96,7 +96,7 @@ pub(super) fn webhook_url(node: SocketAddr) -> String {
 pub(super) async fn start_sandbox(
     secrets: &SecretFiles,
     stop: CancellationToken,
-    configure: impl FnOnce(&mut SandboxConfig),
+    configure: impl FnOnce(&mut SandboxConfig) -> Result<()>,
 ) -> Result<String> {
     let listener = tokio::net::TcpListener::bind(free_address()?)
         .await
@@ -107,9 +107,8 @@ pub(super) async fn start_sandbox(
         &url,
         &read(&secrets.payment_key)?,
         &read(&secrets.sandbox_control_token)?,
-        &read(&secrets.webhook_secret)?,
     );
-    configure(&mut config);
+    configure(&mut config)?;
     tokio::spawn(async move {
         if let Err(error) = crate::sandbox::run(listener, config, stop).await {
             tracing::error!(%error, "sandbox.ended");

@@ -134,7 +134,7 @@ impl TestCluster {
             peer_listen,
             operator_listen,
             tls: &tls,
-            operator_token_file: &self.secrets.operator_token,
+            operator_token_file: &self.secrets.arbiter_token,
             join: true,
             members: &members,
             regions: &[],

@@ -117,15 +117,15 @@ impl TestCluster {
         let folder = testing::temporary_folder("cluster")?;
         let home = ClusterHome::new(Some(folder.path().to_owned()))?;
         home.create()?;
-        let secrets = SecretFiles::ensure(&home)?;
+        let names =
+            spec.regions.iter().map(|name| RegionName::new(name)).collect::<Result<Vec<_>, _>>()?;
+        let secrets = SecretFiles::ensure(&home, &names)?;
         let authority = CertificateAuthority::ensure(&home.secrets().join("tls"))?;
         let operator = authority.ensure_issued(
             "operator",
             &CertificateRole::Operator("test".to_owned()),
             &[],
         )?;
-        let names =
-            spec.regions.iter().map(|name| RegionName::new(name)).collect::<Result<Vec<_>, _>>()?;
         let partition_proxy = PartitionProxy::default();
         let arbiters =
             start_arbiters(&spec, &home, &secrets, &authority, &partition_proxy, &names).await?;
@@ -135,10 +135,12 @@ impl TestCluster {
         let sandbox_stop = CancellationToken::new();
         let sandbox_url = start_sandbox(&secrets, sandbox_stop.clone(), |config| {
             config.processing = Duration::from_secs(1);
-            config.region_webhook_urls = prepared_regions
-                .iter()
-                .map(|prepared| (prepared.region.to_string(), webhook_url(prepared.public)))
-                .collect();
+            for prepared in &prepared_regions {
+                let (region, url) = (&prepared.region, webhook_url(prepared.public));
+                let secret = read_secret(&secrets.of(region).webhook_secret)?;
+                config.add_webhook(Some(region.as_str()), url, &secret);
+            }
+            Ok(())
         })
         .await?;
         let http = client::http()?;
@@ -344,10 +346,15 @@ impl TestCluster {
         self.operator()?.get(&format!("/v1/quota/{concert}")).await
     }
 
+    /// Keys that sign a region's ids and sessions.
+    pub fn ring(&self, region: &RegionName) -> Result<region_api::KeyRing> {
+        Ok(region_api::KeyRing::from_json(&std::fs::read(self.secrets.of(region).ring)?)?)
+    }
+
     /// Fetches the status of one region's node.
     pub async fn status(&self, at: usize) -> Result<NodeStatus> {
         let url = format!("http://{}/v1/status", self.regions[at].node.admin);
-        let token = read_secret(&self.secrets.operator_token)?;
+        let token = read_secret(&self.secrets.of(&self.regions[at].region).operator_token)?;
         client::fetch_json(self.http.get(url).bearer_auth(token)).await
     }
 
@@ -380,9 +387,9 @@ impl TestCluster {
             public: format!("http://{}", region.node.public),
             admin: format!("http://{}", region.node.admin),
             position: None,
-            operator_token_file: self.secrets.operator_token.clone(),
+            operator_token_file: self.secrets.of(&region.region).operator_token,
             door_token_file: self.secrets.door_token.clone(),
-            ticket_public_key_file: self.secrets.ticket_public_key.clone(),
+            ticket_public_key_file: self.secrets.ticket_public_keys.clone(),
             postgres: region.postgres_access.clone(),
             redis: region.redis_access.clone(),
             node_folder: region.node.folder().to_owned(),
@@ -392,10 +399,10 @@ impl TestCluster {
             edges: Vec::new(),
             arbiters: self.members(),
             operator_certificate: Some(self.operator.clone()),
-            arbiter_token_file: Some(self.secrets.operator_token.clone()),
+            arbiter_token_file: Some(self.secrets.arbiter_token.clone()),
             sandbox: Some(SandboxAccess::of(self.sandbox_url.clone(), &self.secrets)),
             mail_viewer: None,
-            key_ring_file: self.secrets.ring.clone(),
+            master_keys_file: self.secrets.master_keys.clone(),
             records_folder: self.home.subfolder("records"),
         }
     }
@@ -465,7 +472,7 @@ async fn start_arbiters(
             peer_listen,
             operator_listen,
             tls: &tls,
-            operator_token_file: &secrets.operator_token,
+            operator_token_file: &secrets.arbiter_token,
             join: false,
             members: &members,
             regions,

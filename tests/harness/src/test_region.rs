@@ -9,7 +9,7 @@ use super::region_servers::{
 use crate::cluster::client::AdminAccess;
 use crate::cluster::home::ClusterHome;
 use crate::cluster::node_config::{ALL_ROLES, NodeConfig};
-use crate::cluster::secrets::{SecretFiles, write_once};
+use crate::cluster::secrets::{RegionSecretFiles, SecretFiles, write_once};
 use crate::cluster::{
     ClusterFile, PostgresAccess, RedisAccess, RegionAccess, SandboxAccess, client, read_secret,
 };
@@ -97,10 +97,11 @@ impl TestRegion {
         if let Some(folder) = &spec.shared_secrets_folder {
             copy_secrets(folder, &home)?;
         }
-        let secrets = SecretFiles::ensure(&home)?;
+        let region = RegionName::new(spec.region)?;
+        let peers = spec.peers.iter().map(|(peer, _)| peer);
+        let secrets = SecretFiles::ensure(&home, peers.chain([&region]))?;
         let (postgres, postgres_access) = start_postgres(&home, "postgres", spec.purpose).await?;
         let (redis, redis_access) = start_redis(&home, "redis").await?;
-        let region = RegionName::new(spec.region)?;
         let mut addresses = Vec::new();
         for number in 0..spec.nodes.len() {
             let named = spec.public.filter(|_| number == 0);
@@ -113,11 +114,11 @@ impl TestRegion {
                 let configure = |config: &mut SandboxConfig| {
                     config.processing = spec.processing;
                     // The node forwards the events of other regions that use this provider.
-                    config.webhook_urls = addresses
-                        .first()
-                        .map(|(public, _)| webhook_url(*public))
-                        .into_iter()
-                        .collect();
+                    if let Some((public, _)) = addresses.first() {
+                        let secret = read_secret(&secrets.of(&region).webhook_secret)?;
+                        config.add_webhook(None, webhook_url(*public), &secret);
+                    }
+                    Ok(())
                 };
                 start_sandbox(&secrets, sandbox_stop.clone(), configure).await?
             }
@@ -203,9 +204,9 @@ impl TestRegion {
             public: format!("http://{}", node.public),
             admin: format!("http://{}", node.admin),
             position,
-            operator_token_file: secrets.operator_token.clone(),
+            operator_token_file: self.own_secrets().operator_token,
             door_token_file: secrets.door_token.clone(),
-            ticket_public_key_file: secrets.ticket_public_key.clone(),
+            ticket_public_key_file: secrets.ticket_public_keys.clone(),
             postgres: self.postgres_access.clone(),
             redis: self.redis_access.clone(),
             node_folder: node.folder().to_owned(),
@@ -222,7 +223,7 @@ impl TestRegion {
             arbiter_token_file: None,
             sandbox: Some(SandboxAccess::of(self.sandbox_url.clone(), &self.secrets)),
             mail_viewer: None,
-            key_ring_file: self.secrets.ring.clone(),
+            master_keys_file: self.secrets.master_keys.clone(),
             records_folder: self.home.subfolder("records"),
         }
     }
@@ -234,10 +235,15 @@ impl TestRegion {
 
     /// Keys that sign the region's ids and sessions.
     pub fn ring(&self) -> Result<KeyRing> {
-        Ok(KeyRing::from_json(&std::fs::read(&self.secrets.ring)?)?)
+        Ok(KeyRing::from_json(&std::fs::read(self.own_secrets().ring)?)?)
     }
 
-    /// Paths of the region's secrets.
+    /// Paths of the secrets that only this region has.
+    pub fn own_secrets(&self) -> RegionSecretFiles {
+        self.secrets.of(&self.region)
+    }
+
+    /// Paths of the secrets that it shares with other servers.
     pub fn secrets(&self) -> &SecretFiles {
         &self.secrets
     }

@@ -75,11 +75,8 @@ async fn start_sandbox_for(
     );
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let url = format!("http://{}", listener.local_addr().unwrap());
-    let mut config = SandboxConfig::new(&url, "sk_test", "control", SECRET);
-    match region {
-        Some(region) => drop(config.region_webhook_urls.insert(region.to_owned(), hook_url)),
-        None => config.webhook_urls = vec![hook_url],
-    }
+    let mut config = SandboxConfig::new(&url, "sk_test", "control");
+    config.add_webhook(region, hook_url, SECRET);
     config.record = record;
     config.processing = Duration::from_millis(50);
     config.retry_first = Duration::from_millis(20);

@@ -14,7 +14,7 @@ use futures::future::join_all;
 use futures::stream;
 use harness::{TestCluster, TestClusterSpec};
 use region_api::session::Subject;
-use region_api::{KeyRing, Session, UserId};
+use region_api::{Session, UserId};
 use reqwest::Method;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
@@ -42,13 +42,14 @@ struct Account {
 
 impl Account {
     fn sign_in(test_cluster: &TestCluster, concert: &'static str, number: usize) -> Self {
-        let keys = std::fs::read(test_cluster.cluster_file().key_ring_file).unwrap();
-        let keys = KeyRing::from_json(&keys).unwrap();
         let now_ms = SystemTime::now().duration_since(UNIX_EPOCH).unwrap().as_millis() as u64;
         let user = UserId::Subject(Subject::new(&format!("{concert}-{number}")).unwrap());
         let regions = test_cluster.regions.iter().map(|region| {
             let session = Session::begin(user.clone(), false, region.region.clone(), now_ms);
-            (format!("http://{}", region.node.public), session.sign(&keys))
+            (
+                format!("http://{}", region.node.public),
+                session.sign(&test_cluster.ring(&region.region).unwrap()),
+            )
         });
         let http = test_cluster.http().clone();
         Self { http, concert, document: None, regions: regions.collect() }

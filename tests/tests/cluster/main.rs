@@ -15,6 +15,7 @@ mod growth;
 mod lost_region;
 mod operations_guide;
 mod payment_pace;
+mod stolen_node;
 mod support;
 mod takeover;
 mod ticket_moves;

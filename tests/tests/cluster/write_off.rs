@@ -7,8 +7,8 @@ use crate::support::{
 };
 use harness::cluster::read_secret;
 use harness::{TestCluster, TestClusterSpec};
+use region_api::Session;
 use region_api::session::Verified;
-use region_api::{KeyRing, Session};
 use serde_json::{Value, json};
 use tests::buyer::{Buyer, change_payment, pay, reservation};
 use tests::raw_http::call;
@@ -109,8 +109,7 @@ async fn assert_copy_follows(test_cluster: &TestCluster, payment: &Value, steps:
 
 /// The owner of one copied ticket cannot get the full limit of four tickets in any region.
 async fn assert_copy_counts_for_limit(test_cluster: &TestCluster, owner: &Buyer) {
-    let ring = std::fs::read(test_cluster.cluster_file().key_ring_file).unwrap();
-    let ring = KeyRing::from_json(&ring).unwrap();
+    let ring = test_cluster.ring(&test_cluster.regions[0].region).unwrap();
     let Ok(Verified::Fresh(session)) = Session::verify(&owner.token, &ring, 0) else {
         panic!("the session is not valid");
     };

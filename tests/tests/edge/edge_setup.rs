@@ -76,7 +76,7 @@ impl EdgeWithRegions {
     pub(crate) async fn with(more: ExtraSettings) -> Self {
         let east = TestRegion::start(spec(0, &more)).await.unwrap();
         let beside = |at| {
-            let secrets_of = east.secrets().ring.parent().map(Into::into);
+            let secrets_of = Some(east.secrets().folder.clone());
             TestRegion::start(TestRegionSpec {
                 shared_secrets_folder: secrets_of,
                 sandbox_url: Some(east.sandbox_url.clone()),
@@ -139,7 +139,7 @@ impl EdgeWithRegions {
             edges: self.edges.iter().map(|node| node.edge.clone()).collect(),
             sandbox: Some(sandbox),
             mail_viewer: None,
-            key_ring_file: secrets.ring.clone(),
+            master_keys_file: secrets.master_keys.clone(),
             records_folder: self.home.subfolder("records"),
         }
     }

@@ -134,8 +134,8 @@ impl RegionBehindHaproxy {
 
     async fn post_as_operator(&self, base: &str, path: &str) {
         let of_edge = base == self.edge.edge.admin;
-        let secrets = self.test_region.secrets();
-        let token = if of_edge { &secrets.edge_token } else { &secrets.operator_token };
+        let (secrets, own) = (self.test_region.secrets(), self.test_region.own_secrets());
+        let token = if of_edge { &secrets.edge_token } else { &own.operator_token };
         let token = harness::cluster::read_secret(token).unwrap();
         let request = self.test_region.http().post(format!("{base}{path}")).bearer_auth(token);
         request.send().await.unwrap().error_for_status().unwrap();

@@ -2,7 +2,7 @@
 
 use harness::cluster::read_secret;
 use qrcode::{Color, QrCode};
-use region_api::{TicketCode, TicketSigner};
+use region_api::{PrivateKey, TicketCode};
 use serde_json::{Value, json};
 use std::path::Path;
 use tests::buyer::{Buyer, reservation};
@@ -93,9 +93,9 @@ async fn door_staff_check_tickets_with_and_without_a_connection() {
     phone.reload().await;
     phone.find("#answer", "The ticket was refunded").await;
     phone.inspect("void").await;
-    let forger = TicketSigner::from_seed(&[1; 32]);
+    let forger = PrivateKey::from_seed(&[1; 32]);
     let ticket = TicketCode {
-        region: None,
+        region: "east".parse().unwrap(),
         ticket: Uuid::new_v4(),
         concert: "night-ferries".parse().unwrap(),
         tier: "front".parse().unwrap(),

@@ -165,8 +165,8 @@ impl PaymentRegion {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let hooks = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let url = format!("http://{}", listener.local_addr().unwrap());
-        let mut sandbox = SandboxConfig::new(&url, "sk_test", "control", SECRET);
-        sandbox.webhook_urls = vec![format!("http://{}/hook", hooks.local_addr().unwrap())];
+        let mut sandbox = SandboxConfig::new(&url, "sk_test", "control");
+        sandbox.add_webhook(None, format!("http://{}/hook", hooks.local_addr().unwrap()), SECRET);
         sandbox.processing = Duration::from_secs(3600);
         sandbox.retry_first = Duration::from_millis(50);
         let token = stop.clone();

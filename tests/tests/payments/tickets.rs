@@ -2,17 +2,21 @@
 
 use super::payment_region::{ID_TEXT, PaymentRegion};
 use region_api::wire::ticket::{TicketCheckAnswer, TicketRefusal, TicketStatus};
-use region_api::{KeyRing, RegionName, ReservationId, TicketCode, TicketSigner, UserHash};
+use region_api::{
+    KeyPurpose, KeyRing, MasterKeys, PrivateKey, RegionName, ReservationId, TicketCode, UserHash,
+};
 use region_node::db::DbError;
 use region_node::payments::tickets::{TicketError, TicketService};
 use std::sync::Arc;
 use uuid::Uuid;
 
-fn tickets(region: &PaymentRegion) -> (TicketService, Arc<KeyRing>, TicketSigner) {
-    let ring = Arc::new(KeyRing::new(&[[1; 32], [2; 32], [3; 32], [4; 32]]).unwrap());
-    let signer = TicketSigner::from_seed(&[9; 32]);
+fn tickets(region: &PaymentRegion) -> (TicketService, Arc<KeyRing>, PrivateKey) {
     let east = RegionName::new("east").unwrap();
-    (TicketService::new(region.db.clone(), east, ring.clone(), signer.clone(), &[]), ring, signer)
+    let mut master = MasterKeys::new(&rand::random()).unwrap();
+    master.add_region(&east);
+    let ring = Arc::new(master.rings().remove(&east).unwrap());
+    let signer = ring.private_key(KeyPurpose::Ticket).clone();
+    (TicketService::new(region.db.clone(), east, ring.clone()), ring, signer)
 }
 
 fn owned_by(user: Uuid) -> impl Fn(UserHash) -> bool {
@@ -48,7 +52,7 @@ async fn an_owner_gets_a_ticket_with_a_valid_code() {
     let anew = tickets.get(ticket, owned_by(user)).await.unwrap().reservation;
     let id = ReservationId::parse(&anew, &ring).unwrap();
     assert_eq!((id.entry, id.user, id.quantity), (entry, UserHash::from_uuid(user), 2));
-    let code = TicketCode::verify(&shown.code, &[signer.verifier()]).unwrap();
+    let code = TicketCode::verify(&shown.code, &[signer.public_key()]).unwrap();
     assert_eq!((code.ticket, code.holder), (ticket, user.into_bytes()));
     assert!(tickets.svg(ticket, owned_by(user)).await.unwrap().contains("<svg"));
     let other = || owned_by(Uuid::new_v4());
@@ -98,8 +102,8 @@ async fn void_forged_and_unknown_tickets_are_refused() {
     let ended = region_node::db::tickets::list_ended(&region.db, region.concert_id).await.unwrap();
     assert_eq!(ended.void.len(), 2, "both tickets of the order");
     assert!(ended.void.contains(&ticket) && ended.used.is_empty());
-    let mut contents = TicketCode::verify(&code, &[signer.verifier()]).unwrap();
-    let forged = contents.sign(&TicketSigner::from_seed(&[8; 32]));
+    let mut contents = TicketCode::verify(&code, &[signer.public_key()]).unwrap();
+    let forged = contents.sign(&PrivateKey::from_seed(&[8; 32]));
     assert!(tickets.verify_code(&forged).is_none());
     contents.ticket = Uuid::new_v4();
     let unknown = check(&tickets, &contents.sign(&signer)).await.unwrap();

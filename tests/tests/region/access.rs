@@ -270,7 +270,7 @@ async fn a_webhook_without_the_signature_of_the_provider_has_no_effect() {
     let buyer = Buyer::new(&test_region).await;
     let held = buyer.hold(2).await;
     let payment = buyer.payment(&held).await;
-    let secret = harness::cluster::read_secret(&test_region.secrets().webhook_secret).unwrap();
+    let secret = harness::cluster::read_secret(&test_region.own_secrets().webhook_secret).unwrap();
     let before = settled(&test_region).await;
     let object = json!({
         "id": payment["intent"], "object": "payment_intent", "amount": 10_000,
@@ -407,7 +407,8 @@ async fn buyers_keep_their_tickets_when_the_key_for_users_is_rotated() {
     test_region.nodes[0].stop();
     let mut ring = test_region.ring().unwrap();
     ring.rotate(KeyPurpose::User, &rand::random(), true).unwrap();
-    harness::cluster::secrets::write_once(&test_region.secrets().ring, &ring.to_json()).unwrap();
+    harness::cluster::secrets::write_once(&test_region.own_secrets().ring, &ring.to_json())
+        .unwrap();
     test_region.nodes[0].start_again(&[]).unwrap();
     test_region.wait_until_ready().await.unwrap();
     let ticket = format!("/v1/tickets/{}", sold["tickets"][0].as_str().unwrap());

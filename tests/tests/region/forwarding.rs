@@ -24,7 +24,7 @@ fn name(region: &str) -> RegionName {
 
 /// Starts a region with the secrets of another one.
 async fn start_beside(other: &TestRegion, spec: TestRegionSpec) -> TestRegion {
-    let shared_secrets_folder = other.secrets().ring.parent().map(Into::into);
+    let shared_secrets_folder = Some(other.secrets().folder.clone());
     TestRegion::start(TestRegionSpec { shared_secrets_folder, ..spec }).await.unwrap()
 }
 
@@ -204,7 +204,7 @@ async fn webhooks_for_an_unreachable_region_are_refused_and_not_stored() {
         let path = "/v1/webhooks/stripe";
         raw_http::ask(test_region.public(), "POST", path, &headers, body.as_bytes()).await
     };
-    let secret = read_secret(&test_region.secrets().webhook_secret).unwrap();
+    let secret = read_secret(&test_region.own_secrets().webhook_secret).unwrap();
     assert_refused(&send(&secret).await, 503, "unavailable", "a webhook for another region");
     let forged = send("whsec_forged").await;
     assert_refused(&forged, 400, "invalid_request", "a forged webhook is not forwarded");

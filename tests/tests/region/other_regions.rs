@@ -4,7 +4,7 @@
 use harness::cluster::read_secret;
 use harness::{TestRegion, TestRegionSpec};
 use region_api::wire::DoorTicketList;
-use region_api::{PeerPass, RegionName, TicketVerifier, verify_json};
+use region_api::{PeerPass, PublicKey, verify_json};
 use serde_json::{Value, json};
 use std::time::{Duration, Instant};
 use tests::buyer::{Buyer, reservation};
@@ -33,8 +33,8 @@ pub(super) async fn door_list(at: &TestRegion) -> DoorTicketList {
     let path = "/v1/tickets/void?concert=demo";
     let answer = call(at.public(), &door, "GET", path, &Value::Null).await;
     assert_eq!(answer.status, 200, "{}", answer.text());
-    let key = std::fs::read_to_string(&at.secrets().ticket_public_key).unwrap();
-    verify_json(&answer.text(), &[TicketVerifier::from_pem(&key).unwrap()]).unwrap()
+    let key = std::fs::read_to_string(&at.secrets().ticket_public_keys).unwrap();
+    verify_json(&answer.text(), &PublicKey::all_from_pem(&key).unwrap()).unwrap()
 }
 
 /// Joins with the form of the concert's page. Returns the reservation id.
@@ -193,9 +193,10 @@ async fn a_guest_who_signs_in_keeps_the_reservation_in_all_regions() {
 async fn buyers_with_places_in_two_regions_get_tickets_in_one() {
     let concert = json!({ "max_per_person": 2, "max_per_order": 2 });
     let (east, west) = east_and_west_with("", concert).await;
-    let ring = east.ring().unwrap();
     let join = async |buyer: &Buyer| {
-        let pass = PeerPass::new(RegionName::new("south").unwrap(), now_ms()).sign(&ring);
+        let (from, to) =
+            if buyer.address == east.public() { (&west, &east) } else { (&east, &west) };
+        let pass = PeerPass::new(from.region(), to.region(), now_ms()).sign(&from.ring().unwrap());
         let token = raw_http::bearer(&buyer.token);
         let headers = [("authorization", token.as_str()), ("x-boxoffice-pass", pass.as_str())];
         let body = json!({ "request_id": Uuid::new_v4(), "quantity": 2, "tiers": ["A"] });

@@ -135,7 +135,7 @@ async fn another_region_learns_of_a_sign_out_even_after_an_outage() {
     let peers = vec![(RegionName::new("west").unwrap(), west_at)];
     let mut east =
         TestRegion::start(TestRegionSpec { peers, ..TestRegionSpec::default() }).await.unwrap();
-    let secrets_of = east.secrets().ring.parent().map(Into::into);
+    let secrets_of = Some(east.secrets().folder.clone());
     let spec = TestRegionSpec {
         region: "west",
         public: Some(west_at),

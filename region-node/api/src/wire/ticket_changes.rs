@@ -5,7 +5,7 @@ use crate::body::{Checked, InvalidField};
 use crate::limits;
 use crate::names::{ConcertName, RegionName, TierName};
 use crate::units::{Currency, Timestamp};
-use crate::wire::ticket::TicketStatus;
+use crate::wire::ticket::{Ticket, TicketStatus};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use utoipa::ToSchema;
@@ -89,6 +89,8 @@ pub struct SoldTicket {
     pub identity_hash: Option<Uuid>,
     /// Signed id of the reservation.
     pub reservation: String,
+    /// Text of the QR code, which only the selling region can sign.
+    pub code: String,
     /// Price of all tickets of the reservation, minor units.
     pub amount: i64,
     /// Currency of the price.
@@ -104,9 +106,16 @@ pub struct SoldTicket {
 }
 
 impl SoldTicket {
-    /// Hash that identifies the holder in the ticket's code.
-    pub fn holder_hash(&self) -> Uuid {
-        self.identity_hash.unwrap_or(self.user_hash)
+    /// The ticket as its owner sees it.
+    pub fn show(&self) -> Ticket {
+        Ticket {
+            ticket: self.ticket_id,
+            reservation: self.reservation.clone(),
+            status: self.status,
+            code: self.code.clone(),
+            concert: self.concert.clone(),
+            tier: self.tier.clone(),
+        }
     }
 }
 

@@ -4,9 +4,9 @@ use proptest::prelude::*;
 use region_api::session::Subject;
 use region_api::*;
 
-/// A ring with key 1 for every purpose. Its secrets are the bytes 1, 2, 3 and 4, each 32 times.
+/// A ring with key 1 for every purpose. Its secrets are the bytes 1, 2, 3, 4 and 6, each 32 times.
 pub(crate) fn key_ring() -> KeyRing {
-    KeyRing::new(&[[1; 32], [2; 32], [3; 32], [4; 32]]).unwrap()
+    KeyRing::new(&[[1; 32], [2; 32], [3; 32], [4; 32], [6; 32]]).unwrap()
 }
 
 /// A small reservation id that tests change as they need.
@@ -26,7 +26,7 @@ pub(crate) fn reservation_id() -> ReservationId {
 
 pub(crate) fn ticket_code() -> TicketCode {
     TicketCode {
-        region: Some("east".parse().unwrap()),
+        region: "east".parse().unwrap(),
         ticket: uuid::Uuid::from_u128(0x0190_0000_0000_7000_8000_0000_0000_0001),
         concert: "demo".parse().unwrap(),
         tier: "A".parse().unwrap(),

@@ -38,7 +38,7 @@ pub use open::{
     load_payables,
 };
 pub use refunds::{OwedRefund, claim_refunds, complete_refund};
-pub use webhooks::{claim_events, mark_processed, store_events};
+pub use webhooks::{claim_events, is_event_stored, mark_processed, store_events};
 
 /// Converts a duration to seconds for `make_interval`.
 fn seconds(duration: std::time::Duration) -> f64 {

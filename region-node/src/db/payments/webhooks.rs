@@ -13,6 +13,9 @@ INSERT INTO webhook_event (event_id, kind, payload)
 SELECT event ->> 'event', event ->> 'kind', event
 FROM unnest($1::jsonb[]) event ON CONFLICT DO NOTHING";
 
+    IS_STORED finds ["webhook_event_pkey(event_id)"] = "
+SELECT FROM webhook_event WHERE event_id = $1";
+
     CLAIM_EVENTS finds ["webhook_event_open(try_after)"] = "
 WITH due AS MATERIALIZED (
     SELECT ctid FROM webhook_event WHERE processed_at IS NULL AND try_after <= now()
@@ -33,6 +36,11 @@ pub async fn store_events(db: &Db, events: &[ProviderEvent]) -> Result<u64, DbEr
     let events = events.iter().map(serde_json::to_value).collect::<Result<Vec<_>, _>>();
     let events = events.map_err(|error| DbError::Corrupt(error.to_string()))?;
     db.execute(STORE_EVENTS.sql, &[&events]).await
+}
+
+/// Whether an event was received before.
+pub async fn is_event_stored(db: &Db, event_id: &str) -> Result<bool, DbError> {
+    Ok(db.query_opt(IS_STORED.sql, &[&event_id]).await?.is_some())
 }
 
 /// Claims webhook events to apply. They can be claimed again after `lease`.

@@ -56,8 +56,10 @@ pub struct ClusterFile {
     /// Base URL of the pages that show the mails to buyers.
     #[serde(default)]
     pub mail_viewer: Option<String>,
-    /// File with the keys that sign ids and session tokens, the same in all regions.
-    pub key_ring_file: PathBuf,
+    /// File with the keys from which the regions' rings are derived. The alias lets `down` read an
+    /// older cluster.
+    #[serde(alias = "key_ring_file")]
+    pub master_keys_file: PathBuf,
     /// Folder for the records of simulated buyers. `verify` compares the books with them.
     pub records_folder: PathBuf,
 }
@@ -78,7 +80,7 @@ pub struct RegionAccess {
     pub operator_token_file: PathBuf,
     /// File with the door staff's bearer token.
     pub door_token_file: PathBuf,
-    /// File with the public key that verifies tickets offline (PEM).
+    /// File with the public keys that verify tickets offline (PEM).
     pub ticket_public_key_file: PathBuf,
     /// Access to the database.
     pub postgres: PostgresAccess,

@@ -125,7 +125,6 @@ struct RedisSection<'a> {
 #[derive(Serialize)]
 struct KeysSection<'a> {
     ring_file: &'a Path,
-    ticket_key_file: &'a Path,
 }
 
 #[derive(Serialize)]
@@ -146,6 +145,7 @@ impl NodeConfig<'_> {
     /// Returns the file's text, which contains paths of secrets but no secrets.
     pub fn text(&self) -> Result<String> {
         let (secrets, postgres, redis) = (self.secrets, self.postgres, self.redis);
+        let own = secrets.of(self.region);
         let file = NodeConfigFile {
             region: self.region.as_str(),
             state_dir: self.state_dir,
@@ -157,7 +157,7 @@ impl NodeConfig<'_> {
             },
             admin: AdminSection {
                 listen: self.admin,
-                operator_token_file: &secrets.operator_token,
+                operator_token_file: &own.operator_token,
                 reader_token_file: &secrets.reader_token,
                 door_token_file: &secrets.door_token,
             },
@@ -174,12 +174,12 @@ impl NodeConfig<'_> {
                 wait_replicas: redis.replica_url.is_some().into(),
                 password_file: &redis.password_file,
             },
-            keys: KeysSection { ring_file: &secrets.ring, ticket_key_file: &secrets.ticket_key },
+            keys: KeysSection { ring_file: &own.ring },
             payments: PaymentsSection {
                 provider: "sandbox",
                 api_url: self.sandbox_url,
                 secret_key_file: &secrets.payment_key,
-                webhook_secret_file: &secrets.webhook_secret,
+                webhook_secret_file: &own.webhook_secret,
             },
             mail: self.smtp.map(|server| MailSection {
                 smtp_url: format!("smtp://{server}"),

@@ -5,24 +5,48 @@
 
 use super::home::ClusterHome;
 use anyhow::{Context as _, Result};
-use region_api::keys::KeyRing;
-use region_api::ticket_code::TicketSigner;
+use region_api::{KeyRing, MasterKeys, PublicKey, RegionName};
 use std::io::Write as _;
 use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::{Path, PathBuf};
 
+/// File with the public keys of tickets, beside the master keys.
+const TICKET_PUBLIC_KEYS: &str = "ticket-public-keys.pem";
+
+/// Paths of the secrets that only one region has.
+#[derive(Debug, Clone)]
+pub struct RegionSecretFiles {
+    /// Keys that sign its ids, sessions and tickets.
+    pub ring: PathBuf,
+    /// Bearer token of its operators.
+    pub operator_token: PathBuf,
+    /// Signs the sandbox provider's webhooks to this region.
+    pub webhook_secret: PathBuf,
+}
+
+impl RegionSecretFiles {
+    /// The paths in a folder of secrets.
+    pub fn at(folder: &Path, region: &RegionName) -> Self {
+        let at = |name: &str| folder.join(format!("{region}-{name}"));
+        Self {
+            ring: at("key-ring.json"),
+            operator_token: at("operator-token"),
+            webhook_secret: at("webhook-secret"),
+        }
+    }
+}
+
 /// Paths of the secrets that several servers use.
 #[derive(Debug, Clone)]
 pub struct SecretFiles {
-    /// Keys that sign ids and session tokens. The same in all regions, so that each accepts the
-    /// others' sessions.
-    pub ring: PathBuf,
-    /// Private key that signs tickets.
-    pub ticket_key: PathBuf,
-    /// Public key that verifies tickets.
-    pub ticket_public_key: PathBuf,
-    /// Bearer token of the regions' operators.
-    pub operator_token: PathBuf,
+    /// Folder of all these files.
+    pub folder: PathBuf,
+    /// Keys from which the regions' rings are derived. No server gets them.
+    pub master_keys: PathBuf,
+    /// Public keys that verify the tickets of all regions.
+    pub ticket_public_keys: PathBuf,
+    /// Bearer token of the arbiters' operators.
+    pub arbiter_token: PathBuf,
     /// Bearer token that reads a region's status and permits nothing else. Edges use it.
     pub reader_token: PathBuf,
     /// Bearer token of the edges' operators. Different from the regions' token, so that an edge
@@ -32,8 +56,6 @@ pub struct SecretFiles {
     pub door_token: PathBuf,
     /// API key of the seller at the sandbox payment provider.
     pub payment_key: PathBuf,
-    /// Signs the sandbox provider's webhooks.
-    pub webhook_secret: PathBuf,
     /// Bearer token of the sandbox provider's control interface.
     pub sandbox_control_token: PathBuf,
     /// Secret for DNS cookies, the same on all edges.
@@ -42,47 +64,68 @@ pub struct SecretFiles {
 
 impl SecretFiles {
     /// Returns the paths of all secrets and generates the missing ones.
-    pub fn ensure(home: &ClusterHome) -> Result<Self> {
+    pub fn ensure<'a>(
+        home: &ClusterHome,
+        regions: impl IntoIterator<Item = &'a RegionName>,
+    ) -> Result<Self> {
         let at = |name: &str| home.secrets().join(name);
         let files = Self {
-            ring: at("key-ring.json"),
-            ticket_key: at("ticket-key.pem"),
-            ticket_public_key: at("ticket-public-key.pem"),
-            operator_token: at("operator-token"),
+            folder: home.secrets(),
+            master_keys: at("master-keys.json"),
+            ticket_public_keys: at(TICKET_PUBLIC_KEYS),
+            arbiter_token: at("operator-token"),
             reader_token: at("reader-token"),
             edge_token: at("edge-token"),
             door_token: at("door-token"),
             payment_key: at("payment-key"),
-            webhook_secret: at("webhook-secret"),
             sandbox_control_token: at("sandbox-control-token"),
             edge_cookies: at("edge-cookies"),
         };
-        if !files.ring.exists() {
-            let secrets: [[u8; 32]; 4] = std::array::from_fn(|_| rand::random());
-            write_once(&files.ring, &KeyRing::new(&secrets)?.to_json())?;
+        let mut master = match files.master_keys.exists() {
+            true => read_master_keys(&files.master_keys)?,
+            false => MasterKeys::new(&rand::random())?,
+        };
+        for region in regions {
+            master.add_region(region);
+            ensure(&files.of(region).operator_token, "")?;
+            ensure(&files.of(region).webhook_secret, "whsec_")?;
         }
-        if !files.ticket_key.exists() {
-            write_once(&files.ticket_key, &TicketSigner::from_seed(&rand::random()).to_pem())?;
-        }
-        if !files.ticket_public_key.exists() {
-            let pem = std::fs::read_to_string(&files.ticket_key)?;
-            write_once(
-                &files.ticket_public_key,
-                &TicketSigner::from_pem(&pem)?.verifier().to_pem(),
-            )?;
-        }
+        write_keys(&files.master_keys, &master)?;
         if !files.edge_cookies.exists() {
             write_once(&files.edge_cookies, &format!("{:032x}\n", rand::random::<u128>()))?;
         }
-        ensure(&files.operator_token, "")?;
+        ensure(&files.arbiter_token, "")?;
         ensure(&files.reader_token, "")?;
         ensure(&files.edge_token, "")?;
         ensure(&files.door_token, "")?;
         ensure(&files.payment_key, "sk_sandbox_")?;
-        ensure(&files.webhook_secret, "whsec_")?;
         ensure(&files.sandbox_control_token, "")?;
         Ok(files)
     }
+
+    /// Returns the paths of one region's secrets.
+    pub fn of(&self, region: &RegionName) -> RegionSecretFiles {
+        RegionSecretFiles::at(&self.folder, region)
+    }
+}
+
+/// Reads the file with the master keys.
+pub fn read_master_keys(file: &Path) -> Result<MasterKeys> {
+    let master = MasterKeys::from_json(super::read_secret(file)?.as_bytes());
+    master.with_context(|| format!("reading the master keys in {}", file.display()))
+}
+
+/// Writes the master keys, and beside them each region's key ring and the public keys of tickets.
+pub fn write_keys(file: &Path, master: &MasterKeys) -> Result<()> {
+    let (folder, rings) = (file.parent().unwrap_or(file), master.rings());
+    write_once(file, &master.to_json())?;
+    for (region, ring) in &rings {
+        write_once(&RegionSecretFiles::at(folder, region).ring, &ring.to_json())?;
+    }
+    // Each ring has the public keys of all regions.
+    let public_keys = rings.values().next().map(KeyRing::ticket_keys).unwrap_or_default();
+    let pem: String = public_keys.values().flatten().map(PublicKey::to_pem).collect();
+    write_once(&folder.join(TICKET_PUBLIC_KEYS), &pem)
 }
 
 /// Returns the password file and the password of one server, such as `east-redis`. Generates a
@@ -125,12 +168,17 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let home = ClusterHome::new(Some(folder.path().join("home"))).unwrap();
         home.create().unwrap();
-        let files = SecretFiles::ensure(&home).unwrap();
+        let east = RegionName::new("east").unwrap();
+        let files = SecretFiles::ensure(&home, [&east]).unwrap();
         let (password_file, password) = server_password(&home, "east-redis").unwrap();
-        let ring = std::fs::read(&files.ring).unwrap();
+        let ring = std::fs::read(files.of(&east).ring).unwrap();
         KeyRing::from_json(&ring).unwrap();
-        SecretFiles::ensure(&home).unwrap();
-        assert_eq!(std::fs::read(&files.ring).unwrap(), ring, "a second start keeps the secrets");
+        SecretFiles::ensure(&home, [&east]).unwrap();
+        assert_eq!(
+            std::fs::read(files.of(&east).ring).unwrap(),
+            ring,
+            "a second start keeps the secrets"
+        );
         assert_eq!(
             server_password(&home, "east-redis").unwrap(),
             (password_file, password.clone())
@@ -146,7 +194,7 @@ mod tests {
             );
         }
         let texts = [
-            &files.operator_token,
+            &files.arbiter_token,
             &files.reader_token,
             &files.edge_token,
             &files.door_token,

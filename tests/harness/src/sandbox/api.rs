@@ -36,6 +36,7 @@ pub(super) fn router() -> Router<Arc<SandboxState>> {
         .route("/v1/refunds", get(list_refunds).post(refund))
         .route("/v1/refunds/{refund}", get(retrieve_refund))
         .route("/v1/disputes/{dispute}", get(retrieve_dispute))
+        .route("/v1/events/{event}", get(retrieve_event))
         .route("/healthz", get(async || "ok\n"))
 }
 
@@ -340,4 +341,14 @@ async fn retrieve_dispute(
     form.finish(&[])?;
     let intent = sandbox.read(|account| account.intent_of_dispute(&id).cloned())?;
     Ok(Json(stripe_format::dispute(&intent, &expand)).into_response())
+}
+
+async fn retrieve_event(
+    Path(id): Path<String>,
+    SellerRequest { sandbox, .. }: SellerRequest,
+) -> ApiResult {
+    sandbox.simulate_faults_before(ApiOperation::Retrieve).await?;
+    let event = sandbox.events.lock().get(&id).cloned();
+    let event = event.ok_or_else(|| ApiError::missing("event", &id))?;
+    Ok(([("content-type", "application/json")], event.body.clone()).into_response())
 }

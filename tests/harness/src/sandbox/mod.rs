@@ -25,7 +25,6 @@ mod stripe_format;
 mod webhooks;
 
 use common::server::install_crypto_provider;
-use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
@@ -44,12 +43,8 @@ pub struct SandboxConfig {
     pub secret_key: String,
     /// Bearer token of the control interface; must differ from `secret_key`.
     pub control_token: String,
-    /// URLs that receive every event.
-    pub webhook_urls: Vec<String>,
-    /// URLs by region. Each receives the events of payments whose metadata names its region.
-    pub region_webhook_urls: BTreeMap<String, String>,
-    /// Secrets that sign events; two during a rotation.
-    pub webhook_secrets: Vec<String>,
+    /// Receivers of events.
+    pub webhooks: Vec<Arc<WebhookEndpoint>>,
     /// File that keeps payments across restarts; `None` keeps them in memory only.
     pub record: Option<PathBuf>,
     /// How long `pm_card_processing` stays in processing.
@@ -64,19 +59,12 @@ pub struct SandboxConfig {
 
 impl SandboxConfig {
     /// Configuration with default times and without webhooks.
-    pub fn new(
-        base_url: &str,
-        secret_key: &str,
-        control_token: &str,
-        webhook_secret: &str,
-    ) -> Self {
+    pub fn new(base_url: &str, secret_key: &str, control_token: &str) -> Self {
         Self {
             base_url: base_url.trim_end_matches('/').to_owned(),
             secret_key: secret_key.to_owned(),
             control_token: control_token.to_owned(),
-            webhook_urls: Vec::new(),
-            region_webhook_urls: BTreeMap::new(),
-            webhook_secrets: vec![webhook_secret.to_owned()],
+            webhooks: Vec::new(),
             record: None,
             processing: Duration::from_secs(5),
             retry_first: Duration::from_millis(500),
@@ -85,11 +73,25 @@ impl SandboxConfig {
         }
     }
 
-    /// URLs that receive the events of a payment of this region.
-    fn webhook_urls_of(&self, region: Option<&str>) -> Vec<Arc<str>> {
-        let of_region = region.and_then(|region| self.region_webhook_urls.get(region));
-        self.webhook_urls.iter().chain(of_region).map(|url| url.as_str().into()).collect()
+    /// Adds a receiver of the events of one region's payments, or of all events.
+    pub fn add_webhook(&mut self, region: Option<&str>, url: String, secret: &str) {
+        let (region, secret) = (region.map(str::to_owned), secret.to_owned());
+        self.webhooks.push(Arc::new(WebhookEndpoint { region, url, secret }));
     }
+
+    /// Receivers of the events of a payment of this region.
+    fn webhooks_of(&self, region: Option<&str>) -> Vec<Arc<WebhookEndpoint>> {
+        let all = self.webhooks.iter();
+        all.filter(|to| to.region.is_none() || to.region.as_deref() == region).cloned().collect()
+    }
+}
+
+/// A receiver of events. As at Stripe, each has a secret of its own.
+#[derive(Debug)]
+pub struct WebhookEndpoint {
+    region: Option<String>,
+    url: String,
+    secret: String,
 }
 
 /// Serves until `shutdown`, then finishes open requests. Fails if the record file cannot be read.

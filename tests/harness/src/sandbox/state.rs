@@ -12,6 +12,7 @@ use super::objects::{AccountEvent, CheckoutSession, IntentStatus, SessionStatus}
 use super::record_file::{RecordFile, RecordLine, ReplayedRecord, WebhookEvent};
 use super::{SandboxConfig, limits, stripe_format};
 use parking_lot::Mutex;
+use std::collections::HashMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
@@ -51,6 +52,8 @@ pub(crate) struct SandboxState {
     pub(crate) config: SandboxConfig,
     inner: Mutex<LockedState>,
     faults: Mutex<Arc<SandboxFaults>>,
+    /// Events that are being delivered, by id. Stripe keeps events for 30 days.
+    pub(crate) events: Mutex<HashMap<String, Arc<WebhookEvent>>>,
     jobs: mpsc::UnboundedSender<WebhookJob>,
     /// Events that are neither delivered nor dropped.
     pub(crate) pending: AtomicU64,
@@ -121,6 +124,7 @@ impl SandboxState {
             config,
             inner: Mutex::new(LockedState { account, record, held_events: Vec::new() }),
             faults: Mutex::default(),
+            events: Mutex::default(),
             jobs,
             pending: AtomicU64::new(events.len() as u64),
             delivered: AtomicU64::new(0),
@@ -189,6 +193,7 @@ impl SandboxState {
 
     /// Records that an event needs no further delivery.
     pub(crate) fn finish_event(&self, event: &str, dropped: bool) {
+        self.events.lock().remove(event);
         let counter = if dropped { &self.dropped } else { &self.delivered };
         counter.fetch_add(1, Ordering::Relaxed);
         self.pending.fetch_sub(1, Ordering::Relaxed);
@@ -200,6 +205,9 @@ impl SandboxState {
 
     /// Queues work for the webhook task. Has no effect after that task has ended, during shutdown.
     pub(crate) fn job(&self, job: WebhookJob) {
+        if let WebhookJob::Deliver(event) | WebhookJob::DeliverNow(event) = &job {
+            self.events.lock().insert(event.id.clone(), event.clone());
+        }
         let _ = self.jobs.send(job);
     }
 

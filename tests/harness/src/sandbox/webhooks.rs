@@ -41,7 +41,7 @@ enum TimedAction {
 /// An event on its way to one URL.
 struct WebhookDelivery {
     event: Arc<WebhookEvent>,
-    url: Arc<str>,
+    endpoint: Arc<super::WebhookEndpoint>,
     attempt: u32,
 }
 
@@ -156,15 +156,18 @@ impl WebhookSender {
         copies: u32,
         delay: impl Fn(u32) -> Duration,
     ) {
-        let urls = self.sandbox.config.webhook_urls_of(event.region.as_deref());
-        if urls.is_empty() {
+        let endpoints = self.sandbox.config.webhooks_of(event.region.as_deref());
+        if endpoints.is_empty() {
             return self.sandbox.finish_event(&event.id, true);
         }
-        self.open.insert(event.id.clone(), urls.len() * copies as usize);
+        self.open.insert(event.id.clone(), endpoints.len() * copies as usize);
         for copy in 0..copies {
-            for url in &urls {
-                let delivery =
-                    WebhookDelivery { event: event.clone(), url: url.clone(), attempt: 0 };
+            for endpoint in &endpoints {
+                let delivery = WebhookDelivery {
+                    event: event.clone(),
+                    endpoint: endpoint.clone(),
+                    attempt: 0,
+                };
                 self.schedule(delay(copy), TimedAction::Deliver(delivery));
             }
         }
@@ -212,10 +215,11 @@ impl WebhookSender {
 
     fn start_delivery(&mut self, delivery: WebhookDelivery) {
         let event = &delivery.event;
-        let signature = signature(&self.sandbox.config.webhook_secrets, now_s(), &event.body);
+        let signature =
+            signature(std::slice::from_ref(&delivery.endpoint.secret), now_s(), &event.body);
         let request = self
             .client
-            .post(&*delivery.url)
+            .post(&delivery.endpoint.url)
             .header("content-type", "application/json; charset=utf-8")
             .header("stripe-signature", signature)
             .body(event.body.clone());
@@ -230,11 +234,11 @@ impl WebhookSender {
 
     fn finish_delivery(&mut self, delivery: WebhookDelivery, accepted: bool) {
         let config = &self.sandbox.config;
-        let WebhookDelivery { event, url, attempt } = delivery;
+        let WebhookDelivery { event, endpoint, attempt } = delivery;
         if !accepted && attempt + 1 < config.attempts_max {
             let delay =
                 config.retry_first.saturating_mul(1 << attempt.min(16)).min(config.retry_most);
-            let again = WebhookDelivery { event, url, attempt: attempt + 1 };
+            let again = WebhookDelivery { event, endpoint, attempt: attempt + 1 };
             return self.schedule(delay, TimedAction::Deliver(again));
         }
         let Some(open) = self.open.get_mut(&event.id) else { return };

@@ -1,0 +1,84 @@
+//! The master keys, from which the key ring of every region is derived. Only operators have them.
+//!
+//! A region's ring has its own secrets for sessions, reservation ids and tickets, the public keys
+//! of the other regions, and the keys that hash people, which are the same everywhere. The secrets
+//! of one region reveal neither those of another one nor the master keys.
+
+use crate::keys::{KeyRing, KeyRingError, KeyRingFile};
+use crate::names::RegionName;
+use crate::region_keys::RegionKeys;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use zeroize::Zeroizing;
+
+/// The master keys and the regions that get a key ring.
+#[derive(Debug, Clone)]
+pub struct MasterKeys {
+    /// A key that is added, activated or retired here changes in every region's ring.
+    pub keys: KeyRing,
+    regions: BTreeMap<RegionName, RegionDerivation>,
+}
+
+/// What the keys of a region depend on, besides its name.
+#[derive(Debug, Clone, Copy, Default, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct RegionDerivation {
+    /// How often its session keys were revoked.
+    revocations: u32,
+}
+
+#[derive(Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct MasterKeysFile {
+    master: KeyRingFile,
+    regions: BTreeMap<RegionName, RegionDerivation>,
+}
+
+impl MasterKeys {
+    /// Master keys without regions. See [`KeyRing::new`].
+    pub fn new(secrets: &[[u8; 32]; 5]) -> Result<Self, KeyRingError> {
+        Ok(Self { keys: KeyRing::new(secrets)?, regions: BTreeMap::new() })
+    }
+
+    /// Reads the file. Its shape differs from that of a key ring, so that a node refuses it.
+    pub fn from_json(json: &[u8]) -> Result<Self, KeyRingError> {
+        let file: MasterKeysFile = serde_json::from_slice(json)?;
+        Ok(Self { keys: KeyRing::from_file(file.master)?, regions: file.regions })
+    }
+
+    /// Writes the file, which must be readable by its owner only.
+    pub fn to_json(&self) -> Zeroizing<String> {
+        let file = MasterKeysFile { master: self.keys.to_file(), regions: self.regions.clone() };
+        let json = serde_json::to_string_pretty(&file);
+        Zeroizing::new(json.expect("a map of texts is always JSON"))
+    }
+
+    /// Adds a region, unless it is known.
+    pub fn add_region(&mut self, region: &RegionName) {
+        self.regions.entry(region.clone()).or_default();
+    }
+
+    /// Replaces all session keys of a region. Nodes with new rings refuse the sessions and the
+    /// calls between regions that were signed with the earlier ones.
+    pub fn revoke(&mut self, region: &RegionName) -> Result<(), KeyRingError> {
+        let unknown = || KeyRingError::NoSuchRegion(region.clone());
+        self.regions.get_mut(region).ok_or_else(unknown)?.revocations += 1;
+        Ok(())
+    }
+
+    /// Derives the key rings of all regions.
+    pub fn rings(&self) -> BTreeMap<RegionName, KeyRing> {
+        let (mut rings, mut public_keys) = (BTreeMap::new(), BTreeMap::new());
+        for (region, derivation) in &self.regions {
+            let ring = self.keys.derive(region, derivation.revocations);
+            public_keys.insert(region.clone(), ring.public_keys());
+            rings.insert(region.clone(), ring);
+        }
+        for (region, ring) in &mut rings {
+            let mut others = public_keys.clone();
+            others.remove(region);
+            ring.region = Some(RegionKeys::new(region.clone(), others));
+        }
+        rings
+    }
+}

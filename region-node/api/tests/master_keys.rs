@@ -1,0 +1,107 @@
+//! Tests of the key rings of several regions: what each accepts of the others.
+
+use crate::common::{reservation_id, ticket_code};
+use crate::tokens::assert_mutations_are_refused;
+use region_api::*;
+
+const NOW_MS: u64 = 1_700_000_000_000;
+
+fn name(region: &str) -> RegionName {
+    region.parse().unwrap()
+}
+
+fn master() -> MasterKeys {
+    let mut master = MasterKeys::new(&[1, 2, 3, 4, 6].map(|byte| [byte; 32])).unwrap();
+    ["east", "west", "south"].map(name).iter().for_each(|region| master.add_region(region));
+    master
+}
+
+/// The rings of east, west and south, read from their files.
+fn rings(master: &MasterKeys) -> [KeyRing; 3] {
+    let rings = MasterKeys::from_json(master.to_json().as_bytes()).unwrap().rings();
+    let read = |region| KeyRing::from_json(rings[&name(region)].to_json().as_bytes()).unwrap();
+    ["east", "west", "south"].map(read)
+}
+
+fn session() -> Session {
+    Session::begin(UserId::Guest([7; 16]), false, name("east"), NOW_MS)
+}
+
+#[test]
+fn regions_share_only_the_secrets_that_hash_people() {
+    let [east, west, _] = rings(&master());
+    let [east, west, master] = [east, west, master().keys]
+        .map(|ring| serde_json::from_str::<serde_json::Value>(&ring.to_json()).unwrap());
+    for purpose in KeyPurpose::ALL.map(KeyPurpose::as_str) {
+        for other in [&west, &master] {
+            let secret = other[purpose]["keys"]["1"].as_str().unwrap();
+            let is_shared = matches!(purpose, "user" | "identity");
+            assert_eq!(east.to_string().contains(secret), is_shared, "{purpose}");
+        }
+    }
+}
+
+#[test]
+fn a_node_cannot_be_given_the_master_keys() {
+    assert!(KeyRing::from_json(master().to_json().as_bytes()).is_err());
+}
+
+#[test]
+fn a_session_is_valid_in_every_region_unless_it_was_changed() {
+    let [east, west, _] = rings(&master());
+    let text = session().sign(&east);
+    for ring in [&east, &west, &west] {
+        assert_eq!(Session::verify(&text, ring, NOW_MS), Ok(Verified::Fresh(session())));
+    }
+    let is_refused = |text: &str| Session::verify(text, &west, NOW_MS).is_err();
+    assert_mutations_are_refused(&text, is_refused);
+    assert!(is_refused(&text.replace(".east.", ".west.")));
+    assert!(is_refused(&text.replace(".east.", ".south.")));
+}
+
+#[test]
+fn a_pass_needs_the_signature_of_its_region_and_expires() {
+    let [east, west, south] = rings(&master());
+    let pass = PeerPass::new(name("east"), name("west"), NOW_MS);
+    let text = pass.sign(&east);
+    assert_eq!(PeerPass::verify(&text, &west, NOW_MS), Ok(pass.clone()));
+    assert_eq!(PeerPass::verify(&text, &west, pass.expires_at_ms), Err(TokenError::Expired));
+    assert!(PeerPass::verify(&pass.sign(&south), &west, NOW_MS).is_err());
+    assert_mutations_are_refused(&text, |text| PeerPass::verify(text, &west, NOW_MS).is_err());
+    assert!(Session::verify(&text, &west, NOW_MS).is_err());
+}
+
+#[test]
+fn other_regions_can_route_a_reservation_id_but_not_make_one() {
+    let [east, west, _] = rings(&master());
+    let (genuine, forged) = (reservation_id().sign(&east), reservation_id().sign(&west));
+    assert_eq!(ReservationId::parse_for_routing(&genuine, &west), Ok(reservation_id()));
+    assert!(ReservationId::parse(&genuine, &west).is_err());
+    assert!(ReservationId::parse_for_routing(&forged, &east).is_err());
+}
+
+#[test]
+fn a_revocation_ends_the_sessions_of_one_region_and_keeps_its_tickets() {
+    let mut master = master();
+    let [stolen, _, south] = rings(&master);
+    master.revoke(&name("east")).unwrap();
+    master.keys.rotate(KeyPurpose::Ticket, &[9; 32], true).unwrap();
+    let [east, west, _] = rings(&master);
+    let code = ticket_code().sign(stolen.private_key(KeyPurpose::Ticket));
+    for ring in [&east, &west] {
+        let accepts = |signer| Session::verify(&session().sign(signer), ring, NOW_MS).is_ok();
+        assert_eq!([&stolen, &east, &south].map(accepts), [false, true, true]);
+        assert!(TicketCode::verify(&code, &ring.ticket_keys()[&name("east")]).is_ok());
+    }
+    assert!(master.revoke(&name("north")).is_err());
+}
+
+/// Another derivation would make all sold tickets and all sessions invalid.
+#[test]
+fn golden_derived_keys() {
+    let [east, ..] = rings(&master());
+    let key = |purpose| String::from(east.private_key(purpose).public_key());
+    assert_eq!(key(KeyPurpose::Ticket), "FW1tV7oyiMzLCl6V8Gf34fDAzEqPDSY8yZu/T5mw/NY=");
+    assert_eq!(key(KeyPurpose::Session), "T7fB+Y7kBO9UivdSHHXC3qNyQhhjAQHQ36esAGxtxG4=");
+    assert_eq!(key(KeyPurpose::Reservation), "kHSfEiosHLyFQsBcKE0rBe2japbsKVPj3otiM6nLsZs=");
+}

@@ -1,0 +1,122 @@
+//! Tests of a node's configuration: defaults, and the texts of errors.
+
+use super::*;
+use expect_test::{Expect, expect};
+
+const GOOD: &str = r#"
+region = "east"
+state_dir = "state"
+[public]
+listen = "127.0.11.1:8080"
+base_url = "http://127.0.11.1:8080"
+[admin]
+listen = "127.0.11.1:9080"
+operator_token_file = "op"
+door_token_file = "door"
+[postgres]
+host = "127.0.11.1"
+user = "boxoffice"
+database = "boxoffice"
+[redis]
+urls = ["redis://127.0.11.1:6379"]
+[keys]
+ring_file = "ring.json"
+[payments]
+provider = "sandbox"
+api_url = "http://127.0.41.1:8090"
+secret_key_file = "sk"
+webhook_secret_file = "whsec"
+[peers]
+west = "http://127.0.12.1:8080"
+"#;
+
+#[test]
+fn missing_keys_have_defaults() {
+    let config = Config::from_toml(GOOD, "node.toml").unwrap();
+    assert_eq!(config.roles, [NodeRole::Intake, NodeRole::Allocator, NodeRole::Recycler]);
+    assert_eq!(
+        (config.postgres.port, config.intake.batch_items_max, config.intake.shards),
+        (5432, 512, 8)
+    );
+    assert_eq!((config.intake.queue_max, config.intake.capacity_per_s), (10_000_000, None));
+    assert!(!config.uses_https() && config.is_sandbox());
+    assert_eq!(
+        (config.public.trusted_proxies.len(), config.public.limits.requests_max),
+        (6, 30_000)
+    );
+}
+
+#[test]
+fn the_example_of_the_package_is_valid() {
+    let example = include_str!("../../../packages/region-node.example.toml");
+    let config = Config::from_toml(example, "config.toml").unwrap();
+    assert!(config.arbiter.is_some() && !config.is_sandbox());
+}
+
+fn check(change: impl Fn(&str) -> String, expected: Expect) {
+    expected.assert_eq(&Config::from_toml(&change(GOOD), "node.toml").unwrap_err().to_string());
+}
+
+#[test]
+fn every_error_names_the_key_and_the_file() {
+    check(
+        |t| t.replace("region = \"east\"", ""),
+        expect!["configuration key `region` (node.toml): is missing"],
+    );
+    check(
+        |t| t.replace("127.0.11.1:9080", "nowhere"),
+        expect!["configuration key `admin.listen` (node.toml): invalid socket address syntax"],
+    );
+    check(
+        |t| t.replace("[postgres]", "[postgres]\npool_size = \"many\""),
+        expect![
+            "configuration key `postgres.pool_size` (node.toml): invalid type: found string \
+                 \"many\", expected usize"
+        ],
+    );
+    check(
+        |t| t.replace("[intake]", "").replace("[keys]", "[intake]\nshards = 5000\n[keys]"),
+        expect!["configuration key `intake.shards` (node.toml): must be between 1 and 1024"],
+    );
+    check(
+        |t| t.replace("west =", "east ="),
+        expect!["configuration key `peers` (node.toml): names this region itself"],
+    );
+    check(
+        |t| {
+            format!(
+                "{t}\n[arbiter]\nurls = [\"http://a\"]\nca_file = \"c\"\n\
+                     certificate_file = \"c\"\nkey_file = \"k\""
+            )
+        },
+        expect!["configuration key `arbiter.urls` (node.toml): must be https addresses"],
+    );
+    check(
+        |t| format!("{t}\n[mail]\nsmtp_url = \"smtps://a:b@c\"\nfrom = \"a@example.org\""),
+        expect![
+            "configuration key `mail.smtp_url` (node.toml): must not contain a password; write \
+                 it into `mail.password_file`"
+        ],
+    );
+    check(
+        |t| t.replace("[keys]", "[keys]\nrings = 1"),
+        expect![
+            "configuration key `keys.rings` (node.toml): is unknown; expected one of \
+                 ring_file"
+        ],
+    );
+}
+
+#[test]
+#[allow(clippy::result_large_err, reason = "figment's own error type")]
+fn variables_of_other_programs_are_ignored() {
+    figment::Jail::expect_with(|jail| {
+        for variable in ["BOXOFFICE_HOME", "BOXOFFICE_ARBITER_CONFIG", "BOXOFFICE_EDGE_LOG__FORMAT"]
+        {
+            jail.set_env(variable, "text");
+        }
+        jail.set_env("BOXOFFICE_NODE_INTAKE__SHARDS", "3");
+        assert_eq!(Config::from_toml(GOOD, "node.toml").unwrap().intake.shards, 3);
+        Ok(())
+    });
+}

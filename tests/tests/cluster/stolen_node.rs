@@ -1,0 +1,174 @@
+//! A thief has all files of a node of west, and attacks the rest of the cluster with them.
+//!
+//! Where it is possible, the same attempt with the right secret succeeds, so that a refusal is not
+//! caused by a mistake in the request.
+
+use harness::cluster::read_secret;
+use ops::full_cluster::{FullCluster, RunMode};
+use region_api::{KeyPurpose, KeyRing, PeerPass, ReservationId, Session, TicketCode, UserId};
+use region_node::clock::now_ms;
+use region_node::config::Config;
+use serde_json::{Value, json};
+use std::net::SocketAddr;
+use tests::buyer::{Buyer, pay};
+use tests::raw_http::{ask, call};
+use tests::wait_until;
+
+const PASS: &str = "x-boxoffice-pass";
+
+struct Theft {
+    cluster: FullCluster,
+    /// The shop of east.
+    east: SocketAddr,
+}
+
+fn address(url: &str) -> SocketAddr {
+    url.trim_start_matches("http://").parse().unwrap()
+}
+
+fn pass(from: &str, to: &str, ring: &KeyRing) -> String {
+    PeerPass::new(from.parse().unwrap(), to.parse().unwrap(), now_ms()).sign(ring)
+}
+
+impl Theft {
+    /// Reads a secret in the folder of a region's node.
+    fn secret(&self, region: &str, name: &str) -> String {
+        let folder = self.cluster.folder_of(&format!("{region}-node-1"));
+        read_secret(&folder.join(format!("{region}-{name}"))).unwrap()
+    }
+
+    fn ring(&self, region: &str) -> KeyRing {
+        KeyRing::from_json(self.secret(region, "key-ring.json").as_bytes()).unwrap()
+    }
+
+    /// The content of every stolen file of one line.
+    fn stolen_tokens(&self) -> Vec<String> {
+        let files = std::fs::read_dir(self.cluster.folder_of("west-node-1")).unwrap();
+        let texts = files.filter_map(|file| read_secret(&file.unwrap().path()).ok());
+        let tokens: Vec<String> = texts.filter(|text| text.lines().count() == 1).collect();
+        assert!(tokens.contains(&self.secret("west", "operator-token")));
+        tokens
+    }
+
+    async fn east_accepts(&self, pass: &str) -> bool {
+        let body = json!({ "concert": "demo", "users": [], "identities": [] }).to_string();
+        let headers = [(PASS, pass)];
+        let answer = ask(self.east, "POST", "/v1/limits/tickets", &headers, body.as_bytes()).await;
+        assert!(matches!(answer.status, 200 | 401), "{}", answer.text());
+        answer.status == 200
+    }
+
+    async fn act_as_another_region(&self, buyer: &Buyer, reservation: &str) {
+        let (stolen, south) = (self.ring("west"), self.ring("south"));
+        assert!(self.east_accepts(&pass("south", "east", &south)).await);
+        let forged = pass("south", "east", &stolen);
+        assert!(!self.east_accepts(&forged).await);
+        assert!(!self.east_accepts(&forged.replace(".west.", ".south.")).await);
+        assert!(!self.east_accepts(&pass("south", "west", &south)).await, "a pass that west got");
+        let id = ReservationId::parse_unverified(reservation).unwrap();
+        assert_eq!(buyer.poll(&id.sign(&self.ring("east"))).await.status, 200);
+        assert_eq!(buyer.poll(&id.sign(&stolen)).await.status, 404);
+    }
+
+    async fn act_as_operator(&self) {
+        let cluster = &self.cluster.description;
+        let arbiter_token = cluster.arbiter_token_file.as_ref().unwrap();
+        for file in [arbiter_token, &cluster.edges[0].operator_token_file] {
+            assert!(!self.stolen_tokens().contains(&read_secret(file).unwrap()), "{file:?}");
+        }
+        let admin = address(&cluster.regions[0].admin);
+        let resume =
+            async |token: String| call(admin, &token, "POST", "/v1/resume", &Value::Null).await;
+        assert_eq!(resume(self.secret("east", "operator-token")).await.status, 200);
+        for token in self.stolen_tokens() {
+            let answer = resume(token).await;
+            assert!(matches!(answer.status, 401 | 403), "{}", answer.text());
+        }
+    }
+
+    async fn act_as_payment_provider(&self, reservation: &str, payment: &Value) {
+        let entry = ReservationId::parse_unverified(reservation).unwrap().entry.to_i64();
+        let metadata = json!({ "region": "east", "concert": "demo", "entry": entry.to_string() });
+        let object = json!({ "id": payment["intent"], "amount": 1000, "amount_received": 1000,
+                             "currency": "eur", "metadata": metadata });
+        let event = json!({ "id": "evt_1", "type": "payment_intent.succeeded",
+                            "data": { "object": object } });
+        let body = event.to_string();
+        let now_s = i64::try_from(now_ms() / 1_000).unwrap();
+        let signature =
+            harness::sandbox::signature(&[self.secret("west", "webhook-secret")], now_s, &body);
+        let send = async |to| {
+            let headers = [("stripe-signature", signature.as_str())];
+            ask(to, "POST", "/v1/webhooks/stripe", &headers, body.as_bytes()).await.status
+        };
+        assert_eq!(send(self.east).await, 400);
+        let west = address(&self.cluster.description.regions[1].public);
+        assert_eq!(send(west).await, 503, "west forwards it, and the provider does not know it");
+    }
+
+    async fn act_as_issuer(&self, code: &str) {
+        let stolen = self.ring("west");
+        let keys: Vec<_> = stolen.ticket_keys().into_values().flatten().collect();
+        let ticket = TicketCode::verify(code, &keys).unwrap();
+        let door = read_secret(&self.cluster.description.regions[0].door_token_file).unwrap();
+        let check = async |code: &str| {
+            let body = json!({ "code": code });
+            call(self.east, &door, "POST", "/v1/tickets/check", &body).await.json()
+        };
+        let key = stolen.private_key(KeyPurpose::Ticket);
+        assert_eq!(check(&ticket.sign(key)).await["reason"], "forged");
+        let of_west = TicketCode { region: "west".parse().unwrap(), ..ticket }.sign(key);
+        wait_until("west denies the sale", async || check(&of_west).await["reason"] == "unknown")
+            .await;
+        wait_until("the genuine ticket admits", async || check(code).await["first_use"] == true)
+            .await;
+    }
+
+    async fn revoke_west(&mut self, buyer: &Buyer, reservation: &str) {
+        let stolen = self.ring("west");
+        let session =
+            Session::begin(UserId::Guest([7; 16]), true, "west".parse().unwrap(), now_ms());
+        let thief = Buyer { address: self.east, token: session.sign(&stolen) };
+        assert_eq!(thief.poll(reservation).await.status, 403, "a valid session of another user");
+        assert!(self.east_accepts(&pass("west", "east", &stolen)).await);
+        self.cluster.run_as_operator("cargo ops keys revoke west --yes").await.unwrap();
+        self.cluster.write_configuration().unwrap();
+        let nodes = ["east-node-1", "east-node-2"];
+        self.cluster.end(&nodes, nix::sys::signal::Signal::SIGTERM).await.unwrap();
+        self.cluster.start_missing().await.unwrap();
+        let is_back = async || buyer.poll(reservation).await.status == 200;
+        wait_until("east serves its own buyers again", is_back).await;
+        assert_eq!(thief.poll(reservation).await.status, 401);
+        assert!(!self.east_accepts(&pass("west", "east", &stolen)).await);
+        assert!(self.east_accepts(&pass("west", "east", &self.ring("west"))).await);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_secrets_of_one_region_give_no_rights_of_another_one() {
+    let mut cluster = FullCluster::new(RunMode::Processes).await.unwrap();
+    cluster.start_missing().await.unwrap();
+    cluster.run_as_operator("cargo ops concert create demo --tier A=300@1000EUR").await.unwrap();
+    // One node, not HAProxy: two nodes learn of a change at different times.
+    let node = Config::load(&cluster.folder_of("east-node-1").join("node.toml")).unwrap();
+    let east = node.public.listen;
+    let mut theft = Theft { cluster, east };
+    let buyer = Buyer::at(east).await;
+    let is_open =
+        async || ask(east, "GET", "/v1/concerts/demo", &[], b"").await.json()["state"] == "open";
+    wait_until("the sale is open", is_open).await;
+    let reservation = buyer.hold(1).await;
+    let payment = buyer.payment(&reservation).await;
+    theft.act_as_payment_provider(&reservation, &payment).await;
+    theft.act_as_another_region(&buyer, &reservation).await;
+    assert_eq!(buyer.poll(&reservation).await.json()["status"], "held");
+
+    let sandbox = &theft.cluster.description.sandbox.as_ref().unwrap().url;
+    pay(&harness::cluster::client::http().unwrap(), sandbox, &payment).await;
+    let sold = buyer.until(&reservation, &["sold"]).await;
+    let path = format!("/v1/tickets/{}", sold["tickets"][0].as_str().unwrap());
+    let ticket = buyer.call("GET", &path, &Value::Null).await.json();
+    theft.act_as_issuer(ticket["code"].as_str().unwrap()).await;
+    theft.act_as_operator().await;
+    theft.revoke_west(&buyer, &reservation).await;
+}
