@@ -1,11 +1,14 @@
 //! Real servers for tests: one PostgreSQL for all processes of a test run, and private servers for
 //! a single test.
 //!
-//! The first test that needs it starts the shared PostgreSQL, below `target/boxoffice-tests/`. Each
-//! test gets its own database, copied from a template. A keeper process stops the server a minute
-//! after its last user has ended; `cargo ops test` stops it immediately ([`stop_shared`]). Every
-//! test gets its own Redis, which starts quickly. Tests that kill or stop PostgreSQL use
-//! [`private_postgres`].
+//! The first test that needs it starts the shared PostgreSQL. Each test gets its own database,
+//! copied from a template. A keeper process stops the server a minute after its last user has
+//! ended; `cargo ops test` stops it immediately ([`stop_shared`]). Every test gets its own Redis,
+//! which starts quickly. Tests that kill or stop PostgreSQL use [`private_postgres`].
+//!
+//! The data of tests is in `/dev/shm` if that is large enough: a shared disk can stall for longer
+//! than the servers wait for one another. Tests kill processes, never the machine, so the same
+//! writes survive as on a disk. Benches and `cargo ops drill` use the disk, below `target/`.
 //!
 //! Servers end with the test's process, also after a panic or SIGKILL. The next test removes
 //! folders that a killed test left behind.
@@ -19,6 +22,8 @@ use nix::sys::signal::Signal;
 use serde::{Deserialize, Serialize};
 use std::fs::File;
 use std::future::Future;
+use std::hash::{BuildHasher as _, BuildHasherDefault, DefaultHasher};
+use std::os::unix::fs::{DirBuilderExt as _, MetadataExt as _};
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicU32, Ordering};
@@ -26,6 +31,8 @@ use std::time::Duration;
 
 /// Time after which the unused shared server is stopped.
 const IDLE_S: u32 = 60;
+/// Least size of `/dev/shm`. A full cluster has six PostgreSQL servers.
+const MEMORY_SIZE_MIN_BYTES: u64 = 6 << 30;
 /// Role that owns the tests' databases. It has no other rights, like the role of a region.
 const ROLE: &str = "boxoffice";
 
@@ -151,7 +158,7 @@ pub async fn private_postgres_for(
     LocalPostgres::start_temporary(spec, folder).await
 }
 
-/// Creates a folder below `target/`. It is removed with this value, or by a later test if this
+/// Creates a folder that is removed with this value, or by a later test if this
 /// process is killed.
 pub fn temporary_folder(what: &str) -> Result<TemporaryFolder, LocalServerError> {
     let folder = temporary_path(what)?;
@@ -172,7 +179,8 @@ pub fn temporary_server_folder(what: &str) -> Result<TemporaryFolder, LocalServe
 fn temporary_path(what: &str) -> Result<TemporaryFolder, LocalServerError> {
     static NEXT: AtomicU32 = AtomicU32::new(0);
     static ABANDONED_REMOVED: OnceLock<()> = OnceLock::new();
-    let above = root().join("own");
+    let is_test = std::env::var_os("NEXTEST").is_some();
+    let above = if is_test { root_in_memory() } else { root() }.join("own");
     std::fs::create_dir_all(&above)
         .map_err(LocalServerError::io(format!("creating {}", above.display())))?;
     ABANDONED_REMOVED.get_or_init(|| remove_abandoned_folders(&above));
@@ -360,7 +368,7 @@ fn users_file() -> PathBuf {
 }
 
 fn shared_folder() -> PathBuf {
-    root().join("shared")
+    root_in_memory().join("shared")
 }
 
 fn shared_file() -> PathBuf {
@@ -377,6 +385,21 @@ pub(super) fn root() -> PathBuf {
         .map(Path::to_path_buf);
     let fallback = || std::env::temp_dir().join(format!("boxoffice-{}", nix::unistd::geteuid()));
     target.unwrap_or_else(fallback).join("boxoffice-tests")
+}
+
+/// Returns a folder in `/dev/shm` for this checkout, or [`root`] if there can be none.
+fn root_in_memory() -> PathBuf {
+    let memory = Path::new("/dev/shm");
+    let is_large = nix::sys::statvfs::statvfs(memory)
+        .is_ok_and(|system| system.blocks() * system.fragment_size() >= MEMORY_SIZE_MIN_BYTES);
+    let checkout = BuildHasherDefault::<DefaultHasher>::new().hash_one(root());
+    let folder = memory.join(format!("boxoffice-{:08x}", checkout as u32));
+    // Another user may have created a folder or a link of this name.
+    let is_own = |found: std::fs::Metadata| found.uid() == nix::unistd::geteuid().as_raw();
+    let is_usable = is_large
+        && std::fs::DirBuilder::new().recursive(true).mode(0o755).create(&folder).is_ok()
+        && folder.symlink_metadata().is_ok_and(is_own);
+    if is_usable { folder } else { root() }
 }
 
 /// Removes the folders of processes that have ended.
