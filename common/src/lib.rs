@@ -1,5 +1,5 @@
 //! Code that all servers of Boxoffice share: configuration, secrets, logs, metrics, start and end
-//! of the process, errors over HTTP, durable files, admission of connections.
+//! of the process, an HTTP server, TLS, errors over HTTP, durable files, admission of connections.
 //!
 //! The types that all interfaces put on the wire are in the pure crate `common-api`.
 
@@ -10,6 +10,7 @@ pub mod errors;
 pub mod fail_points;
 pub mod files;
 pub mod http;
+pub mod http_server;
 pub mod limits;
 pub mod logging;
 mod metric_names;
@@ -17,3 +18,4 @@ pub mod metrics;
 pub mod open_files;
 pub mod secrets;
 pub mod server;
+pub mod tls;

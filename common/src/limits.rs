@@ -16,3 +16,14 @@ pub const CERTIFICATE_CHECK_INTERVAL: Duration = Duration::from_secs(60);
 pub const CERTIFICATE_WARNING_S: i64 = 30 * 86_400;
 /// Between two of these warnings.
 pub const CERTIFICATE_WARNING_INTERVAL: Duration = Duration::from_secs(86_400);
+/// How long a connection waits for its client: for the next request, and until a response was read.
+pub const IDLE_TIMEOUT: Duration = Duration::from_secs(15);
+/// Request line and headers, bytes: four times two cookies, a bearer token and the usual browser
+/// headers.
+pub const HEADER_MAX_BYTES: usize = 16 * 1024;
+/// Time for requests in progress at shutdown.
+pub const DRAIN_TIMEOUT: Duration = Duration::from_secs(20);
+/// Connections to the operators' port: a few operators and a metrics scraper.
+pub const ADMIN_CONNECTIONS_MAX: usize = 256;
+/// Least time between two reads of a port's certificate, so that handshakes rarely read files.
+pub const CERTIFICATE_RELOAD_INTERVAL: Duration = Duration::from_secs(2);

@@ -4,13 +4,13 @@
 //! Reads need no credentials. Writes need the operator's token or, where none is configured, a
 //! connection from this machine. Errors become HTTP answers only in this file.
 
-use std::net::{IpAddr, SocketAddr};
+use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::SystemTime;
 
 use axum::Router;
 use axum::body::Bytes;
-use axum::extract::{ConnectInfo, DefaultBodyLimit, Path, Query, Request, State};
+use axum::extract::{DefaultBodyLimit, Path, Query, Request, State};
 use axum::http::{HeaderMap, StatusCode, header};
 use axum::middleware::{self, Next};
 use axum::response::{IntoResponse, Response};
@@ -97,7 +97,7 @@ pub fn router(admin: AdminState) -> Router {
 /// Checks the credentials of writes.
 async fn guard(State(admin): State<AdminState>, request: Request, next: Next) -> Answer {
     if !request.method().is_safe() {
-        let peer = request.extensions().get::<ConnectInfo<SocketAddr>>().map(|info| info.0.ip());
+        let peer = request.extensions().get::<IpAddr>().copied();
         may_change(&admin, request.headers(), peer)?;
     }
     Ok(next.run(request).await)

@@ -10,6 +10,7 @@ use std::time::Duration;
 
 use common::config::{self, ConfigError, ServerConfig, check_rules};
 use common::logging::LogConfig;
+use common::tls::AdminTls;
 use common_api::{Checked, InvalidField};
 use serde::{Deserialize, Serialize};
 
@@ -21,8 +22,11 @@ use crate::limits::UDP_ANSWER_PLAIN_BYTES;
 pub struct EdgeSettings {
     /// Addresses served over UDP and TCP.
     pub listen: Vec<SocketAddr>,
-    /// Address of the admin port (HTTP).
+    /// Address of the admin port.
     pub admin: SocketAddr,
+    /// Certificate of the admin port. Needed unless it is on loopback.
+    #[serde(default)]
+    pub admin_tls: Option<AdminTls>,
     /// File with the bearer token for writes through the admin port. Without it only this machine
     /// may write.
     #[serde(default)]
@@ -428,6 +432,7 @@ impl ServerConfig for EdgeSettings {
         let haproxy = &mut self.haproxy;
         let mut paths = vec![&mut self.state_folder, &mut haproxy.chroot];
         paths.extend(&mut self.admin_token_file);
+        paths.extend(self.admin_tls.iter_mut().flat_map(AdminTls::paths));
         paths.extend(&mut self.geo.databases);
         paths.extend(&mut self.health.ca_file);
         paths.extend(&mut self.answers.cookie_secret_file);
@@ -444,7 +449,8 @@ impl ServerConfig for EdgeSettings {
     }
 
     fn certificate_files(&self) -> Vec<PathBuf> {
-        self.haproxy.certificate.iter().chain(&self.health.ca_file).cloned().collect()
+        let admin = self.admin_tls.iter().filter_map(AdminTls::certificate_file);
+        admin.chain(&self.haproxy.certificate).chain(&self.health.ca_file).cloned().collect()
     }
 }
 
@@ -458,6 +464,7 @@ impl Checked for EdgeSettings {
         let alpn_is_valid = alpn.all(|id| (1..=255).contains(&id.len()));
         check_rules([
             (!self.listen.is_empty(), "listen", "must name at least one address"),
+            AdminTls::rule("admin_tls", self.admin_tls.as_ref(), self.admin),
             (
                 answers.ttl_min_s <= answers.ttl_max_s,
                 "answers.ttl_min_s",

@@ -194,6 +194,7 @@ fn needs_restart(old: &EdgeSettings, new: &EdgeSettings) -> Vec<&'static str> {
     [
         ("listen", old.listen != new.listen),
         ("admin", old.admin != new.admin),
+        ("admin_tls", old.admin_tls != new.admin_tls),
         ("udp_threads", old.udp_threads != new.udp_threads),
         ("state_folder", old.state_folder != new.state_folder),
         ("tcp", tcp(old) != tcp(new)),

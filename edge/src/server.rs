@@ -2,12 +2,14 @@
 //!
 //! A start checks the whole configuration, then binds all addresses, then serves.
 
-use std::net::SocketAddr;
+use std::net::{IpAddr, SocketAddr};
 use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
 use common::config::ConfigError;
+use common::http_server::{admin_connections, serve};
+use common::tls::AdminTls;
 use metrics_exporter_prometheus::PrometheusHandle;
 use tokio::net::TcpListener;
 use tokio_util::sync::CancellationToken;
@@ -54,6 +56,7 @@ pub enum EdgeStartError {
 pub fn check(path: &Path) -> Result<(EdgeSettings, AnswerSnapshot), EdgeStartError> {
     let as_written = EdgeSettings::load(path)?;
     read_secrets(&as_written)?;
+    AdminTls::acceptor("admin_tls", as_written.admin_tls.as_ref())?;
     let names = ResolvedNames::look_up_blocking(&as_written)?;
     let config = names.apply(&as_written);
     let policy =
@@ -91,6 +94,7 @@ impl RunningEdge {
         let as_written = EdgeSettings::load(path)?;
         let secret = rand::random();
         let token = read_secrets(&as_written)?;
+        let tls = AdminTls::acceptor("admin_tls", as_written.admin_tls.as_ref())?;
         let names = ResolvedNames::look_up(&as_written, &ResolvedNames::default()).await?;
         let config = names.apply(&as_written);
         let mut drains = Drains::open(&config.state_folder)?;
@@ -134,7 +138,8 @@ impl RunningEdge {
             haproxy,
             metrics,
         });
-        tasks.spawn(serve_admin(admin_listener, service, stop.clone()));
+        let service = move |client: IpAddr| service.clone().layer(axum::Extension(client));
+        tasks.spawn(serve(admin_listener, tls, service, admin_connections(), stop.clone()));
         Ok(Self { dns, admin, reloader, table, udp, stop, tasks })
     }
 
@@ -195,13 +200,4 @@ async fn bind_all(config: &EdgeSettings) -> Result<Vec<ListenSockets>, EdgeStart
         }
     }
     Ok(all)
-}
-
-async fn serve_admin(listener: TcpListener, router: axum::Router, stop: CancellationToken) {
-    let service = router.into_make_service_with_connect_info::<SocketAddr>();
-    let serve = axum::serve(listener, service)
-        .with_graceful_shutdown(async move { stop.cancelled().await });
-    if let Err(error) = serve.await {
-        tracing::error!(%error, "admin.server_failed");
-    }
 }

@@ -332,6 +332,7 @@ fn the_example_configuration_is_valid_and_shows_the_defaults() {
     let shown: Vec<&str> =
         file.lines().map(|line| line.strip_prefix("# ").unwrap_or(line)).collect();
     let optional = [
+        "admin_tls",
         "admin_token_file",
         "nsid",
         "chaos_version",

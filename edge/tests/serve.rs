@@ -533,3 +533,22 @@ async fn tcp_connections_and_queries_are_limited() {
     assert_eq!(read_frame(&mut stream).await, None);
     edge.stop().await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_admin_port_speaks_only_tls_when_it_has_a_certificate() {
+    let setup = EdgeSetup::new("").await;
+    let made = rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()]).unwrap();
+    let file = setup.folder.path().join("edge.pem");
+    std::fs::write(&file, made.cert.pem() + &made.signing_key.serialize_pem()).unwrap();
+    std::fs::set_permissions(&file, Permissions::from_mode(0o600)).unwrap();
+    let tls = "admin_tls = { certificate_file = 'edge.pem', key_file = 'edge.pem' }";
+    let text = std::fs::read_to_string(&setup.path).unwrap();
+    std::fs::write(&setup.path, format!("{tls}\n{text}")).unwrap();
+    let edge = setup.start().await;
+    let trusted = reqwest::Certificate::from_der(made.cert.der()).unwrap();
+    let client = reqwest::Client::builder().no_proxy().tls_certs_only([trusted]).build().unwrap();
+    let ask = |scheme| client.get(format!("{scheme}://{}/healthz", edge.admin)).send();
+    assert_eq!(ask("https").await.unwrap().status(), 200);
+    assert!(ask("http").await.is_err());
+    edge.stop().await;
+}

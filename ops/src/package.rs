@@ -26,8 +26,6 @@ pub struct PackageArgs {
 struct ServerPackage {
     program: &'static str,
     summary: &'static str,
-    /// Whether the server has a certificate and a key, which it reads again when they change.
-    has_certificate: bool,
     /// Files in the source tree that the server reads, and their licences.
     data: &'static [&'static str],
 }
@@ -36,19 +34,16 @@ const SERVERS: [ServerPackage; 3] = [
     ServerPackage {
         program: "region-node",
         summary: "sells concert tickets in one region",
-        has_certificate: true,
         data: &[],
     },
     ServerPackage {
         program: "quota-arbiter",
         summary: "moves unsold concert tickets between regions",
-        has_certificate: true,
         data: &[],
     },
     ServerPackage {
         program: "edge",
         summary: "name server that sends ticket buyers to the nearest region",
-        has_certificate: false,
         data: &["edge/data/country.mmdb", "edge/data/NRO_LICENSE"],
     },
 ];
@@ -155,10 +150,8 @@ impl ServerPackage {
         tree.copy("LICENSE", &documents, "copyright")?;
 
         set_mode(&tree.folder(&format!("etc/{name}/secrets"))?, 0o700)?;
-        if self.has_certificate {
-            // The account does not exist yet: `postinst` lets it read the files.
-            set_mode(&tree.folder(&format!("etc/{name}/tls"))?, 0o750)?;
-        }
+        // The account does not exist yet: `postinst` lets it read the files.
+        set_mode(&tree.folder(&format!("etc/{name}/tls"))?, 0o750)?;
         Ok(())
     }
 

@@ -18,7 +18,7 @@ use quota_arbiter::{
     limits::PEER_SNAPSHOT_TIMEOUT,
     server as arbiter,
     store::{DiskStore, LogStore as _},
-    tls::{self, ActiveCertificates},
+    tls::ActiveCertificates,
 };
 use quota_protocol::{Incarnation, RegionId};
 use tokio::signal::unix::{SignalKind, signal};
@@ -150,7 +150,7 @@ fn read_backup(
 ) -> anyhow::Result<StateBackup> {
     let backup = StateBackup::read(&std::fs::read(from)?)?;
     if !accept_unverified {
-        backup.verify(&tls::authority(&config.tls.ca_file)?)?;
+        backup.verify(&common::tls::read_authority("tls.ca_file", &config.tls.ca_file)?)?;
     }
     Ok(backup)
 }

@@ -3,15 +3,19 @@
 //! The files are read again when they change. If the new ones cannot be used, the previous ones
 //! stay in use. Never logs a key.
 
-use std::{fmt::Display, path::Path, sync::Arc, time::Duration};
+use std::{sync::Arc, time::Duration};
 
 use arbiter_api::CertificateRole;
 use arc_swap::ArcSwap;
-use common::{config::ConfigError, secrets::read_secret};
+use common::{
+    config::ConfigError,
+    secrets::read_secret,
+    tls::{read_authority, read_certificates, read_private_key},
+};
 use rustls::{
     ClientConfig, RootCertStore, ServerConfig,
     crypto::CryptoProvider,
-    pki_types::{CertificateDer, PrivateKeyDer, pem::PemObject},
+    pki_types::{CertificateDer, PrivateKeyDer},
     server::{NoServerSessionStorage, WebPkiClientVerifier},
     sign::{CertifiedKey, SingleCertAndKey},
 };
@@ -105,8 +109,8 @@ impl ActiveCertificates {
 impl TlsIdentity {
     fn read(files: &TlsFiles, id: u64) -> Result<Self, TlsError> {
         let digest = digest(files);
-        let roots = Arc::new(authority(&files.ca_file)?);
-        let chain = certificates("tls.certificate_file", &files.certificate_file)?;
+        let roots = Arc::new(read_authority("tls.ca_file", &files.ca_file)?);
+        let chain = read_certificates("tls.certificate_file", &files.certificate_file)?;
         let role = chain.first().map_or_else(|| Err("no certificate".to_owned()), role);
         if role != Ok(CertificateRole::Arbiter(id)) {
             let found = role.map_or_else(|problem| problem, |role| role.to_string());
@@ -115,7 +119,7 @@ impl TlsIdentity {
             let file = &files.certificate_file;
             return Err(ConfigError::in_file("tls.certificate_file", file, problem).into());
         }
-        let key = private_key(&files.key_file)?;
+        let key = read_private_key("tls.key_file", &files.key_file)?;
         let provider = Arc::new(rustls::crypto::ring::default_provider());
         let certified = CertifiedKey::from_der(chain.clone(), key.clone_key(), &provider)?;
         let certified = Arc::new(certified);
@@ -161,31 +165,6 @@ fn client(
         .connect_timeout(crate::limits::PEER_CONNECT_TIMEOUT)
         .tcp_nodelay(true);
     Ok(client.build()?)
-}
-
-/// The certificates of the cluster's authority.
-///
-/// # Errors
-/// If the file has none, or they cannot be used.
-pub fn authority(path: &Path) -> Result<RootCertStore, TlsError> {
-    let mut roots = RootCertStore::empty();
-    for certificate in certificates("tls.ca_file", path)? {
-        roots.add(certificate)?;
-    }
-    Ok(roots)
-}
-
-fn private_key(path: &Path) -> Result<PrivateKeyDer<'static>, ConfigError> {
-    let key = read_secret("tls.key_file", path)?;
-    PrivateKeyDer::from_pem_slice(key.reveal().as_bytes())
-        .map_err(|error| ConfigError::in_file("tls.key_file", path, error))
-}
-
-fn certificates(key: &str, path: &Path) -> Result<Vec<CertificateDer<'static>>, ConfigError> {
-    let refused = |problem: &dyn Display| ConfigError::in_file(key, path, problem);
-    let certificates = CertificateDer::pem_file_iter(path).and_then(Iterator::collect);
-    let certificates: Vec<_> = certificates.map_err(|error| refused(&error))?;
-    if certificates.is_empty() { Err(refused(&"holds no certificate")) } else { Ok(certificates) }
 }
 
 /// Digest of the files' contents, and of whether the key is private: a changed mode counts as a

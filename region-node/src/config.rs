@@ -4,6 +4,7 @@
 use common::config::{self, ServerConfig, check_rules};
 use common::logging::LogConfig;
 use common::secrets::{read_optional_secret, read_secret};
+use common::tls::{AdminTls, TlsAcceptor, read_authority};
 use common_api::{Checked, InvalidField, RegionName};
 use region_api::KeyRing;
 use serde::Deserialize;
@@ -89,6 +90,8 @@ pub struct Config {
 pub struct AdminConfig {
     /// Address to listen on.
     pub listen: SocketAddr,
+    /// Certificate of this port. Needed unless it is on loopback.
+    pub tls: Option<AdminTls>,
     /// File with a bearer token that all operators share. Their actions are recorded as `operator`.
     pub operator_token_file: PathBuf,
     /// Operators with their own tokens. Their actions are recorded by name.
@@ -128,6 +131,8 @@ pub struct PostgresConfig {
     pub database: String,
     /// File with the password, if the server requires one.
     pub password_file: Option<PathBuf>,
+    /// Authority of the servers' certificates. With it, all connections use TLS.
+    pub ca_file: Option<PathBuf>,
     /// Maximum number of connections of this node.
     #[serde(default = "postgres_pool_size")]
     pub pool_size: usize,
@@ -143,6 +148,8 @@ pub struct RedisConfig {
     pub username: Option<String>,
     /// File with the password.
     pub password_file: Option<PathBuf>,
+    /// Authority of the servers' certificates. With it, all connections use TLS.
+    pub ca_file: Option<PathBuf>,
     /// Whether the servers form a Redis Cluster.
     #[serde(default)]
     pub cluster: bool,
@@ -273,6 +280,8 @@ impl ServerConfig for Config {
         let optional =
             [&mut admin.reader_token_file, &mut postgres.password_file, &mut redis.password_file];
         paths.extend(optional.into_iter().flatten());
+        paths.extend([&mut postgres.ca_file, &mut redis.ca_file].into_iter().flatten());
+        paths.extend(admin.tls.iter_mut().flat_map(AdminTls::paths));
         paths.extend(mail.as_mut().and_then(|mail| mail.password_file.as_mut()));
         paths.extend(self.seller_webhook.as_mut().map(|webhook| &mut webhook.secret_file));
         if let Some(ArbiterClientConfig { ca_file, certificate_file, key_file, .. }) = arbiter {
@@ -289,7 +298,9 @@ impl ServerConfig for Config {
         let of_arbiter = |arbiter: &ArbiterClientConfig| {
             [arbiter.certificate_file.clone(), arbiter.ca_file.clone()]
         };
-        self.arbiter.iter().flat_map(of_arbiter).collect()
+        let admin = self.admin.tls.iter().filter_map(AdminTls::certificate_file);
+        let others = admin.chain(&self.postgres.ca_file).chain(&self.redis.ca_file).cloned();
+        self.arbiter.iter().flat_map(of_arbiter).chain(others).collect()
     }
 }
 
@@ -312,6 +323,12 @@ impl Checked for Config {
                 "must name at least one of intake, allocator, recycler",
             ),
             (!self.redis.urls.is_empty(), "redis.urls", "must name at least one server"),
+            (
+                !self.redis.urls.iter().any(|url| url.starts_with("rediss:")),
+                "redis.urls",
+                "must begin with redis://; `redis.ca_file` turns TLS on",
+            ),
+            AdminTls::rule("admin.tls", self.admin.tls.as_ref(), self.admin.listen),
             (self.postgres.pool_size >= 2, "postgres.pool_size", "must be at least 2"),
             ((1..=1024).contains(&shards), "intake.shards", "must be between 1 and 1024"),
             (
@@ -363,8 +380,11 @@ impl Checked for Config {
 
 /// Secrets from the files that the configuration names. Bearer tokens are in
 /// [`crate::http::Credentials`].
-#[derive(Debug)]
 pub struct NodeSecrets {
+    /// Certificate and key of the operators' port.
+    pub admin_tls: Option<TlsAcceptor>,
+    /// Authority of the database's certificate.
+    pub postgres_authority: Option<rustls::RootCertStore>,
     /// Password of the database.
     pub postgres_password: Option<Secret>,
     /// Password of Redis.
@@ -395,7 +415,12 @@ impl Config {
     /// Reads all secrets, so that missing ones are reported before anything starts.
     pub fn read_secrets(&self) -> Result<NodeSecrets, ConfigError> {
         let Self { postgres, redis, payments, mail, .. } = self;
+        let authority =
+            |key, file: Option<&Path>| file.map(|it| read_authority(key, it)).transpose();
+        authority("redis.ca_file", redis.ca_file.as_deref())?;
         Ok(NodeSecrets {
+            admin_tls: AdminTls::acceptor("admin.tls", self.admin.tls.as_ref())?,
+            postgres_authority: authority("postgres.ca_file", postgres.ca_file.as_deref())?,
             postgres_password: read_optional_secret(
                 "postgres.password_file",
                 postgres.password_file.as_deref(),

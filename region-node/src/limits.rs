@@ -14,11 +14,6 @@ pub const BODY_MEMORY_MAX_BYTES: usize = 64 * 1024 * 1024;
 /// Smaller bodies are not counted: they fit into the read buffer of each connection. Joins have 300
 /// bytes.
 pub const BODY_UNCOUNTED_BYTES: usize = 4 * 1024;
-/// How long a connection waits for its client: for the next request, and until a response was read.
-pub const IDLE_TIMEOUT: Duration = Duration::from_secs(15);
-/// Request line and headers, bytes: four times two cookies, a bearer token and the usual browser
-/// headers.
-pub const HEADER_MAX_BYTES: usize = 16 * 1024;
 /// Default for open connections of buyers: each takes about 10 KiB, so all take about 650 MiB.
 pub const CONNECTIONS_MAX: usize = 65_536;
 /// Default for open connections of one client network: providers put hundreds of customers behind
@@ -109,8 +104,6 @@ pub const DELIVERY_PAUSES: [Duration; 10] = [
 /// Key that signs messages to the seller's system, bytes: as the specification Standard Webhooks
 /// demands.
 pub const WEBHOOK_KEY_SIZE_BYTES: RangeInclusive<usize> = 24..=64;
-/// Time for requests in progress at shutdown.
-pub const DRAIN_TIMEOUT: Duration = Duration::from_secs(20);
 /// Time to solve a challenge. Its nonce is remembered as used for as long.
 pub const CHALLENGE_LIFE: Duration = Duration::from_secs(300);
 /// Difficulty of a challenge, leading zero bits: about a quarter of a million hashes, a second on a
@@ -177,8 +170,6 @@ pub const REFUSED_CREDENTIALS_DELAY_MAX: Duration = Duration::from_secs(5);
 pub const REFUSED_CREDENTIALS_WAITING_MAX: usize = 200;
 /// Networks whose failed authentications are counted. Further ones are not delayed.
 pub const REFUSED_CREDENTIALS_NETWORKS_MAX: usize = 10_000;
-/// Connections to the operators' port: a few operators and a metrics scraper.
-pub const ADMIN_CONNECTIONS_MAX: usize = 256;
 /// Queue entries read at once to determine the queue's demand.
 pub const QUEUE_DEMAND_PAGE: usize = 1_000;
 /// Queue entries read in total for that: a thousand reads, some seconds of Redis time.

@@ -4,7 +4,7 @@
 //! When `shutdown` fires, tasks stop and requests in progress are still answered.
 
 use anyhow::Context;
-use common::connections::ConnectionLimits;
+use common::http_server::{admin_connections, serve};
 use common::open_files::raise_open_files_limit;
 use common::server::install_crypto_provider;
 use nix::sys::prctl;
@@ -33,7 +33,7 @@ use crate::fencing::rollback_guard;
 use crate::fencing::services::RegionServices;
 use crate::http::{
     Credentials, EventStreams, IdentityProviderKeys, PeerRegions, PollCounter, PublicService,
-    RequestAdmission, admin_router, cors, router, serve, with_client, with_headers,
+    RequestAdmission, admin_router, cors, router, with_client, with_headers,
 };
 use crate::limits;
 use crate::notifications::{self, BuyerMailer, SellerWebhookSender};
@@ -82,7 +82,8 @@ pub async fn run(
     config: Config,
     shutdown: CancellationToken,
 ) -> anyhow::Result<()> {
-    let app = build_app(config, shutdown.clone()).await?;
+    let secrets = config.read_secrets()?;
+    let app = build_app(config, &secrets, shutdown.clone()).await?;
     let mut tasks = JoinSet::new();
     spawn_tasks(&mut tasks, &app);
     let router = router(app.clone());
@@ -98,15 +99,11 @@ pub async fn run(
         "node.serving"
     );
     let public = app.config.public.connections();
-    let public = serve(listeners.public, public_service, public, shutdown.clone());
-    let admin = ConnectionLimits {
-        total_max: limits::ADMIN_CONNECTIONS_MAX,
-        per_network_max: limits::ADMIN_CONNECTIONS_MAX,
-        trusted_networks: Vec::new(),
-    };
+    let public = serve(listeners.public, None, public_service, public, shutdown.clone());
     let operators = admin_router(app.clone());
     let operators = |client| with_headers(with_client(operators.clone(), client), false);
-    let admin = serve(listeners.admin, operators, admin, shutdown.clone());
+    let admin =
+        serve(listeners.admin, secrets.admin_tls, operators, admin_connections(), shutdown.clone());
     let ((), (), supervised) = tokio::join!(public, admin, supervise_tasks(tasks, &shutdown));
     supervised
 }
@@ -122,7 +119,7 @@ async fn supervise_tasks(
     // which is safe because all of them survive a crash.
     let mut drained = pin!(async {
         shutdown.cancelled().await;
-        tokio::time::sleep(limits::DRAIN_TIMEOUT).await;
+        tokio::time::sleep(common::limits::DRAIN_TIMEOUT).await;
     });
     loop {
         let done = tokio::select! {
@@ -175,13 +172,17 @@ fn db_config(config: &Config, secrets: &NodeSecrets) -> DbConfig {
         user: config.postgres.user.clone(),
         database: config.postgres.database.clone(),
         password: password.map(|password| Zeroizing::new(password.reveal().to_owned())),
+        authority: secrets.postgres_authority.clone(),
         pool_size: config.postgres.pool_size,
     }
 }
 
-async fn build_app(config: Config, shutdown: CancellationToken) -> anyhow::Result<Arc<AppState>> {
-    let secrets = config.read_secrets()?;
-    let settings = db_config(&config, &secrets);
+async fn build_app(
+    config: Config,
+    secrets: &NodeSecrets,
+    shutdown: CancellationToken,
+) -> anyhow::Result<Arc<AppState>> {
+    let settings = db_config(&config, secrets);
     let channels =
         EnabledChannels { mail: config.mail.is_some(), webhook: config.seller_webhook.is_some() };
     let db = Db::connect(&settings).await.context("postgres")?.with_notifications(channels);
@@ -190,6 +191,7 @@ async fn build_app(config: Config, shutdown: CancellationToken) -> anyhow::Resul
         urls: config.redis.urls.clone(),
         username: config.redis.username.clone(),
         password: secrets.redis_password.clone(),
+        ca_file: config.redis.ca_file.clone(),
         cluster: config.redis.cluster,
         wait_replicas: config.redis.wait_replicas,
         batch_items_max: config.intake.batch_items_max,
@@ -213,7 +215,7 @@ async fn build_app(config: Config, shutdown: CancellationToken) -> anyhow::Resul
     )?;
     services.payment_pace.set_own_limit(config.payments.calls_per_s);
     let catalog = Arc::new(ConcertCatalog::default());
-    let payments = build_payments(&config, &secrets, &db, &services)?;
+    let payments = build_payments(&config, secrets, &db, &services)?;
     install_crypto_provider();
     let client = reqwest::Client::builder()
         .connect_timeout(Duration::from_secs(2))
@@ -241,8 +243,8 @@ async fn build_app(config: Config, shutdown: CancellationToken) -> anyhow::Resul
     let region = config.region.clone();
     let tickets =
         TicketService::new(db.clone(), region, keys.clone()).with_backups(backups.clone());
-    let mailer = build_mailer(&config, &secrets, &db, &tickets, &catalog)?;
-    let seller_webhook = build_seller_webhook(&config, &secrets, &db, &tickets)?;
+    let mailer = build_mailer(&config, secrets, &db, &tickets, &catalog)?;
+    let seller_webhook = build_seller_webhook(&config, secrets, &db, &tickets)?;
     Ok(Arc::new(AppState {
         tickets,
         backups,

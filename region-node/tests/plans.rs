@@ -130,6 +130,7 @@ async fn region() -> (TestDatabase, Db) {
         user: address.user.clone(),
         database: address.database.clone(),
         password: Some(address.password.clone().into()),
+        authority: None,
         pool_size: 4,
     };
     let db = Db::connect(&config).await.unwrap();

@@ -25,6 +25,7 @@ pub fn db_config(address: &DatabaseAddress) -> DbConfig {
         user: address.user.clone(),
         database: address.database.clone(),
         password: Some(Zeroizing::new(address.password.clone())),
+        authority: None,
         pool_size: 12,
     }
 }

@@ -344,6 +344,9 @@ impl ConfigurationWriter<'_> {
             .text()?;
             let mut settings: toml::Table = text.parse()?;
             settings["public"]["base_url"] = format!("http://{}", region.shop()).into();
+            // The networks between containers do not leave this machine.
+            let admin = settings["admin"].as_table_mut().context("`admin` is a table")?;
+            admin.insert("tls".to_owned(), "off".into());
             folder.write_with_secrets("node.toml", &toml::to_string(&settings)?)?;
         }
         Ok(())
@@ -404,6 +407,7 @@ impl ConfigurationWriter<'_> {
             check_every_ms: None,
         }
         .text()
+        .map(|text| format!("admin_tls = \"off\"\n{text}"))
     }
 
     fn write_edge(&self, layout: &EdgeLayout) -> Result<()> {

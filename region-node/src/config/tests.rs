@@ -120,3 +120,17 @@ fn variables_of_other_programs_are_ignored() {
         Ok(())
     });
 }
+
+#[test]
+fn the_operators_port_needs_a_decision_about_tls_beyond_loopback() {
+    let with = |tls: &str| {
+        let text = GOOD.replace("127.0.11.1:9080\"", &format!("10.0.1.11:9080\"\n{tls}"));
+        Config::from_toml(&text, "node.toml").map_err(|error| error.to_string())
+    };
+    with("tls = 'off'").unwrap();
+    with("tls = { certificate_file = 'a', key_file = 'b' }").unwrap();
+    for wrong in ["", "tls = 'on'", "tls = { key_file = 'b' }"] {
+        let error = with(wrong).unwrap_err();
+        assert!(error.contains("`admin.tls`") && error.contains("certificate_file"), "{error}");
+    }
+}

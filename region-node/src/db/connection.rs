@@ -8,13 +8,15 @@ use crate::fencing::primary_choice::PrimaryChoice;
 use deadpool_postgres::{
     GenericClient, Hook, Manager, ManagerConfig, Pool, RecyclingMethod, Runtime,
 };
+use rustls::RootCertStore;
 use std::fmt;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
-use tokio_postgres::config::TargetSessionAttrs;
+use tokio_postgres::Row;
+use tokio_postgres::config::{SslMode, TargetSessionAttrs};
 use tokio_postgres::types::ToSql;
-use tokio_postgres::{NoTls, Row};
+use tokio_postgres_rustls::MakeRustlsConnect;
 use zeroize::Zeroizing;
 
 /// Maximum time to wait for a pooled connection. After that the request is refused.
@@ -51,6 +53,8 @@ pub struct DbConfig {
     pub database: String,
     /// The role's password, if it needs one.
     pub password: Option<Zeroizing<String>>,
+    /// Authority of the servers' certificates. With it, connections without TLS are refused.
+    pub authority: Option<RootCertStore>,
     /// Maximum number of pooled connections. The allocator has two more of its own.
     pub pool_size: usize,
 }
@@ -62,6 +66,11 @@ impl fmt::Debug for DbConfig {
 }
 
 impl DbConfig {
+    fn tls(&self) -> MakeRustlsConnect {
+        let authority = self.authority.clone().unwrap_or_else(RootCertStore::empty);
+        MakeRustlsConnect::new(common::tls::client_config(authority))
+    }
+
     fn to_postgres(&self, host: &str, application: &str) -> tokio_postgres::Config {
         let mut config = tokio_postgres::Config::new();
         config.host(host).port(self.port).user(&self.user).dbname(&self.database);
@@ -69,6 +78,7 @@ impl DbConfig {
             config.password(password.as_bytes());
         }
         config.application_name(application).target_session_attrs(TargetSessionAttrs::ReadWrite);
+        config.ssl_mode(if self.authority.is_some() { SslMode::Require } else { SslMode::Disable });
         config.connect_timeout(CONNECT_TIMEOUT);
         config.keepalives_idle(Duration::from_secs(10)).tcp_user_timeout(Duration::from_secs(20));
         // `synchronous_commit` may be stricter than `on` (a standby), never laxer: a confirmed
@@ -133,7 +143,7 @@ impl DbServer {
     fn new(config: &DbConfig, host: &str, connects: Arc<AtomicU64>) -> Result<Self, DbError> {
         let manager = Manager::from_config(
             config.to_postgres(host, "region-node"),
-            NoTls,
+            config.tls(),
             ManagerConfig { recycling_method: RecyclingMethod::Fast },
         );
         let pool = Pool::builder(manager)
@@ -255,7 +265,7 @@ impl Db {
         application: &str,
     ) -> Result<DedicatedConnection, DbError> {
         let config = self.config.to_postgres(&self.primary.of(&self.servers).host, application);
-        let (client, connection) = config.connect(NoTls).await?;
+        let (client, connection) = config.connect(self.config.tls()).await?;
         let driver = tokio::spawn(async move {
             if let Err(error) = connection.await {
                 tracing::warn!(%error, "database.connection_lost");

@@ -1,7 +1,8 @@
 //! The region's two HTTP APIs: the public one for buyers and the operators' one.
 //!
-//! [`serve`] owns the connections and knows nothing of the API. Every public request first passes
-//! [`PublicService`], which answers joins and polls itself and leaves the rest to [`router`].
+//! [`common::http_server`] owns the connections and knows nothing of the API. Every public request
+//! first passes [`PublicService`], which answers joins and polls itself and leaves the rest to
+//! [`router`].
 //!
 //! Resources that a client can occupy, and their limits:
 //!
@@ -26,7 +27,6 @@ mod credentials;
 mod errors;
 mod event_streams;
 mod headers;
-mod http_server;
 mod identity_provider;
 pub(crate) mod join;
 mod openapi;
@@ -57,7 +57,6 @@ use std::sync::Arc;
 pub use credentials::{Credentials, with_client};
 pub use event_streams::EventStreams;
 pub use headers::{cors, origins, with_headers};
-pub use http_server::serve;
 pub use identity_provider::IdentityProviderKeys;
 pub use peer_regions::PeerRegions;
 pub use public_service::{PublicService, RequestAdmission};

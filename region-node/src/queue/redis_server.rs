@@ -356,7 +356,8 @@ impl RedisServer {
 
 fn new_client(config: &QueueConfig, address: &str) -> Result<Client, QueueError> {
     let invalid = |error: RedisError| QueueError::Config(format!("{address}: {error}"));
-    let info = format!("redis://{address}").into_connection_info().map_err(invalid)?;
+    let scheme = if config.ca_file.is_some() { "rediss" } else { "redis" };
+    let info = format!("{scheme}://{address}").into_connection_info().map_err(invalid)?;
     // RESP3 reports the end of a connection at once, not only with the next call.
     let mut settings = info.redis_settings().clone().set_protocol(ProtocolVersion::RESP3);
     if let Some(username) = &config.username {
@@ -367,7 +368,12 @@ fn new_client(config: &QueueConfig, address: &str) -> Result<Client, QueueError>
     }
     let tcp = info.tcp_settings().clone().set_nodelay(true);
     let info = info.set_redis_settings(settings).set_tcp_settings(tcp);
-    Client::open(info).map_err(invalid)
+    let Some(file) = &config.ca_file else { return Client::open(info).map_err(invalid) };
+    let unreadable = |error| QueueError::Config(format!("{}: {error}", file.display()));
+    let root_cert = Some(std::fs::read(file).map_err(unreadable)?);
+    common::server::install_crypto_provider();
+    Client::build_with_tls(info, redis::TlsCertificates { client_tls: None, root_cert })
+        .map_err(invalid)
 }
 
 /// The number of promotions in a server's history. `None` if it is no primary.

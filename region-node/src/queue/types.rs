@@ -16,6 +16,8 @@ pub struct QueueConfig {
     pub username: Option<String>,
     /// Password of the user.
     pub password: Option<Secret>,
+    /// Authority of the servers' certificates. With it, all connections use TLS.
+    pub ca_file: Option<std::path::PathBuf>,
     /// Whether the servers form a Redis Cluster.
     pub cluster: bool,
     /// Number of replicas that must confirm a join before it is answered.
@@ -35,6 +37,7 @@ impl QueueConfig {
             urls: vec![url.into()],
             username: None,
             password: None,
+            ca_file: None,
             cluster: false,
             wait_replicas: 0,
             batch_items_max: 2_000,

@@ -28,4 +28,5 @@ mod paused_sales;
 mod repeated_requests;
 mod secrets;
 mod sessions;
+mod tls;
 mod webhooks;

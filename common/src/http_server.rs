@@ -1,4 +1,4 @@
-//! Serves HTTP/1.1 on a listener, with limits per client and a graceful shutdown.
+//! Serves HTTP/1.1, plain or over TLS, with limits per client and a graceful shutdown.
 //!
 //! Concurrency: one task accepts, and each connection has its own task. All end when `shutdown`
 //! fires and their requests have been answered, or after the drain time. Connections share a
@@ -9,11 +9,11 @@
 //! earlier to make room. So clients that stay silent, send half a request or read no responses
 //! cannot keep others out.
 
-use axum::body::{Body, HttpBody};
+use crate::connections::{ConnectionLimits, ConnectionPermit, ConnectionRefused, ConnectionTable};
+use crate::http::SECURITY_HEADERS;
+use axum::body::{Body, Bytes, HttpBody};
 use axum::response::Response;
-use bytes::Bytes;
-use common::connections::{ConnectionLimits, ConnectionPermit, ConnectionRefused, ConnectionTable};
-use common::http::SECURITY_HEADERS;
+use common_api::{Code, Problem};
 use http::Request;
 use http_body_util::BodyExt as _;
 use hyper::body::{Frame, Incoming, SizeHint};
@@ -21,7 +21,6 @@ use hyper::server::conn::http1;
 use hyper::service::service_fn;
 use hyper_util::rt::TokioIo;
 use hyper_util::server::graceful::GracefulShutdown;
-use region_api::{Code, Problem};
 use std::convert::Infallible;
 use std::net::IpAddr;
 use std::pin::Pin;
@@ -32,6 +31,13 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio_util::sync::CancellationToken;
 
 use crate::limits;
+use crate::tls::TlsAcceptor;
+
+/// Limits of a port for operators.
+pub fn admin_connections() -> ConnectionLimits {
+    let most = limits::ADMIN_CONNECTIONS_MAX;
+    ConnectionLimits { total_max: most, per_network_max: most, trusted_networks: Vec::new() }
+}
 
 /// Serves until `shutdown` fires and the requests in progress are answered. Connections beyond the
 /// limits get `429` or `503` and are closed. `service` creates a service for each connection: it is
@@ -39,6 +45,7 @@ use crate::limits;
 /// processors with every request.
 pub async fn serve<S>(
     listener: TcpListener,
+    tls: Option<TlsAcceptor>,
     service: impl Fn(IpAddr) -> S,
     connections: ConnectionLimits,
     shutdown: CancellationToken,
@@ -49,9 +56,6 @@ pub async fn serve<S>(
 {
     let connections = ConnectionTable::new(connections);
     let graceful = GracefulShutdown::new();
-    let mut builder = http1::Builder::new();
-    // hyper's own timeout would cost each request a timer.
-    builder.header_read_timeout(None::<Duration>).max_header_size(limits::HEADER_MAX_BYTES);
     loop {
         let (stream, address) = tokio::select! {
             biased;
@@ -82,25 +86,48 @@ pub async fn serve<S>(
         }
         let (service, tracked) = (service(address.ip()), permit.clone());
         let service = service_fn(move |request| answer(&service, request, tracked.clone()));
-        let connection = graceful.watch(builder.serve_connection(TokioIo::new(stream), service));
-        tokio::spawn(async move {
-            tokio::select! {
-                biased;
-                // Errors are the client's: connection reset, not HTTP. There is nothing to clean
-                // up.
-                ended = connection => if let Err(error) = ended {
-                    tracing::debug!(%error, "http.connection_failed");
-                },
-                () = permit.evicted() => {
-                    ::metrics::counter!("boxoffice_http_connections_evicted_total").increment(1);
-                }
-                () = permit.idle_for(limits::IDLE_TIMEOUT) => {}
-            }
-        });
+        let watcher = graceful.watcher();
+        let Some(tls) = &tls else {
+            let connection =
+                watcher.watch(protocol().serve_connection(TokioIo::new(stream), service));
+            tokio::spawn(run_connection(permit, connection));
+            continue;
+        };
+        let (handshake, shutdown) = (tls.accept(stream), shutdown.clone());
+        tokio::spawn(run_connection(permit, async move {
+            let Some(stream) = shutdown.run_until_cancelled(handshake).await else { return Ok(()) };
+            let connection = protocol().serve_connection(TokioIo::new(stream?), service);
+            watcher.watch(connection).await.map_err(std::io::Error::other)
+        }));
     }
     drop(listener);
     if tokio::time::timeout(limits::DRAIN_TIMEOUT, graceful.shutdown()).await.is_err() {
         tracing::warn!("http.drain_timed_out");
+    }
+}
+
+fn protocol() -> http1::Builder {
+    let mut builder = http1::Builder::new();
+    // hyper's own timeout would cost each request a timer.
+    builder.header_read_timeout(None::<Duration>).max_header_size(limits::HEADER_MAX_BYTES);
+    builder
+}
+
+/// Runs a connection until it ends, is evicted, or has waited too long for its client.
+async fn run_connection<E: std::fmt::Display>(
+    permit: Arc<ConnectionPermit>,
+    connection: impl Future<Output = Result<(), E>>,
+) {
+    tokio::select! {
+        biased;
+        // Errors are the client's: connection reset, not HTTP. There is nothing to clean up.
+        ended = connection => if let Err(error) = ended {
+            tracing::debug!(%error, "http.connection_failed");
+        },
+        () = permit.evicted() => {
+            ::metrics::counter!("boxoffice_http_connections_evicted_total").increment(1);
+        }
+        () = permit.idle_for(limits::IDLE_TIMEOUT) => {}
     }
 }
 
@@ -118,7 +145,7 @@ fn refuse(stream: &TcpStream, reason: ConnectionRefused) {
         ConnectionRefused::Full => ("full", Code::Overloaded, "too many connections"),
     };
     ::metrics::counter!("boxoffice_http_connections_refused_total", "reason" => name).increment(1);
-    let retry = common::limits::RETRY_AFTER;
+    let retry = limits::RETRY_AFTER;
     let problem = Problem::new(code, detail).retry_after_ms(retry.as_millis() as u64);
     let body = serde_json::to_string(&problem).unwrap_or_default();
     let security_headers = SECURITY_HEADERS
@@ -248,7 +275,8 @@ mod tests {
             .route("/echo", post(|body: String| async { body }))
             .route("/slow", get(wait));
         let shutdown = CancellationToken::new();
-        let task = tokio::spawn(serve(listener, move |_| router.clone(), limits, shutdown.clone()));
+        let task =
+            tokio::spawn(serve(listener, None, move |_| router.clone(), limits, shutdown.clone()));
         (address, shutdown, task)
     }
 

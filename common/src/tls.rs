@@ -1,0 +1,156 @@
+//! TLS files in PEM, and the certificate of a port for operators.
+//!
+//! `key` is always the configuration key that errors name. Never logs a private key.
+
+use std::fmt::Display;
+use std::net::SocketAddr;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::time::Instant;
+
+use parking_lot::Mutex;
+use rustls::pki_types::pem::PemObject as _;
+use rustls::pki_types::{CertificateDer, PrivateKeyDer};
+use rustls::server::{ClientHello, ResolvesServerCert};
+use rustls::sign::CertifiedKey;
+use rustls::{ClientConfig, RootCertStore, ServerConfig};
+use serde::{Deserialize, Serialize};
+pub use tokio_rustls::TlsAcceptor;
+
+use crate::config::ConfigError;
+use crate::limits::CERTIFICATE_RELOAD_INTERVAL;
+use crate::secrets::read_secret;
+use crate::server::install_crypto_provider;
+
+/// Reads at least one certificate.
+pub fn read_certificates(
+    key: &str,
+    path: &Path,
+) -> Result<Vec<CertificateDer<'static>>, ConfigError> {
+    let refused = |problem: &dyn Display| ConfigError::in_file(key, path, problem);
+    let certificates = CertificateDer::pem_file_iter(path).and_then(Iterator::collect);
+    let certificates: Vec<_> = certificates.map_err(|error| refused(&error))?;
+    if certificates.is_empty() { Err(refused(&"holds no certificate")) } else { Ok(certificates) }
+}
+
+/// Reads a private key. Refuses a file that every user can read.
+pub fn read_private_key(key: &str, path: &Path) -> Result<PrivateKeyDer<'static>, ConfigError> {
+    PrivateKeyDer::from_pem_slice(read_secret(key, path)?.reveal().as_bytes())
+        .map_err(|error| ConfigError::in_file(key, path, error))
+}
+
+/// Reads the certificates of the trusted authorities.
+pub fn read_authority(key: &str, path: &Path) -> Result<RootCertStore, ConfigError> {
+    let mut roots = RootCertStore::empty();
+    for certificate in read_certificates(key, path)? {
+        roots.add(certificate).map_err(|error| ConfigError::in_file(key, path, error))?;
+    }
+    Ok(roots)
+}
+
+/// Settings of a client that trusts only these authorities.
+pub fn client_config(authority: RootCertStore) -> ClientConfig {
+    install_crypto_provider();
+    ClientConfig::builder().with_root_certificates(authority).with_no_client_auth()
+}
+
+/// TLS of a port for operators. Without this setting, the port must be on loopback.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(untagged, deny_unknown_fields)]
+#[serde(expecting = "must be { certificate_file = \"…\", key_file = \"…\" }, or \"off\"")]
+pub enum AdminTls {
+    /// HTTPS. Renewed files are used without a restart.
+    On {
+        /// The server's certificate, followed by its intermediates.
+        certificate_file: PathBuf,
+        /// Private key of the certificate.
+        key_file: PathBuf,
+    },
+    /// Plain HTTP, on a network that is protected in another way.
+    Off(TlsOffKeyword),
+}
+
+/// The value `"off"`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum TlsOffKeyword {
+    /// The only value.
+    Off,
+}
+
+impl AdminTls {
+    /// The rule for [`check_rules`](crate::config::check_rules) that keeps operators' tokens from
+    /// crossing a network in clear text by mistake.
+    pub fn rule(
+        key: &'static str,
+        tls: Option<&Self>,
+        listen: SocketAddr,
+    ) -> (bool, &'static str, &'static str) {
+        let problem = "is needed beyond loopback: set certificate_file and key_file, or \"off\" \
+                       if the network is protected in another way";
+        (tls.is_some() || listen.ip().is_loopback(), key, problem)
+    }
+
+    /// The files, to make their paths absolute.
+    pub fn paths(&mut self) -> Vec<&mut PathBuf> {
+        match self {
+            Self::On { certificate_file, key_file } => vec![certificate_file, key_file],
+            Self::Off(_) => Vec::new(),
+        }
+    }
+
+    /// The file to watch for expiry.
+    pub fn certificate_file(&self) -> Option<&PathBuf> {
+        if let Self::On { certificate_file, .. } = self { Some(certificate_file) } else { None }
+    }
+
+    /// Reads the files. `None` for plain HTTP.
+    pub fn acceptor(
+        key: &'static str,
+        tls: Option<&Self>,
+    ) -> Result<Option<TlsAcceptor>, ConfigError> {
+        let Some(Self::On { certificate_file, key_file }) = tls.cloned() else { return Ok(None) };
+        install_crypto_provider();
+        let first = read_certified_key(key, &certificate_file, &key_file)?;
+        let current = Mutex::new((Instant::now(), first));
+        let resolver = Arc::new(RenewedCertificate { key, certificate_file, key_file, current });
+        let config = ServerConfig::builder().with_no_client_auth().with_cert_resolver(resolver);
+        Ok(Some(Arc::new(config).into()))
+    }
+}
+
+fn read_certified_key(
+    key: &str,
+    certificate_file: &Path,
+    key_file: &Path,
+) -> Result<Arc<CertifiedKey>, ConfigError> {
+    let chain = read_certificates(key, certificate_file)?;
+    let provider = rustls::crypto::ring::default_provider();
+    let certified = CertifiedKey::from_der(chain, read_private_key(key, key_file)?, &provider);
+    certified.map(Arc::new).map_err(|error| ConfigError::in_file(key, key_file, error))
+}
+
+/// A certificate that handshakes read again from time to time. If the files cannot be used, for
+/// instance between the renewal of the two, the previous certificate stays.
+#[derive(Debug)]
+struct RenewedCertificate {
+    key: &'static str,
+    certificate_file: PathBuf,
+    key_file: PathBuf,
+    current: Mutex<(Instant, Arc<CertifiedKey>)>,
+}
+
+impl ResolvesServerCert for RenewedCertificate {
+    fn resolve(&self, _: ClientHello<'_>) -> Option<Arc<CertifiedKey>> {
+        let (read_at, certified) = &mut *self.current.lock();
+        if read_at.elapsed() >= CERTIFICATE_RELOAD_INTERVAL {
+            *read_at = Instant::now();
+            // A few kilobytes: a blocking read is acceptable.
+            match read_certified_key(self.key, &self.certificate_file, &self.key_file) {
+                Ok(renewed) => *certified = renewed,
+                Err(error) => tracing::warn!(%error, "tls.new_certificates_refused"),
+            }
+        }
+        Some(certified.clone())
+    }
+}
