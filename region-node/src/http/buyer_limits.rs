@@ -15,7 +15,15 @@ use super::{json_response, peer_regions};
 use crate::app::AppState;
 use crate::db::buyer_limits;
 
-/// `POST /v1/limits/tickets`
+/// Tells another region how many tickets buyers have here.
+#[utoipa::path(
+    post, path = "/v1/limits/tickets",
+    request_body = BuyerTicketsRequest,
+    responses(
+        (status = 200, description = "Buyers with tickets", body = BuyerTicketsAnswer),
+        (status = 401, description = "unauthenticated"),
+    ),
+)]
 pub(super) async fn get_buyer_tickets(
     State(app): State<Arc<AppState>>,
     parts: Parts,

@@ -30,7 +30,12 @@ use crate::limits;
 /// Concerts whose queues are searched at the same time.
 const QUEUES_AT_ONCE: usize = 64;
 
-/// `GET /v1/me`
+/// Lists the buyer's reservations and tickets in all regions.
+#[utoipa::path(
+    get, path = "/v1/me",
+    security(("session" = []), ("cookie" = [])),
+    responses((status = 200, description = "The overview", body = BuyerOverview)),
+)]
 pub(super) async fn get_buyer_overview(
     State(app): State<Arc<AppState>>,
     parts: Parts,

@@ -11,7 +11,8 @@ use serde::Deserialize;
 use crate::limits;
 
 /// Parameters of a list of concerts.
-#[derive(Debug, Clone, Default, Deserialize)]
+#[derive(Debug, Clone, Default, Deserialize, utoipa::IntoParams)]
+#[into_params(parameter_in = Query)]
 #[serde(default, deny_unknown_fields)]
 pub(crate) struct ConcertSearch {
     /// Part of the title or the venue, in any case. Empty: all concerts.

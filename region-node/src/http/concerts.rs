@@ -46,7 +46,15 @@ pub(super) fn catalog_not_loaded() -> Refusal {
     Refusal::unavailable("this node has not read its concerts yet", "catalog")
 }
 
-/// `GET /v1/concerts`, by the opening of the sale.
+/// Searches concerts, in the order in which their sales open.
+#[utoipa::path(
+    get, path = "/v1/concerts",
+    params(ConcertSearch),
+    responses(
+        (status = 200, description = "The concerts", body = ConcertList),
+        (status = 304, description = "Not modified"),
+    ),
+)]
 pub(super) async fn list_concerts(
     State(app): State<Arc<AppState>>,
     search: Result<Query<ConcertSearch>, QueryRejection>,
@@ -61,7 +69,14 @@ pub(super) async fn list_concerts(
     respond_with_etag(&headers, &list, &without_time)
 }
 
-/// `GET /v1/concerts/{concert}`
+/// Shows one concert.
+#[utoipa::path(
+    get, path = "/v1/concerts/{concert}",
+    responses(
+        (status = 200, description = "The concert", body = Concert),
+        (status = 304, description = "Not modified"),
+    ),
+)]
 pub(super) async fn get_concert(
     State(app): State<Arc<AppState>>,
     PathParam(concert): PathParam,

@@ -17,7 +17,16 @@ use crate::catalog::concert_view::ConcertView;
 use crate::db::notifications::contact::{self, GivenContact};
 use crate::pages::accepted_language;
 
-/// `PUT /v1/reservations/{id}/contact`
+/// Sets where the buyer gets mails.
+#[utoipa::path(
+    put, path = "/v1/reservations/{id}/contact",
+    request_body = Contact,
+    security(("session" = []), ("cookie" = [])),
+    responses(
+        (status = 204, description = "Stored"),
+        (status = 409, description = "conflict"),
+    ),
+)]
 pub(super) async fn put_contact(
     State(app): State<Arc<AppState>>,
     PathParam(text): PathParam,

@@ -28,7 +28,15 @@ use super::{PathParam, authentication, reservation_lookup};
 use crate::app::AppState;
 use crate::limits;
 
-/// `GET /v1/reservations/{id}/events`
+/// Sends each change of a reservation as a server-sent event.
+#[utoipa::path(
+    get, path = "/v1/reservations/{id}/events",
+    security(("session" = []), ("cookie" = [])),
+    responses(
+        (status = 200, description = "Events", body = String, content_type = "text/event-stream"),
+        (status = 429, description = "rate_limited"),
+    ),
+)]
 pub(super) async fn stream_events(
     State(app): State<Arc<AppState>>,
     PathParam(text): PathParam,

@@ -28,8 +28,21 @@ use crate::db::buyer_reservations;
 use crate::fencing::generations;
 use crate::queue::{AcceptedJoin, FinalEntry, FinalOutcome, JoinError, JoinOutcome, QueueItem};
 
-/// [`handle_join`] for a path that is spelled in another way than [`super::PublicService`] looks
-/// for.
+/// Joins the queue.
+// Only for unusual spellings of the path: `PublicService` calls `handle_join` for all others.
+#[utoipa::path(
+    post, path = "/v1/concerts/{concert}/reservations",
+    request_body = JoinRequest,
+    security(("session" = []), ("cookie" = [])),
+    responses(
+        (status = 202, description = "Added to the queue, on disk", body = JoinAnswer),
+        (status = 200, description = "The user's existing reservation", body = JoinAnswer),
+        (status = 401, description = "unauthenticated, challenge_required"),
+        (status = 409, description = "conflict, sale_not_open, sale_closed, sold_out"),
+        (status = 422, description = "limit_exceeded"),
+        (status = 429, description = "rate_limited"),
+    ),
+)]
 pub(super) async fn handle_join_routed(
     State(app): State<Arc<AppState>>,
     PathParam(concert): PathParam,

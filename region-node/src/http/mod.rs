@@ -92,8 +92,8 @@ pub fn router(app: Arc<AppState>) -> Router {
         .route("/v1/tickets/changes", post(ticket_changes::get_ticket_changes))
         .route("/healthz", get(get_health))
         .route("/readyz", get(get_readiness))
-        .route("/openapi.json", get(openapi::openapi))
-        .route("/docs", get(openapi::docs))
+        .route("/openapi.json", get(openapi::get_description))
+        .route("/docs", get(openapi::show_description))
         .merge(crate::pages::router())
         .fallback(unknown_route)
         .method_not_allowed_fallback(unknown_method)
@@ -157,11 +157,23 @@ fn json_response<T: serde::Serialize>(status: StatusCode, answer: &T) -> Respons
     response
 }
 
+/// Answers as long as the node runs.
+#[utoipa::path(
+    get, path = "/healthz",
+    responses((status = 200, description = "Alive", body = HealthAnswer)),
+)]
 async fn get_health() -> Response {
     json_response(StatusCode::OK, &HealthAnswer { status: HealthStatus::Alive })
 }
 
-/// Names what is missing; addresses and errors of our servers are for operators.
+/// Tells whether reservations are accepted. Addresses and errors of servers are only for operators.
+#[utoipa::path(
+    get, path = "/readyz",
+    responses(
+        (status = 200, description = "Ready", body = ReadinessAnswer),
+        (status = 503, description = "What is missing", body = ReadinessAnswer),
+    ),
+)]
 async fn get_readiness(State(app): State<Arc<AppState>>) -> Response {
     let problems = app.readiness_problems();
     let mut response = readiness_response(problems.into_iter().map(|p| p.name).collect());

@@ -22,7 +22,16 @@ use crate::limits;
 use crate::payments::stripe::ReturnUrls;
 use crate::payments::{StartedPayment, WebhookError};
 
-/// `POST /v1/reservations/{id}/payment`
+/// Opens the payment of a hold.
+#[utoipa::path(
+    post, path = "/v1/reservations/{id}/payment",
+    request_body = Option<PaymentRequest>,
+    security(("session" = []), ("cookie" = [])),
+    responses(
+        (status = 200, description = "The payment", body = PaymentAnswer),
+        (status = 409, description = "conflict"),
+    ),
+)]
 pub(super) async fn start_payment(
     State(app): State<Arc<AppState>>,
     PathParam(text): PathParam,
@@ -80,7 +89,15 @@ fn parse_return_url(body: &[u8]) -> Result<Option<ReturnUrls>, Refusal> {
     request.return_url.map(parse).transpose()
 }
 
-/// `POST /v1/reservations/{id}/more-time`
+/// Extends a hold, once.
+#[utoipa::path(
+    post, path = "/v1/reservations/{id}/more-time",
+    security(("session" = []), ("cookie" = [])),
+    responses(
+        (status = 200, description = "The reservation", body = Reservation),
+        (status = 409, description = "conflict"),
+    ),
+)]
 pub(super) async fn extend_hold(
     State(app): State<Arc<AppState>>,
     PathParam(text): PathParam,
@@ -115,8 +132,15 @@ fn webhook_received() -> Response {
     json_response(StatusCode::OK, &serde_json::json!({ "received": true }))
 }
 
-/// `POST /v1/webhooks/stripe`. Those for a region that was written off change only the copies of
-/// its tickets: its backup region searches for its payments.
+/// Receives a webhook of the payment provider.
+///
+/// Webhooks for a region that was written off change only the copies of its tickets: its backup
+/// region searches for its payments.
+#[utoipa::path(
+    post, path = "/v1/webhooks/stripe",
+    request_body = Object,
+    responses((status = 200, description = "Received", body = Object)),
+)]
 pub(super) async fn receive_webhook(
     State(app): State<Arc<AppState>>,
     parts: Parts,

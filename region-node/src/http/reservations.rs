@@ -180,7 +180,16 @@ pub(super) async fn find_to_change(
     find_or_forward(app, &caller.session, caller.token, text, parts, body).await
 }
 
-/// [`handle_poll`] for requests that pass the router: `HEAD`, and other spellings of the path.
+/// Shows the status of a reservation.
+// Only for `HEAD` and unusual spellings of the path: `PublicService` calls `handle_poll` itself.
+#[utoipa::path(
+    get, path = "/v1/reservations/{id}",
+    security(("session" = []), ("cookie" = [])),
+    responses(
+        (status = 200, description = "The reservation", body = Reservation),
+        (status = 429, description = "rate_limited"),
+    ),
+)]
 pub(super) async fn handle_poll_routed(
     State(app): State<Arc<AppState>>,
     PathParam(id): PathParam,
@@ -254,7 +263,15 @@ pub(super) async fn count_poll(
     Err(Refusal::new(Code::RateLimited, detail).retry(wait))
 }
 
-/// `DELETE /v1/reservations/{id}`
+/// Cancels a reservation.
+#[utoipa::path(
+    delete, path = "/v1/reservations/{id}",
+    security(("session" = []), ("cookie" = [])),
+    responses(
+        (status = 200, description = "The reservation", body = Reservation),
+        (status = 409, description = "conflict"),
+    ),
+)]
 pub(super) async fn cancel_reservation(
     State(app): State<Arc<AppState>>,
     PathParam(text): PathParam,
@@ -305,7 +322,15 @@ pub(crate) async fn leave_queue(
     Ok(!matches!(status, ReservationStatus::Held | ReservationStatus::Sold))
 }
 
-/// `POST /v1/reservations/{id}/reclaim`
+/// Restores a reservation that was lost with the queue.
+#[utoipa::path(
+    post, path = "/v1/reservations/{id}/reclaim",
+    security(("session" = []), ("cookie" = [])),
+    responses(
+        (status = 200, description = "The reservation", body = Reservation),
+        (status = 409, description = "conflict"),
+    ),
+)]
 pub(super) async fn reclaim_reservation(
     State(app): State<Arc<AppState>>,
     PathParam(text): PathParam,

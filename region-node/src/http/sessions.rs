@@ -31,7 +31,16 @@ use crate::app::AppState;
 use crate::db::revocations;
 use crate::{clock, limits};
 
-/// `POST /v1/session`
+/// Begins or renews a session.
+#[utoipa::path(
+    post, path = "/v1/session",
+    request_body = Option<SessionRequest>,
+    responses(
+        (status = 201, description = "The session, also as cookie", body = SessionAnswer),
+        (status = 401, description = "unauthenticated"),
+        (status = 403, description = "forbidden"),
+    ),
+)]
 pub(super) async fn create_session(
     State(app): State<Arc<AppState>>,
     headers: HeaderMap,
@@ -173,8 +182,18 @@ fn remembered_guest(
     Ok(recovery)
 }
 
-/// `DELETE /v1/session`: signs out. Revokes all sessions that stem from the same sign-in, and the
-/// guest of the recovery cookie. The guest links stay in the browser.
+/// Signs out.
+///
+/// Revokes all sessions that stem from the same sign-in, and the guest of the recovery cookie. The
+/// guest links stay in the browser.
+#[utoipa::path(
+    delete, path = "/v1/session",
+    security(("session" = []), ("cookie" = [])),
+    responses(
+        (status = 204, description = "Signed out; other regions follow"),
+        (status = 403, description = "forbidden"),
+    ),
+)]
 pub(super) async fn delete_session(
     State(app): State<Arc<AppState>>,
     headers: HeaderMap,
@@ -209,7 +228,12 @@ fn other_regions(app: &AppState) -> Vec<&RegionName> {
     app.config.peers.keys().collect()
 }
 
-/// `POST /v1/revocations`: stores sign-ins that were revoked in another region.
+/// Stores sign-ins that were revoked in another region.
+#[utoipa::path(
+    post, path = "/v1/revocations",
+    request_body = RevocationMessage,
+    responses((status = 204, description = "Stored")),
+)]
 pub(super) async fn store_peer_revocations(
     State(app): State<Arc<AppState>>,
     body: Bytes,
@@ -299,7 +323,11 @@ fn session_response(app: &AppState, session: &Session, now_ms: u64) -> Response 
     (StatusCode::CREATED, headers, Json(answer)).into_response()
 }
 
-/// `GET /v1/challenge`
+/// Issues a challenge to solve.
+#[utoipa::path(
+    get, path = "/v1/challenge",
+    responses((status = 200, description = "The challenge", body = ChallengeAnswer)),
+)]
 pub(super) async fn issue_challenge(State(app): State<Arc<AppState>>) -> Response {
     let expires_at_ms = clock::now_ms() + limits::CHALLENGE_LIFE.as_millis() as u64;
     let challenge = Challenge {

@@ -14,7 +14,15 @@ use std::sync::Arc;
 use super::{json_response, peer_regions};
 use crate::app::AppState;
 
-/// `POST /v1/tickets/changes`
+/// Lists changed tickets for the backup region.
+#[utoipa::path(
+    post, path = "/v1/tickets/changes",
+    request_body = TicketChangesRequest,
+    responses(
+        (status = 200, description = "The tickets", body = region_api::wire::TicketChangesAnswer),
+        (status = 401, description = "unauthenticated"),
+    ),
+)]
 pub(super) async fn get_ticket_changes(
     State(app): State<Arc<AppState>>,
     parts: Parts,

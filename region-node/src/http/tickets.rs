@@ -27,7 +27,15 @@ use crate::app::AppState;
 use crate::db::tickets;
 use crate::payments::tickets::refusal;
 
-/// `GET /v1/tickets/{ticket}`; with the suffix `.svg`, the ticket's QR code.
+/// Shows a ticket; with the suffix `.svg`, its QR code.
+#[utoipa::path(
+    get, path = "/v1/tickets/{ticket}",
+    security(("session" = []), ("cookie" = [])),
+    responses(
+        (status = 200, description = "The ticket",
+         content((region_api::wire::Ticket = "application/json"), (String = "image/svg+xml"))),
+    ),
+)]
 pub(super) async fn get_ticket(
     State(app): State<Arc<AppState>>,
     PathParam(name): PathParam,
@@ -105,14 +113,26 @@ async fn authorize_door(app: &AppState, parts: &Parts) -> Result<bool, Refusal> 
 }
 
 /// Query parameters of the list for doors.
-#[derive(Deserialize)]
+#[derive(Deserialize, utoipa::IntoParams)]
+#[into_params(parameter_in = Query)]
 #[serde(deny_unknown_fields)]
 pub(super) struct DoorListQuery {
     concert: String,
 }
 
-/// `GET /v1/tickets/void?concert=`: the void and used tickets of all regions, signed. The backup
-/// region of a lost one adds what it has copied.
+/// Lists the void and used tickets of all regions, for doors without a connection.
+///
+/// The answer is a JSON Web Signature of a `DoorTicketList`. The backup region of a lost one adds
+/// what it has copied.
+#[utoipa::path(
+    get, path = "/v1/tickets/void",
+    params(DoorListQuery),
+    security(("door" = [])),
+    responses(
+        (status = 200, description = "The list", body = String, content_type = "application/jose"),
+        (status = 404, description = "not_found"),
+    ),
+)]
 pub(super) async fn get_door_list(
     State(app): State<Arc<AppState>>,
     query: Result<Query<DoorListQuery>, QueryRejection>,
@@ -155,7 +175,15 @@ async fn read_door_list(
     app.tickets.read_list(region, &text).ok()
 }
 
-/// `POST /v1/tickets/check`
+/// Checks a ticket at the entrance.
+#[utoipa::path(
+    post, path = "/v1/tickets/check",
+    request_body = TicketCheckRequest,
+    security(("door" = [])),
+    responses(
+        (status = 200, description = "Whether the ticket admits", body = TicketCheckAnswer),
+    ),
+)]
 pub(super) async fn check_ticket(
     State(app): State<Arc<AppState>>,
     parts: Parts,
