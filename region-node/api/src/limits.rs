@@ -62,8 +62,8 @@ pub const FORMER_GUESTS_MAX: usize = 8;
 /// How long a revocation of a signed-in user's sessions is kept. Sessions end a day after their
 /// last renewal; the other six days are for an isolated region, where they could still be renewed.
 pub const REVOCATION_MS: u64 = 7 * 24 * 60 * 60 * 1_000;
-/// Revocations in one message from region to region: 64 bytes each, so half of a body.
-pub const REVOCATIONS_PER_MESSAGE_MAX: usize = 100;
+/// Revocations in one message from region to region: up to 170 bytes each, so half of a body.
+pub const REVOCATIONS_PER_MESSAGE_MAX: usize = 50;
 
 /// Buyers in one message from region to region: 40 bytes each, so most of a body.
 pub const BUYERS_PER_MESSAGE_MAX: usize = 350;

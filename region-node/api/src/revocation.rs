@@ -46,6 +46,18 @@ impl Revocation {
         }
     }
 
+    /// Limits the times to those that a region can have set until now, allowing for clocks that
+    /// differ. Otherwise a stolen node could lock a user out for ever.
+    pub fn limited_to(self, now_ms: u64) -> Revocation {
+        let latest_ms = now_ms.saturating_add(limits::PEER_PASS_MS);
+        let sign_ins = match self.sign_ins {
+            SignIns::Until(until_ms) => SignIns::Until(until_ms.min(latest_ms)),
+            one => one,
+        };
+        let expires_at_ms = self.expires_at_ms.min(latest_ms.saturating_add(limits::RECOVERY_MS));
+        Revocation { sign_ins, expires_at_ms, ..self }
+    }
+
     /// Signs with the ring's current key. Times past 48 bits are cut to it.
     pub fn sign(&self, ring: &KeyRing) -> String {
         let (flags, at_ms) = match self.sign_ins {

@@ -96,6 +96,24 @@ fn a_revocation_ends_the_sessions_of_one_region_and_keeps_its_tickets() {
     assert!(master.revoke(&name("north")).is_err());
 }
 
+#[test]
+fn a_full_message_of_revocations_fits_into_a_body() {
+    let (mut master, longest) = (master(), name(&"a".repeat(RegionName::LEN_MAX)));
+    master.add_region(&longest);
+    let ring = &master.rings()[&longest];
+    let one = Revocation::new(ring, &session().user, SignIns::At(NOW_MS), NOW_MS).sign(ring);
+    let revocations = vec![one; limits::REVOCATIONS_PER_MESSAGE_MAX];
+    let body = serde_json::to_vec(&wire::RevocationMessage { revocations }).unwrap();
+    assert!(body.len() <= limits::BODY_MAX_BYTES, "{}", body.len());
+}
+
+#[test]
+fn another_region_cannot_revoke_future_sign_ins() {
+    let until = |ms| Revocation::new(&master().keys, &session().user, SignIns::Until(ms), ms);
+    assert_eq!(until(NOW_MS).limited_to(NOW_MS), until(NOW_MS));
+    assert_eq!(until(2 * NOW_MS).limited_to(NOW_MS), until(NOW_MS + limits::PEER_PASS_MS));
+}
+
 /// Another derivation would make all sold tickets and all sessions invalid.
 #[test]
 fn golden_derived_keys() {

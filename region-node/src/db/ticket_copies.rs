@@ -62,7 +62,7 @@ WHERE concert = $1 AND status <> 'valid' AND region = $2 AND issued_at <= $3";
 INSERT INTO ticket_copy AS known
 SELECT * FROM json_populate_recordset(NULL::ticket_copy, $1::text::json)
 ON CONFLICT (ticket_id) DO UPDATE SET status = excluded.status, used_at = excluded.used_at,
-    intent = excluded.intent
+    intent = excluded.intent, code = excluded.code
 WHERE known.use_to_report IS NULL";
 
     /// Tickets whose money the buyer gets back in another way stay void.

@@ -139,10 +139,9 @@ async fn read_here(app: &AppState, session: &Session) -> Result<BuyerOverview, R
         let lookup = reservation_lookup::look_up(app, &view, &id).await?;
         let shown = reservation_lookup::show(&view, &id, text, &lookup);
         if shown.status == ReservationStatus::Sold {
-            for ticket in &shown.tickets {
-                let owner = |hash: UserHash| session.owns(&app.keys, hash);
-                overview.tickets.push(app.tickets.get(*ticket, owner).await?);
-            }
+            let owner = |hash: UserHash| session.owns(&app.keys, hash);
+            let tickets = shown.tickets.iter().map(|ticket| app.tickets.get(*ticket, owner));
+            overview.tickets.extend(futures::future::try_join_all(tickets).await?);
         }
         overview.reservations.push(shown);
     }

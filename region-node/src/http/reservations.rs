@@ -49,7 +49,7 @@ pub(crate) enum ReservationHome {
     WrittenOff(ReservationId),
 }
 
-/// Verifies an id, and that the reservation belongs to the caller.
+/// Checks that a reservation belongs to the caller. Only ids of this region are verified.
 pub(crate) fn find_reservation(
     app: &AppState,
     caller: &Session,
@@ -91,7 +91,8 @@ pub(crate) enum FoundReservation {
 
 /// The caller's reservation for a request that only reads it.
 pub(crate) enum ReadableReservation {
-    /// A reservation of this region, or one that was lost with its region.
+    /// A reservation of this region, or one that was lost with its region. The id of a lost one may
+    /// be made up: use it only through [`count_poll`] and [`look_up_or_reclaim`].
     Here(OwnedReservation),
     /// A sold reservation of a lost region.
     Copied(CopiedReservation),

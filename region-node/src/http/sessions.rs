@@ -241,6 +241,7 @@ pub(super) async fn store_peer_revocations(
     let message: RevocationMessage = region_api::body::parse(&body)?;
     let verify = |(index, text): (usize, &String)| {
         Revocation::verify(text, &app.keys)
+            .map(|revocation| revocation.limited_to(clock::now_ms()))
             .map_err(|error| Refusal::invalid(&format!("revocations[{index}]"), error))
     };
     let ended: Vec<Revocation> =

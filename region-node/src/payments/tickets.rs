@@ -145,12 +145,13 @@ impl TicketService {
     ) -> Result<TicketChangesAnswer, DbError> {
         let most = limits::TICKET_COPIES_PER_MESSAGE;
         let changes = ticket_copies::changes(&self.db, copied, most).await?;
-        let tickets = changes.tickets.into_iter().map(|row| self.to_sold_ticket(row));
-        Ok(TicketChangesAnswer {
-            position: changes.position,
-            more: changes.more,
-            tickets: tickets.collect::<Result<_, _>>()?,
-        })
+        let mut tickets = Vec::with_capacity(changes.tickets.len());
+        for row in changes.tickets {
+            tickets.push(self.to_sold_ticket(row)?);
+            // Thousands of signatures must not delay the other requests of this thread.
+            tokio::task::coop::consume_budget().await;
+        }
+        Ok(TicketChangesAnswer { position: changes.position, more: changes.more, tickets })
     }
 
     /// Records what the backup region admitted while this region was lost.

@@ -99,11 +99,19 @@ impl Theft {
             harness::sandbox::signature(&[self.secret("west", "webhook-secret")], now_s, &body);
         let send = async |to| {
             let headers = [("stripe-signature", signature.as_str())];
-            ask(to, "POST", "/v1/webhooks/stripe", &headers, body.as_bytes()).await.status
+            ask(to, "POST", "/v1/webhooks/stripe", &headers, body.as_bytes()).await
         };
-        assert_eq!(send(self.east).await, 400);
+        assert_eq!(send(self.east).await.status, 400);
         let west = address(&self.cluster.description.regions[1].public);
-        assert_eq!(send(west).await, 503, "west forwards it, and the provider does not know it");
+        wait_until(
+            "west forwards the event, and east cannot read it at the provider",
+            async || {
+                let answer = send(west).await;
+                assert_eq!(answer.status, 503);
+                answer.text().contains("the payment provider")
+            },
+        )
+        .await;
     }
 
     async fn act_as_issuer(&self, code: &str) {
