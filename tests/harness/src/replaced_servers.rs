@@ -7,6 +7,7 @@ use super::program;
 use super::region_servers::{free_address, start_postgres, start_redis};
 use super::test_cluster::{TestCluster, arbiter_name, prepare_region};
 use crate::cluster::arbiter_config::ArbiterConfig;
+use crate::cluster::secrets::SecretFiles;
 use crate::cluster::{ArbiterAccess, PostgresAccess, RedisAccess};
 use crate::local::{LocalPostgres, LocalRedis, PostgresPurpose, own_address};
 use anyhow::{Context as _, Result, ensure};
@@ -73,6 +74,18 @@ impl TestCluster {
             std::mem::replace(&mut region.redis, redis),
             std::mem::replace(&mut region.redis_access, redis_access),
         )
+    }
+
+    /// Creates the secrets of a region that will be added, and restarts the nodes of the others
+    /// with its public keys.
+    pub async fn add_keys_of(&mut self, name: &str) -> Result<()> {
+        SecretFiles::ensure(&self.home, [&RegionName::new(name)?])?;
+        for at in 0..self.regions.len() {
+            self.regions[at].node.stop();
+            self.restart_node(at)?;
+            self.wait_until_ready().await?;
+        }
+        Ok(())
     }
 
     /// Adds a region with its own servers. The nodes of other regions do not know it as a peer, and

@@ -14,6 +14,7 @@ async fn a_region_and_a_node_are_added_while_the_others_sell() {
     let spec = TestClusterSpec { regions: vec!["east", "west"], ..TestClusterSpec::default() };
     let mut exclusive = start_cluster(spec).await;
     let ExclusiveCluster { test_cluster, .. } = &mut exclusive;
+    test_cluster.add_keys_of("south").await.unwrap();
     test_cluster.create_concert("grown", concert_definition(600)).await.unwrap();
     wait_until_stocked(test_cluster, "grown").await;
     let running_sale = start_buyers(test_cluster, &buyers("grown", 300, Duration::from_secs(12)));
