@@ -60,6 +60,8 @@ struct Buyer<'a> {
     client: &'a BuyerClient,
     session: String,
     joined_at: Instant,
+    /// Ids of the reservations that this buyer has got.
+    reservations: Vec<String>,
     /// Has a place in a queue that can be given up: nothing was paid for it.
     may_leave: bool,
     retries: RetryBackoff,
@@ -124,6 +126,7 @@ async fn simulate_visit(
         client: &crowd.clients[user.region],
         session: String::new(),
         joined_at: now,
+        reservations: Vec::new(),
         may_leave: false,
         retries,
     };
@@ -234,6 +237,11 @@ impl Buyer<'_> {
         let joined = retry!(self, self.join_once(&parameters))?;
         self.joined_at = Instant::now();
         self.may_leave = crowd.dns_routing.is_some();
+        // A lost region that is back answers a new join with the place that the buyer had given up.
+        if self.reservations.iter().any(|earlier| is_same_place(earlier, &joined.reservation)) {
+            return Ok(joined);
+        }
+        self.reservations.push(joined.reservation.clone());
         self.record(CrowdRecord::Accepted {
             concert: parameters.concert.into(),
             reservation: joined.reservation.clone(),
@@ -399,6 +407,12 @@ impl RetryBackoff {
     }
 }
 
+/// Compares the content of two ids: during a key rotation, nodes sign with different keys.
+fn is_same_place(first: &str, second: &str) -> bool {
+    let read = region_api::ReservationId::parse_unverified;
+    first == second || read(first).is_ok_and(|place| read(second) == Ok(place))
+}
+
 type JoinResult = Result<(JoinResponse, bool), CallError>;
 
 /// Checks that two simultaneous joins with one request id got one reservation, accepted once.
@@ -409,9 +423,7 @@ fn require_same_place(
         // When a takeover begins or ends, two regions may each take one of the two.
         (Ok((a, _)), Ok((b, _))) if a.region != b.region => Ok(a),
         (Ok((a, a_fresh)), Ok((b, b_fresh))) => {
-            // During a key rotation, two nodes sign the same place with different keys.
-            let place = region_api::ReservationId::parse_unverified;
-            if place(&a.reservation) != place(&b.reservation) {
+            if !is_same_place(&a.reservation, &b.reservation) {
                 return Err(CallError::Broken(format!(
                     "one request, two places: {} {}",
                     a.reservation, b.reservation
