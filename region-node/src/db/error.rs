@@ -130,6 +130,8 @@ impl DbError {
             Self::SharedFailure(error) => error.is_transient(),
             Self::Postgres(error) => match error.code() {
                 None => true,
+                // During a switchover, the fenced primary refuses writes.
+                Some(code) if *code == SqlState::READ_ONLY_SQL_TRANSACTION => true,
                 Some(code) => {
                     let class = &code.code()[..2];
                     matches!(class, "08" | "40" | "53" | "55" | "57" | "58")

@@ -163,3 +163,12 @@ async fn a_crash_at_any_fail_point_neither_loses_nor_repeats_a_payment() {
     }
     assert!(missed.is_empty(), "fail points not reached: {missed:?}");
 }
+
+#[tokio::test]
+async fn a_write_to_a_fenced_primary_is_refused_as_unavailable() {
+    let region = PaymentRegion::without_background(1, |_| {}).await;
+    region.sql.batch_execute("SET default_transaction_read_only = on").await.unwrap();
+    let error = region.sql.batch_execute("DELETE FROM payment").await.unwrap_err();
+    let refusal = common::http::Refusal::from(region_node::db::DbError::from(error));
+    assert_eq!(refusal.code(), region_api::Code::Unavailable);
+}
