@@ -25,7 +25,7 @@ const EAST: usize = 0;
 const WEST: usize = 1;
 const SOUTH: usize = 2;
 const LIMIT: u64 = 4;
-/// Accounts that buy at the same time.
+/// Least number of accounts that buy at the same time. A large crowd has more.
 const AT_ONCE: usize = 100;
 /// Shorter than the time after which tickets are held without a region's answer.
 const SHORT_CUT: Duration = Duration::from_secs(4);
@@ -165,7 +165,11 @@ async fn buy_during_short_faults(test_cluster: &mut TestCluster, count: usize) -
             let bought = account.buy_in(&all, LIMIT - 1).await + account.buy_in(&all, 1).await;
             (account.document, bought)
         };
-        stream::iter(accounts).map(buy).buffer_unordered(AT_ONCE).collect::<Vec<_>>().await
+        stream::iter(accounts)
+            .map(buy)
+            .buffer_unordered(AT_ONCE.max(count / 8))
+            .collect::<Vec<_>>()
+            .await
     });
     while !crowd.is_finished() {
         test_cluster.cut_one_way(WEST, EAST);
