@@ -83,7 +83,7 @@ enum RotatedPurpose {
 }
 
 impl RotatedPurpose {
-    /// What buyers notice when a key is removed.
+    /// The effect on buyers when a key is removed.
     fn consequences(self) -> &'static str {
         match self {
             Self::Session => {

@@ -19,7 +19,7 @@ pub struct MasterKeys {
     regions: BTreeMap<RegionName, RegionDerivation>,
 }
 
-/// What the keys of a region depend on, besides its name.
+/// Input to the derivation of one region's keys, besides its name.
 #[derive(Debug, Clone, Copy, Default, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 struct RegionDerivation {

@@ -2,7 +2,7 @@
 //! id), a body, and 16 bytes of HMAC-SHA256, encoded as base64url without padding.
 //!
 //! The HMAC also covers the head, so that a token of one kind is never accepted as another. The
-//! body is read only after the HMAC was checked.
+//! body is trusted only after the HMAC or the signature was checked.
 //!
 //! Only the region that sealed a text can check its HMAC. For other regions, it appends its name
 //! and an Ed25519 signature: `SEALED.REGION.SIGNATURE`. Reservation ids have none, because every
