@@ -16,6 +16,15 @@ pub struct ConcertOrder {
     pub definition: ConcertDefinition,
     /// When an operator ended its sale, on the proposer's clock.
     pub closed_at: Option<Timestamp>,
+    /// When its settlement began. From then on it cannot be reopened, and no tickets move.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub settling_since: Option<Timestamp>,
+    /// When its books were found to agree with the payment provider. It never changes again.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub settled_at: Option<Timestamp>,
+    /// When its books were written to an archive. Regions then delete their rows.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub archived_at: Option<Timestamp>,
     /// Whether an operator has paused its sale: nobody gets tickets on hold, everybody keeps their
     /// place in the queue.
     #[serde(default)]

@@ -212,6 +212,9 @@ impl ReplicatedState {
             concert: *concert,
             definition,
             closed_at: before.and_then(|before| before.closed_at),
+            settling_since: before.and_then(|before| before.settling_since),
+            settled_at: before.and_then(|before| before.settled_at),
+            archived_at: before.and_then(|before| before.archived_at),
             paused: before.is_some_and(|before| before.paused),
             resumed_at: before.and_then(|before| before.resumed_at),
         };

@@ -133,6 +133,9 @@ impl TestArbiter {
             concert: "demo".parse().unwrap(),
             definition: definition.clone(),
             closed_at: None,
+            settling_since: None,
+            settled_at: None,
+            archived_at: None,
             paused: false,
             resumed_at: None,
         };
