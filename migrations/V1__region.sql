@@ -440,6 +440,8 @@ CREATE TABLE contact (
     times_given smallint NOT NULL DEFAULT 1,
     PRIMARY KEY (concert_id, entry, user_hash)
 );
+-- Operators find a buyer's orders by the address.
+CREATE INDEX contact_email ON contact (lower(email));
 
 -- Messages about orders: mails to buyers, and webhooks to the seller's own system. The transaction that
 -- holds, sells, refunds or checks tickets stores them, and a node sends them until they are delivered or

@@ -11,6 +11,7 @@ use crate::failover::redis_server::RedisServer;
 use crate::output::{self, ProgressStep};
 use crate::up::packages;
 use anyhow::{Context as _, Result, bail, ensure};
+use arbiter_api::checks::OperatorCheck;
 use common::files::sync_folder_of;
 use harness::cluster::arbiter_client::ArbiterClient;
 use harness::cluster::{ClusterFile, RegionAccess};
@@ -67,12 +68,17 @@ pub async fn run(context: &CommandContext, args: BackupArgs) -> Result<()> {
     let folder = match args.command {
         BackupSubcommand::Create { folder, recipients, region } => {
             let cluster = ClusterFile::read(&context.home)?;
+            let is_complete = region.is_empty();
             let copy = async |partial: &Path| {
                 BackupWriter { folder: partial, recipients: &recipients }
                     .write(&cluster, region)
                     .await
             };
             fill_new_folder(&folder, copy).await?;
+            if is_complete {
+                let summary = "Of all regions and the arbiters";
+                crate::readiness::report(&cluster, OperatorCheck::Backup, true, summary).await;
+            }
             folder
         }
         BackupSubcommand::Restore { file, key, into } => {

@@ -23,6 +23,7 @@ pub mod mail_viewer;
 pub mod output;
 pub mod package;
 pub mod quota;
+mod readiness;
 pub mod region;
 pub mod sandbox;
 pub mod simulate;

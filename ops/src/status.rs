@@ -7,6 +7,7 @@ use crate::cli::{CommandContext, CommandFailure};
 use crate::edge::{self, EdgeStatus};
 use crate::output;
 use anyhow::Result;
+use arbiter_api::checks::OperatorCheck;
 use harness::cluster::arbiter_client::ArbiterClient;
 use harness::cluster::client::AdminClient;
 use harness::cluster::{ClusterFile, RegionAccess};
@@ -100,6 +101,7 @@ pub async fn run(context: &CommandContext, args: StatusArgs) -> Result<()> {
     for node in regions.iter_mut().filter_map(|region| region.node.as_mut()) {
         node.concerts.retain(|concert| args.all || args.concert.as_ref() == Some(&concert.concert));
     }
+    report_edges(&cluster, &edges).await;
     let unreachable = regions.iter().all(|region| region.node.is_none());
     let status = ClusterStatus { regions, arbiters: arbiters?, edges };
     if context.json {
@@ -112,6 +114,14 @@ pub async fn run(context: &CommandContext, args: StatusArgs) -> Result<()> {
         return Err(CommandFailure::Unreachable(detail.into()).into());
     }
     Ok(())
+}
+
+/// Tells the console's readiness list whether the edges answer.
+async fn report_edges(cluster: &ClusterFile, edges: &[EdgeStatus]) {
+    let serving = edges.iter().filter(|edge| edge.as_of.is_some()).count();
+    let (passed, summary) =
+        (serving > 0 && serving == edges.len(), format!("{serving} of {} answer", edges.len()));
+    crate::readiness::report(cluster, OperatorCheck::Edges, passed, summary).await;
 }
 
 async fn arbiter_statuses(cluster: &ClusterFile) -> Result<Vec<ArbiterStatus>> {

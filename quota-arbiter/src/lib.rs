@@ -25,6 +25,7 @@ pub mod metrics;
 pub mod node;
 pub mod operator_tokens;
 pub mod raft;
+pub mod sales_history;
 pub mod server;
 pub mod state;
 pub mod store;

@@ -44,18 +44,51 @@ pub const DEMAND_MAX_TICKETS: u32 = 1 << 31;
 /// Ticket moves kept for operators.
 pub const MOVES_REMEMBERED_MAX: usize = 1_000;
 
-/// Length of an interval in the console's chart of sales.
-pub const SALES_INTERVAL_MS: u64 = 5_000;
+/// How long sales are kept for the console: the night of a sale.
+pub const SALES_HISTORY_S: u64 = 2 * 3_600;
 
-/// Intervals in that chart: ten minutes.
-pub const SALES_INTERVALS_MAX: usize = 120;
+/// Concerts whose sales are kept per second, with up to 200 kB each. Others are kept per minute.
+pub const DETAILED_CONCERTS_MAX: usize = 50;
+
+/// Points in a chart of sales: about one for four pixels.
+pub const CHART_POINTS_MAX: u64 = 120;
 
 /// Period over which the console's rate of sales is averaged. Regions count sales in batches, so a
 /// shorter one would jump.
-pub const SALES_RATE_PERIOD_MS: u64 = 10_000;
+pub const SALES_RATE_PERIOD_S: u64 = 10;
 
-/// Shortest time between two samples of a region's sales.
-pub const SALES_SAMPLE_INTERVAL_MS: u64 = 500;
+/// Concerts on the console's main screen.
+pub const LISTED_CONCERTS_MAX: usize = 10;
+
+/// Moves of tickets in the overview.
+pub const LISTED_FLOWS_MAX: usize = 5;
+
+/// How long a node's vitals count. Three may be lost.
+pub const VITALS_VALID: Duration = Duration::from_millis(4 * arbiter_api::limits::VITALS_WAIT_MS);
+
+/// Nodes of one region whose vitals are kept, so that a stolen certificate cannot fill the memory.
+pub const NODES_PER_REGION_MAX: usize = 128;
+
+/// How long an operator waits for the regions' answers about an order: several of their vitals.
+pub const ORDER_SEARCH_TIMEOUT: Duration = Duration::from_secs(10);
+
+/// How long regions go on calling the payment provider after a readiness list was shown.
+pub const READINESS_WATCH_TIME: Duration = Duration::from_secs(20);
+
+/// Offset of a region's clock that the readiness list accepts. Synchronised clocks stay far below.
+pub const CLOCK_OFFSET_MAX_MS: u64 = 100;
+
+/// How long certificates should last beyond the opening of a sale: time to renew them calmly.
+pub const CERTIFICATE_RESERVE_MS: u64 = 7 * 86_400_000;
+
+/// How long a call to the payment provider shows that it works. Nodes repeat it twice as often.
+pub const PROVIDER_CALL_VALID_MS: u64 = 60_000;
+
+/// How long a backup, a load test and a check of the books count for the readiness list.
+pub const DAILY_CHECK_VALID: Duration = Duration::from_secs(24 * 3_600);
+
+/// The same for the state of the edges, which is quick to ask for.
+pub const HOURLY_CHECK_VALID: Duration = Duration::from_secs(3_600);
 
 /// How long buyers may wait without any sale before the console raises an alarm. After an opening,
 /// the first buyers need a minute to pay.

@@ -12,7 +12,7 @@ use tokio_util::sync::CancellationToken;
 
 use crate::{
     config::Config,
-    http::{ApiContext, ConsoleSessions, router},
+    http::{ApiContext, ConsoleInbox, ConsoleSessions, router},
     https_port::{ApiPort, serve},
     limits::{CERTIFICATES_CHECK_INTERVAL, LEADERSHIP_TRANSFER_TIMEOUT, OPEN_FILES_MIN},
     node::{self, NodeHandle, RunningNode},
@@ -47,6 +47,8 @@ pub async fn run(config: Config, shutdown: CancellationToken) -> anyhow::Result<
         history,
         operator_tokens,
         console_sessions: ConsoleSessions::default(),
+        console: ConsoleInbox::default(),
+        provider_calls_per_s: config.node().provider_calls_per_s,
         heartbeat_ms: config.node().policy.heartbeat_ms,
         certificates: certificates.clone(),
     });

@@ -352,6 +352,7 @@ fn spawn_tasks(tasks: &mut JoinSet<()>, app: &Arc<AppState>) {
             shards: app.config.intake.shards,
         };
         tasks.spawn(quota::run(parts, stop()));
+        tasks.spawn(quota::report_vitals(app.clone(), arbiter.clone()));
     }
     if app.config.has_role(NodeRole::Allocator) {
         tasks.spawn(crate::allocator::run(app.services.clone(), app.allocator.clone(), stop()));

@@ -6,6 +6,7 @@ use super::{LoadOptions, LoadTarget, run as run_crowd};
 use crate::cli::{CommandContext, CommandFailure};
 use crate::{output, verify};
 use anyhow::Result;
+use arbiter_api::checks::OperatorCheck;
 use harness::cluster::{ClusterFile, RegionAccess};
 use region_api::ConcertName;
 
@@ -20,6 +21,10 @@ pub async fn run(context: &CommandContext, options: LoadOptions) -> Result<()> {
     if verdict.is_err() {
         report.books = "not read";
     }
+    let passed = report.errors == 0 && verdict.as_ref().is_ok_and(|verdict| verdict.ok);
+    let summary =
+        format!("{} buyers, {} errors, books {}", report.users, report.errors, report.books);
+    crate::readiness::report(&cluster, OperatorCheck::LoadTest, passed, summary).await;
     if context.json {
         output::json(&report)?;
     } else {

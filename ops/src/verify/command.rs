@@ -4,6 +4,7 @@ use super::{AuditSources, AuditVerdict, RegionTickets};
 use crate::cli::{CommandContext, CommandFailure};
 use crate::output;
 use anyhow::Result;
+use arbiter_api::checks::OperatorCheck;
 use harness::cluster::{ClusterFile, client};
 use region_api::ConcertName;
 use std::collections::BTreeMap;
@@ -31,7 +32,12 @@ const PROBLEMS_PRINTED: usize = 10;
 pub async fn run(context: &CommandContext, args: VerifyArgs) -> Result<()> {
     let cluster = ClusterFile::read(&context.home)?;
     let every_tier = args.all || args.concert.is_some();
+    let is_complete = args.concert.is_none();
     let verdict = audit_cluster(&cluster, args.concert, args.record).await?;
+    if is_complete || !verdict.ok {
+        let summary = if verdict.ok { "Correct" } else { "Wrong" };
+        crate::readiness::report(&cluster, OperatorCheck::Books, verdict.ok, summary).await;
+    }
     if context.json {
         output::json(&verdict)?;
     } else {

@@ -5,19 +5,24 @@
 //! grants are types of [`quota_protocol`].
 
 pub mod audit;
+pub mod checks;
 pub mod cluster;
 pub mod concerts;
 pub mod limits;
 pub mod meta;
+pub mod order_search;
+pub mod overview;
 pub mod quota;
 pub mod regions;
 pub mod role;
 pub mod sync;
+pub mod vitals;
 
 pub use audit::{CommittedLogItem, CommittedLogPage, LogBaseState};
 pub use cluster::{AddMemberRequest, ClusterMember, ClusterView, MemberRole, TransferRequest};
 pub use concerts::{ConcertOrder, ReplicatedConcerts};
 pub use meta::{CommandReply, ReplyMeta};
+pub use overview::SalesOverview;
 pub use quota::{
     AppliedMove, MoveRequest, QuotaView, RegionQuota, SetTotalRequest, TicketPlace, TierQuota,
 };

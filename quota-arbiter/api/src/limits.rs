@@ -20,3 +20,15 @@ pub const TEXT_MAX_CHARS: usize = 500;
 
 /// The largest raft id. Every JSON parser reads numbers up to it exactly.
 pub const MEMBER_ID_MAX: u64 = (1 << 53) - 1;
+
+/// How long the leader keeps a node's vitals before it answers, which is also their interval.
+pub const VITALS_WAIT_MS: u64 = 2_000;
+
+/// Queues in a node's vitals. The console shows only the busiest concerts.
+pub const REPORTED_QUEUES_MAX: usize = 50;
+
+/// Holds that a region counts for the console: a few milliseconds of its database.
+pub const PAYING_COUNTED_MAX: u32 = 10_000;
+
+/// Orders in a region's answer to one search. One address rarely has more.
+pub const FOUND_ORDERS_MAX: usize = 20;

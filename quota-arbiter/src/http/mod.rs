@@ -17,5 +17,5 @@ mod router;
 mod views;
 
 pub(crate) use common::http::{Refusal, identify_requests};
-pub use console::ConsoleSessions;
+pub use console::{ConsoleInbox, ConsoleSessions};
 pub use router::{ApiContext, router};

@@ -42,7 +42,10 @@ impl Checked for RegisterBody {
 }
 
 /// The region in the path, if the client's certificate is of the same region.
-fn authorized_region(role: &CertificateRole, path: &PathSegments) -> Result<RegionId, Refusal> {
+pub(super) fn authorized_region(
+    role: &CertificateRole,
+    path: &PathSegments,
+) -> Result<RegionId, Refusal> {
     let region: RegionId = path.get(0, "region")?;
     if *role != CertificateRole::Region(region) {
         let detail = format!("your certificate says {role}; this is for region {region}");

@@ -16,8 +16,8 @@ use region_api::{
 };
 
 use super::{
-    ConsoleSessions, Refusal, auth, console, leader_redirect::redirect_to_leader, log, members,
-    operator_commands, raft, region, views,
+    ConsoleInbox, ConsoleSessions, Refusal, auth, console, leader_redirect::redirect_to_leader,
+    log, members, operator_commands, raft, region, views,
 };
 use crate::{
     https_port::ApiPort, node::NodeHandle, operator_tokens::OperatorTokens, store::LogHistory,
@@ -34,6 +34,10 @@ pub struct ApiContext {
     pub operator_tokens: OperatorTokens,
     /// Operators who are logged in to the console.
     pub console_sessions: ConsoleSessions,
+    /// Reports and answers that only the console needs.
+    pub console: ConsoleInbox,
+    /// Calls per second that the payment provider accepts.
+    pub provider_calls_per_s: Option<u32>,
     /// Interval between two reports of a region.
     pub heartbeat_ms: u64,
     /// The certificates in use, to sign backups.
@@ -48,6 +52,7 @@ pub fn router(context: Arc<ApiContext>, port: ApiPort) -> Router {
         router = router
             .route("/v1/regions/{region}/register", post(region::register))
             .route("/v1/regions/{region}/sync", post(region::sync))
+            .route("/v1/regions/{region}/vitals", post(console::receive_vitals))
             .route("/raft", post(raft::receive_messages));
     }
     let authenticate = middleware::from_fn_with_state(context.clone(), auth::authenticate);
@@ -86,6 +91,7 @@ fn command_routes() -> Router<Arc<ApiContext>> {
         .route("/v1/cluster/members", post(members::add_member))
         .route("/v1/cluster/members/{id}", delete(members::remove_member))
         .route("/v1/cluster/transfer", post(members::transfer_leadership))
+        .route("/v1/checks", post(console::receive_check))
         .route("/metrics", get(metrics))
         .route_layer(middleware::from_fn(auth::require_operator))
 }
@@ -95,6 +101,7 @@ fn read_routes() -> Router<Arc<ApiContext>> {
         .route("/v1/concerts", get(views::concerts))
         .route("/v1/quota/{concert}", get(views::quota))
         .route("/v1/regions", get(views::regions))
+        .route("/v1/overview", get(console::get_overview))
         .route("/v1/cluster", get(views::cluster))
         .route("/v1/log", get(log::page))
         .route("/v1/log/base", get(log::base))

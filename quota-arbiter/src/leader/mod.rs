@@ -11,9 +11,7 @@ mod move_history;
 mod provider_calls;
 mod quota_leader;
 mod round;
-mod sales_history;
 
 pub use move_history::TicketMove;
 pub use quota_leader::QuotaLeader;
 pub use round::RoundProposals;
-pub use sales_history::SalesHistory;

@@ -14,7 +14,6 @@ use super::{
     manual_transfers::ManualTransfers,
     move_history::{MoveHistory, TicketMove},
     provider_calls,
-    sales_history::SalesHistory,
 };
 use crate::{
     limits::{DEMAND_MAX_TICKETS, SILENT_AFTER_HEARTBEATS},
@@ -43,7 +42,6 @@ pub struct QuotaLeader {
     pub(super) forced_pools: BTreeSet<PoolId>,
     pub(super) manual_transfers: ManualTransfers,
     move_history: MoveHistory,
-    sales_history: SalesHistory,
     /// Buyers without a decision, as each region counted them last.
     waiting_buyers: BTreeMap<RegionId, u64>,
     /// When this node became the leader.
@@ -73,7 +71,6 @@ impl QuotaLeader {
             forced_pools: BTreeSet::new(),
             manual_transfers: ManualTransfers::default(),
             move_history: MoveHistory::default(),
-            sales_history: SalesHistory::default(),
             waiting_buyers: BTreeMap::new(),
             elected_ms: 0,
         }
@@ -93,7 +90,6 @@ impl QuotaLeader {
     /// when it applies what follows from them.
     pub fn receive_report(&mut self, now_ms: u64, mut report: RegionReport) {
         report.pools.sort_by_key(|row| row.pool);
-        self.sales_history.record(now_ms, &report);
         for row in &mut report.pools {
             let most = Tickets::from_u32(DEMAND_MAX_TICKETS);
             row.demand.queued = row.demand.queued.min(most);
@@ -219,11 +215,6 @@ impl QuotaLeader {
     /// When this node became the leader.
     pub fn elected_ms(&self) -> u64 {
         self.elected_ms
-    }
-
-    /// The sales since this leader's election.
-    pub fn sales_history(&self) -> &SalesHistory {
-        &self.sales_history
     }
 
     /// The latest ticket moves, oldest first.

@@ -32,6 +32,7 @@ use crate::{
     raft::{
         CommittedEntry, DriverOutput, LogPosition, Message, ProposalId, ProposalRefused, RaftDriver,
     },
+    sales_history::SalesHistory,
     state::{AppliedEntry, EntryOutcome, ReplicatedState},
     store::{LogStore, StoredRaftState},
 };
@@ -42,6 +43,7 @@ pub(super) struct EventLoop {
     store: Box<dyn LogStore + Send>,
     sender: Box<dyn MessageSender>,
     pub(super) leader: QuotaLeader,
+    sales: SalesHistory,
     /// Whether this node led when it last looked.
     was_leader: bool,
     pub(super) proposals: PendingProposals,
@@ -76,6 +78,7 @@ impl EventLoop {
             driver,
             store,
             sender,
+            sales: SalesHistory::default(),
             was_leader: false,
             proposals: PendingProposals::default(),
             reads: PendingReads::default(),
@@ -275,7 +278,13 @@ impl EventLoop {
     }
 
     pub(super) fn view(&self) -> NodeView<'_> {
-        NodeView { driver: &self.driver, leader: &self.leader, started: self.started }
+        NodeView {
+            driver: &self.driver,
+            leader: &self.leader,
+            sales: &self.sales,
+            heard_at: &self.disks.heard_at,
+            started: self.started,
+        }
     }
 
     fn on_tick(&mut self, now: Instant) {
@@ -306,6 +315,7 @@ impl EventLoop {
             match committed {
                 CommittedEntry::Applied { at, applied } => {
                     metrics::counter!("boxoffice_arbiter_entries_applied_total").increment(1);
+                    self.sales.record(&applied.news.sold);
                     self.leader.applied(self.driver.machine(), now_ms, &applied.news);
                     if applied.news.all_regions {
                         regions.extend(self.long_polls.regions());

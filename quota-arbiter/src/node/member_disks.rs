@@ -5,7 +5,7 @@
 //! its disk is recorded. The first members have no log yet, so their first leader needs every vote:
 //! an arbiter with committed entries never votes for one without them.
 
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, time::Instant};
 
 use raft::eraftpb::MessageType;
 
@@ -29,6 +29,8 @@ pub(super) struct HeardDisks {
     pub(super) own: DiskId,
     /// Disks of the members that sent messages.
     others: BTreeMap<u64, DiskId>,
+    /// When each member's latest message arrived.
+    pub(super) heard_at: BTreeMap<u64, Instant>,
     /// Whether a message for another disk was logged.
     warned: bool,
     first_votes: FirstVotes,
@@ -37,7 +39,7 @@ pub(super) struct HeardDisks {
 impl HeardDisks {
     pub(super) fn new(own: DiskId) -> Self {
         let (others, first_votes) = (BTreeMap::new(), FirstVotes::default());
-        Self { own, others, warned: false, first_votes }
+        Self { own, others, heard_at: BTreeMap::new(), warned: false, first_votes }
     }
 }
 
@@ -81,6 +83,7 @@ impl EventLoop {
                 return;
             }
             self.disks.others.insert(from, from_disk);
+            self.disks.heard_at.insert(from, Instant::now());
             for message in self.admit(message) {
                 self.step(message);
             }

@@ -7,7 +7,10 @@ use quota_protocol::RegionId;
 use region_api::Timestamp;
 
 use super::KnownLeader;
-use crate::{leader::QuotaLeader, raft::RaftDriver, state::ReplicatedState, store::DiskId};
+use crate::{
+    leader::QuotaLeader, limits::PEER_TIMEOUT, raft::RaftDriver, sales_history::SalesHistory,
+    state::ReplicatedState, store::DiskId,
+};
 
 /// A node's status, available without a request to its thread.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -34,6 +37,8 @@ pub struct ArbiterNodeStatus {
 pub struct NodeView<'a> {
     pub(super) driver: &'a RaftDriver<ReplicatedState>,
     pub(super) leader: &'a QuotaLeader,
+    pub(super) sales: &'a SalesHistory,
+    pub(super) heard_at: &'a BTreeMap<u64, Instant>,
     pub(super) started: Instant,
 }
 
@@ -46,6 +51,17 @@ impl NodeView<'_> {
     /// The reports that this node received as leader; empty on others.
     pub fn leader(&self) -> &QuotaLeader {
         self.leader
+    }
+
+    /// The sales of the last hours.
+    pub fn sales(&self) -> &SalesHistory {
+        self.sales
+    }
+
+    /// Whether a member is this node, or has sent it a message lately.
+    pub fn is_in_contact(&self, id: u64) -> bool {
+        let heard_at = self.heard_at.get(&id);
+        id == self.driver.id() || heard_at.is_some_and(|at| at.elapsed() < PEER_TIMEOUT)
     }
 
     /// The raft driver.

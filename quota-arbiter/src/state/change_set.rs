@@ -4,6 +4,8 @@ use std::collections::BTreeSet;
 
 use quota_protocol::{CommandOutcome, PoolId, QuotaCommand, RegionId, Tickets};
 
+use super::SoldTickets;
+
 /// The changes of one log entry.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ChangeSet {
@@ -11,6 +13,8 @@ pub struct ChangeSet {
     pub granted: Vec<(RegionId, PoolId, Tickets)>,
     /// Tickets returned.
     pub returned: Vec<(RegionId, PoolId, Tickets)>,
+    /// Tickets that regions reported as sold.
+    pub sold: Vec<SoldTickets>,
     /// Regions that were registered, drained, resumed or written off.
     pub regions: BTreeSet<RegionId>,
     /// Something changed that concerns every region, such as a concert or the incarnation.

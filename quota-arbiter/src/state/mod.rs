@@ -5,6 +5,7 @@
 mod change_set;
 mod operator_commands;
 mod replicated_state;
+mod sold_tickets;
 #[cfg(test)]
 mod tests;
 
@@ -14,3 +15,4 @@ pub use replicated_state::{
     AnsweredRequest, AppliedEntry, CommandResult, EntryOutcome, POOL, ReplicatedState,
     RestoreRefused, SnapshotError,
 };
+pub use sold_tickets::SoldTickets;

@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize, de::IgnoredAny};
 use sha2::{Digest, Sha256};
 use thiserror::Error;
 
-use super::{ChangeSet, CommandEffect};
+use super::{ChangeSet, CommandEffect, sold_tickets::SoldBefore};
 use crate::{
     format_version::read_version,
     limits::REQUESTS_REMEMBERED_MAX,
@@ -307,9 +307,12 @@ impl StateMachine for ReplicatedState {
         let mut news = ChangeSet::default();
         let done = match &entry.work {
             EntryPayload::Quota(commands) => {
+                let sold = SoldBefore::of(&self.issuer, commands);
                 let commands = commands.iter();
                 let outcomes = commands.map(|command| self.apply_quota_command(command, &mut news));
-                EntryOutcome::Quota(outcomes.collect())
+                let outcomes = outcomes.collect();
+                news.sold = sold.compare(&self.issuer, entry.proposed_at_ms);
+                EntryOutcome::Quota(outcomes)
             }
             EntryPayload::Request(request) => {
                 self.apply_request(entry.proposed_at_ms, request, &mut news)

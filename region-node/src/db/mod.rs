@@ -49,6 +49,7 @@ pub mod buyer_reservations;
 pub mod cancel;
 pub mod concert_lock;
 pub mod concerts;
+pub mod console;
 pub mod generations;
 pub mod holder;
 pub mod ledger;

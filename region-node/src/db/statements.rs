@@ -43,6 +43,7 @@ pub fn all() -> Vec<(&'static str, SaleStatement)> {
         ("buyer_limits", super::buyer_limits::STATEMENTS),
         ("buyer_overview", super::buyer_overview::STATEMENTS),
         ("buyer_reservations", super::buyer_reservations::STATEMENTS),
+        ("console", super::console::STATEMENTS),
         ("sales_rollup", super::sales_rollup::STATEMENTS),
         ("holder", super::holder::STATEMENTS),
         ("more_time", super::more_time::STATEMENTS),

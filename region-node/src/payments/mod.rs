@@ -16,6 +16,7 @@ mod expiry;
 mod follow_ups;
 pub mod pace;
 pub mod provider_event;
+pub mod provider_watch;
 mod refunds;
 pub mod signature;
 mod start;
@@ -235,6 +236,11 @@ impl PaymentService {
             context,
             config,
         }))
+    }
+
+    /// The client of the payment provider.
+    pub fn provider(&self) -> &StripeClient {
+        &self.0.provider
     }
 
     /// Runs the background work until `shutdown`. Interrupted work is claimed again later.

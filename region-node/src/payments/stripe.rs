@@ -4,6 +4,7 @@
 //! Never logs an API key or a client secret, and follows no redirects, because the credentials
 //! would be sent along.
 
+use super::provider_watch::ProviderWatch;
 use super::stripe_objects::{DisputeResponse, IntentResponse, SessionResponse};
 pub use super::stripe_objects::{ProviderDispute, ProviderPayment, ProviderStatus};
 use axum::body::{Body, to_bytes};
@@ -11,7 +12,7 @@ use common::server::install_crypto_provider;
 use serde::Deserialize;
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 use url::Url;
 use zeroize::Zeroizing;
 
@@ -105,6 +106,8 @@ pub struct StripeClient {
     base: Url,
     key: Zeroizing<String>,
     client: reqwest::Client,
+    /// Counts the calls.
+    pub watch: ProviderWatch,
 }
 
 /// The HTTP client could not be created.
@@ -161,7 +164,7 @@ impl StripeClient {
             .user_agent(concat!("boxoffice/", env!("CARGO_PKG_VERSION")))
             .build()
             .map_err(|error| StripeClientError(error.to_string()))?;
-        Ok(Self { name, base, key, client })
+        Ok(Self { name, base, key, client, watch: ProviderWatch::default() })
     }
 
     fn url(&self, path: &[&str]) -> Result<Url, ProviderError> {
@@ -179,7 +182,10 @@ impl StripeClient {
         request: reqwest::RequestBuilder,
     ) -> Result<T, ProviderError> {
         let request = request.bearer_auth(self.key.as_str()).header("stripe-version", API_VERSION);
-        let response = request.send().await.map_err(|error| {
+        let begun = Instant::now();
+        let response = request.send().await;
+        self.watch.note(begun, response.as_ref().ok().map(reqwest::Response::status));
+        let response = response.map_err(|error| {
             // The URL may contain a client secret.
             let error = error.without_url();
             if error.is_connect() {
@@ -203,6 +209,11 @@ impl StripeClient {
     /// The provider's name in the API and the database.
     pub fn name(&self) -> &'static str {
         self.name
+    }
+
+    /// Whether payments move real money. Stripe's keys say so in their prefix.
+    pub fn is_live(&self) -> bool {
+        self.name == "stripe" && self.key.get(2..8) == Some("_live_")
     }
 
     /// Opens a payment.

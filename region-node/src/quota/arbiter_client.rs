@@ -6,7 +6,8 @@
 //! servers whose certificate the configured authority signed, and limits the size of responses.
 
 use crate::config::ArbiterClientConfig;
-use arbiter_api::limits::REGION_BODY_MAX_BYTES;
+use arbiter_api::limits::{REGION_BODY_MAX_BYTES, VITALS_WAIT_MS};
+use arbiter_api::vitals::{VitalsBody, VitalsReply};
 use arbiter_api::{RegisterReply, SyncBody, SyncReply};
 use axum::body::{Body, to_bytes};
 use common::config::ConfigError;
@@ -105,6 +106,15 @@ impl ArbiterClient {
     /// Sends a report.
     pub(super) async fn sync(&mut self, body: &SyncBody) -> Result<SyncReply, ArbiterClientError> {
         self.post("sync", body, Duration::from_millis(body.wait_ms) + limits::RESPONSE_TIMEOUT)
+            .await
+    }
+
+    /// Sends a node's vitals.
+    pub(super) async fn send_vitals(
+        &mut self,
+        body: &VitalsBody,
+    ) -> Result<VitalsReply, ArbiterClientError> {
+        self.post("vitals", body, Duration::from_millis(VITALS_WAIT_MS) + limits::RESPONSE_TIMEOUT)
             .await
     }
 

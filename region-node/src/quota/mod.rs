@@ -3,6 +3,7 @@
 //! - [`arbiter_lease`]: what every task of this node knows about the registration.
 //! - `sync`: the background task. `arbiter_client`: its HTTPS client.
 //! - `demand`: what the task reports and returns. `concerts`: definitions that it copies.
+//! - `vitals`: a second task, which serves the arbiters' console.
 //!
 //! The invariants for tickets are enforced in `db::holder` and `db::concert_lock`, and defined in
 //! the crate `quota-protocol`. A standalone region has an [`ArbiterLease`] too, which always
@@ -14,6 +15,8 @@ mod concerts;
 mod demand;
 mod limits;
 mod sync;
+mod vitals;
 
 pub use arbiter_lease::ArbiterLease;
 pub use sync::{SyncContext, run};
+pub use vitals::report_vitals;

@@ -1,10 +1,13 @@
 //! Alarms in words. Each says what has happened, what it means for buyers, and what to do next.
 
+use std::collections::{BTreeMap, BTreeSet};
+
+use arbiter_api::{overview::ConsoleAlarm, vitals::RegionFault};
 use quota_protocol::{RegionId, issuer::RegionState};
 
 use super::{
-    layout::{duration_text, grouped},
-    sales_overview::{RegionFigures, SalesOverview},
+    layout::{duration_text, grouped, list_text, rate_text},
+    sale_facts::{RegionFacts, SaleFacts},
 };
 use crate::limits::FIRST_REPORTS_MS;
 
@@ -15,62 +18,134 @@ const RESTORE_COMMAND: &str = "quota-arbiter --config FILE restore --from BACKUP
 /// Silent regions that each have an alarm. More of them share one, so that the page stays short.
 const OWN_ALARMS_MAX: usize = 3;
 
-/// Something that an operator should know.
-pub(super) struct ConsoleAlarm {
-    /// Whether a person must act now.
-    pub(super) is_urgent: bool,
-    pub(super) heading: String,
-    pub(super) meaning: String,
-    pub(super) next_step: String,
-    /// The command of the next step.
-    pub(super) command: Option<String>,
-}
-
 /// All alarms of the moment, urgent ones first.
-pub(super) fn alarms(overview: &SalesOverview) -> Vec<ConsoleAlarm> {
+pub(super) fn alarms(facts: &SaleFacts) -> Vec<ConsoleAlarm> {
     let mut alarms = Vec::new();
-    alarms.extend(stalled_sales(overview));
-    alarms.extend(recovery(overview));
-    alarms.extend(overview.forgotten.as_ref().map(|evidence| {
+    alarms.extend(stalled_sales(facts));
+    alarms.extend(recovery(facts));
+    alarms.extend(facts.forgotten.as_ref().map(|evidence| {
         lost_records("The arbiters have lost a part of their records".to_owned(), evidence)
     }));
-    for region in &overview.regions {
-        if let Some(reason) = &region.behind {
-            alarms.push(lost_records(format!("{} ignores the arbiters", region.region), reason));
-        }
-        alarms.extend(draining_region(region));
+    let behind = facts.regions.iter().filter(|region| region.behind.is_some());
+    if let Some(reason) = behind.clone().find_map(|region| region.behind.as_ref()) {
+        let names = list_text(behind.map(|region| region.region));
+        alarms.push(lost_records(format!("The arbiters are ignored by {names}"), reason));
     }
-    alarms.extend(silent_regions(overview));
-    alarms.extend(overview.paused.iter().map(|concert| ConsoleAlarm {
+    alarms.extend(region_faults(facts));
+    alarms.extend(silent_regions(facts));
+    alarms.extend(refused_joins(facts));
+    alarms.extend(draining_regions(facts));
+    alarms.extend(name_or_placeholder(&facts.paused).map(|name| ConsoleAlarm {
         is_urgent: false,
-        heading: format!("The sale of {concert} is paused"),
+        heading: format!("The sale of {} is paused", list_text(&facts.paused)),
         meaning: "Buyers keep their places, and nobody gets tickets on hold.".to_owned(),
         next_step: "When the reason is gone, resume it:".to_owned(),
-        command: Some(format!("cargo ops concert resume {concert}")),
+        command: Some(format!("cargo ops concert resume {name}")),
     }));
-    alarms.extend(overview.frozen.iter().map(|concert| ConsoleAlarm {
+    alarms.extend(name_or_placeholder(&facts.frozen).map(|name| ConsoleAlarm {
         is_urgent: false,
-        heading: format!("Tickets of {concert} do not move"),
+        heading: format!("Tickets of {} do not move", list_text(&facts.frozen)),
         meaning: "An operator has stopped grants. Regions sell what they have.".to_owned(),
         next_step: "When the reason is gone, allow grants again:".to_owned(),
-        command: Some(format!("cargo ops quota thaw {concert}")),
+        command: Some(format!("cargo ops quota thaw {name}")),
     }));
     alarms.sort_by_key(|alarm| !alarm.is_urgent);
     alarms
 }
 
-fn stalled_sales(overview: &SalesOverview) -> Option<ConsoleAlarm> {
-    let stalled_ms = overview.stalled_ms()?;
-    let meaning = if overview.paused.is_empty() {
+/// The name for a command about these concerts or regions. `None` if there are none.
+fn name_or_placeholder(names: &BTreeSet<impl Ord + ToString>) -> Option<String> {
+    names.first().map(|name| if names.len() == 1 { name.to_string() } else { "NAME".to_owned() })
+}
+
+/// A fault in a few words.
+pub(super) fn fault_text(fault: RegionFault) -> &'static str {
+    match fault {
+        RegionFault::Postgres => "PostgreSQL is away",
+        RegionFault::Redis => "Redis is away",
+        RegionFault::RegionHalted => "Sales are halted",
+        RegionFault::ConcertHalted => "A concert is halted",
+        RegionFault::Provider => "Payments fail",
+    }
+}
+
+/// One alarm for each kind of fault that nodes report.
+fn region_faults(facts: &SaleFacts) -> Vec<ConsoleAlarm> {
+    const SERVERS: &str = "See which server is down. Start it, or promote its standby as the \
+                           operations guide says:";
+    const HALT: &str = "The status has the reason and says how to continue:";
+    let mut regions: BTreeMap<RegionFault, Vec<RegionId>> = BTreeMap::new();
+    for region in facts.regions.iter().filter(|region| region.state != RegionState::WrittenOff) {
+        for fault in region.vitals.faults() {
+            regions.entry(fault).or_default().push(region.region);
+        }
+    }
+    let alarm = |(fault, regions): (RegionFault, Vec<RegionId>)| {
+        let (meaning, next_step, command) = match fault {
+            RegionFault::Postgres => (
+                "Buyers there keep their places, but get no tickets and cannot pay.",
+                SERVERS,
+                "cargo ops region servers",
+            ),
+            RegionFault::Redis => (
+                "Nobody can join there. Buyers with tickets on hold can still pay.",
+                SERVERS,
+                "cargo ops region servers",
+            ),
+            RegionFault::RegionHalted | RegionFault::ConcertHalted => (
+                "Its database seems to be an older copy, so nobody gets these tickets there.",
+                HALT,
+                "cargo ops status --all",
+            ),
+            RegionFault::Provider => (
+                "Most calls to the payment provider fail. Begun payments keep their tickets for \
+                 a few minutes.",
+                "Look at the provider's status page. If the fault lasts, pause the sale, so that \
+                 buyers keep their places:",
+                "cargo ops concert pause NAME",
+            ),
+        };
+        ConsoleAlarm {
+            is_urgent: true,
+            heading: format!("{} in {}", fault_text(fault), list_text(regions)),
+            meaning: meaning.to_owned(),
+            next_step: next_step.to_owned(),
+            command: Some(command.to_owned()),
+        }
+    };
+    regions.into_iter().map(alarm).collect()
+}
+
+fn refused_joins(facts: &SaleFacts) -> Option<ConsoleAlarm> {
+    let refused = |region: &RegionFacts| -> f64 {
+        region.vitals.0.iter().map(|node| f64::from(node.refused_per_s)).sum()
+    };
+    let regions = facts.regions.iter().filter(|region| refused(region) >= 1.0);
+    let per_s = regions.clone().map(refused).reduce(|sum, more| sum + more)?;
+    Some(ConsoleAlarm {
+        is_urgent: false,
+        heading: format!("{} joins a second are refused", rate_text(per_s)),
+        meaning: format!(
+            "Too many buyers arrive in {}. Their pages try again by themselves.",
+            list_text(regions.map(|region| region.region))
+        ),
+        next_step: "If this lasts longer than a minute, start more nodes there.".to_owned(),
+        command: None,
+    })
+}
+
+fn stalled_sales(facts: &SaleFacts) -> Option<ConsoleAlarm> {
+    let stalled_ms = facts.stalled_ms()?;
+    let meaning = if facts.paused.is_empty() {
         format!(
             "{} buyers wait, {} tickets are free, and {} are on hold.",
-            grouped(overview.waiting()),
-            grouped(overview.free()),
-            grouped(overview.held())
+            grouped(facts.waiting()),
+            grouped(facts.free()),
+            grouped(facts.held())
         )
     } else {
-        let requested = grouped(overview.requested());
-        format!("Buyers wait for {requested} tickets of concerts that are not paused.")
+        let waiting = grouped(facts.waiting_for_active_sales());
+        format!("{waiting} buyers wait for concerts that are not paused.")
     };
     Some(ConsoleAlarm {
         is_urgent: true,
@@ -83,8 +158,8 @@ fn stalled_sales(overview: &SalesOverview) -> Option<ConsoleAlarm> {
     })
 }
 
-fn recovery(overview: &SalesOverview) -> Option<ConsoleAlarm> {
-    let awaited = overview.awaited.as_ref()?;
+fn recovery(facts: &SaleFacts) -> Option<ConsoleAlarm> {
+    let awaited = facts.awaited.as_ref()?;
     let names = awaited.iter().map(RegionId::as_str).collect::<Vec<_>>().join(", ");
     let (heading, next_step) = if names.is_empty() {
         (
@@ -117,17 +192,17 @@ fn lost_records(heading: String, evidence: &str) -> ConsoleAlarm {
     }
 }
 
-fn silent_regions(overview: &SalesOverview) -> Vec<ConsoleAlarm> {
+fn silent_regions(facts: &SaleFacts) -> Vec<ConsoleAlarm> {
     // After an election, regions need a moment to find the new leader.
-    let is_new_leader = overview.elected_age_ms <= FIRST_REPORTS_MS;
-    let silent = overview.cut_off();
+    let is_new_leader = facts.elected_age_ms <= FIRST_REPORTS_MS;
+    let silent = facts.cut_off();
     let silent = silent.filter(|region| region.report_age_ms.is_some() || !is_new_leader);
     let silent = silent.collect::<Vec<_>>();
     if silent.len() <= OWN_ALARMS_MAX {
-        return silent.into_iter().map(|region| silent_region(overview, region)).collect();
+        return silent.into_iter().map(|region| silent_region(facts, region)).collect();
     }
     let names = silent.iter().map(|region| region.region.to_string()).collect::<Vec<_>>();
-    let tickets = silent.iter().map(|region| region.unsold_at_most).sum::<u64>();
+    let tickets = silent.iter().map(|region| region.unsold).sum::<u64>();
     vec![ConsoleAlarm {
         is_urgent: true,
         heading: format!("{} regions do not report", silent.len()),
@@ -142,13 +217,13 @@ fn silent_regions(overview: &SalesOverview) -> Vec<ConsoleAlarm> {
     }]
 }
 
-fn silent_region(overview: &SalesOverview, region: &RegionFigures) -> ConsoleAlarm {
+fn silent_region(facts: &SaleFacts, region: &RegionFacts) -> ConsoleAlarm {
     let name = region.region;
     let silence = match region.report_age_ms {
         Some(age_ms) => duration_text(age_ms),
-        None => format!("at least {}", duration_text(overview.elected_age_ms)),
+        None => format!("at least {}", duration_text(facts.elected_age_ms)),
     };
-    let meaning = match region.unsold_at_most {
+    let meaning = match region.unsold {
         0 => "It has no tickets left to sell, and gets no more until it reports.".to_owned(),
         tickets => format!(
             "It may still be selling its tickets, at most {}. No other region can sell them.",
@@ -166,13 +241,15 @@ fn silent_region(overview: &SalesOverview, region: &RegionFigures) -> ConsoleAla
     }
 }
 
-fn draining_region(region: &RegionFigures) -> Option<ConsoleAlarm> {
-    let name = region.region;
-    (region.state == RegionState::Draining).then(|| ConsoleAlarm {
+fn draining_regions(facts: &SaleFacts) -> Option<ConsoleAlarm> {
+    let regions = facts.regions.iter().filter(|region| region.state == RegionState::Draining);
+    let regions = regions.map(|region| region.region).collect::<BTreeSet<_>>();
+    let name = name_or_placeholder(&regions)?;
+    Some(ConsoleAlarm {
         is_urgent: false,
-        heading: format!("{name} takes no new buyers"),
-        meaning: "An operator drains it. It serves the buyers who already wait there, and returns \
-                  all other tickets."
+        heading: format!("No new buyers go to {}", list_text(&regions)),
+        meaning: "A region that an operator drains serves the buyers who already wait there, and \
+                  returns all other tickets."
             .to_owned(),
         next_step: "When it should take new buyers again:".to_owned(),
         command: Some(format!("cargo ops region resume {name}")),

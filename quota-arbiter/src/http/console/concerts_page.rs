@@ -1,25 +1,21 @@
-//! `/console/concerts`: pauses and resumes sales, each with one press.
+//! `/console/concerts`: finds a concert, and pauses and resumes sales, each with one press.
 
 use std::{cmp::Reverse, sync::Arc};
 
 use arbiter_api::ConcertOrder;
 use axum::{extract::State, response::Response};
-use http::StatusCode;
+use http::{StatusCode, Uri};
 use quota_protocol::ConcertId;
+use region_api::Timestamp;
 
 use super::{
-    layout::page,
-    region_page::result_page,
-    sales_overview::is_on_sale,
-    sessions::{ConsoleForm, ConsoleOperator},
+    controls::ConcertControls,
+    layout::{date_text, page},
+    sale_facts::{concerts_with_pools, is_on_sale},
+    sessions::ConsoleOperator,
 };
 use crate::{
-    http::{
-        ApiContext, Refusal,
-        body::PathSegments,
-        command_request::{execute, new_id},
-    },
-    log_entry::OperatorCommand,
+    http::{ApiContext, Refusal},
     node::{NodeView, ReadConsistency},
 };
 
@@ -29,34 +25,55 @@ const CONCERTS_MAX: usize = 100;
 #[derive(askama::Template)]
 #[template(path = "concerts.html")]
 struct ConcertsPage {
-    /// Paused ones first, then those that opened last.
-    concerts: Vec<ConcertControl>,
-    /// Number of concerts on sale that are not on the page.
-    more: usize,
+    /// The beginning of the names. Empty: concerts around their sale are listed.
+    search: String,
+    /// Paused ones first, then those on sale, those that opened last first.
+    concerts: Vec<ListedConcert>,
+    /// Whether there are further ones.
+    has_more: bool,
 }
 
-struct ConcertControl {
-    name: ConcertId,
+struct ListedConcert {
     title: String,
-    is_paused: bool,
+    state: String,
+    /// The page that matters most at the moment, below the concert's address.
+    page: &'static str,
+    controls: ConcertControls,
 }
 
 impl ConcertsPage {
-    fn of(view: &NodeView<'_>) -> Self {
+    fn of(view: &NodeView<'_>, search: String) -> Self {
         let now = view.meta().as_of;
-        let orders = view.state().concerts().values();
-        let mut orders: Vec<&ConcertOrder> =
-            orders.filter(|order| is_on_sale(order, now)).collect();
-        orders.sort_by_key(|order| (!order.paused, Reverse(order.definition.sale_opens_at)));
-        let control = |order: &&ConcertOrder| ConcertControl {
-            name: order.concert,
-            title: order.definition.title.clone(),
-            is_paused: order.paused,
+        let mut orders: Vec<&ConcertOrder> = match search.parse::<ConcertId>() {
+            Ok(first) => {
+                let orders = view.state().concerts().range(first..).map(|(_, order)| order);
+                let found = orders.take_while(|order| order.concert.as_str().starts_with(&search));
+                found.take(CONCERTS_MAX + 1).collect()
+            }
+            Err(_) if search.is_empty() => concerts_with_pools(view).collect(),
+            Err(_) => Vec::new(),
         };
-        Self {
-            concerts: orders.iter().take(CONCERTS_MAX).map(control).collect(),
-            more: orders.len().saturating_sub(CONCERTS_MAX),
-        }
+        orders.sort_by_key(|order| {
+            (!is_on_sale(order, now), !order.paused, Reverse(order.definition.sale_opens_at))
+        });
+        let listed = orders.iter().take(CONCERTS_MAX).map(|order| ListedConcert::new(order, now));
+        Self { search, concerts: listed.collect(), has_more: orders.len() > CONCERTS_MAX }
+    }
+}
+
+impl ListedConcert {
+    fn new(order: &ConcertOrder, now: Timestamp) -> Self {
+        let (state, page) = if order.has_ended(now) {
+            ("The sale is over".to_owned(), "/report")
+        } else if !is_on_sale(order, now) {
+            (format!("Opens on {}", date_text(order.definition.sale_opens_at)), "/readiness")
+        } else if order.paused {
+            ("The sale is paused".to_owned(), "")
+        } else {
+            ("On sale".to_owned(), "")
+        };
+        let controls = ConcertControls::new(order, now);
+        Self { title: order.definition.title.clone(), state, page, controls }
     }
 }
 
@@ -64,29 +81,11 @@ impl ConcertsPage {
 pub(super) async fn show_concerts(
     State(context): State<Arc<ApiContext>>,
     _: ConsoleOperator,
+    uri: Uri,
 ) -> Result<Response, Refusal> {
-    let shown = context.node.read(ReadConsistency::Leader, ConcertsPage::of).await?;
-    Ok(page(StatusCode::OK, &shown))
-}
-
-/// `POST /console/concerts/{concert}/pause`
-pub(super) async fn pause_concert(
-    State(context): State<Arc<ApiContext>>,
-    ConsoleOperator(operator): ConsoleOperator,
-    path: PathSegments,
-    _: ConsoleForm,
-) -> Result<Response, Refusal> {
-    let command = OperatorCommand::PauseConcert { concert: path.get(0, "concert")?, paused: true };
-    Ok(result_page(execute(&context, operator, new_id(), command).await))
-}
-
-/// `POST /console/concerts/{concert}/resume`
-pub(super) async fn resume_concert(
-    State(context): State<Arc<ApiContext>>,
-    ConsoleOperator(operator): ConsoleOperator,
-    path: PathSegments,
-    _: ConsoleForm,
-) -> Result<Response, Refusal> {
-    let command = OperatorCommand::PauseConcert { concert: path.get(0, "concert")?, paused: false };
-    Ok(result_page(execute(&context, operator, new_id(), command).await))
+    let mut query = url::form_urlencoded::parse(uri.query().unwrap_or_default().as_bytes());
+    let search = query.find(|(key, _)| key == "name").map(|(_, name)| name.trim().to_lowercase());
+    let search = search.unwrap_or_default();
+    let read = context.node.read(ReadConsistency::Leader, |view| ConcertsPage::of(view, search));
+    Ok(page(StatusCode::OK, &read.await?))
 }

@@ -8,13 +8,16 @@ use http::{
         X_CONTENT_TYPE_OPTIONS,
     },
 };
-use region_api::Timestamp;
+use region_api::{Money, Timestamp};
 
 use crate::http::Refusal;
 
-/// No scripts, and nothing from other sites.
-const POLICY: &str = "default-src 'none'; style-src 'self'; img-src 'self'; form-action 'self'; \
-                      base-uri 'none'; frame-ancestors 'none'";
+/// Nothing from other sites, and no scripts inside a page.
+const POLICY: &str = "default-src 'none'; script-src 'self'; connect-src 'self'; style-src 'self'; \
+                      img-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'";
+
+/// Names in a list. Further ones are only counted.
+const LISTED_NAMES_MAX: usize = 10;
 
 /// A page with a result or a problem.
 #[derive(askama::Template)]
@@ -63,9 +66,54 @@ pub(super) fn duration_text(ms: u64) -> String {
         format!("{seconds} s")
     } else if seconds < 7_200 {
         format!("{} min", seconds / 60)
-    } else {
+    } else if seconds < 172_800 {
         format!("{} h", seconds / 3_600)
+    } else {
+        format!("{} days", seconds / 86_400)
     }
+}
+
+/// Events per second, with a decimal if there are few.
+pub(super) fn rate_text(per_s: f64) -> String {
+    if per_s < 0.05 {
+        "0".to_owned()
+    } else if per_s < 9.95 {
+        format!("{per_s:.1}")
+    } else {
+        grouped(per_s.round() as u64)
+    }
+}
+
+/// The first names, with commas between them.
+pub(super) fn list_text(names: impl IntoIterator<Item: ToString>) -> String {
+    let mut names = names.into_iter();
+    let listed = names.by_ref().take(LISTED_NAMES_MAX).map(|name| name.to_string());
+    let text = listed.collect::<Vec<_>>().join(", ");
+    match names.count() {
+        0 => text,
+        more => format!("{text} and {} more", grouped(more as u64)),
+    }
+}
+
+/// An amount with its currency.
+pub(super) fn money_text(money: Money) -> String {
+    let currency = money.currency.as_str();
+    let decimals = match currency {
+        "BIF" | "CLP" | "DJF" | "GNF" | "ISK" | "JPY" | "KMF" | "KRW" | "PYG" | "RWF" | "UGX"
+        | "VND" | "VUV" | "XAF" | "XOF" | "XPF" => 0,
+        "BHD" | "IQD" | "JOD" | "KWD" | "LYD" | "OMR" | "TND" => 3,
+        _ => 2,
+    };
+    let (amount, unit) = (money.amount.unsigned_abs(), 10_u64.pow(decimals));
+    match decimals as usize {
+        0 => format!("{} {currency}", grouped(amount)),
+        width => format!("{}.{:0width$} {currency}", grouped(amount / unit), amount % unit),
+    }
+}
+
+/// Date and time of day, with seconds.
+pub(super) fn second_text(at: Timestamp) -> String {
+    format!("{} {}", at.to_datetime().date(), clock_text(at))
 }
 
 /// Time of day.

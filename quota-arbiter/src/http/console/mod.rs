@@ -1,16 +1,25 @@
-//! The operators' console: pages that the leader renders at its operators' port. They need no
-//! script and load nothing from other sites.
+//! The operators' console: pages that the leader renders at its operators' port. They work without
+//! scripts and load nothing from other sites.
 //!
 //! Only the leader has the regions' reports, so other arbiters send browsers there. Each arbiter
 //! has its own sessions.
 
 mod alarms;
+mod charts;
 mod concerts_page;
+mod controls;
 mod layout;
+mod node_reports;
+mod order_search;
 mod overview_page;
+mod readiness;
+mod readiness_page;
 mod region_page;
 #[cfg(test)]
 mod render_tests;
+mod report_page;
+mod reported_checks;
+mod sale_facts;
 mod sales_overview;
 mod sessions;
 
@@ -28,10 +37,21 @@ use http::{
     header::{CACHE_CONTROL, CONTENT_TYPE},
 };
 
+pub(super) use node_reports::receive_vitals;
+pub(super) use reported_checks::receive_check;
+pub(super) use sales_overview::get_overview;
 pub use sessions::ConsoleSessions;
 
 use super::{ApiContext, Refusal};
 use crate::node::NodeUnavailable;
+
+/// Everything that reaches the console beside the log and the heartbeats. Only in memory.
+#[derive(Default)]
+pub struct ConsoleInbox {
+    nodes: node_reports::NodeReports,
+    searches: order_search::OrderSearches,
+    checks: reported_checks::ReportedChecks,
+}
 
 /// The routes of the console.
 pub(super) fn routes(context: Arc<ApiContext>) -> Router<Arc<ApiContext>> {
@@ -40,14 +60,18 @@ pub(super) fn routes(context: Arc<ApiContext>) -> Router<Arc<ApiContext>> {
         .route("/console/login", get(sessions::show_login).post(sessions::log_in))
         .route("/console/logout", post(sessions::log_out))
         .route("/console/concerts", get(concerts_page::show_concerts))
-        .route("/console/concerts/{concert}/pause", post(concerts_page::pause_concert))
-        .route("/console/concerts/{concert}/resume", post(concerts_page::resume_concert))
+        .route("/console/concerts/{concert}", get(overview_page::show_concert))
+        .route("/console/concerts/{concert}/readiness", get(readiness_page::show_readiness))
+        .route("/console/concerts/{concert}/report", get(report_page::show_report))
+        .route("/console/concerts/{concert}/{action}", post(controls::run_control))
+        .route("/console/order", get(order_search::show_form).post(order_search::find_order))
         .route("/console/regions/{region}", get(region_page::show_region))
         .route("/console/regions/{region}/drain", post(region_page::drain_region))
         .route("/console/regions/{region}/resume", post(region_page::resume_region))
         .route("/console/regions/{region}/write-off", post(region_page::write_off_region))
         .route_layer(middleware::from_fn_with_state(context, refer_to_leader))
         .route("/console/console.css", get(get_style))
+        .route("/console/console.js", get(get_script))
         .route("/console/icon.svg", get(get_icon))
 }
 
@@ -74,6 +98,12 @@ async fn get_style() -> Response {
     let headers =
         [(CONTENT_TYPE, "text/css; charset=utf-8"), (CACHE_CONTROL, "private, max-age=300")];
     (headers, include_str!("../../../web/console.css")).into_response()
+}
+
+async fn get_script() -> Response {
+    let headers =
+        [(CONTENT_TYPE, "text/javascript; charset=utf-8"), (CACHE_CONTROL, "private, max-age=300")];
+    (headers, include_str!("../../../web/console.js")).into_response()
 }
 
 async fn get_icon() -> Response {

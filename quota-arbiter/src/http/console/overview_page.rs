@@ -1,89 +1,87 @@
-//! `/console`: one screen that answers "is anything moving?".
+//! `/console`: one screen that answers "is anything moving?", and `/console/concerts/{concert}`:
+//! the same for one concert. All figures come from a [`SalesOverview`].
 //!
-//! The page needs no script: it reloads itself. So it has no forms in which somebody could be
-//! typing; those are on the pages of the regions.
+//! A small script replaces the figures every second and leaves the forms alone. Without scripts,
+//! the page reloads itself.
 
 use std::sync::Arc;
 
-use axum::{extract::State, response::Response};
+use arbiter_api::{
+    SalesOverview, TicketPlace,
+    overview::{CountBounds, RegionCondition, RegionFigures, SalesActivity},
+};
+use axum::{
+    extract::State,
+    response::{IntoResponse as _, Response},
+};
 use http::{StatusCode, Uri};
-use quota_protocol::{RegionId, issuer::RegionState};
+use quota_protocol::{ConcertId, RegionId};
 
 use super::{
-    alarms::{ConsoleAlarm, alarms},
-    layout::{MessagePage, clock_text, date_text, duration_text, grouped, page},
-    sales_overview::{RegionFigures, SalesOverview},
+    charts::{BarPart, SalesChart, stock_bar},
+    controls::ConcertControls,
+    layout::{
+        MessagePage, clock_text, date_text, duration_text, grouped, list_text, page, rate_text,
+    },
+    sales_overview::{describe, read_facts},
     sessions::ConsoleOperator,
 };
 use crate::{
-    http::ApiContext,
-    limits::SALES_INTERVAL_MS,
-    node::{NodeUnavailable, ReadConsistency},
+    http::{ApiContext, Refusal, body::PathSegments},
+    node::NodeUnavailable,
 };
 
-/// Seconds between two reloads.
-const RELOAD_S: u64 = 3;
+/// Seconds between two reloads without scripts.
+pub(super) const RELOAD_S: u64 = 3;
 
-/// Distance of two points in the chart.
-const CHART_STEP: usize = 5;
+/// Height of a region's row in the picture of moves.
+const ROW_HEIGHT: usize = 88;
 
 #[derive(askama::Template)]
 #[template(path = "console.html")]
 pub(super) struct OverviewPage<'a> {
-    title: String,
+    overview: &'a SalesOverview,
     operator: &'a str,
-    reload_s: Option<u64>,
-    clock: String,
-    concerts: String,
-    /// `stalled`, or empty.
+    is_updating: bool,
+    /// Set if the page is about one concert.
+    controls: Option<ConcertControls>,
+    title: String,
+    /// Colours the rate of sales.
     sales_class: &'static str,
-    heading: String,
-    sold_per_s: String,
     last_sale: String,
     chart: Option<SalesChart>,
     alarms_heading: String,
-    alarms: Vec<ConsoleAlarm>,
-    total: String,
     stock: Vec<BarPart>,
-    sold: String,
-    held: String,
-    free: String,
-    /// Tickets in regions that do not report.
-    not_known: Vec<(String, RegionId)>,
+    silent_regions: String,
     ages: String,
-    waiting: String,
-    /// Says so if not all regions are in the sum.
-    waiting_label: &'static str,
-    longest_wait: String,
+    figures: Vec<KeyFigure>,
     moves: String,
+    arrow: Option<MoveArrow>,
     regions: Vec<RegionRow>,
-    source: String,
 }
 
-/// Sales of the latest minutes as an SVG path.
-struct SalesChart {
-    width: usize,
-    path: String,
-    since: String,
-    most_per_s: String,
-}
-
-/// A part of a bar, in percent of its length.
-struct BarPart {
+/// A large number with its label.
+struct KeyFigure {
     class: &'static str,
-    start: String,
-    width: String,
+    value: String,
+    label: String,
+}
+
+/// The largest move, drawn between the rows of two regions.
+struct MoveArrow {
+    height: usize,
+    from_y: usize,
+    to_y: usize,
+    tickets: String,
 }
 
 struct RegionRow {
     name: RegionId,
     is_healthy: bool,
-    /// Whether its numbers are old. Their bars are then striped.
+    /// Whether its numbers are bounds or old. Their bars are then striped.
     is_silent: bool,
     health: String,
-    moved: String,
     free: String,
-    free_label: String,
     /// Bars, in percent of the highest number of all regions.
     free_percent: u64,
     waiting: String,
@@ -98,11 +96,34 @@ pub(super) async fn show_overview(
     ConsoleOperator(operator): ConsoleOperator,
     uri: Uri,
 ) -> Response {
+    show(&context, None, &operator, &uri).await
+}
+
+/// `GET /console/concerts/{concert}`
+pub(super) async fn show_concert(
+    State(context): State<Arc<ApiContext>>,
+    ConsoleOperator(operator): ConsoleOperator,
+    path: PathSegments,
+    uri: Uri,
+) -> Result<Response, Refusal> {
+    Ok(show(&context, Some(path.get(0, "concert")?), &operator, &uri).await)
+}
+
+async fn show(
+    context: &ApiContext,
+    concert: Option<ConcertId>,
+    operator: &str,
+    uri: &Uri,
+) -> Response {
+    let facts = match read_facts(context, concert).await {
+        Ok(Some(facts)) => facts,
+        Ok(None) => return Refusal::not_found("concert").into_response(),
+        Err(error) => return page(StatusCode::SERVICE_UNAVAILABLE, &unavailable_page(&error)),
+    };
+    let overview = describe(&facts, context.provider_calls_per_s);
+    let controls = facts.only.as_ref().map(|order| ConcertControls::new(order, facts.meta.as_of));
     let is_updating = uri.query() != Some("updates=off");
-    match context.node.read(ReadConsistency::Leader, SalesOverview::of).await {
-        Ok(overview) => page(StatusCode::OK, &OverviewPage::new(&overview, &operator, is_updating)),
-        Err(error) => page(StatusCode::SERVICE_UNAVAILABLE, &unavailable_page(&error)),
-    }
+    page(StatusCode::OK, &OverviewPage::new(&overview, controls, operator, is_updating))
 }
 
 fn unavailable_page(error: &NodeUnavailable) -> MessagePage {
@@ -118,247 +139,144 @@ fn unavailable_page(error: &NodeUnavailable) -> MessagePage {
 }
 
 impl<'a> OverviewPage<'a> {
-    /// Describes the figures in words.
-    pub(super) fn new(overview: &SalesOverview, operator: &'a str, is_updating: bool) -> Self {
-        let alarms = alarms(overview);
-        let sold_per_s = rate_text(overview.sold_per_s());
-        let concerts = match &overview.on_sale[..] {
-            [] => "Nothing on sale".to_owned(),
-            [title] => title.clone(),
-            titles => format!("{} concerts on sale", grouped(titles.len() as u64)),
-        };
-        let warning = if alarms.iter().any(|alarm| alarm.is_urgent) { "Alarm! " } else { "" };
-        let longest_wait_ms = overview.reporting().map(|region| region.longest_wait_ms).max();
-        let not_known = overview.cut_off().filter(|region| region.unsold_at_most > 0);
-        let meta = overview.meta;
+    /// Prepares the figures for the template.
+    pub(super) fn new(
+        overview: &'a SalesOverview,
+        controls: Option<ConcertControls>,
+        operator: &'a str,
+        is_updating: bool,
+    ) -> Self {
+        let is_urgent = overview.alarms.iter().any(|alarm| alarm.is_urgent);
+        let warning = if is_urgent { "Alarm! " } else { "" };
+        let silent = overview.regions.iter().filter(|one| one.health == RegionCondition::Silent);
+        let rate = rate_text(overview.sold_per_s);
         Self {
-            title: format!("{warning}{sold_per_s} a second – {concerts}"),
+            overview,
             operator,
-            reload_s: is_updating.then_some(RELOAD_S),
-            clock: clock_text(meta.as_of),
-            concerts,
-            sales_class: if overview.stalled_ms().is_some() { "stalled" } else { "" },
-            heading: heading(overview),
-            sold_per_s,
-            last_sale: last_sale_text(overview),
-            chart: SalesChart::new(&overview.sold_by_interval),
-            alarms_heading: match alarms.len() {
+            is_updating,
+            controls,
+            title: format!("{warning}{rate} a second – {}", overview.subject),
+            sales_class: match overview.activity {
+                SalesActivity::Selling | SalesActivity::SoldOut => "",
+                SalesActivity::Stalled => "stalled",
+                SalesActivity::Paused => "paused",
+                SalesActivity::Idle | SalesActivity::Unknown => "idle",
+            },
+            last_sale: match overview.last_sale_age_ms {
+                Some(age_ms) => format!("The last ticket was sold {} ago.", duration_text(age_ms)),
+                None => "This arbiter has seen no sale.".to_owned(),
+            },
+            chart: SalesChart::new(&overview.history),
+            alarms_heading: match overview.alarms.len() {
                 0 => "Nothing to do".to_owned(),
                 1 => "1 thing to know".to_owned(),
                 count => format!("{count} things to know"),
             },
-            alarms,
-            total: grouped(overview.total),
-            stock: stock_bar(overview),
-            sold: grouped(overview.sold()),
-            held: grouped(overview.held()),
-            free: grouped(overview.free()),
-            not_known: not_known
-                .map(|region| (grouped(region.unsold_at_most), region.region))
-                .collect(),
-            ages: ages_text(overview),
-            waiting: grouped(overview.waiting()),
-            waiting_label: match overview.cut_off().next() {
-                None => "people wait",
-                Some(_) => "people wait in reporting regions",
+            stock: stock_bar(&overview.stock),
+            silent_regions: list_text(silent.map(|region| region.region)),
+            ages: match overview.age_ms {
+                Some(age_ms) => format!("Figures are at most {} old.", duration_text(age_ms)),
+                None => "No region reports.".to_owned(),
             },
-            longest_wait: duration_text(longest_wait_ms.unwrap_or_default()),
+            figures: key_figures(overview),
             moves: moves_text(overview),
-            regions: region_rows(overview),
-            source: format!(
-                "Answered by arbiter {} at {}, term {}, index {}",
-                meta.node,
-                clock_text(meta.as_of),
-                meta.term,
-                grouped(meta.index)
-            ),
+            arrow: MoveArrow::new(overview),
+            regions: region_rows(&overview.regions),
         }
     }
 }
 
-fn heading(overview: &SalesOverview) -> String {
-    if let Some(stalled_ms) = overview.stalled_ms() {
-        return format!("Nothing has been sold for {}", duration_text(stalled_ms));
+fn bounds_text(bounds: CountBounds) -> String {
+    match bounds.at_least == bounds.at_most {
+        true => grouped(bounds.at_least),
+        false => format!("{} to {}", grouped(bounds.at_least), grouped(bounds.at_most)),
     }
-    let text = if overview.sold_per_s() > 0.0 {
-        "Tickets are selling"
-    } else if overview.first_report_age_ms.is_none() {
-        "No region has reported yet"
-    } else if overview.reporting().next().is_none() {
-        "No region reports"
-    } else if overview.on_sale.is_empty() {
-        "No concert is on sale"
-    } else if overview.paused.len() == overview.on_sale.len() {
-        "The sale is paused"
-    } else if overview.is_sold_out() {
-        "Sold out"
-    } else if overview.cut_off().next().is_some() {
-        "No sales in the regions that report"
-    } else {
-        "No sales at the moment"
+}
+
+fn key_figures(overview: &SalesOverview) -> Vec<KeyFigure> {
+    let (buyers, provider) = (overview.buyers, overview.provider);
+    let figure = |class, value, label: &str| KeyFigure { class, value, label: label.to_owned() };
+    let is_partial = overview.regions.iter().any(|one| one.health == RegionCondition::Silent);
+    let waiting = if is_partial { "people wait in reporting regions" } else { "people wait" };
+    let none = || "–".to_owned();
+    let longest_wait_ms = Some(buyers.longest_wait_ms).filter(|ms| *ms > 0);
+    let mut calls = match provider.limit_per_s {
+        Some(limit) => format!("of {limit} provider calls a second"),
+        None => "provider calls a second".to_owned(),
     };
-    text.to_owned()
+    if provider.waiting_calls > 0 {
+        calls += &format!(", {} wait", grouped(provider.waiting_calls));
+    }
+    vec![
+        figure("waiting", grouped(buyers.waiting), waiting),
+        figure("", buyers.typical_wait_ms.map_or_else(none, duration_text), "typical wait"),
+        figure("", longest_wait_ms.map_or_else(none, duration_text), "longest wait"),
+        match buyers.paying {
+            Some(paying) => figure("held", bounds_text(paying), "people pay"),
+            None => figure("held", grouped(overview.stock.held), "tickets being paid"),
+        },
+        figure("", rate_text(buyers.refused_per_s), "joins refused a second"),
+        figure("", rate_text(provider.calls_per_s), &calls),
+    ]
 }
 
-fn last_sale_text(overview: &SalesOverview) -> String {
-    let last_sale = match (overview.last_sale_age_ms, overview.first_report_age_ms) {
-        (Some(age_ms), _) => format!("The last ticket was sold {} ago.", duration_text(age_ms)),
-        (None, Some(age_ms)) => {
-            format!("No ticket was sold in the last {}.", duration_text(age_ms))
-        }
-        (None, None) => "Regions report to a new leader within seconds.".to_owned(),
+fn moves_text(overview: &SalesOverview) -> String {
+    let place = |place| match place {
+        TicketPlace::Pool => "the pool".to_owned(),
+        TicketPlace::Region(region) => region.to_string(),
     };
-    match &overview.next_opening {
-        Some((at, title)) if overview.on_sale.is_empty() => {
-            format!("{title} goes on sale on {}. {last_sale}", date_text(*at))
-        }
-        _ => last_sale,
-    }
-}
-
-/// Tickets per second, with a decimal if there are few.
-fn rate_text(per_s: f64) -> String {
-    if per_s < 0.05 {
-        "0".to_owned()
-    } else if per_s < 9.95 {
-        format!("{per_s:.1}")
-    } else {
-        format!("{per_s:.0}")
-    }
-}
-
-impl SalesChart {
-    /// `None` if there were no sales.
-    fn new(sold_by_interval: &[u64]) -> Option<Self> {
-        let most = sold_by_interval.iter().copied().max().filter(|most| *most > 0)?;
-        let width = (sold_by_interval.len() - 1) * CHART_STEP;
-        // Begins and ends outside the picture, so that only the upper line is visible.
-        let mut path = "M-9 109".to_owned();
-        for (index, sold) in sold_by_interval.iter().enumerate() {
-            path += &format!("L{} {}", index * CHART_STEP, 100 - 95 * sold / most);
-        }
-        path += &format!("L{} 109z", width + 9);
-        let interval_s = SALES_INTERVAL_MS as f64 / 1_000.0;
-        let since_ms = sold_by_interval.len() as u64 * SALES_INTERVAL_MS;
-        Some(Self {
-            width: width.max(1),
-            path,
-            since: duration_text(since_ms),
-            most_per_s: rate_text(most as f64 / interval_s),
-        })
-    }
-}
-
-fn stock_bar(overview: &SalesOverview) -> Vec<BarPart> {
-    let not_known = overview.cut_off().map(|region| region.unsold_at_most).sum::<u64>();
-    let total = overview.total.max(1) as f64;
-    let mut start = 0.0_f64;
-    let mut parts = Vec::new();
-    for (class, tickets) in [
-        ("sold", overview.sold()),
-        ("held", overview.held()),
-        ("free", overview.free()),
-        ("not-known", not_known),
-    ] {
-        // Reports of different moments may add up to a little more than the total.
-        let left = (100.0 - start).max(0.0);
-        let width = (tickets as f64 * 100.0 / total).min(left);
-        parts.push(BarPart { class, start: format!("{start:.2}%"), width: format!("{width:.2}%") });
-        start += width;
-    }
-    parts
-}
-
-/// How old the figures of all regions together are.
-fn ages_text(overview: &SalesOverview) -> String {
-    let oldest_ms = overview.reporting().filter_map(|region| region.report_age_ms).max();
-    let mut text = match oldest_ms {
-        Some(age_ms) => format!("Figures are at most {} old.", duration_text(age_ms)),
-        None => "No region reports.".to_owned(),
+    let Some((largest, others)) = overview.moves.split_first() else {
+        return "No tickets moved in the last minute".to_owned();
     };
-    for region in overview.cut_off() {
-        let name = region.region;
-        text += &match region.report_age_ms {
-            Some(age_ms) => format!(" Those of {name} are {} old.", duration_text(age_ms)),
-            None => format!(" Those of {name} are of unknown age."),
-        };
+    let (tickets, from, to) = (grouped(largest.tickets), place(largest.from), place(largest.to));
+    let mut text = format!("{tickets} tickets moved from {from} to {to} in the last minute");
+    if let Some(next) = others.first() {
+        text +=
+            &format!(", {} from {} to {}", grouped(next.tickets), place(next.from), place(next.to));
     }
     text
 }
 
-fn moves_text(overview: &SalesOverview) -> String {
-    let received = overview.regions.iter().map(|region| region.received).sum::<u64>();
-    let returned = overview.regions.iter().map(|region| region.returned).sum::<u64>();
-    let moved = match (returned, received) {
-        (0, 0) => return "No tickets moved in the last minute".to_owned(),
-        (0, received) => format!("Regions received {} tickets", grouped(received)),
-        (returned, 0) => format!("Regions returned {} tickets", grouped(returned)),
-        (returned, received) => {
-            let mut givers = overview.regions.iter().filter(|region| region.returned > 0);
-            let mut takers = overview.regions.iter().filter(|region| region.received > 0);
-            let moved = grouped(returned.min(received));
-            match (givers.next(), givers.next(), takers.next(), takers.next()) {
-                (Some(from), None, Some(to), None) if from.region != to.region => {
-                    format!("{moved} tickets moved from {} to {}", from.region, to.region)
-                }
-                _ => format!("{moved} tickets moved between regions"),
-            }
-        }
-    };
-    format!("{moved} in the last minute")
+impl MoveArrow {
+    fn new(overview: &SalesOverview) -> Option<Self> {
+        let middle = |place| {
+            let mut regions = overview.regions.iter();
+            let row = regions.position(|row| TicketPlace::Region(row.region) == place)?;
+            Some(row * ROW_HEIGHT + ROW_HEIGHT * 7 / 10)
+        };
+        overview.moves.iter().find_map(|flow| {
+            Some(Self {
+                height: overview.regions.len() * ROW_HEIGHT,
+                from_y: middle(flow.from)?,
+                to_y: middle(flow.to)?,
+                tickets: grouped(flow.tickets),
+            })
+        })
+    }
 }
 
-fn region_rows(overview: &SalesOverview) -> Vec<RegionRow> {
-    let regions = || overview.regions.iter();
-    let most_free = regions().map(|region| region.free).max().unwrap_or_default().max(1);
-    let most_waiting = regions().filter_map(|region| region.waiting).max().unwrap_or_default();
+fn region_rows(regions: &[RegionFigures]) -> Vec<RegionRow> {
+    let most_free = regions.iter().map(|region| region.free.at_most).max().unwrap_or_default();
+    let most_waiting = regions.iter().filter_map(|region| region.waiting).max().unwrap_or_default();
     let row = |region: &RegionFigures| {
-        let (is_healthy, health) = health(region);
-        // The last known value of a region that does not report always has its age.
-        let age = match region.report_age_ms {
-            _ if !region.is_silent => String::new(),
-            Some(age_ms) => format!(" {} ago", duration_text(age_ms)),
-            None => ", age unknown".to_owned(),
-        };
-        let waiting = region.waiting.unwrap_or_default();
+        let is_silent = region.health == RegionCondition::Silent;
         RegionRow {
             name: region.region,
-            is_healthy,
-            is_silent: region.is_silent,
-            health,
-            moved: match (region.received, region.returned) {
-                (0, 0) => String::new(),
-                (received, 0) => format!("received {}", grouped(received)),
-                (0, returned) => format!("returned {}", grouped(returned)),
-                (received, returned) => {
-                    format!("received {}, returned {}", grouped(received), grouped(returned))
-                }
-            },
-            free: grouped(region.free),
-            free_label: format!("free{age}"),
-            free_percent: region.free * 100 / most_free,
+            is_healthy: [RegionCondition::Healthy, RegionCondition::Draining]
+                .contains(&region.health),
+            is_silent,
+            health: region.health_text.clone(),
+            free: bounds_text(region.free),
+            free_percent: region.free.at_most * 100 / most_free.max(1),
             waiting: region.waiting.map_or("?".to_owned(), grouped),
-            waiting_label: format!("waiting{age}"),
-            waiting_percent: waiting * 100 / most_waiting.max(1),
-            sold_per_s: region.sold_per_s.filter(|_| !region.is_silent).map(rate_text),
+            // The last known value of a region that does not report always has its age.
+            waiting_label: match region.age_ms {
+                Some(age_ms) if is_silent => format!("waiting {} ago", duration_text(age_ms)),
+                _ => "waiting".to_owned(),
+            },
+            waiting_percent: region.waiting.unwrap_or_default() * 100 / most_waiting.max(1),
+            sold_per_s: region.sold_per_s.map(rate_text),
         }
     };
-    regions().map(row).collect()
-}
-
-/// Whether a region works, and how it is in words.
-fn health(region: &RegionFigures) -> (bool, String) {
-    let age_ms = region.report_age_ms.unwrap_or_default();
-    let age = duration_text(age_ms);
-    match region.state {
-        RegionState::WrittenOff => (false, "written off".to_owned()),
-        _ if !region.is_registered => (false, "has never started".to_owned()),
-        _ if region.is_silent && region.report_age_ms.is_none() => {
-            (false, "has not reported yet".to_owned())
-        }
-        _ if region.is_silent => (false, format!("no report for {age}")),
-        _ if region.behind.is_some() => (false, "ignores the arbiters".to_owned()),
-        RegionState::Draining => (true, format!("draining, {age} ago")),
-        RegionState::Active => (true, format!("healthy, {age} ago")),
-    }
+    regions.iter().map(row).collect()
 }

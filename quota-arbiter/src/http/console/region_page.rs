@@ -16,6 +16,7 @@ use quota_protocol::{
 use region_api::Code;
 
 use super::{
+    charts::SalesChart,
     layout::{MessagePage, duration_text, grouped, page},
     sessions::{ConsoleForm, ConsoleOperator},
 };
@@ -42,6 +43,7 @@ struct RegionPage {
     state: &'static str,
     last_report: String,
     unsold: String,
+    chart: Option<SalesChart>,
     is_draining: bool,
     is_written_off: bool,
     /// Whether it reports. A region that is running must not be written off.
@@ -74,6 +76,7 @@ impl RegionPage {
                 pools.push(PoolFields { pool: *id, sold, refunded });
             }
         }
+        let sales = view.sales().of_region(&region);
         let received_ms = view.leader().last_report_ms(&region);
         Some(Self {
             region,
@@ -90,6 +93,7 @@ impl RegionPage {
                 None => "It has not reported to the present leader.".to_owned(),
             },
             unsold: grouped(unsold_tickets.get()),
+            chart: sales.and_then(|sales| SalesChart::new(&sales.curve(view.meta().as_of.ms()))),
             is_draining: record.state == RegionState::Draining,
             is_written_off: record.state == RegionState::WrittenOff,
             is_running: !view.is_silent(&region),

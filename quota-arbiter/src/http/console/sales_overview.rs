@@ -1,286 +1,232 @@
-//! What the leader knows about the sale, as plain figures. Each has its age, by the leader's clock.
+//! Turns the leader's facts into the [`SalesOverview`] that page and terminal show, and serves it.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::{cmp::Reverse, sync::Arc};
 
-use arbiter_api::{ConcertOrder, ReplyMeta};
-use quota_protocol::{
-    ConcertId, RegionId,
-    issuer::{RegionRecord, RegionState},
+use arbiter_api::{
+    SalesOverview, TicketPlace,
+    limits::PAYING_COUNTED_MAX,
+    overview::{
+        BuyerFigures, CountBounds, ProviderBudget, RegionCondition, RegionFigures, SalesActivity,
+        StockFigures, TicketFlow,
+    },
+    vitals::NodeVitals,
 };
-use region_api::Timestamp;
+use axum::{
+    Json,
+    extract::{Query, State, rejection::QueryRejection},
+};
+use quota_protocol::{ConcertId, issuer::RegionState};
+use serde::Deserialize;
 
+use super::{
+    alarms::{alarms, fault_text},
+    layout::{duration_text, grouped},
+    sale_facts::{RegionFacts, SaleFacts},
+};
 use crate::{
-    http::views::unsold,
-    limits::{RECENT_MOVES_MS, SALES_STALLED_MS},
-    node::NodeView,
+    http::{ApiContext, Refusal},
+    limits::LISTED_FLOWS_MAX,
+    node::{NodeUnavailable, ReadConsistency},
 };
 
-/// The sale in all regions. Numbers of tickets are those of the concerts on sale.
-pub(super) struct SalesOverview {
-    /// The answering arbiter, and the present time.
-    pub(super) meta: ReplyMeta,
-    /// Titles of the concerts on sale.
-    pub(super) on_sale: Vec<String>,
-    /// How long the sale that opened or was resumed last has been going on. `None` if all sales are
-    /// paused.
-    pub(super) opened_ms: Option<u64>,
-    /// The next concert to go on sale, and when.
-    pub(super) next_opening: Option<(Timestamp, String)>,
-    /// All tickets.
-    pub(super) total: u64,
-    /// Tickets that no region holds.
-    pub(super) unallocated: u64,
-    /// All regions, sorted by name.
-    pub(super) regions: Vec<RegionFigures>,
-    /// Time since this arbiter became the leader.
-    pub(super) elected_age_ms: u64,
-    /// Age of the first report that this leader received.
-    pub(super) first_report_age_ms: Option<u64>,
-    /// Time since the latest sale that this leader noticed.
-    pub(super) last_sale_age_ms: Option<u64>,
-    /// Tickets sold in each of the latest intervals, oldest first.
-    pub(super) sold_by_interval: Vec<u64>,
-    /// Concerts on sale that an operator has paused.
-    pub(super) paused: Vec<ConcertId>,
-    /// Concerts whose tickets an operator has stopped from moving.
-    pub(super) frozen: BTreeSet<ConcertId>,
-    /// After a restore of the arbiters: the regions that have not registered again.
-    pub(super) awaited: Option<Vec<RegionId>>,
-    /// Evidence that the arbiters have lost grants.
-    pub(super) forgotten: Option<String>,
+/// The query of `GET /v1/overview`.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(in crate::http) struct OverviewQuery {
+    concert: Option<ConcertId>,
 }
 
-/// One region. Its figures are those of its latest report.
-pub(super) struct RegionFigures {
-    pub(super) region: RegionId,
-    pub(super) state: RegionState,
-    /// Whether it has ever started.
-    pub(super) is_registered: bool,
-    /// Whether it has not reported for too long.
-    pub(super) is_silent: bool,
-    /// `None` if it has not reported to this leader. The figures then come from the arbiters' log.
-    pub(super) report_age_ms: Option<u64>,
-    /// Set if the region ignores the arbiters: the reason, and what to do.
-    pub(super) behind: Option<String>,
-    pub(super) free: u64,
-    pub(super) held: u64,
-    pub(super) sold: u64,
-    /// Tickets that the region can still sell without a connection to the arbiters.
-    pub(super) unsold_at_most: u64,
-    /// Buyers without a decision.
-    pub(super) waiting: Option<u64>,
-    /// Tickets that buyers wait for, without those of paused concerts.
-    pub(super) requested: u64,
-    /// How long the first buyer has waited.
-    pub(super) longest_wait_ms: u64,
-    pub(super) sold_per_s: Option<f64>,
-    /// Tickets that the region received lately.
-    pub(super) received: u64,
-    /// Tickets that it returned lately.
-    pub(super) returned: u64,
+/// `GET /v1/overview`
+pub(in crate::http) async fn get_overview(
+    State(context): State<Arc<ApiContext>>,
+    query: Result<Query<OverviewQuery>, QueryRejection>,
+) -> Result<Json<SalesOverview>, Refusal> {
+    let Query(query) = query.map_err(|error| Refusal::invalid("query", error.body_text()))?;
+    let facts = read_facts(&context, query.concert).await?;
+    let facts = facts.ok_or_else(|| Refusal::not_found("concert"))?;
+    Ok(Json(describe(&facts, context.provider_calls_per_s)))
 }
 
-impl SalesOverview {
-    /// Reads the figures of this moment.
-    pub(super) fn of(view: &NodeView<'_>) -> Self {
-        let (state, issuer, now_ms) = (view.state(), view.state().issuer(), view.now_ms());
-        let (meta, sales) = (view.meta(), view.leader().sales_history());
-        let now = meta.as_of;
-        let on_sale = state.concerts().values().filter(|order| is_on_sale(order, now));
-        let on_sale = on_sale.collect::<Vec<_>>();
-        let (paused, active) = (
-            on_sale.iter().filter(|order| order.paused),
-            on_sale.iter().filter(|order| !order.paused),
-        );
-        let opened_at = active.map(|order| {
-            let opened_at = order.definition.sale_opens_at;
-            order.resumed_at.map_or(opened_at, |resumed_at| resumed_at.max(opened_at))
-        });
-        let upcoming = state
-            .concerts()
-            .values()
-            .filter(|order| order.closed_at.is_none() && order.definition.sale_opens_at > now);
-        let next_opening = upcoming.min_by_key(|order| order.definition.sale_opens_at);
-        let concerts = on_sale.iter().map(|order| order.concert).collect::<BTreeSet<_>>();
-        let mut overview = Self {
-            meta,
-            on_sale: on_sale.iter().map(|order| order.definition.title.clone()).collect(),
-            opened_ms: opened_at.max().map(|at| now.ms().saturating_sub(at.ms())),
-            next_opening: next_opening
-                .map(|order| (order.definition.sale_opens_at, order.definition.title.clone())),
-            total: 0,
-            unallocated: 0,
-            regions: Vec::new(),
-            elected_age_ms: now_ms.saturating_sub(view.leader().elected_ms()),
-            first_report_age_ms: sales.first_report_ms().map(|at| now_ms.saturating_sub(at)),
-            last_sale_age_ms: sales.last_sale_ms().map(|at| now_ms.saturating_sub(at)),
-            sold_by_interval: sales.sold_by_interval(now_ms),
-            paused: paused.map(|order| order.concert).collect(),
-            frozen: BTreeSet::new(),
-            awaited: issuer.recovering().map(|regions| regions.iter().copied().collect()),
-            forgotten: issuer.forgotten().map(ToString::to_string),
+/// The facts about one concert, or about all that are on sale. `None` if it does not exist.
+pub(super) async fn read_facts(
+    context: &ApiContext,
+    concert: Option<ConcertId>,
+) -> Result<Option<SaleFacts>, NodeUnavailable> {
+    let vitals = context.console.nodes.recent();
+    let read = ReadConsistency::Leader;
+    context.node.read(read, move |view| SaleFacts::of(view, concert, vitals)).await
+}
+
+/// Sums the facts up and puts them into words.
+pub(super) fn describe(facts: &SaleFacts, provider_calls_per_s: Option<u32>) -> SalesOverview {
+    let (activity, headline) = activity(facts);
+    let nodes = || facts.regions.iter().flat_map(|region| &region.vitals.0);
+    let sum = |of: fn(&NodeVitals) -> f32| nodes().fold(0.0, |sum, node| sum + f64::from(of(node)));
+    SalesOverview {
+        meta: facts.meta,
+        subject: match &facts.busiest[..] {
+            [] => "Nothing on sale".to_owned(),
+            [only] => only.title.clone(),
+            _ => format!("{} concerts on sale", grouped(facts.selected as u64)),
+        },
+        activity,
+        headline,
+        age_ms: facts.reporting().filter_map(|region| region.report_age_ms).max(),
+        sold_per_s: facts.sold_per_s(),
+        last_sale_age_ms: facts.last_sale_age_ms,
+        history: facts.history.clone(),
+        alarms: alarms(facts),
+        stock: StockFigures {
+            total: facts.total,
+            sold: facts.sold(),
+            held: facts.held(),
+            free: facts.free(),
+            not_known: facts.cut_off().map(|region| region.unsold).sum(),
+        },
+        buyers: BuyerFigures { refused_per_s: sum(|node| node.refused_per_s), ..buyers(facts) },
+        provider: ProviderBudget {
+            limit_per_s: provider_calls_per_s,
+            calls_per_s: sum(|node| node.provider.calls_per_s),
+            failed_per_s: sum(|node| node.provider.failed_per_s),
+            waiting_calls: nodes().map(|node| u64::from(node.provider.waiting_calls)).sum(),
+        },
+        regions: facts.regions.iter().map(region_figures).collect(),
+        moves: flows(&facts.regions),
+        concert_count: facts.selected as u64,
+        concerts: facts.busiest.clone(),
+        next_opening: facts.next_opening.clone(),
+    }
+}
+
+fn activity(facts: &SaleFacts) -> (SalesActivity, String) {
+    use SalesActivity::{Idle, Paused, Selling, SoldOut, Stalled, Unknown};
+    if let Some(stalled_ms) = facts.stalled_ms() {
+        return (Stalled, format!("Nothing has been sold for {}", duration_text(stalled_ms)));
+    }
+    let (activity, text) = if facts.regions.iter().all(|region| region.report_age_ms.is_none()) {
+        (Unknown, "No region has reported yet")
+    } else if facts.reporting().next().is_none() {
+        (Unknown, "No region reports")
+    } else if facts.on_sale > 0 && facts.paused.len() == facts.on_sale {
+        (Paused, "The sale is paused")
+    } else if facts.is_sold_out() {
+        (SoldOut, "Sold out")
+    } else if facts.sold_per_s() > 0.0 {
+        (Selling, "Tickets are selling")
+    } else if facts.selected == 0 {
+        (Idle, "No concert is on sale")
+    } else if facts.on_sale == 0 && facts.next_opening.is_some() {
+        (Idle, "The sale has not opened yet")
+    } else if facts.on_sale == 0 {
+        (Idle, "The sale is over")
+    } else if facts.cut_off().next().is_some() {
+        (Idle, "No sales in the regions that report")
+    } else {
+        (Idle, "No sales at the moment")
+    };
+    (activity, text.to_owned())
+}
+
+fn buyers(facts: &SaleFacts) -> BuyerFigures {
+    let queues = facts.reporting().flat_map(|region| &region.queues);
+    let waits = queues.filter_map(|queue| Some((queue.typical_wait_ms?, queue.waiting)));
+    let (mut weighted_ms, mut buyers) = (0, 0);
+    for (wait_ms, waiting) in waits {
+        weighted_ms += u128::from(wait_ms) * u128::from(waiting);
+        buyers += u128::from(waiting);
+    }
+    BuyerFigures {
+        waiting: facts.waiting(),
+        paying: paying(facts).filter(|_| facts.is_whole_sale),
+        typical_wait_ms: weighted_ms.checked_div(buyers).map(|ms| ms as u64),
+        longest_wait_ms: facts.reporting().map(|region| region.longest_wait_ms).max().unwrap_or(0),
+        refused_per_s: 0.0,
+    }
+}
+
+/// A region counts only so many holds. Beyond that, each buyer has at least one of its tickets.
+fn paying(facts: &SaleFacts) -> Option<CountBounds> {
+    facts.reporting().try_fold(CountBounds::default(), |sum, region| {
+        let counted = region.vitals.paying()?;
+        let at_least = u64::from(counted);
+        let at_most =
+            if counted < PAYING_COUNTED_MAX { at_least } else { region.held.max(at_least) };
+        Some(CountBounds { at_least: sum.at_least + at_least, at_most: sum.at_most + at_most })
+    })
+}
+
+fn region_figures(region: &RegionFacts) -> RegionFigures {
+    let (health, health_text) = health(region);
+    let unsold = CountBounds { at_least: 0, at_most: region.unsold };
+    let (free, held, sold) = if region.is_cut_off() {
+        (
+            unsold,
+            unsold,
+            CountBounds { at_least: region.sold, at_most: region.sold + region.unsold },
+        )
+    } else {
+        let exactly = CountBounds::exactly;
+        (exactly(region.unsold - region.held), exactly(region.held), exactly(region.sold))
+    };
+    RegionFigures {
+        region: region.region,
+        health,
+        health_text,
+        age_ms: region.report_age_ms,
+        free,
+        held,
+        sold,
+        waiting: region.waiting.filter(|_| region.state != RegionState::WrittenOff),
+        sold_per_s: region.is_reporting().then_some(region.sold_per_s),
+        received: region.received,
+        returned: region.returned,
+    }
+}
+
+/// Whether a region works, and how it is in words.
+pub(super) fn health(region: &RegionFacts) -> (RegionCondition, String) {
+    use RegionCondition::{Draining, Healthy, Impaired, NotStarted, Silent, WrittenOff};
+    let age = duration_text(region.report_age_ms.unwrap_or_default());
+    match (region.state, region.vitals.faults().first()) {
+        (RegionState::WrittenOff, _) => (WrittenOff, "written off".to_owned()),
+        _ if !region.is_registered => (NotStarted, "has never started".to_owned()),
+        _ if region.is_silent && region.report_age_ms.is_none() => {
+            (Silent, "has not reported yet".to_owned())
+        }
+        _ if region.is_silent => (Silent, format!("no report for {age}")),
+        _ if region.behind.is_some() => (Impaired, "ignores the arbiters".to_owned()),
+        (_, Some(fault)) => (Impaired, format!("{}, {age} ago", fault_text(*fault))),
+        (RegionState::Draining, None) => (Draining, format!("draining, {age} ago")),
+        (RegionState::Active, None) => (Healthy, format!("healthy, {age} ago")),
+    }
+}
+
+/// Tickets move through the pool. This pairs the regions that have lost tickets on balance with
+/// those that have gained some.
+fn flows(regions: &[RegionFacts]) -> Vec<TicketFlow> {
+    let balances = |of: fn(&RegionFacts) -> u64| {
+        let balances = regions.iter().map(|region| (of(region), region.region));
+        let mut balances = balances.filter(|(tickets, _)| *tickets > 0).collect::<Vec<_>>();
+        balances.sort();
+        balances
+    };
+    let mut givers = balances(|region| region.returned.saturating_sub(region.received));
+    let mut takers = balances(|region| region.received.saturating_sub(region.returned));
+    let mut flows = Vec::new();
+    loop {
+        let (giver, taker) = (givers.pop(), takers.pop());
+        let Some(tickets) = giver.iter().chain(&taker).map(|(tickets, _)| *tickets).min() else {
+            break;
         };
-        for (id, pool) in issuer.pools() {
-            if !concerts.contains(&id.concert) {
-                continue;
-            }
-            overview.total += pool.total.get();
-            overview.unallocated += pool.unallocated.get();
-            if pool.frozen {
-                overview.frozen.insert(id.concert);
-            }
-        }
-        let moved = RecentMoves::of(view);
-        let regions = issuer.regions().iter();
-        let figures = regions.map(|(region, record)| {
-            let mut figures = RegionFigures::new(view, region, record);
-            figures.count_tickets(view, &concerts, &overview.paused);
-            figures.received = moved.received.get(region).copied().unwrap_or_default();
-            figures.returned = moved.returned.get(region).copied().unwrap_or_default();
-            figures
-        });
-        overview.regions = figures.collect();
-        overview
+        let rest = |side: Option<(u64, _)>| side.filter(|(all, _)| *all > tickets);
+        givers.extend(rest(giver).map(|(all, region)| (all - tickets, region)));
+        takers.extend(rest(taker).map(|(all, region)| (all - tickets, region)));
+        let place = |side: Option<(u64, _)>| {
+            side.map_or(TicketPlace::Pool, |(_, region)| TicketPlace::Region(region))
+        };
+        flows.push(TicketFlow { from: place(giver), to: place(taker), tickets });
     }
-
-    /// Regions that report. Only their figures are recent.
-    pub(super) fn reporting(&self) -> impl Iterator<Item = &RegionFigures> {
-        self.regions.iter().filter(|region| !region.is_silent)
-    }
-
-    /// Regions that may be selling without the arbiters' knowledge.
-    pub(super) fn cut_off(&self) -> impl Iterator<Item = &RegionFigures> {
-        self.regions.iter().filter(|region| region.is_cut_off())
-    }
-
-    /// Buyers who wait, as far as regions report them.
-    pub(super) fn waiting(&self) -> u64 {
-        self.reporting().filter_map(|region| region.waiting).sum()
-    }
-
-    /// Tickets that buyers wait for, without those of paused concerts.
-    pub(super) fn requested(&self) -> u64 {
-        self.reporting().map(|region| region.requested).sum()
-    }
-
-    /// Tickets that nobody has on hold.
-    pub(super) fn free(&self) -> u64 {
-        self.unallocated + self.reporting().map(|region| region.free).sum::<u64>()
-    }
-
-    /// Tickets that buyers are paying for.
-    pub(super) fn held(&self) -> u64 {
-        self.reporting().map(|region| region.held).sum()
-    }
-
-    /// Tickets sold in all regions, also in those that do not report.
-    pub(super) fn sold(&self) -> u64 {
-        self.regions.iter().map(|region| region.sold).sum()
-    }
-
-    /// Tickets sold in all regions per second.
-    pub(super) fn sold_per_s(&self) -> f64 {
-        self.reporting().filter_map(|region| region.sold_per_s).sum()
-    }
-
-    /// How long nothing has been sold, if buyers wait for tickets that are left and it is too long.
-    pub(super) fn stalled_ms(&self) -> Option<u64> {
-        let since_sale_ms = self.last_sale_age_ms.or(self.first_report_age_ms)?;
-        let stalled_ms = since_sale_ms.min(self.opened_ms?);
-        // The number of buyers is known for all concerts together, also while a region's Redis is
-        // away. The requested tickets of each concert are not known then.
-        let buyers_wait =
-            if self.paused.is_empty() { self.waiting() > 0 } else { self.requested() > 0 };
-        let is_sale_due = buyers_wait && self.free() + self.held() > 0;
-        (is_sale_due && stalled_ms >= SALES_STALLED_MS).then_some(stalled_ms)
-    }
-
-    /// Whether every ticket is sold.
-    pub(super) fn is_sold_out(&self) -> bool {
-        let may_have_tickets = |region: &RegionFigures| region.unsold_at_most > 0;
-        self.total > 0 && self.free() + self.held() == 0 && !self.cut_off().any(may_have_tickets)
-    }
-}
-
-impl RegionFigures {
-    fn new(view: &NodeView<'_>, region: &RegionId, record: &RegionRecord) -> Self {
-        let (leader, issuer) = (view.leader(), view.state().issuer());
-        let received_ms = leader.last_report_ms(region);
-        Self {
-            region: *region,
-            state: record.state,
-            is_registered: record.identity.is_some(),
-            is_silent: view.is_silent(region),
-            report_age_ms: received_ms.map(|at| view.now_ms().saturating_sub(at)),
-            behind: leader.behind(issuer, region).map(|behind| behind.to_string()),
-            free: 0,
-            held: 0,
-            sold: 0,
-            unsold_at_most: 0,
-            waiting: leader.waiting_buyers(region),
-            requested: 0,
-            longest_wait_ms: 0,
-            sold_per_s: leader.sales_history().sold_per_s(region),
-            received: 0,
-            returned: 0,
-        }
-    }
-
-    fn count_tickets(
-        &mut self,
-        view: &NodeView<'_>,
-        concerts: &BTreeSet<ConcertId>,
-        paused: &[ConcertId],
-    ) {
-        let pools = view.state().issuer().pools().iter();
-        for (id, pool) in pools.filter(|(id, _)| concerts.contains(&id.concert)) {
-            let slice = pool.slices.get(&self.region).copied().unwrap_or_default();
-            // A region that was written off sells nothing, whatever it reported before.
-            let is_active = self.state != RegionState::WrittenOff;
-            let row = view.leader().row(&self.region, id).filter(|_| is_active);
-            let counters = row.map_or(slice.floor, |row| row.counters);
-            self.free += counters.available().get();
-            self.held += counters.held().get();
-            self.sold += counters.sold_net().get();
-            self.unsold_at_most += unsold(&slice).get();
-            if !paused.contains(&id.concert) {
-                self.requested += row.map_or(0, |row| row.demand.queued.get());
-            }
-            let waited_ms = row.map_or(0, |row| row.demand.waited_ms);
-            self.longest_wait_ms = self.longest_wait_ms.max(waited_ms);
-        }
-    }
-
-    /// Whether the region has a database that may be selling, but does not report.
-    pub(super) fn is_cut_off(&self) -> bool {
-        self.is_silent && self.is_registered && self.state != RegionState::WrittenOff
-    }
-}
-
-/// Whether buyers can join the queue. A paused sale counts, too.
-pub(super) fn is_on_sale(order: &ConcertOrder, now: Timestamp) -> bool {
-    !order.has_ended(now) && order.definition.sale_opens_at <= now
-}
-
-/// Tickets that moved lately, by region.
-#[derive(Default)]
-struct RecentMoves {
-    received: BTreeMap<RegionId, u64>,
-    returned: BTreeMap<RegionId, u64>,
-}
-
-impl RecentMoves {
-    fn of(view: &NodeView<'_>) -> Self {
-        let mut moves = Self::default();
-        let since_ms = view.now_ms().saturating_sub(RECENT_MOVES_MS);
-        for ticket_move in view.leader().moves().filter(|one| one.at_ms >= since_ms) {
-            if let Some(region) = ticket_move.to {
-                *moves.received.entry(region).or_default() += ticket_move.tickets.get();
-            }
-            if let Some(region) = ticket_move.from {
-                *moves.returned.entry(region).or_default() += ticket_move.tickets.get();
-            }
-        }
-        moves
-    }
+    flows.sort_by_key(|flow| Reverse(flow.tickets));
+    flows.truncate(LISTED_FLOWS_MAX);
+    flows
 }

@@ -84,6 +84,16 @@ impl ArbiterClient {
         self.call(&Method::POST, path, Some(body)).await
     }
 
+    /// Sends `POST` once to each arbiter, and ignores the results.
+    pub async fn post_to_all(&self, path: &str, body: &impl Serialize) {
+        let mut requests = tokio::task::JoinSet::new();
+        for (_, address) in &self.members {
+            let request = self.http.post(format!("{address}{path}")).json(body);
+            requests.spawn(request.timeout(CONNECT_TIMEOUT).send());
+        }
+        requests.join_all().await;
+    }
+
     /// Sends `DELETE`.
     pub async fn delete<T: DeserializeOwned>(&self, path: &str) -> Result<T> {
         self.call(&Method::DELETE, path, None::<&()>).await

@@ -1,0 +1,53 @@
+//! An operator's search for an order. Questions and answers travel with [`crate::vitals`]. Both may
+//! contain personal data: they are never stored or logged, and `Debug` leaves the text out.
+
+use std::fmt;
+
+use region_api::{Money, Timestamp};
+use serde::{Deserialize, Serialize};
+
+/// A question to all regions.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OrderQuestion {
+    /// Number of the question at the leader.
+    pub id: u64,
+    /// The id of a reservation, ticket or payment, or an e-mail address.
+    pub text: String,
+}
+
+impl fmt::Debug for OrderQuestion {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("OrderQuestion").field("id", &self.id).finish_non_exhaustive()
+    }
+}
+
+/// A region's answer.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OrderAnswer {
+    /// Number of the question.
+    pub id: u64,
+    /// At most [`crate::limits::FOUND_ORDERS_MAX`] orders.
+    pub orders: Vec<OrderHistory>,
+}
+
+/// The whole life of one reservation.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OrderHistory {
+    /// Name of the concert.
+    pub concert: String,
+    /// The present state, in words.
+    pub state: String,
+    /// The price, once tickets were held.
+    pub amount: Option<Money>,
+    /// Oldest first.
+    pub events: Vec<OrderEvent>,
+}
+
+/// A step in the life of a reservation.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OrderEvent {
+    /// Its time, by the region's clocks.
+    pub at: Timestamp,
+    /// The step in words. Contains no name and no address.
+    pub text: String,
+}

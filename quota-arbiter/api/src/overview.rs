@@ -1,0 +1,238 @@
+//! The main screen of the console as figures and words: `GET /v1/overview`, for one concert with
+//! `?concert=NAME`. The page and the terminal show this and compute nothing themselves.
+//!
+//! Ages are by the leader's clock. Sums contain only regions that report, except sold tickets.
+//! Lists have a fixed greatest length, except that of the regions.
+
+use quota_protocol::{ConcertId, RegionId};
+use region_api::Timestamp;
+use serde::{Deserialize, Serialize};
+
+use crate::{meta::ReplyMeta, quota::TicketPlace};
+
+/// The sale in all regions: of all concerts on sale, or of one concert in any state.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct SalesOverview {
+    /// The answering arbiter, and the present time.
+    #[serde(flatten)]
+    pub meta: ReplyMeta,
+    /// The title of the only concert, or how many are on sale.
+    pub subject: String,
+    /// Whether anything moves.
+    pub activity: SalesActivity,
+    /// The same in words.
+    pub headline: String,
+    /// Age of the oldest report in the sums. `None` if no region reports.
+    pub age_ms: Option<u64>,
+    /// Tickets sold per second in the last ten seconds.
+    pub sold_per_s: f64,
+    /// Time since the latest sale, if this arbiter has seen one.
+    pub last_sale_age_ms: Option<u64>,
+    /// Sales of the last two hours at most.
+    pub history: SalesCurve,
+    /// Things to know, urgent ones first.
+    pub alarms: Vec<ConsoleAlarm>,
+    /// All tickets.
+    pub stock: StockFigures,
+    /// Buyers in all regions that report.
+    pub buyers: BuyerFigures,
+    /// Calls to the payment provider, for all concerts.
+    pub provider: ProviderBudget,
+    /// All regions, sorted by name.
+    pub regions: Vec<RegionFigures>,
+    /// The largest moves of tickets in the last minute, largest first.
+    pub moves: Vec<TicketFlow>,
+    /// Number of concerts that the figures are about.
+    pub concert_count: u64,
+    /// The busiest of them, busiest first.
+    pub concerts: Vec<ConcertFigures>,
+    /// The next concert to go on sale, among those whose tickets are distributed already.
+    pub next_opening: Option<NextOpening>,
+}
+
+/// The answer to "is anything moving?".
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum SalesActivity {
+    /// Tickets were sold in the last seconds.
+    Selling,
+    /// Buyers wait for tickets that are left, and nothing has been sold for too long.
+    Stalled,
+    /// Operators have paused all sales.
+    Paused,
+    /// Every ticket is sold.
+    SoldOut,
+    /// No sales, and none are due.
+    Idle,
+    /// No region reports.
+    Unknown,
+}
+
+/// Sales over time.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SalesCurve {
+    /// Length of an interval.
+    pub step_ms: u64,
+    /// Tickets sold in each interval, oldest first. Empty without sales.
+    pub sold: Vec<u64>,
+}
+
+/// Something that an operator should know.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ConsoleAlarm {
+    /// Whether a person must act now.
+    pub is_urgent: bool,
+    /// The event.
+    pub heading: String,
+    /// Its consequences for buyers.
+    pub meaning: String,
+    /// The next step.
+    pub next_step: String,
+    /// The command of the next step.
+    pub command: Option<String>,
+}
+
+/// Tickets by state. The last four add up to the total.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct StockFigures {
+    /// All tickets.
+    pub total: u64,
+    /// Sold and not refunded.
+    pub sold: u64,
+    /// On hold.
+    pub held: u64,
+    /// Free in regions that report, or in no region.
+    pub free: u64,
+    /// In silent regions: sold, on hold or free.
+    pub not_known: u64,
+}
+
+/// Buyers who wait or pay.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct BuyerFigures {
+    /// Buyers without a decision.
+    pub waiting: u64,
+    /// Buyers with tickets on hold. Known only for all concerts together.
+    pub paying: Option<CountBounds>,
+    /// Estimated wait of a buyer in the middle of a queue. `None` while no queue advances.
+    pub typical_wait_ms: Option<u64>,
+    /// How long the first buyer has waited.
+    pub longest_wait_ms: u64,
+    /// Joins refused per second because of overload, for all concerts.
+    pub refused_per_s: f64,
+}
+
+/// Use of the payment provider.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct ProviderBudget {
+    /// Calls per second that it accepts, if a limit is configured.
+    pub limit_per_s: Option<u32>,
+    /// Calls per second lately.
+    pub calls_per_s: f64,
+    /// Failed ones among them.
+    pub failed_per_s: f64,
+    /// Calls that wait because of the limit.
+    pub waiting_calls: u64,
+}
+
+/// A number that may be known only within bounds.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CountBounds {
+    /// The lower bound.
+    pub at_least: u64,
+    /// The upper bound; equal to the lower one if the number is known.
+    pub at_most: u64,
+}
+
+impl CountBounds {
+    /// A number that is known.
+    pub fn exactly(number: u64) -> Self {
+        Self { at_least: number, at_most: number }
+    }
+}
+
+/// One region.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct RegionFigures {
+    /// Its name.
+    pub region: RegionId,
+    /// Whether it works.
+    pub health: RegionCondition,
+    /// The same in words, with the age of its figures.
+    pub health_text: String,
+    /// Age of its latest report. `None` if it has not reported to this leader.
+    pub age_ms: Option<u64>,
+    /// Free tickets.
+    pub free: CountBounds,
+    /// Tickets on hold.
+    pub held: CountBounds,
+    /// Tickets sold and not refunded.
+    pub sold: CountBounds,
+    /// Buyers who waited at the time of its latest report.
+    pub waiting: Option<u64>,
+    /// Tickets sold per second. `None` if it is silent.
+    pub sold_per_s: Option<f64>,
+    /// Tickets that it received in the last minute.
+    pub received: u64,
+    /// Tickets that it returned in the last minute.
+    pub returned: u64,
+}
+
+/// Whether a region works.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum RegionCondition {
+    /// The region reports, and names no fault.
+    Healthy,
+    /// The same, but an operator drains it.
+    Draining,
+    /// The region reports a fault.
+    Impaired,
+    /// The region has not reported for too long.
+    Silent,
+    /// The region has never registered.
+    NotStarted,
+    /// An operator has given the region up.
+    WrittenOff,
+}
+
+/// Tickets that moved from one place to another.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TicketFlow {
+    /// A region, or the pool.
+    pub from: TicketPlace,
+    /// A region, or the pool.
+    pub to: TicketPlace,
+    /// Number of tickets.
+    pub tickets: u64,
+}
+
+/// One concert.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct ConcertFigures {
+    /// Its name.
+    pub concert: ConcertId,
+    /// Its title.
+    pub title: String,
+    /// Whether an operator has paused its sale.
+    pub paused: bool,
+    /// All tickets.
+    pub total: u64,
+    /// Tickets known to be sold.
+    pub sold: u64,
+    /// Buyers without a decision. A region reports only its longest queues.
+    pub waiting: u64,
+    /// Tickets sold per second.
+    pub sold_per_s: f64,
+}
+
+/// A sale that has not opened yet.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct NextOpening {
+    /// The concert.
+    pub concert: ConcertId,
+    /// Its title.
+    pub title: String,
+    /// When its sale opens.
+    pub at: Timestamp,
+}

@@ -1,0 +1,138 @@
+//! `POST /v1/regions/{region}/vitals`: each node tells the leader how it is, for the console, and
+//! waits for operators' questions. Nothing here decides what may be sold.
+//!
+//! This is not part of the heartbeat, because only one node of a region sends that, and only while
+//! the region's database answers.
+
+use quota_protocol::ConcertId;
+use region_api::{InvalidField, Timestamp, body::Checked};
+use serde::{Deserialize, Serialize};
+
+use crate::{
+    limits::{REPORTED_QUEUES_MAX, TEXT_MAX_CHARS},
+    order_search::{OrderAnswer, OrderQuestion},
+};
+
+/// Body of the request.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct VitalsBody {
+    /// The node's state.
+    pub vitals: NodeVitals,
+    /// Answers to the questions of the previous reply.
+    #[serde(default)]
+    pub answers: Vec<OrderAnswer>,
+}
+
+/// The state of one node, and of its region as the node sees it.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct NodeVitals {
+    /// Address or host name; unique in its region.
+    pub node: String,
+    /// Parts that do not work.
+    pub faults: Vec<RegionFault>,
+    /// The region's longest queues, at most [`REPORTED_QUEUES_MAX`].
+    pub queues: Vec<QueueVitals>,
+    /// Buyers with tickets on hold in the region, up to [`crate::limits::PAYING_COUNTED_MAX`]. Only
+    /// a node that decides queues counts them.
+    pub paying: Option<u32>,
+    /// Joins that this node refused per second lately.
+    pub refused_per_s: f32,
+    /// This node's calls to the payment provider.
+    pub provider: ProviderVitals,
+    /// The clock of the region's database, which opens sales and ends holds.
+    pub clock: Option<ClockOffset>,
+    /// When the first of this node's certificates expires.
+    pub certificate_expires_at: Option<Timestamp>,
+}
+
+/// A part of a region that does not work.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum RegionFault {
+    /// PostgreSQL does not answer.
+    Postgres,
+    /// Redis takes no joins.
+    Redis,
+    /// The region sells nothing until an operator decides.
+    RegionHalted,
+    /// The same for at least one concert.
+    ConcertHalted,
+    /// Most calls to the payment provider fail.
+    Provider,
+}
+
+/// The queue of one concert in one region.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct QueueVitals {
+    /// The concert.
+    pub concert: ConcertId,
+    /// Buyers without a decision.
+    pub waiting: u32,
+    /// Estimated wait of the buyer in the middle. `None` while the queue does not advance.
+    pub typical_wait_ms: Option<u32>,
+}
+
+/// One node's calls to the payment provider.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct ProviderVitals {
+    /// Whether payments move real money.
+    pub is_live: bool,
+    /// Calls per second lately.
+    pub calls_per_s: f32,
+    /// Failed ones among them.
+    pub failed_per_s: f32,
+    /// Calls that wait because of the provider's limit.
+    pub waiting_calls: u32,
+    /// The latest call.
+    pub last_call: Option<ProviderCallResult>,
+}
+
+/// The result of a call to the payment provider.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ProviderCallResult {
+    /// Time since its end.
+    pub age_ms: u64,
+    /// Its duration.
+    pub took_ms: u64,
+    /// Whether the provider accepted the key and worked. A declined card counts as a success.
+    pub succeeded: bool,
+}
+
+/// The difference between a clock and the leader's.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ClockOffset {
+    /// Positive if the clock is ahead.
+    pub ahead_ms: i64,
+    /// Greatest error of the measurement: half of the round trips.
+    pub error_ms: u64,
+}
+
+/// Response to [`VitalsBody`]. The leader sends it when it has a question, or after a wait.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct VitalsReply {
+    /// When the request arrived, on the leader's clock.
+    pub received_at: Timestamp,
+    /// How long the leader kept it.
+    pub waited_ms: u64,
+    /// An operator looks at a readiness list: call the provider if there was no call lately.
+    #[serde(default)]
+    pub check_provider: bool,
+    /// Orders that operators look for.
+    #[serde(default)]
+    pub questions: Vec<OrderQuestion>,
+}
+
+impl Checked for VitalsBody {
+    fn check(&self) -> Result<(), InvalidField> {
+        if self.vitals.node.len() > TEXT_MAX_CHARS {
+            return Err(InvalidField::new("vitals.node", "is too long"));
+        }
+        if self.vitals.queues.len() > REPORTED_QUEUES_MAX {
+            let message = format!("at most {REPORTED_QUEUES_MAX}");
+            return Err(InvalidField::new("vitals.queues", message));
+        }
+        Ok(())
+    }
+}

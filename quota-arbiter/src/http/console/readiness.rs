@@ -1,0 +1,289 @@
+//! The checks before a sale. Each has its result in words and, unless it passed, its fix. A check
+//! without recent knowledge never passes.
+
+use std::{collections::BTreeMap, time::Duration};
+
+use arbiter_api::{
+    ConcertOrder,
+    checks::{CheckReport, OperatorCheck},
+    overview::RegionCondition,
+    vitals::NodeVitals,
+};
+use quota_protocol::{RegionId, issuer::RegionState};
+use region_api::Timestamp;
+
+use super::{
+    layout::{date_text, duration_text, grouped, list_text},
+    sale_facts::{RegionFacts, SaleFacts},
+    sales_overview::health,
+};
+use crate::limits::{
+    CERTIFICATE_RESERVE_MS, CLOCK_OFFSET_MAX_MS, DAILY_CHECK_VALID, HOURLY_CHECK_VALID,
+    PROVIDER_CALL_VALID_MS,
+};
+
+/// Everything that the checks look at.
+pub(super) struct ReadinessFacts<'a> {
+    pub(super) order: &'a ConcertOrder,
+    pub(super) sale: &'a SaleFacts,
+    pub(super) provider_calls_per_s: Option<u32>,
+    /// The voters, and whether each answers the leader.
+    pub(super) arbiters: BTreeMap<u64, bool>,
+    /// When the leader's certificate expires.
+    pub(super) certificate_expires_at: Option<Timestamp>,
+    /// Results of `ops`, with their ages.
+    pub(super) reported: BTreeMap<OperatorCheck, (Duration, CheckReport)>,
+}
+
+/// The result of one check.
+#[derive(Debug, PartialEq, Eq)]
+pub(super) enum CheckOutcome {
+    Passed(String),
+    Open(ReadinessFix),
+}
+
+/// A check that failed, or whose result is not known.
+#[derive(Debug, PartialEq, Eq)]
+pub(super) struct ReadinessFix {
+    pub(super) is_known: bool,
+    pub(super) finding: String,
+    pub(super) fix: &'static str,
+    pub(super) command: Option<String>,
+}
+
+fn failed(finding: String, fix: &'static str, command: Option<&str>) -> CheckOutcome {
+    let command = command.map(str::to_owned);
+    CheckOutcome::Open(ReadinessFix { is_known: true, finding, fix, command })
+}
+
+fn not_known(finding: String, fix: &'static str, command: Option<&str>) -> CheckOutcome {
+    let command = command.map(str::to_owned);
+    CheckOutcome::Open(ReadinessFix { is_known: false, finding, fix, command })
+}
+
+impl ReadinessFacts<'_> {
+    /// All checks with their names.
+    pub(super) fn checks(&self) -> Vec<(&'static str, CheckOutcome)> {
+        vec![
+            ("Times", self.times()),
+            ("Tickets", self.tickets()),
+            ("Payments", self.payments()),
+            ("Provider's limit", self.provider_limit()),
+            ("Regions", self.regions()),
+            ("Arbiters", self.arbiters()),
+            ("Edges", self.reported(OperatorCheck::Edges)),
+            ("Clocks", self.clocks()),
+            ("Certificates", self.certificates()),
+            ("Backup", self.reported(OperatorCheck::Backup)),
+            ("Load test", self.reported(OperatorCheck::LoadTest)),
+            ("Books", self.reported(OperatorCheck::Books)),
+        ]
+    }
+
+    fn selling_regions(&self) -> impl Iterator<Item = &RegionFacts> + Clone {
+        self.sale.regions.iter().filter(|region| region.state != RegionState::WrittenOff)
+    }
+
+    fn nodes(&self) -> impl Iterator<Item = (RegionId, &NodeVitals)> {
+        let regions = self.selling_regions();
+        regions.flat_map(|region| region.vitals.0.iter().map(|node| (region.region, node)))
+    }
+
+    /// An open check if a region has no node for which `knows` is true.
+    fn lacking(&self, subject: &str, knows: fn(&NodeVitals) -> bool) -> Option<CheckOutcome> {
+        let regions = self.selling_regions().filter(|region| !region.vitals.0.iter().any(knows));
+        let names = match list_text(regions.map(|region| region.region)) {
+            _ if self.selling_regions().next().is_none() => "any region".to_owned(),
+            names if names.is_empty() => return None,
+            names => names,
+        };
+        let fix = "Regions report this within seconds. If they do not, see whether they run:";
+        Some(not_known(
+            format!("No word about {subject} from {names}"),
+            fix,
+            Some("cargo ops status"),
+        ))
+    }
+
+    fn times(&self) -> CheckOutcome {
+        const CHANGE: &str = "Define the concert again with other times:";
+        let (name, definition) = (self.order.concert, &self.order.definition);
+        let opens = date_text(definition.sale_opens_at);
+        let define = "cargo ops concert create --help";
+        if self.order.has_ended(self.sale.meta.as_of) {
+            failed("The sale is over".to_owned(), CHANGE, Some(define))
+        } else if definition.starts_at.is_some_and(|at| at <= definition.sale_opens_at) {
+            failed("The concert starts before its sale opens".to_owned(), CHANGE, Some(define))
+        } else if self.order.paused {
+            let fix = "Buyers will get no tickets until you resume it:";
+            let resume = format!("cargo ops concert resume {name}");
+            failed("The sale is paused".to_owned(), fix, Some(&resume))
+        } else {
+            let closes = definition.sale_closes_at.map(|at| format!(", closes {}", date_text(at)));
+            CheckOutcome::Passed(format!("Opens {opens}{}", closes.unwrap_or_default()))
+        }
+    }
+
+    fn tickets(&self) -> CheckOutcome {
+        let name = self.order.concert;
+        let total = self.order.definition.tiers.iter().map(|tier| tier.total).sum::<u64>();
+        let stocked = self.selling_regions().filter(|region| region.unsold > 0);
+        let shares = stocked.map(|region| format!("{} {}", region.region, grouped(region.unsold)));
+        let (shares, show) = (list_text(shares), format!("cargo ops quota show {name}"));
+        if total == 0 || self.sale.is_sold_out() {
+            let fix = "Raise the total of a tier:";
+            failed("There are no tickets to sell".to_owned(), fix, Some("cargo ops quota --help"))
+        } else if !self.sale.frozen.is_empty() {
+            let thaw = format!("cargo ops quota thaw {name}");
+            failed("Its tickets do not move".to_owned(), "Allow grants again:", Some(&thaw))
+        } else if shares.is_empty() {
+            let fix = "Regions get them shortly before the sale opens. Look again then:";
+            not_known(format!("No region has any of the {} yet", grouped(total)), fix, Some(&show))
+        } else {
+            CheckOutcome::Passed(format!("{}: {shares}", grouped(total)))
+        }
+    }
+
+    fn payments(&self) -> CheckOutcome {
+        let calls = || {
+            let calls = self.nodes().filter_map(|(at, node)| Some((at, node.provider.last_call?)));
+            calls.filter(|(_, call)| call.age_ms < PROVIDER_CALL_VALID_MS)
+        };
+        if let Some((region, _)) = calls().find(|(_, call)| !call.succeeded) {
+            let fix = "Check `payments.api_url`, the key and the provider's status page.";
+            return failed(format!("A call to the provider failed in {region}"), fix, None);
+        }
+        let has_called = |node: &NodeVitals| {
+            node.provider.last_call.is_some_and(|call| call.age_ms < PROVIDER_CALL_VALID_MS)
+        };
+        if let Some(open) = self.lacking("the provider", has_called) {
+            return open;
+        }
+        let slowest_ms = calls().map(|(_, call)| call.took_ms).max().unwrap_or_default();
+        match self.nodes().find(|(_, node)| !node.provider.is_live) {
+            Some((region, _)) => failed(
+                format!("The provider answers in {slowest_ms} ms, but in test mode in {region}"),
+                "Buyers would pay no real money. Give all nodes the provider's live key.",
+                None,
+            ),
+            None => CheckOutcome::Passed(format!("Live, answers within {slowest_ms} ms")),
+        }
+    }
+
+    fn provider_limit(&self) -> CheckOutcome {
+        match self.provider_calls_per_s {
+            Some(limit) => CheckOutcome::Passed(format!("{limit} calls a second")),
+            None => not_known(
+                "No limit is configured".to_owned(),
+                "The provider refuses calls above its limit. Ask for it, and set `calls_per_s` in \
+                 `[payments]` of every arbiter.",
+                None,
+            ),
+        }
+    }
+
+    fn regions(&self) -> CheckOutcome {
+        let unwell = self.selling_regions().filter_map(|region| {
+            let (condition, text) = health(region);
+            (condition != RegionCondition::Healthy).then(|| format!("{} ({text})", region.region))
+        });
+        let (unwell, count) = (list_text(unwell), self.selling_regions().count());
+        if !unwell.is_empty() {
+            let fix = "See what they lack:";
+            return failed(format!("Not ready: {unwell}"), fix, Some("cargo ops status"));
+        }
+        self.lacking("servers", |_| true).unwrap_or_else(|| {
+            let nodes = self.nodes().count();
+            CheckOutcome::Passed(format!("{count} of {count} healthy, with {nodes} nodes"))
+        })
+    }
+
+    fn arbiters(&self) -> CheckOutcome {
+        let (count, status) = (self.arbiters.len(), Some("cargo ops arbiter status"));
+        let behind = self.arbiters.iter().filter(|(_, answers)| !**answers);
+        let behind = list_text(behind.map(|(id, _)| id));
+        if self.sale.awaited.is_some() || self.sale.forgotten.is_some() {
+            failed("The arbiters grant no tickets".to_owned(), "See why:", status)
+        } else if !behind.is_empty() {
+            failed(format!("No answer from arbiter {behind}"), "Start what is down:", status)
+        } else if count < 3 {
+            let fix = "With fewer than three, tickets stop moving when one fails. Add some:";
+            failed(format!("Only {count} of 3"), fix, Some("cargo ops arbiter --help"))
+        } else {
+            CheckOutcome::Passed(format!("{count} of {count}, leader {}", self.sale.meta.node))
+        }
+    }
+
+    fn clocks(&self) -> CheckOutcome {
+        let clocks = || self.nodes().filter_map(|(region, node)| Some((region, node.clock?)));
+        let wrong = clocks().find(|(_, clock)| {
+            clock.ahead_ms.unsigned_abs().saturating_sub(clock.error_ms) > CLOCK_OFFSET_MAX_MS
+        });
+        if let Some((region, clock)) = wrong {
+            let direction = if clock.ahead_ms > 0 { "ahead of" } else { "behind" };
+            let offset = grouped(clock.ahead_ms.unsigned_abs());
+            return failed(
+                format!("The database of {region} is {offset} ms {direction} the leader"),
+                "The sale would open at another moment there. On the machine whose clock is wrong:",
+                Some("sudo chronyc makestep"),
+            );
+        }
+        self.lacking("the clock", |node| node.clock.is_some()).unwrap_or_else(|| {
+            let offsets = clocks()
+                .map(|(_, clock)| clock.ahead_ms.unsigned_abs().saturating_add(clock.error_ms));
+            let most_ms = grouped(offsets.max().unwrap_or_default());
+            CheckOutcome::Passed(format!("All databases within {most_ms} ms of the leader"))
+        })
+    }
+
+    fn certificates(&self) -> CheckOutcome {
+        let of_nodes = self.nodes().filter_map(|(region, node)| {
+            Some((node.certificate_expires_at?, format!("{} in {region}", node.node)))
+        });
+        let own = self.certificate_expires_at.map(|at| (at, "the leader".to_owned()));
+        let needed = self.order.definition.sale_opens_at.max(self.sale.meta.as_of);
+        let lacking = self.lacking("certificates", |node| node.certificate_expires_at.is_some());
+        match (of_nodes.chain(own).min(), lacking) {
+            (Some((at, owner)), _) if at < needed.plus_ms(CERTIFICATE_RESERVE_MS) => failed(
+                format!("One of {owner} expires on {}", date_text(at)),
+                "Certificates should last a week beyond the opening. Renew it as the operations \
+                 guide says.",
+                None,
+            ),
+            (_, Some(open)) => open,
+            (first, None) => CheckOutcome::Passed(format!(
+                "Of nodes and leader: valid until {}",
+                first.map(|(at, _)| date_text(at)).unwrap_or_default()
+            )),
+        }
+    }
+
+    fn reported(&self, check: OperatorCheck) -> CheckOutcome {
+        let (valid, fix, command) = match check {
+            OperatorCheck::Edges => (HOURLY_CHECK_VALID, "Ask the edges:", "cargo ops status"),
+            OperatorCheck::Books => (DAILY_CHECK_VALID, "Check all books:", "cargo ops verify"),
+            OperatorCheck::Backup => (
+                DAILY_CHECK_VALID,
+                "Back up all regions:",
+                "cargo ops backup create FOLDER --recipients FILE",
+            ),
+            OperatorCheck::LoadTest => (
+                DAILY_CHECK_VALID,
+                "Rehearse with a concert of its own:",
+                "cargo ops load --concert rehearsal --users 10000",
+            ),
+        };
+        let Some((age, report)) = self.reported.get(&check) else {
+            let finding = "No result since this arbiter started".to_owned();
+            return not_known(finding, fix, Some(command));
+        };
+        let text = format!("{}, {} ago", report.summary, duration_text(age.as_millis() as u64));
+        if !report.passed {
+            failed(text, fix, Some(command))
+        } else if *age > valid {
+            not_known(format!("Too old: {text}"), fix, Some(command))
+        } else {
+            CheckOutcome::Passed(text)
+        }
+    }
+}

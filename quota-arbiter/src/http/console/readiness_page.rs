@@ -1,0 +1,84 @@
+//! `/console/concerts/{concert}/readiness`: the list to go through before a sale.
+
+use std::sync::Arc;
+
+use axum::{extract::State, response::Response};
+use http::{StatusCode, Uri};
+use quota_protocol::ConcertId;
+use region_api::Timestamp;
+
+use super::{
+    layout::{clock_text, duration_text, page},
+    readiness::{CheckOutcome, ReadinessFacts, ReadinessFix},
+    sales_overview::read_facts,
+    sessions::ConsoleOperator,
+};
+use crate::{
+    http::{ApiContext, Refusal, body::PathSegments},
+    node::ReadConsistency,
+};
+
+#[derive(askama::Template)]
+#[template(path = "readiness.html")]
+struct ReadinessPage {
+    concert: ConcertId,
+    title: String,
+    is_updating: bool,
+    clock: String,
+    heading: String,
+    /// Time until the sale opens, unless it has.
+    countdown: Option<String>,
+    /// Failed checks first, then those without a result.
+    open: Vec<(&'static str, ReadinessFix)>,
+    passed: Vec<(&'static str, String)>,
+}
+
+/// `GET /console/concerts/{concert}/readiness`
+pub(super) async fn show_readiness(
+    State(context): State<Arc<ApiContext>>,
+    _: ConsoleOperator,
+    path: PathSegments,
+    uri: Uri,
+) -> Result<Response, Refusal> {
+    let sale = read_facts(&context, Some(path.get(0, "concert")?)).await?;
+    let sale = sale.ok_or_else(|| Refusal::not_found("concert"))?;
+    let order = sale.only.as_ref().ok_or_else(|| Refusal::not_found("concert"))?;
+    let arbiters = context.node.read(ReadConsistency::Leader, |view| {
+        let voters = view.driver().members().voters.into_iter();
+        voters.map(|id| (id, view.is_in_contact(id))).collect()
+    });
+    let identity = context.certificates.now();
+    let expires_at = identity.key.cert.iter().filter_map(common::certificates::expires_at).min();
+    let facts = ReadinessFacts {
+        order,
+        sale: &sale,
+        provider_calls_per_s: context.provider_calls_per_s,
+        arbiters: arbiters.await?,
+        certificate_expires_at: expires_at.map(|at| Timestamp::from_datetime(at.into())),
+        reported: context.console.checks.show(),
+    };
+    let (mut open, mut passed) = (Vec::new(), Vec::new());
+    for (name, outcome) in facts.checks() {
+        match outcome {
+            CheckOutcome::Passed(text) => passed.push((name, text)),
+            CheckOutcome::Open(fix) => open.push((name, fix)),
+        }
+    }
+    open.sort_by_key(|(_, fix)| !fix.is_known);
+    let now = sale.meta.as_of;
+    let shown = ReadinessPage {
+        concert: order.concert,
+        title: order.definition.title.clone(),
+        is_updating: uri.query() != Some("updates=off"),
+        clock: clock_text(now),
+        heading: match open.len() {
+            0 => "Ready".to_owned(),
+            1 => "1 thing to fix".to_owned(),
+            count => format!("{count} things to fix"),
+        },
+        countdown: order.definition.sale_opens_at.ms().checked_sub(now.ms()).map(duration_text),
+        open,
+        passed,
+    };
+    Ok(page(StatusCode::OK, &shown))
+}

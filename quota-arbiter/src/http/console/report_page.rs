@@ -1,0 +1,152 @@
+//! `/console/concerts/{concert}/report`: the result of a sale, to print. Tickets come from the log
+//! and times from the history of the last two hours.
+
+use std::{collections::BTreeMap, sync::Arc};
+
+use arbiter_api::ConcertOrder;
+use axum::{extract::State, response::Response};
+use http::StatusCode;
+use quota_protocol::{
+    ConcertId, RegionId,
+    issuer::{RegionState, Slice},
+};
+use region_api::{Money, Timestamp};
+
+use super::{
+    charts::SalesChart,
+    layout::{date_text, duration_text, grouped, list_text, money_text, page, second_text},
+    sale_facts::pools_of,
+    sessions::ConsoleOperator,
+};
+use crate::{
+    http::{ApiContext, Refusal, body::PathSegments},
+    node::{NodeView, ReadConsistency},
+};
+
+#[derive(askama::Template)]
+#[template(path = "report.html")]
+struct ReportPage {
+    concert: ConcertId,
+    title: String,
+    /// Reasons why the figures may still change.
+    caveats: Vec<String>,
+    total: u64,
+    all: TicketCounts,
+    /// Names and values.
+    facts: Vec<(&'static str, String)>,
+    chart: Option<SalesChart>,
+    tiers: Vec<TierResult>,
+    regions: BTreeMap<RegionId, TicketCounts>,
+}
+
+struct TierResult {
+    title: String,
+    total: u64,
+    counts: TicketCounts,
+    /// Of the sold tickets, at the tier's present price.
+    value: String,
+}
+
+#[derive(Default)]
+struct TicketCounts {
+    /// Without refunded ones.
+    sold: u64,
+    refunded: u64,
+    held: u64,
+    /// Tickets whose hold ended without a sale.
+    released: u64,
+    received: u64,
+    returned: u64,
+}
+
+impl TicketCounts {
+    fn add(&mut self, slice: &Slice) {
+        self.sold += slice.floor.sold_net().get();
+        self.refunded += slice.floor.refunded.get();
+        self.held += slice.floor.held().get();
+        self.released += slice.floor.released.get();
+        self.received += slice.granted.get();
+        self.returned += slice.accepted.get();
+    }
+}
+
+impl ReportPage {
+    fn of(view: &NodeView<'_>, order: &ConcertOrder) -> Self {
+        let definition = &order.definition;
+        let mut report = Self {
+            concert: order.concert,
+            title: definition.title.clone(),
+            caveats: Vec::new(),
+            total: 0,
+            all: TicketCounts::default(),
+            facts: vec![("Sale opened", date_text(definition.sale_opens_at))],
+            chart: None,
+            tiers: Vec::new(),
+            regions: BTreeMap::new(),
+        };
+        for ((_, pool), tier) in pools_of(view.state().issuer(), order).zip(&definition.tiers) {
+            let mut counts = TicketCounts::default();
+            for (region, slice) in &pool.slices {
+                counts.add(slice);
+                report.all.add(slice);
+                report.regions.entry(*region).or_default().add(slice);
+            }
+            let amount = tier.price.amount.saturating_mul(counts.sold as i64);
+            let value = money_text(Money { amount, ..tier.price });
+            let (title, total) = (tier.title().to_owned(), pool.total.get());
+            report.total += total;
+            report.tiers.push(TierResult { title, total, counts, value });
+        }
+        report.add_times(view, order);
+        report.add_caveats(view, order);
+        report
+    }
+
+    fn add_times(&mut self, view: &NodeView<'_>, order: &ConcertOrder) {
+        if let Some(series) = view.sales().of_concert(Some(&order.concert)) {
+            let (first_ms, last_ms) = (series.first_sale_ms(), series.last_sale_ms());
+            // The history may begin in the middle of the sale.
+            if series.tickets() == self.all.sold + self.all.refunded {
+                self.facts.push(("First ticket", second_text(Timestamp::from_ms(first_ms))));
+                self.facts.push(("Selling took", duration_text(last_ms.saturating_sub(first_ms))));
+            }
+            self.facts.push(("Last ticket", second_text(Timestamp::from_ms(last_ms))));
+            let step_ms = series.curve(last_ms + 1_000).step_ms;
+            self.chart = SalesChart::new(&series.curve(last_ms + 2 * step_ms));
+        }
+        self.facts.extend(order.closed_at.map(|at| ("Sale closed", date_text(at))));
+        self.facts.push(("Report made", second_text(view.meta().as_of)));
+    }
+
+    fn add_caveats(&mut self, view: &NodeView<'_>, order: &ConcertOrder) {
+        if !order.has_ended(view.meta().as_of) {
+            self.caveats.push("The sale has not ended.".to_owned());
+        }
+        if self.all.held > 0 {
+            self.caveats.push(format!("{} tickets are on hold.", grouped(self.all.held)));
+        }
+        let regions = view.state().issuer().regions().iter();
+        let silent = regions.filter(|(region, record)| {
+            let counts = self.regions.contains_key(region);
+            counts && record.state != RegionState::WrittenOff && view.is_silent(region)
+        });
+        let silent = list_text(silent.map(|(region, _)| region));
+        if !silent.is_empty() {
+            self.caveats.push(format!("No report from {silent}: more may be sold there."));
+        }
+    }
+}
+
+/// `GET /console/concerts/{concert}/report`
+pub(super) async fn show_report(
+    State(context): State<Arc<ApiContext>>,
+    _: ConsoleOperator,
+    path: PathSegments,
+) -> Result<Response, Refusal> {
+    let concert: ConcertId = path.get(0, "concert")?;
+    let read = context.node.read(ReadConsistency::Leader, move |view| {
+        view.state().concerts().get(&concert).map(|order| ReportPage::of(view, order))
+    });
+    let shown = read.await?.ok_or_else(|| Refusal::not_found("concert"))?;
+    Ok(page(StatusCode::OK, &shown))
+}

@@ -1,0 +1,381 @@
+//! What the leader knows about the sale, as plain figures. Each has its age, by the leader's clock.
+//!
+//! Reading them blocks the node's thread. It takes one pass over the pools, which exist only around
+//! a sale, and never one over all concerts. Tickets come from the floors in the log, so they add up
+//! to the total and outlast a change of leader.
+
+use std::{
+    cmp::Reverse,
+    collections::{BTreeMap, BTreeSet},
+};
+
+use arbiter_api::{
+    ConcertOrder, ReplyMeta,
+    overview::{ConcertFigures, NextOpening, SalesCurve},
+    vitals::QueueVitals,
+};
+use quota_protocol::{
+    ConcertId, Issuer, PoolId, RegionId,
+    issuer::{Pool, RegionRecord, RegionState},
+};
+use region_api::Timestamp;
+
+use super::node_reports::RegionVitals;
+use crate::{
+    http::views::unsold,
+    limits::{LISTED_CONCERTS_MAX, RECENT_MOVES_MS, SALES_RATE_PERIOD_S, SALES_STALLED_MS},
+    node::NodeView,
+};
+
+/// The sale of the selected concerts in all regions: of one concert, or of all that are on sale.
+pub(super) struct SaleFacts {
+    /// The answering arbiter, and the present time.
+    pub(super) meta: ReplyMeta,
+    /// Whether all concerts on sale are selected.
+    pub(super) is_whole_sale: bool,
+    /// Number of selected concerts.
+    pub(super) selected: usize,
+    /// Number of those that are on sale.
+    pub(super) on_sale: usize,
+    /// The busiest of the selected concerts.
+    pub(super) busiest: Vec<ConcertFigures>,
+    /// The selected concert, if there is only one.
+    pub(super) only: Option<ConcertOrder>,
+    /// How long the sale that opened or was resumed last has been going on. `None` if all sales are
+    /// paused.
+    pub(super) opened_ms: Option<u64>,
+    pub(super) next_opening: Option<NextOpening>,
+    /// All tickets.
+    pub(super) total: u64,
+    /// Tickets that no region holds.
+    pub(super) unallocated: u64,
+    /// All regions, sorted by name.
+    pub(super) regions: Vec<RegionFacts>,
+    /// Time since this arbiter became the leader.
+    pub(super) elected_age_ms: u64,
+    pub(super) last_sale_age_ms: Option<u64>,
+    pub(super) history: SalesCurve,
+    /// Concerts on sale that an operator has paused.
+    pub(super) paused: BTreeSet<ConcertId>,
+    /// Concerts whose tickets an operator has stopped from moving.
+    pub(super) frozen: BTreeSet<ConcertId>,
+    /// After a restore of the arbiters: the regions that have not registered again.
+    pub(super) awaited: Option<Vec<RegionId>>,
+    /// Evidence that the arbiters have lost grants.
+    pub(super) forgotten: Option<String>,
+}
+
+/// One region. Its figures are those of its latest report.
+pub(super) struct RegionFacts {
+    pub(super) region: RegionId,
+    pub(super) state: RegionState,
+    /// Whether it has ever started.
+    pub(super) is_registered: bool,
+    /// Whether it has not reported for too long.
+    pub(super) is_silent: bool,
+    /// `None` if it has not reported to this leader.
+    pub(super) report_age_ms: Option<u64>,
+    /// Set if the region ignores the arbiters: the reason, and what to do.
+    pub(super) behind: Option<String>,
+    pub(super) held: u64,
+    pub(super) sold: u64,
+    /// Tickets that are free or on hold. The region can sell them without the arbiters.
+    pub(super) unsold: u64,
+    /// Buyers without a decision.
+    pub(super) waiting: Option<u64>,
+    /// The longest queues of the selected concerts.
+    pub(super) queues: Vec<QueueVitals>,
+    /// How long the first buyer has waited.
+    pub(super) longest_wait_ms: u64,
+    pub(super) sold_per_s: f64,
+    /// Tickets that the region received lately.
+    pub(super) received: u64,
+    /// Tickets that it returned lately.
+    pub(super) returned: u64,
+    pub(super) vitals: RegionVitals,
+}
+
+/// A concert with its sums over all tiers and regions.
+struct ConcertTally<'a> {
+    order: &'a ConcertOrder,
+    total: u64,
+    sold: u64,
+    waiting: u64,
+    /// Tickets sold in the period of the rate.
+    recent: u64,
+}
+
+type ConcertTallies<'a> = BTreeMap<ConcertId, ConcertTally<'a>>;
+
+impl SaleFacts {
+    /// Reads the figures of this moment. `None` if `concert` does not exist.
+    pub(super) fn of(
+        view: &NodeView<'_>,
+        concert: Option<ConcertId>,
+        mut vitals: BTreeMap<RegionId, RegionVitals>,
+    ) -> Option<Self> {
+        let (issuer, meta) = (view.state().issuer(), view.meta());
+        let now = meta.as_of;
+        let orders = match &concert {
+            Some(concert) => vec![view.state().concerts().get(concert)?],
+            None => concerts_with_pools(view).collect(),
+        };
+        let selected = orders.iter().filter(|order| concert.is_some() || is_on_sale(order, now));
+        let tally = |order| ConcertTally { order, total: 0, sold: 0, waiting: 0, recent: 0 };
+        let mut tallies: ConcertTallies =
+            selected.map(|order| (order.concert, tally(order))).collect();
+        let on_sale = || orders.iter().filter(|order| is_on_sale(order, now));
+        let opened_at = on_sale().filter(|order| !order.paused).map(|order| {
+            order.definition.sale_opens_at.max(order.resumed_at.unwrap_or(Timestamp::from_ms(0)))
+        });
+        let series = view.sales().of_concert(concert.as_ref());
+        let regions = issuer.regions().iter().map(|(region, record)| {
+            RegionFacts::new(view, region, record, vitals.remove(region).unwrap_or_default())
+        });
+        let only = tallies.values().next().filter(|_| tallies.len() == 1);
+        let mut facts = Self {
+            meta,
+            is_whole_sale: concert.is_none(),
+            selected: tallies.len(),
+            on_sale: on_sale().count(),
+            busiest: Vec::new(),
+            only: only.map(|tally| tally.order.clone()),
+            opened_ms: opened_at.max().map(|at| now.ms().saturating_sub(at.ms())),
+            next_opening: next_opening(&orders, now),
+            total: 0,
+            unallocated: 0,
+            regions: regions.collect(),
+            elected_age_ms: view.now_ms().saturating_sub(view.leader().elected_ms()),
+            last_sale_age_ms: series.map(|series| now.ms().saturating_sub(series.last_sale_ms())),
+            history: series.map(|series| series.curve(now.ms())).unwrap_or_default(),
+            paused: on_sale().filter(|order| order.paused).map(|order| order.concert).collect(),
+            frozen: BTreeSet::new(),
+            awaited: issuer.recovering().map(|regions| regions.iter().copied().collect()),
+            forgotten: issuer.forgotten().map(ToString::to_string),
+        };
+        facts.count_tickets(issuer, &mut tallies);
+        facts.count_recent(view, &mut tallies);
+        for region in &mut facts.regions {
+            region.count_buyers(view, &mut tallies, concert.is_some());
+        }
+        facts.busiest = busiest(tallies);
+        Some(facts)
+    }
+
+    fn count_tickets(&mut self, issuer: &Issuer, tallies: &mut ConcertTallies<'_>) {
+        for (concert, tally) in tallies {
+            for (_, pool) in pools_of(issuer, tally.order) {
+                tally.total += pool.total.get();
+                self.unallocated += pool.unallocated.get();
+                if pool.frozen {
+                    self.frozen.insert(*concert);
+                }
+                // Slices and regions are sorted alike, so one pass finds them all.
+                let mut regions = self.regions.iter_mut();
+                for (name, slice) in &pool.slices {
+                    let Some(region) = regions.find(|region| region.region == *name) else { break };
+                    let (sold, unsold) = (slice.floor.sold_net().get(), unsold(slice).get());
+                    tally.sold += sold;
+                    region.sold += sold;
+                    region.unsold += unsold;
+                    region.held += slice.floor.held().get().min(unsold);
+                }
+            }
+            self.total += tally.total;
+        }
+    }
+
+    /// Adds the sales and the moves of the latest seconds.
+    fn count_recent(&mut self, view: &NodeView<'_>, tallies: &mut ConcertTallies<'_>) {
+        for sale in view.sales().recent(self.meta.as_of.ms()) {
+            if let Some(tally) = tallies.get_mut(&sale.concert)
+                && let Some(region) = self.region_mut(Some(sale.region))
+            {
+                tally.recent += sale.tickets;
+                region.sold_per_s += sale.tickets as f64 / SALES_RATE_PERIOD_S as f64;
+            }
+        }
+        let since_ms = view.now_ms().saturating_sub(RECENT_MOVES_MS);
+        let moves = view.leader().moves().filter(|made| made.at_ms >= since_ms);
+        for made in moves.filter(|made| tallies.contains_key(&made.pool.concert)) {
+            if let Some(region) = self.region_mut(made.to) {
+                region.received += made.tickets.get();
+            }
+            if let Some(region) = self.region_mut(made.from) {
+                region.returned += made.tickets.get();
+            }
+        }
+    }
+
+    fn region_mut(&mut self, name: Option<RegionId>) -> Option<&mut RegionFacts> {
+        let index = self.regions.binary_search_by_key(&name?, |region| region.region).ok()?;
+        self.regions.get_mut(index)
+    }
+
+    /// Regions that report. Only their figures are recent.
+    pub(super) fn reporting(&self) -> impl Iterator<Item = &RegionFacts> + Clone {
+        self.regions.iter().filter(|region| region.is_reporting())
+    }
+
+    /// Regions that may be selling without the arbiters' knowledge.
+    pub(super) fn cut_off(&self) -> impl Iterator<Item = &RegionFacts> {
+        self.regions.iter().filter(|region| region.is_cut_off())
+    }
+
+    /// Buyers who wait, as far as regions report them.
+    pub(super) fn waiting(&self) -> u64 {
+        self.reporting().filter_map(|region| region.waiting).sum()
+    }
+
+    /// The same without the buyers of paused concerts.
+    pub(super) fn waiting_for_active_sales(&self) -> u64 {
+        let queues = self.reporting().flat_map(|region| &region.queues);
+        let paused = queues.filter(|queue| self.paused.contains(&queue.concert));
+        self.waiting().saturating_sub(paused.map(|queue| u64::from(queue.waiting)).sum())
+    }
+
+    /// Tickets that nobody has on hold.
+    pub(super) fn free(&self) -> u64 {
+        self.unallocated + self.reporting().map(|region| region.unsold - region.held).sum::<u64>()
+    }
+
+    /// Tickets that buyers are paying for.
+    pub(super) fn held(&self) -> u64 {
+        self.reporting().map(|region| region.held).sum()
+    }
+
+    /// Tickets sold in all regions, also in those that do not report.
+    pub(super) fn sold(&self) -> u64 {
+        self.regions.iter().map(|region| region.sold).sum()
+    }
+
+    /// Tickets sold in all regions per second.
+    pub(super) fn sold_per_s(&self) -> f64 {
+        self.reporting().fold(0.0, |sum, region| sum + region.sold_per_s)
+    }
+
+    /// How long nothing has been sold, if buyers wait for tickets that are left and it is too long.
+    pub(super) fn stalled_ms(&self) -> Option<u64> {
+        let since_sale_ms = self.last_sale_age_ms.unwrap_or(self.elected_age_ms);
+        let stalled_ms = since_sale_ms.min(self.opened_ms?);
+        let is_sale_due = self.waiting_for_active_sales() > 0 && self.free() + self.held() > 0;
+        (is_sale_due && stalled_ms >= SALES_STALLED_MS).then_some(stalled_ms)
+    }
+
+    /// Whether every ticket is sold.
+    pub(super) fn is_sold_out(&self) -> bool {
+        self.total > 0 && self.sold() >= self.total
+    }
+}
+
+impl RegionFacts {
+    fn new(
+        view: &NodeView<'_>,
+        region: &RegionId,
+        record: &RegionRecord,
+        vitals: RegionVitals,
+    ) -> Self {
+        let (leader, issuer) = (view.leader(), view.state().issuer());
+        let received_ms = leader.last_report_ms(region);
+        Self {
+            region: *region,
+            state: record.state,
+            is_registered: record.identity.is_some(),
+            is_silent: view.is_silent(region),
+            report_age_ms: received_ms.map(|at| view.now_ms().saturating_sub(at)),
+            behind: leader.behind(issuer, region).map(|behind| behind.to_string()),
+            held: 0,
+            sold: 0,
+            unsold: 0,
+            waiting: leader.waiting_buyers(region),
+            queues: Vec::new(),
+            longest_wait_ms: 0,
+            sold_per_s: 0.0,
+            received: 0,
+            returned: 0,
+            vitals,
+        }
+    }
+
+    fn count_buyers(
+        &mut self,
+        view: &NodeView<'_>,
+        tallies: &mut ConcertTallies<'_>,
+        is_one_concert: bool,
+    ) {
+        for (concert, queue) in self.vitals.queues() {
+            let Some(tally) = tallies.get_mut(&concert) else { continue };
+            if self.is_reporting() {
+                tally.waiting += u64::from(queue.waiting);
+            }
+            self.queues.push(queue);
+            for (id, _) in pools_of(view.state().issuer(), tally.order) {
+                let row = view.leader().row(&self.region, &id);
+                let waited_ms = row.map_or(0, |row| row.demand.waited_ms);
+                self.longest_wait_ms = self.longest_wait_ms.max(waited_ms);
+            }
+        }
+        if is_one_concert {
+            let waiting = self.queues.iter().map(|queue| u64::from(queue.waiting)).sum();
+            self.waiting = (!self.vitals.0.is_empty()).then_some(waiting);
+        }
+    }
+
+    /// Whether its figures are recent.
+    pub(super) fn is_reporting(&self) -> bool {
+        !self.is_silent && self.state != RegionState::WrittenOff
+    }
+
+    /// Whether the region has a database that may be selling, but does not report.
+    pub(super) fn is_cut_off(&self) -> bool {
+        self.is_silent && self.is_registered && self.state != RegionState::WrittenOff
+    }
+}
+
+/// Whether buyers can join the queue. A paused sale counts, too.
+pub(super) fn is_on_sale(order: &ConcertOrder, now: Timestamp) -> bool {
+    !order.has_ended(now) && order.definition.sale_opens_at <= now
+}
+
+/// The concerts that are on sale, will be soon, or are not settled yet.
+pub(super) fn concerts_with_pools<'a>(
+    view: &'a NodeView<'_>,
+) -> impl Iterator<Item = &'a ConcertOrder> {
+    let (state, mut previous) = (view.state(), None);
+    let names = state.issuer().pools().keys().map(|pool| pool.concert);
+    let names = names.filter(move |name| previous.replace(*name) != Some(*name));
+    names.filter_map(|name| state.concerts().get(&name))
+}
+
+/// The pools of a concert, in the order of its tiers.
+pub(super) fn pools_of<'a>(
+    issuer: &'a Issuer,
+    order: &'a ConcertOrder,
+) -> impl Iterator<Item = (PoolId, &'a Pool)> {
+    order.definition.tiers.iter().filter_map(|tier| {
+        let id = PoolId { concert: order.concert, tier: tier.tier.as_str().parse().ok()? };
+        Some((id, issuer.pools().get(&id)?))
+    })
+}
+
+fn next_opening(orders: &[&ConcertOrder], now: Timestamp) -> Option<NextOpening> {
+    let upcoming = orders.iter().filter(|order| !order.has_ended(now) && !is_on_sale(order, now));
+    let next = upcoming.min_by_key(|order| order.definition.sale_opens_at)?;
+    let (title, at) = (next.definition.title.clone(), next.definition.sale_opens_at);
+    Some(NextOpening { concert: next.concert, title, at })
+}
+
+fn busiest(tallies: ConcertTallies<'_>) -> Vec<ConcertFigures> {
+    let mut tallies = tallies.into_values().collect::<Vec<_>>();
+    tallies.sort_by_key(|tally| Reverse((tally.waiting + tally.recent, tally.sold)));
+    let figures = tallies.into_iter().take(LISTED_CONCERTS_MAX).map(|tally| ConcertFigures {
+        concert: tally.order.concert,
+        title: tally.order.definition.title.clone(),
+        paused: tally.order.paused,
+        total: tally.total,
+        sold: tally.sold,
+        waiting: tally.waiting,
+        sold_per_s: tally.recent as f64 / SALES_RATE_PERIOD_S as f64,
+    });
+    figures.collect()
+}
