@@ -19,7 +19,7 @@ CREATE TYPE reservation_state AS ENUM (
     'sold',
     'rejected',
     'expired',     -- not paid in time
-    'cancelled',   -- by the buyer
+    'cancelled',   -- by the buyer, or with the concert
     'voided',      -- ended because of too many polls
     'refunded',
     'alias'        -- a repeated join: `alias_of` is the entry of the reservation
@@ -78,9 +78,13 @@ CREATE TABLE concert (
     venue            text NOT NULL,
     starts_at        timestamptz,
     sale_opens_at    timestamptz NOT NULL,
-    sale_closes_at   timestamptz,
+    sale_closes_at   timestamptz,             -- `starts_at` if the definition has no other time
     closed_at        timestamptz,             -- when the sale had ended and every buyer had an answer
     cancelled_at     timestamptz,
+    voiding_due_at   timestamptz,             -- cancelled, and holds or valid tickets may be left: when to go on
+    voided_to_entry  bigint NOT NULL DEFAULT -1,      -- last reservation that the cancellation has dealt with
+    notice           text,                    -- message to everybody who waits
+    refundable       boolean NOT NULL DEFAULT false,  -- whether buyers may return tickets
     sale_paused      boolean NOT NULL DEFAULT false,  -- nobody gets tickets on hold, all keep their places
     hold_ms          bigint NOT NULL CHECK (hold_ms BETWEEN 1000 AND 86400000),
     max_per_order    smallint NOT NULL CHECK (max_per_order BETWEEN 1 AND 100),
@@ -92,6 +96,7 @@ CREATE TABLE concert (
     shards           smallint NOT NULL CHECK (shards BETWEEN 1 AND 1024),   -- queue shards; never changes
     version          bigint NOT NULL DEFAULT 1        -- raised by every change of this row or its tiers
 );
+CREATE INDEX concert_voiding ON concert (voiding_due_at) WHERE voiding_due_at IS NOT NULL;
 
 -- Price categories.
 CREATE TABLE tier (
@@ -203,9 +208,10 @@ CREATE TABLE reservation (
     arrival_ms      bigint NOT NULL,           -- time of the join, milliseconds since 1970
     state           reservation_state NOT NULL,
     reason          text CHECK (reason IN
-        ('sold_out', 'limit', 'sale_closed', 'too_many_polls', 'late_payment', 'held_elsewhere')),
+        ('sold_out', 'limit', 'sale_closed', 'too_many_polls', 'late_payment', 'held_elsewhere', 'concert_cancelled')),
     tier            smallint,                  -- NULL: no ticket was ever held
     quantity        smallint NOT NULL CHECK (quantity >= 1),
+    refunded_tickets smallint NOT NULL DEFAULT 0 CHECK (refunded_tickets BETWEEN 0 AND quantity), -- all: 'refunded'
     amount          bigint,                    -- price in minor units, fixed when the tickets are held
     held_at         timestamptz,
     pay_opens_at    timestamptz,               -- the buyer can pay from then on; NULL: at once
@@ -332,6 +338,7 @@ CREATE TABLE payment (
     amount        bigint NOT NULL,             -- minor units
     currency      text NOT NULL,
     status        text NOT NULL CHECK (status IN ('open', 'succeeded', 'cancelled', 'refunded')),
+    disputed      boolean NOT NULL DEFAULT false, -- the buyer's bank has taken the money back
     client_secret text NOT NULL,               -- authorises the buyer's browser at the provider
     checkout_url  text,                        -- the provider's payment page
     created_at    timestamptz NOT NULL DEFAULT now(),
@@ -372,21 +379,28 @@ CREATE TABLE webhook_event (
 );
 CREATE INDEX webhook_event_open ON webhook_event (try_after) WHERE processed_at IS NULL;
 
--- Refunds. Requested from the provider until it confirms them.
+-- Refunds. Requested from the provider until it confirms them. A payment has one for each time that
+-- some of its tickets were returned, and at most one that returns the rest.
 CREATE TABLE refund (
     refund_id       uuid PRIMARY KEY,          -- also the idempotency key at the provider
-    intent          text NOT NULL UNIQUE,      -- a payment is refunded once and in full
+    intent          text NOT NULL,
     concert_id      integer NOT NULL,
     entry           bigint NOT NULL,
     amount          bigint NOT NULL CHECK (amount > 0), -- minor units
+    currency        text NOT NULL,
+    is_last         boolean NOT NULL DEFAULT true, -- returns all that is left of the payment
     reason          text NOT NULL,
     provider_refund text,                      -- the provider's id of the refund
     created_at      timestamptz NOT NULL DEFAULT now(),
     done_at         timestamptz,               -- when the provider confirmed it
+    disputed        boolean NOT NULL DEFAULT false, -- waits for the end of a dispute
     attempts        integer NOT NULL DEFAULT 0,
     try_after       timestamptz NOT NULL DEFAULT now()
 );
 CREATE INDEX refund_open ON refund (try_after) WHERE done_at IS NULL;
+CREATE UNIQUE INDEX refund_last ON refund (intent) WHERE is_last;
+CREATE INDEX refund_intent ON refund (intent);
+CREATE INDEX refund_concert ON refund (concert_id, refund_id);
 
 -- Calls per second that the region may make to the payment provider. One row, or none without a limit.
 -- Follow-ups are calls that close the payments of expired holds, and refunds.
@@ -408,6 +422,7 @@ CREATE TABLE ticket (
     status      text NOT NULL CHECK (status IN ('valid', 'void', 'used')),
     issued_at   timestamptz NOT NULL DEFAULT now(),
     used_at     timestamptz,                   -- when it was checked at the entrance
+    refund_id   uuid,                          -- it was refunded; also a row of `refund` if we send money back
     changed_in  bigint NOT NULL DEFAULT pg_current_xact_id()::text::bigint, -- transaction of the last change
     UNIQUE (concert_id, entry, number),
     FOREIGN KEY (concert_id, entry) REFERENCES reservation,
@@ -450,10 +465,10 @@ CREATE TABLE notification (
     notification_id uuid PRIMARY KEY,          -- the receiver recognises repeated deliveries by it
     channel         text NOT NULL CHECK (channel IN ('mail', 'webhook')),
     event           text NOT NULL CHECK (event IN
-        ('tickets.held', 'order.paid', 'order.refunded', 'payment.returned', 'ticket.checked_in')),
+        ('tickets.held', 'order.paid', 'order.refunded', 'tickets.refunded', 'payment.returned', 'ticket.checked_in')),
     concert_id      integer NOT NULL,
     entry           bigint NOT NULL,           -- of the reservation
-    refund_id       uuid,                      -- for `payment.returned`
+    refund_id       uuid,                      -- for `payment.returned` and the refunds of tickets
     ticket_id       uuid,                      -- for `ticket.checked_in`
     state           text NOT NULL DEFAULT 'waiting' CHECK (state IN ('waiting', 'delivered', 'obsolete', 'failed')),
     created_at      timestamptz NOT NULL DEFAULT now(),
@@ -467,7 +482,8 @@ CREATE INDEX notification_due ON notification (channel, try_after) WHERE state =
 -- ticket, whatever its statistics say.
 CREATE VIEW sold_ticket AS
 SELECT t.ticket_id, t.changed_in, c.concert, n.name AS tier, t.tier AS tier_no, t.number, t.status, t.issued_at, t.used_at,
-       t.entry, r.arrival_ms, r.user_hash, r.quantity, r.identity_hash, r.signed_id, r.amount, n.price_currency, r.intent
+       t.entry, r.arrival_ms, r.user_hash, r.quantity, r.identity_hash, r.signed_id, r.amount, n.price_currency, r.intent,
+       t.refund_id IS NOT NULL AS refunded
 FROM ticket t
 CROSS JOIN LATERAL (
     SELECT * FROM reservation r WHERE r.concert_id = t.concert_id AND r.entry = t.entry LIMIT 1
@@ -495,6 +511,9 @@ CREATE TABLE ticket_copy (
     status        text NOT NULL CHECK (status IN ('valid', 'void', 'used')),
     issued_at     timestamptz NOT NULL,
     used_at       timestamptz,
+    refunded      boolean NOT NULL DEFAULT false, -- void for good, also after a dispute is won
+    -- NULL: the concert is not cancelled. True: this region refunds it if the selling one is written off.
+    refund_owed   boolean,
     use_to_report boolean                      -- true: this region admitted it, and the selling one does not know
 );
 CREATE INDEX ticket_copy_user ON ticket_copy (user_hash);
@@ -502,6 +521,20 @@ CREATE INDEX ticket_copy_identity ON ticket_copy (identity_hash) WHERE identity_
 CREATE INDEX ticket_copy_ended ON ticket_copy (concert) WHERE status <> 'valid';
 CREATE INDEX ticket_copy_intent ON ticket_copy (intent);
 CREATE INDEX ticket_copy_use_to_report ON ticket_copy (region) WHERE use_to_report;
+CREATE INDEX ticket_copy_not_cancelled ON ticket_copy (concert) WHERE refund_owed IS NULL;
+CREATE INDEX ticket_copy_refund_owed ON ticket_copy (region, issued_at) WHERE refund_owed;
+
+-- Copies of a cancelled concert stay void, also if the selling region has not heard of the cancellation yet.
+CREATE FUNCTION void_cancelled_copy() RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN
+    IF EXISTS (SELECT FROM concert c WHERE c.concert = NEW.concert AND c.cancelled_at IS NOT NULL) THEN
+        NEW.status := 'void';
+        NEW.refund_owed := coalesce(NEW.refund_owed, true);
+    END IF;
+    RETURN NEW;
+END $$;
+CREATE TRIGGER ticket_copy_cancelled BEFORE INSERT OR UPDATE ON ticket_copy
+    FOR EACH ROW EXECUTE FUNCTION void_cancelled_copy();
 
 -- How far the tickets of another region are copied.
 CREATE TABLE copied_region (

@@ -1,9 +1,10 @@
-//! `ops concert …`: creates, lists, shows, pauses and closes concerts. [`excess_orders`] has
-//! `excess`.
+//! `ops concert …`: creates, lists, shows, pauses, closes and reopens concerts.
+//! [`cancellation`] has `cancel`, and [`excess_orders`] has `excess`.
 //!
 //! With arbiters, a concert exists in every region, and commands return when all reachable regions
 //! have applied the change. A standalone region has its own concerts and their whole quota.
 
+use crate::cancellation::{self, CancelArgs};
 use crate::cli::CommandContext;
 use crate::excess_orders::{self, ExcessArgs};
 use crate::output;
@@ -15,7 +16,8 @@ use harness::cluster::arbiter_client::ArbiterClient;
 use harness::cluster::client::{self, AdminClient};
 use harness::cluster::{ClusterFile, RegionAccess};
 use region_api::wire::{
-    Concert, ConcertDefinition, ConcertList, ConcertState, TierAvailability, TierDefinition,
+    Concert, ConcertDefinition, ConcertList, ConcertState, NoticeRequest, ReopenRequest,
+    TierAvailability, TierDefinition,
 };
 use region_api::{ConcertName, Currency, Money, RegionName, TierName, Timestamp};
 use serde_json::{Value, json};
@@ -54,6 +56,27 @@ enum ConcertSubcommand {
     Resume(ConcertSelection),
     /// End the sale and reject all waiting buyers
     Close(ConcertSelection),
+    /// Open a closed sale again. Buyers who were rejected have to join again
+    Reopen {
+        #[command(flatten)]
+        selection: ConcertSelection,
+        /// New end of the sale: RFC 3339. Required if the former one has passed
+        #[arg(long, value_parser = parse_time)]
+        closes: Option<Timestamp>,
+    },
+    /// Cancel the concert for good and refund all orders. Run it again to see the account
+    Cancel(CancelArgs),
+    /// Show a message to everybody who waits, on the pages and in the API
+    Notice {
+        #[command(flatten)]
+        selection: ConcertSelection,
+        /// One line of up to 300 characters. It is not translated
+        #[arg(required_unless_present = "remove")]
+        text: Option<String>,
+        /// Remove the message
+        #[arg(long, conflicts_with = "text")]
+        remove: bool,
+    },
     /// List orders above a buyer's ticket limit, which can be sold while a region is away, and
     /// refund them
     Excess(ExcessArgs),
@@ -80,7 +103,7 @@ struct CreateArgs {
     /// Start of the sale: RFC 3339, or now
     #[arg(long, default_value = "now", value_parser = parse_time)]
     opens: Timestamp,
-    /// End of the sale: RFC 3339 [default: when all tickets are sold]
+    /// End of the sale: RFC 3339 [default: the start of the concert]
     #[arg(long, value_parser = parse_time)]
     closes: Option<Timestamp>,
     /// Start of the concert: RFC 3339
@@ -110,6 +133,9 @@ struct CreateArgs {
     /// Require a solved challenge for a new session
     #[arg(long)]
     challenge: bool,
+    /// Let buyers return unused tickets until the concert starts
+    #[arg(long)]
+    refundable: bool,
     /// Length of the waitlist as a multiple of the unsold tickets, at least 1 [default: no limit]
     #[arg(long)]
     waitlist_factor: Option<f64>,
@@ -137,6 +163,7 @@ pub async fn run(context: &CommandContext, args: ConcertArgs) -> Result<()> {
         }
         ConcertSubcommand::Demo => ensure_demo(&cluster).await,
         ConcertSubcommand::List => list(context, &cluster).await,
+        ConcertSubcommand::Cancel(cancel) => cancellation::run(context, &cluster, cancel).await,
         ConcertSubcommand::Excess(excess) => excess_orders::run(context, &cluster, excess).await,
         ConcertSubcommand::Show(selection) => print(
             context,
@@ -156,7 +183,37 @@ pub async fn run(context: &CommandContext, args: ConcertArgs) -> Result<()> {
             };
             print(context, &change_sale(&cluster, &selection, "close", is_closed).await?)
         }
+        ConcertSubcommand::Reopen { selection, closes } => {
+            let body = ReopenRequest { sale_closes_at: closes };
+            let is_open = |shown: &Concert| {
+                shown.state != ConcertState::Closed
+                    && closes.is_none_or(|at| shown.sale_closes_at == Some(at))
+            };
+            print(context, &change_sale_with(&cluster, &selection, "reopen", &body, is_open).await?)
+        }
+        ConcertSubcommand::Notice { selection, text, .. } => {
+            print(context, &set_notice(&cluster, &selection, text).await?)
+        }
     }
+}
+
+/// Sets or removes the message to waiting buyers, and returns the concert as buyers see it.
+async fn set_notice(
+    cluster: &ClusterFile,
+    selection: &ConcertSelection,
+    notice: Option<String>,
+) -> Result<Concert> {
+    let (path, body) =
+        (format!("/v1/concerts/{}/notice", selection.name), NoticeRequest { notice });
+    let mut region = cluster.region(selection.region.as_ref())?;
+    if cluster.arbiters.is_empty() {
+        let _: Value = AdminClient::of(region)?.put(&path, &body).await?;
+    } else {
+        let _: CommandReply = ArbiterClient::of(cluster)?.put(&path, &body).await?;
+        let is_shown = |shown: &Concert| shown.notice == body.notice;
+        region = wait_until_applied(cluster, region, &selection.name, is_shown).await?;
+    }
+    fetch_concert(region, &selection.name).await
 }
 
 /// Pauses, resumes or closes a sale and returns the concert as buyers see it.
@@ -166,12 +223,23 @@ async fn change_sale(
     action: &str,
     is_applied: impl Fn(&Concert) -> bool,
 ) -> Result<Concert> {
+    change_sale_with(cluster, selection, action, &json!({}), is_applied).await
+}
+
+/// Like [`change_sale`], for an action with a body.
+async fn change_sale_with(
+    cluster: &ClusterFile,
+    selection: &ConcertSelection,
+    action: &str,
+    body: &impl serde::Serialize,
+    is_applied: impl Fn(&Concert) -> bool,
+) -> Result<Concert> {
     let path = format!("/v1/concerts/{}/{action}", selection.name);
     let mut region = cluster.region(selection.region.as_ref())?;
     if cluster.arbiters.is_empty() {
-        let _: Value = AdminClient::of(region)?.post(&path, &json!({})).await?;
+        let _: Value = AdminClient::of(region)?.post(&path, body).await?;
     } else {
-        let _: CommandReply = ArbiterClient::of(cluster)?.post(&path, &json!({})).await?;
+        let _: CommandReply = ArbiterClient::of(cluster)?.post(&path, body).await?;
         region = wait_until_applied(cluster, region, &selection.name, is_applied).await?;
     }
     fetch_concert(region, &selection.name).await
@@ -209,6 +277,7 @@ pub async fn ensure_demo(cluster: &ClusterFile) -> Result<()> {
         max_per_identity: None,
         guests: true,
         challenge: false,
+        refundable: true,
         waitlist_factor: None,
         shards: None,
         tiers: vec![
@@ -271,7 +340,8 @@ fn matches_definition(shown: &Concert, definition: &ConcertDefinition) -> bool {
     shown.title == definition.title
         && shown.venue == definition.venue
         && shown.sale_opens_at == definition.sale_opens_at
-        && shown.sale_closes_at == definition.sale_closes_at
+        && shown.sale_closes_at == definition.sale_ends_at()
+        && shown.refundable == definition.refundable
         && shown.hold_ms == definition.hold_ms
         && (shown.max_per_order, shown.max_per_person)
             == (definition.max_per_order, definition.max_per_person)
@@ -352,6 +422,9 @@ fn print_table(concert: &Concert) {
         concert.queue.waiting,
         state_text(concert.as_of)
     ));
+    if let Some(notice) = &concert.notice {
+        output::line(format_args!("notice: {notice}"));
+    }
     let mut table = output::table(&["tier", "title", "price", "availability"]);
     for tier in &concert.tiers {
         let price = format!("{} {} (minor units)", tier.price.amount, tier.price.currency.as_str());
@@ -379,6 +452,7 @@ fn definition_of(create: &CreateArgs) -> ConcertDefinition {
         max_per_identity: create.max_per_identity,
         guests: !create.no_guests,
         challenge: create.challenge,
+        refundable: create.refundable,
         waitlist_factor: create.waitlist_factor,
         shards: create.shards,
         tiers: create.tiers.clone(),

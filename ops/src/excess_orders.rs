@@ -113,7 +113,7 @@ pub async fn run(context: &CommandContext, cluster: &ClusterFile, args: ExcessAr
 async fn refund(cluster: &ClusterFile, name: &ConcertName, order: &ExcessOrder) -> Result<bool> {
     let reason =
         format!("{} tickets of one {}, of at most {}", order.bought, order.limited, order.most);
-    let body = RefundOrderRequest { entry: order.entry, reason };
+    let body = RefundOrderRequest { entry: order.entry, ticket_numbers: None, reason };
     let region = AdminClient::of(cluster.region(Some(&order.region))?)?;
     let path = format!("/v1/concerts/{name}/refund-order");
     let answer: RefundOrderAnswer = region.post(&path, &body).await?;
@@ -165,7 +165,7 @@ pub fn find_excess_orders(books: &[ConcertBooks]) -> Vec<ExcessOrder> {
             excess.push(ExcessOrder {
                 region: region.clone(),
                 entry: order.entry,
-                tickets: order.quantity.into(),
+                tickets: (order.quantity - order.refunded_tickets).into(),
                 limited,
                 buyer,
                 bought,
@@ -177,7 +177,7 @@ pub fn find_excess_orders(books: &[ConcertBooks]) -> Vec<ExcessOrder> {
 }
 
 fn count_tickets(orders: &[(&RegionName, &ReservationRow)]) -> i64 {
-    orders.iter().map(|(_, order)| i64::from(order.quantity)).sum()
+    orders.iter().map(|(_, order)| i64::from(order.quantity - order.refunded_tickets)).sum()
 }
 
 fn print_table(orders: &[ExcessOrder]) {

@@ -6,6 +6,7 @@
 pub mod arbiter;
 pub mod backup;
 pub mod bench;
+pub mod cancellation;
 pub mod cargo;
 pub mod cli;
 pub mod concert;
@@ -31,6 +32,7 @@ pub mod status;
 pub mod test;
 pub mod test_sale;
 pub mod ticket;
+pub mod ticket_refund;
 pub mod up;
 pub mod verify;
 pub mod webhook;

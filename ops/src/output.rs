@@ -128,6 +128,11 @@ impl ProgressStep {
         Self { bar, what }
     }
 
+    /// Shows how far the step has come.
+    pub fn show(&self, progress: impl std::fmt::Display) {
+        self.bar.set_message(format!("{} {progress}", self.what));
+    }
+
     /// Marks the step as done and prints its result.
     pub fn done(self, result: impl std::fmt::Display) {
         self.bar.finish_and_clear();

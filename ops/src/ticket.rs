@@ -1,9 +1,11 @@
 //! `ops ticket check`: verifies a ticket's signature offline, with the seller's public key.
 //!
 //! Only the ticket's region knows whether the ticket is void or was already used.
+//! [`ticket_refund`] has `ops ticket refund`.
 
 use crate::cli::{CommandContext, CommandFailure};
 use crate::output;
+use crate::ticket_refund::{self, RefundArgs};
 use anyhow::Result;
 use region_api::{PublicKey, TicketCode};
 use serde_json::json;
@@ -20,6 +22,8 @@ pub struct TicketArgs {
 enum TicketSubcommand {
     /// Check offline whether a ticket is genuine
     Check(CheckArgs),
+    /// Refund an order, or some of its tickets
+    Refund(RefundArgs),
 }
 
 #[derive(Debug, clap::Args)]
@@ -32,9 +36,16 @@ struct CheckArgs {
     keys: Vec<PathBuf>,
 }
 
+/// Runs the subcommand.
+pub async fn run(context: &CommandContext, args: TicketArgs) -> Result<()> {
+    match args.command {
+        TicketSubcommand::Check(args) => check_code(context, &args),
+        TicketSubcommand::Refund(args) => ticket_refund::run(context, args).await,
+    }
+}
+
 /// Prints the result. A ticket that is not genuine is a failed check.
-pub fn run(context: &CommandContext, args: TicketArgs) -> Result<()> {
-    let TicketSubcommand::Check(args) = args.command;
+fn check_code(context: &CommandContext, args: &CheckArgs) -> Result<()> {
     let keys = args.keys.iter().map(|path| read_keys(path)).collect::<Result<Vec<_>>>()?.concat();
     let checked = TicketCode::verify(read(&args.code)?.trim(), &keys);
     if context.json {
@@ -93,10 +104,7 @@ mod tests {
             let args = CheckArgs { code: code.to_owned(), keys: vec![key.to_owned()] };
             let home =
                 harness::cluster::home::ClusterHome::new(Some(folder.path().to_owned())).unwrap();
-            let ended = run(
-                &CommandContext { json: false, home },
-                TicketArgs { command: TicketSubcommand::Check(args) },
-            );
+            let ended = check_code(&CommandContext { json: false, home }, &args);
             ended.map_err(|error| (CommandFailure::exit_code(&error), error.to_string()))
         };
         let good = ticket.sign(&signer);

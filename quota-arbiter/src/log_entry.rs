@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use arbiter_api::TicketPlace;
 use quota_protocol::{ConcertId, PoolId, QuotaCommand, RegionId, Tickets};
-use region_api::wire::ConcertDefinition;
+use region_api::{Timestamp, wire::ConcertDefinition};
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 use thiserror::Error;
 use uuid::Uuid;
@@ -76,6 +76,25 @@ pub enum OperatorCommand {
     CloseConcert {
         /// The concert.
         concert: ConcertId,
+    },
+    /// Opens a closed sale again.
+    ReopenConcert {
+        /// The concert.
+        concert: ConcertId,
+        /// When it closes again; `None`: at the time in its definition.
+        sale_closes_at: Option<Timestamp>,
+    },
+    /// Cancels a concert for good: every region ends its sale and refunds all orders.
+    CancelConcert {
+        /// The concert.
+        concert: ConcertId,
+    },
+    /// Sets the message to everybody who waits.
+    SetNotice {
+        /// The concert.
+        concert: ConcertId,
+        /// The message; `None` removes it.
+        notice: Option<String>,
     },
     /// Pauses or resumes the sale of a concert in all regions.
     PauseConcert {

@@ -75,6 +75,12 @@ pub const TICKET_CHECK_WAIT: Duration = Duration::from_secs(2);
 pub const TICKET_COPIES_PER_MESSAGE: usize = 2_000;
 /// Longest time from a hold until its money arrives: the provider closes payment pages after a day.
 pub const PAYMENT_LIFE: Duration = Duration::from_secs(26 * 3600);
+/// Providers forget an idempotency key after 24 hours. An older refund is looked up before it is
+/// requested; an hour is left for clocks and slow requests.
+pub(crate) const IDEMPOTENCY_KEY_LIFE: Duration = Duration::from_secs(23 * 3600);
+/// Reservations, and copied tickets, in one transaction of a cancellation: it ends in a fraction of
+/// a second, so that buyers' payments do not wait long for their rows.
+pub(crate) const CANCELLATION_BATCH_MAX: i64 = 200;
 /// Reservations of one buyer in an overview: more than a person makes in a year.
 pub const OVERVIEW_RESERVATIONS_MAX: usize = 200;
 /// Copied tickets of one buyer in an overview: as many as a concert may allow one person.

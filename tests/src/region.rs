@@ -56,6 +56,7 @@ pub fn definition(totals: &[u64], shards: u16) -> ConcertDefinition {
         max_per_identity: None,
         guests: true,
         challenge: false,
+        refundable: false,
         waitlist_factor: None,
         shards: Some(shards),
         tiers: totals.iter().enumerate().map(tier).collect(),

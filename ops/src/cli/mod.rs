@@ -70,7 +70,7 @@ enum OpsCommand {
     Sandbox(crate::sandbox::SandboxArgs),
     /// Run a mail server that delivers nothing and shows its mails in a browser
     MailViewer(crate::mail_viewer::MailViewerArgs),
-    /// Check whether tickets are genuine
+    /// Check whether tickets are genuine, and refund them
     Ticket(crate::ticket::TicketArgs),
     /// Show the messages to the seller's own system, and send them again
     Webhook(crate::webhook::WebhookArgs),
@@ -134,7 +134,7 @@ async fn dispatch(context: &CommandContext, command: OpsCommand) -> anyhow::Resu
         OpsCommand::Edge(args) => crate::edge::run(context, args).await,
         OpsCommand::Sandbox(args) => crate::sandbox::run(context, args).await,
         OpsCommand::MailViewer(args) => crate::mail_viewer::run(context, args).await,
-        OpsCommand::Ticket(args) => crate::ticket::run(context, args),
+        OpsCommand::Ticket(args) => crate::ticket::run(context, args).await,
         OpsCommand::Webhook(args) => crate::webhook::run(context, args).await,
     }
 }

@@ -9,6 +9,7 @@ use arbiter_api::{CommittedLogItem, CommittedLogPage, ConcertOrder, LogBaseState
 use harness::cluster::ArbiterAccess;
 use harness::cluster::arbiter_client::ArbiterClient;
 use quota_protocol::{ConcertId, Issuer, PoolId, QuotaCommand, RegionId, Tickets};
+use region_api::Timestamp;
 use region_api::wire::ConcertDefinition;
 use serde::Deserialize;
 use serde_json::Value;
@@ -147,6 +148,25 @@ pub enum LoggedOrder {
     CloseConcert {
         /// Concert name.
         concert: ConcertId,
+    },
+    /// Opens a closed sale again.
+    ReopenConcert {
+        /// Concert name.
+        concert: ConcertId,
+        /// When it closes again; `None`: at the time in its definition.
+        sale_closes_at: Option<Timestamp>,
+    },
+    /// Cancels a concert for good: every region ends its sale and refunds all orders.
+    CancelConcert {
+        /// Concert name.
+        concert: ConcertId,
+    },
+    /// Sets the message to everybody who waits.
+    SetNotice {
+        /// Concert name.
+        concert: ConcertId,
+        /// The message; `None` removes it.
+        notice: Option<String>,
     },
     /// Pauses or resumes the sale; changes no quota.
     PauseConcert {

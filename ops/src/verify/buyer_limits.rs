@@ -66,7 +66,7 @@ pub fn invariant_buyer_limits(books: &[ConcertBooks], problems: &mut ProblemList
             for (kind, buyer, most) in buyers {
                 let total = totals.entry((concert, kind, buyer)).or_default();
                 total.most = i64::from(most);
-                total.tickets += i64::from(row.quantity);
+                total.tickets += i64::from(row.quantity - row.refunded_tickets);
                 total.holds.push(TicketHold {
                     region: books.state.region.as_str(),
                     held_at: row.held_at,

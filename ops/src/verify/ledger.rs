@@ -118,7 +118,7 @@ pub fn invariant_state_is_in_the_ledger(books: &ConcertBooks, problems: &mut Pro
         let quantity = i64::from(row.quantity);
         let expected = match row.state {
             ReservationRowState::Held | ReservationRowState::Expiring => (quantity, 0),
-            ReservationRowState::Sold => (0, quantity),
+            ReservationRowState::Sold => (0, quantity - i64::from(row.refunded_tickets)),
             _ => (0, 0),
         };
         if (sums.held(), sums.kept()) != expected {
@@ -259,7 +259,7 @@ pub fn invariant_sales_rollup(books: &ConcertBooks, problems: &mut ProblemList) 
 }
 
 /// Checks that sold reservations have exactly their numbered tickets, owned by the buyer, and
-/// others have no valid tickets.
+/// others have no valid tickets. Refunded tickets and those of a disputed payment are void.
 pub fn invariant_tickets(books: &ConcertBooks, problems: &mut ProblemList) {
     use region_api::wire::TicketStatus;
     const INVARIANT: &str = "invariant_tickets";
@@ -267,17 +267,20 @@ pub fn invariant_tickets(books: &ConcertBooks, problems: &mut ProblemList) {
     let reservations: HashMap<i64, &ReservationRow> =
         books.reservations.iter().map(|row| (row.entry, row)).collect();
     let mut good: HashMap<i64, Vec<i16>> = HashMap::new();
+    let mut refunded: HashMap<i64, Vec<i16>> = HashMap::new();
+    let disputed = books.payments.iter().filter(|payment| payment.disputed);
+    let disputed: HashSet<&String> = disputed.map(|payment| &payment.intent).collect();
     for ticket in &books.tickets {
         let Some(row) = reservations.get(&ticket.entry) else {
-            problems.add(
-                INVARIANT,
-                &place,
-                format!("ticket {} has no reservation", ticket.ticket_id),
-            );
+            let detail = format!("ticket {} has no reservation", ticket.ticket_id);
+            problems.add(INVARIANT, &place, detail);
             continue;
         };
         if ticket.status != TicketStatus::Void {
             good.entry(ticket.entry).or_default().push(ticket.number);
+        }
+        if ticket.refund_id.is_some() {
+            refunded.entry(ticket.entry).or_default().push(ticket.number);
         }
         let holder = row.identity_hash.unwrap_or(row.user_hash);
         if ticket.holder_hash != holder || Some(ticket.tier) != row.tier {
@@ -294,20 +297,18 @@ pub fn invariant_tickets(books: &ConcertBooks, problems: &mut ProblemList) {
     for row in &books.reservations {
         let mut numbers = good.remove(&row.entry).unwrap_or_default();
         numbers.sort_unstable();
-        let expected: Vec<i16> = if row.state == ReservationRowState::Sold {
-            (1..=row.quantity).collect()
-        } else {
-            Vec::new()
-        };
-        if numbers != expected {
-            problems.add(
-                INVARIANT,
-                &place,
-                format!(
-                    "entry {} is {:?} with {} tickets, its valid tickets are {numbers:?}",
-                    row.entry, row.state, row.quantity
-                ),
+        let refunded = refunded.remove(&row.entry).unwrap_or_default();
+        let is_disputed = row.intent.as_ref().is_some_and(|intent| disputed.contains(intent));
+        let admits = row.state == ReservationRowState::Sold && !is_disputed;
+        let expected: Vec<i16> =
+            (1..=row.quantity).filter(|number| admits && !refunded.contains(number)).collect();
+        if numbers != expected || refunded.len() != row.refunded_tickets as usize {
+            let ReservationRow { entry, state, quantity, refunded_tickets, .. } = row;
+            let detail = format!(
+                "entry {entry} is {state:?} with {quantity} tickets, {refunded_tickets} of them \
+                 refunded; its valid tickets are {numbers:?}, its refunded ones {refunded:?}"
             );
+            problems.add(INVARIANT, &place, detail);
         }
     }
 }

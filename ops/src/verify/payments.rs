@@ -5,50 +5,71 @@ use super::concert_books::ConcertBooks;
 use super::problems::ProblemList;
 use super::proof::{self, LostRegions};
 use harness::sandbox::ProviderPayment;
-use region_api::wire::ledger::{PaymentRow, PaymentStatus, ReservationRowState};
+use region_api::wire::ledger::{PaymentRow, PaymentStatus, RefundRow, ReservationRowState};
 use std::collections::{HashMap, HashSet};
 
-/// Checks that every sold reservation has exactly one payment of its price, and that every other
-/// successful payment is refunded in full.
+/// The refunds of one payment. Amounts are in minor units.
+#[derive(Debug, Clone, Copy, Default)]
+struct PaymentRefunds {
+    /// All that are decided.
+    amount: i64,
+    /// Those that the provider has confirmed.
+    done_amount: i64,
+    /// One of them returns all that is left.
+    has_last: bool,
+    is_last_done: bool,
+}
+
+fn refunds_by_intent<'a>(
+    rows: impl Iterator<Item = &'a RefundRow>,
+) -> HashMap<&'a str, PaymentRefunds> {
+    let mut by_intent: HashMap<&str, PaymentRefunds> = HashMap::new();
+    for row in rows {
+        let (refunds, is_done) = (by_intent.entry(&row.intent).or_default(), row.done_at.is_some());
+        refunds.amount += row.amount;
+        refunds.done_amount += if is_done { row.amount } else { 0 };
+        refunds.has_last |= row.is_last;
+        refunds.is_last_done |= row.is_last && is_done;
+    }
+    by_intent
+}
+
+/// Checks that every sold reservation has exactly one payment, of which the price of its unrefunded
+/// tickets is left, and that every other successful payment is refunded in full.
 pub fn invariant_payments(books: &ConcertBooks, problems: &mut ProblemList) {
     const INVARIANT: &str = "invariant_payments";
     let place = books.label();
-    let refunded: HashMap<&str, i64> =
-        books.refunds.iter().map(|row| (row.intent.as_str(), row.amount)).collect();
-    let mut kept: HashMap<i64, Vec<&PaymentRow>> = HashMap::new();
+    let refunded = refunds_by_intent(books.refunds.iter());
+    // By entry: its payments, each with what is left of it.
+    let mut kept: HashMap<i64, Vec<(&str, i64)>> = HashMap::new();
     for payment in &books.payments {
-        match refunded.get(payment.intent.as_str()) {
-            Some(amount) if *amount != payment.amount => {
-                let detail =
-                    format!("{} received {} and refunds {amount}", payment.intent, payment.amount);
-                problems.add(INVARIANT, &place, detail);
-            }
-            Some(_) => {}
-            None if payment.status == PaymentStatus::Succeeded => {
-                kept.entry(payment.entry).or_default().push(payment)
-            }
-            None => {}
+        let refunds = refunded.get(payment.intent.as_str()).copied().unwrap_or_default();
+        let left = payment.amount - refunds.amount;
+        if left < 0 || refunds.has_last && left > 0 {
+            let (intent, received) = (&payment.intent, payment.amount);
+            let detail = format!("{intent} received {received} and refunds {}", refunds.amount);
+            problems.add(INVARIANT, &place, detail);
+        } else if !refunds.has_last && payment.status == PaymentStatus::Succeeded {
+            kept.entry(payment.entry).or_default().push((&payment.intent, left));
         }
     }
     for row in &books.reservations {
         let payments = kept.remove(&row.entry).unwrap_or_default();
-        let price = row.amount.unwrap_or(0);
+        let (price, quantity) = (row.amount.unwrap_or(0), i64::from(row.quantity.max(1)));
+        let price = price - price / quantity * i64::from(row.refunded_tickets);
         if row.state == ReservationRowState::Sold {
-            let paid: i64 = payments.iter().map(|payment| payment.amount).sum();
+            let paid: i64 = payments.iter().map(|(_, left)| left).sum();
             if paid != price || payments.len() > 1 {
-                let intents: Vec<(&str, i64)> =
-                    payments.iter().map(|p| (p.intent.as_str(), p.amount)).collect();
                 problems.add(
                     INVARIANT,
                     &place,
                     format!(
-                        "entry {} is sold for {price}, its unrefunded payments are {intents:?}",
+                        "entry {} is sold for {price}, its unrefunded payments are {payments:?}",
                         row.entry
                     ),
                 );
             }
-        } else if let Some(payment) = payments.first() {
-            let (intent, amount) = (&payment.intent, payment.amount);
+        } else if let Some((intent, amount)) = payments.first() {
             problems.add(
                 INVARIANT,
                 &place,
@@ -63,7 +84,7 @@ pub fn invariant_payments(books: &ConcertBooks, problems: &mut ProblemList) {
         problems.add(
             INVARIANT,
             &place,
-            format!("{} is unrefunded for entry {entry}, which does not exist", payments[0].intent),
+            format!("{} is unrefunded for entry {entry}, which does not exist", payments[0].0),
         );
     }
 }
@@ -81,9 +102,7 @@ pub fn invariant_provider(
         provider.iter().map(|row| (row.intent.as_str(), row)).collect();
     let mut known_intents: HashSet<&str> = HashSet::new();
     // After a write-off, another region refunds what the lost one had received.
-    let refunds = books.iter().flat_map(|books| &books.refunds);
-    let refunds: HashMap<&str, bool> =
-        refunds.map(|row| (row.intent.as_str(), row.done_at.is_some())).collect();
+    let refunds = refunds_by_intent(books.iter().flat_map(|books| &books.refunds));
     for books in books {
         let place = books.label();
         let sold: HashSet<i64> = books
@@ -106,49 +125,9 @@ pub fn invariant_provider(
                 );
                 continue;
             };
-            if row.amount != payment.amount {
-                problems.add(
-                    INVARIANT,
-                    &place,
-                    format!(
-                        "{}: the provider has amount {}, the region {}",
-                        row.intent, row.amount, payment.amount
-                    ),
-                );
-            }
-            let due_back = refunds.contains_key(payment.intent.as_str());
-            if row.kept > 0 && !due_back && !sold.contains(&payment.entry) {
-                problems.add(
-                    INVARIANT,
-                    &place,
-                    format!(
-                        "the provider has {} unrefunded of {}, which bought nothing",
-                        row.kept, row.intent
-                    ),
-                );
-            }
-            // While a payment is disputed, the region keeps the sale and voids its tickets.
-            let is_paid = payment.status == PaymentStatus::Succeeded && !row.disputed;
-            if row.kept == 0 && is_paid && !due_back {
-                problems.add(
-                    INVARIANT,
-                    &place,
-                    format!(
-                        "{} is paid according to the region, but the provider has received \
-                         nothing",
-                        row.intent
-                    ),
-                );
-            }
-            if refunds.get(payment.intent.as_str()) == Some(&true) && row.kept != 0 {
-                problems.add(
-                    INVARIANT,
-                    &place,
-                    format!(
-                        "{} is refunded according to the region, but the provider still has {}",
-                        row.intent, row.kept
-                    ),
-                );
+            let refunds = refunds.get(payment.intent.as_str()).copied().unwrap_or_default();
+            for detail in compare_payment(payment, sold.contains(&payment.entry), refunds, row) {
+                problems.add(INVARIANT, &place, detail);
             }
         }
     }
@@ -178,4 +157,41 @@ pub fn invariant_provider(
             );
         }
     }
+}
+
+/// Returns the differences between a region's payment and the provider's. `is_sold`: its
+/// reservation is.
+fn compare_payment(
+    payment: &PaymentRow,
+    is_sold: bool,
+    refunds: PaymentRefunds,
+    provider: &ProviderPayment,
+) -> Vec<String> {
+    let ProviderPayment { intent, amount, kept, .. } = provider;
+    let mut differences = Vec::new();
+    if *amount != payment.amount {
+        let ours = payment.amount;
+        differences.push(format!("{intent}: the provider has amount {amount}, the region {ours}"));
+    }
+    if *kept > 0 && !refunds.has_last && !is_sold {
+        differences
+            .push(format!("the provider has {kept} unrefunded of {intent}, which bought nothing"));
+    }
+    // While a payment is disputed, the region keeps the sale and voids its tickets.
+    let is_paid = payment.status == PaymentStatus::Succeeded && !provider.disputed;
+    let least = amount - refunds.amount;
+    if is_paid && !refunds.has_last && *kept < least {
+        differences.push(format!(
+            "{intent} is paid according to the region, with {least} unrefunded, but the provider \
+             has {kept}"
+        ));
+    }
+    let most = if refunds.is_last_done { 0 } else { amount - refunds.done_amount };
+    if *kept > most {
+        differences.push(format!(
+            "{intent} is refunded down to {most} according to the region, but the provider still \
+             has {kept}"
+        ));
+    }
+    differences
 }

@@ -125,6 +125,9 @@ impl LogReplay {
             // entries.
             LoggedOrder::Move { .. }
             | LoggedOrder::CloseConcert { .. }
+            | LoggedOrder::ReopenConcert { .. }
+            | LoggedOrder::CancelConcert { .. }
+            | LoggedOrder::SetNotice { .. }
             | LoggedOrder::PauseConcert { .. }
             | LoggedOrder::Rebalance { .. }
             | LoggedOrder::Transfer { .. }

@@ -23,7 +23,7 @@ pub fn invariant_limits(books: &ConcertBooks, problems: &mut ProblemList) {
     let mut persons: HashMap<Uuid, i64> = HashMap::new();
     let mut identities: HashMap<Uuid, i64> = HashMap::new();
     for row in books.reservations.iter().filter(|row| has_tickets(row)) {
-        let quantity = i64::from(row.quantity);
+        let quantity = i64::from(row.quantity - row.refunded_tickets);
         if quantity > i64::from(rules.max_per_order) {
             let detail = format!(
                 "entry {} has {quantity} tickets, the limit per order is {}",

@@ -32,12 +32,21 @@ pub struct ConcertOrder {
     /// When the latest pause ended, on the proposer's clock.
     #[serde(default)]
     pub resumed_at: Option<Timestamp>,
+    /// When an operator last reopened its sale, on the proposer's clock.
+    #[serde(default)]
+    pub reopened_at: Option<Timestamp>,
+    /// When an operator cancelled the concert, on the proposer's clock. Final; closes the sale.
+    #[serde(default)]
+    pub cancelled_at: Option<Timestamp>,
+    /// Message to everybody who waits.
+    #[serde(default)]
+    pub notice: Option<String>,
 }
 
 impl ConcertOrder {
     /// Whether the sale is over: at its time, or because an operator ended it.
     pub fn has_ended(&self, now: Timestamp) -> bool {
-        self.closed_at.is_some() || self.definition.sale_closes_at.is_some_and(|at| at <= now)
+        self.closed_at.is_some() || self.definition.sale_ends_at().is_some_and(|at| at <= now)
     }
 }
 

@@ -71,6 +71,11 @@ impl CommandRequest {
         body::parse(std::mem::take(&mut self.body), OPERATOR_BODY_MAX_BYTES).await
     }
 
+    /// Reads the body without parsing it.
+    pub(super) async fn body_bytes(&mut self) -> Result<bytes::Bytes, Refusal> {
+        body::read(std::mem::take(&mut self.body), OPERATOR_BODY_MAX_BYTES).await
+    }
+
     /// Executes a command once for each `idempotency-key`; without one, for each request.
     pub(super) async fn execute(self, command: OperatorCommand) -> CommandResponse {
         let id = match &self.idempotency_key {

@@ -2,7 +2,10 @@
 
 use arbiter_api::{MoveRequest, SetTotalRequest, WriteOffRequest};
 use quota_protocol::{ConcertId, QuotaCommand, RegionId};
-use region_api::{ConcertName, wire::ConcertDefinition};
+use region_api::{
+    ConcertName,
+    wire::{ConcertDefinition, NoticeRequest, ReopenRequest},
+};
 
 use super::{
     Refusal,
@@ -25,6 +28,26 @@ pub(super) async fn put_concert(mut request: CommandRequest) -> CommandResponse 
 pub(super) async fn close_concert(request: CommandRequest) -> CommandResponse {
     let concert = request.path.get(0, "concert")?;
     request.execute(OperatorCommand::CloseConcert { concert }).await
+}
+
+/// `POST /v1/concerts/{concert}/reopen`
+pub(super) async fn reopen_concert(mut request: CommandRequest) -> CommandResponse {
+    let concert = request.path.get(0, "concert")?;
+    let ReopenRequest { sale_closes_at } = ReopenRequest::parse(&request.body_bytes().await?)?;
+    request.execute(OperatorCommand::ReopenConcert { concert, sale_closes_at }).await
+}
+
+/// `POST /v1/concerts/{concert}/cancel`
+pub(super) async fn cancel_concert(request: CommandRequest) -> CommandResponse {
+    let concert = request.path.get(0, "concert")?;
+    request.execute(OperatorCommand::CancelConcert { concert }).await
+}
+
+/// `PUT /v1/concerts/{concert}/notice`
+pub(super) async fn set_notice(mut request: CommandRequest) -> CommandResponse {
+    let concert = request.path.get(0, "concert")?;
+    let NoticeRequest { notice } = request.body().await?;
+    request.execute(OperatorCommand::SetNotice { concert, notice }).await
 }
 
 /// `POST /v1/concerts/{concert}/pause`

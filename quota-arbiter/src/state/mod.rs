@@ -6,6 +6,7 @@ mod change_set;
 mod operator_commands;
 mod replicated_state;
 mod sold_tickets;
+mod sale_commands;
 #[cfg(test)]
 mod tests;
 

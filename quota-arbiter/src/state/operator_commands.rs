@@ -62,7 +62,7 @@ pub enum OperatorCommandRefused {
     SamePlace,
 }
 
-type EffectResult = Result<CommandEffect, OperatorCommandRefused>;
+pub(super) type EffectResult = Result<CommandEffect, OperatorCommandRefused>;
 
 impl OperatorCommandRefused {
     fn code(&self) -> Code {
@@ -85,11 +85,11 @@ fn code_of(refused: &CommandRefused) -> Code {
 }
 
 impl CommandEffect {
-    fn changed(message: impl Into<String>) -> Self {
+    pub(super) fn changed(message: impl Into<String>) -> Self {
         Self::Changed(message.into())
     }
 
-    fn unchanged(message: impl Into<String>) -> Self {
+    pub(super) fn unchanged(message: impl Into<String>) -> Self {
         Self::Unchanged(message.into())
     }
 
@@ -156,9 +156,18 @@ impl ReplicatedState {
                 Ok(CommandEffect::Quota(outcome))
             }
             OperatorCommand::PutConcert { concert, definition } => {
-                self.put_concert(concert, definition, changes)
+                self.put_concert(concert, definition, now, changes)
             }
             OperatorCommand::CloseConcert { concert } => self.close_concert(concert, now, changes),
+            OperatorCommand::ReopenConcert { concert, sale_closes_at } => {
+                self.reopen_concert(concert, *sale_closes_at, now, changes)
+            }
+            OperatorCommand::CancelConcert { concert } => {
+                self.cancel_concert(concert, now, changes)
+            }
+            OperatorCommand::SetNotice { concert, notice } => {
+                self.set_notice(concert, notice.as_deref(), changes)
+            }
             OperatorCommand::PauseConcert { concert, paused } => {
                 self.pause_concert(concert, *paused, now, changes)
             }
@@ -184,7 +193,7 @@ impl ReplicatedState {
         result.unwrap_or_else(CommandEffect::Refused)
     }
 
-    fn note_concert_change(&mut self, changes: &mut ChangeSet) {
+    pub(super) fn note_concert_change(&mut self, changes: &mut ChangeSet) {
         self.concerts_version += 1;
         changes.all_regions = true;
     }
@@ -193,6 +202,7 @@ impl ReplicatedState {
         &mut self,
         concert: &ConcertId,
         definition: &ConcertDefinition,
+        now: Timestamp,
         changes: &mut ChangeSet,
     ) -> EffectResult {
         let name = ConcertName::new(concert.as_str())
@@ -211,12 +221,18 @@ impl ReplicatedState {
         let order = ConcertOrder {
             concert: *concert,
             definition,
-            closed_at: before.and_then(|before| before.closed_at),
+            // A later closing time does not reopen a sale that has ended.
+            closed_at: before
+                .filter(|before| before.has_ended(now))
+                .and_then(|before| before.closed_at.or(before.definition.sale_ends_at())),
             settling_since: before.and_then(|before| before.settling_since),
             settled_at: before.and_then(|before| before.settled_at),
             archived_at: before.and_then(|before| before.archived_at),
             paused: before.is_some_and(|before| before.paused),
             resumed_at: before.and_then(|before| before.resumed_at),
+            reopened_at: before.and_then(|before| before.reopened_at),
+            cancelled_at: before.and_then(|before| before.cancelled_at),
+            notice: before.and_then(|before| before.notice.clone()),
         };
         self.issuer = self.with_totals(concert, &order.definition)?;
         self.concerts.insert(*concert, order);

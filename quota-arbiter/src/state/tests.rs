@@ -172,6 +172,27 @@ fn a_pause_outlasts_a_new_definition_until_the_sale_is_resumed() {
 }
 
 #[test]
+fn a_closed_sale_can_be_reopened_unless_the_concert_is_cancelled() {
+    let mut state = ReplicatedState::default();
+    let name: ConcertId = "demo".parse().unwrap();
+    let reopen = |closes_ms: Option<u64>| OperatorCommand::ReopenConcert {
+        concert: name,
+        sale_closes_at: closes_ms.map(Timestamp::from_ms),
+    };
+    let cancel = || OperatorCommand::CancelConcert { concert: name };
+    order(&mut state, 1, concert("A night", &[("A", 10)]));
+    order(&mut state, 2, OperatorCommand::CloseConcert { concert: name });
+    assert_eq!(told(order(&mut state, 3, reopen(Some(4)))).refused, Some(Code::InvalidRequest));
+    assert!(told(order(&mut state, 4, reopen(None))).changed);
+    assert!(!state.concerts()[&name].has_ended(Timestamp::from_ms(5)));
+    assert!(told(order(&mut state, 5, cancel())).changed);
+    assert!(!told(order(&mut state, 6, cancel())).changed);
+    order(&mut state, 7, concert("Another night", &[("A", 10)]));
+    assert_eq!(told(order(&mut state, 8, reopen(None))).refused, Some(Code::Conflict));
+    assert!(state.concerts()[&name].has_ended(Timestamp::from_ms(5)));
+}
+
+#[test]
 fn a_sale_that_ended_at_its_time_cannot_be_paused() {
     let mut state = ReplicatedState::default();
     let mut created = concert("A night", &[("A", 10)]);

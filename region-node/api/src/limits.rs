@@ -43,6 +43,8 @@ pub const DIFFICULTY_BITS_MAX: u8 = 32;
 pub const RETURN_URL_MAX_BYTES: usize = 2_000;
 /// A request body, in bytes.
 pub const BODY_MAX_BYTES: usize = 16 * 1024;
+/// A message to waiting buyers, in characters: a few lines on a phone, and sent with every poll.
+pub const NOTICE_MAX_CHARS: usize = 300;
 /// Longest reason that an operator may give, in bytes.
 pub const REASON_MAX_BYTES: usize = 1_000;
 

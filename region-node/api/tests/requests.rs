@@ -159,6 +159,7 @@ fn a_definition_out_of_bounds_is_refused_with_its_field() {
         ("/title", json!("x".repeat(201)), "title: longer than 200"),
         ("/venue", json!("a\nb"), "venue: must not contain"),
         ("/sale_opens_at", json!("tomorrow"), "sale_opens_at: an instant must be"),
+        ("/starts_at", json!("2026-01-01T10:00:00Z"), "starts_at: must be after"),
         ("/sale_closes_at", json!("2026-01-01T10:00:00Z"), "sale_closes_at: must be after"),
         ("/hold_ms", json!(999), "hold_ms: must be 1000 to 86400000"),
         ("/hold_ms", json!(86_400_001), "hold_ms: must be 1000 to 86400000"),

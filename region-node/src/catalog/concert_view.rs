@@ -281,6 +281,8 @@ impl ConcertView {
             sale_closes_at: definition.sale_closes_at,
             state,
             paused: self.parts.concert.sale_paused && !is_over,
+            notice: self.parts.concert.notice.clone(),
+            refundable: definition.refundable,
             hold_ms: definition.hold_ms,
             max_per_order: definition.max_per_order,
             max_per_person: definition.max_per_person,

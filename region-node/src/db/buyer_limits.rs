@@ -12,7 +12,8 @@ use uuid::Uuid;
 
 statements! {
     TICKETS_OF_USERS finds ["reservation_request(concert_id, user_hash)"] = "
-SELECT u.buyer, sum(r.quantity) AS tickets, bool_or(r.state <> 'sold') AS on_hold,
+SELECT u.buyer, sum(r.quantity - r.refunded_tickets) AS tickets,
+       bool_or(r.state <> 'sold') AS on_hold,
        (extract(epoch FROM max(r.held_at)) * 1000)::bigint AS last_held_at_ms
 FROM unnest($2::uuid[]) u (buyer)
 CROSS JOIN LATERAL (
@@ -23,7 +24,8 @@ CROSS JOIN LATERAL (
 WHERE r.state IN ('held', 'expiring', 'sold') AND r.held_at > $3 GROUP BY 1";
 
     TICKETS_OF_IDENTITIES finds ["reservation_identity(concert_id, identity_hash)"] = "
-SELECT i.buyer, sum(r.quantity) AS tickets, bool_or(r.state <> 'sold') AS on_hold,
+SELECT i.buyer, sum(r.quantity - r.refunded_tickets) AS tickets,
+       bool_or(r.state <> 'sold') AS on_hold,
        (extract(epoch FROM max(r.held_at)) * 1000)::bigint AS last_held_at_ms
 FROM unnest($2::uuid[]) i (buyer)
 CROSS JOIN LATERAL (

@@ -30,7 +30,7 @@ FROM (
 WHERE state IN ('sold', 'refunded') ORDER BY arrival_ms DESC";
 
     TICKETS_OF_USER finds ["reservation_request(concert_id, user_hash)"] = "
-SELECT coalesce(sum(quantity), 0) FROM (
+SELECT coalesce(sum(quantity - refunded_tickets), 0) FROM (
     SELECT * FROM reservation
     WHERE concert_id = $1 AND user_hash = $2 AND state <> 'alias' ORDER BY request_id
 ) r

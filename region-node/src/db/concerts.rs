@@ -1,4 +1,4 @@
-//! Reads, creates, changes, pauses, closes and cancels concerts.
+//! Reads, creates, changes, pauses, closes, reopens and cancels concerts.
 //!
 //! In a standalone region, `granted - returned` of a tier follows the total in the definition, and
 //! every change of it gets a ledger row. Under arbiters the quota is what they grant (see
@@ -14,6 +14,7 @@ use region_api::body::Checked as _;
 use region_api::wire::{ConcertDefinition, TierDefinition};
 use region_api::{ConcertName, Currency, InvalidField, Money, TierName, Timestamp};
 use serde_json::json;
+use tokio_postgres::types::ToSql;
 use tokio_postgres::{Row, Transaction};
 
 /// A concert as stored in the database.
@@ -36,6 +37,8 @@ pub struct ConcertRow {
     /// Whether an operator has paused the sale: nobody gets tickets on hold, everybody keeps their
     /// place.
     pub sale_paused: bool,
+    /// Message to everybody who waits.
+    pub notice: Option<String>,
     /// Commit sequence.
     pub commit_seq: u64,
     /// Why nothing may be held, if the concert is halted.
@@ -66,7 +69,7 @@ pub enum PutConcertError {
     #[error("{0}")]
     Invalid(#[from] InvalidField),
     /// The concert was closed or cancelled.
-    #[error("the concert's sale is over")]
+    #[error("the concert's sale is over; unless the concert is cancelled, reopen it first")]
     Over,
     /// See [`DbError`].
     #[error(transparent)]
@@ -89,6 +92,7 @@ SELECT c.concert_id, c.concert, c.title, c.venue,
        (extract(epoch FROM c.cancelled_at) * 1000)::bigint AS cancelled_at,
        c.hold_ms, c.max_per_order, c.max_per_person, c.max_per_identity, c.guests, c.challenge,
        c.waitlist_factor, c.shards, c.version, c.sale_paused, l.commit_seq,
+       c.notice, c.refundable,
        t.names, t.titles, t.amounts, t.currencies, t.totals, ",
     concert_lock::halt_reason!(),
     " AS halt_reason
@@ -137,6 +141,7 @@ fn concert_row(row: &Row) -> Result<ConcertRow, DbError> {
         max_per_identity: row.get::<_, Option<i16>>("max_per_identity").map(i16::unsigned_abs),
         guests: row.get("guests"),
         challenge: row.get("challenge"),
+        refundable: row.get("refundable"),
         waitlist_factor: row.get("waitlist_factor"),
         shards: Some(shards),
         tiers: tier_definitions(row)?,
@@ -151,6 +156,7 @@ fn concert_row(row: &Row) -> Result<ConcertRow, DbError> {
         closed_at_ms: row.number_or_null("closed_at"),
         cancelled_at_ms: row.number_or_null("cancelled_at"),
         sale_paused: row.get("sale_paused"),
+        notice: row.get("notice"),
         commit_seq: row.number("commit_seq"),
         halted: row.get("halt_reason"),
     })
@@ -268,31 +274,32 @@ async fn upsert(
 ) -> Result<(i32, bool), PutConcertError> {
     let ms = |at: Timestamp| to_i64(at.ms());
     let (starts, opens, closes) =
-        (d.starts_at.map(ms), ms(d.sale_opens_at), d.sale_closes_at.map(ms));
+        (d.starts_at.map(ms), ms(d.sale_opens_at), d.sale_ends_at().map(ms));
     let (hold, shards) = (to_i64(d.hold_ms), to_i16(d.shards.unwrap_or(shards)));
     let row = tx
         .query_opt(
             "INSERT INTO concert AS c (concert, title, venue, starts_at, sale_opens_at,
                  sale_closes_at, hold_ms, max_per_order, max_per_person, max_per_identity, guests,
-                 challenge, waitlist_factor, shards)
+                 challenge, waitlist_factor, shards, refundable)
              SELECT $1, $2, $3, 'epoch'::timestamptz + $4::bigint * interval '1 ms',
                  'epoch'::timestamptz + $5::bigint * interval '1 ms',
                  'epoch'::timestamptz + $6::bigint * interval '1 ms', $7, $8, $9, $10, $11, $12,
-                 $13, $14
+                 $13, $14, $15
              ON CONFLICT (concert) DO UPDATE SET title = excluded.title, venue = excluded.venue,
                  starts_at = excluded.starts_at, sale_opens_at = excluded.sale_opens_at,
                  sale_closes_at = excluded.sale_closes_at, hold_ms = excluded.hold_ms,
                  max_per_order = excluded.max_per_order, max_per_person = excluded.max_per_person,
                  max_per_identity = excluded.max_per_identity, guests = excluded.guests,
-                 challenge = excluded.challenge, waitlist_factor = excluded.waitlist_factor
+                 challenge = excluded.challenge, waitlist_factor = excluded.waitlist_factor,
+                 refundable = excluded.refundable
              WHERE (c.title, c.venue, c.starts_at, c.sale_opens_at, c.sale_closes_at, c.hold_ms,
                     c.max_per_order, c.max_per_person, c.max_per_identity, c.guests, c.challenge,
-                    c.waitlist_factor)
+                    c.waitlist_factor, c.refundable)
                  IS DISTINCT FROM
                    (excluded.title, excluded.venue, excluded.starts_at, excluded.sale_opens_at,
                     excluded.sale_closes_at, excluded.hold_ms, excluded.max_per_order,
                     excluded.max_per_person, excluded.max_per_identity, excluded.guests,
-                    excluded.challenge, excluded.waitlist_factor)
+                    excluded.challenge, excluded.waitlist_factor, excluded.refundable)
              RETURNING concert_id, closed_at IS NOT NULL OR cancelled_at IS NOT NULL AS is_over",
             &[
                 &concert.as_str(),
@@ -309,6 +316,7 @@ async fn upsert(
                 &d.challenge,
                 &d.waitlist_factor,
                 &shards,
+                &d.refundable,
             ],
         )
         .await?;
@@ -412,22 +420,42 @@ async fn move_total(
 
 /// Closes the sale now. The allocator then rejects everybody who is still queued. Idempotent.
 pub async fn close(db: &Db, concert: &ConcertName, operator: &str) -> Result<ConcertRow, DbError> {
-    change_sale(
-        db,
-        concert,
-        operator,
-        "close",
-        "sale_closes_at IS NULL OR sale_closes_at > now()",
-        "sale_closes_at = now()",
-    )
-    .await
+    let only_if = "sale_closes_at IS NULL OR sale_closes_at > now()";
+    change_sale(db, concert, operator, "close", only_if, "sale_closes_at = now()", &[]).await
 }
 
-/// Cancels the concert: closes the sale and marks the concert as cancelled. Refunds are made
-/// separately. Idempotent.
+/// Opens the sale again until `closes_at`. Without effect if that time has passed, or the concert is
+/// cancelled. Idempotent.
+pub async fn reopen(
+    db: &Db,
+    concert: &ConcertName,
+    closes_at: Option<Timestamp>,
+    operator: &str,
+) -> Result<ConcertRow, DbError> {
+    let only_if = "cancelled_at IS NULL AND coalesce($2::timestamptz > now(), true)
+                   AND (closed_at IS NOT NULL OR sale_closes_at IS DISTINCT FROM $2)";
+    let set = "closed_at = NULL, sale_closes_at = $2::timestamptz";
+    let closes_at = closes_at.map(Timestamp::to_datetime);
+    change_sale(db, concert, operator, "reopen", only_if, set, &[&closes_at]).await
+}
+
+/// Cancels the concert and closes its sale. A background task then ends its holds and refunds its
+/// orders. Idempotent.
 pub async fn cancel(db: &Db, concert: &ConcertName, operator: &str) -> Result<ConcertRow, DbError> {
-    let set = "cancelled_at = now(), sale_closes_at = least(sale_closes_at, now())";
-    change_sale(db, concert, operator, "cancel concert", "cancelled_at IS NULL", set).await
+    let set = "cancelled_at = now(), voiding_due_at = now(),
+               sale_closes_at = least(sale_closes_at, now())";
+    change_sale(db, concert, operator, "cancel concert", "cancelled_at IS NULL", set, &[]).await
+}
+
+/// Sets or removes the message to everybody who waits. Idempotent.
+pub async fn set_notice(
+    db: &Db,
+    concert: &ConcertName,
+    notice: Option<&str>,
+    operator: &str,
+) -> Result<ConcertRow, DbError> {
+    let only_if = "notice IS DISTINCT FROM $2::text";
+    change_sale(db, concert, operator, "set notice", only_if, "notice = $2::text", &[&notice]).await
 }
 
 /// Pauses or resumes the sale. Idempotent.
@@ -439,14 +467,15 @@ pub async fn set_sale_paused(
 ) -> Result<ConcertRow, DbError> {
     if paused {
         let set = "sale_paused = true";
-        change_sale(db, concert, operator, "pause sale", "NOT sale_paused", set).await
+        change_sale(db, concert, operator, "pause sale", "NOT sale_paused", set, &[]).await
     } else {
         let set = "sale_paused = false";
-        change_sale(db, concert, operator, "resume sale", "sale_paused", set).await
+        change_sale(db, concert, operator, "resume sale", "sale_paused", set, &[]).await
     }
 }
 
-/// Changes a concert's row where `only_if` holds, and records the operator's action.
+/// Changes a concert's row where `only_if` holds, and records the operator's action. `values` are
+/// the parameters from `$2` on.
 async fn change_sale(
     db: &Db,
     concert: &ConcertName,
@@ -454,13 +483,15 @@ async fn change_sale(
     action: &str,
     only_if: &str,
     set: &str,
+    values: &[&(dyn ToSql + Sync)],
 ) -> Result<ConcertRow, DbError> {
     let mut client = db.client().await?;
     let tx = client.transaction().await?;
     let update = format!(
         "UPDATE concert SET {set}, version = version + 1 WHERE concert = $1 AND ({only_if})"
     );
-    if tx.execute(&update, &[&concert.as_str()]).await? > 0 {
+    let name: [&(dyn ToSql + Sync); 1] = [&concert.as_str()];
+    if tx.execute(&update, &[&name, values].concat()).await? > 0 {
         let details = json!({ "concert": concert });
         concert_lock::record_operator_action(&tx, operator, action, &details).await?;
     }

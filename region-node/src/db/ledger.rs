@@ -114,7 +114,8 @@ fn select(after: &LedgerCursor) -> Result<(String, &'static str, Vec<Parameter>)
         LedgerTable::SaleToRollUp => ("ledger_id, tier, tickets".into(), "ledger_id", number()?),
         LedgerTable::Reservation => {
             let plain = "entry, user_hash, request_id, identity_hash, arrival_ms, state, reason,
-                         tier, quantity, amount, extended, revived, intent, alias_of, commit_seq";
+                         tier, quantity, refunded_tickets, amount, extended, revived, intent,
+                         alias_of, commit_seq";
             let columns =
                 [plain, at!("held_at"), at!("hold_expires_at"), at!("changed_at")].join(", ");
             (columns, "entry", number()?)
@@ -132,15 +133,15 @@ fn select(after: &LedgerCursor) -> Result<(String, &'static str, Vec<Parameter>)
             ([plain, at!("at")].join(", "), key, parameters(keys))
         }
         LedgerTable::Payment => {
-            let plain = "intent, provider, entry, amount, currency, status";
+            let plain = "intent, provider, entry, amount, currency, status, disputed";
             ([plain, at!("created_at"), at!("changed_at")].join(", "), "intent", text())
         }
         LedgerTable::Refund => {
-            let plain = "refund_id, intent, entry, amount, reason, provider_refund";
+            let plain = "refund_id, intent, entry, amount, is_last, reason, provider_refund";
             ([plain, at!("created_at"), at!("done_at")].join(", "), "refund_id", uuid()?)
         }
         LedgerTable::Ticket => {
-            let plain = "ticket_id, entry, number, tier, holder_hash, status";
+            let plain = "ticket_id, entry, number, tier, holder_hash, status, refund_id";
             ([plain, at!("issued_at"), at!("used_at")].join(", "), "ticket_id", uuid()?)
         }
     })

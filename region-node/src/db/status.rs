@@ -24,6 +24,11 @@ SELECT r.entry, coalesce(r.user_hash, w.user_hash) AS user_hash, r.state::text, 
            array(SELECT ticket_id FROM ticket t
                  WHERE t.concert_id = r.concert_id AND t.entry = r.entry ORDER BY number)
        END AS tickets,
+       CASE WHEN r.refunded_tickets > 0 THEN
+           array(SELECT ticket_id FROM ticket t
+                 WHERE t.concert_id = r.concert_id AND t.entry = r.entry AND t.refund_id IS NOT NULL
+                 ORDER BY number)
+       END AS refunded_tickets,
        CASE WHEN r.state IN ('held', 'expiring', 'sold') THEN
            (SELECT true FROM contact c
             WHERE c.concert_id = r.concert_id AND c.entry = r.entry AND c.user_hash = r.user_hash
@@ -76,6 +81,8 @@ pub struct ReservationRow {
     pub last_payment: Option<String>,
     /// Ticket ids, in order.
     pub tickets: Vec<Uuid>,
+    /// Those of them that were refunded.
+    pub refunded_tickets: Vec<Uuid>,
     /// The buyer has given an address, and has tickets or a hold.
     pub has_contact: bool,
     /// Last change, milliseconds since 1970.
@@ -84,6 +91,7 @@ pub struct ReservationRow {
 
 impl ReservationRow {
     fn read(row: &Row) -> Result<Self, DbError> {
+        let ids = |column| row.get::<_, Option<Vec<Uuid>>>(column).unwrap_or_default();
         Ok(Self {
             entry: row.entry()?,
             user: row.user(),
@@ -96,7 +104,8 @@ impl ReservationRow {
             pay_opens_at_ms: row.number_or_null("pay_opens_at_ms"),
             more_time_available: row.get("more_time_available"),
             last_payment: row.get("last_payment"),
-            tickets: row.get::<_, Option<Vec<Uuid>>>("tickets").unwrap_or_default(),
+            tickets: ids("tickets"),
+            refunded_tickets: ids("refunded_tickets"),
             has_contact: row.get::<_, Option<bool>>("has_contact").unwrap_or_default(),
             changed_at_ms: row.number("changed_at_ms"),
         })

@@ -62,14 +62,15 @@ WHERE concert = $1 AND status <> 'valid' AND region = $2 AND issued_at <= $3";
 INSERT INTO ticket_copy AS known
 SELECT * FROM json_populate_recordset(NULL::ticket_copy, $1::text::json)
 ON CONFLICT (ticket_id) DO UPDATE SET status = excluded.status, used_at = excluded.used_at,
-    intent = excluded.intent, code = excluded.code
+    intent = excluded.intent, code = excluded.code, refunded = excluded.refunded
 WHERE known.use_to_report IS NULL";
 
     /// Tickets whose money the buyer gets back in another way stay void.
-    SET_VOID finds ["ticket_copy_intent(intent)", "refund_intent_key(intent)"] = "
+    SET_VOID finds ["ticket_copy_intent(intent)", "refund_intent(intent)"] = "
 UPDATE ticket_copy
 SET status = CASE WHEN $2 THEN 'void' WHEN used_at IS NULL THEN 'valid' ELSE 'used' END
-WHERE intent = $1 AND ($2 OR NOT EXISTS (SELECT FROM refund r WHERE r.intent = $1))";
+WHERE intent = $1
+    AND ($2 OR NOT refunded AND NOT EXISTS (SELECT FROM refund r WHERE r.intent = $1))";
 
     READ_COPY finds ["ticket_copy_pkey(ticket_id)"] = "
 SELECT to_json(c)::text AS ticket FROM ticket_copy c WHERE ticket_id = $1";

@@ -16,8 +16,7 @@ use http::header::{CACHE_CONTROL, CONTENT_TYPE};
 use http::{Method, StatusCode};
 use region_api::wire::{
     AcceptBooksRequest, ArbiterContactStatus, ConcertStatus, IntakeStatus, LedgerCursor,
-    NodeStatus, PoolStatus, QueueDemand, QuotaCounters, RefundOrderAnswer, RefundOrderRequest,
-    ShardStatus, TierDemand,
+    NodeStatus, PoolStatus, QueueDemand, QuotaCounters, ShardStatus, TierDemand,
 };
 use region_api::{Code, TierNo, Timestamp};
 use serde::Deserialize;
@@ -31,7 +30,6 @@ use super::{PathParam, json_response};
 use crate::app::AppState;
 use crate::catalog::concert_view::ConcertView;
 use crate::db::holder::RegionHolderState;
-use crate::db::payments::manual_refund;
 use crate::db::{concerts, ledger};
 use crate::limits::{QUEUE_DEMAND_PAGE, QUEUE_DEMAND_READ_MAX};
 use crate::metrics;
@@ -90,27 +88,6 @@ pub(super) async fn accept_books(
         StatusCode::OK,
         &serde_json::json!({ "concert": concert, "commit_seq": commit_seq }),
     ))
-}
-
-/// `POST /v1/concerts/{concert}/refund-order`
-pub(super) async fn refund_order(
-    State(app): State<Arc<AppState>>,
-    Extension(OperatorName(operator)): Extension<OperatorName>,
-    PathParam(concert): PathParam,
-    body: Bytes,
-) -> Result<Response, Refusal> {
-    let concert = parse_concert_name(&concert)?;
-    let RefundOrderRequest { entry, reason } = region_api::body::parse(&body)?;
-    let concert_id = find_concert(&app, concert.as_str())?.concert_id();
-    let services = &*app.services;
-    let commit_seq =
-        manual_refund::refund_order(&app.db, concert_id, entry, &operator, &reason, services)
-            .await?;
-    if let Some(commit_seq) = commit_seq {
-        services.note_commit_seq(concert_id, commit_seq);
-        services.stock_returned.notify_one();
-    }
-    Ok(json_response(StatusCode::OK, &RefundOrderAnswer { refunded: commit_seq.is_some() }))
 }
 
 /// Query parameters of the ledger.

@@ -247,6 +247,8 @@ mod tests {
             more_time_available: false,
             last_payment: None,
             tickets: Vec::new(),
+            refunded_tickets: Vec::new(),
+            notice: None,
             region: name(region),
             as_of: Timestamp::from_ms(0),
         };

@@ -91,6 +91,8 @@ mod tests {
             sale_closes_at: None,
             state,
             paused: false,
+            notice: None,
+            refundable: false,
             hold_ms: 600_000,
             max_per_order: 4,
             max_per_person: 4,

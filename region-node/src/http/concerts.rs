@@ -121,7 +121,7 @@ pub(super) fn parse_concert_name(concert: &str) -> Result<ConcertName, Refusal> 
 }
 
 /// Refuses to define concerts in a region that is managed by arbiters.
-fn require_standalone(app: &AppState) -> Result<(), Refusal> {
+pub(super) fn require_standalone(app: &AppState) -> Result<(), Refusal> {
     let Some(arbiter) = &app.config.arbiter else { return Ok(()) };
     let urls: Vec<&str> = arbiter.urls.iter().map(url::Url::as_str).collect();
     let detail = format!(
@@ -157,7 +157,10 @@ pub(super) async fn put_concert(
     respond_with_concert(&app, &concert)
 }
 
-fn respond_with_concert(app: &AppState, concert: &ConcertName) -> Result<Response, Refusal> {
+pub(super) fn respond_with_concert(
+    app: &AppState,
+    concert: &ConcertName,
+) -> Result<Response, Refusal> {
     let view = app.catalog.view(concert.as_str());
     let view = view.ok_or_else(|| {
         Refusal::unavailable("the change was stored, but cannot be read back yet", "catalog")

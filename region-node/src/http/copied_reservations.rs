@@ -50,6 +50,7 @@ impl CopiedReservation {
         let Self(tickets) = self;
         let first = &tickets[0];
         let is_void = tickets.iter().all(|ticket| ticket.status == TicketStatus::Void);
+        let refunded = tickets.iter().filter(|ticket| ticket.refunded);
         Reservation {
             reservation: first.reservation.clone(),
             concert: first.concert.clone(),
@@ -67,6 +68,8 @@ impl CopiedReservation {
             more_time_available: false,
             last_payment: None,
             tickets: tickets.iter().map(|ticket| ticket.ticket_id).collect(),
+            refunded_tickets: refunded.map(|ticket| ticket.ticket_id).collect(),
+            notice: None,
             region: first.region.clone(),
             as_of,
         }

@@ -33,8 +33,10 @@ mod openapi;
 pub(crate) mod payments;
 pub(crate) mod peer_regions;
 mod public_service;
+pub(crate) mod refunds;
 pub(crate) mod reservation_lookup;
 pub(crate) mod reservations;
+mod sale_changes;
 pub(crate) mod sessions;
 pub(crate) mod takeover;
 mod ticket_changes;
@@ -83,6 +85,7 @@ pub fn router(app: Arc<AppState>) -> Router {
         .route("/v1/reservations/{id}/payment", post(payments::start_payment))
         .route("/v1/reservations/{id}/contact", put(contact::put_contact))
         .route("/v1/reservations/{id}/more-time", post(payments::extend_hold))
+        .route("/v1/reservations/{id}/refund", post(refunds::refund_reservation))
         .route("/v1/limits/tickets", post(buyer_limits::get_buyer_tickets))
         .route("/v1/me", get(buyer_overview::get_buyer_overview))
         .route("/v1/webhooks/stripe", post(payments::receive_webhook))
@@ -108,10 +111,14 @@ pub fn admin_router(app: Arc<AppState>) -> Router {
         .route("/v1/concerts", get(concerts::list_for_operators))
         .route("/v1/concerts/{concert}", put(concerts::put_concert))
         .route("/v1/concerts/{concert}/close", post(concerts::close_concert))
+        .route("/v1/concerts/{concert}/reopen", post(sale_changes::reopen_sale))
+        .route("/v1/concerts/{concert}/cancel", post(sale_changes::cancel_concert))
+        .route("/v1/concerts/{concert}/notice", put(sale_changes::set_notice))
         .route("/v1/concerts/{concert}/pause", post(concerts::pause_sale))
         .route("/v1/concerts/{concert}/resume", post(concerts::resume_sale))
         .route("/v1/concerts/{concert}/accept-books", post(admin::accept_books))
-        .route("/v1/concerts/{concert}/refund-order", post(admin::refund_order))
+        .route("/v1/concerts/{concert}/refund-order", post(refunds::refund_order))
+        .route("/v1/concerts/{concert}/cancellation", get(refunds::get_cancellation))
         .route("/v1/ledger", get(admin::get_ledger))
         .route("/v1/sessions/revoke", post(sessions::revoke_user_sessions))
         .route("/v1/queue", get(admin::get_queue_demand))

@@ -33,6 +33,7 @@ use crate::app::AppState;
         super::payments::start_payment,
         super::contact::put_contact,
         super::payments::extend_hold,
+        super::refunds::refund_reservation,
         super::payments::receive_webhook,
         super::buyer_overview::get_buyer_overview,
         super::tickets::get_ticket,

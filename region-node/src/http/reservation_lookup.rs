@@ -4,7 +4,7 @@
 
 use common::http::Refusal;
 use region_api::wire::{LastPayment, Reservation, ReservationReason, ReservationStatus};
-use region_api::{Money, ReservationId, Timestamp};
+use region_api::{Entry, Money, ReservationId, Timestamp};
 use sale::reservation_state::ReservationState;
 use sale::waiting;
 use std::sync::Arc;
@@ -47,6 +47,13 @@ impl ReservationLookup {
             }
             _ => false,
         }
+    }
+
+    /// The entry of the reservation's row, if it has one. For an alias, that of the reservation.
+    pub(super) fn entry(&self) -> Option<Entry> {
+        let Self::Row(found) = self else { return None };
+        let StoredReservation::Decided(row) = &**found else { return None };
+        Some(row.entry)
     }
 
     /// Time of the last change, if the reservation has a row.
@@ -168,6 +175,8 @@ pub(crate) fn show(
         more_time_available: false,
         last_payment: None,
         tickets: Vec::new(),
+        refunded_tickets: Vec::new(),
+        notice: ahead.and_then(|_| view.parts().concert.notice.clone()),
         region: id.region.clone(),
         as_of: view.as_of(),
     };
@@ -205,6 +214,7 @@ fn show_row(view: &ConcertView, row: &ReservationRow, shown: &mut Reservation) {
         };
     }
     shown.tickets.clone_from(&row.tickets);
+    shown.refunded_tickets.clone_from(&row.refunded_tickets);
     // The row may be newer than the cached concert view.
     shown.as_of = shown.as_of.max(Timestamp::from_ms(row.changed_at_ms));
 }

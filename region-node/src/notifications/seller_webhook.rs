@@ -64,9 +64,9 @@ struct SellerMessageData<'a> {
     concert: &'a ConcertName,
     tier: &'a TierName,
     reservation: &'a str,
-    /// All tickets of the order, or the one that was checked in.
+    /// All tickets of the order, those that were refunded, or the one that was checked in.
     tickets: &'a [Uuid],
-    /// Price of the whole order.
+    /// Price of the whole order, or of the refunded tickets.
     amount: Money,
     /// Payment intent at the provider; null for free tickets.
     intent: Option<&'a str>,
@@ -122,6 +122,10 @@ fn write_message(
     // The backup region may have checked the ticket in, and reported it later.
     let checked_in_at =
         sold.used_at.filter(|_| notification.event == NotificationEvent::TicketCheckedIn);
+    let amount = match notification.refund_id {
+        Some(_) => sold.amount / i64::from(sold.quantity.max(1)) * tickets.len() as i64,
+        None => sold.amount,
+    };
     serde_json::to_string(&SellerMessage {
         event: notification.event.as_str(),
         timestamp: checked_in_at.unwrap_or(notification.created_at),
@@ -131,7 +135,7 @@ fn write_message(
             tier: &sold.tier,
             reservation: &sold.reservation,
             tickets,
-            amount: Money { amount: sold.amount, currency: sold.currency },
+            amount: Money { amount, currency: sold.currency },
             intent: sold.intent.as_deref(),
         },
     })
@@ -141,11 +145,14 @@ impl NotificationSender for SellerWebhookSender {
     const CHANNEL: NotificationChannel = NotificationChannel::Webhook;
 
     async fn deliver(&self, notification: &ClaimedNotification) -> Result<DeliveryResult, DbError> {
-        let ClaimedNotification { notification_id, concert_id, entry, ticket_id, .. } =
-            notification;
+        let ClaimedNotification {
+            notification_id, concert_id, entry, ticket_id, refund_id, ..
+        } = notification;
         let tickets = match ticket_id {
             Some(ticket) => vec![*ticket],
-            None => webhook_messages::load_tickets(&self.db, *concert_id, *entry).await?,
+            None => {
+                webhook_messages::load_tickets(&self.db, *concert_id, *entry, *refund_id).await?
+            }
         };
         let Some(first) = tickets.first() else {
             return Ok(DeliveryResult::Failed("the order has no tickets".to_owned()));

@@ -26,7 +26,6 @@ pub(crate) fn write_mail(
 ) -> Option<BuyerMail> {
     let language = PageLanguage::by_tag(&order.language).unwrap_or(&PageLanguage::all()[0]);
     let quantity = || ("quantity", order.quantity.into());
-    let price = |money: Money| [("price", language.money(money).into())];
     let (heading, explanation) = match (event, order.state) {
         (NotificationEvent::TicketsHeld, ReservationState::Held) => match order.hold_expires_at {
             Some(expires_at) => {
@@ -41,11 +40,9 @@ pub(crate) fn write_mail(
                 (language.fill("sold-how", [quantity()]), language.say("mail-attached"));
             (language.fill("sold", [quantity()]), HtmlText::joined(&how, "\n", &attached))
         }
-        (NotificationEvent::OrderRefunded, ReservationState::Refunded) => {
-            (language.fill("ended-refunded", price(order.amount)), language.say("refund-when"))
-        }
-        (NotificationEvent::PaymentReturned, _) => {
-            (language.fill("mail-returned", price(order.returned?)), language.say("refund-when"))
+        (NotificationEvent::OrderRefunded, ReservationState::Refunded)
+        | (NotificationEvent::TicketsRefunded | NotificationEvent::PaymentReturned, _) => {
+            explain_refund(event, order, language)?
         }
         _ => return None,
     };
@@ -70,6 +67,30 @@ pub(crate) fn write_mail(
     ]
     .join("\n");
     Some(BuyerMail { subject: format!("{heading} – {concert_title}"), text })
+}
+
+/// Heading and explanation of a mail about money that goes back.
+fn explain_refund(
+    event: NotificationEvent,
+    order: &ReservedOrder,
+    language: &PageLanguage,
+) -> Option<(HtmlText, HtmlText)> {
+    let each = order.amount.amount / i64::from(order.quantity.max(1));
+    let money = match event {
+        NotificationEvent::PaymentReturned => order.returned?,
+        _ => Money { amount: each * i64::from(order.refunded_quantity), ..order.amount },
+    };
+    let heading = match event {
+        NotificationEvent::TicketsRefunded => "refunded-some",
+        _ if order.is_cancelled && money.amount == 0 => "concert-cancelled",
+        _ if order.is_cancelled => "ended-cancelled",
+        NotificationEvent::PaymentReturned => "mail-returned",
+        _ => "ended-refunded",
+    };
+    let values =
+        [("price", language.money(money).into()), ("quantity", order.refunded_quantity.into())];
+    let explanation = if money.amount == 0 { "refund-free" } else { "refund-when" };
+    Some((language.fill(heading, values), language.say(explanation)))
 }
 
 #[cfg(test)]
@@ -100,6 +121,8 @@ mod tests {
             amount: euros(24_000),
             hold_expires_at: at("2027-01-15T09:10:00Z"),
             returned: Some(euros(12_000)),
+            refunded_quantity: 2,
+            is_cancelled: false,
             signed_id: "abc".into(),
             contact: Contact { name: "Ann".into(), email: "ann@example.org".into() },
             language: language.into(),
@@ -165,6 +188,22 @@ mod tests {
         assert_eq!(
             subject(PaymentReturned, ReservationState::Expired),
             "This payment bought no tickets. We sent €120.00 back – Rock & Roll"
+        );
+    }
+
+    #[test]
+    fn a_mail_names_only_the_money_of_its_refund_and_says_if_the_concert_is_cancelled() {
+        use NotificationEvent::{OrderRefunded, TicketsRefunded};
+        let one = |state, tag| ReservedOrder { refunded_quantity: 1, ..order(state, tag) };
+        assert_eq!(
+            write(TicketsRefunded, &one(ReservationState::Sold, "en")).unwrap().subject,
+            "You returned 1 ticket. We sent €120.00 back – Rock & Roll"
+        );
+        let cancelled =
+            ReservedOrder { is_cancelled: true, ..one(ReservationState::Refunded, "zh-Hans") };
+        assert_eq!(
+            write(OrderRefunded, &cancelled).unwrap().subject,
+            "演出已取消，已退还 €120.00 – Rock & Roll"
         );
     }
 

@@ -29,6 +29,8 @@ pub(super) struct ConcertFacts {
     summary: HtmlText,
     /// Address of the calendar entry, if the date is known.
     pub(super) calendar: Option<String>,
+    /// The seller's message to everybody who waits.
+    pub(super) notice: Option<String>,
 }
 
 impl ConcertFacts {
@@ -50,6 +52,7 @@ impl ConcertFacts {
             when_and_where: joined("<br>"),
             summary: joined(", "),
             calendar: day.is_some().then(|| format!("{path}/calendar.ics")),
+            notice: concert.notice.clone(),
             path,
         }
     }

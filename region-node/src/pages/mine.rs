@@ -5,7 +5,7 @@ use axum::response::Response;
 use common::http::Refusal;
 use http::StatusCode;
 use http::request::Parts;
-use region_api::wire::{BuyerOverview, Concert, Reservation, ReservationStatus};
+use region_api::wire::{BuyerOverview, Concert, Reservation, ReservationReason, ReservationStatus};
 use region_api::{RegionName, Timestamp};
 use std::sync::Arc;
 use std::time::Duration;
@@ -89,7 +89,8 @@ fn reservation_row(
     reservation: &Reservation,
 ) -> TicketRow {
     let language = request.language();
-    let tickets = || [("quantity", reservation.quantity.into())];
+    let kept = usize::from(reservation.quantity).saturating_sub(reservation.refunded_tickets.len());
+    let tickets = || [("quantity", kept.into())];
     let (state, status) = match reservation.status {
         ReservationStatus::Queued => ("queued", language.fill("mine-queued", tickets())),
         ReservationStatus::Held if reservation.pay_opens_at.is_some() => {
@@ -101,6 +102,11 @@ fn reservation_row(
             ("held", language.fill("mine-held", [("time", (&until).into())]))
         }
         ReservationStatus::Sold => ("sold", language.fill("mine-sold", tickets())),
+        ReservationStatus::Refunded
+            if reservation.reason == Some(ReservationReason::ConcertCancelled) =>
+        {
+            ("ended", language.say("mine-cancelled"))
+        }
         ReservationStatus::Refunded => ("ended", language.say("mine-refunded")),
         _ => ("ended", language.say("mine-ended")),
     };

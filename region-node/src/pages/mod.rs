@@ -10,6 +10,7 @@
 //! | `visitor` | sessions in cookies |
 //! | `concerts`, `join` | list, concert, form |
 //! | `reservation` | `/r/{reservation}` with its forms and receipt |
+//! | `refund` | `/r/{reservation}/refund`: the buyer returns tickets |
 //! | `buyer_mail` | texts of mails |
 //! | `tickets`, `mine` | `/tickets/{ticket}`, also as a PDF file; `/me` |
 //! | `ticket_pdf` | tickets as a PDF file |
@@ -31,6 +32,7 @@ mod pdf_text;
 mod problems;
 mod public_pages;
 mod receipt_view;
+mod refund;
 #[cfg(test)]
 mod render_tests;
 mod reservation;
@@ -64,6 +66,7 @@ pub(crate) fn router() -> Router<Arc<AppState>> {
         .route("/r/{reservation}/contact", post(reservation::give_contact).get(reservation::back))
         .route("/r/{reservation}/more-time", post(reservation::more_time).get(reservation::back))
         .route("/r/{reservation}/cancel", post(reservation::cancel).get(reservation::back))
+        .route("/r/{reservation}/refund", get(refund::show_form).post(refund::refund))
         .route("/r/{reservation}/receipt", get(reservation::show_receipt))
         .route("/tickets/{ticket}", get(tickets::show_ticket))
         .route("/me", get(mine::show_mine))

@@ -10,6 +10,7 @@ use region_api::{Money, ReservationId, Timestamp};
 use super::concert_view::ConcertFacts;
 use super::frame::{PageFrame, PageRequest, render};
 use super::texts::HtmlText;
+use super::ticket_view::explain_refunds;
 
 /// A sold or refunded reservation.
 pub(super) struct PaidOrder<'a> {
@@ -30,6 +31,7 @@ struct ReceiptPage<'a> {
     price_of_each: HtmlText,
     total: HtmlText,
     paid: HtmlText,
+    refunded: Option<HtmlText>,
     back: String,
 }
 
@@ -64,6 +66,7 @@ pub(super) fn render_receipt(
     let time = language.day_and_time(&request.local_time(order.changed_at));
     let is_refunded = reservation.status == ReservationStatus::Refunded;
     let paid = if is_refunded { "receipt-refunded" } else { "receipt-paid" };
+    let refunded = reservation.refunded_tickets.len();
     render(&ReceiptPage {
         page: PageFrame::new(request, language.say("receipt"), &order.concert.title, "sold", now),
         concert: ConcertFacts::new(request, order.concert),
@@ -72,6 +75,8 @@ pub(super) fn render_receipt(
         price_of_each: price_of_each(request, reservation.amount, reservation.quantity),
         total: total.unwrap_or_else(|| HtmlText::escape("")),
         paid: language.fill(paid, [("time", time.into())]),
+        refunded: explain_refunds(request, reservation.amount, reservation.quantity, refunded)
+            .filter(|_| !is_refunded),
         back: request.link(&format!("/r/{}", reservation.reservation)),
     })
 }

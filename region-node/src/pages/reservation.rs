@@ -33,7 +33,7 @@ use crate::http::reservation_lookup;
 use crate::http::reservations::{self, FoundReservation, OwnedReservation, ReadableReservation};
 use crate::payments::stripe::ReturnUrls;
 
-async fn find_to_change(
+pub(super) async fn find_to_change(
     app: &AppState,
     parts: &Parts,
     visitor: &PageVisitor,
@@ -107,6 +107,7 @@ async fn show(
             concert: &concert,
             reservation: &reservation.reservation,
             tickets: load_tickets(app, visitor, &reservation.tickets).await?,
+            refunded: reservation.refunded_tickets.clone(),
             first_number: 1,
             quantity: reservation.quantity,
             amount: reservation.amount,
@@ -146,7 +147,7 @@ pub(super) async fn show_receipt(
     Ok(visitor.remember(private_page(&app, StatusCode::OK, html)))
 }
 
-async fn load_tickets(
+pub(super) async fn load_tickets(
     app: &AppState,
     visitor: &PageVisitor,
     ids: &[uuid::Uuid],

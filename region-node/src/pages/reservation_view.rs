@@ -277,7 +277,20 @@ fn explain_end(
         (language.fill(id, [("price", amount.into())]), vec![say("refund-when"), number])
     };
     let free = |id: &str, why: HtmlText| (say(id), vec![say("not-charged"), why]);
+    let is_cancelled = facts.concert.state == ConcertState::Cancelled
+        || reservation.reason == Some(ReservationReason::ConcertCancelled);
+    let has_price = reservation.amount.is_some_and(|price| price.amount > 0);
     match (reservation.status, reservation.reason) {
+        (ReservationStatus::Refunded, _) | (_, Some(ReservationReason::LatePayment))
+            if is_cancelled && has_price =>
+        {
+            money_back("ended-cancelled")
+        }
+        (_, Some(ReservationReason::ConcertCancelled | ReservationReason::SaleClosed))
+            if is_cancelled =>
+        {
+            free("concert-cancelled", say("ended-cancelled-why"))
+        }
         (_, Some(ReservationReason::LatePayment)) => money_back("ended-late"),
         (ReservationStatus::Refunded, _) => money_back("ended-refunded"),
         (_, Some(ReservationReason::SoldOut)) => {

@@ -6,12 +6,14 @@ use askama::Template;
 use common::http::Refusal;
 use qrcode::{Color, QrCode};
 use region_api::wire::ticket::TicketStatus;
-use region_api::wire::{Concert, Ticket};
+use region_api::wire::{Concert, ConcertState, Ticket};
 use region_api::{Money, Timestamp};
 use std::fmt::Write as _;
+use uuid::Uuid;
 
 use super::concert_view::ConcertFacts;
 use super::frame::{ContactForm, PageFrame, PageRequest, render};
+use super::refund::has_returnable;
 use super::texts::HtmlText;
 
 /// White border around a QR code, in modules: scanners need it.
@@ -24,6 +26,8 @@ pub(super) struct TicketOrder<'a> {
     pub(super) reservation: &'a str,
     /// All tickets of the order, or only the one to show.
     pub(super) tickets: Vec<Ticket>,
+    /// Those of them that were refunded.
+    pub(super) refunded: Vec<Uuid>,
     /// Position of the first of `tickets` within the order, from 1.
     pub(super) first_number: usize,
     /// Number of tickets in the order.
@@ -61,6 +65,9 @@ struct TicketsPage<'a> {
     tickets: Vec<TicketView>,
     paid: HtmlText,
     receipt_link: String,
+    /// What was sent back for some of the tickets.
+    refunded: Option<HtmlText>,
+    refund_link: Option<String>,
 }
 
 /// Renders the tickets of an order, or one of them.
@@ -71,8 +78,12 @@ pub(super) fn render_tickets(
 ) -> Result<String, Refusal> {
     let language = request.language();
     let is_whole_order = order.tickets.len() == usize::from(order.quantity);
-    let heading = if is_whole_order {
-        language.fill("sold", [("quantity", order.quantity.into())])
+    let is_cancelled = order.concert.state == ConcertState::Cancelled;
+    let kept = order.tickets.len().saturating_sub(order.refunded.len());
+    let heading = if is_cancelled {
+        language.say("concert-cancelled")
+    } else if is_whole_order && kept > 0 {
+        language.fill("sold", [("quantity", kept.into())])
     } else {
         ticket_number(request, order, order.first_number)
     };
@@ -88,7 +99,10 @@ pub(super) fn render_tickets(
     render(&TicketsPage {
         page: PageFrame::new(request, heading, &order.concert.title, "sold", now),
         concert: ConcertFacts::new(request, order.concert),
-        how_to_use: language.fill("sold-how", [("quantity", order.tickets.len().into())]),
+        how_to_use: match is_cancelled {
+            true => language.say("concert-cancelled-why"),
+            false => language.fill("sold-how", [("quantity", kept.into())]),
+        },
         tickets: tickets
             .map(|(index, ticket)| {
                 view(request, order, ticket, order.first_number + index, is_whole_order)
@@ -96,7 +110,25 @@ pub(super) fn render_tickets(
             .collect(),
         paid,
         receipt_link: request.link(&format!("/r/{}/receipt", order.reservation)),
+        refunded: explain_refunds(request, order.amount, order.quantity, order.refunded.len()),
+        refund_link: has_returnable(order.concert, &order.tickets, now)
+            .then(|| request.link(&format!("/r/{}/refund", order.reservation))),
     })
+}
+
+/// Says what was sent back for `refunded` tickets of an order with this price and quantity. `None`
+/// if nothing was.
+pub(super) fn explain_refunds(
+    request: &PageRequest<'_>,
+    price: Option<Money>,
+    quantity: u16,
+    refunded: usize,
+) -> Option<HtmlText> {
+    let price = price.filter(|price| price.amount > 0 && refunded > 0)?;
+    let amount = price.amount / i64::from(quantity.max(1)) * refunded as i64;
+    let money = request.language().money(Money { amount, ..price });
+    let values = [("price", money.into()), ("quantity", refunded.into())];
+    Some(request.language().fill("refunded-some", values))
 }
 
 fn ticket_number(request: &PageRequest<'_>, order: &TicketOrder<'_>, number: usize) -> HtmlText {
@@ -123,6 +155,7 @@ fn view(
         code: code.flatten(),
         code_label: language.fill("ticket-qr", [("number", number.into())]),
         invalid: language.say(match ticket.status {
+            _ if order.refunded.contains(&ticket.ticket) => "ticket-refunded",
             TicketStatus::Used => "ticket-used",
             TicketStatus::Valid | TicketStatus::Void => "ticket-void",
         }),

@@ -81,6 +81,7 @@ fn with_order<T>(
         concert: &concert,
         reservation: &first.reservation,
         tickets: sold.iter().map(|ticket| ticket.show()).collect(),
+        refunded: sold.iter().filter(|sold| sold.refunded).map(|sold| sold.ticket_id).collect(),
         first_number: first.number.into(),
         quantity: first.quantity,
         amount: Some(Money { amount: first.amount, currency: first.currency }),

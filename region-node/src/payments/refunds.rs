@@ -1,8 +1,12 @@
 //! Sends stored refunds to the provider until it confirms them. The refund's id is the idempotency
-//! key, so a retry never refunds twice.
+//! key, so a retry never refunds twice. A refund so old that the provider may have forgotten its key
+//! is looked up first.
+//!
+//! The last refund of a payment asks for all that is left and not for an amount. So it also succeeds
+//! after a partial refund that this database does not know.
 
 use super::follow_ups::FollowUpPace;
-use super::stripe::{ProviderError, RefundRequest};
+use super::stripe::{ProviderError, RefundRequest, StripeClient};
 use super::{PaymentService, pause};
 use crate::db::payments::{self, OwedRefund, disputes};
 use futures::StreamExt;
@@ -10,7 +14,7 @@ use std::time::Duration;
 use tokio_util::sync::CancellationToken;
 
 /// Concurrent requests to the provider.
-const AT_ONCE: usize = 4;
+const AT_ONCE: usize = 16;
 /// Refunds claimed per round.
 const CLAIM: i64 = 32;
 /// A refund refused this often is logged as an error for the operator. Retries continue at growing
@@ -33,7 +37,8 @@ pub(super) async fn run(payments: &PaymentService, shutdown: &CancellationToken)
             Vec::new()
         });
         let more = !claimed.is_empty();
-        pace.count(&inner.db, claimed.len()).await;
+        let look_ups = claimed.iter().filter(|owed| owed.key_may_have_expired).count();
+        pace.count(&inner.db, claimed.len() + look_ups).await;
         let requests = claimed.into_iter().map(|owed| refund(payments, owed));
         futures::stream::iter(requests).buffer_unordered(AT_ONCE).for_each(async |()| {}).await;
         let rest = pace.pause();
@@ -48,13 +53,8 @@ pub(super) async fn run(payments: &PaymentService, shutdown: &CancellationToken)
 
 async fn refund(payments: &PaymentService, owed: OwedRefund) {
     let inner = &*payments.0;
-    let new = RefundRequest {
-        idempotency_key: owed.refund_id.to_string(),
-        intent: owed.intent.clone(),
-        amount: owed.amount,
-    };
     fail::fail_point!("payments.refund.before_call");
-    let response = inner.provider.refund(&new).await;
+    let response = request(&inner.provider, &owed).await;
     fail::fail_point!("payments.refund.after_call");
     let stored = match &response {
         Ok(refund) => payments::complete_refund(&inner.db, &owed, Some(refund.as_str())).await,
@@ -72,6 +72,21 @@ async fn refund(payments: &PaymentService, owed: OwedRefund) {
         tracing::warn!(%error, payment.intent = owed.intent, "payments.refund_not_stored");
     }
     fail::fail_point!("payments.refund.after_commit");
+}
+
+/// Returns the provider's id of the refund.
+async fn request(provider: &StripeClient, owed: &OwedRefund) -> Result<String, ProviderError> {
+    let new = RefundRequest {
+        idempotency_key: owed.refund_id.to_string(),
+        intent: owed.intent.clone(),
+        amount: (!owed.is_last).then_some(owed.amount),
+    };
+    if owed.key_may_have_expired
+        && let Some(made) = provider.find_refund(&new).await?
+    {
+        return Ok(made);
+    }
+    provider.refund(&new).await
 }
 
 fn log_failure(owed: &OwedRefund, error: &ProviderError) {

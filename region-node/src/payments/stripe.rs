@@ -25,6 +25,8 @@ const REQUEST_TIMEOUT: Duration = Duration::from_secs(15);
 const RESPONSE_BYTES_MAX: usize = 256 * 1024;
 /// Payments on a page of a list. Each has about 5 KB with its charge.
 const PAYMENTS_PER_PAGE: &str = "40";
+/// One page has all refunds of a payment: an order has at most 100 tickets.
+const REFUNDS_PER_PAGE: &str = "100";
 /// The API version that the response types below follow.
 const API_VERSION: &str = "2024-06-20";
 
@@ -63,15 +65,16 @@ pub struct NewPaymentPage {
     pub closes_s: i64,
 }
 
-/// Request for a full refund.
+/// Request for a refund.
 #[derive(Debug, Clone)]
 pub struct RefundRequest {
-    /// Repeating a request with the same key returns the same refund.
+    /// Repeating a request with the same key returns the same refund, for a day. The key is also
+    /// attached to the refund, for [`StripeClient::find_refund`].
     pub idempotency_key: String,
     /// The payment to refund.
     pub intent: String,
-    /// Minor units.
-    pub amount: i64,
+    /// Minor units. `None`: all that is left of the payment.
+    pub amount: Option<i64>,
 }
 
 /// Why a request to the provider failed.
@@ -133,6 +136,13 @@ struct IntentListResponse {
 #[derive(Deserialize)]
 struct RefundResponse {
     id: String,
+    status: Option<String>,
+    metadata: Option<BTreeMap<String, String>>,
+}
+
+#[derive(Deserialize)]
+struct RefundListResponse {
+    data: Vec<RefundResponse>,
 }
 
 #[derive(Deserialize)]
@@ -279,11 +289,28 @@ impl StripeClient {
 
     /// Refunds a payment. Returns the provider's id of the refund.
     pub async fn refund(&self, new: &RefundRequest) -> Result<String, ProviderError> {
-        let amount = new.amount.to_string();
-        let form = [("payment_intent", new.intent.as_str()), ("amount", amount.as_str())];
+        let amount = new.amount.map(|amount| amount.to_string());
+        let mut form = vec![
+            ("payment_intent", new.intent.as_str()),
+            ("metadata[refund]", new.idempotency_key.as_str()),
+        ];
+        form.extend(amount.as_deref().map(|amount| ("amount", amount)));
         let request = self.client.post(self.url(&["refunds"])?);
         let request = request.header("idempotency-key", &new.idempotency_key).form(&form);
         Ok(self.send::<RefundResponse>(request).await?.id)
+    }
+
+    /// Looks for the refund that this request has made earlier. Returns the provider's id of it.
+    pub async fn find_refund(&self, new: &RefundRequest) -> Result<Option<String>, ProviderError> {
+        let query = [("payment_intent", new.intent.as_str()), ("limit", REFUNDS_PER_PAGE)];
+        let request = self.client.get(self.url(&["refunds"])?).query(&query);
+        let RefundListResponse { data } = self.send(request).await?;
+        let is_wanted = |refund: &RefundResponse| {
+            let key = refund.metadata.as_ref().and_then(|metadata| metadata.get("refund"));
+            key == Some(&new.idempotency_key)
+                && !matches!(refund.status.as_deref(), Some("failed" | "canceled"))
+        };
+        Ok(data.into_iter().find(is_wanted).map(|refund| refund.id))
     }
 
     /// Reads a dispute.

@@ -297,6 +297,7 @@ impl TicketService {
             currency: Currency::new(&row.currency).map_err(|error| corrupt(&error))?,
             intent: row.intent,
             status: row.status,
+            refunded: row.refunded,
             issued_at: row.issued_at,
             used_at: row.used_at,
             concert,

@@ -1,4 +1,5 @@
-//! Refunds payments to regions that were written off, if no copied ticket was bought with them.
+//! Refunds payments to regions that were written off, if no copied ticket was bought with them,
+//! or if its concert is cancelled.
 //!
 //! Only the provider still knows all payments of a lost region. The backup region looks at them,
 //! page by page, and once an hour again, because buyers may pay until their payment page closes.
@@ -8,6 +9,7 @@
 use super::stripe::{PaymentPage, ProviderError, ProviderPayment, ProviderStatus};
 use super::{PaymentService, pause};
 use crate::db::DbError;
+use crate::db::payments::cancellation;
 use crate::db::payments::written_off::{self, LostPayment, PaymentSearch};
 use crate::peers::backup_regions::BackupRegions;
 use std::time::Duration;
@@ -46,7 +48,8 @@ impl PaymentService {
         }
     }
 
-    /// Looks at the next page of payments. Returns whether there was one.
+    /// Deals with the next copied tickets of cancelled concerts, or else with the next page of
+    /// payments. Returns whether there were any.
     async fn search_page(&self, backups: &BackupRegions) -> Result<bool, SearchError> {
         let inner = &*self.0;
         let regions = backups.written_off();
@@ -56,6 +59,10 @@ impl PaymentService {
         }
         for (region, written_off_at) in &regions {
             written_off::begin_search(&inner.db, region, *written_off_at).await?;
+            if cancellation::refund_copies(&inner.db, region, *written_off_at).await? > 0 {
+                inner.owed.notify_one();
+                return Ok(true);
+            }
         }
         let Some(search) = written_off::claim_search(&inner.db, PAGE_LEASE).await? else {
             return Ok(false);
@@ -88,6 +95,7 @@ fn paid_to(search: &PaymentSearch, payment: ProviderPayment) -> Option<LostPayme
     (has_money && payment.received > 0).then_some(LostPayment {
         intent: payment.id,
         amount: payment.received,
+        currency: payment.currency,
         concert: metadata.concert,
         entry: metadata.entry,
     })

@@ -1,5 +1,6 @@
 //! Copies the arbiters' concert definitions into this region's database: creates, changes,
-//! pauses and closes concerts. New quota rows are empty; tickets arrive through grants. Idempotent.
+//! pauses, closes, reopens and cancels concerts. New quota rows are empty; tickets arrive through
+//! grants. Idempotent.
 
 use crate::db::DbError;
 use crate::db::concerts::{self, PutConcertError};
@@ -49,7 +50,12 @@ async fn apply_order(
     concert: &ConcertName,
     order: &ConcertOrder,
 ) -> Result<(), PutConcertError> {
-    let existing = concerts::load(&services.db, concert).await?;
+    let mut existing = concerts::load(&services.db, concert).await?;
+    let is_closed = existing.as_ref().is_some_and(|row| row.closed_at_ms.is_some());
+    if is_closed && order.reopened_at.is_some() && order.closed_at.is_none() {
+        let closes_at = order.definition.sale_ends_at();
+        existing = Some(concerts::reopen(&services.db, concert, closes_at, CHANGED_BY).await?);
+    }
     let is_over = existing
         .as_ref()
         .is_some_and(|row| row.closed_at_ms.is_some() || row.cancelled_at_ms.is_some());
@@ -73,8 +79,13 @@ async fn apply_order(
     if order.paused != is_paused && !is_over {
         concerts::set_sale_paused(&services.db, concert, order.paused, CHANGED_BY).await?;
     }
-    if order.closed_at.is_some() && !is_over {
+    if order.cancelled_at.is_some() {
+        concerts::cancel(&services.db, concert, CHANGED_BY).await?;
+    } else if order.closed_at.is_some() && !is_over {
         concerts::close(&services.db, concert, CHANGED_BY).await?;
+    }
+    if order.notice != existing.and_then(|row| row.notice) {
+        concerts::set_notice(&services.db, concert, order.notice.as_deref(), CHANGED_BY).await?;
     }
     Ok(())
 }

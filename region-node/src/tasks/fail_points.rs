@@ -53,6 +53,8 @@ pub const ALL: &[&str] = &[
     "quota.return.before_commit",
     "quota.return.after_commit",
     "outbox.between_send_and_delete",
+    "cancellation.before_commit",
+    "cancellation.after_commit",
 ];
 
 #[cfg(test)]

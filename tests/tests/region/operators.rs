@@ -46,9 +46,12 @@ async fn an_operator_refunds_an_order_once() {
     let body = json!({ "entry": query_number(&test_region, entry).await, "reason": "too many" });
     let (node, token) = (test_region.nodes[0].admin, test_region.admin().unwrap().token);
     let path = "/v1/concerts/demo/refund-order";
-    for refunded in [true, false] {
+    for expected in [
+        json!({ "refunded": true, "tickets": 2, "amount": sold["amount"] }),
+        json!({ "refunded": false, "tickets": 0, "amount": null }),
+    ] {
         let answer = call(node, &token, "POST", path, &body).await;
-        assert_eq!(answer.json(), json!({ "refunded": refunded }), "{}", answer.text());
+        assert_eq!(answer.json(), expected, "{}", answer.text());
     }
     let id = sold["reservation"].as_str().unwrap();
     buyer.until(id, &["refunded"]).await;

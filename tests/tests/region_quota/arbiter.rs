@@ -138,6 +138,9 @@ impl TestArbiter {
             archived_at: None,
             paused: false,
             resumed_at: None,
+            reopened_at: None,
+            cancelled_at: None,
+            notice: None,
         };
         state.concerts = vec![order];
         state.concerts_version += 1;

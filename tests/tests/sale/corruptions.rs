@@ -98,8 +98,9 @@ const CORRUPTIONS: &[(&str, &str, &str)] = &[
     ),
     (
         "a refund that never happened",
-        "INSERT INTO refund (refund_id, intent, concert_id, entry, amount, reason, done_at) \
-         SELECT gen_random_uuid(), intent, concert_id, entry, amount, 'late_payment', now() \
+        "INSERT INTO refund (refund_id, intent, concert_id, entry, amount, currency, reason, \
+         done_at) SELECT gen_random_uuid(), intent, concert_id, entry, amount, currency, \
+         'late_payment', now() \
          FROM payment WHERE status = 'succeeded' AND intent NOT IN (SELECT intent FROM refund) \
          LIMIT 1",
         "invariant_provider",

@@ -27,8 +27,11 @@ async fn crash_at_each_fail_point(part: usize) {
         ..SandboxFaults::default()
     };
     test_region.set_provider_faults(&faults).await.unwrap();
-    // `region_quota` tests the fail points of a region under arbiters.
-    let ours = |name: &&&str| !SPECIAL.contains(name) && !name.starts_with("quota.");
+    // `region_quota` tests the fail points of a region under arbiters, `cancelled_concert` those of
+    // a cancellation.
+    let ours = |name: &&&str| {
+        !SPECIAL.contains(name) && !name.starts_with("quota.") && !name.starts_with("cancellation.")
+    };
     let points = fail_points::ALL.iter().filter(ours).skip(part).step_by(TEST_COUNT);
     let mut crowds = Vec::new();
     let mut never = Vec::new();

@@ -236,32 +236,7 @@ impl Checked for AcceptBooksRequest {
     }
 }
 
-/// Body of `POST /v1/concerts/{concert}/refund-order`: voids the tickets of an order and returns
-/// the money.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
-#[serde(deny_unknown_fields)]
-pub struct RefundOrderRequest {
-    /// Queue entry of the order, as in the ledger.
-    pub entry: i64,
-    /// Why. Stored for ever.
-    pub reason: String,
-}
-
-impl Checked for RefundOrderRequest {
-    fn check(&self) -> Result<(), InvalidField> {
-        check_reason(&self.reason)
-    }
-}
-
-/// Answer to `POST /v1/concerts/{concert}/refund-order`.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
-pub struct RefundOrderAnswer {
-    /// Whether this request refunded the order. False if the order is not sold, or was refunded
-    /// before.
-    pub refunded: bool,
-}
-
-fn check_reason(reason: &str) -> Result<(), InvalidField> {
+pub(super) fn check_reason(reason: &str) -> Result<(), InvalidField> {
     if reason.trim().is_empty() {
         return Err(InvalidField::new("reason", "must say why"));
     }

@@ -28,7 +28,7 @@ pub struct Concert {
     pub starts_at: Option<Timestamp>,
     /// When the sale opens.
     pub sale_opens_at: Timestamp,
-    /// When the sale closes; null if it ends when all tickets are sold or an operator closes it.
+    /// When the sale closes; null if only an operator closes it.
     pub sale_closes_at: Option<Timestamp>,
     /// State of the sale.
     pub state: ConcertState,
@@ -36,6 +36,12 @@ pub struct Concert {
     /// on hold.
     #[serde(default)]
     pub paused: bool,
+    /// The seller's message to everybody who waits; null if there is none.
+    #[serde(default)]
+    pub notice: Option<String>,
+    /// Whether buyers may return unused tickets until `starts_at`.
+    #[serde(default)]
+    pub refundable: bool,
     /// How long tickets are held for a buyer who has not paid.
     pub hold_ms: u64,
     /// Most tickets in one order.

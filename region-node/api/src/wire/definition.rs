@@ -29,8 +29,7 @@ pub struct ConcertDefinition {
     pub starts_at: Option<Timestamp>,
     /// When the sale opens.
     pub sale_opens_at: Timestamp,
-    /// When the sale closes. Without it, the sale ends when all tickets are sold or an operator
-    /// closes it.
+    /// When the sale closes; by default at `starts_at`. Without both, only an operator closes it.
     #[serde(default)]
     pub sale_closes_at: Option<Timestamp>,
     /// How long tickets are held for a buyer who has not paid: 1 s to a day, by default 10 minutes.
@@ -55,6 +54,9 @@ pub struct ConcertDefinition {
     /// Whether a session needs a solved challenge to join; by default it needs none.
     #[serde(default)]
     pub challenge: bool,
+    /// Whether buyers may return unused tickets until `starts_at`; by default they may not.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub refundable: bool,
     /// Length of the waitlist as a multiple of the unsold tickets, at least 1. Without it, the
     /// waitlist has no bound.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -121,6 +123,10 @@ impl Checked for ConcertDefinition {
         if self.sale_closes_at.is_some_and(|closes| closes <= self.sale_opens_at) {
             return Err(InvalidField::new("sale_closes_at", "must be after sale_opens_at"));
         }
+        if self.sale_ends_at().is_some_and(|ends| ends <= self.sale_opens_at) {
+            let message = "must be after sale_opens_at, unless sale_closes_at is set";
+            return Err(InvalidField::new("starts_at", message));
+        }
         check_range("hold_ms", self.hold_ms, limits::HOLD_MS_MIN, limits::HOLD_MS_MAX)?;
         let per_order_max = limits::QUANTITY_MAX.into();
         let per_person_max = limits::PER_PERSON_MAX.into();
@@ -141,6 +147,11 @@ impl Checked for ConcertDefinition {
 }
 
 impl ConcertDefinition {
+    /// When the sale closes by itself.
+    pub fn sale_ends_at(&self) -> Option<Timestamp> {
+        self.sale_closes_at.or(self.starts_at)
+    }
+
     fn check_tiers(&self) -> Result<(), InvalidField> {
         let most = limits::TIERS_PER_CONCERT_MAX;
         if !(1..=most).contains(&self.tiers.len()) {

@@ -9,7 +9,9 @@ pub mod contact;
 pub mod definition;
 pub mod ledger;
 pub mod payment;
+pub mod refund;
 pub mod reservation;
+pub mod sale_change;
 pub mod session;
 pub mod ticket;
 pub mod ticket_changes;
@@ -17,8 +19,7 @@ pub mod webhook_message;
 
 pub use admin::{
     AcceptBooksRequest, ArbiterContactStatus, ConcertStatus, HealthAnswer, IntakeStatus,
-    NodeStatus, PoolStatus, QueueDemand, QuotaCounters, ReadinessAnswer, RefundOrderAnswer,
-    RefundOrderRequest, ShardStatus, TierDemand,
+    NodeStatus, PoolStatus, QueueDemand, QuotaCounters, ReadinessAnswer, ShardStatus, TierDemand,
 };
 pub use buyer_tickets::{BuyerQuestion, BuyerTickets, BuyerTicketsAnswer, BuyerTicketsRequest};
 pub use concert::{
@@ -28,9 +29,13 @@ pub use contact::Contact;
 pub use definition::{ConcertDefinition, TierDefinition};
 pub use ledger::{LedgerCursor, LedgerPage, LedgerRows, LedgerState, LedgerTable};
 pub use payment::{PaymentAnswer, PaymentRequest, ProviderName};
+pub use refund::{
+    CancellationAccount, RefundOrderAnswer, RefundOrderRequest, RefundRequest, RefundTotals,
+};
 pub use reservation::{
     Chance, JoinAnswer, JoinRequest, LastPayment, Reservation, ReservationReason, ReservationStatus,
 };
+pub use sale_change::{NoticeRequest, ReopenRequest};
 pub use session::{
     ChallengeAnswer, ChallengeSolution, RevocationMessage, RevokeSessions, SessionAnswer,
     SessionRequest, SessionsRevoked,

@@ -137,6 +137,12 @@ pub struct Reservation {
     pub last_payment: Option<LastPayment>,
     /// Ids of the tickets, once sold.
     pub tickets: Vec<Uuid>,
+    /// Those of `tickets` that were refunded; missing if there are none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub refunded_tickets: Vec<Uuid>,
+    /// The concert's `notice`, while queued; missing if there is none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub notice: Option<String>,
     /// Home region of the reservation.
     pub region: RegionName,
     /// Time of this answer.
@@ -157,11 +163,11 @@ pub enum ReservationStatus {
     Rejected,
     /// Not paid in time.
     Expired,
-    /// Cancelled by the buyer.
+    /// Cancelled by the buyer, or with the concert.
     Cancelled,
     /// Ended because its owner polled too often.
     Voided,
-    /// The money was paid back and the tickets are void.
+    /// The money of all tickets was paid back, and they are void.
     Refunded,
 }
 
@@ -190,11 +196,13 @@ pub enum ReservationReason {
     HeldElsewhere,
     /// The region was lost for good before it sold any tickets. Money that it received is refunded.
     RegionLost,
+    /// The concert was cancelled.
+    ConcertCancelled,
 }
 
 impl ReservationReason {
     /// All reasons.
-    pub const ALL: [ReservationReason; 7] = [
+    pub const ALL: [ReservationReason; 8] = [
         ReservationReason::SoldOut,
         ReservationReason::Limit,
         ReservationReason::SaleClosed,
@@ -202,6 +210,7 @@ impl ReservationReason {
         ReservationReason::LatePayment,
         ReservationReason::HeldElsewhere,
         ReservationReason::RegionLost,
+        ReservationReason::ConcertCancelled,
     ];
 
     /// The spelling in JSON and in the database.
@@ -214,6 +223,7 @@ impl ReservationReason {
             ReservationReason::LatePayment => "late_payment",
             ReservationReason::HeldElsewhere => "held_elsewhere",
             ReservationReason::RegionLost => "region_lost",
+            ReservationReason::ConcertCancelled => "concert_cancelled",
         }
     }
 }

@@ -99,6 +99,9 @@ pub struct SoldTicket {
     pub intent: Option<String>,
     /// Whether the ticket admits its holder.
     pub status: TicketStatus,
+    /// Whether it was refunded, and so is void for good.
+    #[serde(default)]
+    pub refunded: bool,
     /// Time of the sale.
     pub issued_at: Timestamp,
     /// Time of the first check at the entrance.

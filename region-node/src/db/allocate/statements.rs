@@ -38,7 +38,8 @@ FROM concert WHERE concert_id = $1";
 
     BUYER_RESERVATIONS finds ["reservation_request(concert_id, user_hash)"] = "
 SELECT r.user_hash, r.entry, r.state IN ('held', 'expiring') AS active,
-       CASE WHEN r.state = 'sold' THEN r.quantity ELSE 0::smallint END AS sold, r.request_id
+       CASE WHEN r.state = 'sold' THEN r.quantity - r.refunded_tickets ELSE 0::smallint END AS sold,
+       r.request_id
 FROM unnest($2::uuid[]) u (user_hash)
 CROSS JOIN LATERAL (
     SELECT * FROM reservation r
@@ -47,7 +48,7 @@ CROSS JOIN LATERAL (
 ) r";
 
     IDENTITIES finds ["reservation_identity(concert_id, identity_hash)"] = "
-SELECT i.identity_hash, least(sum(r.quantity), 32767)::smallint AS tickets
+SELECT i.identity_hash, least(sum(r.quantity - r.refunded_tickets), 32767)::smallint AS tickets
 FROM unnest($2::uuid[]) i (identity_hash)
 CROSS JOIN LATERAL (
     SELECT * FROM reservation r

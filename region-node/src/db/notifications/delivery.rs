@@ -40,7 +40,7 @@ pub struct ClaimedNotification {
     pub concert_id: i32,
     /// Queue entry of the reservation.
     pub entry: i64,
-    /// The refund of a payment that bought nothing.
+    /// The refund, if tickets or money go back.
     pub refund_id: Option<Uuid>,
     /// The ticket that was used at the entrance.
     pub ticket_id: Option<Uuid>,

@@ -35,8 +35,10 @@ pub enum NotificationEvent {
     TicketsHeld,
     /// A reservation was sold.
     OrderPaid,
-    /// A sale was undone.
+    /// The last tickets of an order were refunded.
     OrderRefunded,
+    /// Some tickets of an order were refunded, and others are left.
+    TicketsRefunded,
     /// Money that bought nothing goes back, for instance because it came too late.
     PaymentReturned,
     /// A ticket was used at the entrance.
@@ -44,10 +46,11 @@ pub enum NotificationEvent {
 }
 
 impl NotificationEvent {
-    const ALL: [Self; 5] = [
+    const ALL: [Self; 6] = [
         Self::TicketsHeld,
         Self::OrderPaid,
         Self::OrderRefunded,
+        Self::TicketsRefunded,
         Self::PaymentReturned,
         Self::TicketCheckedIn,
     ];
@@ -58,6 +61,7 @@ impl NotificationEvent {
             Self::TicketsHeld => "tickets.held",
             Self::OrderPaid => "order.paid",
             Self::OrderRefunded => "order.refunded",
+            Self::TicketsRefunded => "tickets.refunded",
             Self::PaymentReturned => "payment.returned",
             Self::TicketCheckedIn => "ticket.checked_in",
         }
@@ -74,7 +78,7 @@ impl NotificationEvent {
     ) -> impl Iterator<Item = NotificationChannel> {
         let (by_mail, by_webhook) = match self {
             Self::TicketsHeld | Self::PaymentReturned => (true, false),
-            Self::OrderPaid | Self::OrderRefunded => (true, true),
+            Self::OrderPaid | Self::OrderRefunded | Self::TicketsRefunded => (true, true),
             Self::TicketCheckedIn => (false, true),
         };
         let mail = (enabled.mail && by_mail).then_some(NotificationChannel::Mail);

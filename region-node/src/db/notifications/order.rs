@@ -23,6 +23,9 @@ SELECT c.concert, c.title, c.venue, c.starts_at, t.title AS tier_title, t.price_
            AS hold_expires_at,
        k.signed_id, k.name, k.email, k.language,
        (SELECT amount FROM refund WHERE refund_id = $3) AS returned,
+       (SELECT count(*) FILTER (WHERE i.refund_id = $3)::smallint FROM ticket i
+        WHERE i.concert_id = r.concert_id AND i.entry = r.entry) AS refunded_quantity,
+       c.cancelled_at IS NOT NULL AS is_cancelled,
        ARRAY(SELECT ticket_id FROM ticket i WHERE i.concert_id = r.concert_id AND i.entry = r.entry
              ORDER BY i.number) AS tickets
 FROM (SELECT * FROM reservation r WHERE r.concert_id = $1 AND r.entry = $2 LIMIT 1) r
@@ -60,6 +63,10 @@ pub struct ReservedOrder {
     pub hold_expires_at: Option<Timestamp>,
     /// Money that goes back although it bought nothing.
     pub returned: Option<Money>,
+    /// Number of tickets in the refund that the mail is about.
+    pub refunded_quantity: u16,
+    /// Whether the concert is cancelled.
+    pub is_cancelled: bool,
     /// The reservation id as the buyer has it.
     pub signed_id: String,
     /// The buyer's name and address.
@@ -89,6 +96,8 @@ impl ReservedOrder {
             amount: money("amount").unwrap_or(Money { amount: 0, currency }),
             hold_expires_at: time("hold_expires_at"),
             returned: money("returned"),
+            refunded_quantity: row.small("refunded_quantity"),
+            is_cancelled: row.get("is_cancelled"),
             signed_id: row.get("signed_id"),
             contact: Contact { name: row.get("name"), email: row.get("email") },
             language: row.get("language"),

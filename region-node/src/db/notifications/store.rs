@@ -27,12 +27,12 @@ WHERE n.channel <> 'mail' OR c.is_given";
 pub(in crate::db) struct NotificationSubject {
     pub(in crate::db) concert_id: i32,
     pub(in crate::db) entry: i64,
-    /// The refund, if money goes back that bought nothing.
+    /// The refund, if tickets or money go back.
     pub(in crate::db) refund_id: Option<Uuid>,
 }
 
 impl NotificationSubject {
-    /// A reservation without such a refund.
+    /// A reservation without a refund.
     pub(in crate::db) fn order(concert_id: i32, entry: i64) -> Self {
         Self { concert_id, entry, refund_id: None }
     }

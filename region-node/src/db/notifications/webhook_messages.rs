@@ -23,8 +23,10 @@ UPDATE notification SET state = 'waiting', attempts = 0, try_after = now()
 WHERE notification_id = ANY ($1::uuid[]) AND channel = 'webhook'
 RETURNING notification_id";
 
+    /// `$3` is a refund, or NULL for all tickets.
     TICKETS finds ["ticket_concert_id_entry_number_key(concert_id, entry)"] = "
-SELECT ticket_id FROM ticket WHERE concert_id = $1 AND entry = $2 ORDER BY number";
+SELECT ticket_id FROM ticket
+WHERE concert_id = $1 AND entry = $2 AND ($3::uuid IS NULL OR refund_id = $3) ORDER BY number";
 }
 
 fn read(row: &Row) -> Result<WebhookMessage, DbError> {
@@ -78,7 +80,12 @@ pub async fn replay(db: &Db, messages: &[Uuid], operator: &str) -> Result<Vec<Uu
 }
 
 /// Loads the ids of an order's tickets, also if they are void.
-pub async fn load_tickets(db: &Db, concert_id: i32, entry: i64) -> Result<Vec<Uuid>, DbError> {
-    let rows = db.query(TICKETS.sql, &[&concert_id, &entry]).await?;
+pub async fn load_tickets(
+    db: &Db,
+    concert_id: i32,
+    entry: i64,
+    refund: Option<Uuid>,
+) -> Result<Vec<Uuid>, DbError> {
+    let rows = db.query(TICKETS.sql, &[&concert_id, &entry, &refund]).await?;
     Ok(rows.iter().map(|row| row.get("ticket_id")).collect())
 }

@@ -12,33 +12,42 @@ use std::time::Duration;
 use uuid::Uuid;
 
 statements! {
-    /// Locks the reservation, so that no refund voids the tickets at the same time.
+    /// The reservation is locked. Refunded tickets stay void.
     SET_VOID finds [
         "reservation_intent(intent)",
         "ticket_concert_id_entry_number_key(concert_id, entry)",
     ] = "
 WITH disputed AS MATERIALIZED (
-    SELECT concert_id, entry, state FROM reservation WHERE intent = $1 FOR NO KEY UPDATE
+    SELECT concert_id, entry, state FROM reservation WHERE intent = $1
 ), tickets AS MATERIALIZED (
     SELECT t.ctid FROM disputed CROSS JOIN LATERAL (
-        SELECT ctid FROM ticket t
+        SELECT ctid, refund_id FROM ticket t
         WHERE t.concert_id = disputed.concert_id AND t.entry = disputed.entry
         ORDER BY t.number
-    ) t WHERE disputed.state = 'sold'
+    ) t WHERE disputed.state = 'sold' AND t.refund_id IS NULL
 )
 UPDATE ticket
 SET status = CASE WHEN $2 THEN 'void' WHEN used_at IS NULL THEN 'valid' ELSE 'used' END
 WHERE ctid = ANY (ARRAY(SELECT ctid FROM tickets))";
 
+    /// Before [`SET_VOID`], so that it sees a refund that was being committed.
+    LOCK_ORDER finds ["reservation_intent(intent)"] = "
+SELECT FROM reservation WHERE intent = $1 FOR NO KEY UPDATE";
+
+    NOTE_DISPUTE finds ["payment_pkey(intent)"] = "
+UPDATE payment SET disputed = $2 WHERE intent = $1";
+
     /// Requests an owed refund now that the money is back.
-    RESUME_REFUND finds ["refund_intent_key(intent)"] = "
-UPDATE refund SET try_after = CASE WHEN done_at IS NULL THEN now() ELSE try_after END
+    RESUME_REFUND finds ["refund_intent(intent)"] = "
+UPDATE refund
+SET disputed = false, try_after = CASE WHEN done_at IS NULL THEN now() ELSE try_after END
 WHERE intent = $1";
 
     POSTPONE_REFUND finds ["refund_pkey(refund_id)"] = "
-UPDATE refund SET try_after = now() + make_interval(secs => $2) WHERE refund_id = $1";
+UPDATE refund SET disputed = true, try_after = now() + make_interval(secs => $2)
+WHERE refund_id = $1";
 
-    DROP_REFUND finds ["refund_intent_key(intent)"] = "
+    DROP_REFUND finds ["refund_intent(intent)"] = "
 UPDATE refund SET done_at = coalesce(done_at, now()) WHERE intent = $1";
 }
 
@@ -55,7 +64,9 @@ pub async fn reinstate_tickets(db: &Db, event: &ProviderEvent) -> Result<(), DbE
 async fn set_void(db: &Db, event: &ProviderEvent, void: bool) -> Result<(), DbError> {
     let mut client = db.client().await?;
     let tx = client.transaction().await?;
+    execute(&tx, LOCK_ORDER.sql, &[&event.intent]).await?;
     execute(&tx, SET_VOID.sql, &[&event.intent, &void]).await?;
+    execute(&tx, NOTE_DISPUTE.sql, &[&event.intent, &void]).await?;
     if !void {
         execute(&tx, RESUME_REFUND.sql, &[&event.intent]).await?;
     }

@@ -1,53 +1,134 @@
-//! Orders that an operator refunds. Their tickets become void and are for sale again, and the money
-//! goes back like that of a late payment.
+//! Tickets that an operator refunds, or that their buyer returns. They become void and are for sale
+//! again, and their money goes back like that of a late payment.
 
-use super::refunds::{STORE_REFUND, undo_sale};
-use super::settle::{LOCK_RESERVATION, ReservationKey};
+use super::settle::LOCK_RESERVATION;
+use super::ticket_refunds::{
+    OrdersToRefund, RefundCause, TicketRefund, lock_tickets, notify_refunds, refund_tickets,
+};
 use crate::db::concert_lock::{self, FencingSource};
-use crate::db::notifications::NotificationEvent;
-use crate::db::notifications::store::{NotificationSubject, store};
-use crate::db::{Db, DbError, execute, query_opt, to_u64};
+use crate::db::{Db, DbError, ReadColumns as _, query_opt, to_u64};
 use serde_json::json;
-use std::iter;
+use tokio_postgres::Row;
 use uuid::Uuid;
 
-/// Reason in the table `refund`.
-const REASON: &str = "operator";
+/// Who asks for a refund, and of which tickets of the order.
+#[derive(Debug, Clone, Copy)]
+pub enum RefundRequester<'a> {
+    /// May also refund tickets that were used or whose payment is disputed.
+    Operator {
+        /// For the audit log.
+        name: &'a str,
+        /// For the audit log.
+        why: &'a str,
+        /// Positions of the tickets in the order; `None`: all.
+        numbers: Option<&'a [u16]>,
+    },
+    /// May return only valid tickets.
+    Buyer {
+        /// Ids of the tickets.
+        tickets: &'a [Uuid],
+    },
+}
 
-/// Refunds a sold order. Returns the commit sequence, or `None` if the order is not sold, or was
-/// refunded before.
+/// Why nothing was refunded.
+#[derive(Debug, thiserror::Error)]
+pub enum ManualRefundError {
+    /// The order has no ticket with this id or number.
+    #[error("the order has no ticket {0}")]
+    UnknownTicket(String),
+    /// Only an operator can refund it.
+    #[error("ticket {0} was used at the door and cannot be returned")]
+    Used(Uuid),
+    /// Only an operator can refund it.
+    #[error("ticket {0} cannot be returned while its payment is disputed")]
+    Disputed(Uuid),
+    /// See [`DbError`].
+    #[error(transparent)]
+    Db(#[from] DbError),
+}
+
+/// A refund that was committed.
+#[derive(Debug, Clone, Copy)]
+pub struct CommittedRefund {
+    /// Commit sequence of its transaction.
+    pub commit_seq: u64,
+    /// The tickets and their price.
+    pub refund: TicketRefund,
+}
+
+/// Refunds tickets of an order, all or none. Skips those that were refunded before, so a request
+/// can be repeated. `None` if the order is not sold, or none of the tickets is left.
 pub async fn refund_order(
     db: &Db,
     concert_id: i32,
     entry: i64,
-    operator: &str,
-    why: &str,
+    requester: RefundRequester<'_>,
     fencing: &impl FencingSource,
-) -> Result<Option<u64>, DbError> {
+) -> Result<Option<CommittedRefund>, ManualRefundError> {
     let mut client = db.client().await?;
-    let tx = client.transaction().await?;
+    let tx = client.transaction().await.map_err(DbError::from)?;
     let locked = concert_lock::lock(&tx, concert_id, fencing.fencing_token(concert_id)).await?;
-    let Some(order) = query_opt(&tx, LOCK_RESERVATION.sql, &[&concert_id, &entry]).await? else {
+    let order = query_opt(&tx, LOCK_RESERVATION.sql, &[&concert_id, &entry]).await?;
+    if order.is_none_or(|order| order.get::<_, &str>("state") != "sold") {
         return Ok(None);
+    }
+    let tickets = choose_tickets(&lock_tickets(&tx, concert_id, &[entry]).await?, requester)?;
+    if tickets.is_empty() {
+        return Ok(None);
+    }
+    let cause = match requester {
+        RefundRequester::Operator { name, why, .. } => {
+            let details = json!({
+                "concert_id": concert_id, "entry": entry, "tickets": tickets, "reason": why,
+            });
+            concert_lock::record_operator_action(&tx, name, "refund order", &details).await?;
+            RefundCause::Operator
+        }
+        RefundRequester::Buyer { .. } => RefundCause::Buyer,
     };
-    if order.get::<_, &str>("state") != "sold" {
-        return Ok(None);
+    let (entries, refund_ids) = (&[entry], &[Uuid::now_v7()]);
+    let order = OrdersToRefund { concert_id, entries, refund_ids, only: Some(&tickets), cause };
+    let refunds = refund_tickets(&tx, locked.commit_seq, &order).await?;
+    notify_refunds(&tx, db, concert_id, &refunds).await?;
+    tx.commit().await.map_err(DbError::from)?;
+    let commit_seq = to_u64(locked.commit_seq);
+    Ok(refunds.first().map(|&refund| CommittedRefund { commit_seq, refund }))
+}
+
+/// Returns the requested tickets that are not refunded yet, each once. `tickets` are the order's.
+fn choose_tickets(
+    tickets: &[Row],
+    requester: RefundRequester<'_>,
+) -> Result<Vec<Uuid>, ManualRefundError> {
+    let id = |ticket: &Row| ticket.get::<_, Uuid>("ticket_id");
+    let unknown = match requester {
+        RefundRequester::Operator { numbers, .. } => {
+            let is_known = |number: &&u16| tickets.iter().any(|t| t.small("number") == **number);
+            numbers.into_iter().flatten().find(|number| !is_known(number)).map(u16::to_string)
+        }
+        RefundRequester::Buyer { tickets: asked } => {
+            let is_known = |asked: &&Uuid| tickets.iter().any(|ticket| id(ticket) == **asked);
+            asked.iter().find(|asked| !is_known(asked)).map(Uuid::to_string)
+        }
+    };
+    if let Some(unknown) = unknown {
+        return Err(ManualRefundError::UnknownTicket(unknown));
     }
-    undo_sale(&tx, &ReservationKey { concert_id, entry }, locked.commit_seq).await?;
-    // Free tickets have no payment.
-    if let Some(intent) = order.get::<_, Option<String>>("intent") {
-        let (refund_id, amount): (Uuid, i64) = (Uuid::now_v7(), order.get("amount"));
-        execute(
-            &tx,
-            STORE_REFUND.sql,
-            &[&refund_id, &intent, &concert_id, &entry, &amount, &REASON],
-        )
-        .await?;
+    let mut chosen = Vec::new();
+    for ticket in tickets.iter().filter(|t| t.get::<_, Option<Uuid>>("refund_id").is_none()) {
+        match requester {
+            RefundRequester::Operator { numbers, .. } => {
+                if numbers.is_none_or(|numbers| numbers.contains(&ticket.small("number"))) {
+                    chosen.push(id(ticket));
+                }
+            }
+            RefundRequester::Buyer { tickets: asked } if !asked.contains(&id(ticket)) => {}
+            RefundRequester::Buyer { .. } => match ticket.get::<_, &str>("status") {
+                "valid" => chosen.push(id(ticket)),
+                "used" => return Err(ManualRefundError::Used(id(ticket))),
+                _ => return Err(ManualRefundError::Disputed(id(ticket))),
+            },
+        }
     }
-    let subject = iter::once(NotificationSubject::order(concert_id, entry));
-    store(&tx, db.enabled_channels(), NotificationEvent::OrderRefunded, subject).await?;
-    let details = json!({ "concert_id": concert_id, "entry": entry, "reason": why });
-    concert_lock::record_operator_action(&tx, operator, "refund order", &details).await?;
-    tx.commit().await?;
-    Ok(Some(to_u64(locked.commit_seq)))
+    Ok(chosen)
 }

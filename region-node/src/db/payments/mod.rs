@@ -5,8 +5,9 @@
 //! - [`written_off`]: payments to regions that were written off.
 //! - [`sell`]: turns many paid holds into sales in one transaction.
 //! - [`settle`]: applies one payment report (sell, revive, refund, undo).
-//! - [`refunds`]: refunds and undone sales. [`disputes`]: disputed payments.
-//! - [`manual_refund`]: orders that an operator refunds.
+//! - [`refunds`]: money to send back. [`disputes`]: disputed payments.
+//! - [`ticket_refunds`]: takes sold tickets back, for [`manual_refund`] (by an operator or the
+//!   buyer) and [`cancellation`] (of a concert).
 //! - [`due`]: payments to check at the provider.
 //! - [`expire`]: extends or releases expired holds.
 //! - [`last_payment`]: refused and slow payments, for the buyer to see.
@@ -15,6 +16,7 @@
 //! No transaction is open during a call to the provider. Lock order: concert lock, reservation,
 //! payment, quota.
 
+pub mod cancellation;
 pub mod checkout;
 pub mod disputes;
 pub mod due;
@@ -26,6 +28,7 @@ pub mod pace;
 pub mod refunds;
 pub mod sell;
 pub mod settle;
+pub mod ticket_refunds;
 pub mod webhooks;
 pub mod written_off;
 

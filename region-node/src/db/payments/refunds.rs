@@ -1,10 +1,11 @@
-//! Refunds: undoes sales, stores what has to be paid back, and claims it for one node, which
-//! requests it from the provider.
+//! Refunds: stores what has to be paid back, and claims it for one node, which requests it from the
+//! provider.
 
 use super::seconds;
 use super::settle::{PaymentReport, ReservationKey};
 use crate::db::statements::statements;
 use crate::db::{Db, DbError, execute};
+use crate::limits;
 use deadpool_postgres::Transaction;
 use sale::payment::RefundReason;
 use std::time::Duration;
@@ -12,45 +13,10 @@ use tokio_postgres::Row;
 use uuid::Uuid;
 
 statements! {
-    UNDO_SALE finds [
-        "reservation_pkey(concert_id, entry)", "ledger_entry(concert_id, entry)",
-        "sale_to_roll_up_pkey(concert_id, ledger_id)",
-        "ticket_concert_id_entry_number_key(concert_id, entry)",
-    ] = "
-WITH refunded AS (
-    UPDATE reservation SET state = 'refunded', changed_at = now()
-    WHERE concert_id = $1 AND entry = $2
-    RETURNING tier, quantity, user_hash
-), sale AS MATERIALIZED (
-    SELECT s.ctid
-    FROM (SELECT * FROM ledger WHERE concert_id = $1 AND entry = $2 AND kind = 'sell' OFFSET 0) l
-    CROSS JOIN LATERAL (
-        SELECT ctid FROM sale_to_roll_up s
-        WHERE s.concert_id = l.concert_id AND s.ledger_id = l.ledger_id LIMIT 1
-    ) s
-), to_roll_up AS (
-    DELETE FROM sale_to_roll_up
-    WHERE ctid = ANY (ARRAY(SELECT ctid FROM sale)) RETURNING ledger_id, tickets
-), rolled_up AS (
-    INSERT INTO sales_rollup (ledger_id, concert_id, commit_seq)
-    SELECT ledger_id, $1, $3 FROM to_roll_up
-), ledger_rows AS (
-    INSERT INTO ledger (concert_id, commit_seq, kind, tier, entry, tickets)
-    SELECT $1, $3, 'refund', tier, $2, quantity FROM refunded
-), counters AS (
-    UPDATE quota q SET refunded = q.refunded + r.quantity,
-        sold = q.sold + coalesce((SELECT sum(tickets) FROM to_roll_up), 0)::bigint
-    FROM refunded r WHERE q.concert_id = $1 AND q.tier = r.tier
-), messages AS (
-    INSERT INTO outbox (concert_id, entry, user_hash, state)
-    SELECT $1, $2, user_hash, 'refunded' FROM refunded
-)
-UPDATE ticket SET status = 'void' WHERE concert_id = $1 AND entry = $2";
-
     STORE_REFUND finds [] = "
-INSERT INTO refund (refund_id, intent, concert_id, entry, amount, reason)
-VALUES ($1, $2, $3, $4, $5, $6)
-ON CONFLICT (intent) DO NOTHING";
+INSERT INTO refund (refund_id, intent, concert_id, entry, amount, currency, reason)
+VALUES ($1, $2, $3, $4, $5, $6, $7)
+ON CONFLICT (intent) WHERE is_last DO NOTHING";
 
     /// The reservation row is locked.
     NOTE_LATE_PAYMENT finds ["reservation_pkey(concert_id, entry)"] = "
@@ -67,28 +33,18 @@ WITH due AS MATERIALIZED (
 UPDATE refund SET attempts = attempts + 1,
     try_after = now() + make_interval(secs => $2::double precision * least(attempts + 1, 60))
 WHERE ctid = ANY (ARRAY(SELECT ctid FROM due))
-RETURNING refund_id, intent, amount, attempts";
+RETURNING refund_id, intent, amount, is_last, attempts,
+          created_at < now() - make_interval(secs => $3) AS key_may_have_expired";
 
     COMPLETE_REFUND finds ["refund_pkey(refund_id)", "payment_pkey(intent)"] = "
 WITH open AS MATERIALIZED (SELECT done_at FROM refund WHERE refund_id = $1 FOR NO KEY UPDATE),
 done AS (
     UPDATE refund SET done_at = now(), provider_refund = $2
     WHERE refund_id = $1 AND (SELECT done_at IS NULL FROM open)
-    RETURNING intent
+    RETURNING intent, is_last
 )
 UPDATE payment SET status = 'refunded', changed_at = now()
-WHERE intent = (SELECT intent FROM done)";
-}
-
-/// Refunds a sale: adds it to `quota.sold` if that has not happened yet, voids its tickets and
-/// returns them to the stock.
-pub(super) async fn undo_sale(
-    tx: &Transaction<'_>,
-    key: &ReservationKey,
-    commit_seq: i64,
-) -> Result<(), DbError> {
-    execute(tx, UNDO_SALE.sql, &[&key.concert_id, &key.entry, &commit_seq]).await?;
-    Ok(())
+WHERE intent = (SELECT intent FROM done WHERE is_last)";
 }
 
 /// Stores a full refund, at most one per payment. A late payment is also noted as the reason in the
@@ -101,11 +57,12 @@ pub(super) async fn store_refund(
     refund_id: Uuid,
 ) -> Result<(), DbError> {
     let ReservationKey { concert_id, entry } = key;
+    let PaymentReport { intent, amount, currency, .. } = report;
     let reason_text = reason.as_str();
     execute(
         tx,
         STORE_REFUND.sql,
-        &[&refund_id, &report.intent, concert_id, entry, &report.amount, &reason_text],
+        &[&refund_id, &intent, concert_id, entry, &amount, &currency, &reason_text],
     )
     .await?;
     if reason == RefundReason::Late {
@@ -123,6 +80,10 @@ pub struct OwedRefund {
     pub intent: String,
     /// Amount in minor units.
     pub amount: i64,
+    /// Whether it returns all that is left of the payment.
+    pub is_last: bool,
+    /// Whether the provider may have forgotten an earlier request with this id.
+    pub key_may_have_expired: bool,
     /// Number of attempts, including this one.
     pub attempts: i32,
 }
@@ -133,6 +94,8 @@ impl OwedRefund {
             refund_id: row.get("refund_id"),
             intent: row.get("intent"),
             amount: row.get("amount"),
+            is_last: row.get("is_last"),
+            key_may_have_expired: row.get("key_may_have_expired"),
             attempts: row.get("attempts"),
         }
     }
@@ -145,7 +108,8 @@ pub async fn claim_refunds(
     limit: i64,
     lease: Duration,
 ) -> Result<Vec<OwedRefund>, DbError> {
-    let rows = db.query(CLAIM_REFUNDS.sql, &[&limit, &seconds(lease)]).await?;
+    let key_life = seconds(limits::IDEMPOTENCY_KEY_LIFE);
+    let rows = db.query(CLAIM_REFUNDS.sql, &[&limit, &seconds(lease), &key_life]).await?;
     Ok(rows.iter().map(OwedRefund::read).collect())
 }
 

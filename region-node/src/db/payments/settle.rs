@@ -6,8 +6,9 @@
 //! applies the report. Refunds are stored in the table `refund` and sent to the provider later.
 
 use super::checkout::replace_session_ids;
-use super::refunds::{store_refund, undo_sale};
+use super::refunds::store_refund;
 use super::sell::{HoldToSell, SUCCEEDED, sell};
+use super::ticket_refunds::{OrdersToRefund, RefundCause, refund_tickets};
 use super::webhooks::MARK_PROCESSED;
 use crate::db::concert_lock::{self, FencingSource};
 use crate::db::notifications::NotificationEvent;
@@ -72,13 +73,15 @@ WITH paid AS MATERIALIZED (
     SELECT q.tier, q.granted - q.returned - q.held_in + q.released + q.refunded AS available
     FROM paid JOIN quota q ON q.concert_id = $1 AND q.tier = paid.tier
 ), of_user AS MATERIALIZED (
-    SELECT coalesce(sum(r.quantity), 0) AS tickets FROM paid CROSS JOIN LATERAL (
+    SELECT coalesce(sum(r.quantity - r.refunded_tickets), 0) AS tickets
+    FROM paid CROSS JOIN LATERAL (
         SELECT * FROM reservation r
         WHERE r.concert_id = $1 AND r.user_hash = paid.user_hash AND r.state <> 'alias'
         ORDER BY r.request_id
     ) r WHERE r.entry <> $2 AND r.state IN ('held', 'expiring', 'sold')
 ), of_identity AS MATERIALIZED (
-    SELECT coalesce(sum(r.quantity), 0) AS tickets FROM paid CROSS JOIN LATERAL (
+    SELECT coalesce(sum(r.quantity - r.refunded_tickets), 0) AS tickets
+    FROM paid CROSS JOIN LATERAL (
         SELECT * FROM reservation r
         WHERE r.concert_id = $1 AND r.identity_hash = paid.identity_hash
             AND r.state IN ('held', 'expiring', 'sold')
@@ -423,14 +426,12 @@ async fn notify(
     refund_id: Uuid,
 ) -> Result<(), DbError> {
     let order = NotificationSubject::order(concert_id, entry);
+    let refund = NotificationSubject { refund_id: Some(refund_id), ..order };
     let (event, about) = match action {
         PaymentAction::Nothing => return Ok(()),
         PaymentAction::Sell | PaymentAction::Revive => (NotificationEvent::OrderPaid, order),
-        PaymentAction::VoidTickets => (NotificationEvent::OrderRefunded, order),
-        PaymentAction::Refund(_) => {
-            let refund_id = Some(refund_id);
-            (NotificationEvent::PaymentReturned, NotificationSubject { refund_id, ..order })
-        }
+        PaymentAction::VoidTickets => (NotificationEvent::OrderRefunded, refund),
+        PaymentAction::Refund(_) => (NotificationEvent::PaymentReturned, refund),
     };
     store(tx, db.enabled_channels(), event, iter::once(about)).await
 }
@@ -456,7 +457,12 @@ async fn apply_action(
         (PaymentAction::Nothing, _) => Ok(()),
         (PaymentAction::Sell, _) => sell(tx, &[sale], None).await,
         (PaymentAction::Revive, Some(commit_seq)) => sell(tx, &[sale], Some(commit_seq)).await,
-        (PaymentAction::VoidTickets, Some(commit_seq)) => undo_sale(tx, key, commit_seq).await,
+        (PaymentAction::VoidTickets, Some(commit_seq)) => {
+            let (entries, refund_ids) = (&[entry], &[refund_id]);
+            let cause = RefundCause::PaymentReversed;
+            let order = OrdersToRefund { concert_id, entries, refund_ids, only: None, cause };
+            refund_tickets(tx, commit_seq, &order).await.map(drop)
+        }
         (PaymentAction::Refund(reason), _) => {
             store_refund(tx, key, report, reason, refund_id).await
         }

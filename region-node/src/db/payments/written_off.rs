@@ -12,20 +12,20 @@ use std::time::Duration;
 use time::OffsetDateTime;
 
 statements! {
-    /// The entry is that of the lost region.
+    /// The entry is that of the lost region. Copies of cancelled concerts have their own refunds.
     REFUND_WITHOUT_TICKET finds ["ticket_copy_intent(intent)"] = "
-INSERT INTO refund (refund_id, intent, concert_id, entry, amount, reason)
+INSERT INTO refund (refund_id, intent, concert_id, entry, amount, currency, reason)
 SELECT gen_random_uuid(), paid.intent,
        coalesce((SELECT c.concert_id FROM concert c WHERE c.concert = paid.concert), 0),
-       paid.entry, paid.amount, $5::text
-FROM unnest($1::text[], $2::bigint[], $3::text[], $4::bigint[])
-    paid (intent, amount, concert, entry)
+       paid.entry, paid.amount, paid.currency, $5::text
+FROM unnest($1::text[], $2::bigint[], $3::text[], $4::bigint[], $6::text[])
+    paid (intent, amount, concert, entry, currency)
 CROSS JOIN LATERAL (
     SELECT count(*) AS tickets FROM ticket_copy t
-    WHERE t.intent = paid.intent AND t.status <> 'void'
+    WHERE t.intent = paid.intent AND (t.status <> 'void' OR t.refund_owed IS NOT NULL)
 ) copied
 WHERE copied.tickets = 0
-ON CONFLICT (intent) DO NOTHING";
+ON CONFLICT (intent) WHERE is_last DO NOTHING";
 }
 
 /// A payment that a lost region received.
@@ -35,6 +35,8 @@ pub struct LostPayment {
     pub intent: String,
     /// Minor units.
     pub amount: i64,
+    /// ISO 4217.
+    pub currency: String,
     /// Name of the concert.
     pub concert: String,
     /// Queue entry in the lost region.
@@ -130,7 +132,8 @@ pub async fn refund_without_ticket(db: &Db, paid: &[LostPayment]) -> Result<u64,
     let amounts: Vec<i64> = paid.iter().map(|payment| payment.amount).collect();
     let concerts: Vec<&str> = paid.iter().map(|payment| payment.concert.as_str()).collect();
     let entries: Vec<i64> = paid.iter().map(|payment| payment.entry).collect();
+    let currencies: Vec<&str> = paid.iter().map(|payment| payment.currency.as_str()).collect();
     let reason = RefundReason::UnknownReservation.as_str();
     let sql = REFUND_WITHOUT_TICKET.sql;
-    db.execute(sql, &[&intents, &amounts, &concerts, &entries, &reason]).await
+    db.execute(sql, &[&intents, &amounts, &concerts, &entries, &reason, &currencies]).await
 }

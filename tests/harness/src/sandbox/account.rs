@@ -91,6 +91,7 @@ impl ProviderAccount {
             AccountChange::Key(key, used) => {
                 self.keys.insert(key, used);
             }
+            AccountChange::KeysExpired => self.keys.clear(),
         }
     }
 

@@ -1,12 +1,12 @@
 //! Control interface for tests and `ops verify`: sets faults, changes payments and lists them. Has
 //! its own bearer token.
 
-use super::account::NewRefundRequest;
+use super::account::{AccountUpdate, NewRefundRequest};
 use super::api::require_token;
 use super::errors::ApiError;
 use super::faults::SandboxFaults;
 use super::limits;
-use super::objects::{DisputeStatus, PaymentRefund};
+use super::objects::{AccountChange, DisputeStatus, PaymentRefund};
 use super::state::{SandboxState, new_payment_ids, now_s, random_id};
 use axum::body::Bytes;
 use axum::extract::{Path, Query, State};
@@ -25,6 +25,7 @@ pub(super) fn router() -> Router<Arc<SandboxState>> {
         .route("/control/payments", get(payments))
         .route("/control/payments/{intent}/{what}", post(change_payment))
         .route("/control/refunds", get(refunds))
+        .route("/control/idempotency-keys/expire", post(expire_keys))
         .route("/control/faults", get(faults).put(set_faults))
         .route("/control/webhooks", get(webhooks))
         .route("/control/webhooks/release", post(release))
@@ -172,6 +173,19 @@ async fn change_payment(
     })?;
     Ok(Json(json!({"intent": intent.id, "status": intent.status.as_str(),
             "kept": intent.amount_kept()})))
+}
+
+/// Expires all idempotency keys, as Stripe does after 24 hours.
+async fn expire_keys(
+    State(sandbox): State<Arc<SandboxState>>,
+    headers: HeaderMap,
+) -> Result<Json<Value>, ApiError> {
+    require_operator(&sandbox, &headers)?;
+    sandbox.change(|account| {
+        let mut update = AccountUpdate::default();
+        account.apply(&mut update, AccountChange::KeysExpired);
+        Ok((Json(json!({})), update))
+    })
 }
 
 async fn faults(

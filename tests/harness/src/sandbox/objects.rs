@@ -215,6 +215,8 @@ pub(crate) enum AccountChange {
     Refund(PaymentRefund),
     /// An idempotency key and its result.
     Key(String, UsedIdempotencyKey),
+    /// All idempotency keys so far have expired.
+    KeysExpired,
 }
 
 /// Something that happened to a payment intent.

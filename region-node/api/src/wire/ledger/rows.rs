@@ -156,6 +156,9 @@ pub struct ReservationRow {
     pub tier: Option<i16>,
     /// Number of tickets.
     pub quantity: i16,
+    /// How many of them were refunded.
+    #[serde(default)]
+    pub refunded_tickets: i16,
     /// Price of all tickets in minor units, fixed when they are held.
     pub amount: Option<i64>,
     /// Begin of the hold.
@@ -252,6 +255,9 @@ pub struct PaymentRow {
     pub currency: String,
     /// Current state.
     pub status: PaymentStatus,
+    /// Whether the buyer's bank has taken the money back. Its tickets are void meanwhile.
+    #[serde(default)]
+    pub disputed: bool,
     /// Time of its creation.
     pub created_at: Timestamp,
     /// Time of the last change.
@@ -269,6 +275,8 @@ pub struct RefundRow {
     pub entry: i64,
     /// Amount in minor units.
     pub amount: i64,
+    /// Whether nothing of the payment is left after it.
+    pub is_last: bool,
     /// Why the payment is refunded.
     pub reason: String,
     /// Id at the payment provider; null until the provider has confirmed the refund.
@@ -298,4 +306,7 @@ pub struct TicketRow {
     pub issued_at: Timestamp,
     /// When it was checked at the door.
     pub used_at: Option<Timestamp>,
+    /// The refund that returned it; null if there was none.
+    #[serde(default)]
+    pub refund_id: Option<Uuid>,
 }

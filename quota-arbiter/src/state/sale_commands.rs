@@ -1,0 +1,90 @@
+//! Operators' commands that reopen a sale, cancel a concert, and set the message to waiting buyers.
+//! They change only the concert's order; the regions do the work.
+
+use arbiter_api::ConcertOrder;
+use quota_protocol::ConcertId;
+use region_api::{
+    Timestamp,
+    body::Checked as _,
+    wire::{NoticeRequest, ReopenRequest},
+};
+
+use super::{
+    ChangeSet, CommandEffect, OperatorCommandRefused, ReplicatedState,
+    operator_commands::EffectResult,
+};
+
+impl ReplicatedState {
+    /// Also changes the order of a sale that is open here: a region without contact may have closed
+    /// it at a time that was extended since.
+    pub(super) fn reopen_concert(
+        &mut self,
+        concert: &ConcertId,
+        sale_closes_at: Option<Timestamp>,
+        now: Timestamp,
+        changes: &mut ChangeSet,
+    ) -> EffectResult {
+        let known = self.concerts.get_mut(concert);
+        let known = known.ok_or(OperatorCommandRefused::NoSuchConcert(*concert))?;
+        if known.cancelled_at.is_some() {
+            let message = format!("{concert} is cancelled; create a new concert instead");
+            return Err(OperatorCommandRefused::Conflict(message));
+        }
+        check_not_settling(known)?;
+        let definition = &mut known.definition;
+        let closes_at = sale_closes_at.or(definition.sale_ends_at());
+        ReopenRequest::check_closing_time(closes_at, definition.sale_opens_at, now)?;
+        definition.sale_closes_at = sale_closes_at.or(definition.sale_closes_at);
+        (known.closed_at, known.reopened_at) = (None, Some(now));
+        self.note_concert_change(changes);
+        Ok(CommandEffect::changed("reopened; each region sells again with its next heartbeat"))
+    }
+
+    pub(super) fn cancel_concert(
+        &mut self,
+        concert: &ConcertId,
+        now: Timestamp,
+        changes: &mut ChangeSet,
+    ) -> EffectResult {
+        let known = self.concerts.get_mut(concert);
+        let known = known.ok_or(OperatorCommandRefused::NoSuchConcert(*concert))?;
+        if known.cancelled_at.is_some() {
+            return Ok(CommandEffect::unchanged("it was cancelled before"));
+        }
+        check_not_settling(known)?;
+        known.cancelled_at = Some(now);
+        known.closed_at.get_or_insert(now);
+        self.note_concert_change(changes);
+        Ok(CommandEffect::changed(
+            "cancelled; each region voids its tickets and refunds them after its next heartbeat",
+        ))
+    }
+
+    pub(super) fn set_notice(
+        &mut self,
+        concert: &ConcertId,
+        notice: Option<&str>,
+        changes: &mut ChangeSet,
+    ) -> EffectResult {
+        let request = NoticeRequest { notice: notice.map(str::to_owned) };
+        request.check()?;
+        let known = self.concerts.get_mut(concert);
+        let known = known.ok_or(OperatorCommandRefused::NoSuchConcert(*concert))?;
+        if known.notice == request.notice {
+            return Ok(CommandEffect::unchanged("nothing to change"));
+        }
+        known.notice = request.notice;
+        self.note_concert_change(changes);
+        Ok(CommandEffect::changed(match notice {
+            Some(_) => "notice set; each region shows it with its next heartbeat",
+            None => "notice removed",
+        }))
+    }
+}
+
+/// No ticket may move once the settlement has begun.
+fn check_not_settling(order: &ConcertOrder) -> Result<(), OperatorCommandRefused> {
+    let Some(since) = order.settling_since else { return Ok(()) };
+    let message = format!("the books of {} are final: its settlement began {since}", order.concert);
+    Err(OperatorCommandRefused::Conflict(message))
+}

@@ -1,0 +1,104 @@
+//! Refunds of tickets, by their buyer or by an operator, and the account of a cancelled concert.
+
+use super::admin::check_reason;
+use crate::body::{Checked, InvalidField};
+use crate::limits;
+use crate::names::{ConcertName, RegionName};
+use crate::units::{Currency, Money, Timestamp};
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+use uuid::Uuid;
+
+/// Body of `POST /v1/reservations/{id}/refund`.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct RefundRequest {
+    /// Ids of the tickets to return. Those that were refunded before are skipped.
+    #[schema(min_items = 1, max_items = 100)]
+    pub tickets: Vec<Uuid>,
+}
+
+impl Checked for RefundRequest {
+    fn check(&self) -> Result<(), InvalidField> {
+        let most = usize::from(limits::QUANTITY_MAX);
+        if (1..=most).contains(&self.tickets.len()) {
+            return Ok(());
+        }
+        Err(InvalidField::new("tickets", format!("must name 1 to {most} tickets")))
+    }
+}
+
+/// Body of `POST /v1/concerts/{concert}/refund-order`: voids tickets of an order and returns their
+/// money.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct RefundOrderRequest {
+    /// Queue entry of the order, as in the ledger.
+    pub entry: i64,
+    /// Positions of the tickets in the order, from 1. By default all that are left.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub ticket_numbers: Option<Vec<u16>>,
+    /// Why. Stored for ever.
+    pub reason: String,
+}
+
+impl Checked for RefundOrderRequest {
+    fn check(&self) -> Result<(), InvalidField> {
+        if self.ticket_numbers.as_ref().is_some_and(Vec::is_empty) {
+            let message = "must not be empty; leave it out to refund all tickets";
+            return Err(InvalidField::new("ticket_numbers", message));
+        }
+        check_reason(&self.reason)
+    }
+}
+
+/// Answer to `POST /v1/concerts/{concert}/refund-order`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct RefundOrderAnswer {
+    /// Whether this request refunded tickets. False if the order is not sold, or they were refunded
+    /// before.
+    pub refunded: bool,
+    /// How many.
+    pub tickets: u16,
+    /// Their price; null if there are none.
+    pub amount: Option<Money>,
+}
+
+/// Answer to `GET /v1/concerts/{concert}/cancellation`: how far a region is with a cancelled
+/// concert.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct CancellationAccount {
+    /// Name of the concert.
+    pub concert: ConcertName,
+    /// Region that answers.
+    pub region: RegionName,
+    /// When the region learned of the cancellation; null if it has not.
+    pub cancelled_at: Option<Timestamp>,
+    /// Whether all holds have ended, all tickets are void, and each paid order has its refund
+    /// stored. Includes the copied orders of a region that was written off.
+    pub tickets_voided: bool,
+    /// Payments that were begun and are not closed at the provider yet. Money that still arrives
+    /// is refunded.
+    pub open_payments: u64,
+    /// Refunds that were not done before the cancellation, by currency.
+    pub refunds: Vec<RefundTotals>,
+}
+
+/// Refunds in one currency. Amounts are in minor units.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct RefundTotals {
+    /// Their currency.
+    pub currency: Currency,
+    /// Orders whose refund the provider has confirmed.
+    pub orders: u64,
+    /// Other confirmed refunds, such as those of payments that came after the cancellation.
+    pub other_refunds: u64,
+    /// Money of both.
+    pub refunded_amount: i64,
+    /// Refunds that the provider has not confirmed yet.
+    pub open: u64,
+    /// Those of them that wait for the end of a dispute.
+    pub disputed: u64,
+    /// Money of the open refunds.
+    pub open_amount: i64,
+}

@@ -1,0 +1,134 @@
+//! `/r/{reservation}/refund`: the buyer chooses tickets to return, and confirms.
+
+use askama::Template;
+use axum::extract::State;
+use axum::response::Response;
+use bytes::Bytes;
+use common::http::Refusal;
+use http::StatusCode;
+use http::request::Parts;
+use region_api::wire::{Concert, Reservation, Ticket, TicketStatus};
+use region_api::{Code, Money, Timestamp};
+use std::sync::Arc;
+use uuid::Uuid;
+
+use super::concert_view::ConcertFacts;
+use super::frame::{PageFrame, PageRequest, private_page, query_value, redirect, render};
+use super::reservation::{find_to_change, load_tickets};
+use super::texts::HtmlText;
+use super::visitor::{PageVisitor, check_same_site};
+use crate::app::AppState;
+use crate::http::refunds::{self, may_return_tickets};
+use crate::http::reservations::{self, FoundReservation, OwnedReservation};
+use crate::http::{PathParam, reservation_lookup};
+
+struct TicketChoice {
+    id: Uuid,
+    number: HtmlText,
+}
+
+#[derive(Template)]
+#[template(path = "refund.html")]
+struct RefundPage<'a> {
+    page: PageFrame<'a>,
+    concert: ConcertFacts,
+    tickets: Vec<TicketChoice>,
+    price: HtmlText,
+    is_none_chosen: bool,
+    address: String,
+    back: String,
+}
+
+/// `GET /r/{reservation}/refund`. Leads to the reservation's page if nothing can be returned.
+pub(super) async fn show_form(
+    State(app): State<Arc<AppState>>,
+    PathParam(text): PathParam,
+    parts: Parts,
+) -> Result<Response, Refusal> {
+    let visitor = PageVisitor::known(&app, &parts.headers)?;
+    let OwnedReservation { id, view } = match find_to_change(&app, &parts, &visitor, &text).await? {
+        FoundReservation::Here(owned) => owned,
+        FoundReservation::Answered(answer) => return Ok(visitor.remember(answer)),
+    };
+    let page = PageRequest::of(&app, &parts);
+    let lookup = reservation_lookup::look_up(&app, &view, &id).await?;
+    let reservation = reservation_lookup::show(&view, &id, text, &lookup);
+    let tickets = load_tickets(&app, &visitor, &reservation.tickets).await?;
+    let now_ms = app.catalog.now_ms();
+    let (now, concert) = (Timestamp::from_ms(now_ms), view.concert(now_ms));
+    if !has_returnable(&concert, &tickets, now) {
+        return redirect(&page.link(&format!("/r/{}", reservation.reservation)));
+    }
+    let is_none_chosen = query_value(&parts, "chosen").is_some_and(|chosen| chosen == "none");
+    let html = render_form(&page, &concert, &reservation, &tickets, is_none_chosen, now)?;
+    Ok(visitor.remember(private_page(&app, StatusCode::OK, html)))
+}
+
+/// Whether the buyer can return one of these tickets.
+pub(super) fn has_returnable(concert: &Concert, tickets: &[Ticket], now: Timestamp) -> bool {
+    may_return_tickets(concert, now)
+        && tickets.iter().any(|ticket| ticket.status == TicketStatus::Valid)
+}
+
+fn render_form(
+    request: &PageRequest<'_>,
+    concert: &Concert,
+    reservation: &Reservation,
+    tickets: &[Ticket],
+    is_none_chosen: bool,
+    now: Timestamp,
+) -> Result<String, Refusal> {
+    let (language, quantity) = (request.language(), reservation.quantity);
+    let choice = |(ticket, number): (&Ticket, usize)| TicketChoice {
+        id: ticket.ticket,
+        number: language
+            .fill("ticket-of", [("number", number.into()), ("quantity", quantity.into())]),
+    };
+    let valid = tickets.iter().zip(1..).filter(|(ticket, _)| ticket.status == TicketStatus::Valid);
+    let price = match reservation.amount.filter(|total| total.amount > 0) {
+        Some(total) => {
+            let each = Money { amount: total.amount / i64::from(quantity.max(1)), ..total };
+            language.fill("refund-price", [("price", language.money(each).into())])
+        }
+        None => language.say("refund-free"),
+    };
+    let path = format!("/r/{}", reservation.reservation);
+    render(&RefundPage {
+        page: PageFrame::new(request, language.say("refund"), &concert.title, "sold", now),
+        concert: ConcertFacts::new(request, concert),
+        tickets: valid.map(choice).collect(),
+        price,
+        is_none_chosen,
+        address: request.link(&format!("{path}/refund")),
+        back: request.link(&path),
+    })
+}
+
+/// `POST /r/{reservation}/refund`
+pub(super) async fn refund(
+    State(app): State<Arc<AppState>>,
+    PathParam(text): PathParam,
+    parts: Parts,
+    body: Bytes,
+) -> Result<Response, Refusal> {
+    check_same_site(&app, &parts.headers)?;
+    let visitor = PageVisitor::known(&app, &parts.headers)?;
+    let (session, token) = (&visitor.session, &visitor.token);
+    let found = reservations::find_or_forward(&app, session, token, &text, &parts, body.clone());
+    let owned = match found.await? {
+        FoundReservation::Here(owned) => owned,
+        FoundReservation::Answered(answer) => return Ok(visitor.remember(answer)),
+    };
+    let (page, path) = (PageRequest::of(&app, &parts), format!("/r/{text}"));
+    let fields = url::form_urlencoded::parse(&body).filter(|(name, _)| name == "ticket");
+    let tickets: Vec<Uuid> = fields.filter_map(|(_, id)| id.parse().ok()).collect();
+    if tickets.is_empty() {
+        let form = page.link_with(&format!("{path}/refund"), "chosen=none");
+        return Ok(visitor.remember(redirect(&form)?));
+    }
+    match refunds::refund_owned(&app, &owned, text, &tickets).await {
+        // A ticket was used in the meantime, or the concert has begun: the tickets' page shows it.
+        Err(refusal) if refusal.code() != Code::Conflict => Err(refusal),
+        _ => Ok(visitor.remember(redirect(&page.link(&path))?)),
+    }
+}
