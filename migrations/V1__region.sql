@@ -400,7 +400,7 @@ CREATE TABLE refund (
 CREATE INDEX refund_open ON refund (try_after) WHERE done_at IS NULL;
 CREATE UNIQUE INDEX refund_last ON refund (intent) WHERE is_last;
 CREATE INDEX refund_intent ON refund (intent);
-CREATE INDEX refund_concert ON refund (concert_id, refund_id);
+CREATE INDEX refund_concert ON refund (concert_id);
 
 -- Calls per second that the region may make to the payment provider. One row, or none without a limit.
 -- Follow-ups are calls that close the payments of expired holds, and refunds.

@@ -6,6 +6,13 @@ use ops::test_sale::TestSale;
 use ops::verify::AuditVerdict;
 use std::time::Duration;
 
+/// Number of buyers in tests of lost regions and cancelled concerts: `BOXOFFICE_TEST_BUYERS`, by
+/// default what a few seconds are enough for.
+pub fn crowd_size(default: usize) -> usize {
+    let size = std::env::var("BOXOFFICE_TEST_BUYERS").ok();
+    size.map_or(default, |size| size.parse().expect("BOXOFFICE_TEST_BUYERS must be a number"))
+}
+
 /// Buyers who arrive evenly. Some cancel, some do not pay, and some send each join twice.
 pub fn crowd(concert: &str, users: u64, over: Duration) -> LoadOptions {
     LoadOptions {

@@ -11,6 +11,7 @@ use std::io::Write as _;
 use std::process::{Command, Output, Stdio};
 use std::time::{Duration, Instant};
 use tests::buyer::{Buyer, reservation};
+pub(crate) use tests::crowd::crowd_size;
 pub(crate) use tests::wait_until_stocked;
 use uuid::Uuid;
 
@@ -33,13 +34,6 @@ pub(crate) async fn start_cluster(spec: TestClusterSpec) -> ExclusiveCluster {
         test_cluster: TestCluster::start(spec).await.unwrap_or_else(|error| panic!("{error:#}")),
         _lock: lock,
     }
-}
-
-/// Number of buyers in tests of lost regions: `BOXOFFICE_TEST_BUYERS`, by default what a few
-/// seconds are enough for.
-pub(crate) fn crowd_size(default: usize) -> usize {
-    let size = std::env::var("BOXOFFICE_TEST_BUYERS").ok();
-    size.map_or(default, |size| size.parse().expect("BOXOFFICE_TEST_BUYERS must be a number"))
 }
 
 /// A concert with two tiers of `total` tickets each.

@@ -2,7 +2,7 @@
 //! also after it has started again on an empty database.
 
 use crate::support::{
-    ExclusiveCluster, concert_definition, run_ops_json, start_cluster, verify_books,
+    ExclusiveCluster, concert_definition, run_ops, run_ops_json, start_cluster, verify_books,
     wait_until_stocked,
 };
 use harness::cluster::read_secret;
@@ -171,4 +171,50 @@ async fn everything_in_a_written_off_region_gets_a_final_answer() {
     after.buyer.until(&after.reservation, &["sold"]).await;
     assert_only_refund(test_cluster, &unsold.payment).await;
     verify_books(test_cluster).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_cancelled_concert_is_refunded_by_the_backup_region_after_a_write_off() {
+    let spec = TestClusterSpec { regions: vec!["east", "west"], arbiters: 1, ..Default::default() };
+    let mut exclusive = start_cluster(spec).await;
+    let ExclusiveCluster { test_cluster, .. } = &mut exclusive;
+    let mut definition = concert_definition(100);
+    definition["hold_ms"] = json!(60_000);
+    test_cluster.create_concert("far", definition).await.unwrap();
+    wait_until_stocked(test_cluster, "far").await;
+    // The ticket is bought in a sale that was closed and reopened.
+    run_ops_json(test_cluster, &["concert", "close", "far"]).await;
+    let west = test_cluster.sql(WEST).await.unwrap();
+    wait_until("the sale is closed", async || {
+        west.query_opt("SELECT FROM concert WHERE closed_at IS NULL", &[]).await.unwrap().is_none()
+    })
+    .await;
+    assert_eq!(run_ops_json(test_cluster, &["concert", "reopen", "far"]).await["state"], "open");
+    let noticed = run_ops_json(test_cluster, &["concert", "notice", "far", "Open again"]).await;
+    assert_eq!(noticed["notice"], "Open again");
+    let (bought, code) = buy_ticket(test_cluster).await;
+    test_cluster.regions[WEST].node.kill();
+
+    let cancel = ["concert", "cancel", "far", "--yes"];
+    let unfinished = run_ops(test_cluster, &[cancel.as_slice(), &["--patience=0s"]].concat()).await;
+    let said = String::from_utf8_lossy(&unfinished.stderr);
+    assert!(unfinished.status.code() == Some(1) && said.contains("west gave no account"), "{said}");
+    let backup = test_cluster.sql(EAST).await.unwrap();
+    wait_until("the copy is void", async || {
+        let void = "SELECT FROM ticket_copy WHERE status = 'void'";
+        backup.query_opt(void, &[]).await.unwrap().is_some()
+    })
+    .await;
+    assert!(backup.query("SELECT FROM refund", &[]).await.unwrap().is_empty(), "west may return");
+
+    let write_off = [
+        ["region", "write-off", "west", "--yes", "--fenced", "its disks were wiped"].as_slice(),
+        &["--sold", "far/A=1", "--sold", "far/B=0"],
+    ];
+    run_ops_json(test_cluster, &write_off.concat()).await;
+    assert_only_refund(test_cluster, &bought.payment).await;
+    let totals = &run_ops_json(test_cluster, &cancel).await["totals"][0];
+    assert_eq!([&totals["orders"], &totals["refunded_amount"]], [1, 1000], "{totals}");
+    assert_eq!(check_ticket(test_cluster, EAST, &code).await, (false, false));
+    bought.assert_ended(test_cluster, EAST, "refunded").await;
 }

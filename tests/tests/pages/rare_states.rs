@@ -87,3 +87,39 @@ async fn pages_of_a_delayed_payment_and_its_refund_are_accessible() {
     phone.reload_until_heading("Your tickets were returned").await;
     phone.inspect("refunded").await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_buyer_returns_a_ticket_and_learns_that_the_concert_is_cancelled() {
+    let shop = TestShop::open().await;
+    shop.announce("night-ferries", "The Night Ferries", json!({ "refundable": true })).await;
+    operate(&shop, "/v1/concerts/night-ferries/pause").await;
+    let mut phone = WebPhone::start("refund", "en", true).await;
+    phone.open(&shop.address("/concerts/night-ferries")).await;
+    join(&phone, "Join the queue").await;
+    phone.wait_for_heading("The sale is paused").await;
+    let (node, token) = (shop.region.nodes[0].admin, shop.region.admin().unwrap().token);
+    let notice = json!({ "notice": "The sale goes on at 10:30." });
+    call(node, &token, "PUT", "/v1/concerts/night-ferries/notice", &notice).await;
+    phone.find("[role=status]", "The sale goes on at 10:30.").await;
+    phone.inspect("notice").await;
+
+    operate(&shop, "/v1/concerts/night-ferries/resume").await;
+    phone.reload_until_heading("2 tickets are yours until").await;
+    let reservation = phone.address().await;
+    phone.tap("button", "Pay €240.00").await;
+    pay_with(&phone, "pm_card_visa").await;
+    come_back(&phone, &reservation).await;
+    phone.tap("a", "Return tickets").await;
+    phone.tap("button", "Return these tickets").await;
+    phone.find("[role=alert]", "Choose at least one ticket").await;
+    phone.tap("label", "Ticket 2 of 2").await;
+    phone.inspect("form").await;
+    phone.tap("button", "Return these tickets").await;
+    phone.wait_for_heading("You have 1 ticket").await;
+    phone.find("p", "You returned 1 ticket. We sent €120.00 back").await;
+    phone.inspect("partly-refunded").await;
+
+    operate(&shop, "/v1/concerts/night-ferries/cancel").await;
+    phone.reload_until_heading("This concert is cancelled. We sent €240.00 back").await;
+    phone.inspect("concert-cancelled").await;
+}

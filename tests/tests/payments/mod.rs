@@ -6,5 +6,6 @@ mod disputes;
 mod expiry;
 mod outages;
 mod payment_region;
+mod refunds;
 mod settlement;
 mod tickets;

@@ -1,6 +1,7 @@
 //! Starts a region for a test, calls it, and reads what it has stored.
 
-use harness::{TestRegion, TestRegionSpec};
+use harness::cluster::home::ClusterHome;
+use harness::{TestRegion, TestRegionSpec, program};
 use region_api::keys::KeyRing;
 use region_api::{RegionName, Session, UserId};
 use serde_json::{Value, json};
@@ -51,6 +52,23 @@ pub(crate) async fn operate(test_region: &TestRegion, path: &str) {
     let (node, token) = (test_region.nodes[0].admin, test_region.admin().unwrap().token);
     let answer = call(node, &token, "POST", path, &Value::Null).await;
     assert_eq!(answer.status, 200, "{path}: {}", answer.text());
+}
+
+/// Runs `ops --json …` on the region.
+pub(crate) async fn try_ops(test_region: &TestRegion, arguments: &[&str]) -> std::process::Output {
+    let home = ClusterHome::new(Some(test_region.folder().to_owned())).unwrap();
+    test_region.cluster_file().write(&home).unwrap();
+    let mut command = tokio::process::Command::new(program("ops").unwrap());
+    command.arg("--home").arg(home.path()).arg("--json").args(arguments);
+    command.stdin(std::process::Stdio::null()).output().await.unwrap()
+}
+
+/// Like [`try_ops`], for a command that must succeed. Parses its output.
+pub(crate) async fn run_ops(test_region: &TestRegion, arguments: &[&str]) -> Value {
+    let output = try_ops(test_region, arguments).await;
+    let said = String::from_utf8_lossy(&output.stderr);
+    assert!(output.status.success(), "{arguments:?}: {said}");
+    serde_json::from_slice(&output.stdout).unwrap()
 }
 
 /// Runs a query whose result is one number.

@@ -4,6 +4,7 @@
 mod access;
 mod attacks;
 mod bad_input;
+mod cancelled_concert;
 mod clocks;
 mod cluster;
 mod concerts;
@@ -25,6 +26,8 @@ mod operators;
 mod other_regions;
 mod outages;
 mod paused_sales;
+mod refunds;
+mod reopened_sales;
 mod repeated_requests;
 mod secrets;
 mod sessions;

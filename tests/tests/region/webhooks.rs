@@ -1,27 +1,14 @@
 //! Signed webhooks to the seller's own system, from the sale to the refund.
 
-use harness::cluster::home::ClusterHome;
+use harness::TestRegionSpec;
 use harness::cluster::secrets::write_once;
 use harness::local::testing::temporary_folder;
 use harness::webhook_receiver::WebhookReceiver;
-use harness::{TestRegion, TestRegionSpec, program};
 use serde_json::{Value, json};
 use tests::buyer::{Buyer, change_payment};
 
 use super::fixtures::*;
 use super::other_regions::check_ticket;
-
-/// Runs `ops --json webhook …` on the region and parses its output.
-async fn run_ops(test_region: &TestRegion, arguments: &[&str]) -> Value {
-    let home = ClusterHome::new(Some(test_region.folder().to_owned())).unwrap();
-    test_region.cluster_file().write(&home).unwrap();
-    let mut command = tokio::process::Command::new(program("ops").unwrap());
-    command.arg("--home").arg(home.path()).args(["--json", "webhook"]).args(arguments);
-    let output = command.output().await.unwrap();
-    let said = String::from_utf8_lossy(&output.stderr);
-    assert!(output.status.success(), "{arguments:?}: {said}");
-    serde_json::from_slice(&output.stdout).unwrap()
-}
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_seller_gets_signed_webhooks_for_the_sale_the_entry_and_the_refund() {
@@ -70,12 +57,12 @@ async fn the_seller_gets_signed_webhooks_for_the_sale_the_entry_and_the_refund()
     assert_eq!(refunded["data"], paid["data"]);
 
     // An operator finds the first message in the log and has it sent again.
-    let listed = run_ops(&test_region, &["list"]).await;
+    let listed = run_ops(&test_region, &["webhook", "list"]).await;
     let listed = listed["messages"].as_array().unwrap();
     let events: Vec<&Value> = listed.iter().map(|message| &message["event"]).collect();
     assert_eq!(events, ["order.refunded", "ticket.checked_in", "order.paid"]);
     assert_eq!((&listed[2]["id"], &listed[2]["attempts"]), (&json!(received[1].id), &json!(2)));
-    let replayed = run_ops(&test_region, &["replay", &received[1].id]).await;
+    let replayed = run_ops(&test_region, &["webhook", "replay", &received[1].id]).await;
     assert_eq!(replayed["messages"], json!([received[1].id]));
     let received = receiver.wait_for(5).await.unwrap();
     assert_eq!(received[4], received[1]);

@@ -27,7 +27,7 @@ async fn crash_at_each_fail_point(part: usize) {
         ..SandboxFaults::default()
     };
     test_region.set_provider_faults(&faults).await.unwrap();
-    // `region_quota` tests the fail points of a region under arbiters, `cancelled_concert` those of
+    // `region_quota` tests the fail points of a region under arbiters, `region` those of
     // a cancellation.
     let ours = |name: &&&str| {
         !SPECIAL.contains(name) && !name.starts_with("quota.") && !name.starts_with("cancellation.")
