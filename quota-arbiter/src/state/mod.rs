@@ -5,8 +5,8 @@
 mod change_set;
 mod operator_commands;
 mod replicated_state;
-mod sold_tickets;
 mod sale_commands;
+mod sold_tickets;
 #[cfg(test)]
 mod tests;
 

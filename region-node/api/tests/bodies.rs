@@ -411,7 +411,8 @@ fn golden_values_of_enums() {
     let expected = "queued|held|sold|rejected|expired|cancelled|voided|refunded";
     assert_eq!(json_words(&statuses), expected);
     let reasons = ReservationReason::ALL;
-    let expected = "sold_out|limit|sale_closed|too_many_polls|late_payment|held_elsewhere|region_lost|concert_cancelled";
+    let expected = "sold_out|limit|sale_closed|too_many_polls|late_payment|held_elsewhere|\
+         region_lost|concert_cancelled";
     assert_eq!(json_words(&reasons), expected);
     assert!(reasons.iter().all(|reason| reason.as_str().parse() == Ok(*reason)));
     let chances = [Chance::Likely, Chance::Unlikely, Chance::Slight];

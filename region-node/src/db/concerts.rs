@@ -424,8 +424,8 @@ pub async fn close(db: &Db, concert: &ConcertName, operator: &str) -> Result<Con
     change_sale(db, concert, operator, "close", only_if, "sale_closes_at = now()", &[]).await
 }
 
-/// Opens the sale again until `closes_at`. Without effect if that time has passed, or the concert is
-/// cancelled. Idempotent.
+/// Opens the sale again until `closes_at`. Without effect if that time has passed, or the concert
+/// is cancelled. Idempotent.
 pub async fn reopen(
     db: &Db,
     concert: &ConcertName,

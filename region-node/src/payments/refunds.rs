@@ -1,9 +1,9 @@
 //! Sends stored refunds to the provider until it confirms them. The refund's id is the idempotency
-//! key, so a retry never refunds twice. A refund so old that the provider may have forgotten its key
-//! is looked up first.
+//! key, so a retry never refunds twice. A refund so old that the provider may have forgotten its
+//! key is looked up first.
 //!
-//! The last refund of a payment asks for all that is left and not for an amount. So it also succeeds
-//! after a partial refund that this database does not know.
+//! The last refund of a payment asks for all that is left and not for an amount. So it also
+//! succeeds after a partial refund that this database does not know.
 
 use super::follow_ups::FollowUpPace;
 use super::stripe::{ProviderError, RefundRequest, StripeClient};

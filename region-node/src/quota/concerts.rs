@@ -51,8 +51,8 @@ async fn apply_order(
     order: &ConcertOrder,
 ) -> Result<(), PutConcertError> {
     let mut existing = concerts::load(&services.db, concert).await?;
-    let is_closed = existing.as_ref().is_some_and(|row| row.closed_at_ms.is_some());
-    if is_closed && order.reopened_at.is_some() && order.closed_at.is_none() {
+    // Also if the sale is not closed yet, because the allocator may be about to close it.
+    if existing.is_some() && order.reopened_at.is_some() && order.closed_at.is_none() {
         let closes_at = order.definition.sale_ends_at();
         existing = Some(concerts::reopen(&services.db, concert, closes_at, CHANGED_BY).await?);
     }
