@@ -28,6 +28,11 @@ pub fn invariant_regions(
     for books in books {
         let place = books.label();
         let Ok(region) = books.state.region.as_str().parse::<RegionId>() else { continue };
+        let concert = books.state.concert.as_str().parse();
+        // The arbiters keep no counters of a settled concert.
+        if concert.is_ok_and(|concert| history.after.issuer.is_removed(&concert)) {
+            continue;
+        }
         let registered = history.after.issuer.regions().get(&region);
         if registered.is_none() {
             problems.add(

@@ -1,6 +1,6 @@
 //! The concerts of all regions: `GET /v1/concerts`.
 
-use quota_protocol::ConcertId;
+use quota_protocol::{ConcertId, PoolId, Tickets};
 use region_api::{Timestamp, wire::ConcertDefinition};
 use serde::{Deserialize, Serialize};
 
@@ -12,11 +12,15 @@ use crate::meta::ReplyMeta;
 pub struct ConcertOrder {
     /// Its name.
     pub concert: ConcertId,
+    /// Version of all concerts after the latest change of this one.
+    #[serde(default)]
+    pub version: u64,
     /// The latest definition. `tiers[].total` is the total over all regions.
     pub definition: ConcertDefinition,
     /// When an operator ended its sale, on the proposer's clock.
     pub closed_at: Option<Timestamp>,
-    /// When its settlement began. From then on it cannot be reopened, and no tickets move.
+    /// When its settlement began. From then on it cannot be reopened, and the regions return
+    /// all unsold tickets.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub settling_since: Option<Timestamp>,
     /// When its books were found to agree with the payment provider. It never changes again.
@@ -44,10 +48,45 @@ pub struct ConcertOrder {
 }
 
 impl ConcertOrder {
+    /// A concert that was just defined.
+    pub fn new(concert: ConcertId, definition: ConcertDefinition) -> Self {
+        Self {
+            concert,
+            version: 0,
+            definition,
+            closed_at: None,
+            paused: false,
+            resumed_at: None,
+            reopened_at: None,
+            cancelled_at: None,
+            notice: None,
+            settling_since: None,
+            settled_at: None,
+            archived_at: None,
+        }
+    }
+
+    /// The pools of the concert's tiers, each with its total.
+    pub fn totals(&self) -> impl Iterator<Item = (PoolId, Tickets)> {
+        tier_totals(self.concert, &self.definition)
+    }
+
     /// Whether the sale is over: at its time, or because an operator ended it.
     pub fn has_ended(&self, now: Timestamp) -> bool {
         self.closed_at.is_some() || self.definition.sale_ends_at().is_some_and(|at| at <= now)
     }
+}
+
+/// The pools of a definition's tiers, each with its total. In a definition that passed its checks,
+/// every name and total is valid for a pool.
+pub fn tier_totals(
+    concert: ConcertId,
+    definition: &ConcertDefinition,
+) -> impl Iterator<Item = (PoolId, Tickets)> {
+    definition.tiers.iter().filter_map(move |tier| {
+        let pool = PoolId { concert, tier: tier.tier.as_str().parse().ok()? };
+        Some((pool, Tickets::new(tier.total).ok()?))
+    })
 }
 
 /// Response of `GET /v1/concerts`.

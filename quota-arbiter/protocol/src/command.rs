@@ -6,7 +6,7 @@ use thiserror::Error;
 
 use crate::{
     counters::SliceCounters,
-    ids::{Epoch, Incarnation, PoolId, RegionId},
+    ids::{ConcertId, Epoch, Incarnation, PoolId, RegionId},
     issuer::{RecoveryRefused, RegistrationRefused, WriteOffRefused},
     message::{DatabaseRegistration, RegistrationAccepted},
     tickets::Tickets,
@@ -112,6 +112,41 @@ pub enum QuotaCommand {
     },
     /// Ends the recovery once every region has registered, and allows grants again.
     FinishRecovery,
+    /// Removes the pools of a concert forever. Nothing of it is granted again.
+    RemovePools {
+        /// The concert.
+        concert: ConcertId,
+    },
+}
+
+impl QuotaCommand {
+    /// The pools that the command names and that must exist for it.
+    pub fn named_pools(&self) -> Vec<PoolId> {
+        match self {
+            Self::GrantUpTo { pool, .. }
+            | Self::AcceptReturn { pool, .. }
+            | Self::SetTotal { pool, .. }
+            | Self::Freeze { pool }
+            | Self::Thaw { pool } => vec![*pool],
+            // Floors of zero belong to a region that only reports its demand.
+            Self::RaiseFloors { updates } => {
+                let raised = updates.iter().filter(|update| update.counters != SliceCounters::ZERO);
+                raised.map(|update| update.pool).collect()
+            }
+            Self::Register(registration) => {
+                let databases = registration.database.iter();
+                databases.flat_map(|database| database.rows.keys()).copied().collect()
+            }
+            Self::WriteOff { sales, .. } => sales.iter().map(|counted| counted.pool).collect(),
+            Self::CreatePool { .. }
+            | Self::AddRegion { .. }
+            | Self::Drain { .. }
+            | Self::Resume { .. }
+            | Self::BeginRecovery { .. }
+            | Self::FinishRecovery
+            | Self::RemovePools { .. } => Vec::new(),
+        }
+    }
 }
 
 /// Reported counters of one region's slice.
@@ -193,6 +228,9 @@ pub enum CommandRefused {
     /// The pool does not exist.
     #[error("there is no pool {0}; create its concert first")]
     NoSuchPool(PoolId),
+    /// The concert's pools were removed.
+    #[error("{0} is settled and its tickets no longer move; a new concert needs a new name")]
+    PoolsRemoved(ConcertId),
     /// The region does not exist.
     #[error("there is no region {0}")]
     NoSuchRegion(RegionId),

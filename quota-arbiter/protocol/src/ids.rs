@@ -157,6 +157,14 @@ pub struct PoolId {
     pub tier: TierId,
 }
 
+impl PoolId {
+    /// Sorts before all pools of a concert, and after those of earlier concerts.
+    pub(crate) fn before_all_of(concert: ConcertId) -> Self {
+        let empty = InlineName { length: 0, bytes: [0; NAME_SIZE_MAX_BYTES] };
+        Self { concert, tier: TierId(empty) }
+    }
+}
+
 impl fmt::Display for PoolId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}/{}", self.concert, self.tier)

@@ -6,7 +6,7 @@ pub const TICKETS_MAX: u64 = (1 << 53) - 1;
 /// Longest name of a region, concert or tier. Names are stored inline, so that keys are `Copy`.
 pub const NAME_SIZE_MAX_BYTES: usize = 40;
 
-/// Most pools in one message.
+/// Most pools in one report or answer. More pools travel in several messages.
 pub const POOLS_PER_MESSAGE_MAX: usize = 10_000;
 
 /// Most requests at the head of a queue whose quantities a report lists. The policy needs them to

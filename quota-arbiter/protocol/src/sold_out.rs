@@ -3,7 +3,7 @@
 
 use crate::{
     ids::PoolId,
-    issuer::{Issuer, RegionState, Slice},
+    issuer::{Issuer, Pool, RegionState},
     tickets::Tickets,
 };
 
@@ -27,27 +27,29 @@ pub enum PoolAvailability {
 /// grow within an epoch, so the floor is the latest report, and `floor.granted == granted` shows
 /// that it was made after the last grant.
 pub fn pool_availability(issuer: &Issuer, id: &PoolId) -> Option<PoolAvailability> {
-    let pool = issuer.pools().get(id)?;
+    issuer.pools().get(id).map(|pool| availability_of(issuer, pool))
+}
+
+/// Like [`pool_availability`], also for a pool that the issuer has not created yet.
+pub fn availability_of(issuer: &Issuer, pool: &Pool) -> PoolAvailability {
     if issuer.recovering().is_some() {
         // The backup does not know how many tickets were returned since.
-        return Some(PoolAvailability::MayBecomeAvailable { at_most: pool.total });
+        return PoolAvailability::MayBecomeAvailable { at_most: pool.total };
     }
     let mut at_most = pool.unallocated;
     let mut sold_out = pool.unallocated.is_zero() && pool.forgotten.is_none();
-    for (region, Slice { granted, accepted, floor }) in &pool.slices {
+    for (region, slice) in &pool.slices {
         let record = issuer.regions().get(region);
         if record.is_some_and(|record| record.state == RegionState::WrittenOff) {
             continue;
         }
-        at_most += (*granted - *accepted).saturating_sub(floor.sold_net());
-        sold_out &= (floor.granted, floor.returned) == (*granted, *accepted)
-            && floor.held().is_zero()
-            && floor.available().is_zero();
+        at_most += (slice.granted - slice.accepted).saturating_sub(slice.floor.sold_net());
+        sold_out &= slice.is_used_up();
     }
     if sold_out {
-        return Some(PoolAvailability::SoldOut);
+        return PoolAvailability::SoldOut;
     }
-    Some(PoolAvailability::MayBecomeAvailable { at_most })
+    PoolAvailability::MayBecomeAvailable { at_most }
 }
 
 #[cfg(test)]

@@ -177,7 +177,7 @@ impl RegisterRequest {
         check_epoch(self.register.epoch_as_read)?;
         if let Some(database) = &self.register.database {
             check_epoch(database.epoch)?;
-            check_pools(database.rows.keys())?;
+            // A database is judged as a whole, so only the size of the body limits its rows.
             for (pool, counters) in &database.rows {
                 check_counters(pool, counters)?;
             }

@@ -124,8 +124,13 @@ impl QuotaLeader {
     ) -> PoolView {
         let issuer = state.issuer();
         let reserved = self.manual_transfers.reserved(issuer, id);
-        let free =
-            if pool.frozen { Tickets::ZERO } else { pool.unallocated.saturating_sub(reserved) };
+        // For a concert that is being settled, every region is like a draining one without buyers.
+        let order = state.concerts().get(&id.concert);
+        let is_settling = order.is_some_and(|order| order.settling_since.is_some());
+        let free = match pool.frozen || is_settling {
+            true => Tickets::ZERO,
+            false => pool.unallocated.saturating_sub(reserved),
+        };
         let at_once = self.forced_pools.remove(id);
         let mut view = PoolView { now_ms, grantable: free, at_once, ..PoolView::default() };
         for (region, known) in issuer.regions() {
@@ -137,13 +142,14 @@ impl QuotaLeader {
             });
             let slice = pool.slices.get(region).copied().unwrap_or_default();
             let row = report.and_then(|received| received.row(id));
+            let demand = row.filter(|_| !is_settling);
             let stock = RegionStock {
-                draining: known.state == RegionState::Draining,
+                draining: is_settling || known.state == RegionState::Draining,
                 silent: report.is_none(),
                 weight: state.weight(&id.concert, region),
                 granted: slice.granted,
                 counters: row.map_or(slice.floor, |row| row.counters),
-                demand: row.map(|row| row.demand.clone()).unwrap_or_default(),
+                demand: demand.map(|row| row.demand.clone()).unwrap_or_default(),
             };
             view.regions.insert(*region, stock);
         }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use quota_protocol::{CommandOutcome, PoolId, QuotaCommand, RegionId, Tickets};
+use quota_protocol::{CommandOutcome, ConcertId, PoolId, QuotaCommand, RegionId, Tickets};
 
 use super::SoldTickets;
 
@@ -19,6 +19,8 @@ pub struct ChangeSet {
     pub regions: BTreeSet<RegionId>,
     /// Something changed that concerns every region, such as a concert or the incarnation.
     pub all_regions: bool,
+    /// Concerts that were created or changed.
+    pub concerts: Vec<ConcertId>,
     /// The operator who ordered it.
     pub operator: Option<String>,
 }

@@ -3,7 +3,9 @@
 //! configuration, no random order.
 
 mod change_set;
+mod concert_versions;
 mod operator_commands;
+mod pools;
 mod replicated_state;
 mod sale_commands;
 mod sold_tickets;

@@ -3,9 +3,9 @@
 
 use arbiter_api::{ConcertOrder, TicketPlace};
 use quota_protocol::{
-    CommandOutcome, ConcertId, Issuer, PoolId, QuotaCommand, RegionId, Tickets, TierId,
+    CommandOutcome, ConcertId, PoolId, QuotaCommand, RegionId, Tickets,
     command::{CommandIgnored, CommandRefused, CountedSales},
-    limits::{NAME_SIZE_MAX_BYTES, REPORTED_TICKETS_MAX},
+    limits::REPORTED_TICKETS_MAX,
 };
 use region_api::{
     Code, ConcertName, InvalidField, Timestamp, body::Checked as _, wire::ConcertDefinition,
@@ -193,11 +193,6 @@ impl ReplicatedState {
         result.unwrap_or_else(CommandEffect::Refused)
     }
 
-    pub(super) fn note_concert_change(&mut self, changes: &mut ChangeSet) {
-        self.concerts_version += 1;
-        changes.all_regions = true;
-    }
-
     fn put_concert(
         &mut self,
         concert: &ConcertId,
@@ -218,53 +213,19 @@ impl ReplicatedState {
             }
         }
         let message = if before.is_none() { "created" } else { "changed" };
-        let order = ConcertOrder {
-            concert: *concert,
-            definition,
-            // A later closing time does not reopen a sale that has ended.
-            closed_at: before
-                .filter(|before| before.has_ended(now))
-                .and_then(|before| before.closed_at.or(before.definition.sale_ends_at())),
-            settling_since: before.and_then(|before| before.settling_since),
-            settled_at: before.and_then(|before| before.settled_at),
-            archived_at: before.and_then(|before| before.archived_at),
-            paused: before.is_some_and(|before| before.paused),
-            resumed_at: before.and_then(|before| before.resumed_at),
-            reopened_at: before.and_then(|before| before.reopened_at),
-            cancelled_at: before.and_then(|before| before.cancelled_at),
-            notice: before.and_then(|before| before.notice.clone()),
-        };
-        self.issuer = self.with_totals(concert, &order.definition)?;
-        self.concerts.insert(*concert, order);
-        self.note_concert_change(changes);
-        Ok(CommandEffect::changed(message))
-    }
-
-    /// The issuer with a concert's new totals; an error if one of them is refused.
-    fn with_totals(
-        &self,
-        concert: &ConcertId,
-        definition: &ConcertDefinition,
-    ) -> Result<Issuer, OperatorCommandRefused> {
-        let mut issuer = self.issuer.clone();
-        for (index, tier) in definition.tiers.iter().enumerate() {
-            let invalid =
-                |problem: String| InvalidField::new(format!("tiers[{index}].tier"), problem);
-            let tier_id = TierId::new(tier.tier.as_str()).map_err(|error| {
-                invalid(format!("{error} (at most {NAME_SIZE_MAX_BYTES} bytes)"))
-            })?;
-            let pool = PoolId { concert: *concert, tier: tier_id };
-            let to = Tickets::new(tier.total).map_err(|error| invalid(error.to_string()))?;
-            let command = match issuer.pools().get(&pool) {
-                None => QuotaCommand::CreatePool { pool, total: to },
-                Some(known) if known.total == to => continue,
-                Some(known) => QuotaCommand::SetTotal { pool, from: known.total, to },
-            };
-            if let CommandOutcome::Refused(reason) = issuer.apply(&command) {
-                return Err(OperatorCommandRefused::Pool { pool, reason: Box::new(reason) });
+        self.set_totals(concert, &definition)?;
+        match self.concerts.get_mut(concert) {
+            Some(order) => {
+                // A later closing time does not reopen a sale that has ended.
+                if order.has_ended(now) {
+                    order.closed_at = order.closed_at.or(order.definition.sale_ends_at());
+                }
+                order.definition = definition;
             }
+            None => drop(self.concerts.insert(*concert, ConcertOrder::new(*concert, definition))),
         }
-        Ok(issuer)
+        self.note_concert_change(concert, changes);
+        Ok(CommandEffect::changed(message))
     }
 
     fn close_concert(
@@ -279,7 +240,7 @@ impl ReplicatedState {
             return Ok(CommandEffect::unchanged("it was closed before"));
         }
         known.closed_at = Some(now);
-        self.note_concert_change(changes);
+        self.note_concert_change(concert, changes);
         Ok(CommandEffect::changed("closed; each region ends its sale with its next heartbeat"))
     }
 
@@ -304,7 +265,7 @@ impl ReplicatedState {
         if !paused {
             known.resumed_at = Some(now);
         }
-        self.note_concert_change(changes);
+        self.note_concert_change(concert, changes);
         Ok(CommandEffect::changed(if paused {
             "paused; each region stops making holds with its next heartbeat"
         } else {
@@ -331,7 +292,7 @@ impl ReplicatedState {
             let mut tiers = concert.definition.tiers.iter_mut();
             if let Some(tier) = tiers.find(|tier| tier.tier.as_str() == pool.tier.as_str()) {
                 tier.total = to.get();
-                self.note_concert_change(changes);
+                self.note_concert_change(&pool.concert, changes);
             }
         }
         Ok(CommandEffect::Quota(outcome))
@@ -343,8 +304,7 @@ impl ReplicatedState {
         frozen: bool,
         changes: &mut ChangeSet,
     ) -> EffectResult {
-        let pools = self.issuer.pools().keys().filter(|pool| pool.concert == *concert);
-        let pools = pools.copied().collect::<Vec<_>>();
+        let pools: Vec<_> = self.issuer.pools_of(*concert).map(|(id, _)| *id).collect();
         if pools.is_empty() {
             return Err(OperatorCommandRefused::NoSuchConcert(*concert));
         }

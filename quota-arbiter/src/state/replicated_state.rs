@@ -39,6 +39,9 @@ pub struct ReplicatedState {
     bootstrapped: bool,
     pub(super) concerts: BTreeMap<ConcertId, ConcertOrder>,
     pub(super) concerts_version: u64,
+    /// The concerts by the version of their latest change. Follows from `concerts`.
+    #[serde(skip)]
+    pub(super) concerts_by_version: BTreeMap<u64, ConcertId>,
     /// Time of each region's latest write-off.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub(super) written_off_at: BTreeMap<RegionId, Timestamp>,
@@ -344,6 +347,7 @@ impl StateMachine for ReplicatedState {
         }
         let VersionedSnapshot { state, .. } = serde_json::from_slice(snapshot)?;
         *self = state;
+        self.index_concerts();
         Ok(())
     }
 }

@@ -36,7 +36,7 @@ impl ReplicatedState {
         ReopenRequest::check_closing_time(closes_at, definition.sale_opens_at, now)?;
         definition.sale_closes_at = sale_closes_at.or(definition.sale_closes_at);
         (known.closed_at, known.reopened_at) = (None, Some(now));
-        self.note_concert_change(changes);
+        self.note_concert_change(concert, changes);
         Ok(CommandEffect::changed("reopened; each region sells again with its next heartbeat"))
     }
 
@@ -54,7 +54,7 @@ impl ReplicatedState {
         check_not_settling(known)?;
         known.cancelled_at = Some(now);
         known.closed_at.get_or_insert(now);
-        self.note_concert_change(changes);
+        self.note_concert_change(concert, changes);
         Ok(CommandEffect::changed(
             "cancelled; each region voids its tickets and refunds them after its next heartbeat",
         ))
@@ -74,7 +74,7 @@ impl ReplicatedState {
             return Ok(CommandEffect::unchanged("nothing to change"));
         }
         known.notice = request.notice;
-        self.note_concert_change(changes);
+        self.note_concert_change(concert, changes);
         Ok(CommandEffect::changed(match notice {
             Some(_) => "notice set; each region shows it with its next heartbeat",
             None => "notice removed",

@@ -120,6 +120,31 @@ fn a_concert_is_stored_completely_or_not_at_all() {
 }
 
 #[test]
+fn each_concert_is_listed_once_after_the_version_of_its_latest_change() {
+    let mut state = ReplicatedState::default();
+    for (id, name) in [(1, "one"), (2, "two"), (3, "three")] {
+        let OperatorCommand::PutConcert { definition, .. } = concert(name, &[("A", 10)]) else {
+            unreachable!()
+        };
+        let concert = name.parse().unwrap();
+        order(&mut state, id, OperatorCommand::PutConcert { concert, definition });
+    }
+    order(&mut state, 4, OperatorCommand::CloseConcert { concert: "one".parse().unwrap() });
+    let after = |state: &ReplicatedState, version| -> Vec<String> {
+        state.concerts_after(version).map(|order| order.concert.to_string()).collect()
+    };
+    assert_eq!(after(&state, 0), ["two", "three", "one"]);
+    assert_eq!(after(&state, 3), ["one"]);
+    assert!(after(&state, 4).is_empty());
+    let mut older: serde_json::Value = serde_json::from_slice(&state.snapshot()).unwrap();
+    for order in older["state"]["concerts"].as_object_mut().unwrap().values_mut() {
+        order.as_object_mut().unwrap().remove("version");
+    }
+    state.restore(older.to_string().as_bytes()).unwrap();
+    assert_eq!(after(&state, 0), ["one", "three", "two"]);
+}
+
+#[test]
 fn a_total_is_the_same_in_the_pool_and_in_the_definition() {
     let mut state = ReplicatedState::default();
     order(&mut state, 1, concert("A night", &[("A", 10)]));

@@ -129,20 +129,7 @@ impl TestArbiter {
             let (pool, total) = (pool(tier.tier.as_str()), tickets(tier.total));
             state.issuer.apply(&QuotaCommand::CreatePool { pool, total });
         }
-        let order = ConcertOrder {
-            concert: "demo".parse().unwrap(),
-            definition: definition.clone(),
-            closed_at: None,
-            settling_since: None,
-            settled_at: None,
-            archived_at: None,
-            paused: false,
-            resumed_at: None,
-            reopened_at: None,
-            cancelled_at: None,
-            notice: None,
-        };
-        state.concerts = vec![order];
+        state.concerts = vec![ConcertOrder::new("demo".parse().unwrap(), definition.clone())];
         state.concerts_version += 1;
     }
 

@@ -1,7 +1,5 @@
 //! Applies commands, and implements the operators' simple commands on pools and regions.
 
-use std::collections::BTreeMap;
-
 use super::{Issuer, Pool, RegionRecord, RegionState};
 use crate::{
     command::{CommandOutcome, CommandRefused, QuotaCommand},
@@ -38,6 +36,7 @@ impl Issuer {
                 self.begin_recovery(*incarnation, regions)
             }
             QuotaCommand::FinishRecovery => self.finish_recovery(),
+            QuotaCommand::RemovePools { concert } => Ok(self.remove_pools(*concert)),
         };
         result.unwrap_or_else(CommandOutcome::Refused)
     }
@@ -54,14 +53,15 @@ impl Issuer {
     }
 
     fn create_pool(&mut self, id: PoolId, total: Tickets) -> CommandResult {
+        if self.is_removed(&id.concert) {
+            return Err(CommandRefused::PoolsRemoved(id.concert));
+        }
         match self.pools.get(&id) {
             Some(pool) if pool.total == total => return Ok(CommandOutcome::Unchanged),
             Some(pool) => return Err(CommandRefused::OtherTotal(pool.total)),
             None => {}
         }
-        let slices = BTreeMap::new();
-        let pool = Pool { total, unallocated: total, frozen: false, forgotten: None, slices };
-        self.pools.insert(id, pool);
+        self.pools.insert(id, Pool::new(total));
         Ok(CommandOutcome::Done)
     }
 
@@ -74,22 +74,36 @@ impl Issuer {
     }
 
     fn set_total(&mut self, id: &PoolId, from: Tickets, to: Tickets) -> CommandResult {
-        let recovering = self.recovery.is_some();
-        let pool = self.pool_mut(id)?;
+        let pool = self.pools.get(id).ok_or(CommandRefused::NoSuchPool(*id))?;
         if pool.total != from {
             return Err(CommandRefused::TotalMoved(pool.total));
         }
+        let unallocated = self.unallocated_with_total(pool, to)?;
+        let pool = self.pool_mut(id)?;
+        (pool.total, pool.unallocated) = (to, unallocated);
+        Ok(CommandOutcome::Done)
+    }
+
+    /// The unallocated tickets that a pool would have with another total.
+    ///
+    /// # Errors
+    /// If the pool cannot have this total.
+    pub fn unallocated_with_total(
+        &self,
+        pool: &Pool,
+        total: Tickets,
+    ) -> Result<Tickets, CommandRefused> {
+        let recovering = self.recovery.is_some();
         // The number of unallocated tickets is unknown then, so only a higher total is safe.
-        if to < from && (recovering || pool.forgotten.is_some()) {
+        if total < pool.total && (recovering || pool.forgotten.is_some()) {
             return Err(CommandRefused::Recovering);
         }
         // `finish_recovery` computes the unallocated tickets from the total.
-        if !recovering {
-            let unallocated = (pool.unallocated + to).checked_sub(from);
-            pool.unallocated = unallocated.ok_or(CommandRefused::TotalInUse(pool.unallocated))?;
+        if recovering {
+            return Ok(pool.unallocated);
         }
-        pool.total = to;
-        Ok(CommandOutcome::Done)
+        let unallocated = (pool.unallocated + total).checked_sub(pool.total);
+        unallocated.ok_or(CommandRefused::TotalInUse(pool.unallocated))
     }
 
     fn set_state(&mut self, region: &RegionId, state: RegionState) -> CommandResult {

@@ -8,6 +8,7 @@
 mod apply;
 mod recovery;
 mod registration;
+mod removal;
 mod state;
 mod transfers;
 mod write_off;

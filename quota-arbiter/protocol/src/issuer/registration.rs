@@ -224,7 +224,9 @@ impl Issuer {
             let current = record.epoch;
             return Err(RegistrationRefused::UnknownEpoch { database: database.epoch, current });
         }
-        if let Some(unknown) = database.rows.keys().find(|pool| !self.pools.contains_key(pool)) {
+        let is_known =
+            |pool: &PoolId| self.pools.contains_key(pool) || self.is_removed(&pool.concert);
+        if let Some(unknown) = database.rows.keys().find(|pool| !is_known(pool)) {
             return Err(RegistrationRefused::UnknownPool(*unknown));
         }
         for pool in self.pools.keys() {

@@ -7,7 +7,7 @@ use thiserror::Error;
 
 use crate::{
     counters::SliceCounters,
-    ids::{DatabaseIdentity, Epoch, Incarnation, PoolId, RegionId},
+    ids::{ConcertId, DatabaseIdentity, Epoch, Incarnation, PoolId, RegionId},
     message::{ArbitersBehind, CurrentRegistration, GrantUpdate, SliceGrant},
     tickets::Tickets,
 };
@@ -21,6 +21,9 @@ pub struct Issuer {
     pub(super) recovery: Option<BTreeSet<RegionId>>,
     pub(super) regions: BTreeMap<RegionId, RegionRecord>,
     pub(super) pools: BTreeMap<PoolId, Pool>,
+    /// Concerts whose pools were removed. Their names are never used again.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub(super) removed: BTreeSet<ConcertId>,
 }
 
 /// A region as the issuer knows it.
@@ -110,6 +113,13 @@ pub struct ForgottenGrant {
     pub granted: Tickets,
 }
 
+impl Pool {
+    /// A pool whose tickets are all unallocated.
+    pub fn new(total: Tickets) -> Self {
+        Self { total, unallocated: total, frozen: false, forgotten: None, slices: BTreeMap::new() }
+    }
+}
+
 impl RegionRecord {
     pub(super) fn new() -> Self {
         Self {
@@ -171,6 +181,12 @@ impl Issuer {
     /// All pools.
     pub fn pools(&self) -> &BTreeMap<PoolId, Pool> {
         &self.pools
+    }
+
+    /// The pools of one concert.
+    pub fn pools_of(&self, concert: ConcertId) -> impl Iterator<Item = (&PoolId, &Pool)> {
+        let from_concert = self.pools.range(PoolId::before_all_of(concert)..);
+        from_concert.take_while(move |(id, _)| id.concert == concert)
     }
 
     /// A region's slice of a pool; all zero if nothing was granted.

@@ -31,6 +31,9 @@ impl Issuer {
             return changes;
         }
         for PoolReport { pool, counters, .. } in &report.pools {
+            if self.is_removed(&pool.concert) {
+                continue;
+            }
             let (pool, counters, slice) = (*pool, *counters, self.slice(&region, pool));
             let is_forgotten = self.pools.get(&pool).is_some_and(|known| known.forgotten.is_some());
             if is_forgotten && counters.granted > slice.granted {

@@ -122,6 +122,9 @@ impl Issuer {
             |pool: &PoolId| grants_unknown || !self.slice(region, pool).granted.is_zero();
         let mut sold_by_pool = BTreeMap::new();
         for CountedSales { pool, sold, refunded } in sales {
+            if self.is_removed(&pool.concert) {
+                continue;
+            }
             let expected = self.pools.contains_key(pool) && needs_sales(pool);
             if !expected || sold_by_pool.contains_key(pool) {
                 return Err(WriteOffRefused::SalesUnexpected(*pool));

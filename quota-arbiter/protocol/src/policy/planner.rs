@@ -12,6 +12,13 @@ pub struct PlannerMemory {
     regions: BTreeMap<RegionId, RegionMemory>,
 }
 
+impl PlannerMemory {
+    /// Whether earlier demand still counts, so that the next plan may differ without a new report.
+    pub fn expects_demand(&self) -> bool {
+        self.regions.values().any(|region| region.demand_milli_per_min > 0)
+    }
+}
+
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct RegionMemory {
     /// Moving average of the demand, in thousandths of a ticket per minute.
