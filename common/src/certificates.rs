@@ -1,4 +1,4 @@
-//! The end of certificates: a metric, and warnings in time to renew them.
+//! The key and the end of certificates: a metric, and warnings in time to renew them.
 
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant, SystemTime};
@@ -6,6 +6,7 @@ use std::time::{Duration, Instant, SystemTime};
 use metrics::gauge;
 use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject as _;
+use sha2::{Digest as _, Sha256};
 use x509_parser::prelude::{FromDer as _, X509Certificate};
 
 use crate::limits::{
@@ -17,6 +18,13 @@ pub fn expires_at(certificate: &CertificateDer<'_>) -> Option<SystemTime> {
     let (_, certificate) = X509Certificate::from_der(certificate).ok()?;
     let seconds = certificate.validity().not_after.timestamp().try_into().ok()?;
     Some(SystemTime::UNIX_EPOCH + Duration::from_secs(seconds))
+}
+
+/// SHA-256 of a certificate's public key. A digest of the whole certificate would not identify it:
+/// anybody can turn an ECDSA signature into another valid one.
+pub fn key_fingerprint(certificate: &[u8]) -> Option<[u8; 32]> {
+    let (_, certificate) = X509Certificate::from_der(certificate).ok()?;
+    Some(Sha256::digest(certificate.public_key().raw).into())
 }
 
 /// Seconds until the first certificate in a PEM file expires; negative afterwards. `None` if the

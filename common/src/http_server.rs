@@ -20,9 +20,9 @@ use hyper::body::{Frame, Incoming, SizeHint};
 use hyper::server::conn::http1;
 use hyper::service::service_fn;
 use hyper_util::rt::TokioIo;
-use hyper_util::server::graceful::GracefulShutdown;
+use hyper_util::server::graceful::{GracefulShutdown, Watcher};
 use std::convert::Infallible;
-use std::net::IpAddr;
+use std::net::{IpAddr, SocketAddr};
 use std::pin::Pin;
 use std::sync::Arc;
 use std::task::{Context, Poll};
@@ -55,43 +55,18 @@ pub async fn serve<S>(
     S::Future: Send,
 {
     let connections = ConnectionTable::new(connections);
-    let graceful = GracefulShutdown::new();
-    loop {
-        let (stream, address) = tokio::select! {
-            biased;
-            () = shutdown.cancelled() => break,
-            accepted = listener.accept() => match accepted {
-                Ok(accepted) => accepted,
-                Err(error) => {
-                    // Usually out of file descriptors. Waiting loses no connection; some will
-                    // close.
-                    if !is_connection_error(&error) {
-                        tracing::warn!(%error, "http.accept_failed");
-                        tokio::time::sleep(Duration::from_millis(50)).await;
-                    }
-                    continue;
-                }
-            },
-        };
+    accept_connections(listener, &shutdown, limits::DRAIN_TIMEOUT, |stream, address, watcher| {
         let permit = match connections.admit(address.ip()) {
             Ok(permit) => Arc::new(permit),
-            Err(reason) => {
-                refuse(&stream, reason);
-                continue;
-            }
+            Err(reason) => return refuse(&stream, reason),
         };
-        // Each response is one small write; Nagle's algorithm would only delay it.
-        if stream.set_nodelay(true).is_err() {
-            continue;
-        }
         let (service, tracked) = (service(address.ip()), permit.clone());
         let service = service_fn(move |request| answer(&service, request, tracked.clone()));
-        let watcher = graceful.watcher();
         let Some(tls) = &tls else {
             let connection =
                 watcher.watch(protocol().serve_connection(TokioIo::new(stream), service));
             tokio::spawn(run_connection(permit, connection));
-            continue;
+            return;
         };
         let (handshake, shutdown) = (tls.accept(stream), shutdown.clone());
         tokio::spawn(run_connection(permit, async move {
@@ -99,9 +74,36 @@ pub async fn serve<S>(
             let connection = protocol().serve_connection(TokioIo::new(stream?), service);
             watcher.watch(connection).await.map_err(std::io::Error::other)
         }));
+    })
+    .await;
+}
+
+/// Gives each new connection to `start`, which admits it and spawns its task. When `shutdown`
+/// fires, closes the port and waits up to `drain_timeout` for the connections that have a watcher.
+pub async fn accept_connections(
+    listener: TcpListener,
+    shutdown: &CancellationToken,
+    drain_timeout: Duration,
+    mut start: impl FnMut(TcpStream, SocketAddr, Watcher),
+) {
+    let graceful = GracefulShutdown::new();
+    while let Some(accepted) = shutdown.run_until_cancelled(listener.accept()).await {
+        match accepted {
+            // Each response is one small write; Nagle's algorithm would only delay it.
+            Ok((stream, address)) if stream.set_nodelay(true).is_ok() => {
+                start(stream, address, graceful.watcher());
+            }
+            // Usually out of file descriptors. Waiting loses no connection; some will close.
+            Err(error) if !is_connection_error(&error) => {
+                tracing::warn!(%error, "http.accept_failed");
+                tokio::time::sleep(limits::ACCEPT_RETRY).await;
+            }
+            // The client has reset the connection already.
+            Ok(_) | Err(_) => {}
+        }
     }
     drop(listener);
-    if tokio::time::timeout(limits::DRAIN_TIMEOUT, graceful.shutdown()).await.is_err() {
+    if tokio::time::timeout(drain_timeout, graceful.shutdown()).await.is_err() {
         tracing::warn!("http.drain_timed_out");
     }
 }
@@ -262,7 +264,7 @@ mod tests {
         total_max: usize,
         per_network_max: usize,
         slow: SlowRequest,
-    ) -> (std::net::SocketAddr, CancellationToken, tokio::task::JoinHandle<()>) {
+    ) -> (SocketAddr, CancellationToken, tokio::task::JoinHandle<()>) {
         let limits = ConnectionLimits { total_max, per_network_max, trusted_networks: Vec::new() };
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let address = listener.local_addr().unwrap();
@@ -287,7 +289,7 @@ mod tests {
     }
 
     /// Opens a connection and waits until the server has accepted it.
-    async fn connect(address: std::net::SocketAddr, request: &str) -> TcpStream {
+    async fn connect(address: SocketAddr, request: &str) -> TcpStream {
         let mut stream = TcpStream::connect(address).await.unwrap();
         stream.write_all(request.as_bytes()).await.unwrap();
         tokio::time::sleep(Duration::from_millis(50)).await;

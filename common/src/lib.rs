@@ -16,6 +16,7 @@ pub mod logging;
 mod metric_names;
 pub mod metrics;
 pub mod open_files;
+pub mod reloaded;
 pub mod secrets;
 pub mod server;
 pub mod tls;

@@ -21,9 +21,12 @@ pub const IDLE_TIMEOUT: Duration = Duration::from_secs(15);
 /// Request line and headers, bytes: four times two cookies, a bearer token and the usual browser
 /// headers.
 pub const HEADER_MAX_BYTES: usize = 16 * 1024;
+/// Pause after a failure to accept a connection, so that the loop does not take a whole processor.
+pub const ACCEPT_RETRY: Duration = Duration::from_millis(50);
 /// Time for requests in progress at shutdown.
 pub const DRAIN_TIMEOUT: Duration = Duration::from_secs(20);
 /// Connections to the operators' port: a few operators and a metrics scraper.
 pub const ADMIN_CONNECTIONS_MAX: usize = 256;
-/// Least time between two reads of a port's certificate, so that handshakes rarely read files.
-pub const CERTIFICATE_RELOAD_INTERVAL: Duration = Duration::from_secs(2);
+/// Between two looks at the files of certificates and key rings. They have a few kilobytes, and
+/// revoked keys must be refused soon.
+pub const FILE_RELOAD_INTERVAL: Duration = Duration::from_secs(2);

@@ -57,6 +57,7 @@ const GAUGES: &[(&str, &str)] = &[
     ("boxoffice_queue_estimated_wait_seconds", "Wait of a buyer who joins now, as pages show it."),
     ("boxoffice_waitlist_reservations", "Reservations that wait for tickets to be released."),
     ("boxoffice_tickets_available", "Tickets that can be put on hold now, by concert."),
+    ("boxoffice_key_ring_version", "Version of the key ring in use, as `ops keys` prints it."),
     ("boxoffice_halted_concerts", "Concerts that sell nothing until an operator decides."),
     ("boxoffice_failing_concerts", "Concerts for which a background task fails."),
     ("boxoffice_allocator_active", "1 at the node that decides the region's queue."),

@@ -6,9 +6,7 @@ use std::fmt::Display;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
-use std::time::Instant;
 
-use parking_lot::Mutex;
 use rustls::pki_types::pem::PemObject as _;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use rustls::server::{ClientHello, ResolvesServerCert};
@@ -18,7 +16,7 @@ use serde::{Deserialize, Serialize};
 pub use tokio_rustls::TlsAcceptor;
 
 use crate::config::ConfigError;
-use crate::limits::CERTIFICATE_RELOAD_INTERVAL;
+use crate::reloaded::Reloaded;
 use crate::secrets::read_secret;
 use crate::server::install_crypto_provider;
 
@@ -111,9 +109,9 @@ impl AdminTls {
     ) -> Result<Option<TlsAcceptor>, ConfigError> {
         let Some(Self::On { certificate_file, key_file }) = tls.cloned() else { return Ok(None) };
         install_crypto_provider();
-        let first = read_certified_key(key, &certificate_file, &key_file)?;
-        let current = Mutex::new((Instant::now(), first));
-        let resolver = Arc::new(RenewedCertificate { key, certificate_file, key_file, current });
+        let files = vec![certificate_file.clone(), key_file.clone()];
+        let read = move |_: Option<&_>| read_certified_key(key, &certificate_file, &key_file);
+        let resolver = Arc::new(Reloaded::watch(key, files, read, log_reload)?);
         let config = ServerConfig::builder().with_no_client_auth().with_cert_resolver(resolver);
         Ok(Some(Arc::new(config).into()))
     }
@@ -123,34 +121,23 @@ fn read_certified_key(
     key: &str,
     certificate_file: &Path,
     key_file: &Path,
-) -> Result<Arc<CertifiedKey>, ConfigError> {
+) -> Result<CertifiedKey, ConfigError> {
     let chain = read_certificates(key, certificate_file)?;
     let provider = rustls::crypto::ring::default_provider();
     let certified = CertifiedKey::from_der(chain, read_private_key(key, key_file)?, &provider);
-    certified.map(Arc::new).map_err(|error| ConfigError::in_file(key, key_file, error))
+    certified.map_err(|error| ConfigError::in_file(key, key_file, error))
 }
 
-/// A certificate that handshakes read again from time to time. If the files cannot be used, for
-/// instance between the renewal of the two, the previous certificate stays.
-#[derive(Debug)]
-struct RenewedCertificate {
-    key: &'static str,
-    certificate_file: PathBuf,
-    key_file: PathBuf,
-    current: Mutex<(Instant, Arc<CertifiedKey>)>,
+/// The [`ReloadLog`](crate::reloaded::ReloadLog) of certificates.
+pub fn log_reload<T>(result: Result<&T, &dyn Display>) {
+    match result {
+        Ok(_) => tracing::info!("tls.certificates_reloaded"),
+        Err(error) => tracing::warn!(%error, "tls.new_certificates_refused"),
+    }
 }
 
-impl ResolvesServerCert for RenewedCertificate {
+impl ResolvesServerCert for Reloaded<CertifiedKey> {
     fn resolve(&self, _: ClientHello<'_>) -> Option<Arc<CertifiedKey>> {
-        let (read_at, certified) = &mut *self.current.lock();
-        if read_at.elapsed() >= CERTIFICATE_RELOAD_INTERVAL {
-            *read_at = Instant::now();
-            // A few kilobytes: a blocking read is acceptable.
-            match read_certified_key(self.key, &self.certificate_file, &self.key_file) {
-                Ok(renewed) => *certified = renewed,
-                Err(error) => tracing::warn!(%error, "tls.new_certificates_refused"),
-            }
-        }
-        Some(certified.clone())
+        Some(self.load_full())
     }
 }

@@ -1,7 +1,7 @@
 //! `ops keys`: creates, rotates and revokes the keys of the regions.
 //!
-//! The commands change the master keys and write each region's key ring beside them. Nodes read
-//! their ring when they start. The keys that hash people cannot be rotated, because ticket limits
+//! The commands change the master keys and write each region's key ring beside them. Nodes use a
+//! new ring within seconds. The keys that hash people cannot be rotated, because ticket limits
 //! compare those hashes.
 
 use crate::cli::CommandContext;
@@ -10,7 +10,7 @@ use crate::output;
 use anyhow::{Result, ensure};
 use harness::cluster::ClusterFile;
 use harness::cluster::secrets::{read_master_keys, write_keys};
-use region_api::keys::{KeyId, KeyPurpose, KeyRing};
+use region_api::keys::{KeyId, KeyPurpose};
 use region_api::{MasterKeys, RegionName};
 use serde_json::json;
 use std::path::PathBuf;
@@ -125,7 +125,7 @@ pub fn run(context: &CommandContext, args: KeysArgs) -> Result<()> {
         read_master_keys(&file)?
     };
     match args.command {
-        KeysSubcommand::List => return list(context, &master.keys),
+        KeysSubcommand::List => return list(context, &master),
         KeysSubcommand::Create { regions } => regions.iter().for_each(|it| master.add_region(it)),
         KeysSubcommand::AddRegion { region } => master.add_region(&region),
         KeysSubcommand::Revoke { region, confirmation } => {
@@ -141,15 +141,20 @@ pub fn run(context: &CommandContext, args: KeysArgs) -> Result<()> {
             confirmation.ask(key.purpose.consequences(), &key.number.to_string())?;
         }
     }
+    master.version += 1;
     write_keys(&file, &master)?;
     output::note(format_args!(
-        "wrote {}: copy each to the nodes of its region, and restart them one after the other",
+        "wrote {}: copy each to the nodes of its region. They need no restart",
         file.with_file_name("REGION-key-ring.json").display()
     ));
-    list(context, &master.keys)
+    list(context, &master)
 }
 
-fn list(context: &CommandContext, ring: &KeyRing) -> Result<()> {
+fn list(context: &CommandContext, master: &MasterKeys) -> Result<()> {
+    let (ring, version) = (&master.keys, master.version);
+    output::note(format_args!(
+        "version {version}: nodes that use it show boxoffice_key_ring_version {version}"
+    ));
     let (mut table, mut rows) = (output::table(&["purpose", "key", "state"]), Vec::new());
     for purpose in KeyPurpose::ALL {
         for key in ring.key_ids(purpose) {

@@ -8,6 +8,7 @@ pub mod backup;
 pub mod bench;
 pub mod cancellation;
 pub mod cargo;
+pub mod certificate;
 pub mod cli;
 pub mod concert;
 pub mod confirmation;

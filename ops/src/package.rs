@@ -28,6 +28,8 @@ struct ServerPackage {
     summary: &'static str,
     /// Files in the source tree that the server reads, and their licences.
     data: &'static [&'static str],
+    /// Folders of the configuration whose files the server reads again while it runs.
+    watched_folders: &'static [&'static str],
 }
 
 const SERVERS: [ServerPackage; 3] = [
@@ -35,16 +37,19 @@ const SERVERS: [ServerPackage; 3] = [
         program: "region-node",
         summary: "sells concert tickets in one region",
         data: &[],
+        watched_folders: &["tls", "keys"],
     },
     ServerPackage {
         program: "quota-arbiter",
         summary: "moves unsold concert tickets between regions",
         data: &[],
+        watched_folders: &["tls"],
     },
     ServerPackage {
         program: "edge",
         summary: "name server that sends ticket buyers to the nearest region",
         data: &["edge/data/country.mmdb", "edge/data/NRO_LICENSE"],
+        watched_folders: &["tls"],
     },
 ];
 
@@ -151,7 +156,9 @@ impl ServerPackage {
 
         set_mode(&tree.folder(&format!("etc/{name}/secrets"))?, 0o700)?;
         // The account does not exist yet: `postinst` lets it read the files.
-        set_mode(&tree.folder(&format!("etc/{name}/tls"))?, 0o750)?;
+        for folder in self.watched_folders {
+            set_mode(&tree.folder(&format!("etc/{name}/{folder}"))?, 0o750)?;
+        }
         Ok(())
     }
 

@@ -4,29 +4,26 @@
 //! certificate as [`ClientConnection`]; what a role may do is decided elsewhere.
 //!
 //! A connection is closed with its next response once the arbiter has new certificates or the
-//! client's certificate has expired, so that the client must authenticate again.
+//! client's certificate has expired or was revoked, so that the client must authenticate again.
 
-use std::{
-    io,
-    net::SocketAddr,
-    sync::Arc,
-    time::{Duration, SystemTime},
-};
+use std::{io, net::SocketAddr, sync::Arc, time::SystemTime};
 
-use arbiter_api::CertificateRole;
+use arbiter_api::{CertificateRole, KeyFingerprint};
 use axum::{
     Extension, Router,
     extract::{Request, State},
     middleware::{self, Next},
     response::{IntoResponse as _, Response},
 };
-use common::http::secure_responses;
-use common::{certificates, connections::ConnectionPermit};
+use common::{
+    certificates, connections::ConnectionPermit, http::secure_responses,
+    http_server::accept_connections,
+};
 use http::{HeaderValue, header::CONNECTION};
 use hyper::server::conn::http1;
 use hyper_util::{
     rt::{TokioIo, TokioTimer},
-    server::graceful::{GracefulShutdown, Watcher},
+    server::graceful::Watcher,
     service::TowerToHyperService,
 };
 use region_api::Code;
@@ -37,9 +34,9 @@ use tokio_util::sync::CancellationToken;
 
 use crate::{
     connections::{LogRateLimit, PortConnections},
-    http::{Refusal, identify_requests},
+    http::{ApiContext, Refusal, identify_requests, router},
     limits::{DRAIN_TIMEOUT, HANDSHAKE_TIMEOUT, HEADER_SIZE_MAX_BYTES, HEADER_TIMEOUT},
-    tls::{self, ActiveCertificates, TlsIdentity},
+    tls::{self, TlsIdentity},
 };
 
 /// The client of a connection, as a request extension.
@@ -60,11 +57,10 @@ impl ClientConnection {
 /// The limits of a connection's lifetime.
 #[derive(Clone)]
 struct ConnectionLifetime {
-    certificates: Arc<ActiveCertificates>,
-    /// The certificates at the time of the handshake.
+    server: Arc<HttpsPort>,
+    /// The arbiter's certificates at the time of the handshake.
     identity: Arc<TlsIdentity>,
-    /// When the client's certificate expires.
-    expires_at: Option<SystemTime>,
+    client: Option<ClientCertificate>,
 }
 
 /// The two ports of an arbiter.
@@ -89,44 +85,23 @@ impl ApiPort {
 pub async fn serve(
     listener: TcpListener,
     port: ApiPort,
-    certificates: Arc<ActiveCertificates>,
-    router: Router,
+    context: Arc<ApiContext>,
     shutdown: CancellationToken,
 ) {
-    let server = Arc::new(HttpsPort::new(port, certificates, router, shutdown.clone()));
-    let graceful = GracefulShutdown::new();
-    loop {
-        let (stream, address) = tokio::select! {
-            biased;
-            () = shutdown.cancelled() => break,
-            accepted = listener.accept() => match accepted {
-                Ok(accepted) => accepted,
-                Err(error) => {
-                    // Mostly the limit on open files: connections wait in the kernel meanwhile.
-                    tracing::warn!(%error, "http.accept_failed");
-                    tokio::time::sleep(Duration::from_millis(50)).await;
-                    continue;
-                }
-            },
+    let server = Arc::new(HttpsPort::new(port, context, shutdown.clone()));
+    accept_connections(listener, &shutdown, DRAIN_TIMEOUT, |stream, address, watcher| {
+        let Ok(handshake) = server.connections.begin_handshake(address.ip()) else {
+            return count_refused();
         };
-        match server.connections.begin_handshake(address.ip()) {
-            Ok(handshake) => {
-                let watcher = graceful.watcher();
-                tokio::spawn(server.clone().serve_connection(stream, address, handshake, watcher));
-            }
-            Err(_) => count_refused(),
-        }
-    }
-    drop(listener);
-    if tokio::time::timeout(DRAIN_TIMEOUT, graceful.shutdown()).await.is_err() {
-        tracing::warn!("http.requests_aborted_at_shutdown");
-    }
+        tokio::spawn(server.clone().serve_connection(stream, address, handshake, watcher));
+    })
+    .await;
 }
 
 /// Everything that the connections of one port share.
 struct HttpsPort {
     port: ApiPort,
-    certificates: Arc<ActiveCertificates>,
+    context: Arc<ApiContext>,
     router: Router,
     http: http1::Builder,
     connections: PortConnections,
@@ -135,24 +110,22 @@ struct HttpsPort {
 }
 
 /// The certificate that a client showed.
+#[derive(Clone)]
 struct ClientCertificate {
     role: Result<CertificateRole, String>,
     expires_at: Option<SystemTime>,
+    key: Option<KeyFingerprint>,
 }
 
 impl HttpsPort {
-    fn new(
-        port: ApiPort,
-        certificates: Arc<ActiveCertificates>,
-        router: Router,
-        shutdown: CancellationToken,
-    ) -> Self {
+    fn new(port: ApiPort, context: Arc<ApiContext>, shutdown: CancellationToken) -> Self {
         let mut http = http1::Builder::new();
         http.timer(TokioTimer::new())
             .header_read_timeout(HEADER_TIMEOUT)
             .max_header_size(HEADER_SIZE_MAX_BYTES);
         let (connections, failure_log) = (PortConnections::new(), LogRateLimit::new());
-        Self { port, certificates, router, http, connections, failure_log, shutdown }
+        let router = router(context.clone(), port);
+        Self { port, context, router, http, connections, failure_log, shutdown }
     }
 
     async fn serve_connection(
@@ -162,7 +135,7 @@ impl HttpsPort {
         handshake: ConnectionPermit,
         watcher: Watcher,
     ) {
-        let identity = self.certificates.now();
+        let identity = self.context.certificates.load_full();
         let config = self.port.config(&identity);
         let accepted = tokio::select! {
             accepted = accept_tls(stream, config) => accepted,
@@ -174,17 +147,17 @@ impl HttpsPort {
             Err(error) => return self.note_failed_handshake(address, &error),
         };
         let certificate = client_certificate(&stream).filter(|_| self.port == ApiPort::Peers);
-        let expires_at = certificate.as_ref().and_then(|certificate| certificate.expires_at);
-        let role = certificate.map(|certificate| certificate.role);
-        let known_role = role.clone().and_then(Result::ok);
+        let role = certificate.as_ref().map(|certificate| certificate.role.clone());
+        // A thief must not take the places of the region whose certificate was stolen.
+        let valid = certificate.as_ref().filter(|shown| self.why_invalid(shown).is_none());
+        let known_role = valid.and_then(|certificate| certificate.role.clone().ok());
         let Ok(permit) = self.connections.establish(known_role, address.ip()) else {
             return count_refused();
         };
         drop(handshake);
         let permit = Arc::new(permit);
         let client = ClientConnection { role, permit: permit.clone() };
-        let certificates = self.certificates.clone();
-        let lifetime = ConnectionLifetime { certificates, identity, expires_at };
+        let lifetime = ConnectionLifetime { server: self.clone(), identity, client: certificate };
         let service = connection_service(self.router.clone(), client, lifetime);
         let connection = self.http.serve_connection(TokioIo::new(stream), service);
         tokio::select! {
@@ -193,6 +166,16 @@ impl HttpsPort {
             },
             () = permit.evicted() => count_evicted(),
         }
+    }
+
+    /// Why a certificate that passed the handshake is not accepted now.
+    fn why_invalid(&self, certificate: &ClientCertificate) -> Option<&'static str> {
+        if certificate.expires_at.is_some_and(|until| SystemTime::now() > until) {
+            return Some("your certificate has expired");
+        }
+        let status = self.context.node.status();
+        let is_revoked = certificate.key.is_some_and(|key| status.revoked_keys.contains(&key));
+        is_revoked.then_some("your certificate was revoked; ask an operator for its replacement")
     }
 
     /// The cause is the client: no certificate, a foreign or expired one, or not TLS at all.
@@ -216,7 +199,6 @@ async fn accept_tls(
     stream: TcpStream,
     config: Arc<ServerConfig>,
 ) -> io::Result<TlsStream<TcpStream>> {
-    stream.set_nodelay(true)?;
     let accepting = TlsAcceptor::from(config).accept(stream);
     let timed_out = |_| io::Error::new(io::ErrorKind::TimedOut, "the handshake took too long");
     tokio::time::timeout(HANDSHAKE_TIMEOUT, accepting).await.map_err(timed_out)?
@@ -225,7 +207,8 @@ async fn accept_tls(
 fn client_certificate(stream: &TlsStream<TcpStream>) -> Option<ClientCertificate> {
     let certificate = stream.get_ref().1.peer_certificates()?.first()?;
     let expires_at = certificates::expires_at(certificate);
-    Some(ClientCertificate { role: tls::role(certificate), expires_at })
+    let key = certificates::key_fingerprint(certificate).map(KeyFingerprint);
+    Some(ClientCertificate { role: tls::role(certificate), expires_at, key })
 }
 
 fn connection_service(
@@ -240,20 +223,25 @@ fn connection_service(
 }
 
 /// Closes a connection whose lifetime is over with its next response. Refuses requests with an
-/// expired certificate.
+/// expired or revoked certificate.
 async fn limit_lifetime(
     State(lifetime): State<ConnectionLifetime>,
     request: Request,
     next: Next,
 ) -> Response {
-    let expired = lifetime.expires_at.is_some_and(|until| SystemTime::now() > until);
-    let mut response = if expired {
-        tracing::warn!(path = request.uri().path(), "http.expired_certificate_refused");
-        Refusal::new(Code::Unauthenticated, "your certificate has expired").into_response()
-    } else {
-        next.run(request).await
+    let ConnectionLifetime { server, identity, client } = lifetime;
+    let invalid = client.as_ref().and_then(|certificate| server.why_invalid(certificate));
+    let mut response = match invalid {
+        None => next.run(request).await,
+        Some(reason) => {
+            if let Some(suppressed) = server.failure_log.allow() {
+                let path = request.uri().path();
+                tracing::warn!(path, reason, suppressed, "http.certificate_refused");
+            }
+            Refusal::new(Code::Unauthenticated, reason).into_response()
+        }
     };
-    if expired || !Arc::ptr_eq(&lifetime.certificates.now(), &lifetime.identity) {
+    if invalid.is_some() || !Arc::ptr_eq(&server.context.certificates.load(), &identity) {
         response.headers_mut().insert(CONNECTION, HeaderValue::from_static("close"));
     }
     response

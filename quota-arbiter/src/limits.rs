@@ -197,8 +197,8 @@ pub const PEER_QUEUE_MAX: usize = 1_024;
 /// Size of a request with raft messages, unless it has only one.
 pub const PEER_BATCH_MAX_BYTES: usize = 1024 * 1024;
 
-/// Interval between two checks of the certificate files.
-pub const CERTIFICATES_CHECK_INTERVAL: Duration = Duration::from_secs(2);
+/// Revoked keys in the replicated state, where they stay. Each is one stolen machine.
+pub const REVOKED_KEYS_MAX: usize = 1_000;
 
 /// How long a leader waits during shutdown until another one has taken over.
 pub const LEADERSHIP_TRANSFER_TIMEOUT: Duration = Duration::from_secs(3);

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use arbiter_api::TicketPlace;
+use arbiter_api::{KeyFingerprint, TicketPlace};
 use quota_protocol::{ConcertId, PoolId, QuotaCommand, RegionId, Tickets};
 use region_api::{Timestamp, wire::ConcertDefinition};
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
@@ -132,6 +132,13 @@ pub enum OperatorCommand {
         id: u64,
         /// Its addresses.
         address: MemberAddress,
+    },
+    /// Refuses all certificates for a key from now on.
+    RevokeKey {
+        /// The key.
+        key: KeyFingerprint,
+        /// Name of its certificate.
+        name: String,
     },
     /// Hands leadership over. Changes nothing in the state; the entry is for the audit.
     Transfer {

@@ -18,7 +18,7 @@ use quota_arbiter::{
     limits::PEER_SNAPSHOT_TIMEOUT,
     server as arbiter,
     store::{DiskStore, LogStore as _},
-    tls::ActiveCertificates,
+    tls::TlsIdentity,
 };
 use quota_protocol::{Incarnation, RegionId};
 use tokio::signal::unix::{SignalKind, signal};
@@ -104,7 +104,7 @@ fn main() -> anyhow::Result<()> {
 }
 
 async fn backup(config: &Config, out: &Path) -> anyhow::Result<()> {
-    let identity = ActiveCertificates::load(config.tls.clone(), config.id)?.now();
+    let identity = TlsIdentity::read(&config.tls, config.id)?;
     let bytes = match from_leader(config, &identity.client).await {
         Ok(bytes) => bytes,
         Err(problem) => {

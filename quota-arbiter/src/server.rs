@@ -12,15 +12,15 @@ use tokio_util::sync::CancellationToken;
 
 use crate::{
     config::Config,
-    http::{ApiContext, ConsoleInbox, ConsoleSessions, router},
+    http::{ApiContext, ConsoleInbox, ConsoleSessions},
     https_port::{ApiPort, serve},
-    limits::{CERTIFICATES_CHECK_INTERVAL, LEADERSHIP_TRANSFER_TIMEOUT, OPEN_FILES_MIN},
+    limits::{LEADERSHIP_TRANSFER_TIMEOUT, OPEN_FILES_MIN},
     node::{self, NodeHandle, RunningNode},
     operator_tokens::OperatorTokens,
     raft::StateMachine as _,
     state::ReplicatedState,
     store::{DiskStore, LogStore as _, StoredRaftState},
-    tls::ActiveCertificates,
+    tls::TlsIdentity,
     transport::PeerTransport,
 };
 
@@ -31,7 +31,7 @@ use crate::{
 pub async fn run(config: Config, shutdown: CancellationToken) -> anyhow::Result<()> {
     raise_open_files_limit();
     let operator_tokens = OperatorTokens::load(&config.operators)?;
-    let certificates = ActiveCertificates::load(config.tls.clone(), config.id)?;
+    let certificates = TlsIdentity::watch(config.tls.clone(), config.id)?;
     let peers = listen("peer_listen", config.peer_listen).await?;
     let operators = listen("operator_listen", config.operator_listen).await?;
     let (store, stored) = open_store(&config)?;
@@ -50,17 +50,13 @@ pub async fn run(config: Config, shutdown: CancellationToken) -> anyhow::Result<
         console: ConsoleInbox::default(),
         provider_calls_per_s: config.node().provider_calls_per_s,
         heartbeat_ms: config.node().policy.heartbeat_ms,
-        certificates: certificates.clone(),
+        certificates,
     });
 
     let mut ports = JoinSet::new();
     for (listener, port) in [(peers, ApiPort::Peers), (operators, ApiPort::Operators)] {
-        let router = router(context.clone(), port);
-        ports.spawn(serve(listener, port, certificates.clone(), router, shutdown.clone()));
+        ports.spawn(serve(listener, port, context.clone(), shutdown.clone()));
     }
-    // Ends with this function.
-    let mut background = JoinSet::new();
-    background.spawn(async move { certificates.watch(CERTIFICATES_CHECK_INTERVAL).await });
     let (peer_listen, operator_listen) = (config.peer_listen, config.operator_listen);
     tracing::info!(node = config.id, %peer_listen, %operator_listen, "arbiter.started");
 
@@ -91,7 +87,7 @@ pub async fn run(config: Config, shutdown: CancellationToken) -> anyhow::Result<
 /// If a file cannot be used. The text names the configuration key.
 pub fn check(config: &Config) -> anyhow::Result<()> {
     OperatorTokens::load(&config.operators)?;
-    ActiveCertificates::load(config.tls.clone(), config.id)?;
+    TlsIdentity::read(&config.tls, config.id)?;
     Ok(())
 }
 

@@ -3,14 +3,13 @@
 //! The files are read again when they change. If the new ones cannot be used, the previous ones
 //! stay in use. Never logs a key.
 
-use std::{sync::Arc, time::Duration};
+use std::sync::Arc;
 
 use arbiter_api::CertificateRole;
-use arc_swap::ArcSwap;
 use common::{
     config::ConfigError,
-    secrets::read_secret,
-    tls::{read_authority, read_certificates, read_private_key},
+    reloaded::Reloaded,
+    tls::{log_reload, read_authority, read_certificates, read_private_key},
 };
 use rustls::{
     ClientConfig, RootCertStore, ServerConfig,
@@ -19,7 +18,6 @@ use rustls::{
     server::{NoServerSessionStorage, WebPkiClientVerifier},
     sign::{CertifiedKey, SingleCertAndKey},
 };
-use sha2::{Digest, Sha256};
 use thiserror::Error;
 use x509_parser::{
     extensions::{GeneralName, ParsedExtension},
@@ -55,60 +53,24 @@ pub struct TlsIdentity {
     pub client: reqwest::Client,
     /// The arbiter's certificate and key, to sign backups.
     pub key: Arc<CertifiedKey>,
-    digest: [u8; 32],
-}
-
-/// The certificates in use.
-pub struct ActiveCertificates {
-    files: TlsFiles,
-    id: u64,
-    now: ArcSwap<TlsIdentity>,
-}
-
-impl ActiveCertificates {
-    /// Reads the files.
-    ///
-    /// # Errors
-    /// If they cannot be used.
-    pub fn load(files: TlsFiles, id: u64) -> Result<Arc<Self>, TlsError> {
-        let identity = TlsIdentity::read(&files, id)?;
-        Ok(Arc::new(Self { files, id, now: ArcSwap::from_pointee(identity) }))
-    }
-
-    /// The certificates for new connections.
-    pub fn now(&self) -> Arc<TlsIdentity> {
-        self.now.load_full()
-    }
-
-    /// Checks the files for changes, as long as the process runs.
-    pub async fn watch(&self, interval: Duration) {
-        let mut refused = None;
-        loop {
-            tokio::time::sleep(interval).await;
-            // A few kilobytes: a blocking read is acceptable.
-            let digest = digest(&self.files);
-            if digest == self.now.load().digest || Some(digest) == refused {
-                continue;
-            }
-            match TlsIdentity::read(&self.files, self.id) {
-                Ok(identity) => {
-                    self.now.store(Arc::new(identity));
-                    refused = None;
-                    tracing::info!("tls.certificates_reloaded");
-                }
-                Err(error) => {
-                    refused = Some(digest);
-                    // The previous certificates stay in use.
-                    tracing::warn!(%error, "tls.new_certificates_refused");
-                }
-            }
-        }
-    }
 }
 
 impl TlsIdentity {
-    fn read(files: &TlsFiles, id: u64) -> Result<Self, TlsError> {
-        let digest = digest(files);
+    /// Reads the files of arbiter `id`, and again whenever they change.
+    ///
+    /// # Errors
+    /// If they cannot be used now.
+    pub fn watch(files: TlsFiles, id: u64) -> Result<Reloaded<Self>, TlsError> {
+        let paths = [&files.ca_file, &files.certificate_file, &files.key_file];
+        let paths = paths.map(Clone::clone).into();
+        Reloaded::watch("tls", paths, move |_| Self::read(&files, id), log_reload)
+    }
+
+    /// Reads the files of arbiter `id`.
+    ///
+    /// # Errors
+    /// If they cannot be used.
+    pub fn read(files: &TlsFiles, id: u64) -> Result<Self, TlsError> {
         let roots = Arc::new(read_authority("tls.ca_file", &files.ca_file)?);
         let chain = read_certificates("tls.certificate_file", &files.certificate_file)?;
         let role = chain.first().map_or_else(|| Err("no certificate".to_owned()), role);
@@ -136,7 +98,7 @@ impl TlsIdentity {
         let client = client(provider, roots, chain, key)?;
         let (peer_server, operator_server) =
             (Arc::new(without_resumption(peers)), Arc::new(without_resumption(operators)));
-        Ok(Self { peer_server, operator_server, client, key: certified, digest })
+        Ok(Self { peer_server, operator_server, client, key: certified })
     }
 }
 
@@ -165,19 +127,6 @@ fn client(
         .connect_timeout(crate::limits::PEER_CONNECT_TIMEOUT)
         .tcp_nodelay(true);
     Ok(client.build()?)
-}
-
-/// Digest of the files' contents, and of whether the key is private: a changed mode counts as a
-/// change.
-fn digest(files: &TlsFiles) -> [u8; 32] {
-    let mut digest = Sha256::new();
-    digest.update([u8::from(read_secret("tls.key_file", &files.key_file).is_ok())]);
-    for path in [&files.ca_file, &files.certificate_file, &files.key_file] {
-        let bytes = std::fs::read(path).unwrap_or_default();
-        digest.update((bytes.len() as u64).to_be_bytes());
-        digest.update(bytes);
-    }
-    digest.finalize().into()
 }
 
 /// The role in a certificate: the only URI among its subject alternative names.

@@ -11,6 +11,7 @@ use std::{
     time::Duration,
 };
 
+use common::reloaded::Reloaded;
 use parking_lot::Mutex;
 use prost::Message as _;
 use tokio::{runtime, sync::Notify, task::JoinHandle};
@@ -22,7 +23,7 @@ use crate::{
     log_entry::MemberAddress,
     node::{MessageSender, NodeHandle},
     raft::Message,
-    tls::ActiveCertificates,
+    tls::TlsIdentity,
 };
 
 /// Header with the [`DiskId`] of the sender.
@@ -56,7 +57,7 @@ impl QueueKind {
 /// The transport of one arbiter.
 pub struct PeerTransport {
     id: u64,
-    certificates: Arc<ActiveCertificates>,
+    certificates: Reloaded<TlsIdentity>,
     runtime: runtime::Handle,
     /// Set once the node has started, which needs the transport first.
     node: Arc<OnceLock<NodeHandle>>,
@@ -132,7 +133,7 @@ impl PeerTransport {
     /// A transport without members. The caller must set the node once it has started.
     pub fn new(
         id: u64,
-        certificates: Arc<ActiveCertificates>,
+        certificates: Reloaded<TlsIdentity>,
         runtime: runtime::Handle,
     ) -> (Self, Arc<OnceLock<NodeHandle>>) {
         let node = Arc::default();
@@ -191,7 +192,7 @@ struct QueueSender {
     id: u64,
     url: String,
     queue: Arc<MessageQueue>,
-    certificates: Arc<ActiveCertificates>,
+    certificates: Reloaded<TlsIdentity>,
     node: Arc<OnceLock<NodeHandle>>,
 }
 
@@ -235,7 +236,7 @@ impl QueueSender {
 
     async fn send(&self, batch: Vec<u8>) -> Result<(), String> {
         let node = self.node.get().ok_or("this arbiter is starting")?.status();
-        let client = &self.certificates.now().client;
+        let client = &self.certificates.load_full().client;
         let request = client.post(&self.url).timeout(self.queue.kind.timeout()).body(batch);
         let mut request = request.header(FROM_DISK, node.disk.to_string());
         if let Some(disk) = node.member_disks.get(&self.id) {

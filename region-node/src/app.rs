@@ -3,7 +3,7 @@
 //! Created once by [`crate::node::run`]. Handlers hold it in an `Arc` and change only counters and
 //! caches.
 
-use region_api::KeyRing;
+use common::reloaded::Reloaded;
 use std::fmt;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
@@ -20,6 +20,7 @@ use crate::http::{
     Credentials, EventStreams, IdentityProviderKeys, PeerRegions, PollCounter, RequestAdmission,
 };
 use crate::limits;
+use crate::node_keys::NodeKeys;
 use crate::notifications::{BuyerMailer, SellerWebhookSender};
 use crate::pages::PageService;
 use crate::payments::PaymentService;
@@ -33,8 +34,8 @@ use crate::queue::Queue;
 pub struct AppState {
     /// The node's configuration.
     pub config: Config,
-    /// Keys that sign and verify ids and tokens.
-    pub keys: Arc<KeyRing>,
+    /// Keys that sign and verify ids and tokens. They follow their file.
+    pub keys: Reloaded<NodeKeys>,
     /// The region's database.
     pub db: Db,
     /// The region's queue.

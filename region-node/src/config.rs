@@ -3,10 +3,10 @@
 
 use common::config::{self, ServerConfig, check_rules};
 use common::logging::LogConfig;
+use common::reloaded::Reloaded;
 use common::secrets::{read_optional_secret, read_secret};
 use common::tls::{AdminTls, TlsAcceptor, read_authority};
 use common_api::{Checked, InvalidField, RegionName};
-use region_api::KeyRing;
 use serde::Deserialize;
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -17,6 +17,7 @@ pub use common::config::ConfigError;
 pub use common::secrets::Secret;
 
 use crate::limits;
+use crate::node_keys::NodeKeys;
 
 mod mail;
 mod public;
@@ -181,7 +182,8 @@ pub struct IntakeConfig {
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct KeysConfig {
-    /// The key ring of this region, written by `cargo ops keys`.
+    /// The key ring of this region, written by `cargo ops keys`. A changed file is used without a
+    /// restart.
     pub ring_file: PathBuf,
 }
 
@@ -390,7 +392,7 @@ pub struct NodeSecrets {
     /// Password of Redis.
     pub redis_password: Option<Secret>,
     /// Keys of this region, and the public keys of all its peers.
-    pub key_ring: KeyRing,
+    pub keys: Reloaded<NodeKeys>,
     /// Key of the payment provider's API.
     pub payment_key: Secret,
     /// Secrets that sign webhooks, one per line. There are two during a rotation.
@@ -429,7 +431,7 @@ impl Config {
                 "redis.password_file",
                 redis.password_file.as_deref(),
             )?,
-            key_ring: self.read_key_ring()?,
+            keys: NodeKeys::watch(self)?,
             payment_key: read_secret("payments.secret_key_file", &payments.secret_key_file)?,
             webhook_secrets: read_secret(
                 "payments.webhook_secret_file",
@@ -444,21 +446,6 @@ impl Config {
                 self.seller_webhook.as_ref().map(|webhook| webhook.secret_file.as_path()),
             )?,
         })
-    }
-
-    fn read_key_ring(&self) -> Result<KeyRing, ConfigError> {
-        let (key, file) = ("keys.ring_file", &self.keys.ring_file);
-        let problem = match KeyRing::from_json(read_secret(key, file)?.reveal().as_bytes()) {
-            Err(error) => error.to_string(),
-            Ok(ring) if ring.region() != Some(&self.region) => {
-                format!("is not the key ring of the region {}", self.region)
-            }
-            Ok(ring) => match self.peers.keys().find(|peer| !ring.has_other_region(peer)) {
-                Some(peer) => format!("has no public keys of the region {peer}"),
-                None => return Ok(ring),
-            },
-        };
-        Err(ConfigError::in_file(key, file, format!("{problem}; see `cargo ops keys --help`")))
     }
 
     /// Whether the node has this role.

@@ -11,6 +11,7 @@ pub mod http;
 pub mod limits;
 pub mod metrics;
 pub mod node;
+pub mod node_keys;
 pub mod notifications;
 pub mod pages;
 pub mod payments;

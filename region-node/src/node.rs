@@ -199,7 +199,7 @@ async fn build_app(
         inflight_max: config.intake.inflight_max,
     };
     let queue = Queue::start(&settings).await.context("redis")?;
-    let keys = Arc::new(secrets.key_ring.clone());
+    let keys = secrets.keys.clone();
     holder::check_region_mode(&db, config.arbiter.is_some()).await.context("postgres")?;
     let arbiter_lease = match &config.arbiter {
         Some(arbiter) => ArbiterLease::under_arbiters(arbiter.autonomy_ms),

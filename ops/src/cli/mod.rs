@@ -54,6 +54,8 @@ enum OpsCommand {
     Backup(crate::backup::BackupArgs),
     /// Create, rotate and revoke the keys that sign sessions, reservation ids and tickets
     Keys(crate::keys::KeysArgs),
+    /// Issue, renew and revoke the certificates of regions, arbiters and operators
+    Certificate(crate::certificate::CertificateArgs),
     /// Send simulated buyers, then verify the books
     Load(crate::load::LoadOptions),
     /// Verify the books of all regions against the ledgers and the arbiters' logs
@@ -126,6 +128,7 @@ async fn dispatch(context: &CommandContext, command: OpsCommand) -> anyhow::Resu
         OpsCommand::Arbiter(args) => crate::arbiter::run(context, args).await,
         OpsCommand::Backup(args) => crate::backup::run(context, args).await,
         OpsCommand::Keys(args) => crate::keys::run(context, args),
+        OpsCommand::Certificate(args) => crate::certificate::run(context, args).await,
         OpsCommand::Simulate(args) => crate::simulate::run(context, args).await,
         OpsCommand::Load(options) => crate::load::command::run(context, options).await,
         OpsCommand::Verify(args) => crate::verify::command::run(context, args).await,

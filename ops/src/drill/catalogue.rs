@@ -158,16 +158,17 @@ fn node_drills() -> Vec<Drill> {
             .preparation(&[InstallOldPrograms])
             .fault(&[RestartEach("arbiter"), RestartEach("node"), RestartEach("edge")]),
         Drill::new("key-rotation", LostSale)
-            .breaks("the keys of sessions, reservation ids and tickets are replaced")
+            .breaks("the keys of sessions, reservation ids and tickets and a certificate change")
             .must_hold("all regions sell, and earlier sessions and reservations stay valid")
             .fault(&[
                 Operator("cargo ops keys add session; cargo ops keys add reservation"),
                 Operator("cargo ops keys add ticket"),
-                RestartEach("node"),
+                CopyKeys,
                 Operator("cargo ops keys activate session 2"),
                 Operator("cargo ops keys activate reservation 2"),
                 Operator("cargo ops keys activate ticket 2"),
-                RestartEach("node"),
+                Operator("cargo ops certificate revoke east --yes"),
+                CopyKeys,
             ]),
         Drill::new("clock-jump", LostSale)
             .breaks("the clocks of east's nodes jump four minutes ahead, and later back")

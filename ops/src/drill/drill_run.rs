@@ -67,6 +67,8 @@ pub(super) struct DrillRun<'a> {
     pub(super) nodes: Vec<Vec<NodeAccess>>,
     pub(super) is_scarce_sale_open: bool,
     pub(super) has_broken_links: bool,
+    /// See [`FaultTimes::broken_ms`].
+    pub(super) broken_ms: Option<i64>,
     drill: &'a Drill,
     crowds: JoinSet<Result<LoadResult>>,
 }
@@ -81,7 +83,7 @@ impl<'a> DrillRun<'a> {
         for (region, access) in cluster.layout.regions().iter().zip(&cluster.description.regions) {
             let token = read_secret(&access.operator_token_file)?;
             nodes.push(Vec::from(region.nodes().map(|node| NodeAccess {
-                status_url: format!("http://{}/v1/status", region.admin_port(node.address)),
+                admin_url: format!("http://{}", region.admin_port(node.address)),
                 public_url: format!("http://{}", region.public_port(node.address)),
                 name: node.name,
                 token: token.clone(),
@@ -96,6 +98,7 @@ impl<'a> DrillRun<'a> {
             http: client::http()?,
             is_scarce_sale_open: false,
             has_broken_links: false,
+            broken_ms: None,
             crowds: JoinSet::new(),
         })
     }
@@ -242,12 +245,18 @@ impl<'a> DrillRun<'a> {
     async fn break_and_repair(&mut self) -> Result<FaultTimes> {
         let begun_ms = self.timeline.now_ms();
         self.perform(&self.drill.fault).await?;
-        let struck_ms = self.timeline.now_ms();
+        let (broken_ms, struck_ms) = (self.broken_ms, self.timeline.now_ms());
         sleep(self.drill.outage).await;
         let repair_ms = self.timeline.now_ms();
         self.timeline.act("the repair begins".to_owned());
         self.perform(&self.drill.repair).await?;
-        Ok(FaultTimes { begun_ms, struck_ms, repair_ms, ready_ms: self.timeline.now_ms() })
+        Ok(FaultTimes {
+            begun_ms,
+            broken_ms,
+            struck_ms,
+            repair_ms,
+            ready_ms: self.timeline.now_ms(),
+        })
     }
 
     async fn concert_in(&self, region: usize, name: &str) -> Result<ConcertStatus> {

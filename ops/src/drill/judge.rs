@@ -150,7 +150,7 @@ fn check_times(figures: &DrillFigures, record: &DrillRecord) -> Vec<DrillCheck> 
 
 impl DrillFigures {
     fn of(record: &DrillRecord) -> Self {
-        let FaultTimes { begun_ms, struck_ms, repair_ms, .. } = record.fault;
+        let FaultTimes { begun_ms, broken_ms, struck_ms, repair_ms, .. } = record.fault;
         let (claims, end_ms) = (&record.claims, record.arrivals_end_ms);
         let all = || record.regions.iter().flat_map(|region| &region.sales);
         let must_sell = || record.regions.iter().filter(|it| !claims.may_stop.contains(&it.region));
@@ -167,13 +167,14 @@ impl DrillFigures {
             .filter(|region| claims.written_off.as_ref() != Some(&region.region))
             .map(|region| first_sale_after(region, repair_ms).map(|sold| sold - repair_ms))
             .try_fold(0, |longest, recovery| Some(recovery?.max(longest)));
+        let broken_ms = broken_ms.unwrap_or(begun_ms);
         let mut reports = record.timeline.iter().filter(|it| it.is_report && it.at_ms >= begun_ms);
         let detection = claims
             .symptom
             .as_ref()
             .and_then(|symptom| reports.find(|it| it.text.contains(symptom)));
         Self {
-            detection_ms: detection.map(|report| (report.at_ms - struck_ms).max(0)),
+            detection_ms: detection.map(|report| (report.at_ms - broken_ms).max(0)),
             speed_before: tickets_per_second(all(), begun_ms - WINDOW_MS, begun_ms),
             speed_during: tickets_per_second(all(), begun_ms, repair_ms),
             speed_after: tickets_per_second(all(), end_ms - WINDOW_MS, end_ms),
@@ -254,6 +255,13 @@ mod tests {
         );
         let problem = "invariant_row in east/drill: sold is 3, not 2".to_owned();
         assert_eq!(failed_checks(|run| run.books.problems.push(problem)), ["errors in the books"]);
+    }
+
+    #[test]
+    fn the_time_to_detect_counts_from_the_first_damage_also_if_the_fault_takes_longer() {
+        let mut run = recorded_run();
+        (run.fault.broken_ms, run.fault.struck_ms) = (Some(5_200), 7_000);
+        assert_eq!(judge(run).figures.detection_ms, Some(500));
     }
 
     #[test]

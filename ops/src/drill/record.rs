@@ -50,6 +50,10 @@ pub struct RegionSales {
 pub struct FaultTimes {
     /// The first step of the fault began.
     pub begun_ms: i64,
+    /// The steps that prepare the fault were over, and the damage began. The time to detect counts
+    /// from here; `None`: from the first step.
+    #[serde(default)]
+    pub broken_ms: Option<i64>,
     /// The fault had taken effect.
     pub struck_ms: i64,
     /// The repair began.

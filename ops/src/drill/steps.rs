@@ -7,10 +7,11 @@ use super::books::{self, superuser_of};
 use super::drill_run::{DrillRun, SCARCE, wait_for};
 use super::timeline::{NodeAccess, fetch_nodes};
 use anyhow::{Context as _, Result, ensure};
-use arbiter_api::{ClusterView, MemberRole};
+use arbiter_api::{ClusterView, MemberRole, RegionsView};
 use harness::LinkQuality;
 use harness::cluster::arbiter_client::ArbiterClient;
 use harness::cluster::client::fetch_json;
+use harness::cluster::secrets::read_master_keys;
 use harness::cluster::{ArbiterAccess, read_secret};
 use nix::sys::signal::Signal;
 use region_api::wire::SessionAnswer;
@@ -45,8 +46,10 @@ pub(super) enum DrillStep {
     /// Starts servers one after the other, and waits until each is ready.
     Start(NameList),
     /// Restarts the servers with this text in their names one after the other, with the current
-    /// programs and keys.
+    /// programs.
     RestartEach(&'static str),
+    /// Copies key rings and certificates to the servers, and waits until all nodes use them.
+    CopyKeys,
     /// Ends all cuts, and starts all servers that are not running.
     RepairAll,
     Cut {
@@ -103,16 +106,20 @@ impl DrillRun<'_> {
             DrillStep::KillAllocatorMidBatch => self.kill_allocator_mid_batch().await?,
             DrillStep::KillLeader => self.kill(&[&self.leader().await?]).await?,
             DrillStep::Start(servers) => {
-                for server in servers {
+                for (at, server) in servers.iter().enumerate() {
                     self.start(server).await?;
+                    // If a start is part of the fault, it can be detected once the server answers.
+                    if at == 0 {
+                        self.broken_ms = Some(self.timeline.now_ms());
+                    }
                 }
             }
             DrillStep::RestartEach(part) => {
-                self.cluster.write_configuration()?;
                 for server in self.cluster.names_with(part) {
                     self.restart(&server, "").await?;
                 }
             }
+            DrillStep::CopyKeys => self.copy_keys().await?,
             DrillStep::RepairAll => {
                 self.heal_links();
                 let started = self.cluster.start_missing().await?;
@@ -169,7 +176,14 @@ impl DrillRun<'_> {
         Ok(())
     }
 
+    /// Called before the damage: stopping containers takes seconds, and the cluster may notice the
+    /// first one meanwhile.
+    fn note_first_damage(&mut self) {
+        self.broken_ms.get_or_insert(self.timeline.now_ms());
+    }
+
     async fn kill(&mut self, servers: &[&str]) -> Result<()> {
+        self.note_first_damage();
         self.cluster.end(servers, Signal::SIGKILL).await?;
         self.timeline.act(format!("killed, and gone: {}", servers.join(", ")));
         Ok(())
@@ -188,6 +202,32 @@ impl DrillRun<'_> {
         std::fs::write(self.cluster.folder_of(server).join("environment"), environment)?;
         self.start(server).await?;
         sleep(RESTART_PAUSE).await;
+        Ok(())
+    }
+
+    async fn copy_keys(&mut self) -> Result<()> {
+        self.cluster.write_configuration()?;
+        let version = read_master_keys(&self.cluster.description.master_keys_file)?.version;
+        let (expected, copied_at) =
+            (format!("boxoffice_key_ring_version {version}"), OffsetDateTime::now_utc());
+        wait_for("all nodes use the new key rings", async || {
+            for node in self.nodes.iter().flatten() {
+                let request = self.http.get(format!("{}/metrics", node.admin_url));
+                let metrics = request.bearer_auth(&node.token).send().await?.text().await?;
+                ensure!(metrics.lines().any(|line| line == expected), "{} does not", node.name);
+            }
+            Ok(Some(()))
+        })
+        .await?;
+        wait_for("all regions report to the arbiters", async || {
+            let arbiters = ArbiterClient::of(&self.cluster.description)?;
+            let regions = arbiters.get::<RegionsView>("/v1/regions").await?.regions;
+            let mut reports = regions.iter().map(|region| region.last_report);
+            Ok(reports.all(|at| at.is_some_and(|at| at.to_datetime() > copied_at)).then_some(()))
+        })
+        .await?;
+        self.timeline
+            .act(format!("without a restart, all nodes use version {version} of the keys"));
         Ok(())
     }
 
@@ -233,6 +273,7 @@ impl DrillRun<'_> {
     }
 
     async fn cut(&mut self, from: &[&str], to: &[&str]) -> Result<()> {
+        self.note_first_damage();
         self.has_broken_links = true;
         let network = &self.cluster.network;
         for caller in from {
@@ -281,6 +322,7 @@ impl DrillRun<'_> {
         const LIMIT: &str = r#"
             children=$(grep -ls "^PPid:\s$PID$" /proc/[0-9]*/status | cut -d/ -f3)
             for pid in $PID $children; do prlimit --pid $pid --fsize=16384 2>&1 || true; done"#;
+        self.note_first_damage();
         // The script is killed if the server's container ends first.
         let limited = self.cluster.run_beside(server, LIMIT).await;
         let ended = wait_for("the server stops itself", async || {

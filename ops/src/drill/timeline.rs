@@ -57,7 +57,7 @@ pub(super) struct Timeline {
 pub(super) struct NodeAccess {
     pub(super) name: String,
     pub(super) public_url: String,
-    pub(super) status_url: String,
+    pub(super) admin_url: String,
     pub(super) token: String,
 }
 
@@ -197,7 +197,10 @@ async fn report_edge(http: &Client, EdgeAccess { edge, admin, .. }: &EdgeAccess)
 pub(super) async fn fetch_nodes(http: &Client, nodes: &[NodeAccess]) -> Vec<(String, NodeStatus)> {
     let mut requests = Vec::new();
     for node in nodes {
-        let request = http.get(&node.status_url).bearer_auth(&node.token).timeout(ANSWER_WITHIN);
+        let request = http
+            .get(format!("{}/v1/status", node.admin_url))
+            .bearer_auth(&node.token)
+            .timeout(ANSWER_WITHIN);
         requests.push(fetch_json(request));
     }
     let answers = join_all(requests).await.into_iter().zip(nodes);

@@ -14,6 +14,7 @@ pub mod order_search;
 pub mod overview;
 pub mod quota;
 pub mod regions;
+pub mod revoked_keys;
 pub mod role;
 pub mod sync;
 pub mod vitals;
@@ -27,5 +28,6 @@ pub use quota::{
     AppliedMove, MoveRequest, QuotaView, RegionQuota, SetTotalRequest, TicketPlace, TierQuota,
 };
 pub use regions::{RegionOverview, RegionsView, WriteOffRequest};
+pub use revoked_keys::{KeyFingerprint, RevokeKeyRequest, RevokedKey, RevokedKeysView};
 pub use role::{CertificateRole, InvalidRoleUri};
 pub use sync::{PoolStock, ProviderCalls, RegisterReply, SyncBody, SyncReply};

@@ -1,5 +1,8 @@
 //! Limits of the arbiters' API, with their reasons.
 
+/// Name of a revoked certificate: a host name with room to spare.
+pub const CERTIFICATE_NAME_MAX_BYTES: usize = 100;
+
 /// How long a heartbeat may wait for news: the longest configurable interval between heartbeats.
 pub const WAIT_MS_MAX: u64 = 10_000;
 

@@ -13,6 +13,7 @@ mod operator_commands;
 mod problem;
 mod raft;
 mod region;
+mod revoked_keys;
 mod router;
 mod views;
 

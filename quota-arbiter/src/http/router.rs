@@ -9,6 +9,7 @@ use axum::{
     response::{IntoResponse, Response},
     routing::{delete, get, post, put},
 };
+use common::reloaded::Reloaded;
 use http::{StatusCode, header::CONTENT_TYPE};
 use region_api::{
     Code,
@@ -17,11 +18,11 @@ use region_api::{
 
 use super::{
     ConsoleInbox, ConsoleSessions, Refusal, auth, console, leader_redirect::redirect_to_leader,
-    log, members, operator_commands, raft, region, views,
+    log, members, operator_commands, raft, region, revoked_keys, views,
 };
 use crate::{
     https_port::ApiPort, node::NodeHandle, operator_tokens::OperatorTokens, store::LogHistory,
-    tls::ActiveCertificates,
+    tls::TlsIdentity,
 };
 
 /// Shared by all handlers.
@@ -40,8 +41,8 @@ pub struct ApiContext {
     pub provider_calls_per_s: Option<u32>,
     /// Interval between two reports of a region.
     pub heartbeat_ms: u64,
-    /// The certificates in use, to sign backups.
-    pub certificates: Arc<ActiveCertificates>,
+    /// The certificates in use.
+    pub certificates: Reloaded<TlsIdentity>,
 }
 
 /// The routes of one port.
@@ -91,6 +92,7 @@ fn command_routes() -> Router<Arc<ApiContext>> {
         .route("/v1/regions/{region}/drain", post(operator_commands::drain_region))
         .route("/v1/regions/{region}/resume", post(operator_commands::resume_region))
         .route("/v1/regions/{region}/write-off", post(operator_commands::write_off_region))
+        .route("/v1/revoked-keys/{fingerprint}", put(revoked_keys::revoke))
         .route("/v1/cluster/members", post(members::add_member))
         .route("/v1/cluster/members/{id}", delete(members::remove_member))
         .route("/v1/cluster/transfer", post(members::transfer_leadership))
@@ -106,6 +108,7 @@ fn read_routes() -> Router<Arc<ApiContext>> {
         .route("/v1/regions", get(views::regions))
         .route("/v1/overview", get(console::get_overview))
         .route("/v1/cluster", get(views::cluster))
+        .route("/v1/revoked-keys", get(revoked_keys::list))
         .route("/v1/log", get(log::page))
         .route("/v1/log/base", get(log::base))
         .route("/v1/backup", get(views::backup))

@@ -35,9 +35,9 @@ pub(super) struct ReadQuery {
     stale: bool,
 }
 
-type ReadQueryResult = Result<Query<ReadQuery>, QueryRejection>;
+pub(super) type ReadQueryResult = Result<Query<ReadQuery>, QueryRejection>;
 
-fn consistency(query: ReadQueryResult) -> Result<ReadConsistency, Refusal> {
+pub(super) fn consistency(query: ReadQueryResult) -> Result<ReadConsistency, Refusal> {
     let Query(ReadQuery { stale }) =
         query.map_err(|error| Refusal::invalid("query", error.body_text()))?;
     Ok(if stale { ReadConsistency::Stale } else { ReadConsistency::Linearizable })
@@ -226,7 +226,7 @@ pub(super) async fn backup(
         .node
         .read(ReadConsistency::Linearizable, |view| (view.meta(), view.state().snapshot()));
     let (meta, snapshot) = read.await?;
-    let signed = StateBackup::of(meta, &snapshot).signed(&context.certificates.now().key);
+    let signed = StateBackup::of(meta, &snapshot).signed(&context.certificates.load_full().key);
     let signed = signed.map_err(|error| Refusal::new(Code::Internal, error.to_string()))?;
     Ok(Json(signed))
 }

@@ -379,6 +379,7 @@ impl EventLoop {
             recovering: self.driver.machine().issuer().recovering().is_some(),
             disk: self.disks.own,
             member_disks: self.driver.machine().member_disks().clone(),
+            revoked_keys: self.driver.machine().revoked_keys().keys().copied().collect(),
         };
         if **self.status.read() != status {
             *self.status.write() = Arc::new(status);

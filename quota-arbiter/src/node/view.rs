@@ -2,7 +2,7 @@
 
 use std::{collections::BTreeMap, time::Instant};
 
-use arbiter_api::ReplyMeta;
+use arbiter_api::{KeyFingerprint, ReplyMeta};
 use quota_protocol::RegionId;
 use region_api::Timestamp;
 
@@ -31,6 +31,8 @@ pub struct ArbiterNodeStatus {
     pub disk: DiskId,
     /// The members' disks.
     pub member_disks: BTreeMap<u64, DiskId>,
+    /// The keys whose certificates are refused.
+    pub revoked_keys: Vec<KeyFingerprint>,
 }
 
 /// A node's state during one read.

@@ -7,6 +7,7 @@ mod concert_versions;
 mod operator_commands;
 mod pools;
 mod replicated_state;
+mod revoked_keys;
 mod sale_commands;
 mod sold_tickets;
 #[cfg(test)]

@@ -185,6 +185,7 @@ impl ReplicatedState {
                 Err(OperatorCommandRefused::NoSuchConcert(*concert))
             }
             OperatorCommand::PutMember { id, address } => self.put_member(*id, address),
+            OperatorCommand::RevokeKey { key, name } => Ok(self.revoke_key(*key, name, now)),
             OperatorCommand::Transfer { .. } => {
                 Ok(CommandEffect::changed("leadership is to be handed over"))
             }

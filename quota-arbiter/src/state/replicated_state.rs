@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use arbiter_api::{ConcertOrder, sync::RegionWriteOff};
+use arbiter_api::{ConcertOrder, KeyFingerprint, RevokedKey, sync::RegionWriteOff};
 use quota_protocol::{
     CommandOutcome, ConcertId, Incarnation, Issuer, QuotaCommand, RegionId,
     command::CommandRefused, issuer::RegionState,
@@ -54,6 +54,8 @@ pub struct ReplicatedState {
     /// Their ids must not be used again.
     #[serde(rename = "retired")]
     pub(super) removed_members: BTreeSet<u64>,
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub(super) revoked_keys: BTreeMap<KeyFingerprint, RevokedKey>,
     requests: BTreeMap<OperatorRequestId, AnsweredRequest>,
     /// The ids in `requests`, oldest first.
     #[serde(rename = "order")]

@@ -263,6 +263,11 @@ impl KeyRing {
         self.region.as_ref().map(|region| &region.name)
     }
 
+    /// The version of the master keys that this ring was derived from.
+    pub fn version(&self) -> u32 {
+        self.region.as_ref().map_or(0, |region| region.version)
+    }
+
     /// Whether this is another region, whose public keys are in the ring.
     pub fn has_other_region(&self, other: &RegionName) -> bool {
         self.region.as_ref().is_some_and(|region| region.others.contains_key(other))

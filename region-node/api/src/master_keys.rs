@@ -16,6 +16,8 @@ use zeroize::Zeroizing;
 pub struct MasterKeys {
     /// A key that is added, activated or retired here changes in every region's ring.
     pub keys: KeyRing,
+    /// Number of changes by operators. Nodes show which version they use, and refuse older ones.
+    pub version: u32,
     regions: BTreeMap<RegionName, RegionDerivation>,
 }
 
@@ -31,24 +33,34 @@ struct RegionDerivation {
 #[serde(deny_unknown_fields)]
 struct MasterKeysFile {
     master: KeyRingFile,
+    #[serde(default)]
+    version: u32,
     regions: BTreeMap<RegionName, RegionDerivation>,
 }
 
 impl MasterKeys {
     /// Master keys without regions. See [`KeyRing::new`].
     pub fn new(secrets: &[[u8; 32]; 5]) -> Result<Self, KeyRingError> {
-        Ok(Self { keys: KeyRing::new(secrets)?, regions: BTreeMap::new() })
+        Ok(Self { keys: KeyRing::new(secrets)?, version: 0, regions: BTreeMap::new() })
     }
 
     /// Reads the file. Its shape differs from that of a key ring, so that a node refuses it.
     pub fn from_json(json: &[u8]) -> Result<Self, KeyRingError> {
         let file: MasterKeysFile = serde_json::from_slice(json)?;
-        Ok(Self { keys: KeyRing::from_file(file.master)?, regions: file.regions })
+        Ok(Self {
+            keys: KeyRing::from_file(file.master)?,
+            version: file.version,
+            regions: file.regions,
+        })
     }
 
     /// Writes the file, which must be readable by its owner only.
     pub fn to_json(&self) -> Zeroizing<String> {
-        let file = MasterKeysFile { master: self.keys.to_file(), regions: self.regions.clone() };
+        let file = MasterKeysFile {
+            master: self.keys.to_file(),
+            version: self.version,
+            regions: self.regions.clone(),
+        };
         let json = serde_json::to_string_pretty(&file);
         Zeroizing::new(json.expect("a map of texts is always JSON"))
     }
@@ -77,7 +89,7 @@ impl MasterKeys {
         for (region, ring) in &mut rings {
             let mut others = public_keys.clone();
             others.remove(region);
-            ring.region = Some(RegionKeys::new(region.clone(), others));
+            ring.region = Some(RegionKeys::new(region.clone(), self.version, others));
         }
         rings
     }

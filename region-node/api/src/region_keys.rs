@@ -26,15 +26,27 @@ pub(crate) struct RegionPublicKeys {
 #[serde(deny_unknown_fields)]
 pub(crate) struct RegionKeys {
     pub(crate) name: RegionName,
+    /// See [`crate::MasterKeys::version`].
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub(crate) version: u32,
     pub(crate) others: BTreeMap<RegionName, RegionPublicKeys>,
     /// SHA-256 of key, signature and text of the signatures that were found correct.
     #[serde(skip)]
     verified: Arc<Mutex<HashSet<[u8; 32]>>>,
 }
 
+/// Programs from before the first version of a ring refuse the field.
+fn is_zero(version: &u32) -> bool {
+    *version == 0
+}
+
 impl RegionKeys {
-    pub(crate) fn new(name: RegionName, others: BTreeMap<RegionName, RegionPublicKeys>) -> Self {
-        Self { name, others, verified: Arc::default() }
+    pub(crate) fn new(
+        name: RegionName,
+        version: u32,
+        others: BTreeMap<RegionName, RegionPublicKeys>,
+    ) -> Self {
+        Self { name, version, others, verified: Arc::default() }
     }
 
     /// Checks that another region has signed `text` with its session key of this number.

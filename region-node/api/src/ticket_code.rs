@@ -10,6 +10,7 @@ use crate::names::{ConcertName, RegionName, TierName};
 use crate::seal::TICKET_FIRST_BYTE;
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use std::collections::BTreeMap;
 use uuid::Uuid;
 
 /// Contents of a ticket code.
@@ -57,6 +58,27 @@ const MAX_BYTES: usize = 1
     + RegionName::LEN_MAX
     + SIGNATURE_BYTES;
 
+/// A decoded text whose signature was not checked yet.
+struct SignedCode<'a> {
+    /// First byte and body.
+    message: &'a [u8],
+    body: &'a [u8],
+    signature: &'a [u8; SIGNATURE_BYTES],
+}
+
+impl<'a> SignedCode<'a> {
+    fn decode(text: &str, buffer: &'a mut [u8]) -> Result<Self, TicketCodeError> {
+        let malformed = TicketCodeError::Malformed;
+        let len = URL_SAFE_NO_PAD.decode_slice(text, buffer).map_err(|_| malformed)?;
+        let (message, signature) = buffer[..len].split_last_chunk().ok_or(malformed)?;
+        let (&first, body) = message.split_first().ok_or(malformed)?;
+        if first != TICKET_FIRST_BYTE {
+            return Err(TicketCodeError::UnknownVersion);
+        }
+        Ok(Self { message, body, signature })
+    }
+}
+
 impl TicketCode {
     /// Length of the longest code in characters.
     pub const TEXT_MAX: usize = MAX_BYTES.div_ceil(3) * 4;
@@ -75,20 +97,22 @@ impl TicketCode {
     /// ones, because tickets are sold long before the concert.
     pub fn verify(text: &str, keys: &[PublicKey]) -> Result<TicketCode, TicketCodeError> {
         let mut buffer = [0; MAX_BYTES];
-        let len = URL_SAFE_NO_PAD
-            .decode_slice(text, &mut buffer)
-            .map_err(|_| TicketCodeError::Malformed)?;
-        let (message, signature) = buffer[..len]
-            .split_last_chunk::<SIGNATURE_BYTES>()
-            .ok_or(TicketCodeError::Malformed)?;
-        let (&first, body) = message.split_first().ok_or(TicketCodeError::Malformed)?;
-        if first != TICKET_FIRST_BYTE {
-            return Err(TicketCodeError::UnknownVersion);
-        }
+        let SignedCode { message, body, signature } = SignedCode::decode(text, &mut buffer)?;
         if !keys.iter().any(|key| key.has_signed(message, signature)) {
             return Err(TicketCodeError::Forged);
         }
         Self::read(body).ok_or(TicketCodeError::Contents)
+    }
+
+    /// Like [`Self::verify`], with only the keys of the region that the code names.
+    pub fn verify_issuer(
+        text: &str,
+        keys: &BTreeMap<RegionName, Vec<PublicKey>>,
+    ) -> Result<TicketCode, TicketCodeError> {
+        let mut buffer = [0; MAX_BYTES];
+        let claimed = Self::read(SignedCode::decode(text, &mut buffer)?.body);
+        let keys = claimed.and_then(|claimed| keys.get(&claimed.region));
+        Self::verify(text, keys.ok_or(TicketCodeError::Forged)?)
     }
 
     fn read(body: &[u8]) -> Option<TicketCode> {

@@ -9,6 +9,7 @@
 //! Concurrency: requests read a snapshot without a lock. Writers replace it, one at a time.
 
 use arc_swap::ArcSwap;
+use common::reloaded::Reloaded;
 use foldhash::fast::RandomState;
 use parking_lot::Mutex;
 use region_api::wire::RevocationMessage;
@@ -25,6 +26,7 @@ use url::Url;
 use crate::db::{Db, DbError, revocations};
 use crate::fencing::services::backoff;
 use crate::limits;
+use crate::node_keys::NodeKeys;
 
 /// How long after its own timestamp a revocation may become visible (the timestamp is the start of
 /// its transaction), milliseconds.
@@ -210,10 +212,15 @@ pub(crate) struct PeerRegion {
 
 /// Sends revocations to one other region until shutdown. Several nodes may do so at once, because
 /// repetitions have no effect.
-pub(crate) async fn send(db: Db, ring: Arc<KeyRing>, to: PeerRegion, shutdown: CancellationToken) {
+pub(crate) async fn send(
+    db: Db,
+    keys: Reloaded<NodeKeys>,
+    to: PeerRegion,
+    shutdown: CancellationToken,
+) {
     let mut failures = 0;
     loop {
-        let pause = match send_batch(&db, &ring, &to).await {
+        let pause = match send_batch(&db, &keys.load_full(), &to).await {
             Ok(sent) => {
                 failures = 0;
                 if sent == region_api::limits::REVOCATIONS_PER_MESSAGE_MAX {

@@ -75,7 +75,7 @@ pub(super) fn authenticate<'a>(
 ) -> Result<AuthenticatedCaller<'a>, Refusal> {
     let (token, by_cookie) = session_token(headers, Cookies::of(app.config.uses_https()))
         .ok_or_else(|| unauthenticated("a session is needed: POST /v1/session"))?;
-    match Session::verify(token, &app.keys, clock::now_ms()) {
+    match Session::verify(token, &app.keys.load(), clock::now_ms()) {
         Ok(Verified::Fresh(session)) if is_revoked(app, &session) => Err(session_ended()),
         Ok(Verified::Fresh(session)) => Ok(AuthenticatedCaller { session, token, by_cookie }),
         Ok(Verified::Renewable(_)) => {
@@ -103,7 +103,7 @@ pub(super) fn foreign_page() -> Refusal {
 
 /// Whether the buyer signed out of this session or an operator revoked it.
 pub(crate) fn is_revoked(app: &AppState, session: &Session) -> bool {
-    app.catalog.revocations.contains(&app.keys, &session.user, session.signed_in_at_ms)
+    app.catalog.revocations.contains(&app.keys.load(), &session.user, session.signed_in_at_ms)
 }
 
 pub(super) fn session_ended() -> Refusal {

@@ -29,7 +29,7 @@ pub(super) async fn get_buyer_tickets(
     parts: Parts,
     body: Bytes,
 ) -> Result<Response, Refusal> {
-    let Some(asked_by) = peer_regions::sender(&app.keys, &parts.headers) else {
+    let Some(asked_by) = peer_regions::sender(&app.keys.load(), &parts.headers) else {
         return Err(Refusal::new(Code::Unauthenticated, "only other regions may ask this"));
     };
     let asked: BuyerTicketsRequest = region_api::body::parse(&body)?;

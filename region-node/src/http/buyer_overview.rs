@@ -41,7 +41,7 @@ pub(super) async fn get_buyer_overview(
     parts: Parts,
 ) -> Result<Response, Refusal> {
     let caller = authentication::authenticate(&app, &parts.headers)?;
-    let overview = if peer_regions::is_from_peer(&app.keys, &parts.headers) {
+    let overview = if peer_regions::is_from_peer(&app.keys.load(), &parts.headers) {
         read_here(&app, &caller.session).await?
     } else {
         read_everywhere(&app, &caller.session, caller.token, &parts.headers).await?
@@ -139,7 +139,7 @@ async fn read_here(app: &AppState, session: &Session) -> Result<BuyerOverview, R
         let lookup = reservation_lookup::look_up(app, &view, &id).await?;
         let shown = reservation_lookup::show(&view, &id, text, &lookup);
         if shown.status == ReservationStatus::Sold {
-            let owner = |hash: UserHash| session.owns(&app.keys, hash);
+            let owner = |hash: UserHash| session.owns(&app.keys.load(), hash);
             let tickets = shown.tickets.iter().map(|ticket| app.tickets.get(*ticket, owner));
             overview.tickets.extend(futures::future::try_join_all(tickets).await?);
         }
@@ -151,7 +151,7 @@ async fn read_here(app: &AppState, session: &Session) -> Result<BuyerOverview, R
 
 /// All hashes of the buyer, also those from before a rotation of the key.
 fn user_hashes_of(app: &AppState, session: &Session) -> Vec<UserHash> {
-    let hashes = |user| user_hashes(&app.keys, &user).collect::<Vec<_>>();
+    let hashes = |user| user_hashes(&app.keys.load(), &user).collect::<Vec<_>>();
     session.users().flat_map(hashes).collect()
 }
 
@@ -181,7 +181,7 @@ async fn read_decided(
     let most = limits::OVERVIEW_RESERVATIONS_MAX;
     let rows = buyer_overview::load(&app.db, &app.config.region, &users, most).await?;
     let with_text = |row: buyer_overview::BuyerReservation| {
-        let text = row.signed_id.unwrap_or_else(|| row.id.sign(&app.keys));
+        let text = row.signed_id.unwrap_or_else(|| row.id.sign(&app.keys.load()));
         (row.id, text)
     };
     Ok(rows.into_iter().map(with_text).collect())
@@ -192,7 +192,8 @@ async fn read_places(
     app: &AppState,
     session: &Session,
 ) -> Result<Vec<(ReservationId, String)>, Refusal> {
-    let users: Vec<UserHash> = session.users().map(|user| user_hash(&app.keys, &user)).collect();
+    let users: Vec<UserHash> =
+        session.users().map(|user| user_hash(&app.keys.load(), &user)).collect();
     let open: Vec<Arc<ConcertView>> = app
         .catalog
         .views()
@@ -213,7 +214,7 @@ async fn read_places(
     let places: Vec<Option<ReservationId>> =
         futures::stream::iter(places).buffer_unordered(QUEUES_AT_ONCE).try_collect().await?;
     let with_text = |id: ReservationId| {
-        let text = id.sign(&app.keys);
+        let text = id.sign(&app.keys.load());
         (id, text)
     };
     Ok(places.into_iter().flatten().map(with_text).collect())

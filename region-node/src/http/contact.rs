@@ -77,7 +77,7 @@ pub(crate) async fn keep_contact(
     former: &str,
     new: &str,
 ) -> bool {
-    let parse = |text: &str| ReservationId::parse(text, &app.keys).ok();
+    let parse = |text: &str| ReservationId::parse(text, &app.keys.load()).ok();
     let Some(former_id) = parse(former) else { return false };
     let Some(new_id) = parse(new) else { return false };
     if app.mailer.is_none() || former_id.concert != new_id.concert {

@@ -97,7 +97,7 @@ pub(crate) async fn join_as(
     request: JoinRequest,
 ) -> Result<(StatusCode, JoinAnswer), Refusal> {
     let view = concerts::find_concert(app, concert)?;
-    let user = user_hash(&app.keys, &session.user);
+    let user = user_hash(&app.keys.load(), &session.user);
     if let Err(refusal) = check_sale_open(app, &view) {
         return existing_or_refuse(app, &view, user, &request, refusal).await;
     }
@@ -175,7 +175,7 @@ async fn find_place_of_guest(
     guest: [u8; 16],
     queue_item: &QueueItem,
 ) -> Option<AcceptedJoin> {
-    let user = user_hash(&app.keys, &UserId::Guest(guest));
+    let user = user_hash(&app.keys.load(), &UserId::Guest(guest));
     let found = app.queue.find_entry(view.queue(), QueueItem { user, ..queue_item.clone() }).await;
     found.ok().flatten().filter(|joined| joined.outcome == JoinOutcome::Repeat)
 }
@@ -217,7 +217,7 @@ async fn check_limit_per_person(
 ) -> Result<(), Refusal> {
     let mut left = u64::from(view.parts().concert.definition.max_per_person);
     let mut known = false;
-    for user in session.users().map(|user| user_hash(&app.keys, &user)) {
+    for user in session.users().map(|user| user_hash(&app.keys.load(), &user)) {
         if !app.catalog.buyers.may_have_bought(view.concert_id(), user) {
             continue;
         }
@@ -280,7 +280,7 @@ async fn existing_or_refuse(
         Some(found) => {
             let id = found.id(app.config.region.clone(), view.parts().concert.concert.clone());
             let lookup = reservation_lookup::look_up(app, view, &id).await?;
-            let text = found.signed_id.unwrap_or_else(|| id.sign(&app.keys));
+            let text = found.signed_id.unwrap_or_else(|| id.sign(&app.keys.load()));
             Ok(join_response(app, view, &id, text, &lookup, StatusCode::OK))
         }
         None => Err(refusal),
@@ -322,7 +322,9 @@ pub(super) fn queue_item(
             return Err(Refusal::invalid("identity", "is required for this concert"));
         }
         (Some(_), Some(most)) if request.quantity > most => return over("per identity", most),
-        (Some(identity), Some(_)) => Some(identity_hash(&app.keys, &concert.concert, identity)),
+        (Some(identity), Some(_)) => {
+            Some(identity_hash(&app.keys.load(), &concert.concert, identity))
+        }
     };
     let quantity =
         u8::try_from(request.quantity).map_err(|_| Refusal::invalid("quantity", "is too large"))?;
@@ -364,13 +366,13 @@ async fn respond_joined(
             app,
             view,
             &id,
-            id.sign(&app.keys),
+            id.sign(&app.keys.load()),
             &ReservationLookup::Queued,
             StatusCode::ACCEPTED,
         ));
     }
     let lookup = reservation_lookup::look_up(app, view, &id).await?;
-    Ok(join_response(app, view, &id, id.sign(&app.keys), &lookup, StatusCode::OK))
+    Ok(join_response(app, view, &id, id.sign(&app.keys.load()), &lookup, StatusCode::OK))
 }
 
 fn join_response(

@@ -148,7 +148,7 @@ pub(super) async fn receive_webhook(
 ) -> Result<Response, Refusal> {
     let signature = parts.headers.get("stripe-signature");
     let signature = signature.and_then(|value| value.to_str().ok()).unwrap_or_default();
-    let received = if peer_regions::is_from_peer(&app.keys, &parts.headers) {
+    let received = if peer_regions::is_from_peer(&app.keys.load(), &parts.headers) {
         app.payments.receive_forwarded_webhook(&body).await
     } else {
         app.payments.receive_webhook(&body, signature, app.catalog.now_ms()).await

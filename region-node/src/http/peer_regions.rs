@@ -13,6 +13,7 @@ use axum::body::Body;
 use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
 use common::http::{REQUEST_ID, Refusal};
+use common::reloaded::Reloaded;
 use http::header::{
     ACCEPT, ACCEPT_LANGUAGE, ALLOW, AUTHORIZATION, CACHE_CONTROL, CONTENT_DISPOSITION,
     CONTENT_LENGTH, CONTENT_SECURITY_POLICY, CONTENT_TYPE, ETAG, HOST, IF_NONE_MATCH, LOCATION,
@@ -27,6 +28,7 @@ use std::sync::Arc;
 use tokio::sync::Semaphore;
 use url::Url;
 
+use crate::node_keys::NodeKeys;
 use crate::peers::PASS;
 use crate::peers::peer_watch::{JOINS, PeerWatch};
 use crate::{clock, limits};
@@ -60,7 +62,7 @@ pub struct PeerRegions {
     peers: BTreeMap<RegionName, PeerAddress>,
     client: reqwest::Client,
     watch: Arc<PeerWatch>,
-    keys: Arc<KeyRing>,
+    keys: Reloaded<NodeKeys>,
 }
 
 struct PeerAddress {
@@ -76,7 +78,7 @@ impl PeerRegions {
         forwards_max: usize,
         client: reqwest::Client,
         watch: Arc<PeerWatch>,
-        keys: Arc<KeyRing>,
+        keys: Reloaded<NodeKeys>,
     ) -> Self {
         let peer = |address| PeerAddress { address, places: Semaphore::new(forwards_max) };
         let peers =
@@ -124,7 +126,7 @@ impl PeerRegions {
             return Err(Refusal::unavailable(detail, "no answer to the checks"));
         }
         // Also with a pass for a third region, after a wrong address in the configuration.
-        if read_pass(&self.keys, &parts.headers).is_some() {
+        if read_pass(&self.keys.load(), &parts.headers).is_some() {
             return Err(unreachable(home, "the request was already passed on once"));
         }
         let Some(url) = url_at(&peer.address, &parts.uri) else {
@@ -160,7 +162,7 @@ impl PeerRegions {
 
     /// A pass of this region, for the header [`PASS`].
     fn pass(&self, to: &RegionName) -> Result<HeaderValue, Refusal> {
-        let pass = PeerPass::new(self.region.clone(), to.clone(), clock::now_ms()).sign(&self.keys);
+        let pass = self.keys.load().pass(&self.region, to, clock::now_ms());
         let mut value = HeaderValue::from_str(&pass).map_err(Refusal::internal)?;
         value.set_sensitive(true);
         Ok(value)

@@ -55,8 +55,8 @@ pub(crate) fn find_reservation(
     caller: &Session,
     text: &str,
 ) -> Result<ReservationHome, Refusal> {
-    let id = ReservationId::parse_for_routing(text, &app.keys)?;
-    if !caller.owns(&app.keys, id.user) {
+    let id = ReservationId::parse_for_routing(text, &app.keys.load())?;
+    if !caller.owns(&app.keys.load(), id.user) {
         return Err(Refusal::new(Code::Forbidden, "this reservation belongs to another user"));
     }
     if is_written_off(app, &id) {

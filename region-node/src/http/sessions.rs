@@ -84,21 +84,25 @@ pub(super) async fn create_session(
 fn link_guests(app: &AppState, headers: &HeaderMap, session: &mut Session) -> Option<HeaderValue> {
     let cookies = Cookies::of(app.config.uses_https());
     let mut links = authentication::cookie(headers, cookies.guest_links)
-        .and_then(|cookie| GuestLinks::verify(cookie, &app.keys).ok())
+        .and_then(|cookie| GuestLinks::verify(cookie, &app.keys.load()).ok())
         .unwrap_or_default();
     for guest in session.former_guests.iter().rev() {
-        links.add(&app.keys, &session.user, *guest);
+        links.add(&app.keys.load(), &session.user, *guest);
     }
-    session.former_guests = links.guests_of(&app.keys, &session.user);
+    session.former_guests = links.guests_of(&app.keys.load(), &session.user);
     // No sign-in has the time 0, so only an operator's revocation matches, and no sign-out.
     let revocations = &app.catalog.revocations;
     session
         .former_guests
-        .retain(|guest| !revocations.contains(&app.keys, &UserId::Guest(*guest), 0));
+        .retain(|guest| !revocations.contains(&app.keys.load(), &UserId::Guest(*guest), 0));
     if session.former_guests.is_empty() {
         return None;
     }
-    cookies.set(cookies.guest_links, &links.sign(&app.keys), region_api::limits::RECOVERY_MS / 1000)
+    cookies.set(
+        cookies.guest_links,
+        &links.sign(&app.keys.load()),
+        region_api::limits::RECOVERY_MS / 1000,
+    )
 }
 
 /// A new guest. This region is the guest's registrar, so no other region that is away can delay the
@@ -120,7 +124,7 @@ async fn verify_identity_token(app: &AppState, token: &str) -> Result<UserId, Re
     let identity = jwks.identity(token).await?;
     let user = UserId::Subject(identity.subject);
     match identity.issued_until_ms {
-        Some(issued_ms) if app.catalog.revocations.contains(&app.keys, &user, issued_ms) => {
+        Some(issued_ms) if app.catalog.revocations.contains(&app.keys.load(), &user, issued_ms) => {
             Err(Refusal::new(
                 Code::Unauthenticated,
                 "id_token: all sessions of this user were ended; sign in again",
@@ -142,7 +146,7 @@ fn renewable_session(
     else {
         return Ok(None);
     };
-    match Session::verify(token, &app.keys, now_ms) {
+    match Session::verify(token, &app.keys.load(), now_ms) {
         // Pages of other origins may neither renew, end nor read a session.
         Ok(_)
             if by_cookie
@@ -170,10 +174,11 @@ fn remembered_guest(
     now_ms: u64,
 ) -> Result<Option<Recovery>, Refusal> {
     let cookie = authentication::cookie(headers, Cookies::of(app.config.uses_https()).recovery);
-    let recovery = cookie.and_then(|cookie| Recovery::verify(cookie, &app.keys, now_ms).ok());
+    let recovery =
+        cookie.and_then(|cookie| Recovery::verify(cookie, &app.keys.load(), now_ms).ok());
     let ended = |recovery: &Recovery| {
         let (revocations, guest) = (&app.catalog.revocations, UserId::Guest(recovery.guest));
-        revocations.contains(&app.keys, &guest, recovery.signed_in_at_ms)
+        revocations.contains(&app.keys.load(), &guest, recovery.signed_in_at_ms)
     };
     let recovery = recovery.filter(|recovery| !ended(recovery));
     if recovery.is_some() && !authentication::is_same_origin(headers, &app.config.public.base_url) {
@@ -207,7 +212,8 @@ pub(super) async fn delete_session(
     };
     let session = session.map(|session| (session.user, session.signed_in_at_ms));
     let guest = guest.map(|recovery| (UserId::Guest(recovery.guest), recovery.signed_in_at_ms));
-    let revoke = |(user, at_ms)| Revocation::new(&app.keys, &user, SignIns::At(at_ms), now_ms);
+    let revoke =
+        |(user, at_ms)| Revocation::new(&app.keys.load(), &user, SignIns::At(at_ms), now_ms);
     let ended: Vec<Revocation> = session.into_iter().chain(guest).map(revoke).collect();
     if !ended.is_empty() {
         revocations::store(&app.db, &ended, &other_regions(&app)).await?;
@@ -240,7 +246,7 @@ pub(super) async fn store_peer_revocations(
 ) -> Result<StatusCode, Refusal> {
     let message: RevocationMessage = region_api::body::parse(&body)?;
     let verify = |(index, text): (usize, &String)| {
-        Revocation::verify(text, &app.keys)
+        Revocation::verify(text, &app.keys.load())
             .map(|revocation| revocation.limited_to(clock::now_ms()))
             .map_err(|error| Refusal::invalid(&format!("revocations[{index}]"), error))
     };
@@ -261,7 +267,7 @@ pub(super) async fn revoke_user_sessions(
     let user: UserId =
         request.user_id.parse().map_err(|error| Refusal::invalid("user_id", error))?;
     let now_ms = clock::now_ms();
-    let revocation = Revocation::new(&app.keys, &user, SignIns::Until(now_ms), now_ms);
+    let revocation = Revocation::new(&app.keys.load(), &user, SignIns::Until(now_ms), now_ms);
     revocations::store_by_operator(&app.db, revocation, &other_regions(&app), &operator).await?;
     app.catalog.revocations.note(&[revocation]);
     let signed_in_until = Timestamp::from_ms(now_ms);
@@ -276,7 +282,8 @@ async fn check_challenge(
     solution: &ChallengeSolution,
     now_ms: u64,
 ) -> Result<(), Refusal> {
-    let challenge = Challenge::check(&solution.nonce, &solution.solution, &app.keys, now_ms)?;
+    let challenge =
+        Challenge::check(&solution.nonce, &solution.solution, &app.keys.load(), now_ms)?;
     // The nonce is random and signed, so its random part identifies it.
     let key = format!("challenge:{}", uuid::Uuid::from_bytes(challenge.random).simple());
     let ttl = Duration::from_millis(challenge.expires_at_ms.saturating_sub(now_ms))
@@ -304,7 +311,8 @@ pub(crate) fn session_cookies(
         .extend(cookies.set(cookies.session, token, lifetime_s).map(|value| (SET_COOKIE, value)));
     if let Some(recovery) = Recovery::of(session) {
         let age_s = region_api::limits::RECOVERY_MS / 1000;
-        if let Some(value) = cookies.set(cookies.recovery, &recovery.sign(&app.keys), age_s) {
+        if let Some(value) = cookies.set(cookies.recovery, &recovery.sign(&app.keys.load()), age_s)
+        {
             headers.append(SET_COOKIE, value);
         }
     }
@@ -312,7 +320,7 @@ pub(crate) fn session_cookies(
 }
 
 fn session_response(app: &AppState, session: &Session, now_ms: u64) -> Response {
-    let token = session.sign(&app.keys);
+    let token = session.sign(&app.keys.load());
     let mut headers = session_cookies(app, session, &token, now_ms);
     headers.insert(CACHE_CONTROL, HeaderValue::from_static("no-store"));
     let answer = SessionAnswer {
@@ -337,7 +345,7 @@ pub(super) async fn issue_challenge(State(app): State<Arc<AppState>>) -> Respons
         expires_at_ms,
     };
     let answer = ChallengeAnswer {
-        nonce: challenge.sign(&app.keys),
+        nonce: challenge.sign(&app.keys.load()),
         difficulty_bits: challenge.difficulty_bits,
         algorithm: ChallengeAlgorithm::Sha256,
         expires_at: Timestamp::from_ms(expires_at_ms),

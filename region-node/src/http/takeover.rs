@@ -52,7 +52,7 @@ impl ReceivedJoin<'_> {
     /// Another region forwarded the join, because the buyer's home takes none or because this is
     /// the home.
     fn is_forwarded(&self, app: &AppState) -> bool {
-        is_from_peer(&app.keys, &self.parts.headers)
+        is_from_peer(&app.keys.load(), &self.parts.headers)
     }
 }
 
@@ -89,7 +89,7 @@ pub(crate) fn is_handed_over(answer: &Response) -> bool {
 /// Whether the buyer has a place in this region's queue, or a result of the same request.
 async fn has_place_here(app: &AppState, join: &ReceivedJoin<'_>) -> bool {
     let Some(view) = app.catalog.view(join.concert) else { return false };
-    let user = user_hash(&app.keys, &join.session.user);
+    let user = user_hash(&app.keys.load(), &join.session.user);
     let Ok(request) = region_api::body::parse::<JoinRequest>(&join.body) else {
         // A form has no request id.
         return matches!(app.queue.find_place(view.queue(), user).await, Ok(Some(_)));

@@ -28,7 +28,7 @@ pub(super) async fn get_ticket_changes(
     parts: Parts,
     body: Bytes,
 ) -> Result<Response, Refusal> {
-    let sender = peer_regions::sender(&app.keys, &parts.headers);
+    let sender = peer_regions::sender(&app.keys.load(), &parts.headers);
     if sender.is_none() || sender.as_ref() != app.backups.backup_of(&app.config.region) {
         return Err(Refusal::new(Code::Unauthenticated, "only the backup region may ask this"));
     }

@@ -63,7 +63,7 @@ pub(crate) async fn or_elsewhere(
         &here,
         Err(refusal) if matches!(refusal.code(), Code::NotFound | Code::Unavailable)
     );
-    if !may_be_elsewhere || peer_regions::is_from_peer(&app.keys, &parts.headers) {
+    if !may_be_elsewhere || peer_regions::is_from_peer(&app.keys.load(), &parts.headers) {
         return here;
     }
     let answers = app.peers.forward_to_all(parts, Some(token), &Bytes::new()).await;
@@ -86,7 +86,7 @@ async fn show_ticket(
     number: Uuid,
     as_picture: bool,
 ) -> Result<Response, Refusal> {
-    let owner = |hash: UserHash| session.owns(&app.keys, hash);
+    let owner = |hash: UserHash| session.owns(&app.keys.load(), hash);
     if as_picture {
         let picture = app.tickets.svg(number, owner).await?;
         let headers = [(CONTENT_TYPE, "image/svg+xml"), (CACHE_CONTROL, "private, no-store")];
@@ -105,7 +105,7 @@ fn regions_away(regions: &[RegionName]) -> Refusal {
 
 /// Refuses everybody but door staff and other regions. Returns whether another region asks.
 async fn authorize_door(app: &AppState, parts: &Parts) -> Result<bool, Refusal> {
-    let is_from_peer = peer_regions::is_from_peer(&app.keys, &parts.headers);
+    let is_from_peer = peer_regions::is_from_peer(&app.keys.load(), &parts.headers);
     if !is_from_peer && app.credentials.token_role(&parts.headers) != Some(&TokenRole::Door) {
         return Err(app.credentials.refuse(parts).await);
     }

@@ -49,7 +49,7 @@ pub(super) async fn show_door(
     let request = PageRequest::of(&app, &parts);
     let language = request.language();
     let now = Timestamp::from_ms(app.catalog.now_ms());
-    let keys = app.tickets.public_keys().map(|key| STANDARD.encode(key));
+    let keys = app.tickets.public_keys().into_iter().map(|key| STANDARD.encode(key));
     let html = render(&DoorPage {
         page: PageFrame::new(&request, language.say("door"), "Boxoffice", "open", now),
         concerts: coming_concerts(&app, now)?,

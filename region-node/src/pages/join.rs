@@ -151,7 +151,7 @@ async fn join_with_form(
         },
         Code::LimitExceeded => {
             let mut left = u64::from(concert.max_per_person);
-            for user in visitor.session.users().map(|user| user_hash(&app.keys, &user)) {
+            for user in visitor.session.users().map(|user| user_hash(&app.keys.load(), &user)) {
                 let owned = buyer_reservations::count_tickets(&app.db, view.concert_id(), user);
                 left = left.saturating_sub(owned.await?);
             }

@@ -159,7 +159,7 @@ struct AwayPlace {
 impl AwayPlace {
     fn find(app: &AppState, path: &str) -> Option<Self> {
         let text = path.strip_prefix("/r/")?.split('/').next()?;
-        let id = ReservationId::parse_for_routing(text, &app.keys).ok()?;
+        let id = ReservationId::parse_for_routing(text, &app.keys.load()).ok()?;
         let since = app.peer_watch.lost_since(&id.region, limits::TAKEOVER_AFTER)?;
         let concert = app.catalog.view(id.concert.as_str())?.concert(app.catalog.now_ms());
         let tier = |at: usize| {

@@ -152,7 +152,7 @@ pub(super) async fn load_tickets(
     visitor: &PageVisitor,
     ids: &[uuid::Uuid],
 ) -> Result<Vec<Ticket>, Refusal> {
-    let is_owner = |hash| visitor.session.owns(&app.keys, hash);
+    let is_owner = |hash| visitor.session.owns(&app.keys.load(), hash);
     let tickets = ids.iter().map(|ticket| app.tickets.get(*ticket, is_owner));
     Ok(futures::future::try_join_all(tickets).await?)
 }

@@ -46,7 +46,7 @@ async fn show_own_ticket(
     number: Uuid,
     as_file: bool,
 ) -> Result<Response, Refusal> {
-    let is_owner = |hash| session.owns(&app.keys, hash);
+    let is_owner = |hash| session.owns(&app.keys.load(), hash);
     let sold = [app.tickets.find(number, is_owner).await?];
     if as_file {
         let page = PageRequest::of(app, parts);

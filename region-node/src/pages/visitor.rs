@@ -30,7 +30,7 @@ impl PageVisitor {
         let now_ms = clock::now_ms();
         let cookies = Cookies::of(app.config.uses_https());
         let token = authentication::session_token(headers, cookies).map(|(token, _)| token);
-        let session = token.and_then(|token| Session::verify(token, &app.keys, now_ms).ok());
+        let session = token.and_then(|token| Session::verify(token, &app.keys.load(), now_ms).ok());
         let session = session.filter(|session| {
             let (Verified::Fresh(session) | Verified::Renewable(session)) = session;
             !authentication::is_revoked(app, session)
@@ -45,7 +45,7 @@ impl PageVisitor {
             }
             _ => {
                 let cookie = authentication::cookie(headers, cookies.recovery)?;
-                let recovery = Recovery::verify(cookie, &app.keys, now_ms).ok()?;
+                let recovery = Recovery::verify(cookie, &app.keys.load(), now_ms).ok()?;
                 let session = recovery.session(now_ms);
                 (!authentication::is_revoked(app, &session))
                     .then(|| Self::begin(app, session, now_ms))
@@ -68,7 +68,7 @@ impl PageVisitor {
     }
 
     fn begin(app: &AppState, session: Session, now_ms: u64) -> Self {
-        let token = session.sign(&app.keys);
+        let token = session.sign(&app.keys.load());
         let new_cookies = sessions::session_cookies(app, &session, &token, now_ms);
         Self { session, token, new_cookies }
     }

@@ -10,7 +10,9 @@ use super::batcher::DbBatcher;
 use crate::db::tickets::{self, CheckInResult, EndedTickets, TicketRow};
 use crate::db::{Db, DbError, ticket_copies};
 use crate::limits;
+use crate::node_keys::NodeKeys;
 use crate::peers::backup_regions::BackupRegions;
+use common::reloaded::Reloaded;
 use qrcode::QrCode;
 use qrcode::render::svg;
 use region_api::wire::ticket::{
@@ -18,11 +20,10 @@ use region_api::wire::ticket::{
 };
 use region_api::wire::{CopyPosition, SoldTicket, TicketChangesAnswer, TicketUse};
 use region_api::{
-    ConcertName, Currency, IdentityHash, KeyPurpose, KeyRing, PublicKey, RegionName, ReservationId,
+    ConcertName, Currency, IdentityHash, KeyPurpose, PublicKey, RegionName, ReservationId,
     SignedJsonError, TicketCode, TierName, TierPreferences, Timestamp, UserHash,
     identity_matches_hash, sign_json, verify_json,
 };
-use std::collections::BTreeMap;
 use std::sync::Arc;
 use uuid::Uuid;
 
@@ -54,22 +55,20 @@ pub struct TicketService {
     db: Db,
     reader: DbBatcher<Uuid, Option<TicketRow>>,
     region: RegionName,
-    ring: Arc<KeyRing>,
-    public_keys: Arc<BTreeMap<RegionName, Vec<PublicKey>>>,
+    keys: Reloaded<NodeKeys>,
     /// `None` without other regions.
     backups: Option<Arc<BackupRegions>>,
 }
 
 impl TicketService {
     /// Creates the service and starts the task that reads tickets.
-    pub fn new(db: Db, region: RegionName, ring: Arc<KeyRing>) -> Self {
-        let public_keys = Arc::new(ring.ticket_keys());
+    pub fn new(db: Db, region: RegionName, keys: Reloaded<NodeKeys>) -> Self {
         let shared = db.clone();
         let reader = DbBatcher::spawn(READ_MAX, move |asked: Vec<Uuid>| {
             let db = shared.clone();
             async move { tickets::load_many(&db, &asked).await }
         });
-        Self { db, reader, region, ring, public_keys, backups: None }
+        Self { db, reader, region, keys, backups: None }
     }
 
     /// Also answers for lost regions whose tickets are copied here.
@@ -175,8 +174,8 @@ impl TicketService {
     }
 
     /// Public keys of ticket codes and of [`Self::sign_list`].
-    pub fn public_keys(&self) -> impl Iterator<Item = &[u8; 32]> {
-        self.public_keys.values().flatten().map(PublicKey::as_bytes)
+    pub fn public_keys(&self) -> Vec<[u8; 32]> {
+        self.keys.load().ticket_keys.values().flatten().map(PublicKey::as_bytes).copied().collect()
     }
 
     /// Lists the tickets of a concert that admit nobody any more: those of this region, and copied
@@ -201,7 +200,7 @@ impl TicketService {
 
     /// Signs a list for doors without a connection.
     pub fn sign_list(&self, list: &DoorTicketList) -> serde_json::Result<String> {
-        sign_json(list, self.ring.private_key(KeyPurpose::Ticket))
+        sign_json(list, self.keys.load().private_key(KeyPurpose::Ticket))
     }
 
     /// Reads the list of another region.
@@ -210,14 +209,15 @@ impl TicketService {
         region: &RegionName,
         signed: &str,
     ) -> Result<DoorTicketList, SignedJsonError> {
-        verify_json(signed, self.public_keys.get(region).ok_or(SignedJsonError::Forged)?)
+        verify_json(
+            signed,
+            self.keys.load().ticket_keys.get(region).ok_or(SignedJsonError::Forged)?,
+        )
     }
 
     /// Verifies a code. `None` if the region that it names has not signed it.
     pub fn verify_code(&self, code: &str) -> Option<TicketCode> {
-        self.public_keys.iter().find_map(|(region, keys)| {
-            TicketCode::verify(code, keys).ok().filter(|code| code.region == *region)
-        })
+        TicketCode::verify_issuer(code, &self.keys.load().ticket_keys).ok()
     }
 
     /// Checks a ticket of this region, or of a lost one, at the entrance: whether it is valid, and
@@ -266,7 +266,8 @@ impl TicketService {
             .filter(|sold| sold.status != TicketStatus::Void)
             .and_then(|sold| sold.identity_hash)
             .map(IdentityHash::from_uuid);
-        Ok(sold_to.map(|hash| identity_matches_hash(&self.ring, &code.concert, identity, hash)))
+        Ok(sold_to
+            .map(|hash| identity_matches_hash(&self.keys.load(), &code.concert, identity, hash)))
     }
 
     fn to_sold_ticket(&self, row: TicketRow) -> Result<SoldTicket, DbError> {
@@ -281,7 +282,7 @@ impl TicketService {
         };
         Ok(SoldTicket {
             ticket_id: row.ticket,
-            code: code.sign(self.ring.private_key(KeyPurpose::Ticket)),
+            code: code.sign(self.keys.load().private_key(KeyPurpose::Ticket)),
             region: code.region,
             tier: code.tier,
             entry: row.entry.to_i64(),
@@ -320,7 +321,7 @@ impl TicketService {
             any_quantity: false,
             identity: row.identity,
         };
-        Ok(id.sign(&self.ring))
+        Ok(id.sign(&self.keys.load()))
     }
 }
 

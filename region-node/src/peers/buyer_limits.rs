@@ -9,9 +9,10 @@
 //!
 //! The table `unchecked_region` has the times in which tickets were held without a region's answer.
 
+use common::reloaded::Reloaded;
 use parking_lot::Mutex;
 use region_api::wire::{BuyerQuestion, BuyerTicketsAnswer, BuyerTicketsRequest};
-use region_api::{ConcertName, KeyRing, PeerPass, RegionName, UserId, user_hash};
+use region_api::{ConcertName, RegionName, UserId, user_hash};
 use sale::limits::PEER_ANSWER_TIMEOUT;
 use sale::tickets_elsewhere::{PeerContact, RegionAnswers, TicketsElsewhere, registrar};
 use std::collections::BTreeMap;
@@ -23,6 +24,7 @@ use uuid::Uuid;
 use crate::clock;
 use crate::db::buyer_limits::{self, HoldIntentOrigin};
 use crate::db::{Db, DbError};
+use crate::node_keys::NodeKeys;
 use crate::peers::PASS;
 use crate::peers::backup_regions::BackupRegions;
 use crate::peers::peer_watch::PeerWatch;
@@ -35,7 +37,7 @@ pub struct BuyerLimits {
     regions: Vec<RegionName>,
     peers: Vec<AskedRegion>,
     client: reqwest::Client,
-    keys: Arc<KeyRing>,
+    keys: Reloaded<NodeKeys>,
     watch: Arc<PeerWatch>,
     backups: Arc<BackupRegions>,
     /// Times of contacts count from here.
@@ -68,7 +70,7 @@ impl BuyerLimits {
         region: RegionName,
         addresses: &BTreeMap<RegionName, Url>,
         client: reqwest::Client,
-        keys: Arc<KeyRing>,
+        keys: Reloaded<NodeKeys>,
         watch: Arc<PeerWatch>,
         backups: Arc<BackupRegions>,
     ) -> Option<Self> {
@@ -111,7 +113,7 @@ impl BuyerLimits {
     pub(crate) fn new_guest(&self) -> UserId {
         loop {
             let guest = UserId::Guest(rand::random());
-            if self.is_registrar_of(user_hash(&self.keys, &guest).to_uuid()) {
+            if self.is_registrar_of(user_hash(&self.keys.load(), &guest).to_uuid()) {
                 return guest;
             }
         }
@@ -268,8 +270,7 @@ impl BuyerLimits {
         let users = request.users.chunks(most).map(|users| message(users, &[]));
         let identities = request.identities.chunks(most).map(|all| message(&[], all));
         let answers = users.chain(identities).map(|message| async move {
-            let pass = PeerPass::new(self.region.clone(), peer.region.clone(), clock::now_ms())
-                .sign(&self.keys);
+            let pass = self.keys.load().pass(&self.region, &peer.region, clock::now_ms());
             let request = self.client.post(peer.url.clone()).header(PASS, pass).json(&message);
             let answer = request.timeout(PEER_ANSWER_TIMEOUT).send().await?;
             answer.error_for_status()?.json::<BuyerTicketsAnswer>().await

@@ -5,13 +5,15 @@
 //! continues where it stopped, and an empty one begins at the first ticket; either way in messages
 //! of limited size. Several nodes may copy at once, see [`ticket_copies::store`].
 
+use common::reloaded::Reloaded;
+use region_api::RegionName;
 use region_api::wire::{TicketChangesAnswer, TicketChangesRequest};
-use region_api::{KeyRing, PeerPass, RegionName};
 use std::sync::Arc;
 use tokio_util::sync::CancellationToken;
 use url::Url;
 
 use crate::db::{Db, ticket_copies};
+use crate::node_keys::NodeKeys;
 use crate::peers::PASS;
 use crate::peers::backup_regions::BackupRegions;
 use crate::{clock, limits};
@@ -24,7 +26,7 @@ pub(crate) struct TicketCopier {
     /// The other region, and its address.
     pub(crate) copied: (RegionName, Url),
     pub(crate) client: reqwest::Client,
-    pub(crate) keys: Arc<KeyRing>,
+    pub(crate) keys: Reloaded<NodeKeys>,
     pub(crate) backups: Arc<BackupRegions>,
 }
 
@@ -72,8 +74,7 @@ impl TicketCopier {
         let used = ticket_copies::uses_to_report(&self.db, region, most).await?;
         let more_used = still_admits || used.len() == most;
         let message = TicketChangesRequest { copied, used, more_used };
-        let pass =
-            PeerPass::new(self.region.clone(), region.clone(), clock::now_ms()).sign(&self.keys);
+        let pass = self.keys.load().pass(&self.region, region, clock::now_ms());
         let request = self
             .client
             .post(address.join("/v1/tickets/changes")?)

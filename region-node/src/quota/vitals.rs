@@ -261,7 +261,7 @@ async fn count_paying(app: &AppState) -> Option<u32> {
 async fn find_orders(app: &AppState, text: &str) -> Result<Vec<OrderHistory>, DbError> {
     // Buyers often send the address of their page, which ends with the id.
     let last_segment = text.rsplit('/').next().unwrap_or(text);
-    match ReservationId::parse(last_segment, &app.keys) {
+    match ReservationId::parse(last_segment, &app.keys.load()) {
         Ok(id) if id.region == app.config.region => {
             Ok(console::find_reservation(&app.db, &id).await?.into_iter().collect())
         }

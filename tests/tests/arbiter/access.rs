@@ -8,7 +8,10 @@ use std::{
 };
 use tests::certificates::CertificateAuthority;
 
+use arbiter_api::KeyFingerprint;
+use common::certificates::key_fingerprint;
 use quota_arbiter::transport::FROM_DISK;
+use rustls::pki_types::{CertificateDer, pem::PemObject as _};
 use serde_json::json;
 
 use super::arbiter_cluster::{ArbiterCluster, RegionClient, write_certificates};
@@ -265,6 +268,42 @@ async fn an_open_connection_is_refused_once_its_certificate_expires() {
     assert!(late.is_err() || late.is_ok_and(|answer| answer.status() == 401), "it still acts");
     assert!(client.post(&url).send().await.is_err(), "it still comes in");
     assert!(cluster.get("/v1/concerts").await["concerts"][0]["closed_at"].is_null());
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_revoked_certificate_is_refused_on_an_open_connection_and_after_a_restart() {
+    let mut cluster = ArbiterCluster::start(1, "").await;
+    let [stolen, other] =
+        [(); 2].map(|()| cluster.authority.issue(&["boxoffice://operator/ann"], &[]));
+    let url = cluster.arbiters[&1].url("/v1/cluster");
+    let thief = cluster.authority.client(Some(&stolen));
+    // Reading the whole answer keeps the connection open.
+    let status = async |client: &reqwest::Client| {
+        let answer = client.get(&url).send().await.unwrap();
+        let status = answer.status();
+        (status, answer.text().await.unwrap()).0
+    };
+    assert_eq!(status(&thief).await, 200);
+
+    let certificate = CertificateDer::from_pem_slice(stolen.pem.as_bytes()).unwrap();
+    let key = KeyFingerprint(key_fingerprint(&certificate).unwrap()).to_string();
+    let revoke = async |key: &str, name: &str| {
+        let (path, body) = (format!("/v1/revoked-keys/{key}"), json!({ "name": name }));
+        cluster.send_to_leader(reqwest::Method::PUT, &path, Some(&body)).await
+    };
+    assert_eq!(revoke(&key[1..], "ann").await.0, 404);
+    assert_eq!(revoke(&key, "").await.0, 400);
+    assert_eq!(revoke(&key, "ann").await.1["changed"], true);
+    assert_eq!(revoke(&key, "ann").await.1["changed"], false);
+    assert_eq!(status(&thief).await, 401);
+    assert_eq!(cluster.get("/v1/revoked-keys").await["keys"][&key]["name"], "ann");
+
+    let arbiter = cluster.arbiters.get_mut(&1).unwrap();
+    arbiter.kill();
+    arbiter.start_with(&[]);
+    cluster.wait_for_leader().await;
+    assert_eq!(status(&cluster.authority.client(Some(&other))).await, 200);
+    assert_eq!(status(&thief).await, 401);
 }
 
 #[tokio::test(flavor = "multi_thread")]

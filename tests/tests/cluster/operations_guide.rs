@@ -147,6 +147,8 @@ async fn the_commands_of_the_guide_work_and_lose_nothing() {
     let last = keys.lines().rfind(|line| line.starts_with("session")).unwrap();
     assert_eq!(last.split_whitespace().collect::<Vec<_>>(), ["session", "2", "active"]);
     reader.assert_refused("cargo ops keys activate session 1", "has no key 1").await;
+    assert!(reader.follow("Certificates").await.contains("revoked"));
+    reader.cluster.write_configuration().unwrap();
     assert!(reader.follow("The day after").await.contains("the books are correct"));
     reader.assert_restored_postgres_halts().await;
 

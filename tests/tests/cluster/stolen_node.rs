@@ -3,11 +3,12 @@
 //! Where it is possible, the same attempt with the right secret succeeds, so that a refusal is not
 //! caused by a mistake in the request.
 
+use harness::cluster::certificates::CertificateFiles;
 use harness::cluster::read_secret;
 use ops::full_cluster::{FullCluster, RunMode};
 use region_api::{KeyPurpose, KeyRing, PeerPass, ReservationId, Session, TicketCode, UserId};
 use region_node::clock::now_ms;
-use region_node::config::Config;
+use region_node::config::{ArbiterClientConfig, Config};
 use serde_json::{Value, json};
 use std::net::SocketAddr;
 use tests::buyer::{Buyer, pay};
@@ -141,14 +142,38 @@ impl Theft {
         assert!(self.east_accepts(&pass("west", "east", &stolen)).await);
         self.cluster.run_as_operator("cargo ops keys revoke west --yes").await.unwrap();
         self.cluster.write_configuration().unwrap();
-        let nodes = ["east-node-1", "east-node-2"];
-        self.cluster.end(&nodes, nix::sys::signal::Signal::SIGTERM).await.unwrap();
-        self.cluster.start_missing().await.unwrap();
-        let is_back = async || buyer.poll(reservation).await.status == 200;
-        wait_until("east serves its own buyers again", is_back).await;
+        let is_refused = async || thief.poll(reservation).await.status == 401;
+        wait_until("east uses its new ring, without a restart", is_refused).await;
+        assert_eq!(buyer.poll(reservation).await.status, 200);
         assert_eq!(thief.poll(reservation).await.status, 401);
         assert!(!self.east_accepts(&pass("west", "east", &stolen)).await);
         assert!(self.east_accepts(&pass("west", "east", &self.ring("west"))).await);
+    }
+
+    async fn revoke_certificate_of_west(&mut self) {
+        let node = Config::load(&self.cluster.folder_of("west-node-1").join("node.toml")).unwrap();
+        let ArbiterClientConfig { ca_file, certificate_file, key_file, .. } = node.arbiter.unwrap();
+        let files = CertificateFiles { ca_file, certificate_file, key_file };
+        let client = || files.client().unwrap().build().unwrap();
+        let (thief, arbiters) = (client(), self.cluster.description.arbiters.clone());
+        // An accepted client learns that its body is invalid, or where the leader is.
+        let refusals = async |client: &reqwest::Client| {
+            let mut refusals = 0;
+            for arbiter in &arbiters {
+                let url = format!("{}/v1/regions/west/sync", arbiter.peer_url);
+                let answer = client.post(url).json(&json!({})).send().await.unwrap();
+                refusals += usize::from(answer.text().await.unwrap().contains("was revoked"));
+            }
+            refusals
+        };
+        assert_eq!(refusals(&thief).await, 0);
+        let commands = "cargo ops certificate revoke west --yes; cargo ops certificate list";
+        let listed = self.cluster.run_as_operator(commands).await.unwrap();
+        let west: Vec<&str> = listed.lines().filter(|line| line.starts_with("west ")).collect();
+        assert!(west[0].contains(" valid ") && west[1].contains(" revoked "), "{listed}");
+        wait_until("all arbiters refuse the thief", async || refusals(&thief).await == 3).await;
+        self.cluster.write_configuration().unwrap();
+        assert_eq!(refusals(&client()).await, 0, "the replacement is refused");
     }
 }
 
@@ -179,4 +204,5 @@ async fn the_secrets_of_one_region_give_no_rights_of_another_one() {
     theft.act_as_issuer(ticket["code"].as_str().unwrap()).await;
     theft.act_as_operator().await;
     theft.revoke_west(&buyer, &reservation).await;
+    theft.revoke_certificate_of_west().await;
 }

@@ -1,11 +1,13 @@
 //! Tests of tickets: their owner can read them, and the door staff can check them.
 
 use super::payment_region::{ID_TEXT, PaymentRegion};
+use common::reloaded::Reloaded;
 use region_api::wire::ticket::{TicketCheckAnswer, TicketRefusal, TicketStatus};
 use region_api::{
     KeyPurpose, KeyRing, MasterKeys, PrivateKey, RegionName, ReservationId, TicketCode, UserHash,
 };
 use region_node::db::DbError;
+use region_node::node_keys::NodeKeys;
 use region_node::payments::tickets::{TicketError, TicketService};
 use std::sync::Arc;
 use uuid::Uuid;
@@ -16,7 +18,8 @@ fn tickets(region: &PaymentRegion) -> (TicketService, Arc<KeyRing>, PrivateKey) 
     master.add_region(&east);
     let ring = Arc::new(master.rings().remove(&east).unwrap());
     let signer = ring.private_key(KeyPurpose::Ticket).clone();
-    (TicketService::new(region.db.clone(), east, ring.clone()), ring, signer)
+    let keys = Reloaded::fixed(NodeKeys::new(KeyRing::clone(&ring)));
+    (TicketService::new(region.db.clone(), east, keys), ring, signer)
 }
 
 fn owned_by(user: Uuid) -> impl Fn(UserHash) -> bool {

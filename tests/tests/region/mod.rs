@@ -18,6 +18,7 @@ mod forwarding;
 mod headers;
 mod identity;
 mod joins;
+mod key_ring;
 mod lost_entries;
 mod mails;
 mod more_time;

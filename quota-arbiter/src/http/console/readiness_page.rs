@@ -47,7 +47,7 @@ pub(super) async fn show_readiness(
         let voters = view.driver().members().voters.into_iter();
         voters.map(|id| (id, view.is_in_contact(id))).collect()
     });
-    let identity = context.certificates.now();
+    let identity = context.certificates.load_full();
     let expires_at = identity.key.cert.iter().filter_map(common::certificates::expires_at).min();
     let facts = ReadinessFacts {
         order,

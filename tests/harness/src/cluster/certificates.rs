@@ -2,31 +2,31 @@
 //! the arbiters.
 //!
 //! All files are in one folder: `ca.pem`, `ca-key.pem`, and `NAME.pem` with `NAME-key.pem` for each
-//! certificate. Keys are PKCS#8, readable by their owner only, and never printed. This authority is
-//! for local clusters and tests. A company's own authority can issue the certificates instead, with
-//! a [`CertificateRole`] as their URI.
+//! certificate. Keys are PKCS#8, readable by their owner only, and never printed. A company's own
+//! authority can issue the certificates instead, with a [`CertificateRole`] as their URI.
+//!
+//! A renewal keeps the key. So the certificate in this folder names the only key that has to be
+//! revoked, and a server never sees a certificate that does not match its key.
 
+use super::certificate_facts::CertificateFacts;
 use super::secrets::write_once;
 use anyhow::{Context as _, Result, bail, ensure};
 use arbiter_api::CertificateRole;
 use common::server::install_crypto_provider;
 use rcgen::{
     BasicConstraints, CertificateParams, DnType, ExtendedKeyUsagePurpose, IsCa, Issuer, KeyPair,
-    KeyUsagePurpose, SanType,
+    KeyUsagePurpose, PublicKeyData, SanType, SubjectPublicKeyInfo,
 };
+use std::collections::BTreeMap;
 use std::net::IpAddr;
 use std::path::{Path, PathBuf};
 use time::{Duration, OffsetDateTime};
-use x509_parser::extensions::GeneralName;
-use x509_parser::prelude::{FromDer as _, X509Certificate};
 
 /// Validity of the authority's certificate. `up` renews it with all certificates below it.
 const AUTHORITY_VALIDITY: Duration = Duration::days(3650);
 /// Validity of all other certificates: below any browser's limit, above the life of a local
 /// cluster.
 const CERTIFICATE_VALIDITY: Duration = Duration::days(365);
-/// `up` replaces a certificate that expires within this time.
-const RENEWED_BEFORE_END: Duration = Duration::days(30);
 /// Certificates are valid from this time before now, because clocks of machines differ.
 const BEGINS_BEFORE_NOW: Duration = Duration::hours(1);
 
@@ -65,9 +65,14 @@ pub struct CertificateRequest {
 impl CertificateRequest {
     /// A valid certificate from now on.
     pub fn of(role: &CertificateRole, addresses: &[IpAddr]) -> Self {
+        Self::new(Some(role), addresses)
+    }
+
+    /// Like [`Self::of`]. A server that never calls the arbiters needs no role.
+    pub fn new(role: Option<&CertificateRole>, addresses: &[IpAddr]) -> Self {
         let now = OffsetDateTime::now_utc();
         Self {
-            uris: vec![role.to_string()],
+            uris: role.iter().map(ToString::to_string).collect(),
             addresses: addresses.to_vec(),
             not_before: now - BEGINS_BEFORE_NOW,
             not_after: now + CERTIFICATE_VALIDITY,
@@ -82,8 +87,7 @@ impl CertificateAuthority {
         create_private_folder(folder)?;
         let (certificate_file, key_file) = (folder.join("ca.pem"), folder.join("ca-key.pem"));
         if !(key_file.exists()
-            && CertificateFacts::read(&certificate_file)
-                .is_ok_and(|facts| facts.is_valid_long_enough()))
+            && CertificateFacts::read(&certificate_file).is_ok_and(|facts| !facts.needs_renewal()))
         {
             let key = KeyPair::generate().context("generating the authority's key")?;
             let now = OffsetDateTime::now_utc();
@@ -99,6 +103,17 @@ impl CertificateAuthority {
             write_once(&key_file, &key.serialize_pem())?;
             write_once(&certificate_file, &certificate.pem())?;
         }
+        Self::open(folder)
+    }
+
+    /// Opens the authority in `folder`, which must exist.
+    pub fn open(folder: &Path) -> Result<Self> {
+        let (certificate_file, key_file) = (folder.join("ca.pem"), folder.join("ca-key.pem"));
+        ensure!(
+            key_file.exists(),
+            "{} holds no certificate authority: name its folder with --authority",
+            folder.display()
+        );
         let read = |file: &Path| {
             std::fs::read_to_string(file).with_context(|| format!("reading {}", file.display()))
         };
@@ -117,25 +132,97 @@ impl CertificateAuthority {
         role: &CertificateRole,
         addresses: &[IpAddr],
     ) -> Result<CertificateFiles> {
-        let files = self.files(name);
-        let good = |facts: &CertificateFacts| {
-            facts.is_valid_long_enough()
-                && facts.uris == [role.to_string()]
-                && addresses.iter().all(|address| facts.addresses.contains(address))
-                && facts.is_signed_by(&files.ca_file)
-        };
-        if files.key_file.exists()
-            && CertificateFacts::read(&files.certificate_file).is_ok_and(|facts| good(&facts))
-        {
-            return Ok(files);
-        }
-        self.issue(name, &CertificateRequest::of(role, addresses))
+        self.ensure_requested(name, &CertificateRequest::of(role, addresses))
     }
 
-    /// Issues a certificate and replaces the previous one of that name.
+    /// Like [`Self::ensure_issued`], for any request.
+    pub fn ensure_requested(
+        &self,
+        name: &str,
+        request: &CertificateRequest,
+    ) -> Result<CertificateFiles> {
+        let files = self.files(name);
+        let same_owner = CertificateFacts::read(&files.certificate_file).ok().filter(|facts| {
+            files.key_file.exists()
+                && facts.uris == request.uris
+                && facts.is_signed_by(&files.ca_file)
+        });
+        let Some(facts) = same_owner else { return self.issue(name, request) };
+        let has_addresses = request.addresses.iter().all(|it| facts.addresses.contains(it));
+        if facts.needs_renewal() || !has_addresses {
+            self.renew(name, request, &facts)?;
+        }
+        Ok(files)
+    }
+
+    /// Issues a certificate with a new key, and replaces the previous one of that name.
     pub fn issue(&self, name: &str, request: &CertificateRequest) -> Result<CertificateFiles> {
         let files = self.files(name);
         let key = KeyPair::generate().context("making a key")?;
+        let certificate = self.sign(name, request, &key)?;
+        write_once(&files.key_file, &key.serialize_pem())?;
+        write_once(&files.certificate_file, &certificate)?;
+        Ok(files)
+    }
+
+    /// The certificates in the folder that this authority has signed, by name. `ca` is its own.
+    pub fn certificates(&self) -> Result<BTreeMap<String, CertificateFacts>> {
+        let mut certificates = BTreeMap::new();
+        for entry in std::fs::read_dir(&self.folder)? {
+            let file = entry?.file_name().to_string_lossy().into_owned();
+            let Some(name) = file.strip_suffix(".pem").filter(|it| !it.ends_with("-key")) else {
+                continue;
+            };
+            let files = self.files(name);
+            let facts = CertificateFacts::read(&files.certificate_file)?;
+            if facts.is_signed_by(&files.ca_file) {
+                certificates.insert(name.to_owned(), facts);
+            }
+        }
+        Ok(certificates)
+    }
+
+    /// Renews the certificates that end soon, and returns their names. Reads none of their private
+    /// keys, which need not be on this machine.
+    pub fn renew_expiring(&self) -> Result<Vec<String>> {
+        let mut expiring = self.certificates()?;
+        expiring.retain(|name, facts| name != "ca" && facts.needs_renewal());
+        for (name, facts) in &expiring {
+            self.renew(name, &facts.renewal(), facts)?;
+        }
+        Ok(expiring.into_keys().collect())
+    }
+
+    /// Fails if the authority's own certificate ends soon. Only an operator can replace it.
+    pub fn check_own_end(&self) -> Result<()> {
+        let own = CertificateFacts::read(&self.files("ca").ca_file)?;
+        ensure!(
+            !own.needs_renewal(),
+            "the authority ends on {}: create another one, add it to every ca_file, then replace \
+             all certificates",
+            own.not_after.date()
+        );
+        Ok(())
+    }
+
+    fn renew(
+        &self,
+        name: &str,
+        request: &CertificateRequest,
+        old: &CertificateFacts,
+    ) -> Result<()> {
+        let key = SubjectPublicKeyInfo::from_der(&old.public_key)
+            .with_context(|| format!("reading the public key of {name}"))?;
+        write_once(&self.files(name).certificate_file, &self.sign(name, request, &key)?)
+    }
+
+    /// Returns a certificate as PEM.
+    fn sign(
+        &self,
+        name: &str,
+        request: &CertificateRequest,
+        key: &impl PublicKeyData,
+    ) -> Result<String> {
         let mut params = CertificateParams::default();
         params.distinguished_name.push(DnType::CommonName, name);
         for uri in &request.uris {
@@ -149,11 +236,9 @@ impl CertificateAuthority {
             vec![ExtendedKeyUsagePurpose::ServerAuth, ExtendedKeyUsagePurpose::ClientAuth];
         params.use_authority_key_identifier_extension = true;
         (params.not_before, params.not_after) = (request.not_before, request.not_after);
-        let certificate =
-            params.signed_by(&key, &self.issuer).with_context(|| format!("signing {name}"))?;
-        write_once(&files.key_file, &key.serialize_pem())?;
-        write_once(&files.certificate_file, &certificate.pem())?;
-        Ok(files)
+        // By default the key decides the number. Browsers refuse two certificates with the same.
+        params.serial_number = Some(rand::random::<u64>().into());
+        Ok(params.signed_by(key, &self.issuer).with_context(|| format!("signing {name}"))?.pem())
     }
 
     /// Returns the paths of a certificate's files.
@@ -190,58 +275,6 @@ impl CertificateFiles {
             .no_proxy();
         Ok(builder.redirect(reqwest::redirect::Policy::none()))
     }
-}
-
-/// Fields of a certificate on disk that decide whether it is replaced.
-struct CertificateFacts {
-    der: Vec<u8>,
-    not_after: OffsetDateTime,
-    uris: Vec<String>,
-    addresses: Vec<IpAddr>,
-}
-
-impl CertificateFacts {
-    fn read(file: &Path) -> Result<Self> {
-        let text = std::fs::read(file).with_context(|| format!("reading {}", file.display()))?;
-        let (_, pem) = x509_parser::pem::parse_x509_pem(&text)
-            .map_err(|error| anyhow::anyhow!("{} is not PEM: {error}", file.display()))?;
-        let der = pem.contents;
-        let (_, certificate) = X509Certificate::from_der(&der)
-            .map_err(|error| anyhow::anyhow!("{} is not a certificate: {error}", file.display()))?;
-        let not_after = certificate.validity().not_after.to_datetime();
-        let (mut uris, mut addresses) = (Vec::new(), Vec::new());
-        let names = certificate.subject_alternative_name().ok().flatten();
-        for name in names.map(|names| names.value.general_names.clone()).unwrap_or_default() {
-            match name {
-                GeneralName::URI(uri) => uris.push(uri.to_owned()),
-                GeneralName::IPAddress(bytes) => addresses.extend(address(bytes)),
-                _ => {}
-            }
-        }
-        Ok(Self { not_after, uris, addresses, der })
-    }
-
-    fn is_valid_long_enough(&self) -> bool {
-        self.not_after > OffsetDateTime::now_utc() + RENEWED_BEFORE_END
-    }
-
-    /// Compares the signature, because authorities of different clusters have the same name.
-    fn is_signed_by(&self, ca_file: &Path) -> bool {
-        let Ok(ca) = Self::read(ca_file) else { return false };
-        let (Ok((_, ca)), Ok((_, us))) =
-            (X509Certificate::from_der(&ca.der), X509Certificate::from_der(&self.der))
-        else {
-            return false;
-        };
-        us.verify_signature(Some(ca.public_key())).is_ok()
-    }
-}
-
-fn address(bytes: &[u8]) -> Option<IpAddr> {
-    if let Ok(four) = <[u8; 4]>::try_from(bytes) {
-        return Some(four.into());
-    }
-    <[u8; 16]>::try_from(bytes).ok().map(Into::into)
 }
 
 fn create_private_folder(folder: &Path) -> Result<()> {
@@ -326,6 +359,33 @@ mod tests {
         let before = std::fs::read(&files.certificate_file).unwrap();
         other.ensure_issued("east", &east, &[]).unwrap();
         assert_ne!(before, std::fs::read(&files.certificate_file).unwrap());
+    }
+
+    #[test]
+    fn only_own_certificates_that_end_soon_are_renewed_and_they_keep_key_and_names() {
+        let folder = tempfile::tempdir().unwrap();
+        let authority = CertificateAuthority::ensure(folder.path()).unwrap();
+        let ends_in = |days| CertificateRequest {
+            not_after: OffsetDateTime::now_utc() + Duration::days(days),
+            ..CertificateRequest::of(&role("boxoffice://region/east"), &HERE)
+        };
+        let soon = authority.issue("soon", &ends_in(59)).unwrap();
+        std::fs::remove_file(soon.key_file).unwrap();
+        authority.issue("later", &ends_in(61)).unwrap();
+        let other = CertificateAuthority::ensure(&folder.path().join("other")).unwrap();
+        let foreign = other.issue("foreign", &ends_in(1)).unwrap().certificate_file;
+        std::fs::copy(foreign, folder.path().join("foreign.pem")).unwrap();
+
+        let before = CertificateFacts::read(&soon.certificate_file).unwrap();
+        assert_eq!(authority.renew_expiring().unwrap(), ["soon"]);
+        let after = authority.certificates().unwrap().remove("soon").unwrap();
+        assert!(after.not_after > before.not_after + Duration::days(300));
+        assert_eq!(
+            (after.key, after.uris, after.addresses),
+            (before.key, before.uris, HERE.into())
+        );
+        assert!(authority.renew_expiring().unwrap().is_empty());
+        authority.check_own_end().unwrap();
     }
 
     #[test]

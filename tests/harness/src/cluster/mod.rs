@@ -6,6 +6,7 @@
 
 pub mod arbiter_client;
 pub mod arbiter_config;
+pub mod certificate_facts;
 pub mod certificates;
 pub mod client;
 pub mod edge_config;
