@@ -52,6 +52,9 @@ CREATE TABLE region (
     halt_text              text,              -- the same as an instruction for the operator
     halted_identity        text,
     last_contact_at        timestamptz,       -- last contact with an arbiter
+    stock_confirmed_at     timestamptz,       -- when `global_stock` last had all changes of the arbiters
+    concerts_incarnation   bigint NOT NULL DEFAULT 0, -- `concert` has the changes of these arbiters
+    concerts_version       bigint NOT NULL DEFAULT 0, -- up to this version
     draining               boolean NOT NULL DEFAULT false, -- serves its queue and takes no joins, as the arbiters say
     CONSTRAINT registration_is_complete
         CHECK (num_nulls(registered_incarnation, epoch, registered_identity) IN (0, 3)),
@@ -165,7 +168,6 @@ CREATE TABLE global_stock (
     tier           smallint NOT NULL,
     unsold_at_most bigint NOT NULL CHECK (unsold_at_most >= 0),
     sold_out       boolean NOT NULL,           -- no region and no arbiter has unsold tickets
-    reported_at    timestamptz NOT NULL DEFAULT now(),
     PRIMARY KEY (concert_id, tier),
     FOREIGN KEY (concert_id, tier) REFERENCES tier
 ) WITH (fillfactor = 20);

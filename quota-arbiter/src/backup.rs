@@ -88,7 +88,7 @@ fn digest(text: impl AsRef<[u8]>) -> String {
 }
 
 impl StateBackup {
-    /// A backup of a running arbiter's [`ReplicatedState::snapshot`], not signed yet.
+    /// A backup of a running arbiter's [`ReplicatedState::to_json`], not signed yet.
     pub fn of(meta: ReplyMeta, snapshot: &[u8]) -> Self {
         Self::new(Some(meta), snapshot)
     }
@@ -140,7 +140,7 @@ impl StateBackup {
         for entry in committed {
             state.apply(&entry.data)?;
         }
-        Ok(Self::new(None, &state.snapshot()))
+        Ok(Self::new(None, &state.to_json()))
     }
 
     /// Reads a backup file and checks its digest.

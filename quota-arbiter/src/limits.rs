@@ -19,6 +19,13 @@ pub const LOG_SIZE_MAX_BYTES: u64 = 16 * 1024 * 1024;
 /// Entries kept in the log behind a snapshot, so that a follower slightly behind needs no snapshot.
 pub const LOG_TRAIL_ENTRIES: u64 = 1_000;
 
+/// Concerts in a snapshot that is not compressed: below a megabyte.
+pub const PLAIN_SNAPSHOT_CONCERTS_MAX: usize = 1_000;
+
+/// Pages of the log's file that are kept in memory. Raft reads from its own copy, so only audits
+/// use them.
+pub const DISK_CACHE_SIZE_BYTES: usize = 8 * 1024 * 1024;
+
 /// Operators' requests whose results are remembered, so that repetitions have no effect. Operators
 /// repeat a request within minutes.
 pub const REQUESTS_REMEMBERED_MAX: usize = 1_000;
@@ -29,6 +36,11 @@ pub const COMMANDS_PER_ENTRY_MAX: usize = 1_000;
 /// Size of one log entry. The floors of a thousand regions with a hundred pools each are split into
 /// several entries below it.
 pub const ENTRY_SIZE_MAX_BYTES: usize = 1024 * 1024;
+
+/// Size of a log entry with a registration or a write-off. Each names all pools of a region and is
+/// judged as a whole, so whatever fits into a request must fit.
+pub const REGION_ENTRY_SIZE_MAX_BYTES: usize =
+    arbiter_api::limits::REGION_BODY_MAX_BYTES + ENTRY_SIZE_MAX_BYTES;
 
 /// Rows in one entry that raises floors. With about 300 bytes each they stay below
 /// [`ENTRY_SIZE_MAX_BYTES`].
@@ -132,8 +144,12 @@ pub const ROUND_MIN_MS: u64 = 20;
 /// Uncommitted entries that the leader proposed by itself. No further rounds run above it.
 pub const BACKGROUND_ENTRIES_MAX: usize = 64;
 
-/// Greatest age of the stock that regions receive with a heartbeat.
-pub const STOCK_REFRESH_MS: u64 = 100;
+/// Heartbeats for which a pool is still planned after its last change and the cooldown. The policy
+/// moves tickets only after two rounds off target.
+pub const PLANNED_AFTER_CHANGE_HEARTBEATS: u64 = 4;
+
+/// Interval between two searches of all announced concerts for sales that open within a day.
+pub const UPCOMING_SALES_INTERVAL_MS: u64 = 60_000;
 
 /// Waiting heartbeats of one region: one for each node, and some of broken connections.
 pub const POLLS_PER_REGION_MAX: usize = 8;
@@ -187,6 +203,10 @@ pub const PEER_CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Time for a request with raft messages: an election timeout.
 pub const PEER_TIMEOUT: Duration = Duration::from_secs(2);
+
+/// Bytes for which a request with raft messages may take one millisecond longer: a link of 8 Mbit/s.
+/// A registration with all pools of a region is a single message of many megabytes.
+pub const PEER_BYTES_PER_MS: u64 = 1_000;
 
 /// Time for a request with a snapshot: 64 MiB over a link of 2 Mbit/s.
 pub const PEER_SNAPSHOT_TIMEOUT: Duration = Duration::from_secs(300);

@@ -13,7 +13,7 @@ use thiserror::Error;
 use uuid::Uuid;
 
 use crate::format_version::read_version;
-use crate::limits::{COMMANDS_PER_ENTRY_MAX, ENTRY_SIZE_MAX_BYTES};
+use crate::limits::{COMMANDS_PER_ENTRY_MAX, ENTRY_SIZE_MAX_BYTES, REGION_ENTRY_SIZE_MAX_BYTES};
 use crate::store::DiskId;
 
 /// The version that this program writes, and the latest that it reads.
@@ -214,8 +214,26 @@ pub enum EntryTooLarge {
     #[error("{0} commands in one entry; the limit is {COMMANDS_PER_ENTRY_MAX}")]
     Commands(usize),
     /// Too many bytes.
-    #[error("the entry has {0} bytes; the limit is {ENTRY_SIZE_MAX_BYTES}")]
+    #[error("the entry has {0} bytes, which is above the limit for its kind")]
     Bytes(usize),
+}
+
+impl EntryPayload {
+    fn size_max_bytes(&self) -> usize {
+        let command = match self {
+            Self::Quota(commands) if commands.len() == 1 => commands.first(),
+            Self::Request(OperatorRequest { order: OperatorCommand::Quota(command), .. }) => {
+                Some(command)
+            }
+            _ => None,
+        };
+        match command {
+            Some(QuotaCommand::Register(_) | QuotaCommand::WriteOff { .. }) => {
+                REGION_ENTRY_SIZE_MAX_BYTES
+            }
+            _ => ENTRY_SIZE_MAX_BYTES,
+        }
+    }
 }
 
 impl LogEntry {
@@ -236,7 +254,7 @@ impl LogEntry {
         }
         // Serialising plain data into memory cannot fail.
         let bytes = serde_json::to_vec(self).unwrap_or_default();
-        if bytes.len() > ENTRY_SIZE_MAX_BYTES {
+        if bytes.len() > self.work.size_max_bytes() {
             Err(EntryTooLarge::Bytes(bytes.len()))
         } else {
             Ok(bytes)

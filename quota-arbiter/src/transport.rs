@@ -18,7 +18,8 @@ use tokio::{runtime, sync::Notify, task::JoinHandle};
 
 use crate::{
     limits::{
-        PEER_BATCH_MAX_BYTES, PEER_QUEUE_MAX, PEER_RETRY_PAUSE, PEER_SNAPSHOT_TIMEOUT, PEER_TIMEOUT,
+        PEER_BATCH_MAX_BYTES, PEER_BYTES_PER_MS, PEER_QUEUE_MAX, PEER_RETRY_PAUSE,
+        PEER_SNAPSHOT_TIMEOUT, PEER_TIMEOUT,
     },
     log_entry::MemberAddress,
     node::{MessageSender, NodeHandle},
@@ -237,7 +238,9 @@ impl QueueSender {
     async fn send(&self, batch: Vec<u8>) -> Result<(), String> {
         let node = self.node.get().ok_or("this arbiter is starting")?.status();
         let client = &self.certificates.load_full().client;
-        let request = client.post(&self.url).timeout(self.queue.kind.timeout()).body(batch);
+        let for_size = Duration::from_millis(batch.len() as u64 / PEER_BYTES_PER_MS);
+        let request =
+            client.post(&self.url).timeout(self.queue.kind.timeout() + for_size).body(batch);
         let mut request = request.header(FROM_DISK, node.disk.to_string());
         if let Some(disk) = node.member_disks.get(&self.id) {
             request = request.header(TO_DISK, disk.to_string());

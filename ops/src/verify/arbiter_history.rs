@@ -213,7 +213,7 @@ fn compare_with_leader(view: &QuotaView, replay: &LogReplay, problems: &mut Prob
     for tier in &view.tiers {
         let Ok(concert) = view.concert.as_str().parse() else { continue };
         let id = PoolId { concert, tier: tier.tier };
-        let Some(pool) = replay.issuer.pools().get(&id) else {
+        let Some(pool) = replay.pool(&id) else {
             problems.add(INVARIANT, ARBITERS, format!("{id} is not in the log"));
             continue;
         };

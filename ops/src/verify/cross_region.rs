@@ -143,7 +143,7 @@ fn check_written_off_sales(
 fn check_known_pools(books: &ConcertBooks, replay: &LogReplay, problems: &mut ProblemList) {
     for tier in &books.state.definition.tiers {
         let Some(id) = pool_id(books, tier.tier.as_str()) else { continue };
-        if !replay.issuer.pools().contains_key(&id) {
+        if replay.pool(&id).is_none() {
             let detail = format!("{id} is on sale in this region but unknown to the arbiters");
             problems.add("invariant_agreement", &books.label(), detail);
         }

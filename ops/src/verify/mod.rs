@@ -551,7 +551,7 @@ fn summarize_tiers(
                 }
             });
             let id = format!("{}/{}", books.state.concert, tier.tier).parse::<PoolId>().ok();
-            let pool = id.and_then(|id| replay?.issuer.pools().get(&id));
+            let pool = id.and_then(|id| replay?.pool(&id));
             match pool {
                 Some(pool) => (row.total, row.pool) = (pool.total.get(), pool.unallocated.get()),
                 // Standalone regions have separate totals.

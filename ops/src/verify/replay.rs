@@ -2,13 +2,14 @@
 
 use super::arbiter_log::{ArbiterLog, LoggedEntry, LoggedOrder, LoggedRequest, ReplayBase};
 use arbiter_api::TicketPlace;
+use arbiter_api::concerts::{needs_pools, tier_totals};
 use quota_protocol::invariant::invariant_conservation;
-use quota_protocol::{
-    CommandOutcome, ConcertId, Issuer, PoolId, QuotaCommand, RegionId, Tickets, TierId,
-};
-use region_api::ConcertName;
+use quota_protocol::issuer::Pool;
+use quota_protocol::{CommandOutcome, ConcertId, Issuer, PoolId, QuotaCommand, RegionId, Tickets};
 use region_api::body::Checked as _;
 use region_api::wire::ConcertDefinition;
+use region_api::{ConcertName, Timestamp};
+use std::borrow::Cow;
 use std::collections::{BTreeMap, HashSet};
 
 /// A region that was written off.
@@ -42,6 +43,17 @@ impl LogReplay {
         Self { issuer, concerts, index, founded, handled_requests, written_off: BTreeMap::new() }
     }
 
+    /// A pool, also if its concert is only announced and the arbiters have not created it yet.
+    pub fn pool(&self, id: &PoolId) -> Option<Cow<'_, Pool>> {
+        if let Some(pool) = self.issuer.pools().get(id) {
+            return Some(Cow::Borrowed(pool));
+        }
+        let defined =
+            self.concerts.get(&id.concert).filter(|_| !self.issuer.is_removed(&id.concert));
+        let (_, total) = tier_totals(id.concert, defined?).find(|(pool, _)| pool == id)?;
+        Some(Cow::Owned(Pool::new(total)))
+    }
+
     /// Applies the entries after the current index, up to `to`. Fails if an entry is unknown or
     /// breaks a rule.
     pub fn advance(&mut self, log: &ArbiterLog, to: u64) -> Result<(), String> {
@@ -51,7 +63,7 @@ impl LogReplay {
                 .map_err(|error| format!("entry {} cannot be parsed: {error}", item.index))?;
             match work {
                 LoggedEntry::Quota(commands) => {
-                    commands.iter().for_each(|command| drop(self.issuer.apply(command)))
+                    commands.iter().for_each(|command| drop(self.apply(command)))
                 }
                 LoggedEntry::Request(request) => {
                     self.apply_request(&request, item.proposed_at.ms())
@@ -74,6 +86,23 @@ impl LogReplay {
         Ok(())
     }
 
+    /// The first command that names a pool of an announced concert creates all its pools.
+    fn apply(&mut self, command: &QuotaCommand) -> CommandOutcome {
+        for pool in command.named_pools() {
+            self.create_pools(pool.concert);
+        }
+        self.issuer.apply(command)
+    }
+
+    fn create_pools(&mut self, concert: ConcertId) {
+        let Some(definition) = self.concerts.get(&concert) else { return };
+        if self.issuer.pools_of(concert).next().is_none() {
+            for (pool, total) in tier_totals(concert, definition) {
+                self.issuer.apply(&QuotaCommand::CreatePool { pool, total });
+            }
+        }
+    }
+
     fn apply_request(&mut self, request: &LoggedRequest, at_ms: u64) {
         if !self.handled_requests.insert(request.id.to_string()) {
             return;
@@ -81,16 +110,11 @@ impl LogReplay {
         match &request.order {
             LoggedOrder::Quota(command) => self.apply_command(command, at_ms),
             LoggedOrder::PutConcert { concert, definition } => {
-                self.put_concert(*concert, definition)
+                self.put_concert(*concert, definition, at_ms)
             }
             LoggedOrder::FreezeConcert { concert, frozen } => {
-                let pools: Vec<PoolId> = self
-                    .issuer
-                    .pools()
-                    .keys()
-                    .filter(|pool| pool.concert == *concert)
-                    .copied()
-                    .collect();
+                self.create_pools(*concert);
+                let pools: Vec<_> = self.issuer.pools_of(*concert).map(|(id, _)| *id).collect();
                 for pool in pools {
                     self.issuer.apply(&if *frozen {
                         QuotaCommand::Freeze { pool }
@@ -105,15 +129,12 @@ impl LogReplay {
                 to: TicketPlace::Region(region),
                 tickets,
             } => {
-                let left = self
-                    .issuer
-                    .pools()
-                    .get(pool)
-                    .map_or(Tickets::ZERO, |existing| existing.unallocated);
-                if left >= *tickets && !tickets.is_zero() {
+                let left = self.pool(pool).map_or(Tickets::ZERO, |existing| existing.unallocated);
+                let is_known = self.issuer.regions().contains_key(region);
+                if left >= *tickets && !tickets.is_zero() && is_known {
                     let granted = self.issuer.slice(region, pool).granted + *tickets;
                     let epoch = self.issuer.current_registration(region).epoch;
-                    self.issuer.apply(&QuotaCommand::GrantUpTo {
+                    self.apply(&QuotaCommand::GrantUpTo {
                         region: *region,
                         epoch,
                         pool: *pool,
@@ -137,7 +158,14 @@ impl LogReplay {
     }
 
     fn apply_command(&mut self, command: &QuotaCommand, at_ms: u64) {
-        let outcome = self.issuer.apply(command);
+        if matches!(command, QuotaCommand::WriteOff { .. }) {
+            let now = Timestamp::from_ms(at_ms);
+            let needed = self.concerts.iter().filter(|(_, defined)| needs_pools(defined, now));
+            for concert in needed.map(|(concert, _)| *concert).collect::<Vec<_>>() {
+                self.create_pools(concert);
+            }
+        }
+        let outcome = self.apply(command);
         if let (QuotaCommand::WriteOff { region, .. }, CommandOutcome::WrittenOff(_)) =
             (command, &outcome)
         {
@@ -161,32 +189,29 @@ impl LogReplay {
     }
 
     /// Applies the whole change or nothing, as the arbiters do.
-    fn put_concert(&mut self, concert: ConcertId, definition: &ConcertDefinition) {
+    fn put_concert(&mut self, concert: ConcertId, definition: &ConcertDefinition, at_ms: u64) {
         let Ok(name) = ConcertName::new(concert.as_str()) else { return };
         let before = self.concerts.get(&concert);
-        let allowed = definition.check_name(&name).is_ok()
+        let allowed = !self.issuer.is_removed(&concert)
+            && definition.check_name(&name).is_ok()
             && definition.check().is_ok()
             && before.is_none_or(|before| definition.check_change(before).is_ok());
         if !allowed {
             return;
         }
-        let mut issuer = self.issuer.clone();
-        for tier in &definition.tiers {
-            let (Ok(id), Ok(to)) = (TierId::new(tier.tier.as_str()), Tickets::new(tier.total))
-            else {
-                return;
-            };
-            let pool = PoolId { concert, tier: id };
-            let command = match issuer.pools().get(&pool) {
+        let has_pools = self.issuer.pools_of(concert).next().is_some()
+            || needs_pools(definition, Timestamp::from_ms(at_ms));
+        let mut commands = Vec::new();
+        for (pool, to) in tier_totals(concert, definition).filter(|_| has_pools) {
+            commands.push(match self.issuer.pools().get(&pool) {
                 None => QuotaCommand::CreatePool { pool, total: to },
-                Some(existing) if existing.total == to => continue,
-                Some(existing) => QuotaCommand::SetTotal { pool, from: existing.total, to },
-            };
-            if let CommandOutcome::Refused(_) = issuer.apply(&command) {
-                return;
-            }
+                Some(known) if self.issuer.unallocated_with_total(known, to).is_err() => return,
+                Some(known) => QuotaCommand::SetTotal { pool, from: known.total, to },
+            });
         }
-        self.issuer = issuer;
+        for command in commands {
+            self.issuer.apply(&command);
+        }
         self.concerts.insert(concert, definition.clone());
     }
 }

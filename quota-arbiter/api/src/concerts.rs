@@ -77,6 +77,11 @@ impl ConcertOrder {
     }
 }
 
+/// Whether a sale has opened or opens so soon that its pools are needed.
+pub fn needs_pools(definition: &ConcertDefinition, now: Timestamp) -> bool {
+    definition.sale_opens_at.ms() <= now.ms() + crate::limits::POOLS_BEFORE_SALE_MS
+}
+
 /// The pools of a definition's tiers, each with its total. In a definition that passed its checks,
 /// every name and total is valid for a pool.
 pub fn tier_totals(

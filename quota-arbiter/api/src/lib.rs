@@ -5,6 +5,7 @@
 //! grants are types of [`quota_protocol`].
 
 pub mod audit;
+pub mod changes;
 pub mod checks;
 pub mod cluster;
 pub mod concerts;
@@ -20,6 +21,7 @@ pub mod sync;
 pub mod vitals;
 
 pub use audit::{CommittedLogItem, CommittedLogPage, LogBaseState};
+pub use changes::{ChangeCursor, ChangeLog, ChangeSpan, SpanOrder};
 pub use cluster::{AddMemberRequest, ClusterMember, ClusterView, MemberRole, TransferRequest};
 pub use concerts::{ConcertOrder, ReplicatedConcerts};
 pub use meta::{CommandReply, ReplyMeta};

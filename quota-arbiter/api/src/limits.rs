@@ -6,7 +6,8 @@ pub const CERTIFICATE_NAME_MAX_BYTES: usize = 100;
 /// How long a heartbeat may wait for news: the longest configurable interval between heartbeats.
 pub const WAIT_MS_MAX: u64 = 10_000;
 
-/// Body of a region's request: a few hundred concerts with 64 tiers each, and their demand.
+/// Body of a region's request or of a write-off. Both may name all pools of a region, and about
+/// 100,000 fit.
 pub const REGION_BODY_MAX_BYTES: usize = 16 * 1024 * 1024;
 
 /// Body of an operator's request: several times the largest concert definition.
@@ -35,3 +36,14 @@ pub const PAYING_COUNTED_MAX: u32 = 10_000;
 
 /// Orders in a region's answer to one search. One address rarely has more.
 pub const FOUND_ORDERS_MAX: usize = 20;
+
+/// Pools in one report or answer: about 400 kB, which both sides handle within milliseconds.
+pub const POOLS_PER_PAGE_MAX: usize = 2_000;
+
+/// Concerts in one answer. A region stores as many new ones within a fraction of a heartbeat.
+pub const CONCERTS_PER_PAGE_MAX: usize = 500;
+
+/// How long before the opening of a sale its pools are created and the regions get tickets. A
+/// region that loses contact hours before the opening can still sell. `verify` replays logs with
+/// this number, so it must not change.
+pub const POOLS_BEFORE_SALE_MS: u64 = 24 * 3_600_000;

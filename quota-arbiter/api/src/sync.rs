@@ -1,17 +1,24 @@
 //! Registration and heartbeats of regions: `POST /v1/regions/{region}/register` and `…/sync`. They
 //! wrap the protocol's messages and add useful information that never decides what may be sold.
+//! Heartbeats and their answers contain only the pools that changed, see [`crate::changes`].
 
 use std::collections::BTreeMap;
 
 use quota_protocol::{
-    PoolId, RegionId, Tickets,
+    Incarnation, PoolId, RegionId, Tickets,
+    sold_out::PoolAvailability,
     wire::{RegisterResponse, SyncRequest, SyncResponse},
 };
 use serde::{Deserialize, Serialize};
 
 use region_api::{InvalidField, Timestamp, body::Checked};
 
-use crate::{concerts::ConcertOrder, limits::WAIT_MS_MAX, meta::ReplyMeta};
+use crate::{
+    changes::{ChangeCursor, ChangeSpan},
+    concerts::ConcertOrder,
+    limits::WAIT_MS_MAX,
+    meta::ReplyMeta,
+};
 
 /// Body of a heartbeat.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -19,7 +26,16 @@ use crate::{concerts::ConcertOrder, limits::WAIT_MS_MAX, meta::ReplyMeta};
 pub struct SyncBody {
     /// The region's report.
     pub sync: SyncRequest,
-    /// Version of the concerts that the region has; 0 if it has none.
+    /// The changes that the report contains. Without it, the report has all pools of the region.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub report_span: Option<ChangeSpan>,
+    /// The changes of pools that the region has from earlier answers.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub answer_cursor: Option<ChangeCursor>,
+    /// Incarnation to which `concerts_version` belongs. Restored arbiters use versions again.
+    #[serde(default)]
+    pub concerts_incarnation: Incarnation,
+    /// The region has all changes of concerts up to this version.
     #[serde(default)]
     pub concerts_version: u64,
     /// How long the answer may wait until there is something new for the region: a grant, a request
@@ -52,19 +68,25 @@ pub struct SyncReply {
     pub meta: ReplyMeta,
     /// Grants, floors and requests to return tickets.
     pub sync: SyncResponse,
+    /// The changes of pools that `sync` and `stock` contain.
+    pub answer_span: ChangeSpan,
+    /// The changes that the leader has from the region's reports.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub report_cursor: Option<ChangeCursor>,
     /// Interval until the next heartbeat.
     pub heartbeat_ms: u64,
     /// The region drains: it serves its queue and takes no joins.
     #[serde(default)]
     pub draining: bool,
-    /// Tickets left in all regions together, by tier.
+    /// Tickets left in all regions together, for the pools of `sync` and of `concerts`.
     pub stock: BTreeMap<PoolId, PoolStock>,
     /// Regions that were ever written off.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub write_offs: BTreeMap<RegionId, RegionWriteOff>,
-    /// Version of the concerts.
+    /// Version of the concerts that the region has once it has stored `concerts`.
     pub concerts_version: u64,
-    /// All concerts, if the region has another version.
+    /// The next page of concerts that changed after the region's version, in the order of their
+    /// versions.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub concerts: Option<Vec<ConcertOrder>>,
     /// Calls that the region may make to the payment provider, if there is a limit.
@@ -88,6 +110,17 @@ pub struct PoolStock {
     pub unsold_at_most: Tickets,
     /// Whether no ticket can become available again, except by refunds.
     pub sold_out: bool,
+}
+
+impl From<PoolAvailability> for PoolStock {
+    fn from(availability: PoolAvailability) -> Self {
+        match availability {
+            PoolAvailability::MayBecomeAvailable { at_most } => {
+                Self { unsold_at_most: at_most, sold_out: false }
+            }
+            PoolAvailability::SoldOut => Self { unsold_at_most: Tickets::ZERO, sold_out: true },
+        }
+    }
 }
 
 /// Response to a registration, whose body is a [`quota_protocol::wire::RegisterRequest`].

@@ -68,7 +68,15 @@ impl CommandRequest {
 
     /// Reads and checks the body.
     pub(super) async fn body<T: DeserializeOwned + Checked>(&mut self) -> Result<T, Refusal> {
-        body::parse(std::mem::take(&mut self.body), OPERATOR_BODY_MAX_BYTES).await
+        self.body_of_size(OPERATOR_BODY_MAX_BYTES).await
+    }
+
+    /// Reads and checks a body that may be larger than usual.
+    pub(super) async fn body_of_size<T: DeserializeOwned + Checked>(
+        &mut self,
+        size_max_bytes: usize,
+    ) -> Result<T, Refusal> {
+        body::parse(std::mem::take(&mut self.body), size_max_bytes).await
     }
 
     /// Reads the body without parsing it.

@@ -18,6 +18,7 @@ use super::{ApiContext, Refusal};
 use crate::{
     log_entry::{EntryPayload, LogEntry, UnreadableEntry},
     node::ReadConsistency,
+    state::snapshot_json,
     store::LogStoreError,
 };
 
@@ -76,7 +77,8 @@ pub(super) async fn base(
         let (base_index, state) = history
             .base()?
             .ok_or_else(|| Refusal::new(Code::NotFound, "this arbiter has no state yet"))?;
-        let state = serde_json::from_slice(&state).map_err(internal)?;
+        let json = snapshot_json(&state).map_err(internal)?;
+        let state = serde_json::from_slice(&json).map_err(internal)?;
         Ok(Json(LogBaseState { meta, base_index, state }))
     };
     tokio::task::spawn_blocking(reading).await.map_err(internal)?

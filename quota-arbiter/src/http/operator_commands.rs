@@ -1,6 +1,6 @@
 //! The routes for operators' commands about concerts, tickets and regions.
 
-use arbiter_api::{MoveRequest, SetTotalRequest, WriteOffRequest};
+use arbiter_api::{MoveRequest, SetTotalRequest, WriteOffRequest, limits::REGION_BODY_MAX_BYTES};
 use quota_protocol::{ConcertId, QuotaCommand, RegionId};
 use region_api::{
     ConcertName,
@@ -123,7 +123,8 @@ pub(super) async fn resume_region(request: CommandRequest) -> CommandResponse {
 /// `POST /v1/regions/{region}/write-off`
 pub(super) async fn write_off_region(mut request: CommandRequest) -> CommandResponse {
     let region = request.path.get(0, "region")?;
-    let WriteOffRequest { fenced, sales, request_id } = request.body().await?;
+    let WriteOffRequest { fenced, sales, request_id } =
+        request.body_of_size(REGION_BODY_MAX_BYTES).await?;
     let command = OperatorCommand::Quota(QuotaCommand::WriteOff { region, fenced, sales });
     request.execute_once(&request_id, command).await
 }

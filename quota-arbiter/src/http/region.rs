@@ -105,18 +105,18 @@ pub(super) async fn sync(
     body: Body,
 ) -> Result<Json<SyncReply>, Refusal> {
     let region = authorized_region(&role, &path)?;
-    let SyncBody { sync, concerts_version, wait_ms, provider_calls, waiting_buyers } =
-        body::parse(body, REGION_BODY_MAX_BYTES).await?;
+    let body: SyncBody = body::parse(body, REGION_BODY_MAX_BYTES).await?;
+    let SyncBody { sync, report_span, wait_ms, provider_calls, waiting_buyers, .. } = body;
     if sync.region != region {
         return Err(Refusal::invalid("sync.region", format!("is not {region}")));
     }
-    let rows = sync.pools.iter();
-    let rows = rows.map(|row| (row.pool, (row.counters.granted, row.counters.returned)));
     let knows = RegionKnowledge {
         incarnation: sync.incarnation,
         epoch: sync.epoch,
         identity: sync.identity,
-        rows: rows.collect(),
+        answer_cursor: body.answer_cursor,
+        concerts_incarnation: body.concerts_incarnation,
+        concerts_version: body.concerts_version,
     };
     let report = sync.into_report().map_err(|error| Refusal::invalid("sync", error))?;
     let wait = Duration::from_millis(wait_ms.min(context.heartbeat_ms));
@@ -125,7 +125,7 @@ pub(super) async fn sync(
         region,
         report,
         knows,
-        concerts_version,
+        report_span,
         provider_calls,
         waiting_buyers,
         wait_until,
@@ -133,10 +133,12 @@ pub(super) async fn sync(
     let reply = context.node.heartbeat(heartbeat).await?;
     Ok(Json(SyncReply {
         meta: reply.meta,
-        sync: reply.answer,
+        sync: reply.pools.answer,
+        answer_span: reply.pools.span,
+        report_cursor: reply.report_cursor,
         heartbeat_ms: context.heartbeat_ms,
         draining: reply.draining,
-        stock: (*reply.stock).clone(),
+        stock: reply.pools.stock,
         write_offs: reply.write_offs,
         concerts_version: reply.concerts_version,
         concerts: reply.concerts,

@@ -24,7 +24,6 @@ use crate::{
     backup::StateBackup,
     log_entry::MemberAddress,
     node::{KnownLeader, NodeView, ReadConsistency},
-    raft::StateMachine as _,
 };
 
 /// The query of all reads.
@@ -70,11 +69,8 @@ pub(super) async fn quota(
 
 fn quota_view(view: &NodeView<'_>, concert: &ConcertId) -> Option<QuotaView> {
     let order = view.state().concerts().get(concert)?;
-    let pools = view.state().issuer().pools();
-    let tiers = order.definition.tiers.iter().filter_map(|tier| {
-        let id = PoolId { concert: *concert, tier: tier.tier.as_str().parse().ok()? };
-        pools.get(&id).map(|pool| tier_quota(view, &id, pool))
-    });
+    let tiers =
+        order.totals().filter_map(|(id, _)| Some(tier_quota(view, &id, &*view.state().pool(&id)?)));
     let place = |region: Option<RegionId>| region.map_or(TicketPlace::Pool, TicketPlace::Region);
     let moves = view.leader().moves().filter(|made| made.pool.concert == *concert);
     let moves = moves.map(|made| AppliedMove {
@@ -131,8 +127,7 @@ fn tier_quota(view: &NodeView<'_>, id: &PoolId, pool: &Pool) -> TierQuota {
         frozen: pool.frozen,
         forgotten: pool.forgotten.as_ref().map(ToString::to_string),
         quarantined,
-        sold_out: sold_out::pool_availability(issuer, id)
-            == Some(sold_out::PoolAvailability::SoldOut),
+        sold_out: sold_out::availability_of(issuer, pool) == sold_out::PoolAvailability::SoldOut,
         regions,
     }
 }
@@ -224,7 +219,7 @@ pub(super) async fn backup(
     // Raft waits while the closure runs, so the snapshot is hashed afterwards.
     let read = context
         .node
-        .read(ReadConsistency::Linearizable, |view| (view.meta(), view.state().snapshot()));
+        .read(ReadConsistency::Linearizable, |view| (view.meta(), view.state().to_json()));
     let (meta, snapshot) = read.await?;
     let signed = StateBackup::of(meta, &snapshot).signed(&context.certificates.load_full().key);
     let signed = signed.map_err(|error| Refusal::new(Code::Internal, error.to_string()))?;

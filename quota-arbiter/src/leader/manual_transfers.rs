@@ -52,6 +52,11 @@ impl ManualTransfers {
         });
     }
 
+    /// The pools of all unfinished transfers.
+    pub(super) fn pools(&self) -> impl Iterator<Item = PoolId> {
+        self.0.iter().map(|transfer| transfer.pool)
+    }
+
     /// The highest total of returns that transfers request from a region.
     pub(super) fn requested_return(&self, region: &RegionId, pool: &PoolId) -> Tickets {
         let transfers = self.0.iter();

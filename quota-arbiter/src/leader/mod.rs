@@ -8,10 +8,15 @@
 
 mod manual_transfers;
 mod move_history;
+mod pool_changes;
 mod provider_calls;
 mod quota_leader;
+mod received_report;
 mod round;
+#[cfg(test)]
+mod tests;
 
 pub use move_history::TicketMove;
+pub use pool_changes::ChangedPools;
 pub use quota_leader::QuotaLeader;
 pub use round::RoundProposals;

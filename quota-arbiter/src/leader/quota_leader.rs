@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use arbiter_api::ProviderCalls;
+use arbiter_api::{ChangeCursor, ChangeSpan, ProviderCalls, SpanOrder};
 use quota_protocol::{
     ArbitersBehind, Incarnation, Issuer, PoolId, RegionId, RegionReport, Tickets,
     message::PoolReport,
@@ -13,7 +13,9 @@ use quota_protocol::{
 use super::{
     manual_transfers::ManualTransfers,
     move_history::{MoveHistory, TicketMove},
+    pool_changes::PoolChanges,
     provider_calls,
+    received_report::ReceivedReport,
 };
 use crate::{
     limits::{DEMAND_MAX_TICKETS, SILENT_AFTER_HEARTBEATS},
@@ -25,8 +27,9 @@ use crate::{
 pub struct QuotaLeader {
     pub(super) policy: RebalancingPolicy,
     pub(super) reports: BTreeMap<RegionId, ReceivedReport>,
-    /// Regions whose latest report leads to commands that are not applied yet.
-    pub(super) unsettled: BTreeSet<RegionId>,
+    /// Regions that were not silent when pools were last planned.
+    pub(super) reporting: BTreeSet<RegionId>,
+    pub(super) pool_changes: PoolChanges,
     /// The highest incarnation that each region knows.
     incarnations: BTreeMap<RegionId, Incarnation>,
     /// Calls to the payment provider that wait, by region.
@@ -34,7 +37,7 @@ pub struct QuotaLeader {
     pub(super) planner_memory: BTreeMap<PoolId, PlannerMemory>,
     /// Totals of returns that the policy requests.
     pub(super) requested_returns: BTreeMap<PoolId, BTreeMap<RegionId, Tickets>>,
-    /// When all pools are planned next.
+    /// When the changed pools are planned next.
     pub(super) plan_at_ms: u64,
     /// Pools to plan earlier: a region has run out, or tickets were returned.
     pub(super) urgent_pools: BTreeSet<PoolId>,
@@ -48,20 +51,14 @@ pub struct QuotaLeader {
     elected_ms: u64,
 }
 
-/// A region's latest report.
-#[derive(Debug)]
-pub(super) struct ReceivedReport {
-    at_ms: u64,
-    pub(super) report: RegionReport,
-}
-
 impl QuotaLeader {
     /// A leader that has received no report yet.
     pub fn new(policy: RebalancingPolicy) -> Self {
         Self {
             policy,
             reports: BTreeMap::new(),
-            unsettled: BTreeSet::new(),
+            reporting: BTreeSet::new(),
+            pool_changes: PoolChanges::new(0),
             incarnations: BTreeMap::new(),
             waiting_provider_calls: BTreeMap::new(),
             planner_memory: BTreeMap::new(),
@@ -81,15 +78,31 @@ impl QuotaLeader {
         *self = Self::new(self.policy.clone());
     }
 
-    /// Remembers when this node became the leader.
-    pub fn note_election(&mut self, now_ms: u64) {
+    /// Remembers when this node became the leader. `random` tells its answers from those of all
+    /// other leaders.
+    pub fn note_election(&mut self, now_ms: u64, random: u64) {
+        self.pool_changes = PoolChanges::new(random);
         self.elected_ms = now_ms;
     }
 
-    /// Takes a region's report. Its syntax has been checked already. The issuer judges its counters
-    /// when it applies what follows from them.
-    pub fn receive_report(&mut self, now_ms: u64, mut report: RegionReport) {
-        report.pools.sort_by_key(|row| row.pool);
+    /// Takes a report with all pools of a region.
+    pub fn receive_report(&mut self, now_ms: u64, report: RegionReport) {
+        self.receive_changes(now_ms, report, None);
+    }
+
+    /// Takes a report with the pools that changed within `span`. Its syntax has been checked
+    /// already. The issuer judges its counters when it applies what follows from them.
+    pub fn receive_changes(
+        &mut self,
+        now_ms: u64,
+        mut report: RegionReport,
+        span: Option<ChangeSpan>,
+    ) -> SpanOrder {
+        let region = report.region;
+        let order = ReceivedReport::order(self.reports.get(&region), &report, span);
+        if matches!(order, SpanOrder::Late | SpanOrder::Gap) {
+            return order;
+        }
         for row in &mut report.pools {
             let most = Tickets::from_u32(DEMAND_MAX_TICKETS);
             row.demand.queued = row.demand.queued.min(most);
@@ -101,8 +114,17 @@ impl QuotaLeader {
                 self.urgent_pools.insert(row.pool);
             }
         }
-        self.unsettled.insert(report.region);
-        self.reports.insert(report.region, ReceivedReport { at_ms: now_ms, report });
+        let received = self.reports.entry(region).or_insert_with(|| ReceivedReport::new(&report));
+        for pool in received.take(report, span, order) {
+            self.pool_changes.plan(pool, now_ms);
+        }
+        received.at_ms = now_ms;
+        order
+    }
+
+    /// The changes that this leader has from the reports of a region's present registration.
+    pub fn report_cursor(&self, issuer: &Issuer, region: &RegionId) -> Option<ChangeCursor> {
+        self.reports.get(region).filter(|received| received.is_current(issuer))?.cursor
     }
 
     /// Remembers the highest incarnation that a region knows.
@@ -139,7 +161,7 @@ impl QuotaLeader {
         self.incarnations.get(region).and_then(|known| issuer.behind(*known))
     }
 
-    /// The present answer to a region's heartbeat.
+    /// An answer with all pools; see also [`Self::changed_pools`].
     pub fn answer(&self, issuer: &Issuer, region: &RegionId) -> SyncResponse {
         let requested = |pool: &PoolId| self.requested_return(region, pool);
         SyncResponse::new(
@@ -149,7 +171,7 @@ impl QuotaLeader {
     }
 
     /// The total that a region should have returned to a pool.
-    fn requested_return(&self, region: &RegionId, pool: &PoolId) -> Tickets {
+    pub(super) fn requested_return(&self, region: &RegionId, pool: &PoolId) -> Tickets {
         let by_policy = self.requested_returns.get(pool).and_then(|regions| regions.get(region));
         let by_operators = self.manual_transfers.requested_return(region, pool);
         by_operators.max(by_policy.copied().unwrap_or_default())
@@ -162,6 +184,7 @@ impl QuotaLeader {
             self.urgent_pools.insert(*pool);
             self.manual_transfers.note_returned(state.issuer(), region, pool, *tickets);
         }
+        self.pool_changes.record(state, now_ms, changes);
         self.move_history.record(now_ms, changes);
     }
 
@@ -185,6 +208,8 @@ impl QuotaLeader {
         let accepted = state.issuer().slice(&from, &pool).accepted;
         let returned = self.row(&from, &pool).map_or(accepted, |row| row.counters.returned);
         self.manual_transfers.begin(now_ms, pool, (from, to), returned, tickets);
+        self.pool_changes.note(pool, now_ms);
+        self.pool_changes.note_urgent(from);
     }
 
     /// Whether the next round should not wait for the next tick.
@@ -226,17 +251,4 @@ impl QuotaLeader {
         let age_max_ms = SILENT_AFTER_HEARTBEATS * self.policy.heartbeat_ms;
         now_ms.saturating_sub(received.at_ms) < age_max_ms
     }
-}
-
-impl ReceivedReport {
-    pub(super) fn row(&self, pool: &PoolId) -> Option<&PoolReport> {
-        let rows = &self.report.pools;
-        rows.binary_search_by_key(pool, |row| row.pool).ok().map(|index| &rows[index])
-    }
-}
-
-/// Whether a report belongs to the region's present registration.
-pub(super) fn is_current(issuer: &Issuer, report: &RegionReport) -> bool {
-    let view = issuer.current_registration(&report.region);
-    report.incarnation == view.incarnation && report.epoch == view.epoch && view.identity.is_some()
 }

@@ -1,5 +1,7 @@
 //! One round of the leader: reports become log entries, and the policy plans which tickets move.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use quota_protocol::{
     Issuer, PoolId, QuotaCommand, RegionId, Tickets,
     command::FloorUpdate,
@@ -7,9 +9,9 @@ use quota_protocol::{
     policy::{self, PlannedMove, PoolView, RegionStock},
 };
 
-use super::quota_leader::{QuotaLeader, is_current};
+use super::QuotaLeader;
 use crate::{
-    limits::{COMMANDS_PER_ENTRY_MAX, FLOORS_PER_ENTRY_MAX},
+    limits::{COMMANDS_PER_ENTRY_MAX, FLOORS_PER_ENTRY_MAX, PLANNED_AFTER_CHANGE_HEARTBEATS},
     state::ReplicatedState,
 };
 
@@ -26,9 +28,14 @@ impl QuotaLeader {
     /// Runs a round: at every tick, and earlier if [`QuotaLeader::wants_early_round`].
     pub fn round(&mut self, state: &ReplicatedState, now_ms: u64) -> RoundProposals {
         let issuer = state.issuer();
-        let (mut commands, mut floors) = self.read_reports(issuer);
+        self.pool_changes.start(state, now_ms);
+        let (mut commands, mut floors) = self.read_reports(issuer, now_ms);
         let mut round = RoundProposals::default();
         if issuer.recovering().is_none() {
+            // Also in the round in which a transfer ends, so that its request is withdrawn.
+            for pool in self.manual_transfers.pools() {
+                self.pool_changes.note(pool, now_ms);
+            }
             commands.extend(self.manual_transfers.grants(issuer, now_ms));
             let grants = self.plan_due_pools(state, now_ms, &mut round.asked);
             // Floors come first if they fit: the next leader need not wait for a report whose
@@ -47,41 +54,71 @@ impl QuotaLeader {
 
     /// Derives returns and floors from the reports, again in each round until they are applied. A
     /// report of an unknown registration is kept: this leader may not have applied it yet.
-    fn read_reports(&mut self, issuer: &Issuer) -> (Vec<QuotaCommand>, Vec<FloorUpdate>) {
+    fn read_reports(
+        &mut self,
+        issuer: &Issuer,
+        now_ms: u64,
+    ) -> (Vec<QuotaCommand>, Vec<FloorUpdate>) {
         let (mut commands, mut floors) = (Vec::new(), Vec::new());
-        let reports = &self.reports;
-        self.unsettled.retain(|region| {
-            let Some(received) = reports.get(region) else { return false };
-            let ReportedChanges { returns, floors: raised } = issuer.read_report(&received.report);
-            let applied = returns.is_empty() && raised.is_empty();
+        for received in self.reports.values_mut().filter(|received| received.is_current(issuer)) {
+            // The next answer repeats the grant, or halts an older database by its floor.
+            for pool in received.rows_behind(issuer) {
+                self.pool_changes.note(pool, now_ms);
+            }
+            let ReportedChanges { returns, floors: raised } = received.unapplied_changes(issuer);
             commands.extend(returns);
             floors.extend(raised);
-            !(applied && is_current(issuer, &received.report))
-        });
+        }
         (commands, floors)
     }
 
-    /// Plans all pools once per heartbeat interval, and urgent ones in each round.
+    /// Plans the pools that changed lately once per heartbeat interval, and urgent ones in each
+    /// round.
     fn plan_due_pools(
         &mut self,
         state: &ReplicatedState,
         now_ms: u64,
         asked: &mut Vec<RegionId>,
     ) -> Vec<QuotaCommand> {
-        let urgent = std::mem::take(&mut self.urgent_pools);
-        let pools = if now_ms >= self.plan_at_ms {
+        let mut pools = std::mem::take(&mut self.urgent_pools);
+        let is_due = now_ms >= self.plan_at_ms;
+        if is_due {
             self.plan_at_ms = now_ms + self.policy.heartbeat_ms;
-            state.issuer().pools().keys().copied().collect::<Vec<_>>()
-        } else {
-            urgent.into_iter().collect()
-        };
+            self.plan_all_if_regions_changed(state.issuer(), now_ms);
+            pools.extend(self.pool_changes.planned.keys());
+        }
         let mut commands = Vec::new();
         for id in pools {
-            if let Some(pool) = state.issuer().pools().get(&id) {
-                commands.extend(self.plan_moves(state, &id, pool, now_ms, asked));
+            match state.pool(&id) {
+                Some(pool) => commands.extend(self.plan_moves(state, &id, &pool, now_ms, asked)),
+                None => drop(self.requested_returns.remove(&id)),
             }
         }
+        if is_due {
+            self.stop_planning_quiet_pools(now_ms);
+        }
         commands
+    }
+
+    /// A region that falls silent or reports again changes the shares in every pool.
+    fn plan_all_if_regions_changed(&mut self, issuer: &Issuer, now_ms: u64) {
+        let reporting = self.reports.iter().filter(|(_, received)| {
+            received.is_complete && received.is_current(issuer) && self.is_fresh(received, now_ms)
+        });
+        let reporting: BTreeSet<_> = reporting.map(|(region, _)| *region).collect();
+        if reporting != self.reporting {
+            self.reporting = reporting;
+            self.pool_changes.plan_all(issuer, now_ms);
+        }
+    }
+
+    fn stop_planning_quiet_pools(&mut self, now_ms: u64) {
+        let policy = &self.policy;
+        let quiet_ms = policy.cooldown_ms + PLANNED_AFTER_CHANGE_HEARTBEATS * policy.heartbeat_ms;
+        let planned = &mut self.pool_changes.planned;
+        for (pool, _) in planned.extract_if(.., |_, changed_ms| *changed_ms + quiet_ms <= now_ms) {
+            self.planner_memory.remove(&pool);
+        }
     }
 
     fn plan_moves(
@@ -96,8 +133,12 @@ impl QuotaLeader {
         let view = self.pool_view(state, id, pool, now_ms);
         let memory = self.planner_memory.entry(*id).or_default();
         let (moves, next) = policy::plan_moves(&view, memory, &self.policy);
+        let has_queue = view.regions.values().any(|stock| !stock.demand.queued.is_zero());
+        if !moves.is_empty() || has_queue || next.expects_demand() {
+            self.pool_changes.plan(*id, now_ms);
+        }
         *memory = next;
-        self.requested_returns.remove(id);
+        let mut requested = BTreeMap::new();
         let mut commands = Vec::new();
         for planned in moves {
             match planned {
@@ -107,11 +148,33 @@ impl QuotaLeader {
                 }
                 PlannedMove::RequestReturn { region, return_up_to } => {
                     asked.push(region);
-                    self.requested_returns.entry(*id).or_default().insert(region, return_up_to);
+                    requested.insert(region, return_up_to);
                 }
             }
         }
+        self.request_returns(id, requested, now_ms);
         commands
+    }
+
+    /// Replaces the policy's requests to return tickets of a pool.
+    fn request_returns(
+        &mut self,
+        id: &PoolId,
+        requested: BTreeMap<RegionId, Tickets>,
+        now_ms: u64,
+    ) {
+        let before = self.requested_returns.remove(id).unwrap_or_default();
+        if requested != before {
+            self.pool_changes.note(*id, now_ms);
+        }
+        for (region, return_up_to) in &requested {
+            if before.get(region).is_none_or(|before| before < return_up_to) {
+                self.pool_changes.note_urgent(*region);
+            }
+        }
+        if !requested.is_empty() {
+            self.requested_returns.insert(*id, requested);
+        }
     }
 
     /// The policy's input. SliceCounters of a region without a recent report are its floor.
@@ -138,7 +201,8 @@ impl QuotaLeader {
                 continue;
             }
             let report = self.reports.get(region).filter(|received| {
-                is_current(issuer, &received.report) && self.is_fresh(received, now_ms)
+                let covers_pool = received.is_complete || received.row(id).is_some();
+                covers_pool && received.is_current(issuer) && self.is_fresh(received, now_ms)
             });
             let slice = pool.slices.get(region).copied().unwrap_or_default();
             let row = report.and_then(|received| received.row(id));

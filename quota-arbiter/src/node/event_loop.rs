@@ -21,7 +21,6 @@ use super::{
     proposals::{PendingProposals, ProposalWaiter},
     reads::PendingReads,
     request::{NodeRequest, ReadCallback, ReplySender},
-    stock::StockSummary,
     view,
 };
 use crate::{
@@ -49,7 +48,6 @@ pub(super) struct EventLoop {
     pub(super) proposals: PendingProposals,
     pub(super) reads: PendingReads,
     pub(super) long_polls: LongPolls,
-    pub(super) stock: StockSummary,
     pub(super) started: Instant,
     pub(super) last_round_ms: u64,
     /// When to propose the end of a recovery again.
@@ -83,7 +81,6 @@ impl EventLoop {
             proposals: PendingProposals::default(),
             reads: PendingReads::default(),
             long_polls: LongPolls::default(),
-            stock: StockSummary::default(),
             started: Instant::now(),
             last_round_ms: 0,
             finish_recovery_at_ms: 0,
@@ -319,8 +316,6 @@ impl EventLoop {
                     self.leader.applied(self.driver.machine(), now_ms, &applied.news);
                     if applied.news.all_regions {
                         regions.extend(self.long_polls.regions());
-                        // Regions learn of a new concert together with its stock.
-                        self.stock.invalidate();
                     }
                     regions.extend(applied.news.regions_to_notify());
                     if let EntryOutcome::Quota(outcomes) = &applied.done {
@@ -362,14 +357,13 @@ impl EventLoop {
             "raft.leadership_changed"
         );
         self.leader.resign();
-        self.leader.note_election(view::now_ms(self.started));
+        self.leader.note_election(view::now_ms(self.started), uuid::Uuid::new_v4().as_u64_pair().1);
         for poll in self.long_polls.clear() {
             drop(poll.reply.send(Err(self.not_leader())));
         }
     }
 
     fn publish_status(&mut self) {
-        self.stock.refresh(&self.driver);
         let status = ArbiterNodeStatus {
             id: self.driver.id(),
             term: self.driver.term(),

@@ -2,10 +2,11 @@
 
 use std::time::Instant;
 
-use quota_protocol::{RegionId, wire::SyncResponse};
+use arbiter_api::SpanOrder;
+use quota_protocol::RegionId;
 
 use super::{
-    HeartbeatReply, RegionHeartbeat, event_loop::EventLoop, long_polls::LongPoll,
+    HeartbeatReply, RegionHeartbeat, RegionKnowledge, event_loop::EventLoop, long_polls::LongPoll,
     request::ReplySender, view,
 };
 
@@ -20,60 +21,69 @@ impl EventLoop {
             drop(reply.send(Err(self.not_leader())));
             return;
         }
-        let (region, concerts_version) = (heartbeat.region, heartbeat.concerts_version);
+        let (region, now_ms) = (heartbeat.region, view::now_ms(self.started));
+        self.leader.begin_answers(self.driver.machine(), now_ms);
         self.leader.note_incarnation(region, heartbeat.knows.incarnation);
         self.leader.note_provider_calls(region, heartbeat.provider_calls);
-        if let Some(report) = heartbeat.report.take() {
-            self.leader.receive_report(view::now_ms(self.started), report);
-        }
+        let (report, span) = (heartbeat.report.take(), heartbeat.report_span);
+        let order = report.map(|report| self.leader.receive_changes(now_ms, report, span));
         if let Some(buyers) = heartbeat.waiting_buyers {
             self.leader.note_waiting_buyers(region, buyers);
         }
-        let state = self.driver.machine();
-        let answer = self.leader.answer(state.issuer(), &region);
-        let has_news = concerts_version != state.concerts_version()
-            || self.long_polls.has_news(&region, &heartbeat.knows, &answer);
+        // After a gap the region has to learn at once where to continue.
+        let has_news = order == Some(SpanOrder::Gap) || self.has_news(&region, &heartbeat.knows);
         match heartbeat.wait_until.filter(|until| !has_news && *until > Instant::now()) {
-            None => self.answer_heartbeat(region, answer, concerts_version, reply),
+            None => self.answer_heartbeat(region, &heartbeat.knows, reply),
             Some(until) => {
-                let poll = LongPoll { knows: heartbeat.knows, concerts_version, until, reply };
+                let poll = LongPoll { knows: heartbeat.knows, until, reply };
                 if let Some(oldest) = self.long_polls.add(region, poll) {
-                    self.answer_heartbeat(region, answer, oldest.concerts_version, oldest.reply);
+                    self.answer_heartbeat(region, &oldest.knows, oldest.reply);
                 }
             }
         }
     }
 
+    /// Whether a region has to hear something before its next heartbeat.
+    fn has_news(&self, region: &RegionId, knows: &RegionKnowledge) -> bool {
+        let state = self.driver.machine();
+        let current = state.issuer().current_registration(region);
+        let same_registration = current.incarnation == knows.incarnation
+            && Some(current.epoch) == knows.epoch
+            && current.identity == Some(knows.identity);
+        let version = state.usable_version(knows.concerts_incarnation, knows.concerts_version);
+        !same_registration
+            || version != state.concerts_version()
+            || self.leader.has_news(region, knows.answer_cursor)
+    }
+
     fn answer_heartbeat(
-        &mut self,
+        &self,
         region: RegionId,
-        answer: SyncResponse,
-        concerts_version: u64,
+        knows: &RegionKnowledge,
         reply: ReplySender<HeartbeatReply>,
     ) {
         let (view, state) = (self.view(), self.driver.machine());
-        let changed = concerts_version != state.concerts_version();
+        let version = state.usable_version(knows.concerts_incarnation, knows.concerts_version);
+        let concerts = state.concerts_page(version);
         let provider_calls = self.config.provider_calls_per_s.map(|calls_per_s| {
             self.leader.provider_calls(state.issuer(), &region, calls_per_s, view.now_ms())
         });
         let heartbeat_reply = HeartbeatReply {
             meta: view.meta(),
-            answer,
+            pools: self.leader.changed_pools(state, &region, knows.answer_cursor, &concerts),
+            report_cursor: self.leader.report_cursor(state.issuer(), &region),
             draining: state.issuer().is_draining(&region),
-            stock: self.stock.by_pool(),
             write_offs: state.write_offs(),
-            concerts_version: state.concerts_version(),
-            concerts: changed.then(|| state.concerts().values().cloned().collect()),
+            concerts_version: concerts.last().map_or(state.concerts_version(), |last| last.version),
+            concerts: (!concerts.is_empty()).then_some(concerts),
             provider_calls,
         };
-        self.long_polls.note_answer(region, &heartbeat_reply.answer);
         drop(reply.send(Ok(heartbeat_reply)));
     }
 
     pub(super) fn answer_expired_polls(&mut self, now: Instant) {
         for (region, poll) in self.long_polls.take_expired(now) {
-            let answer = self.leader.answer(self.driver.machine().issuer(), &region);
-            self.answer_heartbeat(region, answer, poll.concerts_version, poll.reply);
+            self.answer_heartbeat(region, &poll.knows, poll.reply);
         }
     }
 
@@ -82,22 +92,12 @@ impl EventLoop {
         if !self.driver.leads() {
             return;
         }
-        let waiting = self.long_polls.take(region);
-        if waiting.is_empty() {
-            return;
-        }
-        let state = self.driver.machine();
-        let (answer, version) =
-            (self.leader.answer(state.issuer(), region), state.concerts_version());
-        let (with_news, without): (Vec<_>, Vec<_>) = waiting.into_iter().partition(|poll| {
-            poll.concerts_version != version
-                || self.long_polls.has_news(region, &poll.knows, &answer)
-        });
-        for poll in without {
-            self.long_polls.add(*region, poll);
-        }
-        for poll in with_news {
-            self.answer_heartbeat(*region, answer.clone(), poll.concerts_version, poll.reply);
+        for poll in self.long_polls.take(region) {
+            if self.has_news(region, &poll.knows) {
+                self.answer_heartbeat(*region, &poll.knows, poll.reply);
+            } else {
+                self.long_polls.add(*region, poll);
+            }
         }
     }
 }

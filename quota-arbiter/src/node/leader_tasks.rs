@@ -6,6 +6,7 @@ use arbiter_api::TicketPlace;
 use quota_protocol::{
     CommandOutcome, QuotaCommand, command::CommandRefused, issuer::RecoveryRefused,
 };
+use region_api::Timestamp;
 
 use super::{event_loop::EventLoop, proposals::ProposalWaiter, view};
 use crate::{
@@ -38,12 +39,14 @@ impl EventLoop {
             }
             return;
         }
+        let now = Timestamp::from_ms(view::wall_ms());
+        self.leader.plan_upcoming_sales(self.driver.machine(), now, now_ms);
         let round = self.leader.round(self.driver.machine(), now_ms);
         self.finish_recovery(now_ms);
         for commands in round.entries {
             self.propose_in_background(EntryPayload::Quota(commands));
         }
-        for region in round.asked {
+        for region in round.asked.into_iter().collect::<BTreeSet<_>>() {
             self.notify_region(&region);
         }
     }
@@ -102,8 +105,9 @@ impl EventLoop {
                 self.notify_region(from);
             }
             OperatorCommand::Rebalance { concert } => {
-                let pools = state.issuer().pools().keys().filter(|pool| pool.concert == *concert);
-                self.leader.rebalance(pools.copied().collect::<Vec<_>>());
+                let pools =
+                    state.concerts().get(concert).into_iter().flat_map(|order| order.totals());
+                self.leader.rebalance(pools.map(|(pool, _)| pool));
             }
             _ => {}
         }

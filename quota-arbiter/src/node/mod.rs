@@ -10,7 +10,6 @@ mod member_disks;
 mod proposals;
 mod reads;
 mod request;
-mod stock;
 #[cfg(test)]
 mod tests;
 mod view;

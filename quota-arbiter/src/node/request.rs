@@ -1,16 +1,14 @@
 //! Requests to the node's thread, and their replies.
 
-use std::{collections::BTreeMap, sync::Arc, time::Instant};
+use std::{collections::BTreeMap, time::Instant};
 
-use arbiter_api::{ConcertOrder, PoolStock, ProviderCalls, ReplyMeta};
-use quota_protocol::{
-    DatabaseIdentity, Epoch, Incarnation, PoolId, RegionId, RegionReport, Tickets,
-    wire::SyncResponse,
-};
+use arbiter_api::{ChangeCursor, ChangeSpan, ConcertOrder, ProviderCalls, ReplyMeta};
+use quota_protocol::{DatabaseIdentity, Epoch, Incarnation, RegionId, RegionReport};
 use tokio::sync::oneshot;
 
 use super::{NodeUnavailable, NodeView, PeerMessages, ReadConsistency};
 use crate::{
+    leader::ChangedPools,
     log_entry::EntryPayload,
     raft::{LogPosition, MembershipChange, MembershipRefused},
     state::AppliedEntry,
@@ -40,8 +38,8 @@ pub struct RegionHeartbeat {
     pub report: Option<RegionReport>,
     /// The state that the region has stored.
     pub knows: RegionKnowledge,
-    /// Version of the concerts that the region has stored.
-    pub concerts_version: u64,
+    /// The changes in the report; `None` if it has all pools.
+    pub report_span: Option<ChangeSpan>,
     /// Calls to the payment provider that wait in the region.
     pub provider_calls: u64,
     /// When to answer even if there is nothing new.
@@ -59,8 +57,12 @@ pub struct RegionKnowledge {
     pub epoch: Option<Epoch>,
     /// Its database.
     pub identity: DatabaseIdentity,
-    /// Tickets granted and returned, by pool.
-    pub rows: BTreeMap<PoolId, (Tickets, Tickets)>,
+    /// The changes of pools that it has.
+    pub answer_cursor: Option<ChangeCursor>,
+    /// The incarnation from which it has its concerts.
+    pub concerts_incarnation: Incarnation,
+    /// Their version.
+    pub concerts_version: u64,
 }
 
 /// The answer to a heartbeat.
@@ -68,17 +70,17 @@ pub struct RegionKnowledge {
 pub struct HeartbeatReply {
     /// The answering arbiter and its position in the log.
     pub meta: ReplyMeta,
-    /// Grants, floors and requests to return tickets.
-    pub answer: SyncResponse,
+    /// Grants, floors, requests to return tickets, and stock.
+    pub pools: ChangedPools,
+    /// The changes that the leader has from the region's reports.
+    pub report_cursor: Option<ChangeCursor>,
     /// An operator has drained the region.
     pub draining: bool,
-    /// Tickets left in all regions together.
-    pub stock: Arc<BTreeMap<PoolId, PoolStock>>,
     /// Regions that were ever written off.
     pub write_offs: BTreeMap<RegionId, arbiter_api::sync::RegionWriteOff>,
-    /// Version of the concerts.
+    /// Version of the concerts that the region has with `concerts`.
     pub concerts_version: u64,
-    /// All concerts, if the region has another version.
+    /// The next page of changed concerts.
     pub concerts: Option<Vec<ConcertOrder>>,
     /// Calls that the region may make to the payment provider, if there is a limit.
     pub provider_calls: Option<ProviderCalls>,

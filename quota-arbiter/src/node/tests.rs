@@ -190,10 +190,6 @@ fn heartbeat(
         epoch,
         pools: pools.collect(),
     };
-    let rows = rows
-        .iter()
-        .map(|(granted, _)| (pool, (Tickets::from_u32(*granted), Tickets::ZERO)))
-        .collect();
     RegionHeartbeat {
         region: east(),
         report: Some(report),
@@ -201,9 +197,11 @@ fn heartbeat(
             incarnation: Default::default(),
             epoch: Some(epoch),
             identity: identity(),
-            rows,
+            answer_cursor: None,
+            concerts_incarnation: Default::default(),
+            concerts_version,
         },
-        concerts_version,
+        report_span: None,
         provider_calls: 0,
         wait_until: Some(Instant::now() + Duration::from_millis(wait_ms)),
         waiting_buyers: None,
@@ -274,13 +272,15 @@ async fn a_heartbeat_waits_for_news_and_no_longer() {
         tokio::time::timeout(Duration::from_secs(5), waiting).await.unwrap().unwrap().unwrap();
     assert_eq!(news.concerts.unwrap().len(), 1);
     let since = Instant::now();
-    let granted = leader.heartbeat(heartbeat(epoch, &[(0, 50)], 1, 10_000)).await.unwrap().answer;
+    let granted = leader.heartbeat(heartbeat(epoch, &[(0, 50)], 1, 10_000)).await.unwrap().pools;
     assert!(since.elapsed() < Duration::from_secs(5));
-    let granted = granted.slices[0].granted;
+    let (cursor, granted) = (granted.span.end(), granted.answer.slices[0].granted);
     assert!(granted >= Tickets::from_u32(2), "{granted}");
-    // The same answer is not news a second time, even if the region does not have it.
+    // The same answer is not news a second time, even if the region has not stored its grant.
     let since = Instant::now();
-    leader.heartbeat(heartbeat(epoch, &[(0, 0)], 1, 300)).await.unwrap();
+    let mut next = heartbeat(epoch, &[(0, 0)], 1, 300);
+    next.knows.answer_cursor = Some(cursor);
+    leader.heartbeat(next).await.unwrap();
     assert!(since.elapsed() >= Duration::from_millis(250), "asked for ever");
 }
 

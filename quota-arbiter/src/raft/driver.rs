@@ -548,11 +548,10 @@ impl<M: StateMachine> RaftDriver<M> {
         let metadata =
             SnapshotMetadata { conf_state: Some(self.members()), index: at.index, term: at.term };
         let snapshot = Snapshot { data: self.machine.snapshot(), metadata: Some(metadata) };
-        let mut keep_from = at.index.saturating_sub(self.settings.log_trail_entries) + 1;
-        // If the trail itself is too large, the next snapshot would be due at once.
-        if mirror.size_bytes > 2 * self.settings.log_size_max_bytes {
-            keep_from = at.index + 1;
-        }
+        let by_count = at.index.saturating_sub(self.settings.log_trail_entries) + 1;
+        // If the trail itself were too large, the next snapshot would be due at once.
+        let by_size = mirror.first_index_within(self.settings.log_size_max_bytes / 2);
+        let keep_from = by_count.max(by_size).min(at.index + 1);
         Some((snapshot, keep_from))
     }
 }

@@ -40,6 +40,16 @@ impl LogMirror {
         self.before.0 + self.entries.len() as u64
     }
 
+    /// The first index from which the rest of the log has at most this size.
+    pub(super) fn first_index_within(&self, size_max_bytes: u64) -> u64 {
+        let mut sum_bytes = 0;
+        let within = self.entries.iter().rev().take_while(|entry| {
+            sum_bytes += size_bytes(entry);
+            sum_bytes <= size_max_bytes
+        });
+        self.last() + 1 - within.count() as u64
+    }
+
     /// Replaces the whole log by a snapshot from the leader.
     pub(super) fn install(&mut self, snapshot: Snapshot) {
         let metadata = snapshot.get_metadata();

@@ -2,7 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use quota_protocol::{CommandOutcome, ConcertId, PoolId, QuotaCommand, RegionId, Tickets};
+use quota_protocol::{
+    CommandOutcome, ConcertId, DatabaseRegistration, PoolId, QuotaCommand, RegionId, Tickets,
+};
 
 use super::SoldTickets;
 
@@ -21,6 +23,10 @@ pub struct ChangeSet {
     pub all_regions: bool,
     /// Concerts that were created or changed.
     pub concerts: Vec<ConcertId>,
+    /// Pools that may have changed.
+    pub pools: Vec<PoolId>,
+    /// Something changed that concerns every pool: a region's state, or a recovery.
+    pub all_pools: bool,
     /// The operator who ordered it.
     pub operator: Option<String>,
 }
@@ -44,14 +50,21 @@ impl ChangeSet {
             ) => {
                 self.returned.push((*region, *pool, *tickets));
             }
-            (QuotaCommand::Register(register), _) => drop(self.regions.insert(register.region)),
             (
-                QuotaCommand::WriteOff { region, .. }
+                QuotaCommand::Register(DatabaseRegistration { region, .. })
+                | QuotaCommand::WriteOff { region, .. }
                 | QuotaCommand::Drain { region }
                 | QuotaCommand::Resume { region }
                 | QuotaCommand::AddRegion { region },
                 _,
-            ) => drop(self.regions.insert(*region)),
+            ) => {
+                self.regions.insert(*region);
+                self.all_pools = true;
+            }
+            (QuotaCommand::BeginRecovery { .. } | QuotaCommand::FinishRecovery, _) => {
+                (self.all_regions, self.all_pools) = (true, true);
+            }
+            (QuotaCommand::CreatePool { pool, .. }, _) => self.pools.push(*pool),
             _ => self.all_regions = true,
         }
     }

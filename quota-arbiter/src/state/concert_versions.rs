@@ -2,8 +2,11 @@
 
 use std::ops::Bound;
 
-use arbiter_api::ConcertOrder;
-use quota_protocol::ConcertId;
+use arbiter_api::{
+    ConcertOrder,
+    limits::{CONCERTS_PER_PAGE_MAX, POOLS_PER_PAGE_MAX},
+};
+use quota_protocol::{ConcertId, Incarnation};
 
 use super::{ChangeSet, ReplicatedState};
 
@@ -12,6 +15,24 @@ impl ReplicatedState {
     pub fn concerts_after(&self, version: u64) -> impl Iterator<Item = &ConcertOrder> {
         let later = self.concerts_by_version.range((Bound::Excluded(version), Bound::Unbounded));
         later.filter_map(|(_, concert)| self.concerts.get(concert))
+    }
+
+    /// The first page of [`Self::concerts_after`].
+    pub fn concerts_page(&self, version: u64) -> Vec<ConcertOrder> {
+        let mut tiers = 0;
+        let page = self.concerts_after(version).take(CONCERTS_PER_PAGE_MAX).take_while(|order| {
+            tiers += order.definition.tiers.len();
+            tiers <= POOLS_PER_PAGE_MAX
+        });
+        page.cloned().collect()
+    }
+
+    /// The version after which a region needs changes. That is 0 if its own version is not of this
+    /// history, because the arbiters were restored or set back.
+    pub fn usable_version(&self, incarnation: Incarnation, version: u64) -> u64 {
+        let is_usable =
+            incarnation == self.issuer.incarnation() && version <= self.concerts_version;
+        if is_usable { version } else { 0 }
     }
 
     /// Gives a concert the next version. Must follow every change of a concert.

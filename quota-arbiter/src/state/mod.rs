@@ -3,6 +3,7 @@
 //! configuration, no random order.
 
 mod change_set;
+mod compression;
 mod concert_versions;
 mod operator_commands;
 mod pools;
@@ -14,6 +15,7 @@ mod sold_tickets;
 mod tests;
 
 pub use change_set::ChangeSet;
+pub use compression::snapshot_json;
 pub use operator_commands::{CommandEffect, OperatorCommandRefused};
 pub use replicated_state::{
     AnsweredRequest, AppliedEntry, CommandResult, EntryOutcome, POOL, ReplicatedState,

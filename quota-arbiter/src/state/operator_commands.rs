@@ -147,6 +147,9 @@ impl ReplicatedState {
                 Err(OperatorCommandRefused::SalesTooLarge)
             }
             OperatorCommand::Quota(command) => {
+                if matches!(command, QuotaCommand::WriteOff { .. }) {
+                    self.create_needed_pools(now);
+                }
                 let outcome = self.apply_quota_command(command, changes);
                 if let (QuotaCommand::WriteOff { region, .. }, CommandOutcome::WrittenOff(_)) =
                     (command, &outcome)
@@ -214,7 +217,7 @@ impl ReplicatedState {
             }
         }
         let message = if before.is_none() { "created" } else { "changed" };
-        self.set_totals(concert, &definition)?;
+        self.set_totals(concert, &definition, now)?;
         match self.concerts.get_mut(concert) {
             Some(order) => {
                 // A later closing time does not reopen a sale that has ended.
@@ -305,6 +308,7 @@ impl ReplicatedState {
         frozen: bool,
         changes: &mut ChangeSet,
     ) -> EffectResult {
+        self.create_pools(concert);
         let pools: Vec<_> = self.issuer.pools_of(*concert).map(|(id, _)| *id).collect();
         if pools.is_empty() {
             return Err(OperatorCommandRefused::NoSuchConcert(*concert));
@@ -340,7 +344,7 @@ impl ReplicatedState {
         }
         let refused =
             |reason| OperatorCommandRefused::Pool { pool: *pool, reason: Box::new(reason) };
-        let known = self.issuer.pools().get(pool);
+        let known = self.pool(pool);
         let free = known.ok_or(refused(CommandRefused::NoSuchPool(*pool)))?.unallocated;
         for place in [from, to] {
             if let TicketPlace::Region(region) = place

@@ -1,12 +1,35 @@
 //! The pools of concerts: their creation, their totals and their removal.
+//!
+//! An announced concert has no pools in the issuer: they follow from its definition, with all
+//! tickets unallocated. The first command that names one of them creates them all. Usually that is
+//! the leader's first grant, a day before the sale.
 
-use arbiter_api::concerts::tier_totals;
-use quota_protocol::{ConcertId, QuotaCommand, RegionId, command::CommandRefused};
-use region_api::wire::ConcertDefinition;
+use std::borrow::Cow;
+
+use arbiter_api::concerts::{needs_pools, tier_totals};
+use quota_protocol::{
+    ConcertId, PoolId, QuotaCommand, RegionId, command::CommandRefused, issuer::Pool,
+};
+use region_api::{Timestamp, wire::ConcertDefinition};
 
 use super::{ChangeSet, OperatorCommandRefused, ReplicatedState};
 
 impl ReplicatedState {
+    /// A pool, also if it is not created yet. `None` if it is unknown or removed.
+    pub fn pool(&self, id: &PoolId) -> Option<Cow<'_, Pool>> {
+        if let Some(pool) = self.issuer.pools().get(id) {
+            return Some(Cow::Borrowed(pool));
+        }
+        let order = self.concerts.get(&id.concert).filter(|_| !self.issuer.is_removed(&id.concert));
+        let (_, total) = order?.totals().find(|(pool, _)| pool == id)?;
+        Some(Cow::Owned(Pool::new(total)))
+    }
+
+    /// Whether the pools of a concert are created and not removed.
+    pub fn has_pools(&self, concert: &ConcertId) -> bool {
+        self.issuer.pools_of(*concert).next().is_some()
+    }
+
     /// Regions that are not written off and have not reported their final figures of a concert:
     /// that every ticket which they were granted is sold or returned. The leader asks the regions
     /// for all unsold tickets of a concert that is being settled.
@@ -17,7 +40,28 @@ impl ReplicatedState {
     /// Removes the pools of a concert forever. Idempotent. Must precede the deletion of the
     /// concert's rows in the regions, which would otherwise be below their floors.
     pub fn remove_pools(&mut self, concert: &ConcertId, changes: &mut ChangeSet) {
+        changes.pools.extend(self.issuer.pools_of(*concert).map(|(id, _)| *id));
         self.apply_quota_command(&QuotaCommand::RemovePools { concert: *concert }, changes);
+    }
+
+    /// Creates the pools of a concert, unless it has them or had them.
+    pub(super) fn create_pools(&mut self, concert: &ConcertId) {
+        if self.has_pools(concert) {
+            return;
+        }
+        for (pool, total) in self.concerts.get(concert).into_iter().flat_map(|order| order.totals())
+        {
+            self.issuer.apply(&QuotaCommand::CreatePool { pool, total });
+        }
+    }
+
+    /// Creates the pools of all sales that may have begun. Restored arbiters do not know whether a
+    /// region has sold their tickets, so a write-off has to count them.
+    pub(super) fn create_needed_pools(&mut self, now: Timestamp) {
+        let needed = self.concerts.values().filter(|order| needs_pools(&order.definition, now));
+        for concert in needed.map(|order| order.concert).collect::<Vec<_>>() {
+            self.create_pools(&concert);
+        }
     }
 
     /// Gives the pools of a concert the totals of a new definition: all of them or none.
@@ -25,10 +69,14 @@ impl ReplicatedState {
         &mut self,
         concert: &ConcertId,
         definition: &ConcertDefinition,
+        now: Timestamp,
     ) -> Result<(), OperatorCommandRefused> {
         if self.issuer.is_removed(concert) {
             let removed = CommandRefused::PoolsRemoved(*concert);
             return Err(OperatorCommandRefused::Conflict(removed.to_string()));
+        }
+        if !self.has_pools(concert) && !needs_pools(definition, now) {
+            return Ok(());
         }
         let mut commands = Vec::new();
         for (pool, to) in tier_totals(*concert, definition) {

@@ -12,10 +12,10 @@ use serde::{Deserialize, Serialize, de::IgnoredAny};
 use sha2::{Digest, Sha256};
 use thiserror::Error;
 
-use super::{ChangeSet, CommandEffect, sold_tickets::SoldBefore};
+use super::{ChangeSet, CommandEffect, compression, sold_tickets::SoldBefore};
 use crate::{
     format_version::read_version,
-    limits::REQUESTS_REMEMBERED_MAX,
+    limits::{PLAIN_SNAPSHOT_CONCERTS_MAX, REQUESTS_REMEMBERED_MAX},
     log_entry::{
         ClusterBootstrap, EntryPayload, LogEntry, MemberAddress, OperatorRequest,
         OperatorRequestId, UnreadableEntry,
@@ -224,6 +224,13 @@ impl ReplicatedState {
         }
     }
 
+    /// A snapshot that is never compressed, for backups.
+    pub fn to_json(&self) -> Vec<u8> {
+        let snapshot = VersionedSnapshot { version: SNAPSHOT_VERSION, state: self };
+        // Serialising plain data with text keys into memory cannot fail.
+        serde_json::to_vec(&snapshot).unwrap_or_default()
+    }
+
     /// A request that was carried out and is still remembered.
     pub fn answered(&self, id: &OperatorRequestId) -> Option<&AnsweredRequest> {
         self.requests.get(id)
@@ -249,6 +256,10 @@ impl ReplicatedState {
         };
         if let Some(reserved) = named.iter().find(|region| region.as_str() == POOL) {
             return CommandOutcome::Refused(CommandRefused::NoSuchRegion(*reserved));
+        }
+        for pool in command.named_pools() {
+            self.create_pools(&pool.concert);
+            changes.pools.push(pool);
         }
         let outcome = self.issuer.apply(command);
         changes.record(command, &outcome);
@@ -337,12 +348,16 @@ impl StateMachine for ReplicatedState {
     }
 
     fn snapshot(&self) -> Vec<u8> {
-        let snapshot = VersionedSnapshot { version: SNAPSHOT_VERSION, state: self };
+        if self.concerts.len() <= PLAIN_SNAPSHOT_CONCERTS_MAX {
+            return self.to_json();
+        }
         // Serialising plain data with text keys into memory cannot fail.
-        serde_json::to_vec(&snapshot).unwrap_or_default()
+        compression::compress(&VersionedSnapshot { version: SNAPSHOT_VERSION, state: self })
+            .unwrap_or_default()
     }
 
     fn restore(&mut self, snapshot: &[u8]) -> Result<(), SnapshotError> {
+        let snapshot = &*compression::snapshot_json(snapshot)?;
         let version = read_version(snapshot)?;
         if version > SNAPSHOT_VERSION {
             return Err(SnapshotError::Version(version));

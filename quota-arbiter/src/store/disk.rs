@@ -18,7 +18,7 @@ use super::{
     DiskId, LogStore, LogStoreError, StoredRaftState, WriteBatch,
     history::{HistoryExtent, LogHistory},
 };
-use crate::limits::HISTORY_SIZE_DEFAULT_BYTES;
+use crate::limits::{DISK_CACHE_SIZE_BYTES, HISTORY_SIZE_DEFAULT_BYTES};
 
 pub(super) const ENTRIES: TableDefinition<'_, u64, &[u8]> = TableDefinition::new("entries");
 pub(super) const RECORDS: TableDefinition<'_, &str, &[u8]> = TableDefinition::new("records");
@@ -85,7 +85,7 @@ impl DiskStore {
         if !path.exists() {
             Self::create(path)?;
         }
-        Self::guarded(|| Database::open(path))
+        Self::guarded(|| Database::builder().set_cache_size(DISK_CACHE_SIZE_BYTES).open(path))
     }
 
     /// Creates an empty store under another name and renames it. A power failure in between must

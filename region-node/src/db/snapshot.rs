@@ -17,7 +17,7 @@ SELECT q.tier, q.granted, q.returned, q.held_in, q.released, q.sold, q.refunded,
        q.last_served_arrival_ms,
        coalesce(s.tickets, 0)::bigint AS sales_to_roll_up,
        (SELECT mode = 'arbiters' FROM region) AS has_arbiters,
-       CASE WHEN g.reported_at > now() - interval '10 seconds'
+       CASE WHEN (SELECT stock_confirmed_at FROM region) > now() - interval '10 seconds'
            THEN g.unsold_at_most END AS unsold_at_most, g.sold_out
 FROM quota q LEFT JOIN (SELECT tier, sum(tickets) AS tickets FROM sale_to_roll_up
                         WHERE concert_id = $1 GROUP BY tier) s

@@ -2,44 +2,87 @@
 //! pauses, closes, reopens and cancels concerts. New quota rows are empty; tickets arrive through
 //! grants. Idempotent.
 
-use crate::db::DbError;
 use crate::db::concerts::{self, PutConcertError};
+use crate::db::{DbError, holder};
 use crate::fencing::generations;
 use crate::fencing::services::RegionServices;
 use arbiter_api::ConcertOrder;
-use region_api::ConcertName;
-use std::collections::HashMap;
+use arbiter_api::concerts::needs_pools;
+use region_api::body::Checked as _;
+use region_api::{ConcertName, Timestamp};
+use std::time::Instant;
+
+use super::limits::{CONCERTS_TIME_MAX, QUEUES_PER_PAGE_MAX};
 
 /// Author of the changes in the database.
 const CHANGED_BY: &str = "arbiters";
 
-/// Orders that this session has applied. The arbiters send all of them after every change of one.
-pub(super) type AppliedOrders = HashMap<ConcertName, ConcertOrder>;
-
-/// Applies the orders that are new or have changed. An order that fails is logged and skipped.
+/// Applies the first orders of a page and returns their number. Leaves the others for the next
+/// exchange if tickets would have to wait too long. An order that is refused is logged and skipped.
 pub(super) async fn apply_orders(
     services: &RegionServices,
     shards: u16,
     orders: &[ConcertOrder],
-    applied: &mut AppliedOrders,
+) -> Result<usize, DbError> {
+    let began = Instant::now();
+    let existing = holder::existing_concerts(&services.db, orders).await?;
+    let is_new = |order: &ConcertOrder| {
+        !existing.contains(&order.concert)
+            && ConcertName::new(order.concert.as_str()).is_ok()
+            && order.definition.check().is_ok()
+            && has_only_a_definition(order)
+    };
+    let mut applied = 0;
+    for run in orders.chunk_by(|one, next| is_new(one) && is_new(next)) {
+        match run {
+            [order] if !is_new(order) => apply_or_skip(services, shards, order).await?,
+            new => holder::insert_concerts(&services.db, new, shards, CHANGED_BY).await?,
+        }
+        applied += run.len();
+        if began.elapsed() > CONCERTS_TIME_MAX {
+            break;
+        }
+    }
+    if orders.len() <= QUEUES_PER_PAGE_MAX {
+        create_queues(services, &orders[..applied]).await?;
+    }
+    Ok(applied)
+}
+
+/// Whether no operator has done anything to a concert but define it.
+fn has_only_a_definition(order: &ConcertOrder) -> bool {
+    let defined = ConcertOrder::new(order.concert, order.definition.clone());
+    *order == ConcertOrder { version: order.version, ..defined }
+}
+
+/// Creates the queues of sales that are open or near, so that the first buyers need not wait.
+async fn create_queues(services: &RegionServices, orders: &[ConcertOrder]) -> Result<(), DbError> {
+    let now = Timestamp::from_ms(crate::clock::now_ms());
+    let near = orders.iter().filter(|order| needs_pools(&order.definition, now));
+    for order in near.filter(|order| !order.has_ended(now)) {
+        let Ok(concert) = ConcertName::new(order.concert.as_str()) else { continue };
+        let Some(row) = concerts::load(&services.db, &concert).await? else { continue };
+        // Redis may be unavailable. The allocator or the first join creates the queue later.
+        if let Err(error) = generations::ensure(services, &row).await {
+            tracing::warn!(%error, concert.id = %concert, "quota.queue_not_ready");
+        }
+    }
+    Ok(())
+}
+
+async fn apply_or_skip(
+    services: &RegionServices,
+    shards: u16,
+    order: &ConcertOrder,
 ) -> Result<(), DbError> {
-    for order in orders {
-        let Ok(concert) = ConcertName::new(order.concert.as_str()) else {
-            tracing::error!(concert.id = %order.concert, "quota.concert_name_invalid");
-            continue;
-        };
-        if applied.get(&concert) == Some(order) {
-            continue;
-        }
-        match apply_order(services, shards, &concert, order).await {
-            Ok(()) => {
-                applied.insert(concert, order.clone());
-            }
-            Err(PutConcertError::Db(error)) => return Err(error),
-            Err(error) => {
-                tracing::error!(concert.id = %concert, %error, "quota.concert_refused")
-            }
-        }
+    let Ok(concert) = ConcertName::new(order.concert.as_str()) else {
+        tracing::error!(concert.id = %order.concert, "quota.concert_name_invalid");
+        return Ok(());
+    };
+    match apply_order(services, shards, &concert, order).await {
+        Ok(()) => {}
+        Err(PutConcertError::Db(error)) => return Err(error),
+        Err(error) => tracing::error!(concert.id = %concert, %error, "quota.concert_refused"),
     }
     Ok(())
 }
@@ -70,11 +113,7 @@ async fn apply_order(
         let mut definition = order.definition.clone();
         definition.concert = Some(concert.clone());
         definition.weights = None;
-        let row = concerts::define(&services.db, concert, &definition, shards, CHANGED_BY).await?;
-        // Redis may be unavailable. The allocator creates the queue later.
-        if let Err(error) = generations::ensure(services, &row).await {
-            tracing::warn!(%error, concert.id = %concert, "quota.queue_not_ready");
-        }
+        concerts::define(&services.db, concert, &definition, shards, CHANGED_BY).await?;
     }
     if order.paused != is_paused && !is_over {
         concerts::set_sale_paused(&services.db, concert, order.paused, CHANGED_BY).await?;

@@ -12,7 +12,7 @@
 use crate::catalog::ConcertCatalog;
 use crate::catalog::concert_view::ConcertView;
 use crate::db::DbError;
-use crate::db::holder::{RegionHolderState, pool_id};
+use crate::db::holder::pool_id;
 use crate::db::snapshot::QueueGeneration;
 use crate::db::waitlist;
 use crate::fencing::services::RegionServices;
@@ -27,6 +27,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 use super::limits::{HEAD_ENTRIES_MAX, SCAN_ENTRIES_MAX};
+use super::reported_pools::ReportedPools;
 
 /// Shortest interval for measuring a rate.
 const RATE_INTERVAL_MIN: Duration = Duration::from_millis(500);
@@ -40,6 +41,9 @@ pub(super) struct DemandMeter {
     rates: BTreeMap<PoolId, DemandRate>,
     /// Pools whose latest demand lacks the queue, because Redis could not be read.
     incomplete: BTreeSet<PoolId>,
+    /// Not even the active concerts could be read.
+    is_redis_away: bool,
+    measured_at: Option<Instant>,
 }
 
 /// Progress of the search for small quantities in a shard that does not advance.
@@ -92,40 +96,39 @@ impl TierQueue {
 }
 
 impl DemandMeter {
-    /// Returns the demand for every pool of the open concerts.
+    /// Returns the demand for the pools of open concerts in which buyers wait or have joined lately.
     pub(super) async fn measure(
         &mut self,
         services: &RegionServices,
         catalog: &ConcertCatalog,
-        holder_state: &RegionHolderState,
+        reported: &ReportedPools,
     ) -> Result<BTreeMap<PoolId, QueueDemand>, DbError> {
         let mut all = BTreeMap::new();
         // Without Redis, only the waitlists are reported.
         let active = services.queue.active_concerts().await;
-        let is_redis_away = active.is_err();
+        self.is_redis_away = active.is_err();
         let active = active.unwrap_or_default();
         self.incomplete.clear();
-        let views: Vec<_> = catalog.views().values().cloned().collect();
+        let since = self.measured_at.replace(Instant::now()).unwrap_or_else(Instant::now);
+        let is_busy =
+            |view: &ConcertView| view.waiting() > 0 || active.contains(&view.concert_id());
+        let views: Vec<_> =
+            catalog.views().values().filter(|view| is_busy(view)).cloned().collect();
         for view in views {
             if view.state(catalog.now_ms()) != ConcertState::Open {
                 continue;
             }
-            let is_quiet = view.waiting() == 0 && !active.contains(&view.concert_id());
-            let tier_queues = if is_quiet {
-                empty_tier_queues(&view)
-            } else {
-                self.measure_tiers(services, &view).await?
-            };
-            for (tier, tier_queue) in tier_queues {
+            for (tier, tier_queue) in self.measure_tiers(services, &view).await? {
                 let Some((name, _)) = view.tier(tier) else { continue };
                 let pool = pool_id(&view.parts().concert.concert, name)?;
-                if is_redis_away || tier_queue.is_incomplete {
+                if tier_queue.is_incomplete {
                     self.incomplete.insert(pool);
                 }
                 let queued = tier_queue.tickets.round() as u64;
-                let held_in =
-                    holder_state.stored.rows.get(&pool).map_or(0, |row| row.counters.held_in.get());
-                let rate_per_min = self.update_rate(pool, held_in + queued);
+                let requested = reported.earlier_counters(&pool).held_in.get();
+                let quiet = DemandRate { at: since, requested, per_min: 0.0 };
+                let held_in = reported.counters(&pool).held_in.get();
+                let rate_per_min = self.update_rate(pool, held_in + queued, quiet);
                 let now_ms = catalog.now_ms();
                 let waited_ms = tier_queue.first_ms.map_or(0, |at| now_ms.saturating_sub(at));
                 let head_quantities = tier_queue.head_quantities();
@@ -135,19 +138,20 @@ impl DemandMeter {
                 all.insert(pool, demand);
             }
         }
+        self.rates.retain(|pool, _| all.contains_key(pool));
         Ok(all)
     }
 
     /// Whether the latest demand for a pool lacks the queue. Its buyers may need every ticket.
     pub(super) fn is_incomplete(&self, pool: &PoolId) -> bool {
-        self.incomplete.contains(pool)
+        self.is_redis_away || self.incomplete.contains(pool)
     }
 
     /// Returns the requested tickets per minute. `requested` is the sum of held and queued tickets,
-    /// which grows only with new requests.
-    fn update_rate(&mut self, pool: PoolId, requested: u64) -> Tickets {
+    /// which grows only with new requests. A pool without a rate so far begins with `quiet`.
+    fn update_rate(&mut self, pool: PoolId, requested: u64, quiet: DemandRate) -> Tickets {
         let at = Instant::now();
-        let rate = self.rates.entry(pool).or_insert(DemandRate { at, requested, per_min: 0.0 });
+        let rate = self.rates.entry(pool).or_insert(quiet);
         let elapsed = at.duration_since(rate.at);
         if elapsed >= RATE_INTERVAL_MIN {
             let new = requested.saturating_sub(rate.requested) as f64;

@@ -25,8 +25,8 @@ pub(super) const REQUESTED_REPORT_GAP: Duration = Duration::from_millis(50);
 /// How often the time of the last contact is stored, for the status and for nodes that wait for a
 /// contact after their start.
 pub(super) const CONTACT_STORE_INTERVAL: Duration = Duration::from_secs(2);
-/// How often unchanged stock of other regions is stored, so that it counts as fresh.
-pub(super) const STOCK_STORE_INTERVAL: Duration = Duration::from_secs(2);
+/// How often the stock of other regions is confirmed, so that it counts as fresh.
+pub(super) const STOCK_CONFIRM_INTERVAL: Duration = Duration::from_secs(2);
 /// How often a node that does not sync reads the registration and tries to take over.
 pub(super) const IDLE_READ_INTERVAL: Duration = Duration::from_secs(1);
 /// First delay after a failed exchange. It doubles with each failure.
@@ -52,3 +52,15 @@ pub(super) const VITALS_SLOW_INTERVAL: Duration = Duration::from_secs(10);
 pub(super) const PROVIDER_CHECK_INTERVAL: Duration = Duration::from_secs(30);
 /// Failed calls to the provider in the period of rates below which there is no alarm.
 pub(super) const PROVIDER_FAILURES_MIN: u64 = 3;
+
+/// Time for changed concerts in one exchange. The grants in the same answer wait meanwhile.
+pub(super) const CONCERTS_TIME_MAX: Duration = Duration::from_millis(200);
+/// Largest page of concerts whose queues are created at once. Each shard costs a write to disk in
+/// PostgreSQL and in Redis, so imported concerts get theirs when they need them.
+pub(super) const QUEUES_PER_PAGE_MAX: usize = 8;
+/// Concerts without waiting buyers whose tickets move in one exchange, each in a transaction.
+pub(super) const QUIET_MOVES_MAX: usize = 50;
+/// How often the newest ledger rows are read again, for transactions that committed late.
+pub(super) const LEDGER_RECHECK_INTERVAL: Duration = Duration::from_secs(1);
+/// Concerts whose counters are read then without a sign of a change: 3,000 in a minute.
+pub(super) const SWEPT_CONCERTS_MAX: usize = 50;

@@ -2,6 +2,9 @@
 //!
 //! - [`arbiter_lease`]: what every task of this node knows about the registration.
 //! - `sync`: the background task. `arbiter_client`: its HTTPS client.
+//! - `pool_exchange`: the task's work on pools, for which it has the next three modules.
+//! - `reported_pools`: the changes that the task reports. `ledger_watch`: how it finds them.
+//! - `pending_slices`: the grants and returns that it still has to carry out.
 //! - `demand`: what the task reports and returns. `concerts`: definitions that it copies.
 //! - `vitals`: a second task, which serves the arbiters' console.
 //!
@@ -13,7 +16,11 @@ mod arbiter_client;
 pub mod arbiter_lease;
 mod concerts;
 mod demand;
+mod ledger_watch;
 mod limits;
+mod pending_slices;
+mod pool_exchange;
+mod reported_pools;
 mod sync;
 mod vitals;
 

@@ -6,24 +6,28 @@
 //! contain cumulative counters and every change is checked in its transaction. The other nodes read
 //! the registration from the database.
 //!
+//! Reports and answers contain only the pools that changed, see [`arbiter_api::changes`]. A new
+//! session or registration reads and reports all pools and gets all of them answered, so every
+//! counter is compared with its floor.
+//!
 //! Invariants: only committed data is reported, and the state is read again before a reply is
 //! applied.
 
 use crate::allocator::AllocatorState;
 use crate::catalog::ConcertCatalog;
 use crate::config::ArbiterClientConfig;
-use crate::db::holder::{self, ActionResult, HolderError, RegionHolderState, WriteOffs};
+use crate::db::holder::{
+    self, ActionResult, ConcertsCursor, HolderError, RegionHolderState, WriteOffs,
+};
 use crate::db::{DbError, DedicatedConnection, db_fail_point};
 use crate::fencing::services::{RegionServices, RegionServicesError};
 use arbiter_api::limits::WAIT_MS_MAX;
-use arbiter_api::{PoolStock, SyncBody, SyncReply};
+use arbiter_api::{ChangeSpan, ConcertOrder, PoolStock, SyncBody, SyncReply};
 use metrics::{counter, gauge};
 use quota_protocol::holder::{HaltReason, RegistrationStep};
-use quota_protocol::message::{CurrentRegistration, PoolReport, QueueDemand};
+use quota_protocol::message::CurrentRegistration;
 use quota_protocol::wire::{RegisterRequest, RegisterResponse, SyncRequest, WireError};
-use quota_protocol::{
-    ActionEffect, ActionRefused, GrantUpdate, PoolId, RegionReport, SliceCounters,
-};
+use quota_protocol::{ActionEffect, GrantUpdate, PoolId, RegionReport};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -31,12 +35,13 @@ use tokio_util::sync::CancellationToken;
 
 use super::arbiter_client::{ArbiterClient, ArbiterClientError};
 use super::arbiter_lease::ArbiterLinkStatus;
-use super::concerts::{self, AppliedOrders};
-use super::demand::{DemandMeter, returnable_tickets};
+use super::concerts;
 use super::limits::{
     ASSIGNED_CALLS_HEARTBEATS, BACKOFF_MAX, BACKOFF_MIN, CONTACT_STORE_INTERVAL, HEARTBEAT_MAX,
-    HEARTBEAT_MIN, IDLE_READ_INTERVAL, REPORT_GAP_MIN, REQUESTED_REPORT_GAP, STOCK_STORE_INTERVAL,
+    HEARTBEAT_MIN, IDLE_READ_INTERVAL, REPORT_GAP_MIN, REQUESTED_REPORT_GAP,
+    STOCK_CONFIRM_INTERVAL,
 };
+use super::pool_exchange::PoolExchange;
 
 /// Advisory lock of the syncing node. The number is arbitrary.
 const SYNC_LOCK: i64 = 0x626f_786f_6666_0004;
@@ -85,7 +90,7 @@ pub async fn run(context: SyncContext, shutdown: CancellationToken) {
                 Some(session) => session.exchange().await,
                 None => {
                     let services = &context.services;
-                    services.arbiter_lease.update(holder::read(&services.db).await?);
+                    services.arbiter_lease.update(holder::read_registration(&services.db).await?);
                     session = SyncSession::try_start(&context).await?;
                     Ok(if session.is_some() { Duration::ZERO } else { IDLE_READ_INTERVAL })
                 }
@@ -145,10 +150,12 @@ struct SyncSession<'a> {
     /// The advisory lock lasts as long as this connection.
     lock: DedicatedConnection,
     client: ArbiterClient,
-    demand_meter: DemandMeter,
-    /// Version of the applied concert definitions.
-    concerts_version: u64,
-    applied_orders: AppliedOrders,
+    /// `None` until the first report after a check of the registration.
+    pools: Option<PoolExchange>,
+    /// The registration has seeds for concerts that have not arrived yet.
+    lacks_seeded_concerts: bool,
+    /// The latest answer had concerts, so more may follow.
+    has_more_concerts: bool,
     /// Whether the region drains, as stored by this session.
     draining: Option<bool>,
     /// The registration must be checked before the next report.
@@ -156,7 +163,7 @@ struct SyncSession<'a> {
     heartbeat: Duration,
     sent_at: Instant,
     contact_at: Option<Instant>,
-    stock: (BTreeMap<PoolId, PoolStock>, Option<Instant>),
+    stock_confirmed_at: Option<Instant>,
     idle_rounds: u32,
 }
 
@@ -177,15 +184,15 @@ impl<'a> SyncSession<'a> {
             services: &context.services,
             lock,
             client,
-            demand_meter: DemandMeter::default(),
-            concerts_version: 0,
-            applied_orders: AppliedOrders::default(),
+            pools: None,
+            lacks_seeded_concerts: false,
+            has_more_concerts: false,
             draining: None,
             must_check_registration: true,
             heartbeat: Duration::from_secs(1),
             sent_at: Instant::now(),
             contact_at: None,
-            stock: (BTreeMap::new(), None),
+            stock_confirmed_at: None,
             idle_rounds: 0,
         }))
     }
@@ -205,17 +212,25 @@ impl<'a> SyncSession<'a> {
         }
         self.sent_at = Instant::now();
         let changed = if self.must_check_registration {
+            self.pools = None;
             self.check_registration(state).await?
         } else {
-            self.report(state).await?
+            let mut pools = match self.pools.take() {
+                Some(pools) => pools,
+                None => PoolExchange::start(&self.services.db).await?,
+            };
+            let changed = self.report(&mut pools).await;
+            self.pools = Some(pools);
+            changed?
         };
         let passed = self.sent_at.elapsed();
         let pause = if changed { REPORT_GAP_MIN } else { self.heartbeat };
         Ok(pause.saturating_sub(passed).max(if changed { REPORT_GAP_MIN } else { Duration::ZERO }))
     }
 
+    /// Reads the state without its rows, and passes it on to the node's other tasks.
     async fn load_state(&self) -> Result<RegionHolderState, SyncError> {
-        let state = holder::read(&self.services.db).await?;
+        let state = holder::read_registration(&self.services.db).await?;
         let arbiter_lease = &self.services.arbiter_lease;
         arbiter_lease.update(state.clone());
         gauge!("boxoffice_quota_halted")
@@ -243,7 +258,10 @@ impl<'a> SyncSession<'a> {
         let waiting_buyers = Some(self.context.catalog.waiting());
         SyncBody {
             sync,
-            concerts_version: self.concerts_version,
+            report_span: None,
+            answer_cursor: None,
+            concerts_incarnation: state.concerts_cursor.incarnation,
+            concerts_version: state.concerts_cursor.version,
             wait_ms,
             provider_calls,
             waiting_buyers,
@@ -252,28 +270,21 @@ impl<'a> SyncSession<'a> {
 
     /// Sends a heartbeat with a report. The arbiters answer when they have changes. Stops waiting
     /// if this region requests a new report.
-    async fn report(&mut self, state: RegionHolderState) -> Result<bool, SyncError> {
-        let demands =
-            self.demand_meter.measure(self.services, &self.context.catalog, &state).await?;
-        let Some(mut report) =
-            state.holder().report(|pool| demands.get(pool).cloned().unwrap_or_default())
-        else {
+    async fn report(&mut self, pools: &mut PoolExchange) -> Result<bool, SyncError> {
+        let state = pools.read_changes(self.services, &self.context.catalog).await?;
+        let Some((report, span)) = pools.next_report(&state) else {
             self.must_check_registration = true;
             return Ok(true);
         };
-        // Pools without a grant have no row, but may have a queue.
-        for (pool, demand) in &demands {
-            if !state.stored.rows.contains_key(pool) && *demand != QueueDemand::default() {
-                report.pools.push(PoolReport {
-                    pool: *pool,
-                    counters: SliceCounters::ZERO,
-                    demand: demand.clone(),
-                });
-            }
-        }
         db_fail_point!("quota.before_report");
-        let wait_ms = (self.heartbeat.as_millis() as u64).min(WAIT_MS_MAX);
-        let body = self.request_body(&state, Some(report), wait_ms);
+        let may_wait = span.is_last && !pools.has_backlog();
+        let wait_ms =
+            if may_wait { (self.heartbeat.as_millis() as u64).min(WAIT_MS_MAX) } else { 0 };
+        let body = SyncBody {
+            report_span: Some(span),
+            answer_cursor: pools.answer_cursor(),
+            ..self.request_body(&state, Some(report), wait_ms)
+        };
         let gap = REQUESTED_REPORT_GAP.saturating_sub(self.sent_at.elapsed());
         let services = self.services;
         let report_requested = async {
@@ -282,10 +293,13 @@ impl<'a> SyncSession<'a> {
         };
         let reply = tokio::select! {
             reply = self.client.sync(&body) => reply?,
-            () = report_requested => return Ok(true),
+            // A region that catches up gets its answer at once, and would otherwise repeat the page.
+            () = report_requested, if may_wait && !self.has_more_concerts => return Ok(true),
         };
         counter!("boxoffice_quota_syncs_total").increment(1);
-        self.handle_reply(reply, &demands).await
+        pools.acknowledge(reply.report_cursor);
+        let is_reported = span.is_last && reply.report_cursor == Some(span.end());
+        self.handle_reply(reply, &state, pools, is_reported).await
     }
 
     /// Applies a reply: concerts, then grants, then requests for returns. Returns whether to report
@@ -293,9 +307,12 @@ impl<'a> SyncSession<'a> {
     async fn handle_reply(
         &mut self,
         reply: SyncReply,
-        demands: &BTreeMap<PoolId, QueueDemand>,
+        sent: &RegionHolderState,
+        pools: &mut PoolExchange,
+        is_reported: bool,
     ) -> Result<bool, SyncError> {
-        let (registration, grants) = self.apply_general_part(reply).await?;
+        let span = reply.answer_span;
+        let (registration, answered) = self.apply_general_part(reply, sent).await?;
         let state = self.load_state().await?;
         match state.holder().next_registration_step(&registration) {
             RegistrationStep::Registered => {}
@@ -314,26 +331,25 @@ impl<'a> SyncSession<'a> {
             }
         }
         self.note_contact().await?;
+        let (state, grants) = pools.next_moves(&self.services.db, answered).await?;
         let result = match holder::deliver(&self.services.db, &state, &grants, self.services).await
         {
             Ok(ActionResult { effect: ActionEffect::Halted(reason), .. }) => {
                 self.log_halt(&reason).await?;
                 return Ok(false);
             }
+            // The grant stays pending. A halted concert must not stop the exchange for the others.
+            Err(HolderError::Db(DbError::Halted { .. })) => ActionEffect::Unchanged.into(),
             other => other?,
         };
         let mut changed = result.effect == ActionEffect::Changed;
         if changed {
             self.note_commits(&result);
             self.services.stock_returned.notify_one();
-            let granted = |state: &RegionHolderState| -> u64 {
-                state.stored.rows.values().map(|row| row.counters.granted.get()).sum()
-            };
-            let new = granted(&self.load_state().await?).saturating_sub(granted(&state));
-            counter!("boxoffice_quota_granted_tickets_total").increment(new);
         }
-        changed |= self.return_tickets(&grants, demands).await?;
-        Ok(changed)
+        changed |= pools.return_tickets(self.services, &state, &grants).await?;
+        pools.finish_moves(span, changed);
+        Ok(changed || self.has_more_concerts || !is_reported || !span.is_last)
     }
 
     /// Applies the parts of a reply that do not depend on the registration. Returns the
@@ -341,6 +357,7 @@ impl<'a> SyncSession<'a> {
     async fn apply_general_part(
         &mut self,
         reply: SyncReply,
+        sent: &RegionHolderState,
     ) -> Result<(CurrentRegistration, GrantUpdate), SyncError> {
         let (registration, grants) = reply.sync.into_parts()?;
         self.heartbeat =
@@ -361,17 +378,42 @@ impl<'a> SyncSession<'a> {
             }
             self.draining = Some(reply.draining);
         }
-        if let Some(orders) = &reply.concerts {
-            let applied = &mut self.applied_orders;
-            concerts::apply_orders(self.services, self.context.shards, orders, applied).await?;
-        }
-        self.concerts_version = reply.concerts_version;
-        let fresh = self.stock.1.is_some_and(|at| at.elapsed() < STOCK_STORE_INTERVAL);
-        if !fresh || self.stock.0 != reply.stock {
-            holder::store_global_stock(&self.services.db, &reply.stock).await?;
-            self.stock = (reply.stock, Some(Instant::now()));
+        let orders = reply.concerts.unwrap_or_default();
+        self.has_more_concerts = !orders.is_empty();
+        let version = self.store_concerts(&orders).await?.unwrap_or(reply.concerts_version);
+        self.store_stock(&reply.stock, reply.answer_span).await?;
+        // Comes last, because the stock of these concerts is not sent again either.
+        let cursor = ConcertsCursor { incarnation: registration.incarnation, version };
+        if cursor != sent.concerts_cursor || self.has_more_concerts {
+            holder::store_concerts_cursor(&self.services.db, cursor).await?;
         }
         Ok((registration, grants))
+    }
+
+    /// Stores a page of concerts. If time runs out before its end, returns the version reached.
+    async fn store_concerts(&self, orders: &[ConcertOrder]) -> Result<Option<u64>, SyncError> {
+        if orders.is_empty() {
+            return Ok(None);
+        }
+        let applied = concerts::apply_orders(self.services, self.context.shards, orders).await?;
+        Ok(orders[..applied].last().map(|last| last.version).filter(|_| applied < orders.len()))
+    }
+
+    async fn store_stock(
+        &mut self,
+        stock: &BTreeMap<PoolId, PoolStock>,
+        span: ChangeSpan,
+    ) -> Result<(), SyncError> {
+        if !stock.is_empty() {
+            holder::store_global_stock(&self.services.db, stock).await?;
+        }
+        let is_due =
+            self.stock_confirmed_at.is_none_or(|at| at.elapsed() >= STOCK_CONFIRM_INTERVAL);
+        if span.is_last && is_due {
+            holder::confirm_global_stock(&self.services.db).await?;
+            self.stock_confirmed_at = Some(Instant::now());
+        }
+        Ok(())
     }
 
     /// Stores new write-offs. Before the concerts of a reply: a region that starts again must know
@@ -396,53 +438,6 @@ impl<'a> SyncSession<'a> {
         Ok(())
     }
 
-    /// Returns the requested tickets that the region can spare. The return is committed before it
-    /// is reported.
-    async fn return_tickets(
-        &mut self,
-        grants: &GrantUpdate,
-        demands: &BTreeMap<PoolId, QueueDemand>,
-    ) -> Result<bool, SyncError> {
-        let mut changed = false;
-        let state = holder::read(&self.services.db).await?;
-        for slice in &grants.slices {
-            let Some(row) = state.stored.rows.get(&slice.pool) else { continue };
-            let requested = slice.return_up_to.saturating_sub(row.counters.returned).get();
-            if requested == 0 {
-                continue;
-            }
-            // A draining region keeps the tickets for its queue, also while it cannot read that.
-            if self.draining == Some(true) && self.demand_meter.is_incomplete(&slice.pool) {
-                continue;
-            }
-            let nothing = QueueDemand::default();
-            let demand = demands.get(&slice.pool).unwrap_or(&nothing);
-            let returnable = returnable_tickets(row.counters.available().get(), demand);
-            let Ok(tickets) = quota_protocol::Tickets::new(requested.min(returnable)) else {
-                continue;
-            };
-            if tickets.is_zero() {
-                continue;
-            }
-            match holder::return_tickets(&self.services.db, &slice.pool, tickets, self.services)
-                .await
-            {
-                Ok(result) => {
-                    self.note_commits(&result);
-                    counter!("boxoffice_quota_returned_tickets_total").increment(tickets.get());
-                    changed = true;
-                }
-                // A buyer got the tickets first, or the concert is halted.
-                Err(
-                    HolderError::Refused(ActionRefused::TooFew(_))
-                    | HolderError::Db(DbError::Halted { .. }),
-                ) => {}
-                Err(error) => return Err(error.into()),
-            }
-        }
-        Ok(changed)
-    }
-
     fn note_commits(&self, result: &ActionResult) {
         for (concert_id, commit_seq) in &result.commits {
             self.services.note_commit_seq(*concert_id, *commit_seq);
@@ -452,8 +447,8 @@ impl<'a> SyncSession<'a> {
     /// Reads the registration at the arbiters. Registers this database if necessary.
     async fn check_registration(&mut self, state: RegionHolderState) -> Result<bool, SyncError> {
         let reply = self.client.sync(&self.request_body(&state, None, 0)).await?;
-        let (registration, _) = self.apply_general_part(reply).await?;
-        let mut state = self.load_state().await?;
+        let (registration, _) = self.apply_general_part(reply, &state).await?;
+        let state = self.load_state().await?;
         match state.holder().next_registration_step(&registration) {
             RegistrationStep::Registered => {
                 self.must_check_registration = false;
@@ -472,22 +467,28 @@ impl<'a> SyncSession<'a> {
             RegistrationStep::Register => {
                 if state.stored.incarnation < registration.incarnation {
                     holder::observe(&self.services.db, registration.incarnation).await?;
-                    state = self.load_state().await?;
                 }
             }
         }
+        if self.lacks_seeded_concerts && self.has_more_concerts {
+            return Ok(true);
+        }
+        self.register(&registration).await
+    }
+
+    /// Registers this database with all its rows.
+    async fn register(&mut self, registration: &CurrentRegistration) -> Result<bool, SyncError> {
+        let state = holder::read(&self.services.db).await?;
         db_fail_point!("quota.before_register");
-        let register = RegisterRequest::new(state.holder().registration_request(&registration));
+        let register = RegisterRequest::new(state.holder().registration_request(registration));
         match self.client.register(&register).await?.answer {
             RegisterResponse::Registered(registered) => {
                 let result = match holder::adopt(&self.services.db, &registered).await {
-                    // Its concert is missing here. Version 0 requests all concerts with the next
-                    // exchange.
+                    // The same request gets the same seeds once all concerts have arrived.
                     Err(HolderError::UnknownPool(pool)) => {
-                        tracing::warn!(%pool, "quota.seeded_pool_unknown");
-                        self.concerts_version = 0;
-                        self.applied_orders.clear();
-                        return Ok(false);
+                        tracing::info!(%pool, "quota.seeded_pool_unknown");
+                        self.lacks_seeded_concerts = true;
+                        return Ok(self.has_more_concerts);
                     }
                     other => other?,
                 };

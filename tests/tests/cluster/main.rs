@@ -13,6 +13,7 @@ mod commands;
 mod drill;
 mod growth;
 mod lost_region;
+mod many_pools;
 mod operations_guide;
 mod payment_pace;
 mod stolen_node;

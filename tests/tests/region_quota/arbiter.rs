@@ -2,7 +2,10 @@
 //! make it drop, repeat and delay messages, be unreachable, and order grants and returns. A second
 //! address redirects to the first.
 
-use arbiter_api::{ConcertOrder, PoolStock, RegisterReply, ReplyMeta, SyncBody, SyncReply};
+use arbiter_api::{
+    ChangeCursor, ChangeLog, ConcertOrder, PoolStock, RegisterReply, ReplyMeta, SpanOrder,
+    SyncBody, SyncReply,
+};
 use axum::extract::State as Shared;
 use axum::response::{IntoResponse, Response};
 use axum::routing::post;
@@ -12,8 +15,8 @@ use quota_protocol::command::{CommandOutcome, CommandRefused};
 use quota_protocol::holder::HaltReason;
 use quota_protocol::invariant::{invariant_agreement, invariant_conservation};
 use quota_protocol::issuer::ReportedChanges;
-use quota_protocol::message::RegionReport;
-use quota_protocol::sold_out::{self, PoolAvailability};
+use quota_protocol::message::{RegionReport, SliceGrant};
+use quota_protocol::sold_out;
 use quota_protocol::wire::{RegisterRequest, RegisterResponse, SyncResponse};
 use quota_protocol::{Issuer, PoolId, QuotaCommand, RegionId, SliceCounters, Tickets};
 use region_api::Timestamp;
@@ -46,6 +49,20 @@ pub(crate) struct ArbiterState {
     pub(crate) heard: u64,
     concerts: Vec<ConcertOrder>,
     concerts_version: u64,
+    report_cursor: Option<ChangeCursor>,
+    answers: AnswerTable,
+}
+
+/// The rows of answers. Each change is sent until the region has it, and no longer.
+struct AnswerTable {
+    rows: BTreeMap<PoolId, (Option<SliceGrant>, PoolStock)>,
+    changes: ChangeLog<PoolId>,
+}
+
+impl Default for AnswerTable {
+    fn default() -> Self {
+        Self { rows: BTreeMap::new(), changes: ChangeLog::new(rand::random()) }
+    }
 }
 
 #[derive(Clone)]
@@ -202,7 +219,18 @@ impl TestArbiter {
 impl ArbiterState {
     fn take(&mut self, body: &SyncBody) {
         self.heard += 1;
-        let Ok(Some(report)) = body.sync.clone().into_report() else { return };
+        let Ok(Some(mut report)) = body.sync.clone().into_report() else { return };
+        let span = body.report_span.unwrap();
+        match span.order(self.report_cursor) {
+            SpanOrder::Late | SpanOrder::Gap => return,
+            SpanOrder::First => {}
+            SpanOrder::Next => {
+                let mut rows = self.reports.remove(&report.region).unwrap().pools;
+                rows.retain(|row| report.pools.iter().all(|new| new.pool != row.pool));
+                report.pools.extend(rows);
+            }
+        }
+        self.report_cursor = Some(span.end());
         let ReportedChanges { returns: mut commands, floors: heard } =
             self.issuer.read_report(&report);
         commands.push(QuotaCommand::RaiseFloors { updates: heard });
@@ -212,23 +240,36 @@ impl ArbiterState {
         self.reports.insert(report.region, report);
     }
 
-    fn reply(&self, known: u64) -> SyncReply {
+    fn note_changes(&mut self) {
         let asked = |pool: &PoolId| self.asks.get(pool).copied().unwrap_or_default();
-        let stock = |pool: &PoolId| match sold_out::pool_availability(&self.issuer, pool) {
-            Some(PoolAvailability::MayBecomeAvailable { at_most }) => {
-                PoolStock { unsold_at_most: at_most, sold_out: false }
+        let slices = self.issuer.grant_update(&east(), asked).map(|update| update.slices);
+        for (id, pool) in self.issuer.pools() {
+            let slice = slices.iter().flatten().find(|slice| slice.pool == *id).cloned();
+            let row = (slice, sold_out::availability_of(&self.issuer, pool).into());
+            if self.answers.rows.insert(*id, row.clone()) != Some(row) {
+                self.answers.changes.note(*id);
             }
-            _ => PoolStock { unsold_at_most: Tickets::ZERO, sold_out: true },
-        };
+        }
+    }
+
+    fn reply(&mut self, body: &SyncBody) -> SyncReply {
+        self.note_changes();
+        let (known, rows) = (body.concerts_version, &self.answers.rows);
+        // Pages of one pool, so that a concert with two tiers needs several.
+        let (answer_span, mut pools) = self.answers.changes.page(body.answer_cursor, 1);
+        let mut sync = SyncResponse::new(&self.issuer.current_registration(&east()), None);
+        sync.slices = pools.iter().filter_map(|pool| rows[pool].0.clone()).collect();
+        if known != self.concerts_version {
+            pools = rows.keys().copied().collect();
+        }
         SyncReply {
             meta: meta(),
-            sync: SyncResponse::new(
-                &self.issuer.current_registration(&east()),
-                self.issuer.grant_update(&east(), asked),
-            ),
+            sync,
+            answer_span,
+            report_cursor: self.report_cursor,
             heartbeat_ms: 100,
             draining: self.draining,
-            stock: self.issuer.pools().keys().map(|pool| (*pool, stock(pool))).collect(),
+            stock: pools.iter().map(|pool| (*pool, rows[pool].1)).collect(),
             write_offs: BTreeMap::new(),
             concerts_version: self.concerts_version,
             concerts: (known != self.concerts_version).then(|| self.concerts.clone()),
@@ -238,7 +279,12 @@ impl ArbiterState {
 
     fn has_news(&self, body: &SyncBody) -> bool {
         let reported = |pool: &PoolId| {
-            body.sync.pools.iter().find(|row| row.pool == *pool).map(|row| row.counters)
+            self.reports
+                .get(&east())?
+                .pools
+                .iter()
+                .find(|row| row.pool == *pool)
+                .map(|row| row.counters)
         };
         let higher = self.issuer.pools().keys().any(|pool| {
             let row = reported(pool).unwrap_or_default();
@@ -273,7 +319,7 @@ async fn sync(Shared(arbiter): Shared<TestArbiter>, Json(body): Json<SyncBody>) 
         tokio::time::sleep(Duration::from_millis(rand::random::<u64>() % 60)).await;
     }
     // A reply that was made before the report was handled arrives like one that was overtaken.
-    let early = arbiter.state.lock().reply(body.concerts_version);
+    let early = arbiter.state.lock().reply(&body);
     for _ in 0..=u32::from(happens_randomly(twice)) {
         arbiter.state.lock().take(&body);
     }
@@ -284,11 +330,7 @@ async fn sync(Shared(arbiter): Shared<TestArbiter>, Json(body): Json<SyncBody>) 
     if arbiter.state.lock().away || happens_randomly(lost_out) {
         return lost_message();
     }
-    let reply = if happens_randomly(late) {
-        early
-    } else {
-        arbiter.state.lock().reply(body.concerts_version)
-    };
+    let reply = if happens_randomly(late) { early } else { arbiter.state.lock().reply(&body) };
     Json(reply).into_response()
 }
 

@@ -172,7 +172,7 @@ async fn a_tier_is_shown_as_sold_out_only_while_the_arbiters_confirm_it() {
         .client()
         .await
         .unwrap()
-        .batch_execute("UPDATE global_stock SET reported_at = now() - interval '1 minute'")
+        .batch_execute("UPDATE region SET stock_confirmed_at = now() - interval '1 minute'")
         .await
         .unwrap();
     wait_until("none here", || async { availability() == TierAvailability::NoneHere }).await;

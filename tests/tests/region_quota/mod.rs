@@ -6,6 +6,7 @@ mod arbiter_sync;
 mod certificates;
 mod conformance;
 mod crash_points;
+mod new_concerts;
 mod operators;
 mod outages;
 mod region;

@@ -5,7 +5,7 @@
 //! overwrites an existing row. A transaction that waited for a concert lock fails if the database
 //! was registered again or halted in the meantime.
 
-use super::{ActionResult, HolderError, RegionHolderState, find_tier, read, read_in};
+use super::{ActionResult, HolderError, RegionHolderState, find_tier, read_in, read_registration};
 use crate::db::concert_lock::{self, FencingSource, FencingToken};
 use crate::db::{Db, DbError, db_fail_point, execute, query_one, to_i64, to_u64};
 use arbiter_api::PoolStock;
@@ -17,8 +17,8 @@ use quota_protocol::{
 use std::collections::BTreeMap;
 
 /// Applies grants. They only increase. If a counter is below its floor, the database is halted.
-/// Grants for unknown pools are skipped, because the arbiters repeat them. `state` is a recent
-/// read.
+/// Grants for unknown pools are skipped, and the caller tries them again later. `state` is a recent
+/// read of the update's concerts.
 pub async fn deliver(
     db: &Db,
     state: &RegionHolderState,
@@ -238,13 +238,23 @@ pub async fn store_global_stock(
 }
 
 const STORE_GLOBAL_STOCK: &str = "
-INSERT INTO global_stock (concert_id, tier, unsold_at_most, sold_out)
-SELECT c.concert_id, t.tier, s.unsold, s.sold_out
+INSERT INTO global_stock AS g (concert_id, tier, unsold_at_most, sold_out)
+SELECT t.concert_id, t.tier, s.unsold, s.sold_out
 FROM unnest($1::text[], $2::text[], $3::bigint[], $4::boolean[]) s (concert, name, unsold, sold_out)
-JOIN concert c ON c.concert = s.concert
-JOIN tier t ON t.concert_id = c.concert_id AND t.name = s.name
+CROSS JOIN LATERAL (
+    SELECT concert_id, tier FROM tier
+    WHERE concert_id = (SELECT concert_id FROM concert WHERE concert = s.concert) AND name = s.name
+    LIMIT 1
+) t
 ON CONFLICT (concert_id, tier) DO UPDATE SET unsold_at_most = excluded.unsold_at_most,
-    sold_out = excluded.sold_out, reported_at = excluded.reported_at";
+    sold_out = excluded.sold_out
+WHERE (g.unsold_at_most, g.sold_out) <> (excluded.unsold_at_most, excluded.sold_out)";
+
+/// Records that the stored stock of all regions is up to date. It counts for some seconds.
+pub async fn confirm_global_stock(db: &Db) -> Result<(), DbError> {
+    db.execute("UPDATE region SET stock_confirmed_at = now()", &[]).await?;
+    Ok(())
+}
 
 /// Stores whether the region drains, for all its nodes. Returns whether that has changed.
 pub async fn store_draining(db: &Db, draining: bool) -> Result<bool, DbError> {
@@ -255,5 +265,5 @@ pub async fn store_draining(db: &Db, draining: bool) -> Result<bool, DbError> {
 /// Stores the time of a successful contact with the arbiters.
 pub async fn note_contact(db: &Db) -> Result<RegionHolderState, DbError> {
     db.execute("UPDATE region SET last_contact_at = clock_timestamp()", &[]).await?;
-    read(db).await
+    read_registration(db).await
 }

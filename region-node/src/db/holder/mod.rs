@@ -10,18 +10,21 @@
 //! for the protocol.
 
 mod arbiter_messages;
+mod new_concerts;
 mod return_tickets;
 mod write_offs;
 
 pub use arbiter_messages::{
-    adopt, deliver, halt, note_contact, observe, store_draining, store_global_stock,
+    adopt, confirm_global_stock, deliver, halt, note_contact, observe, store_draining,
+    store_global_stock,
 };
+pub use new_concerts::{ConcertsCursor, existing_concerts, insert_concerts, store_concerts_cursor};
 pub use return_tickets::return_tickets;
 use write_offs::read_write_offs;
 pub use write_offs::{WriteOffs, store_write_offs};
 
 use super::statements::statements;
-use super::{Db, DbError, ReadColumns as _, query, query_opt, to_u64};
+use super::{Db, DbError, ReadColumns as _, query, query_opt, to_i64, to_u64};
 use deadpool_postgres::GenericClient;
 use quota_protocol::holder::{HaltReason, HaltRecord, SliceRow, StoredHolder, StoredRegistration};
 use quota_protocol::{
@@ -29,6 +32,7 @@ use quota_protocol::{
     RegionId, SliceCounters, Tickets, TierId,
 };
 use region_api::{ConcertName, TierName};
+use std::collections::{BTreeMap, BTreeSet};
 use tokio_postgres::Row;
 
 /// Why an action of the protocol failed.
@@ -81,7 +85,7 @@ impl From<ActionEffect> for ActionResult {
 /// The stored state of the protocol, with its times.
 #[derive(Debug, Clone)]
 pub struct RegionHolderState {
-    /// Input of `quota_protocol::Holder`.
+    /// Input of `quota_protocol::Holder`. Has only the rows that were asked for.
     pub stored: StoredHolder,
     /// Why this database was halted, as an instruction for the operator.
     pub halted_text: Option<String>,
@@ -91,6 +95,8 @@ pub struct RegionHolderState {
     pub last_contact_ms: Option<u64>,
     /// The latest write-off of each region that had one, this one included.
     pub write_offs: WriteOffs,
+    /// The changes of concerts that this database has.
+    pub concerts_cursor: ConcertsCursor,
     /// The database's clock, in milliseconds since 1970.
     pub now_ms: u64,
 }
@@ -103,18 +109,22 @@ impl RegionHolderState {
 }
 
 statements! {
-    /// One row per quota row with a grant, each with the columns of the region. Without grants, one
-    /// row without a concert.
+    /// One row per quota row with a grant, each with the columns of the region. Without such rows,
+    /// one row without a concert. The parameter names the concerts; `NULL` means all.
     STORED finds ["sale_to_roll_up_pkey(concert_id)"] = "
 SELECT r.region, (SELECT database_identity()) AS identity, r.incarnation, r.registered_incarnation,
        r.epoch, r.registered_identity, r.halt_reason::text, r.halted_identity, r.halt_text,
-       r.draining,
+       r.draining, r.concerts_incarnation, r.concerts_version,
        (extract(epoch FROM r.last_contact_at) * 1000)::bigint AS last_contact_ms,
        (extract(epoch FROM clock_timestamp()) * 1000)::bigint AS now_ms, r.write_offs::text,
        q.concert, q.tier, q.granted, q.returned, q.held_in, q.released, q.sold, q.refunded,
        q.seeded,
        q.epoch AS quota_epoch, q.registered_identity AS quota_identity
 FROM region r LEFT JOIN (
+  SELECT found.* FROM unnest(coalesce($1::text[], ARRAY(
+      SELECT concert FROM concert
+      WHERE concert_id = ANY (ARRAY(SELECT concert_id FROM quota WHERE granted > 0))
+  ))) wanted (concert) CROSS JOIN LATERAL (
     SELECT c.concert, t.name AS tier, q.granted, q.returned, q.held_in, q.released,
            q.sold + coalesce(s.tickets, 0)::bigint AS sold, q.refunded, q.seeded, l.epoch,
            l.registered_identity
@@ -124,16 +134,57 @@ FROM region r LEFT JOIN (
         SELECT sum(tickets) AS tickets FROM sale_to_roll_up s
         WHERE s.concert_id = q.concert_id AND s.tier = q.tier
     ) s
-    WHERE q.granted > 0) q ON true";
+    WHERE q.granted > 0 AND c.concert = wanted.concert OFFSET 0) found) q ON true";
+
+    LAST_LEDGER_ID finds ["ledger_pkey()"] =
+        "SELECT ledger_id FROM ledger ORDER BY ledger_id DESC LIMIT 1";
+
+    MOVED_CONCERTS finds ["ledger_pkey(ledger_id)"] = "
+WITH later AS MATERIALIZED (
+    SELECT ledger_id, concert_id FROM ledger WHERE ledger_id > $1 ORDER BY ledger_id
+)
+SELECT (SELECT concert FROM concert c WHERE c.concert_id = later.concert_id),
+       max(ledger_id) AS ledger_id
+FROM later GROUP BY concert_id";
 }
 
-/// Reads the state in one snapshot. Includes sales that are not yet added to `quota.sold`.
+/// Reads the state with all rows in one snapshot. Includes sales that are not yet added to
+/// `quota.sold`.
 pub async fn read(db: &Db) -> Result<RegionHolderState, DbError> {
     read_in(&db.client().await?).await
 }
 
+/// Like [`read`], with the rows of some concerts only.
+pub async fn read_concerts(
+    db: &Db,
+    concerts: &BTreeSet<ConcertId>,
+) -> Result<RegionHolderState, DbError> {
+    let names: Vec<&str> = concerts.iter().map(ConcertId::as_str).collect();
+    holder_state(&db.query(STORED.sql, &[&names]).await?)
+}
+
+/// Like [`read`], without any rows.
+pub async fn read_registration(db: &Db) -> Result<RegionHolderState, DbError> {
+    read_concerts(db, &BTreeSet::new()).await
+}
+
+/// The id of the latest row in the ledger; 0 if there is none.
+pub async fn last_ledger_id(db: &Db) -> Result<u64, DbError> {
+    Ok(db.query_opt(LAST_LEDGER_ID.sql, &[]).await?.map_or(0, |row| row.number("ledger_id")))
+}
+
+/// The concerts with ledger rows after an id, each with the id of its latest row.
+pub async fn moved_concerts(db: &Db, after: u64) -> Result<BTreeMap<ConcertId, u64>, DbError> {
+    let rows = db.query(MOVED_CONCERTS.sql, &[&to_i64(after)]).await?;
+    let named = rows.iter().filter_map(|row| Some((row.get::<_, Option<&str>>("concert")?, row)));
+    named.map(|(concert, row)| Ok((parse(concert)?, row.number("ledger_id")))).collect()
+}
+
 pub(super) async fn read_in(client: &impl GenericClient) -> Result<RegionHolderState, DbError> {
-    let rows = query(client, STORED.sql, &[]).await?;
+    holder_state(&query(client, STORED.sql, &[&None::<Vec<&str>>]).await?)
+}
+
+fn holder_state(rows: &[Row]) -> Result<RegionHolderState, DbError> {
     let region =
         rows.first().ok_or_else(|| DbError::Corrupt("the table `region` is empty".into()))?;
     let slices = rows.iter().filter(|row| row.get::<_, Option<&str>>("concert").is_some());
@@ -167,6 +218,10 @@ pub(super) async fn read_in(client: &impl GenericClient) -> Result<RegionHolderS
         draining: region.get("draining"),
         last_contact_ms: region.number_or_null("last_contact_ms"),
         write_offs: read_write_offs(region)?,
+        concerts_cursor: ConcertsCursor {
+            incarnation: Incarnation::new(region.number("concerts_incarnation")),
+            version: region.number("concerts_version"),
+        },
         now_ms: region.number("now_ms"),
     })
 }

@@ -1,0 +1,154 @@
+//! The counters and the demand that this region reports, and which of them the arbiters' leader
+//! does not have yet. Pure; the sync task owns it.
+
+use arbiter_api::limits::POOLS_PER_PAGE_MAX;
+use arbiter_api::{ChangeCursor, ChangeLog, ChangeSpan};
+use quota_protocol::holder::SliceRow;
+use quota_protocol::message::{PoolReport, QueueDemand};
+use quota_protocol::{ConcertId, PoolId, SliceCounters, TierId};
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Bound;
+
+/// The table that the leader copies.
+pub(super) struct ReportedPools {
+    /// Committed counters of all pools with a grant, as they were last read.
+    counters: BTreeMap<ConcertId, Vec<(TierId, SliceCounters)>>,
+    /// The counters that the latest read has replaced.
+    replaced: BTreeMap<PoolId, SliceCounters>,
+    /// Only pools with demand. Those without a grant have no counters, but may have a queue.
+    demands: BTreeMap<PoolId, QueueDemand>,
+    changes: ChangeLog<PoolId>,
+    /// The changes that the leader has, by its latest answer.
+    pub(super) acknowledged: Option<ChangeCursor>,
+}
+
+impl ReportedPools {
+    /// Begins with all rows of the database. `source` is random.
+    pub(super) fn new(source: u64, rows: &BTreeMap<PoolId, SliceRow>) -> Self {
+        let mut reported = Self {
+            counters: BTreeMap::new(),
+            replaced: BTreeMap::new(),
+            demands: BTreeMap::new(),
+            changes: ChangeLog::new(source),
+            acknowledged: None,
+        };
+        reported.store_counters(&BTreeSet::new(), rows);
+        reported.replaced.clear();
+        reported
+    }
+
+    /// Takes the rows that were read for some concerts. A row that is gone counts as zeros, which
+    /// the leader answers with its floor.
+    pub(super) fn store_counters(
+        &mut self,
+        concerts: &BTreeSet<ConcertId>,
+        rows: &BTreeMap<PoolId, SliceRow>,
+    ) {
+        let mut before = BTreeMap::new();
+        for &concert in concerts {
+            let tiers = self.counters.remove(&concert).unwrap_or_default().into_iter();
+            before.extend(tiers.map(|(tier, counters)| (PoolId { concert, tier }, counters)));
+        }
+        for (pool, row) in rows {
+            self.counters.entry(pool.concert).or_default().push((pool.tier, row.counters));
+            before.entry(*pool).or_default();
+        }
+        before.retain(|pool, before| rows.get(pool).is_none_or(|row| row.counters != *before));
+        for pool in before.keys() {
+            self.changes.note(*pool);
+        }
+        self.replaced = before;
+    }
+
+    /// Replaces the demand for all pools. A pool that is missing has none.
+    pub(super) fn store_demands(&mut self, mut demands: BTreeMap<PoolId, QueueDemand>) {
+        demands.retain(|_, demand| *demand != QueueDemand::default());
+        for pool in demands.keys().chain(self.demands.keys()) {
+            if demands.get(pool) != self.demands.get(pool) {
+                self.changes.note(*pool);
+            }
+        }
+        self.demands = demands;
+    }
+
+    pub(super) fn counters(&self, pool: &PoolId) -> SliceCounters {
+        let mut tiers = self.counters.get(&pool.concert).into_iter().flatten();
+        tiers.find(|(tier, _)| *tier == pool.tier).map(|(_, found)| *found).unwrap_or_default()
+    }
+
+    /// A pool's counters before the latest read.
+    pub(super) fn earlier_counters(&self, pool: &PoolId) -> SliceCounters {
+        self.replaced.get(pool).copied().unwrap_or_else(|| self.counters(pool))
+    }
+
+    pub(super) fn demand(&self, pool: &PoolId) -> Option<&QueueDemand> {
+        self.demands.get(pool)
+    }
+
+    /// At most `count` concerts with tickets, in the order of their names.
+    pub(super) fn concerts_after(&self, after: Option<ConcertId>, count: usize) -> Vec<ConcertId> {
+        let after = after.map_or(Bound::Unbounded, Bound::Excluded);
+        let later = self.counters.range((after, Bound::Unbounded));
+        later.take(count).map(|(concert, _)| *concert).collect()
+    }
+
+    /// The next page of rows that the leader does not have.
+    pub(super) fn next_page(&self) -> (ChangeSpan, Vec<PoolReport>) {
+        let (span, pools) = self.changes.page(self.acknowledged, POOLS_PER_PAGE_MAX);
+        let rows = pools.into_iter().map(|pool| PoolReport {
+            pool,
+            counters: self.counters(&pool),
+            demand: self.demand(&pool).cloned().unwrap_or_default(),
+        });
+        (span, rows.collect())
+    }
+}
+
+#[cfg(test)]
+pub(super) mod tests {
+    use super::*;
+    use quota_protocol::{DatabaseIdentity, Epoch, Tickets};
+
+    /// Rows with these numbers of granted tickets.
+    pub(in crate::quota) fn rows(granted: &[(&str, u32)]) -> BTreeMap<PoolId, SliceRow> {
+        let row = |granted| SliceRow {
+            counters: SliceCounters { granted: Tickets::from_u32(granted), ..SliceCounters::ZERO },
+            epoch: Epoch::new(1),
+            registered_as: DatabaseIdentity { system: 1, timeline: 1, copy: 1 },
+            seeded: Tickets::ZERO,
+        };
+        granted.iter().map(|(pool, granted)| (pool.parse().unwrap(), row(*granted))).collect()
+    }
+
+    /// Sends a page that arrives. Returns its pools with their granted and queued tickets.
+    fn send(reported: &mut ReportedPools) -> Vec<String> {
+        let (span, rows) = reported.next_page();
+        reported.acknowledged = Some(span.end());
+        let text = |row: PoolReport| {
+            format!("{} {} {}", row.pool, row.counters.granted, row.demand.queued)
+        };
+        rows.into_iter().map(text).collect()
+    }
+
+    #[test]
+    fn a_report_has_only_the_rows_that_the_leader_lacks() {
+        let mut reported =
+            ReportedPools::new(7, &rows(&[("one/A", 5), ("one/B", 5), ("two/A", 9)]));
+        assert_eq!(send(&mut reported), ["one/A 5 0", "one/B 5 0", "two/A 9 0"]);
+        let one = BTreeSet::from(["one".parse().unwrap()]);
+        reported.store_counters(&one, &rows(&[("one/A", 5), ("one/B", 8)]));
+        assert_eq!(send(&mut reported), ["one/B 8 0"]);
+        assert!(send(&mut reported).is_empty());
+
+        let queue = QueueDemand { queued: Tickets::from_u32(3), ..QueueDemand::default() };
+        reported.store_demands([("new/A".parse().unwrap(), queue)].into());
+        assert_eq!(send(&mut reported), ["new/A 0 3"]);
+        reported.store_demands(BTreeMap::new());
+        assert_eq!(send(&mut reported), ["new/A 0 0"], "the end of a queue is a change");
+        reported.store_counters(&one, &rows(&[("one/B", 8)]));
+        assert_eq!(send(&mut reported), ["one/A 0 0"], "so is a lost row");
+
+        reported.acknowledged = None;
+        assert_eq!(send(&mut reported).len(), 4, "a new leader gets everything");
+    }
+}

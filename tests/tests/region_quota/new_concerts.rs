@@ -1,0 +1,43 @@
+//! New concerts that are stored in bulk.
+
+use arbiter_api::ConcertOrder;
+use region_api::wire::ConcertDefinition;
+use region_api::{ConcertName, Timestamp};
+use region_node::db::{concerts, holder};
+
+use super::sql::{RegionDatabase, definition};
+
+#[tokio::test]
+async fn a_concert_stored_in_bulk_equals_one_stored_alone() {
+    let RegionDatabase { db, .. } = &RegionDatabase::new("east").await;
+    let plain = ConcertDefinition { concert: None, shards: None, ..definition(&[5, 7]) };
+    let full = ConcertDefinition {
+        venue: "The \"Hall\"".to_owned(),
+        starts_at: Some(Timestamp::from_ms(4_000_000_000_123)),
+        sale_closes_at: Some(Timestamp::from_ms(3_900_000_000_000)),
+        max_per_identity: Some(6),
+        guests: false,
+        challenge: true,
+        refundable: true,
+        waitlist_factor: Some(1.5),
+        shards: Some(3),
+        ..plain.clone()
+    };
+    let dated = ConcertDefinition { sale_closes_at: None, ..full.clone() };
+    let orders = [("plain", plain), ("full", full), ("dated", dated)]
+        .map(|(name, definition)| ConcertOrder::new(name.parse().unwrap(), definition));
+    // The second call finds all concerts, and changes nothing.
+    for _ in 0..2 {
+        holder::insert_concerts(db, &orders, 4, "arbiters").await.unwrap();
+    }
+    for order in orders {
+        let name = ConcertName::new(order.concert.as_str()).unwrap();
+        let in_bulk = concerts::load(db, &name).await.unwrap().unwrap();
+        let other = ConcertName::new(&format!("{name}-alone")).unwrap();
+        let mut alone = concerts::define(db, &other, &order.definition, 4, "ann").await.unwrap();
+        alone.definition.concert = Some(name.clone());
+        (alone.concert, alone.concert_id, alone.version) =
+            (name, in_bulk.concert_id, in_bulk.version);
+        assert_eq!(in_bulk, alone);
+    }
+}
