@@ -140,3 +140,82 @@ tests:
         exp_alerts:
           - exp_labels: { region: east, severity: critical }
             exp_annotations: { summary: No tickets can move to or from east }
+
+  # The west refuses a request every 15 seconds.
+  - name: Nodes refuse requests
+    interval: 15s
+    input_series:
+      - series: boxoffice_http_refused_total{region="east", kind="join"}
+        values: 0+150x60
+      - series: boxoffice_http_refused_total{region="west", kind="join"}
+        values: 0+1x60
+    alert_rule_test:
+      - alertname: BoxofficeRequestsRefused
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: { region: east, severity: critical }
+            exp_annotations: { summary: The nodes of east are full and refuse requests }
+
+  # A tenth of the joins is slow in the east, a thousandth in the west. The south has one slow join
+  # every 15 seconds, and no others.
+  - name: Joins are slow
+    interval: 15s
+    input_series:
+      - series: boxoffice_http_requests_total{region="east", route="join"}
+        values: 0+1000x60
+      - series: boxoffice_http_request_duration_seconds_bucket{region="east", route="join", le="1"}
+        values: 0+900x60
+      - series: boxoffice_http_request_duration_seconds_bucket{region="east", route="join", le="5"}
+        values: 0+1000x60
+      - series: boxoffice_http_request_duration_seconds_bucket{region="east", route="join", le="+Inf"}
+        values: 0+1000x60
+      - series: boxoffice_http_requests_total{region="west", route="join"}
+        values: 0+1000x60
+      - series: boxoffice_http_request_duration_seconds_bucket{region="west", route="join", le="1"}
+        values: 0+999x60
+      - series: boxoffice_http_request_duration_seconds_bucket{region="west", route="join", le="5"}
+        values: 0+1000x60
+      - series: boxoffice_http_request_duration_seconds_bucket{region="west", route="join", le="+Inf"}
+        values: 0+1000x60
+      - series: boxoffice_http_requests_total{region="south", route="join"}
+        values: 0+1x60
+      - series: boxoffice_http_request_duration_seconds_bucket{region="south", route="join", le="5"}
+        values: 0+1x60
+      - series: boxoffice_http_request_duration_seconds_bucket{region="south", route="join", le="+Inf"}
+        values: 0+1x60
+    alert_rule_test:
+      - alertname: BoxofficeJoinsSlow
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: { region: east, severity: warning }
+            exp_annotations:
+              summary: One of 100 buyers waits over a second to join the queue in east
+
+  - name: A concert is halted
+    interval: 15s
+    input_series:
+      - series: boxoffice_halted_concerts{region="east"}
+        values: 1+0x20
+      - series: boxoffice_halted_concerts{region="west"}
+        values: 0+0x20
+    alert_rule_test:
+      - alertname: BoxofficeConcertHalted
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: { region: east, severity: critical }
+            exp_annotations: { summary: A concert in east sells nothing until an operator decides }
+
+  # The two certificates have 13 and 15 days left.
+  - name: A certificate expires soon
+    interval: 15s
+    input_series:
+      - series: boxoffice_certificate_remaining_seconds{instance="a", file="east.pem"}
+        values: 1123200-15x20
+      - series: boxoffice_certificate_remaining_seconds{instance="a", file="ca.pem"}
+        values: 1296000-15x20
+    alert_rule_test:
+      - alertname: BoxofficeCertificateExpires
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: { instance: a, file: east.pem, severity: warning }
+            exp_annotations: { summary: A certificate of a expires within 14 days }

@@ -46,7 +46,7 @@ const KNOT: RequiredPackage =
 pub const FOR_BENCH_DNS: [RequiredPackage; 3] = [GDNSD, DNSPERF, KNOT];
 
 /// Programs that tests need.
-pub const FOR_TESTS: [RequiredPackage; 13] = [
+pub const FOR_TESTS: [RequiredPackage; 14] = [
     GDNSD,
     DNSPERF,
     KNOT,
@@ -56,6 +56,7 @@ pub const FOR_TESTS: [RequiredPackage; 13] = [
     AGE,
     RequiredPackage { package: "keepalived", present: || on_root_path("keepalived") },
     FAKETIME,
+    RequiredPackage { package: "prometheus", present: || on_path("promtool") },
     RequiredPackage { package: "python3-venv", present: venv },
     RequiredPackage { package: "chromium", present: || on_path("chromium") },
     RequiredPackage { package: "chromium-driver", present: || on_path("chromedriver") },

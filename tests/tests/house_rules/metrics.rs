@@ -113,13 +113,23 @@ fn the_runbook_explains_every_alarm_with_commands_that_exist() {
     assert!(commands.is_subset(&known), "{commands:?} are not all among {known:?}");
 }
 
-/// Runs only where Debian's package `prometheus` is installed. It is large.
+#[test]
+fn every_alarm_has_a_test_in_which_it_fires() {
+    let (rules, tests) = (read("monitoring/alarms.yaml"), read("monitoring/alarms.test.yaml"));
+    let alarm = Regex::new(r"alert: (\w+)").expect("a valid pattern");
+    let fires = Regex::new(r"alertname: (\w+)\s+exp_alerts:\s+- ").expect("a valid pattern");
+    let tested: BTreeSet<String> = fires.captures_iter(&tests).map(|it| it[1].to_owned()).collect();
+    let alarms = alarm.captures_iter(&rules).map(|found| found[1].to_owned());
+    let untested: Vec<String> = alarms.filter(|alarm| !tested.contains(alarm)).collect();
+    no_breaches("add a test to monitoring/alarms.test.yaml for:", &untested);
+}
+
 #[test]
 fn alarms_pass_promtool_s_tests() {
     let tests = root().join("monitoring/alarms.test.yaml");
-    let Ok(tested) = Command::new("promtool").args(["test", "rules"]).arg(tests).output() else {
-        return;
-    };
+    let tested = Command::new("promtool").args(["test", "rules"]).arg(tests).output();
+    let tested =
+        tested.expect("promtool, of Debian's package prometheus; `cargo ops test` installs it");
     let errors = String::from_utf8_lossy(&tested.stderr);
     assert!(tested.status.success(), "{}{errors}", String::from_utf8_lossy(&tested.stdout));
 }
