@@ -331,6 +331,22 @@ CREATE TABLE outbox (
     state      reservation_state NOT NULL
 );
 
+-- Traces of sampled joins: a few rows per second at most, deleted after some days.
+CREATE TABLE trace (
+    concert     text NOT NULL,
+    entry       bigint NOT NULL,
+    arrival_ms  bigint NOT NULL,               -- entries that Redis lost are numbered again
+    signed_id   text NOT NULL,                 -- the reservation id as the buyer has it
+    traceparent text NOT NULL,                 -- the span of the join, as a W3C header
+    request_id  text NOT NULL,                 -- `x-request-id` of the join
+    exported    bigint[] NOT NULL DEFAULT '{}', -- ids of the spans that were exported
+    created_at  timestamptz NOT NULL DEFAULT now(),
+    read_after  timestamptz DEFAULT now(),     -- when to look for new steps; NULL: the trace is complete
+    PRIMARY KEY (concert, entry, arrival_ms)
+);
+CREATE INDEX trace_due ON trace (read_after) WHERE read_after IS NOT NULL;
+CREATE INDEX trace_created ON trace (created_at);
+
 -- Payments at the provider. A reservation can have several, but only one buys it.
 CREATE TABLE payment (
     intent        text PRIMARY KEY,            -- the provider's id of the payment
@@ -375,11 +391,13 @@ CREATE TABLE webhook_event (
     event_id     text PRIMARY KEY,             -- the provider's id; recognises repeated webhooks
     kind         text NOT NULL,
     payload      jsonb NOT NULL,               -- only the needed fields: never a buyer's name or card
+    received_at  timestamptz NOT NULL DEFAULT now(),
     processed_at timestamptz,
     attempts     integer NOT NULL DEFAULT 0,
     try_after    timestamptz NOT NULL DEFAULT now()
 );
 CREATE INDEX webhook_event_open ON webhook_event (try_after) WHERE processed_at IS NULL;
+CREATE INDEX webhook_event_intent ON webhook_event ((payload ->> 'intent')); -- for the history of an order
 
 -- Refunds. Requested from the provider until it confirms them. A payment has one for each time that
 -- some of its tickets were returned, and at most one that returns the rest.
@@ -479,6 +497,7 @@ CREATE TABLE notification (
     last_result     text                       -- never contains a name or an address
 );
 CREATE INDEX notification_due ON notification (channel, try_after) WHERE state = 'waiting';
+CREATE INDEX notification_reservation ON notification (concert_id, entry);
 
 -- Tickets with what was sold, as regions show and copy them. The limits make PostgreSQL begin with the
 -- ticket, whatever its statistics say.

@@ -24,6 +24,7 @@ const COUNTERS: &[(&str, &str)] = &[
     ("boxoffice_tickets_copied_total", "Tickets copied from the region that this one backs up."),
     ("boxoffice_ticket_checks_total", "Ticket checks at the door, by result."),
     ("boxoffice_tickets_admitted_twice_total", "Tickets admitted here and by the backup region."),
+    ("boxoffice_trace_spans_total", "Spans of traces, sent to the collector or dropped."),
     // Region nodes: payments and messages
     ("boxoffice_payment_actions_total", "Consequences of payments: sell, or reason of a refund."),
     ("boxoffice_webhooks_total", "Messages of the payment provider, new and repeated."),

@@ -10,9 +10,16 @@ use crate::limits::METRICS_UPKEEP_INTERVAL;
 const LATENCY_BUCKETS_S: [f64; 12] =
     [0.0005, 0.001, 0.002, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1.0, 5.0];
 
-/// The process's recorder, installed by the first call; `None` if the process has another one.
+static RECORDER: OnceLock<Option<PrometheusHandle>> = OnceLock::new();
+
+/// Lets the process record no metrics. Has no effect after the first call of [`recorder`].
+pub fn disable() {
+    let _ = RECORDER.set(None);
+}
+
+/// The process's recorder, installed by the first call; `None` if metrics are disabled or the
+/// process has another one.
 pub fn recorder() -> Option<&'static PrometheusHandle> {
-    static RECORDER: OnceLock<Option<PrometheusHandle>> = OnceLock::new();
     let install = || {
         let builder = PrometheusBuilder::new().set_buckets(&LATENCY_BUCKETS_S).ok()?;
         let recorder = builder.install_recorder().ok()?;

@@ -34,6 +34,7 @@ pub mod test;
 pub mod test_sale;
 pub mod ticket;
 pub mod ticket_refund;
+pub mod trace;
 pub mod up;
 pub mod verify;
 pub mod webhook;

@@ -29,6 +29,7 @@ use crate::peers::backup_regions::BackupRegions;
 use crate::peers::outage_watch::OutageWatch;
 use crate::peers::peer_watch::{JoinIntake, PeerWatch};
 use crate::queue::Queue;
+use crate::traces::JoinTracer;
 
 /// State shared by all requests.
 pub struct AppState {
@@ -70,6 +71,8 @@ pub struct AppState {
     pub poll_counter: PollCounter,
     /// Limits requests in progress.
     pub admission: RequestAdmission,
+    /// Begins the traces of joins, if any are sampled.
+    pub tracer: Option<JoinTracer>,
     /// Open event streams.
     pub event_streams: Arc<EventStreams>,
     /// Limits database lookups for refused joins, which may be retries of accepted ones.

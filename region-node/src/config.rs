@@ -22,12 +22,14 @@ use crate::node_keys::NodeKeys;
 mod mail;
 mod public;
 mod seller_webhook;
+mod telemetry;
 #[cfg(test)]
 mod tests;
 
 pub use mail::MailConfig;
 pub use public::{PublicConfig, PublicLimits};
 pub use seller_webhook::SellerWebhookConfig;
+pub use telemetry::TelemetryConfig;
 
 /// Work of a node besides serving HTTP.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Deserialize, clap::ValueEnum)]
@@ -80,6 +82,9 @@ pub struct Config {
     /// Public addresses of the other regions.
     #[serde(default)]
     pub peers: BTreeMap<RegionName, Url>,
+    /// Metrics and traces.
+    #[serde(default)]
+    pub telemetry: TelemetryConfig,
     /// Log level and format.
     #[serde(default)]
     pub log: LogConfig,
@@ -316,6 +321,7 @@ impl Checked for Config {
             queue_max,
             capacity_per_s,
         } = self.intake;
+        self.telemetry.check()?;
         let is_rate = |per_s: f64| per_s > 0.0 && per_s <= 1e9;
         check_rules([
             (self.worker_threads != Some(0), "worker_threads", "must be at least 1"),

@@ -19,3 +19,4 @@ pub mod peers;
 pub mod queue;
 pub mod quota;
 pub mod tasks;
+pub mod traces;

@@ -183,6 +183,22 @@ pub const QUEUE_DEMAND_READ_MAX: usize = 1_000_000;
 /// Extension of a hold at the buyer's request, once: enough to look for another card. The next
 /// buyer waits as long.
 pub const MORE_TIME: Duration = Duration::from_secs(180);
+/// Joins per second that a node may trace. The history of each is read about ten times.
+pub const TRACES_PER_S_MAX: u32 = 10;
+/// Between two rounds of the task that exports spans.
+pub const TRACE_INTERVAL: Duration = Duration::from_secs(1);
+/// Histories read per round, one after the other: bounds the database's work for traces.
+pub const TRACES_READ_MAX: i64 = 100;
+/// Longest pause between two readings of a traced reservation. Its spans appear that late.
+pub const TRACE_READ_PAUSE_MAX: Duration = Duration::from_secs(300);
+/// A trace ends after this time, even if its buyer is still on the waitlist.
+pub const TRACE_FOLLOWED_FOR: Duration = Duration::from_secs(86_400);
+/// How long the trace id of a reservation is known. Collectors rarely keep traces longer.
+pub const TRACE_KEPT_FOR: Duration = Duration::from_secs(14 * 86_400);
+/// Results of sampled joins that wait for the next round: two each, for some slow rounds.
+pub const TRACE_EVENTS_MAX: usize = 256;
+/// Time that a collector has for the spans of a round.
+pub const TRACE_EXPORT_TIMEOUT: Duration = Duration::from_secs(5);
 /// Pause between two attempts of a starting node to reach its database.
 pub const DATABASE_RETRY: Duration = Duration::from_millis(500);
 

@@ -50,6 +50,9 @@ fn main() -> anyhow::Result<()> {
         tracing::warn!(connections_max, "config.connections_max_reduced");
         config.public.limits.connections_max = connections_max;
     }
+    if !config.telemetry.metrics {
+        common::metrics::disable();
+    }
     server::run(config.certificate_files(), config.worker_threads, async |shutdown| {
         // Before it listens: clients of a node that waits must not wait too.
         if !node::wait_for_database(&config, &shutdown).await? {

@@ -48,6 +48,7 @@ use crate::peers::peer_watch::{self, PeerWatch};
 use crate::peers::ticket_copier::TicketCopier;
 use crate::queue::{Queue, QueueConfig};
 use crate::quota::{self, ArbiterLease};
+use crate::traces::JoinTracer;
 
 /// The two sockets of a node.
 pub struct NodeListeners {
@@ -83,8 +84,8 @@ pub async fn run(
     shutdown: CancellationToken,
 ) -> anyhow::Result<()> {
     let secrets = config.read_secrets()?;
-    let app = build_app(config, &secrets, shutdown.clone()).await?;
     let mut tasks = JoinSet::new();
+    let app = build_app(config, &secrets, &mut tasks, shutdown.clone()).await?;
     spawn_tasks(&mut tasks, &app);
     let router = router(app.clone());
     let (https, cors) = (app.config.uses_https(), cors(&app.config.public.allowed_origins));
@@ -180,6 +181,7 @@ fn db_config(config: &Config, secrets: &NodeSecrets) -> DbConfig {
 async fn build_app(
     config: Config,
     secrets: &NodeSecrets,
+    tasks: &mut JoinSet<()>,
     shutdown: CancellationToken,
 ) -> anyhow::Result<Arc<AppState>> {
     let settings = db_config(&config, secrets);
@@ -245,7 +247,12 @@ async fn build_app(
         TicketService::new(db.clone(), region, keys.clone()).with_backups(backups.clone());
     let mailer = build_mailer(&config, secrets, &db, &tickets, &catalog)?;
     let seller_webhook = build_seller_webhook(&config, secrets, &db, &tickets)?;
+    let tracer = JoinTracer::new(&config, db.clone(), client.clone()).map(|(tracer, follower)| {
+        tasks.spawn(follower.run(shutdown.clone()));
+        tracer
+    });
     Ok(Arc::new(AppState {
+        tracer,
         tickets,
         backups,
         peers: PeerRegions::new(

@@ -72,6 +72,8 @@ enum OpsCommand {
     Sandbox(crate::sandbox::SandboxArgs),
     /// Run a mail server that delivers nothing and shows its mails in a browser
     MailViewer(crate::mail_viewer::MailViewerArgs),
+    /// Show one buyer's way from the click to the ticket, with times
+    Trace(crate::trace::TraceArgs),
     /// Check whether tickets are genuine, and refund them
     Ticket(crate::ticket::TicketArgs),
     /// Show the messages to the seller's own system, and send them again
@@ -138,6 +140,7 @@ async fn dispatch(context: &CommandContext, command: OpsCommand) -> anyhow::Resu
         OpsCommand::Sandbox(args) => crate::sandbox::run(context, args).await,
         OpsCommand::MailViewer(args) => crate::mail_viewer::run(context, args).await,
         OpsCommand::Ticket(args) => crate::ticket::run(context, args).await,
+        OpsCommand::Trace(args) => crate::trace::run(context, args).await,
         OpsCommand::Webhook(args) => crate::webhook::run(context, args).await,
     }
 }

@@ -7,6 +7,7 @@
 //! - [`payments`] and [`tickets`]: payments, and the tickets issued for them. [`ticket_copies`]:
 //!   those of another region.
 //! - [`notifications`]: mails to buyers and messages to the seller, until they are delivered.
+//! - [`order_history`]: what happened to one reservation. [`traces`]: those that are traced.
 //! - [`holder`]: the region's half of the quota protocol, if it has arbiters.
 //! - [`buyer_limits`]: ticket limits over all regions.
 //! - [`concerts`]: definitions. [`revocations`]: revoked sessions.
@@ -56,6 +57,7 @@ pub mod ledger;
 pub mod migrate;
 pub mod more_time;
 pub mod notifications;
+pub mod order_history;
 pub mod outbox;
 pub mod payments;
 pub mod reclaim;
@@ -68,6 +70,7 @@ pub mod statements;
 pub mod status;
 pub mod ticket_copies;
 pub mod tickets;
+pub mod traces;
 pub mod waitlist;
 
 pub(crate) use columns::to_u64;

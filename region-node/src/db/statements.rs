@@ -52,6 +52,7 @@ pub fn all() -> Vec<(&'static str, SaleStatement)> {
         ("notifications::order", super::notifications::order::STATEMENTS),
         ("notifications::store", super::notifications::store::STATEMENTS),
         ("notifications::webhook_messages", super::notifications::webhook_messages::STATEMENTS),
+        ("order_history", super::order_history::STATEMENTS),
         ("outbox", super::outbox::STATEMENTS),
         ("payments::cancellation", super::payments::cancellation::STATEMENTS),
         ("payments::checkout", super::payments::checkout::STATEMENTS),

@@ -19,6 +19,7 @@ use tower_http::cors::{AllowOrigin, CorsLayer};
 use url::Url;
 
 use super::peer_regions::HOME;
+use crate::traces::TRACEPARENT;
 
 /// Typical number of headers of a response: these, content type, caching, request id, and two more.
 pub(super) const HEADERS_PER_ANSWER: usize = SECURITY_HEADERS.len() + 5;
@@ -63,7 +64,14 @@ pub fn cors(origins: &[HeaderValue]) -> Option<CorsLayer> {
     let cors = CorsLayer::new()
         .allow_origin(allowed)
         .allow_methods([Method::GET, Method::POST, Method::PUT, Method::DELETE])
-        .allow_headers([ACCEPT, AUTHORIZATION, CONTENT_TYPE, IF_NONE_MATCH, REQUEST_ID])
+        .allow_headers([
+            ACCEPT,
+            AUTHORIZATION,
+            CONTENT_TYPE,
+            IF_NONE_MATCH,
+            REQUEST_ID,
+            TRACEPARENT,
+        ])
         .expose_headers([ETAG, RETRY_AFTER, REQUEST_ID, HOME])
         .max_age(PREFLIGHT_MAX_AGE);
     Some(cors)

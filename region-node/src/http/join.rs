@@ -79,7 +79,7 @@ async fn try_join(
         return Ok(answer);
     }
     let request: JoinRequest = region_api::body::parse(&join.body)?;
-    match join_as(app, join.session, concert, request).await {
+    match join_as(app, parts, join.session, concert, request).await {
         Ok((status, answer)) => Ok(json_response(status, &answer)),
         Err(refusal) if refusal.code() == Code::Overloaded && app.is_draining() => {
             takeover::hand_over(app, &join, refusal.into_response()).await
@@ -92,6 +92,7 @@ async fn try_join(
 /// `200` for the reservation that the buyer already has.
 pub(crate) async fn join_as(
     app: &AppState,
+    parts: &Parts,
     session: &Session,
     concert: &str,
     request: JoinRequest,
@@ -133,7 +134,11 @@ pub(crate) async fn join_as(
         true => enqueue(app, &view, &queue_item).await?,
         false => joined,
     };
-    respond_joined(app, &view, joined).await
+    let (status, answer) = respond_joined(app, &view, joined).await?;
+    if let (Some(tracer), StatusCode::ACCEPTED) = (&app.tracer, status) {
+        tracer.follow(parts, &answer.reservation);
+    }
+    Ok((status, answer))
 }
 
 /// Frees the buyer for this join if Redis does not know yet that the former entry has ended:

@@ -31,6 +31,7 @@ use url::Url;
 use crate::node_keys::NodeKeys;
 use crate::peers::PASS;
 use crate::peers::peer_watch::{JOINS, PeerWatch};
+use crate::traces::TRACEPARENT;
 use crate::{clock, limits};
 
 /// Response header: the region that the response came from.
@@ -39,8 +40,8 @@ pub(crate) const HOME: HeaderName = HeaderName::from_static("x-boxoffice-home");
 /// Request header: the name under which the buyer's browser knows this site.
 pub(crate) const SITE: HeaderName = HeaderName::from_static("x-boxoffice-site");
 
-const FORWARDED_HEADERS: [HeaderName; 5] =
-    [ACCEPT, ACCEPT_LANGUAGE, CONTENT_TYPE, IF_NONE_MATCH, REQUEST_ID];
+const FORWARDED_HEADERS: [HeaderName; 6] =
+    [ACCEPT, ACCEPT_LANGUAGE, CONTENT_TYPE, IF_NONE_MATCH, REQUEST_ID, TRACEPARENT];
 const RETURNED_HEADERS: [HeaderName; 12] = [
     ALLOW,
     CACHE_CONTROL,

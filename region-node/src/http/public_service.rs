@@ -215,12 +215,14 @@ async fn handle_admitted(
     app: &AppState,
     router: &Router,
     kind: RequestKind,
-    parts: Parts,
+    mut parts: Parts,
     request_id: &HeaderValue,
     body: Bytes,
 ) -> Response {
     let metrics = &app.admission.metrics;
     let started = Instant::now();
+    let tracer = app.tracer.as_ref().filter(|_| kind == RequestKind::Join);
+    let span = tracer.and_then(|tracer| tracer.begin(&mut parts, started));
     let (route, answered, uri): (&RouteMetrics, _, _) =
         match match_fast_path(&parts.method, parts.uri.path()) {
             Some(FastPath::Join(concert)) => {
@@ -245,6 +247,9 @@ async fn handle_admitted(
     // While this region drains, others ask it first and then take the join. That is no failure.
     if kind != RequestKind::Join || !hands_joins_over(response.headers()) {
         route.record(response.status(), started.elapsed());
+    }
+    if let (Some(tracer), Some(span)) = (tracer, span) {
+        tracer.end(*span, response.status());
     }
     if response.status().is_server_error() {
         app.admission.log(&mut response, uri.path(), request_id);

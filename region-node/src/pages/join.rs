@@ -50,7 +50,7 @@ pub(super) async fn join_queue(
         return Ok(visitor.remember(answer));
     }
     let page = PageRequest::of(&app, &parts);
-    let mut answer = join_with_form(&app, &page, &visitor, &name, &form).await?;
+    let mut answer = join_with_form(&app, &page, &join, &form).await?;
     if answer.status() == StatusCode::SERVICE_UNAVAILABLE && app.is_draining() {
         answer = takeover::hand_over(&app, &join, answer).await?;
     }
@@ -110,8 +110,7 @@ fn begin_session(app: &AppState, parts: &Parts) -> Result<Response, Refusal> {
 async fn join_with_form(
     app: &Arc<AppState>,
     page: &PageRequest<'_>,
-    visitor: &PageVisitor,
-    name: &str,
+    &ReceivedJoin { concert: name, session, parts, .. }: &ReceivedJoin<'_>,
     form: &JoinForm,
 ) -> Result<Response, Refusal> {
     let view = concerts::find_concert(app, name)?;
@@ -127,7 +126,7 @@ async fn join_with_form(
             return respond_with_problems(app, page, &concert, form, problems);
         }
     };
-    let refusal = match join::join_as(app, &visitor.session, name, request).await {
+    let refusal = match join::join_as(app, parts, session, name, request).await {
         Ok((_, joined)) => {
             let path = format!("/r/{}", joined.reservation);
             let has_contact =
@@ -151,7 +150,7 @@ async fn join_with_form(
         },
         Code::LimitExceeded => {
             let mut left = u64::from(concert.max_per_person);
-            for user in visitor.session.users().map(|user| user_hash(&app.keys.load(), &user)) {
+            for user in session.users().map(|user| user_hash(&app.keys.load(), &user)) {
                 let owned = buyer_reservations::count_tickets(&app.db, view.concert_id(), user);
                 left = left.saturating_sub(owned.await?);
             }

@@ -5,6 +5,7 @@
 //! - [`sandbox`] is a payment provider that moves no money.
 //! - [`mail_server`] keeps mails instead of delivering them, for tests.
 //! - [`mail_viewer`] shows them in a browser, for `cargo ops up`.
+//! - [`span_collector`] receives traces.
 //! - [`webhook_receiver`] is a seller's own system, which gets webhooks.
 //! - [`TestRegion`] is one standalone region, [`TestCluster`] several regions with arbiters,
 //!   [`TestEdge`] an edge in front of them. A test can cut their networks and kill them.
@@ -18,6 +19,7 @@ pub mod local;
 pub mod mail_server;
 pub mod mail_viewer;
 pub mod sandbox;
+pub mod span_collector;
 pub mod webhook_receiver;
 
 mod cluster_arbiter;

@@ -33,4 +33,5 @@ mod repeated_requests;
 mod secrets;
 mod sessions;
 mod tls;
+mod traces;
 mod webhooks;

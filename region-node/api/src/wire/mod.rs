@@ -8,6 +8,7 @@ pub mod concert;
 pub mod contact;
 pub mod definition;
 pub mod ledger;
+pub mod order_history;
 pub mod payment;
 pub mod refund;
 pub mod reservation;
@@ -28,6 +29,7 @@ pub use concert::{
 pub use contact::Contact;
 pub use definition::{ConcertDefinition, TierDefinition};
 pub use ledger::{LedgerCursor, LedgerPage, LedgerRows, LedgerState, LedgerTable};
+pub use order_history::{OrderHistory, OrderStep};
 pub use payment::{PaymentAnswer, PaymentRequest, ProviderName};
 pub use refund::{
     CancellationAccount, RefundOrderAnswer, RefundOrderRequest, RefundRequest, RefundTotals,

@@ -41,6 +41,13 @@ pub const PYTHON_WITH_AXE: PythonProgram = PythonProgram {
     version: "0.1.8",
     has_dependencies: false,
 };
+/// A Python interpreter that can import the official schema of OTLP.
+pub const PYTHON_WITH_OTLP: PythonProgram = PythonProgram {
+    program: "python3",
+    package: "opentelemetry-proto",
+    version: "1.46.2",
+    has_dependencies: true,
+};
 /// Runs tests, each in its own process.
 pub const CARGO_NEXTEST: PythonProgram = PythonProgram {
     program: "cargo-nextest",
