@@ -2,6 +2,7 @@
 //! for baselines.
 
 use super::BenchOptions;
+use super::processor_time::processor_time_of;
 use anyhow::{Context as _, Result, bail};
 use harness::TestRegionSpec;
 use harness::local::process::{self, LaunchSpec, StartedProcess};
@@ -20,17 +21,35 @@ pub struct BenchRegion {
     _echo: StartedProcess,
 }
 
+/// Processor time that the servers of a region have used.
+#[derive(Debug, Clone, Copy)]
+pub struct RegionProcessorTimes {
+    /// The node alone.
+    pub node: Duration,
+    /// Node, Redis and PostgreSQL.
+    pub all: Duration,
+}
+
 impl BenchRegion {
     /// Starts a node with these roles. Node and echo server get as many threads as the bench has
     /// processors.
     pub async fn start(roles: &[&'static str], options: &BenchOptions) -> Result<BenchRegion> {
+        Self::start_with(roles, "", options).await
+    }
+
+    /// Like [`Self::start`], with more sections in the node's configuration.
+    pub async fn start_with(
+        roles: &[&'static str],
+        sections: &str,
+        options: &BenchOptions,
+    ) -> Result<BenchRegion> {
         let worker_threads = (options.processors > 0).then_some(options.processors);
         let region = harness::TestRegion::start(TestRegionSpec {
             nodes: vec![roles.to_vec()],
             worker_threads,
             purpose: PostgresPurpose::Region,
             // Benches also measure queues longer than a region should accept.
-            extra_config: format!("[intake]\nqueue_max = {}\n", u64::MAX >> 1),
+            extra_config: format!("[intake]\nqueue_max = {}\n{sections}", u64::MAX >> 1),
             ..TestRegionSpec::default()
         })
         .await?;
@@ -131,6 +150,22 @@ impl BenchRegion {
             queued += redis::cmd("HLEN").arg(&key).query_async::<u64>(&mut redis).await?;
         }
         Ok(queued)
+    }
+
+    /// Reads the processor time of the servers.
+    pub fn processor_times(&self) -> Result<RegionProcessorTimes> {
+        let of = |pid: Option<i32>| processor_time_of(pid.context("a server has ended")? as u32);
+        let node = of(self.region.nodes[0].pid())?;
+        let redis = of(self.region.redis.record().map(|process| process.pid()))?;
+        let postgres = of(self.region.postgres.record().map(|process| process.pid()))?;
+        Ok(RegionProcessorTimes { node, all: node + redis + postgres })
+    }
+
+    /// Fetches the node's metrics, as Prometheus does.
+    pub async fn fetch_metrics(&self) -> Result<String> {
+        let access = self.region.admin()?;
+        let request = self.region.http().get(format!("{}/metrics", access.url));
+        Ok(request.bearer_auth(access.token).send().await?.error_for_status()?.text().await?)
     }
 
     /// Redis's `used_memory` in bytes.

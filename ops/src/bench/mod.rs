@@ -20,6 +20,7 @@ pub mod quota;
 pub mod report;
 pub mod sale;
 pub mod shared_connections;
+pub mod telemetry;
 
 use crate::cli::CommandContext;
 use crate::up::{build_targets, packages};
@@ -34,6 +35,8 @@ const FILL_TIME_MAX: Duration = Duration::from_secs(900);
 pub enum BenchName {
     /// Durable joins, compared with a bare axum echo
     Intake,
+    /// Processor time per join with metrics and traces, compared with a node without them
+    Telemetry,
     /// Status polls, compared with a bare axum GET
     Poll,
     /// Visits of a concert's page, compared with a bare axum GET of as many bytes
@@ -72,7 +75,7 @@ pub struct BenchOptions {
     /// Connections of the load generator, each with one request in flight
     #[arg(long, default_value_t = 1024, value_parser = connections)]
     pub connections: usize,
-    /// Requests of `burst`, longest queue of `memory`
+    /// Requests of `burst`, longest queue of `memory`; a round of `telemetry` has a quarter
     #[arg(long, default_value_t = 500_000,
         value_parser = clap::value_parser!(u64).range(10_000..=20_000_000))]
     pub requests: u64,
@@ -98,6 +101,7 @@ pub async fn run(context: &CommandContext, options: BenchOptions) -> Result<()> 
     pin_processors(options.processors)?;
     let all = [
         BenchName::Intake,
+        BenchName::Telemetry,
         BenchName::Poll,
         BenchName::Page,
         BenchName::Purchase,
@@ -114,6 +118,7 @@ pub async fn run(context: &CommandContext, options: BenchOptions) -> Result<()> 
         crate::output::note(format_args!("{name:?}: starting"));
         let measured = match name {
             BenchName::Intake => intake::run(&options).await,
+            BenchName::Telemetry => telemetry::run(&options).await,
             BenchName::Poll => poll::run(&options).await,
             BenchName::Page => page::run(&options).await,
             BenchName::Purchase => purchase::run(&options).await,

@@ -11,6 +11,11 @@ const TICK: Duration = Duration::from_millis(10);
 /// Processor time of this process and its descendants since they began, including those that have
 /// ended.
 pub fn processor_time() -> Result<Duration> {
+    processor_time_of(std::process::id())
+}
+
+/// Like [`processor_time`], for another process.
+pub fn processor_time_of(root: u32) -> Result<Duration> {
     let mut processes = HashMap::new();
     for process in std::fs::read_dir("/proc").context("listing processes")? {
         let Ok(id) = process?.file_name().to_string_lossy().parse::<u32>() else { continue };
@@ -18,9 +23,8 @@ pub fn processor_time() -> Result<Duration> {
         let Ok(stat) = std::fs::read_to_string(format!("/proc/{id}/stat")) else { continue };
         processes.insert(id, parse_stat(&stat).context("reading /proc")?);
     }
-    let own = std::process::id();
     let is_ours = |mut id: u32| {
-        while id != own {
+        while id != root {
             match processes.get(&id) {
                 Some((parent, _)) => id = *parent,
                 None => return false,
