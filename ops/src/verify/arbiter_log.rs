@@ -210,6 +210,13 @@ pub enum LoggedOrder {
         /// Raft id of the new leader.
         to: Option<u64>,
     },
+    /// Revokes the key of a certificate.
+    RevokeKey {
+        /// Fingerprint of the key.
+        key: String,
+        /// Name of the certificate.
+        name: String,
+    },
     /// Removes an arbiter.
     ForgetMember {
         /// Raft id.

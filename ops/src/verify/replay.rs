@@ -153,6 +153,7 @@ impl LogReplay {
             | LoggedOrder::Rebalance { .. }
             | LoggedOrder::Transfer { .. }
             | LoggedOrder::PutMember { .. }
+            | LoggedOrder::RevokeKey { .. }
             | LoggedOrder::ForgetMember { .. } => {}
         }
     }
