@@ -12,6 +12,7 @@ pub mod certificate;
 pub mod cli;
 pub mod concert;
 pub mod confirmation;
+pub mod dashboard;
 pub mod docker;
 pub mod down;
 pub mod drill;

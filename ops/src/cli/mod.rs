@@ -36,6 +36,8 @@ enum OpsCommand {
     Down(crate::down::DownArgs),
     /// Show the state of all servers, and the tickets sold and available
     Status(crate::status::StatusArgs),
+    /// Watch the sale on one screen, as in the console
+    Dashboard(crate::dashboard::DashboardArgs),
     /// Run three regions in containers
     Docker(crate::docker::DockerArgs),
     /// Build Debian packages of the servers, for machines with systemd
@@ -121,6 +123,7 @@ async fn dispatch(context: &CommandContext, command: OpsCommand) -> anyhow::Resu
         OpsCommand::Up(args) => crate::up::run(context, args).await,
         OpsCommand::Down(args) => crate::down::run(context, args).await,
         OpsCommand::Status(args) => crate::status::run(context, args).await,
+        OpsCommand::Dashboard(args) => crate::dashboard::run(context, args).await,
         OpsCommand::Docker(args) => crate::docker::run(context, args).await,
         OpsCommand::Package(args) => crate::package::run(context, args),
         OpsCommand::Test(args) => crate::test::run(context, args).await,

@@ -10,6 +10,7 @@ mod arbiter_recovery;
 mod buyer_limits;
 mod certificates;
 mod commands;
+mod dashboard;
 mod drill;
 mod growth;
 mod lost_region;

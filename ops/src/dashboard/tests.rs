@@ -1,0 +1,130 @@
+//! Screens of the dashboard, as text.
+
+use super::screen::{DashboardState, ScreenSize, compose};
+use super::text_line::TextTone;
+use arbiter_api::SalesOverview;
+use arbiter_api::overview::RegionFigures;
+use serde_json::json;
+use unicode_width::UnicodeWidthStr as _;
+
+/// A terminal of 80×24 without its row of help.
+const SMALL: ScreenSize = ScreenSize { columns: 80, rows: 23 };
+
+/// A sale in which the region south is silent.
+pub(crate) fn sample_overview() -> SalesOverview {
+    let between = |at_least: u64, at_most: u64| json!({ "at_least": at_least, "at_most": at_most });
+    let healthy = |region: &str, free: u64, waiting: u64| {
+        json!({ "region": region, "health": "healthy", "health_text": "healthy, 1 s ago",
+            "age_ms": 400, "free": between(free, free), "held": between(212, 212),
+            "sold": between(3_000, 3_000), "waiting": waiting, "sold_per_s": 6.5,
+            "received": 0, "returned": 0 })
+    };
+    let south = json!({ "region": "south", "health": "silent", "health_text": "no report for 42 s",
+        "age_ms": 42_000, "free": between(0, 800), "held": between(0, 800),
+        "sold": between(1_412, 2_212), "waiting": 2_900, "received": 0, "returned": 0 });
+    let concert = |concert: &str, title: &str| {
+        json!({ "concert": concert, "title": title, "paused": false, "total": 5_000,
+            "sold": 3_706, "waiting": 19_150, "sold_per_s": 6.5 })
+    };
+    let alarm = json!({ "is_urgent": true, "heading": "south has not reported for 42 s",
+        "meaning": "Buyers there may still buy its 800 tickets.",
+        "next_step": "See whether its servers run:", "command": "cargo ops status" });
+    let overview = json!({
+        "node": 2, "term": 3, "index": 70, "as_of": "2027-03-01T10:09:31Z",
+        "subject": "2 concerts on sale", "activity": "selling", "headline": "Tickets are selling",
+        "age_ms": 400, "sold_per_s": 13.0, "last_sale_age_ms": 900,
+        "history": { "step_ms": 1_000, "sold": (0..160).map(|at| at / 8).collect::<Vec<_>>() },
+        "alarms": [alarm],
+        "stock": { "total": 10_000, "sold": 7_412, "held": 424, "free": 1_364, "not_known": 800 },
+        "buyers": { "waiting": 38_300, "paying": between(212, 212), "typical_wait_ms": 240_000,
+            "longest_wait_ms": 540_000, "refused_per_s": 0.0 },
+        "provider": { "limit_per_s": 25, "calls_per_s": 21.0, "failed_per_s": 0.2,
+            "waiting_calls": 7 },
+        "regions": [healthy("east", 1_273, 18_400), south, healthy("west", 91, 19_900)],
+        "moves": [{ "from": "east", "to": "west", "tickets": 400 }],
+        "concert_count": 2,
+        "concerts": [concert("ferries", "The Night Ferries"), concert("spring", "春\u{1b}[2J之声")],
+    });
+    serde_json::from_value(overview).unwrap()
+}
+
+fn sale() -> DashboardState {
+    DashboardState { overview: sample_overview(), answer_age_ms: 300, problem: None }
+}
+
+/// The same with 30 regions, of which the last is silent, and with 12 alarms.
+fn large_sale() -> DashboardState {
+    let mut state = sale();
+    let overview = &mut state.overview;
+    let (east, south) = (overview.regions[0].clone(), overview.regions[1].clone());
+    let numbered =
+        |number| RegionFigures { region: format!("a{number}").parse().unwrap(), ..east.clone() };
+    overview.regions = (1..30).map(numbered).chain([south]).collect();
+    overview.alarms = vec![overview.alarms[0].clone(); 12];
+    state
+}
+
+fn text(state: &DashboardState, size: ScreenSize) -> String {
+    compose(state, size).iter().map(|line| format!("{line}\n")).collect()
+}
+
+#[test]
+fn a_sale_fits_a_small_terminal_and_a_silent_region_has_only_bounds() {
+    let shown = text(&sale(), SMALL);
+    let words = |line: &str| line.split_whitespace().collect::<Vec<_>>().join(" ");
+    let lines: Vec<String> = shown.lines().map(words).collect();
+    for line in [
+        "2 concerts on sale 10:09:31 UTC, arbiter 2, figures 1 s old",
+        "Tickets are selling 13 a second, last ticket 1 s ago",
+        "! south has not reported for 42 s",
+        "cargo ops status",
+        "tickets a second in the last 2 min; highest 19",
+        "█ 7,412 sold ▓ 424 on hold ░ 1,364 free ? 800 not known of 10,000",
+        "38,300 wait 212 pay 4 min typical wait 9 min longest wait",
+        "21 of 25 provider calls a second 0.2 fail 7 wait for the limit",
+        "east healthy, 1 s ago 1,273 212 3,000 18,400 6.5",
+        "south no report for 42 s 0–800 0–800 1,412–2,212 ? ?",
+        "Moved in the last minute: 400 east→west",
+    ] {
+        assert!(lines.iter().any(|found| found == line), "{line}\n{shown}");
+    }
+}
+
+#[test]
+fn without_an_answer_nothing_looks_healthy() {
+    let problem = Some("arbiter 1: connection refused".to_owned());
+    let recent = DashboardState { problem, ..sale() };
+    assert_eq!(text(&recent, SMALL), text(&sale(), SMALL), "an election is no fault");
+    let old = DashboardState { answer_age_ms: 30_000, ..recent };
+    let shown = text(&old, SMALL);
+    for said in ["No arbiter answers, for 30 s", "figures 31 s old", "refused", "arbiter status"] {
+        assert!(shown.contains(said), "{said}: {shown}");
+    }
+    assert!(!shown.contains("healthy") && !shown.contains("selling"), "{shown}");
+    let mut parts = compose(&old, SMALL).into_iter().flat_map(|line| line.0);
+    assert!(parts.all(|(tone, _)| tone != TextTone::Good));
+}
+
+#[test]
+fn a_full_screen_keeps_problems_and_counts_what_it_leaves_out() {
+    let shown = text(&large_sale(), SMALL);
+    for said in ["no report for 42 s", "more alarms", "and 28 more regions"] {
+        assert!(shown.contains(said), "{said}: {shown}");
+    }
+    let all = text(&large_sale(), super::PRINTED_SIZE);
+    assert!(!all.contains("more") && all.contains("a29") && all.contains("Night Ferries"), "{all}");
+}
+
+#[test]
+fn no_size_lets_text_overflow_or_control_the_terminal() {
+    for state in [sale(), large_sale()] {
+        for columns in [0, 1, 7, 40, 79, 80, 200] {
+            for rows in [0, 1, 5, 12, 23, 30, 70] {
+                let shown = text(&state, ScreenSize { columns, rows });
+                let fits = shown.lines().all(|line| line.width() <= columns);
+                assert!(fits && shown.lines().count() <= rows, "{columns}×{rows}: {shown}");
+                assert!(!shown.contains('\u{1b}'), "{shown}");
+            }
+        }
+    }
+}

@@ -1,0 +1,34 @@
+//! `ops dashboard` on a running cluster, in a pipe and on a terminal.
+
+use crate::support::{
+    concert_definition, hold, run_ops, run_ops_json, run_ops_on_terminal, run_ops_text,
+    start_cluster, wait_until_stocked,
+};
+use harness::TestClusterSpec;
+use tests::wait_until;
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_dashboard_shows_the_sale_and_restores_the_terminal() {
+    let spec = TestClusterSpec { regions: vec!["east", "west"], ..TestClusterSpec::default() };
+    let exclusive = start_cluster(spec).await;
+    let test_cluster = &exclusive.test_cluster;
+    let mut definition = concert_definition(300);
+    definition["hold_ms"] = 600_000.into();
+    test_cluster.create_concert("shown", definition).await.unwrap();
+    wait_until_stocked(test_cluster, "shown").await;
+    hold(test_cluster, 0, "shown", "A", 2).await;
+    wait_until("the dashboard shows the hold and both regions", async || {
+        let printed = run_ops_text(test_cluster, &["dashboard", "--concert", "shown"]).await;
+        assert!(!printed.contains('\x1b'), "{printed}");
+        printed.contains("2 on hold  ░ 598 free  of 600") && printed.matches("healthy").count() == 2
+    })
+    .await;
+    assert_eq!(run_ops_json(test_cluster, &["dashboard"]).await["stock"]["total"], 600);
+    let unknown = run_ops(test_cluster, &["dashboard", "--once", "--concert", "other"]).await;
+    assert_eq!(unknown.status.code(), Some(1), "{unknown:?}");
+
+    let (code, screen) = run_ops_on_terminal(test_cluster, &["dashboard"], "q").await;
+    let (enter, show_cursor, leave) = ("\x1b[?1049h", "\x1b[?25h", "\x1b[?1049l");
+    let places = [enter, "REGION", show_cursor, leave].map(|text| screen.find(text));
+    assert!(code == 0 && places[0].is_some() && places.is_sorted(), "{code}: {screen:?}");
+}
