@@ -6,11 +6,11 @@
 //!
 //! One task owns the cluster and performs the steps. Each crowd and each watcher is another task.
 
-use super::books;
 use super::catalogue::Drill;
 use super::record::{BuyerAnswers, DrillRecord, DrillSetup, FaultTimes};
 use super::steps::DrillStep;
 use super::timeline::{NodeAccess, Timeline, fetch_nodes};
+use super::{books, shown_figures};
 use crate::full_cluster::{FullCluster, RunMode};
 use crate::load::crowd_plan::ArrivalCurve;
 use crate::load::crowd_tally::BuyerOutcome;
@@ -131,6 +131,13 @@ impl<'a> DrillRun<'a> {
             buyers.add(&crowd??.crowd);
         }
         let (cluster, claims) = (&self.cluster.description, self.drill.claims.clone());
+        let written_off = claims.written_off.as_deref();
+        let books = books::audit(cluster, written_off).await?;
+        let wrong_figures = match books.problems.is_empty() {
+            true => shown_figures::find_differences(cluster, &self.nodes, written_off).await?,
+            // Broken books are nothing to compare with, and fail the drill anyway.
+            false => Vec::new(),
+        };
         Ok(DrillRecord {
             setup: DrillSetup {
                 mode: self.options.mode,
@@ -138,7 +145,8 @@ impl<'a> DrillRun<'a> {
                 links: self.options.links.to_string(),
                 waiting: self.waiting_buyers(),
             },
-            books: books::audit(cluster, claims.written_off.as_deref()).await?,
+            books,
+            wrong_figures,
             regions: books::read_sales(cluster, self.timeline.start_ms).await?,
             timeline: self.timeline.events(),
             claims,

@@ -104,6 +104,7 @@ fn check_safety(record: &DrillRecord) -> Vec<DrillCheck> {
         none("buyers without a final answer", buyers.stranded),
         none("buyers with an invalid answer", buyers.errors),
         none("errors in the books", books.problems.len() as u64),
+        none("errors in metrics and console", record.wrong_figures.len() as u64),
     ]
 }
 
@@ -255,6 +256,8 @@ mod tests {
         );
         let problem = "invariant_row in east/drill: sold is 3, not 2".to_owned();
         assert_eq!(failed_checks(|run| run.books.problems.push(problem)), ["errors in the books"]);
+        let wrong = |run: &mut DrillRecord| run.wrong_figures.push("east is missing".to_owned());
+        assert_eq!(failed_checks(wrong), ["errors in metrics and console"]);
     }
 
     #[test]

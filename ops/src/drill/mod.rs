@@ -14,6 +14,7 @@ pub mod report;
 pub mod sabotage;
 #[cfg(test)]
 mod sample_run;
+mod shown_figures;
 mod steps;
 pub mod timeline;
 

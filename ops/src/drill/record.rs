@@ -127,6 +127,9 @@ pub struct DrillRecord {
     pub buyers: BuyerAnswers,
     /// Result of the audit.
     pub books: BooksResult,
+    /// Metrics and figures of the console that differ from the books at the end.
+    #[serde(default)]
+    pub wrong_figures: Vec<String>,
 }
 
 impl BuyerAnswers {

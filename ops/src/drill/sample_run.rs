@@ -42,5 +42,6 @@ pub(super) fn recorded_run() -> DrillRecord {
         regions: vec![east, steady("west"), steady("south")],
         buyers: BuyerAnswers { arrived: 570, sold: 520, ..BuyerAnswers::default() },
         books: BooksResult::default(),
+        wrong_figures: Vec::new(),
     }
 }

@@ -156,7 +156,7 @@ pub struct RegionTickets {
 
 impl RegionTickets {
     /// Adds the tickets of another tier.
-    fn add(&mut self, other: &Self) {
+    pub(crate) fn add(&mut self, other: &Self) {
         self.granted += other.granted;
         self.returned += other.returned;
         self.held += other.held;
