@@ -5,4 +5,5 @@ mod countries;
 mod edge_setup;
 mod haproxy;
 mod ipv6;
+mod shared_place;
 mod spillover;
