@@ -6,11 +6,14 @@
 
 use crate::cancellation::{self, CancelArgs};
 use crate::cli::CommandContext;
+use crate::concert_change::{self, ChangeArgs};
+use crate::concert_import::{self, ImportArgs};
+use crate::concert_list::{self, ListArgs};
 use crate::excess_orders::{self, ExcessArgs};
 use crate::output;
 use crate::status::state_text;
 use anyhow::{Result, anyhow};
-use arbiter_api::{CommandReply, ReplicatedConcerts};
+use arbiter_api::{CommandReply, ConcertQuery};
 use clap::Subcommand;
 use harness::cluster::arbiter_client::ArbiterClient;
 use harness::cluster::client::{self, AdminClient};
@@ -41,12 +44,16 @@ pub struct ConcertArgs {
 
 #[derive(Debug, Subcommand)]
 enum ConcertSubcommand {
-    /// Create or change a concert
+    /// Create a concert, or replace its whole definition
     Create(Box<CreateArgs>),
     /// Create the concert `demo`, if it does not exist
     Demo,
-    /// List the concerts of all regions
-    List,
+    /// Change single settings of a concert, such as prices or the number of tickets
+    Change(Box<ChangeArgs>),
+    /// Create or change many concerts from a CSV or JSON file
+    Import(ImportArgs),
+    /// List and search concerts
+    List(ListArgs),
     /// Show a concert as buyers see it
     Show(ConcertSelection),
     /// Pause the sale in all regions: nobody gets tickets on hold, and waiting buyers keep their
@@ -162,7 +169,9 @@ pub async fn run(context: &CommandContext, args: ConcertArgs) -> Result<()> {
             )
         }
         ConcertSubcommand::Demo => ensure_demo(&cluster).await,
-        ConcertSubcommand::List => list(context, &cluster).await,
+        ConcertSubcommand::Change(args) => concert_change::run(context, &cluster, *args).await,
+        ConcertSubcommand::Import(args) => concert_import::run(context, &cluster, args).await,
+        ConcertSubcommand::List(args) => concert_list::run(context, &cluster, args).await,
         ConcertSubcommand::Cancel(cancel) => cancellation::run(context, &cluster, cancel).await,
         ConcertSubcommand::Excess(excess) => excess_orders::run(context, &cluster, excess).await,
         ConcertSubcommand::Show(selection) => print(
@@ -254,9 +263,10 @@ pub async fn ensure_demo(cluster: &ClusterFile) -> Result<()> {
             concerts.concerts.iter().any(|concert| concert.concert == name)
         }
         false => {
-            let concerts: ReplicatedConcerts =
-                ArbiterClient::of(cluster)?.get("/v1/concerts").await?;
-            concerts.concerts.iter().any(|concert| concert.concert.as_str() == name.as_str())
+            let query = ConcertQuery { search: DEMO.to_owned(), ..ConcertQuery::default() };
+            let arbiters = ArbiterClient::of(cluster)?;
+            let found = concert_list::fetch_orders(&arbiters, query, usize::MAX).await?;
+            found.iter().any(|order| order.concert.as_str() == DEMO)
         }
     };
     if exists {
@@ -297,7 +307,7 @@ fn demo_tier(name: &str, title: &str, total: u64, amount: i64) -> Result<TierDef
 }
 
 /// Creates or changes a concert and returns it as buyers see it.
-async fn save_concert(
+pub(crate) async fn save_concert(
     cluster: &ClusterFile,
     region: Option<&RegionName>,
     name: &ConcertName,
@@ -383,27 +393,7 @@ async fn fetch_concert(region: &RegionAccess, name: &ConcertName) -> Result<Conc
     client::fetch_json(client::http()?.get(format!("{}/v1/concerts/{name}", region.public))).await
 }
 
-async fn list(context: &CommandContext, cluster: &ClusterFile) -> Result<()> {
-    let mut all = Vec::new();
-    for region in &cluster.regions {
-        let mut after = Some(String::new());
-        while let Some(place) = after {
-            let url = format!("{}/v1/concerts?after={place}", region.public);
-            let answer: ConcertList = client::fetch_json(client::http()?.get(url)).await?;
-            all.extend(answer.concerts);
-            after = answer.next;
-        }
-    }
-    if context.json {
-        return output::json(&json!({ "concerts": all }));
-    }
-    for concert in &all {
-        print_table(concert);
-    }
-    Ok(())
-}
-
-fn print(context: &CommandContext, concert: &Concert) -> Result<()> {
+pub(crate) fn print(context: &CommandContext, concert: &Concert) -> Result<()> {
     if context.json {
         return output::json(concert);
     }
@@ -461,7 +451,7 @@ fn definition_of(create: &CreateArgs) -> ConcertDefinition {
 }
 
 /// Parses a tier such as `A=1000@12000EUR`.
-fn parse_tier(text: &str) -> Result<TierDefinition> {
+pub(crate) fn parse_tier(text: &str) -> Result<TierDefinition> {
     let shape =
         || anyhow!("write a tier as NAME=TOTAL@PRICE in minor units, such as A=1000@12000EUR");
     let (name, rest) = text.split_once('=').ok_or_else(shape)?;
@@ -475,7 +465,7 @@ fn parse_tier(text: &str) -> Result<TierDefinition> {
 }
 
 /// Parses `now` or an RFC 3339 time.
-fn parse_time(text: &str) -> Result<Timestamp> {
+pub(crate) fn parse_time(text: &str) -> Result<Timestamp> {
     if text == "now" {
         return Ok(Timestamp::from_datetime(OffsetDateTime::now_utc()));
     }

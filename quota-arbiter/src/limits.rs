@@ -30,6 +30,9 @@ pub const DISK_CACHE_SIZE_BYTES: usize = 8 * 1024 * 1024;
 /// repeat a request within minutes.
 pub const REQUESTS_REMEMBERED_MAX: usize = 1_000;
 
+/// Concerts that one request for the list looks at: a few milliseconds of the node's thread.
+pub const CONCERTS_SEARCHED_MAX: usize = 10_000;
+
 /// Commands in one log entry.
 pub const COMMANDS_PER_ENTRY_MAX: usize = 1_000;
 

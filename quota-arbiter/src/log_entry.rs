@@ -65,6 +65,11 @@ pub struct OperatorRequest {
 pub enum OperatorCommand {
     /// A single quota command.
     Quota(QuotaCommand),
+    /// Creates or changes several concerts, each like `PutConcert`.
+    ImportConcerts {
+        /// The definitions, each with its name.
+        definitions: Vec<ConcertDefinition>,
+    },
     /// Creates or changes a concert, including its totals, as a whole or not at all.
     PutConcert {
         /// The concert.

@@ -11,7 +11,7 @@ use crate::confirmation::Confirmation;
 use crate::output;
 use anyhow::{Result, anyhow};
 use arbiter_api::{
-    CommandReply, MoveRequest, QuotaView, ReplicatedConcerts, SetTotalRequest, TicketPlace,
+    CommandReply, ConcertQuery, MoveRequest, QuotaView, SetTotalRequest, TicketPlace,
 };
 use clap::Subcommand;
 use harness::cluster::ClusterFile;
@@ -20,6 +20,9 @@ use quota_protocol::Tickets;
 use region_api::{ConcertName, TierName};
 use serde_json::json;
 use std::time::Duration;
+
+/// Concerts that `show` prints without a name.
+const CONCERTS_SHOWN_MAX: usize = 50;
 
 /// Arguments of `ops quota`.
 #[derive(Debug, clap::Args)]
@@ -165,9 +168,16 @@ async fn show_all(
     let concerts = match concert {
         Some(concert) => vec![concert],
         None => {
-            let current: ReplicatedConcerts = arbiters.get("/v1/concerts").await?;
-            let names =
-                current.concerts.iter().map(|current| ConcertName::new(current.concert.as_str()));
+            let query = ConcertQuery { stale, ..ConcertQuery::default() };
+            let all = crate::concert_list::fetch_orders(arbiters, query, usize::MAX).await?;
+            if all.len() > CONCERTS_SHOWN_MAX {
+                let why = format!(
+                    "there are {} concerts: name one, see `cargo ops concert list --state open`",
+                    all.len()
+                );
+                return Err(crate::cli::CommandFailure::Usage(why).into());
+            }
+            let names = all.iter().map(|order| ConcertName::new(order.concert.as_str()));
             names.collect::<Result<_, _>>()?
         }
     };

@@ -137,6 +137,11 @@ pub struct LoggedRequest {
 pub enum LoggedOrder {
     /// A single quota command.
     Quota(QuotaCommand),
+    /// Creates or changes several concerts, each like `PutConcert`.
+    ImportConcerts {
+        /// The definitions, each with its name.
+        definitions: Vec<ConcertDefinition>,
+    },
     /// Creates or changes a concert, including its totals.
     PutConcert {
         /// Concert name.

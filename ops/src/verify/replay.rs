@@ -108,6 +108,14 @@ impl LogReplay {
             return;
         }
         match &request.order {
+            LoggedOrder::ImportConcerts { definitions } => {
+                for definition in definitions {
+                    let name = definition.concert.as_ref().map(|name| name.as_str().parse());
+                    if let Some(Ok(concert)) = name {
+                        self.put_concert(concert, definition);
+                    }
+                }
+            }
             LoggedOrder::Quota(command) => self.apply_command(command, at_ms),
             LoggedOrder::PutConcert { concert, definition } => {
                 self.put_concert(*concert, definition, at_ms)

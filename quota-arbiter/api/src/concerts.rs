@@ -94,6 +94,57 @@ pub fn tier_totals(
     })
 }
 
+/// Step in the life of a concert, as operators see it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum ConcertPhase {
+    /// The sale has not opened yet.
+    Announced,
+    /// Tickets are on sale.
+    Open,
+    /// The sale is open, but nobody gets tickets on hold.
+    Paused,
+    /// The sale has ended.
+    Closed,
+    /// The concert does not take place.
+    Cancelled,
+    /// The books agree with the payment provider, and never change again.
+    Settled,
+    /// The books are in a file, and no longer in the regions.
+    Archived,
+}
+
+impl ConcertOrder {
+    /// The latest step that the concert has reached.
+    pub fn phase(&self, now: Timestamp) -> ConcertPhase {
+        let steps = [
+            (self.archived_at.is_some(), ConcertPhase::Archived),
+            (self.settled_at.is_some(), ConcertPhase::Settled),
+            (self.cancelled_at.is_some(), ConcertPhase::Cancelled),
+            (self.has_ended(now), ConcertPhase::Closed),
+            (now < self.definition.sale_opens_at, ConcertPhase::Announced),
+            (self.paused, ConcertPhase::Paused),
+        ];
+        steps.into_iter().find(|(applies, _)| *applies).map_or(ConcertPhase::Open, |(_, step)| step)
+    }
+}
+
+/// Query of `GET /v1/concerts`.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct ConcertQuery {
+    /// Part of the name, the title or the venue, in any case.
+    pub search: String,
+    /// Only concerts at this step.
+    pub state: Option<ConcertPhase>,
+    /// Only concerts whose names follow this one.
+    pub after: Option<ConcertId>,
+    /// Most concerts; by default and at most [`crate::limits::CONCERTS_LISTED_MAX`].
+    pub limit: Option<usize>,
+    /// Lets any arbiter answer from its own state.
+    pub stale: bool,
+}
+
 /// Response of `GET /v1/concerts`.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct ReplicatedConcerts {
@@ -102,6 +153,9 @@ pub struct ReplicatedConcerts {
     pub meta: ReplyMeta,
     /// Increases with every change of a concert.
     pub concerts_version: u64,
-    /// All concerts, sorted by name.
+    /// One page of concerts, sorted by name. It may be short or empty although more follow.
     pub concerts: Vec<ConcertOrder>,
+    /// `after` of the request for the next page; `None` at the end of the list.
+    #[serde(default)]
+    pub next: Option<ConcertId>,
 }

@@ -8,6 +8,7 @@ pub mod audit;
 pub mod changes;
 pub mod checks;
 pub mod cluster;
+pub mod concert_import;
 pub mod concerts;
 pub mod limits;
 pub mod meta;
@@ -23,7 +24,8 @@ pub mod vitals;
 pub use audit::{CommittedLogItem, CommittedLogPage, LogBaseState};
 pub use changes::{ChangeCursor, ChangeLog, ChangeSpan, SpanOrder};
 pub use cluster::{AddMemberRequest, ClusterMember, ClusterView, MemberRole, TransferRequest};
-pub use concerts::{ConcertOrder, ReplicatedConcerts};
+pub use concert_import::{ImportRequest, ImportSummary, RefusedDefinition};
+pub use concerts::{ConcertOrder, ConcertPhase, ConcertQuery, ReplicatedConcerts};
 pub use meta::{CommandReply, ReplyMeta};
 pub use overview::SalesOverview;
 pub use quota::{

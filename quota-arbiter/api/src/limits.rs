@@ -13,6 +13,12 @@ pub const REGION_BODY_MAX_BYTES: usize = 16 * 1024 * 1024;
 /// Body of an operator's request: several times the largest concert definition.
 pub const OPERATOR_BODY_MAX_BYTES: usize = 256 * 1024;
 
+/// Concerts in one import request. The arbiters apply them in a few milliseconds.
+pub const IMPORT_CONCERTS_MAX: usize = 500;
+
+/// Concerts in one page of the list.
+pub const CONCERTS_LISTED_MAX: usize = 1_000;
+
 /// Body with raft messages: the snapshot of a large cluster fits.
 pub const RAFT_BODY_MAX_BYTES: usize = 64 * 1024 * 1024;
 

@@ -119,7 +119,12 @@ pub(super) async fn execute(
     id: OperatorRequestId,
     command: OperatorCommand,
 ) -> Result<CommandReply, Refusal> {
-    tracing::info!(operator, command = ?command, "operator.command_received");
+    match &command {
+        OperatorCommand::ImportConcerts { definitions } => {
+            tracing::info!(operator, concerts = definitions.len(), "operator.import_received")
+        }
+        _ => tracing::info!(operator, command = ?command, "operator.command_received"),
+    }
     let request = OperatorRequest { id, who: operator, order: command };
     let (at, applied) = context.node.request(request).await?;
     let (result, repeated) = match applied.done {

@@ -5,6 +5,7 @@
 mod auth;
 mod body;
 mod command_request;
+mod concerts;
 mod console;
 mod leader_redirect;
 mod log;

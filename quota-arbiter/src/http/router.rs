@@ -17,8 +17,9 @@ use region_api::{
 };
 
 use super::{
-    ConsoleInbox, ConsoleSessions, Refusal, auth, console, leader_redirect::redirect_to_leader,
-    log, members, operator_commands, raft, region, revoked_keys, views,
+    ConsoleInbox, ConsoleSessions, Refusal, auth, concerts, console,
+    leader_redirect::redirect_to_leader, log, members, operator_commands, raft, region,
+    revoked_keys, views,
 };
 use crate::{
     https_port::ApiPort, node::NodeHandle, operator_tokens::OperatorTokens, store::LogHistory,
@@ -76,6 +77,7 @@ pub fn router(context: Arc<ApiContext>, port: ApiPort) -> Router {
 
 fn command_routes() -> Router<Arc<ApiContext>> {
     Router::new()
+        .route("/v1/concerts", post(concerts::import))
         .route("/v1/concerts/{concert}", put(operator_commands::put_concert))
         .route("/v1/concerts/{concert}/close", post(operator_commands::close_concert))
         .route("/v1/concerts/{concert}/reopen", post(operator_commands::reopen_concert))
@@ -103,7 +105,8 @@ fn command_routes() -> Router<Arc<ApiContext>> {
 
 fn read_routes() -> Router<Arc<ApiContext>> {
     Router::new()
-        .route("/v1/concerts", get(views::concerts))
+        .route("/v1/concerts", get(concerts::list))
+        .route("/v1/concerts/{concert}", get(concerts::show))
         .route("/v1/quota/{concert}", get(views::quota))
         .route("/v1/regions", get(views::regions))
         .route("/v1/overview", get(console::get_overview))

@@ -1,11 +1,11 @@
-//! The routes that read: concerts, quota, regions, members and a backup. Reads are linearizable;
+//! The routes that read: quota, regions, members and a backup. Reads are linearizable;
 //! with `?stale=true` any arbiter answers from its present state.
 
 use std::{collections::BTreeMap, sync::Arc};
 
 use arbiter_api::{
     AppliedMove, ClusterMember, ClusterView, MemberRole, QuotaView, RegionOverview, RegionQuota,
-    RegionsView, ReplicatedConcerts, TicketPlace, TierQuota,
+    RegionsView, TicketPlace, TierQuota,
 };
 use axum::{
     Json,
@@ -40,19 +40,6 @@ pub(super) fn consistency(query: ReadQueryResult) -> Result<ReadConsistency, Ref
     let Query(ReadQuery { stale }) =
         query.map_err(|error| Refusal::invalid("query", error.body_text()))?;
     Ok(if stale { ReadConsistency::Stale } else { ReadConsistency::Linearizable })
-}
-
-/// `GET /v1/concerts`
-pub(super) async fn concerts(
-    State(context): State<Arc<ApiContext>>,
-    query: ReadQueryResult,
-) -> Result<Json<ReplicatedConcerts>, Refusal> {
-    let read = context.node.read(consistency(query)?, |view| ReplicatedConcerts {
-        meta: view.meta(),
-        concerts_version: view.state().concerts_version(),
-        concerts: view.state().concerts().values().cloned().collect(),
-    });
-    Ok(Json(read.await?))
 }
 
 /// `GET /v1/quota/{concert}`

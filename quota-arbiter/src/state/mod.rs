@@ -4,6 +4,7 @@
 
 mod change_set;
 mod compression;
+mod concert_import;
 mod concert_versions;
 mod operator_commands;
 mod pools;

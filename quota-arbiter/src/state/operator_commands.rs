@@ -158,6 +158,9 @@ impl ReplicatedState {
                 }
                 Ok(CommandEffect::Quota(outcome))
             }
+            OperatorCommand::ImportConcerts { definitions } => {
+                self.import_concerts(definitions, now, changes)
+            }
             OperatorCommand::PutConcert { concert, definition } => {
                 self.put_concert(concert, definition, now, changes)
             }

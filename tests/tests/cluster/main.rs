@@ -13,6 +13,7 @@ mod commands;
 mod dashboard;
 mod drill;
 mod growth;
+mod import;
 mod lost_region;
 mod many_pools;
 mod operations_guide;

@@ -1,0 +1,95 @@
+//! `ops concert change`: changes single settings of a concert and keeps the others.
+
+use crate::cli::{CommandContext, CommandFailure};
+use crate::concert::{self, parse_tier, parse_time};
+use anyhow::Result;
+use arbiter_api::ConcertOrder;
+use harness::cluster::ClusterFile;
+use harness::cluster::arbiter_client::ArbiterClient;
+use region_api::wire::{ConcertDefinition, TierDefinition};
+use region_api::{ConcertName, Timestamp};
+use std::time::Duration;
+
+/// Arguments of `ops concert change`.
+#[derive(Debug, clap::Args)]
+#[command(after_help = "\
+Until the sale has ended:
+  texts and times   at any time
+  prices, --hold    for new holds; existing holds and orders keep theirs
+  limits            for new holds; nobody loses tickets
+  more tickets      at any time, also in a new tier
+  fewer tickets     only those that no region has: `cargo ops quota move` takes them back
+Never: the names, order and currencies of existing tiers, and the number of shards.")]
+pub struct ChangeArgs {
+    /// Name of the concert
+    name: ConcertName,
+    #[command(flatten)]
+    changes: ConcertChanges,
+}
+
+#[derive(Debug, Default, clap::Args)]
+#[group(required = true)]
+struct ConcertChanges {
+    /// Total and price of an existing or a new tier, such as A=1200@12000EUR. May be repeated
+    #[arg(long = "tier", value_parser = parse_tier)]
+    tiers: Vec<TierDefinition>,
+    /// Title
+    #[arg(long)]
+    title: Option<String>,
+    /// Place of the concert
+    #[arg(long)]
+    venue: Option<String>,
+    /// Start of the concert: RFC 3339
+    #[arg(long, value_parser = parse_time)]
+    starts: Option<Timestamp>,
+    /// Start of the sale: RFC 3339, or now
+    #[arg(long, value_parser = parse_time)]
+    opens: Option<Timestamp>,
+    /// End of the sale: RFC 3339
+    #[arg(long, value_parser = parse_time)]
+    closes: Option<Timestamp>,
+    /// Time that a buyer has to pay
+    #[arg(long, value_parser = humantime::parse_duration)]
+    hold: Option<Duration>,
+    /// Most tickets in one order
+    #[arg(long)]
+    max_per_order: Option<u16>,
+    /// Most tickets of one buyer in all orders
+    #[arg(long)]
+    max_per_person: Option<u16>,
+}
+
+impl ConcertChanges {
+    fn apply(self, mut before: ConcertDefinition) -> ConcertDefinition {
+        for new in self.tiers {
+            match before.tiers.iter_mut().find(|tier| tier.tier == new.tier) {
+                Some(tier) => (tier.total, tier.price) = (new.total, new.price),
+                None => before.tiers.push(new),
+            }
+        }
+        let hold_ms = self.hold.map(|hold| u64::try_from(hold.as_millis()).unwrap_or(u64::MAX));
+        ConcertDefinition {
+            title: self.title.unwrap_or(before.title),
+            venue: self.venue.unwrap_or(before.venue),
+            starts_at: self.starts.or(before.starts_at),
+            sale_opens_at: self.opens.unwrap_or(before.sale_opens_at),
+            sale_closes_at: self.closes.or(before.sale_closes_at),
+            hold_ms: hold_ms.unwrap_or(before.hold_ms),
+            max_per_order: self.max_per_order.unwrap_or(before.max_per_order),
+            max_per_person: self.max_per_person.unwrap_or(before.max_per_person),
+            ..before
+        }
+    }
+}
+
+/// Runs the command.
+pub async fn run(context: &CommandContext, cluster: &ClusterFile, args: ChangeArgs) -> Result<()> {
+    if cluster.arbiters.is_empty() {
+        let why = "without arbiters, repeat `cargo ops concert create` with all settings instead";
+        return Err(CommandFailure::Usage(why.to_owned()).into());
+    }
+    let path = format!("/v1/concerts/{}", args.name);
+    let order: ConcertOrder = ArbiterClient::of(cluster)?.get(&path).await?;
+    let definition = args.changes.apply(order.definition);
+    concert::print(context, &concert::save_concert(cluster, None, &args.name, &definition).await?)
+}

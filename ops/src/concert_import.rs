@@ -1,0 +1,136 @@
+//! `ops concert import`: creates and changes many concerts from a file.
+//!
+//! The whole file is checked first, here and by the arbiters, so a mistake changes nothing. Then it
+//! is saved in parts. An interrupted import is simply repeated: saved concerts are unchanged.
+
+use crate::cli::{CommandContext, CommandFailure};
+use crate::confirmation::Confirmation;
+use crate::{concert_file, output};
+use anyhow::{Context as _, Result, anyhow};
+use arbiter_api::limits::{IMPORT_CONCERTS_MAX, OPERATOR_BODY_MAX_BYTES};
+use arbiter_api::{ImportRequest, ImportSummary};
+use harness::cluster::ClusterFile;
+use harness::cluster::arbiter_client::ArbiterClient;
+use indicatif::ProgressBar;
+use region_api::wire::ConcertDefinition;
+use std::fmt::Display;
+use std::path::PathBuf;
+
+/// Mistakes and names that a message lists.
+const LISTED_MAX: usize = 20;
+/// Room for a request's own fields.
+const ENVELOPE_BYTES: usize = 64;
+
+/// Arguments of `ops concert import`.
+#[derive(Debug, clap::Args)]
+#[command(after_help = "\
+A CSV file has one row for each tier; see ops/concerts.example.csv. Its first line names the columns.
+  required: concert, title, sale_opens_at, tier, total, price_minor (12000 for 120.00), currency
+  optional: venue, starts_at, sale_closes_at, hold, max_per_order, max_per_person,
+            max_per_identity, guests, challenge, refundable, tier_title
+Times have a zone: 2031-03-07T10:00:00+01:00. Later rows of a concert may leave its columns empty.
+
+A JSON file is an array of bodies of `PUT /v1/concerts/{concert}`, each with its name in `concert`.
+
+A concert that exists gets the definition in the file, with defaults for what the file leaves out.")]
+pub struct ImportArgs {
+    /// CSV or JSON file
+    file: PathBuf,
+    /// Check the file and show what would change, but save nothing
+    #[arg(long)]
+    dry_run: bool,
+    #[command(flatten)]
+    confirmation: Confirmation,
+}
+
+/// Runs the command.
+pub async fn run(context: &CommandContext, cluster: &ClusterFile, args: ImportArgs) -> Result<()> {
+    let file = args.file.display();
+    let bytes = std::fs::read(&args.file).with_context(|| format!("reading {file}"))?;
+    let concerts = concert_file::parse(&bytes).map_err(|mistakes| {
+        CommandFailure::Usage(format!("nothing was imported from {file}:{}", list(&mistakes)))
+    })?;
+    let arbiters = ArbiterClient::of(cluster)?;
+    let mut summary = send(&arbiters, &concerts, true).await?;
+    if !summary.refused.is_empty() {
+        let why = format!("nothing was imported from {file}:{}", list_refused(&summary));
+        return Err(CommandFailure::Check(why).into());
+    }
+    if !summary.changed.is_empty() {
+        let warning =
+            format!("Existing concerts get another definition:{}", list(&summary.changed));
+        match args.dry_run {
+            true => output::note(warning),
+            false => args.confirmation.ask(&warning, "change")?,
+        }
+    }
+    if !args.dry_run {
+        summary = save(&arbiters, &concerts).await?;
+    }
+    if context.json {
+        return output::json(&summary);
+    }
+    let ImportSummary { created, changed, unchanged, .. } = summary;
+    let counts = format!("{created} created, {} changed, {unchanged} unchanged", changed.len());
+    output::line(match args.dry_run {
+        true => format!("dry run, nothing was saved. The import would give: {counts}"),
+        false => counts,
+    });
+    Ok(())
+}
+
+/// Saves concerts at the arbiters. The regions get them within seconds.
+pub async fn save(arbiters: &ArbiterClient, all: &[ConcertDefinition]) -> Result<ImportSummary> {
+    let failure = match send(arbiters, all, false).await {
+        Ok(summary) if summary.refused.is_empty() => return Ok(summary),
+        Ok(summary) => anyhow!("refused:{}", list_refused(&summary)),
+        Err(error) => error,
+    };
+    Err(failure.context("only a part may be saved; repeat the import to save the rest"))
+}
+
+async fn send(
+    arbiters: &ArbiterClient,
+    concerts: &[ConcertDefinition],
+    dry_run: bool,
+) -> Result<ImportSummary> {
+    let progress = ProgressBar::new(concerts.len() as u64);
+    let (mut summary, mut rest) = (ImportSummary::default(), concerts);
+    while !rest.is_empty() {
+        let part;
+        (part, rest) = rest.split_at(count_for_one_request(rest)?);
+        let request = ImportRequest { concerts: part.to_vec(), dry_run };
+        summary.add(arbiters.post("/v1/concerts", &request).await?);
+        progress.inc(part.len() as u64);
+    }
+    progress.finish_and_clear();
+    Ok(summary)
+}
+
+/// Number of leading concerts that fit into a request; at least one.
+fn count_for_one_request(concerts: &[ConcertDefinition]) -> Result<usize> {
+    let (mut count, mut size_bytes) = (0, ENVELOPE_BYTES);
+    for concert in concerts.iter().take(IMPORT_CONCERTS_MAX) {
+        size_bytes += serde_json::to_vec(concert)?.len() + 1;
+        if size_bytes > OPERATOR_BODY_MAX_BYTES {
+            break;
+        }
+        count += 1;
+    }
+    Ok(count.max(1))
+}
+
+fn list_refused(summary: &ImportSummary) -> String {
+    let lines = summary.refused.iter().map(|one| format!("{}: {}", one.concert, one.reason));
+    list(&lines.collect::<Vec<_>>())
+}
+
+/// The first items, each on a new line.
+fn list(items: &[impl Display]) -> String {
+    let mut text: String =
+        items.iter().take(LISTED_MAX).map(|item| format!("\n  {item}")).collect();
+    if items.len() > LISTED_MAX {
+        text += &format!("\n  and {} more", items.len() - LISTED_MAX);
+    }
+    text
+}

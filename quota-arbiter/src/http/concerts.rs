@@ -1,0 +1,87 @@
+//! The routes for many concerts: the list in pages, one definition, and the import.
+
+use std::{ops::Bound, sync::Arc};
+
+use arbiter_api::{
+    ConcertOrder, ConcertQuery, ImportRequest, ImportSummary, ReplicatedConcerts,
+    limits::CONCERTS_LISTED_MAX,
+};
+use axum::{
+    Json,
+    extract::{Query, State, rejection::QueryRejection},
+};
+use quota_protocol::ConcertId;
+use region_api::Code;
+
+use super::{ApiContext, Refusal, body::PathSegments, command_request::CommandRequest};
+use crate::{
+    limits::CONCERTS_SEARCHED_MAX,
+    log_entry::OperatorCommand,
+    node::{NodeView, ReadConsistency},
+};
+
+/// `GET /v1/concerts`
+pub(super) async fn list(
+    State(context): State<Arc<ApiContext>>,
+    query: Result<Query<ConcertQuery>, QueryRejection>,
+) -> Result<Json<ReplicatedConcerts>, Refusal> {
+    let Query(query) = query.map_err(|error| Refusal::invalid("query", error.body_text()))?;
+    let limit = query.limit.unwrap_or(CONCERTS_LISTED_MAX);
+    if !(1..=CONCERTS_LISTED_MAX).contains(&limit) {
+        return Err(Refusal::invalid("limit", format!("must be from 1 to {CONCERTS_LISTED_MAX}")));
+    }
+    let consistency =
+        if query.stale { ReadConsistency::Stale } else { ReadConsistency::Linearizable };
+    Ok(Json(context.node.read(consistency, move |view| page(view, &query, limit)).await?))
+}
+
+/// Raft waits meanwhile, so a page also ends when many concerts did not match.
+fn page(view: &NodeView<'_>, query: &ConcertQuery, limit: usize) -> ReplicatedConcerts {
+    let (meta, search) = (view.meta(), query.search.trim().to_lowercase());
+    let is_wanted = |order: &ConcertOrder| {
+        let texts = [order.concert.as_str(), &order.definition.title, &order.definition.venue];
+        query.state.is_none_or(|state| order.phase(meta.as_of) == state)
+            && (search.is_empty() || texts.iter().any(|text| text.to_lowercase().contains(&search)))
+    };
+    let start = query.after.map_or(Bound::Unbounded, Bound::Excluded);
+    let mut rest = view.state().concerts().range((start, Bound::Unbounded));
+    let (mut concerts, mut last) = (Vec::new(), None);
+    for (name, order) in rest.by_ref().take(CONCERTS_SEARCHED_MAX) {
+        last = Some(*name);
+        if is_wanted(order) {
+            concerts.push(order.clone());
+        }
+        if concerts.len() == limit {
+            break;
+        }
+    }
+    let next = rest.next().and(last);
+    ReplicatedConcerts { meta, concerts_version: view.state().concerts_version(), concerts, next }
+}
+
+/// `GET /v1/concerts/{concert}`
+pub(super) async fn show(
+    State(context): State<Arc<ApiContext>>,
+    path: PathSegments,
+) -> Result<Json<ConcertOrder>, Refusal> {
+    let concert: ConcertId = path.get(0, "concert")?;
+    let read = context.node.read(ReadConsistency::Linearizable, move |view| {
+        view.state().concerts().get(&concert).cloned()
+    });
+    let not_found = || Refusal::new(Code::NotFound, format!("there is no concert {concert}"));
+    Ok(Json(read.await?.ok_or_else(not_found)?))
+}
+
+/// `POST /v1/concerts`
+pub(super) async fn import(mut request: CommandRequest) -> Result<Json<ImportSummary>, Refusal> {
+    let ImportRequest { concerts, dry_run } = request.body().await?;
+    let preview = request.context.node.read(ReadConsistency::Linearizable, move |view| {
+        (view.state().preview_import(&concerts), concerts)
+    });
+    let (summary, definitions) = preview.await?;
+    let has_effect = summary.created > 0 || !summary.changed.is_empty();
+    if !dry_run && has_effect && summary.refused.is_empty() {
+        let _saved = request.execute(OperatorCommand::ImportConcerts { definitions }).await?;
+    }
+    Ok(Json(summary))
+}

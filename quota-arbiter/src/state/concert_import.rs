@@ -1,0 +1,72 @@
+//! The import of many concerts: its preview, and its effect.
+
+use arbiter_api::{ImportSummary, RefusedDefinition, concerts::tier_totals};
+use quota_protocol::ConcertId;
+use region_api::{Timestamp, body::Checked as _, wire::ConcertDefinition};
+
+use super::{ChangeSet, CommandEffect, OperatorCommandRefused, ReplicatedState};
+use crate::log_entry::OperatorCommand;
+
+/// The definitions that have a name, with that name.
+fn named(all: &[ConcertDefinition]) -> impl Iterator<Item = (ConcertId, &ConcertDefinition)> {
+    all.iter().filter_map(|one| Some((one.concert.as_ref()?.as_str().parse().ok()?, one)))
+}
+
+impl ReplicatedState {
+    /// The effect that an import would have now.
+    pub fn preview_import(&self, definitions: &[ConcertDefinition]) -> ImportSummary {
+        let mut summary = ImportSummary::default();
+        for (id, definition) in named(definitions) {
+            let Some(concert) = definition.concert.clone() else { continue };
+            match (self.concerts.get(&id), self.check_definition(&id, definition)) {
+                (Some(before), _) if before.definition == *definition => summary.unchanged += 1,
+                (_, Err(reason)) => {
+                    summary.refused.push(RefusedDefinition { concert, reason: reason.to_string() })
+                }
+                (Some(_), Ok(())) => summary.changed.push(concert),
+                (None, Ok(())) => summary.created += 1,
+            }
+        }
+        summary
+    }
+
+    fn check_definition(
+        &self,
+        concert: &ConcertId,
+        definition: &ConcertDefinition,
+    ) -> Result<(), OperatorCommandRefused> {
+        definition.check()?;
+        let Some(before) = self.concerts.get(concert) else { return Ok(()) };
+        if before.settling_since.is_some() {
+            return Err(OperatorCommandRefused::Conflict("it is settled".to_owned()));
+        }
+        definition.check_change(&before.definition)?;
+        for (pool, to) in tier_totals(*concert, definition) {
+            let Some(known) = self.issuer.pools().get(&pool) else { continue };
+            let refused = |reason| OperatorCommandRefused::Pool { pool, reason: Box::new(reason) };
+            self.issuer.unallocated_with_total(known, to).map_err(refused)?;
+        }
+        Ok(())
+    }
+
+    /// Saves each definition by itself. One is refused only if something changed since the preview.
+    pub(super) fn import_concerts(
+        &mut self,
+        definitions: &[ConcertDefinition],
+        now: Timestamp,
+        changes: &mut ChangeSet,
+    ) -> Result<CommandEffect, OperatorCommandRefused> {
+        let mut first_refusal = None;
+        for (concert, definition) in named(definitions) {
+            let definition = Box::new(definition.clone());
+            let command = OperatorCommand::PutConcert { concert, definition };
+            if let CommandEffect::Refused(reason) = self.execute(now, &command, changes) {
+                first_refusal.get_or_insert(format!("{concert}: {reason}; others may be saved"));
+            }
+        }
+        match first_refusal {
+            Some(message) => Err(OperatorCommandRefused::Conflict(message)),
+            None => Ok(CommandEffect::Changed(format!("{} concerts saved", definitions.len()))),
+        }
+    }
+}

@@ -1,0 +1,79 @@
+//! Many concerts from a file: import, list and change, with the operator's commands.
+
+use crate::support::{hold, run_ops, run_ops_json, run_ops_text, start_cluster, verify_books};
+use arbiter_api::limits::IMPORT_CONCERTS_MAX;
+use harness::{TestCluster, TestClusterSpec};
+use serde_json::{Value, json};
+use std::fmt::Write as _;
+
+/// More than two requests, and more than one page of the arbiters' list.
+const CONCERTS: usize = 2 * IMPORT_CONCERTS_MAX + 100;
+
+/// Only the concert with the number 7 is on sale.
+fn concert_file(currency_of_last: &str) -> String {
+    let mut file = "concert,title,sale_opens_at,tier,total,price_minor,currency\n".to_owned();
+    for number in 0..CONCERTS {
+        let year = if number == 7 { 2020 } else { 2099 };
+        let currency = if number == CONCERTS - 1 { currency_of_last } else { "EUR" };
+        let concert = format!("c{number:04},Evening {number},{year}-01-01T00:00:00Z");
+        writeln!(file, "{concert},A,90,1000,{currency}").unwrap();
+    }
+    file
+}
+
+async fn listed(test_cluster: &TestCluster, options: &[&str]) -> (Vec<String>, Value) {
+    let list = run_ops_json(test_cluster, &[&["concert", "list"], options].concat()).await;
+    let names = list["concerts"].as_array().unwrap().iter();
+    (names.map(|one| one["concert"].as_str().unwrap().to_owned()).collect(), list["next"].clone())
+}
+
+async fn concerts_are_found(test_cluster: &TestCluster) {
+    assert_eq!(listed(test_cluster, &["--all"]).await.0.len(), CONCERTS);
+    let page = listed(test_cluster, &["--after", "c0004", "--limit", "2"]).await;
+    assert_eq!(page, (vec!["c0005".to_owned(), "c0006".to_owned()], json!("c0006")));
+    let found = listed(test_cluster, &["EVENING 1099"]).await;
+    assert_eq!(found, (vec!["c1099".to_owned()], Value::Null));
+    assert_eq!(listed(test_cluster, &["--state", "open"]).await.0, ["c0007"]);
+    let screen = run_ops_text(test_cluster, &["concert", "list"]).await;
+    assert_eq!(screen.lines().count(), 31, "{screen}");
+}
+
+async fn a_new_price_applies_to_new_holds(test_cluster: &TestCluster) {
+    let before = hold(test_cluster, 0, "c0007", "A", 1).await;
+    let change = ["concert", "change", "c0007", "--tier", "A=120@1500EUR"];
+    assert_eq!(run_ops_json(test_cluster, &change).await["title"], "Evening 7");
+    let after = hold(test_cluster, 1, "c0007", "A", 1).await;
+    assert_eq!([&before["amount"]["amount"], &after["amount"]["amount"]], [1000, 1500]);
+    assert_eq!(test_cluster.quota("c0007").await.unwrap().tiers[0].total.get(), 120);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_file_is_imported_as_a_whole_or_not_at_all() {
+    let spec = TestClusterSpec { regions: vec!["east", "west"], ..TestClusterSpec::default() };
+    let exclusive = start_cluster(spec).await;
+    let test_cluster = &exclusive.test_cluster;
+    let file = tempfile::NamedTempFile::new().unwrap();
+    let import = ["concert", "import", file.path().to_str().unwrap()];
+    std::fs::write(&file, concert_file("EUR")).unwrap();
+
+    let summary = json!({"created": CONCERTS, "changed": [], "unchanged": 0, "refused": []});
+    assert_eq!(run_ops_json(test_cluster, &[&import[..], &["--dry-run"]].concat()).await, summary);
+    assert!(listed(test_cluster, &[]).await.0.is_empty());
+    assert_eq!(run_ops_json(test_cluster, &import).await, summary);
+    test_cluster.wait_until_shown("c1099").await.unwrap();
+    assert_eq!(run_ops_json(test_cluster, &import).await["unchanged"], CONCERTS);
+    concerts_are_found(test_cluster).await;
+    a_new_price_applies_to_new_holds(test_cluster).await;
+
+    let unconfirmed = run_ops(test_cluster, &import).await;
+    let message = String::from_utf8_lossy(&unconfirmed.stderr);
+    assert!(unconfirmed.status.code() == Some(2) && message.contains("c0007"), "{message}");
+
+    // A mistake in the last request also prevents the changes of the first.
+    std::fs::write(&file, concert_file("USD").replace("Evening", "Night")).unwrap();
+    let refused = run_ops(test_cluster, &[&import[..], &["--yes"]].concat()).await;
+    let message = String::from_utf8_lossy(&refused.stderr);
+    assert!(message.contains("c1099: tiers[0].price.currency: must stay EUR"), "{message}");
+    assert!(!refused.status.success() && listed(test_cluster, &["night"]).await.0.is_empty());
+    verify_books(test_cluster).await;
+}
