@@ -9,6 +9,7 @@ pub mod bench_region;
 pub mod bench_requests;
 pub mod burst;
 pub mod dns;
+pub mod fleet;
 pub mod intake;
 pub mod load_generator;
 pub mod memory;
@@ -56,6 +57,8 @@ pub enum BenchName {
     Quota,
     /// A skewed sale in three regions with three arbiters, compared with one region
     Sale,
+    /// Cost of very many concerts: idle servers, import, restart, openings, and a hot sale
+    Fleet,
     /// All benches
     All,
 }
@@ -83,6 +86,10 @@ pub struct BenchOptions {
     #[arg(long, default_value_t = 10_000,
         value_parser = clap::value_parser!(u64).range(200..=100_000))]
     pub tickets: u64,
+    /// Concerts of `fleet`; one in fifty is on sale
+    #[arg(long, default_value_t = 100_000,
+        value_parser = clap::value_parser!(u64).range(1..=1_000_000))]
+    pub concerts: u64,
     /// Processors shared by all processes; 0 means no limit
     #[arg(long, default_value_t = 2)]
     pub processors: usize,
@@ -111,6 +118,7 @@ pub async fn run(context: &CommandContext, options: BenchOptions) -> Result<()> 
         BenchName::Dns,
         BenchName::Quota,
         BenchName::Sale,
+        BenchName::Fleet,
     ];
     let names = if options.name == BenchName::All { all.to_vec() } else { vec![options.name] };
     let mut lines = Vec::new();
@@ -127,6 +135,7 @@ pub async fn run(context: &CommandContext, options: BenchOptions) -> Result<()> 
             BenchName::Dns => dns::run(&options).await,
             BenchName::Quota => quota::run(&options).await,
             BenchName::Sale => sale::run(&options).await,
+            BenchName::Fleet => fleet::run(&options).await,
             BenchName::Burst | BenchName::All => burst::run(&options).await,
         };
         let measured = measured.with_context(|| format!("bench {name:?}"))?;

@@ -1,12 +1,30 @@
-//! Processor time of a whole bench: of this process and of all servers that it has started. Unlike
-//! a speed, it hardly depends on what else runs on the machine.
+//! Processor time and memory of a whole bench: of this process and of all servers that it has
+//! started. Unlike a speed, they hardly depend on what else runs on the machine.
 
 use anyhow::{Context as _, Result};
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap};
 use std::time::Duration;
 
 /// Unit of the times in `/proc`. Linux has it on all platforms of this program.
 const TICK: Duration = Duration::from_millis(10);
+
+/// One process, as `/proc/PID/stat` describes it.
+#[derive(Debug, PartialEq, Eq)]
+struct ProcessStat {
+    program: String,
+    parent: u32,
+    /// Includes the time of its ended children.
+    time: Duration,
+}
+
+/// What all processes of one program use.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct ProgramUsage {
+    /// Processor time since they began.
+    pub time: Duration,
+    /// Proportional set size, without shared memory such as PostgreSQL's buffers.
+    pub memory_bytes: u64,
+}
 
 /// Processor time of this process and its descendants since they began, including those that have
 /// ended.
@@ -16,6 +34,30 @@ pub fn processor_time() -> Result<Duration> {
 
 /// Like [`processor_time`], for another process.
 pub fn processor_time_of(root: u32) -> Result<Duration> {
+    Ok(process_tree(root)?.values().map(|process| process.time).sum())
+}
+
+/// Usage of the running descendants of this process, by program.
+pub fn usage_of_descendants() -> Result<BTreeMap<String, ProgramUsage>> {
+    let mut programs = BTreeMap::<_, ProgramUsage>::new();
+    let own = std::process::id();
+    for (id, process) in process_tree(own)?.into_iter().filter(|(id, _)| *id != own) {
+        let usage = programs.entry(process.program).or_default();
+        usage.time += process.time;
+        // The process may have ended since the listing.
+        let sizes = std::fs::read_to_string(format!("/proc/{id}/smaps_rollup")).unwrap_or_default();
+        usage.memory_bytes += 1024 * (size_kib(&sizes, "Pss:") - size_kib(&sizes, "Pss_Shmem:"));
+    }
+    Ok(programs)
+}
+
+fn size_kib(smaps: &str, field: &str) -> u64 {
+    let value = smaps.lines().find_map(|line| line.strip_prefix(field)?.split_whitespace().next());
+    value.and_then(|value| value.parse().ok()).unwrap_or(0)
+}
+
+/// A process and its descendants, by id.
+fn process_tree(root: u32) -> Result<HashMap<u32, ProcessStat>> {
     let mut processes = HashMap::new();
     for process in std::fs::read_dir("/proc").context("listing processes")? {
         let Ok(id) = process?.file_name().to_string_lossy().parse::<u32>() else { continue };
@@ -23,26 +65,22 @@ pub fn processor_time_of(root: u32) -> Result<Duration> {
         let Ok(stat) = std::fs::read_to_string(format!("/proc/{id}/stat")) else { continue };
         processes.insert(id, parse_stat(&stat).context("reading /proc")?);
     }
-    let is_ours = |mut id: u32| {
-        while id != root {
-            match processes.get(&id) {
-                Some((parent, _)) => id = *parent,
-                None => return false,
-            }
-        }
-        true
-    };
-    let ticks: u32 = processes.iter().filter(|(id, _)| is_ours(**id)).map(|(_, (_, t))| t).sum();
-    Ok(TICK * ticks)
+    let parents: HashMap<u32, u32> = processes.iter().map(|(id, one)| (*id, one.parent)).collect();
+    processes.retain(|id, _| {
+        let mut ancestors = std::iter::successors(Some(id), |id| parents.get(id));
+        ancestors.any(|id| *id == root)
+    });
+    Ok(processes)
 }
 
-/// Parent and used ticks of a process, with those of its ended children (proc_pid_stat(5)).
-fn parse_stat(stat: &str) -> Option<(u32, u32)> {
+/// See proc_pid_stat(5).
+fn parse_stat(stat: &str) -> Option<ProcessStat> {
     // The name in parentheses may contain anything.
-    let (_, rest) = stat.rsplit_once(')')?;
+    let (program, rest) = stat.split_once('(')?.1.rsplit_once(')')?;
     let fields: Vec<&str> = rest.split_whitespace().collect();
     let ticks = fields.get(11..15)?.iter().map(|ticks| ticks.parse::<u32>().ok());
-    Some((fields.get(1)?.parse().ok()?, ticks.sum::<Option<u32>>()?))
+    let time = TICK * ticks.sum::<Option<u32>>()?;
+    Some(ProcessStat { program: program.to_owned(), parent: fields.get(1)?.parse().ok()?, time })
 }
 
 #[cfg(test)]
@@ -52,7 +90,8 @@ mod tests {
     #[test]
     fn a_process_counts_with_its_ended_children() {
         let stat = "71 (a) b) S 70 71 71 0 -1 4194560 1 2 3 4 10 20 300 4000 20 0 1 0 99";
-        assert_eq!(parse_stat(stat), Some((70, 4_330)));
+        let expected = ProcessStat { program: "a) b".into(), parent: 70, time: TICK * 4_330 };
+        assert_eq!(parse_stat(stat), Some(expected));
         assert_eq!(parse_stat("71 (sh) S"), None);
     }
 

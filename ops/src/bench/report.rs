@@ -12,7 +12,7 @@ use tokio::process::Command;
 pub struct BenchResult {
     /// Name of the bench.
     pub bench: &'static str,
-    /// What was measured.
+    /// Description of the measurement.
     pub name: String,
     /// Median over all rounds.
     pub value: f64,
@@ -23,9 +23,38 @@ pub struct BenchResult {
     /// Median of the ratios of single rounds, in which value and baseline meet the same load of the
     /// machine.
     pub ratio: Option<f64>,
+    /// Goal for the ratio, or for the value if there is no baseline.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub limit: Option<BenchLimit>,
+}
+
+/// A goal of the project.
+#[derive(Debug, Clone, Copy, PartialEq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum BenchLimit {
+    /// Less is better.
+    AtMost(f64),
+    /// More is better.
+    AtLeast(f64),
 }
 
 impl BenchResult {
+    /// Adds a goal.
+    pub fn with_limit(self, limit: BenchLimit) -> Self {
+        Self { limit: Some(limit), ..self }
+    }
+
+    /// The goal, and whether it was missed.
+    fn describe_limit(&self) -> String {
+        let measured = self.ratio.unwrap_or(self.value);
+        let (text, is_met) = match self.limit {
+            None => return String::new(),
+            Some(BenchLimit::AtMost(limit)) => (format!("≤ {limit}"), measured <= limit),
+            Some(BenchLimit::AtLeast(limit)) => (format!("≥ {limit}"), measured >= limit),
+        };
+        if is_met { text } else { format!("{text} MISSED") }
+    }
+
     /// A value without a baseline.
     pub fn without_baseline(
         bench: &'static str,
@@ -33,7 +62,15 @@ impl BenchResult {
         value: f64,
         unit: &'static str,
     ) -> Self {
-        Self { bench, name: name.into(), value, unit: unit.into(), baseline: None, ratio: None }
+        Self {
+            bench,
+            name: name.into(),
+            value,
+            unit: unit.into(),
+            baseline: None,
+            ratio: None,
+            limit: None,
+        }
     }
 
     /// A value with its baseline, from rounds of `(value, baseline)`.
@@ -53,6 +90,7 @@ impl BenchResult {
             unit: unit.into(),
             baseline: Some(baseline),
             ratio: Some(ratio),
+            limit: None,
         }
     }
 }
@@ -95,6 +133,7 @@ fn read(bench: &'static str, line: &str) -> Result<BenchResult> {
         unit: unit.into(),
         baseline: Some(baseline),
         ratio: Some(ratio),
+        limit: None,
     })
 }
 
@@ -107,7 +146,8 @@ pub fn median(values: impl Iterator<Item = f64>) -> f64 {
 
 /// Formats results as a table.
 pub fn table(lines: &[BenchResult]) -> crate::output::TextTable {
-    let mut table = crate::output::table(&["bench", "what", "value", "unit", "baseline", "ratio"]);
+    let mut table =
+        crate::output::table(&["bench", "what", "value", "unit", "baseline", "ratio", "limit"]);
     for line in lines {
         let number = |value: f64| {
             if value.abs() >= 100.0 { format!("{value:.0}") } else { format!("{value:.2}") }
@@ -119,6 +159,7 @@ pub fn table(lines: &[BenchResult]) -> crate::output::TextTable {
             line.unit.to_string(),
             line.baseline.map(number).unwrap_or_default(),
             line.ratio.map(|ratio| format!("{ratio:.2}")).unwrap_or_default(),
+            line.describe_limit(),
         ]);
     }
     table
@@ -147,6 +188,16 @@ mod tests {
             &[(50.0, 100.0), (30.0, 40.0), (90.0, 100.0)],
         );
         assert_eq!((line.value, line.baseline, line.ratio), (50.0, Some(100.0), Some(0.75)));
+    }
+
+    #[test]
+    fn a_limit_applies_to_the_ratio_if_there_is_one() {
+        let plain = BenchResult::without_baseline("fleet", "restart", 6.0, "s");
+        assert_eq!(plain.with_limit(BenchLimit::AtMost(5.0)).describe_limit(), "≤ 5 MISSED");
+        let compared = BenchResult::with_baseline("fleet", "sale", "1/s", &[(80.0, 100.0)]);
+        let judge =
+            |limit| compared.clone().with_limit(BenchLimit::AtLeast(limit)).describe_limit();
+        assert_eq!([judge(0.7), judge(0.9)], ["≥ 0.7", "≥ 0.9 MISSED"]);
     }
 
     #[test]

@@ -112,7 +112,7 @@ impl LogReplay {
                 for definition in definitions {
                     let name = definition.concert.as_ref().map(|name| name.as_str().parse());
                     if let Some(Ok(concert)) = name {
-                        self.put_concert(concert, definition);
+                        self.put_concert(concert, definition, at_ms);
                     }
                 }
             }
