@@ -44,6 +44,19 @@ pub struct NodeView<'a> {
     pub(super) started: Instant,
 }
 
+#[cfg(test)]
+impl<'a> NodeView<'a> {
+    /// A view without a running node.
+    pub(crate) fn of(
+        driver: &'a RaftDriver<ReplicatedState>,
+        leader: &'a QuotaLeader,
+        sales: &'a SalesHistory,
+        heard_at: &'a BTreeMap<u64, Instant>,
+    ) -> Self {
+        Self { driver, leader, sales, heard_at, started: Instant::now() }
+    }
+}
+
 impl NodeView<'_> {
     /// The replicated state.
     pub fn state(&self) -> &ReplicatedState {

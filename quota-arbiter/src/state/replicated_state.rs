@@ -147,6 +147,13 @@ struct VersionedSnapshot<S> {
 }
 
 impl ReplicatedState {
+    /// A state with many concerts, quicker than by log entries.
+    #[cfg(test)]
+    pub(crate) fn with(issuer: Issuer, orders: impl Iterator<Item = ConcertOrder>) -> Self {
+        let concerts = orders.map(|order| (order.concert, order)).collect();
+        Self { issuer, concerts, ..Self::default() }
+    }
+
     /// The issuer.
     pub fn issuer(&self) -> &Issuer {
         &self.issuer

@@ -1,4 +1,5 @@
-//! The buyers' pages in a real browser with a phone's screen, with and without scripts.
+//! The buyers' pages in a real browser with a phone's screen, with and without scripts, and
+//! the operators' console on a wide one.
 //!
 //! Needs the Debian packages `chromium` and `chromium-driver`. Every visited page is checked with
 //! axe-core, at 320 pixels, with text at 200 % and for its size, and photographed below
@@ -8,6 +9,7 @@
 #![allow(clippy::unwrap_used, reason = "helpers of tests")]
 
 mod accessibility;
+mod console;
 mod door;
 mod lost_region;
 mod purchases;

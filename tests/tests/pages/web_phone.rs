@@ -11,7 +11,7 @@ use nix::unistd::Pid;
 use serde_json::{Value, json};
 use std::net::Ipv4Addr;
 use std::os::unix::process::CommandExt as _;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 use url::Url;
@@ -72,6 +72,11 @@ impl WebPhone {
             &format!("--use-file-for-fake-video-capture={}", film.display()),
         ];
         Self::start_with(name, "en", true, &camera).await
+    }
+
+    /// Starts a browser that accepts the certificates of a cluster's own authority.
+    pub(crate) async fn for_operators(name: &'static str) -> Self {
+        Self::start_with(name, "en", true, &["--ignore-certificate-errors"]).await
     }
 
     async fn start_with(
@@ -304,6 +309,14 @@ return [text, getComputedStyle(focused).outlineStyle];";
         self.allow_scripts(self.has_scripts).await;
     }
 
+    /// Checks the current page for barriers on an operator's screen, and takes a photo of it.
+    pub(crate) async fn inspect_wide(&mut self, state: &str) {
+        let wide = json!({ "width": 1440, "height": 900, "deviceScaleFactor": 1, "mobile": false });
+        self.command("Emulation.setDeviceMetricsOverride", wide).await;
+        std::fs::write(self.next_photo_file(state), self.take_photo(true).await).unwrap();
+        assert_eq!(self.find_barriers().await, json!([]), "{state}");
+    }
+
     /// With text of twice the size, the page must fit the screen, and each text its box.
     async fn check_large_text(&self, state: &str) {
         const TOO_WIDE: &str = "
@@ -349,12 +362,16 @@ return [sizes.size, [...sizes.values()].reduce((sum, size) => sum + size, 0)];";
         assert!((500..=PAGE_MAX_BYTES).contains(&bytes), "{state}: {bytes} bytes");
     }
 
-    async fn photograph(&mut self, state: &str) {
-        let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
-        let folder = root.join("target/screenshots");
+    fn next_photo_file(&mut self, state: &str) -> PathBuf {
+        let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../target/screenshots");
         std::fs::create_dir_all(&folder).unwrap();
         self.photos += 1;
-        let file = folder.join(format!("{}-{:02}-{state}.png", self.name, self.photos));
+        folder.join(format!("{}-{:02}-{state}.png", self.name, self.photos))
+    }
+
+    async fn photograph(&mut self, state: &str) {
+        let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
+        let file = self.next_photo_file(state);
         std::fs::write(&file, self.take_photo(true).await).unwrap();
         self.command("Emulation.setDeviceMetricsOverride", screen(1280)).await;
         std::fs::write(file.with_extension("wide.png"), self.take_photo(true).await).unwrap();

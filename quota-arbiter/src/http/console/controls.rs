@@ -30,16 +30,29 @@ pub(super) struct ConcertControls {
     pub(super) concert: ConcertId,
     pub(super) is_paused: bool,
     pub(super) has_ended: bool,
+    pub(super) is_cancelled: bool,
+    /// Whether its books are being closed, so that it can be neither reopened nor cancelled.
+    pub(super) is_final: bool,
+    /// The message to everybody who waits.
+    pub(super) notice: Option<String>,
 }
 
 impl ConcertControls {
     pub(super) fn new(order: &ConcertOrder, now: Timestamp) -> Self {
-        Self { concert: order.concert, is_paused: order.paused, has_ended: order.has_ended(now) }
+        Self {
+            concert: order.concert,
+            is_paused: order.paused,
+            has_ended: order.has_ended(now),
+            is_cancelled: order.cancelled_at.is_some(),
+            is_final: order.settling_since.is_some(),
+            notice: order.notice.clone(),
+        }
     }
 
     /// Changes whenever the page needs other forms.
     pub(super) fn state(&self) -> String {
-        format!("{} {} {}", self.concert, self.is_paused, self.has_ended)
+        let Self { concert, is_paused, has_ended, is_cancelled, is_final, .. } = self;
+        format!("{concert} {is_paused} {has_ended} {is_cancelled} {is_final}")
     }
 }
 
@@ -65,12 +78,51 @@ pub(super) async fn run_control(
 fn command(
     concert: ConcertId,
     action: &str,
-    _form: &ConsoleForm,
+    form: &ConsoleForm,
 ) -> Result<OperatorCommand, Refusal> {
     Ok(match action {
         "pause" => OperatorCommand::PauseConcert { concert, paused: true },
         "resume" => OperatorCommand::PauseConcert { concert, paused: false },
         "close" => OperatorCommand::CloseConcert { concert },
+        "notice" => {
+            let notice = Some(form.text("notice").to_owned()).filter(|text| !text.is_empty());
+            OperatorCommand::SetNotice { concert, notice }
+        }
+        "reopen" => OperatorCommand::ReopenConcert { concert, sale_closes_at: closing_time(form)? },
+        "cancel" if form.text("concert") == concert.as_str() => {
+            OperatorCommand::CancelConcert { concert }
+        }
+        "cancel" => {
+            let detail = format!("type {concert} to confirm; nothing was done");
+            return Err(Refusal::new(Code::InvalidRequest, detail));
+        }
         _ => return Err(Refusal::new(Code::NotFound, "no such control")),
     })
+}
+
+/// Browsers send the time without seconds and zone. The form asks for UTC.
+fn closing_time(form: &ConsoleForm) -> Result<Option<Timestamp>, Refusal> {
+    let text = Some(form.text("closes")).filter(|text| !text.is_empty());
+    let time = text.map(|text| format!("{text}:00Z").parse()).transpose();
+    time.map_err(|_| Refusal::invalid("closes", "must be a time such as 2027-01-15T20:00"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn forms_become_commands_and_cancelling_needs_the_typed_name() {
+        use OperatorCommand::{CancelConcert, ReopenConcert, SetNotice};
+        let concert = "demo".parse().unwrap();
+        let run =
+            |action, field, text| command(concert, action, &ConsoleForm::of(&[(field, text)])).ok();
+        assert_eq!(run("cancel", "concert", "demo"), Some(CancelConcert { concert }));
+        assert_eq!(run("cancel", "concert", "dem"), None);
+        assert_eq!(run("notice", "notice", " "), Some(SetNotice { concert, notice: None }));
+        let sale_closes_at = "2027-01-15T20:00:00Z".parse().ok();
+        let reopened = run("reopen", "closes", "2027-01-15T20:00");
+        assert_eq!(reopened, Some(ReopenConcert { concert, sale_closes_at }));
+        assert_eq!(run("reopen", "closes", "tonight"), None);
+    }
 }

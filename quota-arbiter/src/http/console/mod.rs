@@ -14,6 +14,8 @@ mod order_search;
 mod overview_page;
 mod readiness;
 mod readiness_page;
+#[cfg(test)]
+mod readiness_tests;
 mod region_page;
 #[cfg(test)]
 mod render_tests;
@@ -21,6 +23,8 @@ mod report_page;
 mod reported_checks;
 mod sale_facts;
 mod sales_overview;
+#[cfg(test)]
+mod scale_tests;
 mod sessions;
 
 use std::sync::Arc;

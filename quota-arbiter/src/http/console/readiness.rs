@@ -132,12 +132,16 @@ impl ReadinessFacts<'_> {
         let (shares, show) = (list_text(shares), format!("cargo ops quota show {name}"));
         if total == 0 || self.sale.is_sold_out() {
             let fix = "Raise the total of a tier:";
-            failed("There are no tickets to sell".to_owned(), fix, Some("cargo ops quota --help"))
+            failed(
+                "There are no tickets to sell".to_owned(),
+                fix,
+                Some("cargo ops quota total --help"),
+            )
         } else if !self.sale.frozen.is_empty() {
             let thaw = format!("cargo ops quota thaw {name}");
             failed("Its tickets do not move".to_owned(), "Allow grants again:", Some(&thaw))
         } else if shares.is_empty() {
-            let fix = "Regions get them shortly before the sale opens. Look again then:";
+            let fix = "Regions get them a day before the sale opens. Look again then:";
             not_known(format!("No region has any of the {} yet", grouped(total)), fix, Some(&show))
         } else {
             CheckOutcome::Passed(format!("{}: {shares}", grouped(total)))
@@ -150,7 +154,7 @@ impl ReadinessFacts<'_> {
             calls.filter(|(_, call)| call.age_ms < PROVIDER_CALL_VALID_MS)
         };
         if let Some((region, _)) = calls().find(|(_, call)| !call.succeeded) {
-            let fix = "Check `payments.api_url`, the key and the provider's status page.";
+            let fix = "Check the nodes' payments.api_url and key, and the provider's status page.";
             return failed(format!("A call to the provider failed in {region}"), fix, None);
         }
         let has_called = |node: &NodeVitals| {
@@ -175,8 +179,8 @@ impl ReadinessFacts<'_> {
             Some(limit) => CheckOutcome::Passed(format!("{limit} calls a second")),
             None => not_known(
                 "No limit is configured".to_owned(),
-                "The provider refuses calls above its limit. Ask for it, and set `calls_per_s` in \
-                 `[payments]` of every arbiter.",
+                "The provider refuses calls above its limit. Ask for it, and set \
+                 payments.calls_per_s at every arbiter.",
                 None,
             ),
         }
@@ -208,7 +212,7 @@ impl ReadinessFacts<'_> {
             failed(format!("No answer from arbiter {behind}"), "Start what is down:", status)
         } else if count < 3 {
             let fix = "With fewer than three, tickets stop moving when one fails. Add some:";
-            failed(format!("Only {count} of 3"), fix, Some("cargo ops arbiter --help"))
+            failed(format!("Only {count} instead of 3"), fix, Some("cargo ops arbiter --help"))
         } else {
             CheckOutcome::Passed(format!("{count} of {count}, leader {}", self.sale.meta.node))
         }

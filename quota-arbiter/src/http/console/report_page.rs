@@ -115,6 +115,7 @@ impl ReportPage {
             self.chart = SalesChart::new(&series.curve(last_ms + 2 * step_ms));
         }
         self.facts.extend(order.closed_at.map(|at| ("Sale closed", date_text(at))));
+        self.facts.extend(order.cancelled_at.map(|at| ("Concert cancelled", date_text(at))));
         self.facts.push(("Report made", second_text(view.meta().as_of)));
     }
 

@@ -25,7 +25,7 @@ use super::{
 };
 use crate::{
     http::{ApiContext, Refusal},
-    limits::LISTED_FLOWS_MAX,
+    limits::{LISTED_FLOWS_MAX, SALES_RATE_PERIOD_S},
     node::{NodeUnavailable, ReadConsistency},
 };
 
@@ -111,7 +111,7 @@ fn activity(facts: &SaleFacts) -> (SalesActivity, String) {
         (Paused, "The sale is paused")
     } else if facts.is_sold_out() {
         (SoldOut, "Sold out")
-    } else if facts.sold_per_s() > 0.0 {
+    } else if facts.last_sale_age_ms.is_some_and(|ms| ms < (SALES_RATE_PERIOD_S + 1) * 1_000) {
         (Selling, "Tickets are selling")
     } else if facts.selected == 0 {
         (Idle, "No concert is on sale")
@@ -148,9 +148,9 @@ fn buyers(facts: &SaleFacts) -> BuyerFigures {
 fn paying(facts: &SaleFacts) -> Option<CountBounds> {
     facts.reporting().try_fold(CountBounds::default(), |sum, region| {
         let counted = region.vitals.paying()?;
-        let at_least = u64::from(counted);
-        let at_most =
-            if counted < PAYING_COUNTED_MAX { at_least } else { region.held.max(at_least) };
+        // The count may be a little older than the tickets on hold.
+        let at_least = u64::from(counted).min(region.held);
+        let at_most = if counted < PAYING_COUNTED_MAX { at_least } else { region.held };
         Some(CountBounds { at_least: sum.at_least + at_least, at_most: sum.at_most + at_most })
     })
 }

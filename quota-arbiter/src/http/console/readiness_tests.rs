@@ -1,0 +1,107 @@
+//! Each check before a sale passes when all is well, and fails for its own reason alone.
+
+use std::time::Duration;
+
+use arbiter_api::{
+    ConcertOrder,
+    checks::{CheckReport, OperatorCheck},
+    vitals::{ClockOffset, NodeVitals, ProviderCallResult, ProviderVitals, RegionFault},
+};
+use region_api::Timestamp;
+use serde_json::json;
+
+use super::{
+    readiness::{CheckOutcome, ReadinessFacts},
+    render_tests::selling,
+    sale_facts::SaleFacts,
+};
+
+fn time(text: &str) -> Option<Timestamp> {
+    Some(text.parse().unwrap())
+}
+
+pub(super) fn order(concert: &str, opens: &str) -> ConcertOrder {
+    let tier = json!({"tier": "A", "price": {"amount": 100, "currency": "EUR"}, "total": 8_000});
+    let definition = json!({"title": "The Night Ferries", "sale_opens_at": opens, "tiers": [tier]});
+    serde_json::from_value(json!({"concert": concert, "definition": definition})).unwrap()
+}
+
+fn ready_node() -> NodeVitals {
+    let last_call = Some(ProviderCallResult { age_ms: 0, took_ms: 180, succeeded: true });
+    NodeVitals {
+        provider: ProviderVitals { is_live: true, last_call, ..ProviderVitals::default() },
+        // An offset that the measurement's error explains is none.
+        clock: Some(ClockOffset { ahead_ms: 150, error_ms: 80 }),
+        certificate_expires_at: time("2027-03-02T00:00:00Z"),
+        ..NodeVitals::default()
+    }
+}
+
+/// The checks that do not pass after these changes to a cluster that is ready.
+fn open_checks(
+    change_sale: impl Fn(&mut SaleFacts, &mut ConcertOrder),
+    change_facts: impl Fn(&mut ReadinessFacts<'_>),
+) -> Vec<&'static str> {
+    let (mut sale, mut order) = (selling(), order("ferries", "2027-01-15T10:00:00Z"));
+    for region in &mut sale.regions {
+        region.vitals.0 = vec![ready_node()];
+    }
+    change_sale(&mut sale, &mut order);
+    use OperatorCheck::{Backup, Books, Edges, LoadTest};
+    let report = |check| CheckReport { check, passed: true, summary: "Fine".to_owned() };
+    let reported = [Backup, Books, Edges, LoadTest].map(|one| (one, (Duration::ZERO, report(one))));
+    let mut facts = ReadinessFacts {
+        order: &order,
+        sale: &sale,
+        provider_calls_per_s: Some(25),
+        arbiters: [(1, true), (2, true), (3, true)].into(),
+        certificate_expires_at: time("2028-01-01T00:00:00Z"),
+        reported: reported.into(),
+    };
+    change_facts(&mut facts);
+    let checks = facts.checks().into_iter();
+    checks.filter(|(_, one)| matches!(one, CheckOutcome::Open(_))).map(|(name, _)| name).collect()
+}
+
+#[test]
+fn a_problem_of_one_node_fails_its_check() {
+    let check = |change: fn(&mut NodeVitals), expected: &[&str]| {
+        let open = open_checks(|sale, _| change(&mut sale.regions[1].vitals.0[0]), |_| {});
+        assert_eq!(open, expected);
+    };
+    check(|_| {}, &[]);
+    check(|node| node.provider.is_live = false, &["Payments"]);
+    check(|node| node.provider.last_call.as_mut().unwrap().succeeded = false, &["Payments"]);
+    check(|node| node.provider.last_call.as_mut().unwrap().age_ms = 600_000, &["Payments"]);
+    check(|node| node.faults.push(RegionFault::Redis), &["Regions"]);
+    check(|node| node.clock = Some(ClockOffset { ahead_ms: -340, error_ms: 5 }), &["Clocks"]);
+    check(|node| node.certificate_expires_at = time("2027-01-20T00:00:00Z"), &["Certificates"]);
+}
+
+#[test]
+fn a_concert_that_could_not_sell_fails_its_check() {
+    assert_eq!(open_checks(|_, order| order.paused = true, |_| {}), ["Times"]);
+    let freeze =
+        |sale: &mut SaleFacts, order: &mut ConcertOrder| sale.frozen = [order.concert].into();
+    assert_eq!(open_checks(freeze, |_| {}), ["Tickets"]);
+}
+
+#[test]
+fn a_check_without_recent_knowledge_never_passes() {
+    let without_vitals = open_checks(|sale, _| sale.regions[0].vitals.0.clear(), |_| {});
+    assert_eq!(without_vitals, ["Payments", "Regions", "Clocks", "Certificates"]);
+    let check = |change: fn(&mut ReadinessFacts<'_>), expected: &[&str]| {
+        assert_eq!(open_checks(|_, _| {}, change), expected);
+    };
+    check(|facts| facts.reported.clear(), &["Edges", "Backup", "Load test", "Books"]);
+    check(
+        |facts| facts.reported.values_mut().for_each(|(age, _)| *age = Duration::from_secs(7_200)),
+        &["Edges"],
+    );
+    check(
+        |facts| facts.reported.get_mut(&OperatorCheck::Books).unwrap().1.passed = false,
+        &["Books"],
+    );
+    check(|facts| facts.provider_calls_per_s = None, &["Provider's limit"]);
+    check(|facts| facts.arbiters.extend([(3, false)]), &["Arbiters"]);
+}

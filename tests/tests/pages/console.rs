@@ -1,0 +1,192 @@
+//! The operators' console through a whole sale on a real cluster: before it, during it, with a lost
+//! region and another leader, and after it.
+
+use arbiter_api::SalesOverview;
+use arbiter_api::overview::{CountBounds, RegionCondition};
+use harness::cluster::read_secret;
+use harness::{TestCluster, TestClusterSpec, program};
+use ops::load;
+use ops::test_sale::TestSale as _;
+use serde_json::{Value, json};
+use std::process::Command;
+use std::time::Duration;
+use tests::buyer::{Buyer, pay, reservation};
+use tests::{wait_until, wait_until_stocked};
+use uuid::Uuid;
+
+use super::shop::concert_definition;
+use super::web_phone::WebPhone;
+
+const CONCERT: &str = "night-ferries";
+
+async fn start_sale(arbiters: u64, definition: Value) -> TestCluster {
+    let spec = TestClusterSpec { regions: vec!["east", "west"], arbiters, ..Default::default() };
+    let cluster = TestCluster::start(spec).await.unwrap();
+    cluster.create_concert(CONCERT, definition).await.unwrap();
+    wait_until_stocked(&cluster, CONCERT).await;
+    cluster
+}
+
+async fn overview(cluster: &TestCluster) -> SalesOverview {
+    cluster.operator().unwrap().get("/v1/overview").await.unwrap()
+}
+
+/// Logs in at the only arbiter. Returns the browser and the console's address.
+async fn log_in(cluster: &TestCluster) -> (WebPhone, String) {
+    let console = format!("{}/console", cluster.members()[0].operator_url);
+    let mut browser = WebPhone::for_operators("console").await;
+    browser.open(&console).await;
+    browser.inspect_wide("login").await;
+    let token = read_secret(&cluster.cluster_file().arbiter_token_file.unwrap()).unwrap();
+    browser.fill("#token", &token).await;
+    browser.tap("button", "Log in").await;
+    browser.find("button", "Log out").await;
+    (browser, console)
+}
+
+/// Buys two tickets. Returns the texts by which an operator may look for the order.
+async fn buy(cluster: &TestCluster, region: usize, email: &str) -> [String; 4] {
+    let buyer = Buyer::at(cluster.regions[region].node.public).await;
+    let id = reservation(&buyer.ask_for(CONCERT, "front", Uuid::new_v4(), 2).await);
+    buyer.until(&id, &["held"]).await;
+    // These regions have no mail server, so they would not keep an address that the buyer gives.
+    let give =
+        "INSERT INTO contact (concert_id, entry, user_hash, signed_id, name, email, language)
+                SELECT concert_id, entry, user_hash, $1, 'Ann', $2, 'en' FROM reservation";
+    let database = cluster.sql(region).await.unwrap();
+    assert_eq!(database.execute(give, &[&id, &email]).await.unwrap(), 1);
+    let payment = buyer.payment(&id).await;
+    pay(cluster.http(), &cluster.sandbox_url, &payment).await;
+    let sold = buyer.until(&id, &["sold"]).await;
+    let text = |value: &Value| value.as_str().unwrap().to_owned();
+    [id, text(&sold["tickets"][0]), text(&payment["intent"]), email.to_uppercase()]
+}
+
+async fn go_through_readiness(cluster: &TestCluster, browser: &mut WebPhone, console: &str) {
+    browser.open(&format!("{console}/concerts/{CONCERT}/readiness")).await;
+    browser.find(".failed-checks h2", "Books, not known").await;
+    browser.find(".failed-checks code", "cargo ops backup create").await;
+    // The page makes the regions call the provider, and shows the result by itself.
+    browser.find(".failed h2", "but in test mode").await;
+    let mut verify = Command::new(program("ops").unwrap());
+    verify.arg("--home").arg(cluster.write_cluster_file().unwrap()).arg("verify");
+    let verified = tokio::task::spawn_blocking(move || verify.output().unwrap()).await.unwrap();
+    assert!(verified.status.success(), "{verified:?}");
+    for passed in ["Times", "Tickets", "Regions", "Clocks", "Certificates", "Books"] {
+        browser.find(".passed-checks dt", passed).await;
+    }
+    browser.inspect_wide("readiness").await;
+}
+
+async fn find_order(browser: &mut WebPhone, console: &str, texts: &[String; 4]) {
+    let unknown = "nobody@example.org".to_owned();
+    for text in std::iter::once(&unknown).chain(texts) {
+        browser.open(&format!("{console}/order")).await;
+        browser.fill("#order", text).await;
+        browser.tap("button", "Find").await;
+        if *text == unknown {
+            browser.find("h2", "No order was found").await;
+            continue;
+        }
+        browser.find("h3", "night-ferries in west: sold, 240.00 EUR").await;
+        let page = browser.text().await;
+        for step in ["Joined the queue", "front held", &texts[2], "Tickets sold: 2", &texts[1]] {
+            assert!(page.contains(step), "{step}\n{page}");
+        }
+        assert_eq!(browser.address().await.as_str(), format!("{console}/order"));
+    }
+    browser.inspect_wide("order").await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_operator_prepares_watches_and_ends_a_sale_in_a_browser() {
+    let mut cluster = start_sale(1, concert_definition("The Night Ferries", json!({}))).await;
+    let (mut browser, console) = log_in(&cluster).await;
+    go_through_readiness(&cluster, &mut browser, &console).await;
+
+    // Figures change without a reload, and text in a form stays.
+    browser.open(&console).await;
+    browser.fill("#notice", "Doors open late").await;
+    let order = buy(&cluster, 1, "ann@example.org").await;
+    browser.find(".legend .sold", "2 sold").await;
+    browser.inspect_wide("selling").await;
+    browser.tap("button", "Show the message").await;
+    browser.find("p", "Buyers now see: “Doors open late”").await;
+    browser.tap("button", "Pause the sale").await;
+    browser.wait_for_heading("The sale is paused").await;
+    browser.tap("button", "Resume the sale").await;
+    browser.find("button", "Pause the sale").await;
+    find_order(&mut browser, &console, &order).await;
+    let logs = [cluster.arbiters[0].log(), cluster.regions[1].node.log()];
+    let logs = logs.map(|file| std::fs::read_to_string(file).unwrap()).concat();
+    assert!(logs.contains("console.order_searched"), "{logs}");
+    assert!(!logs.to_lowercase().contains("example.org"), "{logs}");
+
+    browser.open(&console).await;
+    cluster.regions[0].node.kill();
+    browser.find(".alarm h3", "east has not reported for").await;
+    browser.find(".alarm code", "cargo ops status").await;
+    browser.find(".regions li:first-child .unhealthy", "no report for").await;
+    browser.find(".regions li:first-child .supply", "0 to ").await;
+    browser.inspect_wide("lost-region").await;
+
+    browser.tap("summary", "Cancel the concert").await;
+    browser.fill("#concert", "another").await;
+    browser.tap("button", "Cancel the concert").await;
+    browser.wait_for_heading("This was not done").await;
+    browser.open(&console).await;
+    browser.tap("summary", "Close the sale").await;
+    browser.tap("button", "Close the sale").await;
+    browser.wait_for_heading("Done").await;
+    browser.open(&format!("{console}/concerts?name=night")).await;
+    browser.inspect_wide("concerts").await;
+    browser.tap("a", "The Night Ferries").await;
+    browser.find(".big", "2 of 110 sold").await;
+    browser.find("td", "240.00 EUR").await;
+    browser.find(".notice", "No report from east").await;
+    browser.inspect_wide("report").await;
+    browser.open(&format!("{console}/regions/east")).await;
+    browser.tap("summary", "Write off east").await;
+    browser.inspect_wide("region").await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_overview_agrees_with_the_books_also_at_another_leader_and_names_a_lost_database() {
+    let tier = json!({ "tier": "A", "price": { "amount": 1000, "currency": "EUR" }, "total": 200 });
+    let mut cluster = start_sale(3, json!({ "hold_ms": 20_000, "tiers": [tier] })).await;
+    let crowd = tests::crowd::crowd(CONCERT, 30, Duration::from_secs(3));
+    let crowd = load::LoadOptions { lapse: 0.0, ..crowd };
+    load::run(&cluster.load_target(), &crowd, false).await.unwrap();
+    cluster.wait_until_settled(Duration::from_secs(60)).await.unwrap();
+    let books = cluster.verify().await.unwrap();
+    assert!(books.ok, "{:#?}", books.problems);
+    let sold = books.concerts[0].regions.values().map(|row| (row.sold - row.refunded) as u64);
+    let sold = sold.collect::<Vec<_>>();
+    let all = sold.iter().sum::<u64>();
+    assert!(all > 0);
+    let agrees = async |cluster: &TestCluster| {
+        let SalesOverview { stock, regions, history, buyers, .. } = overview(cluster).await;
+        let by_region = regions.iter().map(|region| region.sold);
+        by_region.eq(sold.iter().copied().map(CountBounds::exactly))
+            && (stock.sold, stock.held, stock.free, stock.not_known) == (all, 0, 200 - all, 0)
+            && (buyers.waiting, buyers.paying) == (0, Some(CountBounds::exactly(0)))
+            && history.sold.iter().sum::<u64>() >= all
+    };
+    wait_until("the overview agrees with the books", async || agrees(&cluster).await).await;
+
+    let leader = cluster.leader().await.unwrap();
+    cluster.arbiters.iter_mut().find(|arbiter| arbiter.member.id == leader).unwrap().kill();
+    wait_until("another leader shows the same", async || agrees(&cluster).await).await;
+
+    // A region without its database sends no heartbeat. Its node says why.
+    cluster.regions[0].postgres.kill();
+    wait_until("the alarm names the database", async || {
+        let SalesOverview { alarms, regions, .. } = overview(&cluster).await;
+        let is_named = alarms
+            .iter()
+            .any(|alarm| alarm.is_urgent && alarm.heading == "PostgreSQL is away in east");
+        assert!(!is_named || regions[0].health != RegionCondition::Healthy);
+        is_named
+    })
+    .await;
+}
