@@ -75,6 +75,9 @@ pub const SALES_RATE_PERIOD_S: u64 = 10;
 /// Concerts on the console's main screen.
 pub const LISTED_CONCERTS_MAX: usize = 10;
 
+/// How long all viewers get the same overview: half of the interval of its page.
+pub const OVERVIEW_SHARED_TIME: Duration = Duration::from_millis(500);
+
 /// Moves of tickets in the overview.
 pub const LISTED_FLOWS_MAX: usize = 5;
 

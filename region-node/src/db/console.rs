@@ -121,7 +121,7 @@ async fn read_order(
     let Some(row) = db.query_opt(ORDER.sql, &[&concert_id, &entry]).await? else { return Ok(None) };
     let (concert, owner) = (row.get("concert"), row.get::<_, Option<Uuid>>("user_hash"));
     if owner.is_none() || (user.is_some() && user != owner) {
-        let state = "never had tickets: waits, or was rejected with many others".to_owned();
+        let state = "no record: waits, was rejected with others, lost or archived".to_owned();
         return Ok(Some(OrderHistory { concert, state, amount: None, events: Vec::new() }));
     }
     let mut events = vec![joined(row.number("arrival_ms"))];

@@ -27,7 +27,7 @@ mod sales_overview;
 mod scale_tests;
 mod sessions;
 
-use std::sync::Arc;
+use std::{sync::Arc, time::Instant};
 
 use axum::{
     Router,
@@ -55,6 +55,8 @@ pub struct ConsoleInbox {
     nodes: node_reports::NodeReports,
     searches: order_search::OrderSearches,
     checks: reported_checks::ReportedChecks,
+    /// The latest facts about all concerts on sale, and when they were read.
+    whole_sale: tokio::sync::Mutex<Option<(Instant, Arc<sale_facts::SaleFacts>)>>,
 }
 
 /// The routes of the console.

@@ -99,6 +99,10 @@ struct OrderPage {
     result: Option<String>,
     /// Regions that did not answer.
     missing: Option<String>,
+    /// Regions that were ever written off, with commas; empty if there are none.
+    written_off: String,
+    /// Whether a region may have more orders than it sent.
+    is_cut: bool,
     orders: Vec<ShownOrder>,
 }
 
@@ -139,13 +143,15 @@ pub(super) async fn find_order(
         let issuer = view.state().issuer();
         let regions = issuer.regions().keys().copied();
         let has_database = |region: &_| issuer.current_registration(region).identity.is_some();
-        regions.filter(has_database).collect::<BTreeSet<_>>()
+        let regions = regions.filter(has_database).collect::<BTreeSet<_>>();
+        (regions, list_text(view.state().write_offs().into_keys()))
     });
-    let regions = read.await?;
+    let (regions, written_off) = read.await?;
     tracing::info!(operator, "console.order_searched");
     let awaited = context.console.nodes.recent().into_keys().collect();
     let answers = context.console.searches.ask(text, &awaited).await;
     let missing = regions.iter().filter(|region| !answers.contains_key(region)).collect::<Vec<_>>();
+    let is_cut = answers.values().any(|orders| orders.len() >= FOUND_ORDERS_MAX);
     let orders = answers.into_iter().flat_map(|(region, orders)| {
         orders.into_iter().map(move |order| ShownOrder::new(&region, order))
     });
@@ -156,5 +162,8 @@ pub(super) async fn find_order(
         count => format!("{count} orders were found."),
     };
     let missing = (!missing.is_empty()).then(|| list_text(missing));
-    Ok(page(StatusCode::OK, &OrderPage { result: Some(result), missing, orders }))
+    Ok(page(
+        StatusCode::OK,
+        &OrderPage { result: Some(result), missing, written_off, is_cut, orders },
+    ))
 }

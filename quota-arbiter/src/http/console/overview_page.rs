@@ -196,7 +196,9 @@ fn bounds_text(bounds: CountBounds) -> String {
 fn key_figures(overview: &SalesOverview) -> Vec<KeyFigure> {
     let (buyers, provider) = (overview.buyers, overview.provider);
     let figure = |class, value, label: &str| KeyFigure { class, value, label: label.to_owned() };
-    let is_partial = overview.regions.iter().any(|one| one.health == RegionCondition::Silent);
+    let is_partial = overview.regions.iter().any(|one| {
+        one.health == RegionCondition::Silent || (one.sold_per_s.is_some() && one.waiting.is_none())
+    });
     let waiting = if is_partial { "people wait in reporting regions" } else { "people wait" };
     let none = || "–".to_owned();
     let longest_wait_ms = Some(buyers.longest_wait_ms).filter(|ms| *ms > 0);

@@ -250,9 +250,8 @@ impl ReadinessFacts<'_> {
         match (of_nodes.chain(own).min(), lacking) {
             (Some((at, owner)), _) if at < needed.plus_ms(CERTIFICATE_RESERVE_MS) => failed(
                 format!("One of {owner} expires on {}", date_text(at)),
-                "Certificates should last a week beyond the opening. Renew it as the operations \
-                 guide says.",
-                None,
+                "Certificates should last a week beyond the opening. Renew it:",
+                Some("cargo ops certificate renew"),
             ),
             (_, Some(open)) => open,
             (first, None) => CheckOutcome::Passed(format!(

@@ -36,6 +36,9 @@ const SOLD_FIELD: &str = "sold ";
 /// The same for refunded tickets.
 const REFUNDED_FIELD: &str = "refunded ";
 
+/// Pools in the form of a write-off. Nobody types more, and the form would be too large to send.
+const FORM_POOLS_MAX: usize = 200;
+
 #[derive(askama::Template)]
 #[template(path = "region.html")]
 struct RegionPage {

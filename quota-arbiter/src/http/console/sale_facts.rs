@@ -11,6 +11,7 @@ use std::{
 
 use arbiter_api::{
     ConcertOrder, ReplyMeta,
+    limits::REPORTED_QUEUES_MAX,
     overview::{ConcertFigures, NextOpening, SalesCurve},
     vitals::QueueVitals,
 };
@@ -316,8 +317,11 @@ impl RegionFacts {
             }
         }
         if is_one_concert {
-            let waiting = self.queues.iter().map(|queue| u64::from(queue.waiting)).sum();
-            self.waiting = (!self.vitals.0.is_empty()).then_some(waiting);
+            let waiting = self.queues.iter().map(|queue| u64::from(queue.waiting)).sum::<u64>();
+            // A full list of other queues says nothing about this one.
+            let is_full = self.vitals.queues().len() >= REPORTED_QUEUES_MAX;
+            let is_known = !self.vitals.0.is_empty() && (waiting > 0 || !is_full);
+            self.waiting = is_known.then_some(waiting);
         }
     }
 

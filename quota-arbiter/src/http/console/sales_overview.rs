@@ -1,6 +1,6 @@
 //! Turns the leader's facts into the [`SalesOverview`] that page and terminal show, and serves it.
 
-use std::{cmp::Reverse, sync::Arc};
+use std::{cmp::Reverse, sync::Arc, time::Instant};
 
 use arbiter_api::{
     SalesOverview, TicketPlace,
@@ -25,8 +25,8 @@ use super::{
 };
 use crate::{
     http::{ApiContext, Refusal},
-    limits::{LISTED_FLOWS_MAX, SALES_RATE_PERIOD_S},
-    node::{NodeUnavailable, ReadConsistency},
+    limits::{LISTED_FLOWS_MAX, OVERVIEW_SHARED_TIME, SALES_RATE_PERIOD_S},
+    node::{NodeUnavailable, NodeView, ReadConsistency},
 };
 
 /// The query of `GET /v1/overview`.
@@ -51,10 +51,21 @@ pub(in crate::http) async fn get_overview(
 pub(super) async fn read_facts(
     context: &ApiContext,
     concert: Option<ConcertId>,
-) -> Result<Option<SaleFacts>, NodeUnavailable> {
-    let vitals = context.console.nodes.recent();
-    let read = ReadConsistency::Leader;
-    context.node.read(read, move |view| SaleFacts::of(view, concert, vitals)).await
+) -> Result<Option<Arc<SaleFacts>>, NodeUnavailable> {
+    let read = async || {
+        let vitals = context.console.nodes.recent();
+        let read = move |view: &NodeView<'_>| SaleFacts::of(view, concert, vitals).map(Arc::new);
+        context.node.read(ReadConsistency::Leader, read).await
+    };
+    if concert.is_some() {
+        return read().await;
+    }
+    // All viewers share one pass over the pools, because it blocks the node's thread.
+    let mut shared = context.console.whole_sale.lock().await;
+    if shared.as_ref().is_none_or(|(at, _)| at.elapsed() > OVERVIEW_SHARED_TIME) {
+        *shared = read().await?.map(|facts| (Instant::now(), facts));
+    }
+    Ok(shared.as_ref().map(|(_, facts)| facts.clone()))
 }
 
 /// Sums the facts up and puts them into words.
