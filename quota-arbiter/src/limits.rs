@@ -154,6 +154,10 @@ pub const BACKGROUND_ENTRIES_MAX: usize = 64;
 /// moves tickets only after two rounds off target.
 pub const PLANNED_AFTER_CHANGE_HEARTBEATS: u64 = 4;
 
+/// Pools that one round plans beside the urgent ones. Raft waits meanwhile, and after an election
+/// all pools are due at once.
+pub const POOLS_PER_ROUND_MAX: usize = 1_000;
+
 /// Interval between two searches of all announced concerts for sales that open within a day.
 pub const UPCOMING_SALES_INTERVAL_MS: u64 = 60_000;
 

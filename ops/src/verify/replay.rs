@@ -10,7 +10,7 @@ use region_api::body::Checked as _;
 use region_api::wire::ConcertDefinition;
 use region_api::{ConcertName, Timestamp};
 use std::borrow::Cow;
-use std::collections::{BTreeMap, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashSet};
 
 /// A region that was written off.
 #[derive(Debug, Clone)]
@@ -61,6 +61,7 @@ impl LogReplay {
         for item in log.entries.iter().filter(|item| item.index > from && item.index <= to) {
             let work = LoggedEntry::parse(item)
                 .map_err(|error| format!("entry {} cannot be parsed: {error}", item.index))?;
+            let changed = changed_concerts(&work);
             match work {
                 LoggedEntry::Quota(commands) => {
                     commands.iter().for_each(|command| drop(self.apply(command)))
@@ -77,7 +78,13 @@ impl LogReplay {
                     }
                 }
             }
-            for (id, pool) in self.issuer.pools() {
+            let pools: Vec<_> = match changed {
+                Some(concerts) => {
+                    concerts.iter().flat_map(|of| self.issuer.pools_of(*of)).collect()
+                }
+                None => self.issuer.pools().iter().collect(),
+            };
+            for (id, pool) in pools {
                 invariant_conservation(&self.issuer, pool)
                     .map_err(|broken| format!("after entry {}: {id}: {broken}", item.index))?;
             }
@@ -222,5 +229,24 @@ impl LogReplay {
             self.issuer.apply(&command);
         }
         self.concerts.insert(concert, definition.clone());
+    }
+}
+
+/// The concerts whose pools a frequent kind of entry can change; `None` for all other entries.
+fn changed_concerts(entry: &LoggedEntry) -> Option<BTreeSet<ConcertId>> {
+    use QuotaCommand::{AcceptReturn, GrantUpTo, RaiseFloors};
+    let is_frequent = |command: &QuotaCommand| {
+        matches!(command, GrantUpTo { .. } | AcceptReturn { .. } | RaiseFloors { .. })
+    };
+    match entry {
+        LoggedEntry::Quota(commands) if commands.iter().all(is_frequent) => {
+            let pools = commands.iter().flat_map(QuotaCommand::named_pools);
+            Some(pools.map(|pool| pool.concert).collect())
+        }
+        LoggedEntry::Request(LoggedRequest {
+            order: LoggedOrder::PutConcert { concert, .. },
+            ..
+        }) => Some([*concert].into()),
+        _ => None,
     }
 }

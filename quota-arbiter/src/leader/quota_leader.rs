@@ -39,6 +39,8 @@ pub struct QuotaLeader {
     pub(super) requested_returns: BTreeMap<PoolId, BTreeMap<RegionId, Tickets>>,
     /// When the changed pools are planned next.
     pub(super) plan_at_ms: u64,
+    /// Changed pools that were due then and have not had their turn.
+    pub(super) due_pools: Vec<PoolId>,
     /// Pools to plan earlier: a region has run out, or tickets were returned.
     pub(super) urgent_pools: BTreeSet<PoolId>,
     /// Pools to plan without tolerance and cooldown, because an operator asked for it.
@@ -64,6 +66,7 @@ impl QuotaLeader {
             planner_memory: BTreeMap::new(),
             requested_returns: BTreeMap::new(),
             plan_at_ms: 0,
+            due_pools: Vec::new(),
             urgent_pools: BTreeSet::new(),
             forced_pools: BTreeSet::new(),
             manual_transfers: ManualTransfers::default(),

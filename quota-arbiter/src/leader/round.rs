@@ -11,7 +11,10 @@ use quota_protocol::{
 
 use super::QuotaLeader;
 use crate::{
-    limits::{COMMANDS_PER_ENTRY_MAX, FLOORS_PER_ENTRY_MAX, PLANNED_AFTER_CHANGE_HEARTBEATS},
+    limits::{
+        COMMANDS_PER_ENTRY_MAX, FLOORS_PER_ENTRY_MAX, PLANNED_AFTER_CHANGE_HEARTBEATS,
+        POOLS_PER_ROUND_MAX,
+    },
     state::ReplicatedState,
 };
 
@@ -81,12 +84,15 @@ impl QuotaLeader {
         asked: &mut Vec<RegionId>,
     ) -> Vec<QuotaCommand> {
         let mut pools = std::mem::take(&mut self.urgent_pools);
-        let is_due = now_ms >= self.plan_at_ms;
-        if is_due {
+        if now_ms >= self.plan_at_ms && self.due_pools.is_empty() {
             self.plan_at_ms = now_ms + self.policy.heartbeat_ms;
             self.plan_all_if_regions_changed(state.issuer(), now_ms);
-            pools.extend(self.pool_changes.planned.keys());
+            self.due_pools.extend(self.pool_changes.planned.keys());
         }
+        let was_due = !self.due_pools.is_empty();
+        pools.extend(
+            self.due_pools.drain(self.due_pools.len().saturating_sub(POOLS_PER_ROUND_MAX)..),
+        );
         let mut commands = Vec::new();
         for id in pools {
             match state.pool(&id) {
@@ -94,8 +100,8 @@ impl QuotaLeader {
                 None => drop(self.requested_returns.remove(&id)),
             }
         }
-        if is_due {
-            self.stop_planning_quiet_pools(now_ms);
+        if was_due && self.due_pools.is_empty() {
+            self.stop_planning_quiet_pools();
         }
         commands
     }
@@ -112,11 +118,14 @@ impl QuotaLeader {
         }
     }
 
-    fn stop_planning_quiet_pools(&mut self, now_ms: u64) {
+    /// Drops the pools that had been quiet for long when the pass over them began.
+    fn stop_planning_quiet_pools(&mut self) {
         let policy = &self.policy;
+        let began_ms = self.plan_at_ms - policy.heartbeat_ms;
         let quiet_ms = policy.cooldown_ms + PLANNED_AFTER_CHANGE_HEARTBEATS * policy.heartbeat_ms;
         let planned = &mut self.pool_changes.planned;
-        for (pool, _) in planned.extract_if(.., |_, changed_ms| *changed_ms + quiet_ms <= now_ms) {
+        for (pool, _) in planned.extract_if(.., |_, changed_ms| *changed_ms + quiet_ms <= began_ms)
+        {
             self.planner_memory.remove(&pool);
         }
     }

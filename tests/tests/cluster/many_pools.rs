@@ -1,9 +1,11 @@
 //! More pools than fit into one message: tickets still move, also after an election and after a new
 //! registration.
 
-use crate::support::{concert_definition, hold, start_cluster, verify_books};
+use crate::support::{concert_definition, hold, start_cluster};
 use harness::{TestCluster, TestClusterSpec};
+use ops::verify::command::audit_cluster;
 use quota_protocol::limits::POOLS_PER_MESSAGE_MAX;
+use region_api::ConcertName;
 use serde_json::{Value, json};
 use std::time::{Duration, Instant};
 
@@ -79,5 +81,9 @@ async fn tickets_move_among_more_than_ten_thousand_pools() {
     let registered = "SELECT registered_identity = database_identity() FROM region";
     wait_for_sql(test_cluster, 1, registered).await;
     tickets_move_east(test_cluster, "c97").await;
-    verify_books(test_cluster).await;
+    for concert in ["c97", "announced"] {
+        let (servers, concert) = (test_cluster.cluster_file(), ConcertName::new(concert).unwrap());
+        let verdict = audit_cluster(&servers, Some(concert), Vec::new()).await.unwrap();
+        assert!(verdict.ok && verdict.looked_at.log_entries > 0, "{:#?}", verdict.problems);
+    }
 }

@@ -84,7 +84,7 @@ impl ReportPage {
             tiers: Vec::new(),
             regions: BTreeMap::new(),
         };
-        for ((_, pool), tier) in pools_of(view.state().issuer(), order).zip(&definition.tiers) {
+        for ((_, pool), tier) in pools_of(view.state(), order).zip(&definition.tiers) {
             let mut counts = TicketCounts::default();
             for (region, slice) in &pool.slices {
                 counts.add(slice);

@@ -5,6 +5,7 @@
 //! to the total and outlast a change of leader.
 
 use std::{
+    borrow::Cow,
     cmp::Reverse,
     collections::{BTreeMap, BTreeSet},
 };
@@ -16,7 +17,7 @@ use arbiter_api::{
     vitals::QueueVitals,
 };
 use quota_protocol::{
-    ConcertId, Issuer, PoolId, RegionId,
+    ConcertId, PoolId, RegionId,
     issuer::{Pool, RegionRecord, RegionState},
 };
 use region_api::Timestamp;
@@ -26,6 +27,7 @@ use crate::{
     http::views::unsold,
     limits::{LISTED_CONCERTS_MAX, RECENT_MOVES_MS, SALES_RATE_PERIOD_S, SALES_STALLED_MS},
     node::NodeView,
+    state::ReplicatedState,
 };
 
 /// The sale of the selected concerts in all regions: of one concert, or of all that are on sale.
@@ -154,7 +156,7 @@ impl SaleFacts {
             awaited: issuer.recovering().map(|regions| regions.iter().copied().collect()),
             forgotten: issuer.forgotten().map(ToString::to_string),
         };
-        facts.count_tickets(issuer, &mut tallies);
+        facts.count_tickets(view.state(), &mut tallies);
         facts.count_recent(view, &mut tallies);
         for region in &mut facts.regions {
             region.count_buyers(view, &mut tallies, concert.is_some());
@@ -163,9 +165,9 @@ impl SaleFacts {
         Some(facts)
     }
 
-    fn count_tickets(&mut self, issuer: &Issuer, tallies: &mut ConcertTallies<'_>) {
+    fn count_tickets(&mut self, state: &ReplicatedState, tallies: &mut ConcertTallies<'_>) {
         for (concert, tally) in tallies {
-            for (_, pool) in pools_of(issuer, tally.order) {
+            for (_, pool) in pools_of(state, tally.order) {
                 tally.total += pool.total.get();
                 self.unallocated += pool.unallocated.get();
                 if pool.frozen {
@@ -310,7 +312,7 @@ impl RegionFacts {
                 tally.waiting += u64::from(queue.waiting);
             }
             self.queues.push(queue);
-            for (id, _) in pools_of(view.state().issuer(), tally.order) {
+            for (id, _) in pools_of(view.state(), tally.order) {
                 let row = view.leader().row(&self.region, &id);
                 let waited_ms = row.map_or(0, |row| row.demand.waited_ms);
                 self.longest_wait_ms = self.longest_wait_ms.max(waited_ms);
@@ -351,15 +353,12 @@ pub(super) fn concerts_with_pools<'a>(
     names.filter_map(|name| state.concerts().get(&name))
 }
 
-/// The pools of a concert, in the order of its tiers.
+/// The pools of a concert in the order of its tiers, also if it is only announced.
 pub(super) fn pools_of<'a>(
-    issuer: &'a Issuer,
+    state: &'a ReplicatedState,
     order: &'a ConcertOrder,
-) -> impl Iterator<Item = (PoolId, &'a Pool)> {
-    order.definition.tiers.iter().filter_map(|tier| {
-        let id = PoolId { concert: order.concert, tier: tier.tier.as_str().parse().ok()? };
-        Some((id, issuer.pools().get(&id)?))
-    })
+) -> impl Iterator<Item = (PoolId, Cow<'a, Pool>)> {
+    order.totals().filter_map(|(id, _)| Some((id, state.pool(&id)?)))
 }
 
 fn next_opening(orders: &[&ConcertOrder], now: Timestamp) -> Option<NextOpening> {
