@@ -322,13 +322,20 @@ async fn write_off(
             )
         }
     };
+    let restored = match overview.awaited {
+        true => {
+            "\nThe arbiters were restored. Also give the sales of every concert whose opening was \
+             moved forward after their backup: they cannot ask for these."
+        }
+        false => "",
+    };
     let what = format!(
         "{region} is written off permanently with its current database. {silent}\nYou confirm \
          that this database can never commit again, because: {fenced}\nIf that is wrong, tickets \
          will be sold twice. Tickets that return to the pools, minus those that you report as \
          sold: {}.\nIts backup region refunds payments for which it has copied no ticket. The \
          region's name can be used again with an empty database. Nodes on an older database of it \
-         will halt.",
+         will halt.{restored}",
         if back.is_empty() { "none".to_owned() } else { back.join(", ") }
     );
     confirmation.ask(&what, region.as_str())?;

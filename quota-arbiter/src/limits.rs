@@ -214,7 +214,7 @@ pub const PEER_CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 /// Time for a request with raft messages: an election timeout.
 pub const PEER_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// Bytes for which a request with raft messages may take one millisecond longer: a link of 8 Mbit/s.
+/// Bytes for which a request with raft messages may take a millisecond longer: 8 Mbit/s.
 /// A registration with all pools of a region is a single message of many megabytes.
 pub const PEER_BYTES_PER_MS: u64 = 1_000;
 

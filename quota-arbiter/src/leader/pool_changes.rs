@@ -1,7 +1,7 @@
 //! Which pools have changed: those that the leader plans, and those that it tells the regions of.
 //! A pool in which nothing happens costs no work.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use arbiter_api::{
     ChangeCursor, ChangeLog, ChangeSpan, ConcertOrder, PoolStock, concerts::needs_pools,
@@ -167,6 +167,11 @@ impl QuotaLeader {
     ) -> ChangedPools {
         let issuer = state.issuer();
         let (span, pools) = self.pool_changes.log.page(cursor, POOLS_PER_PAGE_MAX);
+        let mut pools: BTreeSet<PoolId> = pools.into_iter().collect();
+        // The grants and floors of running sales do not wait for the last page.
+        if let Some(received) = self.reports.get(region).filter(|_| !span.is_last) {
+            pools.extend(received.pools_with_demand().take(POOLS_PER_PAGE_MAX));
+        }
         let mut answer = SyncResponse::new(&issuer.current_registration(region), None);
         let record = issuer.regions().get(region);
         if record.is_some_and(|record| record.state != RegionState::WrittenOff) {

@@ -5,7 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use arbiter_api::{ChangeCursor, ChangeSpan, SpanOrder};
 use quota_protocol::{
     Epoch, Incarnation, Issuer, PoolId, QuotaCommand, RegionId, RegionReport,
-    issuer::ReportedChanges, message::PoolReport,
+    issuer::ReportedChanges,
+    message::{PoolReport, QueueDemand},
 };
 
 /// What a region has reported under one registration.
@@ -78,6 +79,12 @@ impl ReceivedReport {
 
     pub(super) fn row(&self, pool: &PoolId) -> Option<&PoolReport> {
         self.rows.get(pool)
+    }
+
+    /// The pools in which buyers wait or have joined lately.
+    pub(super) fn pools_with_demand(&self) -> impl Iterator<Item = PoolId> {
+        let rows = self.rows.values().filter(|row| row.demand != QueueDemand::default());
+        rows.map(|row| row.pool)
     }
 
     /// Whether the rows belong to the region's present registration.

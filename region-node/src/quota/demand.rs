@@ -96,7 +96,7 @@ impl TierQueue {
 }
 
 impl DemandMeter {
-    /// Returns the demand for the pools of open concerts in which buyers wait or have joined lately.
+    /// Returns the demand in open concerts in which buyers wait or have joined lately.
     pub(super) async fn measure(
         &mut self,
         services: &RegionServices,

@@ -8,7 +8,8 @@ use crate::fencing::services::RegionServices;
 use arbiter_api::{ChangeCursor, ChangeSpan};
 use metrics::counter;
 use quota_protocol::message::{QueueDemand, SliceGrant};
-use quota_protocol::{ActionRefused, GrantUpdate, RegionReport, Tickets};
+use quota_protocol::{ActionRefused, ConcertId, GrantUpdate, RegionReport, Tickets};
+use std::collections::BTreeSet;
 
 use super::demand::{DemandMeter, returnable_tickets};
 use super::ledger_watch::LedgerWatch;
@@ -21,6 +22,8 @@ pub(super) struct PoolExchange {
     demand_meter: DemandMeter,
     reported: ReportedPools,
     pending: PendingSlices,
+    /// Concerts that had their turn. Another node may have stored their grants unnoticed.
+    last_turn: BTreeSet<ConcertId>,
     /// The latest answer whose floors were checked.
     answered: Option<ChangeSpan>,
     /// Tickets have just moved, and more may be waiting for their turn.
@@ -36,6 +39,7 @@ impl PoolExchange {
             demand_meter: DemandMeter::default(),
             reported: ReportedPools::new(rand::random(), &holder::read(db).await?.stored.rows),
             pending: PendingSlices::default(),
+            last_turn: BTreeSet::new(),
             answered: None,
             is_moving: false,
         })
@@ -47,7 +51,8 @@ impl PoolExchange {
         services: &RegionServices,
         catalog: &ConcertCatalog,
     ) -> Result<RegionHolderState, DbError> {
-        let concerts = self.ledger.concerts_to_read(&services.db, &self.reported).await?;
+        let mut concerts = self.ledger.concerts_to_read(&services.db, &self.reported).await?;
+        concerts.append(&mut self.last_turn);
         let state = holder::read_concerts(&services.db, &concerts).await?;
         let granted = state.stored.rows.iter().map(|(pool, row)| {
             row.counters.granted.saturating_sub(self.reported.counters(pool).granted).get()
@@ -80,6 +85,12 @@ impl PoolExchange {
         self.answered.map(|span| span.end())
     }
 
+    /// Must precede storing an answer's stock. Other arbiters, even outdated ones, overwrite it, so
+    /// the previous leader would have to send everything again.
+    pub(super) fn note_answer_source(&mut self, span: ChangeSpan) {
+        self.answered = self.answered.filter(|answered| answered.source == span.source);
+    }
+
     /// Whether there is work for the next exchange even if the leader has no news.
     pub(super) fn has_backlog(&self) -> bool {
         self.is_moving || self.answered.is_some_and(|span| !span.is_last)
@@ -96,7 +107,9 @@ impl PoolExchange {
         for slice in &mut update.slices {
             (slice.granted, slice.return_up_to) = (Tickets::ZERO, Tickets::ZERO);
         }
-        update.slices.extend(self.pending.next_turn(&self.reported));
+        let turn = self.pending.next_turn(&self.reported);
+        self.last_turn = turn.iter().map(|slice| slice.pool.concert).collect();
+        update.slices.extend(turn);
         let concerts = update.slices.iter().map(|slice| slice.pool.concert).collect();
         Ok((holder::read_concerts(db, &concerts).await?, update))
     }

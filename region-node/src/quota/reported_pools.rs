@@ -92,9 +92,14 @@ impl ReportedPools {
         later.take(count).map(|(concert, _)| *concert).collect()
     }
 
-    /// The next page of rows that the leader does not have.
+    /// The next page of rows that the leader does not have. Pools with demand changed last, so
+    /// they go with every page instead of waiting for the last one.
     pub(super) fn next_page(&self) -> (ChangeSpan, Vec<PoolReport>) {
         let (span, pools) = self.changes.page(self.acknowledged, POOLS_PER_PAGE_MAX);
+        let mut pools: BTreeSet<PoolId> = pools.into_iter().collect();
+        if !span.is_last {
+            pools.extend(self.demands.keys().take(POOLS_PER_PAGE_MAX));
+        }
         let rows = pools.into_iter().map(|pool| PoolReport {
             pool,
             counters: self.counters(&pool),
@@ -128,6 +133,18 @@ pub(super) mod tests {
             format!("{} {} {}", row.pool, row.counters.granted, row.demand.queued)
         };
         rows.into_iter().map(text).collect()
+    }
+
+    #[test]
+    fn a_running_sale_is_in_the_first_of_several_pages() {
+        let names: Vec<_> = (0..=POOLS_PER_PAGE_MAX).map(|number| format!("c{number}/A")).collect();
+        let quiet: Vec<_> = names.iter().map(|name| (name.as_str(), 5)).collect();
+        let mut reported = ReportedPools::new(7, &rows(&quiet));
+        let queue = QueueDemand { queued: Tickets::from_u32(3), ..QueueDemand::default() };
+        reported.store_demands([("hot/A".parse().unwrap(), queue)].into());
+        let first = send(&mut reported);
+        assert!(first.len() == POOLS_PER_PAGE_MAX + 1 && first.contains(&"hot/A 0 3".to_owned()));
+        assert_eq!(send(&mut reported).len(), 2);
     }
 
     #[test]

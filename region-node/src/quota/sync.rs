@@ -293,7 +293,7 @@ impl<'a> SyncSession<'a> {
         };
         let reply = tokio::select! {
             reply = self.client.sync(&body) => reply?,
-            // A region that catches up gets its answer at once, and would otherwise repeat the page.
+            // A region that catches up is answered at once, and must not drop its page.
             () = report_requested, if may_wait && !self.has_more_concerts => return Ok(true),
         };
         counter!("boxoffice_quota_syncs_total").increment(1);
@@ -312,6 +312,7 @@ impl<'a> SyncSession<'a> {
         is_reported: bool,
     ) -> Result<bool, SyncError> {
         let span = reply.answer_span;
+        pools.note_answer_source(span);
         let (registration, answered) = self.apply_general_part(reply, sent).await?;
         let state = self.load_state().await?;
         match state.holder().next_registration_step(&registration) {

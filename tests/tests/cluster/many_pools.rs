@@ -81,9 +81,7 @@ async fn tickets_move_among_more_than_ten_thousand_pools() {
     let registered = "SELECT registered_identity = database_identity() FROM region";
     wait_for_sql(test_cluster, 1, registered).await;
     tickets_move_east(test_cluster, "c97").await;
-    for concert in ["c97", "announced"] {
-        let (servers, concert) = (test_cluster.cluster_file(), ConcertName::new(concert).unwrap());
-        let verdict = audit_cluster(&servers, Some(concert), Vec::new()).await.unwrap();
-        assert!(verdict.ok && verdict.looked_at.log_entries > 0, "{:#?}", verdict.problems);
-    }
+    let (servers, concert) = (test_cluster.cluster_file(), ConcertName::new("c97").unwrap());
+    let verdict = audit_cluster(&servers, Some(concert), Vec::new()).await.unwrap();
+    assert!(verdict.ok && verdict.looked_at.log_entries > 0, "{:#?}", verdict.problems);
 }

@@ -4,9 +4,9 @@
 //!
 //! Buttons run the same code as the API, so the audit records the operator's name.
 
-use std::sync::Arc;
+use std::{collections::BTreeSet, sync::Arc};
 
-use arbiter_api::{CommandReply, WriteOffRequest};
+use arbiter_api::{CommandReply, WriteOffRequest, concerts::needs_pools};
 use axum::{extract::State, response::Response};
 use common_api::Checked as _;
 use http::StatusCode;
@@ -70,7 +70,15 @@ impl RegionPage {
         let record = issuer.regions().get(&region)?;
         let is_awaited = issuer.recovering().is_some_and(|awaited| awaited.contains(&region));
         let (mut unsold_tickets, mut pools) = (Tickets::ZERO, Vec::new());
-        for id in issuer.pools().keys() {
+        let mut ids: BTreeSet<PoolId> = issuer.pools().keys().copied().collect();
+        if is_awaited {
+            // Sales that have opened since the backup was made.
+            let (now, orders) = (view.meta().as_of, view.state().concerts().values());
+            let needed = orders.filter(|order| needs_pools(&order.definition, now));
+            let needed = needed.filter(|order| !issuer.is_removed(&order.concert));
+            ids.extend(needed.flat_map(|order| order.totals()).map(|(id, _)| id));
+        }
+        for id in &ids {
             let slice = issuer.slice(&region, id);
             unsold_tickets += unsold(&slice);
             // While the arbiters do not know what they granted, the sales of every pool count.
