@@ -50,10 +50,10 @@ impl PendingSlices {
 
 #[cfg(test)]
 mod tests {
-    use super::super::reported_pools::tests::rows;
     use super::*;
-    use quota_protocol::Tickets;
+    use quota_protocol::holder::SliceRow;
     use quota_protocol::message::QueueDemand;
+    use quota_protocol::{DatabaseIdentity, Epoch, Tickets};
 
     fn grant(pool: &str) -> SliceGrant {
         let (pool, granted) = (pool.parse().unwrap(), Tickets::from_u32(5));
@@ -62,12 +62,19 @@ mod tests {
 
     #[test]
     fn waiting_buyers_come_first_and_all_other_grants_get_their_turn() {
-        let mut reported = ReportedPools::new(7, &rows(&[("stored/A", 5)]));
+        let stored = grant("stored/A");
+        let row = SliceRow {
+            counters: SliceCounters { granted: stored.granted, ..SliceCounters::ZERO },
+            epoch: Epoch::new(1),
+            registered_as: DatabaseIdentity { system: 1, timeline: 1, copy: 1 },
+            seeded: Tickets::ZERO,
+        };
+        let mut reported = ReportedPools::new(7, &[(stored.pool, row)].into());
         let hot = grant("z-hot/A");
         let queue = QueueDemand { queued: Tickets::from_u32(3), ..QueueDemand::default() };
         reported.store_demands([(hot.pool, queue)].into());
         let quiet = (0..2 * QUIET_MOVES_MAX).map(|number| grant(&format!("quiet-{number}/A")));
-        let answered: Vec<_> = quiet.chain([hot.clone(), grant("stored/A")]).collect();
+        let answered: Vec<_> = quiet.chain([hot.clone(), stored]).collect();
         let mut pending = PendingSlices::default();
         pending.update(&answered, &reported);
         // No grant succeeds.

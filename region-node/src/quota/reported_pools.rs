@@ -110,12 +110,12 @@ impl ReportedPools {
 }
 
 #[cfg(test)]
-pub(super) mod tests {
+mod tests {
     use super::*;
     use quota_protocol::{DatabaseIdentity, Epoch, Tickets};
 
     /// Rows with these numbers of granted tickets.
-    pub(in crate::quota) fn rows(granted: &[(&str, u32)]) -> BTreeMap<PoolId, SliceRow> {
+    fn rows(granted: &[(&str, u32)]) -> BTreeMap<PoolId, SliceRow> {
         let row = |granted| SliceRow {
             counters: SliceCounters { granted: Tickets::from_u32(granted), ..SliceCounters::ZERO },
             epoch: Epoch::new(1),
