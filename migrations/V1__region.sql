@@ -97,9 +97,18 @@ CREATE TABLE concert (
     challenge        boolean NOT NULL DEFAULT false,  -- whether sessions need a solved challenge
     waitlist_factor  double precision CHECK (waitlist_factor >= 1), -- requests to keep per unsold ticket; NULL: all
     shards           smallint NOT NULL CHECK (shards BETWEEN 1 AND 1024),   -- queue shards; never changes
+    has_queue        boolean NOT NULL DEFAULT false,  -- it has rows in `queue_generation`; not part of `version`
     version          bigint NOT NULL DEFAULT 1        -- raised by every change of this row or its tiers
 );
 CREATE INDEX concert_voiding ON concert (voiding_due_at) WHERE voiding_due_at IS NOT NULL;
+-- Background tasks find their concerts by these indexes, so that the others cost nothing.
+CREATE INDEX concert_opening ON concert (sale_opens_at) WHERE closed_at IS NULL AND NOT has_queue;
+CREATE INDEX concert_closing ON concert (sale_closes_at) WHERE closed_at IS NULL;
+CREATE INDEX concert_on_sale ON concert (concert_id) WHERE closed_at IS NULL AND has_queue;
+CREATE INDEX concert_with_queue ON concert (concert_id) WHERE has_queue;
+-- The orders of lists. Concerts without a date are last.
+CREATE INDEX concert_by_opening ON concert (sale_opens_at, concert);
+CREATE INDEX concert_by_date ON concert (coalesce(starts_at, '9999-01-01 00:00+00'), concert);
 
 -- Price categories.
 CREATE TABLE tier (
@@ -126,6 +135,7 @@ CREATE TABLE concert_lock (
     registered_identity text,
     halted_identity     text
 ) WITH (fillfactor = 20);                      -- every batch updates a row: its versions share a page
+CREATE INDEX concert_lock_halted ON concert_lock (concert_id) WHERE halt_reason IS NOT NULL;
 
 -- Ticket counters of the quota protocol, one row per tier.
 CREATE TABLE quota (

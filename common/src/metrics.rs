@@ -34,6 +34,17 @@ pub fn render() -> String {
     recorder().map(PrometheusHandle::render).unwrap_or_default()
 }
 
+/// Renders only the metrics that `record` sets, and keeps none. For labels that come and go, whose
+/// series the process's recorder would export for ever.
+pub fn render_once(record: impl FnOnce()) -> String {
+    let recorder = PrometheusBuilder::new().build_recorder();
+    metrics::with_local_recorder(&recorder, || {
+        crate::metric_names::describe();
+        record();
+    });
+    recorder.handle().render()
+}
+
 /// Empties the recorder's buffers again and again, as its documentation asks.
 pub async fn upkeep() {
     let mut interval = tokio::time::interval(METRICS_UPKEEP_INTERVAL);

@@ -259,8 +259,9 @@ pub async fn ensure_demo(cluster: &ClusterFile) -> Result<()> {
     let (region, name) = (cluster.region(None)?, ConcertName::new(DEMO)?);
     let exists = match cluster.arbiters.is_empty() {
         true => {
-            let concerts: ConcertList = AdminClient::of(region)?.get("/v1/concerts").await?;
-            concerts.concerts.iter().any(|concert| concert.concert == name)
+            let path = format!("/v1/status?concert={name}");
+            let status: region_api::wire::NodeStatus = AdminClient::of(region)?.get(&path).await?;
+            !status.concerts.is_empty()
         }
         false => {
             let query = ConcertQuery { search: DEMO.to_owned(), ..ConcertQuery::default() };

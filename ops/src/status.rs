@@ -22,7 +22,7 @@ pub struct StatusArgs {
     /// Show the tickets of this concert in each region
     #[arg(long, value_name = "NAME", conflicts_with = "all")]
     concert: Option<ConcertName>,
-    /// List every concert
+    /// List the active, the halted and the newest concerts; `concert list` has all
     #[arg(long)]
     all: bool,
 }
@@ -43,7 +43,7 @@ struct RegionSummary {
     state: String,
     /// Status of the node, if it answered, with the requested concerts only.
     node: Option<NodeStatus>,
-    /// Sum over all concerts.
+    /// Sum over the listed concerts and all others on sale.
     totals: TicketTotals,
 }
 
@@ -87,14 +87,16 @@ impl TicketTotals {
 /// Fetches the status of every server. Exit code 3 if no region answers.
 pub async fn run(context: &CommandContext, args: StatusArgs) -> Result<()> {
     let cluster = ClusterFile::read(&context.home)?;
-    let regions = futures::future::join_all(cluster.regions.iter().map(region_status));
+    let regions = futures::future::join_all(
+        cluster.regions.iter().map(|region| region_status(region, &args)),
+    );
     let (mut regions, arbiters, edges): (Vec<RegionSummary>, _, _) =
         tokio::join!(regions, arbiter_statuses(&cluster), edge::statuses(&cluster));
     let known: BTreeSet<ConcertName> =
         regions.iter().flat_map(concerts).map(|known| known.concert.clone()).collect();
     if let Some(asked) = args.concert.as_ref().filter(|asked| !known.contains(*asked)) {
         return Err(CommandFailure::Usage(format!(
-            "no concert {asked} is on sale; `status --all` lists all"
+            "no concert {asked} is on sale; `concert list` lists all"
         ))
         .into());
     }
@@ -131,21 +133,37 @@ async fn arbiter_statuses(cluster: &ClusterFile) -> Result<Vec<ArbiterStatus>> {
     Ok(arbiter::statuses(&ArbiterClient::of(cluster)?, &cluster.arbiters).await)
 }
 
-async fn region_status(region: &RegionAccess) -> RegionSummary {
-    let answer = async { AdminClient::of(region)?.get::<NodeStatus>("/v1/status").await }.await;
+async fn region_status(region: &RegionAccess, args: &StatusArgs) -> RegionSummary {
+    let answer = fetch_status(region, args.concert.as_ref()).await;
     let state = match &answer {
         Ok(node) if node.draining => "draining".to_owned(),
         Ok(node) if node.ready => "ready".to_owned(),
         Ok(node) => format!("not ready: {}", node.missing.join(", ")),
         Err(error) => format!("unreachable: {error:#}"),
     };
-    let mut totals = TicketTotals::default();
     let node = answer.ok();
+    let others = node.as_ref().map(|node| node.other_concerts).unwrap_or_default();
+    let mut totals = TicketTotals {
+        waiting: 0,
+        available: others.available,
+        held: others.held,
+        sold: others.sold,
+    };
     node.iter()
         .flat_map(|node| &node.concerts)
         .for_each(|concert| totals.add(TicketTotals::of(concert)));
     let (public, admin) = (region.public.clone(), region.admin.clone());
     RegionSummary { region: region.region.to_string(), public, admin, state, node, totals }
+}
+
+/// Fetches a node's status. It includes the concert `asked`, if that exists.
+async fn fetch_status(region: &RegionAccess, asked: Option<&ConcertName>) -> Result<NodeStatus> {
+    let admin = AdminClient::of(region)?;
+    let status: NodeStatus = admin.get("/v1/status").await?;
+    match asked.filter(|asked| status.concerts.iter().all(|listed| listed.concert != **asked)) {
+        Some(asked) if status.ready => admin.get(&format!("/v1/status?concert={asked}")).await,
+        _ => Ok(status),
+    }
 }
 
 fn concerts(region: &RegionSummary) -> impl Iterator<Item = &ConcertStatus> {
@@ -191,6 +209,11 @@ fn print(status: &ClusterStatus, args: &StatusArgs, concerts_known: usize) {
     } else {
         let listed = "list them with --all, or one of them with --concert NAME";
         output::line(format_args!("\n{concerts_known} concerts; {listed}"));
+    }
+    let nodes = status.regions.iter().filter_map(|region| region.node.as_ref());
+    let others = nodes.map(|node| node.other_concerts.concerts).max().unwrap_or(0);
+    if others > 0 && args.concert.is_none() {
+        output::line(format_args!("{others} more are on sale; `concert list` lists all"));
     }
 }
 

@@ -119,8 +119,44 @@ pub const CHALLENGE_BITS: u8 = 18;
 pub const JWKS_FRESH: Duration = Duration::from_secs(600);
 /// Shortest interval between fetches that tokens with unknown key ids cause.
 pub const JWKS_RETRY: Duration = Duration::from_secs(15);
-/// Interval of reading concerts and stock.
+/// Interval of reading the stock and the queues of active concerts. Changed definitions are looked
+/// for twice as often.
 pub const CATALOG_REFRESH: Duration = Duration::from_secs(1);
+/// Concerts in a node's cache besides the active ones, about 5 KB each. The check for changes reads
+/// three rows for each.
+pub const CACHED_CONCERTS_MAX: usize = 2_000;
+/// A concert leaves the cache if no request has used it for this long.
+pub const CACHED_CONCERT_LIFE: Duration = Duration::from_secs(60);
+/// Requests that may wait for concerts that are not cached. Further ones are refused.
+pub const CONCERT_LOOKUPS_MAX: usize = 10_000;
+/// Time for loading a concert or a list for a request: longer than a busy database needs.
+pub const CONCERT_LOOKUP_TIMEOUT: Duration = Duration::from_secs(5);
+/// The newest concerts, and as many halted ones, are always cached and in a node's status.
+pub const NOTABLE_CONCERTS_MAX: usize = 20;
+/// Concerts in a node's status and metrics, 1 KB each: edges read the status every second.
+pub const STATUS_CONCERTS_MAX: usize = 250;
+/// Interval of summing up the tickets of all concerts on sale: 10 ms for 2,000 concerts.
+pub const TICKET_SUMS_INTERVAL: Duration = Duration::from_secs(10);
+/// Pages of lists that a node keeps, each up to a megabyte.
+pub const CACHED_LISTS_MAX: usize = 32;
+/// Characters of a search: longer than a title.
+pub const SEARCH_LENGTH_MAX: usize = 200;
+/// A concert gets its queue this long before its sale opens: enough for some thousand that open
+/// together.
+pub const QUEUE_LEAD: Duration = Duration::from_secs(60);
+/// A concert stays active this long after its last join, even if nobody waits: the rate of its
+/// demand and its metrics need some time to settle.
+pub const MARK_LIFE: Duration = Duration::from_secs(60);
+/// Queues that the allocator creates in a second, and sales that it closes: some milliseconds each.
+pub const DUE_CONCERTS_MAX: usize = 300;
+/// Sales without a queue that are closed in a second, by one statement.
+pub const SALES_CLOSED_MAX: usize = 2_000;
+/// Hot sales that are decided at once. Each needs two database connections and keeps about one
+/// processor of the database busy.
+pub const HOT_SALES_AT_ONCE: usize = 2;
+/// Small sales that are decided at once, with two connections each. They mostly wait for commits
+/// and for other regions.
+pub const SMALL_SALES_AT_ONCE: usize = 4;
 /// Public pages kept for a second each: a few languages of all concerts that people look at, 10 KB
 /// each.
 pub const PUBLIC_PAGES_MAX: usize = 1_000;

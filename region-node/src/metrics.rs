@@ -8,7 +8,7 @@ use std::time::Duration;
 use crate::catalog::concert_view::ConcertView;
 use crate::db::snapshot::TierStock;
 
-pub use common::metrics::{recorder, render};
+pub use common::metrics::{recorder, render, render_once};
 
 /// Count and latency of one kind of request.
 pub struct RouteMetrics {

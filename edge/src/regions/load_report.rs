@@ -72,12 +72,21 @@ impl LoadReport {
 struct RegionStatus {
     #[serde(default)]
     concerts: Vec<StatusConcert>,
+    /// Concerts on sale that are not listed, because they have no buyers.
+    #[serde(default)]
+    other_concerts: OtherConcerts,
     /// Capacity and refusals of the region.
     #[serde(default)]
     intake: Option<StatusIntake>,
     /// A complete report, for regions of other software; it takes precedence over the other fields.
     #[serde(default)]
     edge: Option<LoadReport>,
+}
+
+#[derive(Default, Deserialize)]
+struct OtherConcerts {
+    concerts: u64,
+    available: i64,
 }
 
 #[derive(Deserialize)]
@@ -167,14 +176,16 @@ impl StatusMeter {
         }
         let joins: u64 = self.joins.iter().skip(1).map(|(_, grown)| grown).sum();
         let selling = || open().filter(|c| c.halted.is_none()).flat_map(|c| &c.pools);
-        let stock = selling().map(|p| u64::try_from(p.available).unwrap_or(0)).sum();
+        let others = &status.other_concerts;
+        let available = selling().map(|pool| pool.available).chain([others.available]);
+        let stock = available.map(|tickets| u64::try_from(tickets).unwrap_or(0)).sum();
         let intake = status.intake.as_ref();
         let report = LoadReport {
             arrivals_per_s: joins as f64 * 1000.0 / (now_ms - since_ms) as f64,
             capacity_per_s: intake.and_then(|intake| intake.capacity_per_s),
             queue: intake.map_or_else(|| open().map(|c| c.queued).sum(), |intake| intake.queue),
             queue_max: intake.map(|intake| intake.queue_max),
-            stock: open().next().is_some().then_some(stock),
+            stock: (open().next().is_some() || others.concerts > 0).then_some(stock),
         };
         report.checked().map(Some)
     }
@@ -272,9 +283,18 @@ mod tests {
                 refused,
             },
             concerts: vec![concert],
+            other_concerts: Default::default(),
             as_of: serde_json::from_str("\"2026-01-01T00:00:00Z\"").unwrap(),
         };
         serde_json::to_vec(&status).unwrap()
+    }
+
+    #[test]
+    fn concerts_that_the_status_does_not_list_count_as_stock() {
+        let status = br#"{"concerts":[],"other_concerts":{"concerts":2000,"available":75}}"#;
+        let mut meter = StatusMeter::new(10_000);
+        meter.read(status, 1_000).unwrap();
+        assert_eq!(meter.read(status, 2_000).unwrap().unwrap().stock, Some(75));
     }
 
     #[test]

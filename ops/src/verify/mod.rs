@@ -421,13 +421,20 @@ async fn list_concerts(
     access: &AdminAccess,
     only: Option<&ConcertName>,
 ) -> Result<Vec<ConcertName>> {
-    let list: ConcertList = get_from_region(http, access, "/v1/concerts").await?;
-    Ok(list
-        .concerts
-        .into_iter()
-        .map(|concert| concert.concert)
-        .filter(|c| only.is_none_or(|only| only == c))
-        .collect())
+    if let Some(only) = only {
+        let path = format!("/v1/status?concert={only}");
+        let status: NodeStatus = get_from_region(http, access, &path).await?;
+        return Ok(status.concerts.into_iter().map(|found| found.concert).collect());
+    }
+    let (mut names, mut after) = (Vec::new(), Some(String::new()));
+    while let Some(place) = after {
+        let path = format!("/v1/concerts?after={place}");
+        let list: ConcertList = get_from_region(http, access, &path).await?;
+        names.extend(list.concerts.into_iter().map(|concert| concert.concert));
+        after = list.next;
+    }
+    names.sort();
+    Ok(names)
 }
 
 async fn get_from_region<T: serde::de::DeserializeOwned>(

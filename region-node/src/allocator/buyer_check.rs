@@ -44,6 +44,11 @@ impl BuyerCheck {
 pub(super) struct BusyBuyers(HashMap<Uuid, Instant>);
 
 impl BusyBuyers {
+    /// Whether there were some at the last check.
+    pub(super) fn any(&self) -> bool {
+        self.0.values().any(|until| until.elapsed() < BUSY_BUYER_PAUSE_MAX)
+    }
+
     fn contains(&self, request: &QueuedRequest) -> bool {
         let is_busy = |buyer: Uuid| self.0.get(&buyer).is_some_and(|until| *until > Instant::now());
         is_busy(request.user.to_uuid()) || request.identity.is_some_and(|id| is_busy(id.to_uuid()))

@@ -1,5 +1,5 @@
-//! Immutable view of one concert, rebuilt about once a second from database and Redis. It answers
-//! most polls from memory.
+//! Immutable view of one concert, rebuilt from database and Redis about once a second while it has
+//! buyers. It answers most polls from memory.
 //!
 //! A view may be a second old, which clients see from `as_of`. Whatever it cannot know is left to
 //! the database.
@@ -11,11 +11,12 @@ use region_api::{Entry, Money, RegionName, ReservationId, TierName, Timestamp};
 use sale::early_rejection;
 use sale::waiting::{self, TierOutlook};
 use std::collections::{HashMap, HashSet};
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use crate::db::concerts::ConcertRow;
 use crate::db::snapshot::{ConcertSnapshot, RangeReason, TierStock};
 use crate::queue::ConcertQueue;
-use crate::queue::positions::QueuePositions;
+use crate::queue::positions::{PositionTracker, QueuePositions};
 
 /// Availability is `few` below this many tickets, or below a twentieth of the granted ones.
 const FEW_TICKETS: u64 = 20;
@@ -70,6 +71,8 @@ pub struct ConcertView {
     ranges: HashMap<u16, Vec<usize>>,
     waiting: u64,
     as_of: Timestamp,
+    /// Whether a request has used this view since the catalog last asked.
+    used: AtomicBool,
 }
 
 impl ConcertView {
@@ -97,7 +100,35 @@ impl ConcertView {
             .sum();
         let waiting = undecided.saturating_sub(rejected) + parts.snapshot.waitlist.count;
         let as_of = Timestamp::from_ms(parts.snapshot.now_ms);
-        Self { parts, tiers, stock, ranges, waiting, as_of }
+        Self { parts, tiers, stock, ranges, waiting, as_of, used: AtomicBool::new(false) }
+    }
+
+    /// A view with only the definition and the stock, for lists.
+    pub(super) fn without_queue(
+        region: &RegionName,
+        concert: ConcertRow,
+        stock: Vec<TierStock>,
+        now_ms: u64,
+    ) -> Self {
+        Self::new(ConcertViewParts {
+            region: region.clone(),
+            concert,
+            snapshot: ConcertSnapshot { now_ms, stock, ..ConcertSnapshot::default() },
+            shards: Vec::new(),
+            positions: PositionTracker::default().snapshot(),
+            cancelled: HashSet::new(),
+            decided_per_s: 0.0,
+        })
+    }
+
+    pub(super) fn note_used(&self) {
+        // Reads first, so that the processors of a busy node can share the cache line.
+        if !self.used.load(Ordering::Relaxed) {
+            self.used.store(true, Ordering::Relaxed);
+        }
+    }
+    pub(super) fn take_used(&self) -> bool {
+        self.used.swap(false, Ordering::Relaxed)
     }
 
     /// Data that the view was built from.

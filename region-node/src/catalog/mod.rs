@@ -1,21 +1,26 @@
-//! Cache of all concerts: definition, stock and queue.
+//! Cache of concerts: definition, stock and queue.
 //!
-//! One task refreshes it about once a second, concerts without waiting buyers every
-//! [`QUIET_REFRESHES`] seconds; requests never do. They read a snapshot without
-//! waiting. While the database or Redis is unavailable, the old snapshot remains in use and states
-//! its age.
+//! It holds the active concerts, the newest and the halted ones, and those that requests have asked
+//! for lately. Requests read a snapshot without waiting. One task loads what they miss
+//! ([`loader`]), another keeps the cache current ([`refresh`]); requests never query a concert
+//! themselves. While the database or Redis is unavailable, the old snapshot remains in use and
+//! states its age.
 
+pub mod concert_lists;
 pub mod concert_view;
 pub mod known_buyers;
+mod loader;
+mod refresh;
 pub mod revocations;
 pub mod status_reader;
+mod view_builder;
 
 use arc_swap::{ArcSwap, Guard};
 use foldhash::fast::RandomState;
-use metrics::gauge;
 use parking_lot::Mutex;
+use region_api::wire::TicketSums;
 use region_api::{ConcertName, Entry, RegionName};
-use sale::waiting::DecisionRate;
+use std::cmp::Reverse;
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
@@ -23,31 +28,30 @@ use std::time::Instant;
 use tokio::sync::Notify;
 use tokio_util::sync::CancellationToken;
 
-use crate::catalog::concert_view::{ConcertView, ConcertViewParts, ShardProgress};
-use crate::catalog::known_buyers::{BuyersProgress, KnownBuyers};
+use crate::catalog::concert_lists::ConcertLists;
+use crate::catalog::concert_view::ConcertView;
+use crate::catalog::known_buyers::KnownBuyers;
+use crate::catalog::loader::PendingLookups;
 use crate::catalog::revocations::Revocations;
+use crate::catalog::view_builder::ViewBuilder;
 use crate::clock;
-use crate::db::concerts::{self, ConcertRow};
-use crate::db::{Db, DbError, snapshot};
+use crate::db::Db;
 use crate::limits;
 use crate::queue::Queue;
-use crate::queue::positions::PositionTracker;
 
 /// Concerts by name.
 pub type ConcertViews = HashMap<ConcertName, Arc<ConcertView>, RandomState>;
 
-/// How long after its own timestamp a row may become visible (the timestamp is the start of its
-/// transaction), milliseconds.
-const LATE_ROWS_MS: u64 = 30_000;
-/// A quiet concert is read again in one of so many refreshes, unless it has changed. Only the stock
-/// of other regions can be out of date by then.
-const QUIET_REFRESHES: u32 = 5;
-/// Cancelled queue entries remembered per concert. The polls of further ones read the database.
-const CANCELLED_MAX: u32 = 200_000;
-
-/// Cache of all concerts.
+/// Cache of concerts.
 pub struct ConcertCatalog {
     views: ArcSwap<ConcertViews>,
+    lookups: PendingLookups,
+    /// Recent pages of the list of concerts.
+    pub lists: ConcertLists,
+    /// Ids of the active, newest and halted concerts, which stay cached even if they are not used.
+    pinned: Mutex<HashSet<i32>>,
+    /// Tickets of every concert on sale, some seconds old.
+    on_sale: Mutex<foldhash::HashMap<i32, TicketSums>>,
     wake: Notify,
     refreshed: Notify,
     /// The database's clock when this node started, milliseconds since 1970. This machine's clock
@@ -63,7 +67,7 @@ pub struct ConcertCatalog {
     pub revocations: Revocations,
     started: Instant,
     refreshed_at_ms: AtomicU64,
-    /// Undecided reservations of all concerts, as of the last refresh.
+    /// Undecided reservations of all active concerts, as of the last refresh.
     waiting: AtomicU64,
     /// Joins through this node that may be missing in `waiting`.
     joined: AtomicU64,
@@ -73,6 +77,10 @@ impl Default for ConcertCatalog {
     fn default() -> Self {
         Self {
             views: ArcSwap::default(),
+            lookups: PendingLookups::default(),
+            lists: ConcertLists::default(),
+            pinned: Mutex::default(),
+            on_sale: Mutex::default(),
             wake: Notify::new(),
             refreshed: Notify::new(),
             clock_base_ms: AtomicU64::new(clock::now_ms()),
@@ -89,13 +97,41 @@ impl Default for ConcertCatalog {
 }
 
 impl ConcertCatalog {
-    /// All concerts.
+    /// The cached concerts. All active ones are among them.
     pub fn views(&self) -> Guard<Arc<ConcertViews>> {
         self.views.load()
     }
-    /// One concert.
+    /// One concert, if it is cached. See [`Self::find`].
     pub fn view(&self, concert: &str) -> Option<Arc<ConcertView>> {
-        self.views.load().get(concert).cloned()
+        self.views.load().get(concert).inspect(|view| view.note_used()).cloned()
+    }
+    /// One concert; `None` if there is no such concert. Loads it unless it is cached.
+    pub async fn find(&self, concert: &str) -> Result<Option<Arc<ConcertView>>, CatalogError> {
+        if let Some(view) = self.view(concert) {
+            return Ok(Some(view));
+        }
+        self.age_ms().ok_or(CatalogError::NotLoaded)?;
+        let Ok(concert) = ConcertName::new(concert) else { return Ok(None) };
+        // Boxed, because this rare case would make the future of every request larger.
+        Box::pin(self.lookups.wait_for(concert)).await
+    }
+    /// The concerts of a node's status and metrics: halted ones, those with the longest queues,
+    /// then the newest.
+    pub fn reported(&self) -> Vec<Arc<ConcertView>> {
+        let (views, pinned) = (self.views.load(), self.pinned.lock());
+        let is_pinned = |view: &&Arc<ConcertView>| pinned.contains(&view.concert_id());
+        let mut reported: Vec<_> = views.values().filter(is_pinned).cloned().collect();
+        reported.sort_by_key(|view| {
+            Reverse((view.parts().snapshot.halted.is_some(), view.waiting(), view.concert_id()))
+        });
+        reported.truncate(limits::STATUS_CONCERTS_MAX);
+        reported
+    }
+    /// Sums up the tickets of the concerts on sale other than these.
+    pub fn tickets_on_sale_except(&self, views: &[Arc<ConcertView>]) -> TicketSums {
+        let except: foldhash::HashSet<i32> = views.iter().map(|view| view.concert_id()).collect();
+        let on_sale = self.on_sale.lock();
+        on_sale.iter().filter(|(id, _)| !except.contains(id)).map(|(_, sums)| *sums).sum()
     }
     /// Undecided reservations of all concerts: as of the last refresh, plus later joins through
     /// this node. So the number keeps growing while the database is unavailable and nothing is
@@ -140,6 +176,7 @@ impl ConcertCatalog {
     /// Triggers a refresh after a change made here, and waits for it, at most twice the refresh
     /// interval.
     pub async fn refresh_now(&self) {
+        self.lists.expire();
         // The first refresh may have begun before the change, so wait for two.
         for _ in 0..2 {
             let done = self.refreshed.notified();
@@ -151,18 +188,21 @@ impl ConcertCatalog {
     }
 }
 
-/// State of one concert that the task keeps between refreshes.
-#[derive(Default)]
-struct RefreshMemory {
-    rate: DecisionRate,
-    positions: PositionTracker,
-    /// Shards whose stored arrival samples have been read.
-    loaded: HashSet<u16>,
-    cancelled: HashSet<Entry>,
-    cancelled_since_ms: u64,
+/// Why a concert or a list cannot be shown now.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum CatalogError {
+    /// The node has just started.
+    #[error("this node has not read its concerts yet")]
+    NotLoaded,
+    /// Too many requests wait for the database.
+    #[error("too many requests wait for concerts to be read")]
+    Overloaded,
+    /// The database failed, or took too long.
+    #[error("the concerts cannot be read from the database at the moment")]
+    Unavailable,
 }
 
-/// Refreshes the catalog about once a second until shutdown.
+/// Loads concerts and keeps them current until shutdown.
 pub async fn run(
     catalog: Arc<ConcertCatalog>,
     db: Db,
@@ -170,151 +210,10 @@ pub async fn run(
     region: RegionName,
     shutdown: CancellationToken,
 ) {
-    let mut memory: HashMap<i32, RefreshMemory> = HashMap::new();
-    let mut buyers_progress = BuyersProgress::default();
-    let mut failing = false;
-    for turn in (0..QUIET_REFRESHES).cycle() {
-        let refreshed = async {
-            // First, because the node becomes ready once the concerts have been read.
-            catalog.revocations.refresh(&db).await?;
-            refresh(&catalog, &db, &queue, &region, &mut memory, turn).await?;
-            catalog.buyers.refresh(&db, &mut buyers_progress).await
-        };
-        match refreshed.await {
-            Ok(()) => {
-                if std::mem::take(&mut failing) {
-                    tracing::info!("catalog.refresh_recovered");
-                }
-            }
-            Err(error) => {
-                if !std::mem::replace(&mut failing, true) {
-                    tracing::warn!(%error, "catalog.refresh_failed");
-                }
-            }
-        }
-        catalog.refreshed.notify_waiters();
-        tokio::select! {
-            () = shutdown.cancelled() => return,
-            () = tokio::time::sleep(limits::CATALOG_REFRESH) => {}
-            () = catalog.wake.notified() => {}
-        }
+    let builder = ViewBuilder::new(db, queue, region);
+    tokio::select! {
+        () = shutdown.cancelled() => {}
+        () = refresh::run(&catalog, &builder) => {}
+        () = loader::run(&catalog, &builder) => {}
     }
-}
-
-async fn refresh(
-    catalog: &ConcertCatalog,
-    db: &Db,
-    queue: &Queue,
-    region: &RegionName,
-    memory: &mut HashMap<i32, RefreshMemory>,
-    turn: u32,
-) -> Result<(), DbError> {
-    let (known, mut views) = (catalog.views.load_full(), ConcertViews::default());
-    // Without Redis nobody can join.
-    let active = queue.active_concerts().await.unwrap_or_default();
-    let noted = catalog.cancelled.lock().len();
-    let joined = catalog.joined.load(Ordering::Relaxed);
-    for concert in concerts::load_all(db).await? {
-        let (id, name) = (concert.concert_id, concert.concert.clone());
-        let has_turn = id.unsigned_abs() % QUIET_REFRESHES == turn;
-        let is_quiet = |view: &&Arc<ConcertView>| {
-            !active.contains(&id) && view.waiting() == 0 && view.parts().concert == concert
-        };
-        let view = match known.get(&name).filter(is_quiet) {
-            Some(view) if !has_turn => view.clone(),
-            _ => {
-                let memory = memory.entry(id).or_default();
-                Arc::new(build_view(catalog, db, queue, region, concert, memory).await?)
-            }
-        };
-        views.insert(name, view);
-    }
-    catalog.waiting.store(views.values().map(|view| view.waiting()).sum(), Ordering::Relaxed);
-    let halted = views.values().filter(|view| view.parts().snapshot.halted.is_some());
-    gauge!("boxoffice_halted_concerts").set(halted.count() as f64);
-    catalog.joined.fetch_sub(joined, Ordering::Relaxed);
-    catalog.views.store(Arc::new(views));
-    // These entries had been written to the database before it was read.
-    catalog.forget_cancelled(noted);
-    let elapsed_ms = (catalog.started.elapsed().as_millis() as u64).max(1);
-    catalog.refreshed_at_ms.store(elapsed_ms, Ordering::Relaxed);
-    Ok(())
-}
-
-async fn build_view(
-    catalog: &ConcertCatalog,
-    db: &Db,
-    queue: &Queue,
-    region: &RegionName,
-    concert: ConcertRow,
-    memory: &mut RefreshMemory,
-) -> Result<ConcertView, DbError> {
-    let concert_id = concert.concert_id;
-    let snapshot = snapshot::load_snapshot(db, concert_id).await?;
-    let clock_base_ms =
-        snapshot.now_ms.saturating_sub(catalog.started.elapsed().as_millis() as u64);
-    catalog.clock_base_ms.store(clock_base_ms, Ordering::Relaxed);
-    let since_ms = memory.cancelled_since_ms.saturating_sub(LATE_ROWS_MS);
-    let cancelled = snapshot::departures_since(db, concert_id, since_ms, CANCELLED_MAX).await?;
-    memory.cancelled_since_ms =
-        cancelled.last().map_or(memory.cancelled_since_ms, |last| last.at_ms);
-    memory.cancelled.extend(cancelled.iter().map(|row| row.entry));
-    let shards = load_shard_progress(queue, &concert, &snapshot, memory).await;
-    // Entries behind the cursor have a database row anyway.
-    memory.cancelled.retain(|entry| {
-        let shard = shards.get(usize::from(entry.shard()));
-        shard.is_some_and(|s| s.generation == entry.generation() && s.cursor_seq < entry.sequence())
-    });
-    let decided: u64 = snapshot.generations.iter().map(|generation| generation.cursor_seq).sum();
-    memory.rate.observe(snapshot.now_ms, decided);
-    Ok(ConcertView::new(ConcertViewParts {
-        region: region.clone(),
-        concert,
-        snapshot,
-        shards,
-        positions: memory.positions.snapshot(),
-        cancelled: memory.cancelled.clone(),
-        decided_per_s: memory.rate.per_s(),
-    }))
-}
-
-/// Progress of each shard: cursors come from the database, tails from Redis or, if it is
-/// unavailable, from the database.
-async fn load_shard_progress(
-    queue: &Queue,
-    concert: &ConcertRow,
-    snapshot: &snapshot::ConcertSnapshot,
-    memory: &mut RefreshMemory,
-) -> Vec<ShardProgress> {
-    let (count, name) = (concert.shards, concert.queue());
-    let mut shards = vec![ShardProgress::default(); usize::from(count)];
-    for generation in
-        snapshot.generations.iter().filter(|generation| generation.survived_seq.is_none())
-    {
-        if let Some(shard) = shards.get_mut(usize::from(generation.shard)) {
-            shard.generation = generation.generation;
-            shard.cursor_seq = generation.cursor_seq;
-            shard.tail_seq = generation.tail_seq;
-        }
-    }
-    for generation in &snapshot.generations {
-        let (shard, number) = (generation.shard, generation.generation);
-        memory.positions.set_cursor(shard, number, generation.cursor_seq, generation.survived_seq);
-    }
-    for shard in (0..count).filter(|shard| !memory.loaded.contains(shard)).collect::<Vec<_>>() {
-        // Without Redis, the samples are read by a later refresh.
-        let Ok(samples) = queue.arrival_samples(name, shard).await else { break };
-        memory.positions.add_samples(shard, &samples);
-        memory.loaded.insert(shard);
-    }
-    // Without Redis, positions do not advance.
-    for state in queue.shards(name).await.unwrap_or_default() {
-        memory.positions.observe(&state);
-        if let Some(shard) = shards.get_mut(usize::from(state.shard))
-            && state.generation == shard.generation
-        {
-            shard.tail_seq = state.tail_seq.max(shard.cursor_seq);
-        }
-    }
-    shards
 }

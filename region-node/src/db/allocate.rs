@@ -35,6 +35,10 @@ use tokio_postgres::Row;
 use tokio_postgres::types::ToSql;
 use uuid::Uuid;
 
+/// Key of the advisory lock that every [`AllocatorConnection`] holds in shared mode, so that other
+/// nodes can find them (an arbitrary number).
+pub(crate) const CONNECTION_LOCK: i64 = 0x626f_786f_6666_0010;
+
 /// Rows about the buyers of some requests.
 #[derive(Default)]
 struct BuyerRows {
@@ -67,16 +71,10 @@ pub struct AllocatorConnection {
 type Parameter<'a> = &'a (dyn ToSql + Sync);
 
 impl AllocatorConnection {
-    /// Opens new connections.
+    /// Opens two connections to the same server and prepares the statements.
     pub async fn connect(db: &super::Db) -> Result<Self, DbError> {
-        Self::prepare(db, db.dedicated("region-node allocator").await?).await
-    }
-
-    /// Prepares the statements on `dedicated` and on a second connection to the same server.
-    pub(crate) async fn prepare(
-        db: &super::Db,
-        dedicated: super::DedicatedConnection,
-    ) -> Result<Self, DbError> {
+        let dedicated = db.dedicated("region-node allocator").await?;
+        dedicated.client.execute("SELECT pg_advisory_lock_shared($1)", &[&CONNECTION_LOCK]).await?;
         let prefetching = db.dedicated("region-node allocator, ahead").await?;
         let server =
             "SELECT pg_postmaster_start_time()::text || system_identifier FROM pg_control_system()";

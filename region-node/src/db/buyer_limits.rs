@@ -84,10 +84,12 @@ pub async fn announce(
 }
 
 /// Withdraws what an earlier allocator announced before it ended, and deletes what has expired.
-/// Only for the allocator that holds the advisory lock: then the earlier one's transactions have
-/// ended.
+/// While one of its connections is left, a transaction may still run: its announcements then stay
+/// until they expire.
 pub async fn withdraw_of_earlier_allocator(db: &Db) -> Result<(), DbError> {
-    db.execute("DELETE FROM hold_intent WHERE allocator OR expires_at < now()", &[]).await?;
+    let delete = "DELETE FROM hold_intent
+                  WHERE allocator AND (SELECT pg_try_advisory_xact_lock($1)) OR expires_at < now()";
+    db.execute(delete, &[&super::allocate::CONNECTION_LOCK]).await?;
     Ok(())
 }
 

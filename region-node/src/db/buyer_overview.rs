@@ -11,7 +11,8 @@ statements! {
     RESERVATIONS_OF_BUYER finds ["reservation_request(concert_id, user_hash)"] = "
 SELECT c.concert, r.entry, r.arrival_ms, r.user_hash, r.quantity, r.identity_hash,
        ARRAY[coalesce(r.tier, 0::smallint)] AS tiers, r.signed_id
-FROM concert c CROSS JOIN unnest($1::uuid[]) u (user_hash)
+FROM (SELECT concert_id, concert FROM concert WHERE has_queue ORDER BY concert_id DESC) c
+CROSS JOIN unnest($1::uuid[]) u (user_hash)
 CROSS JOIN LATERAL (
     SELECT * FROM reservation r
     WHERE r.concert_id = c.concert_id AND r.user_hash = u.user_hash AND r.state <> 'alias'

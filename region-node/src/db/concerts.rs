@@ -106,7 +106,7 @@ JOIN LATERAL (
 ) t ON true"
 );
 
-/// Loads all concerts, oldest first.
+/// Loads all concerts, oldest first. For tools and tests: a node has too many for that.
 pub async fn load_all(db: &Db) -> Result<Vec<ConcertRow>, DbError> {
     let select = format!("{SELECT} ORDER BY c.concert_id");
     db.query(&select, &[]).await?.iter().map(concert_row).collect()
@@ -114,7 +114,14 @@ pub async fn load_all(db: &Db) -> Result<Vec<ConcertRow>, DbError> {
 
 /// Loads the concerts with these ids, oldest first.
 pub async fn load_these(db: &Db, concert_ids: &[i32]) -> Result<Vec<ConcertRow>, DbError> {
-    let select = format!("{SELECT} WHERE c.concert_id = ANY ($1) ORDER BY c.concert_id");
+    if concert_ids.is_empty() {
+        return Ok(Vec::new());
+    }
+    // `OFFSET 0` keeps PostgreSQL from merging whole indexes to find a few concerts.
+    let select = format!(
+        "SELECT found.* FROM (SELECT DISTINCT unnest($1::integer[]) AS id ORDER BY 1) asked
+         CROSS JOIN LATERAL ({SELECT} WHERE c.concert_id = asked.id OFFSET 0) found"
+    );
     db.query(&select, &[&concert_ids]).await?.iter().map(concert_row).collect()
 }
 

@@ -55,7 +55,7 @@ pub struct DbConfig {
     pub password: Option<Zeroizing<String>>,
     /// Authority of the servers' certificates. With it, connections without TLS are refused.
     pub authority: Option<RootCertStore>,
-    /// Maximum number of pooled connections. The allocator has two more of its own.
+    /// Maximum number of pooled connections. The active allocator has its own in addition.
     pub pool_size: usize,
 }
 

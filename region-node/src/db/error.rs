@@ -118,6 +118,12 @@ impl DbError {
         }
     }
 
+    /// Whether the server refuses all writes, as the former primary does during a switchover.
+    pub fn is_read_only(&self) -> bool {
+        let read_only = Some(&SqlState::READ_ONLY_SQL_TRANSACTION);
+        matches!(self, Self::Postgres(error) if error.code() == read_only)
+    }
+
     /// Whether the cause is the connection or the server's state, so that a later attempt may
     /// succeed.
     pub fn is_transient(&self) -> bool {

@@ -2,7 +2,7 @@
 //! afterwards.
 
 use super::snapshot::QueueGeneration;
-use super::{Db, DbError, ReadColumns as _, to_i16, to_i64};
+use super::{Db, DbError, ReadColumns as _, to_i16, to_i64, to_smallints};
 use crate::queue::ShardState;
 use region_api::Entry;
 
@@ -12,11 +12,15 @@ pub async fn load(db: &Db, concert_id: i32) -> Result<Vec<QueueGeneration>, DbEr
     Ok(rows.iter().map(QueueGeneration::read).collect())
 }
 
-/// Records the first generation of a shard. Returns whether this call recorded it.
-pub async fn record_first(db: &Db, concert_id: i32, shard: u16) -> Result<bool, DbError> {
-    let insert = "INSERT INTO queue_generation (concert_id, shard, generation) VALUES ($1, $2, 1)
-                  ON CONFLICT DO NOTHING";
-    Ok(db.execute(insert, &[&concert_id, &to_i16(shard)]).await? == 1)
+/// Records the first generation of these shards. Returns the shards for which this call did so.
+pub async fn record_first(db: &Db, concert_id: i32, shards: &[u16]) -> Result<Vec<u16>, DbError> {
+    let insert = "WITH noted AS (
+                      UPDATE concert SET has_queue = true WHERE concert_id = $1 AND NOT has_queue
+                  )
+                  INSERT INTO queue_generation (concert_id, shard, generation)
+                  SELECT $1, unnest($2::smallint[]), 1 ON CONFLICT DO NOTHING RETURNING shard";
+    let rows = db.query(insert, &[&concert_id, &to_smallints(shards)]).await?;
+    Ok(rows.iter().map(|row| row.small("shard")).collect())
 }
 
 /// Records that Redis lost generation `lost` except for its entries up to `survived_seq`, and that

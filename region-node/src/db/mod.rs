@@ -10,7 +10,8 @@
 //! - [`order_history`]: what happened to one reservation. [`traces`]: those that are traced.
 //! - [`holder`]: the region's half of the quota protocol, if it has arbiters.
 //! - [`buyer_limits`]: ticket limits over all regions.
-//! - [`concerts`]: definitions. [`revocations`]: revoked sessions.
+//! - [`concerts`]: definitions. [`concert_list`]: search. [`concert_activity`]: the concerts that
+//!   need work. [`revocations`]: revoked sessions.
 //! - [`snapshot`], [`status`], [`buyer_reservations`], [`buyer_overview`], [`ledger`]: reads for
 //!   buyers, operators and auditors.
 //!
@@ -48,6 +49,8 @@ pub mod buyer_limits;
 pub mod buyer_overview;
 pub mod buyer_reservations;
 pub mod cancel;
+pub mod concert_activity;
+pub mod concert_list;
 pub mod concert_lock;
 pub mod concerts;
 pub mod console;

@@ -5,9 +5,8 @@ use super::statements::statements;
 use super::{Db, DbError, db_fail_point, query_one, to_u64};
 
 statements! {
-    CONCERTS_WITH_SALES finds ["sale_to_roll_up_pkey(concert_id)"] = "
-SELECT c.concert_id FROM concert c
-CROSS JOIN LATERAL (SELECT FROM sale_to_roll_up s WHERE s.concert_id = c.concert_id LIMIT 1) s";
+    CONCERTS_WITH_SALES finds ["sale_to_roll_up_pkey()"] = "
+SELECT DISTINCT concert_id FROM sale_to_roll_up ORDER BY concert_id";
 
     ROLL_UP finds ["sale_to_roll_up_pkey(concert_id)"] = "
 WITH oldest AS MATERIALIZED (

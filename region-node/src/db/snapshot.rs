@@ -1,5 +1,5 @@
-//! Loads everything that a node shows about a concert, in one round trip. Called about once a
-//! second, never by a request.
+//! Loads everything that a node shows about a concert, in one round trip. Only the catalog's
+//! and the allocator's tasks call it, never a request.
 
 use super::statements::statements;
 use super::{
@@ -57,7 +57,7 @@ ORDER BY t.issued_at";
 }
 
 /// The data from which positions, chances, availability and early rejections are calculated.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct ConcertSnapshot {
     /// The database's clock, milliseconds since 1970.
     pub now_ms: u64,
@@ -337,6 +337,20 @@ pub async fn load_snapshot(db: &Db, concert_id: i32) -> Result<ConcertSnapshot, 
                 .collect(),
         },
     })
+}
+
+/// Loads only the stock of these concerts, in the same order. The statements are pipelined.
+pub async fn load_stocks(db: &Db, concert_ids: &[i32]) -> Result<Vec<Vec<TierStock>>, DbError> {
+    let client = db.client().await?;
+    let (statement, client) = (&client.prepare_cached(STOCK).await?, &client);
+    let load = |concert_id: &i32| {
+        let concert_id = *concert_id;
+        async move {
+            let rows = client.query(statement, &[&concert_id]).await?;
+            Ok(rows.iter().map(TierStock::read).collect())
+        }
+    };
+    futures::future::try_join_all(concert_ids.iter().map(load)).await
 }
 
 /// An entry that left the queue before a decision.

@@ -57,10 +57,11 @@ WHERE concert_id = $1 AND closed_at IS NULL
 
     /// `OFFSET 0` keeps PostgreSQL from reading the whole waitlist into a hash table.
     CONCERTS_WITH_WAITING_BUYERS finds ["waitlist_pkey(concert_id)"] = "
-SELECT c.concert_id FROM concert c
+SELECT c.concert_id
+FROM (SELECT concert_id FROM concert WHERE closed_at IS NULL AND has_queue ORDER BY concert_id) c
 WHERE EXISTS (SELECT FROM waitlist w WHERE w.concert_id = c.concert_id OFFSET 0)
     OR EXISTS (SELECT FROM queue_generation g WHERE g.concert_id = c.concert_id
-                   AND g.cursor_seq < coalesce(g.survived_seq, g.tail_seq))";
+                   AND g.cursor_seq < coalesce(g.survived_seq, g.tail_seq) OFFSET 0)";
 }
 
 /// Demand of all waitlist entries with the same tiers in the same order of preference.
@@ -88,6 +89,12 @@ impl WaitlistDemand {
             head: row.get::<_, Vec<i64>>("head").into_iter().map(to_u64).collect(),
         }
     }
+}
+
+/// Returns the concerts on sale with undecided entries, as far as the database knows them.
+pub async fn concerts_with_waiting_buyers(db: &Db) -> Result<Vec<i32>, DbError> {
+    let rows = db.query(CONCERTS_WITH_WAITING_BUYERS.sql, &[]).await?;
+    Ok(rows.iter().map(|row| row.get(0)).collect())
 }
 
 /// Loads the waitlist's demand by tier preference, with details of at most `head` entries each.

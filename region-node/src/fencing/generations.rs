@@ -14,38 +14,93 @@ use crate::db::generations;
 use crate::db::snapshot::QueueGeneration;
 use crate::fencing::services::{RegionServices, RegionServicesError};
 use crate::queue::{AssignedSequence, ShardState};
+use crate::{clock, limits};
+use futures::future::try_join_all;
 
 /// Compares SQL and Redis for every shard of a concert, records losses, and begins missing
 /// generations. Also tells the queue client the highest sequence numbers known. Idempotent; several
-/// nodes may call it at once. Returns the generations recorded in SQL.
+/// nodes may call it at once.
 pub async fn ensure(
     services: &RegionServices,
     concert: &ConcertRow,
-) -> Result<Vec<QueueGeneration>, RegionServicesError> {
+) -> Result<QueueState, RegionServicesError> {
     let states = load_shard_states(services, concert).await?;
     if states
         .shards
         .iter()
         .all(|(_, sql, redis)| compare_shard(*sql, *redis) == ShardCondition::Consistent)
     {
-        for (shard, sql, redis) in states.shards {
+        for &(shard, sql, redis) in &states.shards {
             ensure_shard(services, concert, shard, sql, redis).await?;
         }
-        return Ok(states.recorded);
+        let tails = states.shards.iter().filter_map(|(_, _, redis)| *redis).collect();
+        return Ok(QueueState { generations: states.recorded, tails });
     }
     // A generation is recorded in SQL first and then begun in Redis. In between the shard looks
     // lost, so only one node at a time may compare and act. The lock ends with the connection, also
     // if this process dies.
-    let _turn = services.generation_changes.lock().await;
+    let turn = services.generation_changes.lock().await;
     let mut client = services.db.client().await?;
     let locked = client.transaction().await.map_err(DbError::from)?;
     let lock = "SELECT pg_advisory_xact_lock($1, $2)";
     locked.execute(lock, &[&GENERATIONS_LOCK, &concert.concert_id]).await.map_err(DbError::from)?;
+    let mut new = Vec::new();
     for (shard, sql, redis) in load_shard_states(services, concert).await?.shards {
+        if compare_shard(sql, redis) == ShardCondition::New {
+            new.push(shard);
+        }
         ensure_shard(services, concert, shard, sql, redis).await?;
     }
+    begin_first_generations(services, concert, &new).await?;
     locked.commit().await.map_err(DbError::from)?;
-    Ok(generations::load(&services.db, concert.concert_id).await?)
+    drop((client, turn));
+    QueueState::load(services, concert).await
+}
+
+/// Creates the queue of a concert whose sale is open or opens soon, so that its first buyers need
+/// not wait for that. After a failure the allocator does it, as it does for all later sales.
+pub async fn prepare_if_due(services: &RegionServices, concert: &ConcertRow) {
+    let due_ms = clock::now_ms() + limits::QUEUE_LEAD.as_millis() as u64;
+    let is_due = concert.closed_at_ms.is_none() && concert.definition.sale_opens_at.ms() <= due_ms;
+    if is_due && let Err(error) = ensure(services, concert).await {
+        tracing::warn!(%error, concert.id = %concert.concert, "queue.not_prepared");
+    }
+}
+
+/// A concert's queue in SQL and in Redis.
+#[derive(Debug)]
+pub struct QueueState {
+    /// The generations that are recorded in SQL.
+    pub generations: Vec<QueueGeneration>,
+    /// The shards in Redis, read afterwards.
+    pub tails: Vec<ShardState>,
+}
+
+impl QueueState {
+    /// Reads the queue without repairing it.
+    pub(crate) async fn load(
+        services: &RegionServices,
+        concert: &ConcertRow,
+    ) -> Result<Self, RegionServicesError> {
+        let generations = generations::load(&services.db, concert.concert_id).await?;
+        Ok(Self { generations, tails: services.queue.shards(concert.queue()).await? })
+    }
+}
+
+/// Begins new shards together, which costs one fsync in each server.
+async fn begin_first_generations(
+    services: &RegionServices,
+    concert: &ConcertRow,
+    shards: &[u16],
+) -> Result<(), RegionServicesError> {
+    if shards.is_empty() {
+        return Ok(());
+    }
+    let ours = generations::record_first(&services.db, concert.concert_id, shards).await?;
+    fail_point_after_record()?;
+    let begin = |shard| services.queue.begin_generation(concert.queue(), shard, 1);
+    try_join_all(ours.into_iter().map(begin)).await?;
+    Ok(())
 }
 
 /// First key of the advisory lock for generation changes (an arbitrary number). The second key is
@@ -136,14 +191,8 @@ async fn ensure_shard(
             }
             Ok(())
         }
-        ShardCondition::New => {
-            let ours = generations::record_first(&services.db, id, shard).await?;
-            fail_point_after_record()?;
-            if ours {
-                services.queue.begin_generation(queue, shard, 1).await?;
-            }
-            Ok(())
-        }
+        // See `begin_first_generations`.
+        ShardCondition::New => Ok(()),
         ShardCondition::Lost { survived_seq } => {
             let Some(sql) = sql else { return Ok(()) };
             let lost = sql.generation;
@@ -237,7 +286,7 @@ async fn catch_up(
     let mut current = match sql {
         Some(sql) => sql.generation,
         None => {
-            generations::record_first(&services.db, concert_id, shard).await?;
+            generations::record_first(&services.db, concert_id, &[shard]).await?;
             1
         }
     };

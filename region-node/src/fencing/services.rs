@@ -6,7 +6,7 @@
 //! else.
 
 use crate::db::concert_lock::{self, FencingSource, FencingToken};
-use crate::db::concerts::ConcertRow;
+use crate::db::concerts::{self, ConcertRow};
 use crate::db::{Db, DbError};
 use crate::fencing::generations;
 use crate::fencing::rollback_guard::{RollbackGuard, RollbackGuardError};
@@ -15,6 +15,7 @@ use crate::peers::buyer_limits::BuyerLimits;
 use crate::queue::{ConcertQueue, Queue, QueueError};
 use crate::quota::ArbiterLease;
 use foldhash::HashMap;
+use futures::{StreamExt as _, stream};
 use parking_lot::RwLock;
 use region_api::{ConcertName, RegionName};
 use std::path::PathBuf;
@@ -58,6 +59,9 @@ struct VerifiedConcert {
 /// Commits that a crash can leave unnoted outside the database: notes are written some 20 times a
 /// second. A region must sell after a crash, also without arbiters.
 const COMMITS_NOT_NOTED_MAX: u64 = 100;
+
+/// Concerts whose commit sequences are written at once, so that they share fsyncs.
+const GUARD_WRITES_AT_ONCE: usize = 16;
 
 /// Why a task cannot work on a concert.
 #[derive(Debug, thiserror::Error)]
@@ -246,24 +250,37 @@ impl RegionServices {
     pub async fn write_rollback_guard(&self) -> Result<usize, RegionServicesError> {
         let unwritten = self.rollback_guard.take_unwritten();
         let mut result = Ok(unwritten.len());
-        for &(concert_id, commit_seq) in &unwritten {
-            let Some(verified) = self.concerts.read().get(&concert_id).cloned() else { continue };
-            let written = self
-                .rollback_guard
-                .write(&verified.name, commit_seq)
-                .await
-                .map_err(RegionServicesError::from);
-            let noted = self
-                .queue
-                .note_commit_seq(verified.queue, commit_seq)
-                .await
-                .map_err(RegionServicesError::from);
-            if let Err(error) = written.and(noted) {
-                self.rollback_guard.mark_unwritten(concert_id);
+        let write = |(concert_id, commit_seq)| async move {
+            let written = self.write_commit_seq(concert_id, commit_seq).await;
+            written.inspect_err(|_| self.rollback_guard.mark_unwritten(concert_id))
+        };
+        let mut writes = stream::iter(unwritten).map(write).buffer_unordered(GUARD_WRITES_AT_ONCE);
+        while let Some(written) = writes.next().await {
+            if let Err(error) = written {
                 result = Err(error);
             }
         }
         result
+    }
+
+    async fn write_commit_seq(
+        &self,
+        concert_id: i32,
+        commit_seq: u64,
+    ) -> Result<(), RegionServicesError> {
+        let verified = self.concerts.read().get(&concert_id).cloned();
+        let (name, queue) = match verified {
+            Some(verified) => (verified.name, verified.queue),
+            // Grants and refunds also move tickets of concerts that no task here has worked on.
+            None => match concerts::load_these(&self.db, &[concert_id]).await?.pop() {
+                Some(row) => (row.concert.clone(), row.queue()),
+                None => return Ok(()),
+            },
+        };
+        let written = self.rollback_guard.write(&name, commit_seq).await;
+        let noted = self.queue.note_commit_seq(queue, commit_seq).await;
+        written?;
+        Ok(noted?)
     }
 
     /// Waits until a commit sequence was noted.

@@ -135,10 +135,13 @@ fn set_draining(app: &AppState, draining: bool) -> Response {
 /// `GET /metrics`
 pub(super) async fn get_metrics(State(app): State<Arc<AppState>>) -> Response {
     app.admission.metrics.inflight.set(app.admission.inflight() as f64);
-    for (concert, view) in app.catalog.views().iter() {
-        metrics::record_concert(concert, view);
-    }
-    ([(CONTENT_TYPE, "text/plain; version=0.0.4"), (CACHE_CONTROL, "no-store")], metrics::render())
+    let concerts = metrics::render_once(|| {
+        for view in app.catalog.reported() {
+            metrics::record_concert(&view.parts().concert.concert, &view);
+        }
+    });
+    let text = metrics::render() + &concerts;
+    ([(CONTENT_TYPE, "text/plain; version=0.0.4"), (CACHE_CONTROL, "no-store")], text)
         .into_response()
 }
 
@@ -151,16 +154,28 @@ fn readiness_problems(app: &AppState) -> Vec<String> {
     app.readiness_problems().iter().map(ToString::to_string).collect()
 }
 
-/// `GET /v1/status`
-pub(super) async fn get_status(State(app): State<Arc<AppState>>) -> Response {
-    let views = app.catalog.views();
-    let mut concerts: Vec<ConcertStatus> =
-        views.values().map(|view| concert_status(&app, view)).collect();
+/// Query parameters of the status.
+#[derive(Deserialize)]
+pub(super) struct StatusQuery {
+    concert: Option<String>,
+}
+
+/// `GET /v1/status?concert=`
+pub(super) async fn get_status(
+    State(app): State<Arc<AppState>>,
+    query: Result<Query<StatusQuery>, QueryRejection>,
+) -> Result<Response, Refusal> {
+    let Query(query) = query.map_err(|error| Refusal::invalid("query", error.body_text()))?;
+    let views = match query.concert {
+        Some(concert) => Vec::from_iter(app.catalog.find(&concert).await?),
+        None => app.catalog.reported(),
+    };
+    let mut concerts: Vec<_> = views.iter().map(|view| concert_status(&app, view)).collect();
     concerts.sort_by(|a, b| a.concert.cmp(&b.concert));
     let missing = readiness_problems(&app);
     let own = app.services.arbiter_lease.holder_state();
     let roles = app.config.roles.iter().map(|role| format!("{role:?}").to_lowercase()).collect();
-    json_response(
+    Ok(json_response(
         StatusCode::OK,
         &NodeStatus {
             region: app.config.region.clone(),
@@ -179,9 +194,10 @@ pub(super) async fn get_status(State(app): State<Arc<AppState>>) -> Response {
             arbiter: arbiter_contact_status(&app, own.as_ref()),
             intake: intake_status(&app),
             concerts,
+            other_concerts: app.catalog.tickets_on_sale_except(&views),
             as_of: Timestamp::from_ms(app.catalog.now_ms()),
         },
-    )
+    ))
 }
 
 /// How full the region's queue is.
@@ -295,7 +311,7 @@ pub(super) async fn get_queue_demand(
     let Query(QueueQuery { concert }) =
         query.map_err(|error| Refusal::invalid("query", error.body_text()))?;
     let concert = parse_concert_name(&concert)?;
-    let view = find_concert(&app, concert.as_str())?;
+    let view = find_concert(&app, concert.as_str()).await?;
     let mut count = DemandCount::default();
     for generation in crate::db::generations::load(&app.db, view.concert_id()).await? {
         let to = generation.survived_seq.unwrap_or(u64::MAX);

@@ -135,7 +135,7 @@ async fn read_here(app: &AppState, session: &Session) -> Result<BuyerOverview, R
         overview.unreachable.push(app.config.region.clone());
     }
     for (id, text) in all {
-        let Some(view) = app.catalog.view(id.concert.as_str()) else { continue };
+        let Some(view) = app.catalog.find(id.concert.as_str()).await? else { continue };
         let lookup = reservation_lookup::look_up(app, &view, &id).await?;
         let shown = reservation_lookup::show(&view, &id, text, &lookup);
         if shown.status == ReservationStatus::Sold {
@@ -187,20 +187,19 @@ async fn read_decided(
     Ok(rows.into_iter().map(with_text).collect())
 }
 
-/// Undecided and held entries in the queues of all open concerts.
+/// Undecided and held entries in the queues of all active concerts.
 async fn read_places(
     app: &AppState,
     session: &Session,
 ) -> Result<Vec<(ReservationId, String)>, Refusal> {
     let users: Vec<UserHash> =
         session.users().map(|user| user_hash(&app.keys.load(), &user)).collect();
-    let open: Vec<Arc<ConcertView>> = app
-        .catalog
-        .views()
-        .values()
-        .filter(|view| view.parts().concert.closed_at_ms.is_none())
-        .cloned()
-        .collect();
+    let active = app.queue.active_concerts().await?;
+    let has_buyers = |view: &&Arc<ConcertView>| {
+        let is_active = view.waiting() > 0 || active.contains(&view.concert_id());
+        is_active && view.parts().concert.closed_at_ms.is_none()
+    };
+    let open: Vec<_> = app.catalog.views().values().filter(has_buyers).cloned().collect();
     let mut places = Vec::with_capacity(open.len() * users.len());
     for view in open {
         places.extend(users.iter().map(|user| (view.clone(), *user)));

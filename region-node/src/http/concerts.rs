@@ -1,5 +1,5 @@
-//! Concerts: buyers and operators read them from memory, where the `ETag` changes when the content
-//! does. Operators of a standalone region also define and close them.
+//! Concerts: buyers and operators read them from the catalog, and the `ETag` changes when the
+//! content does. Operators of a standalone region also define and close them.
 
 use axum::Extension;
 use axum::extract::rejection::QueryRejection;
@@ -20,30 +20,33 @@ use super::concert_search::ConcertSearch;
 use super::credentials::OperatorName;
 use super::{PathParam, json_response};
 use crate::app::AppState;
+use crate::catalog::CatalogError;
 use crate::catalog::concert_view::ConcertView;
+use crate::db::concert_list::ListOrder;
 use crate::db::concerts;
 use crate::fencing::generations;
 
-/// Finds a concert by name. Before the catalog has been loaded this is `503`, not `404`: the
-/// concert may well exist.
-pub(crate) fn find_concert(app: &AppState, concert: &str) -> Result<Arc<ConcertView>, Refusal> {
-    match app.catalog.view(concert) {
-        Some(view) => Ok(view),
-        None if app.catalog.age_ms().is_some() => Err(Refusal::not_found("concert")),
-        None => Err(catalog_not_loaded()),
-    }
+/// Finds a concert by name. If the database cannot be asked this is `503`, not `404`: the concert
+/// may well exist.
+pub(crate) async fn find_concert(
+    app: &AppState,
+    concert: &str,
+) -> Result<Arc<ConcertView>, Refusal> {
+    app.catalog.find(concert).await?.ok_or_else(|| Refusal::not_found("concert"))
 }
 
-/// All concerts, in no particular order.
-pub(crate) fn current_concerts(app: &AppState) -> Result<Vec<Concert>, Refusal> {
-    app.catalog.age_ms().ok_or_else(catalog_not_loaded)?;
-    let now_ms = app.catalog.now_ms();
-    Ok(app.catalog.views().values().map(|view| view.concert(now_ms)).collect())
+/// One page of a list of concerts.
+pub(crate) async fn find_concerts(
+    app: &AppState,
+    search: &ConcertSearch,
+    order: ListOrder,
+) -> Result<Arc<ConcertList>, Refusal> {
+    Ok(app.catalog.list(&app.db, &app.config.region, &search.query(order)?).await?)
 }
 
 /// `503` for the first second after the start, until the catalog has been loaded.
 pub(super) fn catalog_not_loaded() -> Refusal {
-    Refusal::unavailable("this node has not read its concerts yet", "catalog")
+    CatalogError::NotLoaded.into()
 }
 
 /// Searches concerts, in the order in which their sales open.
@@ -61,12 +64,12 @@ pub(super) async fn list_concerts(
     headers: HeaderMap,
 ) -> Result<Response, Refusal> {
     let Query(search) = search.map_err(|error| Refusal::invalid("query", error.body_text()))?;
-    let list = search.select(current_concerts(&app)?, |concert| concert.sale_opens_at)?;
-    let mut without_time = list.clone();
+    let list = find_concerts(&app, &search, ListOrder::Opening).await?;
+    let mut without_time = ConcertList::clone(&list);
     for concert in &mut without_time.concerts {
         concert.as_of = region_api::Timestamp::MAX;
     }
-    respond_with_etag(&headers, &list, &without_time)
+    respond_with_etag(&headers, &*list, &without_time)
 }
 
 /// Shows one concert.
@@ -82,7 +85,7 @@ pub(super) async fn get_concert(
     PathParam(concert): PathParam,
     headers: HeaderMap,
 ) -> Result<Response, Refusal> {
-    let view = find_concert(&app, &concert)?;
+    let view = find_concert(&app, &concert).await?;
     let concert = view.concert(app.catalog.now_ms());
     let mut without_time = concert.clone();
     without_time.as_of = region_api::Timestamp::MAX;
@@ -149,33 +152,21 @@ pub(super) async fn put_concert(
     let (shards, services) = (app.config.intake.shards, &app.services);
     let row = concerts::put(&app.db, &concert, &definition, shards, &operator, &**services).await?;
     services.note_commit_seq(row.concert_id, row.commit_seq);
-    // Redis may be unavailable; the allocator then creates the generations later.
-    if let Err(error) = generations::ensure(services, &row).await {
-        tracing::warn!(%error, concert.id = %concert, "queue.not_prepared");
-    }
+    generations::prepare_if_due(services, &row).await;
     app.catalog.refresh_now().await;
-    respond_with_concert(&app, &concert)
+    respond_with_concert(&app, &concert).await
 }
 
-pub(super) fn respond_with_concert(
+pub(super) async fn respond_with_concert(
     app: &AppState,
     concert: &ConcertName,
 ) -> Result<Response, Refusal> {
-    let view = app.catalog.view(concert.as_str());
+    let view = app.catalog.find(concert.as_str()).await.ok().flatten();
     let view = view.ok_or_else(|| {
         Refusal::unavailable("the change was stored, but cannot be read back yet", "catalog")
     })?;
     let concert: Concert = view.concert(app.catalog.now_ms());
     Ok(json_response(StatusCode::OK, &concert))
-}
-
-/// Operators' `GET /v1/concerts`
-pub(super) async fn list_for_operators(
-    State(app): State<Arc<AppState>>,
-) -> Result<Response, Refusal> {
-    let mut concerts = current_concerts(&app)?;
-    concerts.sort_by(|a, b| a.concert.cmp(&b.concert));
-    Ok(json_response(StatusCode::OK, &ConcertList { concerts, next: None }))
 }
 
 /// Operators' `POST /v1/concerts/{concert}/pause`
@@ -206,7 +197,7 @@ async fn set_sale_paused(
     require_standalone(app)?;
     concerts::set_sale_paused(&app.db, &concert, paused, operator).await?;
     app.catalog.refresh_now().await;
-    respond_with_concert(app, &concert)
+    respond_with_concert(app, &concert).await
 }
 
 /// Operators' `POST /v1/concerts/{concert}/close`
@@ -219,5 +210,5 @@ pub(super) async fn close_concert(
     require_standalone(&app)?;
     concerts::close(&app.db, &concert, &operator).await?;
     app.catalog.refresh_now().await;
-    respond_with_concert(&app, &concert)
+    respond_with_concert(&app, &concert).await
 }

@@ -8,6 +8,7 @@ use common::http::Refusal;
 use region_api::Code;
 
 use super::identity_provider::IdentityTokenError;
+use crate::catalog::CatalogError;
 use crate::catalog::status_reader::StatusReadError;
 use crate::db::DbError;
 use crate::db::concerts::PutConcertError;
@@ -16,6 +17,15 @@ use crate::fencing::services::RegionServicesError;
 use crate::payments::PaymentStartError;
 use crate::payments::tickets::TicketError;
 use crate::queue::{JoinError, QueueError};
+
+impl From<CatalogError> for Refusal {
+    fn from(error: CatalogError) -> Self {
+        match error {
+            CatalogError::Overloaded => Self::overloaded(error.to_string()),
+            _ => Self::unavailable(error.to_string(), "catalog"),
+        }
+    }
+}
 
 impl From<DbError> for Refusal {
     fn from(error: DbError) -> Self {

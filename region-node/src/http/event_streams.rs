@@ -45,7 +45,7 @@ pub(super) async fn stream_events(
     let caller = authentication::authenticate(&app, &parts.headers)?;
     let too_many_streams = || Refusal::overloaded("too many event streams; poll instead");
     let OwnedReservation { id, view } =
-        match reservations::find_reservation(&app, &caller.session, &text)? {
+        match reservations::find_reservation(&app, &caller.session, &text).await? {
             ReservationHome::ThisRegion(owned) => owned,
             ReservationHome::WrittenOff(id) => return Err(reservations::region_lost(&id.region)),
             ReservationHome::OtherRegion(id) => {
@@ -131,7 +131,10 @@ impl ReservationWatch {
     /// Reads the current state, or repeats the last one while the database is unavailable. `None`
     /// if the concert no longer exists.
     async fn read_reservation(&self) -> Option<Reservation> {
-        let view = self.app.catalog.view(self.id.concert.as_str())?;
+        let Ok(view) = self.app.catalog.find(self.id.concert.as_str()).await else {
+            return self.last.clone();
+        };
+        let view = view?;
         match reservation_lookup::look_up(&self.app, &view, &self.id).await {
             Ok(lookup) => {
                 Some(reservation_lookup::show(&view, &self.id, self.text.clone(), &lookup))

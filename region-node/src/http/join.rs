@@ -97,7 +97,7 @@ pub(crate) async fn join_as(
     concert: &str,
     request: JoinRequest,
 ) -> Result<(StatusCode, JoinAnswer), Refusal> {
-    let view = concerts::find_concert(app, concert)?;
+    let view = concerts::find_concert(app, concert).await?;
     let user = user_hash(&app.keys.load(), &session.user);
     if let Err(refusal) = check_sale_open(app, &view) {
         return existing_or_refuse(app, &view, user, &request, refusal).await;

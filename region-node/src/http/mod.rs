@@ -109,7 +109,7 @@ pub fn admin_router(app: Arc<AppState>) -> Router {
     let authorization = axum::middleware::from_fn_with_state(app.clone(), admin::authorize_request);
     Router::new()
         .route("/v1/status", get(admin::get_status))
-        .route("/v1/concerts", get(concerts::list_for_operators))
+        .route("/v1/concerts", get(concerts::list_concerts))
         .route("/v1/concerts/{concert}", put(concerts::put_concert))
         .route("/v1/concerts/{concert}/close", post(concerts::close_concert))
         .route("/v1/concerts/{concert}/reopen", post(sale_changes::reopen_sale))

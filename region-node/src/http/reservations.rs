@@ -50,7 +50,7 @@ pub(crate) enum ReservationHome {
 }
 
 /// Checks that a reservation belongs to the caller. Only ids of this region are verified.
-pub(crate) fn find_reservation(
+pub(crate) async fn find_reservation(
     app: &AppState,
     caller: &Session,
     text: &str,
@@ -65,8 +65,7 @@ pub(crate) fn find_reservation(
     if id.region != app.config.region {
         return Ok(ReservationHome::OtherRegion(id));
     }
-    // The id is signed, so the concert exists, even if this node has not loaded it yet.
-    let view = app.catalog.view(id.concert.as_str()).ok_or_else(concerts::catalog_not_loaded)?;
+    let view = concerts::find_concert(app, id.concert.as_str()).await?;
     Ok(ReservationHome::ThisRegion(OwnedReservation { id, view }))
 }
 
@@ -109,7 +108,7 @@ pub(crate) async fn find_to_read(
     text: &str,
     parts: &Parts,
 ) -> Result<ReadableReservation, Refusal> {
-    let id = match find_reservation(app, session, text)? {
+    let id = match find_reservation(app, session, text).await? {
         ReservationHome::ThisRegion(owned) => return Ok(ReadableReservation::Here(owned)),
         ReservationHome::WrittenOff(id) => return find_written_off(app, id, token, parts).await,
         ReservationHome::OtherRegion(id) => id,
@@ -146,7 +145,7 @@ async fn find_written_off(
     if let Some(copied) = CopiedReservation::find(app, &id).await? {
         return Ok(ReadableReservation::Copied(copied));
     }
-    let view = concerts::find_concert(app, id.concert.as_str())?;
+    let view = concerts::find_concert(app, id.concert.as_str()).await?;
     Ok(ReadableReservation::Here(OwnedReservation { id, view }))
 }
 
@@ -160,7 +159,7 @@ pub(crate) async fn find_or_forward(
     parts: &Parts,
     body: Bytes,
 ) -> Result<FoundReservation, Refusal> {
-    match find_reservation(app, session, text)? {
+    match find_reservation(app, session, text).await? {
         ReservationHome::ThisRegion(owned) => Ok(FoundReservation::Here(owned)),
         ReservationHome::WrittenOff(id) => Err(region_lost(&id.region)),
         ReservationHome::OtherRegion(id) => {

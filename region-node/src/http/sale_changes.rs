@@ -40,7 +40,7 @@ pub(super) async fn reopen_sale(
     ReopenRequest::check_closing_time(closes_at, definition.sale_opens_at, now)?;
     concerts::reopen(&app.db, &concert, closes_at, &operator).await?;
     app.catalog.refresh_now().await;
-    respond_with_concert(&app, &concert)
+    respond_with_concert(&app, &concert).await
 }
 
 /// `POST /v1/concerts/{concert}/cancel`
@@ -53,7 +53,7 @@ pub(super) async fn cancel_concert(
     require_standalone(&app)?;
     concerts::cancel(&app.db, &concert, &operator).await?;
     app.catalog.refresh_now().await;
-    respond_with_concert(&app, &concert)
+    respond_with_concert(&app, &concert).await
 }
 
 /// `PUT /v1/concerts/{concert}/notice`
@@ -68,5 +68,5 @@ pub(super) async fn set_notice(
     let NoticeRequest { notice } = region_api::body::parse(&body)?;
     concerts::set_notice(&app.db, &concert, notice.as_deref(), &operator).await?;
     app.catalog.refresh_now().await;
-    respond_with_concert(&app, &concert)
+    respond_with_concert(&app, &concert).await
 }

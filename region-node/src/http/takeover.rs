@@ -88,7 +88,7 @@ pub(crate) fn is_handed_over(answer: &Response) -> bool {
 
 /// Whether the buyer has a place in this region's queue, or a result of the same request.
 async fn has_place_here(app: &AppState, join: &ReceivedJoin<'_>) -> bool {
-    let Some(view) = app.catalog.view(join.concert) else { return false };
+    let Ok(Some(view)) = app.catalog.find(join.concert).await else { return false };
     let user = user_hash(&app.keys.load(), &join.session.user);
     let Ok(request) = region_api::body::parse::<JoinRequest>(&join.body) else {
         // A form has no request id.

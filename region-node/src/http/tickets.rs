@@ -140,7 +140,7 @@ pub(super) async fn get_door_list(
 ) -> Result<Response, Refusal> {
     let is_from_peer = authorize_door(&app, &parts).await?;
     let Query(query) = query.map_err(|error| Refusal::invalid("query", error.body_text()))?;
-    let view = concerts::find_concert(&app, &query.concert)?;
+    let view = concerts::find_concert(&app, &query.concert).await?;
     let (concert, now) = (view.parts().concert.concert.clone(), app.catalog.now_ms());
     let as_of = Timestamp::from_ms(now);
     let mut list = app.tickets.list_ended(view.concert_id(), concert, as_of).await?;

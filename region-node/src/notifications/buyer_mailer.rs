@@ -98,7 +98,8 @@ impl BuyerMailer {
 
     /// Renders the tickets as a PDF file, which works on every device and without a connection.
     async fn render_tickets(&self, order: &ReservedOrder) -> Result<Vec<u8>, String> {
-        let view = self.catalog.view(&order.concert).ok_or("the concert is not loaded yet")?;
+        let view = self.catalog.find(&order.concert).await.map_err(|error| error.to_string())?;
+        let view = view.ok_or("the concert no longer exists")?;
         let concert = view.concert(self.catalog.now_ms());
         let tickets = order.tickets.iter().map(|ticket| self.tickets.get(*ticket, |_| true));
         let tickets = try_join_all(tickets).await.map_err(|error| error.to_string())?;

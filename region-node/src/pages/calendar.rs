@@ -21,7 +21,7 @@ pub(super) async fn get_calendar_entry(
     State(app): State<Arc<AppState>>,
     PathParam(name): PathParam,
 ) -> Result<Response, Refusal> {
-    let concert = concerts::find_concert(&app, &name)?.concert(app.catalog.now_ms());
+    let concert = concerts::find_concert(&app, &name).await?.concert(app.catalog.now_ms());
     let starts_at = concert.starts_at.ok_or_else(|| Refusal::not_found("date"))?;
     let headers = [
         (CONTENT_TYPE, HeaderValue::from_static("text/calendar; charset=utf-8")),

@@ -6,7 +6,7 @@ use common::http::Refusal;
 use http::StatusCode;
 use http::request::Parts;
 use region_api::Timestamp;
-use region_api::wire::{Concert, ConcertState};
+use region_api::wire::{Concert, ConcertList, ConcertState};
 use std::sync::Arc;
 
 use super::concert_view::{
@@ -16,7 +16,7 @@ use super::concert_view::{
 use super::frame::{PageFrame, PageRequest, private_page, query_value, render};
 use super::public_pages::public_page;
 use crate::app::AppState;
-use crate::catalog::concert_view::ConcertView;
+use crate::db::concert_list::ListOrder;
 use crate::http::PathParam;
 use crate::http::concert_search::ConcertSearch;
 use crate::http::concerts;
@@ -25,10 +25,10 @@ use crate::http::concerts;
 const SHORT_LIST: usize = 8;
 /// A page of this length has about 3 kB, compressed.
 const CONCERTS_PER_PAGE: usize = 50;
-/// Time after its beginning at which a concert leaves the list.
-const CONCERT_LENGTH_MS: u64 = 12 * 3600 * 1000;
 /// Concerts offered to somebody who got no tickets.
 const OFFERS: usize = 3;
+/// Concerts on sale among which they are chosen, because some are sold out.
+const OFFER_CANDIDATES: usize = 20;
 
 /// `GET /`
 pub(super) async fn list_concerts(
@@ -42,21 +42,26 @@ pub(super) async fn list_concerts(
         limit: Some(CONCERTS_PER_PAGE),
         state: None,
     };
-    if search.search.is_empty() && search.after.is_empty() {
-        return respond_public(&app, &parts, &request, || render_list(&app, &request, &search));
+    let found = concerts::find_concerts(&app, &search, ListOrder::Coming).await?;
+    let render = || render_list(&app, &request, &search, &found);
+    if is_first_page(&search) {
+        return respond_public(&app, &parts, &request, render);
     }
-    Ok(private_page(&app, StatusCode::OK, render_list(&app, &request, &search)?))
+    Ok(private_page(&app, StatusCode::OK, render()?))
+}
+
+fn is_first_page(search: &ConcertSearch) -> bool {
+    search.search.is_empty() && search.after.is_empty()
 }
 
 fn render_list(
     app: &AppState,
     request: &PageRequest<'_>,
     search: &ConcertSearch,
+    found: &ConcertList,
 ) -> Result<String, Refusal> {
     let (language, now) = (request.language(), Timestamp::from_ms(app.catalog.now_ms()));
-    let all = coming_concerts(app, now)?;
-    let is_searchable = all.len() > SHORT_LIST;
-    let found = search.select(all, date)?;
+    let is_searchable = !is_first_page(search) || found.concerts.len() > SHORT_LIST;
     let rows: Vec<TicketRow> =
         found.concerts.iter().map(|concert| concert_row(request, concert)).collect();
     let wanted = search.search.trim();
@@ -64,12 +69,12 @@ fn render_list(
         "" => language.say("concerts-none"),
         _ => language.fill("search-none", [("search", wanted.into())]),
     });
-    let next = found.next.map(|after| {
+    let next = found.next.as_ref().map(|after| {
         let mut query = url::form_urlencoded::Serializer::new(String::new());
         if !wanted.is_empty() {
             query.append_pair("search", wanted);
         }
-        request.link_with("/", &query.append_pair("after", &after).finish())
+        request.link_with("/", &query.append_pair("after", after).finish())
     });
     render(&ConcertListPage {
         page: PageFrame::new(request, language.say("concerts"), "Boxoffice", "open", now),
@@ -81,41 +86,20 @@ fn render_list(
     })
 }
 
-/// Day of a concert. Those without one are last.
-fn date(concert: &Concert) -> Timestamp {
-    concert.starts_at.unwrap_or(Timestamp::MAX)
-}
-
-/// Concerts that have not taken place yet, by date.
-pub(super) fn coming_concerts(app: &AppState, now: Timestamp) -> Result<Vec<Concert>, Refusal> {
-    let mut concerts = concerts::current_concerts(app)?;
-    let is_coming = |at: Timestamp| at.plus_ms(CONCERT_LENGTH_MS) > now;
-    concerts.retain(|concert| concert.starts_at.is_none_or(is_coming));
-    concerts.sort_by_key(date);
-    Ok(concerts)
-}
-
-/// Concerts on sale, for somebody who got no tickets for `except`. Copies only those that it shows,
-/// because everybody without tickets sees this list when a concert sells out.
-pub(super) fn offers(
+/// Concerts on sale, for somebody who got no tickets for `except`. None if they cannot be read.
+pub(super) async fn offers(
     app: &AppState,
     request: &PageRequest<'_>,
     except: &Concert,
 ) -> Vec<TicketRow> {
-    let now_ms = app.catalog.now_ms();
-    let starts_at =
-        |view: &ConcertView| view.parts().concert.definition.starts_at.unwrap_or(Timestamp::MAX);
-    let is_offer = |view: &&Arc<ConcertView>| {
-        view.parts().concert.concert != except.concert
-            && view.state(now_ms) == ConcertState::Open
-            && starts_at(view).plus_ms(CONCERT_LENGTH_MS) > Timestamp::from_ms(now_ms)
+    let (state, limit) = (Some(ConcertState::Open), Some(OFFER_CANDIDATES));
+    let search = ConcertSearch { state, limit, ..ConcertSearch::default() };
+    let Ok(on_sale) = concerts::find_concerts(app, &search, ListOrder::Coming).await else {
+        return Vec::new();
     };
-    let views = app.catalog.views();
-    let mut on_sale: Vec<&Arc<ConcertView>> = views.values().filter(is_offer).collect();
-    on_sale.sort_by_key(|view| starts_at(view));
-    let concerts = on_sale.into_iter().map(|view| view.concert(now_ms));
-    let offers = concerts.filter(|concert| !is_sold_out(concert)).take(OFFERS);
-    offers.map(|concert| concert_row(request, &concert)).collect()
+    let is_offer = |concert: &&Concert| concert.concert != except.concert && !is_sold_out(concert);
+    let offers = on_sale.concerts.iter().filter(is_offer).take(OFFERS);
+    offers.map(|concert| concert_row(request, concert)).collect()
 }
 
 /// `GET /concerts/{concert}`
@@ -125,7 +109,7 @@ pub(super) async fn show_concert(
     parts: Parts,
 ) -> Result<Response, Refusal> {
     let request = PageRequest::of(&app, &parts);
-    let view = concerts::find_concert(&app, &name)?;
+    let view = concerts::find_concert(&app, &name).await?;
     respond_public(&app, &parts, &request, || {
         let now_ms = app.catalog.now_ms();
         let (form, problems) = (JoinForm::default(), JoinFormProblems::default());

@@ -14,10 +14,12 @@ use region_api::Timestamp;
 use region_api::wire::Concert;
 use std::sync::Arc;
 
-use super::concerts::coming_concerts;
 use super::frame::{PageFrame, PageRequest, page_headers, render};
 use super::texts::HtmlText;
 use crate::app::AppState;
+use crate::db::concert_list::ListOrder;
+use crate::http::concert_search::ConcertSearch;
+use crate::http::concerts::find_concerts;
 
 /// Allows the page to run the compiled QR code reader, and no forms.
 const POLICY: &str = "default-src 'none'; style-src 'self'; script-src 'self' 'wasm-unsafe-eval'; \
@@ -49,10 +51,11 @@ pub(super) async fn show_door(
     let request = PageRequest::of(&app, &parts);
     let language = request.language();
     let now = Timestamp::from_ms(app.catalog.now_ms());
+    let coming = find_concerts(&app, &ConcertSearch::default(), ListOrder::Coming).await?;
     let keys = app.tickets.public_keys().into_iter().map(|key| STANDARD.encode(key));
     let html = render(&DoorPage {
         page: PageFrame::new(&request, language.say("door"), "Boxoffice", "open", now),
-        concerts: coming_concerts(&app, now)?,
+        concerts: coming.concerts.clone(),
         keys: keys.collect::<Vec<_>>().join(" "),
         problems: [
             ("token", language.say("door-wrong-token")),

@@ -91,7 +91,7 @@ pub(super) async fn back_to_concert(
     PathParam(name): PathParam,
     parts: Parts,
 ) -> Result<Response, Refusal> {
-    let view = concerts::find_concert(&app, &name)?;
+    let view = concerts::find_concert(&app, &name).await?;
     let concert = &view.parts().concert.concert;
     redirect(&PageRequest::of(&app, &parts).link(&format!("/concerts/{concert}")))
 }
@@ -113,7 +113,7 @@ async fn join_with_form(
     &ReceivedJoin { concert: name, session, parts, .. }: &ReceivedJoin<'_>,
     form: &JoinForm,
 ) -> Result<Response, Refusal> {
-    let view = concerts::find_concert(app, name)?;
+    let view = concerts::find_concert(app, name).await?;
     let mut concert = view.concert(app.catalog.now_ms());
     let language = page.language();
     let request = match to_join_request(&concert, form) {

@@ -34,26 +34,27 @@ pub(super) async fn show_mine(
 ) -> Result<Response, Refusal> {
     let page = PageRequest::of(&app, &parts);
     let Some(visitor) = PageVisitor::of(&app, &parts.headers) else {
-        let nothing = render_mine(&app, &page, BuyerOverview::default())?;
+        let nothing = render_mine(&app, &page, BuyerOverview::default()).await?;
         return Ok(private_page(&app, StatusCode::OK, nothing));
     };
     let (session, token) = (&visitor.session, &visitor.token);
     let overview = buyer_overview::read_everywhere(&app, session, token, &parts.headers).await?;
-    let answer = private_page(&app, StatusCode::OK, render_mine(&app, &page, overview)?);
+    let answer = private_page(&app, StatusCode::OK, render_mine(&app, &page, overview).await?);
     Ok(visitor.remember(answer))
 }
 
-fn render_mine(
+async fn render_mine(
     app: &AppState,
     request: &PageRequest<'_>,
     overview: BuyerOverview,
 ) -> Result<String, Refusal> {
     let now_ms = app.catalog.now_ms();
-    let concert_of = |reservation: Reservation| {
-        let view = app.catalog.view(reservation.concert.as_str());
+    let concert_of = |reservation: Reservation| async move {
+        let view = app.catalog.find(reservation.concert.as_str()).await.ok().flatten();
         (view.map(|view| view.concert(now_ms)), reservation)
     };
-    let mut found: Vec<_> = overview.reservations.into_iter().map(concert_of).collect();
+    let mut found =
+        futures::future::join_all(overview.reservations.into_iter().map(concert_of)).await;
     found.sort_by_key(|(concert, reservation)| {
         let starts_at = concert.as_ref().and_then(|concert| concert.starts_at);
         (urgency(reservation.status), starts_at, reservation.concert.clone())

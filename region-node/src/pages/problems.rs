@@ -99,7 +99,7 @@ impl ProblemReader {
         parts.headers.extend(self.languages.map(|languages| (ACCEPT_LANGUAGE, languages)));
         let request = PageRequest::of(app, &parts);
         let now = Timestamp::from_ms(app.catalog.now_ms());
-        let away = AwayPlace::find(app, parts.uri.path());
+        let away = AwayPlace::find(app, parts.uri.path()).await;
         let html = match away.filter(|_| problem.code == Code::Unavailable) {
             Some(away) => away.render(&request, now),
             None => render_problem(&request, ProblemSubject::of(parts.uri.path()), &problem, now),
@@ -157,11 +157,12 @@ struct AwayPlace {
 }
 
 impl AwayPlace {
-    fn find(app: &AppState, path: &str) -> Option<Self> {
+    async fn find(app: &AppState, path: &str) -> Option<Self> {
         let text = path.strip_prefix("/r/")?.split('/').next()?;
         let id = ReservationId::parse_for_routing(text, &app.keys.load()).ok()?;
         let since = app.peer_watch.lost_since(&id.region, limits::TAKEOVER_AFTER)?;
-        let concert = app.catalog.view(id.concert.as_str())?.concert(app.catalog.now_ms());
+        let concert = app.catalog.find(id.concert.as_str()).await.ok()??;
+        let concert = concert.concert(app.catalog.now_ms());
         let tier = |at: usize| {
             let tier = concert.tiers.get(usize::from(*id.tiers.get(at)?))?;
             Some(tier.tier.to_string())

@@ -62,7 +62,7 @@ pub(super) async fn show_reservation(
     let answer = match reservations::find_to_read(&app, session, token, &text, &parts).await? {
         ReadableReservation::Here(owned) => show(&app, &parts, &visitor, &owned, text).await?,
         ReadableReservation::Copied(CopiedReservation(tickets)) => {
-            private_page(&app, StatusCode::OK, render_sold_tickets(&app, &parts, &tickets)?)
+            private_page(&app, StatusCode::OK, render_sold_tickets(&app, &parts, &tickets).await?)
         }
         ReadableReservation::Answered(answer) => answer,
     };
@@ -94,7 +94,7 @@ async fn show(
             joined_at: Timestamp::from_ms(id.arrival_ms),
             is_back_from_payment: query_value(parts, "from").is_some_and(|page| page == "payment"),
             other_concerts: match reservation.status.is_final() {
-                true => offers(app, &page, &concert),
+                true => offers(app, &page, &concert).await,
                 false => Vec::new(),
             },
             concert: &concert,

@@ -50,14 +50,14 @@ async fn show_own_ticket(
     let sold = [app.tickets.find(number, is_owner).await?];
     if as_file {
         let page = PageRequest::of(app, parts);
-        return with_order(app, &sold, |order| ticket_file(app, &page, order));
+        return with_order(app, &sold, |order| ticket_file(app, &page, order)).await;
     }
-    let html = render_sold_tickets(app, parts, &sold)?;
+    let html = render_sold_tickets(app, parts, &sold).await?;
     Ok((page_headers(app, TICKET_CACHING), html).into_response())
 }
 
 /// Renders tickets of one reservation: all of them, or only one.
-pub(super) fn render_sold_tickets(
+pub(super) async fn render_sold_tickets(
     app: &AppState,
     parts: &Parts,
     sold: &[SoldTicket],
@@ -65,17 +65,17 @@ pub(super) fn render_sold_tickets(
     let now = Timestamp::from_ms(app.catalog.now_ms());
     // The region of a copied reservation is lost, and could not take an address.
     let page = PageRequest::of(app, parts).without_contact_form();
-    with_order(app, sold, |order| render_tickets(&page, order, now))
+    with_order(app, sold, |order| render_tickets(&page, order, now)).await
 }
 
 /// Passes on these tickets of one reservation with what else is shown about them.
-fn with_order<T>(
+async fn with_order<T>(
     app: &AppState,
     sold: &[SoldTicket],
     show: impl FnOnce(&TicketOrder<'_>) -> Result<T, Refusal>,
 ) -> Result<T, Refusal> {
     let first = sold.first().ok_or_else(|| Refusal::not_found("ticket"))?;
-    let concert = concerts::find_concert(app, first.concert.as_str())?;
+    let concert = concerts::find_concert(app, first.concert.as_str()).await?;
     let concert = concert.concert(app.catalog.now_ms());
     let order = TicketOrder {
         concert: &concert,

@@ -2,7 +2,8 @@
 
 use super::committer::Committer;
 use super::join_group::{AddedJoin, ShardIntake};
-use super::limits::{ACTIVE_MARK_INTERVAL, GROUP_ITEMS_MAX, RECONNECT_PAUSE_MAX, TIERS_MAX};
+use super::limits::{GROUP_ITEMS_MAX, TIERS_MAX};
+use super::marks::MarkTimer;
 use super::redis_server::RedisServer;
 use super::slot_router::SlotRouter;
 use super::types::*;
@@ -113,7 +114,7 @@ impl Queue {
         }
         let in_flight = &self.shared.in_flight;
         let intake = self.intake(concert, shard_of(&item.user, concert.shards));
-        if intake.take_mark() {
+        if intake.mark_timer.take_turn() {
             // A task of its own: joins do not wait for the mark or depend on its server, and it is
             // also made if the buyer disconnects.
             tokio::spawn(self.clone().ensure_active(concert.concert_id));
@@ -130,12 +131,7 @@ impl Queue {
                         self.notify_committer(&intake);
                     }
                     (&mut pending).await;
-                    let joined = pending.result(index, intake.shard, item);
-                    if matches!(joined, Err(JoinError::NoGeneration { .. })) {
-                        // Redis has lost entries, and perhaps the mark.
-                        intake.forget_mark();
-                    }
-                    return joined;
+                    return pending.result(index, intake.shard, item);
                 }
                 AddedJoin::UserIsJoining(other_join) => {
                     in_flight.fetch_sub(1, Ordering::Relaxed);
@@ -143,18 +139,6 @@ impl Queue {
                 }
             }
         }
-    }
-
-    /// Marks a concert as active, because the allocator reads only the queues of active concerts.
-    /// Repeats this while Redis fails, until the next join has to do it.
-    async fn ensure_active(self, concert_id: i32) {
-        let mark = async {
-            while let Err(error) = self.mark_active(concert_id).await {
-                tracing::debug!(%error, concert_id, "queue.active_concert_not_marked");
-                tokio::time::sleep(RECONNECT_PAUSE_MAX).await;
-            }
-        };
-        let _ = tokio::time::timeout(ACTIVE_MARK_INTERVAL, mark).await;
     }
 
     /// Returns the state of the connections, for `/readyz` and metrics.
@@ -178,7 +162,9 @@ impl Queue {
         }
         let new_intakes = || {
             let shards = 0..concert.shards.max(1);
-            shards.map(|shard| Arc::new(ShardIntake::new(concert.concert_id, shard))).collect()
+            let timer = Arc::new(MarkTimer::default());
+            let intake = |shard| ShardIntake::new(concert.concert_id, shard, timer.clone());
+            shards.map(|shard| Arc::new(intake(shard))).collect()
         };
         let mut intakes = self.shared.intakes.write();
         intakes.entry(concert.concert_id).or_insert_with(new_intakes).clone()

@@ -50,8 +50,6 @@ local SAMPLE_EVERY_MS, SAMPLES_MAX = 1000, 4096
 local RECORDS_PER_READ = 16
 -- More lapsed holds are not counted.
 local LAPSED_MAX = 15
--- How long a concert counts as active after a mark. Nodes mark it every 10 seconds.
-local ACTIVE_MS = 60000
 
 local function now_ms()
   local time = call('TIME')
@@ -389,13 +387,31 @@ local function note_commit_seq(keys, argv)
   return 1
 end
 
--- KEYS: the set of active concerts, scored by their last mark; ARGV: ids of concerts to mark.
--- Answer: the ids of all concerts that were marked in the last minute.
+-- KEYS: the set of active concerts, scored by their last mark; ARGV: id of a concert.
+local function mark_active(keys, argv)
+  return call('ZADD', keys[1], now_ms(), argv[1])
+end
+
+-- KEYS: the set of active concerts; ARGV: greatest age of a mark, milliseconds.
+-- Answer: id of a concert and age of its mark in turn.
 local function active_concerts(keys, argv)
   local now = now_ms()
-  for _, concert in ipairs(argv) do call('ZADD', keys[1], now, concert) end
-  call('ZREMRANGEBYSCORE', keys[1], '-inf', now - ACTIVE_MS)
-  return call('ZRANGE', keys[1], 0, -1)
+  local marks = call('ZRANGEBYSCORE', keys[1], now - tonumber(argv[1]), '+inf', 'WITHSCORES')
+  for i = 1, #marks, 2 do
+    marks[i], marks[i + 1] = tonumber(marks[i]), now - tonumber(marks[i + 1])
+  end
+  return marks
+end
+
+-- KEYS: the set of active concerts; ARGV: least age of a mark in milliseconds, ids of concerts.
+-- Removes their marks, unless they were renewed.
+local function remove_marks(keys, argv)
+  local before = now_ms() - tonumber(argv[1])
+  for i = 2, #argv do
+    local marked = call('ZSCORE', keys[1], argv[i])
+    if marked and tonumber(marked) <= before then call('ZREM', keys[1], argv[i]) end
+  end
+  return 1
 end
 
 redis.register_function('boxoffice_queue_1_join', with_libraries(join))
@@ -413,4 +429,10 @@ redis.register_function {
 redis.register_function('boxoffice_queue_1_trim', with_libraries(trim))
 redis.register_function('boxoffice_queue_1_settle', with_libraries(mark_final))
 redis.register_function('boxoffice_queue_1_note_commit_seq', with_libraries(note_commit_seq))
-redis.register_function('boxoffice_queue_1_active', with_libraries(active_concerts))
+redis.register_function('boxoffice_queue_1_mark', with_libraries(mark_active))
+redis.register_function {
+  function_name = 'boxoffice_queue_1_active',
+  callback = with_libraries(active_concerts),
+  flags = { 'no-writes' }
+}
+redis.register_function('boxoffice_queue_1_unmark', with_libraries(remove_marks))

@@ -5,7 +5,8 @@
 //! An item stays in its group when its client disconnects. A group that is dropped without an
 //! answer fails with [`JoinError::Unknown`], so that no request waits for ever.
 
-use super::limits::{ACTIVE_MARK_INTERVAL, GROUP_ITEMS_MAX};
+use super::limits::GROUP_ITEMS_MAX;
+use super::marks::MarkTimer;
 use super::redis_names::ShardKeys;
 use super::types::{AcceptedJoin, AssignedSequence, JoinError, JoinOutcome, QueueItem};
 use super::wire_format::{self, JoinException, NoNewEntry};
@@ -17,7 +18,7 @@ use std::pin::Pin;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 use std::sync::{Arc, OnceLock};
 use std::task::{Context, Poll, Waker};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 /// Collects the joins of one queue shard.
 #[derive(Debug)]
@@ -26,8 +27,8 @@ pub(super) struct ShardIntake {
     pub(super) keys: ShardKeys,
     /// Highest number known to be assigned: `generation << 40 | sequence`.
     assigned: AtomicU64,
-    /// When this node marked the concert as active for this shard's joins.
-    marked_active_at: Mutex<Option<Instant>>,
+    /// Shared by all shards of the concert.
+    pub(super) mark_timer: Arc<MarkTimer>,
     open_groups: Mutex<VecDeque<OpenGroup>>,
 }
 
@@ -68,32 +69,9 @@ pub(super) enum AddedJoin {
 }
 
 impl ShardIntake {
-    pub(super) fn new(concert_id: i32, shard: u16) -> Self {
+    pub(super) fn new(concert_id: i32, shard: u16, mark_timer: Arc<MarkTimer>) -> Self {
         let keys = ShardKeys::new(concert_id, shard);
-        Self {
-            shard,
-            keys,
-            assigned: AtomicU64::new(0),
-            marked_active_at: Mutex::default(),
-            open_groups: Mutex::default(),
-        }
-    }
-
-    /// Whether this join has to mark the concert as active. `true` for one caller per
-    /// [`ACTIVE_MARK_INTERVAL`].
-    pub(super) fn take_mark(&self) -> bool {
-        let now = Instant::now();
-        let mut marked_at = self.marked_active_at.lock();
-        let is_due = marked_at.is_none_or(|at| now.duration_since(at) >= ACTIVE_MARK_INTERVAL);
-        if is_due {
-            *marked_at = Some(now);
-        }
-        is_due
-    }
-
-    /// The next join marks the concert again.
-    pub(super) fn forget_mark(&self) {
-        *self.marked_active_at.lock() = None;
+        Self { shard, keys, assigned: AtomicU64::new(0), mark_timer, open_groups: Mutex::default() }
     }
 
     /// Notes that a sequence number was assigned. Redis refuses joins if it does not know the

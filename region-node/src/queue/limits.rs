@@ -42,8 +42,12 @@ pub(super) const REDIRECT_PAUSE: Duration = Duration::from_millis(10);
 /// How often the slots of a cluster are read again without a reason.
 pub(super) const SLOTS_REFRESH: Duration = Duration::from_secs(5);
 
-/// How often a node marks a concert that buyers join as active. A mark lasts for a minute.
-pub(super) const ACTIVE_MARK_INTERVAL: Duration = Duration::from_secs(10);
+/// How often a node marks a concert while buyers join it. The allocator reads the queue often only
+/// while its mark is fresh. Each mark costs Redis an fsync.
+pub(super) const ACTIVE_MARK_INTERVAL: Duration = Duration::from_millis(500);
+
+/// How long a mark is repeated while Redis fails: longer than its restart takes.
+pub(super) const MARK_RETRY_MAX: Duration = Duration::from_secs(10);
 
 /// Most entries that are marked as final in one call: two values each, see [`GROUP_ITEMS_MAX`].
 pub(super) const FINAL_ENTRIES_MAX: usize = 2_000;

@@ -12,6 +12,7 @@ mod client;
 mod committer;
 mod join_group;
 pub mod limits;
+mod marks;
 mod operations;
 pub mod positions;
 mod redis_names;
@@ -21,6 +22,7 @@ mod types;
 mod wire_format;
 
 pub use client::{Queue, shard_of};
+pub use marks::MarkAges;
 pub use types::{
     AcceptedJoin, ArrivalSample, AssignedSequence, ConcertQueue, FinalEntry, FinalOutcome,
     JoinError, JoinOutcome, QueueConfig, QueueEntry, QueueError, QueueHealth, QueueItem, Secret,

@@ -8,7 +8,7 @@ use super::redis_names::*;
 use super::redis_server::RedisCallError;
 use super::types::*;
 use super::wire_format;
-use foldhash::{HashMap, HashSet};
+use foldhash::HashMap;
 use futures::future::try_join_all;
 use redis::{Cmd, Pipeline, Value};
 use region_api::UserHash;
@@ -91,8 +91,6 @@ impl Queue {
                 Err(RedisCallError::GenerationChanged) => {}
                 Err(error) => return Err(error.into()),
                 Ok(state) => {
-                    // If Redis lost the last generation, it may have lost the mark, too.
-                    intake.forget_mark();
                     let state = wire_format::read_shard_state(intake.shard, &into_bytes(state)?)?;
                     return state.ok_or(QueueError::Corrupt("a generation without state"));
                 }
@@ -237,30 +235,6 @@ impl Queue {
         }
     }
 
-    /// Marks a concert as active: its queue has new entries.
-    pub(super) async fn mark_active(&self, concert_id: i32) -> Result<(), QueueError> {
-        self.call_active_concerts(Some(concert_id)).await.map(drop)
-    }
-
-    /// Returns the ids of the concerts that buyers joined in the last minute.
-    pub async fn active_concerts(&self) -> Result<HashSet<i32>, QueueError> {
-        self.call_active_concerts(None).await
-    }
-
-    async fn call_active_concerts(&self, mark: Option<i32>) -> Result<HashSet<i32>, QueueError> {
-        let malformed = QueueError::Corrupt("malformed set of active concerts");
-        let mut call = redis::cmd("FCALL");
-        call.arg(ACTIVE_CONCERTS).arg(1).arg(ACTIVE_CONCERTS_KEY).arg(mark.as_slice());
-        let Value::Array(ids) = self.call(slot_of(ACTIVE_CONCERTS_KEY), call).await? else {
-            return Err(malformed);
-        };
-        let read = |id| {
-            let id = parse_number(&into_bytes(id)?).and_then(|id| i32::try_from(id).ok());
-            id.ok_or(malformed.clone())
-        };
-        ids.into_iter().map(read).collect()
-    }
-
     /// Claims a name for `ttl`. Returns whether it was free; a repetition after a lost answer
     /// returns `false`.
     pub async fn claim_once(&self, name: &str, ttl: Duration) -> Result<bool, QueueError> {
@@ -271,7 +245,7 @@ impl Queue {
         Ok(self.call(slot_of(&key), command).await? != Value::Nil)
     }
 
-    async fn call(&self, slot: u16, command: Cmd) -> Result<Value, RedisCallError> {
+    pub(super) async fn call(&self, slot: u16, command: Cmd) -> Result<Value, RedisCallError> {
         let mut pipeline = Pipeline::with_capacity(1);
         pipeline.add_command(command);
         let mut answers = self.router().call(slot, &pipeline).await?;

@@ -18,8 +18,10 @@ pub(super) const TRIM: &str = function_name!("trim");
 pub(super) const MARK_FINAL: &str = function_name!("settle");
 pub(super) const NOTE_COMMIT_SEQ: &str = function_name!("note_commit_seq");
 pub(super) const ACTIVE_CONCERTS: &str = function_name!("active");
+pub(super) const MARK_ACTIVE: &str = function_name!("mark");
+pub(super) const REMOVE_MARKS: &str = function_name!("unmark");
 
-/// Key of the concerts that buyers joined lately.
+/// Key of the marks of active concerts.
 pub(super) const ACTIVE_CONCERTS_KEY: &str = "bq:active";
 
 /// The keys of one queue shard. They have a common hash tag, so a Redis Cluster keeps them
@@ -90,6 +92,8 @@ mod tests {
             MARK_FINAL,
             NOTE_COMMIT_SEQ,
             ACTIVE_CONCERTS,
+            MARK_ACTIVE,
+            REMOVE_MARKS,
         ];
         for name in names {
             assert!(FUNCTION_LIBRARY.contains(&format!("'{name}'")), "{name}");

@@ -62,10 +62,7 @@ async fn create_queues(services: &RegionServices, orders: &[ConcertOrder]) -> Re
     for order in near.filter(|order| !order.has_ended(now)) {
         let Ok(concert) = ConcertName::new(order.concert.as_str()) else { continue };
         let Some(row) = concerts::load(&services.db, &concert).await? else { continue };
-        // Redis may be unavailable. The allocator or the first join creates the queue later.
-        if let Err(error) = generations::ensure(services, &row).await {
-            tracing::warn!(%error, concert.id = %concert, "quota.queue_not_ready");
-        }
+        generations::prepare_if_due(services, &row).await;
     }
     Ok(())
 }

@@ -13,14 +13,20 @@ use std::time::Duration;
 use tokio_util::sync::CancellationToken;
 
 const INTERVAL: Duration = Duration::from_millis(100);
+/// While there are no messages, the pause doubles up to this.
+const IDLE_INTERVAL_MAX: Duration = Duration::from_millis(500);
 /// Messages sent at once.
 const BATCH_MAX: i64 = 1_000;
 
 /// Runs until shutdown.
 pub async fn run(services: Arc<RegionServices>, shutdown: CancellationToken) {
-    let mut failures = 0;
+    let (mut failures, mut pause) = (0, INTERVAL);
     loop {
-        let pause = match round(&services).await {
+        pause = match round(&services).await {
+            Ok(0) => {
+                failures = 0;
+                (pause * 2).clamp(INTERVAL, IDLE_INTERVAL_MAX)
+            }
             Ok(sent) => {
                 failures = 0;
                 if sent >= BATCH_MAX as usize { Duration::ZERO } else { INTERVAL }

@@ -38,10 +38,37 @@ pub struct NodeStatus {
     pub arbiter: Option<ArbiterContactStatus>,
     /// Load and capacity of the region's intake.
     pub intake: IntakeStatus,
-    /// All concerts whose sale has not ended.
+    /// The halted, the active and the newest concerts, up to a limit; with `?concert=`, that one.
     pub concerts: Vec<ConcertStatus>,
+    /// Tickets of the concerts on sale that are not listed, up to ten seconds old.
+    #[serde(default)]
+    pub other_concerts: TicketSums,
     /// Time of this status.
     pub as_of: Timestamp,
+}
+
+/// Tickets of some concerts in one region.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct TicketSums {
+    /// Number of concerts.
+    pub concerts: u64,
+    /// Tickets that can be put on hold.
+    pub available: i64,
+    /// Tickets on hold.
+    pub held: i64,
+    /// Tickets sold and not refunded.
+    pub sold: i64,
+}
+
+impl std::iter::Sum for TicketSums {
+    fn sum<I: Iterator<Item = Self>>(parts: I) -> Self {
+        parts.fold(Self::default(), |sum, part| Self {
+            concerts: sum.concerts + part.concerts,
+            available: sum.available + part.available,
+            held: sum.held + part.held,
+            sold: sum.sold + part.sold,
+        })
+    }
 }
 
 /// Load and capacity of a region's intake. Edges use it to send buyers to another region when this

@@ -20,7 +20,8 @@ pub mod webhook_message;
 
 pub use admin::{
     AcceptBooksRequest, ArbiterContactStatus, ConcertStatus, HealthAnswer, IntakeStatus,
-    NodeStatus, PoolStatus, QueueDemand, QuotaCounters, ReadinessAnswer, ShardStatus, TierDemand,
+    NodeStatus, PoolStatus, QueueDemand, QuotaCounters, ReadinessAnswer, ShardStatus, TicketSums,
+    TierDemand,
 };
 pub use buyer_tickets::{BuyerQuestion, BuyerTickets, BuyerTicketsAnswer, BuyerTicketsRequest};
 pub use concert::{

@@ -1,0 +1,276 @@
+//! Decides the next batch of one concert: reads its queue, asks the other regions, runs the
+//! transaction and trims Redis.
+
+use super::BATCH_MAX;
+use super::allocated_concert::AllocatedConcert;
+use super::buyer_check::{BuyerCheck, ServableRequests, check_buyers, end_check};
+use super::prepared_batch::PreparedBatch;
+use super::transaction::{BatchInput, BatchResult, WaitlistLimit, run_transaction};
+use crate::db::allocate::{AllocatorConnection, CursorMove};
+use crate::db::concerts::ConcertRow;
+use crate::db::db_fail_point;
+use crate::db::waitlist::HAS_STOCK_AND_WAITLIST;
+use crate::fencing::services::{RegionServices, RegionServicesError};
+use futures::future::try_join_all;
+use metrics::{counter, histogram};
+use parking_lot::Mutex;
+use std::sync::Arc;
+use std::time::Instant;
+use tokio::sync::Notify;
+
+/// Full batches that are trimmed from Redis together, because each trim costs an fsync there.
+const TRIM_EVERY: usize = 8;
+
+/// Decides batches of any concert, several at once. Cheap to clone.
+#[derive(Clone)]
+pub(super) struct BatchDecider {
+    pub(super) services: Arc<RegionServices>,
+    /// Connections that no batch uses at the moment. More are opened when needed.
+    pub(super) spare: Arc<Mutex<Vec<AllocatorConnection>>>,
+    pub(super) waitlist_max: u64,
+}
+
+/// When a concert needs its next batch.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum NextBatch {
+    /// Without a pause.
+    AtOnce,
+    /// After the usual pause.
+    Soon,
+    /// When buyers join or tickets move.
+    AfterChange,
+    /// When its definition has been read again.
+    AfterHousekeeping,
+}
+
+/// Result of [`BatchDecider::decide_batch`].
+#[derive(Debug, Clone, Copy)]
+pub(super) struct BatchProgress {
+    /// Requests that were decided.
+    pub(super) decided: usize,
+    pub(super) next: NextBatch,
+}
+
+impl BatchProgress {
+    fn none(next: NextBatch) -> Self {
+        Self { decided: 0, next }
+    }
+}
+
+impl BatchDecider {
+    /// Decides one batch of a concert, if it has open requests and available tickets. After an
+    /// error, drop `state`.
+    pub(super) async fn decide_batch(
+        &self,
+        state: &mut AllocatedConcert,
+    ) -> Result<BatchProgress, RegionServicesError> {
+        let services = &*self.services;
+        let closed = state.concert.closed_at_ms.is_some();
+        if state.concert.sale_paused || closed || !services.arbiter_lease.may_hold() {
+            trim_all(services, state).await?;
+            return Ok(BatchProgress::none(NextBatch::AfterChange));
+        }
+        if state.is_idle() {
+            state.merged_queue.refill(&services.queue).await?;
+        }
+        let (stock, waitlist) = if state.no_stock || state.is_idle() {
+            self.check_stock_and_waitlist(state.concert.concert_id).await?
+        } else {
+            (true, true)
+        };
+        if !stock {
+            state.no_stock = true;
+            trim_all(services, state).await?;
+            self.notify_arbiters(state, waitlist || !state.is_idle());
+            return Ok(BatchProgress::none(NextBatch::AfterChange));
+        }
+        let mut batch = state
+            .next
+            .take()
+            .unwrap_or_else(|| PreparedBatch::of(state.merged_queue.take(BATCH_MAX)));
+        if batch.taken.is_empty() && !state.is_idle() {
+            // Entries can be merged once every shard has been read after them.
+            state.merged_queue.refill(&services.queue).await?;
+            batch = PreparedBatch::of(state.merged_queue.take(BATCH_MAX));
+        }
+        if batch.taken.is_empty() && !waitlist {
+            if std::mem::take(&mut state.no_stock) {
+                // Tickets were returned and no request here needs them; another region may.
+                services.arbiter_lease.request_report();
+            }
+            trim_all(services, state).await?;
+            let next = if state.is_idle() { NextBatch::AfterChange } else { NextBatch::Soon };
+            return Ok(BatchProgress::none(next));
+        }
+        let spare = self.spare.lock().pop();
+        let connection = match spare {
+            Some(connection) => connection,
+            None => AllocatorConnection::connect(&services.db).await?,
+        };
+        // After an error the connection is dropped, because its state is unknown.
+        let progress = self.decide_taken(&connection, state, batch).await?;
+        self.spare.lock().push(connection);
+        Ok(progress)
+    }
+
+    /// Decides a batch that was taken from the queue, and puts back what stays undecided.
+    async fn decide_taken(
+        &self,
+        connection: &AllocatorConnection,
+        state: &mut AllocatedConcert,
+        mut batch: PreparedBatch,
+    ) -> Result<BatchProgress, RegionServicesError> {
+        let check = self.check_batch(connection, state, &mut batch).await?;
+        let PreparedBatch { taken, requests, prefetched } = batch;
+        let full = taken.len() >= BATCH_MAX / 2;
+        let prefetched = prefetched.as_ref();
+        let input = BatchInput { check: &check, requests: &requests, prefetched };
+        let written = self.write_batch(connection, state, input, full).await;
+        end_check(&self.services, &check).await;
+        let (batch, mut next) = written?;
+        state.note_cursors(batch.cursors);
+        if let (Some(prefetched), Some(commit_seq)) =
+            (next.as_mut().and_then(|next| next.prefetched.as_mut()), batch.exact_commit_seq)
+        {
+            prefetched.note_own_batch(commit_seq, batch.rows);
+        }
+        if batch.undecided > 0 {
+            // Undecided entries go back in front of those that were read after them.
+            state.merged_queue.put_back(next.take().map_or_else(Vec::new, |next| next.taken));
+            let decided = requests.len() - batch.undecided;
+            state.merged_queue.put_back(taken.into_iter().skip(decided).collect());
+        }
+        state.next = next;
+        state.waitlist += batch.waitlisted as u64;
+        state.no_stock = batch.no_stock;
+        if batch.no_stock || batch.waitlisted == 0 {
+            state.notified_arbiters = false;
+        }
+        self.notify_arbiters(state, batch.waitlisted > 0 || (batch.no_stock && !state.is_idle()));
+        let next = if batch.definition_changed {
+            NextBatch::AfterHousekeeping
+        } else if batch.no_stock {
+            NextBatch::AfterChange
+        } else if full || batch.decided >= BATCH_MAX / 2 {
+            NextBatch::AtOnce
+        } else if batch.decided > 0 || !state.is_idle() || state.busy_buyers.any() {
+            NextBatch::Soon
+        } else {
+            NextBatch::AfterChange
+        };
+        Ok(BatchProgress { decided: batch.decided, next })
+    }
+
+    /// Asks the other regions about the buyers who may get tickets next. Leaves the rest of the
+    /// batch in the queue.
+    async fn check_batch(
+        &self,
+        connection: &AllocatorConnection,
+        state: &mut AllocatedConcert,
+        batch: &mut PreparedBatch,
+    ) -> Result<BuyerCheck, RegionServicesError> {
+        let Some(buyer_limits) = self.services.buyer_limits.get() else {
+            return Ok(BuyerCheck::default());
+        };
+        let id = state.concert.concert_id;
+        let (available, waitlist) = connection.preview(id, BATCH_MAX as i64).await?;
+        let servable =
+            ServableRequests::find(&available, &waitlist, &batch.requests, &state.busy_buyers);
+        let decided_now = servable.queued;
+        let busy = &mut state.busy_buyers;
+        let check =
+            check_buyers(&self.services, buyer_limits, busy, &state.concert, &servable).await?;
+        batch.requests.truncate(decided_now);
+        state.merged_queue.put_back(batch.taken.split_off(decided_now));
+        Ok(check)
+    }
+
+    /// Writes one batch. Meanwhile prepares the next one and trims decided entries from Redis.
+    async fn write_batch(
+        &self,
+        connection: &AllocatorConnection,
+        state: &mut AllocatedConcert,
+        input: BatchInput<'_>,
+        full: bool,
+    ) -> Result<(BatchResult, Option<PreparedBatch>), RegionServicesError> {
+        let began = Instant::now();
+        let trims =
+            if full && state.untrimmed_batches < TRIM_EVERY { vec![] } else { state.take_trims() };
+        let services = &*self.services;
+        let (concert, merged_queue) = (&state.concert, &mut state.merged_queue);
+        let limit = WaitlistLimit { waitlist: state.waitlist, extra_max: self.waitlist_max };
+        // The next batch is prepared only once this one has nothing but rows left to write: before
+        // that, both would compete for the processor while the concert lock is held.
+        let writing = Notify::new();
+        let transaction = async {
+            let done = run_transaction(services, connection, concert, input, limit, &writing).await;
+            if done.is_err() {
+                // Rolls back at once to free the concert lock. The result is ignored: a broken
+                // connection rolls back by itself.
+                let _ = connection.roll_back().await;
+            }
+            writing.notify_one();
+            done
+        };
+        let meanwhile = async {
+            writing.notified().await;
+            tokio::join!(
+                PreparedBatch::read(services, connection, concert.concert_id, merged_queue),
+                trim(services, concert, trims)
+            )
+        };
+        let (done, (next, trimmed)) = tokio::join!(transaction, meanwhile);
+        let batch = match done {
+            Ok(batch) => batch,
+            Err(error) => {
+                services.halt_if_rolled_back(&concert.concert, &error).await?;
+                return Err(error.into());
+            }
+        };
+        let next = next?;
+        trimmed?;
+        histogram!("boxoffice_allocator_batch_duration_seconds").record(began.elapsed());
+        counter!("boxoffice_allocator_decided_total").increment(batch.decided as u64);
+        Ok((batch, next))
+    }
+
+    /// Notifies the arbiters once when buyers wait for tickets that this region does not have.
+    fn notify_arbiters(&self, state: &mut AllocatedConcert, buyers_wait: bool) {
+        if buyers_wait && !state.notified_arbiters {
+            self.services.arbiter_lease.request_report();
+        }
+        state.notified_arbiters = buyers_wait;
+    }
+
+    /// Returns whether tickets are available and whether the waitlist has entries.
+    async fn check_stock_and_waitlist(
+        &self,
+        concert_id: i32,
+    ) -> Result<(bool, bool), RegionServicesError> {
+        let row = self.services.db.query_one(HAS_STOCK_AND_WAITLIST.sql, &[&concert_id]).await?;
+        Ok((row.get("has_stock"), row.get("has_waitlist")))
+    }
+}
+
+/// Trims everything that is decided in SQL and still in Redis.
+async fn trim_all(
+    services: &RegionServices,
+    state: &mut AllocatedConcert,
+) -> Result<(), RegionServicesError> {
+    let trims = state.take_trims();
+    trim(services, &state.concert, trims).await
+}
+
+/// Removes decided entries from Redis, in all shards at once.
+async fn trim(
+    services: &RegionServices,
+    concert: &ConcertRow,
+    trims: Vec<CursorMove>,
+) -> Result<(), RegionServicesError> {
+    let trim_shard = |CursorMove { shard, generation, to_seq, .. }| async move {
+        services.queue.trim(concert.queue(), shard, generation, to_seq, false).await?;
+        db_fail_point!("allocator.between_trims");
+        Ok::<_, RegionServicesError>(())
+    };
+    try_join_all(trims.into_iter().map(trim_shard)).await.map(drop)
+}

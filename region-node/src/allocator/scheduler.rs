@@ -1,0 +1,287 @@
+//! Finds the concerts that need the allocator, and starts their turns. One task owns the schedule;
+//! a concert belongs to the task of its turn while that runs.
+//!
+//! A concert gets a turn if buyers have joined it (see `queue::marks`), if its tickets have moved
+//! while buyers wait, or if its sale opens soon or has ended. A slow sweep through the concerts on
+//! sale finds whatever these have missed. All other concerts cost nothing.
+
+use super::BATCH_WAIT;
+use super::batch::{BatchDecider, NextBatch};
+use super::turn::{ScheduledConcert, TurnLanes};
+use crate::db::allocate::AllocatorConnection;
+use crate::db::{DbError, concert_activity, concerts, waitlist};
+use crate::fencing::services::{RegionServices, RegionServicesError};
+use crate::limits;
+use crate::queue::MarkAges;
+use foldhash::{HashMap, HashSet};
+use metrics::counter;
+use parking_lot::Mutex;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+use tokio::task::{JoinError, JoinSet};
+
+/// Interval of the passes, which look at all active and due concerts.
+const PASS_INTERVAL: Duration = Duration::from_secs(1);
+/// Between passes, only marks up to this age are read.
+const RECENT_MARKS: Duration = Duration::from_secs(2);
+/// Pause between rounds while no concert is active. The first buyer waits as long.
+const IDLE_WAIT: Duration = Duration::from_millis(100);
+/// One of so many passes sweeps so many concerts.
+const SWEEP_PASSES: u32 = 5;
+/// One of so many passes searches the database for waiting buyers in concerts without a mark.
+const SEARCH_PASSES: u32 = 60;
+/// Concerts that are read at once for the check against an older copy of the database.
+const VERIFIED_AT_ONCE: usize = 100;
+
+/// A concert after its turn.
+type EndedTurn = (ScheduledConcert, Result<NextBatch, RegionServicesError>);
+
+/// The active allocator of a region. After an error, drop it and create a new one.
+pub struct Allocator {
+    decider: BatchDecider,
+    lanes: Arc<TurnLanes>,
+    /// Active concerts between their turns.
+    waiting: HashMap<i32, ScheduledConcert>,
+    /// Concerts in their turns.
+    running: HashSet<i32>,
+    turns: JoinSet<EndedTurn>,
+    /// When the next pass is due, and how many there were.
+    pass_at: Instant,
+    passes: u32,
+    /// The last concert that the sweep has visited.
+    swept_id: i32,
+}
+
+impl Allocator {
+    /// Creates an allocator without taking the advisory lock: for benchmarks, and for tests that
+    /// run two at once.
+    pub async fn without_lock(services: &Arc<RegionServices>) -> Result<Self, RegionServicesError> {
+        let spare = Arc::new(Mutex::new(vec![AllocatorConnection::connect(&services.db).await?]));
+        let waitlist_max = limits::WAITLIST_MAX;
+        Ok(Self {
+            decider: BatchDecider { services: services.clone(), spare, waitlist_max },
+            lanes: Arc::default(),
+            waiting: HashMap::default(),
+            running: HashSet::default(),
+            turns: JoinSet::new(),
+            pass_at: Instant::now(),
+            passes: 0,
+            swept_id: 0,
+        })
+    }
+
+    /// Replaces the waitlist limit, [`limits::WAITLIST_MAX`].
+    #[must_use]
+    pub fn with_waitlist_max(mut self, waitlist_max: u64) -> Self {
+        self.decider.waitlist_max = waitlist_max;
+        self
+    }
+
+    /// Decides batches until the database or Redis fails. Nothing waits for a turn to end.
+    pub(super) async fn run(mut self) -> Result<(), RegionServicesError> {
+        let services = self.decider.services.clone();
+        let schedule = async {
+            loop {
+                let began = Instant::now();
+                while let Some(ended) = self.turns.try_join_next() {
+                    self.end_turn(ended).or_else(tolerate_error_of_one_concert)?;
+                }
+                self.start_turns(usize::MAX).await?;
+                self.pause(began).await;
+            }
+        };
+        let verify = verify_concerts_on_sale(&services);
+        futures::future::try_join(schedule, verify).await.map(|((), ())| ())
+    }
+
+    /// Decides one batch of every active concert, then pauses unless one of them has more to
+    /// decide. Returns the first error. For tests that go step by step.
+    pub async fn round(&mut self) -> Result<(), RegionServicesError> {
+        let began = Instant::now();
+        self.start_turns(1).await?;
+        let mut results = Vec::new();
+        while let Some(ended) = self.turns.join_next().await {
+            results.push(self.end_turn(ended));
+        }
+        let next = results.into_iter().collect::<Result<Vec<_>, _>>()?;
+        if !next.contains(&NextBatch::AtOnce) {
+            self.pause(began).await;
+        }
+        Ok(())
+    }
+
+    async fn pause(&self, round_began: Instant) {
+        let is_idle = self.running.is_empty() && self.waiting.is_empty();
+        let interval = if is_idle { IDLE_WAIT } else { BATCH_WAIT };
+        let rest = interval.saturating_sub(round_began.elapsed()).max(Duration::from_millis(1));
+        tokio::select! {
+            () = tokio::time::sleep(rest) => {}
+            () = self.decider.services.stock_returned.notified() => {}
+        }
+    }
+
+    /// Starts a turn of at most `batches_max` batches for every concert that needs one.
+    async fn start_turns(&mut self, batches_max: usize) -> Result<(), RegionServicesError> {
+        let services = self.decider.services.clone();
+        if !services.arbiter_lease.is_registered() {
+            return Ok(());
+        }
+        let is_pass = self.pass_at <= Instant::now();
+        let marks = services.queue.marks((!is_pass).then_some(RECENT_MARKS)).await?;
+        for (&concert_id, &age) in &marks {
+            if let Some(concert) = self.schedule(concert_id) {
+                concert.note_mark(age);
+            }
+        }
+        let watched = self.waiting.values().filter(|concert| is_pass || concert.has_work());
+        let watched: Vec<i32> = watched.map(|concert| concert.concert_id).collect();
+        let stamps = concert_activity::load_stamps(&services.db, &watched).await?;
+        for concert_id in watched {
+            if let Some(concert) = self.waiting.get_mut(&concert_id) {
+                concert.note_stamp(stamps.get(&concert_id).copied());
+            }
+        }
+        if is_pass {
+            self.run_pass(&services, &marks).await?;
+        }
+        for (concert_id, mut concert) in self.waiting.extract_if(|_, known| known.needs_turn()) {
+            let (decider, lanes) = (self.decider.clone(), self.lanes.clone());
+            self.running.insert(concert_id);
+            self.turns.spawn(async move {
+                let result = concert.take_turn(&decider, &lanes, batches_max).await;
+                (concert, result)
+            });
+        }
+        Ok(())
+    }
+
+    /// Adds a concert to the active ones. `None` while it has its turn.
+    fn schedule(&mut self, concert_id: i32) -> Option<&mut ScheduledConcert> {
+        let new = || ScheduledConcert::new(concert_id);
+        let is_running = self.running.contains(&concert_id);
+        (!is_running).then(|| self.waiting.entry(concert_id).or_insert_with(new))
+    }
+
+    fn end_turn(
+        &mut self,
+        ended: Result<EndedTurn, JoinError>,
+    ) -> Result<NextBatch, RegionServicesError> {
+        let (concert, result) = match ended.map_err(JoinError::try_into_panic) {
+            Ok(ended) => ended,
+            Err(Ok(panic)) => std::panic::resume_unwind(panic),
+            // The runtime is shutting down.
+            Err(Err(_)) => return Ok(NextBatch::AfterChange),
+        };
+        let concert_id = concert.concert_id;
+        self.running.remove(&concert_id);
+        self.waiting.insert(concert_id, concert);
+        result.inspect_err(|error| match error.is_transient() {
+            true => tracing::warn!(%error, concert_id, "allocator.concert_retrying"),
+            false => tracing::error!(%error, concert_id, "allocator.concert_failed"),
+        })
+    }
+
+    /// Drops the concerts that have become quiet, and schedules those that are due.
+    async fn run_pass(
+        &mut self,
+        services: &RegionServices,
+        marks: &MarkAges,
+    ) -> Result<(), RegionServicesError> {
+        let db = &services.db;
+        services.payment_pace.follow_limits(db).await?;
+        self.follow_marks(services, marks).await?;
+        concert_activity::close_sales_without_queue(db, limits::SALES_CLOSED_MAX).await?;
+        let stopped = self.waiting.values().filter(|concert| concert.is_stopped());
+        let running = self.running.iter().copied();
+        let except: Vec<i32> = stopped.map(|concert| concert.concert_id).chain(running).collect();
+        let room = limits::DUE_CONCERTS_MAX.saturating_sub(self.running.len()).max(1);
+        let mut due = concert_activity::due(db, limits::QUEUE_LEAD, &except, room).await?;
+        if self.passes.is_multiple_of(SEARCH_PASSES) {
+            due.extend(waitlist::concerts_with_waiting_buyers(db).await?);
+        }
+        if self.passes.is_multiple_of(SWEEP_PASSES) {
+            let most = SWEEP_PASSES as usize;
+            let swept = concert_activity::on_sale(db, self.swept_id, most).await?;
+            self.swept_id = swept.get(most - 1).copied().unwrap_or(0);
+            due.extend(swept);
+        }
+        for concert_id in due {
+            if let Some(concert) = self.schedule(concert_id) {
+                concert.request_housekeeping();
+            }
+        }
+        if marks.is_empty() {
+            // Each connection takes memory in the database's server.
+            self.decider.spare.lock().truncate(1);
+        }
+        self.passes = self.passes.wrapping_add(1);
+        self.pass_at = Instant::now() + PASS_INTERVAL;
+        Ok(())
+    }
+
+    /// Marks the concerts in which buyers wait, and drops quiet ones with their marks.
+    async fn follow_marks(
+        &mut self,
+        services: &RegionServices,
+        marks: &MarkAges,
+    ) -> Result<(), RegionServicesError> {
+        let (mut missing, mut expired) = (Vec::new(), Vec::new());
+        self.waiting.retain(|concert_id, concert| match marks.get(concert_id) {
+            None if concert.has_work() => {
+                missing.push(*concert_id);
+                true
+            }
+            None => !concert.is_quiet(),
+            Some(age) if *age >= limits::MARK_LIFE && concert.is_quiet() => {
+                expired.push(*concert_id);
+                false
+            }
+            Some(_) => true,
+        });
+        for concert_id in missing {
+            services.queue.mark_active(concert_id).await?;
+        }
+        Ok(services.queue.remove_marks(&expired, limits::MARK_LIFE).await?)
+    }
+}
+
+/// Only the loss of the primary database concerns all concerts: the allocator then has to take the
+/// advisory lock again.
+fn tolerate_error_of_one_concert(
+    error: RegionServicesError,
+) -> Result<NextBatch, RegionServicesError> {
+    if matches!(&error, RegionServicesError::Db(db) if db.is_server_away() || db.is_read_only()) {
+        return Err(error);
+    }
+    counter!("boxoffice_allocator_failures_total").increment(1);
+    Ok(NextBatch::AfterChange)
+}
+
+/// Halts the concerts on sale of which the database is an older copy. Their turns would do so too,
+/// but payments, cancellations and grants do not wait for a turn. Another database always means a
+/// new allocator, so this runs once.
+async fn verify_concerts_on_sale(services: &RegionServices) -> Result<(), RegionServicesError> {
+    while !services.arbiter_lease.is_registered() {
+        tokio::time::sleep(IDLE_WAIT).await;
+    }
+    let mut after = 0;
+    loop {
+        let ids = concert_activity::on_sale(&services.db, after, VERIFIED_AT_ONCE).await?;
+        let Some(&last) = ids.last() else { return Ok(()) };
+        after = last;
+        for concert in concerts::load_these(&services.db, &ids).await? {
+            match services.check_not_rolled_back(&concert).await {
+                Ok(())
+                | Err(
+                    RegionServicesError::AwaitingArbiters { .. }
+                    | RegionServicesError::Db(DbError::DatabaseRolledBack { .. }),
+                ) => {}
+                Err(error @ RegionServicesError::Queue(_)) => return Err(error),
+                Err(error) => {
+                    tracing::warn!(%error, concert = %concert.concert, "concert.not_verified");
+                    tolerate_error_of_one_concert(error)?;
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,270 @@
+//! One turn of one concert: housekeeping if it is due, then batches for as long as they are full.
+//!
+//! Turns run side by side in three lanes, each with its own few slots. So a hot sale never waits
+//! for small ones, and small ones wait neither for a hot one nor for concerts without buyers.
+
+use super::allocated_concert::AllocatedConcert;
+use super::batch::{BatchDecider, NextBatch};
+use super::{BATCH_WAIT, housekeeping};
+use crate::db::concert_activity::ConcertStamp;
+use crate::db::concerts::{self, ConcertRow};
+use crate::db::{self, DbError};
+use crate::fencing::generations::{self, QueueState};
+use crate::fencing::services::{RegionServices, RegionServicesError, backoff};
+use crate::limits;
+use std::time::{Duration, Instant};
+use tokio::sync::Semaphore;
+
+/// Interval of housekeeping while buyers join or wait.
+const HOUSEKEEPING_INTERVAL: Duration = Duration::from_secs(1);
+/// How long after a mark the queue is read in every round: until the next mark would have come.
+const READ_AFTER_MARK: Duration = Duration::from_millis(700);
+/// How long after a mark its joins may still arrive in Redis. Housekeeping finds these.
+const JOINS_AFTER_MARK: Duration = Duration::from_secs(3);
+/// A batch of this size makes a sale hot for [`HOT_FOR`].
+const HOT_BATCH_MIN: usize = 100;
+const HOT_FOR: Duration = Duration::from_secs(5);
+
+/// Slots for turns.
+pub(super) struct TurnLanes {
+    hot: Semaphore,
+    small: Semaphore,
+    without_buyers: Semaphore,
+}
+
+impl Default for TurnLanes {
+    fn default() -> Self {
+        Self {
+            hot: Semaphore::new(limits::HOT_SALES_AT_ONCE),
+            small: Semaphore::new(limits::SMALL_SALES_AT_ONCE),
+            without_buyers: Semaphore::new(1),
+        }
+    }
+}
+
+/// A concert that the allocator looks after, and when it needs its next turn.
+pub(super) struct ScheduledConcert {
+    pub(super) concert_id: i32,
+    /// `None` before the first turn, after an error, and while the concert is halted or deleted.
+    state: Option<AllocatedConcert>,
+    /// Time of its last mark, if it has one.
+    marked_at: Option<Instant>,
+    stamp: Option<ConcertStamp>,
+    /// When the last housekeeping and the last batch began.
+    housekeeping_at: Option<Instant>,
+    batch_at: Instant,
+    needs_batch: bool,
+    /// Entries are undecided, or not yet trimmed.
+    has_work: bool,
+    hot_until: Instant,
+    /// Failed turns in a row, and the end of the pause after them.
+    failures: u32,
+    paused_until: Instant,
+}
+
+impl ScheduledConcert {
+    pub(super) fn new(concert_id: i32) -> Self {
+        let now = Instant::now();
+        Self {
+            concert_id,
+            state: None,
+            marked_at: None,
+            stamp: None,
+            housekeeping_at: None,
+            batch_at: now,
+            needs_batch: false,
+            has_work: false,
+            hot_until: now,
+            failures: 0,
+            paused_until: now,
+        }
+    }
+
+    pub(super) fn note_mark(&mut self, age: Duration) {
+        self.marked_at = Instant::now().checked_sub(age);
+    }
+
+    /// `None`: the concert was deleted.
+    pub(super) fn note_stamp(&mut self, stamp: Option<ConcertStamp>) {
+        let definition = |stamp: ConcertStamp| (stamp.version, stamp.is_halted);
+        if stamp.map(definition) != self.stamp.map(definition) {
+            self.request_housekeeping();
+        } else if stamp.map(|new| new.commit_seq) != self.stamp.map(|old| old.commit_seq) {
+            self.needs_batch = true;
+        }
+        self.stamp = stamp;
+    }
+
+    pub(super) fn request_housekeeping(&mut self) {
+        self.housekeeping_at = None;
+    }
+
+    /// Whether buyers wait.
+    pub(super) fn has_work(&self) -> bool {
+        self.has_work
+    }
+
+    /// Whether the concert is halted or failing, so that another turn now would be in vain.
+    pub(super) fn is_stopped(&self) -> bool {
+        self.failures > 0 || self.stamp.is_some_and(|stamp| stamp.is_halted)
+    }
+
+    /// Whether no turn is needed until something changes.
+    pub(super) fn is_quiet(&self) -> bool {
+        let is_pending = self.housekeeping_at.is_none() || self.needs_batch;
+        !is_pending && !self.has_work && !self.may_have_joins()
+    }
+
+    fn may_have_joins(&self) -> bool {
+        self.marked_at
+            .zip(self.housekeeping_at)
+            .is_some_and(|(mark, at)| at < mark + JOINS_AFTER_MARK)
+    }
+
+    fn needs_housekeeping(&self) -> bool {
+        let is_active = self.has_work || self.may_have_joins();
+        self.housekeeping_at.is_none_or(|at| is_active && at.elapsed() >= HOUSEKEEPING_INTERVAL)
+    }
+
+    fn has_fresh_mark(&self) -> bool {
+        self.marked_at.is_some_and(|at| self.batch_at < at + READ_AFTER_MARK)
+    }
+
+    pub(super) fn needs_turn(&self) -> bool {
+        self.paused_until <= Instant::now()
+            && (self.needs_batch || self.has_fresh_mark() || self.needs_housekeeping())
+    }
+
+    /// Runs at most `batches_max` batches. After an error the concert pauses, and then begins again
+    /// with the state in SQL.
+    pub(super) async fn take_turn(
+        &mut self,
+        decider: &BatchDecider,
+        lanes: &TurnLanes,
+        batches_max: usize,
+    ) -> Result<NextBatch, RegionServicesError> {
+        let mut next = NextBatch::AtOnce;
+        for _ in 0..batches_max {
+            let lane = match self.marked_at {
+                _ if self.hot_until > Instant::now() => &lanes.hot,
+                None if !self.has_work => &lanes.without_buyers,
+                _ => &lanes.small,
+            };
+            let _slot = lane.acquire().await;
+            next = match self.step(decider).await {
+                Ok(next) => next,
+                Err(error) => return self.pause_after(error),
+            };
+            self.failures = 0;
+            if !matches!(next, NextBatch::AtOnce | NextBatch::AfterHousekeeping) {
+                break;
+            }
+        }
+        Ok(next)
+    }
+
+    fn pause_after(
+        &mut self,
+        error: RegionServicesError,
+    ) -> Result<NextBatch, RegionServicesError> {
+        (self.state, self.housekeeping_at) = (None, None);
+        self.failures += 1;
+        if matches!(error, RegionServicesError::AwaitingArbiters { .. }) {
+            self.paused_until = Instant::now() + BATCH_WAIT;
+            return Ok(NextBatch::Soon);
+        }
+        self.paused_until = Instant::now() + backoff(self.failures);
+        Err(error)
+    }
+
+    /// Runs housekeeping if it is due, and decides one batch.
+    async fn step(&mut self, decider: &BatchDecider) -> Result<NextBatch, RegionServicesError> {
+        let is_asked = std::mem::take(&mut self.needs_batch) || self.has_fresh_mark();
+        if self.needs_housekeeping() {
+            self.run_housekeeping(&decider.services).await?;
+        }
+        self.batch_at = Instant::now();
+        // A batch also tells the arbiters if tickets have returned and nobody here needs them.
+        let is_useful = |state: &&mut AllocatedConcert| is_asked || self.has_work || state.no_stock;
+        let Some(state) = self.state.as_mut().filter(is_useful) else {
+            return Ok(NextBatch::AfterChange);
+        };
+        let progress = decider.decide_batch(state).await?;
+        self.has_work |= !state.is_idle() || state.waitlist > 0;
+        self.needs_batch = progress.next != NextBatch::AfterChange || !state.to_trim.is_empty();
+        if progress.decided >= HOT_BATCH_MIN {
+            self.hot_until = Instant::now() + HOT_FOR;
+        }
+        if progress.next == NextBatch::AfterHousekeeping {
+            self.request_housekeeping();
+        }
+        Ok(progress.next)
+    }
+
+    /// Reads the concert again and runs [`housekeeping`]. Keeps what was read from its queue, unless
+    /// that has changed.
+    async fn run_housekeeping(
+        &mut self,
+        services: &RegionServices,
+    ) -> Result<(), RegionServicesError> {
+        let earlier = self.state.take();
+        self.housekeeping_at = Some(Instant::now());
+        let concert = concerts::load_these(&services.db, &[self.concert_id]).await?.pop();
+        self.stamp = concert.as_ref().map(|row| ConcertStamp {
+            version: row.version,
+            commit_seq: row.commit_seq,
+            is_halted: row.halted.is_some(),
+            unsold_anywhere: None,
+        });
+        // A halted concert keeps its mark, because its buyers may still wait.
+        self.has_work = concert.is_some();
+        let Some(concert) = concert.filter(|row| row.halted.is_none()) else { return Ok(()) };
+        match services.check_not_rolled_back(&concert).await {
+            Err(RegionServicesError::Db(DbError::DatabaseRolledBack { .. })) => return Ok(()),
+            result => result?,
+        }
+        // The queue of a closed sale is not created again: it may have been archived.
+        let QueueState { mut generations, tails } = match concert.closed_at_ms {
+            None => generations::ensure(services, &concert).await?,
+            Some(_) => QueueState::load(services, &concert).await?,
+        };
+        generations::note_tails(services, self.concert_id, &generations, &tails).await?;
+        let done = reject_all_unservable(services, &concert, &tails).await?;
+        if done.cursors_advanced {
+            generations = db::generations::load(&services.db, self.concert_id).await?;
+        }
+        let kept = earlier
+            .filter(|state| !done.cursors_advanced && state.merged_queue.covers(&generations));
+        let state = kept.unwrap_or_else(|| AllocatedConcert::new(concert.clone(), &generations));
+        self.has_work = housekeeping::has_undecided_entries(&generations, &tails)
+            || done.waitlist > 0
+            || !state.to_trim.is_empty();
+        self.state = Some(AllocatedConcert { concert, waitlist: done.waitlist, ..state });
+        Ok(())
+    }
+}
+
+/// Repeats housekeeping until nobody is left to reject.
+async fn reject_all_unservable(
+    services: &RegionServices,
+    concert: &ConcertRow,
+    tails: &[crate::queue::ShardState],
+) -> Result<housekeeping::HousekeepingResult, RegionServicesError> {
+    let mut cursors_advanced = false;
+    loop {
+        let done = match housekeeping::run(services, concert, tails).await {
+            Err(RegionServicesError::Db(error)) => {
+                services.halt_if_rolled_back(&concert.concert, &error).await?;
+                return Err(error.into());
+            }
+            other => other?,
+        };
+        if let Some(commit_seq) = done.commit_seq {
+            services.note_commit_seq(concert.concert_id, commit_seq);
+        }
+        cursors_advanced |= done.cursors_advanced;
+        if done.rejected == 0 {
+            return Ok(housekeeping::HousekeepingResult { cursors_advanced, ..done });
+        }
+    }
+}
