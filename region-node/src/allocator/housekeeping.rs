@@ -233,6 +233,10 @@ fn plan(
     let capped: Vec<u16> = unsold.iter().map(|&left| left.min(most)).collect();
     let some_unservable = unsold.iter().any(|&left| left < most);
     if some_unservable {
+        // A shard that overflows from its first entry on needs no second row with the same key.
+        let mut whole = whole;
+        let key = |range: &ShardRange| (range.shard, range.generation, range.from_seq);
+        whole.retain(|all| overflow.into_iter().flatten().all(|over| key(over) != key(all)));
         reject(&whole, RangeReason::SoldOut, Some(&capped), false);
     }
     if let Some(overflow) = overflow {
@@ -320,6 +324,16 @@ fn last_seq_until(samples: &[ArrivalSample], tail_seq: u64, at_ms: u64) -> u64 {
         .map_or(tail_seq, |sample| sample.sequence)
 }
 
+/// The highest sequence number that a shard has certainly assigned until `at_ms`. Rounds down, so
+/// that the first second of one shard cannot fill the waitlist before the others are counted.
+fn certain_seq_until(samples: &[ArrivalSample], state: &ShardState, at_ms: u64) -> u64 {
+    if state.tail_arrival_ms <= at_ms {
+        return state.tail_seq;
+    }
+    let sample = samples.iter().rfind(|sample| sample.arrival_ms <= at_ms + 1);
+    sample.map_or(0, |sample| sample.sequence)
+}
+
 fn ranges_after_cutoff(
     capacity: u64,
     waitlist: u64,
@@ -327,13 +341,15 @@ fn ranges_after_cutoff(
     tails: &[ShardState],
     samples: &[Vec<ArrivalSample>],
 ) -> Option<Vec<ShardRange>> {
-    let mut times: Vec<u64> = samples.iter().flatten().map(|sample| sample.arrival_ms).collect();
+    // A sample counts the entries before its time.
+    let before = |sample: &ArrivalSample| sample.arrival_ms.saturating_sub(1);
+    let mut times: Vec<u64> = samples.iter().flatten().map(before).collect();
     times.extend(tails.iter().map(|state| state.tail_arrival_ms));
     times.sort_unstable();
     times.dedup();
     let entries_until = |at_ms: u64| {
         let of_shard = |(state, samples): (&ShardState, &Vec<ArrivalSample>)| {
-            last_seq_until(samples, state.tail_seq, at_ms).saturating_sub(cursor(current, state))
+            certain_seq_until(samples, state, at_ms).saturating_sub(cursor(current, state))
         };
         waitlist + tails.iter().zip(samples).map(of_shard).sum::<u64>()
     };
@@ -371,6 +387,19 @@ mod tests {
     }
     fn sample(arrival_ms: u64, sequence: u64) -> ArrivalSample {
         ArrivalSample { arrival_ms, generation: 1, sequence }
+    }
+
+    #[test]
+    fn a_shard_whose_first_buyer_came_a_moment_later_keeps_its_early_buyers() {
+        let generations = [generation(0, 0, 900), generation(1, 0, 900)];
+        let current: Vec<&QueueGeneration> = generations.iter().collect();
+        let tails = [state(0, 900, 3_000), state(1, 900, 3_000)];
+        let samples = vec![
+            vec![sample(1_000, 0), sample(2_000, 500)],
+            vec![sample(1_003, 0), sample(2_003, 500)],
+        ];
+        let rejected = ranges_after_cutoff(100, 0, &current, &tails, &samples).unwrap();
+        assert_eq!(Vec::from_iter(rejected.iter().map(|range| range.from_seq)), [501, 501]);
     }
 
     #[test]

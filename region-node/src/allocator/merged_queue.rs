@@ -4,8 +4,10 @@
 
 use crate::db::snapshot::QueueGeneration;
 use crate::queue::{ConcertQueue, Queue, QueueEntry, QueueError};
+use foldhash::quality::FixedState;
 use futures::future::try_join_all;
 use std::collections::VecDeque;
+use std::hash::BuildHasher as _;
 
 /// Entries read from a shard at once (a batch may come from a single shard), and the buffer size
 /// below which more are read.
@@ -95,8 +97,10 @@ impl MergedQueue {
         Ok(())
     }
 
-    /// Takes up to `most` entries in order of arrival.
+    /// Takes up to `most` entries in order of arrival. Within a millisecond the shards draw lots,
+    /// because a buyer always has the same shard, and hundreds of joins have the same arrival.
     pub(crate) fn take(&mut self, most: usize) -> Vec<QueueEntry> {
+        let concert_id = self.queue.concert_id;
         let mut taken = Vec::with_capacity(most.min(1_000));
         while taken.len() < most {
             // A shard with an empty buffer may still contain an entry earlier than all buffered
@@ -106,7 +110,12 @@ impl MergedQueue {
             if empty.any(|shard| !shard.exhausted) {
                 break;
             }
-            let head = |shard: &ShardQueue| shard.buffer.front().map(|h| (h.arrival_ms, h.entry));
+            let head = |shard: &ShardQueue| {
+                let arrival_ms = shard.buffer.front()?.arrival_ms;
+                let (number, generation) = shard.key;
+                let lot = FixedState::default().hash_one((concert_id, arrival_ms, number));
+                Some((arrival_ms, (lot, generation)))
+            };
             let buffered = self.shards.iter_mut().filter(|shard| !shard.buffer.is_empty());
             let Some(first) = buffered.min_by_key(|shard| head(shard)) else { break };
             let arrived_ms = head(first).map_or(0, |(arrival_ms, _)| arrival_ms);
@@ -171,6 +180,19 @@ mod tests {
         assert_eq!(sequences(&taken), [(0, 1), (1, 1), (0, 2), (1, 2)]);
         merged_queue.put_back(taken[2..].to_vec());
         assert_eq!(sequences(&merged_queue.take(2)), [(0, 2), (1, 2)]);
+    }
+
+    #[test]
+    fn no_shard_is_favoured_among_entries_of_the_same_millisecond() {
+        let mut wins = [0; 4];
+        for arrival_ms in 0..400 {
+            let mut merged_queue = merged_queue(4);
+            for (shard, queue) in (0..).zip(&mut merged_queue.shards) {
+                queue.buffer.push_back(entry(shard, 1, arrival_ms));
+            }
+            wins[usize::from(merged_queue.take(1)[0].entry.shard())] += 1;
+        }
+        assert!(wins.iter().all(|wins| (60..140).contains(wins)), "{wins:?}");
     }
 
     #[test]

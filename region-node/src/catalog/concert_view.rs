@@ -240,6 +240,11 @@ impl ConcertView {
         })
     }
 
+    /// Whether Redis ever lost entries of this concert.
+    pub fn has_lost_entries(&self) -> bool {
+        self.parts.snapshot.generations.iter().any(|generation| generation.survived_seq.is_some())
+    }
+
     /// Whether an entry without a row was lost with Redis.
     pub fn is_lost(&self, entry: Entry) -> bool {
         let mut generations = self.parts.snapshot.generations.iter();
@@ -336,15 +341,14 @@ fn rejected_in_queue(parts: &ConcertViewParts, no: u16, shard: &ShardProgress) -
     let whole = |range: &&crate::db::snapshot::RejectedRange| {
         range.shard == no && range.generation == shard.generation && range.unsold.is_none()
     };
-    let up_to = parts
-        .snapshot
-        .rejected_ranges
-        .iter()
-        .filter(whole)
-        .map(|range| range.to_seq)
-        .max()
-        .unwrap_or(0);
-    up_to.min(shard.tail_seq).saturating_sub(shard.cursor_seq)
+    // The ranges are ordered by their beginnings, and may overlap.
+    let (mut counted_seq, mut rejected) = (shard.cursor_seq, 0);
+    for range in parts.snapshot.rejected_ranges.iter().filter(whole) {
+        let to_seq = range.to_seq.min(shard.tail_seq);
+        rejected += to_seq.saturating_sub(counted_seq.max(range.from_seq.saturating_sub(1)));
+        counted_seq = counted_seq.max(to_seq);
+    }
+    rejected
 }
 
 fn availability(stock: TierStock) -> TierAvailability {

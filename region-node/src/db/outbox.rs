@@ -32,6 +32,7 @@ impl OutboxMessage {
         let outcome = match row.get::<_, &str>("state") {
             "expired" => FinalOutcome::Lapsed,
             "voided" => FinalOutcome::Voided,
+            "cancelled" | "rejected" => FinalOutcome::Unserved,
             _ => FinalOutcome::Done,
         };
         Ok(Self {

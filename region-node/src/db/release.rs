@@ -11,10 +11,13 @@ use deadpool_postgres::Transaction;
 use region_api::Entry;
 
 statements! {
+    /// Without halted concerts, whose holds would fill the limit.
     CONCERTS_WITH_EXPIRED_HOLDS finds ["reservation_hold_end(hold_expires_at)"] = "
 SELECT DISTINCT concert_id FROM (
     SELECT concert_id FROM reservation
     WHERE state = 'held' AND hold_expires_at <= now() AND intent IS NULL
+        AND concert_id <> ALL (ARRAY(
+            SELECT concert_id FROM concert_lock WHERE halt_reason IS NOT NULL ORDER BY concert_id))
     ORDER BY hold_expires_at LIMIT 10000) due";
 
     EXPIRE_UNPAID finds ["reservation_hold_end(hold_expires_at)"] = "
@@ -39,6 +42,7 @@ WITH due AS MATERIALIZED (
 )
 SELECT count(*) FROM expired";
 
+    /// For Redis the hold has expired, or buyers could keep tickets for free by cancelling in time.
     RELEASE_HOLD finds ["reservation_pkey(concert_id, entry)"] = "
 WITH hold AS MATERIALIZED (
     SELECT state FROM reservation WHERE concert_id = $1 AND entry = $3 FOR NO KEY UPDATE
@@ -51,7 +55,7 @@ WITH hold AS MATERIALIZED (
     SELECT $1, $2, 'release', tier, entry, quantity FROM released
 ), messages AS (
     INSERT INTO outbox (concert_id, entry, user_hash, state)
-    SELECT $1, entry, user_hash, state FROM released
+    SELECT $1, entry, user_hash, 'expired' FROM released
 ), counters AS (
     UPDATE quota q SET released = q.released + r.quantity FROM released r
     WHERE q.concert_id = $1 AND q.tier = r.tier

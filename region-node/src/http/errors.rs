@@ -63,7 +63,7 @@ impl From<JoinError> for Refusal {
                 Self::new(Code::Conflict, "request_id: was used before with other content")
             }
             JoinError::CoolDown(wait) => {
-                let detail = "too soon after a voided reservation or two expired holds";
+                let detail = "too soon after two unpaid holds, or many cancelled or voided joins";
                 Self::new(Code::RateLimited, detail).retry(wait)
             }
             JoinError::NoGeneration { .. } => {

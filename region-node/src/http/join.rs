@@ -156,19 +156,15 @@ async fn replace_ended(
         return Ok(false);
     }
     let id = joined.clone().into_id(&app.config.region, &view.parts().concert.concert);
-    let status = reservation_lookup::look_up(app, view, &id).await?.status();
-    // After an unpaid hold or too many polls, the queue decides how long the buyer has to wait.
-    let may_join_at_once = matches!(
-        status,
-        ReservationStatus::Sold
-            | ReservationStatus::Rejected
-            | ReservationStatus::Cancelled
-            | ReservationStatus::Refunded
-    );
-    if !may_join_at_once {
-        return Ok(false);
-    }
-    let former = FinalEntry { user: id.user, entry: joined.entry, outcome: FinalOutcome::Done };
+    let lookup = reservation_lookup::look_up(app, view, &id).await?;
+    // The same outcome that the outbox will send: the queue decides whether the buyer has to wait.
+    let outcome = match lookup.status() {
+        ReservationStatus::Sold | ReservationStatus::Refunded => FinalOutcome::Done,
+        ReservationStatus::Cancelled if lookup.had_hold() => FinalOutcome::Lapsed,
+        ReservationStatus::Cancelled | ReservationStatus::Rejected => FinalOutcome::Unserved,
+        _ => return Ok(false),
+    };
+    let former = FinalEntry { user: id.user, entry: joined.entry, outcome };
     app.queue.mark_final(view.queue(), &[former]).await?;
     Ok(true)
 }
@@ -252,7 +248,7 @@ async fn check_limit_per_person(
 
 /// Idempotent retry: returns the caller's existing reservation, even while new joins are refused.
 /// Few database lookups run at once, so that a refused crowd cannot slow down buyers who are being
-/// served. Beyond that limit the client is told to retry.
+/// served. Beyond that limit the client is told to retry, unless Redis can rule out a retry.
 async fn existing_or_refuse(
     app: &AppState,
     view: &ConcertView,
@@ -263,17 +259,20 @@ async fn existing_or_refuse(
     if matches!(refusal.code(), Code::SaleNotOpen) {
         return Err(refusal);
     }
+    let mut is_new_request = false;
     // Redis also knows undecided entries. While it is unavailable, only the database is asked.
     if let Ok(queue_item) = queue_item(app, view, user, request) {
         match app.queue.find_entry(view.queue(), queue_item).await {
             Ok(Some(joined)) => return respond_joined(app, view, joined).await,
             Err(error @ JoinError::Conflict) => return Err(error.into()),
-            Ok(None) | Err(_) => {}
+            Ok(None) => is_new_request = !view.has_lost_entries(),
+            Err(_) => {}
         }
     }
     let Ok(_permit) = app.retry_lookups.try_acquire() else {
         let is_overload = refusal.code() == Code::Overloaded;
-        return Err(if is_overload {
+        let may_have_bought = app.catalog.buyers.may_have_bought(view.concert_id(), user);
+        return Err(if is_overload || (is_new_request && !may_have_bought) {
             refusal
         } else {
             Refusal::overloaded("too many refused joins are being checked at once")

@@ -56,6 +56,12 @@ impl ReservationLookup {
         Some(row.entry)
     }
 
+    /// Whether tickets were ever on hold for this reservation.
+    pub(super) fn had_hold(&self) -> bool {
+        matches!(self, Self::Row(found)
+            if matches!(&**found, StoredReservation::Decided(row) if row.tier.is_some()))
+    }
+
     /// Time of the last change, if the reservation has a row.
     pub(crate) fn changed_at(&self) -> Option<Timestamp> {
         match self {

@@ -90,8 +90,17 @@ async fn handle_batch(
     fail::fail_point!("payments.expiry.before_expire");
     for ((concert_id, cancelled), entries) in releases {
         let recheck_after = cancelled.then_some(config.rechecks.first);
-        let batch =
-            expire::expire(&inner.db, concert_id, &entries, recheck_after, &*inner.context).await?;
+        let expired =
+            expire::expire(&inner.db, concert_id, &entries, recheck_after, &*inner.context).await;
+        let batch = match expired {
+            Ok(batch) => batch,
+            // A halted concert must not keep the tickets of the others on hold.
+            Err(error) if !error.is_transient() => {
+                tracing::warn!(%error, concert.id = concert_id, "payments.expiry_postponed");
+                continue;
+            }
+            Err(error) => return Err(error.into()),
+        };
         fail::fail_point!("payments.expiry.after_commit");
         inner.context.note_commit_seq(concert_id, batch.commit_seq);
         let cancelled = if cancelled { "yes" } else { "no" };

@@ -18,8 +18,9 @@
 -- Record of a stream: arrival 6, number of items 2, items.
 -- Item: length of its tail 1 (+ 128 if an identity follows), user 16, tail, [identity 16].
 -- Tail: request id 16, quantity 1, flags 1, tiers, [first bytes of the identity 4].
--- Stored entry of a user: kind 1 (number of lapsed holds, + 128 if final), generation 2, arrival 6,
---   sequence number 5, tail of the item, and if final: time before which the user must not join 6.
+-- Stored entry of a user: kind 1 (number of lapsed holds, + 16 for each entry that ended without a
+--   hold, + 128 if final), generation 2, arrival 6, sequence number 5, tail of the item, and if
+--   final: time before which the user must not join 6.
 -- Integers are big endian; times are milliseconds since 1970; the numbers above are lengths in
 -- bytes.
 --
@@ -50,6 +51,8 @@ local SAMPLE_EVERY_MS, SAMPLES_MAX = 1000, 4096
 local RECORDS_PER_READ = 16
 -- More lapsed holds are not counted.
 local LAPSED_MAX = 15
+-- After so many entries that ended without a hold, each further one causes a cool-down.
+local UNSERVED_MAX = 7
 
 local function now_ms()
   local time = call('TIME')
@@ -96,7 +99,7 @@ local function add_sample(key, arrival, generation, sequence)
 end
 
 -- Compares a new item with the stored entry of its user. Returns a code and its payload:
---   0  the item gets a new entry; also returns the number of lapsed holds
+--   0  the item gets a new entry; also returns the user's counts, as in `kind`
 --   1  the user has an undecided or held entry; payload: that entry
 --   2  the same request has ended; payload: its entry
 --   3  the same request id has other content
@@ -348,8 +351,8 @@ local function trim(keys, argv)
 end
 
 -- KEYS: u; ARGV: entries (user 16, generation 2, sequence number 5, outcome 1: 0 done, 1 lapsed,
--- 2 voided), number of lapsed holds that cause a cool-down, its length, length of the cool-down
--- after a void. Marks the entries as final. Answer: how many were changed.
+-- 2 voided, 3 unserved), number of lapsed holds that cause a cool-down, its length, length of the
+-- other cool-downs. Marks the entries as final. Answer: how many were changed.
 local function mark_final(keys, argv)
   local entries, now = argv[1], now_ms()
   local lapses_max, lapse_ms, void_ms = tonumber(argv[2]), tonumber(argv[3]), tonumber(argv[4])
@@ -363,14 +366,17 @@ local function mark_final(keys, argv)
       local generation, sequence, outcome = decode('>I2I5B', entries, i * 24 - 7)
       local kind, stored_generation, _, stored_seq = decode('>BI2I6I5', entry)
       if kind < FINAL and stored_generation == generation and stored_seq == sequence then
-        local lapsed, not_before = kind, 0
+        local lapsed, unserved, not_before = kind % 16, math.floor(kind / 16), 0
         if outcome == 1 then
           lapsed = math.min(lapsed + 1, LAPSED_MAX)
           if lapsed >= lapses_max then not_before = now + lapse_ms end
-        elseif outcome == 2 then
+        elseif outcome == 2 or (outcome == 3 and unserved == UNSERVED_MAX) then
           not_before = now + void_ms
+        elseif outcome == 3 then
+          unserved = unserved + 1
         end
-        written[user] = CHARS[FINAL + lapsed] .. sub(entry, 2) .. pack('>I6', not_before)
+        local final_kind = CHARS[FINAL + unserved * 16 + lapsed]
+        written[user] = final_kind .. sub(entry, 2) .. pack('>I6', not_before)
         changes[#changes + 1] = user
         changes[#changes + 1] = written[user]
       end

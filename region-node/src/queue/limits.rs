@@ -59,5 +59,6 @@ pub const LAPSES_MAX: u32 = 2;
 /// mistake.
 pub const LAPSE_COOL_DOWN: Duration = Duration::from_secs(300);
 
-/// Wait after a reservation that was voided because of too many polls.
+/// Wait after a reservation that was voided because of too many polls, and after many that ended
+/// without a hold.
 pub const VOID_COOL_DOWN: Duration = Duration::from_secs(60);

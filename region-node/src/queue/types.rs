@@ -228,12 +228,15 @@ pub struct FinalEntry {
 /// How a reservation ended, as far as it affects the next join of its user.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum FinalOutcome {
-    /// Sold, rejected, cancelled or refunded: the user may join again at once.
+    /// Sold or refunded: the user may join again at once.
     Done,
-    /// The hold was not paid in time. After the second one the user must wait.
+    /// The hold expired or was cancelled. After the second one the user must wait.
     Lapsed,
     /// Voided because of too many polls: the user must wait.
     Voided,
+    /// Rejected, or cancelled in the queue. From the eighth time on the user must wait, because
+    /// each leaves a row that the allocator reads again.
+    Unserved,
 }
 
 /// How many entries a shard had at a time.

@@ -74,6 +74,7 @@ pub(super) fn write_final_entry(out: &mut Vec<u8>, entry: &FinalEntry) {
         FinalOutcome::Done => 0,
         FinalOutcome::Lapsed => 1,
         FinalOutcome::Voided => 2,
+        FinalOutcome::Unserved => 3,
     });
 }
 

@@ -6,7 +6,7 @@
 
 use crate::db::{DbError, db_fail_point, outbox};
 use crate::fencing::services::{RegionServices, RegionServicesError, backoff};
-use crate::queue::{ConcertQueue, FinalEntry};
+use crate::queue::{ConcertQueue, FinalEntry, QueueError};
 use foldhash::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
@@ -57,13 +57,20 @@ pub async fn round(services: &RegionServices) -> Result<usize, RegionServicesErr
             .or_insert_with(|| (message.queue, Vec::new()));
         concert.1.push(message.final_entry);
     }
-    for (queue, items) in by_concert.into_values() {
-        services.queue.mark_final(queue, &items).await?;
-    }
+    let send = |(queue, items): (ConcertQueue, Vec<FinalEntry>)| async move {
+        services.queue.mark_final(queue, &items).await.err().map(|error| (queue.concert_id, error))
+    };
+    let sent = futures::future::join_all(by_concert.into_values().map(send)).await;
+    // A queue that cannot be reached keeps only its own messages.
+    let failed: HashMap<i32, QueueError> = sent.into_iter().flatten().collect();
     fail_point_before_delete()?;
-    let sent: Vec<i64> = messages.iter().map(|message| message.outbox_id).collect();
+    let sent = messages.iter().filter(|message| !failed.contains_key(&message.queue.concert_id));
+    let sent: Vec<i64> = sent.map(|message| message.outbox_id).collect();
     outbox::delete(&services.db, &sent).await?;
-    Ok(sent.len())
+    match failed.into_values().next() {
+        Some(error) if sent.is_empty() => Err(error.into()),
+        _ => Ok(sent.len()),
+    }
 }
 
 fn fail_point_before_delete() -> Result<(), DbError> {

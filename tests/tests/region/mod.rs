@@ -4,6 +4,7 @@
 mod access;
 mod attacks;
 mod bad_input;
+mod cancellations;
 mod cancelled_concert;
 mod clocks;
 mod cluster;
@@ -21,6 +22,7 @@ mod joins;
 mod key_ring;
 mod lost_entries;
 mod mails;
+mod many_concerts;
 mod more_time;
 mod openapi;
 mod operators;
