@@ -150,7 +150,8 @@ async fn keep_lock(client: &tokio_postgres::Client) -> Result<(), DbError> {
 /// there was one.
 ///
 /// The server ends long statements and idle transactions by itself, but not a `COPY` whose client
-/// stopped sending: that one would keep the concert locked for ever.
+/// stopped sending: that one would keep the concert locked for ever. A commit that waits for the
+/// standby is left alone, because ending it would make it visible without a copy.
 pub async fn terminate_stuck_allocator(
     client: &tokio_postgres::Client,
     after: Duration,
@@ -158,7 +159,7 @@ pub async fn terminate_stuck_allocator(
     let query = "SELECT count(pg_terminate_backend(a.pid)) FROM pg_stat_activity a
                  JOIN pg_locks l ON l.pid = a.pid AND l.database = a.datid
                  WHERE a.datname = current_database() AND l.locktype = 'advisory' AND l.granted
-                     AND l.objsubid = 1
+                     AND l.objsubid = 1 AND a.wait_event IS DISTINCT FROM 'SyncRep'
                      AND (l.classid::bigint << 32) | l.objid::bigint = ANY ($1)
                      AND a.xact_start < clock_timestamp() - $2 * interval '1 ms'";
     let (locks, after_ms) = ([ALLOCATOR_LOCK, CONNECTION_LOCK], after.as_millis() as f64);

@@ -90,7 +90,7 @@ impl Allocator {
                 self.pause(began).await;
             }
         };
-        let verify = verify_concerts_on_sale(&services);
+        let verify = verify_concerts(&services);
         futures::future::try_join(schedule, verify).await.map(|((), ())| ())
     }
 
@@ -257,31 +257,40 @@ fn tolerate_error_of_one_concert(
     Ok(NextBatch::AfterChange)
 }
 
-/// Halts the concerts on sale of which the database is an older copy. Their turns would do so too,
-/// but payments, cancellations and grants do not wait for a turn. Another database always means a
-/// new allocator, so this runs once.
-async fn verify_concerts_on_sale(services: &RegionServices) -> Result<(), RegionServicesError> {
+/// Halts the concerts of which the database is an older copy: first those on sale, then all others
+/// whose tickets have ever moved. Their turns would do so too, but payments, refunds and grants do
+/// not wait for a turn. Another database always means a new allocator, so this runs once.
+async fn verify_concerts(services: &RegionServices) -> Result<(), RegionServicesError> {
     while !services.arbiter_lease.is_registered() {
         tokio::time::sleep(IDLE_WAIT).await;
     }
     let mut after = 0;
     loop {
         let ids = concert_activity::on_sale(&services.db, after, VERIFIED_AT_ONCE).await?;
-        let Some(&last) = ids.last() else { return Ok(()) };
+        let Some(&last) = ids.last() else { break };
         after = last;
-        for concert in concerts::load_these(&services.db, &ids).await? {
-            match services.check_not_rolled_back(&concert).await {
-                Ok(())
-                | Err(
-                    RegionServicesError::AwaitingArbiters { .. }
-                    | RegionServicesError::Db(DbError::DatabaseRolledBack { .. }),
-                ) => {}
-                Err(error @ RegionServicesError::Queue(_)) => return Err(error),
-                Err(error) => {
-                    tracing::warn!(%error, concert = %concert.concert, "concert.not_verified");
-                    tolerate_error_of_one_concert(error)?;
-                }
+        verify_these(services, &ids).await?;
+    }
+    for names in services.concerts_in_guard()?.chunks(VERIFIED_AT_ONCE) {
+        let names: Vec<&str> = names.iter().map(String::as_str).collect();
+        verify_these(services, &concert_activity::find_ids(&services.db, &names).await?).await?;
+    }
+    Ok(())
+}
+
+async fn verify_these(services: &RegionServices, ids: &[i32]) -> Result<(), RegionServicesError> {
+    for concert in concerts::load_these(&services.db, ids).await? {
+        match services.check_not_rolled_back(&concert).await {
+            Ok(())
+            | Err(
+                RegionServicesError::AwaitingArbiters { .. }
+                | RegionServicesError::Db(DbError::DatabaseRolledBack { .. } | DbError::NoConcert),
+            ) => {}
+            Err(RegionServicesError::RollbackGuard(error)) => {
+                tracing::warn!(%error, concert = %concert.concert, "concert.not_verified");
             }
+            Err(error) => return Err(error),
         }
     }
+    Ok(())
 }

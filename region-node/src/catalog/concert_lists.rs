@@ -76,15 +76,13 @@ impl ConcertCatalog {
         region: &RegionName,
         query: &ListQuery,
     ) -> Result<Arc<ConcertList>, CatalogError> {
-        let age_ms = self.age_ms().ok_or(CatalogError::NotLoaded)?;
         let lists = &self.lists;
         if let Some(list) = lists.fresh(query) {
             return Ok(list);
         }
         let former = lists.pages.lock().get(query).map(|page| page.list.clone());
-        let is_database_away = age_ms > limits::CATALOG_STALE.as_millis() as u64;
-        if let Some(former) = former.clone().filter(|_| is_database_away) {
-            return Ok(former);
+        if let Err(error) = self.check_database() {
+            return former.ok_or(error);
         }
         let is_first_page = query.search.is_empty() && query.after == ListPlace::default();
         let read = async {

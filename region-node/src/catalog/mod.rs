@@ -35,7 +35,7 @@ use crate::catalog::loader::PendingLookups;
 use crate::catalog::revocations::Revocations;
 use crate::catalog::view_builder::ViewBuilder;
 use crate::clock;
-use crate::db::Db;
+use crate::db::{Db, DbError, concerts};
 use crate::limits;
 use crate::queue::Queue;
 
@@ -110,10 +110,26 @@ impl ConcertCatalog {
         if let Some(view) = self.view(concert) {
             return Ok(Some(view));
         }
-        self.age_ms().ok_or(CatalogError::NotLoaded)?;
+        self.check_database()?;
         let Ok(concert) = ConcertName::new(concert) else { return Ok(None) };
         // Boxed, because this rare case would make the future of every request larger.
         Box::pin(self.lookups.wait_for(concert)).await
+    }
+    /// Loads those of these concerts that are not cached, without waiting for the next refresh.
+    pub(crate) async fn load_missing(&self, db: &Db, mut ids: HashSet<i32>) -> Result<(), DbError> {
+        for view in self.views.load().values() {
+            ids.remove(&view.concert_id());
+        }
+        let missing = concerts::load_these(db, &Vec::from_iter(ids)).await?;
+        // After a failure the next refresh loads them.
+        futures::future::join_all(missing.iter().map(|row| self.find(row.concert.as_str()))).await;
+        Ok(())
+    }
+    /// Fails at once where a request would wait for the database in vain.
+    fn check_database(&self) -> Result<(), CatalogError> {
+        let age_ms = self.age_ms().ok_or(CatalogError::NotLoaded)?;
+        let is_recent = age_ms <= limits::CATALOG_STALE.as_millis() as u64;
+        is_recent.then_some(()).ok_or(CatalogError::Unavailable)
     }
     /// The concerts of a node's status and metrics: halted ones, those with the longest queues,
     /// then the newest.

@@ -16,7 +16,7 @@ pub struct ConcertStamp {
     pub commit_seq: u64,
     /// Whether the concert or its region is halted.
     pub is_halted: bool,
-    /// Unsold tickets of all tiers and regions, as the arbiters reported them last.
+    /// Unsold tickets of all tiers and regions, if the arbiters have confirmed them lately.
     pub unsold_anywhere: Option<u64>,
 }
 
@@ -24,7 +24,8 @@ const STAMPS: &str = concat!(
     "
 SELECT l.concert_id, l.commit_seq,
        (SELECT version FROM concert c WHERE c.concert_id = l.concert_id),
-       (SELECT sum(unsold_at_most)::bigint FROM global_stock g WHERE g.concert_id = l.concert_id)
+       (SELECT sum(unsold_at_most)::bigint FROM global_stock g WHERE g.concert_id = l.concert_id
+            AND (SELECT stock_confirmed_at FROM region) > now() - interval '10 seconds')
            AS unsold_anywhere, ",
     concert_lock::halt_reason!(),
     " IS NOT NULL AS is_halted

@@ -95,6 +95,15 @@ impl RollbackGuard {
         self.folder.join(concert.as_str())
     }
 
+    /// Names of all files.
+    pub(crate) fn concerts(&self) -> Result<Vec<String>, RollbackGuardError> {
+        let files = std::fs::read_dir(&self.folder).map_err(|error| RollbackGuardError {
+            path: self.folder.clone(),
+            problem: error.to_string(),
+        })?;
+        Ok(files.flatten().filter_map(|file| file.file_name().into_string().ok()).collect())
+    }
+
     /// Reads the number in the concert's file; 0 if there is none.
     pub(crate) fn read(&self, concert: &ConcertName) -> Result<u64, RollbackGuardError> {
         let path = self.path(concert);

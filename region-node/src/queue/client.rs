@@ -114,11 +114,7 @@ impl Queue {
         }
         let in_flight = &self.shared.in_flight;
         let intake = self.intake(concert, shard_of(&item.user, concert.shards));
-        if intake.mark_timer.take_turn() {
-            // A task of its own: joins do not wait for the mark or depend on its server, and it is
-            // also made if the buyer disconnects.
-            tokio::spawn(self.clone().ensure_active(concert.concert_id));
-        }
+        self.mark_if_due(concert, &intake);
         loop {
             if in_flight.fetch_add(1, Ordering::Relaxed) >= self.shared.in_flight_max {
                 in_flight.fetch_sub(1, Ordering::Relaxed);
@@ -131,6 +127,8 @@ impl Queue {
                         self.notify_committer(&intake);
                     }
                     (&mut pending).await;
+                    // A slow join may be stored when the allocator has stopped looking for it.
+                    self.mark_if_due(concert, &intake);
                     return pending.result(index, intake.shard, item);
                 }
                 AddedJoin::UserIsJoining(other_join) => {
@@ -138,6 +136,14 @@ impl Queue {
                     other_join.await;
                 }
             }
+        }
+    }
+
+    fn mark_if_due(&self, concert: ConcertQueue, intake: &ShardIntake) {
+        if intake.mark_timer.take_turn() {
+            // A task of its own: joins do not wait for the mark or depend on its server, and it is
+            // also made if the buyer disconnects.
+            tokio::spawn(self.clone().ensure_active(concert.concert_id));
         }
     }
 

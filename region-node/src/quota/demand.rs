@@ -108,6 +108,7 @@ impl DemandMeter {
         let active = services.queue.active_concerts().await;
         self.is_redis_away = active.is_err();
         let active = active.unwrap_or_default();
+        catalog.load_missing(&services.db, active.iter().copied().collect()).await?;
         self.incomplete.clear();
         let since = self.measured_at.replace(Instant::now()).unwrap_or_else(Instant::now);
         let is_busy =
