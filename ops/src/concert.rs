@@ -19,8 +19,8 @@ use harness::cluster::arbiter_client::ArbiterClient;
 use harness::cluster::client::{self, AdminClient};
 use harness::cluster::{ClusterFile, RegionAccess};
 use region_api::wire::{
-    Concert, ConcertDefinition, ConcertList, ConcertState, NoticeRequest, ReopenRequest,
-    TierAvailability, TierDefinition,
+    Concert, ConcertDefinition, ConcertState, NoticeRequest, ReopenRequest, TierAvailability,
+    TierDefinition,
 };
 use region_api::{ConcertName, Currency, Money, RegionName, TierName, Timestamp};
 use serde_json::{Value, json};

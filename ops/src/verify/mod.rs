@@ -15,6 +15,7 @@ pub mod ledger;
 pub mod payments;
 pub mod problems;
 pub mod proof;
+mod region_requests;
 pub mod replay;
 pub mod reservations;
 
@@ -33,8 +34,9 @@ use problems::{AuditProblem, ProblemList};
 use proof::LostRegions;
 use quota_protocol::PoolId;
 use quota_protocol::issuer::RegionState;
-use region_api::wire::{ConcertList, NodeStatus};
+use region_api::wire::NodeStatus;
 use region_api::{ConcertName, MasterKeys, RegionName};
+use region_requests::{get_from_region, list_concerts};
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -414,36 +416,6 @@ fn retain_concert(records: &mut Vec<CrowdRecord>, concert: &ConcertName) {
             reservations.contains(reservation)
         }
     });
-}
-
-async fn list_concerts(
-    http: &reqwest::Client,
-    access: &AdminAccess,
-    only: Option<&ConcertName>,
-) -> Result<Vec<ConcertName>> {
-    if let Some(only) = only {
-        let path = format!("/v1/status?concert={only}");
-        let status: NodeStatus = get_from_region(http, access, &path).await?;
-        return Ok(status.concerts.into_iter().map(|found| found.concert).collect());
-    }
-    let (mut names, mut after) = (Vec::new(), Some(String::new()));
-    while let Some(place) = after {
-        let path = format!("/v1/concerts?after={place}");
-        let list: ConcertList = get_from_region(http, access, &path).await?;
-        names.extend(list.concerts.into_iter().map(|concert| concert.concert));
-        after = list.next;
-    }
-    names.sort();
-    Ok(names)
-}
-
-async fn get_from_region<T: serde::de::DeserializeOwned>(
-    http: &reqwest::Client,
-    access: &AdminAccess,
-    path: &str,
-) -> Result<T> {
-    let request = http.get(format!("{}{path}", access.url)).bearer_auth(&access.token);
-    client::fetch_json(request).await.with_context(|| format!("asking region {}", access.region))
 }
 
 async fn read_provider_payments(

@@ -5,8 +5,8 @@
 //! advisory lock only avoids duplicate work. Two active allocators are safe, because each
 //! transaction moves the cursors by compare-and-set under the concert lock.
 //!
-//! Only active concerts cost work. [`scheduler`] finds them and gives each its [`turn`] in a task of
-//! its own, so that a busy or failing concert does not delay the others.
+//! Only active concerts cost work. [`scheduler`] finds them and gives each its [`turn`] in a task
+//! of its own, so that a busy or failing concert does not delay the others.
 //!
 //! While one batch is written, the next one is read from Redis and its buyers are looked up in SQL,
 //! and decided entries are trimmed from Redis.
@@ -146,8 +146,8 @@ async fn keep_lock(client: &tokio_postgres::Client) -> Result<(), DbError> {
     }
 }
 
-/// Terminates the connections of allocators whose transaction is older than `after`. Returns whether
-/// there was one.
+/// Terminates the connections of allocators whose transaction is older than `after`. Returns
+/// whether there was one.
 ///
 /// The server ends long statements and idle transactions by itself, but not a `COPY` whose client
 /// stopped sending: that one would keep the concert locked for ever. A commit that waits for the

@@ -201,8 +201,8 @@ impl ScheduledConcert {
         Ok(progress.next)
     }
 
-    /// Reads the concert again and runs [`housekeeping`]. Keeps what was read from its queue, unless
-    /// that has changed.
+    /// Reads the concert again and runs [`housekeeping`]. Keeps what was read from its queue,
+    /// unless that has changed.
     async fn run_housekeeping(
         &mut self,
         services: &RegionServices,
