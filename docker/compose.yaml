@@ -50,7 +50,9 @@ x-redis: &redis
     <<: *health-check
     test:
       - CMD-SHELL
-      - REDISCLI_AUTH=$$(cat /etc/boxoffice/password) redis-cli ping | grep -q PONG
+      - >-
+        REDISCLI_AUTH=$$(cat /etc/boxoffice/password)
+        redis-cli --tls --cacert /etc/boxoffice/ca.pem ping | grep -q PONG
 
 x-redis-replica: &redis-replica
   <<: *redis
@@ -59,7 +61,8 @@ x-redis-replica: &redis-replica
     test:
       - CMD-SHELL
       - >-
-        REDISCLI_AUTH=$$(cat /etc/boxoffice/password) redis-cli info replication
+        REDISCLI_AUTH=$$(cat /etc/boxoffice/password)
+        redis-cli --tls --cacert /etc/boxoffice/ca.pem info replication
         | grep -q -e master_link_status:up -e role:master
 
 x-node: &node
@@ -97,7 +100,7 @@ x-arbiter: &arbiter
   stop_grace_period: 15s
   healthcheck:
     <<: *health-check
-    test:
+    test: &operators-port-is-ready
       - CMD
       - ops
       - docker
@@ -114,7 +117,7 @@ x-edge: &edge
   stop_grace_period: 15s
   healthcheck:
     <<: *health-check
-    test: ["CMD", "ops", "docker", "probe", "http://127.0.0.1:9080/readyz"]
+    test: *operators-port-is-ready
 
 services:
   east-postgres:

@@ -9,6 +9,8 @@ rule_files: [alarms.yaml]
 
 scrape_configs:
   - job_name: region-node
+    scheme: https
+    tls_config: { ca_file: /etc/boxoffice/ca.pem }
     authorization:
       credentials_file: /etc/boxoffice/reader-token
     static_configs:
@@ -19,5 +21,7 @@ scrape_configs:
       - labels: { region: south }
         targets: ["172.30.0.31:9080", "172.30.0.32:9080"]
   - job_name: edge
+    scheme: https
+    tls_config: { ca_file: /etc/boxoffice/ca.pem }
     static_configs:
       - targets: ["172.30.0.51:9080", "172.30.0.52:9080"]

@@ -5,9 +5,12 @@ set -eu
 PATH=$PATH:/usr/lib/postgresql/15/bin
 configuration=$(dirname "$0")
 data=${DATA:-/var/lib/postgresql}/data
+# The client library looks for a certificate of its own there, and fails if it may not.
+export HOME="$configuration"
 
 as_standby() {
     PGHOST=$(cat "$configuration/partner") PGPORT=5432 PGUSER=standby PGCONNECT_TIMEOUT=2 \
+        PGSSLMODE=verify-full PGSSLROOTCERT=$configuration/ca.pem \
         PGPASSWORD=$(cat "$configuration/standby-password") "$@"
 }
 
@@ -43,5 +46,9 @@ if [ ! -d "$data" ]; then
     fi
     mv "$data.new" "$data"
 fi
+# PostgreSQL refuses a key that belongs to another account.
+key=$(dirname "$data")/server-key.pem
+install -m 0600 "$configuration/server-key.pem" "$key"
 exec postgres -D "$data" -c "config_file=$configuration/postgresql.conf" \
-    -c "hba_file=$configuration/pg_hba.conf"
+    -c "hba_file=$configuration/pg_hba.conf" \
+    -c ssl=on -c "ssl_cert_file=$configuration/server.pem" -c "ssl_key_file=$key"

@@ -13,7 +13,8 @@ mv "$copy.new" "$copy"
 # A replica would copy an empty primary, and so erase the only queue that is left.
 if [ ! -d "$(dirname "$copy")/appendonlydir" ] && ! grep -q '^replicaof ' "$copy"; then
     partner=$(REDISCLI_AUTH=$(cat "$folder/password") timeout 2 \
-        redis-cli -h "$(cat "$folder/partner")" info replication keyspace 2>/dev/null) || true
+        redis-cli --tls --cacert "$folder/ca.pem" -h "$(cat "$folder/partner")" \
+        info replication keyspace 2>/dev/null) || true
     case $partner in *role:slave*keys=*)
         echo "this primary has lost its data: promote its replica first" >&2
         exit 1

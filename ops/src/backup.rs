@@ -10,6 +10,7 @@ use crate::failover::postgres_server::PostgresServer;
 use crate::failover::redis_server::RedisServer;
 use crate::output::{self, ProgressStep};
 use crate::up::packages;
+use crate::wal_archive;
 use anyhow::{Context as _, Result, bail, ensure};
 use arbiter_api::checks::OperatorCheck;
 use common::files::sync_folder_of;
@@ -59,6 +60,10 @@ enum BackupSubcommand {
         /// New folder for the data
         #[arg(long, value_name = "FOLDER")]
         into: PathBuf,
+        /// For PostgreSQL: the archive of its log. The server then replays what happened after the
+        /// backup
+        #[arg(long, value_name = "FOLDER")]
+        wal: Option<PathBuf>,
     },
 }
 
@@ -81,8 +86,15 @@ pub async fn run(context: &CommandContext, args: BackupArgs) -> Result<()> {
             }
             folder
         }
-        BackupSubcommand::Restore { file, key, into } => {
-            fill_new_folder(&into, async |partial| restore(&file, &key, partial)).await?;
+        BackupSubcommand::Restore { file, key, into, wal } => {
+            if wal.is_some() && !file.to_string_lossy().ends_with(POSTGRES_FILE) {
+                bail!(CommandFailure::Usage(format!("--wal needs a file *{POSTGRES_FILE}")));
+            }
+            let fill = async |partial: &Path| {
+                restore(&file, &key, partial)?;
+                wal.map_or(Ok(()), |archive| wal_archive::restore(&archive, &key, partial))
+            };
+            fill_new_folder(&into, fill).await?;
             into
         }
     };
@@ -144,10 +156,8 @@ impl BackupWriter<'_> {
         let name = &region.region;
         let step = ProgressStep::begin(format!("copying {name}"));
         let pair = ServerPair::<RedisServer>::read(region).await?;
-        let RedisServer { host, port, password, .. } = pair.primary()?;
-        let mut copy = Command::new("redis-cli");
-        copy.args(["-h", host, "-p", &port.to_string(), "--rdb", "-"]);
-        copy.env("REDISCLI_AUTH", password);
+        let mut copy = pair.primary()?.command();
+        copy.args(["--rdb", "-"]);
         run_pipeline(copy, self.encrypt(&format!("{name}{REDIS_FILE}")))?;
 
         let pair = ServerPair::<PostgresServer>::read(region).await?;
@@ -166,16 +176,23 @@ impl BackupWriter<'_> {
     }
 }
 
-fn restore(file: &Path, key: &Path, folder: &Path) -> Result<()> {
+/// Prepares `age` to write the content of a file to its output.
+pub(crate) fn decrypt_command(file: &Path, key: &Path) -> Result<Command> {
     let mut decrypt = Command::new("age");
     let encrypted = File::open(file).with_context(|| format!("opening {}", file.display()))?;
     decrypt.args(["--decrypt", "--identity"]).arg(key).stdin(encrypted);
+    Ok(decrypt)
+}
+
+fn restore(file: &Path, key: &Path, folder: &Path) -> Result<()> {
+    let mut decrypt = decrypt_command(file, key)?;
     let name = file.to_string_lossy();
     if name.ends_with(POSTGRES_FILE) {
         let mut unpack = Command::new("tar");
         unpack.args(["--extract", "--ignore-zeros", "--no-same-owner", "--directory"]).arg(folder);
         run_pipeline(decrypt, unpack)?;
-        finish(spawn(Command::new(postgres::program("pg_verifybackup")?).arg(folder))?)
+        finish(spawn(Command::new(postgres::program("pg_verifybackup")?).arg(folder))?)?;
+        wal_archive::turn_off(folder)
     } else if name.ends_with(REDIS_FILE) {
         // With `appendonly yes`, Redis ignores dump.rdb and would start empty. So the copy becomes
         // the beginning of the append-only log.
@@ -209,7 +226,7 @@ fn remove_transfer_mark(copy: &Path) -> Result<()> {
 }
 
 /// Runs `first | second`. Both must succeed.
-fn run_pipeline(mut first: Command, mut second: Command) -> Result<()> {
+pub(crate) fn run_pipeline(mut first: Command, mut second: Command) -> Result<()> {
     let mut writer = spawn(&mut first)?;
     let reader = spawn(second.stdin(writer.stdout.take().context("a program has no output")?));
     // Closes our end of the pipe, so that the writer notices if the reader fails.

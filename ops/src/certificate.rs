@@ -12,6 +12,7 @@ use anyhow::{Context as _, Result, bail};
 use arbiter_api::{
     CertificateRole, CommandReply, KeyFingerprint, RevokeKeyRequest, RevokedKeysView,
 };
+use common::files::replace_durably;
 use harness::cluster::ClusterFile;
 use harness::cluster::arbiter_client::ArbiterClient;
 use harness::cluster::certificate_facts::CertificateFacts;
@@ -106,6 +107,7 @@ pub async fn run(context: &CommandContext, args: CertificateArgs) -> Result<()> 
             let authority = CertificateAuthority::open(&folder)?;
             let file = authority.files(&name).certificate_file;
             let revoked = revoke(context, &file, confirmation).await?;
+            keep_revoked(&folder, &file, &format!("{name}-{}.pem", revoked.key))?;
             let files = authority.issue(&name, &revoked.renewal())?;
             print_written(context, &[files.certificate_file, files.key_file])
         }
@@ -162,6 +164,14 @@ async fn revoke(
     let reply: CommandReply = arbiters.put(&path, &RevokeKeyRequest { name }).await?;
     output::note(reply.said);
     Ok(facts)
+}
+
+/// Keeps a copy, with which the revocation can be repeated after the arbiters were restored.
+fn keep_revoked(authority: &Path, certificate: &Path, name: &str) -> Result<()> {
+    let folder = authority.join("revoked");
+    std::fs::create_dir_all(&folder)
+        .and_then(|()| replace_durably(&folder.join(name), &std::fs::read(certificate)?))
+        .with_context(|| format!("copying {} to {}", certificate.display(), folder.display()))
 }
 
 fn print_written(context: &CommandContext, files: &[PathBuf]) -> Result<()> {

@@ -7,7 +7,7 @@
 use crate::cli::{CommandContext, CommandFailure};
 use crate::output;
 use anyhow::{Context as _, Result, anyhow};
-use harness::cluster::client::{self, http};
+use harness::cluster::client::{self, http_trusting};
 use harness::cluster::{ClusterFile, EdgeAccess, read_secret};
 use region_api::RegionName;
 use serde::{Deserialize, Serialize};
@@ -203,7 +203,9 @@ async fn explain(
 
 /// Asks an edge which region it sends a network to.
 pub async fn explain_network(edge: &EdgeAccess, network: &str) -> Result<Explanation> {
-    let request = http()?.get(format!("{}/v1/where", edge.admin)).query(&[("ip", network)]);
+    let request = http_trusting(&edge.admin_ca_file)?
+        .get(format!("{}/v1/where", edge.admin))
+        .query(&[("ip", network)]);
     client::fetch_json(request).await
 }
 
@@ -246,8 +248,10 @@ pub async fn statuses(cluster: &ClusterFile) -> Vec<EdgeStatus> {
 
 async fn fetch_status(edge: &EdgeAccess) -> EdgeStatus {
     let reply = async {
-        client::fetch_json::<EdgeRegionsReply>(http()?.get(format!("{}/v1/regions", edge.admin)))
-            .await
+        client::fetch_json::<EdgeRegionsReply>(
+            http_trusting(&edge.admin_ca_file)?.get(format!("{}/v1/regions", edge.admin)),
+        )
+        .await
     }
     .await;
     let (name, dns, admin) = (edge.edge.clone(), edge.dns.to_string(), edge.admin.clone());
@@ -378,8 +382,9 @@ async fn set_drained(
 async fn send_drain(edge: &EdgeAccess, region: &RegionName, drained: bool) -> Result<()> {
     let act = if drained { "drain" } else { "resume" };
     let token = read_secret(&edge.operator_token_file).with_context(|| edge.edge.clone())?;
-    let request =
-        http()?.post(format!("{}/v1/regions/{region}/{act}", edge.admin)).bearer_auth(token);
+    let request = http_trusting(&edge.admin_ca_file)?
+        .post(format!("{}/v1/regions/{region}/{act}", edge.admin))
+        .bearer_auth(token);
     client::fetch_json::<serde_json::Value>(request).await.map(drop)
 }
 

@@ -10,7 +10,7 @@ use crate::verify::buyer_limits::is_unchecked;
 use crate::verify::concert_books::ConcertBooks;
 use anyhow::{Result, bail};
 use harness::cluster::ClusterFile;
-use harness::cluster::client::{self, AdminAccess, AdminClient};
+use harness::cluster::client::{AdminAccess, AdminClient};
 use region_api::wire::ledger::{ReservationRow, ReservationRowState};
 use region_api::wire::{RefundOrderAnswer, RefundOrderRequest};
 use region_api::{ConcertName, RegionName};
@@ -52,7 +52,7 @@ pub struct ExcessOrder {
 
 /// Runs the command.
 pub async fn run(context: &CommandContext, cluster: &ClusterFile, args: ExcessArgs) -> Result<()> {
-    let http = client::http()?;
+    let http = cluster.http()?;
     let mut books = Vec::new();
     for region in &cluster.regions {
         match ConcertBooks::read(&http, &AdminAccess::of(region)?, &args.name).await {

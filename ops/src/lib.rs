@@ -42,4 +42,5 @@ pub mod ticket_refund;
 pub mod trace;
 pub mod up;
 pub mod verify;
+mod wal_archive;
 pub mod webhook;

@@ -20,6 +20,9 @@ pub struct PackageArgs {
     /// Folder for the packages [default: target/debian in the source tree]
     #[arg(long, value_name = "FOLDER")]
     output: Option<PathBuf>,
+    /// Pack the programs in this folder instead of building them
+    #[arg(long, value_name = "FOLDER")]
+    programs: Option<PathBuf>,
 }
 
 /// A server that gets a package of its own.
@@ -55,8 +58,11 @@ const SERVERS: [ServerPackage; 3] = [
 
 /// Builds the programs and their packages, and prints the packages' files.
 pub fn run(context: &CommandContext, args: PackageArgs) -> Result<()> {
-    packages::ensure(&[packages::PROTOC])?;
-    let programs = build(&SERVERS.map(|server| server.program))?;
+    let names = SERVERS.map(|server| server.program);
+    let programs = match &args.programs {
+        Some(folder) => names.map(|name| folder.join(name)).into(),
+        None => packages::ensure(&[packages::PROTOC]).and_then(|()| build(&names))?,
+    };
     let folder = args.output.unwrap_or_else(|| source_root().join("target/debian"));
     let target = TargetSystem::like_this_machine()?;
     let mut files = Vec::new();

@@ -64,8 +64,16 @@ fn every_container_has_a_valid_configuration_and_only_its_own_secrets() {
         "east-webhook-secret",
     ]);
     assert_eq!(files(&containers.join("east-node-1")), node);
-    let edge =
-        expected(&["country.mmdb", "edge-cookies", "edge-token", "edge.toml", "reader-token"]);
+    let edge = expected(&[
+        "country.mmdb",
+        "edge-cookies",
+        "edge-token",
+        "edge.toml",
+        "reader-token",
+        "ca.pem",
+        "edge-1.pem",
+        "edge-1-key.pem",
+    ]);
     assert_eq!(files(&containers.join("edge-1")), edge);
     let sandbox = expected(&[
         "payment-key",

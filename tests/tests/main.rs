@@ -7,6 +7,7 @@
 mod arbiter;
 mod containers;
 mod edge;
+mod packages;
 mod payments;
 mod programs;
 mod region;

@@ -17,7 +17,7 @@ use std::process::Command;
 const PROGRAMS: &str = "boxoffice";
 /// Image with the servers that our programs use.
 const SERVERS: &str = "boxoffice-servers";
-/// Debian packages in [`SERVERS`]; `docker/servers.Dockerfile` installs the same ones.
+/// Debian packages in [`SERVERS`].
 const SERVER_PACKAGES: &str = "haproxy,postgresql-15,prometheus,redis-server";
 /// Debian's own image.
 const DEBIAN: &str = "debian:bookworm-slim";
@@ -26,24 +26,29 @@ const AUTHORITIES: &str = "/etc/ssl/certs/ca-certificates.crt";
 
 /// Builds the images that do not contain our programs, if they are missing.
 pub(super) fn ensure_servers() -> Result<()> {
-    if exists(DEBIAN)? && exists(SERVERS)? {
+    ensure_debian_image(DEBIAN, "")?;
+    ensure_debian_image(SERVERS, SERVER_PACKAGES)
+}
+
+/// Builds an image of Debian with these packages, separated by commas, if it is missing.
+pub fn ensure_debian_image(image: &str, contents: &str) -> Result<()> {
+    if exists(image)? {
         return Ok(());
     }
     let folder = source_root().join("docker");
-    if docker(["pull", DEBIAN]).output().context("running docker")?.status.success() {
-        let mut build = docker(["build", "--tag", SERVERS, "--file"]);
-        build.arg(folder.join("servers.Dockerfile")).arg(&folder);
-        return run_step(&format!("image {SERVERS}"), &mut build);
+    if !docker(["pull", DEBIAN]).output().context("running docker")?.status.success() {
+        packages::ensure(&[packages::MMDEBSTRAP])?;
+        let mut build = Command::new("sh");
+        build.arg(folder.join("debian-image.sh")).args([image, contents]);
+        return run_step(&format!("image {image} from Debian's packages"), &mut build);
     }
-    packages::ensure(&[packages::MMDEBSTRAP])?;
-    for (image, contents) in [(DEBIAN, ""), (SERVERS, SERVER_PACKAGES)] {
-        if !exists(image)? {
-            let mut build = Command::new("sh");
-            build.arg(folder.join("debian-image.sh")).args([image, contents]);
-            run_step(&format!("image {image} from Debian's packages"), &mut build)?;
-        }
+    if image == DEBIAN {
+        return Ok(());
     }
-    Ok(())
+    let contents = format!("PACKAGES={}", contents.replace(',', " "));
+    let mut build = docker(["build", "--tag", image, "--build-arg", &contents, "--file"]);
+    build.arg(folder.join("servers.Dockerfile")).arg(&folder);
+    run_step(&format!("image {image}"), &mut build)
 }
 
 /// Builds the image with our programs, without their debugging information.

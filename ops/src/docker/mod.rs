@@ -7,6 +7,8 @@
 mod images;
 mod probe;
 
+pub use images::ensure_debian_image;
+
 use crate::cli::{CommandContext, CommandFailure};
 use crate::full_cluster::{configuration, layout::FullLayout};
 use crate::output::{self, ProgressStep};

@@ -11,7 +11,7 @@ use crate::load::crowd_journal::CrowdRecord;
 use crate::verify::problems::AuditProblem;
 use crate::verify::{self, AuditEvidence, AuditSources, TierTickets};
 use anyhow::Result;
-use harness::cluster::{ClusterFile, RegionAccess, client};
+use harness::cluster::{ClusterFile, RegionAccess};
 use region_api::ReservationId;
 use std::path::Path;
 use std::time::Duration;
@@ -43,7 +43,7 @@ pub(super) async fn audit(cluster: &ClusterFile, written_off: Option<&str>) -> R
             harness::wait_until_settled(&superuser_of(region).await?, SETTLED_WITHIN).await;
         problems.extend(settled.err().map(|error| format!("{}: {error:#}", region.region)));
     }
-    let (http, sources) = (client::http()?, AuditSources::of(cluster, None, Vec::new())?);
+    let (http, sources) = (cluster.http()?, AuditSources::of(cluster, None, Vec::new())?);
     let verdict = wait_for("no tickets move between regions", async || {
         let verdict = verify::audit_until_settled(&http, &sources).await?;
         Ok((verdict.looked_at.at_rest || !verdict.ok).then_some(verdict))

@@ -83,19 +83,19 @@ impl<'a> DrillRun<'a> {
         for (region, access) in cluster.layout.regions().iter().zip(&cluster.description.regions) {
             let token = read_secret(&access.operator_token_file)?;
             nodes.push(Vec::from(region.nodes().map(|node| NodeAccess {
-                admin_url: format!("http://{}", region.admin_port(node.address)),
+                admin_url: format!("https://{}", region.admin_port(node.address)),
                 public_url: format!("http://{}", region.public_port(node.address)),
                 name: node.name,
                 token: token.clone(),
             })));
         }
         Ok(Self {
+            http: cluster.description.http()?,
             cluster,
             options,
             drill,
             nodes,
             timeline: Timeline::begin(),
-            http: client::http()?,
             is_scarce_sale_open: false,
             has_broken_links: false,
             broken_ms: None,

@@ -10,8 +10,8 @@ use crate::verify::{self, AuditSources, RegionTickets, TierTickets};
 use anyhow::{Result, ensure};
 use arbiter_api::SalesOverview;
 use arbiter_api::overview::CountBounds;
+use harness::cluster::ClusterFile;
 use harness::cluster::arbiter_client::ArbiterClient;
-use harness::cluster::{ClusterFile, client};
 use std::collections::BTreeMap;
 
 /// Tickets by concert and region, of all tiers.
@@ -23,7 +23,7 @@ pub(super) async fn find_differences(
     nodes: &[Vec<NodeAccess>],
     written_off: Option<&str>,
 ) -> Result<Vec<String>> {
-    let (http, sources) = (client::http()?, AuditSources::of(cluster, None, Vec::new())?);
+    let (http, sources) = (cluster.http()?, AuditSources::of(cluster, None, Vec::new())?);
     let arbiters = ArbiterClient::of(cluster)?;
     let mut differences = Vec::new();
     // The books are read again each time, because late refunds and moves still change them.

@@ -19,10 +19,13 @@ pub(crate) struct PostgresServer(pub(crate) DatabaseAddress);
 impl PostgresServer {
     /// Prepares one of PostgreSQL's client programs for this server.
     pub(crate) fn command(&self, program: &str) -> Result<Command> {
-        let DatabaseAddress { host, port, user, password, database } = &self.0;
+        let DatabaseAddress { host, port, user, password, database, ca_file } = &self.0;
         let mut command = Command::new(postgres::program(program)?);
         command.env("PGHOST", host.to_string()).env("PGPORT", port.to_string());
         command.env("PGUSER", user).env("PGPASSWORD", password).env("PGDATABASE", database);
+        if let Some(ca_file) = ca_file {
+            command.env("PGSSLMODE", "verify-full").env("PGSSLROOTCERT", ca_file);
+        }
         Ok(command)
     }
 }
@@ -43,6 +46,7 @@ impl PairedServer for PostgresServer {
                 user: "postgres".to_owned(),
                 password: password.clone(),
                 database: access.database.clone(),
+                ca_file: access.ca_file.clone(),
             })
         };
         Ok(std::iter::once(access.host).chain(access.standby_host).map(server).collect())

@@ -4,8 +4,12 @@
 use super::{ANSWER_WITHIN, CATCH_UP_WITHIN, POLL_INTERVAL, PairRole, PairedServer};
 use anyhow::{Context as _, Result, ensure};
 use harness::cluster::{RegionAccess, read_secret};
-use redis::{AsyncConnectionConfig, FromRedisValue, IntoConnectionInfo as _};
+use redis::{
+    AsyncConnectionConfig, Client, FromRedisValue, IntoConnectionInfo as _, TlsCertificates,
+};
 use region_api::redis_replication::{PROMOTIONS_KEY, REPLICA_RELEASED_KEY, ReplicationInfo};
+use std::path::PathBuf;
+use std::process::Command;
 use std::time::Duration;
 use tokio::time::{sleep, timeout};
 
@@ -14,9 +18,10 @@ const NODES_NOTICE_WITHIN: Duration = Duration::from_secs(2);
 
 /// Access to one server.
 pub(crate) struct RedisServer {
-    pub(crate) host: String,
-    pub(crate) port: u16,
-    pub(crate) password: String,
+    host: String,
+    port: u16,
+    password: String,
+    ca_file: Option<PathBuf>,
     is_paired: bool,
 }
 
@@ -24,9 +29,7 @@ impl RedisServer {
     /// Sends a command whose words are separated by spaces. Each has a new connection, because a
     /// change of role may close the others.
     pub(crate) async fn call<T: FromRedisValue>(&self, command: &str) -> Result<T> {
-        let info = (self.host.as_str(), self.port).into_connection_info()?;
-        let settings = info.redis_settings().clone().set_password(&self.password);
-        let client = redis::Client::open(info.set_redis_settings(settings))?;
+        let client = self.client()?;
         let config = AsyncConnectionConfig::new()
             .set_connection_timeout(Some(ANSWER_WITHIN))
             .set_response_timeout(Some(CATCH_UP_WITHIN));
@@ -34,6 +37,30 @@ impl RedisServer {
         let words: Vec<&str> = command.split(' ').collect();
         let answer = redis::Cmd::new().arg(words).query_async(&mut connection).await;
         answer.with_context(|| format!("{command} at {}", self.address()))
+    }
+
+    /// Prepares `redis-cli` for this server.
+    pub(crate) fn command(&self) -> Command {
+        let mut command = Command::new("redis-cli");
+        command.args(["-h", &self.host, "-p", &self.port.to_string()]);
+        command.env("REDISCLI_AUTH", &self.password);
+        if let Some(ca_file) = &self.ca_file {
+            command.args(["--tls", "--cacert"]).arg(ca_file);
+        }
+        command
+    }
+
+    fn client(&self) -> Result<Client> {
+        let scheme = if self.ca_file.is_some() { "rediss" } else { "redis" };
+        let info = format!("{scheme}://{}:{}", self.host, self.port).into_connection_info()?;
+        let settings = info.redis_settings().clone().set_password(&self.password);
+        let info = info.set_redis_settings(settings);
+        let Some(file) = &self.ca_file else { return Ok(Client::open(info)?) };
+        let pem = std::fs::read(file).with_context(|| format!("reading {}", file.display()))?;
+        Ok(Client::build_with_tls(
+            info,
+            TlsCertificates { client_tls: None, root_cert: Some(pem) },
+        )?)
     }
 
     async fn store_role(&self) -> Result<()> {
@@ -52,6 +79,7 @@ impl PairedServer for RedisServer {
                 host: url.host_str().with_context(|| format!("{url} has no host"))?.to_owned(),
                 port: url.port().unwrap_or(6379),
                 password: read_secret(&access.password_file)?,
+                ca_file: access.ca_file.clone(),
                 is_paired: access.replica_url.is_some(),
             })
         };

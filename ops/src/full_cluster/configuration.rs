@@ -5,10 +5,12 @@
 //! our group ([`group`]), and other users cannot read them.
 
 use super::layout::{FullLayout, FullRegion, NamedServer};
+use super::server_folder::{DATA, ServerFolder};
 use anyhow::{Context as _, Result, bail};
 use arbiter_api::CertificateRole;
+use common::tls::AdminTls;
 use harness::cluster::arbiter_config::ArbiterConfig;
-use harness::cluster::certificates::CertificateAuthority;
+use harness::cluster::certificates::{CertificateAuthority, CertificateFiles, CertificateRequest};
 use harness::cluster::edge_config::{DATABASE, EdgeConfig, EdgeRegion, read_database};
 use harness::cluster::home::ClusterHome;
 use harness::cluster::layout::{ArbiterLayout, EDGES, EdgeLayout, REGION_CAPACITY, ZONE};
@@ -21,17 +23,11 @@ use harness::cluster::{
 use harness::local::{PostgresPurpose, PostgresSpec, ProcessLifetime, RedisSpec, postgres, redis};
 use region_api::RegionName;
 use std::collections::BTreeMap;
-use std::fs::Permissions;
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::net::{IpAddr, Ipv4Addr};
-use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-/// A container's folder inside the container.
-const CONFIGURATION: &str = "/etc/boxoffice";
-/// Folder for the data of our programs inside their containers.
-const DATA: &str = "/var/lib/boxoffice";
 /// Name of a region's database and of the role that owns it.
 const ROLE: &str = "boxoffice";
 
@@ -140,60 +136,10 @@ fn checksum(containers: &Path, server: &str) -> std::io::Result<String> {
     Ok(format!("{:016x}", hasher.finish()))
 }
 
-/// The folder of one server.
-struct ServerFolder {
-    path: PathBuf,
-    /// The same folder as the server sees it.
-    inside: PathBuf,
-    /// Data folder of one of our programs, as it sees it.
-    data: PathBuf,
-    /// Folder of all secrets of the cluster.
-    secrets: PathBuf,
-}
-
-impl ServerFolder {
-    fn create(home: &ClusterHome, layout: &FullLayout, server: &str) -> Result<Self> {
-        let path = server_folders(home).join(server);
-        std::fs::create_dir_all(&path)
-            .and_then(|()| std::fs::set_permissions(&path, Permissions::from_mode(0o750)))
-            .with_context(|| format!("creating {}", path.display()))?;
-        let (inside, data) = match layout.has_containers() {
-            true => (CONFIGURATION.into(), DATA.into()),
-            false => (path.clone(), data_folder(home, server)),
-        };
-        Ok(Self { path, inside, data, secrets: home.secrets() })
-    }
-
-    /// Replaces a file atomically, because the server may be reading it.
-    fn write(&self, name: &str, content: impl AsRef<[u8]>) -> Result<()> {
-        let (file, new) = (self.path.join(name), self.path.join(format!("{name}.new")));
-        std::fs::write(&new, content)
-            .and_then(|()| std::fs::set_permissions(&new, Permissions::from_mode(0o640)))
-            .and_then(|()| std::fs::rename(&new, &file))
-            .with_context(|| format!("writing {}", file.display()))
-    }
-
-    /// Copies a secret and returns its path for the server.
-    fn copy_secret(&self, secret: &Path) -> Result<String> {
-        let name = secret.file_name().unwrap_or_default().to_string_lossy();
-        let content =
-            std::fs::read(secret).with_context(|| format!("reading {}", secret.display()))?;
-        self.write(&name, content)?;
-        Ok(format!("{}/{name}", self.inside.display()))
-    }
-
-    /// Writes a TOML or JSON file, and copies the secrets whose paths are strings in it.
-    fn write_with_secrets(&self, name: &str, text: &str) -> Result<()> {
-        let path_start = format!("\"{}/", self.secrets.display());
-        let mut parts = text.split(&path_start);
-        let mut own_text = parts.next().unwrap_or_default().to_owned();
-        for part in parts {
-            let (secret, rest) = part.split_once('"').context("a string without an end")?;
-            let copy = self.copy_secret(&self.secrets.join(secret))?;
-            own_text += &format!("\"{copy}\"{rest}");
-        }
-        self.write(name, own_text)
-    }
+/// The setting for an operators' port.
+fn admin_tls(files: &CertificateFiles) -> Result<toml::Value> {
+    let CertificateFiles { certificate_file, key_file, .. } = files.clone();
+    Ok(toml::Value::try_from(AdminTls::On { certificate_file, key_file })?)
 }
 
 /// Data that the configuration of several servers needs.
@@ -209,6 +155,22 @@ struct ConfigurationWriter<'a> {
 impl ConfigurationWriter<'_> {
     fn folder(&self, server: &str) -> Result<ServerFolder> {
         ServerFolder::create(self.home, self.layout, server)
+    }
+
+    /// Returns the certificate that these servers share. Health checks connect to loopback.
+    fn certificate(
+        &self,
+        name: &str,
+        role: Option<&CertificateRole>,
+        servers: &[Ipv4Addr],
+    ) -> Result<CertificateFiles> {
+        let addresses = servers.iter().chain([&Ipv4Addr::LOCALHOST]).map(|it| IpAddr::V4(*it));
+        let request = CertificateRequest::new(role, &addresses.collect::<Vec<_>>());
+        self.authority.ensure_requested(name, &request)
+    }
+
+    fn ca_file(&self) -> PathBuf {
+        self.authority.files("ca").ca_file
     }
 
     /// Writes the folders of PostgreSQL and its standby.
@@ -229,7 +191,9 @@ impl ConfigurationWriter<'_> {
         primary.write("database.sql", database)?;
         let private_network = region.private_network();
         let rules = postgres::access_rules(&["127.0.0.0/8", private_network.as_str()]);
+        let rules = rules.replace("host ", "hostssl ");
         let [first, second] = region.postgres();
+        let certificate = self.certificate(&name, None, &[first.address, second.address])?;
         for (server, partner) in [(&first, &second), (&second, &first)] {
             let folder = self.folder(&server.name)?;
             let settings = postgres::settings(&PostgresSpec {
@@ -241,6 +205,7 @@ impl ConfigurationWriter<'_> {
                 lifetime: ProcessLifetime::Detached,
             });
             folder.write("postgresql.conf", settings + REPLICATION_SETTINGS)?;
+            folder.copy_certificate(&certificate)?;
             folder.write("pg_hba.conf", &rules)?;
             folder.write("partner", partner.address.to_string())?;
             folder.write("standby-password", std::fs::read(&standby_file)?)?;
@@ -253,6 +218,7 @@ impl ConfigurationWriter<'_> {
     fn write_redis(&self, region: &FullRegion) -> Result<()> {
         let ([primary, replica], port) = (region.redis(), region.layout.redis().port());
         let (password_file, password) = server_password(self.home, &primary.name)?;
+        let tls = self.certificate(&primary.name, None, &[primary.address, replica.address])?;
         let replica_of = format!("replicaof {} {port}", primary.address);
         let servers = [
             (primary.clone(), replica.address, String::new()),
@@ -263,12 +229,18 @@ impl ConfigurationWriter<'_> {
             folder.write("password", std::fs::read(&password_file)?)?;
             // Joins wait for the replica, so its first copy begins at once.
             let no_delay = "repl-diskless-sync-delay 0".to_owned();
+            let inside = folder.copy_certificate(&tls)?.display();
+            let only_tls = format!(
+                "port 0\ntls-port {port}\ntls-replication yes\ntls-auth-clients no\n\
+                 tls-ca-cert-file {inside}/ca.pem\ntls-cert-file {inside}/server.pem\n\
+                 tls-key-file {inside}/server-key.pem"
+            );
             let spec = RedisSpec {
                 folder: folder.path.clone(),
                 address: self.layout.listen_address(address),
                 port,
                 password: password.clone(),
-                extra: vec![no_delay, format!("replica-announce-ip {address}"), role],
+                extra: vec![no_delay, only_tls, format!("replica-announce-ip {address}"), role],
                 lifetime: ProcessLifetime::Detached,
             };
             let data = if self.layout.has_containers() {
@@ -297,6 +269,7 @@ impl ConfigurationWriter<'_> {
             user: ROLE.to_owned(),
             database: ROLE.to_owned(),
             password_file: server_password(self.home, &format!("{name}-postgres"))?.0,
+            ca_file: Some(self.ca_file()),
         };
         let port = region.layout.redis().port();
         let [url, replica_url] =
@@ -305,6 +278,7 @@ impl ConfigurationWriter<'_> {
             url,
             replica_url: Some(replica_url),
             password_file: server_password(self.home, &format!("{name}-redis"))?.0,
+            ca_file: Some(self.ca_file()),
         };
         Ok((postgres, redis))
     }
@@ -319,7 +293,11 @@ impl ConfigurationWriter<'_> {
         let role = CertificateRole::Region(name.as_str().parse()?);
         let arbiter = ArbiterSection {
             urls: self.members.iter().map(|member| member.peer_url.clone()).collect(),
-            tls: self.authority.ensure_issued(name.as_str(), &role, &[])?,
+            tls: self.certificate(
+                name.as_str(),
+                Some(&role),
+                &region.nodes().map(|it| it.address),
+            )?,
             autonomy_ms: None,
         };
         for node in region.nodes() {
@@ -344,23 +322,19 @@ impl ConfigurationWriter<'_> {
             .text()?;
             let mut settings: toml::Table = text.parse()?;
             settings["public"]["base_url"] = format!("http://{}", region.shop()).into();
-            // The networks between containers do not leave this machine.
             let admin = settings["admin"].as_table_mut().context("`admin` is a table")?;
-            admin.insert("tls".to_owned(), "off".into());
+            admin.insert("tls".to_owned(), admin_tls(&arbiter.tls)?);
             folder.write_with_secrets("node.toml", &toml::to_string(&settings)?)?;
         }
         Ok(())
     }
 
     fn write_arbiter(&self, layout: &ArbiterLayout, id: u64) -> Result<()> {
-        let route = self.layout.route_to_arbiter(layout).ip();
-        // The health check connects to loopback.
-        let addresses = [layout.address.into(), route, Ipv4Addr::LOCALHOST.into()];
-        let tls = self.authority.ensure_issued(
-            &layout.name(),
-            &CertificateRole::Arbiter(id),
-            &addresses,
-        )?;
+        let IpAddr::V4(route) = self.layout.route_to_arbiter(layout).ip() else {
+            bail!("the address of {} is not IPv4", layout.name());
+        };
+        let role = CertificateRole::Arbiter(id);
+        let tls = self.certificate(&layout.name(), Some(&role), &[layout.address, route])?;
         let folder = self.folder(&layout.name())?;
         let listening = ArbiterLayout { id, address: self.layout.listen_address(layout.address) };
         let regions: Vec<RegionName> =
@@ -395,7 +369,7 @@ impl ConfigurationWriter<'_> {
             admin: region.admin(),
         };
         let regions: Vec<EdgeRegion> = self.regions.iter().map(region).collect();
-        EdgeConfig {
+        let text = EdgeConfig {
             dns: layout.dns(),
             admin: (self.layout.listen_address(layout.address), layout.admin().port()).into(),
             operator_token_file: &self.secrets.edge_token,
@@ -406,8 +380,13 @@ impl ConfigurationWriter<'_> {
             regions: &regions,
             check_every_ms: None,
         }
-        .text()
-        .map(|text| format!("admin_tls = \"off\"\n{text}"))
+        .text()?;
+        let mut settings: toml::Table = text.parse()?;
+        let certificate = self.certificate(&layout.edge, None, &[layout.address])?;
+        settings.insert("admin_tls".to_owned(), admin_tls(&certificate)?);
+        let health = BTreeMap::from([("ca_file", certificate.ca_file)]);
+        settings.insert("health".to_owned(), toml::Value::try_from(health)?);
+        Ok(toml::to_string(&settings)?.replace("status_url = \"http:", "status_url = \"https:"))
     }
 
     fn write_edge(&self, layout: &EdgeLayout) -> Result<()> {
@@ -460,6 +439,7 @@ impl ConfigurationWriter<'_> {
     fn write_prometheus(&self) -> Result<()> {
         let folder = self.folder("prometheus")?;
         folder.copy_secret(&self.secrets.reader_token)?;
+        folder.copy_secret(&self.ca_file())?;
         folder.write("alarms.yaml", include_str!("../../../monitoring/alarms.yaml"))?;
         folder.write("prometheus.yaml", include_str!("../../../docker/prometheus.yaml"))
     }
@@ -483,7 +463,7 @@ impl ConfigurationWriter<'_> {
             Ok(RegionAccess {
                 region: region.layout.region.clone(),
                 public: format!("http://{}", region.haproxy()),
-                admin: format!("http://{}", region.admin()),
+                admin: format!("https://{}", region.admin()),
                 position: Some(region.layout.position),
                 operator_token_file: secrets.of(&region.layout.region).operator_token,
                 door_token_file: secrets.door_token.clone(),
@@ -491,15 +471,17 @@ impl ConfigurationWriter<'_> {
                 postgres,
                 redis,
                 node_folder: PathBuf::new(),
+                admin_ca_file: Some(self.ca_file()),
             })
         };
         let edge = |layout: EdgeLayout| EdgeAccess {
             dns: layout.dns(),
-            admin: format!("http://{}", layout.admin()),
+            admin: format!("https://{}", layout.admin()),
             edge: layout.edge,
             zone: ZONE.to_owned(),
             operator_token_file: secrets.edge_token.clone(),
             folder: PathBuf::new(),
+            admin_ca_file: Some(self.ca_file()),
         };
         let role = CertificateRole::Operator("local".to_owned());
         let certificate = self.authority.ensure_issued("operator", &role, &[])?;

@@ -7,6 +7,7 @@
 pub mod configuration;
 pub mod layout;
 mod running;
+mod server_folder;
 mod server_runner;
 
 pub use running::FullCluster;

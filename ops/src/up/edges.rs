@@ -23,6 +23,7 @@ pub(super) async fn start_edge(
         zone: ZONE.to_owned(),
         operator_token_file: setup.secrets.edge_token.clone(),
         folder: setup.home.subfolder(&layout.edge),
+        admin_ca_file: None,
     };
     step(layout.edge.clone(), layout.dns(), launch_edge(setup, layout, &edge)).await?;
     Ok(edge)

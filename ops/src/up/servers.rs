@@ -63,6 +63,7 @@ pub(super) async fn start_region(
         postgres,
         redis,
         node_folder,
+        admin_ca_file: None,
     })
 }
 
@@ -125,6 +126,7 @@ async fn start_postgres(
             password_file,
             standby_host: None,
             superuser_password_file: Some(superuser_file),
+            ca_file: None,
         },
         WasRunning(was_running),
     ))
@@ -149,7 +151,10 @@ async fn start_redis(
     let (server, was_running) = LocalRedis::find_or_start(spec).await?;
     let url = server.url();
     server.leave_running();
-    Ok((RedisAccess { url, replica_url: None, password_file }, WasRunning(was_running)))
+    Ok((
+        RedisAccess { url, replica_url: None, password_file, ca_file: None },
+        WasRunning(was_running),
+    ))
 }
 
 async fn start_node(

@@ -5,7 +5,7 @@ use crate::cli::{CommandContext, CommandFailure};
 use crate::output;
 use anyhow::Result;
 use arbiter_api::checks::OperatorCheck;
-use harness::cluster::{ClusterFile, client};
+use harness::cluster::ClusterFile;
 use region_api::ConcertName;
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -57,7 +57,7 @@ pub async fn audit_cluster(
     records: Vec<PathBuf>,
 ) -> Result<AuditVerdict> {
     let sources = AuditSources::of(cluster, concert, records)?;
-    super::audit_until_settled(&client::http()?, &sources).await
+    super::audit_until_settled(&cluster.http()?, &sources).await
 }
 
 /// Columns of ticket numbers, after those that name the tier and region.

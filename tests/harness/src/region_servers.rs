@@ -70,6 +70,7 @@ pub(super) async fn start_postgres(
             password_file,
             standby_host: None,
             superuser_password_file: None,
+            ca_file: None,
         },
     ))
 }
@@ -83,7 +84,7 @@ pub(super) async fn start_redis(
     let password_file = home.secrets().join(format!("{name}-password"));
     write_once(&password_file, server.password())?;
     let url = server.url();
-    Ok((server, RedisAccess { url, replica_url: None, password_file }))
+    Ok((server, RedisAccess { url, replica_url: None, password_file, ca_file: None }))
 }
 
 /// Address at which a node receives webhooks.

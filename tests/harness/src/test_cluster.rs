@@ -393,6 +393,7 @@ impl TestCluster {
             postgres: region.postgres_access.clone(),
             redis: region.redis_access.clone(),
             node_folder: region.node.folder().to_owned(),
+            admin_ca_file: None,
         };
         ClusterFile {
             regions: self.regions.iter().map(region).collect(),

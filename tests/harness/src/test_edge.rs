@@ -80,6 +80,7 @@ impl TestEdge {
             zone: spec.zone.to_owned(),
             operator_token_file: spec.secrets.edge_token.clone(),
             folder: folder.path().to_owned(),
+            admin_ca_file: None,
         };
         let mut node = Self { edge, started, _folder: folder };
         node.wait_until_ready().await?;

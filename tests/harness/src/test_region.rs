@@ -210,6 +210,7 @@ impl TestRegion {
             postgres: self.postgres_access.clone(),
             redis: self.redis_access.clone(),
             node_folder: node.folder().to_owned(),
+            admin_ca_file: None,
         }
     }
 

@@ -22,4 +22,5 @@ mod stolen_node;
 mod support;
 mod takeover;
 mod ticket_moves;
+mod wal_archive;
 mod write_off;

@@ -9,10 +9,12 @@ use std::time::Duration;
 use tests::wait_until;
 use tokio::sync::oneshot;
 
-const GUIDE: &str = include_str!("../../../ops/README.md");
+pub(crate) const GUIDE: &str = include_str!("../../../ops/README.md");
+/// The section that `wal_archive` runs.
+pub(crate) const ARCHIVE: &str = "Archive of the log";
 
 /// The shell commands of each section that has some, by its heading.
-fn commands_by_section() -> BTreeMap<&'static str, String> {
+pub(crate) fn commands_by_section() -> BTreeMap<&'static str, String> {
     let section = |text: &'static str| {
         let blocks = text.split("```sh\n").skip(1).map(|rest| rest.split("```").next().unwrap());
         (text.lines().next().unwrap(), blocks.collect::<String>())
@@ -109,8 +111,10 @@ impl GuideReader {
         cluster.start("east-redis").await.unwrap();
         cluster.wait_until_ready("east-redis").await.unwrap();
         let url = &cluster.description.regions[0].redis.url;
-        let keys =
-            format!("REDISCLI_AUTH=$(cat secrets/east-redis-password) redis-cli -u {url} keys '*'");
+        let keys = format!(
+            "REDISCLI_AUTH=$(cat secrets/east-redis-password) \
+             redis-cli --tls --cacert secrets/tls/ca.pem -u {url} keys '*'"
+        );
         let keys = cluster.run_as_operator(&keys).await.unwrap();
         assert!(keys.contains("bq{") && !keys.contains("promotions"), "{keys}");
         cluster.start_missing().await.unwrap();
@@ -152,7 +156,7 @@ async fn the_commands_of_the_guide_work_and_lose_nothing() {
     assert!(reader.follow("The day after").await.contains("the books are correct"));
     reader.assert_restored_postgres_halts().await;
 
-    assert_eq!(reader.unread, ["Drills"].into());
+    assert_eq!(reader.unread, [ARCHIVE, "Drills"].into());
     let syntax_only = commands_by_section()["Drills"].replace('\n', " --help\n");
     reader.cluster.run_as_operator(&syntax_only).await.unwrap();
 }

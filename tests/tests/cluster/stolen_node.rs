@@ -77,13 +77,37 @@ impl Theft {
         for file in [arbiter_token, &cluster.edges[0].operator_token_file] {
             assert!(!self.stolen_tokens().contains(&read_secret(file).unwrap()), "{file:?}");
         }
-        let admin = address(&cluster.regions[0].admin);
-        let resume =
-            async |token: String| call(admin, &token, "POST", "/v1/resume", &Value::Null).await;
-        assert_eq!(resume(self.secret("east", "operator-token")).await.status, 200);
+        let (http, url) = (cluster.http().unwrap(), &cluster.regions[0].admin);
+        let resume = async |token: String| {
+            let request = http.post(format!("{url}/v1/resume")).bearer_auth(token);
+            request.send().await.unwrap().status().as_u16()
+        };
+        assert_eq!(resume(self.secret("east", "operator-token")).await, 200);
         for token in self.stolen_tokens() {
-            let answer = resume(token).await;
-            assert!(matches!(answer.status, 401 | 403), "{}", answer.text());
+            let status = resume(token).await;
+            assert!(matches!(status, 401 | 403), "{status}");
+        }
+    }
+
+    /// Operators' ports, PostgreSQL and Redis refuse clear text, also with the right password.
+    async fn connect_without_tls(&self) {
+        let cluster = &self.cluster.description;
+        for url in [&cluster.regions[0].admin, &cluster.edges[0].admin] {
+            let get = async |url| cluster.http().unwrap().get(url).send().await;
+            get(format!("{url}/healthz")).await.unwrap();
+            get(format!("{url}/healthz").replace("https:", "http:")).await.unwrap_err();
+        }
+        for (server, setting) in [("postgres", "PostgreSQL"), ("redis", "Redis")] {
+            let mut plain = serde_json::to_value(cluster).unwrap();
+            plain["regions"][0][server]["ca_file"] = Value::Null;
+            let home = self.cluster.operator_folder().join(server);
+            std::fs::create_dir(&home).unwrap();
+            std::fs::write(home.join("cluster.json"), plain.to_string()).unwrap();
+            let show = format!("cargo ops --home {server} region servers east || true");
+            let shown = self.cluster.run_as_operator(&show).await.unwrap();
+            let mut lines = shown.lines().filter(|line| line.contains("confirms each write"));
+            assert!(lines.next().is_some_and(|line| !line.contains(setting)), "{shown}");
+            assert_eq!(lines.next(), None, "{shown}");
         }
     }
 
@@ -174,6 +198,9 @@ impl Theft {
         wait_until("all arbiters refuse the thief", async || refusals(&thief).await == 3).await;
         self.cluster.write_configuration().unwrap();
         assert_eq!(refusals(&client()).await, 0, "the replacement is refused");
+        let again = "cargo ops certificate revoke --file secrets/tls/revoked/west-* --yes 2>&1";
+        let again = self.cluster.run_as_operator(again).await.unwrap();
+        assert!(again.contains("revoked before"), "{again}");
     }
 }
 
@@ -203,6 +230,7 @@ async fn the_secrets_of_one_region_give_no_rights_of_another_one() {
     let ticket = buyer.call("GET", &path, &Value::Null).await.json();
     theft.act_as_issuer(ticket["code"].as_str().unwrap()).await;
     theft.act_as_operator().await;
+    theft.connect_without_tls().await;
     theft.revoke_west(&buyer, &reservation).await;
     theft.revoke_certificate_of_west().await;
 }

@@ -5,9 +5,11 @@ use super::{ClusterError, RegionAccess};
 use anyhow::{Result, anyhow};
 use common::errors::root_cause;
 use common::server::install_crypto_provider;
+use common::tls::read_certificates;
 use region_api::{Problem, RegionName};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
+use std::path::PathBuf;
 use std::time::Duration;
 
 /// Time limit for an answer to an operator.
@@ -15,8 +17,22 @@ const TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Creates a client for operators' requests.
 pub fn http() -> Result<reqwest::Client> {
+    http_trusting([])
+}
+
+/// Like [`http`], but also trusts the authorities in these files.
+pub fn http_trusting<'a>(
+    ca_files: impl IntoIterator<Item = &'a PathBuf>,
+) -> Result<reqwest::Client> {
     install_crypto_provider();
+    let mut authorities = Vec::new();
+    for file in ca_files {
+        for certificate in read_certificates("admin_ca_file", file)? {
+            authorities.push(reqwest::Certificate::from_der(&certificate)?);
+        }
+    }
     Ok(reqwest::Client::builder()
+        .tls_certs_merge(authorities)
         .timeout(TIMEOUT)
         .connect_timeout(Duration::from_secs(2))
         .build()?)
@@ -51,7 +67,7 @@ pub struct AdminClient {
 impl AdminClient {
     /// Creates a client that authenticates with the region's operator token.
     pub fn of(region: &RegionAccess) -> Result<Self> {
-        Ok(Self { http: http()?, access: AdminAccess::of(region)? })
+        Ok(Self { http: http_trusting(&region.admin_ca_file)?, access: AdminAccess::of(region)? })
     }
 
     /// Sends `GET`.

@@ -21,6 +21,7 @@ use home::ClusterHome;
 use region_api::RegionName;
 use secrets::SecretFiles;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 use std::net::{Ipv4Addr, SocketAddr};
 use std::path::PathBuf;
 
@@ -74,6 +75,8 @@ pub struct RegionAccess {
     pub public: String,
     /// Base URL for operators.
     pub admin: String,
+    /// Authority of the certificate at `admin`, if that is not a public one.
+    pub admin_ca_file: Option<PathBuf>,
     /// Location for the choice by distance: latitude and longitude in degrees.
     #[serde(default)]
     pub position: Option<[f64; 2]>,
@@ -100,6 +103,8 @@ pub struct EdgeAccess {
     pub dns: SocketAddr,
     /// Base URL for operators.
     pub admin: String,
+    /// Authority of the certificate at `admin`, if that is not a public one.
+    pub admin_ca_file: Option<PathBuf>,
     /// DNS zone. Buyers resolve its own name.
     pub zone: String,
     /// File with the operators' bearer token.
@@ -140,6 +145,8 @@ pub struct PostgresAccess {
     pub standby_host: Option<Ipv4Addr>,
     /// File with the password of the role `postgres`, for failovers and backups.
     pub superuser_password_file: Option<PathBuf>,
+    /// Authority of the servers' certificates. With it, all connections use TLS.
+    pub ca_file: Option<PathBuf>,
 }
 
 /// Connection data of a region's Redis.
@@ -151,6 +158,8 @@ pub struct RedisAccess {
     pub replica_url: Option<String>,
     /// File with the password.
     pub password_file: PathBuf,
+    /// Authority of the servers' certificates. With it, all connections use TLS.
+    pub ca_file: Option<PathBuf>,
 }
 
 /// The sandbox payment provider in `cluster.json`.
@@ -200,6 +209,13 @@ impl ClusterFile {
         std::fs::write(&new, serde_json::to_string_pretty(self)? + "\n")
             .and_then(|()| std::fs::rename(&new, &file))
             .with_context(|| format!("writing {}", file.display()))
+    }
+
+    /// Creates a client for the operators' ports of all regions and edges.
+    pub fn http(&self) -> Result<reqwest::Client> {
+        let regions = self.regions.iter().flat_map(|region| &region.admin_ca_file);
+        let edges = self.edges.iter().flat_map(|edge| &edge.admin_ca_file);
+        client::http_trusting(regions.chain(edges).collect::<BTreeSet<_>>())
     }
 
     /// Returns a region by name, or the first one.

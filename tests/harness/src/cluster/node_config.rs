@@ -113,6 +113,8 @@ struct PostgresSection<'a> {
     user: &'a str,
     database: &'a str,
     password_file: &'a Path,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    ca_file: Option<&'a Path>,
 }
 
 #[derive(Serialize)]
@@ -120,6 +122,8 @@ struct RedisSection<'a> {
     urls: Vec<&'a String>,
     wait_replicas: u32,
     password_file: &'a Path,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    ca_file: Option<&'a Path>,
 }
 
 #[derive(Serialize)]
@@ -168,11 +172,13 @@ impl NodeConfig<'_> {
                 user: &postgres.user,
                 database: &postgres.database,
                 password_file: &postgres.password_file,
+                ca_file: postgres.ca_file.as_deref(),
             },
             redis: RedisSection {
                 urls: std::iter::once(&redis.url).chain(&redis.replica_url).collect(),
                 wait_replicas: redis.replica_url.is_some().into(),
                 password_file: &redis.password_file,
+                ca_file: redis.ca_file.as_deref(),
             },
             keys: KeysSection { ring_file: &own.ring },
             payments: PaymentsSection {

@@ -31,6 +31,9 @@ use std::time::{Duration, Instant};
 /// Error while starting, finding or stopping a local server.
 #[derive(Debug, thiserror::Error)]
 pub enum LocalServerError {
+    /// The file with the authority of a server cannot be used.
+    #[error(transparent)]
+    Authority(#[from] common::config::ConfigError),
     /// A required program is not installed.
     #[error(
         "{program} is not installed: install it with `{install}`, or run `cargo ops up`, which \

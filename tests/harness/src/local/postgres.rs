@@ -6,11 +6,14 @@
 use super::process::{self, LaunchSpec, ProcessLifetime, ProcessRecord, StartedProcess};
 use super::user::ServerUser;
 use super::{LocalServerError, TemporaryFolder, create_server_folder};
+use common::tls::{client_config, read_authority};
 use nix::sys::signal::Signal;
 use std::ffi::OsString;
 use std::net::Ipv4Addr;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
+use tokio_postgres::config::SslMode;
+use tokio_postgres_rustls::MakeRustlsConnect;
 
 /// Oldest supported version.
 const VERSION_MIN: u32 = 15;
@@ -67,6 +70,8 @@ pub struct DatabaseAddress {
     pub password: String,
     /// Database name.
     pub database: String,
+    /// Authority of the server's certificate. With it, connections without TLS are refused.
+    pub ca_file: Option<PathBuf>,
 }
 
 impl DatabaseAddress {
@@ -84,13 +89,21 @@ impl DatabaseAddress {
 
     /// Opens a connection. Its task ends when the client is dropped.
     pub async fn connect(&self) -> Result<tokio_postgres::Client, LocalServerError> {
-        let (client, connection) = self.config().connect(tokio_postgres::NoTls).await?;
-        tokio::spawn(async move {
-            if let Err(error) = connection.await {
-                tracing::debug!(%error, "postgres.connection_ended");
-            }
-        });
+        let Some(ca_file) = &self.ca_file else {
+            let (client, connection) = self.config().connect(tokio_postgres::NoTls).await?;
+            tokio::spawn(run_connection(connection));
+            return Ok(client);
+        };
+        let tls = MakeRustlsConnect::new(client_config(read_authority("ca_file", ca_file)?));
+        let (client, connection) = self.config().ssl_mode(SslMode::Require).connect(tls).await?;
+        tokio::spawn(run_connection(connection));
         Ok(client)
+    }
+}
+
+async fn run_connection(connection: impl Future<Output = Result<(), tokio_postgres::Error>>) {
+    if let Err(error) = connection.await {
+        tracing::debug!(%error, "postgres.connection_ended");
     }
 }
 
@@ -194,6 +207,7 @@ impl LocalPostgres {
             user: "postgres".to_owned(),
             password: self.spec.password.clone(),
             database: database.to_owned(),
+            ca_file: None,
         }
     }
 
@@ -232,6 +246,7 @@ impl LocalPostgres {
             user,
             password,
             database,
+            ca_file: None,
         })
     }
 

@@ -213,6 +213,7 @@ async fn create_database(template: &str) -> Result<TestDatabase, LocalServerErro
         user: ROLE.to_owned(),
         password: shared.role_password.clone(),
         database: name.clone(),
+        ca_file: None,
     };
     Ok(TestDatabase { address, superuser: shared.superuser(&name) })
 }
@@ -242,6 +243,7 @@ where
         user: ROLE.to_owned(),
         password: shared.role_password.clone(),
         database: template.to_owned(),
+        ca_file: None,
     };
     fill(address).await.map_err(|error| LocalServerError::Template {
         template: template.to_owned(),
@@ -266,6 +268,7 @@ impl SharedPostgres {
             user: "postgres".to_owned(),
             password: self.superuser_password.clone(),
             database: database.to_owned(),
+            ca_file: None,
         }
     }
 }

@@ -1,0 +1,48 @@
+//! Installs the Debian packages in a container, as `packages/README.md` describes it. The checks
+//! are in `install-packages.sh`. systemd does not run there, so no service is started.
+
+use harness::program;
+use std::fs::File;
+use std::process::Command;
+
+/// Debian with the packages that ours depend on. It is built once, and stays.
+const IMAGE: &str = "boxoffice-package-test";
+const DEPENDENCIES: &str = "ca-certificates,systemd,tzdata";
+
+/// Makes the packages, keys and certificates on the operator's machine, and packs them into one
+/// archive. The Docker daemon need not see this machine's files.
+const PREPARE: &str = r#"
+    DPKG_DEB_COMPRESSOR_TYPE=none "$OPS" package --programs "$(dirname "$OPS")" --output .
+    "$OPS" keys --master master-keys.json create east west
+    "$OPS" certificate --authority tls issue east --role boxoffice://region/east
+    "$OPS" certificate --authority tls issue arbiter-1 --role boxoffice://arbiter/1
+    "$OPS" certificate --authority tls issue edge-1 --address 10.0.8.1
+    tar -cf files.tar --remove-files *.deb *.sh east-key-ring.json tls"#;
+
+fn run(command: &mut Command) -> String {
+    let output = command.output().unwrap();
+    let [text, errors] = [&output.stdout, &output.stderr].map(|it| String::from_utf8_lossy(it));
+    assert!(output.status.success(), "{text}{errors}");
+    text.into_owned()
+}
+
+/// Runs only where Docker answers.
+#[test]
+fn the_packages_install_and_their_services_accept_the_example_configurations() {
+    if !Command::new("docker").arg("info").output().is_ok_and(|info| info.status.success()) {
+        return;
+    }
+    ops::docker::ensure_debian_image(IMAGE, DEPENDENCIES).unwrap();
+    let folder = tempfile::tempdir().unwrap();
+    let checks = include_str!("install-packages.sh");
+    std::fs::write(folder.path().join("install-packages.sh"), checks).unwrap();
+    let mut prepare = Command::new("sh");
+    run(prepare.args(["-euc", PREPARE]).env("OPS", program("ops").unwrap()).current_dir(&folder));
+
+    // The container ends and is removed also if this test is killed.
+    let mut install = Command::new("docker");
+    install.args(["run", "--rm", "--interactive", "--network=none", "--workdir=/root", IMAGE]);
+    install.args(["timeout", "240", "sh", "-euc", "tar -x; sh -eux install-packages.sh"]);
+    let output = run(install.stdin(File::open(folder.path().join("files.tar")).unwrap()));
+    assert_eq!(output.lines().filter(|line| line.starts_with("checked ")).count(), 3, "{output}");
+}
