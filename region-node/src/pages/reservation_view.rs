@@ -202,7 +202,10 @@ fn wish(request: &PageRequest<'_>, facts: &ReservationFacts<'_>) -> Vec<WishRow>
             _ => language.fill("or-tier", [("tier", tier.title.as_str().into())]),
         };
         let price = tier.price.times(facts.reservation.quantity).unwrap_or(tier.price);
-        let left = tickets_left(language, tier.availability);
+        let left = match facts.concert.state {
+            ConcertState::Cancelled => HtmlText::escape(""),
+            _ => tickets_left(language, tier.availability),
+        };
         WishRow { title, price: language.money(price), left }
     };
     facts.wished.iter().enumerate().map(row).collect()

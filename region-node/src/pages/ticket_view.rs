@@ -101,6 +101,7 @@ pub(super) fn render_tickets(
         concert: ConcertFacts::new(request, order.concert),
         how_to_use: match is_cancelled {
             true => language.say("concert-cancelled-why"),
+            false if kept == 0 => language.say("ticket-void"),
             false => language.fill("sold-how", [("quantity", kept.into())]),
         },
         tickets: tickets
