@@ -454,6 +454,24 @@ pub async fn cancel(db: &Db, concert: &ConcertName, operator: &str) -> Result<Co
     change_sale(db, concert, operator, "cancel concert", "cancelled_at IS NULL", set, &[]).await
 }
 
+/// Takes from a definition what still matters after the sale: title, venue, start, and whether
+/// tickets can be returned. Idempotent.
+pub async fn set_details(
+    db: &Db,
+    concert: &ConcertName,
+    definition: &ConcertDefinition,
+    operator: &str,
+) -> Result<ConcertRow, DbError> {
+    let only_if = "(title, venue, starts_at, refundable)
+                   IS DISTINCT FROM ($2::text, $3::text, $4::timestamptz, $5::boolean)";
+    let set = "(title, venue, starts_at, refundable)
+               = ($2::text, $3::text, $4::timestamptz, $5::boolean)";
+    let ConcertDefinition { title, venue, starts_at, refundable, .. } = definition;
+    let starts_at = starts_at.map(Timestamp::to_datetime);
+    let values: [&(dyn ToSql + Sync); 4] = [title, venue, &starts_at, refundable];
+    change_sale(db, concert, operator, "put concert", only_if, set, &values).await
+}
+
 /// Sets or removes the message to everybody who waits. Idempotent.
 pub async fn set_notice(
     db: &Db,

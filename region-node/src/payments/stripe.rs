@@ -140,6 +140,12 @@ struct RefundResponse {
     metadata: Option<BTreeMap<String, String>>,
 }
 
+impl RefundResponse {
+    fn has_failed(&self) -> bool {
+        matches!(self.status.as_deref(), Some("failed" | "canceled"))
+    }
+}
+
 #[derive(Deserialize)]
 struct RefundListResponse {
     data: Vec<RefundResponse>,
@@ -297,7 +303,12 @@ impl StripeClient {
         form.extend(amount.as_deref().map(|amount| ("amount", amount)));
         let request = self.client.post(self.url(&["refunds"])?);
         let request = request.header("idempotency-key", &new.idempotency_key).form(&form);
-        Ok(self.send::<RefundResponse>(request).await?.id)
+        let refund: RefundResponse = self.send(request).await?;
+        if refund.has_failed() {
+            let message = format!("{} has not returned the money", refund.id);
+            return Err(ProviderError::Refused { code: "refund_failed".to_owned(), message });
+        }
+        Ok(refund.id)
     }
 
     /// Looks for the refund that this request has made earlier. Returns the provider's id of it.
@@ -307,8 +318,7 @@ impl StripeClient {
         let RefundListResponse { data } = self.send(request).await?;
         let is_wanted = |refund: &RefundResponse| {
             let key = refund.metadata.as_ref().and_then(|metadata| metadata.get("refund"));
-            key == Some(&new.idempotency_key)
-                && !matches!(refund.status.as_deref(), Some("failed" | "canceled"))
+            key == Some(&new.idempotency_key) && !refund.has_failed()
         };
         Ok(data.into_iter().find(is_wanted).map(|refund| refund.id))
     }

@@ -111,6 +111,8 @@ async fn apply_order(
         definition.concert = Some(concert.clone());
         definition.weights = None;
         concerts::define(&services.db, concert, &definition, shards, CHANGED_BY).await?;
+    } else {
+        concerts::set_details(&services.db, concert, &order.definition, CHANGED_BY).await?;
     }
     if order.paused != is_paused && !is_over {
         concerts::set_sale_paused(&services.db, concert, order.paused, CHANGED_BY).await?;

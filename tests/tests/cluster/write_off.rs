@@ -189,6 +189,11 @@ async fn a_cancelled_concert_is_refunded_by_the_backup_region_after_a_write_off(
         west.query_opt("SELECT FROM concert WHERE closed_at IS NULL", &[]).await.unwrap().is_none()
     })
     .await;
+    let change = ["concert", "create", "far", "--refundable", "--hold", "1m"].as_slice();
+    let tiers = ["--tier", "A=100@1000EUR", "--tier", "B=100@1000EUR"];
+    let opens = ["--opens", "2020-01-01T00:00:00Z"];
+    let changed = run_ops_json(test_cluster, &[change, &tiers, &opens].concat()).await;
+    assert_eq!([&changed["state"], &changed["refundable"]], [&json!("closed"), &json!(true)]);
     assert_eq!(run_ops_json(test_cluster, &["concert", "reopen", "far"]).await["state"], "open");
     let noticed = run_ops_json(test_cluster, &["concert", "notice", "far", "Open again"]).await;
     assert_eq!(noticed["notice"], "Open again");

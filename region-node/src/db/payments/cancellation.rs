@@ -94,7 +94,8 @@ FROM concert WHERE concert_id = $1";
     REFUND_TOTALS finds ["refund_concert(concert_id)"] = "
 SELECT currency, count(done_at) FILTER (WHERE reason = 'concert_cancelled') AS orders,
        count(done_at) FILTER (WHERE reason <> 'concert_cancelled') AS other_refunds,
-       coalesce(sum(amount) FILTER (WHERE done_at IS NOT NULL), 0)::bigint AS refunded_amount,
+       coalesce(sum(amount) FILTER (WHERE provider_refund IS NOT NULL), 0)::bigint
+           AS refunded_amount,
        count(*) FILTER (WHERE done_at IS NULL) AS open,
        count(*) FILTER (WHERE done_at IS NULL AND disputed) AS disputed,
        coalesce(sum(amount) FILTER (WHERE done_at IS NULL), 0)::bigint AS open_amount
