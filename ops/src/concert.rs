@@ -348,11 +348,16 @@ fn matches_definition(shown: &Concert, definition: &ConcertDefinition) -> bool {
     let tier = |(shown, defined): (&region_api::wire::ConcertTier, &TierDefinition)| {
         shown.tier == defined.tier && shown.price == defined.price
     };
-    shown.title == definition.title
+    let has_details = shown.title == definition.title
         && shown.venue == definition.venue
+        && (shown.starts_at, shown.refundable) == (definition.starts_at, definition.refundable);
+    // A sale that is over takes nothing else from a definition.
+    if matches!(shown.state, ConcertState::Closed | ConcertState::Cancelled) {
+        return has_details;
+    }
+    has_details
         && shown.sale_opens_at == definition.sale_opens_at
         && shown.sale_closes_at == definition.sale_ends_at()
-        && shown.refundable == definition.refundable
         && shown.hold_ms == definition.hold_ms
         && (shown.max_per_order, shown.max_per_person)
             == (definition.max_per_order, definition.max_per_person)
