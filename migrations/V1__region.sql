@@ -7,11 +7,11 @@
 --     Lock order: region, concert_lock, reservation, quota.
 --   * The constraints of `quota` prevent an oversell even if the program is wrong. Its counters
 --     never decrease.
---   * `ledger` is append-only. A transaction that moves tickets inserts their row here.
+--   * `ledger` is append-only until a concert is archived. A transaction that moves tickets inserts their row here.
 --
 -- Every statement of a sale finds its rows by one index, whatever the statistics say; see
 -- `region-node/src/db/mod.rs`. Tables that grow with the number of buyers have no foreign keys to
--- concerts and tiers: each would cost a look-up and a row lock per row, and neither is ever deleted.
+-- concerts and tiers: each would cost a look-up and a row lock per row, and both outlast those rows.
 
 CREATE TYPE reservation_state AS ENUM (
     'held',        -- tickets are on hold until `hold_expires_at`
@@ -89,6 +89,13 @@ CREATE TABLE concert (
     notice           text,                    -- message to everybody who waits
     refundable       boolean NOT NULL DEFAULT false,  -- whether buyers may return tickets
     sale_paused      boolean NOT NULL DEFAULT false,  -- nobody gets tickets on hold, all keep their places
+    settling_since   timestamptz,             -- from then on it cannot be reopened or changed
+    settled_at       timestamptz,             -- its books agreed with the payment provider
+    archived_at      timestamptz,             -- its books are in a file, and this row is their summary
+    archive_sha256   text,                    -- of that file
+    tickets_sold     bigint,                  -- in this region, until it was archived
+    tickets_refunded bigint,
+    deleted_at       timestamptz,             -- when its other rows were gone, but for `archived_payment`
     hold_ms          bigint NOT NULL CHECK (hold_ms BETWEEN 1000 AND 86400000),
     max_per_order    smallint NOT NULL CHECK (max_per_order BETWEEN 1 AND 100),
     max_per_person   smallint NOT NULL CHECK (max_per_person BETWEEN 1 AND 1000),
@@ -109,6 +116,8 @@ CREATE INDEX concert_with_queue ON concert (concert_id) WHERE has_queue;
 -- The orders of lists. Concerts without a date are last.
 CREATE INDEX concert_by_opening ON concert (sale_opens_at, concert);
 CREATE INDEX concert_by_date ON concert (coalesce(starts_at, '9999-01-01 00:00+00'), concert);
+CREATE INDEX concert_to_delete ON concert (archived_at) WHERE archived_at IS NOT NULL AND deleted_at IS NULL;
+CREATE INDEX concert_deleted ON concert (deleted_at) WHERE deleted_at IS NOT NULL;
 
 -- Price categories.
 CREATE TABLE tier (
@@ -304,6 +313,8 @@ CREATE TABLE ledger (
     entry      bigint,                         -- of the reservation; NULL for grant and return
     tickets    integer NOT NULL CHECK (tickets > 0),
     at         timestamptz NOT NULL DEFAULT now(),
+    -- For audits and for the deletion of archived concerts. A sale only appends to its own last page.
+    CONSTRAINT ledger_concert UNIQUE (concert_id, ledger_id),
     CHECK ((kind = 'sell') = (commit_seq IS NULL)),
     CHECK ((kind IN ('grant', 'return')) = (entry IS NULL))
 );
@@ -313,23 +324,39 @@ CREATE FUNCTION append_only() RETURNS trigger LANGUAGE plpgsql AS $$
 BEGIN
     RAISE EXCEPTION '% is append-only', TG_TABLE_NAME USING ERRCODE = 'restrict_violation';
 END $$;
-CREATE TRIGGER ledger_append_only BEFORE UPDATE OR DELETE OR TRUNCATE ON ledger
+CREATE TRIGGER ledger_append_only BEFORE UPDATE OR TRUNCATE ON ledger
     FOR EACH STATEMENT EXECUTE FUNCTION append_only();
+
+CREATE FUNCTION deleted_only_if_archived() RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN
+    IF EXISTS (
+        SELECT FROM deleted d
+        WHERE (SELECT archived_at FROM concert c WHERE c.concert_id = d.concert_id) IS NULL
+    ) THEN
+        RAISE EXCEPTION '% is append-only', TG_TABLE_NAME USING ERRCODE = 'restrict_violation';
+    END IF;
+    RETURN NULL;
+END $$;
+CREATE TRIGGER ledger_deleted_only_if_archived AFTER DELETE ON ledger REFERENCING OLD TABLE AS deleted
+    FOR EACH STATEMENT EXECUTE FUNCTION deleted_only_if_archived();
 
 -- Sales that are not yet counted in `quota.sold`, so that payments need no concert lock.
 CREATE TABLE sale_to_roll_up (
-    ledger_id  bigint NOT NULL REFERENCES ledger,
+    ledger_id  bigint NOT NULL,
     concert_id integer NOT NULL,
     tier       smallint NOT NULL,
     tickets    integer NOT NULL CHECK (tickets > 0),
-    PRIMARY KEY (concert_id, ledger_id)
+    PRIMARY KEY (concert_id, ledger_id),
+    FOREIGN KEY (concert_id, ledger_id) REFERENCES ledger (concert_id, ledger_id)
 );
 
 -- Sales that are counted in `quota.sold`, each with the commit sequence of the transaction that did it.
 CREATE TABLE sales_rollup (
-    ledger_id  bigint PRIMARY KEY REFERENCES ledger,
+    ledger_id  bigint NOT NULL,
     concert_id integer NOT NULL,
-    commit_seq bigint NOT NULL
+    commit_seq bigint NOT NULL,
+    PRIMARY KEY (concert_id, ledger_id),
+    FOREIGN KEY (concert_id, ledger_id) REFERENCES ledger (concert_id, ledger_id)
 );
 
 -- Final states of reservations that still have to be sent to Redis, so that the buyer may join again.
@@ -395,6 +422,20 @@ CREATE TRIGGER payment_check_now AFTER UPDATE OF state ON reservation
     WHEN (NEW.intent IS NOT NULL AND NEW.state NOT IN ('held', 'expiring')
           AND (NEW.state <> 'sold' OR NEW.intent IS DISTINCT FROM OLD.intent))
     EXECUTE FUNCTION payment_check_now();
+
+-- Payments for archived concerts, for disputes. Deleted after 18 months.
+CREATE TABLE archived_payment (
+    intent      text PRIMARY KEY,
+    concert_id  integer NOT NULL,
+    region      text NOT NULL,                 -- sold the order
+    entry       bigint NOT NULL,               -- of the order, in that region
+    amount      bigint NOT NULL,
+    currency    text NOT NULL,
+    status      text NOT NULL,                 -- as in `payment`; `copied`: known from another region's ticket
+    late_events jsonb NOT NULL DEFAULT '[]',   -- kind and time of the webhooks since
+    archived_at timestamptz NOT NULL DEFAULT now()
+);
+CREATE INDEX archived_payment_age ON archived_payment (archived_at);
 
 -- Webhooks of the payment provider. They are stored first and applied afterwards.
 CREATE TABLE webhook_event (
@@ -487,6 +528,12 @@ CREATE TABLE contact (
 );
 -- Operators find a buyer's orders by the address.
 CREATE INDEX contact_email ON contact (lower(email));
+
+-- Archives have a buyer only as a hash under this salt. Deleted when the buyer is to be forgotten.
+CREATE TABLE person_salt (
+    user_hash uuid PRIMARY KEY,
+    salt      uuid NOT NULL                    -- 16 random bytes; the same in all regions
+);
 
 -- Messages about orders: mails to buyers, and webhooks to the seller's own system. The transaction that
 -- holds, sells, refunds or checks tickets stores them, and a node sends them until they are delivered or

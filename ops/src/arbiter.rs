@@ -4,11 +4,9 @@ use crate::cli::{CommandContext, CommandFailure};
 use crate::confirmation::Confirmation;
 use crate::output;
 use crate::region::RECOVER;
-use crate::verify;
 use anyhow::{Context as _, Result};
-use arbiter_api::{
-    AddMemberRequest, ClusterView, CommandReply, CommittedLogPage, MemberRole, TransferRequest,
-};
+use arbiter_api::audit::{OperatorAction, OperatorActionPage};
+use arbiter_api::{AddMemberRequest, ClusterView, CommandReply, MemberRole, TransferRequest};
 use clap::Subcommand;
 use harness::cluster::arbiter_client::ArbiterClient;
 use harness::cluster::{ArbiterAccess, ClusterFile};
@@ -55,6 +53,9 @@ enum ArbiterSubcommand {
         /// Number of commands to list, the latest ones
         #[arg(long, default_value_t = 50)]
         last: usize,
+        /// Only commands that contain this text, such as the name of a concert or an operator
+        #[arg(long, default_value = "", hide_default_value = true, value_name = "TEXT")]
+        search: String,
     },
     /// Save the state of the arbiters to a file
     Backup {
@@ -118,7 +119,7 @@ pub async fn run(context: &CommandContext, args: ArbiterArgs) -> Result<()> {
                 arbiters.post("/v1/cluster/transfer", &TransferRequest { to }).await?;
             output::print_command_reply(context, &reply)
         }
-        ArbiterSubcommand::Audit { last } => audit(context, &arbiters, last).await,
+        ArbiterSubcommand::Audit { last, search } => audit(context, &arbiters, last, &search).await,
         ArbiterSubcommand::Backup { out } => backup(context, &arbiters, out).await,
     }
 }
@@ -296,50 +297,41 @@ fn print_cluster(view: &ClusterView) {
     }
 }
 
-/// An operator's command in `arbiter audit`.
-#[derive(Serialize)]
-struct AuditedOrder {
-    index: u64,
-    at: region_api::Timestamp,
-    who: String,
-    order: serde_json::Value,
-}
-
-/// First entry of a complete log. The entry before it is the initial state of the first members.
-const FIRST_ENTRY: u64 = verify::arbiter_log::INITIAL_INDEX + 1;
-
-/// Lists operators' commands from the leader's log, the oldest first. Refused commands are
-/// included.
-async fn audit(context: &CommandContext, arbiters: &ArbiterClient, last: usize) -> Result<()> {
-    let (mut after, mut orders, mut first) = (0, std::collections::VecDeque::new(), None);
-    let meta = loop {
-        let page: CommittedLogPage = arbiters.get(&format!("/v1/log?after={after}")).await?;
-        first.get_or_insert(page.first_index);
-        for item in page.entries {
-            let Some(who) = item.who else { continue };
-            let order = item.work.pointer("/request/order").cloned().unwrap_or_default();
-            orders.push_back(AuditedOrder { index: item.index, at: item.proposed_at, who, order });
-            if orders.len() > last {
-                orders.pop_front();
-            }
-        }
-        match page.next_after {
-            Some(next) if next > after => after = next,
-            _ => break page.meta,
+/// Lists the last operators' commands whose text or operator contains `search`, the oldest first.
+/// Refused commands are included.
+async fn audit(
+    context: &CommandContext,
+    arbiters: &ArbiterClient,
+    last: usize,
+    search: &str,
+) -> Result<()> {
+    let (mut before, mut orders) = (u64::MAX, Vec::new());
+    let (meta, first_number) = loop {
+        let page: OperatorActionPage =
+            arbiters.get(&format!("/v1/operator-actions?before={before}")).await?;
+        let oldest = page.actions.last().map(|action| action.number);
+        let actions = page.actions.into_iter();
+        orders.extend(actions.filter(|it| it.order.contains(search) || it.who.contains(search)));
+        match oldest {
+            Some(oldest) if oldest < before && orders.len() < last => before = oldest,
+            _ => break (page.meta, page.first_number),
         }
     };
+    orders.truncate(last);
+    orders.reverse();
     if context.json {
         return output::json(
-            &serde_json::json!({ "orders": orders, "first_index": first, "meta": meta }),
+            &serde_json::json!({ "orders": orders, "first_number": first_number, "meta": meta }),
         );
     }
     output::line(output::reply_source(&meta));
-    if let Some(first) = first.filter(|first| *first > FIRST_ENTRY) {
-        output::line(format_args!("commands before entry {first} are no longer in the log"));
+    if first_number > 1 {
+        output::line(format_args!("commands before number {first_number} are only in old backups"));
     }
-    let mut table = output::table(&["entry", "when", "who", "what"]);
-    for AuditedOrder { index, at, who, order } in &orders {
-        table.add_row([index.to_string(), at.to_string(), who.clone(), order.to_string()]);
+    let mut table = output::table(&["number", "when", "who", "what", "result"]);
+    for OperatorAction { number, at, who, order, refused, said } in orders {
+        let result = if refused { format!("refused: {said}") } else { said };
+        table.add_row([number.to_string(), at.to_string(), who, order, result]);
     }
     output::line(table);
     Ok(())

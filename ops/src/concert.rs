@@ -11,6 +11,7 @@ use crate::concert_import::{self, ImportArgs};
 use crate::concert_list::{self, ListArgs};
 use crate::excess_orders::{self, ExcessArgs};
 use crate::output;
+use crate::settlement::{archive, find_payment, settle};
 use crate::status::state_text;
 use anyhow::{Result, anyhow};
 use arbiter_api::{CommandReply, ConcertQuery};
@@ -87,6 +88,13 @@ enum ConcertSubcommand {
     /// List orders above a buyer's ticket limit, which can be sold while a region is away, and
     /// refund them
     Excess(ExcessArgs),
+    /// Compare the books of ended sales with the payment provider, print the account, and forbid
+    /// further changes. Tickets stay valid
+    Settle(settle::SettleArgs),
+    /// Write the books of settled concerts into signed files, then delete them in all regions
+    Archive(archive::ArchiveArgs),
+    /// Find the order of a payment for an archived concert, and later disputes
+    FindPayment(find_payment::FindPaymentArgs),
 }
 
 #[derive(Debug, clap::Args)]
@@ -174,6 +182,9 @@ pub async fn run(context: &CommandContext, args: ConcertArgs) -> Result<()> {
         ConcertSubcommand::List(args) => concert_list::run(context, &cluster, args).await,
         ConcertSubcommand::Cancel(cancel) => cancellation::run(context, &cluster, cancel).await,
         ConcertSubcommand::Excess(excess) => excess_orders::run(context, &cluster, excess).await,
+        ConcertSubcommand::Settle(args) => settle::run(context, &cluster, args).await,
+        ConcertSubcommand::Archive(args) => archive::run(context, &cluster, args).await,
+        ConcertSubcommand::FindPayment(args) => find_payment::run(context, &cluster, args).await,
         ConcertSubcommand::Show(selection) => print(
             context,
             &fetch_concert(cluster.region(selection.region.as_ref())?, &selection.name).await?,

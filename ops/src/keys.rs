@@ -48,6 +48,8 @@ enum KeysSubcommand {
     },
     /// List the numbers of all keys
     List,
+    /// Print the public keys that check archives, for auditors
+    ArchiveKey,
     /// Add a key that nodes accept, but do not sign with yet
     Add {
         /// Purpose of the key
@@ -96,7 +98,8 @@ impl RotatedPurpose {
             }
             Self::Ticket => {
                 "Doors refuse printed and mailed tickets that were signed with the key, and their \
-                 copies in a backup region. The selling region shows them with a new code."
+                 copies in a backup region. The selling region shows them with a new code. \
+                 Archives from its time need a saved output of `ops keys archive-key`."
             }
         }
     }
@@ -126,6 +129,7 @@ pub fn run(context: &CommandContext, args: KeysArgs) -> Result<()> {
     };
     match args.command {
         KeysSubcommand::List => return list(context, &master),
+        KeysSubcommand::ArchiveKey => return print_archive_keys(context, &master),
         KeysSubcommand::Create { regions } => regions.iter().for_each(|it| master.add_region(it)),
         KeysSubcommand::AddRegion { region } => master.add_region(&region),
         KeysSubcommand::Revoke { region, confirmation } => {
@@ -148,6 +152,15 @@ pub fn run(context: &CommandContext, args: KeysArgs) -> Result<()> {
         file.with_file_name("REGION-key-ring.json").display()
     ));
     list(context, &master)
+}
+
+fn print_archive_keys(context: &CommandContext, master: &MasterKeys) -> Result<()> {
+    let pem: String = master.archive_public_keys().iter().map(|key| key.to_pem()).collect();
+    if context.json {
+        return output::json(&json!({ "pem": pem }));
+    }
+    output::line(pem.trim_end());
+    Ok(())
 }
 
 fn list(context: &CommandContext, master: &MasterKeys) -> Result<()> {

@@ -385,6 +385,7 @@ fn state_after(log: &ArbiterLog, index: u64) -> ReplayBase {
         issuer,
         concerts,
         handled_requests: ["77".to_owned()].into(),
+        ..ReplayBase::default()
     }
 }
 

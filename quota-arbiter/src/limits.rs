@@ -33,6 +33,14 @@ pub const REQUESTS_REMEMBERED_MAX: usize = 1_000;
 /// Concerts that one request for the list looks at: a few milliseconds of the node's thread.
 pub const CONCERTS_SEARCHED_MAX: usize = 10_000;
 
+/// Operators' actions in the replicated state: fifty a day for five years. With usually less than
+/// 200 bytes each they leave most of a snapshot to the concerts.
+pub const OPERATOR_ACTIONS_MAX: usize = 100_000;
+
+/// A command or its result in the record of an action is cut after this size. Only commands about
+/// many concerts are longer, and the regions record those by concert.
+pub const ACTION_TEXT_MAX_BYTES: usize = 500;
+
 /// Commands in one log entry.
 pub const COMMANDS_PER_ENTRY_MAX: usize = 1_000;
 

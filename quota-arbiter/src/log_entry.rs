@@ -7,7 +7,10 @@ use std::collections::BTreeMap;
 
 use arbiter_api::{KeyFingerprint, TicketPlace};
 use quota_protocol::{ConcertId, PoolId, QuotaCommand, RegionId, Tickets};
-use region_api::{Timestamp, wire::ConcertDefinition};
+use region_api::{
+    Timestamp,
+    wire::{ConcertDefinition, settlement::SettlementRequest},
+};
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 use thiserror::Error;
 use uuid::Uuid;
@@ -108,6 +111,8 @@ pub enum OperatorCommand {
         /// Whether the sale pauses.
         paused: bool,
     },
+    /// Begins the settlement of concerts, settles them or archives them.
+    AdvanceSettlement(SettlementRequest),
     /// Stops or allows grants from all pools of a concert.
     FreezeConcert {
         /// The concert.

@@ -90,6 +90,18 @@ pub const OVERVIEW_TICKETS_MAX: usize = region_api::limits::PER_PERSON_MAX as us
 pub const CONTACT_CHANGES_MAX: i16 = 10;
 /// Names and e-mail addresses are removed so many days after the concert began.
 pub const CONTACT_DAYS: i32 = 30;
+/// Payment ids of an archived concert are kept this long: card networks allow disputes for up to
+/// 540 days.
+pub const ARCHIVED_PAYMENT_MONTHS: i32 = 18;
+/// Rows of archived concerts that one transaction deletes: sales on the same database hardly notice.
+pub const DELETION_BATCH_ROWS: i64 = 2_000;
+/// Archived concerts that are deleted together, so that small ones share their statements.
+pub const DELETION_CONCERTS_MAX: i64 = 100;
+/// Time between archiving and deletion: other nodes stop using the concert, so that they write no
+/// new keys to Redis.
+pub const DELETION_DELAY: Duration = Duration::from_secs(2);
+/// How often a node looks for concerts that another node has archived, and for old payment ids.
+pub const DELETION_INTERVAL: Duration = Duration::from_secs(60);
 /// Time for one attempt to deliver a notification: slow mail servers check a mail while the sender
 /// waits.
 pub const DELIVERY_TIMEOUT: Duration = Duration::from_secs(30);

@@ -346,6 +346,7 @@ fn spawn_tasks(tasks: &mut JoinSet<()>, app: &Arc<AppState>) {
     tasks.spawn(catalog::run(app.catalog.clone(), db, queue, region, stop()));
     tasks.spawn(outage_watch::run(app.outage_watch.clone(), app.db.clone(), stop()));
     tasks.spawn(rollback_guard::run(app.services.clone(), stop()));
+    tasks.spawn(crate::tasks::archive_cleanup::run(app.services.clone(), stop()));
     for (region, address) in &app.config.peers {
         let (watch, client) = (app.peer_watch.clone(), app.client.clone());
         tasks.spawn(peer_watch::run(watch, region.clone(), address.clone(), client, stop()));

@@ -46,6 +46,8 @@ enum OpsCommand {
     Test(crate::test::TestArgs),
     /// Create, list, show or close concerts
     Concert(crate::concert::ConcertArgs),
+    /// Export or delete a person's data
+    People(crate::people::PeopleArgs),
     /// Show where a concert's tickets are, and move them between regions
     Quota(crate::quota::QuotaArgs),
     /// Show, add, drain or write off regions, and promote their standby servers
@@ -128,6 +130,7 @@ async fn dispatch(context: &CommandContext, command: OpsCommand) -> anyhow::Resu
         OpsCommand::Package(args) => crate::package::run(context, args),
         OpsCommand::Test(args) => crate::test::run(context, args).await,
         OpsCommand::Concert(args) => crate::concert::run(context, args).await,
+        OpsCommand::People(args) => crate::people::run(context, args).await,
         OpsCommand::Quota(args) => crate::quota::run(context, args).await,
         OpsCommand::Region(args) => crate::region::run(context, args).await,
         OpsCommand::Arbiter(args) => crate::arbiter::run(context, args).await,

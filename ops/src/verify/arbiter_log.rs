@@ -11,6 +11,7 @@ use harness::cluster::arbiter_client::ArbiterClient;
 use quota_protocol::{ConcertId, Issuer, PoolId, QuotaCommand, RegionId, Tickets};
 use region_api::Timestamp;
 use region_api::wire::ConcertDefinition;
+use region_api::wire::settlement::SettlementRequest;
 use serde::Deserialize;
 use serde_json::Value;
 use std::collections::{BTreeMap, HashSet};
@@ -52,8 +53,10 @@ pub struct ReplayBase {
     pub founded: bool,
     /// Quota state.
     pub issuer: Issuer,
-    /// Concert definitions.
+    /// Definitions of the concerts that are not archived.
     pub concerts: BTreeMap<ConcertId, ConcertDefinition>,
+    /// Concerts whose settlement has begun, so that operators cannot change them.
+    pub settling: HashSet<ConcertId>,
     /// Ids of operators' requests that were carried out.
     pub handled_requests: HashSet<String>,
 }
@@ -62,7 +65,8 @@ impl Default for ReplayBase {
     fn default() -> Self {
         let (issuer, concerts, handled_requests) =
             (Issuer::default(), BTreeMap::new(), HashSet::new());
-        Self { index: INITIAL_INDEX, founded: false, issuer, concerts, handled_requests }
+        let settling = HashSet::new();
+        Self { index: INITIAL_INDEX, founded: false, issuer, concerts, settling, handled_requests }
     }
 }
 
@@ -82,13 +86,16 @@ impl ReplayBase {
             "snapshots of version {version:?} are not supported"
         );
         let state = State::deserialize(page.state.get("state").unwrap_or(&Value::Null))?;
+        let settling = state.concerts.values().filter(|order| order.settling_since.is_some());
         Ok(Self {
+            settling: settling.map(|order| order.concert).collect(),
             index: page.base_index,
             founded: state.founded,
             issuer: state.issuer,
             concerts: state
                 .concerts
                 .into_iter()
+                .filter(|(_, order)| order.archived_at.is_none())
                 .map(|(name, order)| (name, order.definition))
                 .collect(),
             handled_requests: state
@@ -180,6 +187,8 @@ pub enum LoggedOrder {
         /// True pauses it.
         paused: bool,
     },
+    /// Begins the settlement of concerts, settles them, or archives them and removes their pools.
+    AdvanceSettlement(SettlementRequest),
     /// Stops or allows grants for all pools of a concert.
     FreezeConcert {
         /// Concert name.

@@ -3,6 +3,7 @@
 use super::{AuditSources, AuditVerdict, RegionTickets};
 use crate::cli::{CommandContext, CommandFailure};
 use crate::output;
+use crate::settlement::concert_archive;
 use anyhow::Result;
 use arbiter_api::checks::OperatorCheck;
 use harness::cluster::ClusterFile;
@@ -23,6 +24,12 @@ pub struct VerifyArgs {
     /// List every concert and tier, and every problem
     #[arg(long)]
     all: bool,
+    /// Check the archive of a concert instead. Needs no cluster
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["concert", "record"])]
+    archive: Option<PathBuf>,
+    /// The seller's keys from `keys archive-key` [default: those of the local cluster]
+    #[arg(long, value_name = "FILE", requires = "archive")]
+    public_key: Option<PathBuf>,
 }
 
 /// Number of problems printed without `--all`.
@@ -30,6 +37,9 @@ const PROBLEMS_PRINTED: usize = 10;
 
 /// Runs the command. Exit code 1 if an invariant is broken.
 pub async fn run(context: &CommandContext, args: VerifyArgs) -> Result<()> {
+    if let Some(archive) = &args.archive {
+        return concert_archive::verify_file(context, archive, args.public_key.as_deref());
+    }
     let cluster = ClusterFile::read(&context.home)?;
     let every_tier = args.all || args.concert.is_some();
     let is_complete = args.concert.is_none();

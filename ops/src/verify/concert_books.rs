@@ -8,13 +8,14 @@ use harness::cluster::client::{self, AdminAccess};
 use region_api::ConcertName;
 use region_api::wire::QueueDemand;
 use region_api::wire::ledger::{
-    LedgerPage, LedgerRow, LedgerRows, LedgerState, PaymentRow, RefundRow, RejectedRangeRow,
-    ReservationRow, SaleToRollUpRow, SalesRollupRow, TicketRow, WaitlistRow,
+    LedgerCursor, LedgerPage, LedgerRow, LedgerRows, LedgerState, PaymentRow, RefundRow,
+    RejectedRangeRow, ReservationRow, SaleToRollUpRow, SalesRollupRow, TicketRow, WaitlistRow,
 };
+use serde::{Deserialize, Serialize};
 use std::time::Duration;
 
 /// All rows that a region has about one concert.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct ConcertBooks {
     /// Counters, concert definition and queue generations.
     pub state: LedgerState,
@@ -113,9 +114,17 @@ async fn read_all_pages(
             LedgerRows::Ticket(rows) => books.tickets.extend(rows),
         }
         books.state = page.state;
-        let Some(next) = page.next else { return Ok((marker, books)) };
+        let next = page.next.and_then(|next| skip_empty_tables(next, &books.state));
+        let Some(next) = next else { return Ok((marker, books)) };
         page = read_page(http, access, concert, Some(next.to_string())).await?;
     }
+}
+
+/// Saves most requests of a small concert. Rows that arrive later change the counts, or come after
+/// the last page.
+fn skip_empty_tables(next: LedgerCursor, state: &LedgerState) -> Option<LedgerCursor> {
+    let count = state.counts.iter().find(|count| count.kind >= next.table && count.rows > 0)?;
+    Some(if count.kind == next.table { next } else { LedgerCursor::first_row(count.kind) })
 }
 
 async fn read_page(

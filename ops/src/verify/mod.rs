@@ -18,13 +18,15 @@ pub mod proof;
 mod region_requests;
 pub mod replay;
 pub mod reservations;
+mod selection;
 
-use crate::load::crowd_journal::{self, CrowdRecord};
+use crate::load::crowd_journal::CrowdRecord;
 use anyhow::{Context, Result, bail};
 use arbiter_api::{ClusterView, RegionsView};
 use arbiter_history::ArbiterEvidence;
 use arbiter_log::ReplayBase;
 use concert_books::ConcertBooks;
+use futures::{StreamExt as _, TryStreamExt as _};
 use harness::cluster::arbiter_client::ArbiterClient;
 use harness::cluster::client::{self, AdminAccess};
 use harness::cluster::secrets::read_master_keys;
@@ -54,8 +56,8 @@ pub struct AuditSources {
     pub records: Vec<PathBuf>,
     /// Keys that sign reservation ids.
     pub keys: MasterKeys,
-    /// Audits only this concert; `None` audits all.
-    pub concert: Option<ConcertName>,
+    /// Audits only these concerts; all if it is empty.
+    pub concerts: BTreeSet<ConcertName>,
 }
 
 impl AuditSources {
@@ -82,7 +84,7 @@ impl AuditSources {
                 false => records,
             },
             keys: read_master_keys(&cluster.master_keys_file)?,
-            concert,
+            concerts: concert.into_iter().collect(),
         })
     }
 }
@@ -209,6 +211,8 @@ pub fn list_crowd_records(folder: &Path) -> Result<Vec<PathBuf>> {
     Ok(records)
 }
 
+/// Concerts that are read from a region at once: a quarter of a node's usual connections.
+const READS_AT_ONCE: usize = 4;
 /// Readings until tickets that seem stranded count as stranded: they may be about to move.
 const STRANDED_READS_MAX: u32 = 6;
 /// Pause between two readings: two heartbeats and a round trip.
@@ -249,7 +253,7 @@ pub async fn gather_evidence(
     let mut status = Vec::new();
     let mut unreadable = Vec::new();
     for access in &sources.regions {
-        match read_region(http, access, sources.concert.as_ref()).await {
+        match read_region(http, access, &sources.concerts).await {
             Ok((node_status, region_books)) => {
                 status.push(node_status);
                 books.extend(region_books);
@@ -266,9 +270,7 @@ pub async fn gather_evidence(
             Err(error) => return Err(error),
         }
     }
-    if let (true, Some(concert)) = (books.is_empty(), &sources.concert) {
-        bail!("no region knows a concert {concert}");
-    }
+    let records = selection::read_records(http, sources, &mut books).await?;
     let arbiter_evidence = match (&sources.arbiters, start) {
         (Some((arbiters, _)), Some(start)) => {
             let mut arbiter_evidence = read_arbiter_logs(arbiters, start, &books).await?;
@@ -281,13 +283,6 @@ pub async fn gather_evidence(
         Some((url, token)) => Some(read_provider_payments(http, url, token).await?),
         None => None,
     };
-    let mut records = Vec::new();
-    for path in &sources.records {
-        records.extend(crowd_journal::read_records(path)?);
-    }
-    if let Some(concert) = &sources.concert {
-        retain_concert(&mut records, concert);
-    }
     Ok(AuditEvidence {
         books,
         status,
@@ -341,12 +336,11 @@ async fn read_initial_state(
 async fn read_region(
     http: &reqwest::Client,
     access: &AdminAccess,
-    only: Option<&ConcertName>,
+    only: &BTreeSet<ConcertName>,
 ) -> Result<(NodeStatus, Vec<ConcertBooks>)> {
-    let mut books = Vec::new();
-    for concert in list_concerts(http, access, only).await? {
-        books.push(ConcertBooks::read(http, access, &concert).await?);
-    }
+    let concerts = futures::stream::iter(list_concerts(http, access, only).await?);
+    let reads = concerts.map(|name| async move { ConcertBooks::read(http, access, &name).await });
+    let books = reads.buffered(READS_AT_ONCE).try_collect().await?;
     Ok((get_from_region(http, access, "/v1/status").await?, books))
 }
 
@@ -383,7 +377,7 @@ async fn read_arbiter_logs(
 }
 
 /// True if no region has written anything since its tables were read.
-async fn books_are_unchanged(
+pub(crate) async fn books_are_unchanged(
     http: &reqwest::Client,
     sources: &AuditSources,
     books: &[ConcertBooks],
@@ -397,25 +391,6 @@ async fn books_are_unchanged(
         }
     }
     Ok(true)
-}
-
-/// Removes records of other concerts.
-fn retain_concert(records: &mut Vec<CrowdRecord>, concert: &ConcertName) {
-    let reservations: BTreeSet<String> = records
-        .iter()
-        .filter_map(|record| match record {
-            CrowdRecord::Accepted { concert: of, reservation, .. } if of == concert.as_str() => {
-                Some(reservation.clone())
-            }
-            _ => None,
-        })
-        .collect();
-    records.retain(|record| match record {
-        CrowdRecord::Accepted { concert: of, .. } => of == concert.as_str(),
-        CrowdRecord::Ended { reservation, .. } | CrowdRecord::Paid { reservation, .. } => {
-            reservations.contains(reservation)
-        }
-    });
 }
 
 async fn read_provider_payments(
@@ -437,20 +412,25 @@ async fn read_provider_payments(
     Ok(rows)
 }
 
+/// Checks the invariants of one concert in one region.
+pub fn audit_books(books: &ConcertBooks, problems: &mut ProblemList) {
+    ledger::invariant_conservation(books, problems);
+    ledger::invariant_state_is_in_the_ledger(books, problems);
+    ledger::invariant_commit_order(books, problems);
+    ledger::invariant_sales_rollup(books, problems);
+    ledger::invariant_tickets(books, problems);
+    reservations::invariant_limits(books, problems);
+    reservations::invariant_one_place(books, problems);
+    reservations::invariant_cursors(books, problems);
+    reservations::invariant_closed(books, problems);
+    payments::invariant_payments(books, problems);
+}
+
 /// Checks all invariants. Pure: equal evidence gives equal results.
 pub fn audit(evidence: &AuditEvidence) -> AuditVerdict {
     let mut problems = ProblemList::default();
     for books in &evidence.books {
-        ledger::invariant_conservation(books, &mut problems);
-        ledger::invariant_state_is_in_the_ledger(books, &mut problems);
-        ledger::invariant_commit_order(books, &mut problems);
-        ledger::invariant_sales_rollup(books, &mut problems);
-        ledger::invariant_tickets(books, &mut problems);
-        reservations::invariant_limits(books, &mut problems);
-        reservations::invariant_one_place(books, &mut problems);
-        reservations::invariant_cursors(books, &mut problems);
-        reservations::invariant_closed(books, &mut problems);
-        payments::invariant_payments(books, &mut problems);
+        audit_books(books, &mut problems);
         if evidence.arbiter_evidence.is_none() {
             ledger::invariant_nothing_seeded(books, &mut problems);
         }

@@ -1,19 +1,23 @@
 //! Requests to the operators' port of a region.
 
+use crate::settlement::stages::StageSource;
 use anyhow::{Context as _, Result};
 use harness::cluster::client::{self, AdminAccess};
 use region_api::ConcertName;
-use region_api::wire::{ConcertList, NodeStatus};
+use region_api::wire::ConcertList;
+use region_api::wire::settlement::SettlementStage;
+use std::collections::BTreeSet;
 
 pub(super) async fn list_concerts(
     http: &reqwest::Client,
     access: &AdminAccess,
-    only: Option<&ConcertName>,
+    only: &BTreeSet<ConcertName>,
 ) -> Result<Vec<ConcertName>> {
-    if let Some(only) = only {
-        let path = format!("/v1/status?concert={only}");
-        let status: NodeStatus = get_from_region(http, access, &path).await?;
-        return Ok(status.concerts.into_iter().map(|found| found.concert).collect());
+    if !only.is_empty() {
+        let names: Vec<ConcertName> = only.iter().cloned().collect();
+        let known = StageSource::Region(http, access).status(&names).await?.into_iter();
+        let known = known.filter(|status| status.stage < SettlementStage::Archived);
+        return Ok(known.map(|status| status.concert).collect());
     }
     let (mut names, mut after) = (Vec::new(), Some(String::new()));
     while let Some(place) = after {

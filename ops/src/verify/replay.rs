@@ -8,6 +8,7 @@ use quota_protocol::issuer::Pool;
 use quota_protocol::{CommandOutcome, ConcertId, Issuer, PoolId, QuotaCommand, RegionId, Tickets};
 use region_api::body::Checked as _;
 use region_api::wire::ConcertDefinition;
+use region_api::wire::settlement::{SettlementRequest, SettlementStage};
 use region_api::{ConcertName, Timestamp};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
@@ -33,14 +34,24 @@ pub struct LogReplay {
     /// The latest write-off of each region.
     pub written_off: BTreeMap<RegionId, WrittenOffRegion>,
     founded: bool,
+    settling: HashSet<ConcertId>,
     handled_requests: HashSet<String>,
 }
 
 impl LogReplay {
     /// Starts at the base state of a log.
     pub fn from(base: &ReplayBase) -> Self {
-        let ReplayBase { index, founded, issuer, concerts, handled_requests } = base.clone();
-        Self { issuer, concerts, index, founded, handled_requests, written_off: BTreeMap::new() }
+        let ReplayBase { index, founded, issuer, concerts, settling, handled_requests } =
+            base.clone();
+        Self {
+            issuer,
+            concerts,
+            index,
+            founded,
+            settling,
+            handled_requests,
+            written_off: BTreeMap::new(),
+        }
     }
 
     /// A pool, also if its concert is only announced and the arbiters have not created it yet.
@@ -118,11 +129,18 @@ impl LogReplay {
             LoggedOrder::ImportConcerts { definitions } => {
                 for definition in definitions {
                     let name = definition.concert.as_ref().map(|name| name.as_str().parse());
-                    if let Some(Ok(concert)) = name {
+                    if let Some(Ok(concert)) = name
+                        && !self.settling.contains(&concert)
+                    {
                         self.put_concert(concert, definition, at_ms);
                     }
                 }
             }
+            LoggedOrder::PutConcert { concert, .. }
+            | LoggedOrder::Move { pool: PoolId { concert, .. }, .. }
+            | LoggedOrder::Quota(QuotaCommand::SetTotal { pool: PoolId { concert, .. }, .. })
+                if self.settling.contains(concert) => {}
+            LoggedOrder::AdvanceSettlement(request) => self.advance_settlement(request),
             LoggedOrder::Quota(command) => self.apply_command(command, at_ms),
             LoggedOrder::PutConcert { concert, definition } => {
                 self.put_concert(*concert, definition, at_ms)
@@ -170,6 +188,17 @@ impl LogReplay {
             | LoggedOrder::PutMember { .. }
             | LoggedOrder::RevokeKey { .. }
             | LoggedOrder::ForgetMember { .. } => {}
+        }
+    }
+
+    /// The arbiters propose only requests that are allowed.
+    fn advance_settlement(&mut self, request: &SettlementRequest) {
+        for concert in request.concerts.iter().filter_map(|name| name.as_str().parse().ok()) {
+            self.settling.insert(concert);
+            if request.stage == SettlementStage::Archived {
+                self.concerts.remove(&concert);
+                self.issuer.apply(&QuotaCommand::RemovePools { concert });
+            }
         }
     }
 

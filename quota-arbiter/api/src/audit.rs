@@ -1,4 +1,5 @@
-//! The committed log entries: `GET /v1/log` and `GET /v1/log/base`.
+//! The committed log entries: `GET /v1/log` and `GET /v1/log/base`. The operators' actions:
+//! `GET /v1/operator-actions`.
 
 use region_api::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -48,4 +49,34 @@ pub struct CommittedLogItem {
     pub who: Option<String>,
     /// The content, in the format of the log.
     pub work: Value,
+}
+
+/// An operator's command, as the arbiters keep it for years.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OperatorAction {
+    /// From 1, without gaps.
+    pub number: u64,
+    /// When it was proposed, on the proposer's clock.
+    pub at: Timestamp,
+    /// The operator's name.
+    pub who: String,
+    /// The command as JSON, without concert definitions, and cut short if it is long.
+    pub order: String,
+    /// Whether the arbiters refused it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub refused: bool,
+    /// Their answer.
+    pub said: String,
+}
+
+/// A page of the operators' actions.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct OperatorActionPage {
+    /// The answering arbiter and its position in the log.
+    #[serde(flatten)]
+    pub meta: ReplyMeta,
+    /// Number of the oldest action that the arbiters still have.
+    pub first_number: u64,
+    /// Actions before the requested number, newest first. Empty at the end.
+    pub actions: Vec<OperatorAction>,
 }

@@ -1,7 +1,10 @@
 //! The concerts of all regions: `GET /v1/concerts`.
 
 use quota_protocol::{ConcertId, PoolId, Tickets};
-use region_api::{Timestamp, wire::ConcertDefinition};
+use region_api::{
+    Timestamp,
+    wire::{ConcertDefinition, settlement::SettlementStage},
+};
 use serde::{Deserialize, Serialize};
 
 use crate::meta::ReplyMeta;
@@ -29,6 +32,12 @@ pub struct ConcertOrder {
     /// When its books were written to an archive. Regions then delete their rows.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub archived_at: Option<Timestamp>,
+    /// SHA-256 of its archive, in hexadecimal.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub archive_sha256: Option<String>,
+    /// The operator who made the latest change, for the regions' audit logs.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub changed_by: Option<String>,
     /// Whether an operator has paused its sale: nobody gets tickets on hold, everybody keeps their
     /// place in the queue.
     #[serde(default)]
@@ -63,12 +72,30 @@ impl ConcertOrder {
             settling_since: None,
             settled_at: None,
             archived_at: None,
+            archive_sha256: None,
+            changed_by: None,
         }
     }
 
     /// The pools of the concert's tiers, each with its total.
     pub fn totals(&self) -> impl Iterator<Item = (PoolId, Tickets)> {
         tier_totals(self.concert, &self.definition)
+    }
+
+    /// Its stage, once its settlement has begun.
+    pub fn final_stage(&self) -> Option<SettlementStage> {
+        let archived = self.archived_at.map(|_| SettlementStage::Archived);
+        let settled = self.settled_at.map(|_| SettlementStage::Settled);
+        archived.or(settled).or(self.settling_since.map(|_| SettlementStage::Settling))
+    }
+
+    /// How far it is on its way to the archive.
+    pub fn stage(&self, now: Timestamp) -> SettlementStage {
+        match self.final_stage() {
+            Some(stage) => stage,
+            None if self.has_ended(now) => SettlementStage::Ended,
+            None => SettlementStage::Selling,
+        }
     }
 
     /// Whether the sale is over: at its time, or because an operator ended it.

@@ -10,12 +10,14 @@ mod console;
 mod leader_redirect;
 mod log;
 mod members;
+mod operator_actions;
 mod operator_commands;
 mod problem;
 mod raft;
 mod region;
 mod revoked_keys;
 mod router;
+mod settlement;
 mod views;
 
 pub(crate) use common::http::{Refusal, identify_requests};

@@ -18,8 +18,8 @@ use region_api::{
 
 use super::{
     ConsoleInbox, ConsoleSessions, Refusal, auth, concerts, console,
-    leader_redirect::redirect_to_leader, log, members, operator_commands, raft, region,
-    revoked_keys, views,
+    leader_redirect::redirect_to_leader, log, members, operator_actions, operator_commands, raft,
+    region, revoked_keys, settlement, views,
 };
 use crate::{
     https_port::ApiPort, node::NodeHandle, operator_tokens::OperatorTokens, store::LogHistory,
@@ -95,6 +95,9 @@ fn command_routes() -> Router<Arc<ApiContext>> {
         .route("/v1/regions/{region}/resume", post(operator_commands::resume_region))
         .route("/v1/regions/{region}/write-off", post(operator_commands::write_off_region))
         .route("/v1/revoked-keys/{fingerprint}", put(revoked_keys::revoke))
+        .route("/v1/concerts/{concert}/archive", post(settlement::archive))
+        .route("/v1/settlement", post(settlement::advance))
+        .route("/v1/settlement/status", post(settlement::status))
         .route("/v1/cluster/members", post(members::add_member))
         .route("/v1/cluster/members/{id}", delete(members::remove_member))
         .route("/v1/cluster/transfer", post(members::transfer_leadership))
@@ -114,6 +117,7 @@ fn read_routes() -> Router<Arc<ApiContext>> {
         .route("/v1/revoked-keys", get(revoked_keys::list))
         .route("/v1/log", get(log::page))
         .route("/v1/log/base", get(log::base))
+        .route("/v1/operator-actions", get(operator_actions::page))
         .route("/v1/backup", get(views::backup))
         .route_layer(middleware::from_fn(auth::require_reader))
 }

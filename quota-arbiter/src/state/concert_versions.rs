@@ -42,6 +42,7 @@ impl ReplicatedState {
         self.concerts_by_version.remove(&order.version);
         self.concerts_by_version.insert(self.concerts_version, *concert);
         order.version = self.concerts_version;
+        order.changed_by = changes.operator.clone();
         changes.concerts.push(*concert);
         changes.all_regions = true;
     }

@@ -6,17 +6,20 @@ mod change_set;
 mod compression;
 mod concert_import;
 mod concert_versions;
+mod operator_actions;
 mod operator_commands;
 mod pools;
 mod replicated_state;
 mod revoked_keys;
 mod sale_commands;
+mod settlement;
 mod sold_tickets;
 #[cfg(test)]
 mod tests;
 
 pub use change_set::ChangeSet;
 pub use compression::snapshot_json;
+pub use operator_actions::OperatorActions;
 pub use operator_commands::{CommandEffect, OperatorCommandRefused};
 pub use replicated_state::{
     AnsweredRequest, AppliedEntry, CommandResult, EntryOutcome, POOL, ReplicatedState,

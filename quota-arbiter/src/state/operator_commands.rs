@@ -137,6 +137,9 @@ impl ReplicatedState {
         command: &OperatorCommand,
         changes: &mut ChangeSet,
     ) -> CommandEffect {
+        if let Err(refused) = self.check_not_final(command) {
+            return CommandEffect::Refused(refused);
+        }
         let result = match command {
             OperatorCommand::Quota(QuotaCommand::SetTotal { pool, from, to }) => {
                 self.set_total(pool, *from, *to, changes)
@@ -176,6 +179,9 @@ impl ReplicatedState {
             }
             OperatorCommand::PauseConcert { concert, paused } => {
                 self.pause_concert(concert, *paused, now, changes)
+            }
+            OperatorCommand::AdvanceSettlement(request) => {
+                Ok(self.advance_settlement(request, now, changes))
             }
             OperatorCommand::FreezeConcert { concert, frozen } => {
                 self.freeze(concert, *frozen, changes)

@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize, de::IgnoredAny};
 use sha2::{Digest, Sha256};
 use thiserror::Error;
 
-use super::{ChangeSet, CommandEffect, compression, sold_tickets::SoldBefore};
+use super::{ChangeSet, CommandEffect, OperatorActions, compression, sold_tickets::SoldBefore};
 use crate::{
     format_version::read_version,
     limits::{PLAIN_SNAPSHOT_CONCERTS_MAX, REQUESTS_REMEMBERED_MAX},
@@ -60,6 +60,8 @@ pub struct ReplicatedState {
     /// The ids in `requests`, oldest first.
     #[serde(rename = "order")]
     request_order: VecDeque<OperatorRequestId>,
+    #[serde(default)]
+    operator_actions: OperatorActions,
 }
 
 /// An operator's request that was carried out.
@@ -238,6 +240,11 @@ impl ReplicatedState {
         serde_json::to_vec(&snapshot).unwrap_or_default()
     }
 
+    /// What operators have ordered.
+    pub fn operator_actions(&self) -> &OperatorActions {
+        &self.operator_actions
+    }
+
     /// A request that was carried out and is still remembered.
     pub fn answered(&self, id: &OperatorRequestId) -> Option<&AnsweredRequest> {
         self.requests.get(id)
@@ -292,6 +299,7 @@ impl ReplicatedState {
         let effect = self.execute(Timestamp::from_ms(proposed_at_ms), &request.order, changes);
         let answered =
             AnsweredRequest { operator, proposed_at_ms, digest, result: effect.result() };
+        self.operator_actions.record(Timestamp::from_ms(proposed_at_ms), request, &answered.result);
         self.requests.insert(request.id, answered);
         self.request_order.push_back(request.id);
         if self.request_order.len() > REQUESTS_REMEMBERED_MAX

@@ -197,6 +197,33 @@ fn a_pause_outlasts_a_new_definition_until_the_sale_is_resumed() {
 }
 
 #[test]
+fn an_archived_concert_leaves_a_small_record_and_the_operators_actions() {
+    let mut state = ReplicatedState::default();
+    let name: ConcertId = "demo".parse().unwrap();
+    let advance = |stage: &str| {
+        let request = serde_json::json!({"stage": stage, "concerts": ["demo"]});
+        OperatorCommand::AdvanceSettlement(serde_json::from_value(request).unwrap())
+    };
+    order(&mut state, 1, concert("A night", &[("A", 10)]));
+    assert!(told(order(&mut state, 2, advance("settling"))).changed);
+    let reopen = OperatorCommand::ReopenConcert { concert: name, sale_closes_at: None };
+    assert_eq!(told(order(&mut state, 3, reopen)).refused, Some(Code::Conflict));
+    order(&mut state, 4, advance("settled"));
+    order(&mut state, 5, advance("archived"));
+    assert!(told(order(&mut state, 6, concert("A night", &[("A", 10)]))).refused.is_some());
+    assert!(state.issuer().pools().is_empty() && state.issuer().is_removed(&name));
+    assert!(state.concerts()[&name].definition.tiers.is_empty());
+    assert_eq!(state.concerts()[&name].changed_by.as_deref(), Some("ann"));
+
+    let mut restored = ReplicatedState::default();
+    restored.restore(&state.snapshot()).unwrap();
+    let actions: Vec<_> = restored.operator_actions().before(4).collect();
+    let results: Vec<_> = actions.iter().map(|action| (action.number, action.refused)).collect();
+    assert_eq!(results, [(3, true), (2, false), (1, false)]);
+    assert_eq!(actions[2].order, r#"{"put_concert":{"concert":"demo"}}"#);
+}
+
+#[test]
 fn a_closed_sale_can_be_reopened_unless_the_concert_is_cancelled() {
     let mut state = ReplicatedState::default();
     let name: ConcertId = "demo".parse().unwrap();

@@ -279,6 +279,17 @@ impl KeyRing {
         &keys.find(keys.current).expect("the current key exists").private_key
     }
 
+    /// An Ed25519 key for another use, derived from a key of the ring; `None` if that does not
+    /// exist.
+    pub(crate) fn derived_key(
+        &self,
+        purpose: KeyPurpose,
+        key: KeyId,
+        label: &str,
+    ) -> Option<PrivateKey> {
+        Some(PrivateKey::from_seed(&derive_secret(&self.keyed_hmac(purpose, key)?, label)))
+    }
+
     /// The public keys of ticket codes, by region.
     pub fn ticket_keys(&self) -> BTreeMap<RegionName, Vec<PublicKey>> {
         let Some(region) = &self.region else { return BTreeMap::new() };

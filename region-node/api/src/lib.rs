@@ -5,6 +5,7 @@
 //! the formats, because ids and tokens are still in use when the program that made them is
 //! replaced.
 
+pub mod archive_file;
 pub mod challenge;
 mod codec;
 pub mod guest_links;

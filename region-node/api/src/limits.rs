@@ -45,6 +45,12 @@ pub const RETURN_URL_MAX_BYTES: usize = 2_000;
 pub const BODY_MAX_BYTES: usize = 16 * 1024;
 /// A message to waiting buyers, in characters: a few lines on a phone, and sent with every poll.
 pub const NOTICE_MAX_CHARS: usize = 300;
+/// Concerts in one request to settle or archive: with their digests they fit into a request body.
+pub const SETTLEMENT_CONCERTS_MAX: usize = 100;
+/// Salts in one request: they fit into the 128 KiB of an operator's `PUT`.
+pub const SALTS_PER_REQUEST_MAX: usize = 1_000;
+/// A concert has taken place this long after its start, in milliseconds: doors admit latecomers.
+pub const ADMISSION_AFTER_START_MS: u64 = 24 * 3600 * 1000;
 /// Longest reason that an operator may give, in bytes.
 pub const REASON_MAX_BYTES: usize = 1_000;
 

@@ -4,7 +4,8 @@
 //! of the other regions, and the keys that hash people, which are the same everywhere. The secrets
 //! of one region reveal neither those of another one nor the master keys.
 
-use crate::keys::{KeyRing, KeyRingError, KeyRingFile};
+use crate::key_pairs::{PrivateKey, PublicKey};
+use crate::keys::{KeyId, KeyPurpose, KeyRing, KeyRingError, KeyRingFile};
 use crate::names::RegionName;
 use crate::region_keys::RegionKeys;
 use serde::{Deserialize, Serialize};
@@ -76,6 +77,22 @@ impl MasterKeys {
         let unknown = || KeyRingError::NoSuchRegion(region.clone());
         self.regions.get_mut(region).ok_or_else(unknown)?.revocations += 1;
         Ok(())
+    }
+
+    /// The key that signs archives. It changes with the master key for tickets, and no region can
+    /// derive it.
+    pub fn archive_key(&self) -> PrivateKey {
+        self.archive_key_of(self.keys.current(KeyPurpose::Ticket)).expect("the current key exists")
+    }
+
+    /// The keys that check archives: one for each ticket key that is not retired.
+    pub fn archive_public_keys(&self) -> Vec<PublicKey> {
+        let ids = self.keys.key_ids(KeyPurpose::Ticket).into_iter();
+        ids.filter_map(|id| Some(self.archive_key_of(id)?.public_key())).collect()
+    }
+
+    fn archive_key_of(&self, ticket_key: KeyId) -> Option<PrivateKey> {
+        self.keys.derived_key(KeyPurpose::Ticket, ticket_key, "archives")
     }
 
     /// Derives the key rings of all regions.

@@ -103,7 +103,7 @@ pub async fn find(db: &Db, query: &ListQuery) -> Result<ListPage, DbError> {
          FROM concert
          WHERE ({time}, concert) > (greatest({earliest}, to_timestamp($1::bigint / 1000000)
                                         + $1 % 1000000 * interval '1 us'), $2)
-             AND ($3 = '' OR title ~ $3 OR venue ~ $3) AND {}
+             AND archived_at IS NULL AND ($3 = '' OR title ~ $3 OR venue ~ $3) AND {}
          ORDER BY {time}, concert LIMIT $4",
         state_condition(query.state)
     );

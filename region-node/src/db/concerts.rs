@@ -71,6 +71,9 @@ pub enum PutConcertError {
     /// The concert was closed or cancelled.
     #[error("the concert's sale is over; unless the concert is cancelled, reopen it first")]
     Over,
+    /// Its settlement has begun.
+    #[error("the concert is settled or archived: it cannot be changed, and its name stays taken")]
+    Final,
     /// See [`DbError`].
     #[error(transparent)]
     Db(#[from] DbError),
@@ -231,6 +234,9 @@ async fn write(
     }
     let mut client = db.client().await?;
     let tx = client.transaction().await?;
+    if fencing.is_some() && super::settlement::has_begun(&tx, concert).await? {
+        return Err(PutConcertError::Final);
+    }
     let (concert_id, mut changed) = upsert(&tx, concert, definition, shards).await?;
     let existing_tiers = tiers_of(&tx, concert_id).await?;
     let mut moves = Vec::new();
@@ -500,7 +506,7 @@ pub async fn set_sale_paused(
 }
 
 /// Changes a concert's row where `only_if` holds, and records the operator's action. `values` are
-/// the parameters from `$2` on.
+/// the parameters from `$2` on. Without effect once its settlement has begun.
 async fn change_sale(
     db: &Db,
     concert: &ConcertName,
@@ -513,7 +519,8 @@ async fn change_sale(
     let mut client = db.client().await?;
     let tx = client.transaction().await?;
     let update = format!(
-        "UPDATE concert SET {set}, version = version + 1 WHERE concert = $1 AND ({only_if})"
+        "UPDATE concert SET {set}, version = version + 1
+         WHERE concert = $1 AND settling_since IS NULL AND ({only_if})"
     );
     let name: [&(dyn ToSql + Sync); 1] = [&concert.as_str()];
     if tx.execute(&update, &[&name, values].concat()).await? > 0 {

@@ -7,15 +7,16 @@
 //! Invariants: never returns a payment's client secret, never takes a lock.
 
 use super::concerts::{self, ConcertRow};
-use super::{Db, DbError, ReadColumns as _, to_i64, to_u64};
+use super::{Db, DbError, ReadColumns as _, query_one, to_i64, to_u64};
+use deadpool_postgres::Transaction;
 use region_api::wire::ledger::{
     GenerationRow, LedgerCursor, LedgerCursorError, LedgerPage, LedgerRows, LedgerState,
     LedgerTable, LedgerTableCount, QuotaRow,
 };
 use region_api::{ConcertName, Timestamp};
 use serde::de::DeserializeOwned;
+use tokio_postgres::IsolationLevel;
 use tokio_postgres::types::ToSql;
-use tokio_postgres::{IsolationLevel, Transaction};
 
 /// Why a page cannot be returned.
 #[derive(Debug, thiserror::Error)]
@@ -52,6 +53,8 @@ pub async fn load_page(
         .read_only(true)
         .start()
         .await?;
+    // Sorting one concert's rows is cheaper than reading those of all concerts in the key's order.
+    tx.batch_execute("SET LOCAL enable_sort = on").await?;
     let state = load_state(&tx, row).await?;
     let table = after.table.as_str();
     let condition = if keys.is_empty() {
@@ -200,11 +203,11 @@ async fn load_state(tx: &Transaction<'_>, concert: ConcertRow) -> Result<LedgerS
     let counts = LedgerTable::ALL
         .map(|table| format!("(SELECT count(*) FROM {} WHERE concert_id = $1)", table.as_str()));
     let counts = format!("SELECT ARRAY[{}]", counts.join(", "));
-    let row = tx.query_one(CONCERT, &[&id]).await?;
-    let quota: Vec<QuotaRow> = parse(tx.query_one(QUOTA, &[&id]).await?.get(0))?;
-    let generations: Vec<GenerationRow> = parse(tx.query_one(GENERATIONS, &[&id]).await?.get(0))?;
-    let unchecked_regions = parse(tx.query_one(UNCHECKED_REGIONS, &[]).await?.get(0))?;
-    let counts: Vec<i64> = tx.query_one(&counts, &[&id]).await?.get(0);
+    let row = query_one(tx, CONCERT, &[&id]).await?;
+    let quota: Vec<QuotaRow> = parse(query_one(tx, QUOTA, &[&id]).await?.get(0))?;
+    let generations: Vec<GenerationRow> = parse(query_one(tx, GENERATIONS, &[&id]).await?.get(0))?;
+    let unchecked_regions = parse(query_one(tx, UNCHECKED_REGIONS, &[]).await?.get(0))?;
+    let counts: Vec<i64> = query_one(tx, &counts, &[&id]).await?.get(0);
     let region: &str = row.get("region");
     Ok(LedgerState {
         concert: concert.concert,

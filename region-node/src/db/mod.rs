@@ -9,6 +9,7 @@
 //! - [`notifications`]: mails to buyers and messages to the seller, until they are delivered.
 //! - [`order_history`]: what happened to one reservation. [`traces`]: those that are traced.
 //! - [`holder`]: the region's half of the quota protocol, if it has arbiters.
+//! - [`settlement`], [`archive`], [`people`]: the end of a concert, and personal data.
 //! - [`buyer_limits`]: ticket limits over all regions.
 //! - [`concerts`]: definitions. [`concert_list`]: search. [`concert_activity`]: the concerts that
 //!   need work. [`revocations`]: revoked sessions.
@@ -45,6 +46,7 @@ mod connection;
 mod error;
 
 pub mod allocate;
+pub mod archive;
 pub mod buyer_limits;
 pub mod buyer_overview;
 pub mod buyer_reservations;
@@ -63,11 +65,13 @@ pub mod notifications;
 pub mod order_history;
 pub mod outbox;
 pub mod payments;
+pub mod people;
 pub mod reclaim;
 pub mod rejected_ranges;
 pub mod release;
 pub mod revocations;
 pub mod sales_rollup;
+pub mod settlement;
 pub mod snapshot;
 pub mod statements;
 pub mod status;

@@ -39,6 +39,7 @@ pub(crate) use statements;
 pub fn all() -> Vec<(&'static str, SaleStatement)> {
     let modules = [
         ("allocate", super::allocate::STATEMENTS),
+        ("archive", super::archive::STATEMENTS),
         ("cancel", super::cancel::STATEMENTS),
         ("buyer_limits", super::buyer_limits::STATEMENTS),
         ("buyer_overview", super::buyer_overview::STATEMENTS),
@@ -68,8 +69,10 @@ pub fn all() -> Vec<(&'static str, SaleStatement)> {
         ("payments::ticket_refunds", super::payments::ticket_refunds::STATEMENTS),
         ("payments::webhooks", super::payments::webhooks::STATEMENTS),
         ("payments::written_off", super::payments::written_off::STATEMENTS),
+        ("people", super::people::STATEMENTS),
         ("reclaim", super::reclaim::STATEMENTS),
         ("release", super::release::STATEMENTS),
+        ("settlement", super::settlement::STATEMENTS),
         ("snapshot", super::snapshot::STATEMENTS),
         ("status", super::status::STATEMENTS),
         ("ticket_copies", super::ticket_copies::STATEMENTS),

@@ -60,7 +60,8 @@ WHERE concert = $1 AND status <> 'valid' AND region = $2 AND issued_at <= $3";
     /// The selling region sends a ticket again after it has recorded a reported use.
     STORE finds [] = "
 INSERT INTO ticket_copy AS known
-SELECT * FROM json_populate_recordset(NULL::ticket_copy, $1::text::json)
+SELECT * FROM json_populate_recordset(NULL::ticket_copy, $1::text::json) copied
+WHERE (SELECT archived_at FROM concert c WHERE c.concert = copied.concert) IS NULL
 ON CONFLICT (ticket_id) DO UPDATE SET status = excluded.status, used_at = excluded.used_at,
     intent = excluded.intent, code = excluded.code, refunded = excluded.refunded
 WHERE known.use_to_report IS NULL";

@@ -119,6 +119,22 @@ impl RollbackGuard {
             .map_err(|_| RollbackGuardError { path, problem: format!("not a number: {text:?}") })
     }
 
+    /// Removes the number and the file of an archived concert.
+    pub(crate) async fn remove(
+        &self,
+        concert_id: i32,
+        concert: &ConcertName,
+    ) -> Result<(), RollbackGuardError> {
+        self.highest.lock().remove(&concert_id);
+        let path = self.path(concert);
+        match tokio::fs::remove_file(&path).await {
+            Err(error) if error.kind() != ErrorKind::NotFound => {
+                Err(RollbackGuardError { path, problem: error.to_string() })
+            }
+            _ => Ok(()),
+        }
+    }
+
     /// Writes the number unless the file has a higher one. It is on disk when this returns.
     pub(crate) async fn write(
         &self,

@@ -44,6 +44,8 @@ pub struct RegionServices {
     pub payment_pace: PaymentPace,
     /// Notified when tickets were returned, so that an allocator without stock looks again at once.
     pub stock_returned: Notify,
+    /// Notified when this node has archived a concert, so that its deletion begins.
+    pub concert_archived: Notify,
     /// Serialises generation changes on this node, because each holds a pooled connection while it
     /// waits for the advisory lock.
     pub(crate) generation_changes: tokio::sync::Mutex<()>,
@@ -147,6 +149,7 @@ impl RegionServices {
             buyer_limits: OnceLock::new(),
             payment_pace: PaymentPace::default(),
             stock_returned: Notify::new(),
+            concert_archived: Notify::new(),
             generation_changes: tokio::sync::Mutex::default(),
         }))
     }
@@ -294,6 +297,17 @@ impl RegionServices {
         let noted = self.queue.note_commit_seq(queue, commit_seq).await;
         written?;
         Ok(noted?)
+    }
+
+    /// Removes what this node has of a concert whose rows are deleted.
+    pub(crate) async fn forget_concert(
+        &self,
+        concert_id: i32,
+        concert: &ConcertName,
+    ) -> Result<(), RollbackGuardError> {
+        self.concerts.write().remove(&concert_id);
+        self.queue.forget_concert(concert_id);
+        self.rollback_guard.remove(concert_id, concert).await
     }
 
     /// Waits until a commit sequence was noted.

@@ -152,9 +152,9 @@ impl From<PutConcertError> for Refusal {
     fn from(error: PutConcertError) -> Self {
         match error {
             PutConcertError::Invalid(field) => field.into(),
-            PutConcertError::TotalTooLow { .. } | PutConcertError::Over => {
-                Self::new(Code::Conflict, error.to_string())
-            }
+            PutConcertError::TotalTooLow { .. }
+            | PutConcertError::Over
+            | PutConcertError::Final => Self::new(Code::Conflict, error.to_string()),
             PutConcertError::Db(error) => error.into(),
         }
     }

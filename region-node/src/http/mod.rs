@@ -39,6 +39,7 @@ pub(crate) mod reservation_lookup;
 pub(crate) mod reservations;
 mod sale_changes;
 pub(crate) mod sessions;
+mod settlement;
 pub(crate) mod takeover;
 mod ticket_changes;
 pub(crate) mod tickets;
@@ -131,6 +132,7 @@ pub fn admin_router(app: Arc<AppState>) -> Router {
         .route("/metrics", get(admin::get_metrics))
         .route("/healthz", get(get_health))
         .route("/readyz", get(admin::get_readiness))
+        .merge(settlement::routes())
         .fallback(unknown_route)
         .method_not_allowed_fallback(unknown_method)
         .layer(authorization)

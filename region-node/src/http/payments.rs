@@ -169,6 +169,8 @@ pub(super) async fn receive_webhook(
                 }
                 _ => {
                     ticket_copies::set_void(&app.db, &intent, void).await?;
+                    let kind = if void { "money_taken_back" } else { "dispute_won" };
+                    crate::db::archive::record_late_event(&app.db, &intent, kind).await?;
                     Ok(webhook_received())
                 }
             }

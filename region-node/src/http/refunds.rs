@@ -99,9 +99,9 @@ async fn refund(
     app.status_reader.invalidate(concert_id, entry);
     let committed = result.map_err(|error| match error {
         ManualRefundError::UnknownTicket(_) => Refusal::invalid("tickets", error),
-        ManualRefundError::Used(_) | ManualRefundError::Disputed(_) => {
-            Refusal::new(Code::Conflict, error.to_string())
-        }
+        ManualRefundError::Used(_)
+        | ManualRefundError::Disputed(_)
+        | ManualRefundError::Settled => Refusal::new(Code::Conflict, error.to_string()),
         ManualRefundError::Db(error) => write_error(error),
     })?;
     let Some(committed) = committed else { return Ok(None) };

@@ -11,8 +11,9 @@ use region_api::{Code, Timestamp};
 use std::sync::Arc;
 
 use super::PathParam;
-use super::concerts::{parse_concert_name, require_standalone, respond_with_concert};
+use super::concerts::{parse_concert_name, respond_with_concert};
 use super::credentials::OperatorName;
+use super::settlement::require_changeable;
 use crate::app::AppState;
 use crate::db::concerts;
 
@@ -24,7 +25,7 @@ pub(super) async fn reopen_sale(
     body: Bytes,
 ) -> Result<Response, Refusal> {
     let concert = parse_concert_name(&concert)?;
-    require_standalone(&app)?;
+    require_changeable(&app, &concert).await?;
     let ReopenRequest { sale_closes_at } = ReopenRequest::parse(&body)?;
     let row = concerts::load(&app.db, &concert).await?;
     let row = row.ok_or_else(|| Refusal::not_found("concert"))?;
@@ -50,7 +51,7 @@ pub(super) async fn cancel_concert(
     PathParam(concert): PathParam,
 ) -> Result<Response, Refusal> {
     let concert = parse_concert_name(&concert)?;
-    require_standalone(&app)?;
+    require_changeable(&app, &concert).await?;
     concerts::cancel(&app.db, &concert, &operator).await?;
     app.catalog.refresh_now().await;
     respond_with_concert(&app, &concert).await
@@ -64,7 +65,7 @@ pub(super) async fn set_notice(
     body: Bytes,
 ) -> Result<Response, Refusal> {
     let concert = parse_concert_name(&concert)?;
-    require_standalone(&app)?;
+    require_changeable(&app, &concert).await?;
     let NoticeRequest { notice } = region_api::body::parse(&body)?;
     concerts::set_notice(&app.db, &concert, notice.as_deref(), &operator).await?;
     app.catalog.refresh_now().await;

@@ -9,6 +9,7 @@ use super::batcher::DbBatcher;
 use super::provider_event::{self, ProviderEvent, ProviderEventKind};
 use super::stripe::ProviderError;
 use super::{PaymentService, SettleError, pause, signature};
+use crate::db::archive::{self, LateEventRecord};
 use crate::db::payments::sell::sell_paid;
 use crate::db::payments::settle::PaymentReport;
 use crate::db::payments::{disputes, last_payment};
@@ -189,6 +190,15 @@ impl PaymentService {
     /// Applies one event in a transaction of its own.
     async fn apply_event(&self, event: &ProviderEvent) -> Result<(), SettleError> {
         let db = &self.0.db;
+        let kind = serde_json::json!(event.kind);
+        let kind = kind.as_str().unwrap_or_default();
+        // Money for a payment that was cancelled goes back, like any money without a reservation.
+        if let LateEventRecord::Recorded { was_cancelled } =
+            archive::record_late_event(db, &event.intent, kind).await?
+            && !(was_cancelled && event.kind == ProviderEventKind::Succeeded)
+        {
+            return Ok(payments::mark_processed(db, &[&event.event_id]).await?);
+        }
         match event.kind {
             ProviderEventKind::Disputed => disputes::suspend_tickets(db, event).await?,
             ProviderEventKind::DisputeWon => disputes::reinstate_tickets(db, event).await?,

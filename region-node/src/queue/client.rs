@@ -176,6 +176,11 @@ impl Queue {
         intakes.entry(concert.concert_id).or_insert_with(new_intakes).clone()
     }
 
+    /// Frees this node's memory of an archived concert.
+    pub(crate) fn forget_concert(&self, concert_id: i32) {
+        self.shared.intakes.write().remove(&concert_id);
+    }
+
     /// The highest sequence number of each shard that this node knows to be assigned.
     pub(crate) fn assigned(&self, concert: ConcertQueue) -> Vec<AssignedSequence> {
         self.intakes(concert).iter().map(|intake| intake.assigned()).collect()

@@ -235,6 +235,29 @@ impl Queue {
         }
     }
 
+    /// Deletes all keys of an archived concert, whose shards had generations up to
+    /// `last_generation`. Redis frees their memory in the background.
+    pub async fn delete_concert(
+        &self,
+        concert: ConcertQueue,
+        last_generation: u16,
+    ) -> Result<(), QueueError> {
+        let of_shard = |shard| {
+            let keys = ShardKeys::new(concert.concert_id, shard);
+            let older = (0..=last_generation).map(|generation| keys.older_stream(generation));
+            let older: Vec<String> = older.collect();
+            [vec![keys.meta, keys.stream, keys.users, keys.samples], older].concat()
+        };
+        let groups = (0..concert.shards).map(of_shard);
+        let calls = groups.chain([vec![commit_seq_key(concert.concert_id)]]).map(|keys| {
+            let mut command = redis::cmd("UNLINK");
+            command.arg(&keys);
+            self.call(slot_of(&keys[0]), command)
+        });
+        try_join_all(calls).await?;
+        Ok(())
+    }
+
     /// Claims a name for `ttl`. Returns whether it was free; a repetition after a lost answer
     /// returns `false`.
     pub async fn claim_once(&self, name: &str, ttl: Duration) -> Result<bool, QueueError> {

@@ -3,7 +3,7 @@
 //! grants. Idempotent.
 
 use crate::db::concerts::{self, PutConcertError};
-use crate::db::{DbError, holder};
+use crate::db::{DbError, holder, settlement};
 use crate::fencing::generations;
 use crate::fencing::services::RegionServices;
 use arbiter_api::ConcertOrder;
@@ -14,7 +14,7 @@ use std::time::Instant;
 
 use super::limits::{CONCERTS_TIME_MAX, QUEUES_PER_PAGE_MAX};
 
-/// Author of the changes in the database.
+/// Author of changes whose order names no operator.
 const CHANGED_BY: &str = "arbiters";
 
 /// Applies the first orders of a page and returns their number. Leaves the others for the next
@@ -33,10 +33,12 @@ pub(super) async fn apply_orders(
             && has_only_a_definition(order)
     };
     let mut applied = 0;
-    for run in orders.chunk_by(|one, next| is_new(one) && is_new(next)) {
+    for run in orders
+        .chunk_by(|one, next| is_new(one) && is_new(next) && operator_of(one) == operator_of(next))
+    {
         match run {
             [order] if !is_new(order) => apply_or_skip(services, shards, order).await?,
-            new => holder::insert_concerts(&services.db, new, shards, CHANGED_BY).await?,
+            new => holder::insert_concerts(&services.db, new, shards, operator_of(&new[0])).await?,
         }
         applied += run.len();
         if began.elapsed() > CONCERTS_TIME_MAX {
@@ -49,10 +51,15 @@ pub(super) async fn apply_orders(
     Ok(applied)
 }
 
+fn operator_of(order: &ConcertOrder) -> &str {
+    order.changed_by.as_deref().unwrap_or(CHANGED_BY)
+}
+
 /// Whether no operator has done anything to a concert but define it.
 fn has_only_a_definition(order: &ConcertOrder) -> bool {
     let defined = ConcertOrder::new(order.concert, order.definition.clone());
-    *order == ConcertOrder { version: order.version, ..defined }
+    *order
+        == ConcertOrder { version: order.version, changed_by: order.changed_by.clone(), ..defined }
 }
 
 /// Creates the queues of sales that are open or near, so that the first buyers need not wait.
@@ -90,11 +97,35 @@ async fn apply_order(
     concert: &ConcertName,
     order: &ConcertOrder,
 ) -> Result<(), PutConcertError> {
+    // A replaced leader may send an order from before the archiving.
+    if !settlement::find_archived(&services.db, &[concert.as_str()]).await?.is_empty() {
+        return Ok(());
+    }
+    let operator = operator_of(order);
+    if order.archived_at.is_none() {
+        apply_sale(services, shards, concert, order, operator).await?;
+    }
+    if let Some(stage) = order.final_stage() {
+        let (db, sha256) = (&services.db, order.archive_sha256.as_deref());
+        settlement::follow_arbiters(db, concert, &order.definition, stage, sha256, operator)
+            .await?;
+        services.concert_archived.notify_one();
+    }
+    Ok(())
+}
+
+async fn apply_sale(
+    services: &RegionServices,
+    shards: u16,
+    concert: &ConcertName,
+    order: &ConcertOrder,
+    operator: &str,
+) -> Result<(), PutConcertError> {
     let mut existing = concerts::load(&services.db, concert).await?;
     // Also if the sale is not closed yet, because the allocator may be about to close it.
     if existing.is_some() && order.reopened_at.is_some() && order.closed_at.is_none() {
         let closes_at = order.definition.sale_ends_at();
-        existing = Some(concerts::reopen(&services.db, concert, closes_at, CHANGED_BY).await?);
+        existing = Some(concerts::reopen(&services.db, concert, closes_at, operator).await?);
     }
     let is_over = existing
         .as_ref()
@@ -103,27 +134,27 @@ async fn apply_order(
     // A pause comes before the new definition, and its end afterwards: the definition may correct
     // the reason of the pause. A refused definition does not prevent a pause.
     if existing.is_some() && order.paused && !is_paused && !is_over {
-        concerts::set_sale_paused(&services.db, concert, true, CHANGED_BY).await?;
+        concerts::set_sale_paused(&services.db, concert, true, operator).await?;
     }
     // A closed concert keeps its definition, because an older one could reopen it.
     if existing.is_none() || (order.closed_at.is_none() && !is_over) {
         let mut definition = order.definition.clone();
         definition.concert = Some(concert.clone());
         definition.weights = None;
-        concerts::define(&services.db, concert, &definition, shards, CHANGED_BY).await?;
+        concerts::define(&services.db, concert, &definition, shards, operator).await?;
     } else {
-        concerts::set_details(&services.db, concert, &order.definition, CHANGED_BY).await?;
+        concerts::set_details(&services.db, concert, &order.definition, operator).await?;
     }
     if order.paused != is_paused && !is_over {
-        concerts::set_sale_paused(&services.db, concert, order.paused, CHANGED_BY).await?;
+        concerts::set_sale_paused(&services.db, concert, order.paused, operator).await?;
     }
     if order.cancelled_at.is_some() {
-        concerts::cancel(&services.db, concert, CHANGED_BY).await?;
+        concerts::cancel(&services.db, concert, operator).await?;
     } else if order.closed_at.is_some() && !is_over {
-        concerts::close(&services.db, concert, CHANGED_BY).await?;
+        concerts::close(&services.db, concert, operator).await?;
     }
     if order.notice != existing.and_then(|row| row.notice) {
-        concerts::set_notice(&services.db, concert, order.notice.as_deref(), CHANGED_BY).await?;
+        concerts::set_notice(&services.db, concert, order.notice.as_deref(), operator).await?;
     }
     Ok(())
 }

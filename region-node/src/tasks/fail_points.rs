@@ -44,6 +44,7 @@ pub const ALL: &[&str] = &[
     "cancel.before_insert",
     "cancel.before_commit",
     "reclaim.before_commit",
+    "archive.after_batch",
     "quota.before_register",
     "quota.before_report",
     "quota.deliver.before_commit",

@@ -1,6 +1,7 @@
 //! Background tasks that go through all concerts: they end expired holds, count sales and send
 //! final states to the queue.
 
+pub mod archive_cleanup;
 pub mod fail_points;
 pub mod outbox;
 pub mod recycler;

@@ -7,6 +7,8 @@
 
 mod arbiter_faults;
 mod arbiter_recovery;
+mod archive;
+mod archive_support;
 mod buyer_limits;
 mod certificates;
 mod commands;

@@ -11,7 +11,8 @@ use std::time::Duration;
 use tests::crowd::verify_books;
 
 /// Fail points that an ordinary sale does not reach. Each has its own test.
-const SPECIAL: &[&str] = &["generations.after_record", "reclaim.before_commit"];
+const SPECIAL: &[&str] =
+    &["generations.after_record", "reclaim.before_commit", "archive.after_batch"];
 
 /// The fail points are distributed over this number of tests, which can run in parallel.
 const TEST_COUNT: usize = 4;

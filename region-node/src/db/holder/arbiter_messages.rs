@@ -16,6 +16,23 @@ use quota_protocol::{
 };
 use std::collections::BTreeMap;
 
+/// A replaced leader may still send the floors of a concert that is archived here. Its rows are
+/// gone, which must not halt the region.
+async fn without_archived(
+    db: &Db,
+    state: &RegionHolderState,
+    update: &GrantUpdate,
+) -> Result<GrantUpdate, DbError> {
+    let without_row = update.slices.iter().filter(|it| !state.stored.rows.contains_key(&it.pool));
+    let names: Vec<&str> = without_row.map(|slice| slice.pool.concert.as_str()).collect();
+    let mut update = update.clone();
+    if !names.is_empty() {
+        let archived = crate::db::settlement::find_archived(db, &names).await?;
+        update.slices.retain(|it| !archived.iter().any(|name| name == it.pool.concert.as_str()));
+    }
+    Ok(update)
+}
+
 /// Applies grants. They only increase. If a counter is below its floor, the database is halted.
 /// Grants for unknown pools are skipped, and the caller tries them again later. `state` is a recent
 /// read of the update's concerts.
@@ -25,6 +42,7 @@ pub async fn deliver(
     update: &GrantUpdate,
     fencing: &impl FencingSource,
 ) -> Result<ActionResult, HolderError> {
+    let update = &without_archived(db, state, update).await?;
     let mut holder = state.holder();
     match holder.apply(update.epoch, &HolderAction::Deliver(update.clone()))? {
         ActionEffect::Halted(reason) => return Ok(halt(db, &reason).await?.into()),

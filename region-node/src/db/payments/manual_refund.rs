@@ -42,6 +42,9 @@ pub enum ManualRefundError {
     /// Only an operator can refund it.
     #[error("ticket {0} cannot be returned while its payment is disputed")]
     Disputed(Uuid),
+    /// The books are final.
+    #[error("the concert is settled, so its tickets cannot be refunded here any more")]
+    Settled,
     /// See [`DbError`].
     #[error(transparent)]
     Db(#[from] DbError),
@@ -68,6 +71,10 @@ pub async fn refund_order(
     let mut client = db.client().await?;
     let tx = client.transaction().await.map_err(DbError::from)?;
     let locked = concert_lock::lock(&tx, concert_id, fencing.fencing_token(concert_id)).await?;
+    let settled = "SELECT FROM concert WHERE concert_id = $1 AND settled_at IS NOT NULL";
+    if query_opt(&tx, settled, &[&concert_id]).await?.is_some() {
+        return Err(ManualRefundError::Settled);
+    }
     let order = query_opt(&tx, LOCK_RESERVATION.sql, &[&concert_id, &entry]).await?;
     if order.is_none_or(|order| order.get::<_, &str>("state") != "sold") {
         return Ok(None);

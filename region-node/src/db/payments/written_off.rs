@@ -13,6 +13,7 @@ use time::OffsetDateTime;
 
 statements! {
     /// The entry is that of the lost region. Copies of cancelled concerts have their own refunds.
+    /// An archived concert has no copies left to look at.
     REFUND_WITHOUT_TICKET finds ["ticket_copy_intent(intent)"] = "
 INSERT INTO refund (refund_id, intent, concert_id, entry, amount, currency, reason)
 SELECT gen_random_uuid(), paid.intent,
@@ -25,6 +26,7 @@ CROSS JOIN LATERAL (
     WHERE t.intent = paid.intent AND (t.status <> 'void' OR t.refund_owed IS NOT NULL)
 ) copied
 WHERE copied.tickets = 0
+    AND (SELECT archived_at FROM concert c WHERE c.concert = paid.concert) IS NULL
 ON CONFLICT (intent) WHERE is_last DO NOTHING";
 }
 

@@ -1,0 +1,267 @@
+//! Reads and advances the stages of concerts, at the arbiters or in a standalone region.
+
+use crate::cli::CommandFailure;
+use crate::verify::{self, AuditEvidence, AuditSources, AuditVerdict};
+use anyhow::{Result, anyhow, bail};
+use arbiter_api::RegionsView;
+use harness::cluster::ClusterFile;
+use harness::cluster::arbiter_client::ArbiterClient;
+use harness::cluster::client::{self, AdminAccess};
+use quota_protocol::issuer::RegionState;
+use region_api::limits::SETTLEMENT_CONCERTS_MAX;
+use region_api::wire::settlement::{
+    SettlementAnswer, SettlementQuestion, SettlementRequest, SettlementStage, SettlementStatus,
+};
+use region_api::{ConcertName, RegionName, Timestamp};
+use serde::Serialize;
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::{Duration, Instant};
+use time::OffsetDateTime;
+
+/// Pause between two questions whether work has ended.
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
+/// Lines of an error that lists problems or open work.
+const LISTED_MAX: usize = 10;
+
+/// The concerts that a command settles or archives.
+#[derive(Debug, clap::Args)]
+pub struct SettlementSelection {
+    /// Names of the concerts
+    #[arg(required = true, value_name = "NAME")]
+    names: Vec<ConcertName>,
+    /// Without arbiters, the region that sells them [default: the first]
+    #[arg(long)]
+    region: Option<RegionName>,
+    /// How long to wait for regions, and for open holds, payments and refunds
+    #[arg(long, default_value = "60s", value_parser = humantime::parse_duration)]
+    wait: Duration,
+    /// Go on although the payment provider's records cannot be read. Compare the account with them
+    /// by hand
+    #[arg(long)]
+    without_provider: bool,
+}
+
+/// A server that knows the stages of concerts.
+#[derive(Clone, Copy)]
+pub enum StageSource<'a> {
+    /// The arbiters.
+    Arbiters(&'a ArbiterClient),
+    /// One region.
+    Region(&'a reqwest::Client, &'a AdminAccess),
+}
+
+impl StageSource<'_> {
+    async fn post(self, path: &str, body: &impl Serialize) -> Result<SettlementAnswer> {
+        match self {
+            Self::Arbiters(arbiters) => arbiters.post(path, body).await,
+            Self::Region(http, AdminAccess { url, token, .. }) => {
+                let request = http.post(format!("{url}{path}")).bearer_auth(token);
+                client::fetch_json(request.json(body)).await
+            }
+        }
+    }
+
+    /// The status of those concerts that the server knows.
+    pub async fn status(self, names: &[ConcertName]) -> Result<Vec<SettlementStatus>> {
+        let mut all = Vec::new();
+        for names in names.chunks(SETTLEMENT_CONCERTS_MAX) {
+            let question = SettlementQuestion { concerts: names.to_vec() };
+            all.extend(self.post("/v1/settlement/status", &question).await?.concerts);
+        }
+        Ok(all)
+    }
+
+    fn name(self) -> String {
+        match self {
+            Self::Arbiters(_) => "the arbiters".to_owned(),
+            Self::Region(_, access) => access.region.to_string(),
+        }
+    }
+}
+
+/// The servers that take part in a settlement: the arbiters, if there are any, and all regions that
+/// are not written off.
+pub struct SettlementCluster {
+    /// Client for the regions.
+    pub http: reqwest::Client,
+    /// The servers, and what else an audit reads.
+    pub sources: AuditSources,
+    /// The selected concerts, sorted and each once.
+    pub names: Vec<ConcertName>,
+    wait: Duration,
+}
+
+impl SettlementCluster {
+    /// Finds the servers.
+    pub async fn open(cluster: &ClusterFile, selection: SettlementSelection) -> Result<Self> {
+        let mut sources = AuditSources::of(cluster, None, Vec::new())?;
+        if sources.provider.is_none() && !selection.without_provider {
+            let why = "only the records of the sandbox provider can be read: add \
+                       --without-provider, and compare the account with your provider's";
+            return Err(CommandFailure::Usage(why.to_owned()).into());
+        }
+        let taking_part = match &sources.arbiters {
+            Some((arbiters, _)) => regions_with_books(cluster, arbiters).await?,
+            None => vec![cluster.region(selection.region.as_ref())?.region.clone()],
+        };
+        sources.regions.retain(|access| taking_part.contains(&access.region));
+        let names = BTreeSet::from_iter(selection.names).into_iter().collect();
+        Ok(Self { http: client::http()?, sources, names, wait: selection.wait })
+    }
+
+    fn regions(&self) -> impl Iterator<Item = StageSource<'_>> {
+        self.sources.regions.iter().map(|access| StageSource::Region(&self.http, access))
+    }
+
+    fn arbiters(&self) -> Option<StageSource<'_>> {
+        self.sources.arbiters.as_ref().map(|(arbiters, _)| StageSource::Arbiters(arbiters))
+    }
+
+    /// The server that decides on stages.
+    fn authority(&self) -> Result<StageSource<'_>> {
+        self.arbiters().or(self.regions().next()).ok_or_else(|| anyhow!("there is no region"))
+    }
+
+    /// The status of the selected concerts. Fails unless all may get `stage`, or have it.
+    pub async fn check_order(&self, stage: SettlementStage) -> Result<Vec<SettlementStatus>> {
+        let all = self.authority()?.status(&self.names).await?;
+        let known: BTreeSet<&ConcertName> = all.iter().map(|status| &status.concert).collect();
+        if let Some(unknown) = self.names.iter().find(|name| !known.contains(name)) {
+            bail!("there is no concert {unknown}");
+        }
+        for status in &all {
+            status.check_order(stage, now()).map_err(|why| anyhow!(why))?;
+        }
+        Ok(all)
+    }
+
+    /// Brings concerts to a stage. `archives` has the SHA-256 of their archives, if they need any.
+    pub async fn advance(
+        &self,
+        names: &[ConcertName],
+        stage: SettlementStage,
+        archives: &BTreeMap<ConcertName, String>,
+    ) -> Result<()> {
+        for names in names.chunks(SETTLEMENT_CONCERTS_MAX) {
+            let archive = |name: &ConcertName| Some((name.clone(), archives.get(name)?.clone()));
+            let archives = names.iter().filter_map(archive).collect();
+            let request = SettlementRequest { stage, concerts: names.to_vec(), archives };
+            self.authority()?.post("/v1/settlement", &request).await?;
+        }
+        Ok(())
+    }
+
+    /// Waits until every server has these concerts at `stage` or later, and without open work.
+    /// Returns what is still open at the end of the waiting time.
+    pub async fn wait_for(&self, names: &[ConcertName], stage: SettlementStage) -> Vec<String> {
+        let deadline = Instant::now() + self.wait;
+        loop {
+            let servers = self.regions().chain(self.arbiters());
+            let asked = servers.map(|server| open_work(server, names, stage));
+            let open = futures::future::join_all(asked).await.concat();
+            if open.is_empty() || Instant::now() >= deadline {
+                return open;
+            }
+            tokio::time::sleep(POLL_INTERVAL).await;
+        }
+    }
+
+    /// Like [`Self::wait_for`], but open work is an error.
+    pub async fn require(&self, names: &[ConcertName], stage: SettlementStage) -> Result<()> {
+        let open = self.wait_for(names, stage).await;
+        if open.is_empty() {
+            return Ok(());
+        }
+        let advice = "Repeat the command when this has ended. Holds end by themselves. A region \
+                      that is lost for good has to be written off (`ops region write-off`).";
+        Err(CommandFailure::Check(format!("not yet:\n{}\n{advice}", list(&open))).into())
+    }
+
+    /// Audits these concerts like `ops verify`. Fails if there is a problem.
+    pub async fn audit(&mut self, names: &[ConcertName]) -> Result<(AuditEvidence, AuditVerdict)> {
+        self.sources.concerts = names.iter().cloned().collect();
+        let evidence = verify::gather_evidence(&self.http, &self.sources).await?;
+        let verdict = verify::audit(&evidence);
+        if !verdict.ok {
+            let problems = verdict.problems.iter().map(|problem| {
+                format!("{} in {}: {}", problem.invariant, problem.place, problem.detail)
+            });
+            let advice = "If the provider's webhooks are late or failed, have it send them again. \
+                          Refund there what bought no ticket. `ops verify --concert NAME --all` \
+                          lists every problem. Then repeat the command; other concerts can go on \
+                          without this one.";
+            let problems = list(&problems.collect::<Vec<_>>());
+            let why = format!("the books are wrong:\n{problems}\n{advice}");
+            return Err(CommandFailure::Check(why).into());
+        }
+        if !verdict.looked_at.at_rest {
+            bail!("the books changed while they were read: repeat the command");
+        }
+        Ok((evidence, verdict))
+    }
+}
+
+/// The regions that are not written off and have had a database. All must be in `cluster`.
+pub(crate) async fn regions_with_books(
+    cluster: &ClusterFile,
+    arbiters: &ArbiterClient,
+) -> Result<Vec<RegionName>> {
+    let view: RegionsView = arbiters.get("/v1/regions").await?;
+    let mut names = Vec::new();
+    for region in view.regions {
+        if region.state != RegionState::WrittenOff && (region.identity.is_some() || region.awaited)
+        {
+            let name = RegionName::new(region.region.as_str())?;
+            cluster.region(Some(&name)).map_err(|error| anyhow!("region {name}: {error}"))?;
+            names.push(name);
+        }
+    }
+    Ok(names)
+}
+
+async fn open_work(
+    server: StageSource<'_>,
+    names: &[ConcertName],
+    stage: SettlementStage,
+) -> Vec<String> {
+    let place = server.name();
+    let known: BTreeMap<ConcertName, SettlementStatus> = match server.status(names).await {
+        Ok(known) => known.into_iter().map(|status| (status.concert.clone(), status)).collect(),
+        Err(error) => return vec![format!("no answer from {place}: {error:#}")],
+    };
+    let describe = |name: &ConcertName| match known.get(name) {
+        Some(status) if status.stage >= stage => (!status.waits_for.is_empty())
+            .then(|| format!("{name} in {place} waits for {}", status.waits_for.join(", "))),
+        _ => Some(format!("{place} has not received the latest change of {name}")),
+    };
+    names.iter().filter_map(describe).collect()
+}
+
+/// The first of these lines, indented.
+pub(super) fn list(lines: &[String]) -> String {
+    let mut listed: Vec<String> =
+        lines.iter().take(LISTED_MAX).map(|line| format!("  {line}")).collect();
+    if let Some(more @ 1..) = lines.len().checked_sub(LISTED_MAX) {
+        listed.push(format!("  and {more} more"));
+    }
+    listed.join("\n")
+}
+
+/// The concerts that have not reached `stage`.
+pub(super) fn names_before(all: &[SettlementStatus], stage: SettlementStage) -> Vec<ConcertName> {
+    let before = all.iter().filter(|status| status.stage < stage);
+    before.map(|status| status.concert.clone()).collect()
+}
+
+/// The word that confirms a command: the name of a single concert, otherwise their number.
+pub(super) fn confirmation_word(names: &[ConcertName]) -> String {
+    match names {
+        [name] => name.to_string(),
+        _ => names.len().to_string(),
+    }
+}
+
+/// The time on this machine.
+pub(super) fn now() -> Timestamp {
+    Timestamp::from_datetime(OffsetDateTime::now_utc())
+}

@@ -1,0 +1,71 @@
+//! Personal data in a region: `POST /v1/people/export`, `POST /v1/people/forget` and
+//! `PUT /v1/people/salts` of the operators' API.
+
+use crate::body::{Checked, InvalidField};
+use crate::limits;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+use std::collections::BTreeMap;
+use uuid::Uuid;
+
+/// The person whose data is exported or deleted.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct PersonRequest {
+    /// Keyed hashes of the person's user ids.
+    #[serde(default)]
+    pub users: Vec<Uuid>,
+    /// Also the contacts with this e-mail address, whatever their capitals.
+    #[serde(default)]
+    pub email: Option<String>,
+}
+
+impl Checked for PersonRequest {
+    fn check(&self) -> Result<(), InvalidField> {
+        if self.users.is_empty() && self.email.is_none() {
+            return Err(InvalidField::new("users", "name a user or an e-mail address"));
+        }
+        Ok(())
+    }
+}
+
+/// All that a region stores about a person. Rows have the columns of their tables.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+pub struct PersonalData {
+    /// Names and e-mail addresses.
+    pub contacts: Vec<Value>,
+    /// Reservations, each with its tickets and payments.
+    pub reservations: Vec<Value>,
+    /// Copies of tickets that another region sold.
+    pub ticket_copies: Vec<Value>,
+    /// The salt of each user who is in an archive.
+    pub salts: BTreeMap<Uuid, Uuid>,
+}
+
+/// What a region has deleted of a person.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PersonForgotten {
+    /// Names and e-mail addresses.
+    pub contacts: u64,
+    /// Salts.
+    pub salts: u64,
+}
+
+/// Salts by user hash. The request proposes them, and the answer has those that the region stores:
+/// a user who had one keeps it.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct PersonSalts {
+    /// The salts.
+    pub salts: BTreeMap<Uuid, Uuid>,
+}
+
+impl Checked for PersonSalts {
+    fn check(&self) -> Result<(), InvalidField> {
+        let most = limits::SALTS_PER_REQUEST_MAX;
+        if self.salts.len() > most {
+            return Err(InvalidField::new("salts", format!("at most {most}")));
+        }
+        Ok(())
+    }
+}
