@@ -36,8 +36,9 @@ pub async fn run(options: &BenchOptions) -> Result<Vec<BenchResult>> {
         for region in if round % 2 == 0 { [&with, &without] } else { [&without, &with] } {
             send_joins(region, round, joins, options).await?;
         }
-        let counted = with.fetch_metrics().await?.contains("route=\"join\"");
-        ensure!(counted && without.fetch_metrics().await?.is_empty(), "one node must have metrics");
+        let texts = [with.fetch_metrics().await?, without.fetch_metrics().await?];
+        let counts_joins = texts.map(|text| text.contains("route=\"join\""));
+        ensure!(counts_joins == [true, false], "only the first node must count its joins");
         let now = [with.processor_times()?, without.processor_times()?];
         let node = [0, 1].map(|side| per_join(now[side].node, before[side].node));
         let all = [0, 1].map(|side| per_join(now[side].all, before[side].all));
