@@ -9,15 +9,22 @@ use common::files::replace_durably;
 use foldhash::HashMap;
 use parking_lot::Mutex;
 use region_api::ConcertName;
+use std::cmp::Reverse;
 use std::io::ErrorKind;
 use std::path::PathBuf;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 use tokio::sync::Notify;
 use tokio_util::sync::CancellationToken;
 
 /// Minimum time between two writes. Each write costs two fsyncs.
 const WRITE_INTERVAL: Duration = Duration::from_millis(50);
+/// Concerts per write. A registration notes thousands at once, which must not delay the notes of
+/// the running sales.
+const WRITTEN_CONCERTS_MAX: usize = 100;
+/// Writes at shutdown: enough for the running sales.
+const LAST_WRITES_MAX: usize = 10;
 
 /// A file of the rollback guard cannot be read or written.
 #[derive(Debug, thiserror::Error)]
@@ -35,6 +42,8 @@ pub struct RollbackGuardError {
 pub struct RollbackGuard {
     folder: PathBuf,
     highest: Mutex<HashMap<i32, NotedSeq>>,
+    /// Counts the notes.
+    notes: AtomicU64,
     changed: Notify,
 }
 
@@ -42,6 +51,8 @@ pub struct RollbackGuard {
 struct NotedSeq {
     commit_seq: u64,
     unwritten: bool,
+    /// Higher for a later note.
+    number: u64,
 }
 
 impl RollbackGuard {
@@ -51,7 +62,12 @@ impl RollbackGuard {
             path: folder.clone(),
             problem: error.to_string(),
         })?;
-        Ok(Self { folder, highest: Mutex::default(), changed: Notify::new() })
+        Ok(Self {
+            folder,
+            highest: Mutex::default(),
+            notes: AtomicU64::new(0),
+            changed: Notify::new(),
+        })
     }
 
     /// The highest commit sequence seen by this node, whether written yet or not; 0 if none.
@@ -63,7 +79,8 @@ impl RollbackGuard {
         let mut all = self.highest.lock();
         let noted = all.entry(concert_id).or_default();
         if commit_seq > noted.commit_seq {
-            *noted = NotedSeq { commit_seq, unwritten: true };
+            let number = self.notes.fetch_add(1, Ordering::Relaxed);
+            *noted = NotedSeq { commit_seq, unwritten: true, number };
             self.changed.notify_one();
         }
     }
@@ -76,15 +93,20 @@ impl RollbackGuard {
         self.changed.notify_one();
     }
 
+    /// Takes the numbers for one write, the latest first. The others remain for the next.
     pub(crate) fn take_unwritten(&self) -> Vec<(i32, u64)> {
         let mut all = self.highest.lock();
-        let mut unwritten = Vec::new();
-        for (concert_id, noted) in all.iter_mut() {
-            if std::mem::take(&mut noted.unwritten) {
-                unwritten.push((*concert_id, noted.commit_seq));
-            }
+        let mut unwritten: Vec<_> = all.iter_mut().filter(|(_, noted)| noted.unwritten).collect();
+        unwritten.sort_unstable_by_key(|(_, noted)| Reverse(noted.number));
+        if unwritten.len() > WRITTEN_CONCERTS_MAX {
+            self.changed.notify_one();
         }
-        unwritten
+        let mut taken = Vec::new();
+        for (concert_id, noted) in unwritten.into_iter().take(WRITTEN_CONCERTS_MAX) {
+            noted.unwritten = false;
+            taken.push((*concert_id, noted.commit_seq));
+        }
+        taken
     }
 
     pub(crate) async fn changed(&self) {
@@ -181,8 +203,13 @@ pub async fn run(services: Arc<RegionServices>, shutdown: CancellationToken) {
             () = shutdown.cancelled() => break,
         }
     }
-    if let Err(error) = services.write_rollback_guard().await {
-        tracing::warn!(%error, "rollback_guard.last_write_failed");
+    for _ in 0..LAST_WRITES_MAX {
+        match services.write_rollback_guard().await {
+            Ok(WRITTEN_CONCERTS_MAX) => continue,
+            Ok(_) => {}
+            Err(error) => tracing::warn!(%error, "rollback_guard.last_write_failed"),
+        }
+        break;
     }
 }
 
@@ -215,5 +242,20 @@ mod tests {
         assert_eq!(rollback_guard.take_unwritten(), [(1, 4)]);
         assert!(rollback_guard.take_unwritten().is_empty());
         assert_eq!(rollback_guard.highest(1), 4);
+    }
+
+    #[test]
+    fn a_running_sale_is_written_before_a_backlog_of_which_nothing_is_lost() {
+        let folder = tempfile::tempdir().unwrap();
+        let rollback_guard = RollbackGuard::open(folder.path().to_path_buf()).unwrap();
+        (1..=250).for_each(|concert_id| rollback_guard.note(concert_id, 1));
+        let mut written = std::collections::BTreeSet::new();
+        for commit_seq in 2..5 {
+            rollback_guard.note(1, commit_seq);
+            let taken = rollback_guard.take_unwritten();
+            assert!(taken.len() <= WRITTEN_CONCERTS_MAX && taken.contains(&(1, commit_seq)));
+            written.extend(taken.into_iter().map(|(concert_id, _)| concert_id));
+        }
+        assert_eq!(written.len(), 250);
     }
 }

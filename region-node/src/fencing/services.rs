@@ -65,10 +65,6 @@ const COMMITS_NOT_NOTED_MAX: u64 = 100;
 /// Concerts whose commit sequences are written at once, so that they share fsyncs.
 const GUARD_WRITES_AT_ONCE: usize = 16;
 
-/// Concerts without a task here that are written in one go. More are noted at once only by a
-/// registration or by grants, which the arbiters protect; they would delay the running sales.
-const UNVERIFIED_WRITES_MAX: usize = 100;
-
 /// Why a task cannot work on a concert.
 #[derive(Debug, thiserror::Error)]
 pub enum RegionServicesError {
@@ -255,11 +251,7 @@ impl RegionServices {
     /// concerts written. A concert that fails is written again later, and does not keep the others
     /// from being written.
     pub async fn write_rollback_guard(&self) -> Result<usize, RegionServicesError> {
-        let (mut unwritten, others): (Vec<_>, Vec<_>) = {
-            let (noted, verified) = (self.rollback_guard.take_unwritten(), self.concerts.read());
-            noted.into_iter().partition(|(concert_id, _)| verified.contains_key(concert_id))
-        };
-        unwritten.extend(others.into_iter().take(UNVERIFIED_WRITES_MAX));
+        let unwritten = self.rollback_guard.take_unwritten();
         let mut result = Ok(unwritten.len());
         let write = |(concert_id, commit_seq)| async move {
             let written = self.write_commit_seq(concert_id, commit_seq).await;

@@ -175,14 +175,17 @@ pub async fn adopt(
             insert_seed(&tx, pool, row.counters.granted, row.seeded, &commit_seqs).await?;
         }
     }
+    // The rollback guard keeps a file per concert. One that never had tickets here needs none.
+    let stocked = tx.query("SELECT DISTINCT concert_id FROM quota WHERE granted > 0", &[]).await?;
     db_fail_point!("quota.adopt.before_commit");
     tx.commit().await?;
     db_fail_point!("quota.adopt.after_commit");
     Ok(ActionResult {
         effect,
-        commits: commit_seqs
-            .into_iter()
-            .map(|(concert_id, commit_seq)| (concert_id, to_u64(commit_seq)))
+        commits: stocked
+            .iter()
+            .filter_map(|row| commit_seqs.get_key_value(&row.get::<_, i32>(0)))
+            .map(|(concert_id, commit_seq)| (*concert_id, to_u64(*commit_seq)))
             .collect(),
     })
 }
