@@ -26,6 +26,7 @@ mod batch;
 mod buyer_check;
 pub(crate) mod decide;
 pub(crate) mod housekeeping;
+mod inspection;
 pub(crate) mod merged_queue;
 mod prepared_batch;
 mod scheduler;

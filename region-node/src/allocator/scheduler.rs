@@ -2,22 +2,23 @@
 //! a concert belongs to the task of its turn while that runs.
 //!
 //! A concert gets a turn if buyers have joined it (see `queue::marks`), if its tickets have moved
-//! while buyers wait, or if its sale opens soon or has ended. A slow sweep through the concerts on
-//! sale finds whatever these have missed. All other concerts cost nothing.
+//! while buyers wait, or if its sale opens soon or has ended. [`inspection`] finds whatever these
+//! have missed. All other concerts cost nothing.
 
-use super::BATCH_WAIT;
 use super::batch::{BatchDecider, NextBatch};
 use super::turn::{ScheduledConcert, TurnLanes};
+use super::{BATCH_WAIT, inspection};
 use crate::db::allocate::AllocatorConnection;
-use crate::db::{DbError, concert_activity, concerts, waitlist};
+use crate::db::{concert_activity, waitlist};
 use crate::fencing::services::{RegionServices, RegionServicesError};
 use crate::limits;
 use crate::queue::MarkAges;
-use foldhash::{HashMap, HashSet};
+use foldhash::HashMap;
 use metrics::counter;
 use parking_lot::Mutex;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
+use tokio::sync::Notify;
 use tokio::task::{JoinError, JoinSet};
 
 /// Interval of the passes, which look at all active and due concerts.
@@ -26,12 +27,8 @@ const PASS_INTERVAL: Duration = Duration::from_secs(1);
 const RECENT_MARKS: Duration = Duration::from_secs(2);
 /// Pause between rounds while no concert is active. The first buyer waits as long.
 const IDLE_WAIT: Duration = Duration::from_millis(100);
-/// One of so many passes sweeps so many concerts.
-const SWEEP_PASSES: u32 = 5;
 /// One of so many passes searches the database for waiting buyers in concerts without a mark.
 const SEARCH_PASSES: u32 = 60;
-/// Concerts that are read at once for the check against an older copy of the database.
-const VERIFIED_AT_ONCE: usize = 100;
 
 /// A concert after its turn.
 type EndedTurn = (ScheduledConcert, Result<NextBatch, RegionServicesError>);
@@ -42,14 +39,12 @@ pub struct Allocator {
     lanes: Arc<TurnLanes>,
     /// Active concerts between their turns.
     waiting: HashMap<i32, ScheduledConcert>,
-    /// Concerts in their turns.
-    running: HashSet<i32>,
+    /// Concerts in their turns, each with its signal for a mark that has come meanwhile.
+    running: HashMap<i32, Arc<Notify>>,
     turns: JoinSet<EndedTurn>,
     /// When the next pass is due, and how many there were.
     pass_at: Instant,
     passes: u32,
-    /// The last concert that the sweep has visited.
-    swept_id: i32,
 }
 
 impl Allocator {
@@ -62,11 +57,10 @@ impl Allocator {
             decider: BatchDecider { services: services.clone(), spare, waitlist_max },
             lanes: Arc::default(),
             waiting: HashMap::default(),
-            running: HashSet::default(),
+            running: HashMap::default(),
             turns: JoinSet::new(),
             pass_at: Instant::now(),
             passes: 0,
-            swept_id: 0,
         })
     }
 
@@ -90,14 +84,23 @@ impl Allocator {
                 self.pause(began).await;
             }
         };
-        let verify = verify_concerts(&services);
-        futures::future::try_join(schedule, verify).await.map(|((), ())| ())
+        tokio::select! {
+            result = schedule => result,
+            never = inspection::run(&services) => match never {},
+        }
     }
 
     /// Decides one batch of every active concert, then pauses unless one of them has more to
-    /// decide. Returns the first error. For tests that go step by step.
+    /// decide. Returns the first error. For tests that go step by step. In place of the
+    /// inspection, the first round gives every concert on sale a turn.
     pub async fn round(&mut self) -> Result<(), RegionServicesError> {
         let began = Instant::now();
+        if self.passes == 0 {
+            let on_sale = concert_activity::on_sale(&self.decider.services.db).await?;
+            for concert_id in on_sale {
+                self.schedule(concert_id);
+            }
+        }
         self.start_turns(1).await?;
         let mut results = Vec::new();
         while let Some(ended) = self.turns.join_next().await {
@@ -129,7 +132,9 @@ impl Allocator {
         let is_pass = self.pass_at <= Instant::now();
         let marks = services.queue.marks((!is_pass).then_some(RECENT_MARKS)).await?;
         for (&concert_id, &age) in &marks {
-            if let Some(concert) = self.schedule(concert_id) {
+            if let Some(marked) = self.running.get(&concert_id) {
+                marked.notify_one();
+            } else if let Some(concert) = self.schedule(concert_id) {
                 concert.note_mark(age);
             }
         }
@@ -146,9 +151,10 @@ impl Allocator {
         }
         for (concert_id, mut concert) in self.waiting.extract_if(|_, known| known.needs_turn()) {
             let (decider, lanes) = (self.decider.clone(), self.lanes.clone());
-            self.running.insert(concert_id);
+            let marked = Arc::new(Notify::new());
+            self.running.insert(concert_id, marked.clone());
             self.turns.spawn(async move {
-                let result = concert.take_turn(&decider, &lanes, batches_max).await;
+                let result = concert.take_turn(&decider, &lanes, &marked, batches_max).await;
                 (concert, result)
             });
         }
@@ -158,7 +164,7 @@ impl Allocator {
     /// Adds a concert to the active ones. `None` while it has its turn.
     fn schedule(&mut self, concert_id: i32) -> Option<&mut ScheduledConcert> {
         let new = || ScheduledConcert::new(concert_id);
-        let is_running = self.running.contains(&concert_id);
+        let is_running = self.running.contains_key(&concert_id);
         (!is_running).then(|| self.waiting.entry(concert_id).or_insert_with(new))
     }
 
@@ -192,18 +198,12 @@ impl Allocator {
         self.follow_marks(services, marks).await?;
         concert_activity::close_sales_without_queue(db, limits::SALES_CLOSED_MAX).await?;
         let stopped = self.waiting.values().filter(|concert| concert.is_stopped());
-        let running = self.running.iter().copied();
+        let running = self.running.keys().copied();
         let except: Vec<i32> = stopped.map(|concert| concert.concert_id).chain(running).collect();
         let room = limits::DUE_CONCERTS_MAX.saturating_sub(self.running.len()).max(1);
         let mut due = concert_activity::due(db, limits::QUEUE_LEAD, &except, room).await?;
         if self.passes.is_multiple_of(SEARCH_PASSES) {
             due.extend(waitlist::concerts_with_waiting_buyers(db).await?);
-        }
-        if self.passes.is_multiple_of(SWEEP_PASSES) {
-            let most = SWEEP_PASSES as usize;
-            let swept = concert_activity::on_sale(db, self.swept_id, most).await?;
-            self.swept_id = swept.get(most - 1).copied().unwrap_or(0);
-            due.extend(swept);
         }
         for concert_id in due {
             if let Some(concert) = self.schedule(concert_id) {
@@ -255,42 +255,4 @@ fn tolerate_error_of_one_concert(
     }
     counter!("boxoffice_allocator_failures_total").increment(1);
     Ok(NextBatch::AfterChange)
-}
-
-/// Halts the concerts of which the database is an older copy: first those on sale, then all others
-/// whose tickets have ever moved. Their turns would do so too, but payments, refunds and grants do
-/// not wait for a turn. Another database always means a new allocator, so this runs once.
-async fn verify_concerts(services: &RegionServices) -> Result<(), RegionServicesError> {
-    while !services.arbiter_lease.is_registered() {
-        tokio::time::sleep(IDLE_WAIT).await;
-    }
-    let mut after = 0;
-    loop {
-        let ids = concert_activity::on_sale(&services.db, after, VERIFIED_AT_ONCE).await?;
-        let Some(&last) = ids.last() else { break };
-        after = last;
-        verify_these(services, &ids).await?;
-    }
-    for names in services.concerts_in_guard()?.chunks(VERIFIED_AT_ONCE) {
-        let names: Vec<&str> = names.iter().map(String::as_str).collect();
-        verify_these(services, &concert_activity::find_ids(&services.db, &names).await?).await?;
-    }
-    Ok(())
-}
-
-async fn verify_these(services: &RegionServices, ids: &[i32]) -> Result<(), RegionServicesError> {
-    for concert in concerts::load_these(&services.db, ids).await? {
-        match services.check_not_rolled_back(&concert).await {
-            Ok(())
-            | Err(
-                RegionServicesError::AwaitingArbiters { .. }
-                | RegionServicesError::Db(DbError::DatabaseRolledBack { .. } | DbError::NoConcert),
-            ) => {}
-            Err(RegionServicesError::RollbackGuard(error)) => {
-                tracing::warn!(%error, concert = %concert.concert, "concert.not_verified");
-            }
-            Err(error) => return Err(error),
-        }
-    }
-    Ok(())
 }

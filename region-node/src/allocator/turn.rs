@@ -13,7 +13,7 @@ use crate::fencing::generations::{self, QueueState};
 use crate::fencing::services::{RegionServices, RegionServicesError, backoff};
 use crate::limits;
 use std::time::{Duration, Instant};
-use tokio::sync::Semaphore;
+use tokio::sync::{Notify, Semaphore};
 
 /// Interval of housekeeping while buyers join or wait.
 const HOUSEKEEPING_INTERVAL: Duration = Duration::from_secs(1);
@@ -136,21 +136,26 @@ impl ScheduledConcert {
     }
 
     /// Runs at most `batches_max` batches. After an error the concert pauses, and then begins again
-    /// with the state in SQL.
+    /// with the state in SQL. `marked` tells of buyers who join while it waits for a slot.
     pub(super) async fn take_turn(
         &mut self,
         decider: &BatchDecider,
         lanes: &TurnLanes,
+        marked: &Notify,
         batches_max: usize,
     ) -> Result<NextBatch, RegionServicesError> {
         let mut next = NextBatch::AtOnce;
         for _ in 0..batches_max {
-            let lane = match self.marked_at {
-                _ if self.hot_until > Instant::now() => &lanes.hot,
-                None if !self.has_work => &lanes.without_buyers,
-                _ => &lanes.small,
+            let _slot = if self.hot_until > Instant::now() {
+                lanes.hot.acquire().await
+            } else if self.marked_at.is_some() || self.has_work {
+                lanes.small.acquire().await
+            } else {
+                tokio::select! {
+                    slot = lanes.without_buyers.acquire() => slot,
+                    () = marked.notified() => lanes.small.acquire().await,
+                }
             };
-            let _slot = lane.acquire().await;
             next = match self.step(decider).await {
                 Ok(next) => next,
                 Err(error) => return self.pause_after(error),

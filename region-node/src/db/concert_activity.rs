@@ -90,12 +90,11 @@ UNION ALL
     Ok(ids(&db.query(select, &[&lead.as_secs_f64(), &except, &to_i64(most as u64)]).await?))
 }
 
-/// Returns at most `most` concerts with a queue whose sale is not closed, by id, after `after`.
-pub async fn on_sale(db: &Db, after: i32, most: usize) -> Result<Vec<i32>, DbError> {
-    let select = "SELECT concert_id FROM concert
-                  WHERE closed_at IS NULL AND has_queue AND concert_id > $1
-                  ORDER BY concert_id LIMIT $2";
-    Ok(ids(&db.query(select, &[&after, &to_i64(most as u64)]).await?))
+/// Returns the concerts with a queue whose sale is not closed.
+pub async fn on_sale(db: &Db) -> Result<Vec<i32>, DbError> {
+    let select =
+        "SELECT concert_id FROM concert WHERE closed_at IS NULL AND has_queue ORDER BY concert_id";
+    Ok(ids(&db.query(select, &[]).await?))
 }
 
 /// Concerts that operators see in a node's status even if they are not active.

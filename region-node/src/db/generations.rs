@@ -4,12 +4,28 @@
 use super::snapshot::QueueGeneration;
 use super::{Db, DbError, ReadColumns as _, to_i16, to_i64, to_smallints};
 use crate::queue::ShardState;
+use foldhash::HashMap;
 use region_api::Entry;
 
 /// Loads all generations of a concert, by shard and number.
 pub async fn load(db: &Db, concert_id: i32) -> Result<Vec<QueueGeneration>, DbError> {
     let rows = db.query(super::snapshot::GENERATIONS, &[&concert_id]).await?;
     Ok(rows.iter().map(QueueGeneration::read).collect())
+}
+
+/// Loads the generations of these concerts that are not lost, by concert id and shard.
+pub async fn load_current(
+    db: &Db,
+    ids: &[i32],
+) -> Result<HashMap<i32, Vec<QueueGeneration>>, DbError> {
+    let select = "SELECT concert_id, shard, generation, cursor_seq, tail_seq, survived_seq
+                  FROM queue_generation WHERE concert_id = ANY ($1) AND lost_at IS NULL
+                  ORDER BY concert_id, shard";
+    let mut current: HashMap<i32, Vec<QueueGeneration>> = HashMap::default();
+    for row in db.query(select, &[&ids]).await? {
+        current.entry(row.get("concert_id")).or_default().push(QueueGeneration::read(&row));
+    }
+    Ok(current)
 }
 
 /// Records the first generation of these shards. Returns the shards for which this call did so.

@@ -179,7 +179,7 @@ async fn a_buyer_whose_join_left_no_mark_is_served() {
     let nodes = vec![vec!["intake"], vec!["allocator", "recycler"]];
     let spec = TestRegionSpec { nodes, ..TestRegionSpec::default() };
     let mut test_region = TestRegion::start(spec).await.unwrap();
-    // The sweep would take minutes to reach the last of these.
+    // The sweep would take most of a minute to reach the last of these.
     add_concerts(&test_region, "night", 150, "now(), NULL::timestamptz").await;
     add_concerts(&test_region, "later", 30, "now() + interval '9 days', NULL::timestamptz").await;
     wait_for_number(&test_region, "SELECT count(*) FROM concert WHERE has_queue", 150).await;
