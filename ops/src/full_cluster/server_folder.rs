@@ -38,8 +38,8 @@ impl ServerFolder {
         Ok(Self { path, inside, data, secrets: home.secrets() })
     }
 
-    /// Replaces a file atomically, because the server may be reading it. An unchanged file keeps its
-    /// owner, which may be the account of a running PostgreSQL.
+    /// Replaces a file atomically, because the server may be reading it. An unchanged file keeps
+    /// its owner, which may be the account of a running PostgreSQL.
     pub(super) fn write(&self, name: &str, content: impl AsRef<[u8]>) -> Result<()> {
         let (file, new) = (self.path.join(name), self.path.join(format!("{name}.new")));
         if std::fs::read(&file).is_ok_and(|old| old == content.as_ref()) {

@@ -66,8 +66,9 @@ async fn insert_and_archive(sql: &Client, note: &str) {
 async fn a_restore_with_the_archive_has_the_commits_after_the_backup_and_after_a_promotion() {
     let mut cluster = FullCluster::new(RunMode::Processes).await.unwrap();
     configure_archive(&cluster).await;
-    start(&mut cluster, &[SERVERS[0], "east-redis", "arbiter-1", "arbiter-2"]).await;
+    start(&mut cluster, &[SERVERS[0], "east-redis", "arbiter-1", "arbiter-2", "arbiter-3"]).await;
     start(&mut cluster, &[SERVERS[1], "east-redis-replica"]).await;
+    cluster.wait_until_ready("arbiter-1").await.unwrap();
     let access = cluster.description.regions[0].postgres.clone();
     let primary = connect(&cluster, access.host).await;
     primary.batch_execute("CREATE TABLE note (text text)").await.unwrap();
