@@ -174,18 +174,19 @@ async fn concerts_that_open_together_are_served_although_one_of_them_fails() {
     assert!(log.contains("allocator.concert_failed") && !log.contains("allocator.restarting"));
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_buyer_whose_join_left_no_mark_is_served() {
-    let nodes = vec![vec!["intake"], vec!["allocator", "recycler"]];
+/// Starts a region with `on_sale` concerts, and leaves a join without a mark in the last of them.
+async fn join_without_a_mark(on_sale: u32) -> (TestRegion, Buyer, RawAnswer) {
+    let nodes = vec![vec!["intake"], vec!["intake", "allocator", "recycler"]];
     let spec = TestRegionSpec { nodes, ..TestRegionSpec::default() };
     let mut test_region = TestRegion::start(spec).await.unwrap();
-    // The sweep would take most of a minute to reach the last of these.
-    add_concerts(&test_region, "night", 150, "now(), NULL::timestamptz").await;
+    add_concerts(&test_region, "night", on_sale, "now(), NULL::timestamptz").await;
+    // Nodes watch the newest concerts anyway.
     add_concerts(&test_region, "later", 30, "now() + interval '9 days', NULL::timestamptz").await;
-    wait_for_number(&test_region, "SELECT count(*) FROM concert WHERE has_queue", 150).await;
+    let queues = "SELECT count(*) FROM concert WHERE has_queue";
+    wait_for_number(&test_region, queues, on_sale.into()).await;
     test_region.nodes[1].stop();
     let buyer = Buyer::new(&test_region).await;
-    let joined = reservation(&buyer.ask_for("night-150", "A", Uuid::new_v4(), 1).await);
+    let joined = buyer.ask_for(&format!("night-{on_sale}"), "A", Uuid::new_v4(), 1).await;
     test_region.nodes[0].kill();
     let mut redis = test_region.redis.connect().await.unwrap();
     let () = redis::cmd("DEL").arg("bq:active").query_async(&mut redis).await.unwrap();
@@ -193,5 +194,18 @@ async fn a_buyer_whose_join_left_no_mark_is_served() {
         node.start_again(&[]).unwrap();
     }
     test_region.wait_until_ready().await.unwrap();
-    buyer.until(&joined, &["held"]).await;
+    (test_region, buyer, joined)
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_buyer_whose_join_left_no_mark_is_served() {
+    // The sweep would take most of a minute to reach the last of these.
+    let (_test_region, buyer, joined) = join_without_a_mark(150).await;
+    buyer.until(&reservation(&joined), &["held"]).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_sweep_finds_a_buyer_without_a_mark_who_does_not_poll() {
+    let (test_region, _, _) = join_without_a_mark(15).await;
+    wait_for_number(&test_region, "SELECT count(*) FROM reservation WHERE state = 'held'", 1).await;
 }
