@@ -64,7 +64,12 @@ async fn refund(payments: &PaymentService, owed: OwedRefund) {
         }
         // The buyer's bank has the money. If the seller wins the dispute, the refund is still owed.
         Err(error) if error.is("charge_disputed") => {
-            disputes::postpone_refund(&inner.db, owed.refund_id, DISPUTED_PAUSE).await
+            // No webhook follows if the dispute was lost before the refund was stored.
+            if inner.provider.has_lost_dispute(&owed.intent).await == Ok(true) {
+                payments::complete_refund(&inner.db, &owed, None).await
+            } else {
+                disputes::postpone_refund(&inner.db, owed.refund_id, DISPUTED_PAUSE).await
+            }
         }
         Err(error) => return log_failure(&owed, error),
     };

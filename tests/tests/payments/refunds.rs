@@ -1,4 +1,5 @@
-//! Tests of refunds that are repeated after the provider has forgotten their idempotency keys.
+//! Tests of refunds for which the provider has to be asked: after their idempotency keys have
+//! expired, and after a lost dispute.
 
 use super::payment_region::{LONG_HOLD_MS, PRICE, PaymentRegion};
 use region_node::db::payments::manual_refund::{RefundRequester, refund_order};
@@ -36,4 +37,21 @@ async fn a_partial_refund_is_not_repeated_after_its_idempotency_key_has_expired(
     region.wait_until_true("SELECT count(DISTINCT provider_refund) = 2 FROM refund").await;
     let payment = made().await;
     assert_eq!((payment.refunds.len(), payment.kept), (2, 2 * PRICE), "{payment:?}");
+}
+
+#[tokio::test]
+async fn a_refund_ends_if_its_payment_was_lost_in_a_dispute_without_a_webhook() {
+    let region = PaymentRegion::new(1).await;
+    let entry = region.hold(1, LONG_HOLD_MS).await;
+    let started = region.start_payment(entry).await;
+    region.pay(&started, "pm_card_visa").await;
+    region.wait_for_state(entry, "sold").await;
+    region.faults(json!({"webhook_drop": 1.0})).await;
+    region.provider_action(&started.intent, "dispute").await;
+    region.provider_action(&started.intent, "dispute-lost").await;
+    let cancel = "UPDATE concert SET cancelled_at = now(), voiding_due_at = now()";
+    region.sql.execute(cancel, &[]).await.unwrap();
+    region.wait_until_true("SELECT count(done_at) = 1 FROM refund").await;
+    assert!(region.provider_payments().await[0].refunds.is_empty());
+    region.assert_books_balance().await;
 }

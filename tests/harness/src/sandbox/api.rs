@@ -35,6 +35,7 @@ pub(super) fn router() -> Router<Arc<SandboxState>> {
         .route("/v1/payment_intents/{intent}/cancel", post(cancel))
         .route("/v1/refunds", get(list_refunds).post(refund))
         .route("/v1/refunds/{refund}", get(retrieve_refund))
+        .route("/v1/disputes", get(list_disputes))
         .route("/v1/disputes/{dispute}", get(retrieve_dispute))
         .route("/v1/events/{event}", get(retrieve_event))
         .route("/healthz", get(async || "ok\n"))
@@ -330,6 +331,16 @@ async fn retrieve_refund(
         Ok::<_, ApiError>(stripe_format::refund(refund, &account.intent(&refund.intent)?.currency))
     })?;
     Ok(Json(answer).into_response())
+}
+
+/// Only for one payment, which has at most one dispute.
+async fn list_disputes(SellerRequest { sandbox, mut form, .. }: SellerRequest) -> ApiResult {
+    sandbox.simulate_faults_before(ApiOperation::Retrieve).await?;
+    let (id, expand) = (form.need("payment_intent")?, form.expansion());
+    form.finish(&[])?;
+    let intent = sandbox.read(|account| account.intent(&id).cloned())?;
+    let data = intent.dispute.iter().map(|_| stripe_format::dispute(&intent, &expand)).collect();
+    Ok(Json(stripe_format::list("/v1/disputes", data, false)).into_response())
 }
 
 async fn retrieve_dispute(
