@@ -76,7 +76,7 @@ pub(super) async fn show(
 pub(super) async fn import(mut request: CommandRequest) -> Result<Json<ImportSummary>, Refusal> {
     let ImportRequest { concerts, dry_run } = request.body().await?;
     let preview = request.context.node.read(ReadConsistency::Linearizable, move |view| {
-        (view.state().preview_import(&concerts), concerts)
+        (view.state().preview_import(&concerts, view.meta().as_of), concerts)
     });
     let (summary, definitions) = preview.await?;
     let has_effect = summary.created > 0 || !summary.changed.is_empty();

@@ -1,6 +1,6 @@
 //! The import of many concerts: its preview, and its effect.
 
-use arbiter_api::{ImportSummary, RefusedDefinition, concerts::tier_totals};
+use arbiter_api::{ImportSummary, RefusedDefinition};
 use quota_protocol::ConcertId;
 use region_api::{Timestamp, body::Checked as _, wire::ConcertDefinition};
 
@@ -12,13 +12,21 @@ fn named(all: &[ConcertDefinition]) -> impl Iterator<Item = (ConcertId, &Concert
     all.iter().filter_map(|one| Some((one.concert.as_ref()?.as_str().parse().ok()?, one)))
 }
 
+fn put_command(concert: ConcertId, definition: &ConcertDefinition) -> OperatorCommand {
+    OperatorCommand::PutConcert { concert, definition: Box::new(definition.clone()) }
+}
+
 impl ReplicatedState {
     /// The effect that an import would have now.
-    pub fn preview_import(&self, definitions: &[ConcertDefinition]) -> ImportSummary {
+    pub fn preview_import(
+        &self,
+        definitions: &[ConcertDefinition],
+        now: Timestamp,
+    ) -> ImportSummary {
         let mut summary = ImportSummary::default();
         for (id, definition) in named(definitions) {
             let Some(concert) = definition.concert.clone() else { continue };
-            match (self.concerts.get(&id), self.check_definition(&id, definition)) {
+            match (self.concerts.get(&id), self.check_definition(&id, definition, now)) {
                 (Some(before), _) if before.definition == *definition => summary.unchanged += 1,
                 (_, Err(reason)) => {
                     summary.refused.push(RefusedDefinition { concert, reason: reason.to_string() })
@@ -34,19 +42,13 @@ impl ReplicatedState {
         &self,
         concert: &ConcertId,
         definition: &ConcertDefinition,
+        now: Timestamp,
     ) -> Result<(), OperatorCommandRefused> {
         definition.check()?;
         let Some(before) = self.concerts.get(concert) else { return Ok(()) };
-        if before.settling_since.is_some() {
-            return Err(OperatorCommandRefused::Conflict("it is settled".to_owned()));
-        }
+        self.check_not_final(&put_command(*concert, definition))?;
         definition.check_change(&before.definition)?;
-        for (pool, to) in tier_totals(*concert, definition) {
-            let Some(known) = self.issuer.pools().get(&pool) else { continue };
-            let refused = |reason| OperatorCommandRefused::Pool { pool, reason: Box::new(reason) };
-            self.issuer.unallocated_with_total(known, to).map_err(refused)?;
-        }
-        Ok(())
+        self.commands_for_totals(concert, definition, now).map(drop)
     }
 
     /// Saves each definition by itself. One is refused only if something changed since the preview.
@@ -58,8 +60,7 @@ impl ReplicatedState {
     ) -> Result<CommandEffect, OperatorCommandRefused> {
         let mut first_refusal = None;
         for (concert, definition) in named(definitions) {
-            let definition = Box::new(definition.clone());
-            let command = OperatorCommand::PutConcert { concert, definition };
+            let command = put_command(concert, definition);
             if let CommandEffect::Refused(reason) = self.execute(now, &command, changes) {
                 first_refusal.get_or_insert(format!("{concert}: {reason}; others may be saved"));
             }

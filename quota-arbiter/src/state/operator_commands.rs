@@ -226,7 +226,9 @@ impl ReplicatedState {
             }
         }
         let message = if before.is_none() { "created" } else { "changed" };
-        self.set_totals(concert, &definition, now)?;
+        for command in self.commands_for_totals(concert, &definition, now)? {
+            self.issuer.apply(&command);
+        }
         match self.concerts.get_mut(concert) {
             Some(order) => {
                 // A later closing time does not reopen a sale that has ended.

@@ -64,19 +64,20 @@ impl ReplicatedState {
         }
     }
 
-    /// Gives the pools of a concert the totals of a new definition: all of them or none.
-    pub(super) fn set_totals(
-        &mut self,
+    /// The commands that give the pools of a concert the totals of a new definition. Fails if the
+    /// issuer would refuse one of them.
+    pub(super) fn commands_for_totals(
+        &self,
         concert: &ConcertId,
         definition: &ConcertDefinition,
         now: Timestamp,
-    ) -> Result<(), OperatorCommandRefused> {
+    ) -> Result<Vec<QuotaCommand>, OperatorCommandRefused> {
         if self.issuer.is_removed(concert) {
             let removed = CommandRefused::PoolsRemoved(*concert);
             return Err(OperatorCommandRefused::Conflict(removed.to_string()));
         }
         if !self.has_pools(concert) && !needs_pools(definition, now) {
-            return Ok(());
+            return Ok(Vec::new());
         }
         let mut commands = Vec::new();
         for (pool, to) in tier_totals(*concert, definition) {
@@ -88,9 +89,6 @@ impl ReplicatedState {
             self.issuer.unallocated_with_total(known, to).map_err(refused)?;
             commands.push(QuotaCommand::SetTotal { pool, from: known.total, to });
         }
-        for command in commands {
-            self.issuer.apply(&command);
-        }
-        Ok(())
+        Ok(commands)
     }
 }
