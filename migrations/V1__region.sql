@@ -373,7 +373,7 @@ CREATE TABLE trace (
     concert     text NOT NULL,
     entry       bigint NOT NULL,
     arrival_ms  bigint NOT NULL,               -- entries that Redis lost are numbered again
-    signed_id   text NOT NULL,                 -- the reservation id as the buyer has it
+    signed_id   text NOT NULL,                 -- the reservation id as the buyer has it; empty once the trace is complete
     traceparent text NOT NULL,                 -- the span of the join, as a W3C header
     request_id  text NOT NULL,                 -- `x-request-id` of the join
     exported    bigint[] NOT NULL DEFAULT '{}', -- ids of the spans that were exported

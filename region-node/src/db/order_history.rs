@@ -60,9 +60,9 @@ WITH r AS MATERIALIZED (
 )
 SELECT g.at, 1 AS rank, 'quota.granted' AS step,
        format('%s of tier %s came to this region', g.tickets, r.tier_name) AS text
-FROM r JOIN grants g ON g.ledger_id = (
-    SELECT max(ledger_id) FROM grants
-    WHERE kind = 'grant' AND tier = r.tier AND commit_seq <= r.commit_seq)
+FROM r CROSS JOIN LATERAL (
+    SELECT * FROM grants WHERE kind = 'grant' AND tier = r.tier AND commit_seq <= r.commit_seq
+    ORDER BY ledger_id DESC LIMIT 1) g
 UNION ALL
 SELECT held_at, 2, 'hold.made',
        format('%s of tier %s, in batch %s', quantity, tier_name, commit_seq)

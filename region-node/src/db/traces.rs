@@ -21,8 +21,10 @@ WHERE ctid = ANY (ARRAY(SELECT ctid FROM due))
 RETURNING signed_id, traceparent, request_id, exported,
           created_at < now() - make_interval(secs => $3) AS is_overdue";
 
+/// A complete trace no longer needs the reservation id, which contains the buyer's hashes.
 const RECORD: &str = "
-UPDATE trace SET exported = $4, read_after = CASE WHEN $5 THEN NULL ELSE read_after END
+UPDATE trace SET exported = $4, read_after = CASE WHEN $5 THEN NULL ELSE read_after END,
+                 signed_id = CASE WHEN $5 THEN '' ELSE signed_id END
 WHERE concert = $1 AND entry = $2 AND arrival_ms = $3";
 
 const DELETE_OLD: &str = "

@@ -88,7 +88,8 @@ fn is_complete(history: &OrderHistory) -> bool {
 }
 
 /// Makes a span of each step, from the step before it: the time that the buyer waited for it. A
-/// grant is part of the wait for the hold, and is left out if it came before the join.
+/// grant is part of the wait for the hold, and is left out if it came before the join. The text of
+/// a step is not exported: the provider's ids in it lead to the buyer.
 fn to_spans(trace: &StoredTrace, history: &OrderHistory) -> Vec<FinishedSpan> {
     let Some(join) = TraceContext::parse(&trace.traceparent) else { return Vec::new() };
     let steps = history.steps.iter().skip_while(|step| step.step != OrderStep::JOINED);
@@ -110,7 +111,6 @@ fn to_spans(trace: &StoredTrace, history: &OrderHistory) -> Vec<FinishedSpan> {
             attributes: vec![
                 ("boxoffice.concert", json!(history.concert)),
                 ("boxoffice.entry", json!(history.entry)),
-                ("boxoffice.detail", json!(step.text)),
             ],
         });
     }
