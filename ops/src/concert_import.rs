@@ -24,7 +24,7 @@ const ENVELOPE_BYTES: usize = 64;
 /// Arguments of `ops concert import`.
 #[derive(Debug, clap::Args)]
 #[command(after_help = "\
-A CSV file has one row for each tier; see ops/concerts.example.csv. Its first line names the columns.
+A CSV file has one row for each tier; see ops/concerts.example.csv. Line 1 names the columns.
   required: concert, title, sale_opens_at, tier, total, price_minor (12000 for 120.00), currency
   optional: venue, starts_at, sale_closes_at, hold, max_per_order, max_per_person,
             max_per_identity, guests, challenge, refundable, tier_title
@@ -32,7 +32,7 @@ Times have a zone: 2031-03-07T10:00:00+01:00. Later rows of a concert may leave 
 
 A JSON file is an array of bodies of `PUT /v1/concerts/{concert}`, each with its name in `concert`.
 
-A concert that exists gets the definition in the file, with defaults for what the file leaves out.")]
+An existing concert gets the definition in the file, with defaults for what that leaves out.")]
 pub struct ImportArgs {
     /// CSV or JSON file
     file: PathBuf,

@@ -77,7 +77,10 @@ mod tests {
 
     #[test]
     fn times_count_from_the_join() {
-        let step = |at: &str, step, text| json!({ "at": format!("2027-03-01T09:{at}Z"), "step": step, "text": text });
+        let step = |at: &str, step, text| {
+            let at = format!("2027-03-01T09:{at}Z");
+            json!({ "at": at, "step": step, "text": text })
+        };
         let history = json!({
             "region": "east", "concert": "demo", "entry": 7, "status": "held", "steps": [
                 step("59:00.000", "quota.granted", "50 of tier A came to this region"),

@@ -93,7 +93,7 @@ pub const CONTACT_DAYS: i32 = 30;
 /// Payment ids of an archived concert are kept this long: card networks allow disputes for up to
 /// 540 days.
 pub const ARCHIVED_PAYMENT_MONTHS: i32 = 18;
-/// Rows of archived concerts that one transaction deletes: sales on the same database hardly notice.
+/// Rows of archived concerts that one transaction deletes: few enough not to delay a sale.
 pub const DELETION_BATCH_ROWS: i64 = 2_000;
 /// Archived concerts that are deleted together, so that small ones share their statements.
 pub const DELETION_CONCERTS_MAX: i64 = 100;

@@ -69,7 +69,8 @@ fn now() -> Timestamp {
 }
 
 fn definition(name: &str, opens_at: Timestamp, total: u64) -> Result<ConcertDefinition> {
-    let tier = |tier: &str| json!({"tier": tier, "price": {"amount": 4500, "currency": "EUR"}, "total": total});
+    let price = json!({"amount": 4500, "currency": "EUR"});
+    let tier = |tier: &str| json!({"tier": tier, "price": price, "total": total});
     Ok(serde_json::from_value(json!({
         "concert": name,
         "title": format!("An evening with {name}"),

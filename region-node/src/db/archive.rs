@@ -203,7 +203,8 @@ pub async fn delete_expired_payments(db: &Db) -> Result<u64, DbError> {
     let delete = "
         DELETE FROM archived_payment WHERE ctid = ANY (ARRAY(
             SELECT ctid FROM archived_payment
-            WHERE archived_at < now() - make_interval(months => $1) ORDER BY archived_at LIMIT $2))";
+            WHERE archived_at < now() - make_interval(months => $1)
+            ORDER BY archived_at LIMIT $2))";
     db.execute(delete, &[&ARCHIVED_PAYMENT_MONTHS, &DELETION_BATCH_ROWS]).await
 }
 

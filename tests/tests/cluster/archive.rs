@@ -239,8 +239,8 @@ async fn a_person_is_found_in_regions_and_archives_until_forgotten() {
 
     // The provider repeats the webhook of the payment. That is no money without an order.
     let repeat = "INSERT INTO webhook_event (event_id, kind, payload) SELECT 'evt_1', 'succeeded',
-        jsonb_build_object('event', 'evt_1', 'kind', 'succeeded', 'intent', intent, 'amount', amount,
-            'currency', currency,
+        jsonb_build_object('event', 'evt_1', 'kind', 'succeeded', 'intent', intent,
+            'amount', amount, 'currency', currency,
             'attached', jsonb_build_object('region', region, 'concert', 'demo', 'entry', entry))
         FROM archived_payment LIMIT 1";
     sql.execute(repeat, &[]).await.unwrap();

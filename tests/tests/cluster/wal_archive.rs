@@ -23,7 +23,7 @@ async fn configure_archive(cluster: &FullCluster) {
     for folder in SERVERS.map(|server| cluster.folder_of(server)) {
         let own = settings
             .replace("/etc/postgresql", folder.to_str().unwrap())
-            .replace("/mnt/wal", archive.to_str().unwrap());
+            .replace("/srv/wal", archive.to_str().unwrap());
         let all = std::fs::read_to_string(folder.join("postgresql.conf")).unwrap() + &own;
         let script = include_str!("../../../ops/archive-wal.sh");
         for (name, text) in [

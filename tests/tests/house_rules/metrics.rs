@@ -117,7 +117,8 @@ fn the_runbook_explains_every_alarm_with_commands_that_exist() {
 fn every_alarm_has_a_test_in_which_it_fires() {
     let (rules, tests) = (read("monitoring/alarms.yaml"), read("monitoring/alarms.test.yaml"));
     let alarm = Regex::new(r"alert: (\w+)").expect("a valid pattern");
-    let fires = Regex::new(r"alertname: (\w+)\s+exp_alerts:\s+- ").expect("a valid pattern");
+    let fires = Regex::new(r"alertname: (\w+)\s+eval_time: \w+\s+exp_alerts:\s+- ")
+        .expect("a valid pattern");
     let tested: BTreeSet<String> = fires.captures_iter(&tests).map(|it| it[1].to_owned()).collect();
     let alarms = alarm.captures_iter(&rules).map(|found| found[1].to_owned());
     let untested: Vec<String> = alarms.filter(|alarm| !tested.contains(alarm)).collect();

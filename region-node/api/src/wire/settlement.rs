@@ -18,7 +18,7 @@ pub enum SettlementStage {
     Ended,
     /// It cannot be reopened or changed. Operators can still refund orders.
     Settling,
-    /// Its books agree with the payment provider. Tickets are still valid, but nobody can return them.
+    /// Its books agree with the payment provider. Tickets stay valid, and cannot be returned.
     Settled,
     /// Its books are in a file, and regions delete their rows.
     Archived,
