@@ -188,12 +188,14 @@ async fn a_full_queue(setup: &Arc<EdgeWithRegions>) {
         .create_concert("one", json!({"hold_ms": 600_000, "tiers": [tier]}))
         .await
         .unwrap();
-    // The only ticket is held, so the others wait.
-    for _ in 0..=QUEUE_MAX {
-        if setup.join(east, "one").await.is_err() {
-            break;
-        }
-    }
+    // The only ticket is held, so the others wait. A refusal proves nothing: buyers of the other
+    // concert also fill the queue for a moment.
+    let mut accepted = 0;
+    wait_within(Duration::from_secs(40), "this concert alone fills the queue", async || {
+        accepted += u64::from(setup.join(east, "one").await.is_ok());
+        accepted >= QUEUE_MAX
+    })
+    .await;
     let intake = || async { setup.regions[0].status().await.unwrap().intake };
     let full = || async { intake().await.queue >= QUEUE_MAX - 1 };
     wait_within(Duration::from_secs(10), "the queue is full", full).await;
