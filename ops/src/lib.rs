@@ -6,15 +6,10 @@
 pub mod arbiter;
 pub mod backup;
 pub mod bench;
-pub mod cancellation;
 pub mod cargo;
 pub mod certificate;
 pub mod cli;
 pub mod concert;
-pub mod concert_change;
-pub mod concert_file;
-pub mod concert_import;
-pub mod concert_list;
 pub mod confirmation;
 pub mod dashboard;
 pub mod docker;

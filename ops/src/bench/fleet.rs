@@ -9,7 +9,7 @@ use super::load_generator::{GeneratorLimits, RequestSource, run_generator};
 use super::processor_time::{ProgramUsage, usage_of_descendants};
 use super::report::{BenchLimit, BenchResult, median};
 use super::{BenchOptions, FILL_TIME_MAX, print_round};
-use crate::{concert_import, output};
+use crate::{concert, output};
 use anyhow::{Result, bail};
 use arbiter_api::CommandReply;
 use bytes::Bytes;
@@ -126,7 +126,7 @@ async fn measure_import(cluster: &TestCluster, count: u64) -> Result<BenchResult
     });
     let concerts = concerts.collect::<Result<Vec<_>>>()?;
     let begun = Instant::now();
-    concert_import::save(&cluster.operator()?, &concerts).await?;
+    concert::import::save(&cluster.operator()?, &concerts).await?;
     wait_until_shown(cluster, &fleet_name(count - 1), |_| true).await?;
     let per_second = count as f64 / begun.elapsed().as_secs_f64();
     let last_on_sale = (count - 1) / ON_SALE_EVERY * ON_SALE_EVERY;
@@ -235,7 +235,7 @@ async fn measure_openings(cluster: &TestCluster) -> Result<BenchResult> {
     let opens_at = now().plus_ms(OPENING_AFTER.as_millis() as u64);
     let names: Vec<_> = (0..OPENINGS).map(|number| format!("opening-{number}")).collect();
     let concerts = names.iter().map(|name| definition(name, opens_at, 1_000));
-    concert_import::save(&cluster.operator()?, &concerts.collect::<Result<Vec<_>>>()?).await?;
+    concert::import::save(&cluster.operator()?, &concerts.collect::<Result<Vec<_>>>()?).await?;
     tokio::time::sleep(Duration::from_millis(opens_at.ms().saturating_sub(now().ms()) + 1)).await;
     let regions = cluster.regions.len();
     let buyers = |at| (0..BUYERS_PER_OPENING).skip(at).step_by(regions).count() as u64 * OPENINGS;

@@ -265,7 +265,7 @@ mod tests {
     use super::*;
     use proptest::prelude::*;
 
-    const EXAMPLE: &str = include_str!("../concerts.example.csv");
+    const EXAMPLE: &str = include_str!("../../concerts.example.csv");
     const HEADING: &str = "concert,title,sale_opens_at,tier,total,price_minor,currency\n";
 
     #[test]

@@ -3,9 +3,10 @@
 //! The whole file is checked first, here and by the arbiters, so a mistake changes nothing. Then it
 //! is saved in parts. An interrupted import is simply repeated: saved concerts are unchanged.
 
+use super::import_file;
 use crate::cli::{CommandContext, CommandFailure};
 use crate::confirmation::Confirmation;
-use crate::{concert_file, output};
+use crate::output;
 use anyhow::{Context as _, Result, anyhow};
 use arbiter_api::limits::{IMPORT_CONCERTS_MAX, OPERATOR_BODY_MAX_BYTES};
 use arbiter_api::{ImportRequest, ImportSummary};
@@ -47,7 +48,7 @@ pub struct ImportArgs {
 pub async fn run(context: &CommandContext, cluster: &ClusterFile, args: ImportArgs) -> Result<()> {
     let file = args.file.display();
     let bytes = std::fs::read(&args.file).with_context(|| format!("reading {file}"))?;
-    let concerts = concert_file::parse(&bytes).map_err(|mistakes| {
+    let concerts = import_file::parse(&bytes).map_err(|mistakes| {
         CommandFailure::Usage(format!("nothing was imported from {file}:{}", list(&mistakes)))
     })?;
     let arbiters = ArbiterClient::of(cluster)?;

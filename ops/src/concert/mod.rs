@@ -1,24 +1,30 @@
-//! `ops concert …`: creates, lists, shows, pauses, closes and reopens concerts.
-//! [`cancellation`] has `cancel`, and [`excess_orders`] has `excess`.
+//! `ops concert …`: creates, shows, pauses, closes and reopens concerts. The longer commands have
+//! modules of their own: those declared here, [`excess_orders`] and [`crate::settlement`].
 //!
 //! With arbiters, a concert exists in every region, and commands return when all reachable regions
 //! have applied the change. A standalone region has its own concerts and their whole quota.
 
-use crate::cancellation::{self, CancelArgs};
+pub mod cancellation;
+pub mod change;
+pub mod import;
+pub mod import_file;
+pub mod list;
+
 use crate::cli::CommandContext;
-use crate::concert_change::{self, ChangeArgs};
-use crate::concert_import::{self, ImportArgs};
-use crate::concert_list::{self, ListArgs};
 use crate::excess_orders::{self, ExcessArgs};
 use crate::output;
 use crate::settlement::{archive, find_payment, settle};
 use crate::status::state_text;
 use anyhow::{Result, anyhow};
 use arbiter_api::{CommandReply, ConcertQuery};
+use cancellation::CancelArgs;
+use change::ChangeArgs;
 use clap::Subcommand;
 use harness::cluster::arbiter_client::ArbiterClient;
 use harness::cluster::client::{self, AdminClient};
 use harness::cluster::{ClusterFile, RegionAccess};
+use import::ImportArgs;
+use list::ListArgs;
 use region_api::wire::{
     Concert, ConcertDefinition, ConcertState, NoticeRequest, ReopenRequest, TierAvailability,
     TierDefinition,
@@ -177,9 +183,9 @@ pub async fn run(context: &CommandContext, args: ConcertArgs) -> Result<()> {
             )
         }
         ConcertSubcommand::Demo => ensure_demo(&cluster).await,
-        ConcertSubcommand::Change(args) => concert_change::run(context, &cluster, *args).await,
-        ConcertSubcommand::Import(args) => concert_import::run(context, &cluster, args).await,
-        ConcertSubcommand::List(args) => concert_list::run(context, &cluster, args).await,
+        ConcertSubcommand::Change(args) => change::run(context, &cluster, *args).await,
+        ConcertSubcommand::Import(args) => import::run(context, &cluster, args).await,
+        ConcertSubcommand::List(args) => list::run(context, &cluster, args).await,
         ConcertSubcommand::Cancel(cancel) => cancellation::run(context, &cluster, cancel).await,
         ConcertSubcommand::Excess(excess) => excess_orders::run(context, &cluster, excess).await,
         ConcertSubcommand::Settle(args) => settle::run(context, &cluster, args).await,
@@ -277,7 +283,7 @@ pub async fn ensure_demo(cluster: &ClusterFile) -> Result<()> {
         false => {
             let query = ConcertQuery { search: DEMO.to_owned(), ..ConcertQuery::default() };
             let arbiters = ArbiterClient::of(cluster)?;
-            let found = concert_list::fetch_orders(&arbiters, query, usize::MAX).await?;
+            let found = list::fetch_orders(&arbiters, query, usize::MAX).await?;
             found.iter().any(|order| order.concert.as_str() == DEMO)
         }
     };
