@@ -3,7 +3,7 @@
 -- database had another identity.
 UPDATE region SET mode = 'arbiters', incarnation = 1, registered_incarnation = 1, epoch = 3,
     registered_identity = '7:1:00000000000000000000000000000011', halt_reason = '"a reason"', halt_text = 'a reason',
-    halted_identity = '7:1:00000000000000000000000000000010', last_contact_at = now();
+    halted_identity = '7:1:00000000000000000000000000000010', last_contact_at = now(), stock_confirmed_at = now();
 INSERT INTO concert (concert, title, venue, sale_opens_at, hold_ms, max_per_order, max_per_person, shards)
     VALUES ('demo', 'A concert', 'A hall', now(), 600000, 4, 4, 1);
 INSERT INTO tier VALUES (1, 0, 'A', 'A', 1000, 'EUR');
