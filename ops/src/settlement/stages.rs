@@ -106,7 +106,7 @@ impl SettlementCluster {
         };
         sources.regions.retain(|access| taking_part.contains(&access.region));
         let names = BTreeSet::from_iter(selection.names).into_iter().collect();
-        Ok(Self { http: client::http()?, sources, names, wait: selection.wait })
+        Ok(Self { http: cluster.http()?, sources, names, wait: selection.wait })
     }
 
     fn regions(&self) -> impl Iterator<Item = StageSource<'_>> {
