@@ -11,7 +11,7 @@ use tests::region::connect;
 use tests::wait_until;
 use uuid::Uuid;
 
-use super::arbiter::{TestArbiter, pool};
+use super::arbiter::{TestArbiter, east, pool};
 use super::certificates::{as_toml, region_config};
 use super::sql::definition;
 
@@ -40,6 +40,11 @@ impl CrashingNode {
         let node = Self { test_region, arbiter, db, _folder: folder };
         wait_until("shown", || async { node.test_region.public_concert("demo").await.is_ok() })
             .await;
+        // The arbiters grant nothing to a region that has not registered.
+        wait_until("registered", async || {
+            node.arbiter.state.lock().issuer.current_registration(&east()).identity.is_some()
+        })
+        .await;
         node.arbiter.grant("A", 10);
         node.buy(2).await;
         node
