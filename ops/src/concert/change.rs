@@ -60,6 +60,12 @@ struct ConcertChanges {
 }
 
 impl ConcertChanges {
+    fn concern_the_sale(&self) -> bool {
+        let has_limits = self.max_per_order.or(self.max_per_person).is_some();
+        let has_times = self.opens.or(self.closes).is_some() || self.hold.is_some();
+        has_limits || has_times || !self.tiers.is_empty()
+    }
+
     fn apply(self, mut before: ConcertDefinition) -> ConcertDefinition {
         for new in self.tiers {
             match before.tiers.iter_mut().find(|tier| tier.tier == new.tier) {
@@ -90,6 +96,14 @@ pub async fn run(context: &CommandContext, cluster: &ClusterFile, args: ChangeAr
     }
     let path = format!("/v1/concerts/{}", args.name);
     let order: ConcertOrder = ArbiterClient::of(cluster)?.get(&path).await?;
+    if order.has_ended(parse_time("now")?) && args.changes.concern_the_sale() {
+        let why = format!(
+            "the sale of {0} has ended, so only --title, --venue and --starts can change. Run \
+             `cargo ops concert reopen {0}` first",
+            args.name
+        );
+        return Err(CommandFailure::Usage(why).into());
+    }
     let definition = args.changes.apply(order.definition);
     concert::print(context, &concert::save_concert(cluster, None, &args.name, &definition).await?)
 }

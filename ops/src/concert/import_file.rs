@@ -80,7 +80,8 @@ pub fn parse(bytes: &[u8]) -> Result<Vec<ConcertDefinition>, Vec<FileMistake>> {
         let line = bytes[..error.valid_up_to()].iter().filter(|byte| **byte == b'\n').count() + 1;
         vec![FileMistake::in_line(line as u64, "is not UTF-8: save the file as \"CSV UTF-8\"")]
     })?;
-    let text = text.trim_start_matches('\u{feff}');
+    // The CSV parser miscounts lines that end with CR LF.
+    let text = &text.trim_start_matches('\u{feff}').replace("\r\n", "\n");
     let is_json = text.trim_start().starts_with(['[', '{']);
     let concerts =
         if is_json { read_json(text).map_err(|one| vec![one])? } else { read_csv(text)? };
@@ -309,6 +310,7 @@ mod tests {
         }
         for (bytes, expected) in [
             (&b"concert,price\n"[..], "line 1: \"price\" is no column"),
+            (HEADING.replace('\n', "\r\n,,,,,,EUR\r\n").as_bytes(), "line 2: concert: is empty"),
             (b"concert\n\xe9", "line 2: is not UTF-8"),
             (b"[{\"title\":1}]", "concert 1: title: invalid type"),
         ] {

@@ -17,7 +17,7 @@ use serde_json::json;
 /// Arguments of `ops concert list`.
 #[derive(Debug, clap::Args)]
 pub struct ListArgs {
-    /// Part of the name, the title or the venue, in any case
+    /// Part of the title or the venue, in any case; with arbiters also of the name
     search: Option<String>,
     /// Only concerts in this state: announced, open, paused, closed, cancelled, settled or archived
     #[arg(long, value_parser = parse_phase)]

@@ -233,6 +233,7 @@ fn a_changed_definition_keeps_tiers_and_shards() {
     let with_shards = |shards| ConcertDefinition { shards, ..before.clone() };
     assert_eq!(refused_field(&with_shards(Some(9)), &with_shards(Some(8))).unwrap(), "shards");
     assert_eq!(refused_field(&with_shards(None), &with_shards(Some(8))), None);
+    assert_eq!(refused_field(&with_shards(Some(8)), &with_shards(None)).unwrap(), "shards");
 }
 
 #[test]

@@ -224,6 +224,10 @@ impl ConcertDefinition {
             (Some(new), Some(old)) if new != old => {
                 Err(InvalidField::new("shards", format!("must stay {old}")))
             }
+            // The regions have chosen a number already, and would refuse another one.
+            (Some(_), None) => {
+                Err(InvalidField::new("shards", "can only be set for a new concert"))
+            }
             _ => Ok(()),
         }
     }
