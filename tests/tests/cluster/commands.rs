@@ -107,17 +107,11 @@ async fn totals_change_and_a_sale_is_closed(test_cluster: &TestCluster) {
     let fewer = run_ops(test_cluster, &["quota", "total", "shown", "B", "1", "--yes"]).await;
     assert_eq!(fewer.status.code(), Some(1), "regions have more than that: {fewer:?}");
     let listed = run_ops_json(test_cluster, &["concert", "list"]).await;
-    let regions = listed["concerts"]
-        .as_array()
-        .unwrap()
-        .iter()
-        .map(|concert| concert["region"].as_str().unwrap());
-    assert_eq!(regions.collect::<Vec<_>>(), ["east", "west"], "{listed}");
-    assert!(
-        run_ops_text(test_cluster, &["concert", "list"])
-            .await
-            .contains("shown (shown) in east: open")
-    );
+    let concerts = listed["concerts"].as_array().unwrap();
+    let states: Vec<_> = concerts.iter().map(|one| [&one["concert"], &one["state"]]).collect();
+    assert_eq!(states, [["shown", "open"]], "one line for all regions: {listed}");
+    let screen = run_ops_text(test_cluster, &["concert", "list"]).await;
+    assert!(screen.contains("shown     open"), "{screen}");
     test_cluster.create_concert("over", concert_definition(10)).await.unwrap();
     for (action, paused) in [("pause", true), ("resume", false)] {
         let shown = run_ops_json(test_cluster, &["concert", action, "over"]).await;
