@@ -2,7 +2,7 @@
 //!
 //! Each concert has three tiers, and one in fifty is on sale. The others open next year. The
 //! baseline of the hot sale is a second cluster without these concerts. It starts after the idle
-//! cluster was measured.
+//! cluster was measured, and shares the machine with the idle load of the first one.
 
 use super::bench_requests::{BenchUsers, JoinRequests};
 use super::load_generator::{GeneratorLimits, RequestSource, run_generator};
@@ -284,6 +284,11 @@ async fn decisions_per_second(cluster: &TestCluster, name: &str) -> Result<f64> 
     let _: CommandReply = arbiters.post(&format!("{path}/pause"), &json!({})).await?;
     wait_until_shown(cluster, name, |shown| shown.paused && has_tickets(shown)).await?;
     send_joins(cluster, 0, &[name.to_owned()], HOT_RESERVATIONS).await?;
+    // The policy would grant the last tickets only during the sale.
+    let (to, request_id) = (&cluster.regions[0].region, uuid::Uuid::new_v4());
+    let order =
+        json!({"from": "pool", "to": to, "tickets": HOT_RESERVATIONS, "request_id": request_id});
+    let _: CommandReply = arbiters.post(&format!("/v1/quota/{name}/A/move"), &order).await?;
     wait_until("the region has tickets for its queue", async || {
         let quota = cluster.quota(name).await?;
         let region: RegionId = cluster.regions[0].region.as_str().parse()?;
