@@ -9,7 +9,7 @@ use quota_protocol::{
     message::{PoolReport, QueueDemand},
 };
 
-/// What a region has reported under one registration.
+/// The rows that a region has reported under one registration.
 #[derive(Debug)]
 pub(super) struct ReceivedReport {
     region: RegionId,
