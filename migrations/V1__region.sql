@@ -76,7 +76,8 @@ END $$;
 
 CREATE TABLE concert (
     concert_id       integer GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
-    concert          text NOT NULL UNIQUE CHECK (concert ~ '^[a-z0-9][a-z0-9-]{0,31}$'), -- name in URLs
+    concert          text NOT NULL UNIQUE -- name in URLs; a bound in the pattern would be seven times slower
+        CHECK (concert ~ '^[a-z0-9][a-z0-9-]*$' AND length(concert) <= 32),
     title            text NOT NULL,
     venue            text NOT NULL,
     starts_at        timestamptz,
@@ -123,7 +124,7 @@ CREATE INDEX concert_deleted ON concert (deleted_at) WHERE deleted_at IS NOT NUL
 CREATE TABLE tier (
     concert_id     integer NOT NULL REFERENCES concert,
     tier           smallint NOT NULL CHECK (tier BETWEEN 0 AND 63), -- position in the definition; never reused
-    name           text NOT NULL CHECK (name ~ '^[A-Za-z0-9][A-Za-z0-9_-]{0,15}$'),
+    name           text NOT NULL CHECK (name ~ '^[A-Za-z0-9][A-Za-z0-9_-]*$' AND length(name) <= 16),
     title          text NOT NULL,
     price_amount   bigint NOT NULL CHECK (price_amount >= 0),       -- minor units
     price_currency text NOT NULL CHECK (price_currency ~ '^[A-Z]{3}$'),
@@ -143,7 +144,7 @@ CREATE TABLE concert_lock (
     epoch               bigint,
     registered_identity text,
     halted_identity     text
-) WITH (fillfactor = 20);                      -- every batch updates a row: its versions share a page
+) WITH (fillfactor = 50);                      -- every batch updates a row: its versions share a page
 CREATE INDEX concert_lock_halted ON concert_lock (concert_id) WHERE halt_reason IS NOT NULL;
 
 -- Ticket counters of the quota protocol, one row per tier.
@@ -166,7 +167,7 @@ CREATE TABLE quota (
     CONSTRAINT available_not_negative CHECK (granted - returned - held_in + released + refunded >= 0),
     CONSTRAINT held_not_negative CHECK (held_in - released - sold >= 0),
     CONSTRAINT refunded_at_most_sold CHECK (refunded <= sold)
-) WITH (fillfactor = 20);
+) WITH (fillfactor = 50);
 
 CREATE FUNCTION quota_only_grows() RETURNS trigger LANGUAGE plpgsql AS $$
 BEGIN

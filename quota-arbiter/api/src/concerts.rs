@@ -21,6 +21,7 @@ pub struct ConcertOrder {
     /// The latest definition. `tiers[].total` is the total over all regions.
     pub definition: ConcertDefinition,
     /// When an operator ended its sale, on the proposer's clock.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub closed_at: Option<Timestamp>,
     /// When its settlement began. From then on it cannot be reopened, and the regions return
     /// all unsold tickets.
@@ -43,16 +44,16 @@ pub struct ConcertOrder {
     #[serde(default)]
     pub paused: bool,
     /// When the latest pause ended, on the proposer's clock.
-    #[serde(default)]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub resumed_at: Option<Timestamp>,
     /// When an operator last reopened its sale, on the proposer's clock.
-    #[serde(default)]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reopened_at: Option<Timestamp>,
     /// When an operator cancelled the concert, on the proposer's clock. Final; closes the sale.
-    #[serde(default)]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cancelled_at: Option<Timestamp>,
     /// Message to everybody who waits.
-    #[serde(default)]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub notice: Option<String>,
 }
 

@@ -44,10 +44,10 @@ fn page(view: &NodeView<'_>, query: &ConcertQuery, limit: usize) -> ReplicatedCo
             && (search.is_empty() || texts.iter().any(|text| text.to_lowercase().contains(&search)))
     };
     let start = query.after.map_or(Bound::Unbounded, Bound::Excluded);
-    let mut rest = view.state().concerts().range((start, Bound::Unbounded));
+    let mut rest = view.state().concerts((start, Bound::Unbounded));
     let (mut concerts, mut last) = (Vec::new(), None);
-    for (name, order) in rest.by_ref().take(CONCERTS_SEARCHED_MAX) {
-        last = Some(*name);
+    for order in rest.by_ref().take(CONCERTS_SEARCHED_MAX) {
+        last = Some(order.concert);
         if is_wanted(order) {
             concerts.push(order.clone());
         }
@@ -65,9 +65,9 @@ pub(super) async fn show(
     path: PathSegments,
 ) -> Result<Json<ConcertOrder>, Refusal> {
     let concert: ConcertId = path.get(0, "concert")?;
-    let read = context.node.read(ReadConsistency::Linearizable, move |view| {
-        view.state().concerts().get(&concert).cloned()
-    });
+    let read = context
+        .node
+        .read(ReadConsistency::Linearizable, move |view| view.state().concert(&concert).cloned());
     let not_found = || Refusal::new(Code::NotFound, format!("there is no concert {concert}"));
     Ok(Json(read.await?.ok_or_else(not_found)?))
 }

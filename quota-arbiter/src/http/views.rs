@@ -55,7 +55,7 @@ pub(super) async fn quota(
 }
 
 fn quota_view(view: &NodeView<'_>, concert: &ConcertId) -> Option<QuotaView> {
-    let order = view.state().concerts().get(concert)?;
+    let order = view.state().concert(concert)?;
     let tiers =
         order.totals().filter_map(|(id, _)| Some(tier_quota(view, &id, &*view.state().pool(&id)?)));
     let place = |region: Option<RegionId>| region.map_or(TicketPlace::Pool, TicketPlace::Region);

@@ -133,9 +133,9 @@ impl QuotaLeader {
         };
         let upcoming: Vec<_> = if now_ms >= changes.check_announced_at_ms {
             changes.check_announced_at_ms = now_ms + UPCOMING_SALES_INTERVAL_MS;
-            state.concerts().values().filter(is_upcoming).collect()
+            state.concerts(..).filter(is_upcoming).collect()
         } else {
-            let orders = changed.iter().filter_map(|concert| state.concerts().get(concert));
+            let orders = changed.iter().filter_map(|concert| state.concert(concert));
             orders.filter(is_upcoming).collect()
         };
         for (pool, _) in upcoming.into_iter().flat_map(ConcertOrder::totals) {
@@ -156,8 +156,8 @@ impl QuotaLeader {
         log.received_up_to(cursor) < urgent.get(region).copied().unwrap_or_default().max(first)
     }
 
-    /// The pools that changed after a region's cursor, and the stock of `concerts` as well: the
-    /// region could not store it before it had them.
+    /// The pools that changed after a region's cursor, and the stock of those `concerts` that have
+    /// pools: the region could not store it before it had them.
     pub fn changed_pools(
         &self,
         state: &ReplicatedState,
@@ -182,7 +182,8 @@ impl QuotaLeader {
             });
             answer.slices = slices.collect();
         }
-        let of_concerts = concerts.iter().flat_map(ConcertOrder::totals).map(|(pool, _)| pool);
+        let of_concerts = concerts.iter().flat_map(|order| issuer.pools_of(order.concert));
+        let of_concerts = of_concerts.map(|(pool, _)| *pool);
         let stock = pools.into_iter().chain(of_concerts).filter_map(|id| {
             Some((id, sold_out::availability_of(issuer, &*state.pool(&id)?).into()))
         });

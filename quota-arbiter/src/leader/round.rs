@@ -197,7 +197,7 @@ impl QuotaLeader {
         let issuer = state.issuer();
         let reserved = self.manual_transfers.reserved(issuer, id);
         // For a concert that is being settled, every region is like a draining one without buyers.
-        let order = state.concerts().get(&id.concert);
+        let order = state.concert(&id.concert);
         let is_settling = order.is_some_and(|order| order.settling_since.is_some());
         let free = match pool.frozen || is_settling {
             true => Tickets::ZERO,

@@ -105,8 +105,7 @@ impl EventLoop {
                 self.notify_region(from);
             }
             OperatorCommand::Rebalance { concert } => {
-                let pools =
-                    state.concerts().get(concert).into_iter().flat_map(|order| order.totals());
+                let pools = state.concert(concert).into_iter().flat_map(|order| order.totals());
                 self.leader.rebalance(pools.map(|(pool, _)| pool));
             }
             _ => {}

@@ -217,7 +217,7 @@ async fn a_command_is_applied_once_and_visible_on_every_leader() {
     let (again, applied) = leader.request(concert(7)).await.unwrap();
     assert!(again > at && matches!(applied.done, EntryOutcome::Repeated(_)), "{applied:?}");
     let known =
-        leader.read(ReadConsistency::Linearizable, |view| view.state().concerts().len()).await;
+        leader.read(ReadConsistency::Linearizable, |view| view.state().concerts(..).count()).await;
     assert_eq!(known, Ok(1));
     let follower = cluster.nodes.values().find(|node| !node.handle.status().leads).unwrap();
     let refused = follower.handle.request(concert(8)).await.unwrap_err();
@@ -244,7 +244,10 @@ async fn an_isolated_leader_answers_no_linearizable_reads() {
     new.request(concert(2)).await.unwrap();
     assert!(matches!(read.await.unwrap(), Err(NodeUnavailable::NotLeader(_))));
     // Stale reads return the present state.
-    assert_eq!(old.read(ReadConsistency::Stale, |view| view.state().concerts().len()).await, Ok(0));
+    assert_eq!(
+        old.read(ReadConsistency::Stale, |view| view.state().concerts(..).count()).await,
+        Ok(0)
+    );
     cluster.wire.cut.lock().clear();
     let proposed = proposed.await.unwrap().unwrap_err();
     assert!(

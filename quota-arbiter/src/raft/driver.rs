@@ -550,7 +550,7 @@ impl<M: StateMachine> RaftDriver<M> {
         let snapshot = Snapshot { data: self.machine.snapshot(), metadata: Some(metadata) };
         let by_count = at.index.saturating_sub(self.settings.log_trail_entries) + 1;
         // If the trail itself were too large, the next snapshot would be due at once.
-        let by_size = mirror.first_index_within(self.settings.log_size_max_bytes / 2);
+        let by_size = mirror.first_index_within(self.settings.log_size_max_bytes / 4);
         let keep_from = by_count.max(by_size).min(at.index + 1);
         Some((snapshot, keep_from))
     }

@@ -14,7 +14,7 @@ impl ReplicatedState {
     /// The concerts that changed after a version, in the order of their latest changes.
     pub fn concerts_after(&self, version: u64) -> impl Iterator<Item = &ConcertOrder> {
         let later = self.concerts_by_version.range((Bound::Excluded(version), Bound::Unbounded));
-        later.filter_map(|(_, concert)| self.concerts.get(concert))
+        later.filter_map(|(_, concert)| self.concert(concert))
     }
 
     /// The first page of [`Self::concerts_after`].

@@ -7,12 +7,12 @@ use std::collections::VecDeque;
 use arbiter_api::audit::OperatorAction;
 use region_api::Timestamp;
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use super::CommandResult;
 use crate::{
     limits::{ACTION_TEXT_MAX_BYTES, OPERATOR_ACTIONS_MAX},
-    log_entry::OperatorRequest,
+    log_entry::{OperatorCommand, OperatorRequest},
 };
 
 /// The latest [`OPERATOR_ACTIONS_MAX`] actions, oldest first and numbered without gaps.
@@ -26,11 +26,14 @@ impl OperatorActions {
         request: &OperatorRequest,
         result: &CommandResult,
     ) {
-        let mut order = serde_json::to_value(&request.order).unwrap_or_default();
-        for arguments in order.as_object_mut().into_iter().flat_map(|order| order.values_mut()) {
-            if let Some(Value::Array(definitions)) = arguments.get_mut("definitions") {
-                definitions.iter_mut().for_each(|it| *it = it["concert"].clone());
+        let mut order = match &request.order {
+            OperatorCommand::ImportConcerts { definitions } => {
+                let names: Vec<_> = definitions.iter().map(|it| &it.concert).collect();
+                json!({"import_concerts": {"definitions": names}})
             }
+            other => serde_json::to_value(other).unwrap_or_default(),
+        };
+        for arguments in order.as_object_mut().into_iter().flat_map(|order| order.values_mut()) {
             // Large, and kept with the concert.
             if let Value::Object(arguments) = arguments {
                 arguments.retain(|name, _| !matches!(name.as_str(), "definition" | "archives"));

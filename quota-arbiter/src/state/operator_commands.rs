@@ -237,7 +237,9 @@ impl ReplicatedState {
                 }
                 order.definition = definition;
             }
-            None => drop(self.concerts.insert(*concert, ConcertOrder::new(*concert, definition))),
+            None => {
+                self.concerts.insert(*concert, Box::new(ConcertOrder::new(*concert, definition)));
+            }
         }
         self.note_concert_change(concert, changes);
         Ok(CommandEffect::changed(message))

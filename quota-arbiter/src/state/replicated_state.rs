@@ -1,6 +1,9 @@
 //! The replicated state, and how log entries and snapshots change it.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::{
+    collections::{BTreeMap, BTreeSet, VecDeque},
+    ops::RangeBounds,
+};
 
 use arbiter_api::{ConcertOrder, KeyFingerprint, RevokedKey, sync::RegionWriteOff};
 use quota_protocol::{
@@ -37,7 +40,8 @@ pub struct ReplicatedState {
     pub(super) issuer: Issuer,
     #[serde(rename = "founded")]
     bootstrapped: bool,
-    pub(super) concerts: BTreeMap<ConcertId, ConcertOrder>,
+    /// Boxed, because half of the room in a map is unused if keys are inserted in order.
+    pub(super) concerts: BTreeMap<ConcertId, Box<ConcertOrder>>,
     pub(super) concerts_version: u64,
     /// The concerts by the version of their latest change. Follows from `concerts`.
     #[serde(skip)]
@@ -152,7 +156,7 @@ impl ReplicatedState {
     /// A state with many concerts, quicker than by log entries.
     #[cfg(test)]
     pub(crate) fn with(issuer: Issuer, orders: impl Iterator<Item = ConcertOrder>) -> Self {
-        let concerts = orders.map(|order| (order.concert, order)).collect();
+        let concerts = orders.map(|order| (order.concert, Box::new(order))).collect();
         Self { issuer, concerts, ..Self::default() }
     }
 
@@ -166,9 +170,17 @@ impl ReplicatedState {
         self.bootstrapped
     }
 
-    /// All concerts.
-    pub fn concerts(&self) -> &BTreeMap<ConcertId, ConcertOrder> {
-        &self.concerts
+    /// One concert.
+    pub fn concert(&self, concert: &ConcertId) -> Option<&ConcertOrder> {
+        self.concerts.get(concert).map(Box::as_ref)
+    }
+
+    /// The concerts with these names, in the order of their names.
+    pub fn concerts(
+        &self,
+        names: impl RangeBounds<ConcertId>,
+    ) -> impl Iterator<Item = &ConcertOrder> {
+        self.concerts.range(names).map(|(_, order)| &**order)
     }
 
     /// Increases with every change of a concert.

@@ -54,7 +54,7 @@ impl ReplicatedState {
             | OperatorCommand::Quota(QuotaCommand::SetTotal { pool, .. }) => &pool.concert,
             _ => return Ok(()),
         };
-        let message = match self.concerts.get(concert).and_then(ConcertOrder::final_stage) {
+        let message = match self.concert(concert).and_then(ConcertOrder::final_stage) {
             None => return Ok(()),
             Some(SettlementStage::Archived) => {
                 format!("{concert} is archived, and its name is never used again")

@@ -157,14 +157,14 @@ fn a_total_is_the_same_in_the_pool_and_in_the_definition() {
         })
     };
     assert!(told(order(&mut state, 2, total(10, 12))).changed);
-    assert_eq!(state.concerts()[&pool.concert].definition.tiers[0].total, 12);
+    assert_eq!(state.concerts[&pool.concert].definition.tiers[0].total, 12);
     assert_eq!(told(order(&mut state, 3, total(10, 13))).refused, Some(Code::Conflict));
     // Totals are limited, so that sums of counters cannot overflow.
     assert_eq!(
         told(order(&mut state, 4, total(12, (1 << 53) - 1))).refused,
         Some(Code::InvalidRequest)
     );
-    assert_eq!(state.concerts()[&pool.concert].definition.tiers[0].total, 12);
+    assert_eq!(state.concerts[&pool.concert].definition.tiers[0].total, 12);
 }
 
 #[test]
@@ -176,7 +176,7 @@ fn a_sale_is_closed_once_and_permanently() {
     assert!(told(order(&mut state, 3, close())).changed);
     assert!(!told(order(&mut state, 4, close())).changed);
     order(&mut state, 5, concert("Another night", &[("A", 10)]));
-    assert_eq!(state.concerts()[&"demo".parse().unwrap()].closed_at, Some(Timestamp::from_ms(5)));
+    assert_eq!(state.concerts[&"demo".parse().unwrap()].closed_at, Some(Timestamp::from_ms(5)));
 }
 
 #[test]
@@ -189,9 +189,9 @@ fn a_pause_outlasts_a_new_definition_until_the_sale_is_resumed() {
     assert!(told(order(&mut state, 3, pause(true))).changed);
     assert!(!told(order(&mut state, 4, pause(true))).changed);
     order(&mut state, 5, concert("Another night", &[("A", 10)]));
-    assert!(state.concerts()[&name].paused);
+    assert!(state.concerts[&name].paused);
     assert!(told(order(&mut state, 6, pause(false))).changed);
-    assert!(!state.concerts()[&name].paused);
+    assert!(!state.concerts[&name].paused);
     order(&mut state, 7, OperatorCommand::CloseConcert { concert: name });
     assert_eq!(told(order(&mut state, 8, pause(true))).refused, Some(Code::Conflict));
 }
@@ -212,8 +212,8 @@ fn an_archived_concert_leaves_a_small_record_and_the_operators_actions() {
     order(&mut state, 5, advance("archived"));
     assert!(told(order(&mut state, 6, concert("A night", &[("A", 10)]))).refused.is_some());
     assert!(state.issuer().pools().is_empty() && state.issuer().is_removed(&name));
-    assert!(state.concerts()[&name].definition.tiers.is_empty());
-    assert_eq!(state.concerts()[&name].changed_by.as_deref(), Some("ann"));
+    assert!(state.concerts[&name].definition.tiers.is_empty());
+    assert_eq!(state.concerts[&name].changed_by.as_deref(), Some("ann"));
 
     let mut restored = ReplicatedState::default();
     restored.restore(&state.snapshot()).unwrap();
@@ -236,12 +236,12 @@ fn a_closed_sale_can_be_reopened_unless_the_concert_is_cancelled() {
     order(&mut state, 2, OperatorCommand::CloseConcert { concert: name });
     assert_eq!(told(order(&mut state, 3, reopen(Some(4)))).refused, Some(Code::InvalidRequest));
     assert!(told(order(&mut state, 4, reopen(None))).changed);
-    assert!(!state.concerts()[&name].has_ended(Timestamp::from_ms(5)));
+    assert!(!state.concerts[&name].has_ended(Timestamp::from_ms(5)));
     assert!(told(order(&mut state, 5, cancel())).changed);
     assert!(!told(order(&mut state, 6, cancel())).changed);
     order(&mut state, 7, concert("Another night", &[("A", 10)]));
     assert_eq!(told(order(&mut state, 8, reopen(None))).refused, Some(Code::Conflict));
-    assert!(state.concerts()[&name].has_ended(Timestamp::from_ms(5)));
+    assert!(state.concerts[&name].has_ended(Timestamp::from_ms(5)));
 }
 
 #[test]

@@ -32,13 +32,15 @@ pub(super) async fn apply_orders(
             && order.definition.check().is_ok()
             && has_only_a_definition(order)
     };
+    // Consecutive new concerts of one operator are stored together.
+    let creators: Vec<_> =
+        orders.iter().map(|order| is_new(order).then(|| operator_of(order))).collect();
     let mut applied = 0;
-    for run in orders
-        .chunk_by(|one, next| is_new(one) && is_new(next) && operator_of(one) == operator_of(next))
-    {
-        match run {
-            [order] if !is_new(order) => apply_or_skip(services, shards, order).await?,
-            new => holder::insert_concerts(&services.db, new, shards, operator_of(&new[0])).await?,
+    for creators in creators.chunk_by(|one, next| one.is_some() && one == next) {
+        let run = &orders[applied..][..creators.len()];
+        match creators[0] {
+            Some(operator) => holder::insert_concerts(&services.db, run, shards, operator).await?,
+            None => apply_or_skip(services, shards, &run[0]).await?,
         }
         applied += run.len();
         if began.elapsed() > CONCERTS_TIME_MAX {

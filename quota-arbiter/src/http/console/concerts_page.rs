@@ -46,7 +46,7 @@ impl ConcertsPage {
         let now = view.meta().as_of;
         let mut orders: Vec<&ConcertOrder> = match search.parse::<ConcertId>() {
             Ok(first) => {
-                let orders = view.state().concerts().range(first..).map(|(_, order)| order);
+                let orders = view.state().concerts(first..);
                 let found = orders.take_while(|order| order.concert.as_str().starts_with(&search));
                 found.take(CONCERTS_MAX + 1).collect()
             }

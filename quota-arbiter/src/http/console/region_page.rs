@@ -73,7 +73,7 @@ impl RegionPage {
         let mut ids: BTreeSet<PoolId> = issuer.pools().keys().copied().collect();
         if is_awaited {
             // Sales that have opened since the backup was made.
-            let (now, orders) = (view.meta().as_of, view.state().concerts().values());
+            let (now, orders) = (view.meta().as_of, view.state().concerts(..));
             let needed = orders.filter(|order| needs_pools(&order.definition, now));
             let needed = needed.filter(|order| !issuer.is_removed(&order.concert));
             ids.extend(needed.flat_map(|order| order.totals()).map(|(id, _)| id));

@@ -146,7 +146,7 @@ pub(super) async fn show_report(
 ) -> Result<Response, Refusal> {
     let concert: ConcertId = path.get(0, "concert")?;
     let read = context.node.read(ReadConsistency::Leader, move |view| {
-        view.state().concerts().get(&concert).map(|order| ReportPage::of(view, order))
+        view.state().concert(&concert).map(|order| ReportPage::of(view, order))
     });
     let shown = read.await?.ok_or_else(|| Refusal::not_found("concert"))?;
     Ok(page(StatusCode::OK, &shown))

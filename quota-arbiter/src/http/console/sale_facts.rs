@@ -120,7 +120,7 @@ impl SaleFacts {
         let (issuer, meta) = (view.state().issuer(), view.meta());
         let now = meta.as_of;
         let orders = match &concert {
-            Some(concert) => vec![view.state().concerts().get(concert)?],
+            Some(concert) => vec![view.state().concert(concert)?],
             None => concerts_with_pools(view).collect(),
         };
         let selected = orders.iter().filter(|order| concert.is_some() || is_on_sale(order, now));
@@ -350,7 +350,7 @@ pub(super) fn concerts_with_pools<'a>(
     let (state, mut previous) = (view.state(), None);
     let names = state.issuer().pools().keys().map(|pool| pool.concert);
     let names = names.filter(move |name| previous.replace(*name) != Some(*name));
-    names.filter_map(|name| state.concerts().get(&name))
+    names.filter_map(|name| state.concert(&name))
 }
 
 /// The pools of a concert in the order of its tiers, also if it is only announced.
