@@ -344,6 +344,7 @@ fn spawn_tasks(tasks: &mut JoinSet<()>, app: &Arc<AppState>) {
     let stop = || app.shutdown.clone();
     let (db, queue, region) = (app.db.clone(), app.queue.clone(), app.config.region.clone());
     tasks.spawn(catalog::run(app.catalog.clone(), db, queue, region, stop()));
+    tasks.spawn(app.db.clone().close_idle_connections(stop()));
     tasks.spawn(outage_watch::run(app.outage_watch.clone(), app.db.clone(), stop()));
     tasks.spawn(rollback_guard::run(app.services.clone(), stop()));
     tasks.spawn(crate::tasks::archive_cleanup::run(app.services.clone(), stop()));

@@ -5,9 +5,11 @@
 use super::DbError;
 use super::notifications::EnabledChannels;
 use crate::fencing::primary_choice::PrimaryChoice;
+use deadpool::managed::QueueMode;
 use deadpool_postgres::{
     GenericClient, Hook, Manager, ManagerConfig, Pool, RecyclingMethod, Runtime,
 };
+use foldhash::HashMap;
 use rustls::RootCertStore;
 use std::fmt;
 use std::sync::Arc;
@@ -17,10 +19,14 @@ use tokio_postgres::Row;
 use tokio_postgres::config::{SslMode, TargetSessionAttrs};
 use tokio_postgres::types::ToSql;
 use tokio_postgres_rustls::MakeRustlsConnect;
+use tokio_util::sync::CancellationToken;
 use zeroize::Zeroizing;
 
 /// Maximum time to wait for a pooled connection. After that the request is refused.
 const POOL_WAIT_MAX: Duration = Duration::from_secs(3);
+/// A pooled connection is closed if nobody has used it for this long. Each takes about 10 MB in the
+/// server, and a burst opens all of them.
+const IDLE_CONNECTION_LIFE: Duration = Duration::from_secs(20);
 /// Opening a connection takes milliseconds; after this time the server counts as unavailable.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 /// The server ends statements that run longer, so that no lock is kept for ever. It does not end a
@@ -94,7 +100,7 @@ impl DbConfig {
 }
 
 /// Parameters of a statement.
-type Values<'a> = &'a [&'a (dyn ToSql + Sync)];
+pub(super) type Values<'a> = &'a [&'a (dyn ToSql + Sync)];
 
 /// Runs a query on a connection or in a transaction. The connection keeps the statement prepared.
 pub(super) async fn query(
@@ -132,6 +138,27 @@ pub(super) async fn execute(
     Ok(client.execute(&client.prepare_cached(sql).await?, values).await?)
 }
 
+/// Runs a query about the concert `$1` for several concerts, in one statement: much cheaper than one
+/// for each. `values` begins with their ids. Concerts without rows are missing in the result.
+pub(super) async fn query_each_concert(
+    client: &impl GenericClient,
+    sql: &str,
+    values: Values<'_>,
+) -> Result<HashMap<i32, Vec<Row>>, DbError> {
+    // `OFFSET 0` makes PostgreSQL run the query for each concert, with its usual plan.
+    let sql = format!(
+        "SELECT found.*, asked.id AS asked_id
+         FROM unnest($1::integer[]) asked (id)
+         CROSS JOIN LATERAL ({} OFFSET 0) found",
+        sql.replace("$1", "asked.id")
+    );
+    let mut by_concert: HashMap<i32, Vec<Row>> = HashMap::default();
+    for row in query(client, &sql, values).await? {
+        by_concert.entry(row.get(row.len() - 1)).or_default().push(row);
+    }
+    Ok(by_concert)
+}
+
 /// The primary or a standby.
 struct DbServer {
     host: String,
@@ -148,6 +175,8 @@ impl DbServer {
         );
         let pool = Pool::builder(manager)
             .max_size(config.pool_size)
+            // The latest connection first, so that those which are not needed become idle.
+            .queue_mode(QueueMode::Lifo)
             .wait_timeout(Some(POOL_WAIT_MAX))
             .create_timeout(Some(CONNECT_TIMEOUT))
             .recycle_timeout(Some(CONNECT_TIMEOUT))
@@ -233,6 +262,16 @@ impl Db {
             tokio::spawn(self.clone().find_primary());
         }
         Ok(client?)
+    }
+
+    /// Closes idle connections, until shutdown.
+    pub(crate) async fn close_idle_connections(self, shutdown: CancellationToken) {
+        let pause = || tokio::time::sleep(IDLE_CONNECTION_LIFE / 2);
+        while shutdown.run_until_cancelled(pause()).await.is_some() {
+            for DbServer { pool, .. } in self.servers.iter() {
+                pool.retain(|_, metrics| metrics.last_used() < IDLE_CONNECTION_LIFE);
+            }
+        }
     }
 
     /// Runs [`query`] on a pooled connection.
