@@ -139,6 +139,9 @@ pub const CATALOG_REFRESH: Duration = Duration::from_secs(1);
 pub const CACHED_CONCERTS_MAX: usize = 2_000;
 /// A concert leaves the cache if no request has used it for this long.
 pub const CACHED_CONCERT_LIFE: Duration = Duration::from_secs(60);
+/// A concert is cached this long before its sale opens, so that its first buyers need no query.
+/// Below [`CACHED_CONCERT_LIFE`], so that it is still cached when they come.
+pub const CACHE_LEAD: Duration = Duration::from_secs(30);
 /// Requests that may wait for concerts that are not cached. Further ones are refused.
 pub const CONCERT_LOOKUPS_MAX: usize = 10_000;
 /// Time for loading a concert or a list for a request: longer than a busy database needs.
@@ -149,6 +152,11 @@ pub const NOTABLE_CONCERTS_MAX: usize = 20;
 pub const STATUS_CONCERTS_MAX: usize = 250;
 /// Interval of summing up the tickets of all concerts on sale: 10 ms for 2,000 concerts.
 pub const TICKET_SUMS_INTERVAL: Duration = Duration::from_secs(10);
+/// The same while no ticket moves. Only a sale that opens, closes or halts changes the sums then.
+pub const QUIET_TICKET_SUMS_INTERVAL: Duration = Duration::from_secs(60);
+/// Longest pause of a background task that finds no work. Each look into the database costs an idle
+/// node and its database about 0.3 ms.
+pub const IDLE_TASK_PAUSE: Duration = Duration::from_secs(1);
 /// Pages of lists that a node keeps, each up to a megabyte.
 pub const CACHED_LISTS_MAX: usize = 32;
 /// Characters of a search: longer than a title.
@@ -166,7 +174,7 @@ pub const SALES_CLOSED_MAX: usize = 2_000;
 /// Hot sales that are decided at once. Each needs two database connections and keeps about one
 /// processor of the database busy.
 pub const HOT_SALES_AT_ONCE: usize = 2;
-/// Small sales that are decided at once, with two connections each. They mostly wait for commits
+/// Small sales that are decided at once, with one connection each. They mostly wait for commits
 /// and for other regions.
 pub const SMALL_SALES_AT_ONCE: usize = 4;
 /// Public pages kept for a second each: a few languages of all concerts that people look at, 10 KB

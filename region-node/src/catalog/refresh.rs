@@ -14,8 +14,8 @@ use super::concert_view::ConcertView;
 use super::known_buyers::BuyersProgress;
 use super::view_builder::ViewBuilder;
 use super::{ConcertCatalog, ConcertViews};
-use crate::db::DbError;
 use crate::db::concert_activity::{self, ConcertStamp};
+use crate::db::{Db, DbError, holder};
 use crate::limits;
 use crate::queue::MarkAges;
 
@@ -38,7 +38,9 @@ struct CachedConcert {
 struct CatalogRefresher {
     cached: HashMap<i32, CachedConcert>,
     buyers: BuyersProgress,
-    summed_at: Option<Instant>,
+    /// When the tickets on sale were summed up, and the last id of the ledger then.
+    summed: Option<(Instant, u64)>,
+    sums_checked_at: Option<Instant>,
 }
 
 /// Refreshes the catalog for ever. Every second refresh looks only for changed definitions.
@@ -108,11 +110,7 @@ impl CatalogRefresher {
             // The next refresh tries again.
             let _ = builder.queue.mark_active(view.concert_id()).await;
         }
-        if self.summed_at.is_none_or(|at| at.elapsed() >= limits::TICKET_SUMS_INTERVAL) {
-            let on_sale = concert_activity::tickets_on_sale(db).await?;
-            *catalog.on_sale.lock() = on_sale;
-            self.summed_at = Some(Instant::now());
-        }
+        self.refresh_sums(catalog, db).await?;
         let views = catalog.views.load_full();
         catalog.waiting.store(views.values().map(|view| view.waiting()).sum(), Ordering::Relaxed);
         catalog.joined.fetch_sub(joined, Ordering::Relaxed);
@@ -122,6 +120,24 @@ impl CatalogRefresher {
         catalog.forget_cancelled(cancelled.len());
         catalog.refreshed_at_ms.store(elapsed_ms(catalog).max(1), Ordering::Relaxed);
         catalog.buyers.refresh(db, &mut self.buyers).await
+    }
+
+    /// Sums up the tickets on sale when that is due: much less often while no ticket moves.
+    async fn refresh_sums(&mut self, catalog: &ConcertCatalog, db: &Db) -> Result<(), DbError> {
+        if self.sums_checked_at.is_some_and(|at| at.elapsed() < limits::TICKET_SUMS_INTERVAL) {
+            return Ok(());
+        }
+        let ledger_id = holder::last_ledger_id(db).await?;
+        let is_valid = |(at, summed_id): (Instant, u64)| {
+            summed_id == ledger_id && at.elapsed() < limits::QUIET_TICKET_SUMS_INTERVAL
+        };
+        if !self.summed.is_some_and(is_valid) {
+            let on_sale = concert_activity::tickets_on_sale(db).await?;
+            *catalog.on_sale.lock() = on_sale;
+            self.summed = Some((Instant::now(), ledger_id));
+        }
+        self.sums_checked_at = Some(Instant::now());
+        Ok(())
     }
 
     /// Builds the views that are missing or out of date, and returns them. `cancelled`: concerts in

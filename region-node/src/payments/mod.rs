@@ -175,7 +175,7 @@ impl PaymentsConfig {
             extension: Duration::from_secs(300),
             keep: Duration::from_secs(300),
             jitter: Duration::from_secs(2),
-            poll: Duration::from_millis(500),
+            poll: crate::limits::IDLE_TASK_PAUSE,
             retry: Duration::from_secs(5),
             rechecks: RecheckSchedule {
                 first: Duration::from_secs(120),

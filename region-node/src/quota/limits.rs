@@ -62,5 +62,5 @@ pub(super) const QUEUES_PER_PAGE_MAX: usize = 8;
 pub(super) const QUIET_MOVES_MAX: usize = 50;
 /// How often the newest ledger rows are read again, for transactions that committed late.
 pub(super) const LEDGER_RECHECK_INTERVAL: Duration = Duration::from_secs(1);
-/// Concerts whose counters are read then without a sign of a change: 3,000 in a minute.
-pub(super) const SWEPT_CONCERTS_MAX: usize = 50;
+/// Concerts whose counters are read then without a sign of a change: 2,100 in a minute.
+pub(super) const SWEPT_CONCERTS_MAX: usize = 35;

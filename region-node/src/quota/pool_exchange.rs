@@ -98,9 +98,11 @@ impl PoolExchange {
 
     /// Takes an answer to the present registration. Returns an update with all its floors and with
     /// the grants and returns whose turn it is, and the present rows of their concerts.
+    /// `registration` was read after the answer had arrived.
     pub(super) async fn next_moves(
         &mut self,
         db: &Db,
+        registration: RegionHolderState,
         mut update: GrantUpdate,
     ) -> Result<(RegionHolderState, GrantUpdate), DbError> {
         self.pending.update(&update.slices, &self.reported);
@@ -110,6 +112,9 @@ impl PoolExchange {
         let turn = self.pending.next_turn(&self.reported);
         self.last_turn = turn.iter().map(|slice| slice.pool.concert).collect();
         update.slices.extend(turn);
+        if update.slices.is_empty() {
+            return Ok((registration, update));
+        }
         let concerts = update.slices.iter().map(|slice| slice.pool.concert).collect();
         Ok((holder::read_concerts(db, &concerts).await?, update))
     }

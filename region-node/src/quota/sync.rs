@@ -332,7 +332,7 @@ impl<'a> SyncSession<'a> {
             }
         }
         self.note_contact().await?;
-        let (state, grants) = pools.next_moves(&self.services.db, answered).await?;
+        let (state, grants) = pools.next_moves(&self.services.db, state, answered).await?;
         let result = match holder::deliver(&self.services.db, &state, &grants, self.services).await
         {
             Ok(ActionResult { effect: ActionEffect::Halted(reason), .. }) => {

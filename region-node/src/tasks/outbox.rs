@@ -6,15 +6,15 @@
 
 use crate::db::{DbError, db_fail_point, outbox};
 use crate::fencing::services::{RegionServices, RegionServicesError, backoff};
+use crate::limits::IDLE_TASK_PAUSE;
 use crate::queue::{ConcertQueue, FinalEntry, QueueError};
 use foldhash::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio_util::sync::CancellationToken;
 
+/// Pause between rounds. It doubles while there are no messages.
 const INTERVAL: Duration = Duration::from_millis(100);
-/// While there are no messages, the pause doubles up to this.
-const IDLE_INTERVAL_MAX: Duration = Duration::from_millis(500);
 /// Messages sent at once.
 const BATCH_MAX: i64 = 1_000;
 
@@ -25,7 +25,7 @@ pub async fn run(services: Arc<RegionServices>, shutdown: CancellationToken) {
         pause = match round(&services).await {
             Ok(0) => {
                 failures = 0;
-                (pause * 2).clamp(INTERVAL, IDLE_INTERVAL_MAX)
+                (pause * 2).clamp(INTERVAL, IDLE_TASK_PAUSE)
             }
             Ok(sent) => {
                 failures = 0;

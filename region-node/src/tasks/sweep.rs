@@ -9,6 +9,7 @@ use crate::db::DbError;
 use crate::db::concert_lock::CommittedBatch;
 use crate::db::concerts::{self, ConcertRow};
 use crate::fencing::services::{RegionServices, RegionServicesError, backoff};
+use crate::limits::IDLE_TASK_PAUSE;
 use foldhash::{HashMap, HashMapExt as _};
 use metrics::gauge;
 use std::time::{Duration, Instant};
@@ -18,7 +19,7 @@ use tokio_util::sync::CancellationToken;
 pub(crate) trait SweepTask {
     /// Name in logs and metrics.
     const NAME: &'static str;
-    /// Pause after a round without a full batch.
+    /// Pause after a round without a full batch. It doubles while there is no work.
     const INTERVAL: Duration;
     /// Size of a full batch.
     const BATCH_MAX: u64;
@@ -50,14 +51,18 @@ impl FailingConcerts {
 
 /// Runs until shutdown.
 pub(crate) async fn run<W: SweepTask>(services: &RegionServices, shutdown: &CancellationToken) {
-    let mut failures = 0;
+    let (mut failures, mut pause) = (0, W::INTERVAL);
     let mut failing = FailingConcerts(HashMap::new());
     let failing_concerts = gauge!("boxoffice_failing_concerts", "task" => W::NAME);
     loop {
-        let pause = match sweep::<W>(services, &mut failing).await {
+        pause = match sweep::<W>(services, &mut failing).await {
             Ok(round) => {
                 failures = 0;
-                if round.rows >= W::BATCH_MAX { Duration::ZERO } else { W::INTERVAL }
+                match round.rows {
+                    0 => (pause * 2).clamp(W::INTERVAL, IDLE_TASK_PAUSE),
+                    rows if rows < W::BATCH_MAX => W::INTERVAL,
+                    _ => Duration::ZERO,
+                }
             }
             Err(error) => {
                 failures += 1;
