@@ -7,18 +7,20 @@
 use crate::fencing::services::{RegionServices, backoff};
 use common::files::replace_durably;
 use foldhash::HashMap;
-use parking_lot::Mutex;
+use parking_lot::{Mutex, RwLock};
 use region_api::ConcertName;
 use std::cmp::Reverse;
-use std::io::ErrorKind;
-use std::path::PathBuf;
+use std::fs::File;
+use std::io::{self, ErrorKind};
+use std::os::unix::fs::FileExt as _;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 use tokio::sync::Notify;
 use tokio_util::sync::CancellationToken;
 
-/// Minimum time between two writes. Each write costs two fsyncs.
+/// Minimum time between two writes. Each write costs an fsync.
 const WRITE_INTERVAL: Duration = Duration::from_millis(50);
 /// Concerts per write. A registration notes thousands at once, which must not delay the notes of
 /// the running sales.
@@ -41,6 +43,8 @@ pub struct RollbackGuardError {
 #[derive(Debug)]
 pub struct RollbackGuard {
     folder: PathBuf,
+    /// Keeps a read from seeing a file half overwritten.
+    file_contents: Arc<RwLock<()>>,
     highest: Mutex<HashMap<i32, NotedSeq>>,
     /// Counts the notes.
     notes: AtomicU64,
@@ -64,6 +68,7 @@ impl RollbackGuard {
         })?;
         Ok(Self {
             folder,
+            file_contents: Arc::default(),
             highest: Mutex::default(),
             notes: AtomicU64::new(0),
             changed: Notify::new(),
@@ -129,6 +134,7 @@ impl RollbackGuard {
     /// Reads the number in the concert's file; 0 if there is none.
     pub(crate) fn read(&self, concert: &ConcertName) -> Result<u64, RollbackGuardError> {
         let path = self.path(concert);
+        let _reading = self.file_contents.read();
         let text = match std::fs::read_to_string(&path) {
             Err(error) if error.kind() == ErrorKind::NotFound => return Ok(0),
             other => other.map_err(|error| RollbackGuardError {
@@ -167,9 +173,9 @@ impl RollbackGuard {
             return Ok(());
         }
         let path = self.path(concert);
-        let failed = path.clone();
+        let (failed, file_contents) = (path.clone(), self.file_contents.clone());
         let written = tokio::task::spawn_blocking(move || {
-            replace_durably(&path, format!("{commit_seq}\n").as_bytes())
+            overwrite_durably(&path, format!("{commit_seq}\n").as_bytes(), &file_contents)
         })
         .await;
         let problem = match written {
@@ -178,6 +184,20 @@ impl RollbackGuard {
             Err(error) => error.to_string(),
         };
         Err(RollbackGuardError { path: failed, problem })
+    }
+}
+
+/// Overwrites a file of the same length in place, which spares the file system's journal. A disk
+/// writes these few bytes of one sector completely or not at all.
+fn overwrite_durably(path: &Path, content: &[u8], file_contents: &RwLock<()>) -> io::Result<()> {
+    match File::options().write(true).open(path) {
+        Ok(file) if file.metadata()?.len() == content.len() as u64 => {
+            let writing = file_contents.write();
+            file.write_all_at(content, 0)?;
+            drop(writing);
+            file.sync_data()
+        }
+        _ => replace_durably(path, content),
     }
 }
 
