@@ -8,9 +8,10 @@ use super::prepared_batch::PreparedBatch;
 use super::transaction::{BatchInput, BatchResult, WaitlistLimit, run_transaction};
 use crate::db::allocate::{AllocatorConnection, CursorMove};
 use crate::db::concerts::ConcertRow;
-use crate::db::db_fail_point;
 use crate::db::waitlist::HAS_STOCK_AND_WAITLIST;
+use crate::db::{DbError, db_fail_point};
 use crate::fencing::services::{RegionServices, RegionServicesError};
+use crate::limits;
 use futures::future::try_join_all;
 use metrics::{counter, histogram};
 use parking_lot::Mutex;
@@ -58,6 +59,23 @@ impl BatchProgress {
 }
 
 impl BatchDecider {
+    /// Opens one more connection if the sales that open soon lack some. While no concert is active,
+    /// closes those that are not needed: each takes memory in the database's server.
+    pub(super) async fn prepare_connections(
+        &self,
+        openings: usize,
+        any_active: bool,
+    ) -> Result<(), DbError> {
+        let wanted = openings.clamp(1, limits::SMALL_SALES_AT_ONCE);
+        if self.spare.lock().len() < wanted {
+            let connection = AllocatorConnection::connect(&self.services.db).await?;
+            self.spare.lock().push(connection);
+        } else if !any_active {
+            self.spare.lock().truncate(wanted);
+        }
+        Ok(())
+    }
+
     /// Decides one batch of a concert, if it has open requests and available tickets. After an
     /// error, drop `state`.
     pub(super) async fn decide_batch(
@@ -214,10 +232,13 @@ impl BatchDecider {
         };
         let meanwhile = async {
             writing.notified().await;
-            tokio::join!(
-                PreparedBatch::read(services, connection, concert.concert_id, merged_queue),
-                trim(services, concert, trims)
-            )
+            let next = async {
+                if !full && merged_queue.is_empty() {
+                    return Ok(None);
+                }
+                PreparedBatch::read(services, connection, concert.concert_id, merged_queue).await
+            };
+            tokio::join!(next, trim(services, concert, trims))
         };
         let (done, (next, trimmed)) = tokio::join!(transaction, meanwhile);
         let batch = match done {

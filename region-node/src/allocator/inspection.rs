@@ -3,11 +3,10 @@
 //!
 //! They run in the task of the active allocator, beside the scheduler, which never waits for them.
 
-use crate::db::concerts::{self, ConcertRow};
 use crate::db::snapshot::QueueGeneration;
-use crate::db::{DbError, concert_activity, generations};
+use crate::db::{DbError, concert_activity, concerts, generations};
 use crate::fencing::services::{RegionServices, RegionServicesError, backoff};
-use crate::queue::ShardState;
+use crate::queue::{ConcertQueue, ShardState};
 use std::convert::Infallible;
 use std::time::Duration;
 
@@ -93,21 +92,22 @@ async fn sweep_for_ever(services: &RegionServices) -> Infallible {
 
 /// Marks those of these concerts whose queue needs a turn.
 async fn sweep(services: &RegionServices, ids: &[i32]) -> Result<(), RegionServicesError> {
-    let recorded = generations::load_current(&services.db, ids).await?;
-    let concerts = concerts::load_these(&services.db, ids).await?;
+    let recorded = generations::load_each(&services.db, ids).await?;
+    let concerts = concert_activity::load_queues(&services.db, ids).await?;
     let checks: Vec<_> =
-        concerts.iter().map(|concert| mark_unless_decided(services, concert, &recorded)).collect();
+        concerts.iter().map(|concert| mark_unless_decided(services, *concert, &recorded)).collect();
     futures::future::join_all(checks).await.into_iter().collect()
 }
 
 async fn mark_unless_decided(
     services: &RegionServices,
-    concert: &ConcertRow,
+    concert: ConcertQueue,
     recorded: &foldhash::HashMap<i32, Vec<QueueGeneration>>,
 ) -> Result<(), RegionServicesError> {
-    let current = recorded.get(&concert.concert_id).map(Vec::as_slice).unwrap_or_default();
-    let tails = services.queue.shards(concert.queue()).await?;
-    if !is_decided(concert.shards, current, &tails) {
+    let recorded = recorded.get(&concert.concert_id).into_iter().flatten().copied();
+    let current: Vec<_> = recorded.filter(|generation| generation.survived_seq.is_none()).collect();
+    let tails = services.queue.shards(concert).await?;
+    if !is_decided(concert.shards, &current, &tails) {
         services.queue.mark_active(concert.concert_id).await?;
     }
     Ok(())

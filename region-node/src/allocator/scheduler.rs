@@ -25,8 +25,8 @@ use tokio::task::{JoinError, JoinSet};
 const PASS_INTERVAL: Duration = Duration::from_secs(1);
 /// Between passes, only marks up to this age are read.
 const RECENT_MARKS: Duration = Duration::from_secs(2);
-/// Pause between rounds while no concert is active. The first buyer waits as long.
-const IDLE_WAIT: Duration = Duration::from_millis(100);
+/// Pause between rounds while no concert is active. The first buyer of a quiet sale waits as long.
+const IDLE_WAIT: Duration = Duration::from_millis(200);
 /// One of so many passes searches the database for waiting buyers in concerts without a mark.
 const SEARCH_PASSES: u32 = 60;
 
@@ -197,7 +197,8 @@ impl Allocator {
         services.payment_pace.follow_limits(db).await?;
         self.follow_marks(services, marks).await?;
         concert_activity::close_sales_without_queue(db, limits::SALES_CLOSED_MAX).await?;
-        let stopped = self.waiting.values().filter(|concert| concert.is_stopped());
+        let stopped = (self.waiting.values())
+            .filter(|concert| concert.is_stopped() || concert.awaits_opening());
         let running = self.running.keys().copied();
         let except: Vec<i32> = stopped.map(|concert| concert.concert_id).chain(running).collect();
         let room = limits::DUE_CONCERTS_MAX.saturating_sub(self.running.len()).max(1);
@@ -210,9 +211,9 @@ impl Allocator {
                 concert.request_housekeeping();
             }
         }
-        if marks.is_empty() {
-            // Each connection takes memory in the database's server.
-            self.decider.spare.lock().truncate(1);
+        if self.running.is_empty() {
+            let openings = self.waiting.values().filter(|concert| concert.awaits_opening()).count();
+            self.decider.prepare_connections(openings, !marks.is_empty()).await?;
         }
         self.passes = self.passes.wrapping_add(1);
         self.pass_at = Instant::now() + PASS_INTERVAL;

@@ -11,7 +11,7 @@ use crate::db::concerts::{self, ConcertRow};
 use crate::db::{self, DbError};
 use crate::fencing::generations::{self, QueueState};
 use crate::fencing::services::{RegionServices, RegionServicesError, backoff};
-use crate::limits;
+use crate::{clock, limits};
 use std::time::{Duration, Instant};
 use tokio::sync::{Notify, Semaphore};
 
@@ -21,6 +21,8 @@ const HOUSEKEEPING_INTERVAL: Duration = Duration::from_secs(1);
 const READ_AFTER_MARK: Duration = Duration::from_millis(700);
 /// How long after a mark its joins may still arrive in Redis. Housekeeping finds these.
 const JOINS_AFTER_MARK: Duration = Duration::from_secs(3);
+/// How long after its opening a prepared sale stays prepared without any buyer.
+const PREPARED_AFTER_OPENING: Duration = Duration::from_secs(10);
 /// A batch of this size makes a sale hot for [`HOT_FOR`].
 const HOT_BATCH_MIN: usize = 100;
 const HOT_FOR: Duration = Duration::from_secs(5);
@@ -57,6 +59,8 @@ pub(super) struct ScheduledConcert {
     /// Entries are undecided, or not yet trimmed.
     has_work: bool,
     hot_until: Instant,
+    /// Set if `state` was read for a sale that opens soon, until its first buyers come.
+    prepared_until: Option<Instant>,
     /// Failed turns in a row, and the end of the pause after them.
     failures: u32,
     paused_until: Instant,
@@ -75,6 +79,7 @@ impl ScheduledConcert {
             needs_batch: false,
             has_work: false,
             hot_until: now,
+            prepared_until: None,
             failures: 0,
             paused_until: now,
         }
@@ -112,7 +117,12 @@ impl ScheduledConcert {
     /// Whether no turn is needed until something changes.
     pub(super) fn is_quiet(&self) -> bool {
         let is_pending = self.housekeeping_at.is_none() || self.needs_batch;
-        !is_pending && !self.has_work && !self.may_have_joins()
+        !is_pending && !self.has_work && !self.may_have_joins() && !self.awaits_opening()
+    }
+
+    /// Whether the concert is prepared for the first buyers of its sale.
+    pub(super) fn awaits_opening(&self) -> bool {
+        self.prepared_until.is_some_and(|until| until > Instant::now())
     }
 
     fn may_have_joins(&self) -> bool {
@@ -185,6 +195,10 @@ impl ScheduledConcert {
     /// Runs housekeeping if it is due, and decides one batch.
     async fn step(&mut self, decider: &BatchDecider) -> Result<NextBatch, RegionServicesError> {
         let is_asked = std::mem::take(&mut self.needs_batch) || self.has_fresh_mark();
+        // Many sales may open together. Their first buyers do not wait for each one's housekeeping.
+        if self.has_fresh_mark() && self.prepared_until.take().is_some() {
+            self.housekeeping_at = self.housekeeping_at.map(|_| Instant::now());
+        }
         if self.needs_housekeeping() {
             self.run_housekeeping(&decider.services).await?;
         }
@@ -213,7 +227,7 @@ impl ScheduledConcert {
         services: &RegionServices,
     ) -> Result<(), RegionServicesError> {
         let earlier = self.state.take();
-        self.housekeeping_at = Some(Instant::now());
+        (self.housekeeping_at, self.prepared_until) = (Some(Instant::now()), None);
         let concert = concerts::load_these(&services.db, &[self.concert_id]).await?.pop();
         self.stamp = concert.as_ref().map(|row| ConcertStamp {
             version: row.version,
@@ -244,6 +258,10 @@ impl ScheduledConcert {
         self.has_work = housekeeping::has_undecided_entries(&generations, &tails)
             || done.waitlist > 0
             || !state.to_trim.is_empty();
+        let opens_in_ms = concert.definition.sale_opens_at.ms().checked_sub(clock::now_ms());
+        let opens_in = opens_in_ms.map(Duration::from_millis);
+        self.prepared_until = (opens_in.filter(|opens_in| *opens_in <= limits::QUEUE_LEAD))
+            .map(|opens_in| Instant::now() + opens_in + PREPARED_AFTER_OPENING);
         self.state = Some(AllocatedConcert { concert, waitlist: done.waitlist, ..state });
         Ok(())
     }

@@ -19,7 +19,7 @@ use crate::limits;
 /// Pause after each query.
 const LOOKUP_PAUSE: Duration = Duration::from_millis(10);
 /// Concerts that are loaded before the requests for them are answered.
-const LOADED_AT_ONCE: usize = 32;
+const LOADED_AT_ONCE: usize = 100;
 
 type LookupResult = Result<Option<Arc<ConcertView>>, CatalogError>;
 type PendingLookup = (ConcertName, oneshot::Sender<LookupResult>);

@@ -1,10 +1,10 @@
 //! Cache of concerts: definition, stock and queue.
 //!
-//! It holds the active concerts, the newest and the halted ones, and those that requests have asked
-//! for lately. Requests read a snapshot without waiting. One task loads what they miss
-//! ([`loader`]), another keeps the cache current ([`refresh`]); requests never query a concert
-//! themselves. While the database or Redis is unavailable, the old snapshot remains in use and
-//! states its age.
+//! It holds the active concerts, the newest and the halted ones, those that open soon, and those
+//! that requests have asked for lately. Requests read a snapshot without waiting. One task loads
+//! what they miss ([`loader`]), another keeps the cache current ([`refresh`]); requests never query
+//! a concert themselves. While the database or Redis is unavailable, the old snapshot remains in
+//! use and states its age.
 
 pub mod concert_lists;
 pub mod concert_view;
@@ -48,7 +48,7 @@ pub struct ConcertCatalog {
     lookups: PendingLookups,
     /// Recent pages of the list of concerts.
     pub lists: ConcertLists,
-    /// Ids of the active, newest and halted concerts, which stay cached even if they are not used.
+    /// Ids of the concerts that stay cached even if they are not used.
     pinned: Mutex<HashSet<i32>>,
     /// Tickets of every concert on sale, some seconds old.
     on_sale: Mutex<foldhash::HashMap<i32, TicketSums>>,

@@ -1,5 +1,5 @@
-//! Builds the view of one concert from the database and Redis, and remembers what the next view of
-//! that concert builds on.
+//! Builds the views of concerts from the database and Redis, and remembers what the next view of
+//! each concert builds on.
 
 use parking_lot::Mutex;
 use region_api::{Entry, RegionName};
@@ -12,15 +12,15 @@ use crate::db::concerts::{self, ConcertRow};
 use crate::db::{Db, DbError, snapshot};
 use crate::queue::positions::PositionTracker;
 use crate::queue::{Queue, ShardState};
-use futures::{StreamExt as _, stream};
+use futures::future::join_all;
 
 /// How long after its own timestamp a row may become visible (the timestamp is the start of its
 /// transaction), milliseconds.
 const LATE_ROWS_MS: u64 = 30_000;
 /// Cancelled queue entries remembered per concert. The polls of further ones read the database.
 const CANCELLED_MAX: u32 = 200_000;
-/// Views that one task builds at once, each on a pooled connection.
-const VIEWS_AT_ONCE: usize = 3;
+/// Concerts whose rows are read together: some milliseconds of the database.
+const VIEWS_AT_ONCE: usize = 100;
 
 /// State of one concert that is kept from one view to the next.
 #[derive(Default)]
@@ -53,26 +53,44 @@ impl ViewBuilder {
 
     /// Builds the views of these concerts. Leaves out those that were deleted.
     pub(super) async fn build_all(&self, ids: &[i32]) -> Result<Vec<Arc<ConcertView>>, DbError> {
-        let rows = concerts::load_these(&self.db, ids).await?;
-        let mut built = stream::iter(rows).map(|row| self.build(row)).buffered(VIEWS_AT_ONCE);
         let mut views = Vec::new();
-        while let Some(view) = built.next().await {
-            match view {
-                Ok(view) => views.push(Arc::new(view)),
-                Err(DbError::NoConcert) => {}
-                Err(error) => return Err(error),
-            }
+        for ids in ids.chunks(VIEWS_AT_ONCE) {
+            views.extend(self.build_together(ids).await?.into_iter().map(Arc::new));
         }
         Ok(views)
     }
 
-    async fn build(&self, concert: ConcertRow) -> Result<ConcertView, DbError> {
-        let (db, concert_id) = (&self.db, concert.concert_id);
-        let memory = self.memory.lock().entry(concert_id).or_default().clone();
-        let memory = &mut *memory.lock().await;
-        let snapshot = snapshot::load_snapshot(db, concert_id).await?;
-        let since_ms = memory.cancelled_since_ms.saturating_sub(LATE_ROWS_MS);
-        let cancelled = snapshot::departures_since(db, concert_id, since_ms, CANCELLED_MAX).await?;
+    async fn build_together(&self, ids: &[i32]) -> Result<Vec<ConcertView>, DbError> {
+        let rows = concerts::load_these(&self.db, ids).await?;
+        // Locked before anything is read, so that no view builds on a newer one. Both tasks lock in
+        // the order of the ids.
+        let (mut memories, mut since_ms) = (Vec::new(), Vec::new());
+        for &ConcertRow { concert_id, .. } in &rows {
+            let memory = self.memory.lock().entry(concert_id).or_default().clone();
+            let memory = memory.lock_owned().await;
+            since_ms.push((concert_id, memory.cancelled_since_ms.saturating_sub(LATE_ROWS_MS)));
+            memories.push(memory);
+        }
+        let ids: Vec<i32> = rows.iter().map(|row| row.concert_id).collect();
+        let mut snapshots = snapshot::load_snapshots(&self.db, &ids).await?;
+        let mut departures = snapshot::departures_since(&self.db, &since_ms, CANCELLED_MAX).await?;
+        let mut views = Vec::new();
+        for (concert, memory) in rows.into_iter().zip(&mut memories) {
+            let cancelled = departures.remove(&concert.concert_id).unwrap_or_default();
+            if let Some(snapshot) = snapshots.remove(&concert.concert_id) {
+                views.push(self.build(concert, snapshot, cancelled, memory));
+            }
+        }
+        Ok(join_all(views).await)
+    }
+
+    async fn build(
+        &self,
+        concert: ConcertRow,
+        snapshot: snapshot::ConcertSnapshot,
+        cancelled: Vec<snapshot::QueueDeparture>,
+        memory: &mut RefreshMemory,
+    ) -> ConcertView {
         memory.cancelled_since_ms =
             cancelled.last().map_or(memory.cancelled_since_ms, |last| last.at_ms);
         memory.cancelled.extend(cancelled.iter().map(|row| row.entry));
@@ -86,7 +104,7 @@ impl ViewBuilder {
         });
         let decided: u64 = snapshot.generations.iter().map(|g| g.cursor_seq).sum();
         memory.rate.observe(snapshot.now_ms, decided);
-        Ok(ConcertView::new(ConcertViewParts {
+        ConcertView::new(ConcertViewParts {
             region: self.region.clone(),
             concert,
             snapshot,
@@ -94,7 +112,7 @@ impl ViewBuilder {
             positions: memory.positions.snapshot(),
             cancelled: memory.cancelled.clone(),
             decided_per_s: memory.rate.per_s(),
-        }))
+        })
     }
 }
 
@@ -124,14 +142,17 @@ async fn load_shard_progress(
     if snapshot.generations.is_empty() {
         return shards;
     }
-    for shard in (0..count).filter(|shard| !memory.loaded.contains(shard)).collect::<Vec<_>>() {
-        // Without Redis, the samples are read by a later refresh.
-        let Ok(samples) = queue.arrival_samples(name, shard).await else { break };
-        memory.positions.add_samples(shard, &samples);
-        memory.loaded.insert(shard);
-    }
     // Without Redis, positions do not advance.
     let Ok(states) = queue.shards(name).await else { return shards };
+    for &ShardState { shard, generation, tail_seq, .. } in &states {
+        let had_entries = (generation, tail_seq) != (1, 0);
+        if had_entries && !memory.loaded.contains(&shard) {
+            // A later refresh tries again.
+            let Ok(samples) = queue.arrival_samples(name, shard).await else { return shards };
+            memory.positions.add_samples(shard, &samples);
+        }
+        memory.loaded.insert(shard);
+    }
     if concert.closed_at_ms.is_none() && has_lost_entries(&shards, &states) {
         // The allocator repairs only the queues of active concerts. The next view tries again.
         let _ = queue.mark_active(concert.concert_id).await;

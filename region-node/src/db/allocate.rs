@@ -25,12 +25,11 @@ pub use self::prefetch::PrefetchedReservations;
 pub(in crate::db) use self::statements::STATEMENTS;
 use self::statements::{AllocatorStatements, PrefetchStatements};
 use super::concert_lock::{self, FencingToken};
-use super::notifications::EnabledChannels;
 use super::snapshot::{QueueGeneration, RejectedRange, TierStock};
-use super::{DbError, ReadColumns as _, db_fail_point};
+use super::{Db, DbError, DedicatedConnection, ReadColumns as _, db_fail_point};
 use futures::try_join;
 use region_api::IdentityHash;
-use tokio::sync::Notify;
+use tokio::sync::{Notify, OnceCell};
 use tokio_postgres::Row;
 use tokio_postgres::types::ToSql;
 use uuid::Uuid;
@@ -58,37 +57,44 @@ impl BatchSnapshot {
     }
 }
 
-/// The allocator's database connection with its prepared statements, and a second connection for
-/// prefetching.
+/// The allocator's database connection with its prepared statements.
 pub struct AllocatorConnection {
-    dedicated: super::DedicatedConnection,
+    dedicated: DedicatedConnection,
     statements: AllocatorStatements,
-    prefetching: super::DedicatedConnection,
-    prefetch_statements: PrefetchStatements,
-    enabled_channels: EnabledChannels,
+    /// A second connection to the same server. Only hot sales need it, so the first one opens it.
+    prefetching: OnceCell<(DedicatedConnection, PrefetchStatements)>,
+    /// Tells this server from others.
+    server: String,
+    db: Db,
 }
 
 type Parameter<'a> = &'a (dyn ToSql + Sync);
 
+async fn identify_server(connection: &DedicatedConnection) -> Result<String, DbError> {
+    let select =
+        "SELECT pg_postmaster_start_time()::text || system_identifier FROM pg_control_system()";
+    Ok(connection.client.query_one(select, &[]).await?.get(0))
+}
+
 impl AllocatorConnection {
-    /// Opens two connections to the same server and prepares the statements.
-    pub async fn connect(db: &super::Db) -> Result<Self, DbError> {
+    /// Opens the connection and prepares the statements.
+    pub async fn connect(db: &Db) -> Result<Self, DbError> {
         let dedicated = db.dedicated("region-node allocator").await?;
         dedicated.client.execute("SELECT pg_advisory_lock_shared($1)", &[&CONNECTION_LOCK]).await?;
-        let prefetching = db.dedicated("region-node allocator, ahead").await?;
-        let server =
-            "SELECT pg_postmaster_start_time()::text || system_identifier FROM pg_control_system()";
-        let (here, there) = try_join!(
-            dedicated.client.query_one(server, &[]),
-            prefetching.client.query_one(server, &[])
-        )?;
-        if here.get::<_, String>(0) != there.get::<_, String>(0) {
+        let server = identify_server(&dedicated).await?;
+        let statements = AllocatorStatements::prepare(&dedicated.client).await?;
+        Ok(Self { dedicated, statements, prefetching: OnceCell::new(), server, db: db.clone() })
+    }
+
+    async fn connect_for_prefetching(
+        &self,
+    ) -> Result<(DedicatedConnection, PrefetchStatements), DbError> {
+        let connection = self.db.dedicated("region-node allocator, ahead").await?;
+        if identify_server(&connection).await? != self.server {
             return Err(DbError::ConcurrentWrite);
         }
-        let statements = AllocatorStatements::prepare(&dedicated.client).await?;
-        let prefetch_statements = PrefetchStatements::prepare(&prefetching.client).await?;
-        let enabled_channels = db.enabled_channels();
-        Ok(Self { dedicated, statements, prefetching, prefetch_statements, enabled_channels })
+        let statements = PrefetchStatements::prepare(&connection.client).await?;
+        Ok((connection, statements))
     }
 
     /// Reads the existing reservations of these requests' buyers outside any transaction, for a
@@ -98,7 +104,8 @@ impl AllocatorConnection {
         concert_id: i32,
         requests: &[QueuedRequest],
     ) -> Result<PrefetchedReservations, DbError> {
-        let (client, statements) = (&self.prefetching.client, &self.prefetch_statements);
+        let (DedicatedConnection { client, .. }, statements) =
+            self.prefetching.get_or_try_init(|| self.connect_for_prefetching()).await?;
         let users = users_of(requests);
         let (by_concert, by_users): ([Parameter<'_>; 1], [Parameter<'_>; 2]) =
             ([&concert_id], [&concert_id, &users]);

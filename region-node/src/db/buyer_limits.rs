@@ -1,9 +1,11 @@
 //! Ticket limits over all regions: what buyers have in this one, and for whom it is about to hold
 //! tickets. See `sale::tickets_elsewhere` for the protocol.
 
+use super::connection::Values;
 use super::statements::statements;
-use super::{Db, DbError, ReadColumns as _, query, query_opt};
-use region_api::wire::{BuyerQuestion, BuyerTickets, BuyerTicketsRequest};
+use super::{Db, DbError, ReadColumns as _};
+use futures::future::try_join_all;
+use region_api::wire::{BuyerQuestion, BuyerTickets, BuyerTicketsAnswer, BuyerTicketsRequest};
 use region_api::{ConcertName, RegionName, Timestamp};
 use sale::limits::HOLD_INTENT_LIFE;
 use std::collections::BTreeMap;
@@ -18,7 +20,8 @@ SELECT u.buyer, sum(r.quantity - r.refunded_tickets) AS tickets,
 FROM unnest($2::uuid[]) u (buyer)
 CROSS JOIN LATERAL (
     SELECT * FROM reservation r
-    WHERE r.concert_id = $1 AND r.user_hash = u.buyer AND r.state <> 'alias'
+    WHERE r.concert_id = (SELECT concert_id FROM concert WHERE concert = $1)
+        AND r.user_hash = u.buyer AND r.state <> 'alias'
     ORDER BY r.request_id
 ) r
 WHERE r.state IN ('held', 'expiring', 'sold') AND r.held_at > $3 GROUP BY 1";
@@ -30,8 +33,8 @@ SELECT i.buyer, sum(r.quantity - r.refunded_tickets) AS tickets,
 FROM unnest($2::uuid[]) i (buyer)
 CROSS JOIN LATERAL (
     SELECT * FROM reservation r
-    WHERE r.concert_id = $1 AND r.identity_hash = i.buyer
-        AND r.state IN ('held', 'expiring', 'sold')
+    WHERE r.concert_id = (SELECT concert_id FROM concert WHERE concert = $1)
+        AND r.identity_hash = i.buyer AND r.state IN ('held', 'expiring', 'sold')
     ORDER BY r.arrival_ms
 ) r
 WHERE r.held_at > $3 GROUP BY 1";
@@ -99,20 +102,16 @@ pub async fn withdraw(db: &Db, batch: Uuid) -> Result<(), DbError> {
     Ok(())
 }
 
-/// Stores that a region has asked about buyers whose registrar this one is.
-pub async fn note_questions(
-    db: &Db,
-    concert: &ConcertName,
-    asked_by: &RegionName,
-    buyers: &[Uuid],
-) -> Result<(), DbError> {
-    // In one order, so that two questions about the same buyers do not wait for each other.
-    let insert = "INSERT INTO buyer_question (concert, buyer, region)
-                  SELECT $1::text, buyer, $3::text FROM unnest($2::uuid[]) buyer ORDER BY buyer
-                  ON CONFLICT DO NOTHING";
-    db.execute(insert, &[&concert.as_str(), &buyers, &asked_by.as_str()]).await?;
-    Ok(())
-}
+/// In one order, so that two questions about the same buyers do not wait for each other.
+const NOTE_QUESTIONS: &str = "
+INSERT INTO buyer_question (concert, buyer, region)
+SELECT $1::text, buyer, $3::text FROM unnest($2::uuid[]) buyer ORDER BY buyer
+ON CONFLICT DO NOTHING";
+
+const ANNOUNCED: &str = "
+SELECT DISTINCT buyer FROM hold_intent
+WHERE concert_id = (SELECT concert_id FROM concert WHERE concert = $1)
+    AND buyer = ANY ($2::uuid[]) AND expires_at > now()";
 
 /// Returns which regions have asked about buyers whose registrar this one is.
 pub async fn load_questions(
@@ -123,55 +122,68 @@ pub async fn load_questions(
     if buyers.is_empty() {
         return Ok(Vec::new());
     }
-    let client = db.client().await?;
-    let rows = query(&client, QUESTIONS_ABOUT.sql, &[&concert.as_str(), &buyers]).await?;
-    let question = |row: Row| {
+    Ok(read_questions(&db.query(QUESTIONS_ABOUT.sql, &[&concert.as_str(), &buyers]).await?))
+}
+
+fn read_questions(rows: &[Row]) -> Vec<BuyerQuestion> {
+    let question = |row: &Row| {
         let region = RegionName::new(row.get("region")).ok()?;
         Some(BuyerQuestion { buyer: row.get("buyer"), region })
     };
-    Ok(rows.into_iter().filter_map(question).collect())
+    rows.iter().filter_map(question).collect()
 }
 
-/// Reads what buyers have in this region, for another one. Leaves out tickets from before this
-/// region's write-off, which its backup region counts.
+/// Tells another region what buyers have in this one, and stores that it has asked about those
+/// whose registrar this one is. Leaves out tickets from before this region's write-off, which its
+/// backup region counts.
 ///
-/// Reads the announcements before the holds: if one was withdrawn by then, its holds are committed,
-/// and the later queries include them.
-pub async fn load(
+/// The statements are pipelined, and each commits before the next begins. Their order matters:
+/// - The question is stored before anything is read: of two regions that ask at once, one sees the
+///   other.
+/// - Announcements are read before holds: if one was withdrawn by then, its holds are committed.
+pub async fn answer(
     db: &Db,
     asked: &BuyerTicketsRequest,
+    asked_by: &RegionName,
+    registered: &[Uuid],
     written_off_at: Option<Timestamp>,
-) -> Result<Vec<BuyerTickets>, DbError> {
-    let client = db.client().await?;
-    let find = "SELECT concert_id FROM concert WHERE concert = $1";
-    let Some(row) = query_opt(&client, find, &[&asked.concert.as_str()]).await? else {
-        return Ok(Vec::new());
-    };
-    let concert_id: i32 = row.get(0);
-    let both: Vec<Uuid> = asked.users.iter().chain(&asked.identities).copied().collect();
-    let announced = "SELECT DISTINCT buyer FROM hold_intent
-                     WHERE concert_id = $1 AND buyer = ANY ($2::uuid[]) AND expires_at > now()";
+) -> Result<BuyerTicketsAnswer, DbError> {
+    let (concert, asked_by) = (asked.concert.as_str(), asked_by.as_str());
+    let (users, identities) = (&asked.users, &asked.identities);
+    let both: Vec<Uuid> = users.iter().chain(identities).copied().collect();
+    let held_after = written_off_at.unwrap_or(Timestamp::from_ms(0)).to_datetime();
+    let steps: [(&str, &[Uuid], Values<'_>); 5] = [
+        (NOTE_QUESTIONS, registered, &[&concert, &registered, &asked_by]),
+        (QUESTIONS_ABOUT.sql, registered, &[&concert, &registered]),
+        (ANNOUNCED, &both, &[&concert, &both]),
+        (TICKETS_OF_USERS.sql, users, &[&concert, users, &held_after]),
+        (TICKETS_OF_IDENTITIES.sql, identities, &[&concert, identities, &held_after]),
+    ];
+    let client = &db.client().await?;
+    let mut queries = Vec::new();
+    for (sql, buyers, values) in steps {
+        // Prepared first, because a query that had to wait for that would be overtaken.
+        let statement = client.prepare_cached(sql).await?;
+        queries.push(async move {
+            if buyers.is_empty() { Ok(Vec::new()) } else { client.query(&statement, values).await }
+        });
+    }
+    let rows = try_join_all(queries).await?;
+    let (questions, announced, tickets) = (&rows[1], &rows[2], rows[3..].iter().flatten());
     let mut found: BTreeMap<Uuid, BuyerTickets> = BTreeMap::new();
-    for row in query(&client, announced, &[&concert_id, &both]).await? {
+    for row in announced {
         found.insert(row.get(0), BuyerTickets { is_deciding: true, ..nothing(row.get(0)) });
     }
-    let held_after = written_off_at.unwrap_or(Timestamp::from_ms(0)).to_datetime();
-    for (statement, buyers) in
-        [(TICKETS_OF_USERS, &asked.users), (TICKETS_OF_IDENTITIES, &asked.identities)]
-    {
-        if buyers.is_empty() {
-            continue;
-        }
-        for row in query(&client, statement.sql, &[&concert_id, buyers, &held_after]).await? {
-            let buyer = row.get("buyer");
-            let buyer = found.entry(buyer).or_insert_with(|| nothing(buyer));
-            buyer.tickets += u32::try_from(row.number("tickets")).unwrap_or(u32::MAX);
-            buyer.on_hold |= row.get::<_, bool>("on_hold");
-            let last_held_at = row.number_or_null("last_held_at_ms").map(Timestamp::from_ms);
-            buyer.last_held_at = buyer.last_held_at.max(last_held_at);
-        }
+    for row in tickets {
+        let buyer = row.get("buyer");
+        let buyer = found.entry(buyer).or_insert_with(|| nothing(buyer));
+        buyer.tickets += u32::try_from(row.number("tickets")).unwrap_or(u32::MAX);
+        buyer.on_hold |= row.get::<_, bool>("on_hold");
+        let last_held_at = row.number_or_null("last_held_at_ms").map(Timestamp::from_ms);
+        buyer.last_held_at = buyer.last_held_at.max(last_held_at);
     }
-    Ok(found.into_values().collect())
+    let buyers = found.into_values().collect();
+    Ok(BuyerTicketsAnswer { buyers, questions: read_questions(questions) })
 }
 
 /// Counts the copied tickets that buyers bought in these regions before their write-off. A buyer

@@ -2,6 +2,8 @@
 //! others: each has a partial index, or begins with the ids of the concerts.
 
 use super::{Db, DbError, ReadColumns as _, concert_lock, to_i64};
+use crate::limits;
+use crate::queue::ConcertQueue;
 use foldhash::HashMap;
 use region_api::wire::TicketSums;
 use std::time::Duration;
@@ -70,8 +72,8 @@ WHERE ctid = ANY (ARRAY(SELECT ctid FROM ended))";
     db.execute(close, &[&to_i64(most as u64)]).await
 }
 
-/// Returns the concerts whose sale has to be closed, and those without a queue whose sale opens
-/// within `lead`: at most `most` of each kind, and none of `except`.
+/// Returns the concerts whose sale has to be closed, those that need a queue, and those whose sale
+/// opens within `lead`: at most `most` of each kind, and none of `except`.
 pub async fn due(
     db: &Db,
     lead: Duration,
@@ -86,7 +88,12 @@ UNION ALL
 (SELECT concert_id FROM concert
  WHERE closed_at IS NULL AND NOT has_queue AND sale_opens_at <= now() + make_interval(secs => $1)
      AND coalesce(sale_closes_at > now(), true) AND concert_id <> ALL ($2)
- ORDER BY sale_opens_at DESC LIMIT $3)";
+ ORDER BY sale_opens_at DESC LIMIT $3)
+UNION ALL
+(SELECT concert_id FROM concert
+ WHERE sale_opens_at > now() AND sale_opens_at <= now() + make_interval(secs => $1)
+     AND closed_at IS NULL AND has_queue AND concert_id <> ALL ($2)
+ ORDER BY sale_opens_at LIMIT $3)";
     Ok(ids(&db.query(select, &[&lead.as_secs_f64(), &except, &to_i64(most as u64)]).await?))
 }
 
@@ -97,23 +104,36 @@ pub async fn on_sale(db: &Db) -> Result<Vec<i32>, DbError> {
     Ok(ids(&db.query(select, &[]).await?))
 }
 
+/// Returns the queues of these concerts.
+pub async fn load_queues(db: &Db, ids: &[i32]) -> Result<Vec<ConcertQueue>, DbError> {
+    let select = "SELECT concert_id, shards FROM concert WHERE concert_id = ANY ($1)";
+    let queue = |row: &Row| ConcertQueue { concert_id: row.get(0), shards: row.small("shards") };
+    Ok(db.query(select, &[&ids]).await?.iter().map(queue).collect())
+}
+
 /// Concerts that operators see in a node's status even if they are not active.
 #[derive(Debug)]
 pub struct NotableConcerts {
     /// The database's clock, milliseconds since 1970.
     pub now_ms: u64,
-    /// The newest and the halted concerts.
+    /// The newest and the halted concerts, and those whose sale opens soon.
     pub ids: Vec<i32>,
 }
 
-/// Returns the `most` newest concerts, and as many halted ones.
+/// Returns the `most` newest concerts, as many halted ones, and those that open within
+/// [`limits::CACHE_LEAD`].
 pub async fn notable(db: &Db, most: usize) -> Result<NotableConcerts, DbError> {
     let select = "
 SELECT (extract(epoch FROM clock_timestamp()) * 1000)::bigint AS now_ms,
        ARRAY(SELECT concert_id FROM concert ORDER BY concert_id DESC LIMIT $1)
        || ARRAY(SELECT concert_id FROM concert_lock WHERE halt_reason IS NOT NULL
-                ORDER BY concert_id LIMIT $1) AS ids";
-    let row = db.query_one(select, &[&to_i64(most as u64)]).await?;
+                ORDER BY concert_id LIMIT $1)
+       || ARRAY(SELECT concert_id FROM concert
+                WHERE sale_opens_at > now() AND sale_opens_at <= now() + make_interval(secs => $2)
+                ORDER BY sale_opens_at LIMIT $3) AS ids";
+    let (lead_s, cached_max) = (limits::CACHE_LEAD.as_secs_f64(), limits::CACHED_CONCERTS_MAX);
+    let [most, cached_max] = [most, cached_max].map(|count| to_i64(count as u64));
+    let row = db.query_one(select, &[&most, &lead_s, &cached_max]).await?;
     Ok(NotableConcerts { now_ms: row.number("now_ms"), ids: row.get("ids") })
 }
 

@@ -2,10 +2,11 @@
 //! afterwards.
 
 use super::snapshot::QueueGeneration;
-use super::{Db, DbError, ReadColumns as _, to_i16, to_i64, to_smallints};
+use super::{Db, DbError, ReadColumns as _, query_each_concert, to_i16, to_i64, to_smallints};
 use crate::queue::ShardState;
 use foldhash::HashMap;
 use region_api::Entry;
+use tokio_postgres::Row;
 
 /// Loads all generations of a concert, by shard and number.
 pub async fn load(db: &Db, concert_id: i32) -> Result<Vec<QueueGeneration>, DbError> {
@@ -13,19 +14,15 @@ pub async fn load(db: &Db, concert_id: i32) -> Result<Vec<QueueGeneration>, DbEr
     Ok(rows.iter().map(QueueGeneration::read).collect())
 }
 
-/// Loads the generations of these concerts that are not lost, by concert id and shard.
-pub async fn load_current(
+/// Like [`load`], for several concerts. Those without a queue are missing.
+pub async fn load_each(
     db: &Db,
     ids: &[i32],
 ) -> Result<HashMap<i32, Vec<QueueGeneration>>, DbError> {
-    let select = "SELECT concert_id, shard, generation, cursor_seq, tail_seq, survived_seq
-                  FROM queue_generation WHERE concert_id = ANY ($1) AND lost_at IS NULL
-                  ORDER BY concert_id, shard";
-    let mut current: HashMap<i32, Vec<QueueGeneration>> = HashMap::default();
-    for row in db.query(select, &[&ids]).await? {
-        current.entry(row.get("concert_id")).or_default().push(QueueGeneration::read(&row));
-    }
-    Ok(current)
+    let client = db.client().await?;
+    let rows = query_each_concert(&client, super::snapshot::GENERATIONS, &[&ids]).await?;
+    let read = |rows: Vec<Row>| rows.iter().map(QueueGeneration::read).collect();
+    Ok(rows.into_iter().map(|(id, rows)| (id, read(rows))).collect())
 }
 
 /// Records the first generation of these shards. Returns the shards for which this call did so.

@@ -1,10 +1,9 @@
-//! Loads everything that a node shows about a concert, in one round trip. Only the catalog's
+//! Loads everything that a node shows about concerts, in one round trip. Only the catalog's
 //! and the allocator's tasks call it, never a request.
 
 use super::statements::statements;
-use super::{
-    Db, DbError, ReadColumns as _, concert_lock, query, query_one, query_opt, to_i64, to_u64,
-};
+use super::{Db, DbError, ReadColumns as _, concert_lock, query_each_concert, to_i64, to_u64};
+use foldhash::HashMap;
 use futures::try_join;
 use region_api::{Entry, TierNo, UserHash};
 use std::str::FromStr;
@@ -38,10 +37,14 @@ SELECT total.entries, total.step,
 FROM total";
 
     DEPARTURES finds ["reservation_departure(concert_id, changed_at)"] = "
-SELECT entry, (extract(epoch FROM changed_at) * 1000)::bigint AS at_ms
-FROM reservation WHERE concert_id = $1 AND state IN ('cancelled', 'voided') AND commit_seq IS NULL
-    AND changed_at >= 'epoch'::timestamptz + $2::bigint * interval '1 ms'
-ORDER BY changed_at LIMIT $3";
+SELECT asked.concert_id, d.entry, (extract(epoch FROM d.changed_at) * 1000)::bigint AS at_ms
+FROM unnest($1::integer[], $2::bigint[]) asked (concert_id, since_ms)
+CROSS JOIN LATERAL (
+    SELECT entry, changed_at FROM reservation
+    WHERE concert_id = asked.concert_id AND state IN ('cancelled', 'voided') AND commit_seq IS NULL
+        AND changed_at >= 'epoch'::timestamptz + asked.since_ms * interval '1 ms'
+    ORDER BY changed_at LIMIT $3
+) d";
 
     PURCHASES finds ["ticket_issued(issued_at)", "reservation_pkey(concert_id, entry)"] = "
 SELECT t.concert_id, r.user_hash, (extract(epoch FROM t.issued_at) * 1000)::bigint AS at_ms
@@ -290,6 +293,13 @@ pub struct WaitlistSample {
     pub arrivals_ms: Vec<u64>,
 }
 
+impl WaitlistSample {
+    fn read(row: &Row) -> Self {
+        let arrivals_ms = row.get::<_, Vec<i64>>("arrivals_ms").into_iter().map(to_u64).collect();
+        Self { count: row.number("entries"), step: row.number("step"), arrivals_ms }
+    }
+}
+
 const CONCERT: &str = concat!(
     "SELECT (extract(epoch FROM clock_timestamp()) * 1000)::bigint AS now_ms, l.commit_seq, ",
     concert_lock::halt_reason!(),
@@ -304,53 +314,51 @@ pub(crate) const REJECTED_RANGES: &str = "
 SELECT shard, generation, from_seq, to_seq, reason, unsold FROM rejected_range
 WHERE concert_id = $1 ORDER BY shard, generation, from_seq, commit_seq";
 
-/// Loads a snapshot. The statements are pipelined; each is consistent in itself.
+/// Loads the snapshot of one concert.
 pub async fn load_snapshot(db: &Db, concert_id: i32) -> Result<ConcertSnapshot, DbError> {
-    let client = db.client().await?;
-    let by_concert: [&(dyn ToSql + Sync); 1] = [&concert_id];
-    let (concert, stock, generations, rejected_ranges, waitlist) = try_join!(
-        query_opt(&client, CONCERT, &by_concert),
-        query(&client, STOCK, &by_concert),
-        query(&client, GENERATIONS, &by_concert),
-        query(&client, REJECTED_RANGES, &by_concert),
-        query_one(&client, SAMPLE_WAITLIST.sql, &by_concert),
-    )?;
-    let concert = concert.ok_or(DbError::NoConcert)?;
-    Ok(ConcertSnapshot {
-        now_ms: concert.number("now_ms"),
-        commit_seq: concert.number("commit_seq"),
-        halted: concert.get("halt_reason"),
-        version: concert.number("version"),
-        stock: stock.iter().map(TierStock::read).collect(),
-        generations: generations.iter().map(QueueGeneration::read).collect(),
-        rejected_ranges: rejected_ranges
-            .iter()
-            .map(RejectedRange::read)
-            .collect::<Result<_, _>>()?,
-        waitlist: WaitlistSample {
-            count: waitlist.number("entries"),
-            step: waitlist.number("step"),
-            arrivals_ms: waitlist
-                .get::<_, Vec<i64>>("arrivals_ms")
-                .into_iter()
-                .map(to_u64)
-                .collect(),
-        },
-    })
+    load_snapshots(db, &[concert_id]).await?.remove(&concert_id).ok_or(DbError::NoConcert)
 }
 
-/// Loads only the stock of these concerts, in the same order. The statements are pipelined.
-pub async fn load_stocks(db: &Db, concert_ids: &[i32]) -> Result<Vec<Vec<TierStock>>, DbError> {
+/// Loads the snapshots of those of these concerts that exist. The statements are pipelined; each is
+/// consistent in itself.
+pub async fn load_snapshots(
+    db: &Db,
+    concert_ids: &[i32],
+) -> Result<HashMap<i32, ConcertSnapshot>, DbError> {
     let client = db.client().await?;
-    let (statement, client) = (&client.prepare_cached(STOCK).await?, &client);
-    let load = |concert_id: &i32| {
-        let concert_id = *concert_id;
-        async move {
-            let rows = client.query(statement, &[&concert_id]).await?;
-            Ok(rows.iter().map(TierStock::read).collect())
-        }
-    };
-    futures::future::try_join_all(concert_ids.iter().map(load)).await
+    let ids: [&(dyn ToSql + Sync); 1] = [&concert_ids];
+    let (concerts, stock, generations, rejected_ranges, waitlists) = try_join!(
+        query_each_concert(&client, CONCERT, &ids),
+        query_each_concert(&client, STOCK, &ids),
+        query_each_concert(&client, GENERATIONS, &ids),
+        query_each_concert(&client, REJECTED_RANGES, &ids),
+        query_each_concert(&client, SAMPLE_WAITLIST.sql, &ids),
+    )?;
+    let mut snapshots = HashMap::default();
+    for (id, concert) in concerts.iter().filter_map(|(id, rows)| Some((id, rows.first()?))) {
+        let [stock, generations, rejected_ranges, mut waitlist] =
+            [&stock, &generations, &rejected_ranges, &waitlists]
+                .map(|rows| rows.get(id).into_iter().flatten());
+        let snapshot = ConcertSnapshot {
+            now_ms: concert.number("now_ms"),
+            commit_seq: concert.number("commit_seq"),
+            halted: concert.get("halt_reason"),
+            version: concert.number("version"),
+            stock: stock.map(TierStock::read).collect(),
+            generations: generations.map(QueueGeneration::read).collect(),
+            rejected_ranges: rejected_ranges.map(RejectedRange::read).collect::<Result<_, _>>()?,
+            waitlist: waitlist.next().map(WaitlistSample::read).unwrap_or_default(),
+        };
+        snapshots.insert(*id, snapshot);
+    }
+    Ok(snapshots)
+}
+
+/// Loads only the stock of these concerts, in the same order.
+pub async fn load_stocks(db: &Db, concert_ids: &[i32]) -> Result<Vec<Vec<TierStock>>, DbError> {
+    let stock = query_each_concert(&db.client().await?, STOCK, &[&concert_ids]).await?;
+    let of_concert = |id| stock.get(id).into_iter().flatten().map(TierStock::read).collect();
+    Ok(concert_ids.iter().map(of_concert).collect())
 }
 
 /// An entry that left the queue before a decision.
@@ -362,18 +370,22 @@ pub struct QueueDeparture {
     pub at_ms: u64,
 }
 
-/// Loads the departures since `since_ms` (milliseconds since 1970), oldest first, at most `most`. A
-/// transaction can become visible some seconds after its time: overlap successive calls by 30 s.
+/// Loads the departures of concerts, each since its own time (milliseconds since 1970): oldest
+/// first, at most `most` for each. A transaction can become visible some seconds after its time:
+/// overlap successive calls by 30 s.
 pub async fn departures_since(
     db: &Db,
-    concert_id: i32,
-    since_ms: u64,
+    since_ms: &[(i32, u64)],
     most: u32,
-) -> Result<Vec<QueueDeparture>, DbError> {
-    let rows =
-        db.query(DEPARTURES.sql, &[&concert_id, &to_i64(since_ms), &i64::from(most)]).await?;
-    let read = |row: &Row| Ok(QueueDeparture { entry: row.entry()?, at_ms: row.number("at_ms") });
-    rows.iter().map(read).collect()
+) -> Result<HashMap<i32, Vec<QueueDeparture>>, DbError> {
+    let (ids, since_ms): (Vec<i32>, Vec<i64>) =
+        since_ms.iter().map(|(id, since_ms)| (*id, to_i64(*since_ms))).unzip();
+    let mut departures: HashMap<i32, Vec<QueueDeparture>> = HashMap::default();
+    for row in db.query(DEPARTURES.sql, &[&ids, &since_ms, &i64::from(most)]).await? {
+        let departure = QueueDeparture { entry: row.entry()?, at_ms: row.number("at_ms") };
+        departures.entry(row.get("concert_id")).or_default().push(departure);
+    }
+    Ok(departures)
 }
 
 /// A sold ticket.

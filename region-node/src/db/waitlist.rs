@@ -2,7 +2,8 @@
 //! longer be served.
 
 use super::statements::statements;
-use super::{Db, DbError, ReadColumns as _, to_smallints, to_u64};
+use super::{Db, DbError, ReadColumns as _, query_each_concert, to_smallints, to_u64};
+use foldhash::HashMap;
 use region_api::TierNo;
 use tokio_postgres::{Row, Transaction};
 
@@ -97,14 +98,17 @@ pub async fn concerts_with_waiting_buyers(db: &Db) -> Result<Vec<i32>, DbError> 
     Ok(rows.iter().map(|row| row.get(0)).collect())
 }
 
-/// Loads the waitlist's demand by tier preference, with details of at most `head` entries each.
+/// Loads the demand on the waitlists of these concerts by tier preference, with details of at most
+/// `head` entries each. Concerts with an empty waitlist are missing.
 pub async fn load_demand(
     db: &Db,
-    concert_id: i32,
+    concert_ids: &[i32],
     head: u32,
-) -> Result<Vec<WaitlistDemand>, DbError> {
-    let rows = db.query(DEMAND.sql, &[&concert_id, &i64::from(head)]).await?;
-    Ok(rows.iter().map(WaitlistDemand::read).collect())
+) -> Result<HashMap<i32, Vec<WaitlistDemand>>, DbError> {
+    let (client, head) = (db.client().await?, i64::from(head));
+    let rows = query_each_concert(&client, DEMAND.sql, &[&concert_ids, &head]).await?;
+    let read = |rows: Vec<Row>| rows.iter().map(WaitlistDemand::read).collect();
+    Ok(rows.into_iter().map(|(id, rows)| (id, read(rows))).collect())
 }
 
 /// Removes at most `most` entries that `unsold` tickets by tier cannot serve (`None`: any entries).

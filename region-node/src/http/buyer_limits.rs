@@ -38,13 +38,10 @@ pub(super) async fn get_buyer_tickets(
         Some(buyer_limits) => all.filter(|buyer| buyer_limits.is_registrar_of(*buyer)).collect(),
         None => Vec::new(),
     };
-    // Stored before anything is read: of two regions that ask at once, one sees the other.
-    if !registered.is_empty() {
-        buyer_limits::note_questions(&app.db, &asked.concert, &asked_by, &registered).await?;
-    }
-    let questions = buyer_limits::load_questions(&app.db, &asked.concert, registered).await?;
     let written_off_at = app.backups.written_off_at(&app.config.region);
-    let mut buyers = buyer_limits::load(&app.db, &asked, written_off_at).await?;
-    buyers.extend(buyer_limits::load_copied(&app.db, &asked, &app.backups.written_off()).await?);
-    Ok(json_response(StatusCode::OK, &BuyerTicketsAnswer { buyers, questions }))
+    let mut answer =
+        buyer_limits::answer(&app.db, &asked, &asked_by, &registered, written_off_at).await?;
+    let copied = buyer_limits::load_copied(&app.db, &asked, &app.backups.written_off()).await?;
+    answer.buyers.extend(copied);
+    Ok(json_response(StatusCode::OK, &answer))
 }

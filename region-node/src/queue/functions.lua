@@ -236,12 +236,22 @@ end
 local function shard_state(keys)
   local generation, last_seq, arrival = read_state(keys[1])
   if not generation then return '' end
-  local first_record, head_seq = call('XRANGE', keys[2], '-', '+', 'COUNT', 1)[1], last_seq + 1
+  local first_record = last_seq > 0 and call('XRANGE', keys[2], '-', '+', 'COUNT', 1)[1]
+  local head_seq = last_seq + 1
   if first_record then
     local record_last_seq, _, count = parse_record(first_record)
     head_seq = record_last_seq - count + 1
   end
   return pack('>I2I5I5I6', generation, head_seq, last_seq, arrival)
+end
+
+-- KEYS: m q of each shard. Answer: that of `shard_state` for each.
+local function shard_states(keys)
+  local states = {}
+  for i = 1, #keys, 2 do
+    states[#states + 1] = shard_state({ keys[i], keys[i + 1] })
+  end
+  return states
 end
 
 -- KEYS: m q q:CURRENT; ARGV: the new generation, CURRENT (0 if there is none).
@@ -422,8 +432,8 @@ end
 
 redis.register_function('boxoffice_queue_1_join', with_libraries(join))
 redis.register_function {
-  function_name = 'boxoffice_queue_1_state',
-  callback = with_libraries(shard_state),
+  function_name = 'boxoffice_queue_1_states',
+  callback = with_libraries(shard_states),
   flags = { 'no-writes' }
 }
 redis.register_function('boxoffice_queue_1_begin', with_libraries(begin_generation))

@@ -12,6 +12,7 @@ use foldhash::HashMap;
 use futures::future::try_join_all;
 use redis::{Cmd, Pipeline, Value};
 use region_api::UserHash;
+use std::sync::Arc;
 use std::time::Duration;
 
 impl Queue {
@@ -60,15 +61,26 @@ impl Queue {
     /// missing, Redis is new or was emptied: see [`Queue::begin_generation`].
     pub async fn shards(&self, concert: ConcertQueue) -> Result<Vec<ShardState>, QueueError> {
         let intakes = self.intakes(concert);
-        let states = try_join_all(intakes.iter().map(|intake| self.shard_state(intake))).await?;
-        Ok(states.into_iter().flatten().collect())
+        // A call may only use keys of one slot. A server without cluster has all of them.
+        let per_call = if self.router().is_cluster() { 1 } else { intakes.len() };
+        let calls = intakes.chunks(per_call).map(|intakes| self.shard_states(intakes));
+        Ok(try_join_all(calls).await?.concat())
     }
 
-    async fn shard_state(&self, intake: &ShardIntake) -> Result<Option<ShardState>, QueueError> {
-        let keys = &intake.keys;
-        let call = function_call(SHARD_STATE, &[&keys.meta, &keys.stream]);
-        let state = into_bytes(self.call(keys.slot, call).await?)?;
-        wire_format::read_shard_state(intake.shard, &state)
+    /// Reads shards of one server. Leaves out those without a generation.
+    async fn shard_states(
+        &self,
+        intakes: &[Arc<ShardIntake>],
+    ) -> Result<Vec<ShardState>, QueueError> {
+        let keys = intakes.iter().flat_map(|intake| [&intake.keys.meta, &intake.keys.stream]);
+        let call = function_call(SHARD_STATES, &Vec::from_iter(keys));
+        let Value::Array(states) = self.call(intakes[0].keys.slot, call).await? else {
+            return Err(QueueError::Corrupt("malformed answer"));
+        };
+        let read = |(intake, state): (&Arc<ShardIntake>, Value)| {
+            wire_format::read_shard_state(intake.shard, &into_bytes(state)?)
+        };
+        intakes.iter().zip(states).map(read).filter_map(Result::transpose).collect()
     }
 
     /// Begins a generation of a shard, with sequence numbers from 1. Does nothing if the shard has
@@ -82,7 +94,8 @@ impl Queue {
         let intake = self.intake(concert, shard);
         let keys = &intake.keys;
         loop {
-            let current = self.shard_state(&intake).await?.map_or(0, |state| state.generation);
+            let states = self.shard_states(std::slice::from_ref(&intake)).await?;
+            let current = states.first().map_or(0, |state| state.generation);
             let older_stream = keys.older_stream(current);
             let mut call =
                 function_call(BEGIN_GENERATION, &[&keys.meta, &keys.stream, &older_stream]);

@@ -11,7 +11,7 @@ macro_rules! function_name {
 }
 
 pub(super) const JOIN: &str = function_name!("join");
-pub(super) const SHARD_STATE: &str = function_name!("state");
+pub(super) const SHARD_STATES: &str = function_name!("states");
 pub(super) const BEGIN_GENERATION: &str = function_name!("begin");
 pub(super) const READ_ENTRIES: &str = function_name!("peek");
 pub(super) const TRIM: &str = function_name!("trim");
@@ -85,7 +85,7 @@ mod tests {
     fn the_library_registers_every_function() {
         let names = [
             JOIN,
-            SHARD_STATE,
+            SHARD_STATES,
             BEGIN_GENERATION,
             READ_ENTRIES,
             TRIM,

@@ -82,6 +82,10 @@ impl SlotRouter {
         self.map().servers.iter().for_each(|server| (self.start_server)(server.clone()));
     }
 
+    pub(super) fn is_cluster(&self) -> bool {
+        self.config.cluster
+    }
+
     pub(super) fn map(&self) -> Arc<SlotMap> {
         self.map.read().clone()
     }

@@ -11,19 +11,21 @@
 
 use crate::catalog::ConcertCatalog;
 use crate::catalog::concert_view::ConcertView;
-use crate::db::DbError;
 use crate::db::holder::pool_id;
 use crate::db::snapshot::QueueGeneration;
-use crate::db::waitlist;
+use crate::db::waitlist::{self, WaitlistDemand};
+use crate::db::{DbError, generations};
 use crate::fencing::services::RegionServices;
 use crate::queue::{ConcertQueue, QueueEntry, QueueError, ShardState};
 use foldhash::HashMap;
+use futures::future::join_all;
 use quota_protocol::limits::HEAD_QUANTITIES_MAX;
 use quota_protocol::message::QueueDemand;
 use quota_protocol::{PoolId, Tickets};
 use region_api::TierNo;
 use region_api::wire::ConcertState;
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use super::limits::{HEAD_ENTRIES_MAX, SCAN_ENTRIES_MAX};
@@ -57,6 +59,36 @@ struct DemandRate {
     at: Instant,
     requested: u64,
     per_min: f64,
+}
+
+/// What is read about a concert before its queue entries.
+struct DemandSources {
+    waitlists: Vec<WaitlistDemand>,
+    generations: Vec<QueueGeneration>,
+    tails: Result<Vec<ShardState>, QueueError>,
+}
+
+impl DemandSources {
+    /// Reads all concerts together, and returns them in the same order.
+    async fn load(
+        services: &RegionServices,
+        views: &[Arc<ConcertView>],
+    ) -> Result<Vec<Self>, DbError> {
+        if views.is_empty() {
+            return Ok(Vec::new());
+        }
+        let ids: Vec<i32> = views.iter().map(|view| view.concert_id()).collect();
+        let head = HEAD_QUANTITIES_MAX as u32;
+        let mut waitlists = waitlist::load_demand(&services.db, &ids, head).await?;
+        let mut generations = generations::load_each(&services.db, &ids).await?;
+        let tails: Vec<_> = views.iter().map(|view| services.queue.shards(view.queue())).collect();
+        let sources = |(id, tails)| Self {
+            waitlists: waitlists.remove(id).unwrap_or_default(),
+            generations: generations.remove(id).unwrap_or_default(),
+            tails,
+        };
+        Ok(ids.iter().zip(join_all(tails).await).map(sources).collect())
+    }
 }
 
 /// Demand for one tier.
@@ -113,13 +145,13 @@ impl DemandMeter {
         let since = self.measured_at.replace(Instant::now()).unwrap_or_else(Instant::now);
         let is_busy =
             |view: &ConcertView| view.waiting() > 0 || active.contains(&view.concert_id());
-        let views: Vec<_> =
-            catalog.views().values().filter(|view| is_busy(view)).cloned().collect();
-        for view in views {
-            if view.state(catalog.now_ms()) != ConcertState::Open {
-                continue;
-            }
-            for (tier, tier_queue) in self.measure_tiers(services, &view).await? {
+        let is_open = |view: &ConcertView| view.state(catalog.now_ms()) == ConcertState::Open;
+        let views: Vec<_> = (catalog.views().values())
+            .filter(|view| is_busy(view) && is_open(view))
+            .cloned()
+            .collect();
+        for (view, sources) in views.iter().zip(DemandSources::load(services, &views).await?) {
+            for (tier, tier_queue) in self.measure_tiers(services, view, sources).await {
                 let Some((name, _)) = view.tier(tier) else { continue };
                 let pool = pool_id(&view.parts().concert.concert, name)?;
                 if tier_queue.is_incomplete {
@@ -167,7 +199,8 @@ impl DemandMeter {
         &mut self,
         services: &RegionServices,
         view: &ConcertView,
-    ) -> Result<BTreeMap<TierNo, TierQueue>, DbError> {
+        DemandSources { waitlists, generations, tails }: DemandSources,
+    ) -> BTreeMap<TierNo, TierQueue> {
         let is_gone = |tier: TierNo| {
             let stock = view.stock(tier);
             stock.is_sold_out() || stock.unsold_anywhere() == Some(0)
@@ -176,8 +209,7 @@ impl DemandMeter {
             |tiers: &[TierNo]| tiers.iter().copied().find(|tier| !is_gone(*tier));
         let mut tier_queues = empty_tier_queues(view);
         // Buyers on the waitlist arrived before those in the queue.
-        let head = HEAD_QUANTITIES_MAX as u32;
-        for waitlist in waitlist::load_demand(&services.db, view.concert_id(), head).await? {
+        for waitlist in waitlists {
             let Some(tier_queue) =
                 first_available_tier(&waitlist.tiers).and_then(|tier| tier_queues.get_mut(&tier))
             else {
@@ -188,14 +220,13 @@ impl DemandMeter {
             tier_queue.note_arrival(waitlist.first_ms);
             tier_queue.head.extend(waitlist.head);
         }
-        let generations = crate::db::generations::load(&services.db, view.concert_id()).await?;
-        let shards = match self.read_shards(services, view.queue(), generations).await {
+        let shards = match self.read_shards(services, view.queue(), generations, tails).await {
             Ok(shards) => shards,
             // Without Redis, the waitlist is still reported.
             Err(error) => {
                 tracing::debug!(%error, "quota.queue_unreadable");
                 tier_queues.values_mut().for_each(|tier_queue| tier_queue.is_incomplete = true);
-                return Ok(tier_queues);
+                return tier_queues;
             }
         };
         let mut heads: Vec<(u64, TierNo, u64)> = Vec::new();
@@ -224,7 +255,7 @@ impl DemandMeter {
                 tier_queue.head.push(quantity);
             }
         }
-        Ok(tier_queues)
+        tier_queues
     }
 
     async fn read_shards(
@@ -232,8 +263,9 @@ impl DemandMeter {
         services: &RegionServices,
         queue: ConcertQueue,
         generations: Vec<QueueGeneration>,
+        tails: Result<Vec<ShardState>, QueueError>,
     ) -> Result<Vec<ShardDemand>, QueueError> {
-        let tails = services.queue.shards(queue).await?;
+        let tails = tails?;
         let mut shards = Vec::with_capacity(generations.len());
         for generation in generations {
             shards.push(self.read_shard(services, queue, generation, &tails).await?);

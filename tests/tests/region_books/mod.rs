@@ -118,7 +118,8 @@ async fn an_entry_that_was_cancelled_in_the_queue_never_gets_a_hold() {
     let mut foreign = stays.clone();
     foreign.user = tests::region::user_hash(99);
     assert_eq!(end(&foreign, CancelReason::BuyerRequest).await, CancelResult::OtherBuyer);
-    let left = snapshot::departures_since(&region.services.db, region.id(), 0, 10).await.unwrap();
+    let left = snapshot::departures_since(&region.services.db, &[(region.id(), 0)], 10).await;
+    let left = &left.unwrap()[&region.id()];
     assert_eq!(
         left.iter().map(|left| left.entry).collect::<Vec<_>>(),
         [leaves.entry, voided.entry]

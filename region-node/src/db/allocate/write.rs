@@ -241,7 +241,7 @@ impl AllocatorConnection {
             NotificationSubject::order(concert_id, requests[hold.request_index].entry.to_i64())
         });
         let event = NotificationEvent::TicketsHeld;
-        if let Some(new) = NewNotifications::new(self.enabled_channels, event, held) {
+        if let Some(new) = NewNotifications::new(self.db.enabled_channels(), event, held) {
             let statement = &self.statements.store_notifications;
             self.dedicated.client.execute(statement, &new.values()).await?;
         }
