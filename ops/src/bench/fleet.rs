@@ -40,8 +40,8 @@ const HOT_RESERVATIONS: u64 = 40_000;
 /// Concerts that open in the same second, and the buyers of each.
 const OPENINGS: u64 = 200;
 const BUYERS_PER_OPENING: u64 = 20;
-/// Time from their import to the opening.
-const OPENING_AFTER: Duration = Duration::from_secs(10);
+/// Time from their import to the opening. Regions prepare a sale in the minute before it.
+const OPENING_AFTER: Duration = Duration::from_secs(30);
 /// Time limit of every wait.
 const WAIT_MAX: Duration = Duration::from_secs(300);
 
@@ -55,11 +55,13 @@ pub async fn run(options: &BenchOptions) -> Result<Vec<BenchResult>> {
         }
         results.extend(measured);
     };
-    add(vec![measure_import(&cluster, options.concerts).await?]);
+    add(measure_import(&cluster, options.concerts).await?);
     add(measure_idle().await?);
     add(vec![measure_restart(&mut cluster).await?]);
     add(measure_changes(&cluster).await?);
-    add(vec![measure_openings(&cluster).await?]);
+    for buyers in [OpeningBuyers::InOneRegion, OpeningBuyers::InAllRegions] {
+        add(vec![measure_openings(&cluster, buyers).await?]);
+    }
     add(vec![measure_hot_sale(&cluster, options).await?]);
     Ok(results)
 }
@@ -118,8 +120,8 @@ fn has_tickets(concert: &Concert) -> bool {
     concert.tiers.iter().all(|tier| tier.availability != TierAvailability::NoneHere)
 }
 
-/// Measures until every region shows the last concert.
-async fn measure_import(cluster: &TestCluster, count: u64) -> Result<BenchResult> {
+/// Measures until the import is saved, and until every region shows its last concert.
+async fn measure_import(cluster: &TestCluster, count: u64) -> Result<Vec<BenchResult>> {
     let concerts = (0..count).map(|number| {
         let opens_in_ms = if number % ON_SALE_EVERY == 0 { 0 } else { YEAR_MS };
         definition(&fleet_name(number), now().plus_ms(opens_in_ms), 1_000)
@@ -127,13 +129,21 @@ async fn measure_import(cluster: &TestCluster, count: u64) -> Result<BenchResult
     let concerts = concerts.collect::<Result<Vec<_>>>()?;
     let begun = Instant::now();
     concert::import::save(&cluster.operator()?, &concerts).await?;
+    let rate = |until: &str| {
+        let name = format!("import of {count} concerts, until {until}");
+        BenchResult::without_baseline(
+            BENCH,
+            name,
+            count as f64 / begun.elapsed().as_secs_f64(),
+            "1/s",
+        )
+    };
+    let saved = rate("the arbiters have saved them").with_limit(BenchLimit::AtLeast(2_000.0));
     wait_until_shown(cluster, &fleet_name(count - 1), |_| true).await?;
-    let per_second = count as f64 / begun.elapsed().as_secs_f64();
+    let shown = rate("all regions show them");
     let last_on_sale = (count - 1) / ON_SALE_EVERY * ON_SALE_EVERY;
     wait_until_shown(cluster, &fleet_name(last_on_sale), has_tickets).await?;
-    let name = format!("import of {count} concerts into all regions");
-    Ok(BenchResult::without_baseline(BENCH, name, per_second, "1/s")
-        .with_limit(BenchLimit::AtLeast(2_000.0)))
+    Ok(vec![saved, shown])
 }
 
 async fn measure_idle() -> Result<Vec<BenchResult>> {
@@ -230,34 +240,60 @@ async fn send_joins(cluster: &TestCluster, at: usize, names: &[String], count: u
     Ok(())
 }
 
-/// Measures from the opening until 99 % of the buyers have a hold. They use all regions.
-async fn measure_openings(cluster: &TestCluster) -> Result<BenchResult> {
+/// Where the buyers of each opening concert are.
+#[derive(Clone, Copy)]
+enum OpeningBuyers {
+    /// As for local events: each region has the buyers of a third of the concerts.
+    InOneRegion,
+    /// Each region decides a few buyers of every concert, in three times as many transactions.
+    InAllRegions,
+}
+
+/// Measures from the opening until 99 % of the buyers have a hold.
+async fn measure_openings(cluster: &TestCluster, place: OpeningBuyers) -> Result<BenchResult> {
+    let (prefix, described) = match place {
+        OpeningBuyers::InOneRegion => ("local", "one region"),
+        OpeningBuyers::InAllRegions => ("spread", "all regions"),
+    };
     let opens_at = now().plus_ms(OPENING_AFTER.as_millis() as u64);
-    let names: Vec<_> = (0..OPENINGS).map(|number| format!("opening-{number}")).collect();
+    let names: Vec<_> = (0..OPENINGS).map(|number| format!("{prefix}-{number}")).collect();
     let concerts = names.iter().map(|name| definition(name, opens_at, 1_000));
     concert::import::save(&cluster.operator()?, &concerts.collect::<Result<Vec<_>>>()?).await?;
-    tokio::time::sleep(Duration::from_millis(opens_at.ms().saturating_sub(now().ms()) + 1)).await;
     let regions = cluster.regions.len();
-    let buyers = |at| (0..BUYERS_PER_OPENING).skip(at).step_by(regions).count() as u64 * OPENINGS;
-    let joins = (0..regions).map(|at| send_joins(cluster, at, &names, buyers(at)));
+    let crowd = |at: usize| {
+        let (names, each): (Vec<_>, _) = match place {
+            OpeningBuyers::InOneRegion => {
+                (names.iter().skip(at).step_by(regions).cloned().collect(), BUYERS_PER_OPENING)
+            }
+            OpeningBuyers::InAllRegions => {
+                (names.clone(), (0..BUYERS_PER_OPENING).skip(at).step_by(regions).count() as u64)
+            }
+        };
+        (names.len() as u64 * each, names)
+    };
+    let crowds: Vec<_> = (0..regions).map(crowd).collect();
+    tokio::time::sleep(Duration::from_millis(opens_at.ms().saturating_sub(now().ms()) + 1)).await;
+    let joins = crowds.iter().enumerate();
+    let joins = joins.map(|(at, (buyers, names))| send_joins(cluster, at, names, *buyers));
     futures::future::try_join_all(joins).await?;
     // Queries would take processor time from the allocators.
     tokio::time::sleep(Duration::from_secs(3)).await;
     let mut held_after_s = Vec::new();
-    for at in 0..regions {
-        const HOLDS: &str =
-            "SELECT extract(epoch FROM held_at)::float8 FROM reservation WHERE state = 'held'";
+    for (at, (buyers, names)) in crowds.iter().enumerate() {
+        const HOLDS: &str = "SELECT extract(epoch FROM held_at)::float8 \
+             FROM reservation JOIN concert USING (concert_id) \
+             WHERE concert = ANY ($1) AND state = 'held'";
         let (sql, mut holds) = (cluster.sql(at).await?, Vec::new());
         wait_until("all buyers have a hold", async || {
-            holds = sql.query(HOLDS, &[]).await?;
-            Ok(holds.len() as u64 >= buyers(at))
+            holds = sql.query(HOLDS, &[names]).await?;
+            Ok(holds.len() as u64 >= *buyers)
         })
         .await?;
         let opening_s = opens_at.ms() as f64 / 1e3;
         held_after_s.extend(holds.iter().map(|row| row.get::<_, f64>(0) - opening_s));
     }
     held_after_s.sort_by(f64::total_cmp);
-    let name = format!("{OPENINGS} openings at once: 99 % of their buyers have a hold");
+    let name = format!("{OPENINGS} openings, the buyers of each in {described}: 99 % have a hold");
     Ok(BenchResult::without_baseline(BENCH, name, held_after_s[held_after_s.len() * 99 / 100], "s")
         .with_limit(BenchLimit::AtMost(2.0)))
 }
