@@ -10,6 +10,29 @@ use super::{Db, DbError, db_fail_point, query_one, query_opt, to_u64};
 use deadpool_postgres::Transaction;
 use region_api::Entry;
 
+/// Continues a `WITH` whose query `released` has ended holds: writes their ledger rows, counters and
+/// outbox rows. `$1` is the concert and `$2` the commit sequence.
+macro_rules! record_release {
+    ($state_for_redis:literal) => {
+        concat!(
+            ", ledger_rows AS (
+    INSERT INTO ledger (concert_id, commit_seq, kind, tier, entry, tickets)
+    SELECT $1, $2, 'release', tier, entry, quantity FROM released
+), messages AS (
+    INSERT INTO outbox (concert_id, entry, user_hash, state)
+    SELECT $1, entry, user_hash, '",
+            $state_for_redis,
+            "' FROM released
+), counters AS (
+    UPDATE quota q SET released = q.released + s.tickets
+    FROM (SELECT tier, sum(quantity) AS tickets FROM released GROUP BY tier) s
+    WHERE q.concert_id = $1 AND q.tier = s.tier
+)"
+        )
+    };
+}
+pub(super) use record_release;
+
 statements! {
     /// Without halted concerts, whose holds would fill the limit.
     CONCERTS_WITH_EXPIRED_HOLDS finds ["reservation_hold_end(hold_expires_at)"] = "
@@ -20,47 +43,28 @@ SELECT DISTINCT concert_id FROM (
             SELECT concert_id FROM concert_lock WHERE halt_reason IS NOT NULL ORDER BY concert_id))
     ORDER BY hold_expires_at LIMIT 10000) due";
 
-    EXPIRE_UNPAID finds ["reservation_hold_end(hold_expires_at)"] = "
+    EXPIRE_UNPAID finds ["reservation_hold_end(hold_expires_at)"] = concat!("
 WITH due AS MATERIALIZED (
     SELECT ctid FROM reservation
     WHERE concert_id = $1 AND state = 'held' AND hold_expires_at <= now() AND intent IS NULL
     ORDER BY hold_expires_at LIMIT $3 FOR NO KEY UPDATE SKIP LOCKED
-), expired AS (
+), released AS (
     UPDATE reservation SET state = 'expired', changed_at = now()
     WHERE ctid = ANY (ARRAY(SELECT ctid FROM due))
     RETURNING entry, user_hash, tier, quantity
-), ledger_rows AS (
-    INSERT INTO ledger (concert_id, commit_seq, kind, tier, entry, tickets)
-    SELECT $1, $2, 'release', tier, entry, quantity FROM expired
-), messages AS (
-    INSERT INTO outbox (concert_id, entry, user_hash, state)
-    SELECT $1, entry, user_hash, 'expired' FROM expired
-), counters AS (
-    UPDATE quota q SET released = q.released + s.tickets
-    FROM (SELECT tier, sum(quantity) AS tickets FROM expired GROUP BY tier) s
-    WHERE q.concert_id = $1 AND q.tier = s.tier
-)
-SELECT count(*) FROM expired";
+)", record_release!("expired"), "
+SELECT count(*) FROM released");
 
     /// For Redis the hold has expired, or buyers could keep tickets for free by cancelling in time.
-    RELEASE_HOLD finds ["reservation_pkey(concert_id, entry)"] = "
+    RELEASE_HOLD finds ["reservation_pkey(concert_id, entry)"] = concat!("
 WITH hold AS MATERIALIZED (
     SELECT state FROM reservation WHERE concert_id = $1 AND entry = $3 FOR NO KEY UPDATE
 ), released AS (
     UPDATE reservation SET state = $4::text::reservation_state, changed_at = now()
     WHERE concert_id = $1 AND entry = $3 AND (SELECT state IN ('held', 'expiring') FROM hold)
-    RETURNING entry, user_hash, tier, quantity, intent, state
-), ledger_rows AS (
-    INSERT INTO ledger (concert_id, commit_seq, kind, tier, entry, tickets)
-    SELECT $1, $2, 'release', tier, entry, quantity FROM released
-), messages AS (
-    INSERT INTO outbox (concert_id, entry, user_hash, state)
-    SELECT $1, entry, user_hash, 'expired' FROM released
-), counters AS (
-    UPDATE quota q SET released = q.released + r.quantity FROM released r
-    WHERE q.concert_id = $1 AND q.tier = r.tier
-)
-SELECT intent FROM released";
+    RETURNING entry, user_hash, tier, quantity, intent
+)", record_release!("expired"), "
+SELECT intent FROM released");
 }
 
 /// Returns the concerts with expired holds that have no payment intent.

@@ -5,7 +5,6 @@ use axum::extract::State;
 use axum::response::Response;
 use bytes::Bytes;
 use common::http::Refusal;
-use http::StatusCode;
 use http::request::Parts;
 use region_api::wire::{Concert, Reservation, Ticket, TicketStatus};
 use region_api::{Code, Money, Timestamp};
@@ -13,14 +12,14 @@ use std::sync::Arc;
 use uuid::Uuid;
 
 use super::concert_view::ConcertFacts;
-use super::frame::{PageFrame, PageRequest, private_page, query_value, redirect, render};
-use super::reservation::{find_to_change, load_tickets};
+use super::frame::{PageFrame, PageRequest, query_value, redirect, render};
+use super::reservation::{VisitedReservation, load_tickets, show_subpage};
 use super::texts::HtmlText;
 use super::visitor::{PageVisitor, check_same_site};
 use crate::app::AppState;
+use crate::http::PathParam;
 use crate::http::refunds::{self, may_return_tickets};
-use crate::http::reservations::{self, FoundReservation, OwnedReservation};
-use crate::http::{PathParam, reservation_lookup};
+use crate::http::reservations::{self, FoundReservation};
 
 struct TicketChoice {
     id: Uuid,
@@ -45,23 +44,17 @@ pub(super) async fn show_form(
     PathParam(text): PathParam,
     parts: Parts,
 ) -> Result<Response, Refusal> {
-    let visitor = PageVisitor::known(&app, &parts.headers)?;
-    let OwnedReservation { id, view } = match find_to_change(&app, &parts, &visitor, &text).await? {
-        FoundReservation::Here(owned) => owned,
-        FoundReservation::Answered(answer) => return Ok(visitor.remember(answer)),
-    };
-    let page = PageRequest::of(&app, &parts);
-    let lookup = reservation_lookup::look_up(&app, &view, &id).await?;
-    let reservation = reservation_lookup::show(&view, &id, text, &lookup);
-    let tickets = load_tickets(&app, &visitor, &reservation.tickets).await?;
-    let now_ms = app.catalog.now_ms();
-    let (now, concert) = (Timestamp::from_ms(now_ms), view.concert(now_ms));
-    if !has_returnable(&concert, &tickets, now) {
-        return redirect(&page.link(&format!("/r/{}", reservation.reservation)));
-    }
-    let is_none_chosen = query_value(&parts, "chosen").is_some_and(|chosen| chosen == "none");
-    let html = render_form(&page, &concert, &reservation, &tickets, is_none_chosen, now)?;
-    Ok(visitor.remember(private_page(&app, StatusCode::OK, html)))
+    show_subpage(&app, &parts, text, async |visitor, visited| {
+        let VisitedReservation { concert, reservation, now, .. } = visited;
+        let tickets = load_tickets(&app, visitor, &reservation.tickets).await?;
+        if !has_returnable(&concert, &tickets, now) {
+            return Ok(None);
+        }
+        let is_none_chosen = query_value(&parts, "chosen").is_some_and(|chosen| chosen == "none");
+        let page = PageRequest::of(&app, &parts);
+        render_form(&page, &concert, &reservation, &tickets, is_none_chosen, now).map(Some)
+    })
+    .await
 }
 
 /// Whether the buyer can return one of these tickets.

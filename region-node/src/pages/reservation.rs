@@ -11,8 +11,8 @@ use http::StatusCode;
 use http::header::HOST;
 use http::request::Parts;
 use region_api::body::Checked as _;
-use region_api::wire::{Contact, PaymentAnswer, ReservationStatus, Ticket};
-use region_api::{Code, Timestamp};
+use region_api::wire::{Concert, Contact, PaymentAnswer, Reservation, ReservationStatus, Ticket};
+use region_api::{Code, ReservationId, Timestamp};
 use std::sync::Arc;
 use url::Url;
 
@@ -33,7 +33,7 @@ use crate::http::reservation_lookup;
 use crate::http::reservations::{self, FoundReservation, OwnedReservation, ReadableReservation};
 use crate::payments::stripe::ReturnUrls;
 
-pub(super) async fn find_to_change(
+async fn find_to_change(
     app: &AppState,
     parts: &Parts,
     visitor: &PageVisitor,
@@ -118,33 +118,59 @@ async fn show(
     Ok(private_page(app, StatusCode::OK, html))
 }
 
+/// A visitor's reservation in this region, for the pages below its own.
+pub(super) struct VisitedReservation {
+    id: ReservationId,
+    pub(super) concert: Concert,
+    pub(super) reservation: Reservation,
+    changed_at: Option<Timestamp>,
+    pub(super) now: Timestamp,
+}
+
+/// Responds with a page below that of a reservation. Leads to the reservation's own page if
+/// `render` returns none.
+pub(super) async fn show_subpage(
+    app: &Arc<AppState>,
+    parts: &Parts,
+    text: String,
+    render: impl AsyncFnOnce(&PageVisitor, VisitedReservation) -> Result<Option<String>, Refusal>,
+) -> Result<Response, Refusal> {
+    let visitor = PageVisitor::known(app, &parts.headers)?;
+    let OwnedReservation { id, view } = match find_to_change(app, parts, &visitor, &text).await? {
+        FoundReservation::Here(owned) => owned,
+        FoundReservation::Answered(answer) => return Ok(visitor.remember(answer)),
+    };
+    let own_page = PageRequest::of(app, parts).link(&format!("/r/{text}"));
+    let lookup = reservation_lookup::look_up(app, &view, &id).await?;
+    let now_ms = app.catalog.now_ms();
+    let visited = VisitedReservation {
+        concert: view.concert(now_ms),
+        reservation: reservation_lookup::show(&view, &id, text, &lookup),
+        changed_at: lookup.changed_at(),
+        now: Timestamp::from_ms(now_ms),
+        id,
+    };
+    match render(&visitor, visited).await? {
+        Some(html) => Ok(visitor.remember(private_page(app, StatusCode::OK, html))),
+        None => redirect(&own_page),
+    }
+}
+
 /// `GET /r/{reservation}/receipt`
 pub(super) async fn show_receipt(
     State(app): State<Arc<AppState>>,
     PathParam(text): PathParam,
     parts: Parts,
 ) -> Result<Response, Refusal> {
-    let visitor = PageVisitor::known(&app, &parts.headers)?;
-    let OwnedReservation { id, view } = match find_to_change(&app, &parts, &visitor, &text).await? {
-        FoundReservation::Here(owned) => owned,
-        FoundReservation::Answered(answer) => return Ok(visitor.remember(answer)),
-    };
-    let page = PageRequest::of(&app, &parts);
-    let lookup = reservation_lookup::look_up(&app, &view, &id).await?;
-    let reservation = reservation_lookup::show(&view, &id, text, &lookup);
-    if !matches!(reservation.status, ReservationStatus::Sold | ReservationStatus::Refunded) {
-        return redirect(&page.link(&format!("/r/{}", reservation.reservation)));
-    }
-    let now_ms = app.catalog.now_ms();
-    let now = Timestamp::from_ms(now_ms);
-    let order = PaidOrder {
-        id: &id,
-        concert: &view.concert(now_ms),
-        reservation: &reservation,
-        changed_at: lookup.changed_at().unwrap_or(now),
-    };
-    let html = render_receipt(&page, &order, now)?;
-    Ok(visitor.remember(private_page(&app, StatusCode::OK, html)))
+    show_subpage(&app, &parts, text, async |_, visited| {
+        let VisitedReservation { id, concert, reservation, changed_at, now } = &visited;
+        if !matches!(reservation.status, ReservationStatus::Sold | ReservationStatus::Refunded) {
+            return Ok(None);
+        }
+        let order = PaidOrder { id, concert, reservation, changed_at: changed_at.unwrap_or(*now) };
+        render_receipt(&PageRequest::of(&app, &parts), &order, *now).map(Some)
+    })
+    .await
 }
 
 pub(super) async fn load_tickets(

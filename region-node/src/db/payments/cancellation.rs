@@ -9,6 +9,7 @@ use super::seconds;
 use super::ticket_refunds::{OrdersToRefund, RefundCause, notify_refunds, refund_tickets};
 use crate::db::concert_lock::{self, FencingSource};
 use crate::db::concerts::ConcertRow;
+use crate::db::release::record_release;
 use crate::db::statements::statements;
 use crate::db::{Db, DbError, ReadColumns as _, execute, query, query_one, to_u64};
 use crate::limits::CANCELLATION_BATCH_MAX;
@@ -34,25 +35,17 @@ SELECT entry, state::text FROM reservation WHERE concert_id = $1 AND entry > $2
 ORDER BY entry LIMIT $3 FOR NO KEY UPDATE";
 
     /// The holds are locked. A trigger has their payments closed at the provider.
-    END_HOLDS finds ["reservation_pkey(concert_id, entry)"] = "
+    END_HOLDS finds ["reservation_pkey(concert_id, entry)"] = concat!("
 WITH holds AS MATERIALIZED (
     SELECT r.ctid FROM unnest($3::bigint[]) hold (entry) CROSS JOIN LATERAL (
         SELECT ctid FROM reservation r WHERE r.concert_id = $1 AND r.entry = hold.entry LIMIT 1
     ) r
-), ended AS (
+), released AS (
     UPDATE reservation SET state = 'cancelled', reason = 'concert_cancelled', changed_at = now()
     WHERE ctid = ANY (ARRAY(SELECT ctid FROM holds))
     RETURNING entry, user_hash, tier, quantity
-), ledger_rows AS (
-    INSERT INTO ledger (concert_id, commit_seq, kind, tier, entry, tickets)
-    SELECT $1, $2, 'release', tier, entry, quantity FROM ended
-), messages AS (
-    INSERT INTO outbox (concert_id, entry, user_hash, state)
-    SELECT $1, entry, user_hash, 'cancelled' FROM ended
-)
-UPDATE quota q SET released = q.released + sums.tickets
-FROM (SELECT tier, sum(quantity) AS tickets FROM ended GROUP BY tier) sums
-WHERE q.concert_id = $1 AND q.tier = sums.tier";
+)", record_release!("cancelled"), "
+SELECT count(*) FROM released");
 
     VOID_COPIES finds ["ticket_copy_not_cancelled(concert)", "ticket_copy_pkey(ticket_id)"] = "
 UPDATE ticket_copy SET status = 'void', refund_owed = true WHERE ticket_id = ANY (ARRAY(
@@ -64,7 +57,8 @@ UPDATE ticket_copy SET status = 'void', refund_owed = true WHERE ticket_id = ANY
         "ticket_copy_refund_owed(region, issued_at)", "ticket_copy_pkey(ticket_id)",
     ] = "
 WITH owed AS (
-    UPDATE ticket_copy SET refund_owed = false, refunded = true WHERE ticket_id = ANY (ARRAY(
+    UPDATE ticket_copy SET refund_owed = false, refunded = true, refund_checked = true
+    WHERE ticket_id = ANY (ARRAY(
         SELECT ticket_id FROM ticket_copy WHERE region = $1 AND issued_at <= $2 AND refund_owed
         ORDER BY issued_at LIMIT $3 FOR NO KEY UPDATE SKIP LOCKED))
     RETURNING intent, concert, entry, amount, currency
