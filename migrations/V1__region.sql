@@ -104,6 +104,7 @@ CREATE TABLE concert (
     challenge        boolean NOT NULL DEFAULT false,  -- whether sessions need a solved challenge
     waitlist_factor  double precision CHECK (waitlist_factor >= 1), -- requests to keep per unsold ticket; NULL: all
     shards           smallint NOT NULL CHECK (shards BETWEEN 1 AND 1024),   -- queue shards; never changes
+    hash_key         smallint NOT NULL DEFAULT 1 CHECK (hash_key BETWEEN 1 AND 255), -- hashes its buyers; never changes
     has_queue        boolean NOT NULL DEFAULT false,  -- it has rows in `queue_generation`; not part of `version`
     version          bigint NOT NULL DEFAULT 1        -- raised by every change of this row or its tiers
 );
@@ -313,6 +314,7 @@ CREATE TABLE ledger (
     entry      bigint,                         -- of the reservation; NULL for grant and return
     tickets    integer NOT NULL CHECK (tickets > 0),
     at         timestamptz NOT NULL DEFAULT now(),
+    granted_by jsonb,                          -- of a grant by the arbiters: arbiter, term and log_index, for traces
     -- For audits and for the deletion of archived concerts. A sale only appends to its own last page.
     CONSTRAINT ledger_concert UNIQUE (concert_id, ledger_id),
     CHECK ((kind = 'sell') = (commit_seq IS NULL)),
@@ -480,6 +482,7 @@ CREATE TABLE provider_limit (
     payments_per_s   double precision NOT NULL CHECK (payments_per_s > 0),
     follow_ups_per_s double precision NOT NULL CHECK (follow_ups_per_s > 0),
     reserved_per_s   double precision NOT NULL CHECK (reserved_per_s > 0), -- for everything, without contact to the arbiters
+    opened_until     timestamptz NOT NULL DEFAULT now(), -- until then, the holds made so far fill the limit of payments
     used_until       timestamptz NOT NULL DEFAULT now() -- until then, the follow-ups made so far fill their limit
 );
 
@@ -592,7 +595,8 @@ CREATE TABLE ticket_copy (
     refunded      boolean NOT NULL DEFAULT false, -- void for good, also after a dispute is won
     -- NULL: the concert is not cancelled. True: this region refunds it if the selling one is written off.
     refund_owed   boolean,
-    use_to_report boolean                      -- true: this region admitted it, and the selling one does not know
+    use_to_report boolean,                     -- true: this region admitted it, and the selling one does not know
+    refund_checked boolean                     -- true: after the write-off, its refund was compared with the provider
 );
 CREATE INDEX ticket_copy_user ON ticket_copy (user_hash);
 CREATE INDEX ticket_copy_identity ON ticket_copy (identity_hash) WHERE identity_hash IS NOT NULL;
@@ -601,6 +605,22 @@ CREATE INDEX ticket_copy_intent ON ticket_copy (intent);
 CREATE INDEX ticket_copy_use_to_report ON ticket_copy (region) WHERE use_to_report;
 CREATE INDEX ticket_copy_not_cancelled ON ticket_copy (concert) WHERE refund_owed IS NULL;
 CREATE INDEX ticket_copy_refund_owed ON ticket_copy (region, issued_at) WHERE refund_owed;
+CREATE INDEX ticket_copy_refund_to_check ON ticket_copy (region, issued_at)
+    WHERE refunded AND refund_checked IS NULL;
+
+-- Copies of tickets that a region sold before its write-off. They are the only record of these sales, and
+-- so part of this region's books. Each half has its index; copies of a cancelled concert are void.
+CREATE VIEW written_off_ticket AS
+SELECT c.concert_id, t.* FROM concert c
+CROSS JOIN jsonb_each((SELECT write_offs FROM region)) w (region, write_off)
+CROSS JOIN LATERAL (
+    SELECT * FROM (
+        SELECT * FROM ticket_copy WHERE concert = c.concert AND refund_owed IS NULL
+        UNION ALL
+        SELECT * FROM ticket_copy WHERE concert = c.concert AND status <> 'valid' AND refund_owed IS NOT NULL
+    ) t WHERE t.region = w.region OFFSET 0
+) t
+WHERE t.issued_at <= (w.write_off ->> 'at')::timestamptz;
 
 -- Copies of a cancelled concert stay void, also if the selling region has not heard of the cancellation yet.
 CREATE FUNCTION void_cancelled_copy() RETURNS trigger LANGUAGE plpgsql AS $$
@@ -672,7 +692,7 @@ CREATE UNLOGGED TABLE hold_intent (
     buyer      uuid NOT NULL,                  -- hash of the user or of the identity document
     batch      uuid NOT NULL,                  -- the transaction that they are for
     expires_at timestamptz NOT NULL,
-    allocator  boolean NOT NULL,               -- made by the allocator: its successor deletes them
+    lease      integer,                        -- of the allocator that made it; NULL for a late payment
     PRIMARY KEY (concert_id, buyer, batch)
 );
 CREATE INDEX hold_intent_batch ON hold_intent (batch);

@@ -18,6 +18,7 @@ fn page(cursor: &LedgerCursor, sales: &[SalesRollupRow], rows_max: usize) -> Led
         LedgerTable::Payment => LedgerRows::Payment(vec![]),
         LedgerTable::Refund => LedgerRows::Refund(vec![]),
         LedgerTable::Ticket => LedgerRows::Ticket(vec![]),
+        LedgerTable::WrittenOffTicket => LedgerRows::WrittenOffTicket(vec![]),
     }
 }
 

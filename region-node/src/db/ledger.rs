@@ -147,6 +147,12 @@ fn select(after: &LedgerCursor) -> Result<(String, &'static str, Vec<Parameter>)
             let plain = "ticket_id, entry, number, tier, holder_hash, status, refund_id";
             ([plain, at!("issued_at"), at!("used_at")].join(", "), "ticket_id", uuid()?)
         }
+        LedgerTable::WrittenOffTicket => {
+            let plain =
+                "ticket_id, region, entry, number, quantity, tier, user_hash, identity_hash,
+                         amount, currency, intent, status, refunded";
+            ([plain, at!("issued_at"), at!("used_at")].join(", "), "ticket_id", uuid()?)
+        }
     })
 }
 
@@ -161,6 +167,7 @@ fn parse_rows(table: LedgerTable, text: &str) -> Result<LedgerRows, DbError> {
         LedgerTable::Payment => LedgerRows::Payment(parse(text)?),
         LedgerTable::Refund => LedgerRows::Refund(parse(text)?),
         LedgerTable::Ticket => LedgerRows::Ticket(parse(text)?),
+        LedgerTable::WrittenOffTicket => LedgerRows::WrittenOffTicket(parse(text)?),
     })
 }
 

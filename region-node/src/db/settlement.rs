@@ -37,7 +37,8 @@ SELECT c.concert, c.starts_at, c.archive_sha256, c.cancelled_at IS NOT NULL AS c
         FROM payment p WHERE p.concert_id = c.concert_id) AS rechecks,
        (SELECT count(*) FILTER (WHERE state = 'waiting') FROM notification n
         WHERE n.concert_id = c.concert_id) AS messages,
-       (SELECT count(*) FILTER (WHERE refund_owed AND issued_at
+       (SELECT count(*) FILTER (WHERE (refund_owed OR refunded AND refund_checked IS NULL)
+            AND issued_at
             <= (SELECT (r.write_offs -> t.region ->> 'at')::timestamptz FROM region r))
         FROM ticket_copy t WHERE t.concert = c.concert AND status <> 'valid') AS owed_copies,
        (SELECT count(*) FROM payment_search WHERE try_after < 'infinity') AS searches

@@ -27,6 +27,8 @@ pub struct ProviderPayment {
     pub status: ProviderStatus,
     /// Received amount in minor units.
     pub received: i64,
+    /// The part of it that is refunded. 0 unless the request expanded the charge.
+    pub returned: i64,
     /// ISO 4217, upper case.
     pub currency: String,
     /// Authorises the buyer's browser at the provider. Empty for checkout sessions.
@@ -65,7 +67,7 @@ pub(super) struct IntentResponse {
 #[derive(Deserialize)]
 #[serde(untagged)]
 enum LatestCharge {
-    Expanded { refunded: bool, disputed: bool },
+    Expanded { refunded: bool, disputed: bool, amount_refunded: i64 },
     Id(#[expect(dead_code, reason = "only tells that the charge was not expanded")] String),
 }
 
@@ -109,14 +111,17 @@ impl TryFrom<IntentResponse> for ProviderPayment {
             "canceled" => ProviderStatus::Cancelled,
             other => return Err(ProviderError::Unknown(format!("unknown status {other:?}"))),
         };
-        let undone = match answer.latest_charge {
-            Some(LatestCharge::Expanded { refunded, disputed }) => refunded || disputed,
-            Some(LatestCharge::Id(_)) | None => false,
+        let (undone, returned) = match answer.latest_charge {
+            Some(LatestCharge::Expanded { refunded, disputed, amount_refunded }) => {
+                (refunded || disputed, amount_refunded)
+            }
+            Some(LatestCharge::Id(_)) | None => (false, 0),
         };
         Ok(Self {
             id: answer.id,
             status,
             received: answer.amount_received,
+            returned,
             currency: answer.currency.to_ascii_uppercase(),
             client_secret: answer.client_secret.unwrap_or_default(),
             checkout_url: None,
@@ -150,6 +155,7 @@ impl TryFrom<SessionResponse> for ProviderPayment {
             id: answer.id,
             status,
             received: 0,
+            returned: 0,
             currency: answer.currency.to_ascii_uppercase(),
             client_secret: String::new(),
             checkout_url: answer.url,
@@ -192,9 +198,9 @@ mod tests {
                 .undone
         };
         assert!(!read("null") && !read("\"ch_1\""));
-        assert!(!read(r#"{"id":"ch_1","refunded":false,"disputed":false}"#));
-        assert!(read(r#"{"id":"ch_1","refunded":true,"disputed":false}"#));
-        assert!(read(r#"{"id":"ch_1","refunded":false,"disputed":true}"#));
+        assert!(!read(r#"{"amount_refunded":1,"refunded":false,"disputed":false}"#));
+        assert!(read(r#"{"amount_refunded":2,"refunded":true,"disputed":false}"#));
+        assert!(read(r#"{"amount_refunded":0,"refunded":false,"disputed":true}"#));
     }
 
     #[test]
@@ -204,7 +210,7 @@ mod tests {
         {
             let dispute = serde_json::json!({"status": "won", "payment_intent": {
                 "id": "pi_1", "status": "succeeded", "currency": "eur",
-                "latest_charge": {"id": "ch_1", "refunded": refunded, "disputed": true}}});
+                "latest_charge": {"amount_refunded": 0, "refunded": refunded, "disputed": true}}});
             let dispute: DisputeResponse = serde_json::from_value(dispute).unwrap();
             assert_eq!(ProviderDispute::from(dispute).kind, Some(kind));
         }

@@ -1,5 +1,6 @@
 //! Refunds payments to regions that were written off, if no copied ticket was bought with them,
-//! or if its concert is cancelled.
+//! or if its concert is cancelled. Also sends the money for tickets that such a region had taken
+//! back, as far as the provider has not returned it.
 //!
 //! Only the provider still knows all payments of a lost region. The backup region looks at them,
 //! page by page, and once an hour again, because buyers may pay until their payment page closes.
@@ -10,8 +11,9 @@ use super::stripe::{PaymentPage, ProviderError, ProviderPayment, ProviderStatus}
 use super::{PaymentService, pause};
 use crate::db::DbError;
 use crate::db::payments::cancellation;
-use crate::db::payments::written_off::{self, LostPayment, PaymentSearch};
+use crate::db::payments::written_off::{self, LostPayment, PaymentSearch, RefundedCopy};
 use crate::peers::backup_regions::BackupRegions;
+use region_api::{RegionName, Timestamp};
 use std::time::Duration;
 use tokio_util::sync::CancellationToken;
 
@@ -49,7 +51,7 @@ impl PaymentService {
     }
 
     /// Deals with the next copied tickets of cancelled concerts, or else with the next page of
-    /// payments. Returns whether there were any.
+    /// payments, or else with the next refunded order. Returns whether there were any.
     async fn search_page(&self, backups: &BackupRegions) -> Result<bool, SearchError> {
         let inner = &*self.0;
         let regions = backups.written_off();
@@ -65,7 +67,7 @@ impl PaymentService {
             }
         }
         let Some(search) = written_off::claim_search(&inner.db, PAGE_LEASE).await? else {
-            return Ok(false);
+            return self.check_next_refund(&regions).await;
         };
         let opened_s = search.opened_s.clone();
         let PaymentPage { payments, more } =
@@ -83,6 +85,38 @@ impl PaymentService {
             None => written_off::end_search(&inner.db, &search, REPEAT_PAUSE).await?,
         }
         Ok(true)
+    }
+
+    /// Compares one order with refunded tickets with the provider. Returns whether there was one.
+    async fn check_next_refund(
+        &self,
+        regions: &[(RegionName, Timestamp)],
+    ) -> Result<bool, SearchError> {
+        let inner = &*self.0;
+        for (region, written_off_at) in regions {
+            let next = written_off::next_refund_to_check(&inner.db, region, *written_off_at);
+            let Some(RefundedCopy { ticket_id, intent }) = next.await? else { continue };
+            let Some(intent) = intent else {
+                written_off::mark_checked(&inner.db, ticket_id).await?;
+                return Ok(true);
+            };
+            match inner.provider.retrieve_payment(&intent).await {
+                Ok(payment) => {
+                    if written_off::refund_unsent(&inner.db, &intent, payment.returned).await? {
+                        inner.owed.notify_one();
+                        tracing::info!(payment.intent = intent, "payments.unsent_refund_stored");
+                    }
+                }
+                // One wrong copy must not delay all others.
+                Err(error) if error.is("resource_missing") => {
+                    tracing::error!(payment.intent = intent, "payments.copied_payment_unknown");
+                    written_off::mark_checked(&inner.db, ticket_id).await?;
+                }
+                Err(error) => return Err(error.into()),
+            }
+            return Ok(true);
+        }
+        Ok(false)
     }
 }
 
@@ -105,7 +139,6 @@ fn paid_to(search: &PaymentSearch, payment: ProviderPayment) -> Option<LostPayme
 mod tests {
     use super::*;
     use crate::payments::provider_event::PaymentMetadata;
-    use region_api::Timestamp;
 
     #[test]
     fn only_money_for_holds_of_the_lost_database_is_refunded() {
@@ -120,6 +153,7 @@ mod tests {
                 id: "pi_1".to_owned(),
                 status,
                 received: 500,
+                returned: 0,
                 currency: "EUR".to_owned(),
                 client_secret: String::new(),
                 checkout_url: None,

@@ -1,5 +1,5 @@
 //! Payments to regions that were written off: the progress of the search for them at the provider,
-//! and their refunds.
+//! their refunds, and the refunds that such a region decided and may not have sent.
 
 use super::seconds;
 use crate::db::statements::statements;
@@ -10,6 +10,7 @@ use sale::payment::RefundReason;
 use std::ops::RangeInclusive;
 use std::time::Duration;
 use time::OffsetDateTime;
+use uuid::Uuid;
 
 statements! {
     /// The entry is that of the lost region. Copies of cancelled concerts have their own refunds.
@@ -28,6 +29,42 @@ CROSS JOIN LATERAL (
 WHERE copied.tickets = 0
     AND (SELECT archived_at FROM concert c WHERE c.concert = paid.concert) IS NULL
 ON CONFLICT (intent) WHERE is_last DO NOTHING";
+
+    NEXT_REFUND_TO_CHECK finds ["ticket_copy_refund_to_check(region, issued_at)"] = "
+SELECT ticket_id, intent FROM ticket_copy
+WHERE region = $1 AND issued_at <= $2 AND refunded AND refund_checked IS NULL
+ORDER BY issued_at LIMIT 1";
+
+    MARK_CHECKED finds ["ticket_copy_pkey(ticket_id)"] = "
+UPDATE ticket_copy SET refund_checked = true WHERE ticket_id = $1";
+
+    /// Marks all refunded tickets of the payment at once, so that only one node stores the refund.
+    /// `$2` is what the provider has returned so far.
+    REFUND_UNSENT finds ["ticket_copy_intent(intent)"] = "
+WITH checked AS (
+    UPDATE ticket_copy SET refund_checked = true
+    WHERE intent = $1 AND coalesce(refund_checked, NOT refunded) IS FALSE
+    RETURNING concert, entry, quantity, amount, currency
+), unsent AS (
+    SELECT concert, entry, currency, count(*) = quantity AS is_last,
+           amount / quantity * count(*) - $2::bigint AS amount
+    FROM checked GROUP BY concert, entry, quantity, amount, currency
+)
+INSERT INTO refund (refund_id, intent, concert_id, entry, amount, currency, is_last, reason)
+SELECT gen_random_uuid(), $1,
+       coalesce((SELECT concert_id FROM concert c WHERE c.concert = unsent.concert), 0),
+       entry, amount, currency, is_last, 'region_lost'
+FROM unsent WHERE amount > 0
+ON CONFLICT (intent) WHERE is_last DO NOTHING";
+}
+
+/// A ticket that a lost region had refunded. The region may not have sent its money.
+#[derive(Debug)]
+pub struct RefundedCopy {
+    /// Id of the ticket.
+    pub ticket_id: Uuid,
+    /// Its payment; `None` for a free ticket.
+    pub intent: Option<String>,
 }
 
 /// A payment that a lost region received.
@@ -138,4 +175,26 @@ pub async fn refund_without_ticket(db: &Db, paid: &[LostPayment]) -> Result<u64,
     let reason = RefundReason::UnknownReservation.as_str();
     let sql = REFUND_WITHOUT_TICKET.sql;
     db.execute(sql, &[&intents, &amounts, &concerts, &entries, &reason, &currencies]).await
+}
+
+/// Loads a ticket that a region refunded before its write-off, and whose money was not checked yet.
+pub async fn next_refund_to_check(
+    db: &Db,
+    region: &RegionName,
+    written_off_at: Timestamp,
+) -> Result<Option<RefundedCopy>, DbError> {
+    let until = written_off_at.to_datetime();
+    let row = db.query_opt(NEXT_REFUND_TO_CHECK.sql, &[&region.as_str(), &until]).await?;
+    Ok(row.map(|row| RefundedCopy { ticket_id: row.get("ticket_id"), intent: row.get("intent") }))
+}
+
+/// Ends the check of a ticket for which there is no money to return.
+pub async fn mark_checked(db: &Db, ticket_id: Uuid) -> Result<(), DbError> {
+    db.execute(MARK_CHECKED.sql, &[&ticket_id]).await.map(drop)
+}
+
+/// Stores a refund of what the refunded tickets of a payment cost beyond `returned`, the amount
+/// that the provider has paid back. Has this effect once. Returns whether it stored one.
+pub async fn refund_unsent(db: &Db, intent: &str, returned: i64) -> Result<bool, DbError> {
+    Ok(db.execute(REFUND_UNSENT.sql, &[&intent, &returned]).await? > 0)
 }

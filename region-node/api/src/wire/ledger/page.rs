@@ -100,13 +100,15 @@ pub enum LedgerTable {
     Refund,
     /// Tickets.
     Ticket,
+    /// Copies of tickets that other regions sold before their write-off.
+    WrittenOffTicket,
 }
 
 impl LedgerTable {
     /// All tables, in the order of the pages. The ledger comes first: a change that appears on a
     /// later page then has its ledger row on an earlier page, or it incremented the commit
     /// sequence.
-    pub const ALL: [LedgerTable; 9] = [
+    pub const ALL: [LedgerTable; 10] = [
         LedgerTable::Ledger,
         LedgerTable::SalesRollup,
         LedgerTable::SaleToRollUp,
@@ -116,6 +118,7 @@ impl LedgerTable {
         LedgerTable::Payment,
         LedgerTable::Refund,
         LedgerTable::Ticket,
+        LedgerTable::WrittenOffTicket,
     ];
 
     /// Name of the table.
@@ -130,6 +133,7 @@ impl LedgerTable {
             LedgerTable::Payment => "payment",
             LedgerTable::Refund => "refund",
             LedgerTable::Ticket => "ticket",
+            LedgerTable::WrittenOffTicket => "written_off_ticket",
         }
     }
 
@@ -161,6 +165,8 @@ pub enum LedgerRows {
     Refund(Vec<RefundRow>),
     /// Key: `ticket_id`.
     Ticket(Vec<TicketRow>),
+    /// Key: `ticket_id`.
+    WrittenOffTicket(Vec<WrittenOffTicketRow>),
 }
 
 impl LedgerRows {
@@ -219,6 +225,9 @@ impl LedgerRows {
             }
             LedgerRows::Ticket(rows) => {
                 summary(LedgerTable::Ticket, rows, |row| row.ticket_id.to_string())
+            }
+            LedgerRows::WrittenOffTicket(rows) => {
+                summary(LedgerTable::WrittenOffTicket, rows, |row| row.ticket_id.to_string())
             }
         }
     }

@@ -310,3 +310,45 @@ pub struct TicketRow {
     #[serde(default)]
     pub refund_id: Option<Uuid>,
 }
+
+/// The copy of a ticket that another region sold before its write-off.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct WrittenOffTicketRow {
+    /// Id of the ticket.
+    pub ticket_id: Uuid,
+    /// The region that sold it.
+    pub region: RegionName,
+    /// Queue entry of the order in that region.
+    pub entry: i64,
+    /// Number within its order, 1..=quantity.
+    pub number: i16,
+    /// Tickets of the order.
+    pub quantity: i16,
+    /// Name of the tier.
+    pub tier: String,
+    /// Keyed hash of the buyer.
+    pub user_hash: Uuid,
+    /// Keyed hash of the identity document, if the concert requires one.
+    pub identity_hash: Option<Uuid>,
+    /// Price of all tickets of the order, minor units.
+    pub amount: i64,
+    /// ISO 4217.
+    pub currency: String,
+    /// Payment intent at the provider; null for free tickets.
+    pub intent: Option<String>,
+    /// Whether the ticket admits its holder.
+    pub status: TicketStatus,
+    /// Whether a region has refunded it.
+    pub refunded: bool,
+    /// Time of the sale.
+    pub issued_at: Timestamp,
+    /// When it was checked at the door.
+    pub used_at: Option<Timestamp>,
+}
+
+impl WrittenOffTicketRow {
+    /// Price of this ticket, minor units.
+    pub fn price(&self) -> i64 {
+        self.amount / i64::from(self.quantity.max(1))
+    }
+}
