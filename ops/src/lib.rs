@@ -9,6 +9,7 @@ pub mod bench;
 pub mod cargo;
 pub mod certificate;
 pub mod cli;
+mod clock;
 pub mod concert;
 pub mod confirmation;
 pub mod dashboard;

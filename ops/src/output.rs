@@ -90,8 +90,7 @@ pub fn reply_source(meta: &ReplyMeta) -> String {
 
 /// Formats the time since `at`, by the local clock.
 pub fn age(at: Timestamp) -> String {
-    let ms = (time::OffsetDateTime::now_utc().unix_timestamp_nanos() / 1_000_000) as u64;
-    match ms.saturating_sub(at.ms()) {
+    match crate::clock::now().ms().saturating_sub(at.ms()) {
         ms if ms < 1_000 => format!("{ms} ms"),
         ms if ms < 120_000 => format!("{:.1} s", ms as f64 / 1e3),
         ms => format!("{} min", ms / 60_000),

@@ -89,6 +89,10 @@ struct WriteOffArgs {
     /// How many of the sold tickets were refunded. Repeat for each pool
     #[arg(long, value_name = "POOL=N", value_parser = parse_pool_tickets)]
     refunded: Vec<(PoolId, Tickets)>,
+    /// Tickets that the region sold of all concerts, refunded ones included. Count them in its
+    /// data; do not add up --sold. Required while restored arbiters wait for the region
+    #[arg(long, value_name = "N")]
+    sold_in_total: Option<u64>,
     #[command(flatten)]
     confirmation: Confirmation,
 }
@@ -222,7 +226,7 @@ fn print_remarks(overview: &RegionOverview) {
         output::line(format_args!(
             "{region}: the arbiters were restored from a backup and grant no tickets until this \
              region has registered again: start its nodes. If its database can never commit again: \
-             `cargo ops region write-off {region} --fenced HOW --sold POOL=N …`"
+             `cargo ops region write-off {region} --fenced HOW --sold-in-total N --sold POOL=N …`"
         ));
     } else if overview.silent
         && overview.state != RegionState::WrittenOff
@@ -307,7 +311,8 @@ async fn write_off(
     arbiters: &ArbiterClient,
     order: WriteOffArgs,
 ) -> Result<()> {
-    let WriteOffArgs { region, fenced, sold, refunded, confirmation } = order;
+    let WriteOffArgs { region, fenced, sold, refunded, sold_in_total, confirmation } = order;
+    let sold_in_total = sold_in_total.map(Tickets::new).transpose()?;
     let overview = fetch_region(arbiters, &region).await?;
     let sales = counted_sales(&sold, &refunded)?;
     let back: Vec<String> =
@@ -322,24 +327,18 @@ async fn write_off(
             )
         }
     };
-    let restored = match overview.awaited {
-        true => {
-            "\nThe arbiters were restored. Also give the sales of every concert whose opening was \
-             moved forward after their backup: they cannot ask for these."
-        }
-        false => "",
-    };
     let what = format!(
         "{region} is written off permanently with its current database. {silent}\nYou confirm \
          that this database can never commit again, because: {fenced}\nIf that is wrong, tickets \
          will be sold twice. Tickets that return to the pools, minus those that you report as \
          sold: {}.\nIts backup region refunds payments for which it has copied no ticket. The \
          region's name can be used again with an empty database. Nodes on an older database of it \
-         will halt.{restored}",
+         will halt.",
         if back.is_empty() { "none".to_owned() } else { back.join(", ") }
     );
     confirmation.ask(&what, region.as_str())?;
-    let body = WriteOffRequest { fenced, sales, request_id: uuid::Uuid::new_v4().to_string() };
+    let request_id = uuid::Uuid::new_v4().to_string();
+    let body = WriteOffRequest { fenced, sales, sold_in_total, request_id };
     let reply: CommandReply =
         arbiters.post(&format!("/v1/regions/{region}/write-off"), &body).await?;
     output::print_command_reply(context, &reply)

@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 
 use arbiter_api::{KeyFingerprint, TicketPlace};
 use quota_protocol::{ConcertId, PoolId, QuotaCommand, RegionId, Tickets};
+use region_api::keys::KeyId;
 use region_api::{
     Timestamp,
     wire::{ConcertDefinition, settlement::SettlementRequest},
@@ -80,6 +81,15 @@ pub enum OperatorCommand {
         /// The new definition.
         definition: Box<ConcertDefinition>,
     },
+    /// Like `PutConcert`, unless somebody else has changed the definition.
+    ChangeConcert {
+        /// The concert.
+        concert: ConcertId,
+        /// The definition that the operator has read.
+        replaces: Box<ConcertDefinition>,
+        /// The new definition.
+        definition: Box<ConcertDefinition>,
+    },
     /// Ends the sale of a concert.
     CloseConcert {
         /// The concert.
@@ -149,6 +159,11 @@ pub enum OperatorCommand {
         key: KeyFingerprint,
         /// Name of its certificate.
         name: String,
+    },
+    /// Selects the keys that hash the buyers of concerts that are created from now on.
+    SetHashKey {
+        /// Their number in the regions' key rings.
+        key: KeyId,
     },
     /// Hands leadership over. Changes nothing in the state; the entry is for the audit.
     Transfer {

@@ -1,14 +1,14 @@
 //! `ops concert change`: changes single settings of a concert and keeps the others.
 
 use crate::cli::{CommandContext, CommandFailure};
-use crate::concert::{self, parse_tier, parse_time};
+use crate::clock::now;
+use crate::concert::{self, parse_duration_ms, parse_tier, parse_time};
 use anyhow::Result;
-use arbiter_api::ConcertOrder;
+use arbiter_api::{ChangeConcertRequest, CommandReply, ConcertOrder};
 use harness::cluster::ClusterFile;
 use harness::cluster::arbiter_client::ArbiterClient;
 use region_api::wire::{ConcertDefinition, TierDefinition};
 use region_api::{ConcertName, Timestamp};
-use std::time::Duration;
 
 /// Arguments of `ops concert change`.
 #[derive(Debug, clap::Args)]
@@ -49,8 +49,8 @@ struct ConcertChanges {
     #[arg(long, value_parser = parse_time)]
     closes: Option<Timestamp>,
     /// Time that a buyer has to pay
-    #[arg(long, value_parser = humantime::parse_duration)]
-    hold: Option<Duration>,
+    #[arg(long = "hold", value_name = "DURATION", value_parser = parse_duration_ms)]
+    hold_ms: Option<u64>,
     /// Most tickets in one order
     #[arg(long)]
     max_per_order: Option<u16>,
@@ -62,7 +62,7 @@ struct ConcertChanges {
 impl ConcertChanges {
     fn concern_the_sale(&self) -> bool {
         let has_limits = self.max_per_order.or(self.max_per_person).is_some();
-        let has_times = self.opens.or(self.closes).is_some() || self.hold.is_some();
+        let has_times = self.opens.or(self.closes).is_some() || self.hold_ms.is_some();
         has_limits || has_times || !self.tiers.is_empty()
     }
 
@@ -73,14 +73,13 @@ impl ConcertChanges {
                 None => before.tiers.push(new),
             }
         }
-        let hold_ms = self.hold.map(|hold| u64::try_from(hold.as_millis()).unwrap_or(u64::MAX));
         ConcertDefinition {
             title: self.title.unwrap_or(before.title),
             venue: self.venue.unwrap_or(before.venue),
             starts_at: self.starts.or(before.starts_at),
             sale_opens_at: self.opens.unwrap_or(before.sale_opens_at),
             sale_closes_at: self.closes.or(before.sale_closes_at),
-            hold_ms: hold_ms.unwrap_or(before.hold_ms),
+            hold_ms: self.hold_ms.unwrap_or(before.hold_ms),
             max_per_order: self.max_per_order.unwrap_or(before.max_per_order),
             max_per_person: self.max_per_person.unwrap_or(before.max_per_person),
             ..before
@@ -95,8 +94,9 @@ pub async fn run(context: &CommandContext, cluster: &ClusterFile, args: ChangeAr
         return Err(CommandFailure::Usage(why.to_owned()).into());
     }
     let path = format!("/v1/concerts/{}", args.name);
-    let order: ConcertOrder = ArbiterClient::of(cluster)?.get(&path).await?;
-    if order.has_ended(parse_time("now")?) && args.changes.concern_the_sale() {
+    let arbiters = ArbiterClient::of(cluster)?;
+    let order: ConcertOrder = arbiters.get(&path).await?;
+    if order.has_ended(now()) && args.changes.concern_the_sale() {
         let why = format!(
             "the sale of {0} has ended, so only --title, --venue and --starts can change. Run \
              `cargo ops concert reopen {0}` first",
@@ -104,6 +104,9 @@ pub async fn run(context: &CommandContext, cluster: &ClusterFile, args: ChangeAr
         );
         return Err(CommandFailure::Usage(why).into());
     }
-    let definition = args.changes.apply(order.definition);
-    concert::print(context, &concert::save_concert(cluster, None, &args.name, &definition).await?)
+    let to = args.changes.apply(order.definition.clone());
+    let change = ChangeConcertRequest { from: order.definition, to };
+    let _: CommandReply = arbiters.post(&format!("{path}/change"), &change).await?;
+    let saved = concert::wait_until_saved(cluster, cluster.region(None)?, &args.name, &change.to);
+    concert::print(context, &saved.await?)
 }

@@ -121,7 +121,7 @@ async fn list_at_arbiters(
     query: ConcertQuery,
     count: usize,
 ) -> Result<Vec<ListedConcert>> {
-    let now = Timestamp::from_datetime(time::OffsetDateTime::now_utc());
+    let now = crate::clock::now();
     let listed = |order: ConcertOrder| ListedConcert {
         concert: order.concert.to_string(),
         state: order.phase(now),

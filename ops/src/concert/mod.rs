@@ -11,6 +11,7 @@ pub mod import_file;
 pub mod list;
 
 use crate::cli::CommandContext;
+use crate::clock::now;
 use crate::excess_orders::{self, ExcessArgs};
 use crate::output;
 use crate::settlement::{archive, find_payment, settle};
@@ -131,8 +132,9 @@ struct CreateArgs {
     #[arg(long, value_parser = parse_time)]
     starts: Option<Timestamp>,
     /// Time that a buyer has to pay
-    #[arg(long, default_value = "10m", value_parser = humantime::parse_duration)]
-    hold: Duration,
+    #[arg(long = "hold", value_name = "DURATION", default_value = "10m")]
+    #[arg(value_parser = parse_duration_ms)]
+    hold_ms: u64,
     /// Most tickets in one order
     #[arg(long, default_value_t = 4)]
     max_per_order: u16,
@@ -291,7 +293,7 @@ pub async fn ensure_demo(cluster: &ClusterFile) -> Result<()> {
         return Ok(());
     }
     let step = output::ProgressStep::begin("demo concert");
-    let now = Timestamp::from_datetime(OffsetDateTime::now_utc());
+    let now = now();
     let definition = ConcertDefinition {
         concert: None,
         title: "The Demonstration".to_owned(),
@@ -334,13 +336,21 @@ pub(crate) async fn save_concert(
     let (path, region) = (format!("/v1/concerts/{name}"), cluster.region(region)?);
     if cluster.arbiters.is_empty() {
         let _: Value = AdminClient::of(region)?.put(&path, definition).await?;
-    } else {
-        let _: CommandReply = ArbiterClient::of(cluster)?.put(&path, definition).await?;
-        let is_applied = |shown: &Concert| matches_definition(shown, definition);
-        let region = wait_until_applied(cluster, region, name, is_applied).await?;
-        return wait_until_stocked(region, name).await;
+        return fetch_concert(region, name).await;
     }
-    fetch_concert(region, name).await
+    let _: CommandReply = ArbiterClient::of(cluster)?.put(&path, definition).await?;
+    wait_until_saved(cluster, region, name, definition).await
+}
+
+/// Waits until the regions have a definition from the arbiters, and returns the concert.
+async fn wait_until_saved(
+    cluster: &ClusterFile,
+    region: &RegionAccess,
+    name: &ConcertName,
+    definition: &ConcertDefinition,
+) -> Result<Concert> {
+    let is_applied = |shown: &Concert| matches_definition(shown, definition);
+    wait_until_stocked(wait_until_applied(cluster, region, name, is_applied).await?, name).await
 }
 
 /// Waits until the region has tickets and returns the concert. Returns it without tickets after
@@ -459,7 +469,7 @@ fn definition_of(create: &CreateArgs) -> ConcertDefinition {
         starts_at: create.starts,
         sale_opens_at: create.opens,
         sale_closes_at: create.closes,
-        hold_ms: u64::try_from(create.hold.as_millis()).unwrap_or(u64::MAX),
+        hold_ms: create.hold_ms,
         max_per_order: create.max_per_order,
         max_per_person: create.max_per_person,
         max_per_identity: create.max_per_identity,
@@ -487,10 +497,15 @@ pub(crate) fn parse_tier(text: &str) -> Result<TierDefinition> {
     Ok(TierDefinition { tier: TierName::new(name)?, title: String::new(), price, total })
 }
 
+/// Parses a duration such as `10m` into milliseconds.
+fn parse_duration_ms(text: &str) -> Result<u64> {
+    Ok(u64::try_from(humantime::parse_duration(text)?.as_millis())?)
+}
+
 /// Parses `now` or an RFC 3339 time.
 pub(crate) fn parse_time(text: &str) -> Result<Timestamp> {
     if text == "now" {
-        return Ok(Timestamp::from_datetime(OffsetDateTime::now_utc()));
+        return Ok(now());
     }
     let parsed = OffsetDateTime::parse(text, &Rfc3339);
     parsed

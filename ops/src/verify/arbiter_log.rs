@@ -57,16 +57,23 @@ pub struct ReplayBase {
     pub concerts: BTreeMap<ConcertId, ConcertDefinition>,
     /// Concerts whose settlement has begun, so that operators cannot change them.
     pub settling: HashSet<ConcertId>,
+    /// Concerts that are cancelled, so that operators cannot reopen them.
+    pub cancelled: HashSet<ConcertId>,
     /// Ids of operators' requests that were carried out.
     pub handled_requests: HashSet<String>,
 }
 
 impl Default for ReplayBase {
     fn default() -> Self {
-        let (issuer, concerts, handled_requests) =
-            (Issuer::default(), BTreeMap::new(), HashSet::new());
-        let settling = HashSet::new();
-        Self { index: INITIAL_INDEX, founded: false, issuer, concerts, settling, handled_requests }
+        Self {
+            index: INITIAL_INDEX,
+            founded: false,
+            issuer: Issuer::default(),
+            concerts: BTreeMap::new(),
+            settling: HashSet::new(),
+            cancelled: HashSet::new(),
+            handled_requests: HashSet::new(),
+        }
     }
 }
 
@@ -87,7 +94,9 @@ impl ReplayBase {
         );
         let state = State::deserialize(page.state.get("state").unwrap_or(&Value::Null))?;
         let settling = state.concerts.values().filter(|order| order.settling_since.is_some());
+        let cancelled = state.concerts.values().filter(|order| order.cancelled_at.is_some());
         Ok(Self {
+            cancelled: cancelled.map(|order| order.concert).collect(),
             settling: settling.map(|order| order.concert).collect(),
             index: page.base_index,
             founded: state.founded,
@@ -154,6 +163,15 @@ pub enum LoggedOrder {
         /// Concert name.
         concert: ConcertId,
         /// New definition.
+        definition: Box<ConcertDefinition>,
+    },
+    /// Like `PutConcert`, unless somebody else has changed the definition.
+    ChangeConcert {
+        /// The concert.
+        concert: ConcertId,
+        /// The definition that the operator has read.
+        replaces: Box<ConcertDefinition>,
+        /// The new definition.
         definition: Box<ConcertDefinition>,
     },
     /// Ends the sale.
@@ -230,6 +248,11 @@ pub enum LoggedOrder {
         key: String,
         /// Name of the certificate.
         name: String,
+    },
+    /// Selects the keys that hash the buyers of new concerts; changes no quota.
+    SetHashKey {
+        /// Their number.
+        key: u8,
     },
     /// Removes an arbiter.
     ForgetMember {

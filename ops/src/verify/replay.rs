@@ -7,8 +7,8 @@ use quota_protocol::invariant::invariant_conservation;
 use quota_protocol::issuer::Pool;
 use quota_protocol::{CommandOutcome, ConcertId, Issuer, PoolId, QuotaCommand, RegionId, Tickets};
 use region_api::body::Checked as _;
-use region_api::wire::ConcertDefinition;
 use region_api::wire::settlement::{SettlementRequest, SettlementStage};
+use region_api::wire::{ConcertDefinition, ReopenRequest};
 use region_api::{ConcertName, Timestamp};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
@@ -35,13 +35,14 @@ pub struct LogReplay {
     pub written_off: BTreeMap<RegionId, WrittenOffRegion>,
     founded: bool,
     settling: HashSet<ConcertId>,
+    cancelled: HashSet<ConcertId>,
     handled_requests: HashSet<String>,
 }
 
 impl LogReplay {
     /// Starts at the base state of a log.
     pub fn from(base: &ReplayBase) -> Self {
-        let ReplayBase { index, founded, issuer, concerts, settling, handled_requests } =
+        let ReplayBase { index, founded, issuer, concerts, settling, cancelled, handled_requests } =
             base.clone();
         Self {
             issuer,
@@ -49,6 +50,7 @@ impl LogReplay {
             index,
             founded,
             settling,
+            cancelled,
             handled_requests,
             written_off: BTreeMap::new(),
         }
@@ -137,6 +139,8 @@ impl LogReplay {
                 }
             }
             LoggedOrder::PutConcert { concert, .. }
+            | LoggedOrder::ChangeConcert { concert, .. }
+            | LoggedOrder::ReopenConcert { concert, .. }
             | LoggedOrder::Move { pool: PoolId { concert, .. }, .. }
             | LoggedOrder::Quota(QuotaCommand::SetTotal { pool: PoolId { concert, .. }, .. })
                 if self.settling.contains(concert) => {}
@@ -144,6 +148,17 @@ impl LogReplay {
             LoggedOrder::Quota(command) => self.apply_command(command, at_ms),
             LoggedOrder::PutConcert { concert, definition } => {
                 self.put_concert(*concert, definition, at_ms)
+            }
+            LoggedOrder::ChangeConcert { concert, replaces, definition } => {
+                if self.concerts.get(concert) == Some(replaces) {
+                    self.put_concert(*concert, definition, at_ms);
+                }
+            }
+            LoggedOrder::ReopenConcert { concert, sale_closes_at } => {
+                self.reopen_concert(concert, *sale_closes_at, at_ms)
+            }
+            LoggedOrder::CancelConcert { concert } => {
+                self.cancelled.extend(self.concerts.contains_key(concert).then_some(*concert))
             }
             LoggedOrder::FreezeConcert { concert, frozen } => {
                 self.create_pools(*concert);
@@ -161,33 +176,39 @@ impl LogReplay {
                 from: TicketPlace::Pool,
                 to: TicketPlace::Region(region),
                 tickets,
-            } => {
-                let left = self.pool(pool).map_or(Tickets::ZERO, |existing| existing.unallocated);
-                let is_known = self.issuer.regions().contains_key(region);
-                if left >= *tickets && !tickets.is_zero() && is_known {
-                    let granted = self.issuer.slice(region, pool).granted + *tickets;
-                    let epoch = self.issuer.current_registration(region).epoch;
-                    self.apply(&QuotaCommand::GrantUpTo {
-                        region: *region,
-                        epoch,
-                        pool: *pool,
-                        granted,
-                    });
-                }
-            }
+            } => self.move_from_pool(pool, *region, *tickets),
             // A move from a region only requests a return; the return and its grant are separate
             // entries.
             LoggedOrder::Move { .. }
             | LoggedOrder::CloseConcert { .. }
-            | LoggedOrder::ReopenConcert { .. }
-            | LoggedOrder::CancelConcert { .. }
             | LoggedOrder::SetNotice { .. }
             | LoggedOrder::PauseConcert { .. }
             | LoggedOrder::Rebalance { .. }
             | LoggedOrder::Transfer { .. }
             | LoggedOrder::PutMember { .. }
             | LoggedOrder::RevokeKey { .. }
+            | LoggedOrder::SetHashKey { .. }
             | LoggedOrder::ForgetMember { .. } => {}
+        }
+    }
+
+    fn move_from_pool(&mut self, pool: &PoolId, region: RegionId, tickets: Tickets) {
+        let left = self.pool(pool).map_or(Tickets::ZERO, |existing| existing.unallocated);
+        if left >= tickets && !tickets.is_zero() && self.issuer.regions().contains_key(&region) {
+            let granted = self.issuer.slice(&region, pool).granted + tickets;
+            let epoch = self.issuer.current_registration(&region).epoch;
+            self.apply(&QuotaCommand::GrantUpTo { region, epoch, pool: *pool, granted });
+        }
+    }
+
+    /// A new closing time becomes part of the definition, which a later change has to match.
+    fn reopen_concert(&mut self, concert: &ConcertId, closes_at: Option<Timestamp>, at_ms: u64) {
+        let Some(definition) = self.concerts.get_mut(concert) else { return };
+        let (opens_at, now) = (definition.sale_opens_at, Timestamp::from_ms(at_ms));
+        if !self.cancelled.contains(concert)
+            && ReopenRequest::check_closing_time(closes_at, opens_at, now).is_ok()
+        {
+            definition.sale_closes_at = closes_at.or(definition.sale_closes_at);
         }
     }
 
@@ -257,7 +278,8 @@ impl LogReplay {
         for command in commands {
             self.issuer.apply(&command);
         }
-        self.concerts.insert(concert, definition.clone());
+        let named = ConcertDefinition { concert: Some(name), ..definition.clone() };
+        self.concerts.insert(concert, named);
     }
 }
 

@@ -1,8 +1,10 @@
 //! The concerts of all regions: `GET /v1/concerts`.
 
 use quota_protocol::{ConcertId, PoolId, Tickets};
+use region_api::keys::{FIRST_KEY, KeyId};
 use region_api::{
-    Timestamp,
+    InvalidField, Timestamp,
+    body::Checked,
     wire::{ConcertDefinition, settlement::SettlementStage},
 };
 use serde::{Deserialize, Serialize};
@@ -20,6 +22,9 @@ pub struct ConcertOrder {
     pub version: u64,
     /// The latest definition. `tiers[].total` is the total over all regions.
     pub definition: ConcertDefinition,
+    /// Number of the keys that hash its buyers. Never changes.
+    #[serde(default = "first_key", skip_serializing_if = "is_first_key")]
+    pub hash_key: KeyId,
     /// When an operator ended its sale, on the proposer's clock.
     pub closed_at: Option<Timestamp>,
     /// When its settlement began. From then on it cannot be reopened, and the regions return
@@ -35,6 +40,9 @@ pub struct ConcertOrder {
     /// SHA-256 of its archive, in hexadecimal.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub archive_sha256: Option<String>,
+    /// Its tickets at the time of the archiving, which removes the pools.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub archived_tickets: Option<ArchivedTickets>,
     /// The operator who made the latest change, for the regions' audit logs.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub changed_by: Option<String>,
@@ -56,6 +64,25 @@ pub struct ConcertOrder {
     pub notice: Option<String>,
 }
 
+fn first_key() -> KeyId {
+    FIRST_KEY
+}
+
+fn is_first_key(key: &KeyId) -> bool {
+    *key == FIRST_KEY
+}
+
+/// The result of an archived concert's sale, over all tiers and regions.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ArchivedTickets {
+    /// All tickets.
+    pub total: u64,
+    /// Sold and not refunded.
+    pub sold: u64,
+    /// Sold and then refunded.
+    pub refunded: u64,
+}
+
 impl ConcertOrder {
     /// A concert that was just defined.
     pub fn new(concert: ConcertId, definition: ConcertDefinition) -> Self {
@@ -63,6 +90,7 @@ impl ConcertOrder {
             concert,
             version: 0,
             definition,
+            hash_key: FIRST_KEY,
             closed_at: None,
             paused: false,
             resumed_at: None,
@@ -73,6 +101,7 @@ impl ConcertOrder {
             settled_at: None,
             archived_at: None,
             archive_sha256: None,
+            archived_tickets: None,
             changed_by: None,
         }
     }
@@ -101,6 +130,22 @@ impl ConcertOrder {
     /// Whether the sale is over: at its time, or because an operator ended it.
     pub fn has_ended(&self, now: Timestamp) -> bool {
         self.closed_at.is_some() || self.definition.sale_ends_at().is_some_and(|at| at <= now)
+    }
+}
+
+/// Body of `POST /v1/concerts/{concert}/change`.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct ChangeConcertRequest {
+    /// The definition that the operator has read. The command is refused if it has changed since.
+    pub from: ConcertDefinition,
+    /// The new definition.
+    pub to: ConcertDefinition,
+}
+
+impl Checked for ChangeConcertRequest {
+    fn check(&self) -> Result<(), InvalidField> {
+        self.to.check()
     }
 }
 

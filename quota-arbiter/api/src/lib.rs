@@ -25,7 +25,9 @@ pub use audit::{CommittedLogItem, CommittedLogPage, LogBaseState};
 pub use changes::{ChangeCursor, ChangeLog, ChangeSpan, SpanOrder};
 pub use cluster::{AddMemberRequest, ClusterMember, ClusterView, MemberRole, TransferRequest};
 pub use concert_import::{ImportRequest, ImportSummary, RefusedDefinition};
-pub use concerts::{ConcertOrder, ConcertPhase, ConcertQuery, ReplicatedConcerts};
+pub use concerts::{
+    ChangeConcertRequest, ConcertOrder, ConcertPhase, ConcertQuery, ReplicatedConcerts,
+};
 pub use meta::{CommandReply, ReplyMeta};
 pub use overview::SalesOverview;
 pub use quota::{

@@ -57,6 +57,10 @@ pub struct WriteOffRequest {
     /// Its sales in all its databases, counted after the fencing, for every tier that it was
     /// granted tickets of.
     pub sales: Vec<CountedSales>,
+    /// All tickets that it ever sold, of all concerts, counted independently of `sales`. Required
+    /// while restored arbiters wait for the region: they cannot tell which tiers `sales` must name.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub sold_in_total: Option<Tickets>,
     /// A UUID chosen by the client. Repetitions with the same UUID have no effect.
     pub request_id: String,
 }
@@ -74,6 +78,14 @@ impl Checked for WriteOffRequest {
                 "fenced",
                 format!("must be at most {TEXT_MAX_CHARS} characters"),
             ));
+        }
+        let listed: u128 = self.sales.iter().map(|counted| u128::from(counted.sold.get())).sum();
+        if let Some(total) = self.sold_in_total.filter(|total| u128::from(total.get()) != listed) {
+            let problem = format!(
+                "is {total}, but the listed sales add up to {listed}; list every tier of which the \
+                 region sold tickets, also if the arbiters show its concert as only announced"
+            );
+            return Err(InvalidField::new("sold_in_total", problem));
         }
         Ok(())
     }

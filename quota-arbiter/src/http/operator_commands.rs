@@ -1,17 +1,20 @@
 //! The routes for operators' commands about concerts, tickets and regions.
 
-use arbiter_api::{MoveRequest, SetTotalRequest, WriteOffRequest, limits::REGION_BODY_MAX_BYTES};
+use arbiter_api::{
+    ChangeConcertRequest, MoveRequest, SetTotalRequest, WriteOffRequest,
+    limits::{OPERATOR_BODY_MAX_BYTES, REGION_BODY_MAX_BYTES},
+};
 use quota_protocol::{ConcertId, QuotaCommand, RegionId};
 use region_api::{
-    ConcertName,
+    Code, ConcertName,
     wire::{ConcertDefinition, NoticeRequest, ReopenRequest},
 };
 
 use super::{
-    Refusal,
+    ApiContext, Refusal,
     command_request::{CommandRequest, CommandResponse},
 };
-use crate::{log_entry::OperatorCommand, state::POOL};
+use crate::{log_entry::OperatorCommand, node::ReadConsistency, state::POOL};
 
 /// `PUT /v1/concerts/{concert}`
 pub(super) async fn put_concert(mut request: CommandRequest) -> CommandResponse {
@@ -22,6 +25,21 @@ pub(super) async fn put_concert(mut request: CommandRequest) -> CommandResponse 
     let concert = ConcertId::new(name.as_str()).map_err(|error| invalid(&error))?;
     let definition = Box::new(ConcertDefinition { concert: Some(name), ..definition });
     request.execute(OperatorCommand::PutConcert { concert, definition }).await
+}
+
+/// `POST /v1/hash-keys/{key}/activate`
+pub(super) async fn activate_hash_key(request: CommandRequest) -> CommandResponse {
+    let key: std::num::NonZeroU8 = request.path.get(0, "key")?;
+    request.execute(OperatorCommand::SetHashKey { key: key.get() }).await
+}
+
+/// `POST /v1/concerts/{concert}/change`
+pub(super) async fn change_concert(mut request: CommandRequest) -> CommandResponse {
+    let concert = request.path.get(0, "concert")?;
+    let ChangeConcertRequest { from, to } =
+        request.body_of_size(2 * OPERATOR_BODY_MAX_BYTES).await?;
+    let (replaces, definition) = (Box::new(from), Box::new(to));
+    request.execute(OperatorCommand::ChangeConcert { concert, replaces, definition }).await
 }
 
 /// `POST /v1/concerts/{concert}/close`
@@ -123,8 +141,32 @@ pub(super) async fn resume_region(request: CommandRequest) -> CommandResponse {
 /// `POST /v1/regions/{region}/write-off`
 pub(super) async fn write_off_region(mut request: CommandRequest) -> CommandResponse {
     let region = request.path.get(0, "region")?;
-    let WriteOffRequest { fenced, sales, request_id } =
-        request.body_of_size(REGION_BODY_MAX_BYTES).await?;
-    let command = OperatorCommand::Quota(QuotaCommand::WriteOff { region, fenced, sales });
+    let body: WriteOffRequest = request.body_of_size(REGION_BODY_MAX_BYTES).await?;
+    let request_id = body.request_id.clone();
+    let command = write_off_command(&request.context, region, body).await?;
     request.execute_once(&request_id, command).await
+}
+
+/// The command for a checked request. Restored arbiters do not know which concerts were on sale
+/// after their backup, so only the total shows that no sales are left out.
+///
+/// The answer holds until the command is applied: a recovery begins only when arbiters start.
+pub(super) async fn write_off_command(
+    context: &ApiContext,
+    region: RegionId,
+    request: WriteOffRequest,
+) -> Result<OperatorCommand, Refusal> {
+    let is_awaited = context.node.read(ReadConsistency::Linearizable, move |view| {
+        view.state().issuer().recovering().is_some_and(|awaited| awaited.contains(&region))
+    });
+    let WriteOffRequest { fenced, sales, sold_in_total, .. } = request;
+    if is_awaited.await? && sold_in_total.is_none() {
+        let detail = format!(
+            "sold_in_total: the arbiters were restored and do not know which concerts {region} has \
+             sold. Count its sold tickets of all concerts (count-sales.sql does), and add \
+             --sold-in-total to `cargo ops region write-off`"
+        );
+        return Err(Refusal::new(Code::Conflict, detail));
+    }
+    Ok(OperatorCommand::Quota(QuotaCommand::WriteOff { region, fenced, sales }))
 }

@@ -58,6 +58,8 @@ pub fn router(context: Arc<ApiContext>, port: ApiPort) -> Router {
             .route("/raft", post(raft::receive_messages));
     }
     let authenticate = middleware::from_fn_with_state(context.clone(), auth::authenticate);
+    let for_metrics =
+        middleware::from_fn_with_state(context.clone(), auth::authenticate_for_metrics);
     let redirect = middleware::from_fn_with_state((context.clone(), port), redirect_to_leader);
     // The console has sessions instead of tokens.
     let console = match port {
@@ -69,6 +71,7 @@ pub fn router(context: Arc<ApiContext>, port: ApiPort) -> Router {
         .method_not_allowed_fallback(unknown_method)
         .layer(authenticate)
         .merge(console)
+        .route("/metrics", get(metrics).fallback(unknown_method).layer(for_metrics))
         .route("/healthz", get(healthz))
         .route("/readyz", get(readyz))
         .layer(redirect)
@@ -79,6 +82,7 @@ fn command_routes() -> Router<Arc<ApiContext>> {
     Router::new()
         .route("/v1/concerts", post(concerts::import))
         .route("/v1/concerts/{concert}", put(operator_commands::put_concert))
+        .route("/v1/concerts/{concert}/change", post(operator_commands::change_concert))
         .route("/v1/concerts/{concert}/close", post(operator_commands::close_concert))
         .route("/v1/concerts/{concert}/reopen", post(operator_commands::reopen_concert))
         .route("/v1/concerts/{concert}/cancel", post(operator_commands::cancel_concert))
@@ -94,6 +98,7 @@ fn command_routes() -> Router<Arc<ApiContext>> {
         .route("/v1/regions/{region}/drain", post(operator_commands::drain_region))
         .route("/v1/regions/{region}/resume", post(operator_commands::resume_region))
         .route("/v1/regions/{region}/write-off", post(operator_commands::write_off_region))
+        .route("/v1/hash-keys/{key}/activate", post(operator_commands::activate_hash_key))
         .route("/v1/revoked-keys/{fingerprint}", put(revoked_keys::revoke))
         .route("/v1/concerts/{concert}/archive", post(settlement::archive))
         .route("/v1/settlement", post(settlement::advance))
@@ -102,7 +107,6 @@ fn command_routes() -> Router<Arc<ApiContext>> {
         .route("/v1/cluster/members/{id}", delete(members::remove_member))
         .route("/v1/cluster/transfer", post(members::transfer_leadership))
         .route("/v1/checks", post(console::receive_check))
-        .route("/metrics", get(metrics))
         .route_layer(middleware::from_fn(auth::require_operator))
 }
 

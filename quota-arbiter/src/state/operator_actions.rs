@@ -33,7 +33,8 @@ impl OperatorActions {
             }
             // Large, and kept with the concert.
             if let Value::Object(arguments) = arguments {
-                arguments.retain(|name, _| !matches!(name.as_str(), "definition" | "archives"));
+                let large = ["definition", "replaces", "archives"];
+                arguments.retain(|name, _| !large.contains(&name.as_str()));
             }
         }
         self.0.push_back(OperatorAction {

@@ -8,7 +8,10 @@ use quota_protocol::{
     limits::REPORTED_TICKETS_MAX,
 };
 use region_api::{
-    Code, ConcertName, InvalidField, Timestamp, body::Checked as _, wire::ConcertDefinition,
+    Code, ConcertName, InvalidField, Timestamp,
+    body::Checked as _,
+    keys::{FIRST_KEY, KeyId},
+    wire::ConcertDefinition,
 };
 use thiserror::Error;
 
@@ -149,17 +152,16 @@ impl ReplicatedState {
             {
                 Err(OperatorCommandRefused::SalesTooLarge)
             }
-            OperatorCommand::Quota(command) => {
-                if matches!(command, QuotaCommand::WriteOff { .. }) {
-                    self.create_needed_pools(now);
-                }
+            OperatorCommand::Quota(command @ QuotaCommand::WriteOff { region, .. }) => {
+                self.create_needed_pools(now);
                 let outcome = self.apply_quota_command(command, changes);
-                if let (QuotaCommand::WriteOff { region, .. }, CommandOutcome::WrittenOff(_)) =
-                    (command, &outcome)
-                {
+                if matches!(outcome, CommandOutcome::WrittenOff(_)) {
                     self.written_off_at.insert(*region, now);
                 }
                 Ok(CommandEffect::Quota(outcome))
+            }
+            OperatorCommand::Quota(command) => {
+                Ok(CommandEffect::Quota(self.apply_quota_command(command, changes)))
             }
             OperatorCommand::ImportConcerts { definitions } => {
                 self.import_concerts(definitions, now, changes)
@@ -167,6 +169,9 @@ impl ReplicatedState {
             OperatorCommand::PutConcert { concert, definition } => {
                 self.put_concert(concert, definition, now, changes)
             }
+            OperatorCommand::ChangeConcert { concert, replaces, definition } => self
+                .check_unchanged(concert, replaces)
+                .and_then(|()| self.put_concert(concert, definition, now, changes)),
             OperatorCommand::CloseConcert { concert } => self.close_concert(concert, now, changes),
             OperatorCommand::ReopenConcert { concert, sale_closes_at } => {
                 self.reopen_concert(concert, *sale_closes_at, now, changes)
@@ -198,12 +203,28 @@ impl ReplicatedState {
             }
             OperatorCommand::PutMember { id, address } => self.put_member(*id, address),
             OperatorCommand::RevokeKey { key, name } => Ok(self.revoke_key(*key, name, now)),
+            OperatorCommand::SetHashKey { key } => Ok(self.set_hash_key(*key)),
             OperatorCommand::Transfer { .. } => {
                 Ok(CommandEffect::changed("leadership is to be handed over"))
             }
             OperatorCommand::ForgetMember { id } => Ok(self.forget_member(*id)),
         };
         result.unwrap_or_else(CommandEffect::Refused)
+    }
+
+    fn check_unchanged(
+        &self,
+        concert: &ConcertId,
+        read: &ConcertDefinition,
+    ) -> Result<(), OperatorCommandRefused> {
+        let known = self.concerts.get(concert);
+        if known.ok_or(OperatorCommandRefused::NoSuchConcert(*concert))?.definition == *read {
+            return Ok(());
+        }
+        Err(OperatorCommandRefused::Conflict(format!(
+            "somebody else has changed {concert} meanwhile, so nothing was saved; look at it and \
+             repeat your change"
+        )))
     }
 
     fn put_concert(
@@ -237,10 +258,22 @@ impl ReplicatedState {
                 }
                 order.definition = definition;
             }
-            None => drop(self.concerts.insert(*concert, ConcertOrder::new(*concert, definition))),
+            None => {
+                let hash_key = self.hash_key.unwrap_or(FIRST_KEY);
+                let order = ConcertOrder { hash_key, ..ConcertOrder::new(*concert, definition) };
+                self.concerts.insert(*concert, order);
+            }
         }
         self.note_concert_change(concert, changes);
         Ok(CommandEffect::changed(message))
+    }
+
+    fn set_hash_key(&mut self, key: KeyId) -> CommandEffect {
+        let message = format!("new concerts hash their buyers with key {key}");
+        match self.hash_key.replace(key).unwrap_or(FIRST_KEY) == key {
+            true => CommandEffect::Unchanged(message),
+            false => CommandEffect::Changed(message),
+        }
     }
 
     fn close_concert(

@@ -7,8 +7,8 @@
 //! Pools stay until the archiving: a lost dispute still changes counters after the settlement, and
 //! the audit before the archiving compares them with the pools.
 
-use arbiter_api::ConcertOrder;
-use quota_protocol::{ConcertId, QuotaCommand};
+use arbiter_api::{ConcertOrder, concerts::ArchivedTickets};
+use quota_protocol::{ConcertId, Issuer, QuotaCommand};
 use region_api::{
     ConcertName, Timestamp,
     wire::settlement::{SettlementRequest, SettlementStage, SettlementStatus},
@@ -48,6 +48,7 @@ impl ReplicatedState {
     ) -> Result<(), OperatorCommandRefused> {
         let concert = match command {
             OperatorCommand::PutConcert { concert, .. }
+            | OperatorCommand::ChangeConcert { concert, .. }
             | OperatorCommand::SetNotice { concert, .. }
             | OperatorCommand::Rebalance { concert } => concert,
             OperatorCommand::Move { pool, .. }
@@ -83,6 +84,7 @@ impl ReplicatedState {
                 order.settled_at.get_or_insert(now);
             }
             if request.stage == SettlementStage::Archived {
+                order.archived_tickets = Some(count_tickets(&self.issuer, order));
                 archive(order, request.archives.get(name), now);
                 self.remove_pools(&concert, changes);
             }
@@ -96,7 +98,21 @@ impl ReplicatedState {
     }
 }
 
-/// Leaves the name, the title, the times and the archive's digest.
+fn count_tickets(issuer: &Issuer, order: &ConcertOrder) -> ArchivedTickets {
+    let mut tickets = ArchivedTickets::default();
+    for (id, defined) in order.totals() {
+        // A concert that never went on sale has no pools.
+        let pool = issuer.pools().get(&id);
+        tickets.total += pool.map_or(defined, |pool| pool.total).get();
+        for slice in pool.iter().flat_map(|pool| pool.slices.values()) {
+            tickets.sold += slice.floor.sold_net().get();
+            tickets.refunded += slice.floor.refunded.get();
+        }
+    }
+    tickets
+}
+
+/// Leaves the name, the title, the times, the sums of tickets and the archive's digest.
 fn archive(order: &mut ConcertOrder, sha256: Option<&String>, now: Timestamp) {
     order.archived_at = Some(now);
     order.archive_sha256 = sha256.cloned();

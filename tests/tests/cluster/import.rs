@@ -2,6 +2,7 @@
 
 use crate::support::{hold, run_ops, run_ops_json, run_ops_text, start_cluster, verify_books};
 use arbiter_api::limits::IMPORT_CONCERTS_MAX;
+use arbiter_api::{ChangeConcertRequest, CommandReply, ConcertOrder};
 use harness::{TestCluster, TestClusterSpec};
 use serde_json::{Value, json};
 use std::fmt::Write as _;
@@ -47,6 +48,21 @@ async fn a_new_price_applies_to_new_holds(test_cluster: &TestCluster) {
     assert_eq!(test_cluster.quota("c0007").await.unwrap().tiers[0].total.get(), 120);
 }
 
+/// `verify` has to replay both: the refused total, and the one after a reopening.
+async fn a_change_does_not_overwrite_another_one(test_cluster: &TestCluster) {
+    let (arbiters, path) = (test_cluster.operator().unwrap(), "/v1/concerts/c0007");
+    let from = arbiters.get::<ConcertOrder>(path).await.unwrap().definition;
+    let reopen = ["concert", "reopen", "c0007", "--closes", "2099-01-01T00:00:00Z"];
+    run_ops_json(test_cluster, &reopen).await;
+    run_ops_json(test_cluster, &["concert", "change", "c0007", "--tier", "A=130@1500EUR"]).await;
+    let mut late = ChangeConcertRequest { to: from.clone(), from };
+    late.to.tiers[0].total = 500;
+    let refused = arbiters.post::<CommandReply>(&format!("{path}/change"), &late).await;
+    let said = refused.unwrap_err().to_string();
+    assert!(said.contains("409") && said.contains("somebody else has changed c0007"), "{said}");
+    assert_eq!(test_cluster.quota("c0007").await.unwrap().tiers[0].total.get(), 130);
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_file_is_imported_as_a_whole_or_not_at_all() {
     let spec = TestClusterSpec { regions: vec!["east", "west"], ..TestClusterSpec::default() };
@@ -64,6 +80,7 @@ async fn a_file_is_imported_as_a_whole_or_not_at_all() {
     assert_eq!(run_ops_json(test_cluster, &import).await["unchanged"], CONCERTS);
     concerts_are_found(test_cluster).await;
     a_new_price_applies_to_new_holds(test_cluster).await;
+    a_change_does_not_overwrite_another_one(test_cluster).await;
 
     let unconfirmed = run_ops(test_cluster, &import).await;
     let message = String::from_utf8_lossy(&unconfirmed.stderr);

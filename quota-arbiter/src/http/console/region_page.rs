@@ -4,9 +4,9 @@
 //!
 //! Buttons run the same code as the API, so the audit records the operator's name.
 
-use std::{collections::BTreeSet, sync::Arc};
+use std::sync::Arc;
 
-use arbiter_api::{CommandReply, WriteOffRequest, concerts::needs_pools};
+use arbiter_api::{CommandReply, WriteOffRequest};
 use axum::{extract::State, response::Response};
 use common_api::Checked as _;
 use http::StatusCode;
@@ -17,7 +17,7 @@ use region_api::Code;
 
 use super::{
     charts::SalesChart,
-    layout::{MessagePage, duration_text, grouped, page},
+    layout::{MessagePage, clock_text, duration_text, grouped, page},
     sessions::{ConsoleForm, ConsoleOperator},
 };
 use crate::{
@@ -25,6 +25,7 @@ use crate::{
         ApiContext, Refusal,
         body::PathSegments,
         command_request::{execute, new_id, parse_id},
+        operator_commands::write_off_command,
         views::unsold,
     },
     log_entry::OperatorCommand,
@@ -36,14 +37,17 @@ const SOLD_FIELD: &str = "sold ";
 /// The same for refunded tickets.
 const REFUNDED_FIELD: &str = "refunded ";
 
-/// Pools in the form of a write-off. Nobody types more, and the form would be too large to send.
-const FORM_POOLS_MAX: usize = 200;
+/// Pools in the form of a write-off. Nobody types more, and 150 make a page of 100 kB.
+const FORM_POOLS_MAX: usize = 100;
 
 #[derive(askama::Template)]
 #[template(path = "region.html")]
 struct RegionPage {
     region: RegionId,
+    /// Continues a sentence that begins with the region's name.
     state: &'static str,
+    /// When the page was made. It does not update itself.
+    clock: String,
     last_report: String,
     unsold: String,
     chart: Option<SalesChart>,
@@ -51,6 +55,8 @@ struct RegionPage {
     is_written_off: bool,
     /// Whether it reports. A region that is running must not be written off.
     is_running: bool,
+    /// Whether restored arbiters wait for it. They cannot list the pools for a form.
+    is_awaited: bool,
     /// Pools whose sales an operator has to count for a write-off.
     pools: Vec<PoolFields>,
     request_id: String,
@@ -70,19 +76,10 @@ impl RegionPage {
         let record = issuer.regions().get(&region)?;
         let is_awaited = issuer.recovering().is_some_and(|awaited| awaited.contains(&region));
         let (mut unsold_tickets, mut pools) = (Tickets::ZERO, Vec::new());
-        let mut ids: BTreeSet<PoolId> = issuer.pools().keys().copied().collect();
-        if is_awaited {
-            // Sales that have opened since the backup was made.
-            let (now, orders) = (view.meta().as_of, view.state().concerts().values());
-            let needed = orders.filter(|order| needs_pools(&order.definition, now));
-            let needed = needed.filter(|order| !issuer.is_removed(&order.concert));
-            ids.extend(needed.flat_map(|order| order.totals()).map(|(id, _)| id));
-        }
-        for id in &ids {
+        for id in issuer.pools().keys() {
             let slice = issuer.slice(&region, id);
             unsold_tickets += unsold(&slice);
-            // While the arbiters do not know what they granted, the sales of every pool count.
-            if is_awaited || !slice.granted.is_zero() {
+            if !slice.granted.is_zero() {
                 let (sold, refunded) = (slice.floor.sold, slice.floor.refunded);
                 pools.push(PoolFields { pool: *id, sold, refunded });
             }
@@ -92,10 +89,12 @@ impl RegionPage {
         Some(Self {
             region,
             state: match record.state {
-                RegionState::Active => "It receives tickets.",
-                RegionState::Draining => "It is being drained: it takes no new buyers.",
-                RegionState::WrittenOff => "It was written off.",
+                RegionState::WrittenOff => "was written off",
+                _ if view.is_silent(&region) => "does not report",
+                RegionState::Active => "reports and receives tickets",
+                RegionState::Draining => "is being drained and takes no new buyers",
             },
+            clock: clock_text(view.meta().as_of),
             last_report: match received_ms {
                 Some(at) => {
                     let age_ms = view.now_ms().saturating_sub(at);
@@ -108,6 +107,7 @@ impl RegionPage {
             is_draining: record.state == RegionState::Draining,
             is_written_off: record.state == RegionState::WrittenOff,
             is_running: !view.is_silent(&region),
+            is_awaited,
             pools,
             request_id: uuid::Uuid::new_v4().to_string(),
         })
@@ -162,10 +162,11 @@ pub(super) async fn write_off_region(
         Ok(request) => request,
         Err(refusal) => return Ok(result_page(Err(refusal))),
     };
-    let WriteOffRequest { fenced, sales, request_id } = request;
-    let id = parse_id("request_id", &request_id)?;
-    let command = OperatorCommand::Quota(QuotaCommand::WriteOff { region, fenced, sales });
-    Ok(result_page(execute(&context, operator, id, command).await))
+    let id = parse_id("request_id", &request.request_id)?;
+    Ok(result_page(match write_off_command(&context, region, request).await {
+        Ok(command) => execute(&context, operator, id, command).await,
+        Err(refusal) => Err(refusal),
+    }))
 }
 
 /// Reads the form of a write-off.
@@ -184,7 +185,7 @@ fn write_off_request(region: &RegionId, form: &ConsoleForm) -> Result<WriteOffRe
     }
     let fenced = form.text("fenced").to_owned();
     let request_id = form.text("request_id").to_owned();
-    let request = WriteOffRequest { fenced, sales, request_id };
+    let request = WriteOffRequest { fenced, sales, sold_in_total: None, request_id };
     request.check().map_err(|error| Refusal::invalid(&error.field, error.message))?;
     Ok(request)
 }
