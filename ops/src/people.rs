@@ -180,6 +180,13 @@ fn search_archives(
                     "tickets": Vec::from_iter(tickets), "payments": Vec::from_iter(payments),
                 }));
             }
+            let copies = books.written_off_tickets.iter();
+            let mut copies: Vec<_> = copies.filter(|row| hashes.contains(&row.user_hash)).collect();
+            copies.sort_by_key(|row| (&row.region, row.entry, row.number));
+            for tickets in copies.chunk_by(|a, b| (&a.region, a.entry) == (&b.region, b.entry)) {
+                let region = &tickets[0].region;
+                orders.push(json!({ "concert": concert, "region": region, "tickets": tickets }));
+            }
         }
     }
     Ok(orders)

@@ -125,6 +125,7 @@ fn books(region: &str, row: [i64; 6], sold_to: &str) -> ConcertBooks {
         payments: Vec::new(),
         refunds: Vec::new(),
         tickets: Vec::new(),
+        written_off_tickets: Vec::new(),
         queue_demand: None,
     }
 }

@@ -3,8 +3,9 @@
 use crate::output::{self, TextTable};
 use crate::verify::AuditEvidence;
 use crate::verify::concert_books::ConcertBooks;
-use harness::sandbox::ProviderPayment;
+use crate::verify::provider::ProviderPayment;
 use region_api::ConcertName;
+use region_api::wire::TicketStatus;
 use region_api::wire::ledger::PaymentStatus;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, HashMap};
@@ -18,7 +19,7 @@ pub struct ConcertRecords {
     pub provider: Option<Vec<ProviderPayment>>,
 }
 
-/// Totals over all regions.
+/// Totals over all regions. Those that were written off count with their copied tickets.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ConcertAccount {
     /// Tickets ever sold.
@@ -38,8 +39,8 @@ pub struct MoneyAccount {
     pub refunded: i64,
     /// The rest.
     pub kept: i64,
-    /// What the provider has kept. Lower during a dispute, and higher by the sales of a region that
-    /// was written off. `None` if it could not be asked.
+    /// What the provider has kept. Lower during a dispute, and higher by payments to a
+    /// written-off region without a copied ticket, until they are refunded. `None` if it could not be asked.
     pub at_provider: Option<i64>,
 }
 
@@ -79,14 +80,27 @@ impl ConcertRecords {
             sum.refunded += refunded;
             sum.kept += payment.amount - refunded;
         }
+        let copies = self.books.iter().flat_map(|books| &books.written_off_tickets);
+        for ticket in copies.clone().filter(|ticket| ticket.intent.is_some()) {
+            let sum = money.entry(ticket.currency.clone()).or_default();
+            sum.received += ticket.price();
+            match ticket.status {
+                TicketStatus::Void => sum.refunded += ticket.price(),
+                _ => sum.kept += ticket.price(),
+            }
+        }
+        let void_copies = copies.clone().filter(|ticket| ticket.status == TicketStatus::Void);
         for payment in self.provider.iter().flatten() {
             let sum = money.entry(payment.currency.to_uppercase()).or_default();
             *sum.at_provider.get_or_insert(0) += payment.kept;
         }
         let counters = self.books.iter().flat_map(|books| &books.state.quota);
+        // A region that started again has its earlier sales as `seeded`. The copies count instead.
+        let sold: i64 = counters.clone().map(|row| row.columns.sold - row.seeded).sum();
+        let refunded: i64 = counters.map(|row| row.columns.refunded).sum();
         ConcertAccount {
-            tickets_sold: counters.clone().map(|row| row.columns.sold).sum(),
-            tickets_refunded: counters.map(|row| row.columns.refunded).sum(),
+            tickets_sold: sold + copies.count() as i64,
+            tickets_refunded: refunded + void_copies.count() as i64,
             money,
         }
     }

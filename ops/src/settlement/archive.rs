@@ -7,9 +7,10 @@
 use super::account::ConcertRecords;
 use super::concert_archive::{ConcertArchive, FORMAT_VERSION};
 use super::stages::{
-    SettlementCluster, SettlementSelection, confirmation_word, list, names_before, now,
+    SettlementCluster, SettlementSelection, confirmation_word, list, names_before,
 };
 use crate::cli::CommandContext;
+use crate::clock::now;
 use crate::confirmation::Confirmation;
 use crate::output::{self, ProgressStep};
 use crate::verify::{AuditVerdict, books_are_unchanged};
@@ -90,8 +91,8 @@ fn consequences(all: &[SettlementStatus]) -> String {
     let new = all.iter().filter(|status| status.stage < SettlementStage::Archived);
     let mut text = format!(
         "All regions delete the orders and tickets of {} concerts for good. Doors no longer admit \
-         these tickets, and buyers no longer see them. Orders of regions that were written off \
-         are not in the archives; only their payment ids stay findable.",
+         these tickets, and buyers no longer see them. Of regions that were written off, the \
+         archives have the tickets that their backup regions had copied.",
         new.clone().count()
     );
     let undated = new.filter(|status| status.starts_at.is_none() && !status.cancelled);

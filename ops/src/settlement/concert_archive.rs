@@ -3,6 +3,7 @@
 use super::account::{ConcertAccount, ConcertRecords, account_table};
 use crate::cli::{CommandContext, CommandFailure};
 use crate::output;
+use crate::verify::concert_books::ConcertBooks;
 use crate::verify::problems::{AuditProblem, ProblemList};
 use crate::verify::proof::LostRegions;
 use crate::verify::{self, buyer_limits, payments};
@@ -51,6 +52,7 @@ impl ConcertRecords {
                     || paid.contains(&row.entry)
             });
             customers.extend(orders.map(|row| row.user_hash));
+            customers.extend(books.written_off_tickets.iter().map(|ticket| ticket.user_hash));
         }
         customers
     }
@@ -67,7 +69,9 @@ impl ConcertRecords {
             let decided = decided.map(|row| (&mut row.user_hash, &mut row.identity_hash));
             let waiting = books.waitlist.iter_mut();
             let waiting = waiting.map(|row| (&mut row.user_hash, &mut row.identity_hash));
-            for (user, identity) in decided.chain(waiting) {
+            let copied = books.written_off_tickets.iter_mut();
+            let copied = copied.map(|row| (&mut row.user_hash, &mut row.identity_hash));
+            for (user, identity) in decided.chain(waiting).chain(copied) {
                 replace(user);
                 identity.iter_mut().for_each(replace);
             }
@@ -94,10 +98,9 @@ impl ConcertArchive {
         books.iter().for_each(|books| verify::audit_books(books, &mut problems));
         buyer_limits::invariant_buyer_limits(books, &mut problems);
         if let Some(provider) = &self.records.provider {
-            // The others are sales of regions that were written off, see `not_proven`.
-            let in_books = books.iter().flat_map(|books| &books.payments);
-            let in_books: HashSet<&String> = in_books.map(|payment| &payment.intent).collect();
-            let known = provider.iter().filter(|payment| in_books.contains(&payment.intent));
+            // The others went to regions that were written off, see `not_proven`.
+            let in_books: HashSet<&str> = books.iter().flat_map(ConcertBooks::intents).collect();
+            let known = provider.iter().filter(|payment| in_books.contains(&*payment.intent));
             let known: Vec<_> = known.cloned().collect();
             payments::invariant_provider(books, &known, &mut LostRegions::default(), &mut problems);
         }

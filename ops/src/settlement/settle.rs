@@ -2,9 +2,10 @@
 
 use super::account::{ConcertRecords, account_table};
 use super::stages::{
-    SettlementCluster, SettlementSelection, confirmation_word, list, names_before, now,
+    SettlementCluster, SettlementSelection, confirmation_word, list, names_before,
 };
 use crate::cli::CommandContext;
+use crate::clock::now;
 use crate::confirmation::Confirmation;
 use crate::output::{self, ProgressStep};
 use anyhow::{Result, bail};

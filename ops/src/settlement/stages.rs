@@ -1,6 +1,7 @@
 //! Reads and advances the stages of concerts, at the arbiters or in a standalone region.
 
 use crate::cli::CommandFailure;
+use crate::clock::now;
 use crate::verify::{self, AuditEvidence, AuditSources, AuditVerdict};
 use anyhow::{Result, anyhow, bail};
 use arbiter_api::RegionsView;
@@ -12,11 +13,10 @@ use region_api::limits::SETTLEMENT_CONCERTS_MAX;
 use region_api::wire::settlement::{
     SettlementAnswer, SettlementQuestion, SettlementRequest, SettlementStage, SettlementStatus,
 };
-use region_api::{ConcertName, RegionName, Timestamp};
+use region_api::{ConcertName, RegionName};
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
-use time::OffsetDateTime;
 
 /// Pause between two questions whether work has ended.
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
@@ -35,7 +35,7 @@ pub struct SettlementSelection {
     /// How long to wait for regions, and for open holds, payments and refunds
     #[arg(long, default_value = "60s", value_parser = humantime::parse_duration)]
     wait: Duration,
-    /// Go on although the payment provider's records cannot be read. Compare the account with them
+    /// Go on although cluster.json names no payment provider. Compare the account with its records
     /// by hand
     #[arg(long)]
     without_provider: bool,
@@ -96,8 +96,8 @@ impl SettlementCluster {
     pub async fn open(cluster: &ClusterFile, selection: SettlementSelection) -> Result<Self> {
         let mut sources = AuditSources::of(cluster, None, Vec::new())?;
         if sources.provider.is_none() && !selection.without_provider {
-            let why = "only the records of the sandbox provider can be read: add \
-                       --without-provider, and compare the account with your provider's";
+            let why = "cluster.json names no payment provider: add `stripe` with `url` and \
+                       `key_file` there, or add --without-provider and compare the account by hand";
             return Err(CommandFailure::Usage(why.to_owned()).into());
         }
         let taking_part = match &sources.arbiters {
@@ -259,9 +259,4 @@ pub(super) fn confirmation_word(names: &[ConcertName]) -> String {
         [name] => name.to_string(),
         _ => names.len().to_string(),
     }
-}
-
-/// The time on this machine.
-pub(super) fn now() -> Timestamp {
-    Timestamp::from_datetime(OffsetDateTime::now_utc())
 }

@@ -136,6 +136,7 @@ async fn start(setup: &ClusterSetup<'_>) -> Result<ClusterFile> {
         operator_certificate: arbiter_set.map(|arbiter_set| arbiter_set.operator.clone()),
         arbiter_token_file: arbiter_set.map(|_| setup.secrets.arbiter_token.clone()),
         sandbox: Some(sandbox),
+        stripe: None,
         mail_viewer: Some(mail_viewer),
         master_keys_file: setup.secrets.master_keys.clone(),
         records_folder,

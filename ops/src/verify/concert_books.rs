@@ -10,6 +10,7 @@ use region_api::wire::QueueDemand;
 use region_api::wire::ledger::{
     LedgerCursor, LedgerPage, LedgerRow, LedgerRows, LedgerState, PaymentRow, RefundRow,
     RejectedRangeRow, ReservationRow, SaleToRollUpRow, SalesRollupRow, TicketRow, WaitlistRow,
+    WrittenOffTicketRow,
 };
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
@@ -37,6 +38,9 @@ pub struct ConcertBooks {
     pub refunds: Vec<RefundRow>,
     /// Tickets.
     pub tickets: Vec<TicketRow>,
+    /// Copies of tickets that other regions sold before their write-off.
+    #[serde(default)]
+    pub written_off_tickets: Vec<WrittenOffTicketRow>,
     /// Demand of the undecided queue entries; `None` if the queue could not be read.
     pub queue_demand: Option<QueueDemand>,
 }
@@ -72,6 +76,12 @@ impl ConcertBooks {
         Ok((now.commit_seq, &now.counts) == (self.state.commit_seq, &self.state.counts))
     }
 
+    /// The payments of its orders, copied ones included. May name one several times.
+    pub fn intents(&self) -> impl Iterator<Item = &str> {
+        let copied = self.written_off_tickets.iter().filter_map(|ticket| ticket.intent.as_deref());
+        self.payments.iter().map(|payment| payment.intent.as_str()).chain(copied)
+    }
+
     /// Region and concert, as problems name them.
     pub fn label(&self) -> String {
         format!("{}/{}", self.state.region, self.state.concert)
@@ -98,6 +108,7 @@ async fn read_all_pages(
         payments: Vec::new(),
         refunds: Vec::new(),
         tickets: Vec::new(),
+        written_off_tickets: Vec::new(),
         queue_demand: None,
     };
     let mut page = first;
@@ -112,6 +123,7 @@ async fn read_all_pages(
             LedgerRows::Payment(rows) => books.payments.extend(rows),
             LedgerRows::Refund(rows) => books.refunds.extend(rows),
             LedgerRows::Ticket(rows) => books.tickets.extend(rows),
+            LedgerRows::WrittenOffTicket(rows) => books.written_off_tickets.extend(rows),
         }
         books.state = page.state;
         let next = page.next.and_then(|next| skip_empty_tables(next, &books.state));

@@ -15,6 +15,7 @@ pub mod ledger;
 pub mod payments;
 pub mod problems;
 pub mod proof;
+pub mod provider;
 mod region_requests;
 pub mod replay;
 pub mod reservations;
@@ -28,12 +29,12 @@ use arbiter_log::ReplayBase;
 use concert_books::ConcertBooks;
 use futures::{StreamExt as _, TryStreamExt as _};
 use harness::cluster::arbiter_client::ArbiterClient;
-use harness::cluster::client::{self, AdminAccess};
+use harness::cluster::client::AdminAccess;
 use harness::cluster::secrets::read_master_keys;
-use harness::cluster::{ArbiterAccess, ClusterFile, SandboxAccess, read_secret};
-use harness::sandbox::{ProviderPayment, ProviderPaymentsPage};
+use harness::cluster::{ArbiterAccess, ClusterFile};
 use problems::{AuditProblem, ProblemList};
 use proof::LostRegions;
+use provider::{ProviderApi, ProviderPayment};
 use quota_protocol::PoolId;
 use quota_protocol::issuer::RegionState;
 use region_api::wire::NodeStatus;
@@ -50,8 +51,8 @@ pub struct AuditSources {
     pub regions: Vec<AdminAccess>,
     /// Client for the arbiters and their last known members; `None` in a cluster without arbiters.
     pub arbiters: Option<(ArbiterClient, Vec<ArbiterAccess>)>,
-    /// Base URL and control token of the sandbox provider; `None` if payments go elsewhere.
-    pub provider: Option<(String, String)>,
+    /// The payment provider; `None` if `cluster.json` names none.
+    pub provider: Option<ProviderApi>,
     /// Files written by `ops load`.
     pub records: Vec<PathBuf>,
     /// Keys that sign reservation ids.
@@ -68,9 +69,6 @@ impl AuditSources {
         concert: Option<ConcertName>,
         records: Vec<PathBuf>,
     ) -> Result<Self> {
-        let provider = |sandbox: &SandboxAccess| -> Result<_> {
-            Ok((sandbox.url.clone(), read_secret(&sandbox.control_token_file)?))
-        };
         let arbiters = match cluster.arbiters.is_empty() {
             true => None,
             false => Some((ArbiterClient::of(cluster)?, cluster.arbiters.clone())),
@@ -78,7 +76,7 @@ impl AuditSources {
         Ok(Self {
             regions: cluster.regions.iter().map(AdminAccess::of).collect::<Result<_>>()?,
             arbiters,
-            provider: cluster.sandbox.as_ref().map(provider).transpose()?,
+            provider: ProviderApi::of(cluster)?,
             records: match records.is_empty() {
                 true => list_crowd_records(&cluster.records_folder)?,
                 false => records,
@@ -280,7 +278,7 @@ pub async fn gather_evidence(
         _ => None,
     };
     let provider = match &sources.provider {
-        Some((url, token)) => Some(read_provider_payments(http, url, token).await?),
+        Some(provider) => Some(provider.read_payments(http, &books).await?),
         None => None,
     };
     Ok(AuditEvidence {
@@ -391,25 +389,6 @@ pub(crate) async fn books_are_unchanged(
         }
     }
     Ok(true)
-}
-
-async fn read_provider_payments(
-    http: &reqwest::Client,
-    url: &str,
-    token: &str,
-) -> Result<Vec<ProviderPayment>> {
-    let (mut rows, mut after) = (Vec::new(), Some(0));
-    while let Some(from) = after {
-        let request = http
-            .get(format!("{url}/control/payments"))
-            .query(&[("after", from)])
-            .bearer_auth(token);
-        let page: ProviderPaymentsPage =
-            client::fetch_json(request).await.context("asking the payment provider")?;
-        rows.extend(page.payments);
-        after = page.next;
-    }
-    Ok(rows)
 }
 
 /// Checks the invariants of one concert in one region.

@@ -4,7 +4,7 @@
 use super::concert_books::ConcertBooks;
 use super::problems::ProblemList;
 use super::proof::{self, LostRegions};
-use harness::sandbox::ProviderPayment;
+use super::provider::ProviderPayment;
 use region_api::wire::ledger::{PaymentRow, PaymentStatus, RefundRow, ReservationRowState};
 use std::collections::{HashMap, HashSet};
 
@@ -90,7 +90,7 @@ pub fn invariant_payments(books: &ConcertBooks, problems: &mut ProblemList) {
 }
 
 /// Checks each payment intent: amounts received and refunded by the provider equal those in the
-/// region's tables.
+/// region's tables. `provider` has only payments for the concerts of `books`.
 pub fn invariant_provider(
     books: &[ConcertBooks],
     provider: &[ProviderPayment],
@@ -131,14 +131,20 @@ pub fn invariant_provider(
             }
         }
     }
+    let copied = copied_prices(books);
     for row in
         provider.iter().filter(|row| row.kept > 0 && !known_intents.contains(row.intent.as_str()))
     {
-        let concert_was_read = row
-            .metadata
-            .get("concert")
-            .is_some_and(|name| books.iter().any(|books| books.state.concert.as_str() == name));
-        if !concert_was_read {
+        if let Some(&price) = copied.get(row.intent.as_str()) {
+            let decided = refunds.get(row.intent.as_str()).copied().unwrap_or_default();
+            if row.kept > price + decided.amount - decided.done_amount {
+                let detail = format!(
+                    "the provider has {} unrefunded of {}, but the tickets that are left of this \
+                     order of a written-off region cost {price}",
+                    row.kept, row.intent
+                );
+                problems.add(INVARIANT, "provider", detail);
+            }
             continue;
         }
         let begun_ms = row.created_s.unsigned_abs() * 1_000;
@@ -157,6 +163,18 @@ pub fn invariant_provider(
             );
         }
     }
+}
+
+/// The price of the unrefunded tickets of each payment to a region that was written off.
+fn copied_prices(books: &[ConcertBooks]) -> HashMap<&str, i64> {
+    let mut prices = HashMap::new();
+    for ticket in books.iter().flat_map(|books| &books.written_off_tickets) {
+        if let Some(intent) = &ticket.intent {
+            let price = prices.entry(intent.as_str()).or_insert(ticket.amount);
+            *price -= if ticket.refunded { ticket.price() } else { 0 };
+        }
+    }
+    prices
 }
 
 /// Returns the differences between a region's payment and the provider's. `is_sold`: its

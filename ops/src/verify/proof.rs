@@ -22,7 +22,7 @@ pub struct LostRegions {
     written_off_ms: BTreeMap<String, u64>,
     /// Accepted joins that were lost with a region.
     pub requests: u64,
-    /// Unrefunded payments for such joins.
+    /// Unrefunded payments for such joins, without a copied ticket.
     pub payments: u64,
 }
 
@@ -170,8 +170,8 @@ pub(super) fn describe_proof(
     if lost_regions.payments > 0 {
         let payments = lost_regions.payments;
         not_proven.push(format!(
-            "what {payments} payments bought: their region was written off; its backup region \
-             refunds those without a copied ticket"
+            "what {payments} payments bought: their region was written off, and no copy of a \
+             ticket was found; its backup region refunds such payments"
         ));
     }
     (proven, not_proven)

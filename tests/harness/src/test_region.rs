@@ -223,6 +223,7 @@ impl TestRegion {
             operator_certificate: None,
             arbiter_token_file: None,
             sandbox: Some(SandboxAccess::of(self.sandbox_url.clone(), &self.secrets)),
+            stripe: None,
             mail_viewer: None,
             master_keys_file: self.secrets.master_keys.clone(),
             records_folder: self.home.subfolder("records"),

@@ -2,6 +2,7 @@
 //! its old database returns. Each time an operator acts on the command line, and the books are
 //! checked.
 
+use crate::archive_support::count;
 use crate::support::{
     ExclusiveCluster, buyers, concert_definition, hold, run_ops, run_ops_json, run_ops_on_terminal,
     run_ops_text, start_buyers, start_cluster, verify_books_except, wait_until_settled,
@@ -151,6 +152,9 @@ async fn a_lost_region_is_written_off(test_cluster: &mut TestCluster) {
         reported == [counted[0].0 as u64, counted[1].0 as u64, unsold("far/A"), unsold("far/B")]
     })
     .await;
+    let backup = test_cluster.sql(1).await.unwrap();
+    let all_copied = async || count(&backup, "ticket_copy").await == counted[0].0 + counted[1].0;
+    wait_until("west has copied all tickets", all_copied).await;
     test_cluster.regions[SOUTH].node.kill();
     let unsold = region(test_cluster, "south").await["unsold"].clone();
     let unsold: u64 =
@@ -199,11 +203,8 @@ async fn a_lost_region_is_written_off(test_cluster: &mut TestCluster) {
     let listed = run_ops_text(test_cluster, &["region", "list"]).await;
     assert!(listed.contains("south: fenced: its disks were wiped"), "{listed}");
     hold(test_cluster, 0, "far", "A", 2).await;
-    let verdict = verify_books_except(
-        test_cluster,
-        &["database is gone", "acknowledged requests", "payments bought"],
-    )
-    .await;
+    let verdict =
+        verify_books_except(test_cluster, &["database is gone", "acknowledged requests"]).await;
     let a = &verdict.concerts[0];
     assert_eq!(a.regions["south"].sold, counted[0].0 - counted[0].1, "{a:?}");
 }
@@ -235,7 +236,7 @@ async fn assert_halted(test_cluster: &TestCluster, words: &[&str]) {
 /// The region starts again under its old name on an empty database. The old database halts when it
 /// returns.
 async fn the_region_restarts_empty_and_its_old_database_halts(test_cluster: &mut TestCluster) {
-    let gone = ["database is gone", "acknowledged requests", "payments bought"];
+    let gone = ["database is gone", "acknowledged requests"];
     // The old database returns unchanged. It halts, and contains no more sales than were counted.
     test_cluster.restart_node(SOUTH).unwrap();
     assert_halted(test_cluster, &["was written off", "start it on an empty database"]).await;

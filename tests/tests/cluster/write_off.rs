@@ -1,11 +1,13 @@
 //! A region is lost and written off. What its buyers had there gets a final answer in every region,
-//! also after it has started again on an empty database.
+//! also after it has started again on an empty database, and is settled and archived.
 
+use crate::archive_support::{OpsProgram, count, leftovers};
 use crate::support::{
     ExclusiveCluster, concert_definition, run_ops, run_ops_json, start_cluster, verify_books,
     wait_until_stocked,
 };
 use harness::cluster::read_secret;
+use harness::sandbox::faults::{ApiOperation, SandboxFaults};
 use harness::{TestCluster, TestClusterSpec};
 use region_api::Session;
 use region_api::session::Verified;
@@ -27,12 +29,16 @@ struct BegunPayment {
 }
 
 impl BegunPayment {
-    async fn new(test_cluster: &TestCluster) -> Self {
+    async fn new(test_cluster: &TestCluster, quantity: u32) -> Self {
         let buyer = Buyer::at(test_cluster.regions[WEST].node.public).await;
-        let reservation = reservation(&buyer.ask_for("far", "A", Uuid::new_v4(), 1).await);
+        let reservation = reservation(&buyer.ask_for("far", "A", Uuid::new_v4(), quantity).await);
         buyer.until(&reservation, &["held"]).await;
         let payment = buyer.payment(&reservation).await;
         Self { buyer, reservation, payment }
+    }
+
+    fn intent(&self) -> &str {
+        self.payment["intent"].as_str().unwrap()
     }
 
     async fn pay(&self, test_cluster: &TestCluster) {
@@ -54,7 +60,7 @@ impl BegunPayment {
 
 /// Buys a ticket, waits for its copy in the backup region, and returns its code.
 async fn buy_ticket(test_cluster: &TestCluster) -> (BegunPayment, String) {
-    let bought = BegunPayment::new(test_cluster).await;
+    let bought = BegunPayment::new(test_cluster, 1).await;
     bought.pay(test_cluster).await;
     let sold = bought.buyer.until(&bought.reservation, &["sold"]).await;
     let ticket = sold["tickets"][0].as_str().unwrap();
@@ -79,17 +85,94 @@ async fn check_ticket(test_cluster: &TestCluster, at: usize, code: &str) -> (boo
     (checked["valid"] == true, checked["first_use"] == true)
 }
 
-/// Waits until the backup region has refunded this payment. It refunds no other one.
-async fn assert_only_refund(test_cluster: &TestCluster, payment: &Value) {
+/// Lets this share of the requests for refunds fail at the provider.
+async fn fail_refunds(test_cluster: &TestCluster, fail_before: f64) {
+    let sandbox = test_cluster.cluster_file().sandbox.unwrap();
+    let operations = vec![ApiOperation::Refund];
+    let request = test_cluster.http().put(format!("{}/control/faults", sandbox.url));
+    let request = request.json(&SandboxFaults { fail_before, operations, ..Default::default() });
+    let token = read_secret(&sandbox.control_token_file).unwrap();
+    request.bearer_auth(token).send().await.unwrap().error_for_status().unwrap();
+}
+
+/// West sends the money for the first ticket. The provider fails at the second, and from then on.
+async fn return_two_of_three_tickets(test_cluster: &TestCluster) -> BegunPayment {
+    let order = BegunPayment::new(test_cluster, 3).await;
+    order.pay(test_cluster).await;
+    let sold = order.buyer.until(&order.reservation, &["sold"]).await;
+    let path = format!("/v1/reservations/{}/refund", order.reservation);
+    let return_ticket = async |number: usize| {
+        let body = json!({ "tickets": [sold["tickets"][number]] });
+        assert_eq!(order.buyer.call("POST", &path, &body).await.status, 202);
+    };
+    let [east, west] = [test_cluster.sql(EAST).await, test_cluster.sql(WEST).await];
+    let (east, west) = (east.unwrap(), west.unwrap());
+    return_ticket(0).await;
+    let is_sent = async || count(&west, "refund WHERE done_at IS NOT NULL").await == 1;
+    wait_until("the first refund is sent", is_sent).await;
+    fail_refunds(test_cluster, 1.0).await;
+    return_ticket(1).await;
+    let are_copied = async || count(&east, "ticket_copy WHERE refunded").await == 2;
+    wait_until("both refunds are copied", are_copied).await;
+    order
+}
+
+/// Waits until the backup region has returned the price of one ticket of each of these payments. It
+/// refunds nothing else.
+async fn assert_only_refunds(test_cluster: &TestCluster, payments: &[&BegunPayment]) {
     let backup = test_cluster.sql(EAST).await.unwrap();
-    let done = "SELECT count(*) FROM refund WHERE done_at IS NOT NULL";
     wait_until("the money went back", async || {
-        backup.query_one(done, &[]).await.unwrap().get::<_, i64>(0) > 0
+        count(&backup, "refund WHERE done_at IS NOT NULL").await >= payments.len() as i64
     })
     .await;
-    let rows = backup.query("SELECT intent FROM refund", &[]).await.unwrap();
-    let refunded: Vec<String> = rows.iter().map(|row| row.get("intent")).collect();
-    assert_eq!(refunded, [payment["intent"].as_str().unwrap()]);
+    let rows = backup.query("SELECT intent, amount FROM refund", &[]).await.unwrap();
+    let mut refunded: Vec<(&str, i64)> = rows.iter().map(|row| (row.get(0), row.get(1))).collect();
+    let mut expected: Vec<_> = payments.iter().map(|paid| (paid.intent(), 1000)).collect();
+    refunded.sort_unstable();
+    expected.sort_unstable();
+    assert_eq!(refunded, expected);
+}
+
+/// The last ticket of this order counts as refunded for a while, without its money.
+async fn assert_settlement_finds_unsent_refund(test_cluster: &TestCluster, order: &BegunPayment) {
+    let backup = test_cluster.sql(EAST).await.unwrap();
+    let damage = "UPDATE ticket_copy SET refunded = $2, refund_checked = true
+                  WHERE intent = $1 AND status = 'valid'";
+    backup.execute(damage, &[&order.intent(), &true]).await.unwrap();
+    let problem = format!("the provider has 1000 unrefunded of {}", order.intent());
+    OpsProgram::of(&test_cluster.cluster_file()).refused("concert settle far", &problem).await;
+    backup.execute(damage, &[&order.intent(), &false]).await.unwrap();
+}
+
+/// Settles and archives the concert. Its archive has this order from before the write-off.
+async fn assert_archived_with_order(
+    test_cluster: &TestCluster,
+    account: &Value,
+    order: &BegunPayment,
+) {
+    let ops = OpsProgram::of(&test_cluster.cluster_file());
+    assert_eq!(ops.json("concert settle far").await["settled"]["far"], *account);
+    let backup = test_cluster.sql(EAST).await.unwrap();
+    let is_settled = async || count(&backup, "concert WHERE settled_at IS NOT NULL").await == 1;
+    wait_until("east knows of the settlement", is_settled).await;
+    let archive = "concert archive far --into books --yes";
+    ops.refused(&format!("{archive} --wait 0s"), "searches for payments").await;
+    // A day later.
+    backup.execute("UPDATE payment_search SET try_after = 'infinity'", &[]).await.unwrap();
+    let owner = "SELECT DISTINCT user_hash FROM ticket_copy WHERE intent = $1";
+    let owner: Uuid = backup.query_one(owner, &[&order.intent()]).await.unwrap().get(0);
+    assert_eq!(ops.json(archive).await["deleted"], true);
+    let left = leftovers(&backup, &test_cluster.regions[EAST].redis).await;
+    assert_eq!(left, ["archived_payment", "concert"]);
+
+    assert_eq!(ops.json("verify --archive books/far.archive").await["account"], *account);
+    let file = std::fs::read(ops.path("books/far.archive")).unwrap();
+    let file = String::from_utf8_lossy(&file);
+    assert!(file.contains(order.intent()) && !file.contains(&owner.to_string()));
+    let export = ops.json(&format!("people export --hash {owner} --archives books")).await;
+    assert_eq!(export["archived_orders"][0]["tickets"][0]["intent"], order.intent(), "{export}");
+    let found = ops.json(&format!("concert find-payment {}", order.intent())).await;
+    assert_eq!(found["region"], "west");
 }
 
 /// Changes a payment at the provider, and expects a status of its ticket after each change. The
@@ -129,19 +212,22 @@ async fn everything_in_a_written_off_region_gets_a_final_answer() {
     let ExclusiveCluster { test_cluster, .. } = &mut exclusive;
     let mut definition = concert_definition(100);
     definition["hold_ms"] = json!(15_000);
+    definition["refundable"] = json!(true);
     test_cluster.create_concert("far", definition).await.unwrap();
     wait_until_stocked(test_cluster, "far").await;
     let (bought, code) = buy_ticket(test_cluster).await;
-    let unsold = BegunPayment::new(test_cluster).await;
+    let unsold = BegunPayment::new(test_cluster, 1).await;
+    let returned = return_two_of_three_tickets(test_cluster).await;
     test_cluster.regions[WEST].node.kill();
+    fail_refunds(test_cluster, 0.0).await;
     unsold.pay(test_cluster).await;
 
     let write_off = [
         ["region", "write-off", "west", "--yes", "--fenced", "its disks were wiped"].as_slice(),
-        &["--sold", "far/A=1", "--sold", "far/B=0"],
+        &["--sold", "far/A=4", "--refunded", "far/A=2", "--sold", "far/B=0"],
     ];
     assert_eq!(run_ops_json(test_cluster, &write_off.concat()).await["changed"], true);
-    assert_only_refund(test_cluster, &unsold.payment).await;
+    assert_only_refunds(test_cluster, &[&unsold, &returned]).await;
     let ended = unsold.assert_ended(test_cluster, EAST, "rejected").await;
     assert_eq!(ended["reason"], "region_lost", "{ended}");
     assert_eq!(check_ticket(test_cluster, EAST, &code).await, (true, true));
@@ -166,11 +252,16 @@ async fn everything_in_a_written_off_region_gets_a_final_answer() {
     assert_copy_counts_for_limit(test_cluster, &bought.buyer).await;
     assert_copy_follows(test_cluster, &bought.payment, &[("refund", "void")]).await;
     bought.assert_ended(test_cluster, EAST, "refunded").await;
-    let after = BegunPayment::new(test_cluster).await;
+    let after = BegunPayment::new(test_cluster, 1).await;
     after.pay(test_cluster).await;
     after.buyer.until(&after.reservation, &["sold"]).await;
-    assert_only_refund(test_cluster, &unsold.payment).await;
+    assert_only_refunds(test_cluster, &[&unsold, &returned]).await;
     verify_books(test_cluster).await;
+    run_ops_json(test_cluster, &["concert", "close", "far"]).await;
+    assert_settlement_finds_unsent_refund(test_cluster, &returned).await;
+    let money = json!({"received": 5000, "refunded": 3000, "kept": 2000, "at_provider": 2000});
+    let account = json!({"tickets_sold": 5, "tickets_refunded": 3, "money": {"EUR": money}});
+    assert_archived_with_order(test_cluster, &account, &returned).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -217,9 +308,46 @@ async fn a_cancelled_concert_is_refunded_by_the_backup_region_after_a_write_off(
         &["--sold", "far/A=1", "--sold", "far/B=0"],
     ];
     run_ops_json(test_cluster, &write_off.concat()).await;
-    assert_only_refund(test_cluster, &bought.payment).await;
+    assert_only_refunds(test_cluster, &[&bought]).await;
     let totals = &run_ops_json(test_cluster, &cancel).await["totals"][0];
     assert_eq!([&totals["orders"], &totals["refunded_amount"]], [1, 1000], "{totals}");
     assert_eq!(check_ticket(test_cluster, EAST, &code).await, (false, false));
     bought.assert_ended(test_cluster, EAST, "refunded").await;
+    let money = json!({"received": 1000, "refunded": 1000, "kept": 0, "at_provider": 0});
+    let account = json!({"tickets_sold": 1, "tickets_refunded": 1, "money": {"EUR": money}});
+    assert_archived_with_order(test_cluster, &account, &bought).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_write_off_after_a_restore_counts_a_sale_that_the_backup_knows_as_announced() {
+    let spec = TestClusterSpec { regions: vec!["east", "west"], arbiters: 1, ..Default::default() };
+    let mut exclusive = start_cluster(spec).await;
+    let ExclusiveCluster { test_cluster, .. } = &mut exclusive;
+    let ops = OpsProgram::of(&test_cluster.cluster_file());
+    ops.text("concert create far --tier A=100@1000EUR --opens 2099-01-01T00:00:00Z").await;
+    ops.text("arbiter backup --out backup").await;
+    ops.text("concert change far --opens now").await;
+    wait_until_stocked(test_cluster, "far").await;
+    buy_ticket(test_cluster).await;
+    // East does not register before the write-off, so its rows do not reveal the sale.
+    test_cluster.regions.iter_mut().for_each(|region| region.node.kill());
+    test_cluster.arbiters[0].kill();
+    test_cluster.restore_arbiters(&ops.path("backup"), 0).unwrap();
+    test_cluster.wait_until_arbiters_ready().await.unwrap();
+
+    let write_off = "region write-off west --yes --fenced wiped";
+    ops.refused(write_off, "add --sold-in-total").await;
+    ops.refused(&format!("{write_off} --sold-in-total 1"), "add up to 0").await;
+    let west = test_cluster.sql(WEST).await.unwrap();
+    let counted = west.query(include_str!("../../../ops/count-sales.sql"), &[]).await.unwrap();
+    let options: Vec<&str> = counted.iter().map(|row| row.get("options")).collect();
+    ops.text(&format!("{write_off} {}", options.join(" "))).await;
+    test_cluster.restart_node(EAST).unwrap();
+    wait_until("the recovery is over", async || {
+        ops.json("arbiter status").await["cluster"]["awaited"].is_null()
+    })
+    .await;
+    let tier = &verify_books(test_cluster).await.concerts[0];
+    let in_east = tier.regions["east"].granted - tier.regions["east"].returned;
+    assert_eq!((tier.regions["west"].sold, tier.pool as i64 + in_east), (1, 99), "{tier:?}");
 }

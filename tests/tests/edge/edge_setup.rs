@@ -138,6 +138,7 @@ impl EdgeWithRegions {
             regions,
             edges: self.edges.iter().map(|node| node.edge.clone()).collect(),
             sandbox: Some(sandbox),
+            stripe: None,
             mail_viewer: None,
             master_keys_file: secrets.master_keys.clone(),
             records_folder: self.home.subfolder("records"),

@@ -4,7 +4,7 @@
 use harness::cluster::read_secret;
 use harness::local::own_address;
 use harness::sandbox::faults::{PaidAfterCancel, SandboxFaults};
-use harness::sandbox::{self, SandboxConfig};
+use harness::sandbox::{self, ProviderRefund, SandboxConfig};
 use harness::{TestRegion, TestRegionSpec};
 use ops::load::LoadOptions;
 use ops::test_sale::TestSale as _;
@@ -69,6 +69,13 @@ impl RestartingProvider {
         Self { address, config, stop, task }
     }
 
+    async fn count_refunds(&self) -> usize {
+        let request =
+            reqwest::Client::new().get(format!("http://{}/control/refunds", self.address));
+        let answer = request.bearer_auth(&self.config.control_token).send().await.unwrap();
+        answer.json::<Vec<ProviderRefund>>().await.unwrap().len()
+    }
+
     /// It simulates no faults afterwards.
     async fn restart(self) -> Self {
         self.stop.cancel();
@@ -80,11 +87,12 @@ impl RestartingProvider {
 /// Lets `buyers` buy, and returns the number of orders and their price.
 async fn sell(test_region: &TestRegion, buyers: u64) -> (i64, i64) {
     let over = Duration::from_millis(buyers * 10);
-    let options = LoadOptions { lapse: 0.0, cancel: 0.0, ..crowd("demo", buyers, over) };
+    let until = Duration::from_secs(150) + over * 3;
+    let options = LoadOptions { lapse: 0.0, cancel: 0.0, until, ..crowd("demo", buyers, over) };
     test_region.run_load(&options).await.unwrap();
     let sold = "SELECT count(*), sum(amount)::bigint FROM reservation WHERE state = 'sold'";
     let sold = test_region.sql().await.unwrap().query_one(sold, &[]).await.unwrap();
-    assert!(sold.get::<_, i64>(0) > buyers as i64 * 9 / 10, "{sold:?}");
+    assert!(sold.get::<_, i64>(0) >= buyers as i64, "only {} orders", sold.get::<_, i64>(0));
     (sold.get(0), sold.get(1))
 }
 
@@ -148,7 +156,8 @@ async fn every_order_of_a_cancelled_concert_is_refunded_once_despite_faults_and_
     verify_books(&test_region).await;
     let payments = test_region.evidence().await.unwrap().provider.unwrap();
     assert_eq!(payments.len() as i64, orders + 1);
-    assert!(payments.iter().all(|paid| paid.kept == 0 && paid.refunds.len() == 1), "{payments:?}");
+    assert!(payments.iter().all(|paid| paid.kept == 0), "{payments:?}");
+    assert_eq!(provider.count_refunds().await, payments.len(), "one refund for each payment");
     assert_buyers_are_told(&test_region, &owner, &sold).await;
     assert_eq!(paying.poll(&held).await.json()["reason"], "late_payment");
     assert_eq!(door_list(&test_region).await.void.len() as i64, price / 5000);

@@ -55,6 +55,9 @@ pub struct ClusterFile {
     pub arbiter_token_file: Option<PathBuf>,
     /// Sandbox payment provider.
     pub sandbox: Option<SandboxAccess>,
+    /// The real payment provider. Audits ask it instead of the sandbox.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub stripe: Option<StripeAccess>,
     /// Base URL of the pages that show the mails to buyers.
     #[serde(default)]
     pub mail_viewer: Option<String>,
@@ -160,6 +163,15 @@ pub struct RedisAccess {
     pub password_file: PathBuf,
     /// Authority of the servers' certificates. With it, all connections use TLS.
     pub ca_file: Option<PathBuf>,
+}
+
+/// Stripe in `cluster.json`.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct StripeAccess {
+    /// Base URL: `https://api.stripe.com`.
+    pub url: String,
+    /// File with an API key that may read payment intents, charges and disputes.
+    pub key_file: PathBuf,
 }
 
 /// The sandbox payment provider in `cluster.json`.

@@ -1,5 +1,5 @@
-//! Control interface for tests and `ops verify`: sets faults, changes payments and lists them. Has
-//! its own bearer token.
+//! Control interface for tests and drills: sets faults, changes payments and lists them. Has its
+//! own bearer token.
 
 use super::account::{AccountUpdate, NewRefundRequest};
 use super::api::require_token;
@@ -31,7 +31,7 @@ pub(super) fn router() -> Router<Arc<SandboxState>> {
         .route("/control/webhooks/release", post(release))
 }
 
-/// A payment intent, as listed for audits.
+/// A payment intent, as listed for tests.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct ProviderPayment {
     /// `pi_…`
@@ -67,7 +67,7 @@ pub struct ProviderPaymentsPage {
     pub next: Option<usize>,
 }
 
-/// A refund, as listed for audits.
+/// A refund, as listed for tests.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct ProviderRefund {
     /// `re_…`

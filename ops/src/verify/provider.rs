@@ -1,0 +1,191 @@
+//! Reads the payments of concerts from the provider, through Stripe's API. The sandbox has the same
+//! one.
+//!
+//! Uses the list of payment intents and not Stripe's search, whose results may be an hour old.
+//! Refunds need no list: a charge has their sum, without those that failed.
+
+use super::concert_books::ConcertBooks;
+use anyhow::{Context as _, Result};
+use harness::cluster::{ClusterFile, client, read_secret};
+use region_api::Timestamp;
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, HashSet};
+use std::time::Duration;
+
+/// The API version that the response types below follow; the same as in the nodes.
+const API_VERSION: &str = "2024-06-20";
+/// Stripe's largest page.
+const PAGE_SIZE: &str = "100";
+/// Attempts of one request. A long list must survive a rate limit or a single failure.
+const ATTEMPTS_MAX: u32 = 6;
+/// Pause before the second attempt. It doubles each time.
+const FIRST_PAUSE: Duration = Duration::from_millis(250);
+/// Payments are also read for this long before and after a sale: a hold outlasts the sale, and a
+/// payment page stays open for a day.
+const SALE_MARGIN_S: u64 = 3 * 24 * 3600;
+
+/// A payment intent, as the provider reports it.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct ProviderPayment {
+    /// `pi_…`
+    pub intent: String,
+    /// Stripe's name of the status.
+    pub status: String,
+    /// Minor units requested.
+    pub amount: i64,
+    /// Minor units refunded.
+    pub amount_refunded: i64,
+    /// Minor units that were received, and neither refunded nor taken back by a bank.
+    pub kept: i64,
+    /// Whether the buyer's bank has taken the money back.
+    pub disputed: bool,
+    /// ISO 4217 in lower case.
+    pub currency: String,
+    /// Metadata of the seller: region, concert and entry.
+    pub metadata: BTreeMap<String, String>,
+    /// Time of creation, in seconds since 1970.
+    pub created_s: i64,
+}
+
+#[derive(Deserialize)]
+struct StripeList<T> {
+    data: Vec<T>,
+    has_more: bool,
+}
+
+#[derive(Deserialize)]
+struct StripeIntent {
+    id: String,
+    status: String,
+    amount: i64,
+    amount_received: i64,
+    currency: String,
+    created: i64,
+    metadata: BTreeMap<String, String>,
+    latest_charge: Option<StripeCharge>,
+}
+
+#[derive(Default, Deserialize)]
+struct StripeCharge {
+    amount_refunded: i64,
+    /// Stays true after the seller has won.
+    disputed: bool,
+}
+
+#[derive(Deserialize)]
+struct StripeDispute {
+    status: String,
+}
+
+/// Address and key of the provider's API.
+pub struct ProviderApi {
+    url: String,
+    key: String,
+}
+
+impl ProviderApi {
+    /// The provider of a cluster, if `cluster.json` names one.
+    pub fn of(cluster: &ClusterFile) -> Result<Option<Self>> {
+        let (url, key_file) = match (&cluster.stripe, &cluster.sandbox) {
+            (Some(stripe), _) => (&stripe.url, &stripe.key_file),
+            (None, Some(sandbox)) => (&sandbox.url, &sandbox.secret_key_file),
+            (None, None) => return Ok(None),
+        };
+        Ok(Some(Self { url: url.trim_end_matches('/').to_owned(), key: read_secret(key_file)? }))
+    }
+
+    /// Reads the payments for the concerts of these books, oldest first.
+    pub async fn read_payments(
+        &self,
+        http: &reqwest::Client,
+        books: &[ConcertBooks],
+    ) -> Result<Vec<ProviderPayment>> {
+        let concerts: HashSet<&str> = books.iter().map(|of| of.state.concert.as_str()).collect();
+        let intents: HashSet<&str> = books.iter().flat_map(ConcertBooks::intents).collect();
+        let is_wanted = |intent: &StripeIntent| {
+            intents.contains(&*intent.id)
+                || intent.metadata.get("concert").is_some_and(|name| concerts.contains(&**name))
+        };
+        let times_s = || books.iter().flat_map(times_of_sale).map(|at| at.ms() / 1_000);
+        let Some((first_s, last_s)) = times_s().min().zip(times_s().max()) else {
+            return Ok(Vec::new());
+        };
+        let from = first_s.saturating_sub(SALE_MARGIN_S).to_string();
+        let until = (last_s + SALE_MARGIN_S).to_string();
+        let (mut payments, mut after) = (Vec::new(), None::<String>);
+        loop {
+            let mut query = vec![
+                ("created[gte]", from.as_str()),
+                ("created[lte]", until.as_str()),
+                ("limit", PAGE_SIZE),
+                ("expand[]", "data.latest_charge"),
+            ];
+            query.extend(after.as_deref().map(|id| ("starting_after", id)));
+            let page: StripeList<StripeIntent> = self.get(http, "payment_intents", &query).await?;
+            after = page.data.last().filter(|_| page.has_more).map(|intent| intent.id.clone());
+            for intent in page.data.into_iter().filter(is_wanted) {
+                payments.push(self.read_payment(http, intent).await?);
+            }
+            if after.is_none() {
+                payments.reverse();
+                return Ok(payments);
+            }
+        }
+    }
+
+    async fn read_payment(
+        &self,
+        http: &reqwest::Client,
+        intent: StripeIntent,
+    ) -> Result<ProviderPayment> {
+        let StripeCharge { amount_refunded, mut disputed } =
+            intent.latest_charge.unwrap_or_default();
+        if disputed {
+            let query = [("payment_intent", intent.id.as_str())];
+            let disputes: StripeList<StripeDispute> = self.get(http, "disputes", &query).await?;
+            let bank_has_money = ["needs_response", "under_review", "lost"];
+            disputed = disputes.data.iter().any(|it| bank_has_money.contains(&it.status.as_str()));
+        }
+        Ok(ProviderPayment {
+            intent: intent.id,
+            status: intent.status,
+            amount: intent.amount,
+            amount_refunded,
+            kept: if disputed { 0 } else { intent.amount_received - amount_refunded },
+            disputed,
+            currency: intent.currency,
+            metadata: intent.metadata,
+            created_s: intent.created,
+        })
+    }
+
+    async fn get<T: DeserializeOwned>(
+        &self,
+        http: &reqwest::Client,
+        objects: &str,
+        query: &[(&str, &str)],
+    ) -> Result<T> {
+        let fetch = || {
+            let request = http.get(format!("{}/v1/{objects}", self.url)).query(query);
+            client::fetch_json(request.bearer_auth(&self.key).header("stripe-version", API_VERSION))
+        };
+        for attempt in 0..ATTEMPTS_MAX - 1 {
+            match fetch().await {
+                Ok(answer) => return Ok(answer),
+                Err(_) => tokio::time::sleep(FIRST_PAUSE * 2_u32.pow(attempt)).await,
+            }
+        }
+        fetch().await.context("asking the payment provider")
+    }
+}
+
+/// Times that span the sale in one region. The definition alone is not enough, because operators
+/// can change it after tickets were sold.
+fn times_of_sale(books: &ConcertBooks) -> impl Iterator<Item = Timestamp> {
+    let state = &books.state;
+    let paid = books.payments.iter().map(|payment| payment.created_at);
+    let copied = books.written_off_tickets.iter().map(|ticket| ticket.issued_at);
+    let opened = state.definition.sale_opens_at.min(state.as_of);
+    paid.chain(copied).chain([opened, state.closed_at.unwrap_or(state.as_of)])
+}
