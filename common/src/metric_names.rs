@@ -61,7 +61,7 @@ const GAUGES: &[(&str, &str)] = &[
     ("boxoffice_key_ring_version", "Version of the key ring in use, as `ops keys` prints it."),
     ("boxoffice_halted_concerts", "Concerts that sell nothing until an operator decides."),
     ("boxoffice_failing_concerts", "Concerts for which a background task fails."),
-    ("boxoffice_allocator_active", "1 at the node that decides the region's queue."),
+    ("boxoffice_allocator_active", "1 at each node that decides queues of its region."),
     ("boxoffice_quota_connected", "1 if the node's last report to the arbiters was answered."),
     ("boxoffice_quota_halted", "1 if the region's database seems to be an older copy."),
     ("boxoffice_quota_epoch", "Number of the region's registration with the arbiters."),
@@ -83,6 +83,11 @@ const HISTOGRAMS: &[(&str, &str)] = &[
     ("boxoffice_allocator_batch_duration_seconds", "Time to write one batch of decisions."),
     ("boxoffice_arbiter_persist_duration_seconds", "Time to write log entries to disk."),
 ];
+
+/// The text of a histogram that a program renders without the recorder.
+pub fn histogram_help(name: &str) -> &'static str {
+    HISTOGRAMS.iter().find(|(known, _)| *known == name).map_or("", |(_, text)| text)
+}
 
 /// Gives the texts to the installed recorder, which shows those of metrics that have a value.
 pub(crate) fn describe() {

@@ -259,6 +259,7 @@ mod tests {
             version: 1,
             commit_seq: 1,
             halted: None,
+            allocating: true,
             queued: 41,
             waitlist: 0,
             shards: (0u16..).zip(tails).map(shard).collect(),

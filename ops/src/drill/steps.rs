@@ -4,8 +4,8 @@
 //! real traffic. It then says so in the timeline.
 
 use super::books::{self, superuser_of};
-use super::drill_run::{DrillRun, SCARCE, wait_for};
-use super::timeline::{NodeAccess, fetch_nodes};
+use super::drill_run::{DrillRun, SCARCE, STEADY, wait_for};
+use super::timeline::{NodeAccess, decides_steady, fetch_nodes};
 use anyhow::{Context as _, Result, ensure};
 use arbiter_api::{ClusterView, MemberRole, RegionsView};
 use harness::LinkQuality;
@@ -22,7 +22,7 @@ use time::OffsetDateTime;
 use tokio::time::sleep;
 
 /// Index of the region that faults hit.
-const EAST: usize = 0;
+pub(super) const EAST: usize = 0;
 /// HAProxy wants two good checks of a restarted node. Only then may the other node stop.
 const RESTART_PAUSE: Duration = Duration::from_secs(2);
 const SLOW_LINK: LinkQuality = LinkQuality {
@@ -39,7 +39,7 @@ type NameList = &'static [&'static str];
 #[derive(Debug, Clone, Copy)]
 pub(super) enum DrillStep {
     Kill(NameList),
-    /// Kills the node that decides the queue of east.
+    /// Kills the node of east that decides the queue of the steady concert.
     KillAllocator,
     KillAllocatorMidBatch,
     KillLeader,
@@ -197,7 +197,7 @@ impl DrillRun<'_> {
     }
 
     /// Stops a server in order, and starts it with these shell variables.
-    async fn restart(&mut self, server: &str, environment: &str) -> Result<()> {
+    pub(super) async fn restart(&mut self, server: &str, environment: &str) -> Result<()> {
         self.cluster.end(&[server], Signal::SIGTERM).await?;
         std::fs::write(self.cluster.folder_of(server).join("environment"), environment)?;
         self.start(server).await?;
@@ -234,7 +234,7 @@ impl DrillRun<'_> {
     async fn allocator(&self) -> Result<String> {
         wait_for("a node decides the queue of east", async || {
             let nodes = fetch_nodes(&self.http, &self.nodes[EAST]).await;
-            Ok(nodes.into_iter().find(|(_, status)| status.allocating).map(|(name, _)| name))
+            Ok(nodes.into_iter().find(|(_, status)| decides_steady(status)).map(|(name, _)| name))
         })
         .await
     }
@@ -250,7 +250,8 @@ impl DrillRun<'_> {
     /// Locks the table of reservations, so that the allocator stops inside its transaction.
     async fn kill_allocator_mid_batch(&mut self) -> Result<()> {
         const BLOCKED: &str = "SELECT FROM pg_stat_activity WHERE wait_event_type = 'Lock' \
-             AND application_name = 'region-node allocator' AND backend_xid IS NOT NULL";
+             AND application_name = 'region-node allocator' AND backend_xid = ( \
+             SELECT l.xmax FROM concert_lock l JOIN concert USING (concert_id) WHERE concert = $1)";
         let node = self.allocator().await?;
         let east = &self.cluster.description.regions[EAST];
         let (locking, watching) = tokio::try_join!(superuser_of(east), superuser_of(east))?;
@@ -258,7 +259,7 @@ impl DrillRun<'_> {
             // Another task may take the concert lock first and keep the allocator from beginning.
             locking.batch_execute("ROLLBACK; BEGIN; LOCK reservation IN SHARE MODE").await?;
             sleep(Duration::from_millis(300)).await;
-            Ok(watching.query(BLOCKED, &[]).await?.pop())
+            Ok(watching.query(BLOCKED, &[&STEADY]).await?.pop())
         })
         .await?;
         self.timeline.act(format!("{node} has begun to write a batch, and has not committed"));

@@ -2,6 +2,7 @@
 //!
 //! One task for each source asks it once a second, and adds an event when the answer changes.
 
+use super::drill_run::STEADY;
 use crate::edge::EdgeRegionsReply;
 use crate::failover::postgres_server::PostgresServer;
 use crate::failover::{PairRole, ServerPair};
@@ -152,8 +153,13 @@ async fn report_readiness(
     }
 }
 
+/// Whether a node decides the concert whose buyers arrive during the whole drill.
+pub(super) fn decides_steady(status: &NodeStatus) -> bool {
+    status.concerts.iter().any(|concert| concert.concert.as_str() == STEADY && concert.allocating)
+}
+
 fn report_allocator(nodes: Vec<(String, NodeStatus)>) -> Vec<String> {
-    let Some((node, status)) = nodes.iter().find(|(_, status)| status.allocating) else {
+    let Some((node, status)) = nodes.iter().find(|(_, status)| decides_steady(status)) else {
         return Vec::new();
     };
     let region = &status.region;

@@ -1,11 +1,11 @@
 //! Decides the next batch of one concert: reads its queue, asks the other regions, runs the
 //! transaction and trims Redis.
 
-use super::BATCH_MAX;
 use super::allocated_concert::AllocatedConcert;
 use super::buyer_check::{BuyerCheck, ServableRequests, check_buyers, end_check};
 use super::prepared_batch::PreparedBatch;
 use super::transaction::{BatchInput, BatchResult, WaitlistLimit, run_transaction};
+use super::{AllocatorState, BATCH_MAX};
 use crate::db::allocate::{AllocatorConnection, CursorMove};
 use crate::db::concerts::ConcertRow;
 use crate::db::db_fail_point;
@@ -25,6 +25,7 @@ const TRIM_EVERY: usize = 8;
 #[derive(Clone)]
 pub(super) struct BatchDecider {
     pub(super) services: Arc<RegionServices>,
+    pub(super) allocator: Arc<AllocatorState>,
     /// Connections that no batch uses at the moment. More are opened when needed.
     pub(super) spare: Arc<Mutex<Vec<AllocatorConnection>>>,
     pub(super) waitlist_max: u64,
@@ -105,7 +106,7 @@ impl BatchDecider {
         let spare = self.spare.lock().pop();
         let connection = match spare {
             Some(connection) => connection,
-            None => AllocatorConnection::connect(&services.db).await?,
+            None => AllocatorConnection::connect(&services.db, self.allocator.lease()).await?,
         };
         // After an error the connection is dropped, because its state is unknown.
         let progress = self.decide_taken(&connection, state, batch).await?;
@@ -178,8 +179,9 @@ impl BatchDecider {
             ServableRequests::find(&available, &waitlist, &batch.requests, &state.busy_buyers);
         let decided_now = servable.queued;
         let busy = &mut state.busy_buyers;
+        let (services, lease) = (&self.services, connection.lease());
         let check =
-            check_buyers(&self.services, buyer_limits, busy, &state.concert, &servable).await?;
+            check_buyers(services, buyer_limits, lease, busy, &state.concert, &servable).await?;
         batch.requests.truncate(decided_now);
         state.merged_queue.put_back(batch.taken.split_off(decided_now));
         Ok(check)

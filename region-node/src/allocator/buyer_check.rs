@@ -98,10 +98,12 @@ impl<'a> ServableRequests<'a> {
     }
 }
 
-/// Asks the other regions about the buyers of these requests.
+/// Asks the other regions about the buyers of these requests. `lease` is that of the connection
+/// which writes the batch.
 pub(super) async fn check_buyers(
     services: &RegionServices,
     limits: &BuyerLimits,
+    lease: i32,
     busy: &mut BusyBuyers,
     concert: &ConcertRow,
     requests: &ServableRequests<'_>,
@@ -115,8 +117,9 @@ pub(super) async fn check_buyers(
     }
     let buyers = (users.into_iter().collect(), identities.into_iter().collect());
     let concert = (concert.concert_id, &concert.concert);
-    let AnnouncedBuyers { batch, answers } =
-        limits.announce(&services.db, concert, buyers, HoldIntentOrigin::Allocator).await?;
+    let AnnouncedBuyers { batch, answers } = limits
+        .announce(&services.db, concert, buyers, HoldIntentOrigin::Allocator { lease })
+        .await?;
     busy.note(&asked, &answers);
     Ok(BuyerCheck { asked: Some(asked), answers, batch: Some(batch) })
 }

@@ -1,8 +1,10 @@
 //! Slow walks through the concerts that are not active, for what no turn would notice: an older
 //! copy of the database, and queues that have changed without a mark.
 //!
-//! They run in the task of the active allocator, beside the scheduler, which never waits for them.
+//! They run in the task of every allocator, beside the scheduler, which never waits for them. Each
+//! node verifies all concerts, because each has its own rollback guard, but sweeps only its share.
 
+use super::AllocatorState;
 use crate::db::concerts::{self, ConcertRow};
 use crate::db::snapshot::QueueGeneration;
 use crate::db::{DbError, concert_activity, generations};
@@ -22,7 +24,7 @@ const REGISTRATION_POLL: Duration = Duration::from_millis(100);
 
 /// Runs for as long as the allocator does. Repeats what fails: the scheduler notices the loss of a
 /// server.
-pub(super) async fn run(services: &RegionServices) -> Infallible {
+pub(super) async fn run(services: &RegionServices, state: &AllocatorState) -> Infallible {
     while !services.arbiter_lease.is_registered() {
         tokio::time::sleep(REGISTRATION_POLL).await;
     }
@@ -34,7 +36,7 @@ pub(super) async fn run(services: &RegionServices) -> Infallible {
             tokio::time::sleep(backoff(failures)).await;
         }
     };
-    futures::future::join(verify, sweep_for_ever(services)).await.1
+    futures::future::join(verify, sweep_for_ever(services, state)).await.1
 }
 
 /// Halts the concerts of which the database is an older copy: first those on sale, then all others
@@ -73,12 +75,13 @@ async fn verify_these(services: &RegionServices, ids: &[i32]) -> Result<(), Regi
     result
 }
 
-async fn sweep_for_ever(services: &RegionServices) -> Infallible {
+async fn sweep_for_ever(services: &RegionServices, state: &AllocatorState) -> Infallible {
     let mut interval = tokio::time::interval(SWEEP_STEP_INTERVAL);
     interval.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
     loop {
         // After a failure the next sweep begins one step later.
-        let on_sale = concert_activity::on_sale(&services.db).await.unwrap_or_default();
+        let mut on_sale = concert_activity::on_sale(&services.db).await.unwrap_or_default();
+        on_sale.retain(|concert_id| state.decides(*concert_id));
         if on_sale.is_empty() {
             interval.tick().await;
         }

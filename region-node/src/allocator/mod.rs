@@ -1,9 +1,14 @@
 //! The allocator decides the requests in the queues, in batches of up to [`BATCH_MAX`], one SQL
 //! transaction per batch.
 //!
-//! One allocator per region is active: the one whose connection holds an advisory lock. The
-//! advisory lock only avoids duplicate work. Two active allocators are safe, because each
-//! transaction moves the cursors by compare-and-set under the concert lock.
+//! Every node with the role `allocator` holds a lease in the database, reads the leases of the
+//! others once a second, and decides its [`concert_share`]. Leases only avoid duplicate work. Two
+//! allocators may decide the same concert for a moment, which is safe: each transaction moves the
+//! cursors by compare-and-set under the concert lock.
+//!
+//! One of them is the coordinator. Its node also talks to the arbiters, follows the payment
+//! provider's limit, and cleans up after dead and hanging allocators. A node that hangs loses its
+//! lease after [`LEASE_SILENCE_MAX`], and then its connections and their locks.
 //!
 //! Only active concerts cost work. [`scheduler`] finds them and gives each its [`turn`] in a task
 //! of its own, so that a busy or failing concert does not delay the others.
@@ -24,6 +29,7 @@
 mod allocated_concert;
 mod batch;
 mod buyer_check;
+mod concert_share;
 pub(crate) mod decide;
 pub(crate) mod housekeeping;
 mod inspection;
@@ -35,138 +41,145 @@ mod turn;
 
 pub use scheduler::Allocator;
 
-use crate::db::allocate::CONNECTION_LOCK;
-use crate::db::{DbError, buyer_limits};
+use self::concert_share::ConcertShare;
+use crate::db::DbError;
+use crate::db::allocator_lease::{AllocatorLease, StuckAfter};
 use crate::fencing::services::{RegionServices, RegionServicesError, backoff};
+use arc_swap::ArcSwap;
 use metrics::{counter, gauge};
+use std::convert::Infallible;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
+use tokio::time::{Instant, sleep_until};
 use tokio_util::sync::CancellationToken;
 
 /// Requests per batch. Each batch takes the concert lock once.
 pub const BATCH_MAX: usize = 2_000;
 /// Pause between batches that were not full.
 pub const BATCH_WAIT: Duration = Duration::from_millis(50);
-/// How often a standby allocator tries to take the advisory lock.
-const LOCK_RETRY_INTERVAL: Duration = Duration::from_secs(1);
-/// The server ends the connection with the advisory lock if it is silent for this long, so that
-/// another node takes over from one that hangs.
-const LOCK_SILENCE_MAX: Duration = Duration::from_secs(10);
-/// An allocator transaction older than this is stuck: the server's limits for statements and idle
-/// transactions are shorter.
-const STUCK_AFTER: Duration = Duration::from_secs(60);
-/// Key of the advisory lock that the active allocator holds (an arbitrary number).
-pub const ALLOCATOR_LOCK: i64 = 0x626f_786f_6666_0002;
+/// How often an allocator renews its lease and reads those of the others.
+const RENEWAL_INTERVAL: Duration = Duration::from_secs(1);
+/// The server ends a lease that was not renewed for this long.
+const LEASE_SILENCE_MAX: Duration = Duration::from_secs(10);
+/// How often the coordinator cleans up while no lease begins or ends.
+const CLEAN_UP_INTERVAL: Duration = Duration::from_secs(10);
+/// The server's limits for statements and idle transactions are shorter than `transaction`.
+/// `without_lease` lets a commit finish whose node has just died.
+const STUCK_AFTER: StuckAfter =
+    StuckAfter { transaction: Duration::from_secs(60), without_lease: Duration::from_secs(5) };
 
-/// Whether this node's allocator is active; shared with the status pages.
+/// What this node's allocator is responsible for; shared with the sync task and the status pages.
 #[derive(Debug, Default)]
 pub struct AllocatorState {
-    active: AtomicBool,
+    share: ArcSwap<ConcertShare>,
 }
 
 impl AllocatorState {
-    /// Whether this node holds the advisory lock.
+    /// Whether this node holds a lease.
     pub fn is_active(&self) -> bool {
-        self.active.load(Ordering::Relaxed)
+        !self.share.load().leases.is_empty()
+    }
+
+    /// Whether this node does the work that concerns the whole region.
+    pub fn is_coordinator(&self) -> bool {
+        self.share.load().is_coordinator
+    }
+
+    /// Whether this node decides the queue of a concert.
+    pub fn decides(&self, concert_id: i32) -> bool {
+        self.share.load().contains(concert_id)
+    }
+
+    fn lease(&self) -> i32 {
+        self.share.load().own
+    }
+
+    fn set_share(&self, share: ConcertShare) {
+        self.share.store(Arc::new(share));
+        gauge!("boxoffice_allocator_active").set(f64::from(u8::from(self.is_active())));
     }
 }
 
-/// Runs until shutdown. Takes the advisory lock, decides batches, and reconnects after every
-/// failure.
+/// Runs until shutdown. Takes a lease, decides batches, and reconnects after every failure.
 pub async fn run(
     services: Arc<RegionServices>,
     state: Arc<AllocatorState>,
     shutdown: CancellationToken,
 ) {
     let mut failures = 0;
-    while !shutdown.is_cancelled() {
-        let result = tokio::select! {
-            result = lead(&services, &state) => result,
-            () = shutdown.cancelled() => break,
-        };
-        state.active.store(false, Ordering::Relaxed);
-        gauge!("boxoffice_allocator_active").set(0.0);
-        let pause = match result {
-            Ok(()) => {
-                failures = 0;
-                LOCK_RETRY_INTERVAL
-            }
-            Err(error) => {
-                failures += 1;
-                counter!("boxoffice_allocator_failures_total").increment(1);
-                tracing::warn!(%error, failures, "allocator.restarting");
-                backoff(failures)
-            }
-        };
-        tokio::select! {
-            () = tokio::time::sleep(pause) => {}
-            () = shutdown.cancelled() => break,
-        }
+    loop {
+        let began = Instant::now();
+        let ended = shutdown.run_until_cancelled(allocate(&services, &state)).await;
+        state.set_share(ConcertShare::default());
+        let Some(Err(error)) = ended else { return };
+        failures = if began.elapsed() > LEASE_SILENCE_MAX { 1 } else { failures + 1 };
+        counter!("boxoffice_allocator_failures_total").increment(1);
+        tracing::warn!(%error, failures, "allocator.restarting");
+        shutdown.run_until_cancelled(tokio::time::sleep(backoff(failures))).await;
     }
-    state.active.store(false, Ordering::Relaxed);
 }
 
-/// Takes the advisory lock and decides batches until an error occurs. Returns `Ok` if another node
-/// holds the lock.
-async fn lead(
+/// Takes a lease and decides batches until an error occurs.
+async fn allocate(
     services: &Arc<RegionServices>,
-    state: &AllocatorState,
-) -> Result<(), RegionServicesError> {
-    let dedicated = services.db.dedicated("region-node allocator, lock").await?;
-    let client = &dedicated.client;
-    let locked = client.query_one("SELECT pg_try_advisory_lock($1)", &[&ALLOCATOR_LOCK]).await;
-    if !locked.map_err(DbError::from)?.get::<_, bool>(0) {
-        return Ok(());
-    }
-    let work = async {
-        buyer_limits::withdraw_of_earlier_allocator(&services.db).await?;
-        let is_standalone = services.arbiter_lease.is_standalone();
-        services.payment_pace.resume(&services.db, is_standalone).await?;
-        let allocator = Allocator::without_lock(services).await?;
-        state.active.store(true, Ordering::Relaxed);
-        gauge!("boxoffice_allocator_active").set(1.0);
-        allocator.run().await
-    };
+    state: &Arc<AllocatorState>,
+) -> Result<Infallible, RegionServicesError> {
+    let mut lease = AllocatorLease::take(&services.db, LEASE_SILENCE_MAX).await?;
+    renew_lease(&mut lease, services, state).await?;
+    let work = async { Allocator::new(services, state.clone()).await?.run().await };
     tokio::select! {
         result = work => result,
-        result = keep_lock(client) => Ok(result?),
+        result = keep_lease(&mut lease, services, state) => Ok(result?),
     }
 }
 
-/// Keeps the connection with the advisory lock in use, and returns when it is lost.
-async fn keep_lock(client: &tokio_postgres::Client) -> Result<(), DbError> {
-    let silence_max_ms = LOCK_SILENCE_MAX.as_millis();
-    client.batch_execute(&format!("SET idle_session_timeout = {silence_max_ms}")).await?;
+/// Renews the lease until it is lost. Meanwhile passes requests for a report to the coordinator.
+async fn keep_lease(
+    lease: &mut AllocatorLease,
+    services: &RegionServices,
+    state: &AllocatorState,
+) -> Result<Infallible, DbError> {
+    let arbiter_lease = &services.arbiter_lease;
+    let (mut renewed_at, mut cleaned_at) = (Instant::now(), Instant::now());
     loop {
-        terminate_stuck_allocator(client, STUCK_AFTER).await?;
-        for _ in 0..LOCK_SILENCE_MAX.as_secs() {
-            tokio::time::sleep(Duration::from_secs(1)).await;
-            client.batch_execute("").await?;
+        let another_reports = !lease.is_coordinator && !arbiter_lease.is_standalone();
+        tokio::select! {
+            () = sleep_until(renewed_at + RENEWAL_INTERVAL) => {
+                renewed_at = Instant::now();
+                renew_lease(lease, services, state).await?;
+            }
+            () = sleep_until(cleaned_at + CLEAN_UP_INTERVAL), if lease.is_coordinator => {
+                cleaned_at = Instant::now();
+                lease.clean_up(STUCK_AFTER).await?;
+            }
+            () = arbiter_lease.report_requested(), if another_reports => {
+                lease.request_report().await?;
+            }
+            () = lease.report_requested() => arbiter_lease.request_report(),
         }
     }
 }
 
-/// Terminates the connections of allocators whose transaction is older than `after`. Returns
-/// whether there was one.
-///
-/// The server ends long statements and idle transactions by itself, but not a `COPY` whose client
-/// stopped sending: that one would keep the concert locked for ever. A commit that waits for the
-/// standby is left alone, because ending it would make it visible without a copy.
-pub async fn terminate_stuck_allocator(
-    client: &tokio_postgres::Client,
-    after: Duration,
-) -> Result<bool, DbError> {
-    let query = "SELECT count(pg_terminate_backend(a.pid)) FROM pg_stat_activity a
-                 JOIN pg_locks l ON l.pid = a.pid AND l.database = a.datid
-                 WHERE a.datname = current_database() AND l.locktype = 'advisory' AND l.granted
-                     AND l.objsubid = 1 AND a.wait_event IS DISTINCT FROM 'SyncRep'
-                     AND (l.classid::bigint << 32) | l.objid::bigint = ANY ($1)
-                     AND a.xact_start < clock_timestamp() - $2 * interval '1 ms'";
-    let (locks, after_ms) = ([ALLOCATOR_LOCK, CONNECTION_LOCK], after.as_millis() as f64);
-    let ended: i64 = client.query_one(query, &[&locks.as_slice(), &after_ms]).await?.get(0);
-    if ended > 0 {
-        tracing::warn!("allocator.stuck_connection_terminated");
+/// Renews the lease, and adopts a new share if another lease has begun or ended.
+async fn renew_lease(
+    lease: &mut AllocatorLease,
+    services: &RegionServices,
+    state: &AllocatorState,
+) -> Result<(), DbError> {
+    let leases = lease.renew().await?;
+    let share = ConcertShare { own: lease.id, leases, is_coordinator: lease.is_coordinator };
+    if share == **state.share.load() {
+        return Ok(());
     }
-    Ok(ended > 0)
+    if share.is_coordinator {
+        lease.clean_up(STUCK_AFTER).await?;
+        if !state.is_coordinator() {
+            let is_standalone = services.arbiter_lease.is_standalone();
+            services.payment_pace.resume(&services.db, is_standalone).await?;
+        }
+    }
+    let (allocators, is_coordinator) = (share.leases.len(), share.is_coordinator);
+    tracing::info!(allocators, is_coordinator, "allocator.share_changed");
+    state.set_share(share);
+    Ok(())
 }

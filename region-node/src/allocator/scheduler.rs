@@ -3,11 +3,12 @@
 //!
 //! A concert gets a turn if buyers have joined it (see `queue::marks`), if its tickets have moved
 //! while buyers wait, or if its sale opens soon or has ended. [`inspection`] finds whatever these
-//! have missed. All other concerts cost nothing.
+//! have missed. All other concerts cost nothing, and so do those of other allocators.
 
 use super::batch::{BatchDecider, NextBatch};
+use super::concert_share::ConcertShare;
 use super::turn::{ScheduledConcert, TurnLanes};
-use super::{BATCH_WAIT, inspection};
+use super::{AllocatorState, BATCH_WAIT, inspection};
 use crate::db::allocate::AllocatorConnection;
 use crate::db::{concert_activity, waitlist};
 use crate::fencing::services::{RegionServices, RegionServicesError};
@@ -16,6 +17,7 @@ use crate::queue::MarkAges;
 use foldhash::HashMap;
 use metrics::counter;
 use parking_lot::Mutex;
+use std::convert::Infallible;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 use tokio::sync::Notify;
@@ -33,10 +35,14 @@ const SEARCH_PASSES: u32 = 60;
 /// A concert after its turn.
 type EndedTurn = (ScheduledConcert, Result<NextBatch, RegionServicesError>);
 
-/// The active allocator of a region. After an error, drop it and create a new one.
+/// The allocator of a node. After an error, drop it and create a new one.
 pub struct Allocator {
     decider: BatchDecider,
     lanes: Arc<TurnLanes>,
+    /// The share that the schedule follows.
+    share: Arc<ConcertShare>,
+    /// Due concerts of other allocators, which the next pass skips to reach its own.
+    due_elsewhere: Vec<i32>,
     /// Active concerts between their turns.
     waiting: HashMap<i32, ScheduledConcert>,
     /// Concerts in their turns, each with its signal for a mark that has come meanwhile.
@@ -48,13 +54,23 @@ pub struct Allocator {
 }
 
 impl Allocator {
-    /// Creates an allocator without taking the advisory lock: for benchmarks, and for tests that
-    /// run two at once.
+    /// Creates an allocator for all concerts, without a lease: for tests that run two at once.
     pub async fn without_lock(services: &Arc<RegionServices>) -> Result<Self, RegionServicesError> {
-        let spare = Arc::new(Mutex::new(vec![AllocatorConnection::connect(&services.db).await?]));
-        let waitlist_max = limits::WAITLIST_MAX;
+        let state = AllocatorState::default();
+        state.set_share(ConcertShare::everything());
+        Self::new(services, Arc::new(state)).await
+    }
+
+    pub(super) async fn new(
+        services: &Arc<RegionServices>,
+        allocator: Arc<AllocatorState>,
+    ) -> Result<Self, RegionServicesError> {
+        let connection = AllocatorConnection::connect(&services.db, allocator.lease()).await?;
+        let (spare, waitlist_max) = (Arc::new(Mutex::new(vec![connection])), limits::WAITLIST_MAX);
         Ok(Self {
-            decider: BatchDecider { services: services.clone(), spare, waitlist_max },
+            share: allocator.share.load_full(),
+            due_elsewhere: Vec::new(),
+            decider: BatchDecider { services: services.clone(), allocator, spare, waitlist_max },
             lanes: Arc::default(),
             waiting: HashMap::default(),
             running: HashMap::default(),
@@ -72,21 +88,22 @@ impl Allocator {
     }
 
     /// Decides batches until the database or Redis fails. Nothing waits for a turn to end.
-    pub(super) async fn run(mut self) -> Result<(), RegionServicesError> {
-        let services = self.decider.services.clone();
+    pub(super) async fn run(mut self) -> Result<Infallible, RegionServicesError> {
+        let (services, state) = (self.decider.services.clone(), self.decider.allocator.clone());
         let schedule = async {
             loop {
                 let began = Instant::now();
                 while let Some(ended) = self.turns.try_join_next() {
                     self.end_turn(ended).or_else(tolerate_error_of_one_concert)?;
                 }
+                self.follow_share();
                 self.start_turns(usize::MAX).await?;
                 self.pause(began).await;
             }
         };
         tokio::select! {
             result = schedule => result,
-            never = inspection::run(&services) => match never {},
+            never = inspection::run(&services, &state) => match never {},
         }
     }
 
@@ -113,6 +130,17 @@ impl Allocator {
         Ok(())
     }
 
+    /// Drops the concerts that have moved to another allocator; their marks stay. A pass finds
+    /// those that have moved here.
+    fn follow_share(&mut self) {
+        let share = self.decider.allocator.share.load_full();
+        if share != self.share {
+            self.waiting.retain(|concert_id, _| share.contains(*concert_id));
+            self.due_elsewhere.clear();
+            (self.share, self.pass_at, self.passes) = (share, Instant::now(), 0);
+        }
+    }
+
     async fn pause(&self, round_began: Instant) {
         let is_idle = self.running.is_empty() && self.waiting.is_empty();
         let interval = if is_idle { IDLE_WAIT } else { BATCH_WAIT };
@@ -130,7 +158,8 @@ impl Allocator {
             return Ok(());
         }
         let is_pass = self.pass_at <= Instant::now();
-        let marks = services.queue.marks((!is_pass).then_some(RECENT_MARKS)).await?;
+        let mut marks = services.queue.marks((!is_pass).then_some(RECENT_MARKS)).await?;
+        marks.retain(|concert_id, _| self.share.contains(*concert_id));
         for (&concert_id, &age) in &marks {
             if let Some(marked) = self.running.get(&concert_id) {
                 marked.notify_one();
@@ -161,11 +190,12 @@ impl Allocator {
         Ok(())
     }
 
-    /// Adds a concert to the active ones. `None` while it has its turn.
+    /// Adds a concert to the active ones. `None` while it has its turn, and if another allocator
+    /// decides it.
     fn schedule(&mut self, concert_id: i32) -> Option<&mut ScheduledConcert> {
         let new = || ScheduledConcert::new(concert_id);
-        let is_running = self.running.contains_key(&concert_id);
-        (!is_running).then(|| self.waiting.entry(concert_id).or_insert_with(new))
+        let may_wait = self.share.contains(concert_id) && !self.running.contains_key(&concert_id);
+        may_wait.then(|| self.waiting.entry(concert_id).or_insert_with(new))
     }
 
     fn end_turn(
@@ -180,7 +210,9 @@ impl Allocator {
         };
         let concert_id = concert.concert_id;
         self.running.remove(&concert_id);
-        self.waiting.insert(concert_id, concert);
+        if self.share.contains(concert_id) {
+            self.waiting.insert(concert_id, concert);
+        }
         result.inspect_err(|error| match error.is_transient() {
             true => tracing::warn!(%error, concert_id, "allocator.concert_retrying"),
             false => tracing::error!(%error, concert_id, "allocator.concert_failed"),
@@ -194,14 +226,21 @@ impl Allocator {
         marks: &MarkAges,
     ) -> Result<(), RegionServicesError> {
         let db = &services.db;
-        services.payment_pace.follow_limits(db).await?;
+        if self.share.is_coordinator {
+            services.payment_pace.follow_limits(db).await?;
+            concert_activity::close_sales_without_queue(db, limits::SALES_CLOSED_MAX).await?;
+        }
         self.follow_marks(services, marks).await?;
-        concert_activity::close_sales_without_queue(db, limits::SALES_CLOSED_MAX).await?;
         let stopped = self.waiting.values().filter(|concert| concert.is_stopped());
-        let running = self.running.keys().copied();
-        let except: Vec<i32> = stopped.map(|concert| concert.concert_id).chain(running).collect();
+        let skipped = self.running.keys().chain(&self.due_elsewhere).copied();
+        let except: Vec<i32> = stopped.map(|concert| concert.concert_id).chain(skipped).collect();
         let room = limits::DUE_CONCERTS_MAX.saturating_sub(self.running.len()).max(1);
         let mut due = concert_activity::due(db, limits::QUEUE_LEAD, &except, room).await?;
+        if due.len() < room {
+            self.due_elsewhere.clear();
+        } else {
+            self.due_elsewhere.extend(due.iter().filter(|id| !self.share.contains(**id)));
+        }
         if self.passes.is_multiple_of(SEARCH_PASSES) {
             due.extend(waitlist::concerts_with_waiting_buyers(db).await?);
         }
@@ -245,8 +284,8 @@ impl Allocator {
     }
 }
 
-/// Only the loss of the primary database concerns all concerts: the allocator then has to take the
-/// advisory lock again.
+/// Only the loss of the primary database concerns all concerts: the allocator then has to take a
+/// new lease.
 fn tolerate_error_of_one_concert(
     error: RegionServicesError,
 ) -> Result<NextBatch, RegionServicesError> {

@@ -3,12 +3,13 @@
 use super::buyer_check::BuyerCheck;
 use super::{BATCH_MAX, decide};
 use crate::db::allocate::{
-    AllocatorConnection, CursorMove, PrefetchedReservations, QueuedRequest, UserReservation,
+    AllocatorConnection, CursorMove, Hold, PrefetchedReservations, QueuedRequest, UserReservation,
 };
 use crate::db::concert_lock::FencingSource as _;
 use crate::db::concerts::ConcertRow;
 use crate::db::{DbError, db_fail_point, to_u64};
 use crate::fencing::services::RegionServices;
+use crate::payments::pace::opening_delay;
 use tokio::sync::Notify;
 
 /// Limit of the waitlist.
@@ -93,9 +94,7 @@ pub(super) async fn run_transaction(
     );
     let from_queue = outcome.taken.saturating_sub(from_waitlist);
     let mut decided = outcome.decided;
-    for hold in decided.holds.iter_mut().filter(|hold| hold.amount > 0) {
-        hold.opens_after_ms = services.payment_pace.delay_next().as_millis() as i64;
-    }
+    pace_payments(connection, &mut decided.holds).await?;
     let mut result = BatchResult {
         decided: decided.holds.len()
             + decided.non_holds.len()
@@ -117,4 +116,20 @@ pub(super) async fn run_transaction(
     result.rows = decided.new_reservations(&all);
     result.cursors = decided.cursors;
     Ok(result)
+}
+
+/// Gives each hold with a price the time from which it can be paid, if the provider has a limit.
+async fn pace_payments(
+    connection: &AllocatorConnection,
+    holds: &mut [Hold],
+) -> Result<(), DbError> {
+    let priced: Vec<&mut Hold> = holds.iter_mut().filter(|hold| hold.amount > 0).collect();
+    if priced.is_empty() {
+        return Ok(());
+    }
+    let Some(openings) = connection.reserve_openings(priced.len()).await? else { return Ok(()) };
+    for (number, hold) in (0..).zip(priced) {
+        hold.opens_after_ms = opening_delay(openings, number).as_millis() as i64;
+    }
+    Ok(())
 }

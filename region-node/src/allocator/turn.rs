@@ -161,7 +161,8 @@ impl ScheduledConcert {
                 Err(error) => return self.pause_after(error),
             };
             self.failures = 0;
-            if !matches!(next, NextBatch::AtOnce | NextBatch::AfterHousekeeping) {
+            let has_more = matches!(next, NextBatch::AtOnce | NextBatch::AfterHousekeeping);
+            if !has_more || !decider.allocator.decides(self.concert_id) {
                 break;
             }
         }

@@ -24,8 +24,10 @@ pub use self::batch::{
 pub use self::prefetch::PrefetchedReservations;
 pub(in crate::db) use self::statements::STATEMENTS;
 use self::statements::{AllocatorStatements, PrefetchStatements};
+use super::allocator_lease::CONNECTION_LOCK;
 use super::concert_lock::{self, FencingToken};
 use super::notifications::EnabledChannels;
+use super::payments::pace::PaymentOpenings;
 use super::snapshot::{QueueGeneration, RejectedRange, TierStock};
 use super::{DbError, ReadColumns as _, db_fail_point};
 use futures::try_join;
@@ -34,10 +36,6 @@ use tokio::sync::Notify;
 use tokio_postgres::Row;
 use tokio_postgres::types::ToSql;
 use uuid::Uuid;
-
-/// Key of the advisory lock that every [`AllocatorConnection`] holds in shared mode, so that other
-/// nodes can find them (an arbitrary number).
-pub(crate) const CONNECTION_LOCK: i64 = 0x626f_786f_6666_0010;
 
 /// Rows about the buyers of some requests.
 #[derive(Default)]
@@ -59,22 +57,25 @@ impl BatchSnapshot {
 }
 
 /// The allocator's database connection with its prepared statements, and a second connection for
-/// prefetching.
+/// statements outside the transaction.
 pub struct AllocatorConnection {
     dedicated: super::DedicatedConnection,
     statements: AllocatorStatements,
     prefetching: super::DedicatedConnection,
     prefetch_statements: PrefetchStatements,
     enabled_channels: EnabledChannels,
+    lease: i32,
 }
 
 type Parameter<'a> = &'a (dyn ToSql + Sync);
 
 impl AllocatorConnection {
-    /// Opens two connections to the same server and prepares the statements.
-    pub async fn connect(db: &super::Db) -> Result<Self, DbError> {
+    /// Opens two connections to the same server and prepares the statements. `lease` is the id of
+    /// the allocator's lease.
+    pub async fn connect(db: &super::Db, lease: i32) -> Result<Self, DbError> {
         let dedicated = db.dedicated("region-node allocator").await?;
-        dedicated.client.execute("SELECT pg_advisory_lock_shared($1)", &[&CONNECTION_LOCK]).await?;
+        let lock = "SELECT pg_advisory_lock_shared($1, $2)";
+        dedicated.client.execute(lock, &[&CONNECTION_LOCK, &lease]).await?;
         let prefetching = db.dedicated("region-node allocator, ahead").await?;
         let server =
             "SELECT pg_postmaster_start_time()::text || system_identifier FROM pg_control_system()";
@@ -88,7 +89,30 @@ impl AllocatorConnection {
         let statements = AllocatorStatements::prepare(&dedicated.client).await?;
         let prefetch_statements = PrefetchStatements::prepare(&prefetching.client).await?;
         let enabled_channels = db.enabled_channels();
-        Ok(Self { dedicated, statements, prefetching, prefetch_statements, enabled_channels })
+        Ok(Self {
+            dedicated,
+            statements,
+            prefetching,
+            prefetch_statements,
+            enabled_channels,
+            lease,
+        })
+    }
+
+    /// Id of the lease under which the connection was opened.
+    pub(crate) fn lease(&self) -> i32 {
+        self.lease
+    }
+
+    /// Reserves the next opening times for so many payments. `None` if the provider has no limit.
+    /// Runs outside the transaction, because all concerts share the row.
+    pub(crate) async fn reserve_openings(
+        &self,
+        payments: usize,
+    ) -> Result<Option<PaymentOpenings>, DbError> {
+        let reserve = &self.prefetch_statements.reserve_openings;
+        let row = self.prefetching.client.query_opt(reserve, &[&(payments as f64)]).await?;
+        Ok(row.as_ref().map(PaymentOpenings::read))
     }
 
     /// Reads the existing reservations of these requests' buyers outside any transaction, for a
@@ -240,12 +264,17 @@ impl AllocatorConnection {
             }
             Ok::<_, DbError>(())
         };
+        let mut moves = &decided.cursors[..];
+        if fail::eval(crate::tasks::fail_points::EARLY_CURSOR, drop).is_some() {
+            self.write_cursors(concert_id, std::mem::take(&mut moves)).await?;
+            client.batch_execute("COMMIT; BEGIN").await?;
+        }
         let (cursors, (), whole) = try_join!(
-            self.write_cursors(concert_id, &decided.cursors),
+            self.write_cursors(concert_id, moves),
             leaving_waitlist,
             self.copy_holds(concert_id, snapshot, requests, &decided.holds, writing),
         )?;
-        if cursors != decided.cursors.len() as u64 {
+        if cursors != moves.len() as u64 {
             return Err(DbError::ConcurrentWrite);
         }
         if !whole {

@@ -1,6 +1,7 @@
 //! Ticket limits over all regions: what buyers have in this one, and for whom it is about to hold
 //! tickets. See `sale::tickets_elsewhere` for the protocol.
 
+use super::allocator_lease::CONNECTION_LOCK;
 use super::statements::statements;
 use super::{Db, DbError, ReadColumns as _, query, query_opt};
 use region_api::wire::{BuyerQuestion, BuyerTickets, BuyerTicketsRequest};
@@ -60,7 +61,10 @@ SELECT user_hash, identity_hash FROM reservation WHERE concert_id = $1 AND entry
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum HoldIntentOrigin {
     /// The allocator, for a batch of requests.
-    Allocator,
+    Allocator {
+        /// Id of its lease.
+        lease: i32,
+    },
     /// A payment that came after its hold had ended.
     LatePayment,
 }
@@ -74,22 +78,24 @@ pub async fn announce(
     by: HoldIntentOrigin,
 ) -> Result<Uuid, DbError> {
     let (batch, life_s) = (Uuid::now_v7(), HOLD_INTENT_LIFE.as_secs_f64());
-    let insert = "INSERT INTO hold_intent (concert_id, buyer, batch, expires_at, allocator)
+    let insert = "INSERT INTO hold_intent (concert_id, buyer, batch, expires_at, lease)
                   SELECT DISTINCT $1::integer, buyer, $3::uuid, now() + make_interval(secs => $4),
-                         $5::boolean
+                         $5::integer
                   FROM unnest($2::uuid[]) buyer";
-    let by_allocator = by == HoldIntentOrigin::Allocator;
-    db.execute(insert, &[&concert_id, &buyers, &batch, &life_s, &by_allocator]).await?;
+    let lease = match by {
+        HoldIntentOrigin::Allocator { lease } => Some(lease),
+        HoldIntentOrigin::LatePayment => None,
+    };
+    db.execute(insert, &[&concert_id, &buyers, &batch, &life_s, &lease]).await?;
     Ok(batch)
 }
 
-/// Withdraws what an earlier allocator announced before it ended, and deletes what has expired.
-/// While one of its connections is left, a transaction may still run: its announcements then stay
-/// until they expire.
-pub async fn withdraw_of_earlier_allocator(db: &Db) -> Result<(), DbError> {
-    let delete = "DELETE FROM hold_intent
-                  WHERE allocator AND (SELECT pg_try_advisory_xact_lock($1)) OR expires_at < now()";
-    db.execute(delete, &[&super::allocate::CONNECTION_LOCK]).await?;
+/// Withdraws what allocators announced before they ended, and deletes what has expired. The end of
+/// a lease is not enough: while one of its connections is left, a transaction may still commit.
+pub async fn withdraw_of_ended_allocators(client: &tokio_postgres::Client) -> Result<(), DbError> {
+    let delete =
+        "DELETE FROM hold_intent WHERE expires_at < now() OR pg_try_advisory_xact_lock($1, lease)";
+    client.execute(delete, &[&CONNECTION_LOCK]).await?;
     Ok(())
 }
 

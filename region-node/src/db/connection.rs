@@ -13,9 +13,10 @@ use std::fmt;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
-use tokio_postgres::Row;
+use tokio::sync::Notify;
 use tokio_postgres::config::{SslMode, TargetSessionAttrs};
 use tokio_postgres::types::ToSql;
+use tokio_postgres::{AsyncMessage, Row};
 use tokio_postgres_rustls::MakeRustlsConnect;
 use zeroize::Zeroizing;
 
@@ -25,7 +26,7 @@ const POOL_WAIT_MAX: Duration = Duration::from_secs(3);
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 /// The server ends statements that run longer, so that no lock is kept for ever. It does not end a
 /// `COPY` whose client stopped sending: [`SERVER_KEEPALIVE`] and
-/// `allocator::terminate_stuck_allocator` handle that.
+/// `allocator_lease::terminate_stuck_connections` handle that.
 const STATEMENT_MAX_MS: u32 = 30_000;
 /// The server ends transactions whose client was silent for this long.
 const IDLE_TRANSACTION_MAX_MS: u32 = 10_000;
@@ -55,7 +56,7 @@ pub struct DbConfig {
     pub password: Option<Zeroizing<String>>,
     /// Authority of the servers' certificates. With it, connections without TLS are refused.
     pub authority: Option<RootCertStore>,
-    /// Maximum number of pooled connections. The active allocator has its own in addition.
+    /// Maximum number of pooled connections. The allocator has its own in addition.
     pub pool_size: usize,
 }
 
@@ -265,13 +266,19 @@ impl Db {
         application: &str,
     ) -> Result<DedicatedConnection, DbError> {
         let config = self.config.to_postgres(&self.primary.of(&self.servers).host, application);
-        let (client, connection) = config.connect(self.config.tls()).await?;
+        let (client, mut connection) = config.connect(self.config.tls()).await?;
+        let notified = Arc::new(Notify::new());
+        let notify = notified.clone();
         let driver = tokio::spawn(async move {
-            if let Err(error) = connection.await {
-                tracing::warn!(%error, "database.connection_lost");
+            while let Some(message) = std::future::poll_fn(|cx| connection.poll_message(cx)).await {
+                match message {
+                    Ok(AsyncMessage::Notification(_)) => notify.notify_one(),
+                    Ok(_) => {}
+                    Err(error) => return tracing::warn!(%error, "database.connection_lost"),
+                }
             }
         });
-        Ok(DedicatedConnection { client, driver: driver.abort_handle() })
+        Ok(DedicatedConnection { client, notified, driver: driver.abort_handle() })
     }
 
     /// Number of connections opened so far. If it changed, the server may be another one: check the
@@ -286,6 +293,8 @@ impl Db {
 pub(crate) struct DedicatedConnection {
     /// The connection.
     pub(crate) client: tokio_postgres::Client,
+    /// Signals a `NOTIFY` on a channel to which the connection listens.
+    pub(crate) notified: Arc<Notify>,
     driver: tokio::task::AbortHandle,
 }
 

@@ -10,7 +10,7 @@
 //! - [`order_history`]: what happened to one reservation. [`traces`]: those that are traced.
 //! - [`holder`]: the region's half of the quota protocol, if it has arbiters.
 //! - [`settlement`], [`archive`], [`people`]: the end of a concert, and personal data.
-//! - [`buyer_limits`]: ticket limits over all regions.
+//! - [`buyer_limits`]: ticket limits over all regions. [`allocator_lease`]: the living allocators.
 //! - [`concerts`]: definitions. [`concert_list`]: search. [`concert_activity`]: the concerts that
 //!   need work. [`revocations`]: revoked sessions.
 //! - [`snapshot`], [`status`], [`buyer_reservations`], [`buyer_overview`], [`ledger`]: reads for
@@ -46,6 +46,7 @@ mod connection;
 mod error;
 
 pub mod allocate;
+pub mod allocator_lease;
 pub mod archive;
 pub mod buyer_limits;
 pub mod buyer_overview;

@@ -140,7 +140,7 @@ pub(super) async fn get_metrics(State(app): State<Arc<AppState>>) -> Response {
             metrics::record_concert(&view.parts().concert.concert, &view);
         }
     });
-    let text = metrics::render() + &concerts;
+    let text = metrics::render() + &app.admission.metrics.render_routes() + &concerts;
     ([(CONTENT_TYPE, "text/plain; version=0.0.4"), (CACHE_CONTROL, "no-store")], text)
         .into_response()
 }
@@ -277,6 +277,7 @@ fn concert_status(app: &AppState, view: &ConcertView) -> ConcertStatus {
         version: signed(row.version),
         commit_seq: signed(snapshot.commit_seq),
         halted: snapshot.halted.clone(),
+        allocating: app.allocator.decides(row.concert_id),
         queued: view.waiting(),
         waitlist: snapshot.waitlist.count,
         shards: shards.collect(),

@@ -5,11 +5,13 @@
 //! The buyer's time to pay begins then. Expired holds and refunds go first: the more of their calls
 //! are due, the slower payments open.
 //!
-//! The sync task, which runs on the node of the active allocator, stores the part of the calls that
-//! the arbiters assign to this region. Everything else belongs to the allocator: when the limits
-//! change, it stores them for the other nodes and moves the opening times of all waiting buyers.
+//! All allocators reserve these times in one row of the database, so together they keep the limit.
+//!
+//! [`PaymentPace`] works on the coordinator's node. The sync task stores the part of the calls that
+//! the arbiters assign to this region. When the limits change, the coordinator stores them for all
+//! nodes and moves the opening times of all waiting buyers.
 
-use crate::db::payments::pace::{self, ProviderLimits};
+use crate::db::payments::pace::{self, PaymentOpenings, ProviderLimits};
 use crate::db::{Db, DbError};
 use crate::limits::{FOLLOW_UPS_DONE_WITHIN, PAYMENT_WAIT_MIN};
 use arbiter_api::ProviderCalls;
@@ -38,7 +40,7 @@ struct PaceState {
     limits: Option<ProviderLimits>,
     /// Calls that are due for expired holds and refunds.
     due_follow_ups: u64,
-    /// When the next payment can open.
+    /// When the next payment can open, as last read.
     next: Instant,
 }
 
@@ -89,12 +91,12 @@ impl PaymentPace {
         });
     }
 
-    /// Continues after the opening times of an earlier allocator.
+    /// Continues with the limits of an earlier coordinator.
     pub(crate) async fn resume(&self, db: &Db, is_standalone: bool) -> Result<(), DbError> {
         let stored = pace::load(db).await?;
         let now = Instant::now();
         let mut state = self.0.lock();
-        state.next = now + stored.last_opens_after;
+        state.next = now + stored.wait;
         state.limits = stored.limits;
         if let (false, None, Some(limits)) = (is_standalone, state.assigned, stored.limits) {
             let reserved = limits.reserved;
@@ -108,11 +110,6 @@ impl PaymentPace {
         self.0.lock().waiting_calls(Instant::now())
     }
 
-    /// Time until the next hold can be paid. Each call is for another hold.
-    pub(crate) fn delay_next(&self) -> Duration {
-        self.0.lock().delay_next(Instant::now())
-    }
-
     /// Adopts the present limits, and moves the opening times of waiting buyers accordingly. Does
     /// nothing without a limit.
     pub(crate) async fn follow_limits(&self, db: &Db) -> Result<(), DbError> {
@@ -120,7 +117,8 @@ impl PaymentPace {
             return Ok(());
         }
         let due_follow_ups = pace::count_due_follow_ups(db).await?;
-        let change = self.0.lock().follow_limits(due_follow_ups, Instant::now());
+        let wait = pace::load(db).await?.wait;
+        let change = self.0.lock().follow_limits(due_follow_ups, wait, Instant::now());
         if let Some(PaceChange { limits, factor }) = change {
             pace::store_limits(db, limits).await?;
             if let Some(factor) = factor {
@@ -152,16 +150,14 @@ impl PaceState {
         payments.round() as u64 + self.due_follow_ups
     }
 
-    fn delay_next(&mut self, now: Instant) -> Duration {
-        let Some(limits) = self.limits else { return Duration::ZERO };
-        let opens = self.next.max(now);
-        self.next = opens + Duration::from_secs_f64(1.0 / limits.payments);
-        let delay = opens - now;
-        if delay < PAYMENT_WAIT_MIN { Duration::ZERO } else { delay }
-    }
-
-    fn follow_limits(&mut self, due_follow_ups: u64, now: Instant) -> Option<PaceChange> {
-        self.due_follow_ups = due_follow_ups;
+    /// `wait`: time until the next payment can open.
+    fn follow_limits(
+        &mut self,
+        due_follow_ups: u64,
+        wait: Duration,
+        now: Instant,
+    ) -> Option<PaceChange> {
+        (self.due_follow_ups, self.next) = (due_follow_ups, now + wait);
         let reserved = self.assigned.map(|assigned| assigned.reserved);
         let limits = self
             .calls_per_s(now)
@@ -173,11 +169,16 @@ impl PaceState {
             (None, Some(_)) => 1.0,
             (None, None) => return None,
         };
-        let wait = self.next.saturating_duration_since(now);
         self.limits = limits;
         self.next = now + wait.mul_f64(factor);
         Some(PaceChange { limits, factor: (!wait.is_zero()).then_some(factor) })
     }
+}
+
+/// Time until a hold of a batch can be paid. `number` counts the holds with a price from 0.
+pub(crate) fn opening_delay(openings: PaymentOpenings, number: u32) -> Duration {
+    let delay = openings.first_after + openings.interval * number;
+    if delay < PAYMENT_WAIT_MIN { Duration::ZERO } else { delay }
 }
 
 /// Divides the region's calls per second. Payments get what is left if the due follow-ups are made
@@ -212,27 +213,21 @@ mod tests {
         };
         let limits = ProviderLimits { payments: 1.0, follow_ups: 1.0, reserved: 2.0 };
         let change = PaceChange { limits: Some(limits), factor: None };
-        assert_eq!(state.follow_limits(0, now), Some(change));
+        assert_eq!(state.follow_limits(0, Duration::ZERO, now), Some(change));
         state
     }
 
     #[test]
-    fn payments_open_one_after_another() {
-        let now = Instant::now();
-        let mut state = one_per_second(now);
-        let delays = [0; 4].map(|_| state.delay_next(now).as_secs());
-        assert_eq!(delays, [0, 1, 2, 3]);
-        assert_eq!(state.waiting_calls(now), 4);
-        // Times that nobody used are lost: the provider counts calls per second.
-        assert_eq!(state.delay_next(now + SECOND * 60), Duration::ZERO);
-        assert_eq!(state.delay_next(now + SECOND * 60), SECOND);
+    fn payments_open_one_after_another_and_short_waits_are_left_out() {
+        let openings = PaymentOpenings { first_after: SECOND / 4, interval: SECOND / 2 };
+        let delays_ms = [0, 1, 2, 3].map(|number| opening_delay(openings, number).as_millis());
+        assert_eq!(delays_ms, [0, 0, 1_250, 1_750]);
     }
 
     #[test]
     fn without_a_limit_nobody_waits() {
         let pace = PaymentPace::default();
         assert!(!pace.0.lock().is_limited(Instant::now()));
-        assert_eq!([0; 3].map(|_| pace.delay_next()), [Duration::ZERO; 3]);
         assert_eq!(pace.waiting_calls(), 0);
     }
 
@@ -247,17 +242,19 @@ mod tests {
     fn waiting_buyers_move_when_the_arbiters_assign_calls_and_when_these_end() {
         let now = Instant::now();
         let mut state = one_per_second(now);
-        let _ = [0; 8].map(|_| state.delay_next(now));
         let valid_until = now + SECOND;
         state.assigned = Some(AssignedCalls { calls: 8.0, reserved: 1.0, valid_until });
         let factor = |change: Option<PaceChange>| change.and_then(|change| change.factor);
-        assert_eq!(factor(state.follow_limits(0, now)), Some(0.25));
-        assert_eq!(state.delay_next(now), SECOND * 2);
-        assert_eq!(state.follow_limits(0, now), None, "nothing has changed");
-        assert_eq!(factor(state.follow_limits(0, valid_until)), Some(8.0), "contact is lost");
+        assert_eq!(factor(state.follow_limits(0, SECOND * 8, now)), Some(0.25));
+        assert_eq!(state.waiting_calls(now), 8);
+        assert_eq!(state.follow_limits(0, SECOND * 3, now), None, "nothing has changed");
+        assert_eq!(state.waiting_calls(now), 12, "allocators have reserved more openings");
+        let lost = state.follow_limits(0, SECOND, valid_until);
+        assert_eq!(factor(lost), Some(8.0), "contact is lost");
         state.assigned = None;
         state.own_limit = None;
-        assert_eq!(factor(state.follow_limits(0, valid_until)), Some(0.0), "no limit any more");
-        assert_eq!(state.delay_next(valid_until), Duration::ZERO);
+        let unlimited = state.follow_limits(0, SECOND, valid_until);
+        assert_eq!(factor(unlimited), Some(0.0), "no limit any more");
+        assert_eq!(state.waiting_calls(valid_until), 0);
     }
 }

@@ -1,7 +1,7 @@
 //! The sync task: reports this region's counters and demand to the arbiters, stores their grants,
 //! returns tickets on request, and registers the database.
 //!
-//! One node of the region syncs at a time: the one with the active allocator, protected by an
+//! One node of the region syncs at a time: the coordinator of the allocators, protected by an
 //! advisory lock. The lock only saves work. Two syncing nodes are harmless, because the messages
 //! contain cumulative counters and every change is checked in its transaction. The other nodes read
 //! the registration from the database.
@@ -28,6 +28,7 @@ use quota_protocol::holder::{HaltReason, RegistrationStep};
 use quota_protocol::message::CurrentRegistration;
 use quota_protocol::wire::{RegisterRequest, RegisterResponse, SyncRequest, WireError};
 use quota_protocol::{ActionEffect, GrantUpdate, PoolId, RegionReport};
+use region_api::wire::GrantSource;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -45,7 +46,12 @@ use super::pool_exchange::PoolExchange;
 
 /// Advisory lock of the syncing node. The number is arbitrary.
 const SYNC_LOCK: i64 = 0x626f_786f_6666_0004;
-/// After this many exchanges without an active allocator, the node gives up the lock.
+/// Ends the session of an earlier coordinator. A node that hangs would keep the lock for ever.
+const END_OTHER_SESSION: &str = "
+SELECT pg_terminate_backend(pid, 1000) FROM pg_locks
+WHERE locktype = 'advisory' AND objsubid = 1 AND (classid::bigint << 32) | objid::bigint = $1
+    AND database = (SELECT oid FROM pg_database WHERE datname = current_database())";
+/// A node that is no longer the coordinator gives up the lock after this many exchanges.
 const IDLE_ROUNDS_MAX: u32 = 20;
 
 /// Dependencies and settings of the sync task.
@@ -54,7 +60,7 @@ pub struct SyncContext {
     pub services: Arc<RegionServices>,
     /// The concerts on sale, and the stock of other regions.
     pub catalog: Arc<ConcertCatalog>,
-    /// Tells whether the allocator of this node is active.
+    /// Tells whether this node is the coordinator.
     pub allocator: Arc<AllocatorState>,
     /// `[arbiter]`
     pub config: ArbiterClientConfig,
@@ -168,12 +174,13 @@ struct SyncSession<'a> {
 }
 
 impl<'a> SyncSession<'a> {
-    /// Starts a session if the allocator of this node is active and no other node syncs.
+    /// Starts a session if this node is the coordinator.
     async fn try_start(context: &'a SyncContext) -> Result<Option<Self>, SyncError> {
-        if !context.allocator.is_active() {
+        if !context.allocator.is_coordinator() {
             return Ok(None);
         }
         let lock = context.services.db.dedicated("region-node quota").await?;
+        lock.client.execute(END_OTHER_SESSION, &[&SYNC_LOCK]).await.map_err(DbError::from)?;
         let locked = lock.client.query_one("SELECT pg_try_advisory_lock($1)", &[&SYNC_LOCK]).await;
         if !locked.map_err(DbError::from)?.get::<_, bool>(0) {
             return Ok(None);
@@ -204,7 +211,7 @@ impl<'a> SyncSession<'a> {
     /// Exchanges one message. Returns the delay before the next one.
     async fn exchange(&mut self) -> Result<Duration, SyncError> {
         self.idle_rounds =
-            if self.context.allocator.is_active() { 0 } else { self.idle_rounds + 1 };
+            if self.context.allocator.is_coordinator() { 0 } else { self.idle_rounds + 1 };
         self.client.refresh();
         let state = self.load_state().await?;
         if state.holder().halted().is_some() {
@@ -311,7 +318,8 @@ impl<'a> SyncSession<'a> {
         pools: &mut PoolExchange,
         is_reported: bool,
     ) -> Result<bool, SyncError> {
-        let span = reply.answer_span;
+        let (span, meta) = (reply.answer_span, reply.meta);
+        let source = GrantSource { arbiter: meta.node, term: meta.term, log_index: meta.index };
         pools.note_answer_source(span);
         let (registration, answered) = self.apply_general_part(reply, sent).await?;
         let state = self.load_state().await?;
@@ -333,8 +341,8 @@ impl<'a> SyncSession<'a> {
         }
         self.note_contact().await?;
         let (state, grants) = pools.next_moves(&self.services.db, answered).await?;
-        let result = match holder::deliver(&self.services.db, &state, &grants, self.services).await
-        {
+        let db = &self.services.db;
+        let result = match holder::deliver(db, &state, &grants, Some(source), self.services).await {
             Ok(ActionResult { effect: ActionEffect::Halted(reason), .. }) => {
                 self.log_halt(&reason).await?;
                 return Ok(false);
@@ -381,6 +389,10 @@ impl<'a> SyncSession<'a> {
         }
         let orders = reply.concerts.unwrap_or_default();
         self.has_more_concerts = !orders.is_empty();
+        if self.has_more_concerts || !reply.answer_span.is_last {
+            let (concerts, pools) = (orders.len(), reply.stock.len());
+            tracing::info!(concerts, pools, "quota.page_received");
+        }
         let version = self.store_concerts(&orders).await?.unwrap_or(reply.concerts_version);
         self.store_stock(&reply.stock, reply.answer_span).await?;
         // Comes last, because the stock of these concerts is not sent again either.

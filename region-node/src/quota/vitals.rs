@@ -5,15 +5,16 @@
 
 use crate::app::AppState;
 use crate::config::ArbiterClientConfig;
-use crate::db::{DbError, console};
+use crate::db::{DbError, console, order_history};
 use crate::payments::provider_watch::ProviderCallCounts;
 use arbiter_api::limits::{PAYING_COUNTED_MAX, REPORTED_QUEUES_MAX};
-use arbiter_api::order_search::{OrderAnswer, OrderHistory, OrderQuestion};
+use arbiter_api::order_search::{OrderAnswer, OrderQuestion};
 use arbiter_api::vitals::{
     ClockOffset, NodeVitals, ProviderCallResult, ProviderVitals, QueueVitals, RegionFault,
     VitalsBody, VitalsReply,
 };
 use common::config::ServerConfig as _;
+use region_api::wire::OrderHistory;
 use region_api::{ReservationId, Timestamp};
 use std::cmp::Reverse;
 use std::collections::VecDeque;
@@ -162,7 +163,7 @@ impl<'a> VitalsTask<'a> {
                 is_live: app.payments.provider().is_live(),
                 calls_per_s: calls as f32 / seconds,
                 failed_per_s: failed as f32 / seconds,
-                waiting_calls: to_u32(app.services.payment_pace.waiting_calls()),
+                waiting_calls: waiting_calls(app),
                 last_call: now.provider.last.map(|call| ProviderCallResult {
                     age_ms: call.at.elapsed().as_millis() as u64,
                     took_ms: call.took.as_millis() as u64,
@@ -250,8 +251,16 @@ fn longest_queues(app: &AppState) -> Vec<QueueVitals> {
     queues
 }
 
+/// The calls of the whole region, so only the coordinator reports them.
+fn waiting_calls(app: &AppState) -> u32 {
+    match app.allocator.is_coordinator() {
+        true => to_u32(app.services.payment_pace.waiting_calls()),
+        false => 0,
+    }
+}
+
 async fn count_paying(app: &AppState) -> Option<u32> {
-    if !app.allocator.is_active() {
+    if !app.allocator.is_coordinator() {
         return None;
     }
     let count = timeout(VITALS_QUERY_TIMEOUT, console::count_holds(&app.db, PAYING_COUNTED_MAX));
@@ -261,12 +270,15 @@ async fn count_paying(app: &AppState) -> Option<u32> {
 async fn find_orders(app: &AppState, text: &str) -> Result<Vec<OrderHistory>, DbError> {
     // Buyers often send the address of their page, which ends with the id.
     let last_segment = text.rsplit('/').next().unwrap_or(text);
-    match ReservationId::parse(last_segment, &app.keys.load()) {
-        Ok(id) if id.region == app.config.region => {
-            Ok(console::find_reservation(&app.db, &id).await?.into_iter().collect())
-        }
-        _ => console::find_orders(&app.db, text).await,
+    let ids = match ReservationId::parse(last_segment, &app.keys.load()) {
+        Ok(id) if id.region == app.config.region => vec![id],
+        _ => console::find_reservations(&app.db, &app.config.region, text).await?,
+    };
+    let mut orders = Vec::new();
+    for id in &ids {
+        orders.extend(order_history::load(&app.db, id).await?);
     }
+    Ok(orders)
 }
 
 #[cfg(test)]

@@ -30,8 +30,7 @@ async fn a_region_and_a_node_are_added_while_the_others_sell() {
     wait_until_stocked(test_cluster, "grown").await;
     hold(test_cluster, 2, "grown", "A", 2).await;
 
-    // Two nodes in region east. The one with the allocator and the connection to the arbiters is
-    // killed.
+    // Two nodes in region east. The one that talks to the arbiters is killed.
     let mut second = test_cluster.add_second_node(0).unwrap();
     second.wait_until_ready(test_cluster.http()).await.unwrap();
     let done = running_sale.await.unwrap();

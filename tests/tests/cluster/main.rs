@@ -24,5 +24,6 @@ mod stolen_node;
 mod support;
 mod takeover;
 mod ticket_moves;
+mod two_allocators;
 mod wal_archive;
 mod write_off;

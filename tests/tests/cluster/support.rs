@@ -1,6 +1,7 @@
 //! Helpers of all cluster tests: a cluster, concerts, crowds of buyers, and the final checks.
 
-use harness::{TestCluster, TestClusterSpec, program};
+use harness::cluster::read_secret;
+use harness::{RegionNodeProcess, TestCluster, TestClusterSpec, program};
 use ops::load::crowd_tally::{BuyerOutcome, CrowdReport};
 use ops::load::{self, LoadOptions};
 use ops::test_sale::TestSale as _;
@@ -232,4 +233,28 @@ pub(crate) async fn hold(
 ) -> Value {
     let (buyer, reservation) = join(test_cluster, at, concert, tier, quantity).await;
     buyer.until(&reservation, &["held"]).await
+}
+
+/// A request to the operators' port of a node of region `at`.
+pub(crate) fn ask_node(
+    test_cluster: &TestCluster,
+    at: usize,
+    node: &RegionNodeProcess,
+    path: &str,
+) -> reqwest::RequestBuilder {
+    let token = read_secret(&test_cluster.cluster_file().regions[at].operator_token_file).unwrap();
+    test_cluster.http().get(format!("http://{}{path}", node.admin)).bearer_auth(token)
+}
+
+/// Reads a counter without labels at a node of region `at`.
+pub(crate) async fn read_counter(
+    test_cluster: &TestCluster,
+    at: usize,
+    node: &RegionNodeProcess,
+    name: &str,
+) -> i64 {
+    let answer = ask_node(test_cluster, at, node, "/metrics").send().await.unwrap();
+    let metrics = answer.error_for_status().unwrap().text().await.unwrap();
+    let value = metrics.lines().find_map(|line| line.strip_prefix(name)?.strip_prefix(' '));
+    value.map_or(0, |value| value.parse().unwrap())
 }

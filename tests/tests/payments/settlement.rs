@@ -185,8 +185,8 @@ async fn pay_after_expiry(region: &PaymentRegion, user: Uuid, quantity: i16) -> 
 #[tokio::test]
 async fn a_late_payment_gets_free_tickets_without_other_demand_once() {
     let region = PaymentRegion::new(10).await;
-    let announce = "INSERT INTO hold_intent (concert_id, buyer, batch, expires_at, allocator)
-                    VALUES ($1, gen_random_uuid(), $2, now() + interval '1 minute', false)";
+    let announce = "INSERT INTO hold_intent (concert_id, buyer, batch, expires_at)
+                    VALUES ($1, gen_random_uuid(), $2, now() + interval '1 minute')";
     region.sql.execute(announce, &[&region.concert_id, &ANNOUNCEMENT]).await.unwrap();
     let entry = pay_after_expiry(&region, Uuid::new_v4(), 2).await;
     region.wait_for_state(entry, "sold").await;

@@ -2,6 +2,7 @@
 //! rejections, races, crashes, lost queues and older databases.
 
 mod interleave;
+mod leases;
 mod older_copies;
 mod prefetch;
 mod sale_region;
@@ -16,7 +17,6 @@ use region_node::db::{self, DbError, concerts, load_snapshot, snapshot};
 use region_node::fencing::generations;
 use region_node::tasks::{outbox, recycler, sales_rollup};
 use sale_region::{SaleRegion, definition};
-use std::time::Duration;
 
 #[tokio::test]
 async fn holds_are_made_in_order_of_arrival_until_the_stock_is_used_up() {
@@ -438,7 +438,7 @@ async fn a_failing_concert_is_reported_and_does_not_stop_others() {
     let name = region_api::ConcertName::new("other").unwrap();
     let second = definition(&[10]);
     let other =
-        concerts::put(&region.services.db, &name, &second, 3, "operator", &*region.services)
+        concerts::put(&region.services.db, &name, &second, 3, 1, "operator", &*region.services)
             .await
             .unwrap();
     region
@@ -472,39 +472,4 @@ async fn a_failing_concert_is_reported_and_does_not_stop_others() {
         other.concert_id
     );
     assert_eq!(region.count(&released).await, 1, "the other concert's hold was released");
-}
-
-/// A node that stops during a `COPY` keeps the concert lock. No timeout of PostgreSQL ends that.
-#[tokio::test]
-async fn an_allocator_that_never_finishes_loses_its_connection() {
-    use region_node::allocator::{ALLOCATOR_LOCK, terminate_stuck_allocator};
-    let region = SaleRegion::new(&definition(&[10])).await;
-    let request = region.join(1, 2, &[0], false).await;
-    let (stuck, standby) =
-        (region.services.db.client().await.unwrap(), region.services.db.client().await.unwrap());
-    stuck.query_one("SELECT pg_advisory_lock($1)", &[&ALLOCATOR_LOCK]).await.unwrap();
-    stuck
-        .batch_execute(&format!(
-            "BEGIN; SELECT FROM concert_lock WHERE concert_id = {} FOR UPDATE",
-            region.id()
-        ))
-        .await
-        .unwrap();
-    let copy = stuck.copy_in::<_, bytes::Bytes>("COPY outbox FROM STDIN BINARY").await.unwrap();
-    assert!(
-        !terminate_stuck_allocator(&standby, Duration::from_secs(60)).await.unwrap(),
-        "the connection was closed too early"
-    );
-    tokio::time::sleep(Duration::from_millis(20)).await;
-    assert!(terminate_stuck_allocator(&standby, Duration::from_millis(10)).await.unwrap());
-    assert!(std::pin::pin!(copy).finish().await.is_err());
-    // PostgreSQL reports the error before it releases the locks of the connection.
-    standby.query_one("SELECT pg_advisory_xact_lock($1)", &[&ALLOCATOR_LOCK]).await.unwrap();
-    assert!(
-        !terminate_stuck_allocator(&standby, Duration::ZERO).await.unwrap(),
-        "no stuck allocator is left"
-    );
-    region.allocate(2).await.unwrap();
-    assert_eq!(region.state(&request).await, "held");
-    region.audit(&[request]).await;
 }

@@ -44,7 +44,7 @@ async fn a_concurrent_cancel_costs_no_other_entry_its_hold() {
     for user in 0..6 {
         requests.push(region.join(user, 2, &[0], false).await);
     }
-    let batches = AllocatorConnection::connect(&region.services.db).await.unwrap();
+    let batches = AllocatorConnection::connect(&region.services.db, 0).await.unwrap();
     let snapshot =
         batches.open(region.id(), FencingToken::default(), &requests, None, 0).await.unwrap();
     let ended = cancel::cancel_reservation(
@@ -98,7 +98,7 @@ async fn a_concurrent_cancel_costs_no_other_entry_its_hold() {
 async fn prefetched_reservations_are_discarded_when_the_commit_sequence_changes() {
     let region = SaleRegion::new(&definition(&[100])).await;
     let request = region.join(1, 2, &[0], false).await;
-    let batches = AllocatorConnection::connect(&region.services.db).await.unwrap();
+    let batches = AllocatorConnection::connect(&region.services.db, 0).await.unwrap();
     let requests = [request];
     let early = batches.prefetch(region.id(), &requests).await.unwrap();
     region.allocate(2).await.unwrap();

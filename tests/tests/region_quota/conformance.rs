@@ -45,7 +45,7 @@ impl SqlHolder {
             let sql = RegionDatabase::new(region.as_str()).await;
             sql.put(&[0]).await;
             sql.renew(identity.copy).await;
-            let batches = AllocatorConnection::connect(&sql.db).await.unwrap();
+            let batches = AllocatorConnection::connect(&sql.db, 0).await.unwrap();
             let server_identity = holder::read(&sql.db).await.unwrap().stored.identity;
             (sql, batches, server_identity)
         });
@@ -295,7 +295,7 @@ impl SqlHolder {
             }
             HolderAction::Deliver(answer) => {
                 let own = holder::read(&self.sql.db).await.unwrap();
-                holder::deliver(&self.sql.db, &own, answer, &node).await
+                holder::deliver(&self.sql.db, &own, answer, None, &node).await
             }
             HolderAction::Observe(incarnation) => {
                 Ok(holder::observe(&self.sql.db, *incarnation).await.unwrap().into())

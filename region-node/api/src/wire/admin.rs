@@ -21,7 +21,7 @@ pub struct NodeStatus {
     pub version: String,
     /// Its roles: `intake`, `allocator`, `recycler`.
     pub roles: Vec<String>,
-    /// Whether this node is the region's allocator at the moment.
+    /// Whether this node is one of the region's allocators at the moment.
     pub allocating: bool,
     /// Whether an operator stopped new reservations on this node or in the whole region.
     pub draining: bool,
@@ -124,6 +124,9 @@ pub struct ConcertStatus {
     pub commit_seq: i64,
     /// Why the sale is halted; null if it is not.
     pub halted: Option<String>,
+    /// Whether this node decides the concert's queue at the moment.
+    #[serde(default)]
+    pub allocating: bool,
     /// Undecided reservations, in the queue and on the waitlist.
     pub queued: u64,
     /// Reservations on the waitlist.

@@ -1,5 +1,6 @@
 //! The SQL statements of the allocator's transaction, prepared on the allocator's connection.
 
+use crate::db::payments::pace::RESERVE_OPENINGS;
 use crate::db::statements::statements;
 use crate::db::{DbError, concert_lock, notifications, snapshot};
 use tokio_postgres::{Client, Statement};
@@ -195,14 +196,18 @@ FROM unnest($2::bigint[], $3::uuid[]) s (entry, user_hash)";
 pub(super) struct PrefetchStatements {
     pub(super) commit_seq: Statement,
     pub(super) reservations: Statement,
+    pub(super) reserve_openings: Statement,
 }
 
 impl PrefetchStatements {
     /// Prepares the statements on the prefetching connection.
     pub(super) async fn prepare(client: &Client) -> Result<Self, DbError> {
         let commit_seq = "SELECT commit_seq FROM concert_lock WHERE concert_id = $1";
-        let commit_seq = client.prepare(commit_seq).await?;
-        Ok(Self { commit_seq, reservations: client.prepare(BUYER_RESERVATIONS.sql).await? })
+        Ok(Self {
+            commit_seq: client.prepare(commit_seq).await?,
+            reservations: client.prepare(BUYER_RESERVATIONS.sql).await?,
+            reserve_openings: client.prepare(RESERVE_OPENINGS.sql).await?,
+        })
     }
 }
 

@@ -4,19 +4,30 @@
 use crate::db::statements::statements;
 use crate::db::{Db, DbError};
 use std::time::Duration;
+use tokio_postgres::Row;
 
 statements! {
-    LOAD finds ["reservation_pay_opens(pay_opens_at)"] = "
-SELECT (
-    SELECT extract(epoch FROM pay_opens_at - now())::double precision FROM reservation
-    WHERE state = 'held' AND pay_opens_at > now() ORDER BY pay_opens_at DESC LIMIT 1
-) AS opens_after_s, payments_per_s, follow_ups_per_s, reserved_per_s
-FROM (SELECT) one LEFT JOIN provider_limit ON true";
+    LOAD finds [] = "
+SELECT extract(epoch FROM opened_until - now())::double precision AS wait_s,
+       payments_per_s, follow_ups_per_s, reserved_per_s
+FROM provider_limit";
 
+    /// Moves the next opening like those of [`SCALE_OPENING_TIMES`].
     STORE_LIMITS finds [] = "
-INSERT INTO provider_limit (payments_per_s, follow_ups_per_s, reserved_per_s) VALUES ($1, $2, $3)
+INSERT INTO provider_limit AS l (payments_per_s, follow_ups_per_s, reserved_per_s)
+VALUES ($1, $2, $3)
 ON CONFLICT (only_row) DO UPDATE
-SET payments_per_s = $1, follow_ups_per_s = $2, reserved_per_s = $3";
+SET payments_per_s = $1, follow_ups_per_s = $2, reserved_per_s = $3,
+    opened_until = now() + (greatest(l.opened_until, now()) - now()) * (l.payments_per_s / $1)";
+
+    /// Times that nobody used are lost, because the provider counts calls per second. Does not wait
+    /// for the disk: the commit of the batch comes later in the same log.
+    RESERVE_OPENINGS finds [] = "
+UPDATE provider_limit
+SET opened_until = greatest(opened_until, now())
+    + make_interval(secs => $1::double precision / payments_per_s)
+RETURNING payments_per_s, set_config('synchronous_commit', 'off', true),
+    extract(epoch FROM opened_until - now())::double precision - $1 / payments_per_s AS wait_s";
 
     DELETE_LIMITS finds [] = "DELETE FROM provider_limit";
 
@@ -67,25 +78,45 @@ pub struct FollowUpLimit {
     pub pause: Duration,
 }
 
-/// What an earlier allocator has stored.
+/// Opening times that one batch has reserved for its payments.
 #[derive(Debug, Clone, Copy)]
+pub struct PaymentOpenings {
+    /// Time until the first.
+    pub first_after: Duration,
+    /// Time between two.
+    pub interval: Duration,
+}
+
+impl PaymentOpenings {
+    /// Reads a row of [`RESERVE_OPENINGS`].
+    pub(in crate::db) fn read(row: &Row) -> Self {
+        let interval = Duration::from_secs_f64(1.0 / row.get::<_, f64>("payments_per_s"));
+        Self { first_after: read_wait(row), interval }
+    }
+}
+
+/// The pace of all allocators together.
+#[derive(Debug, Clone, Copy, Default)]
 pub struct StoredPace {
-    /// Time until the last of the waiting buyers can pay.
-    pub last_opens_after: Duration,
+    /// Time until the next payment can open.
+    pub wait: Duration,
     /// `None` without a limit.
     pub limits: Option<ProviderLimits>,
 }
 
-/// Reads the limits and the last opening time.
+fn read_wait(row: &Row) -> Duration {
+    Duration::from_secs_f64(row.get::<_, f64>("wait_s").max(0.0))
+}
+
+/// Reads the limits and the next opening time.
 pub async fn load(db: &Db) -> Result<StoredPace, DbError> {
-    let row = db.query_one(LOAD.sql, &[]).await?;
-    let opens_after_s = row.get::<_, Option<f64>>("opens_after_s").unwrap_or_default();
-    let limits = row.get::<_, Option<f64>>("payments_per_s").map(|payments| ProviderLimits {
-        payments,
+    let Some(row) = db.query_opt(LOAD.sql, &[]).await? else { return Ok(StoredPace::default()) };
+    let limits = ProviderLimits {
+        payments: row.get("payments_per_s"),
         follow_ups: row.get("follow_ups_per_s"),
         reserved: row.get("reserved_per_s"),
-    });
-    Ok(StoredPace { last_opens_after: Duration::from_secs_f64(opens_after_s.max(0.0)), limits })
+    };
+    Ok(StoredPace { wait: read_wait(&row), limits: Some(limits) })
 }
 
 /// Stores the limits for all nodes of the region. `None` removes them.
