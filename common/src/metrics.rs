@@ -5,9 +5,10 @@ use std::sync::OnceLock;
 use metrics_exporter_prometheus::{PrometheusBuilder, PrometheusHandle};
 
 use crate::limits::METRICS_UPKEEP_INTERVAL;
+pub use crate::metric_names::histogram_help;
 
 /// Seconds, for all histograms: from an answer out of memory to a client that has given up.
-const LATENCY_BUCKETS_S: [f64; 12] =
+pub const LATENCY_BUCKETS_S: [f64; 12] =
     [0.0005, 0.001, 0.002, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1.0, 5.0];
 
 static RECORDER: OnceLock<Option<PrometheusHandle>> = OnceLock::new();

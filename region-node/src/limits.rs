@@ -235,6 +235,8 @@ pub const MORE_TIME: Duration = Duration::from_secs(180);
 pub const TRACES_PER_S_MAX: u32 = 10;
 /// Between two rounds of the task that exports spans.
 pub const TRACE_INTERVAL: Duration = Duration::from_secs(1);
+/// Sets of request counters. Up to this many threads count without sharing a cache line.
+pub const REQUEST_COUNT_SHARDS: usize = 16;
 /// Histories read per round, one after the other: bounds the database's work for traces.
 pub const TRACES_READ_MAX: i64 = 100;
 /// Longest pause between two readings of a traced reservation. Its spans appear that late.

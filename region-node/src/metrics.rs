@@ -1,37 +1,83 @@
-//! Metrics of HTTP requests and of concerts. Those of requests are registered in advance, because
-//! joins and polls use them.
+//! Metrics of HTTP requests and of concerts.
+//!
+//! Joins and polls are counted without the recorder, whose histograms keep every sample with its
+//! time until the next upkeep. Here a request adds to three numbers of its own thread.
 
-use metrics::{Counter, Gauge, Histogram, counter, gauge, histogram};
+use common::metrics::{LATENCY_BUCKETS_S, histogram_help};
+use metrics::{Counter, Gauge, counter, gauge};
 use region_api::ConcertName;
-use std::time::Duration;
+use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering::Relaxed};
+use std::time::{Duration, Instant};
 
 use crate::catalog::concert_view::ConcertView;
 use crate::db::snapshot::TierStock;
+use crate::limits::REQUEST_COUNT_SHARDS;
 
 pub use common::metrics::{recorder, render, render_once};
 
+const DURATION: &str = "boxoffice_http_request_duration_seconds";
+const STATUS_CLASSES: [&str; 5] = ["1xx", "2xx", "3xx", "4xx", "5xx"];
+
+static NEXT_SHARD: AtomicUsize = AtomicUsize::new(0);
+
+thread_local! {
+    static OWN_SHARD: usize = NEXT_SHARD.fetch_add(1, Relaxed) % REQUEST_COUNT_SHARDS;
+}
+
+/// The counts of one thread, or of a few. Aligned, so that no two shards share a cache line.
+#[derive(Default)]
+#[repr(align(128))]
+struct RequestCounts {
+    by_class: [AtomicU64; STATUS_CLASSES.len()],
+    sum_us: AtomicU64,
+    /// Not cumulative. The last bucket has no upper bound.
+    by_bucket: [AtomicU64; LATENCY_BUCKETS_S.len() + 1],
+}
+
 /// Count and latency of one kind of request.
 pub struct RouteMetrics {
-    by_class: [Counter; 5],
-    latency: Histogram,
+    route: &'static str,
+    shards: Box<[RequestCounts; REQUEST_COUNT_SHARDS]>,
 }
 
 impl RouteMetrics {
     fn new(route: &'static str) -> Self {
-        let class = |class: &'static str| -> Counter {
-            counter!("boxoffice_http_requests_total", "route" => route, "status" => class)
-        };
-        Self {
-            by_class: [class("1xx"), class("2xx"), class("3xx"), class("4xx"), class("5xx")],
-            latency: histogram!("boxoffice_http_request_duration_seconds", "route" => route),
-        }
+        Self { route, shards: Box::default() }
     }
 
     /// Records a response.
     pub fn record(&self, status: http::StatusCode, took: Duration) {
+        let counts = &self.shards[OWN_SHARD.with(|shard| *shard)];
         let class = usize::from(status.as_u16() / 100).clamp(1, 5) - 1;
-        self.by_class[class].increment(1);
-        self.latency.record(took.as_secs_f64());
+        let took_s = took.as_secs_f64();
+        let bucket = LATENCY_BUCKETS_S.iter().filter(|bound| **bound < took_s).count();
+        counts.by_class[class].fetch_add(1, Relaxed);
+        counts.by_bucket[bucket].fetch_add(1, Relaxed);
+        counts.sum_us.fetch_add(took.as_micros() as u64, Relaxed);
+    }
+
+    fn total(&self, of: impl Fn(&RequestCounts) -> &AtomicU64) -> u64 {
+        self.shards.iter().map(|counts| of(counts).load(Relaxed)).sum()
+    }
+
+    fn record_requests(&self) {
+        for (class, status) in STATUS_CLASSES.into_iter().enumerate() {
+            counter!("boxoffice_http_requests_total", "route" => self.route, "status" => status)
+                .absolute(self.total(|counts| &counts.by_class[class]));
+        }
+    }
+
+    /// The lines of this route's histogram.
+    fn render_durations(&self) -> String {
+        let (route, mut count, mut text) = (self.route, 0, String::new());
+        let bounds = LATENCY_BUCKETS_S.iter().map(f64::to_string).chain(["+Inf".to_owned()]);
+        for (bucket, bound) in bounds.enumerate() {
+            count += self.total(|counts| &counts.by_bucket[bucket]);
+            text += &format!("{DURATION}_bucket{{route=\"{route}\",le=\"{bound}\"}} {count}\n");
+        }
+        let sum_s = self.total(|counts| &counts.sum_us) as f64 / 1e6;
+        text += &format!("{DURATION}_sum{{route=\"{route}\"}} {sum_s}\n");
+        text + &format!("{DURATION}_count{{route=\"{route}\"}} {count}\n")
     }
 }
 
@@ -49,12 +95,34 @@ pub struct HttpMetrics {
     pub inflight: Gauge,
     /// Reservations voided because they were polled too often.
     pub voided: Counter,
+    is_enabled: bool,
+}
+
+impl HttpMetrics {
+    /// The start of a request. Without metrics, the clock is not read.
+    pub fn start_timer(&self) -> Option<Instant> {
+        self.is_enabled.then(Instant::now)
+    }
+
+    /// Counts and latencies of all routes, in Prometheus's text format.
+    pub fn render_routes(&self) -> String {
+        if !self.is_enabled {
+            return String::new();
+        }
+        let routes = [&self.join, &self.status, &self.health, &self.other];
+        let requests = render_once(|| routes.into_iter().for_each(RouteMetrics::record_requests));
+        let (help, durations) =
+            (histogram_help(DURATION), routes.map(RouteMetrics::render_durations).concat());
+        format!("{requests}# HELP {DURATION} {help}\n# TYPE {DURATION} histogram\n{durations}\n")
+    }
 }
 
 impl Default for HttpMetrics {
     fn default() -> Self {
-        recorder();
+        // Installs the recorder before the handles below are registered.
+        let is_enabled = recorder().is_some();
         Self {
+            is_enabled,
             join: RouteMetrics::new("join"),
             status: RouteMetrics::new("status"),
             health: RouteMetrics::new("health"),
@@ -87,4 +155,36 @@ pub fn record_concert(concert: &ConcertName, view: &ConcertView) {
     counter!("boxoffice_tickets_held_total", &labels).absolute(tickets(|tier| tier.held_in));
     counter!("boxoffice_tickets_sold_total", &labels)
         .absolute(tickets(|tier| tier.sold + tier.sales_to_roll_up));
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use http::StatusCode;
+
+    #[test]
+    fn requests_of_all_threads_are_rendered_as_one_cumulative_histogram() {
+        let metrics = HttpMetrics::default();
+        std::thread::scope(|threads| {
+            for (status, took_ms) in [(202, 1), (202, 3), (503, 6_000)] {
+                let (join, status) = (&metrics.join, StatusCode::from_u16(status).unwrap());
+                threads.spawn(move || join.record(status, Duration::from_millis(took_ms)));
+            }
+        });
+        let text = metrics.render_routes();
+        for ending in [
+            r#"_requests_total{route="join",status="2xx"} 2"#,
+            r#"_requests_total{route="join",status="5xx"} 1"#,
+            r#"_seconds_bucket{route="join",le="0.0005"} 0"#,
+            r#"_seconds_bucket{route="join",le="0.001"} 1"#,
+            r#"_seconds_bucket{route="join",le="5"} 2"#,
+            r#"_seconds_bucket{route="join",le="+Inf"} 3"#,
+            r#"_seconds_sum{route="join"} 6.004"#,
+            r#"_seconds_count{route="join"} 3"#,
+            r#"_seconds_count{route="status"} 0"#,
+            "_seconds Time to answer a request that was read.",
+        ] {
+            assert!(text.lines().any(|line| line.ends_with(ending)), "{ending}\n{text}");
+        }
+    }
 }

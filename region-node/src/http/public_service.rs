@@ -24,16 +24,15 @@ use std::panic::AssertUnwindSafe;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::task::{Context, Poll};
-use std::time::Instant;
 
 use super::admission::{BodyMemory, RequestKind, RequestSlot, RequestSlots};
+use super::takeover::is_handed_over;
 use super::{join, reservations};
 use crate::app::AppState;
 use crate::clock;
 use crate::limits;
 use crate::metrics::{HttpMetrics, RouteMetrics};
 use crate::pages::ProblemReader;
-use crate::peers::peer_watch::hands_joins_over;
 
 /// Admits requests, and counts and logs their results.
 pub struct RequestAdmission {
@@ -220,9 +219,9 @@ async fn handle_admitted(
     body: Bytes,
 ) -> Response {
     let metrics = &app.admission.metrics;
-    let started = Instant::now();
+    let started = metrics.start_timer();
     let tracer = app.tracer.as_ref().filter(|_| kind == RequestKind::Join);
-    let span = tracer.and_then(|tracer| tracer.begin(&mut parts, started));
+    let span = tracer.and_then(|tracer| tracer.begin(&mut parts));
     let (route, answered, uri): (&RouteMetrics, _, _) =
         match match_fast_path(&parts.method, parts.uri.path()) {
             Some(FastPath::Join(concert)) => {
@@ -245,11 +244,12 @@ async fn handle_admitted(
     let mut response =
         answered.unwrap_or_else(|_| Refusal::internal("a handler panicked").into_response());
     // While this region drains, others ask it first and then take the join. That is no failure.
-    if kind != RequestKind::Join || !hands_joins_over(response.headers()) {
+    let is_handed_over = kind == RequestKind::Join && is_handed_over(&response);
+    if let Some(started) = started.filter(|_| !is_handed_over) {
         route.record(response.status(), started.elapsed());
     }
     if let (Some(tracer), Some(span)) = (tracer, span) {
-        tracer.end(*span, response.status());
+        tracer.end(*span, &response);
     }
     if response.status().is_server_error() {
         app.admission.log(&mut response, uri.path(), request_id);

@@ -4,14 +4,16 @@
 //! One task per node owns the [`TraceFollower`]. Nodes share the work by claiming rows.
 
 use region_api::ReservationId;
-use region_api::wire::{OrderHistory, OrderStep};
-use serde_json::json;
+use region_api::wire::{GrantSource, OrderHistory, OrderStep};
+use serde_json::{Value, json};
 use sha2::{Digest as _, Sha256};
+use std::sync::Arc;
 use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 
 use super::context::TraceContext;
 use super::otlp::{FinishedSpan, SpanExporter, SpanKind};
+use super::sampler::TraceSampler;
 use super::tracer::TraceEvent;
 use crate::db::traces::{self, ClaimedTrace, StoredTrace};
 use crate::db::{Db, DbError, order_history};
@@ -22,6 +24,7 @@ use crate::limits;
 pub struct TraceFollower {
     pub(super) db: Db,
     pub(super) exporter: SpanExporter,
+    pub(super) sampler: Arc<TraceSampler>,
     pub(super) events: mpsc::Receiver<TraceEvent>,
 }
 
@@ -31,6 +34,7 @@ impl TraceFollower {
         let mut was_failing = false;
         while !shutdown.is_cancelled() {
             shutdown.run_until_cancelled(tokio::time::sleep(limits::TRACE_INTERVAL)).await;
+            self.sampler.refill();
             let (mut spans, mut joined) = (Vec::new(), Vec::new());
             while let Ok(event) = self.events.try_recv() {
                 match event {
@@ -99,22 +103,34 @@ fn to_spans(trace: &StoredTrace, history: &OrderHistory) -> Vec<FinishedSpan> {
         if step.step != OrderStep::GRANTED {
             previous = Some(step.at);
         }
+        let mut attributes = vec![
+            ("boxoffice.concert", json!(history.concert)),
+            ("boxoffice.entry", json!(history.entry)),
+        ];
+        attributes.extend(step.granted_by.iter().flat_map(arbiter_attributes));
         spans.push(FinishedSpan {
             context: TraceContext { span_id: span_id(join, step), ..join },
             parent_id: Some(join.span_id),
             name: step.step.clone(),
-            kind: SpanKind::Internal,
+            kind: if step.granted_by.is_some() { SpanKind::Client } else { SpanKind::Internal },
             start_us: start.ms() * 1_000,
             duration_us: (step.at.ms() - start.ms()) * 1_000,
             is_error: step.step.ends_with(".failed"),
             request_id: trace.request_id.clone(),
-            attributes: vec![
-                ("boxoffice.concert", json!(history.concert)),
-                ("boxoffice.entry", json!(history.entry)),
-            ],
+            attributes,
         });
     }
     spans
+}
+
+/// Collectors draw the service in `peer.service` as the other side of a client's span.
+fn arbiter_attributes(source: &GrantSource) -> [(&'static str, Value); 4] {
+    [
+        ("peer.service", json!("quota-arbiter")),
+        ("boxoffice.arbiter.id", json!(source.arbiter)),
+        ("boxoffice.arbiter.term", json!(source.term)),
+        ("boxoffice.arbiter.log_index", json!(source.log_index)),
+    ]
 }
 
 /// The same for every reading of a step, at every node. Texts can change, so they do not count.
@@ -129,12 +145,14 @@ mod tests {
     use region_api::Timestamp;
     use region_api::wire::ReservationStatus;
 
-    /// Name, start and duration in milliseconds of the spans of these steps.
-    fn spans_of(steps: &[(u64, &str)]) -> Vec<String> {
+    const SOURCE: GrantSource = GrantSource { arbiter: 2, term: 7, log_index: 88 };
+
+    fn finished_spans(steps: &[(u64, &str)]) -> Vec<FinishedSpan> {
         let step = |&(ms, step): &(u64, &str)| OrderStep {
             at: Timestamp::from_ms(ms),
             step: step.to_owned(),
             text: String::new(),
+            granted_by: (step == OrderStep::GRANTED).then_some(SOURCE),
         };
         let history = OrderHistory {
             region: "east".parse().unwrap(),
@@ -142,6 +160,7 @@ mod tests {
             entry: 1,
             status: ReservationStatus::Held,
             reason: None,
+            amount: None,
             trace_id: None,
             request_id: None,
             steps: steps.iter().map(step).collect(),
@@ -149,10 +168,15 @@ mod tests {
         let traceparent = TraceContext { trace_id: 1, span_id: 2, sampled: true }.to_string();
         let trace =
             StoredTrace { signed_id: String::new(), traceparent, request_id: String::new() };
+        to_spans(&trace, &history)
+    }
+
+    /// Name, start and duration in milliseconds of the spans of these steps.
+    fn spans_of(steps: &[(u64, &str)]) -> Vec<String> {
         let describe = |span: &FinishedSpan| {
             format!("{} {}+{}", span.name, span.start_us / 1_000, span.duration_us / 1_000)
         };
-        to_spans(&trace, &history).iter().map(describe).collect()
+        finished_spans(steps).iter().map(describe).collect()
     }
 
     #[test]
@@ -165,6 +189,16 @@ mod tests {
             spans_of(&[(1, "quota.granted"), (10, "queue.joined"), (50, "hold.made")]),
             ["queue.joined 10+0", "hold.made 10+40"]
         );
+    }
+
+    #[test]
+    fn the_span_of_a_grant_names_the_arbiter_and_its_log() {
+        let spans = finished_spans(&[(10, "queue.joined"), (40, "quota.granted")]);
+        assert_eq!((spans[0].kind, spans[1].kind), (SpanKind::Internal, SpanKind::Client));
+        let named: Value = spans[1].attributes.iter().cloned().collect();
+        assert_eq!(named["peer.service"], "quota-arbiter");
+        assert_eq!(named["boxoffice.arbiter.id"], 2);
+        assert_eq!(named["boxoffice.arbiter.log_index"], 88);
     }
 
     #[test]

@@ -15,6 +15,7 @@ use crate::limits;
 pub(super) enum SpanKind {
     Internal = 1,
     Server = 2,
+    Client = 3,
 }
 
 /// A span that has ended.

@@ -1,10 +1,13 @@
 //! Samples joins and measures their requests. All requests share one [`JoinTracer`], which passes
 //! its results to the [`TraceFollower`] through a bounded channel.
 
+use axum::response::Response;
 use common::http::REQUEST_ID;
+use http::header::LOCATION;
 use http::request::Parts;
 use http::{HeaderValue, StatusCode};
 use serde_json::json;
+use std::sync::Arc;
 use std::time::{Instant, SystemTime, UNIX_EPOCH};
 use tokio::sync::mpsc;
 
@@ -22,15 +25,14 @@ use crate::limits;
 pub(super) enum TraceEvent {
     /// A join has made a new reservation.
     Joined(StoredTrace),
-    /// A join was answered.
+    /// A join was accepted, here or by the region that it was passed on to.
     Answered(FinishedSpan),
 }
 
 /// Begins the traces of joins.
 #[derive(Debug)]
 pub struct JoinTracer {
-    sampler: TraceSampler,
-    created: Instant,
+    sampler: Arc<TraceSampler>,
     events: mpsc::Sender<TraceEvent>,
 }
 
@@ -47,17 +49,21 @@ impl JoinTracer {
         let per_s = Some(config.telemetry.sampled_per_s()).filter(|per_s| *per_s > 0)?;
         let (events, received) = mpsc::channel(limits::TRACE_EVENTS_MAX);
         let exporter = SpanExporter::new(client, config.telemetry.otlp_url.clone(), &config.region);
-        let tracer = Self { sampler: TraceSampler::new(per_s), created: Instant::now(), events };
-        Some((tracer, TraceFollower { db, exporter, events: received }))
+        let sampler = Arc::new(TraceSampler::new(per_s));
+        let tracer = Self { sampler: Arc::clone(&sampler), events };
+        Some((tracer, TraceFollower { db, exporter, sampler, events: received }))
     }
 
     /// Samples a join, unless the bound is reached or the caller does not record its trace. The
     /// request's `traceparent` then names the new span, for a region that it is passed on to.
-    pub fn begin(&self, parts: &mut Parts, now: Instant) -> Option<Box<RequestSpan>> {
+    pub fn begin(&self, parts: &mut Parts) -> Option<Box<RequestSpan>> {
+        if !self.sampler.take() {
+            return None;
+        }
         let header = parts.headers.get(TRACEPARENT).and_then(|header| header.to_str().ok());
         let parent = header.and_then(TraceContext::parse);
-        let second = now.duration_since(self.created).as_secs() as u32;
-        if parent.is_some_and(|parent| !parent.sampled) || !self.sampler.take(second) {
+        if parent.is_some_and(|parent| !parent.sampled) {
+            self.sampler.give_back();
             return None;
         }
         let context = TraceContext {
@@ -83,7 +89,7 @@ impl JoinTracer {
             request_id: request_id(parts),
             attributes: vec![("http.request.method", json!("POST")), ("http.route", json!(route))],
         };
-        Some(Box::new(RequestSpan { span, started: now }))
+        Some(Box::new(RequestSpan { span, started: Instant::now() }))
     }
 
     /// Has a new reservation followed, if its request is sampled.
@@ -96,11 +102,14 @@ impl JoinTracer {
         }));
     }
 
-    /// Ends the span of a request.
-    pub fn end(&self, RequestSpan { mut span, started }: RequestSpan, status: StatusCode) {
+    /// Ends the span of a request. A join that was not accepted has no trace, and leaves its part
+    /// of the budget to the next one.
+    pub fn end(&self, RequestSpan { mut span, started }: RequestSpan, response: &Response) {
+        if !is_accepted(response) {
+            return self.sampler.give_back();
+        }
         span.duration_us = started.elapsed().as_micros() as u64;
-        span.is_error = status.is_server_error();
-        span.attributes.push(("http.response.status_code", json!(status.as_u16())));
+        span.attributes.push(("http.response.status_code", json!(response.status().as_u16())));
         self.send(TraceEvent::Answered(span));
     }
 
@@ -109,6 +118,13 @@ impl JoinTracer {
             metrics::counter!("boxoffice_trace_spans_total", "result" => "dropped").increment(1);
         }
     }
+}
+
+/// The API answers an accepted join with `202`, and a form leads to the reservation's page.
+fn is_accepted(response: &Response) -> bool {
+    let location = response.headers().get(LOCATION);
+    response.status() == StatusCode::ACCEPTED
+        || location.is_some_and(|location| location.as_bytes().starts_with(b"/r/"))
 }
 
 fn request_id(parts: &Parts) -> String {

@@ -112,12 +112,18 @@ async fn a_client_s_trace_goes_through_another_region_to_the_ticket() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn clients_can_decline_a_trace_and_cannot_exceed_the_bound() {
+async fn only_accepted_joins_that_want_a_trace_get_one_and_not_above_the_bound() {
     let collector = SpanCollector::start().await.unwrap();
     let spec = TestRegionSpec { extra_config: collector.node_config(), ..Default::default() };
     let mut test_region = region_with_spec(spec, 1_000, json!({})).await;
     let declined = join_traced(&Buyer::new(&test_region).await, "00").await;
     let begun = Instant::now();
+    // Refused joins leave the budget to the buyer after them.
+    let first = Buyer::new(&test_region).await;
+    for _ in 0..3 {
+        assert_eq!(first.ask_for("unknown", "A", Uuid::new_v4(), 2).await.status, 404);
+    }
+    let first = join_traced(&first, "01").await;
     let crowd = (0..100).map(async |_| join_traced(&Buyer::new(&test_region).await, "01").await);
     futures::future::join_all(crowd).await;
     let seconds_touched = begun.elapsed().as_secs() + 2;
@@ -130,6 +136,7 @@ async fn clients_can_decline_a_trace_and_cannot_exceed_the_bound() {
     test_region.nodes[0].start_again(&[]).unwrap();
     test_region.wait_until_ready().await.unwrap();
     assert_eq!(history(&test_region, &declined).await["trace_id"], Value::Null);
+    assert_eq!(history(&test_region, &first).await["trace_id"], TRACE_ID);
     wait_until("the new process continues the traces", async || {
         count_spans(&collector, "hold.made") as u64 == traces
     })
