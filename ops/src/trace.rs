@@ -53,7 +53,7 @@ fn describe(history: &OrderHistory) -> String {
     let joined = steps.iter().find(|step| step.step == OrderStep::JOINED);
     let joined_ms = joined.map_or(0, |step| step.at.ms());
     let mut table = output::table(&["time", "seconds", "step", "details"]);
-    for OrderStep { at, step, text } in steps {
+    for OrderStep { at, step, text, .. } in steps {
         let seconds = (at.ms() as f64 - joined_ms as f64) / 1e3;
         table.add_row([&at.to_string(), &format!("{seconds:.3}"), step, text]);
     }

@@ -3,7 +3,7 @@
 
 use std::fmt;
 
-use region_api::{Money, Timestamp};
+use region_api::wire::OrderHistory;
 use serde::{Deserialize, Serialize};
 
 /// A question to all regions.
@@ -28,26 +28,4 @@ pub struct OrderAnswer {
     pub id: u64,
     /// At most [`crate::limits::FOUND_ORDERS_MAX`] orders.
     pub orders: Vec<OrderHistory>,
-}
-
-/// The whole life of one reservation.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct OrderHistory {
-    /// Name of the concert.
-    pub concert: String,
-    /// The present state, in words.
-    pub state: String,
-    /// The price, once tickets were held.
-    pub amount: Option<Money>,
-    /// Oldest first.
-    pub events: Vec<OrderEvent>,
-}
-
-/// A step in the life of a reservation.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct OrderEvent {
-    /// Its time, by the region's clocks.
-    pub at: Timestamp,
-    /// The step in words. Contains no name and no address.
-    pub text: String,
 }

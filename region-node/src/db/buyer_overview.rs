@@ -31,7 +31,7 @@ pub struct BuyerReservation {
 }
 
 impl BuyerReservation {
-    fn read(region: &RegionName, row: &Row) -> Result<Self, DbError> {
+    pub(super) fn read(region: &RegionName, row: &Row) -> Result<Self, DbError> {
         let concert = ConcertName::new(row.get("concert"))
             .map_err(|error| DbError::Corrupt(error.to_string()))?;
         let reservation = earlier_reservation(row, row.user())?;

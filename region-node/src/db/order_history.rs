@@ -5,8 +5,10 @@
 use super::snapshot::RejectedRange;
 use super::statements::statements;
 use super::{Db, DbError, ReadColumns as _, to_i16, to_i64};
-use region_api::wire::{OrderHistory, OrderStep, ReservationReason, ReservationStatus};
-use region_api::{ReservationId, Timestamp};
+use region_api::wire::{
+    GrantSource, OrderHistory, OrderStep, ReservationReason, ReservationStatus,
+};
+use region_api::{Currency, Money, ReservationId, Timestamp};
 use sale::early_rejection::min_quantity;
 use tokio_postgres::Row;
 
@@ -15,7 +17,8 @@ statements! {
     /// been numbered again.
     PLACE finds ["reservation_pkey(concert_id, entry)", "waitlist_pkey(concert_id, entry)"] = "
 SELECT c.concert_id, r.entry, r.state::text, r.reason, g.cursor_seq, g.survived_seq, g.lost_at,
-       t.traceparent, t.request_id, first.alias_of, w.user_hash = $3 AS waitlisted
+       t.traceparent, t.request_id, first.alias_of, w.user_hash = $3 AS waitlisted, r.amount,
+       (SELECT price_currency FROM tier n WHERE n.concert_id = c.concert_id AND n.tier = r.tier)
 FROM concert c
 LEFT JOIN LATERAL (
     SELECT * FROM reservation r WHERE r.concert_id = c.concert_id AND r.entry = $2 LIMIT 1
@@ -47,6 +50,10 @@ WITH r AS MATERIALIZED (
     FROM reservation r WHERE concert_id = $1 AND entry = $2
 ), grants AS MATERIALIZED (
     SELECT * FROM ledger WHERE concert_id = $1 AND entry IS NULL AND kind <> 'hold'
+), last_grant AS MATERIALIZED (
+    SELECT g.*, r.tier_name FROM r CROSS JOIN LATERAL (
+        SELECT * FROM grants WHERE kind = 'grant' AND tier = r.tier AND commit_seq <= r.commit_seq
+        ORDER BY ledger_id DESC LIMIT 1) g
 ), payments AS MATERIALIZED (
     SELECT * FROM payment WHERE concert_id = $1 AND entry = $2
 ), webhooks AS MATERIALIZED (
@@ -58,11 +65,10 @@ WITH r AS MATERIALIZED (
 ), tickets AS MATERIALIZED (
     SELECT * FROM ticket WHERE concert_id = $1 AND entry = $2 ORDER BY number
 )
-SELECT g.at, 1 AS rank, 'quota.granted' AS step,
-       format('%s of tier %s came to this region', g.tickets, r.tier_name) AS text
-FROM r CROSS JOIN LATERAL (
-    SELECT * FROM grants WHERE kind = 'grant' AND tier = r.tier AND commit_seq <= r.commit_seq
-    ORDER BY ledger_id DESC LIMIT 1) g
+SELECT *, (SELECT granted_by FROM last_grant WHERE rank = 1) FROM (
+SELECT at, 1 AS rank, 'quota.granted' AS step,
+       format('%s of tier %s came to this region', tickets, tier_name) AS text
+FROM last_grant
 UNION ALL
 SELECT held_at, 2, 'hold.made',
        format('%s of tier %s, in batch %s', quantity, tier_name, commit_seq)
@@ -77,11 +83,12 @@ SELECT received_at, 5, 'webhook.received', format('%s (%s)', kind, event_id) FRO
 UNION ALL
 SELECT changed_at, 6, 'payment.' || status, intent FROM payments WHERE status <> 'open'
 UNION ALL
-SELECT at, 7, 'ledger.' || kind, format('%s in row %s', tickets, ledger_id)
+SELECT at, 7, 'ledger.' || kind, format('%s, in row %s of the ledger', tickets, ledger_id)
 FROM ledger WHERE concert_id = $1 AND entry = $2 AND kind <> 'hold'
 UNION ALL
-SELECT issued_at, 8, 'tickets.issued', format('%s of tier %s', count(*), min(r.tier_name))
-FROM tickets, r GROUP BY issued_at
+SELECT issued_at, 8, 'tickets.issued',
+       string_agg(format('%s (%s)', ticket_id, status), ', ' ORDER BY number)
+FROM tickets GROUP BY issued_at
 UNION ALL
 SELECT used_at, 9, 'ticket.used', format('number %s, at the door', number)
 FROM tickets WHERE used_at IS NOT NULL
@@ -97,7 +104,7 @@ UNION ALL
 SELECT CASE WHEN state = 'waiting' THEN created_at ELSE try_after END, 13, 'notification.' || state,
        concat_ws(': ', format('%s %s', channel, event), last_result)
 FROM notification WHERE concert_id = $1 AND entry = $2
-ORDER BY at, rank";
+) steps ORDER BY at, rank";
 }
 
 const RANGES: &str = "
@@ -120,6 +127,7 @@ pub async fn load(db: &Db, id: &ReservationId) -> Result<Option<OrderHistory>, D
         entry: place.get::<_, Option<i64>>("entry").unwrap_or(entry),
         status: ReservationStatus::Queued,
         reason: None,
+        amount: parse_amount(&place),
         trace_id: traceparent.and_then(|header| header.split('-').nth(1)).map(str::to_owned),
         request_id: place.get("request_id"),
         steps: vec![joined_step(id, &place)],
@@ -129,7 +137,7 @@ pub async fn load(db: &Db, id: &ReservationId) -> Result<Option<OrderHistory>, D
         history.reason = parse_reason(&place);
         let concert_id: i32 = place.get("concert_id");
         let rows = db.query(STEPS.sql, &[&concert_id, &history.entry]).await?;
-        history.steps.extend(rows.iter().map(|row| step_of(row, row.get("step"), row.get("text"))));
+        history.steps.extend(rows.iter().map(read_step));
         // Only the grant can be earlier than the join; otherwise two clocks differ.
         if let [joined, next, ..] = &mut history.steps[..]
             && next.step == OrderStep::GRANTED
@@ -153,6 +161,7 @@ pub async fn load(db: &Db, id: &ReservationId) -> Result<Option<OrderHistory>, D
             at: Timestamp::from_datetime(place.get("lost_at")),
             step: "queue.lost".to_owned(),
             text: "Redis lost the entry; the buyer's next poll restores it".to_owned(),
+            granted_by: None,
         });
         return Ok(Some(history));
     }
@@ -172,11 +181,29 @@ fn joined_step(id: &ReservationId, place: &Row) -> OrderStep {
     } else if is_waitlisted(place) {
         text.push_str("; now on the waitlist");
     }
-    OrderStep { at: Timestamp::from_ms(id.arrival_ms), step: OrderStep::JOINED.to_owned(), text }
+    let (at, step) = (Timestamp::from_ms(id.arrival_ms), OrderStep::JOINED.to_owned());
+    OrderStep { at, step, text, granted_by: None }
 }
 
 fn step_of(row: &Row, step: &str, text: String) -> OrderStep {
-    OrderStep { at: Timestamp::from_datetime(row.get("at")), step: step.to_owned(), text }
+    let at = Timestamp::from_datetime(row.get("at"));
+    OrderStep { at, step: step.to_owned(), text, granted_by: None }
+}
+
+/// A row of [`STEPS`].
+fn read_step(row: &Row) -> OrderStep {
+    let mut step = step_of(row, row.get("step"), row.get("text"));
+    let source: Option<serde_json::Value> = row.get("granted_by");
+    step.granted_by = source.and_then(|source| serde_json::from_value(source).ok());
+    if let Some(GrantSource { arbiter, term, log_index }) = step.granted_by {
+        step.text += &format!(" from arbiter {arbiter} (term {term}, log up to {log_index})");
+    }
+    step
+}
+
+fn parse_amount(place: &Row) -> Option<Money> {
+    let currency = Currency::new(place.get::<_, Option<&str>>("price_currency")?).ok()?;
+    Some(Money { amount: place.get::<_, Option<i64>>("amount")?, currency })
 }
 
 fn parse_status(state: &str) -> Result<ReservationStatus, DbError> {

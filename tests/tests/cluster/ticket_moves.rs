@@ -11,6 +11,7 @@ use ops::load::crowd_plan::ArrivalCurve;
 use ops::test_sale::TestSale as _;
 use serde_json::{Value, json};
 use std::io::{BufRead as _, BufReader, Read as _};
+use std::ops::RangeInclusive;
 use std::process::Stdio;
 use std::time::{Duration, Instant};
 use tests::wait_until;
@@ -92,6 +93,7 @@ async fn a_buyer_in_a_region_without_tickets_gets_one_from_another_region() {
         "{after:?}"
     );
     assert_eq!(held["region"], "east");
+    the_trace_names_the_grant(test_cluster, &held, before.meta.index..=after.meta.index).await;
 
     let watched = watch.await.unwrap();
     let looks: Vec<Value> =
@@ -101,6 +103,21 @@ async fn a_buyer_in_a_region_without_tickets_gets_one_from_another_region() {
     assert!(flows.iter().any(|flow| flow["from"] == "west"), "west gave: {flows:?}");
     assert!(flows.iter().any(|flow| flow["to"] == "east"), "east got: {flows:?}");
     a_draining_region_gets_tickets_for_its_queue(test_cluster).await;
+}
+
+/// The buyer waited for a grant, which the arbiters made within these entries of their log.
+async fn the_trace_names_the_grant(cluster: &TestCluster, held: &Value, log: RangeInclusive<u64>) {
+    let history = run_ops_json(cluster, &["trace", held["reservation"].as_str().unwrap()]).await;
+    let [joined, granted, made] = &history["steps"].as_array().unwrap()[..] else {
+        panic!("{history}")
+    };
+    let names = [joined, granted, made].map(|step| &step["step"]);
+    assert_eq!(names, ["queue.joined", "quota.granted", "hold.made"], "{history}");
+    let source = &granted["granted_by"];
+    let index = source["log_index"].as_u64().unwrap();
+    assert!(index > *log.start() && index <= *log.end(), "{log:?}: {history}");
+    let arbiter = format!("from arbiter {}", source["arbiter"]);
+    assert!(granted["text"].as_str().unwrap().contains(&arbiter), "{history}");
 }
 
 /// A buyer waits in south for the last tickets, which are on hold in east, while south drains.

@@ -90,7 +90,7 @@ async fn find_order(browser: &mut WebPhone, console: &str, texts: &[String; 4]) 
         }
         browser.find("h3", "night-ferries in west: sold, 240.00 EUR").await;
         let page = browser.text().await;
-        for step in ["Joined the queue", "front held", &texts[2], "Tickets sold: 2", &texts[1]] {
+        for step in ["Joined the queue", "2 of tier front", &texts[2], "Tickets sold", &texts[1]] {
             assert!(page.contains(step), "{step}\n{page}");
         }
         assert_eq!(browser.address().await.as_str(), format!("{console}/order"));
@@ -146,8 +146,10 @@ async fn an_operator_prepares_watches_and_ends_a_sale_in_a_browser() {
     browser.find(".notice", "No report from east").await;
     browser.inspect_wide("report").await;
     browser.open(&format!("{console}/regions/east")).await;
-    browser.tap("summary", "Write off east").await;
+    browser.find(".alarm h1", "east does not report").await;
     browser.inspect_wide("region").await;
+    browser.tap("summary", "Write off east").await;
+    browser.inspect_wide("write-off").await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -11,11 +11,12 @@ use std::{
 
 use arbiter_api::{
     limits::{FOUND_ORDERS_MAX, TEXT_MAX_CHARS},
-    order_search::{OrderAnswer, OrderHistory, OrderQuestion},
+    order_search::{OrderAnswer, OrderQuestion},
 };
 use axum::{extract::State, response::Response};
 use http::StatusCode;
 use quota_protocol::RegionId;
+use region_api::wire::{OrderHistory, OrderStep};
 use tokio::{sync::watch, time::timeout};
 
 use super::{
@@ -108,19 +109,36 @@ struct OrderPage {
 
 struct ShownOrder {
     heading: String,
-    /// Times and texts.
-    events: Vec<(String, String)>,
+    /// Set if the join was sampled.
+    trace_id: Option<String>,
+    /// Times, steps in words, and details.
+    events: Vec<(String, String, String)>,
 }
 
 impl ShownOrder {
     fn new(region: &RegionId, order: OrderHistory) -> Self {
-        let price = order.amount.map(|price| format!(", {}", money_text(price)));
-        let OrderHistory { concert, state, events, .. } = order;
-        Self {
-            heading: format!("{concert} in {region}: {state}{}", price.unwrap_or_default()),
-            events: events.into_iter().map(|event| (second_text(event.at), event.text)).collect(),
-        }
+        let OrderHistory { concert, status, reason, amount, trace_id, steps, .. } = order;
+        let status = format!("{status:?}").to_lowercase();
+        let mut heading = format!("{concert} in {region}: {status}");
+        heading.extend(reason.map(|reason| format!(" ({})", reason.as_str().replace('_', " "))));
+        heading.extend(amount.map(|price| format!(", {}", money_text(price))));
+        let event = |step: OrderStep| (second_text(step.at), step_words(&step.step), step.text);
+        Self { heading, trace_id, events: steps.into_iter().map(event).collect() }
     }
+}
+
+/// Most names of steps need only spaces, such as `payment.opened`.
+fn step_words(step: &str) -> String {
+    let words = match step {
+        OrderStep::JOINED => "joined the queue",
+        OrderStep::GRANTED => "tickets granted",
+        "hold.made" => "tickets held",
+        "ledger.sell" => "tickets sold",
+        "ledger.release" => "tickets released",
+        "ledger.refund" => "tickets taken back",
+        other => other,
+    };
+    words.replace(['.', '_'], " ")
 }
 
 /// `GET /console/order`

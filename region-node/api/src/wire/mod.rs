@@ -32,7 +32,7 @@ pub use concert::{
 pub use contact::Contact;
 pub use definition::{ConcertDefinition, TierDefinition};
 pub use ledger::{LedgerCursor, LedgerPage, LedgerRows, LedgerState, LedgerTable};
-pub use order_history::{OrderHistory, OrderStep};
+pub use order_history::{GrantSource, OrderHistory, OrderStep};
 pub use payment::{PaymentAnswer, PaymentRequest, ProviderName};
 pub use refund::{
     CancellationAccount, RefundOrderAnswer, RefundOrderRequest, RefundRequest, RefundTotals,

@@ -1,10 +1,12 @@
 //! `GET /v1/reservations/{id}/history` of operators: what happened to one reservation, and when.
 //!
+//! The console's search for an order gets the same answer.
+//!
 //! Contains no personal data: no user, name, address or card.
 
 use super::reservation::{ReservationReason, ReservationStatus};
 use crate::names::{ConcertName, RegionName};
-use crate::units::Timestamp;
+use crate::units::{Money, Timestamp};
 use serde::{Deserialize, Serialize};
 
 /// Answer to `GET /v1/reservations/{id}/history`.
@@ -20,6 +22,8 @@ pub struct OrderHistory {
     pub status: ReservationStatus,
     /// Why the reservation ended, where the state does not say it.
     pub reason: Option<ReservationReason>,
+    /// The price, once tickets were held.
+    pub amount: Option<Money>,
     /// W3C trace id, 32 hexadecimal digits; null if the join was not sampled.
     pub trace_id: Option<String>,
     /// `x-request-id` of the join; null if the join was not sampled.
@@ -37,6 +41,20 @@ pub struct OrderStep {
     pub step: String,
     /// Details in English, for operators.
     pub text: String,
+    /// Only in `quota.granted`, and only in a region with arbiters.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub granted_by: Option<GrantSource>,
+}
+
+/// The arbiter whose answer brought a grant to the region.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct GrantSource {
+    /// Its raft id.
+    pub arbiter: u64,
+    /// Its raft term.
+    pub term: u64,
+    /// Its last applied log entry when it answered. The grant is in this or an earlier entry.
+    pub log_index: u64,
 }
 
 impl OrderStep {

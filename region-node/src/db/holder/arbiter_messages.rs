@@ -14,6 +14,7 @@ use quota_protocol::holder::HaltReason;
 use quota_protocol::{
     ActionEffect, GrantUpdate, HolderAction, Incarnation, PoolId, RegistrationAccepted, Tickets,
 };
+use region_api::wire::GrantSource;
 use std::collections::BTreeMap;
 
 /// A replaced leader may still send the floors of a concert that is archived here. Its rows are
@@ -40,6 +41,7 @@ pub async fn deliver(
     db: &Db,
     state: &RegionHolderState,
     update: &GrantUpdate,
+    source: Option<GrantSource>,
     fencing: &impl FencingSource,
 ) -> Result<ActionResult, HolderError> {
     let update = &without_archived(db, state, update).await?;
@@ -67,8 +69,8 @@ pub async fn deliver(
     let mut result = ActionResult::from(ActionEffect::Unchanged);
     let mut last_error = None;
     for (concert_id, tiers) in increases {
-        match raise_grants(db, concert_id, &tiers, update, fencing.fencing_token(concert_id)).await
-        {
+        let token = fencing.fencing_token(concert_id);
+        match raise_grants(db, concert_id, &tiers, update, source, token).await {
             Ok(Some(commit_seq)) => {
                 result.effect = ActionEffect::Changed;
                 result.commits.push((concert_id, commit_seq));
@@ -94,8 +96,8 @@ WITH before AS (
 ), raised AS (
     UPDATE quota q SET granted = $3 FROM before WHERE q.concert_id = $1 AND q.tier = $2
 )
-INSERT INTO ledger (concert_id, commit_seq, kind, tier, tickets)
-SELECT $1, $4, 'grant', $2, ($3 - before.granted)::integer FROM before";
+INSERT INTO ledger (concert_id, commit_seq, kind, tier, tickets, granted_by)
+SELECT $1, $4, 'grant', $2, ($3 - before.granted)::integer, $5 FROM before";
 
 /// Raises the grants of one concert. Returns the commit sequence, or `None` if the update is
 /// outdated or changes nothing.
@@ -104,6 +106,7 @@ async fn raise_grants(
     concert_id: i32,
     tiers: &[(i16, Tickets)],
     update: &GrantUpdate,
+    source: Option<GrantSource>,
     token: FencingToken,
 ) -> Result<Option<u64>, HolderError> {
     let mut client = db.client().await?;
@@ -118,11 +121,12 @@ async fn raise_grants(
     }
     let token = FencingToken { epoch: Some(update.epoch.get()), ..token };
     let locked = concert_lock::lock(&tx, concert_id, token).await?;
-    let mut raised = 0;
+    let (mut raised, source) = (0, source.map(|source| serde_json::json!(source)));
     for (tier, granted) in tiers {
         let granted = to_i64(granted.get());
         raised +=
-            execute(&tx, RAISE_GRANT, &[&concert_id, tier, &granted, &locked.commit_seq]).await?;
+            execute(&tx, RAISE_GRANT, &[&concert_id, tier, &granted, &locked.commit_seq, &source])
+                .await?;
     }
     if raised == 0 {
         return Ok(None);
