@@ -86,6 +86,8 @@ pub struct OperatorsConfig {
     /// Personal tokens.
     #[serde(default)]
     pub tokens: Vec<OperatorTokenConfig>,
+    /// File with a token that allows only `GET /metrics`, for Prometheus.
+    pub reader_token_file: Option<PathBuf>,
 }
 
 /// `[[operators.tokens]]`
@@ -173,6 +175,7 @@ impl ServerConfig for Config {
         let TlsFiles { ca_file, certificate_file, key_file } = &mut self.tls;
         let mut paths = vec![&mut self.data_dir, ca_file, certificate_file, key_file];
         paths.extend(&mut self.operators.token_file);
+        paths.extend(&mut self.operators.reader_token_file);
         paths
     }
 

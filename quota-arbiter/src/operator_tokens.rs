@@ -18,7 +18,11 @@ use crate::{
 const SHARED_TOKEN_NAME: &str = "operator";
 
 /// The accepted tokens.
-pub struct OperatorTokens(Vec<(CertificateRole, [u8; 32])>);
+pub struct OperatorTokens {
+    operators: Vec<(CertificateRole, [u8; 32])>,
+    /// Allows only the metrics.
+    reader: Option<[u8; 32]>,
+}
 
 impl OperatorTokens {
     /// Reads the configured tokens.
@@ -26,22 +30,33 @@ impl OperatorTokens {
     /// # Errors
     /// If a name or digest is invalid or occurs twice, or if there is no token.
     pub fn load(operators: &OperatorsConfig) -> anyhow::Result<Self> {
-        let mut tokens = Self(Vec::new());
+        let mut tokens = Self { operators: Vec::new(), reader: None };
         if let Some(file) = &operators.token_file {
             let role = CertificateRole::Operator(SHARED_TOKEN_NAME.to_owned());
             let token = read_secret("operators.token_file", file)?;
-            tokens.0.push((role, digest(token.reveal().as_bytes())));
+            tokens.operators.push((role, digest(token.reveal().as_bytes())));
         }
         for token in &operators.tokens {
             tokens.add(token).with_context(|| {
                 format!("configuration key `operators.tokens`: {:?}", token.name)
             })?;
         }
-        ensure!(!tokens.0.is_empty(), "configuration key `operators`: no token_file and no tokens");
         ensure!(
-            tokens.0.len() <= OPERATORS_MAX,
+            !tokens.operators.is_empty(),
+            "configuration key `operators`: no token_file and no tokens"
+        );
+        ensure!(
+            tokens.operators.len() <= OPERATORS_MAX,
             "configuration key `operators.tokens`: more than {OPERATORS_MAX}"
         );
+        if let Some(file) = &operators.reader_token_file {
+            let token = read_secret("operators.reader_token_file", file)?;
+            ensure!(
+                tokens.operator(token.reveal().as_bytes()).is_none(),
+                "configuration key `operators.reader_token_file`: an operator has the same token"
+            );
+            tokens.reader = Some(digest(token.reveal().as_bytes()));
+        }
         Ok(tokens)
     }
 
@@ -50,13 +65,18 @@ impl OperatorTokens {
         let role = format!("boxoffice://operator/{}", token.name).parse::<CertificateRole>()?;
         let sha256 = parse_sha256(&token.token_sha256).context("token_sha256 is no SHA-256")?;
         ensure!(sha256 != digest(b""), "token_sha256 is that of an empty token");
-        ensure!(!self.0.iter().any(|(known, _)| *known == role), "the name occurs twice");
+        ensure!(!self.operators.iter().any(|(known, _)| *known == role), "the name occurs twice");
         ensure!(
-            !self.0.iter().any(|(_, known)| *known == sha256),
+            !self.operators.iter().any(|(_, known)| *known == sha256),
             "another name has the same token"
         );
-        self.0.push((role, sha256));
+        self.operators.push((role, sha256));
         Ok(())
+    }
+
+    /// Whether this is the token that allows only the metrics.
+    pub fn is_reader(&self, token: &[u8]) -> bool {
+        self.reader.is_some_and(|reader| reader.ct_eq(&digest(token)).into())
     }
 
     /// The operator to whom a token belongs. Takes the same time for every token.
@@ -64,10 +84,10 @@ impl OperatorTokens {
         let given = digest(token);
         // Index of the matching token plus one.
         let mut found = 0_u64;
-        for (index, (_, known)) in self.0.iter().enumerate() {
+        for (index, (_, known)) in self.operators.iter().enumerate() {
             found.conditional_assign(&(index as u64 + 1), known.ct_eq(&given));
         }
-        self.0.get((found.checked_sub(1)?) as usize).map(|(role, _)| role)
+        self.operators.get((found.checked_sub(1)?) as usize).map(|(role, _)| role)
     }
 }
 
@@ -96,7 +116,7 @@ mod tests {
     }
 
     fn load(tokens: Vec<OperatorTokenConfig>) -> anyhow::Result<OperatorTokens> {
-        OperatorTokens::load(&OperatorsConfig { token_file: None, tokens })
+        OperatorTokens::load(&OperatorsConfig { token_file: None, tokens, reader_token_file: None })
     }
 
     #[test]

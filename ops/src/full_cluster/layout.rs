@@ -214,10 +214,11 @@ mod tests {
     }
 
     #[test]
-    fn prometheus_reads_every_node_and_edge() {
+    fn prometheus_reads_every_node_arbiter_and_edge() {
         let nodes = LAYOUT.regions().into_iter().flat_map(|region| region.nodes());
         let edges = LAYOUT.edges().into_iter().map(|edge| edge.address);
-        for address in nodes.map(|node| node.address).chain(edges) {
+        let arbiters = LAYOUT.arbiters().into_iter().map(|arbiter| arbiter.address);
+        for address in nodes.map(|node| node.address).chain(arbiters).chain(edges) {
             assert!(PROMETHEUS.contains(&format!("\"{address}:9080\"")), "{address}");
         }
     }

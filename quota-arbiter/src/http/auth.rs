@@ -46,6 +46,25 @@ pub(super) async fn authenticate(
     next.run(request).await
 }
 
+/// For the metrics: operators, and clients with the reader token.
+pub(super) async fn authenticate_for_metrics(
+    context: State<Arc<ApiContext>>,
+    client: Extension<ClientConnection>,
+    request: Request,
+    next: Next,
+) -> Response {
+    let token = bearer_token(request.headers()).filter(|_| client.role.is_none());
+    if token.is_some_and(|token| context.operator_tokens.is_reader(token.as_bytes())) {
+        return next.run(request).await;
+    }
+    match &client.role {
+        Some(Ok(role @ (CertificateRole::Region(_) | CertificateRole::Arbiter(_)))) => {
+            forbidden(role, "operators")
+        }
+        _ => authenticate(context, client, request, next).await,
+    }
+}
+
 fn forbidden(role: &CertificateRole, allowed: &str) -> Response {
     let detail = format!("your certificate says {role}; this is for {allowed}");
     Refusal::new(Code::Forbidden, detail).into_response()

@@ -148,6 +148,7 @@ impl TestCluster {
             operator_listen,
             tls: &tls,
             operator_token_file: &self.secrets.arbiter_token,
+            reader_token_file: &self.secrets.reader_token,
             join: true,
             members: &members,
             regions: &[],

@@ -328,3 +328,25 @@ async fn slow_clients_do_not_delay_others() {
     assert!(matches!(first.read(&mut [0; 8]), Ok(0) | Err(_)));
     assert!(since.elapsed() < Duration::from_secs(25), "{:?}", since.elapsed());
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_reader_token_allows_only_the_metrics() {
+    use super::arbiter_cluster::READER_TOKEN;
+    let cluster = ArbiterCluster::start(1, "").await;
+    let (arbiter, http) = (&cluster.arbiters[&1], cluster.authority.client(None));
+    for (method, path, status) in [
+        ("GET", "/metrics", 200),
+        ("GET", "/v1/cluster", 401),
+        ("GET", "/v1/backup", 401),
+        ("POST", "/v1/regions/east/drain", 401),
+    ] {
+        let request = http.request(method.parse().unwrap(), arbiter.operator_url(path));
+        let answer = request.bearer_auth(READER_TOKEN).send().await.unwrap();
+        assert_eq!(answer.status(), status, "{method} {path}");
+    }
+    let login = http.post(arbiter.operator_url("/console/login")).form(&[("token", READER_TOKEN)]);
+    let login = login.header("origin", arbiter.operator_url("")).send().await.unwrap();
+    assert_eq!(login.status(), 403);
+    let east = RegionClient::new(&cluster, "east").client;
+    assert_eq!(east.get(arbiter.url("/metrics")).send().await.unwrap().status(), 403);
+}

@@ -47,6 +47,7 @@ pub(crate) fn sha256(text: &str) -> String {
 }
 
 pub(crate) const TOKEN: &str = "the-operators-token-of-a-test";
+pub(crate) const READER_TOKEN: &str = "the-readers-token-of-a-test";
 
 impl ArbiterProcess {
     pub(crate) fn url(&self, path: &str) -> String {
@@ -190,6 +191,7 @@ impl ArbiterCluster {
         let certificate = self.authority.issue(&[&format!("boxoffice://arbiter/{id}")], &[address]);
         write_certificates(&folder, &self.authority.pem, &certificate);
         write_secret(&folder.join("token"), TOKEN);
+        write_secret(&folder.join("reader-token"), READER_TOKEN);
         self.arbiters.insert(
             id,
             ArbiterProcess { id, address, peer_port, operator_port, folder, started: None },
@@ -222,6 +224,7 @@ certificate_file = "{folder}/cert.pem"
 key_file = "{folder}/key.pem"
 [operators]
 token_file = "{folder}/token"
+reader_token_file = "{folder}/reader-token"
 {tokens}
 [cluster]
 join = {join}

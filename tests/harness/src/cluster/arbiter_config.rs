@@ -23,6 +23,8 @@ pub struct ArbiterConfig<'a> {
     pub tls: &'a CertificateFiles,
     /// File with the operators' bearer token.
     pub operator_token_file: &'a Path,
+    /// File with the token that allows only the metrics.
+    pub reader_token_file: &'a Path,
     /// Start empty and wait until an operator adds this arbiter to an existing cluster.
     pub join: bool,
     /// Members of the first start, including this arbiter; with `join`, members of the existing
@@ -50,6 +52,7 @@ struct ArbiterConfigFile<'a> {
 #[derive(Serialize)]
 struct OperatorsSection<'a> {
     token_file: &'a Path,
+    reader_token_file: &'a Path,
 }
 
 #[derive(Serialize)]
@@ -86,7 +89,10 @@ impl ArbiterConfig<'_> {
             peer_listen: self.peer_listen,
             operator_listen: self.operator_listen,
             tls: self.tls,
-            operators: OperatorsSection { token_file: self.operator_token_file },
+            operators: OperatorsSection {
+                token_file: self.operator_token_file,
+                reader_token_file: self.reader_token_file,
+            },
             cluster: ClusterSection {
                 join: self.join,
                 regions: self.regions.iter().map(RegionName::as_str).collect(),
@@ -128,6 +134,7 @@ mod tests {
             operator_listen: "127.0.21.1:9080".parse().unwrap(),
             tls: &tls,
             operator_token_file: Path::new("token"),
+            reader_token_file: Path::new("reader-token"),
             join: false,
             members: &[member],
             regions: &[RegionName::new("east").unwrap()],
@@ -147,6 +154,7 @@ mod tests {
 
             [operators]
             token_file = "token"
+            reader_token_file = "reader-token"
 
             [cluster]
             join = false
