@@ -213,6 +213,7 @@ fn an_archived_concert_leaves_a_small_record_and_the_operators_actions() {
     assert!(told(order(&mut state, 6, concert("A night", &[("A", 10)]))).refused.is_some());
     assert!(state.issuer().pools().is_empty() && state.issuer().is_removed(&name));
     assert!(state.concerts()[&name].definition.tiers.is_empty());
+    assert_eq!(state.concerts()[&name].archived_tickets.map(|tickets| tickets.total), Some(10));
     assert_eq!(state.concerts()[&name].changed_by.as_deref(), Some("ann"));
 
     let mut restored = ReplicatedState::default();

@@ -119,6 +119,9 @@ async fn a_concert_is_settled_archived_and_deleted_in_all_regions() {
         let by_name = "operator_action WHERE action = 'archive concert' AND operator = 'test'";
         assert_eq!(count(sql, by_name).await, 1);
     }
+    let kept: serde_json::Value =
+        test_cluster.operator().unwrap().get("/v1/concerts/gone").await.unwrap();
+    assert_eq!(kept["archived_tickets"]["sold"], 4, "for the console's report: {kept}");
     assert!(!is_admitted(test_cluster, &in_east, 1).await);
     ops.refused("concert create gone --tier A=200@1000EUR", "archived").await;
     archive_is_checked_without_a_cluster(&ops).await;

@@ -97,8 +97,15 @@ impl ReportPage {
             report.total += total;
             report.tiers.push(TierResult { title, total, counts, value });
         }
+        if let Some(tickets) = order.archived_tickets {
+            (report.total, report.all.sold) = (tickets.total, tickets.sold);
+            report.all.refunded = tickets.refunded;
+            report.facts.push(("Tickets refunded", grouped(tickets.refunded)));
+        }
         report.add_times(view, order);
-        report.add_caveats(view, order);
+        if order.settled_at.is_none() {
+            report.add_caveats(view, order);
+        }
         report
     }
 
@@ -116,6 +123,8 @@ impl ReportPage {
         }
         self.facts.extend(order.closed_at.map(|at| ("Sale closed", date_text(at))));
         self.facts.extend(order.cancelled_at.map(|at| ("Concert cancelled", date_text(at))));
+        self.facts.extend(order.settled_at.map(|at| ("Books settled", date_text(at))));
+        self.facts.extend(order.archived_at.map(|at| ("Books archived", date_text(at))));
         self.facts.push(("Report made", second_text(view.meta().as_of)));
     }
 
@@ -150,4 +159,47 @@ pub(super) async fn show_report(
     });
     let shown = read.await?.ok_or_else(|| Refusal::not_found("concert"))?;
     Ok(page(StatusCode::OK, &shown))
+}
+
+#[cfg(test)]
+mod tests {
+    use askama::Template as _;
+    use quota_protocol::{Issuer, QuotaCommand, Tickets};
+    use serde_json::json;
+
+    use super::*;
+    use crate::{
+        leader::QuotaLeader,
+        raft::{RaftDriver, RaftSettings},
+        sales_history::SalesHistory,
+        state::ReplicatedState,
+        store::StoredRaftState,
+    };
+
+    fn report(issuer: Issuer, order: &ConcertOrder) -> String {
+        let state = ReplicatedState::with(issuer, [order.clone()].into_iter());
+        let driver = RaftDriver::new(RaftSettings::new(1), StoredRaftState::default(), state);
+        let (driver, leader) = (driver.unwrap(), QuotaLeader::new(Default::default()));
+        let (sales, heard_at) = (SalesHistory::default(), BTreeMap::new());
+        ReportPage::of(&NodeView::of(&driver, &leader, &sales, &heard_at), order).render().unwrap()
+    }
+
+    #[test]
+    fn a_report_has_tickets_after_the_settlement_and_after_the_archiving() {
+        let mut order = super::super::readiness_tests::order("a", "2020-01-01T00:00:00Z");
+        order.settled_at = Some(Timestamp::from_ms(1));
+        let (mut issuer, (pool, _)) = (Issuer::default(), order.totals().next().unwrap());
+        issuer.apply(&QuotaCommand::CreatePool { pool, total: Tickets::from_u32(7_000) });
+        let settled = report(issuer, &order);
+        for part in ["of 7,000 sold", "Tickets by tier", "Books settled"] {
+            assert!(settled.contains(part), "{part}\n{settled}");
+        }
+        order.definition.tiers.clear();
+        let tickets = json!({"total": 7_000, "sold": 6_500, "refunded": 1_200});
+        order.archived_tickets = serde_json::from_value(tickets).unwrap();
+        let archived = report(Issuer::default(), &order);
+        for part in ["6,500 <span>of 7,000 sold", "1,200", "in its archive"] {
+            assert!(archived.contains(part), "{part}\n{archived}");
+        }
+    }
 }
