@@ -34,22 +34,13 @@ impl BenchRegion {
     /// Starts a node with these roles. Node and echo server get as many threads as the bench has
     /// processors.
     pub async fn start(roles: &[&'static str], options: &BenchOptions) -> Result<BenchRegion> {
-        Self::start_with(roles, "", options).await
-    }
-
-    /// Like [`Self::start`], with more sections in the node's configuration.
-    pub async fn start_with(
-        roles: &[&'static str],
-        sections: &str,
-        options: &BenchOptions,
-    ) -> Result<BenchRegion> {
         let worker_threads = (options.processors > 0).then_some(options.processors);
         let region = harness::TestRegion::start(TestRegionSpec {
             nodes: vec![roles.to_vec()],
             worker_threads,
             purpose: PostgresPurpose::Region,
             // Benches also measure queues longer than a region should accept.
-            extra_config: format!("[intake]\nqueue_max = {}\n{sections}", u64::MAX >> 1),
+            extra_config: format!("[intake]\nqueue_max = {}\n", u64::MAX >> 1),
             ..TestRegionSpec::default()
         })
         .await?;
@@ -183,16 +174,22 @@ impl BenchRegion {
 
     /// Restarts the node with other roles.
     pub async fn restart_node(&mut self, roles: &[&'static str]) -> Result<()> {
+        // Does not wait: a node without intake never becomes ready to accept.
+        self.restart_changed(&format!("roles = {roles:?}"))
+    }
+
+    /// Restarts the node with other sections in its configuration, and waits until it is ready.
+    pub async fn reconfigure_node(&mut self, sections: &str) -> Result<()> {
+        self.restart_changed(sections)?;
+        self.region.wait_until_ready().await
+    }
+
+    fn restart_changed(&mut self, changes: &str) -> Result<()> {
         let node = &mut self.region.nodes[0];
         node.stop();
-        let text = std::fs::read_to_string(node.config())?;
-        let mut config: toml::Table = text.parse()?;
-        config.insert(
-            "roles".into(),
-            toml::Value::Array(roles.iter().map(|role| (*role).into()).collect()),
-        );
+        let mut config: toml::Table = std::fs::read_to_string(node.config())?.parse()?;
+        config.extend(changes.parse::<toml::Table>()?);
         std::fs::write(node.config(), toml::to_string(&config)?)?;
-        // Does not wait: a node without intake never becomes ready to accept.
         node.start_again(&[])
     }
 }

@@ -8,6 +8,7 @@ pub mod allocate;
 pub mod bench_region;
 pub mod bench_requests;
 pub mod burst;
+pub mod console;
 pub mod dns;
 pub mod fleet;
 pub mod intake;
@@ -20,6 +21,7 @@ pub mod purchase;
 pub mod quota;
 pub mod report;
 pub mod sale;
+pub mod scripted_region;
 pub mod shared_connections;
 pub mod telemetry;
 
@@ -59,6 +61,8 @@ pub enum BenchName {
     Sale,
     /// Cost of very many concerts: idle servers, import, restart, openings, and a hot sale
     Fleet,
+    /// Time and size of the console's pages, with 30 regions and very many concerts
+    Console,
     /// All benches
     All,
 }
@@ -86,7 +90,7 @@ pub struct BenchOptions {
     #[arg(long, default_value_t = 10_000,
         value_parser = clap::value_parser!(u64).range(200..=100_000))]
     pub tickets: u64,
-    /// Concerts of `fleet`; one in fifty is on sale
+    /// Concerts of `fleet` and `console`; one in fifty is on sale
     #[arg(long, default_value_t = 100_000,
         value_parser = clap::value_parser!(u64).range(1..=1_000_000))]
     pub concerts: u64,
@@ -119,6 +123,7 @@ pub async fn run(context: &CommandContext, options: BenchOptions) -> Result<()> 
         BenchName::Quota,
         BenchName::Sale,
         BenchName::Fleet,
+        BenchName::Console,
     ];
     let names = if options.name == BenchName::All { all.to_vec() } else { vec![options.name] };
     let mut lines = Vec::new();
@@ -136,6 +141,7 @@ pub async fn run(context: &CommandContext, options: BenchOptions) -> Result<()> 
             BenchName::Quota => quota::run(&options).await,
             BenchName::Sale => sale::run(&options).await,
             BenchName::Fleet => fleet::run(&options).await,
+            BenchName::Console => console::run(&options).await,
             BenchName::Burst | BenchName::All => burst::run(&options).await,
         };
         let measured = measured.with_context(|| format!("bench {name:?}"))?;

@@ -1,0 +1,229 @@
+//! `bench console`: time and size of every page of the console in a very large sale.
+//!
+//! One real arbiter serves 30 scripted regions. Each concert has three tiers, and one in fifty is
+//! on sale, with tickets in every region. A page is timed from the request to its last byte, over
+//! HTTPS, while the regions report sales.
+
+use super::BenchOptions;
+use super::report::{BenchLimit, BenchResult, median};
+use super::scripted_region::ScriptedRegion;
+use crate::{concert, output};
+use anyhow::{Context as _, Result, ensure};
+use arbiter_api::{CertificateRole, ClusterView, QuotaView, SalesOverview};
+use harness::ClusterArbiter;
+use harness::cluster::arbiter_client::ArbiterClient;
+use harness::cluster::arbiter_config::ArbiterConfig;
+use harness::cluster::certificates::CertificateAuthority;
+use harness::cluster::home::ClusterHome;
+use harness::cluster::secrets::SecretFiles;
+use harness::cluster::{ArbiterAccess, read_secret};
+use harness::local::{free_port, own_address, testing};
+use http::header::{COOKIE, ORIGIN, SET_COOKIE};
+use region_api::RegionName;
+use region_api::wire::ConcertDefinition;
+use serde_json::json;
+use std::net::SocketAddr;
+use std::time::{Duration, Instant};
+use tokio::task::JoinSet;
+
+const BENCH: &str = "console";
+const REGIONS: usize = 30;
+/// One concert in this many is on sale.
+const ON_SALE_EVERY: u64 = 50;
+/// Requests for each page in a round.
+const SAMPLES: u32 = 3;
+/// Between two requests. Longer than the time for which viewers share the overview's figures.
+const PAUSE: Duration = Duration::from_millis(600);
+/// Time limit for the first grants.
+const WAIT_MAX: Duration = Duration::from_secs(600);
+const TIME_MAX_MS: f64 = 100.0;
+const SIZE_MAX_KB: f64 = 100.0;
+
+/// Name, path, and a text that shows that the page is the right one.
+const PAGES: [(&str, &str, &str); 8] = [
+    ("all sales", "", "region-29"),
+    ("one sale", "/concerts/concert-0000000", "region-29"),
+    ("list of concerts", "/concerts", "On sale"),
+    ("search for concerts", "/concerts?name=concert-00", "On sale"),
+    ("readiness", "/concerts/concert-0000000/readiness", "Ready: "),
+    ("report", "/concerts/concert-0000000/report", "region-29"),
+    ("region", "/regions/region-29", "Write off region-29"),
+    ("search for an order", "/order", "No order was found"),
+];
+
+/// Runs the bench.
+pub async fn run(options: &BenchOptions) -> Result<Vec<BenchResult>> {
+    let folder = testing::temporary_folder("bench-console")?;
+    let home = ClusterHome::new(Some(folder.path().to_owned()))?;
+    home.create()?;
+    let names = (0..REGIONS).map(|number| RegionName::new(&format!("region-{number}")));
+    let names = names.collect::<Result<Vec<_>, _>>()?;
+    let secrets = SecretFiles::ensure(&home, &[])?;
+    let authority = CertificateAuthority::ensure(&home.secrets().join("tls"))?;
+    let role = CertificateRole::Operator("bench".to_owned());
+    let operator = authority.ensure_issued("operator", &role, &[])?;
+    let http = operator.client()?.build()?;
+    let mut arbiter = start_arbiter(&home, &secrets, &authority, &names)?;
+    arbiter.wait_until_ready(&http).await?;
+    let client = ArbiterClient::new(&operator, std::slice::from_ref(&arbiter.member))?;
+    // Repeated until the new leader takes requests. Scripted regions repeat nothing.
+    let _: ClusterView = client.get("/v1/cluster").await?;
+
+    let on_sale = (0..options.concerts).step_by(ON_SALE_EVERY as usize).map(concert_name);
+    let on_sale = on_sale.map(|name| name.parse()).collect::<Result<Vec<_>, _>>()?;
+    let mut regions = JoinSet::new();
+    for name in &names {
+        let (region, arbiter_url) = (name.as_str().parse()?, arbiter.member.peer_url.clone());
+        let files =
+            authority.ensure_issued(name.as_str(), &CertificateRole::Region(region), &[])?;
+        let scripted = ScriptedRegion { region, http: files.client()?.build()?, arbiter_url };
+        regions.spawn(scripted.run(on_sale.clone()));
+    }
+    let measured = async {
+        open_sales(&client, options.concerts).await?;
+        let token = read_secret(&secrets.arbiter_token)?;
+        let browser = ConsoleBrowser::log_in(http, &arbiter.member.operator_url, &token).await?;
+        measure_pages(&browser, options.rounds * SAMPLES).await
+    };
+    tokio::select! {
+        results = measured => results,
+        Some(ended) = regions.join_next() => match ended?.context("a scripted region")? {},
+    }
+}
+
+fn start_arbiter(
+    home: &ClusterHome,
+    secrets: &SecretFiles,
+    authority: &CertificateAuthority,
+    regions: &[RegionName],
+) -> Result<ClusterArbiter> {
+    let address = || anyhow::Ok(SocketAddr::from((own_address(), free_port(own_address())?)));
+    let (peer_listen, operator_listen) = (address()?, address()?);
+    let member = ArbiterAccess {
+        id: 1,
+        peer_url: format!("https://{peer_listen}"),
+        operator_url: format!("https://{operator_listen}"),
+        data_dir: home.subfolder("arbiter").join("data"),
+    };
+    std::fs::create_dir_all(&member.data_dir)?;
+    let role = CertificateRole::Arbiter(member.id);
+    let config = ArbiterConfig {
+        id: member.id,
+        data_dir: &member.data_dir,
+        peer_listen,
+        operator_listen,
+        tls: &authority.ensure_issued("arbiter", &role, &[peer_listen.ip()])?,
+        operator_token_file: &secrets.arbiter_token,
+        reader_token_file: &secrets.reader_token,
+        join: false,
+        members: std::slice::from_ref(&member),
+        regions,
+        heartbeat_ms: None,
+    };
+    let file = home.subfolder("arbiter").join("arbiter.toml");
+    std::fs::write(&file, config.text()?)?;
+    ClusterArbiter::start(member, file, &[])
+}
+
+fn concert_name(number: u64) -> String {
+    format!("concert-{number:07}")
+}
+
+fn definition(number: u64) -> Result<ConcertDefinition> {
+    let price = json!({"amount": 4500, "currency": "EUR"});
+    let tier = |tier: &str| json!({"tier": tier, "price": price, "total": 30_000});
+    let year = if number.is_multiple_of(ON_SALE_EVERY) { 2020 } else { 2999 };
+    Ok(serde_json::from_value(json!({
+        "concert": concert_name(number),
+        "title": format!("An evening with the orchestra, number {number}"),
+        "sale_opens_at": format!("{year}-01-01T00:00:00Z"),
+        "tiers": [tier("A"), tier("B"), tier("C")],
+    }))?)
+}
+
+/// Imports the concerts, and waits until every region sells and has tickets of each one on sale.
+async fn open_sales(arbiter: &ArbiterClient, concerts: u64) -> Result<()> {
+    let definitions = (0..concerts).map(definition).collect::<Result<Vec<_>>>()?;
+    concert::import::save(arbiter, &definitions).await?;
+    let begun = Instant::now();
+    let pause = async || {
+        tokio::time::sleep(PAUSE).await;
+        ensure!(begun.elapsed() < WAIT_MAX, "the regions do not sell after {WAIT_MAX:?}");
+        Ok(())
+    };
+    for name in (0..concerts).step_by(ON_SALE_EVERY as usize).map(concert_name) {
+        let path = format!("/v1/quota/{name}");
+        while !is_stocked(&arbiter.get(&path).await?) {
+            pause().await?;
+        }
+    }
+    loop {
+        let SalesOverview { regions, concert_count, .. } = arbiter.get("/v1/overview").await?;
+        if regions.iter().all(|region| region.sold_per_s.is_some_and(|per_s| per_s > 0.0)) {
+            output::note(format_args!("  {REGIONS} regions sell {concert_count} concerts"));
+            return Ok(());
+        }
+        pause().await?;
+    }
+}
+
+fn is_stocked(quota: &QuotaView) -> bool {
+    quota.tiers.iter().all(|tier| {
+        tier.regions.values().filter(|slice| !slice.granted.is_zero()).count() == REGIONS
+    })
+}
+
+/// An operator who is logged in.
+struct ConsoleBrowser {
+    http: reqwest::Client,
+    origin: String,
+    cookie: String,
+}
+
+impl ConsoleBrowser {
+    async fn log_in(http: reqwest::Client, origin: &str, token: &str) -> Result<Self> {
+        let request = http.post(format!("{origin}/console/login")).header(ORIGIN, origin);
+        let answer = request.body(serde_urlencoded::to_string([("token", token)])?).send().await?;
+        let cookie = answer.headers().get(SET_COOKIE).context("the console refused the token")?;
+        let cookie = cookie.to_str()?.split(';').next().unwrap_or_default().to_owned();
+        Ok(Self { http, origin: origin.to_owned(), cookie })
+    }
+
+    async fn open(&self, path: &str) -> Result<String> {
+        let url = format!("{}/console{path}", self.origin);
+        let request = match path {
+            "/order" => self.http.post(url).header(ORIGIN, &self.origin).body("order=pi_unknown"),
+            _ => self.http.get(url),
+        };
+        Ok(request.header(COOKIE, &self.cookie).send().await?.error_for_status()?.text().await?)
+    }
+}
+
+/// The size of a page includes the files that it loads, without compression.
+async fn measure_pages(browser: &ConsoleBrowser, samples: u32) -> Result<Vec<BenchResult>> {
+    let (mut results, mut files_bytes) = (Vec::new(), 0);
+    for file in ["/console.css", "/console.js", "/icon.svg"] {
+        files_bytes += browser.open(file).await?.len();
+    }
+    for (name, path, expected) in PAGES {
+        let (mut times_ms, mut bytes) = (Vec::new(), 0);
+        for _ in 0..samples {
+            tokio::time::sleep(PAUSE).await;
+            let begun = Instant::now();
+            let page = browser.open(path).await?;
+            times_ms.push(begun.elapsed().as_secs_f64() * 1e3);
+            ensure!(page.contains(expected), "/console{path} lacks the text {expected:?}");
+            bytes = bytes.max(page.len() + files_bytes);
+        }
+        let figures = [
+            ("median", median(times_ms.iter().copied()), "ms", TIME_MAX_MS),
+            ("slowest", times_ms.into_iter().fold(0.0, f64::max), "ms", TIME_MAX_MS),
+            ("size", bytes as f64 / 1e3, "kB", SIZE_MAX_KB),
+        ];
+        results.extend(figures.map(|(figure, value, unit, limit)| {
+            BenchResult::without_baseline(BENCH, format!("{name}: {figure}"), value, unit)
+                .with_limit(BenchLimit::AtMost(limit))
+        }));
+    }
+    Ok(results)
+}
