@@ -174,7 +174,7 @@ pub const SALES_CLOSED_MAX: usize = 2_000;
 /// Hot sales that are decided at once. Each needs two database connections and keeps about one
 /// processor of the database busy.
 pub const HOT_SALES_AT_ONCE: usize = 2;
-/// Small sales that are decided at once, with one connection each. They mostly wait for commits
+/// Small sales that are decided at once, with two connections each. They mostly wait for commits
 /// and for other regions.
 pub const SMALL_SALES_AT_ONCE: usize = 4;
 /// Public pages kept for a second each: a few languages of all concerts that people look at, 10 KB
@@ -243,6 +243,8 @@ pub const MORE_TIME: Duration = Duration::from_secs(180);
 pub const TRACES_PER_S_MAX: u32 = 10;
 /// Between two rounds of the task that exports spans.
 pub const TRACE_INTERVAL: Duration = Duration::from_secs(1);
+/// Sets of request counters. Up to this many threads count without sharing a cache line.
+pub const REQUEST_COUNT_SHARDS: usize = 16;
 /// Histories read per round, one after the other: bounds the database's work for traces.
 pub const TRACES_READ_MAX: i64 = 100;
 /// Longest pause between two readings of a traced reservation. Its spans appear that late.

@@ -36,7 +36,8 @@ impl OperatorActions {
         for arguments in order.as_object_mut().into_iter().flat_map(|order| order.values_mut()) {
             // Large, and kept with the concert.
             if let Value::Object(arguments) = arguments {
-                arguments.retain(|name, _| !matches!(name.as_str(), "definition" | "archives"));
+                let large = ["definition", "replaces", "archives"];
+                arguments.retain(|name, _| !large.contains(&name.as_str()));
             }
         }
         self.0.push_back(OperatorAction {

@@ -24,19 +24,18 @@ pub use self::batch::{
 pub use self::prefetch::PrefetchedReservations;
 pub(in crate::db) use self::statements::STATEMENTS;
 use self::statements::{AllocatorStatements, PrefetchStatements};
+use super::allocator_lease::CONNECTION_LOCK;
 use super::concert_lock::{self, FencingToken};
+use super::notifications::EnabledChannels;
+use super::payments::pace::PaymentOpenings;
 use super::snapshot::{QueueGeneration, RejectedRange, TierStock};
-use super::{Db, DbError, DedicatedConnection, ReadColumns as _, db_fail_point};
+use super::{DbError, ReadColumns as _, db_fail_point};
 use futures::try_join;
 use region_api::IdentityHash;
-use tokio::sync::{Notify, OnceCell};
+use tokio::sync::Notify;
 use tokio_postgres::Row;
 use tokio_postgres::types::ToSql;
 use uuid::Uuid;
-
-/// Key of the advisory lock that every [`AllocatorConnection`] holds in shared mode, so that other
-/// nodes can find them (an arbitrary number).
-pub(crate) const CONNECTION_LOCK: i64 = 0x626f_786f_6666_0010;
 
 /// Rows about the buyers of some requests.
 #[derive(Default)]
@@ -57,44 +56,63 @@ impl BatchSnapshot {
     }
 }
 
-/// The allocator's database connection with its prepared statements.
+/// The allocator's database connection with its prepared statements, and a second connection for
+/// statements outside the transaction.
 pub struct AllocatorConnection {
-    dedicated: DedicatedConnection,
+    dedicated: super::DedicatedConnection,
     statements: AllocatorStatements,
-    /// A second connection to the same server. Only hot sales need it, so the first one opens it.
-    prefetching: OnceCell<(DedicatedConnection, PrefetchStatements)>,
-    /// Tells this server from others.
-    server: String,
-    db: Db,
+    prefetching: super::DedicatedConnection,
+    prefetch_statements: PrefetchStatements,
+    enabled_channels: EnabledChannels,
+    lease: i32,
 }
 
 type Parameter<'a> = &'a (dyn ToSql + Sync);
 
-async fn identify_server(connection: &DedicatedConnection) -> Result<String, DbError> {
-    let select =
-        "SELECT pg_postmaster_start_time()::text || system_identifier FROM pg_control_system()";
-    Ok(connection.client.query_one(select, &[]).await?.get(0))
-}
-
 impl AllocatorConnection {
-    /// Opens the connection and prepares the statements.
-    pub async fn connect(db: &Db) -> Result<Self, DbError> {
+    /// Opens two connections to the same server and prepares the statements. `lease` is the id of
+    /// the allocator's lease.
+    pub async fn connect(db: &super::Db, lease: i32) -> Result<Self, DbError> {
         let dedicated = db.dedicated("region-node allocator").await?;
-        dedicated.client.execute("SELECT pg_advisory_lock_shared($1)", &[&CONNECTION_LOCK]).await?;
-        let server = identify_server(&dedicated).await?;
-        let statements = AllocatorStatements::prepare(&dedicated.client).await?;
-        Ok(Self { dedicated, statements, prefetching: OnceCell::new(), server, db: db.clone() })
-    }
-
-    async fn connect_for_prefetching(
-        &self,
-    ) -> Result<(DedicatedConnection, PrefetchStatements), DbError> {
-        let connection = self.db.dedicated("region-node allocator, ahead").await?;
-        if identify_server(&connection).await? != self.server {
+        let lock = "SELECT pg_advisory_lock_shared($1, $2)";
+        dedicated.client.execute(lock, &[&CONNECTION_LOCK, &lease]).await?;
+        let prefetching = db.dedicated("region-node allocator, ahead").await?;
+        let server =
+            "SELECT pg_postmaster_start_time()::text || system_identifier FROM pg_control_system()";
+        let (here, there) = try_join!(
+            dedicated.client.query_one(server, &[]),
+            prefetching.client.query_one(server, &[])
+        )?;
+        if here.get::<_, String>(0) != there.get::<_, String>(0) {
             return Err(DbError::ConcurrentWrite);
         }
-        let statements = PrefetchStatements::prepare(&connection.client).await?;
-        Ok((connection, statements))
+        let statements = AllocatorStatements::prepare(&dedicated.client).await?;
+        let prefetch_statements = PrefetchStatements::prepare(&prefetching.client).await?;
+        let enabled_channels = db.enabled_channels();
+        Ok(Self {
+            dedicated,
+            statements,
+            prefetching,
+            prefetch_statements,
+            enabled_channels,
+            lease,
+        })
+    }
+
+    /// Id of the lease under which the connection was opened.
+    pub(crate) fn lease(&self) -> i32 {
+        self.lease
+    }
+
+    /// Reserves the next opening times for so many payments. `None` if the provider has no limit.
+    /// Runs outside the transaction, because all concerts share the row.
+    pub(crate) async fn reserve_openings(
+        &self,
+        payments: usize,
+    ) -> Result<Option<PaymentOpenings>, DbError> {
+        let reserve = &self.prefetch_statements.reserve_openings;
+        let row = self.prefetching.client.query_opt(reserve, &[&(payments as f64)]).await?;
+        Ok(row.as_ref().map(PaymentOpenings::read))
     }
 
     /// Reads the existing reservations of these requests' buyers outside any transaction, for a
@@ -104,8 +122,7 @@ impl AllocatorConnection {
         concert_id: i32,
         requests: &[QueuedRequest],
     ) -> Result<PrefetchedReservations, DbError> {
-        let (DedicatedConnection { client, .. }, statements) =
-            self.prefetching.get_or_try_init(|| self.connect_for_prefetching()).await?;
+        let (client, statements) = (&self.prefetching.client, &self.prefetch_statements);
         let users = users_of(requests);
         let (by_concert, by_users): ([Parameter<'_>; 1], [Parameter<'_>; 2]) =
             ([&concert_id], [&concert_id, &users]);
@@ -247,12 +264,17 @@ impl AllocatorConnection {
             }
             Ok::<_, DbError>(())
         };
+        let mut moves = &decided.cursors[..];
+        if fail::eval(crate::tasks::fail_points::EARLY_CURSOR, drop).is_some() {
+            self.write_cursors(concert_id, std::mem::take(&mut moves)).await?;
+            client.batch_execute("COMMIT; BEGIN").await?;
+        }
         let (cursors, (), whole) = try_join!(
-            self.write_cursors(concert_id, &decided.cursors),
+            self.write_cursors(concert_id, moves),
             leaving_waitlist,
             self.copy_holds(concert_id, snapshot, requests, &decided.holds, writing),
         )?;
-        if cursors != decided.cursors.len() as u64 {
+        if cursors != moves.len() as u64 {
             return Err(DbError::ConcurrentWrite);
         }
         if !whole {
