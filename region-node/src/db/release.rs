@@ -10,8 +10,8 @@ use super::{Db, DbError, db_fail_point, query_one, query_opt, to_u64};
 use deadpool_postgres::Transaction;
 use region_api::Entry;
 
-/// Continues a `WITH` whose query `released` has ended holds: writes their ledger rows, counters and
-/// outbox rows. `$1` is the concert and `$2` the commit sequence.
+/// Continues a `WITH` whose query `released` has ended holds: writes their ledger rows, counters
+/// and outbox rows. `$1` is the concert and `$2` the commit sequence.
 macro_rules! record_release {
     ($state_for_redis:literal) => {
         concat!(
