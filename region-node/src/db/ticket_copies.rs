@@ -71,7 +71,8 @@ WHERE known.use_to_report IS NULL";
 UPDATE ticket_copy
 SET status = CASE WHEN $2 THEN 'void' WHEN used_at IS NULL THEN 'valid' ELSE 'used' END
 WHERE intent = $1
-    AND ($2 OR NOT refunded AND NOT EXISTS (SELECT FROM refund r WHERE r.intent = $1))";
+    AND ($2 OR NOT refunded
+        AND (SELECT bool_or(is_last) FROM refund r WHERE r.intent = $1) IS NOT TRUE)";
 
     READ_COPY finds ["ticket_copy_pkey(ticket_id)"] = "
 SELECT to_json(c)::text AS ticket FROM ticket_copy c WHERE ticket_id = $1";

@@ -127,8 +127,7 @@ pub(super) struct VisitedReservation {
     pub(super) now: Timestamp,
 }
 
-/// Responds with a page below that of a reservation. Leads to the reservation's own page if
-/// `render` returns none.
+/// Renders a reservation's subpage. Redirects to the reservation if `render` returns `None`.
 pub(super) async fn show_subpage(
     app: &Arc<AppState>,
     parts: &Parts,

@@ -21,6 +21,9 @@ use tokio_util::sync::CancellationToken;
 const REPEAT_PAUSE: Duration = Duration::from_secs(3600);
 /// Another node may repeat a page after this time. Longer than the provider may take.
 const PAGE_LEASE: Duration = Duration::from_secs(60);
+/// Pause before each check of a refund, because the regions that still sell share the provider's
+/// limit.
+const REFUND_CHECK_PAUSE: Duration = Duration::from_millis(200);
 
 #[derive(Debug, thiserror::Error)]
 enum SearchError {
@@ -100,19 +103,23 @@ impl PaymentService {
                 written_off::mark_checked(&inner.db, ticket_id).await?;
                 return Ok(true);
             };
+            tokio::time::sleep(REFUND_CHECK_PAUSE).await;
+            let is_of_region = |payment: &ProviderPayment| {
+                payment.metadata.as_ref().is_some_and(|it| it.region == region.as_str())
+            };
             match inner.provider.retrieve_payment(&intent).await {
-                Ok(payment) => {
+                Ok(payment) if is_of_region(&payment) => {
                     if written_off::refund_unsent(&inner.db, &intent, payment.returned).await? {
                         inner.owed.notify_one();
                         tracing::info!(payment.intent = intent, "payments.unsent_refund_stored");
                     }
                 }
-                // One wrong copy must not delay all others.
-                Err(error) if error.is("resource_missing") => {
+                Err(error) if !error.is("resource_missing") => return Err(error.into()),
+                // The copy is wrong or forged. It must not delay all others.
+                Ok(_) | Err(_) => {
                     tracing::error!(payment.intent = intent, "payments.copied_payment_unknown");
                     written_off::mark_checked(&inner.db, ticket_id).await?;
                 }
-                Err(error) => return Err(error.into()),
             }
             return Ok(true);
         }
