@@ -150,12 +150,14 @@ pub const CONCERT_LOOKUP_TIMEOUT: Duration = Duration::from_secs(5);
 pub const NOTABLE_CONCERTS_MAX: usize = 20;
 /// Concerts in a node's status and metrics, 1 KB each: edges read the status every second.
 pub const STATUS_CONCERTS_MAX: usize = 250;
-/// Interval of summing up the tickets of all concerts on sale: 10 ms for 2,000 concerts.
-pub const TICKET_SUMS_INTERVAL: Duration = Duration::from_secs(10);
-/// The same while no ticket moves. Only a sale that opens, closes or halts changes the sums then.
-pub const QUIET_TICKET_SUMS_INTERVAL: Duration = Duration::from_secs(60);
-/// Longest pause of a background task that finds no work. Each look into the database costs an idle
-/// node and its database about 0.3 ms.
+/// Bounds of the interval of summing up the tickets of all concerts on sale. Active concerts are
+/// reported singly, so these sums change slowly.
+pub const TICKET_SUMS_INTERVALS: RangeInclusive<Duration> =
+    Duration::from_secs(10)..=Duration::from_secs(30);
+/// That interval for each concert on sale: about a thousand times what its rows take to read.
+pub const TICKET_SUMS_PAUSE_PER_CONCERT: Duration = Duration::from_millis(15);
+/// Longest pause of a background task that finds no work. Its queries are most of what an idle
+/// region costs.
 pub const IDLE_TASK_PAUSE: Duration = Duration::from_secs(1);
 /// Pages of lists that a node keeps, each up to a megabyte.
 pub const CACHED_LISTS_MAX: usize = 32;

@@ -28,6 +28,9 @@ DO $$ DECLARE name regclass; BEGIN
     END LOOP;
 END $$";
 
+/// Statements that also run for several concerts at once.
+const FOR_EACH_CONCERT: [&str; 3] = ["READ_STOCK", "SAMPLE_WAITLIST", "DEMAND"];
+
 /// Tables that grow with the number of buyers. All others have a few rows per concert and may be
 /// scanned.
 const LARGE_TABLES: &[&str] = &[
@@ -151,8 +154,13 @@ async fn prepare(client: &Client) -> Vec<PreparedStatement> {
     let all = statements::all()
         .into_iter()
         .map(|(module, statement)| (module, statement.name, statement.sql, statement.finds));
+    let for_each: Vec<_> = (all.clone().filter(|(_, name, ..)| FOR_EACH_CONCERT.contains(name)))
+        .map(|(_, name, sql, finds)| (name, statements::for_each_concert(sql), finds))
+        .collect();
+    assert_eq!(for_each.len(), FOR_EACH_CONCERT.len());
+    let for_each = for_each.iter().map(|(name, sql, finds)| ("each", *name, sql.as_str(), *finds));
     for (module, name, sql, finds) in
-        all.chain([("schema", "payment_check_now", trigger.as_str(), TRIGGER_FINDS)])
+        all.chain(for_each).chain([("schema", "payment_check_now", &*trigger, TRIGGER_FINDS)])
     {
         if sql.trim_start().starts_with("COPY") {
             continue;

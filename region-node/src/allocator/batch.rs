@@ -8,19 +8,21 @@ use super::transaction::{BatchInput, BatchResult, WaitlistLimit, run_transaction
 use super::{AllocatorState, BATCH_MAX};
 use crate::db::allocate::{AllocatorConnection, CursorMove};
 use crate::db::concerts::ConcertRow;
+use crate::db::db_fail_point;
 use crate::db::waitlist::HAS_STOCK_AND_WAITLIST;
-use crate::db::{DbError, db_fail_point};
 use crate::fencing::services::{RegionServices, RegionServicesError};
 use crate::limits;
 use futures::future::try_join_all;
 use metrics::{counter, histogram};
 use parking_lot::Mutex;
 use std::sync::Arc;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 use tokio::sync::Notify;
 
 /// Full batches that are trimmed from Redis together, because each trim costs an fsync there.
 const TRIM_EVERY: usize = 8;
+/// Time for opening a connection before it is needed. No turn begins meanwhile.
+const PREPARED_CONNECT_MAX: Duration = Duration::from_millis(500);
 
 /// Decides batches of any concert, several at once. Cheap to clone.
 #[derive(Clone)]
@@ -60,22 +62,20 @@ impl BatchProgress {
 }
 
 impl BatchDecider {
-    /// Opens one more connection if the sales that open soon lack some. While no concert is active,
-    /// closes those that are not needed: each takes memory in the database's server.
-    pub(super) async fn prepare_connections(
-        &self,
-        openings: usize,
-        any_active: bool,
-    ) -> Result<(), DbError> {
-        let wanted = openings.clamp(1, limits::SMALL_SALES_AT_ONCE);
+    /// Opens one more connection if the sales that open soon lack some; after a failure their
+    /// batches try again. While no concert is active, closes connections that are not needed: each
+    /// takes memory in the database's server.
+    pub(super) async fn prepare_connections(&self, openings: usize, any_active: bool) {
+        let wanted = openings.min(limits::SMALL_SALES_AT_ONCE);
         if self.spare.lock().len() < wanted {
-            let connection =
-                AllocatorConnection::connect(&self.services.db, self.allocator.lease()).await?;
-            self.spare.lock().push(connection);
+            let connect = AllocatorConnection::connect(&self.services.db, self.allocator.lease());
+            match tokio::time::timeout(PREPARED_CONNECT_MAX, connect).await {
+                Ok(Ok(connection)) => self.spare.lock().push(connection),
+                Ok(Err(_)) | Err(_) => tracing::debug!("allocator.connection_not_prepared"),
+            }
         } else if !any_active {
-            self.spare.lock().truncate(wanted);
+            self.spare.lock().truncate(wanted.max(1));
         }
-        Ok(())
     }
 
     /// Decides one batch of a concert, if it has open requests and available tickets. After an

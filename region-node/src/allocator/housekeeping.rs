@@ -28,6 +28,8 @@ pub(crate) struct HousekeepingResult {
     pub(crate) rejected: u64,
     /// Entries on the waitlist before this run.
     pub(crate) waitlist: u64,
+    /// The database's clock, milliseconds since 1970.
+    pub(crate) now_ms: u64,
 }
 
 /// Runs housekeeping for one concert. `tails` are the states of its queue shards in Redis.
@@ -40,9 +42,10 @@ pub(crate) async fn run(
     // First without the concert lock, because usually there is nothing to do.
     let now = snapshot::load_snapshot(&services.db, id).await?;
     let (stock, waitlist) = (&now.stock, now.waitlist.count);
+    let unchanged = HousekeepingResult { waitlist, now_ms: now.now_ms, ..Default::default() };
     let sale_ended = has_sale_ended(concert, now.now_ms);
     if concert.sale_paused && !sale_ended {
-        return Ok(HousekeepingResult { waitlist, ..HousekeepingResult::default() });
+        return Ok(unchanged);
     }
     let overflow = waitlist_overflow(services, concert, &now.generations, stock, waitlist).await?;
     let generations = with_tails(&now.generations, tails);
@@ -56,21 +59,21 @@ pub(crate) async fn run(
     };
     let close = sale_ended && concert.closed_at_ms.is_none();
     if plan.is_empty() && !reject_waitlist && !close {
-        return Ok(HousekeepingResult { waitlist, ..HousekeepingResult::default() });
+        return Ok(unchanged);
     }
     fail_point_before_lock()?;
     let mut client = services.db.client().await?;
     let tx = client.transaction().await.map_err(DbError::from)?;
     if !lock_definition(&tx, concert).await? {
         tx.rollback().await.map_err(DbError::from)?;
-        return Ok(HousekeepingResult { waitlist, ..HousekeepingResult::default() });
+        return Ok(unchanged);
     }
     let locked = concert_lock::lock(&tx, id, services.fencing_token(id)).await?;
     let (stock, generations, ranges) = read(&tx, id).await?;
     let generations = with_tails(&generations, tails);
     let plan = self::plan(concert, sale_ended, &stock, &generations, &ranges, overflow.as_deref());
     let commit_seq = Some(to_u64(locked.commit_seq));
-    let mut result = HousekeepingResult { commit_seq, waitlist, ..HousekeepingResult::default() };
+    let mut result = HousekeepingResult { commit_seq, ..unchanged };
     for rule in &plan.rules {
         let (ranges, unsold) = (&rule.shard_ranges, rule.unsold.as_deref());
         rejected_ranges::store(&tx, id, locked.commit_seq, ranges, rule.reason, unsold).await?;

@@ -252,7 +252,7 @@ impl Allocator {
         }
         if self.running.is_empty() {
             let openings = self.waiting.values().filter(|concert| concert.awaits_opening()).count();
-            self.decider.prepare_connections(openings, !marks.is_empty()).await?;
+            self.decider.prepare_connections(openings, !marks.is_empty()).await;
         }
         self.passes = self.passes.wrapping_add(1);
         self.pass_at = Instant::now() + PASS_INTERVAL;

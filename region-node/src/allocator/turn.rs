@@ -11,7 +11,7 @@ use crate::db::concerts::{self, ConcertRow};
 use crate::db::{self, DbError};
 use crate::fencing::generations::{self, QueueState};
 use crate::fencing::services::{RegionServices, RegionServicesError, backoff};
-use crate::{clock, limits};
+use crate::limits;
 use std::time::{Duration, Instant};
 use tokio::sync::{Notify, Semaphore};
 
@@ -196,7 +196,7 @@ impl ScheduledConcert {
     /// Runs housekeeping if it is due, and decides one batch.
     async fn step(&mut self, decider: &BatchDecider) -> Result<NextBatch, RegionServicesError> {
         let is_asked = std::mem::take(&mut self.needs_batch) || self.has_fresh_mark();
-        // Many sales may open together. Their first buyers do not wait for each one's housekeeping.
+        // Skips housekeeping before the first batch, because many sales may open together.
         if self.has_fresh_mark() && self.prepared_until.take().is_some() {
             self.housekeeping_at = self.housekeeping_at.map(|_| Instant::now());
         }
@@ -259,7 +259,7 @@ impl ScheduledConcert {
         self.has_work = housekeeping::has_undecided_entries(&generations, &tails)
             || done.waitlist > 0
             || !state.to_trim.is_empty();
-        let opens_in_ms = concert.definition.sale_opens_at.ms().checked_sub(clock::now_ms());
+        let opens_in_ms = concert.definition.sale_opens_at.ms().checked_sub(done.now_ms);
         let opens_in = opens_in_ms.map(Duration::from_millis);
         self.prepared_until = (opens_in.filter(|opens_in| *opens_in <= limits::QUEUE_LEAD))
             .map(|opens_in| Instant::now() + opens_in + PREPARED_AFTER_OPENING);

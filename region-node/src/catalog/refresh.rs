@@ -15,7 +15,7 @@ use super::known_buyers::BuyersProgress;
 use super::view_builder::ViewBuilder;
 use super::{ConcertCatalog, ConcertViews};
 use crate::db::concert_activity::{self, ConcertStamp};
-use crate::db::{Db, DbError, holder};
+use crate::db::{Db, DbError};
 use crate::limits;
 use crate::queue::MarkAges;
 
@@ -38,9 +38,7 @@ struct CachedConcert {
 struct CatalogRefresher {
     cached: HashMap<i32, CachedConcert>,
     buyers: BuyersProgress,
-    /// When the tickets on sale were summed up, and the last id of the ledger then.
-    summed: Option<(Instant, u64)>,
-    sums_checked_at: Option<Instant>,
+    sums_due_at: Option<Instant>,
 }
 
 /// Refreshes the catalog for ever. Every second refresh looks only for changed definitions.
@@ -122,21 +120,15 @@ impl CatalogRefresher {
         catalog.buyers.refresh(db, &mut self.buyers).await
     }
 
-    /// Sums up the tickets on sale when that is due: much less often while no ticket moves.
+    /// Sums up the tickets on sale when that is due: less often if there are many concerts.
     async fn refresh_sums(&mut self, catalog: &ConcertCatalog, db: &Db) -> Result<(), DbError> {
-        if self.sums_checked_at.is_some_and(|at| at.elapsed() < limits::TICKET_SUMS_INTERVAL) {
-            return Ok(());
-        }
-        let ledger_id = holder::last_ledger_id(db).await?;
-        let is_valid = |(at, summed_id): (Instant, u64)| {
-            summed_id == ledger_id && at.elapsed() < limits::QUIET_TICKET_SUMS_INTERVAL
-        };
-        if !self.summed.is_some_and(is_valid) {
+        if self.sums_due_at.is_none_or(|at| at <= Instant::now()) {
             let on_sale = concert_activity::tickets_on_sale(db).await?;
+            let (shortest, longest) = limits::TICKET_SUMS_INTERVALS.into_inner();
+            let interval = limits::TICKET_SUMS_PAUSE_PER_CONCERT * on_sale.len() as u32;
+            self.sums_due_at = Some(Instant::now() + interval.clamp(shortest, longest));
             *catalog.on_sale.lock() = on_sale;
-            self.summed = Some((Instant::now(), ledger_id));
         }
-        self.sums_checked_at = Some(Instant::now());
         Ok(())
     }
 

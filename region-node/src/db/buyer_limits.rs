@@ -139,9 +139,9 @@ fn read_questions(rows: &[Row]) -> Vec<BuyerQuestion> {
     rows.iter().filter_map(question).collect()
 }
 
-/// Tells another region what buyers have in this one, and stores that it has asked about those
-/// whose registrar this one is. Leaves out tickets from before this region's write-off, which its
-/// backup region counts.
+/// Returns the buyers' tickets in this region for another one, and records its question about the
+/// `registered` buyers. Leaves out tickets from before this region's write-off, which its backup
+/// region counts.
 ///
 /// The statements are pipelined, and each commits before the next begins. Their order matters:
 /// - The question is stored before anything is read: of two regions that ask at once, one sees the

@@ -4,6 +4,7 @@
 
 use super::DbError;
 use super::notifications::EnabledChannels;
+use super::statements::for_each_concert;
 use crate::fencing::primary_choice::PrimaryChoice;
 use deadpool::managed::QueueMode;
 use deadpool_postgres::{
@@ -139,22 +140,15 @@ pub(super) async fn execute(
     Ok(client.execute(&client.prepare_cached(sql).await?, values).await?)
 }
 
-/// Runs a query about the concert `$1` for several concerts, in one statement: much cheaper than one
-/// for each. `values` begins with their ids. Concerts without rows are missing in the result.
+/// Runs a query about the concert `$1` for several concerts, see [`for_each_concert`]. `values`
+/// begins with their ids. Concerts without rows are missing in the result.
 pub(super) async fn query_each_concert(
     client: &impl GenericClient,
     sql: &str,
     values: Values<'_>,
 ) -> Result<HashMap<i32, Vec<Row>>, DbError> {
-    // `OFFSET 0` makes PostgreSQL run the query for each concert, with its usual plan.
-    let sql = format!(
-        "SELECT found.*, asked.id AS asked_id
-         FROM unnest($1::integer[]) asked (id)
-         CROSS JOIN LATERAL ({} OFFSET 0) found",
-        sql.replace("$1", "asked.id")
-    );
     let mut by_concert: HashMap<i32, Vec<Row>> = HashMap::default();
-    for row in query(client, &sql, values).await? {
+    for row in query(client, &for_each_concert(sql), values).await? {
         by_concert.entry(row.get(row.len() - 1)).or_default().push(row);
     }
     Ok(by_concert)

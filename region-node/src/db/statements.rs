@@ -35,6 +35,17 @@ macro_rules! statements {
 }
 pub(crate) use statements;
 
+/// Turns a query about the concert `$1` into one about an array of concerts, which is much cheaper
+/// than one for each. The last column of each row is the id of its concert.
+pub fn for_each_concert(sql: &str) -> String {
+    // `OFFSET 0` makes PostgreSQL run the query for each concert, with its usual plan.
+    format!(
+        "SELECT found.*, asked.id AS asked_id FROM unnest($1::integer[]) asked (id)
+         CROSS JOIN LATERAL ({} OFFSET 0) found",
+        sql.replace("$1", "asked.id")
+    )
+}
+
 /// Returns all statements with the names of their modules.
 pub fn all() -> Vec<(&'static str, SaleStatement)> {
     let modules = [

@@ -195,7 +195,8 @@ fn overwrite_durably(path: &Path, content: &[u8], file_contents: &RwLock<()>) ->
             let writing = file_contents.write();
             file.write_all_at(content, 0)?;
             drop(writing);
-            file.sync_data()
+            // After a failed sync the file shows the new content, which may not be on disk.
+            file.sync_data().or_else(|_| replace_durably(path, content))
         }
         _ => replace_durably(path, content),
     }

@@ -1,4 +1,4 @@
-#!lua name=boxoffice_queue_1
+#!lua name=boxoffice_queue_2
 -- The queue's functions in Redis.
 --
 -- Raise the number in the names of the library and its functions (also in redis_names.rs) when
@@ -430,25 +430,25 @@ local function remove_marks(keys, argv)
   return 1
 end
 
-redis.register_function('boxoffice_queue_1_join', with_libraries(join))
+redis.register_function('boxoffice_queue_2_join', with_libraries(join))
 redis.register_function {
-  function_name = 'boxoffice_queue_1_states',
+  function_name = 'boxoffice_queue_2_states',
   callback = with_libraries(shard_states),
   flags = { 'no-writes' }
 }
-redis.register_function('boxoffice_queue_1_begin', with_libraries(begin_generation))
+redis.register_function('boxoffice_queue_2_begin', with_libraries(begin_generation))
 redis.register_function {
-  function_name = 'boxoffice_queue_1_peek',
+  function_name = 'boxoffice_queue_2_peek',
   callback = with_libraries(read_entries),
   flags = { 'no-writes' }
 }
-redis.register_function('boxoffice_queue_1_trim', with_libraries(trim))
-redis.register_function('boxoffice_queue_1_settle', with_libraries(mark_final))
-redis.register_function('boxoffice_queue_1_note_commit_seq', with_libraries(note_commit_seq))
-redis.register_function('boxoffice_queue_1_mark', with_libraries(mark_active))
+redis.register_function('boxoffice_queue_2_trim', with_libraries(trim))
+redis.register_function('boxoffice_queue_2_settle', with_libraries(mark_final))
+redis.register_function('boxoffice_queue_2_note_commit_seq', with_libraries(note_commit_seq))
+redis.register_function('boxoffice_queue_2_mark', with_libraries(mark_active))
 redis.register_function {
-  function_name = 'boxoffice_queue_1_active',
+  function_name = 'boxoffice_queue_2_active',
   callback = with_libraries(active_concerts),
   flags = { 'no-writes' }
 }
-redis.register_function('boxoffice_queue_1_unmark', with_libraries(remove_marks))
+redis.register_function('boxoffice_queue_2_unmark', with_libraries(remove_marks))

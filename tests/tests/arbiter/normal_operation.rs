@@ -17,7 +17,7 @@ async fn a_concert_reaches_a_region_and_its_queue_gets_tickets() {
     let (status, heard) = east.post(&cluster, "sync", &east.sync_body(json!([]))).await;
     assert_eq!(status, 200, "{heard}");
     assert_eq!(heard["concerts"][0]["definition"]["title"], "A night");
-    assert_eq!(heard["stock"]["demo/A"]["unsold_at_most"], 1000);
+    assert!(heard["stock"]["demo/A"].is_null(), "an announced concert has no pools: {heard}");
     // With a queue and no tickets, the answer waits until tickets are granted.
     let mut body = east.sync_body(json!([RegionClient::row("demo/A", 0, 80)]));
     body["concerts_version"] = heard["concerts_version"].clone();
@@ -30,6 +30,7 @@ async fn a_concert_reaches_a_region_and_its_queue_gets_tickets() {
         "{granted} after {:?}",
         since.elapsed()
     );
+    assert_eq!(heard["stock"]["demo/A"]["unsold_at_most"], 1000);
     let quota = cluster.get("/v1/quota/demo").await;
     let tier = &quota["tiers"][0];
     assert_eq!(tier["pool"].as_u64().unwrap() + granted, 1000, "{quota}");

@@ -38,9 +38,10 @@ pub struct NodeStatus {
     pub arbiter: Option<ArbiterContactStatus>,
     /// Load and capacity of the region's intake.
     pub intake: IntakeStatus,
-    /// The halted, the active and the newest concerts, up to a limit; with `?concert=`, that one.
+    /// Concerts that are halted, active, new or about to open, up to a limit; with `?concert=`,
+    /// that one.
     pub concerts: Vec<ConcertStatus>,
-    /// Tickets of the concerts on sale that are not listed, up to ten seconds old.
+    /// Tickets of the concerts on sale that are not listed, up to 30 seconds old.
     #[serde(default)]
     pub other_concerts: TicketSums,
     /// Time of this status.
