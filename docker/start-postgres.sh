@@ -8,8 +8,9 @@ data=${DATA:-/var/lib/postgresql}/data
 # The client library looks for a certificate of its own there, and fails if it may not.
 export HOME="$configuration"
 
+# On a busy machine, the TLS handshake and the login take seconds.
 as_standby() {
-    PGHOST=$(cat "$configuration/partner") PGPORT=5432 PGUSER=standby PGCONNECT_TIMEOUT=2 \
+    PGHOST=$(cat "$configuration/partner") PGPORT=5432 PGUSER=standby PGCONNECT_TIMEOUT=15 \
         PGSSLMODE=verify-full PGSSLROOTCERT=$configuration/ca.pem \
         PGPASSWORD=$(cat "$configuration/standby-password") "$@"
 }

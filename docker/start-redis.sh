@@ -12,7 +12,7 @@ mv "$copy.new" "$copy"
 
 # A replica would copy an empty primary, and so erase the only queue that is left.
 if [ ! -d "$(dirname "$copy")/appendonlydir" ] && ! grep -q '^replicaof ' "$copy"; then
-    partner=$(REDISCLI_AUTH=$(cat "$folder/password") timeout 2 \
+    partner=$(REDISCLI_AUTH=$(cat "$folder/password") timeout 15 \
         redis-cli --tls --cacert "$folder/ca.pem" -h "$(cat "$folder/partner")" \
         info replication keyspace 2>/dev/null) || true
     case $partner in *role:slave*keys=*)
