@@ -1,14 +1,16 @@
 //! `ops keys`: creates, rotates and revokes the keys of the regions.
 //!
 //! The commands change the master keys and write each region's key ring beside them. Nodes use a
-//! new ring within seconds. The keys that hash people cannot be rotated, because ticket limits
-//! compare those hashes.
+//! new ring within seconds. A new key that hashes people applies to concerts that are created
+//! later, because ticket limits compare those hashes.
 
 use crate::cli::CommandContext;
 use crate::confirmation::Confirmation;
 use crate::output;
-use anyhow::{Result, ensure};
+use anyhow::{Context as _, Result, ensure};
+use arbiter_api::CommandReply;
 use harness::cluster::ClusterFile;
+use harness::cluster::arbiter_client::ArbiterClient;
 use harness::cluster::secrets::{read_master_keys, write_keys};
 use region_api::keys::{KeyId, KeyPurpose};
 use region_api::{MasterKeys, RegionName};
@@ -82,12 +84,28 @@ enum RotatedPurpose {
     Reservation,
     /// Signs ticket codes
     Ticket,
+    /// Hashes user ids and identity documents, in concerts that are created after its activation
+    Person,
 }
 
 impl RotatedPurpose {
-    /// The effect on buyers when a key is removed.
-    fn consequences(self) -> &'static str {
+    /// The keys of the ring that change together.
+    fn purposes(self) -> &'static [KeyPurpose] {
         match self {
+            Self::Session => &[KeyPurpose::Session],
+            Self::Reservation => &[KeyPurpose::Reservation],
+            Self::Ticket => &[KeyPurpose::Ticket],
+            Self::Person => &[KeyPurpose::User, KeyPurpose::Identity],
+        }
+    }
+
+    /// The effect on buyers when a key is removed. Fails for keys that must stay.
+    fn consequences(self) -> Result<&'static str> {
+        Ok(match self {
+            Self::Person => anyhow::bail!(
+                "keys that hash people are never retired: ticket limits, ended sessions and \
+                 `ops people` need them to recognise earlier hashes"
+            ),
             Self::Session => {
                 "Sessions signed with the key end. Guests with such a session can no longer open \
                  their tickets in the shop. Printed and mailed tickets stay valid."
@@ -101,22 +119,12 @@ impl RotatedPurpose {
                  copies in a backup region. The selling region shows them with a new code. \
                  Archives from its time need a saved output of `ops keys archive-key`."
             }
-        }
-    }
-}
-
-impl From<RotatedPurpose> for KeyPurpose {
-    fn from(purpose: RotatedPurpose) -> Self {
-        match purpose {
-            RotatedPurpose::Session => Self::Session,
-            RotatedPurpose::Reservation => Self::Reservation,
-            RotatedPurpose::Ticket => Self::Ticket,
-        }
+        })
     }
 }
 
 /// Runs the subcommand, then lists the keys.
-pub fn run(context: &CommandContext, args: KeysArgs) -> Result<()> {
+pub async fn run(context: &CommandContext, args: KeysArgs) -> Result<()> {
     let file = match args.master {
         Some(file) => file,
         None => ClusterFile::read(&context.home)?.master_keys_file,
@@ -134,15 +142,28 @@ pub fn run(context: &CommandContext, args: KeysArgs) -> Result<()> {
         KeysSubcommand::AddRegion { region } => master.add_region(&region),
         KeysSubcommand::Revoke { region, confirmation } => {
             master.revoke(&region)?;
-            confirmation.ask(RotatedPurpose::Session.consequences(), region.as_str())?;
+            confirmation.ask(RotatedPurpose::Session.consequences()?, region.as_str())?;
         }
         KeysSubcommand::Add { purpose } => {
-            master.keys.rotate(purpose.into(), &rand::random(), false)?;
+            for purpose in purpose.purposes() {
+                master.keys.rotate(*purpose, &rand::random(), false)?;
+            }
         }
-        KeysSubcommand::Activate(key) => master.keys.activate(key.purpose.into(), key.number)?,
+        KeysSubcommand::Activate(key) => {
+            for purpose in key.purpose.purposes() {
+                master.keys.activate(*purpose, key.number)?;
+            }
+            if matches!(key.purpose, RotatedPurpose::Person) {
+                let sent = activate_at_arbiters(context, key.number).await;
+                sent.context("the arbiters must learn the key's number; no file was changed")?;
+            }
+        }
         KeysSubcommand::Retire { key, confirmation } => {
-            master.keys.retire(key.purpose.into(), key.number)?;
-            confirmation.ask(key.purpose.consequences(), &key.number.to_string())?;
+            let consequences = key.purpose.consequences()?;
+            for purpose in key.purpose.purposes() {
+                master.keys.retire(*purpose, key.number)?;
+            }
+            confirmation.ask(consequences, &key.number.to_string())?;
         }
     }
     master.version += 1;
@@ -152,6 +173,18 @@ pub fn run(context: &CommandContext, args: KeysArgs) -> Result<()> {
         file.with_file_name("REGION-key-ring.json").display()
     ));
     list(context, &master)
+}
+
+/// The arbiters give each new concert its key, so that all regions use the same one. A standalone
+/// region takes the active key of its ring.
+async fn activate_at_arbiters(context: &CommandContext, key: KeyId) -> Result<()> {
+    let cluster = ClusterFile::read(&context.home)?;
+    if !cluster.arbiters.is_empty() {
+        let path = format!("/v1/hash-keys/{key}/activate");
+        let reply: CommandReply = ArbiterClient::of(&cluster)?.post(&path, &json!({})).await?;
+        output::note(reply.said);
+    }
+    Ok(())
 }
 
 fn print_archive_keys(context: &CommandContext, master: &MasterKeys) -> Result<()> {

@@ -49,7 +49,7 @@ pub enum NodeRole {
 pub struct Config {
     /// Name of this region.
     pub region: RegionName,
-    /// Folder of the rollback guard.
+    /// Folder of the rollback guard, and of the record of the last key ring.
     pub state_dir: PathBuf,
     /// Roles of this node. Default: all.
     #[serde(default = "all_roles")]

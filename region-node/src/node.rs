@@ -84,6 +84,7 @@ pub async fn run(
     shutdown: CancellationToken,
 ) -> anyhow::Result<()> {
     let secrets = config.read_secrets()?;
+    secrets.keys.load().record_use(&config.state_dir);
     let mut tasks = JoinSet::new();
     let app = build_app(config, &secrets, &mut tasks, shutdown.clone()).await?;
     spawn_tasks(&mut tasks, &app);

@@ -135,7 +135,7 @@ async fn dispatch(context: &CommandContext, command: OpsCommand) -> anyhow::Resu
         OpsCommand::Region(args) => crate::region::run(context, args).await,
         OpsCommand::Arbiter(args) => crate::arbiter::run(context, args).await,
         OpsCommand::Backup(args) => crate::backup::run(context, args).await,
-        OpsCommand::Keys(args) => crate::keys::run(context, args),
+        OpsCommand::Keys(args) => crate::keys::run(context, args).await,
         OpsCommand::Certificate(args) => crate::certificate::run(context, args).await,
         OpsCommand::Simulate(args) => crate::simulate::run(context, args).await,
         OpsCommand::Load(options) => crate::load::command::run(context, options).await,

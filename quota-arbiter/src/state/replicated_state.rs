@@ -56,6 +56,9 @@ pub struct ReplicatedState {
     pub(super) removed_members: BTreeSet<u64>,
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub(super) revoked_keys: BTreeMap<KeyFingerprint, RevokedKey>,
+    /// The keys that hash the buyers of new concerts; `None`: the first ones.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) hash_key: Option<region_api::keys::KeyId>,
     requests: BTreeMap<OperatorRequestId, AnsweredRequest>,
     /// The ids in `requests`, oldest first.
     #[serde(rename = "order")]

@@ -2,9 +2,9 @@
 //! hashes that replace user ids and identity documents. Each region has a ring of its own, derived
 //! from the [`MasterKeys`](crate::MasterKeys).
 //!
-//! `Debug` shows no secret, dropped secrets are wiped, and comparisons take constant time. Keys for
-//! `user` and `identity` must not be rotated while a sale is open: ticket limits compare their
-//! hashes.
+//! `Debug` shows no secret, dropped secrets are wiped, and comparisons take constant time. Ticket
+//! limits compare hashes, so a concert keeps the keys for `user` and `identity` that it was created
+//! with: see [`ConcertHasher`].
 
 use crate::key_pairs::{PrivateKey, PublicKey};
 use crate::limits;
@@ -61,6 +61,9 @@ impl fmt::Display for KeyPurpose {
 
 /// Number of a key within its purpose, 1..=255. Part of every text that is signed with the key.
 pub type KeyId = u8;
+
+/// The key that a new ring has for each purpose.
+pub const FIRST_KEY: KeyId = 1;
 
 /// Why a key ring or a change to it was refused. Contains no secret.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -187,8 +190,8 @@ impl KeyRing {
         let keys = |purpose: KeyPurpose| {
             let secret = Zeroizing::new(secrets[purpose as usize].to_vec());
             Ok::<_, KeyRingError>(PurposeKeys {
-                current: 1,
-                keys: vec![SigningKey::new(purpose, 1, secret)?],
+                current: FIRST_KEY,
+                keys: vec![SigningKey::new(purpose, FIRST_KEY, secret)?],
             })
         };
         let [a, b, c, d, e] = KeyPurpose::ALL.map(keys);
@@ -449,8 +452,38 @@ fn derive_secret(key: &Hmac<Sha256>, label: &str) -> Zeroizing<[u8; 32]> {
     Zeroizing::new(key.clone().chain_update(label).finalize().into_bytes().into())
 }
 
-/// The hash that replaces a user id in reservation ids, queues and databases. The user id cannot be
-/// computed from it without the key.
+/// Hashes the buyers of one concert, with the keys `user` and `identity` of the same number.
+pub struct ConcertHasher<'a> {
+    user: &'a SigningKey,
+    identity: &'a SigningKey,
+}
+
+impl<'a> ConcertHasher<'a> {
+    /// Fails if the ring lacks the concert's keys.
+    pub fn new(ring: &'a KeyRing, key: KeyId) -> Result<Self, KeyRingError> {
+        let find = |purpose: KeyPurpose| {
+            let found = ring.purposes[purpose as usize].find(key);
+            found.ok_or(KeyRingError::NoSuchKey { purpose, key })
+        };
+        Ok(Self { user: find(KeyPurpose::User)?, identity: find(KeyPurpose::Identity)? })
+    }
+
+    /// The hash that replaces a user id in reservation ids, queues and databases.
+    pub fn user(&self, user: &UserId) -> UserHash {
+        hash_user(self.user, user)
+    }
+
+    /// The hash that replaces an identity document.
+    ///
+    /// `identity` is the client's hash of the document. The server hashes it again, so that a
+    /// leaked database reveals no documents, and neither does a comparison of two concerts.
+    pub fn identity(&self, concert: &ConcertName, identity: &str) -> IdentityHash {
+        hash_identity(self.identity, concert, identity)
+    }
+}
+
+/// The hash of a user with the active key, for data that belongs to no concert. The user id cannot
+/// be computed from it without the key.
 pub fn user_hash(ring: &KeyRing, user: &UserId) -> UserHash {
     let keys = &ring.purposes[KeyPurpose::User as usize];
     hash_user(keys.find(keys.current).expect("the current key exists"), user)
@@ -475,15 +508,6 @@ fn hash_user(key: &SigningKey, user: &UserId) -> UserHash {
         UserId::Subject(subject) => (1, subject.as_str().as_bytes()),
     };
     UserHash(first_half(key.keyed_hmac.clone().chain_update([kind]).chain_update(id)))
-}
-
-/// The hash that replaces an identity document within one concert.
-///
-/// `identity` is the client's hash of the document. It is hashed again with the server's secret, so
-/// that a leaked database reveals no documents, and neither does a comparison of two concerts.
-pub fn identity_hash(ring: &KeyRing, concert: &ConcertName, identity: &str) -> IdentityHash {
-    let keys = &ring.purposes[KeyPurpose::Identity as usize];
-    hash_identity(keys.find(keys.current).expect("the current key exists"), concert, identity)
 }
 
 /// Whether `hash` is the hash of `identity` with any key of the ring: a ticket may have been bought

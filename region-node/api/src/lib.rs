@@ -32,7 +32,7 @@ pub use common_api::{
 pub use common_api::{body, problem, units};
 pub use key_pairs::{PrivateKey, PublicKey};
 pub use keys::{
-    KeyPurpose, KeyRing, KeyRingError, identity_hash, identity_matches_hash, user_hash,
+    ConcertHasher, KeyPurpose, KeyRing, KeyRingError, identity_matches_hash, user_hash,
     user_hashes, user_matches_hash,
 };
 pub use master_keys::MasterKeys;

@@ -116,7 +116,7 @@ fn golden_hashes() {
     let all = [
         user_hash(&key_ring(), &UserId::Guest([7; 16])).to_uuid(),
         user_hash(&key_ring(), &subject).to_uuid(),
-        identity_hash(&key_ring(), &demo, "5e884898").to_uuid(),
+        ConcertHasher::new(&key_ring(), 1).unwrap().identity(&demo, "5e884898").to_uuid(),
     ];
     expect![[r#"
         [

@@ -114,7 +114,9 @@ fn a_guest_and_a_subject_with_the_same_bytes_have_different_hashes() {
 fn an_identity_has_a_different_hash_at_each_concert() {
     let ring = key_ring();
     let hash = |concert: &str, identity: &str| {
-        identity_hash(&ring, &concert.parse::<ConcertName>().unwrap(), identity)
+        ConcertHasher::new(&ring, 1)
+            .unwrap()
+            .identity(&concert.parse::<ConcertName>().unwrap(), identity)
     };
     assert_eq!(hash("demo", "x"), hash("demo", "x"));
     assert_ne!(hash("demo", "x"), hash("other", "x"));

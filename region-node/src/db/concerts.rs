@@ -11,6 +11,7 @@ use super::concert_lock::{self, FencingSource};
 use super::{Db, DbError, ReadColumns as _, to_i16, to_i64, to_u64};
 use crate::queue::ConcertQueue;
 use region_api::body::Checked as _;
+use region_api::keys::KeyId;
 use region_api::wire::{ConcertDefinition, TierDefinition};
 use region_api::{ConcertName, Currency, InvalidField, Money, TierName, Timestamp};
 use serde_json::json;
@@ -26,6 +27,8 @@ pub struct ConcertRow {
     pub concert: ConcertName,
     /// Number of queue shards; never changes.
     pub shards: u16,
+    /// Number of the keys that hash its buyers; never changes.
+    pub hash_key: KeyId,
     /// The complete definition: `tiers[n]` is tier number n.
     pub definition: ConcertDefinition,
     /// Increases with every change of the definition or the state.
@@ -95,7 +98,7 @@ SELECT c.concert_id, c.concert, c.title, c.venue,
        (extract(epoch FROM c.cancelled_at) * 1000)::bigint AS cancelled_at,
        c.hold_ms, c.max_per_order, c.max_per_person, c.max_per_identity, c.guests, c.challenge,
        c.waitlist_factor, c.shards, c.version, c.sale_paused, l.commit_seq,
-       c.notice, c.refundable,
+       c.notice, c.refundable, c.hash_key,
        t.names, t.titles, t.amounts, t.currencies, t.totals, ",
     concert_lock::halt_reason!(),
     " AS halt_reason
@@ -161,6 +164,7 @@ fn concert_row(row: &Row) -> Result<ConcertRow, DbError> {
         concert_id: row.get("concert_id"),
         concert,
         shards,
+        hash_key: row.small("hash_key").try_into().map_err(corrupt)?,
         definition,
         version: row.number("version"),
         closed_at_ms: row.number_or_null("closed_at"),
@@ -194,16 +198,17 @@ fn corrupt(error: impl std::fmt::Display) -> DbError {
 }
 
 /// Creates or changes a concert in a standalone region. Idempotent. `shards` applies to a new
-/// concert whose definition does not contain a number.
+/// concert whose definition does not contain a number, and `hash_key` to every new concert.
 pub async fn put(
     db: &Db,
     concert: &ConcertName,
     definition: &ConcertDefinition,
     shards: u16,
+    hash_key: KeyId,
     operator: &str,
     fencing: &impl FencingSource,
 ) -> Result<ConcertRow, PutConcertError> {
-    write(db, concert, definition, shards, operator, Some(fencing)).await
+    write(db, concert, definition, shards, hash_key, operator, Some(fencing)).await
 }
 
 /// Creates or changes a concert in a region under arbiters. Totals do not change the quota here,
@@ -213,9 +218,11 @@ pub async fn define(
     concert: &ConcertName,
     definition: &ConcertDefinition,
     shards: u16,
+    hash_key: KeyId,
     operator: &str,
 ) -> Result<ConcertRow, PutConcertError> {
-    write(db, concert, definition, shards, operator, None::<&concert_lock::NoFencing>).await
+    write(db, concert, definition, shards, hash_key, operator, None::<&concert_lock::NoFencing>)
+        .await
 }
 
 /// With `fencing`, the totals in the definition become quota.
@@ -224,6 +231,7 @@ async fn write(
     concert: &ConcertName,
     definition: &ConcertDefinition,
     shards: u16,
+    hash_key: KeyId,
     operator: &str,
     fencing: Option<&impl FencingSource>,
 ) -> Result<ConcertRow, PutConcertError> {
@@ -237,7 +245,7 @@ async fn write(
     if fencing.is_some() && super::settlement::has_begun(&tx, concert).await? {
         return Err(PutConcertError::Final);
     }
-    let (concert_id, mut changed) = upsert(&tx, concert, definition, shards).await?;
+    let (concert_id, mut changed) = upsert(&tx, concert, definition, shards, hash_key).await?;
     let existing_tiers = tiers_of(&tx, concert_id).await?;
     let mut moves = Vec::new();
     for (index, tier) in definition.tiers.iter().enumerate() {
@@ -284,6 +292,7 @@ async fn upsert(
     concert: &ConcertName,
     d: &ConcertDefinition,
     shards: u16,
+    hash_key: KeyId,
 ) -> Result<(i32, bool), PutConcertError> {
     let ms = |at: Timestamp| to_i64(at.ms());
     let (starts, opens, closes) =
@@ -293,11 +302,11 @@ async fn upsert(
         .query_opt(
             "INSERT INTO concert AS c (concert, title, venue, starts_at, sale_opens_at,
                  sale_closes_at, hold_ms, max_per_order, max_per_person, max_per_identity, guests,
-                 challenge, waitlist_factor, shards, refundable)
+                 challenge, waitlist_factor, shards, refundable, hash_key)
              SELECT $1, $2, $3, 'epoch'::timestamptz + $4::bigint * interval '1 ms',
                  'epoch'::timestamptz + $5::bigint * interval '1 ms',
                  'epoch'::timestamptz + $6::bigint * interval '1 ms', $7, $8, $9, $10, $11, $12,
-                 $13, $14, $15
+                 $13, $14, $15, $16
              ON CONFLICT (concert) DO UPDATE SET title = excluded.title, venue = excluded.venue,
                  starts_at = excluded.starts_at, sale_opens_at = excluded.sale_opens_at,
                  sale_closes_at = excluded.sale_closes_at, hold_ms = excluded.hold_ms,
@@ -330,6 +339,7 @@ async fn upsert(
                 &d.waitlist_factor,
                 &shards,
                 &d.refundable,
+                &i16::from(hash_key),
             ],
         )
         .await?;

@@ -13,7 +13,7 @@ use futures::{StreamExt as _, TryStreamExt as _};
 use http::request::Parts;
 use http::{HeaderMap, Request, StatusCode, Uri};
 use region_api::wire::{BuyerOverview, Reservation, ReservationStatus, Ticket};
-use region_api::{RegionName, ReservationId, Session, Timestamp, UserHash, user_hash, user_hashes};
+use region_api::{RegionName, ReservationId, Session, Timestamp, UserHash, user_hashes};
 use std::collections::HashSet;
 use std::sync::Arc;
 
@@ -192,17 +192,17 @@ async fn read_places(
     app: &AppState,
     session: &Session,
 ) -> Result<Vec<(ReservationId, String)>, Refusal> {
-    let users: Vec<UserHash> =
-        session.users().map(|user| user_hash(&app.keys.load(), &user)).collect();
     let active = app.queue.active_concerts().await?;
     let has_buyers = |view: &&Arc<ConcertView>| {
         let is_active = view.waiting() > 0 || active.contains(&view.concert_id());
         is_active && view.parts().concert.closed_at_ms.is_none()
     };
     let open: Vec<_> = app.catalog.views().values().filter(has_buyers).cloned().collect();
-    let mut places = Vec::with_capacity(open.len() * users.len());
+    let mut places = Vec::new();
     for view in open {
-        places.extend(users.iter().map(|user| (view.clone(), *user)));
+        // A concert whose key this node lacks must not hide the others.
+        let users = session.users().flat_map(|user| super::join::buyer_hash(app, &view, &user));
+        places.extend(users.map(|user| (view.clone(), user)));
     }
     let places = places.into_iter().map(|(view, user)| async move {
         let place = app.queue.find_place(view.queue(), user).await?;

@@ -150,7 +150,9 @@ pub(super) async fn put_concert(
     }
     definition.concert = Some(concert.clone());
     let (shards, services) = (app.config.intake.shards, &app.services);
-    let row = concerts::put(&app.db, &concert, &definition, shards, &operator, &**services).await?;
+    let key = app.keys.load().current(region_api::KeyPurpose::User);
+    let row =
+        concerts::put(&app.db, &concert, &definition, shards, key, &operator, &**services).await?;
     services.note_commit_seq(row.concert_id, row.commit_seq);
     generations::prepare_if_due(services, &row).await;
     app.catalog.refresh_now().await;

@@ -13,7 +13,7 @@ use http::StatusCode;
 use http::request::Parts;
 use region_api::wire::{ConcertState, JoinAnswer, JoinRequest, ReservationStatus};
 use region_api::{
-    Code, ReservationId, Session, TierPreferences, UserHash, UserId, identity_hash, user_hash,
+    Code, ConcertHasher, KeyRing, ReservationId, Session, TierPreferences, UserHash, UserId,
 };
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -98,7 +98,7 @@ pub(crate) async fn join_as(
     request: JoinRequest,
 ) -> Result<(StatusCode, JoinAnswer), Refusal> {
     let view = concerts::find_concert(app, concert).await?;
-    let user = user_hash(&app.keys.load(), &session.user);
+    let user = buyer_hash(app, &view, &session.user)?;
     if let Err(refusal) = check_sale_open(app, &view) {
         return existing_or_refuse(app, &view, user, &request, refusal).await;
     }
@@ -141,6 +141,25 @@ pub(crate) async fn join_as(
     Ok((status, answer))
 }
 
+/// The hash of a user in this concert.
+pub(crate) fn buyer_hash(
+    app: &AppState,
+    view: &ConcertView,
+    user: &UserId,
+) -> Result<UserHash, Refusal> {
+    Ok(hasher_of(&app.keys.load(), view)?.user(user))
+}
+
+/// Refuses joins while the node lacks the concert's key: with another key, a buyer would get the
+/// ticket limit a second time.
+fn hasher_of<'a>(ring: &'a KeyRing, view: &ConcertView) -> Result<ConcertHasher<'a>, Refusal> {
+    ConcertHasher::new(ring, view.parts().concert.hash_key).map_err(|_| {
+        Refusal::overloaded(
+            "this node lacks the key of this concert, and needs the latest key ring",
+        )
+    })
+}
+
 /// Frees the buyer for this join if Redis does not know yet that the former entry has ended:
 /// because it was sold or cancelled a moment ago, or rejected as part of a range that the queue has
 /// not reached. Returns whether the buyer can join again.
@@ -176,7 +195,7 @@ async fn find_place_of_guest(
     guest: [u8; 16],
     queue_item: &QueueItem,
 ) -> Option<AcceptedJoin> {
-    let user = user_hash(&app.keys.load(), &UserId::Guest(guest));
+    let user = buyer_hash(app, view, &UserId::Guest(guest)).ok()?;
     let found = app.queue.find_entry(view.queue(), QueueItem { user, ..queue_item.clone() }).await;
     found.ok().flatten().filter(|joined| joined.outcome == JoinOutcome::Repeat)
 }
@@ -218,7 +237,8 @@ async fn check_limit_per_person(
 ) -> Result<(), Refusal> {
     let mut left = u64::from(view.parts().concert.definition.max_per_person);
     let mut known = false;
-    for user in session.users().map(|user| user_hash(&app.keys.load(), &user)) {
+    for user in session.users() {
+        let user = buyer_hash(app, view, &user)?;
         if !app.catalog.buyers.may_have_bought(view.concert_id(), user) {
             continue;
         }
@@ -327,7 +347,7 @@ pub(super) fn queue_item(
         }
         (Some(_), Some(most)) if request.quantity > most => return over("per identity", most),
         (Some(identity), Some(_)) => {
-            Some(identity_hash(&app.keys.load(), &concert.concert, identity))
+            Some(hasher_of(&app.keys.load(), view)?.identity(&concert.concert, identity))
         }
     };
     let quantity =

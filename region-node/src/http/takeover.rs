@@ -25,10 +25,10 @@ use bytes::Bytes;
 use common::http::Refusal;
 use http::StatusCode;
 use http::request::Parts;
+use region_api::Session;
 use region_api::wire::JoinRequest;
-use region_api::{Session, user_hash};
 
-use super::join::queue_item;
+use super::join::{buyer_hash, queue_item};
 use super::peer_regions::is_from_peer;
 use crate::app::AppState;
 use crate::peers::peer_watch::{JOINS, JoinIntake, hands_joins_over};
@@ -89,7 +89,7 @@ pub(crate) fn is_handed_over(answer: &Response) -> bool {
 /// Whether the buyer has a place in this region's queue, or a result of the same request.
 async fn has_place_here(app: &AppState, join: &ReceivedJoin<'_>) -> bool {
     let Ok(Some(view)) = app.catalog.find(join.concert).await else { return false };
-    let user = user_hash(&app.keys.load(), &join.session.user);
+    let Ok(user) = buyer_hash(app, &view, &join.session.user) else { return false };
     let Ok(request) = region_api::body::parse::<JoinRequest>(&join.body) else {
         // A form has no request id.
         return matches!(app.queue.find_place(view.queue(), user).await, Ok(Some(_)));

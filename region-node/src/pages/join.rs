@@ -11,7 +11,7 @@ use common::http::Refusal;
 use http::StatusCode;
 use http::request::Parts;
 use region_api::wire::{Concert, JoinRequest, TierAvailability};
-use region_api::{Code, TierName, Timestamp, user_hash};
+use region_api::{Code, TierName, Timestamp};
 use smallvec::SmallVec;
 use std::sync::Arc;
 use uuid::Uuid;
@@ -150,7 +150,8 @@ async fn join_with_form(
         },
         Code::LimitExceeded => {
             let mut left = u64::from(concert.max_per_person);
-            for user in session.users().map(|user| user_hash(&app.keys.load(), &user)) {
+            for user in session.users() {
+                let user = join::buyer_hash(app, &view, &user)?;
                 let owned = buyer_reservations::count_tickets(&app.db, view.concert_id(), user);
                 left = left.saturating_sub(owned.await?);
             }

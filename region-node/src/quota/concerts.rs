@@ -58,8 +58,8 @@ fn operator_of(order: &ConcertOrder) -> &str {
 /// Whether no operator has done anything to a concert but define it.
 fn has_only_a_definition(order: &ConcertOrder) -> bool {
     let defined = ConcertOrder::new(order.concert, order.definition.clone());
-    *order
-        == ConcertOrder { version: order.version, changed_by: order.changed_by.clone(), ..defined }
+    let (version, hash_key, changed_by) = (order.version, order.hash_key, order.changed_by.clone());
+    *order == ConcertOrder { version, hash_key, changed_by, ..defined }
 }
 
 /// Creates the queues of sales that are open or near, so that the first buyers need not wait.
@@ -141,7 +141,8 @@ async fn apply_sale(
         let mut definition = order.definition.clone();
         definition.concert = Some(concert.clone());
         definition.weights = None;
-        concerts::define(&services.db, concert, &definition, shards, operator).await?;
+        concerts::define(&services.db, concert, &definition, shards, order.hash_key, operator)
+            .await?;
     } else {
         concerts::set_details(&services.db, concert, &order.definition, operator).await?;
     }

@@ -137,6 +137,8 @@ async fn accounts_in_three_regions_never_exceed_their_limit_unless_a_cut_is_long
     let test_cluster = &mut exclusive.test_cluster;
     let mut bought = buy_during_short_faults(test_cluster, crowd_size(200)).await;
     assert!(bought.iter().all(|bought| *bought >= LIMIT), "everybody gets the limit: {bought:?}");
+    run_ops_json(test_cluster, &["keys", "add", "person"]).await;
+    run_ops_json(test_cluster, &["keys", "activate", "person", "2"]).await;
     bought.extend(buy_during_long_cut(test_cluster, 30).await);
     let over_limit = bought.iter().filter(|bought| **bought > LIMIT).count();
     assert!(over_limit > 0 && bought.iter().all(|bought| *bought <= 3 * LIMIT), "{bought:?}");
@@ -146,6 +148,17 @@ async fn accounts_in_three_regions_never_exceed_their_limit_unless_a_cut_is_long
     let refunded = run_ops_json(test_cluster, &refund).await["refunded"].as_u64().unwrap();
     assert!(refunded >= over_limit as u64, "{refunded} orders of {over_limit} buyers");
     verify_books_except(test_cluster, &[]).await;
+    assert_only_the_later_concert_has_the_new_key(test_cluster).await;
+}
+
+async fn assert_only_the_later_concert_has_the_new_key(test_cluster: &TestCluster) {
+    let keys = "SELECT array_agg(concert || ' ' || hash_key ORDER BY concert) FROM concert";
+    for at in [EAST, WEST, SOUTH] {
+        let row = test_cluster.sql(at).await.unwrap().query_one(keys, &[]).await.unwrap();
+        assert_eq!(row.get::<_, Vec<String>>(0), ["long 2", "shared 1", "short 1"]);
+    }
+    let has_the_limit = Account::sign_in(test_cluster, "short", 0);
+    assert_eq!(has_the_limit.buy(SOUTH, 1).await, 0);
 }
 
 /// Each account first asks for less than the limit, then for the rest. Returns what they got. Half

@@ -1,6 +1,6 @@
 //! Tests of access: buyers cannot use what belongs to others, and invalid tokens are refused.
 
-use region_api::{KeyPurpose, RegionName, UserId};
+use region_api::{RegionName, UserId};
 use region_node::limits;
 use serde_json::{Value, json};
 use std::time::{Duration, Instant};
@@ -397,30 +397,4 @@ async fn the_content_of_a_refused_database_row_is_not_logged() {
         "the log lacks the cause: {log}"
     );
     assert!(!log.contains("Failing row"), "the log has the content of the row: {log}");
-}
-
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn buyers_keep_their_tickets_when_the_key_for_users_is_rotated() {
-    let mut test_region = region(10).await;
-    let buyer = Buyer::new(&test_region).await;
-    let sold = buyer.buy(&test_region, 1).await;
-    test_region.nodes[0].stop();
-    let mut ring = test_region.ring().unwrap();
-    ring.rotate(KeyPurpose::User, &rand::random(), true).unwrap();
-    harness::cluster::secrets::write_once(&test_region.own_secrets().ring, &ring.to_json())
-        .unwrap();
-    test_region.nodes[0].start_again(&[]).unwrap();
-    test_region.wait_until_ready().await.unwrap();
-    let ticket = format!("/v1/tickets/{}", sold["tickets"][0].as_str().unwrap());
-    for path in [ticket.clone(), format!("{ticket}.svg")] {
-        let answer = buyer.call("GET", &path, &Value::Null).await;
-        assert_eq!(answer.status, 200, "{path}: {}", answer.text());
-    }
-    assert_refused(
-        &Buyer::new(&test_region).await.call("GET", &ticket, &Value::Null).await,
-        403,
-        "forbidden",
-        "a ticket of another buyer",
-    );
-    assert_healthy(&mut test_region).await;
 }

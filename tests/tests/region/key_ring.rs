@@ -1,10 +1,12 @@
 //! A running node follows the file of its key ring.
 
 use harness::cluster::secrets::write_once;
-use region_api::KeyPurpose;
-use serde_json::Value;
-use tests::buyer::Buyer;
+use region_api::{KeyPurpose, ReservationId};
+use serde_json::{Value, json};
+use tests::buyer::{Buyer, reservation};
+use tests::raw_http::assert_refused;
 use tests::wait_until;
+use uuid::Uuid;
 
 use super::fixtures::*;
 
@@ -31,4 +33,52 @@ async fn a_damaged_ring_changes_nothing_and_a_retired_key_is_refused_without_a_r
     write_once(&file, &ring.to_json()).unwrap();
     wait_until("the retired key is refused", async || status(&early).await == 401).await;
     assert_eq!(status(&late).await, 200);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_new_key_for_people_applies_to_later_concerts_and_the_older_ring_stays_refused() {
+    let mut test_region = region(10).await;
+    let (buyer, first_ring) = (Buyer::new(&test_region).await, test_region.ring().unwrap());
+    let sold = buyer.buy(&test_region, 1).await;
+    test_region.nodes[0].stop();
+    run_ops(&test_region, &["keys", "add", "person"]).await;
+    run_ops(&test_region, &["keys", "activate", "person", "2"]).await;
+    let retired = try_ops(&test_region, &["keys", "retire", "person", "1", "--yes"]).await;
+    assert!(String::from_utf8_lossy(&retired.stderr).contains("never retired"));
+    test_region.nodes[0].start_again(&[]).unwrap();
+    test_region.wait_until_ready().await.unwrap();
+    let ticket = format!("/v1/tickets/{}", sold["tickets"][0].as_str().unwrap());
+    for path in [ticket.clone(), format!("{ticket}.svg")] {
+        let answer = buyer.call("GET", &path, &Value::Null).await;
+        assert_eq!(answer.status, 200, "{path}: {}", answer.text());
+    }
+    let foreign = Buyer::new(&test_region).await.call("GET", &ticket, &Value::Null).await;
+    assert_refused(&foreign, 403, "forbidden", "a ticket of another buyer");
+
+    let hash_in = |id: &str| ReservationId::parse_unverified(id).unwrap().user;
+    let first_hash = hash_in(sold["reservation"].as_str().unwrap());
+    for (concert, has_first_key) in [("demo", true), ("later", false)] {
+        // Changes `demo`, and creates `later`.
+        test_region.create_concert(concert, definition(20, json!({}))).await.unwrap();
+        let joined = reservation(&buyer.ask_for(concert, "A", Uuid::new_v4(), 1).await);
+        assert_eq!(hash_in(&joined) == first_hash, has_first_key, "{concert}");
+        buyer.until(&joined, &["held"]).await;
+    }
+    assert_healthy(&mut test_region).await;
+
+    let unknown = "UPDATE concert SET hash_key = 3, version = version + 1 WHERE concert = 'later'";
+    test_region.sql().await.unwrap().batch_execute(unknown).await.unwrap();
+    wait_until("a node without the concert's key refuses joins", async || {
+        buyer.ask_for("later", "A", Uuid::new_v4(), 1).await.text().contains("lacks the key")
+    })
+    .await;
+
+    test_region.nodes[0].stop();
+    write_once(&test_region.own_secrets().ring, &first_ring.to_json()).unwrap();
+    test_region.nodes[0].start_again(&[]).unwrap();
+    wait_until("the node refuses to start", async || {
+        let log = std::fs::read_to_string(test_region.nodes[0].log()).unwrap();
+        log.contains("has version 0, but the node has used version 2")
+    })
+    .await;
 }

@@ -120,7 +120,7 @@ async fn one_unwritable_file_does_not_keep_other_concerts_from_being_noted() {
     for n in 0..8 {
         let name = region_api::ConcertName::new(&format!("other-{n}")).unwrap();
         let (db, services) = (&region.services.db, &*region.services);
-        let put = concerts::put(db, &name, &definition(&[5]), 3, "operator", services).await;
+        let put = concerts::put(db, &name, &definition(&[5]), 3, 1, "operator", services).await;
         others.push(put.unwrap());
     }
     region.allocate(1).await.unwrap();

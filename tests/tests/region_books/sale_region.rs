@@ -47,7 +47,7 @@ impl SaleRegion {
         definition: &ConcertDefinition,
     ) -> ConcertRow {
         let name = ConcertName::new("demo").unwrap();
-        concerts::put(&services.db, &name, definition, 3, "operator", services).await.unwrap()
+        concerts::put(&services.db, &name, definition, 3, 1, "operator", services).await.unwrap()
     }
 
     pub(crate) fn id(&self) -> i32 {

@@ -127,7 +127,7 @@ async fn a_changed_definition_grants_or_withdraws_tickets_or_is_refused() {
     let db = connect(&database).await;
     db.migrate(&east()).await.unwrap();
     let put = async |definition: &ConcertDefinition| {
-        concerts::put(&db, &name(), definition, 8, "operator", &NoFencing).await
+        concerts::put(&db, &name(), definition, 8, 1, "operator", &NoFencing).await
     };
     let first = put(&definition(&[100, 50])).await.unwrap();
     assert_eq!((first.shards, first.commit_seq, first.definition.tiers[1].total), (4, 1, 50));
@@ -173,7 +173,7 @@ async fn the_schema_refuses_an_oversell_a_shrinking_column_and_a_changed_ledger(
     let database = testing::database().await.unwrap();
     let db = connect(&database).await;
     db.migrate(&east()).await.unwrap();
-    concerts::put(&db, &name(), &definition(&[100]), 8, "operator", &NoFencing).await.unwrap();
+    concerts::put(&db, &name(), &definition(&[100]), 8, 1, "operator", &NoFencing).await.unwrap();
     let client = db.client().await.unwrap();
     for wrong in [
         "UPDATE quota SET held_in = 101",

@@ -25,7 +25,8 @@ async fn a_concert_stored_in_bulk_equals_one_stored_alone() {
     };
     let dated = ConcertDefinition { sale_closes_at: None, ..full.clone() };
     let orders = [("plain", plain), ("full", full), ("dated", dated)]
-        .map(|(name, definition)| ConcertOrder::new(name.parse().unwrap(), definition));
+        .map(|(name, definition)| ConcertOrder::new(name.parse().unwrap(), definition))
+        .map(|order| ConcertOrder { hash_key: 2, ..order });
     // The second call finds all concerts, and changes nothing.
     for _ in 0..2 {
         holder::insert_concerts(db, &orders, 4, "arbiters").await.unwrap();
@@ -34,7 +35,7 @@ async fn a_concert_stored_in_bulk_equals_one_stored_alone() {
         let name = ConcertName::new(order.concert.as_str()).unwrap();
         let in_bulk = concerts::load(db, &name).await.unwrap().unwrap();
         let other = ConcertName::new(&format!("{name}-alone")).unwrap();
-        let mut alone = concerts::define(db, &other, &order.definition, 4, "ann").await.unwrap();
+        let mut alone = concerts::define(db, &other, &order.definition, 4, 2, "ann").await.unwrap();
         alone.definition.concert = Some(name.clone());
         (alone.concert, alone.concert_id, alone.version) =
             (name, in_bulk.concert_id, in_bulk.version);

@@ -71,7 +71,7 @@ async fn a_database_stays_standalone_or_under_arbiters() {
     db.migrate(&RegionName::new("east").unwrap()).await.unwrap();
     holder::check_region_mode(&db, false).await.unwrap();
     let name = ConcertName::new("demo").unwrap();
-    concerts::put(&db, &name, &definition(&[5]), 2, "operator", &NoFencing).await.unwrap();
+    concerts::put(&db, &name, &definition(&[5]), 2, 1, "operator", &NoFencing).await.unwrap();
     assert!(matches!(holder::check_region_mode(&db, true).await, Err(DbError::OtherMode(_))));
     holder::check_region_mode(&db, false).await.unwrap();
 }

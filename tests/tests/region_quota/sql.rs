@@ -37,7 +37,7 @@ impl RegionDatabase {
 
     pub(crate) async fn put(&self, totals: &[u64]) {
         let name = ConcertName::new("demo").unwrap();
-        concerts::put(&self.db, &name, &definition(totals), 2, "arbiters", &NoFencing)
+        concerts::put(&self.db, &name, &definition(totals), 2, 1, "arbiters", &NoFencing)
             .await
             .unwrap();
     }

@@ -43,11 +43,11 @@ WITH given AS MATERIALIZED (
         starts_at timestamptz, sale_opens_at timestamptz, sale_closes_at timestamptz,
         hold_ms bigint, max_per_order smallint, max_per_person smallint, max_per_identity smallint,
         guests boolean, challenge boolean, waitlist_factor double precision, shards smallint,
-        refundable boolean)
+        refundable boolean, hash_key smallint)
 ), concerts AS (
     INSERT INTO concert (concert, title, venue, starts_at, sale_opens_at, sale_closes_at, hold_ms,
         max_per_order, max_per_person, max_per_identity, guests, challenge, waitlist_factor, shards,
-        refundable)
+        refundable, hash_key)
     SELECT * FROM given
     ON CONFLICT (concert) DO NOTHING RETURNING concert_id, concert
 ), locks AS (
@@ -86,6 +86,7 @@ fn concert_columns(order: &ConcertOrder, shards: u16) -> Value {
     columns["shards"] = json!(order.definition.shards.unwrap_or(shards));
     columns["sale_closes_at"] = json!(order.definition.sale_ends_at());
     columns["refundable"] = json!(order.definition.refundable);
+    columns["hash_key"] = json!(order.hash_key);
     columns["tiers"] = Value::Null;
     columns
 }
