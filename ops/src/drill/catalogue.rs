@@ -53,7 +53,7 @@ pub struct DrillClaims {
 pub struct Drill {
     /// Name and expectations.
     pub claims: DrillClaims,
-    /// The damage that `--sabotage` adds.
+    /// The defect that `--sabotage` adds.
     pub sabotage: Sabotage,
     /// Steps before the first buyer arrives.
     pub(super) preparation: Vec<DrillStep>,
@@ -157,16 +157,17 @@ fn node_drills() -> Vec<Drill> {
             .must_hold("all regions sell")
             .preparation(&[InstallOldPrograms])
             .fault(&[RestartEach("arbiter"), RestartEach("node"), RestartEach("edge")]),
-        Drill::new("key-rotation", LostSale)
-            .breaks("the keys of sessions, reservation ids and tickets and a certificate change")
+        Drill::new("key-rotation", RetiredKeys)
+            .breaks("the keys of sessions, reservations, tickets, people and a certificate change")
             .must_hold("all regions sell, and earlier sessions and reservations stay valid")
             .fault(&[
                 Operator("cargo ops keys add session; cargo ops keys add reservation"),
-                Operator("cargo ops keys add ticket"),
+                Operator("cargo ops keys add ticket; cargo ops keys add person"),
                 CopyKeys,
                 Operator("cargo ops keys activate session 2"),
                 Operator("cargo ops keys activate reservation 2"),
                 Operator("cargo ops keys activate ticket 2"),
+                Operator("cargo ops keys activate person 2"),
                 Operator("cargo ops certificate revoke east --yes"),
                 CopyKeys,
             ]),
@@ -181,13 +182,13 @@ fn node_drills() -> Vec<Drill> {
 
 fn redis_drills() -> Vec<Drill> {
     vec![
-        Drill::new("redis-kill", LostQueue)
+        Drill::new("redis-kill", NoRedisLog)
             .breaks("the Redis of east, which stores its queue, is killed")
             .must_hold("west and south sell; joins in east succeed later; no queue entry is lost")
             .fault(&[Kill(&["east-redis"])])
             .may_stop(EAST)
             .shows("east is not ready: redis"),
-        Drill::new("redis-failover", LostQueue)
+        Drill::new("redis-failover", LaggingReplica)
             .breaks("the Redis of east is killed, and an operator promotes its replica")
             .must_hold("east sells again with its whole queue, also when the old Redis returns")
             .fault(&[
@@ -195,7 +196,7 @@ fn redis_drills() -> Vec<Drill> {
                 Operator("cargo ops region promote east redis --fenced killed --yes"),
             ])
             .repair(&[RepairAll, Operator("cargo ops region standby east redis require")]),
-        Drill::new("redis-replica-kill", LostQueue)
+        Drill::new("redis-replica-kill", UnconfirmedJoins)
             .breaks("the replica of east's Redis is killed")
             .must_hold("east confirms no join until the replica is back; west and south sell")
             .fault(&[Kill(&["east-redis-replica"]), ProveEastStopped])
@@ -220,7 +221,7 @@ fn postgres_drills() -> Vec<Drill> {
                 Operator("cargo ops region promote east postgres --fenced killed --yes"),
             ])
             .repair(&[RepairAll, Operator("cargo ops region standby east postgres require")]),
-        Drill::new("standby-kill", LostSale)
+        Drill::new("standby-kill", UnconfirmedCommits)
             .breaks("the synchronous standby of east's PostgreSQL is killed")
             .must_hold("sales in east wait until an operator releases the standby")
             .fault(&[Kill(&["east-postgres-standby"]), ProveEastStopped])

@@ -8,6 +8,7 @@
 
 use super::catalogue::Drill;
 use super::record::{BuyerAnswers, DrillRecord, DrillSetup, FaultTimes};
+use super::sabotage::SabotageTime;
 use super::steps::DrillStep;
 use super::timeline::{NodeAccess, Timeline, fetch_nodes};
 use super::{books, shown_figures};
@@ -37,8 +38,6 @@ const RUSH: Duration = Duration::from_secs(3);
 const CALM: Duration = Duration::from_secs(11);
 /// Time limit of each wait for the cluster, which may run on a busy machine.
 const WAIT_MAX: Duration = Duration::from_secs(90);
-/// Index of the region that sabotage damages: west, whose books every drill can read.
-const SABOTAGED: usize = 1;
 
 /// Settings of a run.
 #[derive(Debug, Clone)]
@@ -69,7 +68,7 @@ pub(super) struct DrillRun<'a> {
     pub(super) has_broken_links: bool,
     /// See [`FaultTimes::broken_ms`].
     pub(super) broken_ms: Option<i64>,
-    drill: &'a Drill,
+    pub(super) drill: &'a Drill,
     crowds: JoinSet<Result<LoadResult>>,
 }
 
@@ -107,18 +106,14 @@ impl<'a> DrillRun<'a> {
     pub(super) async fn record(&mut self) -> Result<DrillRecord> {
         self.prepare().await?;
         self.timeline = Timeline::begin();
+        self.sabotage_at(SabotageTime::BeforeBuyers).await?;
         let watchers =
             self.timeline.watch(&self.http, &self.cluster.description, &self.nodes[0])?;
         let arrivals_end = tokio::time::Instant::now() + ARRIVALS;
         let arrivals = self.send_crowds();
         sleep(CALM).await;
         let waiting_at_fault = self.wait_for_queue().await?;
-        if self.options.has_sabotage {
-            let (sabotage, region) =
-                (self.drill.sabotage, &self.cluster.description.regions[SABOTAGED]);
-            sabotage.apply(region).await?;
-            self.timeline.act(format!("sabotage in {}: {}", region.region, sabotage.description()));
-        }
+        self.sabotage_at(SabotageTime::BeforeFault).await?;
         let fault = self.break_and_repair().await?;
         // The judge reports a region that does not recover.
         let _ = self.wait_for_recovery().await;
@@ -217,6 +212,8 @@ impl<'a> DrillRun<'a> {
             spread: Some("east=1".to_owned()),
             curve: ArrivalCurve::Burst,
             until: Duration::from_secs(6),
+            // With the usual pauses, a purchase on a busy machine takes longer than that.
+            poll_every: Some(Duration::from_millis(700)),
             ..self.crowd(STEADY, 5)
         };
         let tried = load::run(&LoadTarget::of(&self.cluster.description), &options, false).await?;
@@ -253,6 +250,7 @@ impl<'a> DrillRun<'a> {
     async fn break_and_repair(&mut self) -> Result<FaultTimes> {
         let begun_ms = self.timeline.now_ms();
         self.perform(&self.drill.fault).await?;
+        self.sabotage_at(SabotageTime::AfterFault).await?;
         let (broken_ms, struck_ms) = (self.broken_ms, self.timeline.now_ms());
         sleep(self.drill.outage).await;
         let repair_ms = self.timeline.now_ms();

@@ -75,7 +75,7 @@ struct DrillRunArgs {
     #[arg(long, default_value_t = 5_000,
         value_parser = clap::value_parser!(u64).range(300..=100_000))]
     buyers: u64,
-    /// Also damage the data of a region, to see the drill fail
+    /// Also switch off a safeguard or damage the data of a region, to see the drill fail
     #[arg(long)]
     sabotage: bool,
     /// Folder with the region-node, quota-arbiter and edge from which `rolling-upgrade` upgrades

@@ -1,18 +1,33 @@
 //! Sabotage shows that a drill can fail.
 //!
-//! Each kind causes the damage that a certain defect would leave after a fault. It changes the
-//! servers' data from outside, so that the programs contain no switches that make them unsafe.
+//! Some kinds switch off the safeguard that a drill is about, so that only the drill's fault causes
+//! damage. The others change the data of one region from outside, as a certain defect would.
 
 use super::books::superuser_of;
-use super::drill_run::{SCARCE, STEADY};
-use crate::failover::ServerPair;
+use super::drill_run::{DrillRun, SCARCE, STEADY};
+use super::steps::{DrillStep, EAST};
+use crate::failover::postgres_server::PostgresServer;
 use crate::failover::redis_server::RedisServer;
-use anyhow::{Result, ensure};
+use crate::failover::{PairRole, PairedServer, ServerPair};
+use anyhow::{Context as _, Result, ensure};
 use harness::cluster::RegionAccess;
 
-/// Damage to one region.
+/// Index of the region whose data is damaged: west, whose books every drill can read.
+const DAMAGED: usize = 1;
+
+/// A safeguard that is switched off, or damage to one region.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Sabotage {
+    /// Redis answers without writing to disk.
+    NoRedisLog,
+    /// Redis answers without waiting for its replica.
+    UnconfirmedJoins,
+    /// Like `UnconfirmedJoins`, and the replica falls behind.
+    LaggingReplica,
+    /// PostgreSQL commits without waiting for its standby.
+    UnconfirmedCommits,
+    /// A rotation does not keep the former keys.
+    RetiredKeys,
     /// Redis loses confirmed entries.
     LostQueue,
     /// The cursors pass entries that were not decided.
@@ -23,10 +38,24 @@ pub enum Sabotage {
     DoubleGrant,
 }
 
+/// The times in a drill at which sabotage can act.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum SabotageTime {
+    BeforeBuyers,
+    /// Buyers wait for the scarce concert.
+    BeforeFault,
+    AfterFault,
+}
+
 impl Sabotage {
-    /// The damage, and the defect that would cause it.
+    /// The missing safeguard, or the damage and the defect that would cause it.
     pub fn description(self) -> &'static str {
         match self {
+            Self::NoRedisLog => "Redis confirms joins without writing them (appendonly no)",
+            Self::UnconfirmedJoins => "joins are confirmed without the replica of Redis",
+            Self::LaggingReplica => "joins are confirmed without the replica, which falls behind",
+            Self::UnconfirmedCommits => "commits do not wait for the standby of PostgreSQL",
+            Self::RetiredKeys => "the former keys are retired as soon as the new ones sign",
             Self::LostQueue => "the queue is erased, as if joins were answered before the write",
             Self::SkippedEntries => {
                 "requests are skipped, as if the cursor moved outside the transaction"
@@ -36,31 +65,84 @@ impl Sabotage {
         }
     }
 
-    /// Causes the damage. Buyers must be waiting for the scarce concert.
-    pub(super) async fn apply(self, region: &RegionAccess) -> Result<()> {
+    fn time(self) -> SabotageTime {
+        match self {
+            Self::LostQueue | Self::SkippedEntries | Self::LostSale | Self::DoubleGrant => {
+                SabotageTime::BeforeFault
+            }
+            Self::RetiredKeys => SabotageTime::AfterFault,
+            _ => SabotageTime::BeforeBuyers,
+        }
+    }
+}
+
+impl DrillRun<'_> {
+    /// Carries out the drill's sabotage, if the run has one and this is its time.
+    pub(super) async fn sabotage_at(&mut self, time: SabotageTime) -> Result<()> {
+        let sabotage = self.drill.sabotage;
+        if !self.options.has_sabotage || sabotage.time() != time {
+            return Ok(());
+        }
+        let at = if time == SabotageTime::BeforeFault { DAMAGED } else { EAST };
+        let region = self.cluster.description.regions[at].clone();
+        self.apply_sabotage(sabotage, &region).await.context("sabotage")?;
+        self.timeline.act(format!("sabotage in {}: {}", region.region, sabotage.description()));
+        Ok(())
+    }
+
+    async fn apply_sabotage(&mut self, sabotage: Sabotage, region: &RegionAccess) -> Result<()> {
         let [scarce, steady] = [SCARCE, STEADY].map(|name| {
             format!("concert_id = (SELECT concert_id FROM concert WHERE concert = '{name}')")
         });
-        let statement = match self {
-            Self::LostQueue => {
-                return ServerPair::<RedisServer>::read(region)
-                    .await?
-                    .primary()?
-                    .call("FLUSHALL")
-                    .await;
+        match sabotage {
+            // Nodes check this setting only when they connect.
+            Sabotage::NoRedisLog => call_redis(region, "CONFIG SET appendonly no").await,
+            Sabotage::UnconfirmedJoins => release_standby::<RedisServer>(region).await.map(drop),
+            Sabotage::LaggingReplica => {
+                let pair = release_standby::<RedisServer>(region).await?;
+                let replica = pair.find(|role| *role == PairRole::Standby);
+                replica.context("there is no replica")?.call("REPLICAOF 127.0.0.1 1").await
             }
+            Sabotage::UnconfirmedCommits => {
+                release_standby::<PostgresServer>(region).await.map(drop)
+            }
+            Sabotage::RetiredKeys => {
+                let retire = "cargo ops keys retire session 1 --yes; \
+                              cargo ops keys retire reservation 1 --yes";
+                self.perform(&[DrillStep::Operator(retire), DrillStep::CopyKeys]).await
+            }
+            Sabotage::LostQueue => call_redis(region, "FLUSHALL").await,
             // In a concert that sells out, skipped entries would end as rejected, like others.
-            Self::SkippedEntries => format!(
-                "UPDATE queue_generation SET cursor_seq = cursor_seq + 1, \
-                 tail_seq = greatest(tail_seq, cursor_seq + 1) WHERE {steady}"
-            ),
-            Self::LostSale => "DELETE FROM ticket WHERE (concert_id, entry) = \
-                 (SELECT concert_id, entry FROM ticket ORDER BY issued_at LIMIT 1)"
-                .to_owned(),
-            Self::DoubleGrant => format!("UPDATE quota SET granted = 2 * granted WHERE {scarce}"),
-        };
-        let changed = superuser_of(region).await?.execute(&statement, &[]).await?;
-        ensure!(changed > 0, "the sabotage found nothing to damage");
-        Ok(())
+            Sabotage::SkippedEntries => {
+                let skip = "UPDATE queue_generation SET cursor_seq = cursor_seq + 1, \
+                            tail_seq = greatest(tail_seq, cursor_seq + 1)";
+                damage(region, &format!("{skip} WHERE {steady}")).await
+            }
+            Sabotage::LostSale => {
+                let delete = "DELETE FROM ticket WHERE (concert_id, entry) = \
+                              (SELECT concert_id, entry FROM ticket ORDER BY issued_at LIMIT 1)";
+                damage(region, delete).await
+            }
+            Sabotage::DoubleGrant => {
+                damage(region, &format!("UPDATE quota SET granted = 2 * granted WHERE {scarce}"))
+                    .await
+            }
+        }
     }
+}
+
+async fn call_redis(region: &RegionAccess, command: &str) -> Result<()> {
+    ServerPair::<RedisServer>::read(region).await?.primary()?.call(command).await
+}
+
+async fn release_standby<S: PairedServer>(region: &RegionAccess) -> Result<ServerPair<S>> {
+    let pair = ServerPair::<S>::read(region).await?;
+    pair.primary()?.require_standby(false).await?;
+    Ok(pair)
+}
+
+async fn damage(region: &RegionAccess, statement: &str) -> Result<()> {
+    let changed = superuser_of(region).await?.execute(statement, &[]).await?;
+    ensure!(changed > 0, "found nothing to damage");
+    Ok(())
 }

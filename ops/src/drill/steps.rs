@@ -197,7 +197,7 @@ impl DrillRun<'_> {
     }
 
     /// Stops a server in order, and starts it with these shell variables.
-    pub(super) async fn restart(&mut self, server: &str, environment: &str) -> Result<()> {
+    async fn restart(&mut self, server: &str, environment: &str) -> Result<()> {
         self.cluster.end(&[server], Signal::SIGTERM).await?;
         std::fs::write(self.cluster.folder_of(server).join("environment"), environment)?;
         self.start(server).await?;

@@ -264,17 +264,12 @@ impl AllocatorConnection {
             }
             Ok::<_, DbError>(())
         };
-        let mut moves = &decided.cursors[..];
-        if fail::eval(crate::tasks::fail_points::EARLY_CURSOR, drop).is_some() {
-            self.write_cursors(concert_id, std::mem::take(&mut moves)).await?;
-            client.batch_execute("COMMIT; BEGIN").await?;
-        }
         let (cursors, (), whole) = try_join!(
-            self.write_cursors(concert_id, moves),
+            self.write_cursors(concert_id, &decided.cursors),
             leaving_waitlist,
             self.copy_holds(concert_id, snapshot, requests, &decided.holds, writing),
         )?;
-        if cursors != moves.len() as u64 {
+        if cursors != decided.cursors.len() as u64 {
             return Err(DbError::ConcurrentWrite);
         }
         if !whole {

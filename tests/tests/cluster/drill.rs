@@ -73,6 +73,6 @@ async fn a_region_that_is_cut_off_oversells_nothing() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_drill_notices_an_erased_queue() {
+async fn a_drill_notices_joins_that_were_confirmed_without_a_write() {
     assert!(!drill_fails("redis-kill", true, &["accepted requests lost"]).await.ok);
 }
