@@ -9,7 +9,8 @@ use super::report::{BenchLimit, BenchResult, median};
 use super::scripted_region::ScriptedRegion;
 use crate::{concert, output};
 use anyhow::{Context as _, Result, ensure};
-use arbiter_api::{CertificateRole, ClusterView, QuotaView, SalesOverview};
+use arbiter_api::overview::{RegionCondition, RegionFigures};
+use arbiter_api::{CertificateRole, QuotaView, ReplicatedConcerts, SalesOverview};
 use harness::ClusterArbiter;
 use harness::cluster::arbiter_client::ArbiterClient;
 use harness::cluster::arbiter_config::ArbiterConfig;
@@ -66,21 +67,25 @@ pub async fn run(options: &BenchOptions) -> Result<Vec<BenchResult>> {
     let mut arbiter = start_arbiter(&home, &secrets, &authority, &names)?;
     arbiter.wait_until_ready(&http).await?;
     let client = ArbiterClient::new(&operator, std::slice::from_ref(&arbiter.member))?;
-    // Repeated until the new leader takes requests. Scripted regions repeat nothing.
-    let _: ClusterView = client.get("/v1/cluster").await?;
+    let (on_sale, announced): (Vec<_>, Vec<_>) =
+        (0..options.concerts).partition(|number| number.is_multiple_of(ON_SALE_EVERY));
+    // Sending these concerts to 30 regions would take most of the bench's time.
+    import(&client, &announced).await?;
+    let ReplicatedConcerts { concerts_version, .. } = client.get("/v1/concerts").await?;
 
-    let on_sale = (0..options.concerts).step_by(ON_SALE_EVERY as usize).map(concert_name);
-    let on_sale = on_sale.map(|name| name.parse()).collect::<Result<Vec<_>, _>>()?;
+    let queues = on_sale.iter().map(|number| concert_name(*number).parse());
+    let queues = queues.collect::<Result<Vec<_>, _>>()?;
     let mut regions = JoinSet::new();
     for name in &names {
         let (region, arbiter_url) = (name.as_str().parse()?, arbiter.member.peer_url.clone());
         let files =
             authority.ensure_issued(name.as_str(), &CertificateRole::Region(region), &[])?;
-        let scripted = ScriptedRegion { region, http: files.client()?.build()?, arbiter_url };
-        regions.spawn(scripted.run(on_sale.clone()));
+        let http = files.client()?.build()?;
+        let scripted = ScriptedRegion { region, http, arbiter_url, concerts_version };
+        regions.spawn(scripted.run(queues.clone()));
     }
     let measured = async {
-        open_sales(&client, options.concerts).await?;
+        open_sales(&client, &on_sale).await?;
         let token = read_secret(&secrets.arbiter_token)?;
         let browser = ConsoleBrowser::log_in(http, &arbiter.member.operator_url, &token).await?;
         measure_pages(&browser, options.rounds * SAMPLES).await
@@ -141,18 +146,27 @@ fn definition(number: u64) -> Result<ConcertDefinition> {
     }))?)
 }
 
-/// Imports the concerts, and waits until every region sells and has tickets of each one on sale.
-async fn open_sales(arbiter: &ArbiterClient, concerts: u64) -> Result<()> {
-    let definitions = (0..concerts).map(definition).collect::<Result<Vec<_>>>()?;
-    concert::import::save(arbiter, &definitions).await?;
+async fn import(arbiter: &ArbiterClient, numbers: &[u64]) -> Result<()> {
+    let definitions = numbers.iter().copied().map(definition).collect::<Result<Vec<_>>>()?;
+    concert::import::save(arbiter, &definitions).await.map(drop)
+}
+
+/// Imports the concerts, and waits until every region sells and has tickets of each.
+async fn open_sales(arbiter: &ArbiterClient, numbers: &[u64]) -> Result<()> {
     let begun = Instant::now();
     let pause = async || {
         tokio::time::sleep(PAUSE).await;
         ensure!(begun.elapsed() < WAIT_MAX, "the regions do not sell after {WAIT_MAX:?}");
         Ok(())
     };
-    for name in (0..concerts).step_by(ON_SALE_EVERY as usize).map(concert_name) {
-        let path = format!("/v1/quota/{name}");
+    // The first regions to report would get all tickets.
+    let is_healthy = |region: &RegionFigures| region.health == RegionCondition::Healthy;
+    while !arbiter.get::<SalesOverview>("/v1/overview").await?.regions.iter().all(is_healthy) {
+        pause().await?;
+    }
+    import(arbiter, numbers).await?;
+    for number in numbers {
+        let path = format!("/v1/quota/{}", concert_name(*number));
         while !is_stocked(&arbiter.get(&path).await?) {
             pause().await?;
         }

@@ -2,7 +2,7 @@
 //!
 //! The region uses a real arbiter as a node does: it registers, accepts every grant, reports
 //! changes, sends vitals and answers searches. Each heartbeat has sales in fifty pools. The region
-//! reports no demand and returns no tickets.
+//! returns tickets when asked, and reports no demand.
 
 use anyhow::{Result, bail};
 use arbiter_api::limits::{POOLS_PER_PAGE_MAX, REPORTED_QUEUES_MAX};
@@ -20,9 +20,13 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::collections::{BTreeMap, BTreeSet};
 use std::convert::Infallible;
+use std::time::Duration;
 
 /// Buyers in each of the region's queues.
 const WAITING_BUYERS: u32 = 1_000;
+/// Attempts of a request. A busy arbiter refuses some.
+const ATTEMPTS: u32 = 20;
+const RETRY_PAUSE: Duration = Duration::from_millis(500);
 const DATABASE: &str = "7:1:000102030405060708090a0b0c0d0e0f";
 
 /// A region's connection to one arbiter.
@@ -33,10 +37,12 @@ pub struct ScriptedRegion {
     pub http: reqwest::Client,
     /// Base URL of the arbiter's port for regions.
     pub arbiter_url: String,
+    /// The region does not fetch the concerts up to this version.
+    pub concerts_version: u64,
 }
 
 impl ScriptedRegion {
-    /// Runs until a request fails. `queues`: the concerts for which its vitals name a queue.
+    /// Runs until a request keeps failing. `queues`: the concerts for which its vitals name a queue.
     pub async fn run(self, queues: Vec<ConcertId>) -> Result<Infallible> {
         tokio::select! {
             failed = self.send_heartbeats() => failed,
@@ -46,14 +52,22 @@ impl ScriptedRegion {
 
     async fn post<T: DeserializeOwned>(&self, route: &str, body: &impl Serialize) -> Result<T> {
         let url = format!("{}/v1/regions/{}/{route}", self.arbiter_url, self.region);
-        fetch_json(self.http.post(url).json(body)).await
+        let mut attempts = 1;
+        loop {
+            match fetch_json(self.http.post(&url).json(body)).await {
+                Err(_) if attempts < ATTEMPTS => attempts += 1,
+                result => return result,
+            }
+            tokio::time::sleep(RETRY_PAUSE).await;
+        }
     }
 
     /// Returns the registration, and a heartbeat without a report.
     async fn register(&self) -> Result<(RegistrationAccepted, SyncBody)> {
         let (region, identity) = (self.region, DATABASE.parse()?);
         let sync = SyncRequest::new(region, identity, Incarnation::default(), None);
-        let body: SyncBody = serde_json::from_value(serde_json::json!({ "sync": sync }))?;
+        let body = serde_json::json!({ "sync": sync, "concerts_version": self.concerts_version });
+        let body: SyncBody = serde_json::from_value(body)?;
         let known = self.post::<SyncReply>("sync", &body).await?.sync;
         let (incarnation, epoch_as_read) = (known.incarnation, known.epoch);
         let wanted =
@@ -86,14 +100,17 @@ impl ScriptedRegion {
                 (incarnation, reply.concerts_version);
             for grant in &reply.sync.slices {
                 let counters = slices.entry(grant.pool).or_default();
-                if grant.granted > counters.granted {
-                    counters.granted = grant.granted;
+                let before = *counters;
+                counters.granted = counters.granted.max(grant.granted);
+                let asked = grant.return_up_to.saturating_sub(counters.returned);
+                counters.returned += asked.min(counters.available());
+                if *counters != before {
                     changed.insert(grant.pool);
                 }
             }
             let has_concerts = reply.concerts.is_some_and(|concerts| !concerts.is_empty());
             if changed.is_empty() && reply.answer_span.is_last && !has_concerts {
-                tokio::time::sleep(std::time::Duration::from_millis(reply.heartbeat_ms)).await;
+                tokio::time::sleep(Duration::from_millis(reply.heartbeat_ms)).await;
                 changed.extend(sell(&mut slices));
             }
         }
