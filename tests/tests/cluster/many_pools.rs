@@ -1,12 +1,14 @@
-//! More pools than fit into one message: tickets still move, also after an election and after a new
-//! registration.
+//! More concerts and pools than fit into one message: a region catches up in pages, idle ones cost
+//! nothing, and tickets still move, also after an election and after a new registration.
 
-use crate::support::{concert_definition, hold, start_cluster};
+use crate::support::{concert_definition, hold, read_counter, start_cluster};
+use arbiter_api::limits::{CONCERTS_PER_PAGE_MAX, IMPORT_CONCERTS_MAX, POOLS_PER_PAGE_MAX};
 use harness::{TestCluster, TestClusterSpec};
 use ops::verify::command::audit_cluster;
 use quota_protocol::limits::POOLS_PER_MESSAGE_MAX;
 use region_api::ConcertName;
 use serde_json::{Value, json};
+use std::ops::Range;
 use std::time::{Duration, Instant};
 
 const TIERS: usize = 64;
@@ -37,6 +39,22 @@ async fn define(test_cluster: &TestCluster, concert: &str, tiers: usize, opens_a
     test_cluster.operator().unwrap().put::<Value>(&path, &definition).await.unwrap();
 }
 
+/// Checks that region east has received at least so many concerts and pools, and no large answer.
+fn assert_caught_up_in_pages(test_cluster: &TestCluster, concerts: usize, pools: usize) {
+    let log = std::fs::read_to_string(test_cluster.regions[0].node.log()).unwrap();
+    let pages = log.lines().filter(|line| line.contains("quota.page_received"));
+    let pages: Vec<Value> = pages.map(|line| serde_json::from_str(line).unwrap()).collect();
+    // An answer has a page of changed pools, and the pools of a page of concerts.
+    let limits =
+        [("concerts", concerts, CONCERTS_PER_PAGE_MAX), ("pools", pools, 2 * POOLS_PER_PAGE_MAX)];
+    for (field, all, page_max) in limits {
+        let sizes = pages.iter().map(|page| page["fields"][field].as_u64().unwrap() as usize);
+        let sizes: Vec<usize> = sizes.collect();
+        assert!(sizes.iter().sum::<usize>() >= all, "{field}: {sizes:?}");
+        assert!(sizes.iter().all(|size| *size <= page_max), "{field}: {sizes:?}");
+    }
+}
+
 /// A buyer in region east gets tickets that west has to return first.
 async fn tickets_move_east(test_cluster: &TestCluster, concert: &str) {
     let before = test_cluster.quota(concert).await.unwrap();
@@ -53,13 +71,17 @@ async fn tickets_move_among_more_than_ten_thousand_pools() {
     let exclusive = start_cluster(spec).await;
     let test_cluster = &exclusive.test_cluster;
     define(test_cluster, "announced", 3, "2099-01-01T00:00:00Z").await;
+    test_cluster.cut_region(0);
     for number in 0..CONCERTS {
         define(test_cluster, &format!("c{number}"), TIERS, "2020-01-01T00:00:00Z").await;
     }
     let all_granted =
         format!("SELECT count(*) = {} FROM quota WHERE granted = 40", CONCERTS * TIERS);
     wait_for_sql(test_cluster, 1, &all_granted).await;
-    test_cluster.wait_until_shown("c99").await.unwrap();
+    test_cluster.partition_proxy.heal();
+    let all_stock = format!("SELECT count(*) > {} FROM global_stock", CONCERTS * TIERS);
+    wait_for_sql(test_cluster, 0, &all_stock).await;
+    assert_caught_up_in_pages(test_cluster, CONCERTS, CONCERTS * TIERS);
     tickets_move_east(test_cluster, "c99").await;
 
     let announced = test_cluster.quota("announced").await.unwrap();
@@ -84,4 +106,72 @@ async fn tickets_move_among_more_than_ten_thousand_pools() {
     let (servers, concert) = (test_cluster.cluster_file(), ConcertName::new("c97").unwrap());
     let verdict = audit_cluster(&servers, Some(concert), Vec::new()).await.unwrap();
     assert!(verdict.ok && verdict.looked_at.log_entries > 0, "{:#?}", verdict.problems);
+}
+
+/// Creates or changes concerts with three tiers. The first 20 are on sale.
+async fn import(test_cluster: &TestCluster, numbers: Range<usize>, title: &str) {
+    let price = json!({"amount": 1000, "currency": "EUR"});
+    let tiers = ["A", "B", "C"].map(|tier| json!({"tier": tier, "price": price, "total": 40}));
+    let definition = |number: usize| {
+        let opens_at = format!("{}-01-01T00:00:00Z", if number < 20 { 2020 } else { 2099 });
+        json!({"concert": format!("c{number}"), "title": title, "sale_opens_at": opens_at,
+               "shards": 1, "tiers": tiers})
+    };
+    let operator = test_cluster.operator().unwrap();
+    for concerts in numbers.map(definition).collect::<Vec<_>>().chunks(IMPORT_CONCERTS_MAX) {
+        operator.post::<Value>("/v1/concerts", &json!({"concerts": concerts})).await.unwrap();
+    }
+}
+
+/// Transactions, rows read, and reports to the arbiters of region east in four seconds.
+async fn idle_work(test_cluster: &TestCluster) -> [i64; 3] {
+    let select = "SELECT (SELECT xact_commit + xact_rollback FROM pg_stat_database
+                          WHERE datname = current_database()),
+                         (SELECT sum(seq_tup_read)::bigint FROM pg_stat_user_tables)
+                         + (SELECT sum(idx_tup_read)::bigint FROM pg_stat_user_indexes)";
+    let (sql, node) = (test_cluster.sql(0).await.unwrap(), &test_cluster.regions[0].node);
+    let so_far = async || -> [i64; 3] {
+        let row = sql.query_one(select, &[]).await.unwrap();
+        let reports = read_counter(test_cluster, 0, node, "boxoffice_quota_syncs_total").await;
+        [row.get(0), row.get(1), reports]
+    };
+    let before = so_far().await;
+    tokio::time::sleep(Duration::from_secs(4)).await;
+    let after = so_far().await;
+    std::array::from_fn(|n| after[n] - before[n])
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_region_catches_up_with_five_thousand_concerts_which_then_cost_nothing() {
+    let spec = TestClusterSpec { regions: vec!["east"], arbiters: 1, ..TestClusterSpec::default() };
+    let exclusive = start_cluster(spec).await;
+    let test_cluster = &exclusive.test_cluster;
+    let (early, all) = (CONCERTS_PER_PAGE_MAX + 20, 5_000);
+    import(test_cluster, 0..early, "Early").await;
+    wait_for_sql(test_cluster, 0, &format!("SELECT count(*) = {early} FROM concert")).await;
+    wait_for_sql(test_cluster, 0, "SELECT count(*) = 20 FROM concert WHERE has_queue").await;
+    // PostgreSQL reports its statistics with a delay.
+    tokio::time::sleep(Duration::from_secs(2)).await;
+    let few = idle_work(test_cluster).await;
+
+    test_cluster.cut_region(0);
+    import(test_cluster, 0..all, "Late").await;
+    let late = |count| format!("SELECT count(*) = {count} FROM concert WHERE title = 'Late'");
+    wait_for_sql(test_cluster, 0, &late(0)).await;
+    test_cluster.partition_proxy.heal();
+    wait_for_sql(test_cluster, 0, &late(all)).await;
+    assert_caught_up_in_pages(test_cluster, early + all, 3 * (early + all));
+
+    let begun = Instant::now();
+    loop {
+        let many = idle_work(test_cluster).await;
+        println!("transactions, rows, reports in 4 s: {few:?} with {early}, {many:?} with {all}");
+        // One walk through all concerts would exceed each of these.
+        let is_similar =
+            many.iter().zip(few).zip([100, 2_000, 4]).all(|((m, f), more)| *m < f * 3 / 2 + more);
+        if is_similar && many[2] > 0 {
+            break;
+        }
+        assert!(begun.elapsed() < Duration::from_secs(40), "{many:?} instead of {few:?}");
+    }
 }
