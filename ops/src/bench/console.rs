@@ -31,6 +31,8 @@ const BENCH: &str = "console";
 const REGIONS: usize = 30;
 /// One concert in this many is on sale.
 const ON_SALE_EVERY: u64 = 50;
+/// Sales that open together. Each needs 90 grants, and the bench does not measure openings.
+const OPENINGS_AT_ONCE: usize = 100;
 /// Requests for each page in a round.
 const SAMPLES: u32 = 3;
 /// Between two requests. Longer than the time for which viewers share the overview's figures.
@@ -164,11 +166,13 @@ async fn open_sales(arbiter: &ArbiterClient, numbers: &[u64]) -> Result<()> {
     while !arbiter.get::<SalesOverview>("/v1/overview").await?.regions.iter().all(is_healthy) {
         pause().await?;
     }
-    import(arbiter, numbers).await?;
-    for number in numbers {
-        let path = format!("/v1/quota/{}", concert_name(*number));
-        while !is_stocked(&arbiter.get(&path).await?) {
-            pause().await?;
+    for opening in numbers.chunks(OPENINGS_AT_ONCE) {
+        import(arbiter, opening).await?;
+        for number in opening {
+            let path = format!("/v1/quota/{}", concert_name(*number));
+            while !is_stocked(&arbiter.get(&path).await?) {
+                pause().await?;
+            }
         }
     }
     loop {
