@@ -42,7 +42,7 @@ pub struct ScriptedRegion {
 }
 
 impl ScriptedRegion {
-    /// Runs until a request keeps failing. `queues`: the concerts for which its vitals name a queue.
+    /// Runs until a request keeps failing. `queues`: the concerts for which it reports a queue.
     pub async fn run(self, queues: Vec<ConcertId>) -> Result<Infallible> {
         tokio::select! {
             failed = self.send_heartbeats() => failed,
