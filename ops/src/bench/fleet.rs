@@ -9,6 +9,7 @@ use super::load_generator::{GeneratorLimits, RequestSource, run_generator};
 use super::processor_time::{ProgramUsage, usage_of_descendants};
 use super::report::{BenchLimit, BenchResult, median};
 use super::{BenchOptions, FILL_TIME_MAX, print_round};
+use crate::clock::now;
 use crate::{concert, output};
 use anyhow::{Result, bail};
 use arbiter_api::CommandReply;
@@ -64,10 +65,6 @@ pub async fn run(options: &BenchOptions) -> Result<Vec<BenchResult>> {
     }
     add(vec![measure_hot_sale(&cluster, options).await?]);
     Ok(results)
-}
-
-fn now() -> Timestamp {
-    Timestamp::from_datetime(time::OffsetDateTime::now_utc())
 }
 
 fn definition(name: &str, opens_at: Timestamp, total: u64) -> Result<ConcertDefinition> {

@@ -79,16 +79,17 @@ async fn tickets_move_among_more_than_ten_thousand_pools() {
         format!("SELECT count(*) = {} FROM quota WHERE granted = 40", CONCERTS * TIERS);
     wait_for_sql(test_cluster, 1, &all_granted).await;
     test_cluster.partition_proxy.heal();
-    let all_stock = format!("SELECT count(*) > {} FROM global_stock", CONCERTS * TIERS);
+    let all_stock = format!("SELECT count(*) = {} FROM global_stock", CONCERTS * TIERS);
     wait_for_sql(test_cluster, 0, &all_stock).await;
     assert_caught_up_in_pages(test_cluster, CONCERTS, CONCERTS * TIERS);
     tickets_move_east(test_cluster, "c99").await;
 
     let announced = test_cluster.quota("announced").await.unwrap();
     assert!(announced.tiers.iter().map(|tier| tier.pool.get()).eq([40; 3]), "{announced:?}");
-    let stock = "SELECT sum(unsold_at_most) = 120 FROM global_stock JOIN concert USING (concert_id)
-                 WHERE concert = 'announced'";
-    wait_for_sql(test_cluster, 0, stock).await;
+    let without_stock = "SELECT count(tier) = 0 FROM concert
+                         LEFT JOIN global_stock USING (concert_id)
+                         WHERE concert = 'announced' GROUP BY concert";
+    wait_for_sql(test_cluster, 0, without_stock).await;
 
     let leader = test_cluster.leader().await.unwrap();
     let operator = test_cluster.operator().unwrap();
@@ -160,7 +161,7 @@ async fn a_region_catches_up_with_five_thousand_concerts_which_then_cost_nothing
     wait_for_sql(test_cluster, 0, &late(0)).await;
     test_cluster.partition_proxy.heal();
     wait_for_sql(test_cluster, 0, &late(all)).await;
-    assert_caught_up_in_pages(test_cluster, early + all, 3 * (early + all));
+    assert_caught_up_in_pages(test_cluster, early + all, 3 * 20);
 
     let begun = Instant::now();
     loop {
