@@ -15,7 +15,7 @@ use harness::cluster::secrets::{read_master_keys, write_keys};
 use region_api::keys::{KeyId, KeyPurpose};
 use region_api::{MasterKeys, RegionName};
 use serde_json::json;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 /// Arguments of `ops keys`.
 #[derive(Debug, clap::Args)]
@@ -154,7 +154,7 @@ pub async fn run(context: &CommandContext, args: KeysArgs) -> Result<()> {
                 master.keys.activate(*purpose, key.number)?;
             }
             if matches!(key.purpose, RotatedPurpose::Person) {
-                let sent = activate_at_arbiters(context, key.number).await;
+                let sent = activate_at_arbiters(context, &file, key.number).await;
                 sent.context("the arbiters must learn the key's number; no file was changed")?;
             }
         }
@@ -177,8 +177,13 @@ pub async fn run(context: &CommandContext, args: KeysArgs) -> Result<()> {
 
 /// The arbiters give each new concert its key, so that all regions use the same one. A standalone
 /// region takes the active key of its ring.
-async fn activate_at_arbiters(context: &CommandContext, key: KeyId) -> Result<()> {
+async fn activate_at_arbiters(context: &CommandContext, master: &Path, key: KeyId) -> Result<()> {
     let cluster = ClusterFile::read(&context.home)?;
+    ensure!(
+        cluster.master_keys_file.canonicalize().ok() == Some(master.canonicalize()?),
+        "{} belongs to another cluster: select that one with --home",
+        master.display()
+    );
     if !cluster.arbiters.is_empty() {
         let path = format!("/v1/hash-keys/{key}/activate");
         let reply: CommandReply = ArbiterClient::of(&cluster)?.post(&path, &json!({})).await?;

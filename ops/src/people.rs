@@ -14,6 +14,7 @@ use harness::cluster::arbiter_client::ArbiterClient;
 use harness::cluster::client::AdminClient;
 use harness::cluster::secrets::read_master_keys;
 use region_api::archive_file::pseudonym;
+use region_api::keys::KeyPurpose;
 use region_api::wire::people::{PersonForgotten, PersonRequest, PersonalData};
 use region_api::{PublicKey, RegionName, UserId, user_hashes};
 use serde::de::DeserializeOwned;
@@ -140,6 +141,11 @@ async fn find_person(
     if let Some(user) = user {
         let master = read_master_keys(&cluster.master_keys_file)?;
         users.extend(user_hashes(&master.keys, &user).map(|hash| hash.to_uuid()));
+    } else if has_several_person_keys(cluster) {
+        output::note(
+            "warning: the key `person` was rotated, so a person has several hashes. Only --user \
+             finds all of them",
+        );
     }
     let mut person = PersonRequest { users: users.iter().copied().collect(), email };
     let data: RegionAnswers<PersonalData> =
@@ -154,6 +160,12 @@ async fn find_person(
     let mut all = ask_regions(cluster, "/v1/people/export", &person).await?;
     all.failed.extend(data.failed);
     Ok((person, all))
+}
+
+/// Also true if the master keys cannot be read, because then nobody knows.
+fn has_several_person_keys(cluster: &ClusterFile) -> bool {
+    let master = read_master_keys(&cluster.master_keys_file).ok();
+    master.is_none_or(|master| master.keys.key_ids(KeyPurpose::User).len() > 1)
 }
 
 /// The person's orders in all archives of a folder.
