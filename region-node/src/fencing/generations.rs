@@ -5,8 +5,10 @@
 //! lower sequence number than SQL or this node has seen. Entries that survived in the lost
 //! generation are still decided, before those of the new one.
 //!
-//! Invariant: no sequence number is assigned twice. A generation is recorded in SQL before it
-//! begins in Redis, and one that is missing in Redis is never begun again under its own number.
+//! Invariant: a sequence number that SQL or this node has seen is not assigned again. A generation
+//! is recorded in SQL before it begins in Redis, and one that is missing in Redis is never begun
+//! again under its own number. SQL learns of new entries within about a second. If Redis loses only
+//! younger ones, another node may assign their numbers again, and their buyers are rejected.
 
 use crate::db::DbError;
 use crate::db::concerts::ConcertRow;

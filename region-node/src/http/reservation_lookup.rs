@@ -125,13 +125,16 @@ fn lookup_from_row(
     found: Arc<StoredReservation>,
 ) -> ReservationLookup {
     match &*found {
-        // Entry numbers of a lost queue may have been reused, so the row may belong to another
-        // buyer.
         StoredReservation::Decided(row) if row.user == id.user => {
             return ReservationLookup::Row(found);
         }
         StoredReservation::Waitlisted { user, .. } if *user == id.user => {
             return ReservationLookup::Queued;
+        }
+        // The row is another buyer's: Redis lost the entry, and assigned its number again before
+        // the loss was noticed. The place cannot be restored.
+        StoredReservation::Decided(_) | StoredReservation::Waitlisted { .. } => {
+            return ReservationLookup::Rejected(ReservationReason::RegionLost);
         }
         _ => {}
     }

@@ -8,8 +8,8 @@ use ops::drill::judge::DrillReport;
 use ops::drill::{DrillOptions, judge_again, report, run_drill};
 use ops::full_cluster::RunMode;
 
-/// Runs a drill, in which exactly these checks must fail. Its files stay below `target/drills`.
-async fn drill_fails(name: &str, has_sabotage: bool, expected: &[&str]) -> DrillReport {
+/// Runs a drill, after which every region must sell again. Its files stay below `target/drills`.
+async fn run(name: &str, has_sabotage: bool) -> DrillReport {
     let options = DrillOptions {
         mode: RunMode::Processes,
         buyers: 300,
@@ -21,8 +21,6 @@ async fn drill_fails(name: &str, has_sabotage: bool, expected: &[&str]) -> Drill
     let folder = source_root().join(format!("target/drills/test-{name}"));
     let judged = run_drill(&Drill::find(name, 1).unwrap(), &options, &folder).await.unwrap();
     let (text, figures) = (report::text(&judged), &judged.figures);
-    let failed = judged.checks.iter().filter(|check| !check.ok && !check.is_timed);
-    assert_eq!(failed.map(|check| check.what).collect::<Vec<_>>(), expected, "{text}");
     assert!(figures.recovery_ms.is_some(), "{text}");
     for region in &judged.record.regions {
         let sells = region.sales.iter().any(|sale| sale.joined_ms > judged.record.fault.struck_ms);
@@ -32,8 +30,15 @@ async fn drill_fails(name: &str, has_sabotage: bool, expected: &[&str]) -> Drill
     judged
 }
 
+fn failed_checks(judged: &DrillReport) -> Vec<&'static str> {
+    let failed = judged.checks.iter().filter(|check| !check.ok && !check.is_timed);
+    failed.map(|check| check.what).collect()
+}
+
 async fn drill_passes(name: &str) -> DrillReport {
-    drill_fails(name, false, &[]).await
+    let judged = run(name, false).await;
+    assert!(failed_checks(&judged).is_empty(), "{}", report::text(&judged));
+    judged
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -74,5 +79,10 @@ async fn a_region_that_is_cut_off_oversells_nothing() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_drill_notices_joins_that_were_confirmed_without_a_write() {
-    assert!(!drill_fails("redis-kill", true, &["accepted requests lost"]).await.ok);
+    let judged = run("redis-kill", true).await;
+    let mut failed = failed_checks(&judged);
+    // The books are wrong too if the number of a lost entry was assigned again.
+    failed.retain(|check| *check != "errors in the books");
+    assert_eq!(failed, ["accepted requests lost"], "{}", report::text(&judged));
+    assert!(!judged.ok);
 }

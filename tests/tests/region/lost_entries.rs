@@ -1,4 +1,4 @@
-//! Test of a Redis that returns without entries that it had confirmed, while the queue is long.
+//! Tests of a Redis that returns without entries that it had confirmed.
 
 use harness::TestRegionSpec;
 use std::os::unix::fs::{MetadataExt as _, chown};
@@ -24,6 +24,16 @@ fn copy_folder(from: &Path, to: &Path) {
         std::fs::copy(file.path(), &copy).unwrap();
         own(&file.path(), &copy);
     }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_buyer_whose_number_went_to_somebody_else_gets_a_final_answer() {
+    let test_region = region_with_spec(TestRegionSpec::default(), 1, one_ticket_concert()).await;
+    let buyer = Buyer::new(&test_region).await;
+    let reservation = buyer.hold(1).await;
+    let give_away = "UPDATE reservation SET user_hash = gen_random_uuid()";
+    test_region.sql().await.unwrap().batch_execute(give_away).await.unwrap();
+    assert_eq!(buyer.until(&reservation, &["rejected"]).await["reason"], "region_lost");
 }
 
 /// Nobody is served meanwhile, so the cursors say nothing about the lost entries.
