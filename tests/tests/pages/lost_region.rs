@@ -1,10 +1,12 @@
 //! A buyer's region is lost between the queue and the hold, and the buyer continues in another one,
 //! at the same address.
 
+use harness::cluster::client::fetch_json;
 use harness::{TestCluster, TestClusterSpec};
+use region_api::wire::{Concert, ConcertTier, TierAvailability};
 use serde_json::json;
 use std::net::{Ipv4Addr, SocketAddr};
-use tests::wait_until_stocked;
+use tests::{wait_until, wait_until_stocked};
 use tokio::io::copy_bidirectional;
 use tokio::net::{TcpListener, TcpStream};
 
@@ -40,6 +42,14 @@ async fn a_phone_whose_region_is_lost_continues_in_another_one() {
     let concert = concert_definition("The Night Ferries", json!({}));
     cluster.create_concert("night-ferries", concert).await.unwrap();
     wait_until_stocked(&cluster, "night-ferries").await;
+    // Without its database, east goes on showing the stock that it has read last.
+    let in_east = format!("http://{}/v1/concerts/night-ferries", cluster.regions[0].node.public);
+    wait_until("east shows its tickets", async || {
+        let shown = fetch_json::<Concert>(cluster.http().get(&in_east)).await;
+        let has_tickets = |tier: &ConcertTier| tier.availability != TierAvailability::NoneHere;
+        shown.is_ok_and(|concert| concert.tiers.iter().all(has_tickets))
+    })
+    .await;
     let regions = cluster.regions.iter().map(|region| region.node.public).collect();
     let shop = format!("http://{}", open_shared_address(regions).await);
     let mut phone = WebPhone::start("lost-region", "en", true).await;
