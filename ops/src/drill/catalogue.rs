@@ -207,13 +207,13 @@ fn redis_drills() -> Vec<Drill> {
 
 fn postgres_drills() -> Vec<Drill> {
     vec![
-        Drill::new("postgres-kill", LostSale)
+        Drill::new("postgres-kill", AsynchronousCommits)
             .breaks("the PostgreSQL of east is killed together with all its connections")
             .must_hold("west and south sell; no hold, payment or ticket of east is lost")
             .fault(&[Kill(&["east-postgres"])])
             .may_stop(EAST)
             .shows("east is not ready: postgres"),
-        Drill::new("postgres-failover", LostSale)
+        Drill::new("postgres-failover", AsynchronousCommits)
             .breaks("the PostgreSQL of east is killed, and an operator promotes its standby")
             .must_hold("east sells again and has lost nothing; the old server becomes the standby")
             .fault(&[
@@ -334,14 +334,14 @@ fn region_drills() -> Vec<Drill> {
             .breaks("the links of east fail and return four times, then stay slow")
             .must_hold("all regions sell, and no ticket is sold on both sides")
             .fault(&[vec![OpenScarceSale], flap.repeat(4), vec![SlowDown(EAST)]].concat()),
-        Drill::new("region-lost", LostQueue)
+        Drill::new("region-lost", NoRedisLog)
             .breaks("all servers of east are killed at once")
             .must_hold("its buyers continue in west and south; east returns and has lost nothing")
             .fault(&[Kill(EAST_SERVERS)])
             .with_dns()
             .may_stop(EAST)
             .shows("east is silent"),
-        Drill::new("region-write-off", LostSale)
+        Drill::new("region-write-off", AsynchronousCommits)
             .breaks("east is lost for good; only its standby is left to count its sales")
             .must_hold("its buyers get a final answer, and other regions sell its unsold tickets")
             .fault(&[Kill(&EAST_SERVERS[1..])])

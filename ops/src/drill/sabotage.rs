@@ -11,6 +11,7 @@ use crate::failover::redis_server::RedisServer;
 use crate::failover::{PairRole, PairedServer, ServerPair};
 use anyhow::{Context as _, Result, ensure};
 use harness::cluster::RegionAccess;
+use std::time::Duration;
 
 /// Index of the region whose data is damaged: west, whose books every drill can read.
 const DAMAGED: usize = 1;
@@ -26,6 +27,8 @@ pub enum Sabotage {
     LaggingReplica,
     /// PostgreSQL commits without waiting for its standby.
     UnconfirmedCommits,
+    /// PostgreSQL confirms commits before it has written them.
+    AsynchronousCommits,
     /// A rotation does not keep the former keys.
     RetiredKeys,
     /// Redis loses confirmed entries.
@@ -55,21 +58,27 @@ impl Sabotage {
             Self::UnconfirmedJoins => "joins are confirmed without the replica of Redis",
             Self::LaggingReplica => "joins are confirmed without the replica, which falls behind",
             Self::UnconfirmedCommits => "commits do not wait for the standby of PostgreSQL",
+            Self::AsynchronousCommits => {
+                "commits are confirmed before they are written (synchronous_commit=off)"
+            }
             Self::RetiredKeys => "the former keys are retired as soon as the new ones sign",
             Self::LostQueue => "the queue is erased, as if joins were answered before the write",
             Self::SkippedEntries => {
                 "requests are skipped, as if the cursor moved outside the transaction"
             }
-            Self::LostSale => "the tickets of a sale are erased, as with synchronous_commit=off",
+            Self::LostSale => "the tickets of a confirmed sale are erased",
             Self::DoubleGrant => "a grant counts twice, as if it were applied as a difference",
         }
     }
 
+    fn is_damage(self) -> bool {
+        matches!(self, Self::LostQueue | Self::SkippedEntries | Self::LostSale | Self::DoubleGrant)
+    }
+
     fn time(self) -> SabotageTime {
         match self {
-            Self::LostQueue | Self::SkippedEntries | Self::LostSale | Self::DoubleGrant => {
-                SabotageTime::BeforeFault
-            }
+            _ if self.is_damage() => SabotageTime::BeforeFault,
+            Self::AsynchronousCommits => SabotageTime::BeforeFault,
             Self::RetiredKeys => SabotageTime::AfterFault,
             _ => SabotageTime::BeforeBuyers,
         }
@@ -83,7 +92,7 @@ impl DrillRun<'_> {
         if !self.options.has_sabotage || sabotage.time() != time {
             return Ok(());
         }
-        let at = if time == SabotageTime::BeforeFault { DAMAGED } else { EAST };
+        let at = if sabotage.is_damage() { DAMAGED } else { EAST };
         let region = self.cluster.description.regions[at].clone();
         self.apply_sabotage(sabotage, &region).await.context("sabotage")?;
         self.timeline.act(format!("sabotage in {}: {}", region.region, sabotage.description()));
@@ -106,6 +115,7 @@ impl DrillRun<'_> {
             Sabotage::UnconfirmedCommits => {
                 release_standby::<PostgresServer>(region).await.map(drop)
             }
+            Sabotage::AsynchronousCommits => commit_asynchronously(region).await,
             Sabotage::RetiredKeys => {
                 let retire = "cargo ops keys retire session 1 --yes; \
                               cargo ops keys retire reservation 1 --yes";
@@ -139,6 +149,34 @@ async fn release_standby<S: PairedServer>(region: &RegionAccess) -> Result<Serve
     let pair = ServerPair::<S>::read(region).await?;
     pair.primary()?.require_standby(false).await?;
     Ok(pair)
+}
+
+/// Nodes set `synchronous_commit` when they connect, so a trigger changes it at each write. The
+/// process that writes such commits later is stopped, as by a slow disk. Returns after some sales.
+async fn commit_asynchronously(region: &RegionAccess) -> Result<()> {
+    const FUNCTION: &str = "
+        CREATE FUNCTION sabotage() RETURNS trigger LANGUAGE plpgsql AS
+            'BEGIN SET synchronous_commit = off; RETURN NULL; END'";
+    // One transaction per table, which cannot deadlock with those of the sale.
+    const TRIGGERS: &str = "
+        DO $$ DECLARE name text; BEGIN
+            FOR name IN SELECT tablename FROM pg_tables WHERE schemaname = 'public' LOOP
+                EXECUTE format('CREATE TRIGGER sabotage BEFORE INSERT OR UPDATE OR DELETE ON %I
+                    EXECUTE FUNCTION sabotage()', name);
+                COMMIT;
+            END LOOP;
+        END $$";
+    const STOP_WRITER: &str = "
+        DO $$ BEGIN
+            EXECUTE format('COPY (SELECT WHERE false) TO PROGRAM ''kill -STOP %s''',
+                (SELECT pid FROM pg_stat_activity WHERE backend_type = 'walwriter'));
+        END $$";
+    let sql = superuser_of(region).await?;
+    for statement in [FUNCTION, TRIGGERS, STOP_WRITER] {
+        sql.batch_execute(statement).await?;
+    }
+    tokio::time::sleep(Duration::from_secs(3)).await;
+    Ok(())
 }
 
 async fn damage(region: &RegionAccess, statement: &str) -> Result<()> {
