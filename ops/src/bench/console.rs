@@ -5,6 +5,7 @@
 //! HTTPS, while the regions report sales.
 
 use super::BenchOptions;
+use super::fleet::{ON_SALE_EVERY, concert_name, numbered_concert};
 use super::report::{BenchLimit, BenchResult, median};
 use super::scripted_region::ScriptedRegion;
 use crate::{concert, output};
@@ -21,16 +22,12 @@ use harness::cluster::{ArbiterAccess, read_secret};
 use harness::local::{free_port, own_address, testing};
 use http::header::{COOKIE, ORIGIN, SET_COOKIE};
 use region_api::RegionName;
-use region_api::wire::ConcertDefinition;
-use serde_json::json;
 use std::net::SocketAddr;
 use std::time::{Duration, Instant};
 use tokio::task::JoinSet;
 
 const BENCH: &str = "console";
 const REGIONS: usize = 30;
-/// One concert in this many is on sale.
-const ON_SALE_EVERY: u64 = 50;
 /// Sales that open together. Each needs 90 grants, and the bench does not measure openings.
 const OPENINGS_AT_ONCE: usize = 100;
 /// Requests for each page in a round.
@@ -132,24 +129,9 @@ fn start_arbiter(
     ClusterArbiter::start(member, file, &[])
 }
 
-fn concert_name(number: u64) -> String {
-    format!("concert-{number:07}")
-}
-
-fn definition(number: u64) -> Result<ConcertDefinition> {
-    let price = json!({"amount": 4500, "currency": "EUR"});
-    let tier = |tier: &str| json!({"tier": tier, "price": price, "total": 30_000});
-    let year = if number.is_multiple_of(ON_SALE_EVERY) { 2020 } else { 2999 };
-    Ok(serde_json::from_value(json!({
-        "concert": concert_name(number),
-        "title": format!("An evening with the orchestra, number {number}"),
-        "sale_opens_at": format!("{year}-01-01T00:00:00Z"),
-        "tiers": [tier("A"), tier("B"), tier("C")],
-    }))?)
-}
-
 async fn import(arbiter: &ArbiterClient, numbers: &[u64]) -> Result<()> {
-    let definitions = numbers.iter().copied().map(definition).collect::<Result<Vec<_>>>()?;
+    let definitions = numbers.iter().map(|number| numbered_concert(*number, 30_000));
+    let definitions = definitions.collect::<Result<Vec<_>>>()?;
     concert::import::save(arbiter, &definitions).await.map(drop)
 }
 

@@ -27,7 +27,7 @@ use std::time::{Duration, Instant};
 
 const BENCH: &str = "fleet";
 /// One concert in this many is on sale.
-const ON_SALE_EVERY: u64 = 50;
+pub(super) const ON_SALE_EVERY: u64 = 50;
 const YEAR_MS: u64 = 365 * 24 * 3600 * 1000;
 /// Pause between the import and the measurement of the idle cluster. New concerts count as active
 /// for a minute, and PostgreSQL analyses the new rows.
@@ -81,8 +81,14 @@ fn definition(name: &str, opens_at: Timestamp, total: u64) -> Result<ConcertDefi
     }))?)
 }
 
-fn fleet_name(number: u64) -> String {
-    format!("fleet-{number:07}")
+pub(super) fn concert_name(number: u64) -> String {
+    format!("concert-{number:07}")
+}
+
+/// The concert with this number, with so many tickets in each tier.
+pub(super) fn numbered_concert(number: u64, total: u64) -> Result<ConcertDefinition> {
+    let opens_in_ms = if number.is_multiple_of(ON_SALE_EVERY) { 0 } else { YEAR_MS };
+    definition(&concert_name(number), now().plus_ms(opens_in_ms), total)
 }
 
 async fn wait_until(what: &str, mut condition: impl AsyncFnMut() -> Result<bool>) -> Result<()> {
@@ -119,10 +125,7 @@ fn has_tickets(concert: &Concert) -> bool {
 
 /// Measures until the import is saved, and until every region shows its last concert.
 async fn measure_import(cluster: &TestCluster, count: u64) -> Result<Vec<BenchResult>> {
-    let concerts = (0..count).map(|number| {
-        let opens_in_ms = if number % ON_SALE_EVERY == 0 { 0 } else { YEAR_MS };
-        definition(&fleet_name(number), now().plus_ms(opens_in_ms), 1_000)
-    });
+    let concerts = (0..count).map(|number| numbered_concert(number, 1_000));
     let concerts = concerts.collect::<Result<Vec<_>>>()?;
     let begun = Instant::now();
     concert::import::save(&cluster.operator()?, &concerts).await?;
@@ -136,10 +139,10 @@ async fn measure_import(cluster: &TestCluster, count: u64) -> Result<Vec<BenchRe
         )
     };
     let saved = rate("the arbiters have saved them").with_limit(BenchLimit::AtLeast(2_000.0));
-    wait_until_shown(cluster, &fleet_name(count - 1), |_| true).await?;
+    wait_until_shown(cluster, &concert_name(count - 1), |_| true).await?;
     let shown = rate("all regions show them");
     let last_on_sale = (count - 1) / ON_SALE_EVERY * ON_SALE_EVERY;
-    wait_until_shown(cluster, &fleet_name(last_on_sale), has_tickets).await?;
+    wait_until_shown(cluster, &concert_name(last_on_sale), has_tickets).await?;
     Ok(vec![saved, shown])
 }
 
@@ -173,7 +176,7 @@ async fn measure_restart(cluster: &mut TestCluster) -> Result<BenchResult> {
     let begun = Instant::now();
     cluster.restart_node(0)?;
     cluster.wait_until_ready().await?;
-    wait_until_shown(cluster, &fleet_name(0), has_tickets).await?;
+    wait_until_shown(cluster, &concert_name(0), has_tickets).await?;
     let took_s = begun.elapsed().as_secs_f64();
     Ok(BenchResult::without_baseline(BENCH, "restart of a node", took_s, "s")
         .with_limit(BenchLimit::AtMost(5.0)))

@@ -26,7 +26,7 @@ pub mod shared_connections;
 pub mod telemetry;
 
 use crate::cli::CommandContext;
-use crate::up::{build_targets, packages};
+use crate::up::{build, packages};
 use anyhow::{Context as _, Result};
 use std::time::Duration;
 
@@ -161,7 +161,7 @@ pub async fn run(context: &CommandContext, options: BenchOptions) -> Result<()> 
 /// Installs and builds the servers that benches start. Takes a second if nothing changed.
 fn build_servers() -> Result<()> {
     packages::ensure(&[packages::POSTGRESQL, packages::REDIS, packages::PROTOC])?;
-    build_targets(&["--bin", "region-node", "--bin", "quota-arbiter", "--example", "echo"])
+    build(&["region-node", "quota-arbiter", "echo"]).map(drop)
 }
 
 /// Restricts this process and its children to the first processors.

@@ -184,21 +184,16 @@ impl ClusterPrograms {
     }
 }
 
-/// Runs `cargo build --release` with the arguments `selection`, such as `--bin edge`.
-pub fn build_targets(selection: &[&str]) -> Result<()> {
-    // Without `--package`, see `.cargo/config.toml` on features.
-    let status =
-        cargo(["build", "--release"].iter().chain(selection)).status().context("running cargo")?;
-    if !status.success() {
-        bail!("`cargo build --release {}` failed ({status}); see above", selection.join(" "));
-    }
-    Ok(())
-}
-
 /// Builds programs of this workspace. They are placed beside the running program.
 pub fn build(names: &[&str]) -> Result<Vec<PathBuf>> {
     let us = std::env::current_exe().context("finding the running program")?;
-    build_targets(&names.iter().flat_map(|name| ["--bin", name]).collect::<Vec<_>>())?;
+    // Without `--package`, see `.cargo/config.toml` on features.
+    let selection: Vec<&str> = names.iter().flat_map(|name| ["--bin", name]).collect();
+    let status =
+        cargo(["build", "--release"].iter().chain(&selection)).status().context("running cargo")?;
+    if !status.success() {
+        bail!("`cargo build --release {}` failed ({status}); see above", selection.join(" "));
+    }
     let programs: Vec<PathBuf> = names.iter().map(|name| us.with_file_name(name)).collect();
     if let Some(missing) = programs.iter().find(|program| !program.exists()) {
         bail!(

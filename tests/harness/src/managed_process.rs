@@ -131,17 +131,11 @@ impl ManagedProcess {
 /// test.
 pub fn program(name: &str) -> Result<PathBuf> {
     let own = std::env::current_exe().context("finding the running program")?;
-    let beside = own.parent().into_iter();
-    let found = beside
-        .flat_map(|folder| {
-            [folder.join(name), folder.join("examples").join(name), folder.join("..").join(name)]
-        })
-        .chain(own.parent().map(|folder| folder.join("../examples").join(name)))
-        .find(|path| path.is_file());
+    let folders = own.ancestors().skip(1).take(2);
+    let found = folders.map(|folder| folder.join(name)).find(|path| path.is_file());
     found.with_context(|| {
         format!(
-            "{name} is not built: `cargo build --release --workspace --bins --examples` builds it \
-             beside {}",
+            "{name} is not built: `cargo build --release --workspace --bins` builds it beside {}",
             own.display()
         )
     })
