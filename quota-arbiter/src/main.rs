@@ -84,7 +84,11 @@ fn main() -> anyhow::Result<()> {
         tracing::info!("config.valid");
         return Ok(());
     }
-    fail_points::arm_from_environment(Config::ENV_PREFIX, failpoints::ALL)?;
+    if fail_points::arm_from_environment(Config::ENV_PREFIX, failpoints::ALL)? {
+        let listens = [config.peer_listen, config.operator_listen];
+        let problem = "fail points are for tests: they need listeners on loopback";
+        anyhow::ensure!(listens.iter().all(|at| at.ip().is_loopback()), problem);
+    }
     match arguments.task {
         None => server::run(config.certificate_files(), None, async |shutdown| {
             // Without a handler, reaching a limit on file sizes kills the process. With one, the

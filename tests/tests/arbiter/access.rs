@@ -96,6 +96,9 @@ async fn a_certificate_grants_only_its_own_role() {
     assert_eq!(raft().body(from_1).send().await.unwrap().status(), 403);
     let to_9 = vec![4_u8, 0x10, 9, 0x18, 2];
     assert_eq!(raft().body(to_9).send().await.unwrap().status(), 400);
+    // A snapshot may have any size, so this is refused for its content.
+    let large = raft().body(vec![0xff_u8; 65 << 20]);
+    assert_eq!(large.send().await.unwrap().status(), 400);
     let as_operator = cluster.operator.post(arbiter.url("/raft")).header(FROM_DISK, &disk).body("");
     assert_eq!(as_operator.send().await.unwrap().status(), 403);
     assert_eq!(other.post(arbiter.url("/raft")).body("").send().await.unwrap().status(), 400);
@@ -327,6 +330,17 @@ async fn slow_clients_do_not_delay_others() {
     first.set_read_timeout(Some(Duration::from_secs(30))).unwrap();
     assert!(matches!(first.read(&mut [0; 8]), Ok(0) | Err(_)));
     assert!(since.elapsed() < Duration::from_secs(25), "{:?}", since.elapsed());
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_arbiter_that_listens_beyond_loopback_refuses_fail_points() {
+    let mut cluster = ArbiterCluster::start(1, "").await;
+    let arbiter = cluster.arbiters.get_mut(&1).unwrap();
+    arbiter.kill();
+    let crash = ("BOXOFFICE_ARBITER_CRASH_AT", quota_arbiter::failpoints::ALL[0]);
+    arbiter.start_with(&[crash, ("BOXOFFICE_ARBITER_PEER_LISTEN", "192.0.2.1:7400")]);
+    arbiter.exit_status_within(std::time::Duration::from_secs(30)).await.unwrap();
+    assert!(arbiter.log().contains("fail points are for tests"), "{}", arbiter.log());
 }
 
 #[tokio::test(flavor = "multi_thread")]
