@@ -1,4 +1,4 @@
-//! The key and the end of certificates: a metric, and warnings in time to renew them.
+//! The role, the key and the end of certificates; a metric, and warnings in time to renew them.
 
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant, SystemTime};
@@ -7,6 +7,7 @@ use metrics::gauge;
 use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject as _;
 use sha2::{Digest as _, Sha256};
+use x509_parser::extensions::GeneralName;
 use x509_parser::prelude::{FromDer as _, X509Certificate};
 
 use crate::limits::{
@@ -25,6 +26,53 @@ pub fn expires_at(certificate: &CertificateDer<'_>) -> Option<SystemTime> {
 pub fn key_fingerprint(certificate: &[u8]) -> Option<[u8; 32]> {
     let (_, certificate) = X509Certificate::from_der(certificate).ok()?;
     Some(Sha256::digest(certificate.public_key().raw).into())
+}
+
+/// The URI that names the role of a certificate's holder.
+///
+/// # Errors
+/// The reason why there is not exactly one URI among the subject's alternative names.
+pub fn role_uri(certificate: &[u8]) -> Result<String, String> {
+    let (_, certificate) =
+        X509Certificate::from_der(certificate).map_err(|error| error.to_string())?;
+    let names = certificate.subject_alternative_name().map_err(|error| error.to_string())?;
+    let names = names.iter().flat_map(|names| &names.value.general_names);
+    let mut uris = names.filter_map(|name| match name {
+        GeneralName::URI(uri) => Some(*uri),
+        _ => None,
+    });
+    match (uris.next(), uris.next()) {
+        (Some(uri), None) => Ok(uri.to_owned()),
+        (None, _) => {
+            Err("it names no role: there is no URI among its subject's alternative names".into())
+        }
+        (Some(_), Some(_)) => Err("it names several URIs, and a role is one".into()),
+    }
+}
+
+/// The holder of a certificate that passed a handshake.
+#[derive(Debug)]
+pub struct CertificateHolder {
+    /// See [`role_uri`].
+    pub role_uri: String,
+    /// See [`key_fingerprint`].
+    pub key: [u8; 32],
+    /// End of the certificate.
+    pub expires_at: SystemTime,
+    /// Time of the handshake.
+    pub shown_at: Instant,
+}
+
+impl CertificateHolder {
+    /// `None` if the certificate names no role.
+    pub fn of(certificate: &CertificateDer<'_>) -> Option<Self> {
+        Some(Self {
+            role_uri: role_uri(certificate).ok()?,
+            key: key_fingerprint(certificate)?,
+            expires_at: expires_at(certificate)?,
+            shown_at: Instant::now(),
+        })
+    }
 }
 
 /// Seconds until the first certificate in a PEM file expires; negative afterwards. `None` if the

@@ -9,6 +9,7 @@
 //! earlier to make room. So clients that stay silent, send half a request or read no responses
 //! cannot keep others out.
 
+use crate::certificates::CertificateHolder;
 use crate::connections::{ConnectionLimits, ConnectionPermit, ConnectionRefused, ConnectionTable};
 use crate::http::SECURITY_HEADERS;
 use axum::body::{Body, Bytes, HttpBody};
@@ -54,6 +55,22 @@ pub async fn serve<S>(
     S: Clone + Send + 'static,
     S::Future: Send,
 {
+    serve_with_changing_tls(listener, || tls.clone(), service, connections, shutdown).await;
+}
+
+/// Like [`serve`], but asks `tls` for each new connection. If the client shows a certificate with a
+/// role, its requests have the extension `Arc<CertificateHolder>`.
+pub async fn serve_with_changing_tls<S>(
+    listener: TcpListener,
+    tls: impl Fn() -> Option<TlsAcceptor>,
+    service: impl Fn(IpAddr) -> S,
+    connections: ConnectionLimits,
+    shutdown: CancellationToken,
+) where
+    S: tower::Service<Request<ClientBody>, Response = Response, Error = Infallible>,
+    S: Clone + Send + 'static,
+    S::Future: Send,
+{
     let connections = ConnectionTable::new(connections);
     accept_connections(listener, &shutdown, limits::DRAIN_TIMEOUT, |stream, address, watcher| {
         let permit = match connections.admit(address.ip()) {
@@ -61,8 +78,8 @@ pub async fn serve<S>(
             Err(reason) => return refuse(&stream, reason),
         };
         let (service, tracked) = (service(address.ip()), permit.clone());
-        let service = service_fn(move |request| answer(&service, request, tracked.clone()));
-        let Some(tls) = &tls else {
+        let Some(tls) = tls() else {
+            let service = service_fn(move |request| answer(&service, request, tracked.clone()));
             let connection =
                 watcher.watch(protocol().serve_connection(TokioIo::new(stream), service));
             tokio::spawn(run_connection(permit, connection));
@@ -71,7 +88,16 @@ pub async fn serve<S>(
         let (handshake, shutdown) = (tls.accept(stream), shutdown.clone());
         tokio::spawn(run_connection(permit, async move {
             let Some(stream) = shutdown.run_until_cancelled(handshake).await else { return Ok(()) };
-            let connection = protocol().serve_connection(TokioIo::new(stream?), service);
+            let stream = stream?;
+            let shown = stream.get_ref().1.peer_certificates().and_then(<[_]>::first);
+            let holder = shown.and_then(CertificateHolder::of).map(Arc::new);
+            let service = service_fn(move |mut request: Request<Incoming>| {
+                if let Some(holder) = &holder {
+                    request.extensions_mut().insert(holder.clone());
+                }
+                answer(&service, request, tracked.clone())
+            });
+            let connection = protocol().serve_connection(TokioIo::new(stream), service);
             watcher.watch(connection).await.map_err(std::io::Error::other)
         }));
     })

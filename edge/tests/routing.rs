@@ -341,6 +341,7 @@ fn the_example_configuration_is_valid_and_shows_the_defaults() {
         "ca_file",
         "certificate",
         "redirect_port",
+        "peer_port",
         "peer_networks",
         "socket",
         "region = ",

@@ -56,7 +56,7 @@ enum CertificateSubcommand {
     },
     /// Renew the certificates that end within 60 days. Their keys stay. Needs no cluster
     Renew,
-    /// Make the arbiters refuse a certificate for good, and issue its replacement with a new key
+    /// Make arbiters and regions refuse a certificate for good, and issue one with a new key
     Revoke {
         /// Name of the certificate, as in `list`
         #[arg(required_unless_present = "file", value_parser = parse_name)]
@@ -150,14 +150,16 @@ async fn revoke(
     let name = file.file_stem().unwrap_or_default().to_string_lossy().into_owned();
     let arbiters = ArbiterClient::of(&ClusterFile::read(&context.home)?)?;
     let effect = match facts.uris.first().and_then(|uri| uri.parse().ok()) {
-        Some(CertificateRole::Region(_)) => "the region sells only the tickets that it has",
+        Some(CertificateRole::Region(_)) => {
+            "the region is cut off, and sells only the tickets that it has"
+        }
         Some(CertificateRole::Arbiter(_)) => "this arbiter does not vote",
         Some(CertificateRole::Operator(_)) => "this operator cannot use the arbiters",
-        None => "nothing changes, because only the arbiters check revocations",
+        None => "nothing changes, because only certificates with a role are checked",
     };
     let consequences = format!(
-        "The arbiters refuse the key of {name} for good. Until a new certificate is installed, \
-         {effect}."
+        "Arbiters and regions refuse the key of {name} for good. Until a new certificate is \
+         installed, {effect}."
     );
     confirmation.ask(&consequences, &name)?;
     let path = format!("/v1/revoked-keys/{}", facts.key);
@@ -222,4 +224,37 @@ async fn list(context: &CommandContext, authority: &CertificateAuthority) -> Res
     }
     output::line(table);
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::process::Command;
+
+    #[test]
+    fn the_timer_copies_a_renewed_certificate_but_none_with_another_key() {
+        let folder = tempfile::tempdir().unwrap();
+        let at = |name: &str| folder.path().join(name);
+        let authority = CertificateAuthority::ensure(&at("tls")).unwrap();
+        let ends_soon = CertificateRequest {
+            not_after: OffsetDateTime::now_utc() + time::Duration::days(1),
+            ..CertificateRequest::new(None, &[])
+        };
+        for name in ["west", "east"] {
+            let issued = authority.issue(name, &ends_soon).unwrap().certificate_file;
+            std::fs::copy(issued, at(name)).unwrap();
+        }
+        authority.issue("west", &ends_soon).unwrap();
+        authority.renew_expiring().unwrap();
+        let destinations = "# comment\nwest host west\neast host east touch reloaded";
+        std::fs::write(at("destinations"), destinations).unwrap();
+        let script = include_str!("../../packages/boxoffice-copy-certificates");
+        let script = format!("ssh() {{ shift 5; sh -c \"$1\"; }}\n{script}");
+        let mut copy = Command::new("sh");
+        copy.args(["-c", &script, "copy", "tls", "destinations"]).current_dir(folder.path());
+        let copied = copy.output().unwrap();
+        let is_old = |name| CertificateFacts::read(&at(name)).unwrap().needs_renewal();
+        assert!(!is_old("east") && at("reloaded").exists(), "{copied:?}");
+        assert!(is_old("west") && !copied.status.success(), "{copied:?}");
+    }
 }

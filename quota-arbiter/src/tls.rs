@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use arbiter_api::CertificateRole;
 use common::{
+    certificates::role_uri,
     config::ConfigError,
     reloaded::Reloaded,
     tls::{log_reload, read_authority, read_certificates, read_private_key},
@@ -19,10 +20,6 @@ use rustls::{
     sign::{CertifiedKey, SingleCertAndKey},
 };
 use thiserror::Error;
-use x509_parser::{
-    extensions::{GeneralName, ParsedExtension},
-    prelude::{FromDer as _, X509Certificate},
-};
 
 use crate::config::TlsFiles;
 
@@ -134,26 +131,5 @@ fn client(
 /// # Errors
 /// The reason why it has no role.
 pub fn role(certificate: &CertificateDer<'_>) -> Result<CertificateRole, String> {
-    let (_, certificate) =
-        X509Certificate::from_der(certificate).map_err(|error| error.to_string())?;
-    let names = certificate.extensions().iter().filter_map(|extension| {
-        match extension.parsed_extension() {
-            ParsedExtension::SubjectAlternativeName(names) => Some(&names.general_names),
-            _ => None,
-        }
-    });
-    let mut uris = names.flatten().filter_map(|name| match name {
-        GeneralName::URI(uri) => Some(*uri),
-        _ => None,
-    });
-    match (uris.next(), uris.next()) {
-        (Some(uri), None) => {
-            uri.parse().map_err(|error: arbiter_api::role::InvalidRoleUri| error.to_string())
-        }
-        (None, _) => {
-            Err("it names no role: there is no URI among its subject's alternative names"
-                .to_owned())
-        }
-        (Some(_), Some(_)) => Err("it names several URIs, and a role is one".to_owned()),
-    }
+    role_uri(certificate)?.parse::<CertificateRole>().map_err(|error| error.to_string())
 }

@@ -27,6 +27,7 @@ use crate::payments::PaymentService;
 use crate::payments::tickets::TicketService;
 use crate::peers::backup_regions::BackupRegions;
 use crate::peers::outage_watch::OutageWatch;
+use crate::peers::peer_tls::PeerTls;
 use crate::peers::peer_watch::{JoinIntake, PeerWatch};
 use crate::queue::Queue;
 use crate::traces::JoinTracer;
@@ -59,6 +60,8 @@ pub struct AppState {
     pub tickets: TicketService,
     /// Forwards requests to other regions.
     pub peers: PeerRegions,
+    /// Certificates of calls between regions, if the node has a peer port.
+    pub peer_tls: Option<PeerTls>,
     /// Which region answers for the tickets of a lost one.
     pub backups: Arc<BackupRegions>,
     /// Whether other regions answer and take joins.
@@ -87,8 +90,6 @@ pub struct AppState {
     pub refused_joins: AtomicU64,
     /// Tokens of operators, monitoring and door staff.
     pub credentials: Credentials,
-    /// HTTP client for other regions and the identity provider.
-    pub client: reqwest::Client,
     /// `public.base_url` without a trailing slash.
     pub public_url: String,
     /// Fires when the node stops.

@@ -8,7 +8,7 @@ use common::secrets::{read_optional_secret, read_secret};
 use common::tls::{AdminTls, TlsAcceptor, read_authority};
 use common_api::{Checked, InvalidField, RegionName};
 use serde::Deserialize;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use url::Url;
@@ -18,6 +18,7 @@ pub use common::secrets::Secret;
 
 use crate::limits;
 use crate::node_keys::NodeKeys;
+use crate::peers::peer_tls::PeerTls;
 
 mod mail;
 mod public;
@@ -79,7 +80,9 @@ pub struct Config {
     pub jwt: Option<IdentityProviderConfig>,
     /// Connection to the arbiters. Absent in a standalone region.
     pub arbiter: Option<ArbiterClientConfig>,
-    /// Public addresses of the other regions.
+    /// The port for other regions. Needed if there are `peers`.
+    pub peer_port: Option<PeerPortConfig>,
+    /// Addresses of the peer ports of the other regions.
     #[serde(default)]
     pub peers: BTreeMap<RegionName, Url>,
     /// Metrics and traces.
@@ -248,8 +251,25 @@ pub struct ArbiterClientConfig {
     pub autonomy_ms: Option<u64>,
 }
 
+/// `[peer_port]`. The node shows the same certificate when it calls other regions.
+#[derive(Debug, Clone, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct PeerPortConfig {
+    /// Address to listen on.
+    pub listen: SocketAddr,
+    /// File with the certificate of the authority that signs the regions' certificates.
+    pub ca_file: PathBuf,
+    /// File with this region's certificate, which has the role `boxoffice://region/NAME`.
+    pub certificate_file: PathBuf,
+    /// File with the certificate's key.
+    pub key_file: PathBuf,
+}
+
 fn all_roles() -> Vec<NodeRole> {
     vec![NodeRole::Intake, NodeRole::Allocator, NodeRole::Recycler]
+}
+fn is_https(url: &Url) -> bool {
+    url.scheme() == "https" && url.has_host()
 }
 fn postgres_port() -> u16 {
     5432
@@ -294,6 +314,9 @@ impl ServerConfig for Config {
         if let Some(ArbiterClientConfig { ca_file, certificate_file, key_file, .. }) = arbiter {
             paths.extend([ca_file, certificate_file, key_file]);
         }
+        if let Some(port) = &mut self.peer_port {
+            paths.extend([&mut port.ca_file, &mut port.certificate_file, &mut port.key_file]);
+        }
         paths
     }
 
@@ -307,7 +330,9 @@ impl ServerConfig for Config {
         };
         let admin = self.admin.tls.iter().filter_map(AdminTls::certificate_file);
         let others = admin.chain(&self.postgres.ca_file).chain(&self.redis.ca_file).cloned();
-        self.arbiter.iter().flat_map(of_arbiter).chain(others).collect()
+        let peers = self.peer_port.iter().flat_map(|port| [&port.certificate_file, &port.ca_file]);
+        let all = self.arbiter.iter().flat_map(of_arbiter).chain(others).chain(peers.cloned());
+        all.collect::<BTreeSet<_>>().into_iter().collect()
     }
 }
 
@@ -352,7 +377,6 @@ impl Checked for Config {
                 "intake.capacity_per_s",
                 "must be above 0 and at most 1000000000",
             ),
-            (!self.peers.contains_key(&self.region), "peers", "names this region itself"),
             (self.payments.calls_per_s != Some(0), "payments.calls_per_s", "must be at least 1"),
             (
                 self.arbiter.is_none() || self.payments.calls_per_s.is_none(),
@@ -360,11 +384,11 @@ impl Checked for Config {
                 "belongs into the configuration of the arbiters, which divide the calls",
             ),
         ])?;
+        self.check_peers()?;
         self.public.limits.check()?;
         self.mail.as_ref().map_or(Ok(()), Checked::check)?;
         self.seller_webhook.as_ref().map_or(Ok(()), Checked::check)?;
         if let Some(ArbiterClientConfig { urls, autonomy_ms, .. }) = &self.arbiter {
-            let is_https = |url: &Url| url.scheme() == "https" && url.has_host();
             check_rules([
                 (!urls.is_empty(), "arbiter.urls", "must name at least one arbiter"),
                 (urls.iter().all(is_https), "arbiter.urls", "must be https addresses"),
@@ -375,10 +399,9 @@ impl Checked for Config {
             ("public.base_url", &self.public.base_url),
             ("payments.api_url", &self.payments.api_url),
         ];
-        let peers = self.peers.values().map(|url| ("peers", url));
         let jwks = self.jwt.iter().map(|jwt| ("jwt.jwks_url", &jwt.jwks_url));
         let is_http = |url: &Url| matches!(url.scheme(), "http" | "https") && url.has_host();
-        let urls = urls.into_iter().chain(peers).chain(jwks);
+        let urls = urls.into_iter().chain(jwks);
         check_rules(
             urls.map(|(key, url)| (is_http(url), key, "must be an http or https address")),
         )?;
@@ -391,6 +414,8 @@ impl Checked for Config {
 pub struct NodeSecrets {
     /// Certificate and key of the operators' port.
     pub admin_tls: Option<TlsAcceptor>,
+    /// Certificate and key for other regions.
+    pub peer_tls: Option<PeerTls>,
     /// Authority of the database's certificate.
     pub postgres_authority: Option<rustls::RootCertStore>,
     /// Password of the database.
@@ -426,7 +451,9 @@ impl Config {
         let authority =
             |key, file: Option<&Path>| file.map(|it| read_authority(key, it)).transpose();
         authority("redis.ca_file", redis.ca_file.as_deref())?;
+        let peer_tls = |port| PeerTls::watch(&self.region, port, &self.peers, &self.state_dir);
         Ok(NodeSecrets {
+            peer_tls: self.peer_port.as_ref().map(peer_tls).transpose()?,
             admin_tls: AdminTls::acceptor("admin.tls", self.admin.tls.as_ref())?,
             postgres_authority: authority("postgres.ca_file", postgres.ca_file.as_deref())?,
             postgres_password: read_optional_secret(
@@ -454,6 +481,15 @@ impl Config {
         })
     }
 
+    fn check_peers(&self) -> Result<(), InvalidField> {
+        let has_port = self.peers.is_empty() || self.peer_port.is_some();
+        check_rules([
+            (!self.peers.contains_key(&self.region), "peers", "names this region itself"),
+            (self.peers.values().all(is_https), "peers", "must be https addresses"),
+            (has_port, "peer_port", "is needed with `peers`"),
+        ])
+    }
+
     /// Whether the node has this role.
     pub fn has_role(&self, role: NodeRole) -> bool {
         self.roles.contains(&role)
@@ -462,9 +498,10 @@ impl Config {
     /// Whether this node is for development and tests only: no real payments, and reachable only
     /// from this machine.
     pub fn is_sandbox(&self) -> bool {
+        let peer = self.peer_port.as_ref().map(|port| port.listen);
         let listens = [self.public.listen, self.admin.listen];
         self.payments.provider == ProviderKind::Sandbox
-            && listens.iter().all(|at| at.ip().is_loopback())
+            && listens.iter().chain(&peer).all(|at| at.ip().is_loopback())
     }
 
     /// Whether browsers use HTTPS to reach this region.

@@ -59,6 +59,16 @@ pub const TAKEOVER_AFTER: Duration = Duration::from_secs(5);
 /// Time without an answer after which a node reports its database as lost. Other regions act
 /// [`TAKEOVER_AFTER`] later, so a restart of PostgreSQL moves no buyers.
 pub const DATABASE_LOST_AFTER: Duration = Duration::from_secs(5);
+/// Time for opening a connection to another region: two round trips around the world.
+pub const PEER_CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
+/// Life of an unused connection to another region: shorter than at the server, which could
+/// otherwise close it while a request is on its way.
+pub const PEER_IDLE_TIMEOUT: Duration = Duration::from_secs(10);
+/// Life of another region's connection, after which a node that came back gets its share.
+pub const PEER_CONNECTION_LIFE: Duration = Duration::from_secs(60);
+/// The same while the node is not ready. Not zero: if no node is ready, each request would cost a
+/// handshake.
+pub const PEER_CONNECTION_LIFE_NOT_READY: Duration = Duration::from_secs(2);
 /// Interval of asking another region whether it takes joins.
 pub const PEER_CHECK_INTERVAL: Duration = Duration::from_secs(1);
 /// Time for the answer to that: round trips around the world to open a connection and to ask, and
@@ -173,6 +183,9 @@ pub const MARK_LIFE: Duration = Duration::from_secs(60);
 pub const DUE_CONCERTS_MAX: usize = 300;
 /// Sales without a queue that are closed in a second, by one statement.
 pub const SALES_CLOSED_MAX: usize = 2_000;
+/// A batch of this size makes a sale hot. A smaller one costs mostly its round trips, so it is
+/// filled up first if further entries have been read.
+pub const HOT_BATCH_MIN: usize = 100;
 /// Hot sales that are decided at once. Each needs two database connections and keeps about one
 /// processor of the database busy.
 pub const HOT_SALES_AT_ONCE: usize = 2;

@@ -23,17 +23,17 @@ use tower::util::option_layer;
 use zeroize::Zeroizing;
 
 use crate::app::AppState;
-use crate::catalog::revocations::{self, PeerRegion};
+use crate::catalog::revocations;
 use crate::catalog::status_reader::StatusReader;
 use crate::catalog::{self, ConcertCatalog};
 use crate::config::{Config, NodeRole, NodeSecrets, ProviderKind};
 use crate::db::notifications::EnabledChannels;
-use crate::db::{Db, DbConfig, holder};
+use crate::db::{Db, DbConfig, holder, ticket_copies};
 use crate::fencing::rollback_guard;
 use crate::fencing::services::RegionServices;
 use crate::http::{
     Credentials, EventStreams, IdentityProviderKeys, PeerRegions, PollCounter, PublicService,
-    RequestAdmission, admin_router, cors, router, with_client, with_headers,
+    RequestAdmission, admin_router, cors, peer_port, router, with_client, with_headers,
 };
 use crate::limits;
 use crate::notifications::{self, BuyerMailer, SellerWebhookSender};
@@ -44,18 +44,21 @@ use crate::payments::{PaymentService, PaymentsConfig};
 use crate::peers::backup_regions::BackupRegions;
 use crate::peers::buyer_limits::BuyerLimits;
 use crate::peers::outage_watch::{self, OutageWatch};
+use crate::peers::peer_tls::PeerTls;
 use crate::peers::peer_watch::{self, PeerWatch};
 use crate::peers::ticket_copier::TicketCopier;
 use crate::queue::{Queue, QueueConfig};
 use crate::quota::{self, ArbiterLease};
 use crate::traces::JoinTracer;
 
-/// The two sockets of a node.
+/// The sockets of a node.
 pub struct NodeListeners {
     /// For buyers.
     pub public: TcpListener,
     /// For operators.
     pub admin: TcpListener,
+    /// For other regions.
+    pub peer: Option<TcpListener>,
 }
 
 /// Binds the configured addresses.
@@ -63,7 +66,9 @@ pub async fn listen(config: &Config) -> anyhow::Result<NodeListeners> {
     let bind = |key: &str, address| {
         bind(address).with_context(|| format!("{key}: cannot listen on {address}"))
     };
+    let peer = config.peer_port.as_ref().map(|port| bind("peer_port.listen", port.listen));
     Ok(NodeListeners {
+        peer: peer.transpose()?,
         public: bind("public.listen", config.public.listen)?,
         admin: bind("admin.listen", config.admin.listen)?,
     })
@@ -106,7 +111,9 @@ pub async fn run(
     let operators = |client| with_headers(with_client(operators.clone(), client), false);
     let admin =
         serve(listeners.admin, secrets.admin_tls, operators, admin_connections(), shutdown.clone());
-    let ((), (), supervised) = tokio::join!(public, admin, supervise_tasks(tasks, &shutdown));
+    let peer = peer_port::serve(listeners.peer, &app);
+    let ((), (), (), supervised) =
+        tokio::join!(public, admin, peer, supervise_tasks(tasks, &shutdown));
     supervised
 }
 
@@ -225,6 +232,7 @@ async fn build_app(
         .redirect(reqwest::redirect::Policy::none())
         .build()?;
     let public = &config.public.limits;
+    let peers = secrets.peer_tls.as_ref().map(PeerTls::clients).unwrap_or_default();
     let peer_watch = Arc::new(PeerWatch::new(config.peers.keys()));
     let backups = Arc::new(BackupRegions::new(
         config.region.clone(),
@@ -232,10 +240,10 @@ async fn build_app(
         peer_watch.clone(),
         services.arbiter_lease.clone(),
     ));
+    ticket_copies::mark_replaced(&db, |of| backups.is_backup_of(of)).await.context("postgres")?;
     let buyer_limits = BuyerLimits::new(
         config.region.clone(),
-        &config.peers,
-        client.clone(),
+        &peers,
         keys.clone(),
         peer_watch.clone(),
         backups.clone(),
@@ -256,19 +264,12 @@ async fn build_app(
         tracer,
         tickets,
         backups,
-        peers: PeerRegions::new(
-            config.region.clone(),
-            config.peers.clone(),
-            public.forwards_per_region_max,
-            client.clone(),
-            peer_watch.clone(),
-            keys.clone(),
-        ),
+        peers: PeerRegions::new(peers, public.forwards_per_region_max, peer_watch.clone()),
+        peer_tls: secrets.peer_tls.clone(),
         peer_watch,
         outage_watch: Arc::new(OutageWatch::at_start()),
-        jwks: config.jwt.as_ref().map(|jwt| IdentityProviderKeys::new(jwt, client.clone())),
+        jwks: config.jwt.as_ref().map(|jwt| IdentityProviderKeys::new(jwt, client)),
         credentials: Credentials::load(&config.admin)?,
-        client,
         public_url: config.public.base_url.as_str().trim_end_matches('/').to_owned(),
         pages: PageService::new(&config),
         status_reader: StatusReader::start(db.clone()),
@@ -349,9 +350,8 @@ fn spawn_tasks(tasks: &mut JoinSet<()>, app: &Arc<AppState>) {
     tasks.spawn(outage_watch::run(app.outage_watch.clone(), app.db.clone(), stop()));
     tasks.spawn(rollback_guard::run(app.services.clone(), stop()));
     tasks.spawn(crate::tasks::archive_cleanup::run(app.services.clone(), stop()));
-    for (region, address) in &app.config.peers {
-        let (watch, client) = (app.peer_watch.clone(), app.client.clone());
-        tasks.spawn(peer_watch::run(watch, region.clone(), address.clone(), client, stop()));
+    for peer in app.peers.clients() {
+        tasks.spawn(peer_watch::run(app.peer_watch.clone(), peer.clone(), stop()));
     }
     if let Some(arbiter) = &app.config.arbiter {
         let parts = quota::SyncContext {
@@ -383,22 +383,11 @@ fn spawn_tasks(tasks: &mut JoinSet<()>, app: &Arc<AppState>) {
         let (payments, backups, end) = (app.payments.clone(), app.backups.clone(), stop());
         tasks.spawn(async move { payments.refund_lost_payments(&backups, &end).await });
         tasks.spawn(revocations::delete_expired(app.db.clone(), stop()));
-        for (region, address) in &app.config.peers {
-            let to = PeerRegion {
-                region: region.clone(),
-                address: address.clone(),
-                client: app.client.clone(),
-            };
-            tasks.spawn(revocations::send(app.db.clone(), app.keys.clone(), to, stop()));
-            if app.backups.is_backup_of(region) {
-                let copier = TicketCopier {
-                    db: app.db.clone(),
-                    region: app.config.region.clone(),
-                    copied: (region.clone(), address.clone()),
-                    client: app.client.clone(),
-                    keys: app.keys.clone(),
-                    backups: app.backups.clone(),
-                };
+        for peer in app.peers.clients() {
+            tasks.spawn(revocations::send(app.db.clone(), app.keys.clone(), peer.clone(), stop()));
+            if app.backups.is_backup_of(&peer.region) {
+                let (db, backups) = (app.db.clone(), app.backups.clone());
+                let copier = TicketCopier { db, copied: peer.clone(), backups };
                 tasks.spawn(copier.run(stop()));
             }
         }

@@ -1,7 +1,7 @@
 //! The key ring of a running node, which follows its file, and what is computed from it.
 //!
 //! A new ring replaces all of [`NodeKeys`] at once, so nothing that was derived from a revoked key
-//! outlives it. All threads share the passes, and lock them only for one lookup or insertion.
+//! outlives it.
 //!
 //! A file in the state folder identifies the last ring in use, so that a node also refuses an older
 //! or foreign ring after a restart.
@@ -10,9 +10,8 @@ use common::config::ConfigError;
 use common::files::replace_durably;
 use common::reloaded::Reloaded;
 use common::secrets::read_secret;
-use parking_lot::Mutex;
 use region_api::keys::FIRST_KEY;
-use region_api::{ConcertHasher, KeyRing, PeerPass, PublicKey, RegionName, UserId};
+use region_api::{ConcertHasher, KeyRing, PublicKey, RegionName, UserId};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::fmt::{self, Display};
@@ -32,14 +31,12 @@ pub struct NodeKeys {
     ring: KeyRing,
     /// Public keys of ticket codes and of lists for doors, by region.
     pub(crate) ticket_keys: BTreeMap<RegionName, Vec<PublicKey>>,
-    /// The latest pass for each other region, and its signed text.
-    passes: Mutex<BTreeMap<RegionName, (PeerPass, String)>>,
 }
 
 impl NodeKeys {
     /// The keys of a ring.
     pub fn new(ring: KeyRing) -> Self {
-        Self { ticket_keys: ring.ticket_keys(), passes: Mutex::default(), ring }
+        Self { ticket_keys: ring.ticket_keys(), ring }
     }
 
     /// Reads the node's ring, and again whenever its file changes.
@@ -65,18 +62,6 @@ impl NodeKeys {
         }
     }
 
-    /// The signed pass for a request to another region. Passes stay equal for seconds, and a
-    /// signature costs as much as a whole join.
-    pub(crate) fn pass(&self, from: &RegionName, to: &RegionName, now_ms: u64) -> String {
-        let pass = PeerPass::new(from.clone(), to.clone(), now_ms);
-        if let Some((_, text)) = self.passes.lock().get(to).filter(|(signed, _)| *signed == pass) {
-            return text.clone();
-        }
-        let text = pass.sign(&self.ring);
-        self.passes.lock().insert(to.clone(), (pass, text.clone()));
-        text
-    }
-
     fn export_version(&self) {
         metrics::gauge!("boxoffice_key_ring_version").set(self.ring.version());
     }
@@ -90,7 +75,6 @@ impl Deref for NodeKeys {
     }
 }
 
-/// Leaves out the passes, which are secrets.
 impl fmt::Debug for NodeKeys {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         self.ring.fmt(f)
@@ -203,7 +187,6 @@ impl KeyRingFile {
 mod tests {
     use super::*;
     use region_api::MasterKeys;
-    use region_api::limits::PEER_PASS_STEP_MS;
 
     fn name(text: &str) -> RegionName {
         text.parse().unwrap()
@@ -251,16 +234,6 @@ mod tests {
                 let refused = file.check(ring.clone(), in_use).unwrap_err();
                 assert!(refused.contains(problem), "{refused}");
             }
-        }
-    }
-
-    #[test]
-    fn a_remembered_pass_is_used_only_for_its_receiver_and_its_time() {
-        let keys = NodeKeys::new(ring(&master(&["east", "west", "south"]), "east"));
-        let later_ms = PEER_PASS_STEP_MS;
-        for (to, now_ms) in [("west", 0), ("west", 1), ("south", 1), ("west", later_ms)] {
-            let signed_now = PeerPass::new(name("east"), name(to), now_ms).sign(&keys);
-            assert_eq!(keys.pass(&name("east"), &name(to), now_ms), signed_now);
         }
     }
 }

@@ -51,7 +51,7 @@ fn every_container_has_a_valid_configuration_and_only_its_own_secrets() {
     };
     let node = expected(&[
         "ca.pem",
-        "door-token",
+        "east-door-token",
         "east-key.pem",
         "east-postgres-password",
         "east-redis-password",
@@ -60,7 +60,7 @@ fn every_container_has_a_valid_configuration_and_only_its_own_secrets() {
         "node.toml",
         "east-operator-token",
         "payment-key",
-        "reader-token",
+        "east-reader-token",
         "east-webhook-secret",
     ]);
     assert_eq!(files(&containers.join("east-node-1")), node);
@@ -69,7 +69,9 @@ fn every_container_has_a_valid_configuration_and_only_its_own_secrets() {
         "edge-cookies",
         "edge-token",
         "edge.toml",
-        "reader-token",
+        "east-reader-token",
+        "south-reader-token",
+        "west-reader-token",
         "ca.pem",
         "edge-1.pem",
         "edge-1-key.pem",

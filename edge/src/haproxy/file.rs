@@ -113,7 +113,43 @@ impl HaproxyConfig {
         text += ROUTES;
         text += CLIENT_TABLES;
         BACKENDS.iter().for_each(|backend| text += &self.backend(backend, region));
+        text.extend(self.peer_port.map(|port| self.peer_section(port, region, regions)));
         Ok(text)
+    }
+
+    /// Passes the TLS connections of other regions on to the nodes, which check the certificates.
+    /// Servers have the health and the mode of the same node in the groups `nodes` and `living`.
+    fn peer_section(&self, port: u16, region: &RegionConfig, regions: &[RegionConfig]) -> String {
+        let mut text = "
+defaults
+    mode tcp
+    log global
+    option tcplog
+    option dontlog-normal
+    timeout connect 1s
+    timeout client 60s
+    timeout server 60s
+    option redispatch 1
+    retries 2
+
+listen other_regions
+    balance leastconn
+    option allbackups
+"
+        .to_owned();
+        for address in &region.addresses {
+            text += &format!("    bind {}\n", SocketAddr::new(*address, port));
+        }
+        for peer in self.peers(region, regions) {
+            text += &format!("    tcp-request connection accept if {{ src {peer} }}\n");
+        }
+        text += "    tcp-request connection reject\n";
+        for (node, number) in region.nodes.iter().zip(1..) {
+            let node = SocketAddr::new(node.ip(), self.node_peer_port);
+            text += &format!("    server node{number} {node} track nodes/node{number}\n");
+            text += &format!("    server living{number} {node} track living/node{number} backup\n");
+        }
+        text
     }
 
     fn global(&self) -> String {
@@ -198,8 +234,7 @@ defaults
 
     /// Limits that apply before a client has sent anything.
     fn connection_rules(&self, region: &RegionConfig, regions: &[RegionConfig]) -> String {
-        let mut text =
-            "    # Other regions have counted the requests that they forward.\n".to_owned();
+        let mut text = "    # Other regions, and networks that have no limits.\n".to_owned();
         for peer in self.peers(region, regions) {
             text += &format!("    tcp-request connection accept if {{ src {peer} }}\n");
         }
@@ -275,7 +310,7 @@ defaults
         )
     }
 
-    /// Sources of requests that other regions forward.
+    /// Sources of the calls of other regions.
     fn peers(&self, region: &RegionConfig, regions: &[RegionConfig]) -> BTreeSet<IpNet> {
         let others = regions.iter().filter(|other| other.name != region.name);
         let addresses = others.flat_map(|other| {

@@ -44,8 +44,13 @@ pub struct HaproxyConfig {
     pub client_requests_per_10s: u32,
     /// New and renewed sessions per client in 10 minutes; more get `429`, other requests do not.
     pub client_sessions_per_10min: u32,
-    /// Networks of other regions besides their configured addresses. Requests that regions forward
-    /// are not limited.
+    /// Port for other regions on each of the region's addresses. Without it, they call a node
+    /// directly.
+    pub peer_port: Option<u16>,
+    /// Port of `peer_port.listen` of the nodes.
+    pub node_peer_port: u16,
+    /// Networks of other regions besides their configured addresses. Only other regions may connect
+    /// to `peer_port`, and no limits per client apply to them.
     pub peer_networks: Vec<IpNet>,
     /// Time until a node that came back gets its full share of requests, in milliseconds.
     pub slow_start_ms: u32,
@@ -75,6 +80,8 @@ impl Default for HaproxyConfig {
             client_connections_max: 2_000,
             client_requests_per_10s: 5_000,
             client_sessions_per_10min: 1_000,
+            peer_port: None,
+            node_peer_port: 7400,
             peer_networks: Vec::new(),
             slow_start_ms: 20_000,
             socket: None,
@@ -127,6 +134,10 @@ impl HaproxyConfig {
                 "redirect_port is another port than port, and needs a certificate".to_owned(),
             );
         }
+        let is_taken = |port| port == self.port || Some(port) == self.redirect_port();
+        if self.node_peer_port == 0 || self.peer_port.is_some_and(|it| it == 0 || is_taken(it)) {
+            return value("the peer ports are above 0, and not those for buyers".to_owned());
+        }
         if let Some(name) = &self.region {
             let nodes = regions.iter().find(|r| r.name == *name).map(|r| r.nodes.len());
             if nodes.unwrap_or(0) == 0 {
@@ -135,7 +146,8 @@ impl HaproxyConfig {
         }
         for region in regions {
             let is_own = |node: &&SocketAddr| {
-                node.port() == self.port && region.addresses.contains(&node.ip())
+                (node.port() == self.port || self.peer_port == Some(self.node_peer_port))
+                    && region.addresses.contains(&node.ip())
             };
             if let Some(node) = region.nodes.iter().find(is_own) {
                 return value(format!("node {node} of {} is HAProxy's own address", region.name));

@@ -118,7 +118,7 @@ fn start_arbiter(
         operator_listen,
         tls: &authority.ensure_issued("arbiter", &role, &[peer_listen.ip()])?,
         operator_token_file: &secrets.arbiter_token,
-        reader_token_file: &secrets.reader_token,
+        reader_token_file: &secrets.arbiter_reader_token,
         join: false,
         members: std::slice::from_ref(&member),
         regions,

@@ -14,7 +14,7 @@ use harness::cluster::certificates::{CertificateAuthority, CertificateFiles, Cer
 use harness::cluster::edge_config::{DATABASE, EdgeConfig, EdgeRegion, read_database};
 use harness::cluster::home::ClusterHome;
 use harness::cluster::layout::{ArbiterLayout, EDGES, EdgeLayout, REGION_CAPACITY, ZONE};
-use harness::cluster::node_config::{ALL_ROLES, ArbiterSection, NodeConfig};
+use harness::cluster::node_config::{ALL_ROLES, ArbiterSection, NodeConfig, PeerPortSection};
 use harness::cluster::secrets::{SecretFiles, server_password};
 use harness::cluster::{
     ArbiterAccess, ClusterFile, EdgeAccess, PostgresAccess, RedisAccess, RegionAccess,
@@ -43,11 +43,12 @@ const START_POSTGRES: &str = include_str!("../../../docker/start-postgres.sh");
 
 /// HAProxy is not started by root, and logs to standard output. Docker forwards all buyers of this
 /// machine from one address of the wide-area network, which therefore has no limits; nor has
-/// loopback.
+/// loopback. The nodes of other regions and the relays of drills are in these networks, too.
 const HAPROXY_SETTINGS: &str = r#"
 [haproxy]
 user = ""
 log = "stdout local0"
+peer_port = 7400
 peer_networks = ["172.30.0.0/24", "127.0.0.0/8"]
 "#;
 
@@ -303,6 +304,7 @@ impl ConfigurationWriter<'_> {
         for node in region.nodes() {
             let (folder, address) =
                 (self.folder(&node.name)?, self.layout.listen_address(node.address));
+            let listen = (address, region.layout.peer().port()).into();
             let text = NodeConfig {
                 region: name,
                 state_dir: &folder.data,
@@ -315,6 +317,7 @@ impl ConfigurationWriter<'_> {
                 secrets: &self.secrets,
                 sandbox_url: &self.layout.sandbox_url(),
                 smtp: None,
+                peer_port: Some(&PeerPortSection { listen, tls: arbiter.tls.clone() }),
                 peers: &peers,
                 arbiter: Some(&arbiter),
                 capacity: Some(REGION_CAPACITY),
@@ -346,7 +349,7 @@ impl ConfigurationWriter<'_> {
             operator_listen: listening.operator_address(),
             tls: &tls,
             operator_token_file: &self.secrets.arbiter_token,
-            reader_token_file: &self.secrets.reader_token,
+            reader_token_file: &self.secrets.arbiter_reader_token,
             join: id != layout.id,
             members: &self.members,
             regions: &regions,
@@ -374,7 +377,7 @@ impl ConfigurationWriter<'_> {
             dns: layout.dns(),
             admin: (self.layout.listen_address(layout.address), layout.admin().port()).into(),
             operator_token_file: &self.secrets.edge_token,
-            reader_token_file: &self.secrets.reader_token,
+            secrets: &self.secrets,
             cookies_file: &self.secrets.edge_cookies,
             zone: ZONE,
             nameservers: &EDGES.map(Into::into),
@@ -439,7 +442,10 @@ impl ConfigurationWriter<'_> {
 
     fn write_prometheus(&self) -> Result<()> {
         let folder = self.folder("prometheus")?;
-        folder.copy_secret(&self.secrets.reader_token)?;
+        folder.copy_secret(&self.secrets.arbiter_reader_token)?;
+        for region in &self.regions {
+            folder.copy_secret(&self.secrets.of(&region.layout.region).reader_token)?;
+        }
         folder.copy_secret(&self.ca_file())?;
         folder.write("alarms.yaml", include_str!("../../../monitoring/alarms.yaml"))?;
         folder.write("prometheus.yaml", include_str!("../../../docker/prometheus.yaml"))
@@ -467,7 +473,7 @@ impl ConfigurationWriter<'_> {
                 admin: format!("https://{}", region.admin()),
                 position: Some(region.layout.position),
                 operator_token_file: secrets.of(&region.layout.region).operator_token,
-                door_token_file: secrets.door_token.clone(),
+                door_token_file: secrets.of(&region.layout.region).door_token,
                 ticket_public_key_file: secrets.ticket_public_keys.clone(),
                 postgres,
                 redis,

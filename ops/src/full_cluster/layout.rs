@@ -55,7 +55,7 @@ impl FullLayout {
 
     /// Address at which one region reaches another.
     pub(super) fn route_to_region(&self, from: &FullRegion, to: &FullRegion) -> SocketAddr {
-        self.route((10 * from.number + to.number).into(), to.haproxy())
+        self.route((10 * from.number + to.number).into(), to.haproxy_for_peers())
     }
 
     fn route(&self, proxy_port: u16, direct: SocketAddr) -> SocketAddr {
@@ -128,6 +128,11 @@ impl FullRegion {
     /// HAProxy, in front of the nodes.
     pub(super) fn haproxy(&self) -> SocketAddr {
         self.public_port(self.cluster.wide_area(10 * self.number))
+    }
+
+    /// HAProxy's port for other regions.
+    pub(super) fn haproxy_for_peers(&self) -> SocketAddr {
+        (self.haproxy().ip(), self.layout.peer().port()).into()
     }
 
     /// The region's address for buyers.

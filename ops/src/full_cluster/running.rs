@@ -309,7 +309,7 @@ async fn open_network(layout: &FullLayout) -> Result<PartitionProxy> {
                 Some(caller.to_string()),
                 to.layout.region.as_str(),
                 listener,
-                to.haproxy(),
+                to.haproxy_for_peers(),
             );
         }
     }

@@ -107,7 +107,7 @@ fn launch(
         operator_listen: layout.operator_address(),
         tls: &tls,
         operator_token_file: &setup.secrets.arbiter_token,
-        reader_token_file: &setup.secrets.reader_token,
+        reader_token_file: &setup.secrets.arbiter_reader_token,
         join: false,
         members: &arbiter_set.members,
         regions: &regions,

@@ -41,7 +41,7 @@ async fn launch_edge(
         dns: layout.dns(),
         admin: layout.admin(),
         operator_token_file: &setup.secrets.edge_token,
-        reader_token_file: &setup.secrets.reader_token,
+        secrets: setup.secrets,
         cookies_file: &setup.secrets.edge_cookies,
         zone: ZONE,
         nameservers: &EDGES.map(Into::into),

@@ -18,6 +18,7 @@ use crate::concert;
 use crate::output;
 use anyhow::{Context as _, Result, bail};
 use arbiters::ArbiterSet;
+use harness::cluster::certificates::CertificateAuthority;
 use harness::cluster::home::ClusterHome;
 use harness::cluster::layout::{EdgeLayout, RegionLayout};
 use harness::cluster::secrets::SecretFiles;
@@ -59,6 +60,7 @@ pub async fn run(context: &CommandContext, args: UpArgs) -> Result<()> {
         home,
         secrets: &secrets,
         regions: &regions,
+        authority: CertificateAuthority::ensure(&home.secrets().join("tls"))?,
         arbiters: arbiter_set,
         http: client::http()?,
         programs,

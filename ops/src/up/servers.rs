@@ -2,10 +2,12 @@
 
 use crate::output::ProgressStep;
 use anyhow::{Context as _, Result, bail};
+use arbiter_api::CertificateRole;
 use common::errors::root_cause;
+use harness::cluster::certificates::CertificateAuthority;
 use harness::cluster::home::ClusterHome;
 use harness::cluster::layout::{MAIL_SMTP, REGION_CAPACITY, RegionLayout, SANDBOX};
-use harness::cluster::node_config::{ALL_ROLES, NodeConfig};
+use harness::cluster::node_config::{ALL_ROLES, NodeConfig, PeerPortSection};
 use harness::cluster::secrets::{SecretFiles, server_password};
 use harness::cluster::{PostgresAccess, RedisAccess, RegionAccess, SandboxAccess};
 use harness::local::process::{self, LaunchSpec, ProcessRecord};
@@ -29,6 +31,8 @@ pub(super) struct ClusterSetup<'a> {
     pub secrets: &'a SecretFiles,
     pub regions: &'a [RegionLayout],
     pub http: reqwest::Client,
+    /// Signs the certificates that regions show each other.
+    pub authority: CertificateAuthority,
     /// `None` for standalone regions.
     pub arbiters: Option<super::arbiters::ArbiterSet>,
     /// Paths of the built programs.
@@ -58,7 +62,7 @@ pub(super) async fn start_region(
         admin: format!("http://{}", layout.admin()),
         position: Some(layout.position),
         operator_token_file: setup.secrets.of(&layout.region).operator_token,
-        door_token_file: setup.secrets.door_token.clone(),
+        door_token_file: setup.secrets.of(&layout.region).door_token,
         ticket_public_key_file: setup.secrets.ticket_public_keys.clone(),
         postgres,
         redis,
@@ -168,7 +172,9 @@ async fn start_node(
     std::fs::create_dir_all(&state_dir)
         .with_context(|| format!("creating {}", state_dir.display()))?;
     let others = setup.regions.iter().filter(|other| other.region != layout.region);
-    let peers: Vec<_> = others.map(|other| (other.region.clone(), other.public())).collect();
+    let peers: Vec<_> = others.map(|other| (other.region.clone(), other.peer())).collect();
+    let role = CertificateRole::Region(layout.region.as_str().parse()?);
+    let tls = setup.authority.ensure_issued(layout.region.as_str(), &role, &[])?;
     let access =
         setup.arbiters.as_ref().map(|arbiters| arbiters.access(&layout.region)).transpose()?;
     let text = NodeConfig {
@@ -183,6 +189,7 @@ async fn start_node(
         secrets: setup.secrets,
         sandbox_url: &format!("http://{SANDBOX}"),
         smtp: Some(MAIL_SMTP.into()),
+        peer_port: Some(&PeerPortSection { listen: layout.peer(), tls }),
         peers: &peers,
         arbiter: access.as_ref(),
         capacity: Some(REGION_CAPACITY),
@@ -199,8 +206,8 @@ async fn start_node(
     let args = vec!["--config".into(), config.into()];
     let program = setup.programs.node.clone();
     let ready = format!("http://{}/readyz", layout.public());
-    start_program(setup, folder, "node", &program, args, &[layout.public(), layout.admin()], &ready)
-        .await
+    let addresses = [layout.public(), layout.admin(), layout.peer()];
+    start_program(setup, folder, "node", &program, args, &addresses, &ready).await
 }
 
 async fn launch_sandbox(setup: &ClusterSetup<'_>) -> Result<((), WasRunning)> {

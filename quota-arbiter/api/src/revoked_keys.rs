@@ -75,7 +75,7 @@ impl Checked for RevokeKeyRequest {
     }
 }
 
-/// A key whose certificates the arbiters refuse.
+/// A key whose certificates arbiters and regions refuse.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RevokedKey {
     /// Name of the certificate.

@@ -122,6 +122,9 @@ pub struct VitalsReply {
     /// Orders that operators look for.
     #[serde(default)]
     pub questions: Vec<OrderQuestion>,
+    /// All keys whose certificates the node must refuse in calls between regions.
+    #[serde(default)]
+    pub revoked_keys: Vec<crate::KeyFingerprint>,
 }
 
 impl Checked for VitalsBody {

@@ -14,7 +14,7 @@ pub mod keys;
 pub mod limits;
 mod master_keys;
 pub mod names;
-pub mod peer_pass;
+pub mod payment_provider;
 pub mod redis_replication;
 mod region_keys;
 pub mod reservation_id;
@@ -39,7 +39,6 @@ pub use master_keys::MasterKeys;
 pub use names::{
     ConcertName, Entry, IdentityHash, NameError, RegionName, TierName, TierNo, UserHash,
 };
-pub use peer_pass::PeerPass;
 pub use reservation_id::{ReservationId, ReservationIdError, TierPreferences};
 pub use revocation::{Revocation, SignIns};
 pub use seal::SealError;

@@ -77,8 +77,8 @@ pub const REVOCATIONS_PER_MESSAGE_MAX: usize = 50;
 pub const BUYERS_PER_MESSAGE_MAX: usize = 350;
 /// Admitted tickets in one message from region to region: 90 bytes each, so most of a body.
 pub const TICKET_USES_PER_MESSAGE_MAX: usize = 150;
-/// How long one region accepts another one's pass: the time of a request, and clocks that differ.
-pub const PEER_PASS_MS: u64 = 5 * 60 * 1_000;
+/// How far the time in another region's revocation may be ahead: clocks differ.
+pub const CLOCK_AHEAD_MAX_MS: u64 = 5 * 60 * 1_000;
 
 /// Messages to the seller's system in one list, and in one request to send them again: 39 bytes
 /// each there, so a quarter of a body.
@@ -95,5 +95,3 @@ pub const KEYS_PER_PURPOSE_MAX: usize = 16;
 /// Signatures of other regions that a node remembers as correct: the buyers of a lost region, in
 /// 35 MB. Beyond that, all are checked once more.
 pub const VERIFIED_SIGNATURES_MAX: usize = 900_000;
-/// Passes that are made within this time are equal, so that their signature is checked once.
-pub const PEER_PASS_STEP_MS: u64 = 10_000;

@@ -49,7 +49,7 @@ impl Revocation {
     /// Limits the times to those that a region can have set until now, allowing for clocks that
     /// differ. Otherwise a stolen node could lock a user out for ever.
     pub fn limited_to(self, now_ms: u64) -> Revocation {
-        let latest_ms = now_ms.saturating_add(limits::PEER_PASS_MS);
+        let latest_ms = now_ms.saturating_add(limits::CLOCK_AHEAD_MAX_MS);
         let sign_ins = match self.sign_ins {
             SignIns::Until(until_ms) => SignIns::Until(until_ms.min(latest_ms)),
             one => one,

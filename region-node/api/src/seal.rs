@@ -30,7 +30,6 @@ pub(crate) enum Kind {
     Challenge = 4,
     // 8 is a ticket code.
     Revocation = 6,
-    PeerPass = 7,
     GuestLinks = 9,
 }
 
@@ -49,8 +48,7 @@ impl Kind {
             | Kind::Recovery
             | Kind::Challenge
             | Kind::Revocation
-            | Kind::GuestLinks
-            | Kind::PeerPass => KeyPurpose::Session,
+            | Kind::GuestLinks => KeyPurpose::Session,
         }
     }
 }

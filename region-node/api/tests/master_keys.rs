@@ -60,18 +60,6 @@ fn a_session_is_valid_in_every_region_unless_it_was_changed() {
 }
 
 #[test]
-fn a_pass_needs_the_signature_of_its_region_and_expires() {
-    let [east, west, south] = rings(&master());
-    let pass = PeerPass::new(name("east"), name("west"), NOW_MS);
-    let text = pass.sign(&east);
-    assert_eq!(PeerPass::verify(&text, &west, NOW_MS), Ok(pass.clone()));
-    assert_eq!(PeerPass::verify(&text, &west, pass.expires_at_ms), Err(TokenError::Expired));
-    assert!(PeerPass::verify(&pass.sign(&south), &west, NOW_MS).is_err());
-    assert_mutations_are_refused(&text, |text| PeerPass::verify(text, &west, NOW_MS).is_err());
-    assert!(Session::verify(&text, &west, NOW_MS).is_err());
-}
-
-#[test]
 fn other_regions_can_route_a_reservation_id_but_not_make_one() {
     let [east, west, _] = rings(&master());
     let (genuine, forged) = (reservation_id().sign(&east), reservation_id().sign(&west));
@@ -111,7 +99,7 @@ fn a_full_message_of_revocations_fits_into_a_body() {
 fn another_region_cannot_revoke_future_sign_ins() {
     let until = |ms| Revocation::new(&master().keys, &session().user, SignIns::Until(ms), ms);
     assert_eq!(until(NOW_MS).limited_to(NOW_MS), until(NOW_MS));
-    assert_eq!(until(2 * NOW_MS).limited_to(NOW_MS), until(NOW_MS + limits::PEER_PASS_MS));
+    assert_eq!(until(2 * NOW_MS).limited_to(NOW_MS), until(NOW_MS + limits::CLOCK_AHEAD_MAX_MS));
 }
 
 /// Another derivation would make all sold tickets and all sessions invalid.

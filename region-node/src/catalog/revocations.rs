@@ -13,20 +13,18 @@ use common::reloaded::Reloaded;
 use foldhash::fast::RandomState;
 use parking_lot::Mutex;
 use region_api::wire::RevocationMessage;
-use region_api::{
-    KeyRing, RegionName, Revocation, SignIns, UserHash, UserId, user_hashes, user_matches_hash,
-};
+use region_api::{KeyRing, Revocation, SignIns, UserHash, UserId, user_hashes, user_matches_hash};
 use smallvec::SmallVec;
 use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 use tokio_util::sync::CancellationToken;
-use url::Url;
 
 use crate::db::{Db, DbError, revocations};
 use crate::fencing::services::backoff;
 use crate::limits;
 use crate::node_keys::NodeKeys;
+use crate::peers::peer_tls::PeerClient;
 
 /// How long after its own timestamp a revocation may become visible (the timestamp is the start of
 /// its transaction), milliseconds.
@@ -203,19 +201,12 @@ impl RevocationSnapshot {
     }
 }
 
-/// Another region's address.
-pub(crate) struct PeerRegion {
-    pub(crate) region: RegionName,
-    pub(crate) address: Url,
-    pub(crate) client: reqwest::Client,
-}
-
 /// Sends revocations to one other region until shutdown. Several nodes may do so at once, because
 /// repetitions have no effect.
 pub(crate) async fn send(
     db: Db,
     keys: Reloaded<NodeKeys>,
-    to: PeerRegion,
+    to: PeerClient,
     shutdown: CancellationToken,
 ) {
     let mut failures = 0;
@@ -245,7 +236,7 @@ pub(crate) async fn send(
     }
 }
 
-async fn send_batch(db: &Db, ring: &KeyRing, to: &PeerRegion) -> anyhow::Result<usize> {
+async fn send_batch(db: &Db, ring: &KeyRing, to: &PeerClient) -> anyhow::Result<usize> {
     let batch =
         revocations::to_send(db, &to.region, region_api::limits::REVOCATIONS_PER_MESSAGE_MAX)
             .await?;
@@ -256,7 +247,7 @@ async fn send_batch(db: &Db, ring: &KeyRing, to: &PeerRegion) -> anyhow::Result<
         revocations: batch.iter().map(|(_, revocation)| revocation.sign(ring)).collect(),
     };
     let request = to
-        .client
+        .http()
         .post(to.address.join("/v1/revocations")?)
         .timeout(limits::FORWARD_TIMEOUT)
         .json(&message);

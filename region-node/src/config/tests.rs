@@ -26,8 +26,13 @@ provider = "sandbox"
 api_url = "http://127.0.41.1:8090"
 secret_key_file = "sk"
 webhook_secret_file = "whsec"
+[peer_port]
+listen = "127.0.11.1:7400"
+ca_file = "ca"
+certificate_file = "east"
+key_file = "east-key"
 [peers]
-west = "http://127.0.12.1:8080"
+west = "https://127.0.12.1:7400"
 "#;
 
 #[test]
@@ -119,6 +124,17 @@ fn variables_of_other_programs_are_ignored() {
         assert_eq!(Config::from_toml(GOOD, "node.toml").unwrap().intake.shards, 3);
         Ok(())
     });
+}
+
+#[test]
+fn other_regions_are_called_only_with_a_certificate() {
+    check(
+        |t| t.replace("https://127.0.12.1", "http://127.0.12.1"),
+        expect!["configuration key `peers` (node.toml): must be https addresses"],
+    );
+    let mut config = Config::from_toml(GOOD, "node.toml").unwrap();
+    config.peer_port = None;
+    assert!(config.check().is_err());
 }
 
 #[test]

@@ -18,10 +18,10 @@ use std::collections::HashSet;
 use std::sync::Arc;
 
 use super::copied_reservations::CopiedReservation;
-use super::peer_regions;
 use super::reservation_lookup;
 use super::reservations;
 use super::{authentication, concerts, json_response};
+use super::{peer_port, peer_regions};
 use crate::app::AppState;
 use crate::catalog::concert_view::ConcertView;
 use crate::db::buyer_overview;
@@ -41,7 +41,7 @@ pub(super) async fn get_buyer_overview(
     parts: Parts,
 ) -> Result<Response, Refusal> {
     let caller = authentication::authenticate(&app, &parts.headers)?;
-    let overview = if peer_regions::is_from_peer(&app.keys.load(), &parts.headers) {
+    let overview = if peer_port::is_from_peer(&parts) {
         read_here(&app, &caller.session).await?
     } else {
         read_everywhere(&app, &caller.session, caller.token, &parts.headers).await?

@@ -1,4 +1,5 @@
-//! The region's two HTTP APIs: the public one for buyers and the operators' one.
+//! The region's two HTTP APIs: the public one for buyers and the operators' one. Other regions use
+//! the public one and a few more routes at their own port, see `peer_port`.
 //!
 //! [`common::http_server`] owns the connections and knows nothing of the API. Every public request
 //! first passes [`PublicService`], which answers joins and polls itself and leaves the rest to
@@ -32,6 +33,7 @@ pub(crate) mod join;
 mod openapi;
 mod order_history;
 pub(crate) mod payments;
+pub(crate) mod peer_port;
 pub(crate) mod peer_regions;
 mod public_service;
 pub(crate) mod refunds;
@@ -73,7 +75,6 @@ use crate::peers::peer_watch::JOINS;
 pub fn router(app: Arc<AppState>) -> Router {
     Router::new()
         .route("/v1/session", post(sessions::create_session).delete(sessions::delete_session))
-        .route("/v1/revocations", post(sessions::store_peer_revocations))
         .route("/v1/challenge", get(sessions::issue_challenge))
         .route("/v1/concerts", get(concerts::list_concerts))
         .route("/v1/concerts/{concert}", get(concerts::get_concert))
@@ -88,13 +89,11 @@ pub fn router(app: Arc<AppState>) -> Router {
         .route("/v1/reservations/{id}/contact", put(contact::put_contact))
         .route("/v1/reservations/{id}/more-time", post(payments::extend_hold))
         .route("/v1/reservations/{id}/refund", post(refunds::refund_reservation))
-        .route("/v1/limits/tickets", post(buyer_limits::get_buyer_tickets))
         .route("/v1/me", get(buyer_overview::get_buyer_overview))
         .route("/v1/webhooks/stripe", post(payments::receive_webhook))
         .route("/v1/tickets/{ticket}", get(tickets::get_ticket))
         .route("/v1/tickets/check", post(tickets::check_ticket))
         .route("/v1/tickets/void", get(tickets::get_door_list))
-        .route("/v1/tickets/changes", post(ticket_changes::get_ticket_changes))
         .route("/healthz", get(get_health))
         .route("/readyz", get(get_readiness))
         .route("/openapi.json", get(openapi::get_description))
@@ -103,6 +102,17 @@ pub fn router(app: Arc<AppState>) -> Router {
         .fallback(unknown_route)
         .method_not_allowed_fallback(unknown_method)
         .with_state(app)
+}
+
+/// The interface for other regions, to be put behind [`PublicService`].
+fn peer_router(app: Arc<AppState>) -> Router {
+    Router::new()
+        .route("/v1/revocations", post(sessions::store_peer_revocations))
+        .route("/v1/limits/tickets", post(buyer_limits::get_buyer_tickets))
+        .route("/v1/tickets/changes", post(ticket_changes::get_ticket_changes))
+        .method_not_allowed_fallback(unknown_method)
+        .with_state(app.clone())
+        .merge(router(app))
 }
 
 /// The operators' interface, complete.

@@ -19,10 +19,7 @@ use crate::app::AppState;
     paths(
         super::sessions::create_session,
         super::sessions::delete_session,
-        super::sessions::store_peer_revocations,
         super::sessions::issue_challenge,
-        super::buyer_limits::get_buyer_tickets,
-        super::ticket_changes::get_ticket_changes,
         super::concerts::list_concerts,
         super::concerts::get_concert,
         super::join::handle_join_routed,

@@ -15,10 +15,11 @@ use url::Url;
 use super::errors::write_error;
 use super::reservation_lookup;
 use super::reservations::{self, FoundReservation, OwnedReservation};
-use super::{PathParam, json_response, peer_regions};
+use super::{PathParam, json_response, peer_port};
 use crate::app::AppState;
 use crate::db::{more_time, ticket_copies};
 use crate::limits;
+use crate::payments::provider_event::SoldTicketChange;
 use crate::payments::stripe::ReturnUrls;
 use crate::payments::{StartedPayment, WebhookError};
 
@@ -148,7 +149,7 @@ pub(super) async fn receive_webhook(
 ) -> Result<Response, Refusal> {
     let signature = parts.headers.get("stripe-signature");
     let signature = signature.and_then(|value| value.to_str().ok()).unwrap_or_default();
-    let received = if peer_regions::is_from_peer(&app.keys.load(), &parts.headers) {
+    let received = if peer_port::is_from_peer(&parts) {
         app.payments.receive_forwarded_webhook(&body).await
     } else {
         app.payments.receive_webhook(&body, signature, app.catalog.now_ms()).await
@@ -161,14 +162,15 @@ pub(super) async fn receive_webhook(
         Err(WebhookError::Provider(error)) => {
             Err(Refusal::unavailable("the payment provider cannot be reached", error))
         }
-        Err(WebhookError::CopiedTickets { region, intent, void }) => {
+        Err(WebhookError::CopiedTickets { region, intent, change }) => {
             match app.backups.backup_of(&region) {
                 Some(backup) if app.backups.is_gone(backup) => Ok(webhook_received()),
                 Some(backup) if !app.backups.is_backup_of(&region) => {
                     app.peers.forward(backup, &parts, None, body).await
                 }
                 _ => {
-                    ticket_copies::set_void(&app.db, &intent, void).await?;
+                    ticket_copies::follow_payment(&app.db, &intent, change).await?;
+                    let void = change != SoldTicketChange::Reinstate;
                     let kind = if void { "money_taken_back" } else { "dispute_won" };
                     crate::db::archive::record_late_event(&app.db, &intent, kind).await?;
                     Ok(webhook_received())

@@ -13,7 +13,6 @@ use axum::body::Body;
 use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
 use common::http::{REQUEST_ID, Refusal};
-use common::reloaded::Reloaded;
 use http::header::{
     ACCEPT, ACCEPT_LANGUAGE, ALLOW, AUTHORIZATION, CACHE_CONTROL, CONTENT_DISPOSITION,
     CONTENT_LENGTH, CONTENT_SECURITY_POLICY, CONTENT_TYPE, ETAG, HOST, IF_NONE_MATCH, LOCATION,
@@ -21,18 +20,18 @@ use http::header::{
 };
 use http::request::Parts;
 use http::{HeaderMap, HeaderName, HeaderValue, Method, Uri};
-use region_api::{KeyRing, PeerPass, RegionName};
+use region_api::RegionName;
 use serde::de::DeserializeOwned;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use tokio::sync::Semaphore;
 use url::Url;
 
-use crate::node_keys::NodeKeys;
-use crate::peers::PASS;
+use super::peer_port::is_from_peer;
+use crate::limits;
+use crate::peers::peer_tls::PeerClient;
 use crate::peers::peer_watch::{JOINS, PeerWatch};
 use crate::traces::TRACEPARENT;
-use crate::{clock, limits};
 
 /// Response header: the region that the response came from.
 pub(crate) const HOME: HeaderName = HeaderName::from_static("x-boxoffice-home");
@@ -59,32 +58,27 @@ const RETURNED_HEADERS: [HeaderName; 12] = [
 
 /// The other regions' addresses and the limits of requests to them.
 pub struct PeerRegions {
-    region: RegionName,
     peers: BTreeMap<RegionName, PeerAddress>,
-    client: reqwest::Client,
     watch: Arc<PeerWatch>,
-    keys: Reloaded<NodeKeys>,
 }
 
 struct PeerAddress {
-    address: Url,
+    client: PeerClient,
     places: Semaphore,
 }
 
 impl PeerRegions {
     /// `forwards_max`: requests forwarded to one region at once.
-    pub fn new(
-        region: RegionName,
-        addresses: BTreeMap<RegionName, Url>,
-        forwards_max: usize,
-        client: reqwest::Client,
-        watch: Arc<PeerWatch>,
-        keys: Reloaded<NodeKeys>,
-    ) -> Self {
-        let peer = |address| PeerAddress { address, places: Semaphore::new(forwards_max) };
-        let peers =
-            addresses.into_iter().map(|(region, address)| (region, peer(address))).collect();
-        Self { region, peers, client, watch, keys }
+    pub fn new(clients: Vec<PeerClient>, forwards_max: usize, watch: Arc<PeerWatch>) -> Self {
+        let peer = |client: PeerClient| {
+            (client.region.clone(), PeerAddress { client, places: Semaphore::new(forwards_max) })
+        };
+        Self { peers: clients.into_iter().map(peer).collect(), watch }
+    }
+
+    /// Clients for all other regions.
+    pub(crate) fn clients(&self) -> impl Iterator<Item = &PeerClient> {
+        self.peers.values().map(|peer| &peer.client)
     }
 
     /// Names of all other regions.
@@ -126,11 +120,10 @@ impl PeerRegions {
             );
             return Err(Refusal::unavailable(detail, "no answer to the checks"));
         }
-        // Also with a pass for a third region, after a wrong address in the configuration.
-        if read_pass(&self.keys.load(), &parts.headers).is_some() {
+        if is_from_peer(parts) {
             return Err(unreachable(home, "the request was already passed on once"));
         }
-        let Some(url) = url_at(&peer.address, &parts.uri) else {
+        let Some(url) = url_at(&peer.client.address, &parts.uri) else {
             return Err(Refusal::not_found("route"));
         };
         let _place = peer.places.try_acquire().map_err(|_| {
@@ -139,11 +132,11 @@ impl PeerRegions {
         })?;
         ::metrics::counter!("boxoffice_http_passed_on_total").increment(1);
         let safe = matches!(parts.method, Method::GET | Method::HEAD);
-        let request = self
+        let request = peer
             .client
+            .http()
             .request(parts.method.clone(), url)
             .headers(self.headers(&parts.headers, session)?)
-            .header(PASS, self.pass(home)?)
             .body(body);
         match tokio::time::timeout(limits::FORWARD_TIMEOUT, exchange(request)).await {
             Ok(Ok(mut answer)) => {
@@ -159,14 +152,6 @@ impl PeerRegions {
             Err(_) if safe => Err(unreachable(home, "no answer in time")),
             Err(_) => Err(unreachable(home, "no answer in time").unknown()),
         }
-    }
-
-    /// A pass of this region, for the header [`PASS`].
-    fn pass(&self, to: &RegionName) -> Result<HeaderValue, Refusal> {
-        let pass = self.keys.load().pass(&self.region, to, clock::now_ms());
-        let mut value = HeaderValue::from_str(&pass).map_err(Refusal::internal)?;
-        value.set_sensitive(true);
-        Ok(value)
     }
 
     fn headers(&self, from: &HeaderMap, session: Option<&str>) -> Result<HeaderMap, Refusal> {
@@ -187,21 +172,6 @@ impl PeerRegions {
         }
         Ok(headers)
     }
-}
-
-/// Whether another region sent the request. It is then not forwarded again.
-pub(crate) fn is_from_peer(keys: &KeyRing, headers: &HeaderMap) -> bool {
-    sender(keys, headers).is_some()
-}
-
-/// The region that sent the request; `None` if it came from somebody else.
-pub(crate) fn sender(keys: &KeyRing, headers: &HeaderMap) -> Option<RegionName> {
-    let pass = read_pass(keys, headers)?;
-    (keys.region() == Some(&pass.to)).then_some(pass.region)
-}
-
-fn read_pass(keys: &KeyRing, headers: &HeaderMap) -> Option<PeerPass> {
-    PeerPass::verify(headers.get(PASS)?.to_str().ok()?, keys, clock::now_ms()).ok()
 }
 
 /// Reads the body of another region's successful answer. `None` for any other answer.

@@ -235,11 +235,6 @@ fn other_regions(app: &AppState) -> Vec<&RegionName> {
 }
 
 /// Stores sign-ins that were revoked in another region.
-#[utoipa::path(
-    post, path = "/v1/revocations",
-    request_body = RevocationMessage,
-    responses((status = 204, description = "Stored")),
-)]
 pub(super) async fn store_peer_revocations(
     State(app): State<Arc<AppState>>,
     body: Bytes,

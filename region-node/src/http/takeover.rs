@@ -29,7 +29,7 @@ use region_api::Session;
 use region_api::wire::JoinRequest;
 
 use super::join::{buyer_hash, queue_item};
-use super::peer_regions::is_from_peer;
+use super::peer_port::is_from_peer;
 use crate::app::AppState;
 use crate::peers::peer_watch::{JOINS, JoinIntake, hands_joins_over};
 use crate::queue::JoinError;
@@ -51,8 +51,8 @@ pub(crate) struct ReceivedJoin<'a> {
 impl ReceivedJoin<'_> {
     /// Another region forwarded the join, because the buyer's home takes none or because this is
     /// the home.
-    fn is_forwarded(&self, app: &AppState) -> bool {
-        is_from_peer(&app.keys.load(), &self.parts.headers)
+    fn is_forwarded(&self) -> bool {
+        is_from_peer(self.parts)
     }
 }
 
@@ -62,7 +62,7 @@ pub(crate) async fn forward_to_home(
     join: &ReceivedJoin<'_>,
 ) -> Result<Option<Response>, Refusal> {
     let home = &join.session.home;
-    if *home == app.config.region || join.is_forwarded(app) || has_place_here(app, join).await {
+    if *home == app.config.region || join.is_forwarded() || has_place_here(app, join).await {
         return Ok(None);
     }
     let is_draining = app.peer_watch.hands_joins_over(home);
@@ -108,7 +108,7 @@ pub(crate) async fn hand_over(
     join: &ReceivedJoin<'_>,
     mut refused: Response,
 ) -> Result<Response, Refusal> {
-    if join.is_forwarded(app) {
+    if join.is_forwarded() {
         // The region that asked takes the join.
         refused.headers_mut().insert(JOINS, JoinIntake::HandedOver.to_header());
         return Ok(refused);

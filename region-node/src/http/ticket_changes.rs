@@ -11,25 +11,17 @@ use region_api::Code;
 use region_api::wire::TicketChangesRequest;
 use std::sync::Arc;
 
-use super::{json_response, peer_regions};
+use super::{json_response, peer_port};
 use crate::app::AppState;
 
 /// Lists changed tickets for the backup region.
-#[utoipa::path(
-    post, path = "/v1/tickets/changes",
-    request_body = TicketChangesRequest,
-    responses(
-        (status = 200, description = "The tickets", body = region_api::wire::TicketChangesAnswer),
-        (status = 401, description = "unauthenticated"),
-    ),
-)]
 pub(super) async fn get_ticket_changes(
     State(app): State<Arc<AppState>>,
     parts: Parts,
     body: Bytes,
 ) -> Result<Response, Refusal> {
-    let sender = peer_regions::sender(&app.keys.load(), &parts.headers);
-    if sender.is_none() || sender.as_ref() != app.backups.backup_of(&app.config.region) {
+    let sender = peer_port::calling_region(&parts);
+    if sender.is_none() || sender != app.backups.backup_of(&app.config.region) {
         return Err(Refusal::new(Code::Unauthenticated, "only the backup region may ask this"));
     }
     let asked: TicketChangesRequest = region_api::body::parse(&body)?;

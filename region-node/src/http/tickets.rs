@@ -21,8 +21,8 @@ use std::sync::Arc;
 use uuid::Uuid;
 
 use super::credentials::TokenRole;
-use super::peer_regions;
 use super::{PathParam, authentication, concerts, json_response};
+use super::{peer_port, peer_regions};
 use crate::app::AppState;
 use crate::db::tickets;
 use crate::payments::tickets::refusal;
@@ -63,7 +63,7 @@ pub(crate) async fn or_elsewhere(
         &here,
         Err(refusal) if matches!(refusal.code(), Code::NotFound | Code::Unavailable)
     );
-    if !may_be_elsewhere || peer_regions::is_from_peer(&app.keys.load(), &parts.headers) {
+    if !may_be_elsewhere || peer_port::is_from_peer(parts) {
         return here;
     }
     let answers = app.peers.forward_to_all(parts, Some(token), &Bytes::new()).await;
@@ -105,7 +105,7 @@ fn regions_away(regions: &[RegionName]) -> Refusal {
 
 /// Refuses everybody but door staff and other regions. Returns whether another region asks.
 async fn authorize_door(app: &AppState, parts: &Parts) -> Result<bool, Refusal> {
-    let is_from_peer = peer_regions::is_from_peer(&app.keys.load(), &parts.headers);
+    let is_from_peer = peer_port::is_from_peer(parts);
     if !is_from_peer && app.credentials.token_role(&parts.headers) != Some(&TokenRole::Door) {
         return Err(app.credentials.refuse(parts).await);
     }

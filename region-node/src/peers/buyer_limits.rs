@@ -15,18 +15,16 @@ use region_api::wire::{BuyerQuestion, BuyerTicketsAnswer, BuyerTicketsRequest};
 use region_api::{ConcertName, RegionName, UserId, user_hash};
 use sale::limits::PEER_ANSWER_TIMEOUT;
 use sale::tickets_elsewhere::{PeerContact, RegionAnswers, TicketsElsewhere, registrar};
-use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Instant;
 use url::Url;
 use uuid::Uuid;
 
-use crate::clock;
 use crate::db::buyer_limits::{self, HoldIntentOrigin};
 use crate::db::{Db, DbError};
 use crate::node_keys::NodeKeys;
-use crate::peers::PASS;
 use crate::peers::backup_regions::BackupRegions;
+use crate::peers::peer_tls::PeerClient;
 use crate::peers::peer_watch::PeerWatch;
 
 /// Asks the other regions about buyers.
@@ -36,7 +34,6 @@ pub struct BuyerLimits {
     /// Names of all regions, in alphabetical order.
     regions: Vec<RegionName>,
     peers: Vec<AskedRegion>,
-    client: reqwest::Client,
     keys: Reloaded<NodeKeys>,
     watch: Arc<PeerWatch>,
     backups: Arc<BackupRegions>,
@@ -50,6 +47,7 @@ struct AskedRegion {
     /// Position among all regions.
     number: usize,
     url: Url,
+    client: PeerClient,
     contact: Mutex<PeerContact>,
     /// Whether `unchecked_region` says that the region is skipped; `None` since the start.
     recorded_as_skipped: Mutex<Option<bool>>,
@@ -68,34 +66,33 @@ impl BuyerLimits {
     /// `None` without other regions.
     pub fn new(
         region: RegionName,
-        addresses: &BTreeMap<RegionName, Url>,
-        client: reqwest::Client,
+        clients: &[PeerClient],
         keys: Reloaded<NodeKeys>,
         watch: Arc<PeerWatch>,
         backups: Arc<BackupRegions>,
     ) -> Option<Self> {
-        let mut regions: Vec<RegionName> = addresses.keys().cloned().collect();
+        let mut regions: Vec<RegionName> = clients.iter().map(|it| it.region.clone()).collect();
         regions.push(region.clone());
         regions.sort();
         regions.dedup();
-        let peer = |(region, address): (&RegionName, &Url)| {
-            let mut url = address.clone();
+        let peer = |client: &PeerClient| {
+            let (region, mut url) = (&client.region, client.address.clone());
             url.set_path("/v1/limits/tickets");
             AskedRegion {
                 region: region.clone(),
                 number: number_of(&regions, region).unwrap_or_default(),
                 url,
+                client: client.clone(),
                 contact: Mutex::default(),
                 recorded_as_skipped: Mutex::default(),
             }
         };
-        let peers: Vec<AskedRegion> = addresses.iter().map(peer).collect();
+        let peers: Vec<AskedRegion> = clients.iter().map(peer).collect();
         let started = Instant::now();
         (!peers.is_empty()).then_some(Self {
             region,
             regions,
             peers,
-            client,
             keys,
             watch,
             backups,
@@ -229,7 +226,7 @@ impl BuyerLimits {
         if !peer.contact.lock().is_due(now) {
             return None;
         }
-        let answer = self.ask(peer, request).await;
+        let answer = Self::ask(peer, request).await;
         peer.contact.lock().note(now, answer.is_ok());
         answer
             .inspect_err(|error| {
@@ -257,7 +254,6 @@ impl BuyerLimits {
 
     /// Asks one region, in messages of limited size.
     async fn ask(
-        &self,
         peer: &AskedRegion,
         request: &BuyerTicketsRequest,
     ) -> Result<BuyerTicketsAnswer, reqwest::Error> {
@@ -270,8 +266,7 @@ impl BuyerLimits {
         let users = request.users.chunks(most).map(|users| message(users, &[]));
         let identities = request.identities.chunks(most).map(|all| message(&[], all));
         let answers = users.chain(identities).map(|message| async move {
-            let pass = self.keys.load().pass(&self.region, &peer.region, clock::now_ms());
-            let request = self.client.post(peer.url.clone()).header(PASS, pass).json(&message);
+            let request = peer.client.http().post(peer.url.clone()).json(&message);
             let answer = request.timeout(PEER_ANSWER_TIMEOUT).send().await?;
             answer.error_for_status()?.json::<BuyerTicketsAnswer>().await
         });

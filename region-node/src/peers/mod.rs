@@ -4,8 +4,6 @@
 pub mod backup_regions;
 pub mod buyer_limits;
 pub mod outage_watch;
+pub mod peer_tls;
 pub mod peer_watch;
 pub(crate) mod ticket_copier;
-
-/// Request header that proves that a region sent the request, see [`region_api::PeerPass`].
-pub(crate) const PASS: http::HeaderName = http::HeaderName::from_static("x-boxoffice-pass");

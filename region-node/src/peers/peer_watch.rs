@@ -15,8 +15,8 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 use tokio_util::sync::CancellationToken;
-use url::Url;
 
+use crate::peers::peer_tls::PeerClient;
 use crate::{clock, limits};
 
 /// Header of `GET /readyz` and of refused joins: whether the region takes joins.
@@ -46,8 +46,7 @@ impl JoinIntake {
         })
     }
 
-    /// Reads an answer. Without the header, which load balancers and earlier versions do not send,
-    /// only a successful answer counts.
+    /// Reads an answer. Without the header, only a successful answer counts.
     fn of_answer(headers: &HeaderMap, is_success: bool) -> Self {
         match headers.get(JOINS).map(HeaderValue::as_bytes) {
             Some(b"accepted") => Self::Accepted,
@@ -64,9 +63,9 @@ pub(crate) fn hands_joins_over(headers: &HeaderMap) -> bool {
     JoinIntake::of_answer(headers, true) == JoinIntake::HandedOver
 }
 
-/// Whether a load balancer answered because it reached no node of the region. Nodes send [`JOINS`].
-fn is_without_node(headers: &HeaderMap, status: StatusCode) -> bool {
-    matches!(status.as_u16(), 502..=504) && !headers.contains_key(JOINS)
+/// Whether the region refused the check itself, as it does with a revoked certificate.
+fn is_check_refused(headers: &HeaderMap, status: StatusCode) -> bool {
+    status == StatusCode::SERVICE_UNAVAILABLE && !headers.contains_key(JOINS)
 }
 
 /// A moment, by the steady clock and by this machine's.
@@ -185,28 +184,22 @@ impl PeerWatch {
 }
 
 /// Checks one region until shutdown.
-pub(crate) async fn run(
-    watch: Arc<PeerWatch>,
-    region: RegionName,
-    address: Url,
-    client: reqwest::Client,
-    shutdown: CancellationToken,
-) {
-    let mut url = address;
+pub(crate) async fn run(watch: Arc<PeerWatch>, peer: PeerClient, shutdown: CancellationToken) {
+    let mut url = peer.address.clone();
     url.set_path("/readyz");
     loop {
         let began = CheckTime { at: Instant::now(), at_ms: clock::now_ms() };
-        let request = client.get(url.clone()).timeout(limits::PEER_CHECK_TIMEOUT).send();
+        let request = peer.http().get(url.clone()).timeout(limits::PEER_CHECK_TIMEOUT).send();
         let found = tokio::select! {
             answer = request => answer
                 .ok()
-                .filter(|answer| !is_without_node(answer.headers(), answer.status()))
+                .filter(|answer| !is_check_refused(answer.headers(), answer.status()))
                 .map(|answer| {
                     JoinIntake::of_answer(answer.headers(), answer.status().is_success())
                 }),
             () = shutdown.cancelled() => return,
         };
-        watch.note(&region, began, found);
+        watch.note(&peer.region, began, found);
         tokio::select! {
             () = tokio::time::sleep(limits::PEER_CHECK_INTERVAL) => {}
             () = shutdown.cancelled() => return,
@@ -283,14 +276,14 @@ mod tests {
         ] {
             let headers = HeaderMap::from_iter([(JOINS, intake.to_header())]);
             assert_eq!(JoinIntake::of_answer(&headers, false), intake);
-            assert!(!is_without_node(&headers, StatusCode::SERVICE_UNAVAILABLE));
+            assert!(!is_check_refused(&headers, StatusCode::SERVICE_UNAVAILABLE));
         }
     }
 
     #[test]
-    fn a_load_balancer_without_nodes_does_not_answer_for_its_region() {
+    fn a_refused_check_is_no_answer() {
         let none = HeaderMap::new();
-        assert!(is_without_node(&none, StatusCode::SERVICE_UNAVAILABLE));
-        assert!(!is_without_node(&none, StatusCode::OK));
+        assert!(is_check_refused(&none, StatusCode::SERVICE_UNAVAILABLE));
+        assert!(!is_check_refused(&none, StatusCode::OK));
     }
 }

@@ -5,28 +5,19 @@
 //! continues where it stopped, and an empty one begins at the first ticket; either way in messages
 //! of limited size. Several nodes may copy at once, see [`ticket_copies::store`].
 
-use common::reloaded::Reloaded;
-use region_api::RegionName;
 use region_api::wire::{TicketChangesAnswer, TicketChangesRequest};
 use std::sync::Arc;
 use tokio_util::sync::CancellationToken;
-use url::Url;
 
 use crate::db::{Db, ticket_copies};
-use crate::node_keys::NodeKeys;
-use crate::peers::PASS;
+use crate::limits;
 use crate::peers::backup_regions::BackupRegions;
-use crate::{clock, limits};
+use crate::peers::peer_tls::PeerClient;
 
 /// Copies the tickets of `copied`.
 pub(crate) struct TicketCopier {
     pub(crate) db: Db,
-    /// This region.
-    pub(crate) region: RegionName,
-    /// The other region, and its address.
-    pub(crate) copied: (RegionName, Url),
-    pub(crate) client: reqwest::Client,
-    pub(crate) keys: Reloaded<NodeKeys>,
+    pub(crate) copied: PeerClient,
     pub(crate) backups: Arc<BackupRegions>,
 }
 
@@ -47,7 +38,7 @@ impl TicketCopier {
                 Err(error) => {
                     if !std::mem::replace(&mut is_failing, true) {
                         let error = format!("{error:#}");
-                        tracing::warn!(region = %self.copied.0, error, "tickets.not_copied");
+                        tracing::warn!(region = %self.copied.region, error, "tickets.not_copied");
                     }
                     false
                 }
@@ -66,7 +57,7 @@ impl TicketCopier {
 
     /// Copies the next changes. Returns whether there are more.
     async fn copy_page(&self) -> anyhow::Result<bool> {
-        let (region, address) = &self.copied;
+        let PeerClient { region, address, .. } = &self.copied;
         let copied = ticket_copies::position(&self.db, region).await?;
         let most = region_api::limits::TICKET_USES_PER_MESSAGE_MAX;
         // Read before the admissions, so that none is added after the last report.
@@ -74,12 +65,11 @@ impl TicketCopier {
         let used = ticket_copies::uses_to_report(&self.db, region, most).await?;
         let more_used = still_admits || used.len() == most;
         let message = TicketChangesRequest { copied, used, more_used };
-        let pass = self.keys.load().pass(&self.region, region, clock::now_ms());
         let request = self
-            .client
+            .copied
+            .http()
             .post(address.join("/v1/tickets/changes")?)
             .timeout(limits::FORWARD_TIMEOUT)
-            .header(PASS, pass)
             .json(&message);
         let answer = async { request.send().await?.error_for_status()?.json().await };
         let mut answer: TicketChangesAnswer = answer.await.map_err(reqwest::Error::without_url)?;

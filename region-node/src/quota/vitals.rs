@@ -1,6 +1,8 @@
 //! The vitals task: tells the arbiters' leader how this node is, for the operators' console, and
 //! answers operators' searches for orders. Every node runs one, and it owns its samples.
 //!
+//! The leader's answers also name the revoked certificates.
+//!
 //! The task goes on while the database or Redis is away. Searches are never logged.
 
 use crate::app::AppState;
@@ -107,10 +109,13 @@ impl<'a> VitalsTask<'a> {
         let body = VitalsBody { vitals, answers: std::mem::take(&mut self.answers) };
         self.leader_clock = None;
         let asked = Instant::now();
-        let VitalsReply { received_at, waited_ms, check_provider, questions } =
+        let VitalsReply { received_at, waited_ms, check_provider, questions, revoked_keys } =
             self.client.send_vitals(&body).await?;
         let round_trip = asked.elapsed().saturating_sub(Duration::from_millis(waited_ms));
         self.leader_clock = Some(ClockReading { asked, time_ms: received_at.ms(), round_trip });
+        if let Some(tls) = &self.app.peer_tls {
+            tls.revoke(&revoked_keys);
+        }
         if check_provider {
             self.check_provider();
         }

@@ -35,7 +35,8 @@ impl TestCluster {
         let ((postgres, postgres_access), (redis, redis_access)) =
             tokio::try_join!(postgres, start_redis(&self.home, &names[1]))?;
         let node = &self.regions[at].node;
-        let (file, addresses) = (node.config().to_owned(), (node.public, node.admin));
+        let (file, addresses) =
+            (node.config().to_owned(), [node.public, node.admin, self.regions[at].peer]);
         let text =
             self.node_config(&region, "state-again", addresses, (&postgres_access, &redis_access))?;
         let config = std::fs::read_to_string(&file)
@@ -92,7 +93,7 @@ impl TestCluster {
     /// an operator has to register it with the arbiters.
     pub async fn add_region(&mut self, name: &'static str) -> Result<()> {
         let prepared = prepare_region(&self.home, &RegionName::new(name)?).await?;
-        self.peers.push((prepared.region.clone(), prepared.public));
+        self.peers.push((prepared.region.clone(), prepared.peer));
         let region = self.start_region(prepared)?;
         self.regions.push(region);
         Ok(())
@@ -103,8 +104,12 @@ impl TestCluster {
         let region = &self.regions[at];
         let (public, admin) = (free_address()?, free_address()?);
         let servers = (&region.postgres_access, &region.redis_access);
-        let text =
-            self.node_config(&region.region, "state-of-the-second", (public, admin), servers)?;
+        let text = self.node_config(
+            &region.region,
+            "state-of-the-second",
+            [public, admin, free_address()?],
+            servers,
+        )?;
         let folder = self.home.subfolder(&format!("{}/second", region.region));
         std::fs::create_dir_all(&folder)
             .with_context(|| format!("creating {}", folder.display()))?;
@@ -148,7 +153,7 @@ impl TestCluster {
             operator_listen,
             tls: &tls,
             operator_token_file: &self.secrets.arbiter_token,
-            reader_token_file: &self.secrets.reader_token,
+            reader_token_file: &self.secrets.arbiter_reader_token,
             join: true,
             members: &members,
             regions: &[],

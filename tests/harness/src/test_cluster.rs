@@ -14,7 +14,7 @@ use crate::cluster::arbiter_client::ArbiterClient;
 use crate::cluster::arbiter_config::ArbiterConfig;
 use crate::cluster::certificates::{CertificateAuthority, CertificateFiles};
 use crate::cluster::home::ClusterHome;
-use crate::cluster::node_config::{ALL_ROLES, ArbiterSection, NodeConfig};
+use crate::cluster::node_config::{ALL_ROLES, ArbiterSection, NodeConfig, PeerPortSection};
 use crate::cluster::secrets::SecretFiles;
 use crate::cluster::{
     ArbiterAccess, ClusterFile, PostgresAccess, RedisAccess, RegionAccess, SandboxAccess, client,
@@ -75,6 +75,8 @@ pub struct ClusterRegion {
     pub postgres: LocalPostgres,
     /// The queue's server.
     pub redis: LocalRedis,
+    /// Address of the node for other regions, behind the proxy.
+    pub(super) peer: SocketAddr,
     pub(super) postgres_access: PostgresAccess,
     pub(super) redis_access: RedisAccess,
 }
@@ -105,8 +107,9 @@ pub struct TestCluster {
 /// A region whose node is not started yet.
 pub(super) struct PreparedRegion {
     pub(super) region: RegionName,
-    pub(super) public: SocketAddr,
+    public: SocketAddr,
     admin: SocketAddr,
+    pub(super) peer: SocketAddr,
     postgres: (LocalPostgres, PostgresAccess),
     redis: (LocalRedis, RedisAccess),
 }
@@ -145,11 +148,11 @@ impl TestCluster {
         .await?;
         let http = client::http()?;
         let mut peers = Vec::new();
-        for PreparedRegion { region, public, .. } in &prepared_regions {
+        for PreparedRegion { region, peer, .. } in &prepared_regions {
             let listener = TcpListener::bind(free_address()?).await;
             let listener = listener.context("binding the proxy's port of a region")?;
             peers.push((region.clone(), listener.local_addr()?));
-            partition_proxy.open(region.as_str(), listener, *public);
+            partition_proxy.open(region.as_str(), listener, *peer);
         }
         let mut cluster = TestCluster {
             regions: Vec::new(),
@@ -180,15 +183,21 @@ impl TestCluster {
             region,
             public,
             admin,
+            peer,
             postgres: (postgres, postgres_access),
             redis: (redis, redis_access),
         } = prepared;
         let file = self.home.subfolder(&format!("{region}/node")).join("node.toml");
-        let text =
-            self.node_config(&region, "state", (public, admin), (&postgres_access, &redis_access))?;
+        let text = self.node_config(
+            &region,
+            "state",
+            [public, admin, peer],
+            (&postgres_access, &redis_access),
+        )?;
         std::fs::write(&file, text).with_context(|| format!("writing {}", file.display()))?;
         let node = RegionNodeProcess::start(self.regions.len(), file, public, admin, &[])?;
-        let region = ClusterRegion { region, node, postgres, redis, postgres_access, redis_access };
+        let region =
+            ClusterRegion { region, node, postgres, redis, peer, postgres_access, redis_access };
         self.register_caller(region.node.pid(), region.region.as_str());
         Ok(region)
     }
@@ -198,7 +207,7 @@ impl TestCluster {
         &self,
         region: &RegionName,
         state: &str,
-        (public, admin): (SocketAddr, SocketAddr),
+        [public, admin, peer]: [SocketAddr; 3],
         (postgres, redis): (&PostgresAccess, &RedisAccess),
     ) -> Result<String> {
         let state_dir = self.home.subfolder(&format!("{region}/node")).join(state);
@@ -224,6 +233,7 @@ impl TestCluster {
             secrets: &self.secrets,
             sandbox_url: &self.sandbox_url,
             smtp: None,
+            peer_port: Some(&PeerPortSection { listen: peer, tls: access.tls.clone() }),
             peers: &peers,
             arbiter: Some(&access),
             capacity: None,
@@ -388,7 +398,7 @@ impl TestCluster {
             admin: format!("http://{}", region.node.admin),
             position: None,
             operator_token_file: self.secrets.of(&region.region).operator_token,
-            door_token_file: self.secrets.door_token.clone(),
+            door_token_file: self.secrets.of(&region.region).door_token,
             ticket_public_key_file: self.secrets.ticket_public_keys.clone(),
             postgres: region.postgres_access.clone(),
             redis: region.redis_access.clone(),
@@ -475,7 +485,7 @@ async fn start_arbiters(
             operator_listen,
             tls: &tls,
             operator_token_file: &secrets.arbiter_token,
-            reader_token_file: &secrets.reader_token,
+            reader_token_file: &secrets.arbiter_reader_token,
             join: false,
             members: &members,
             regions,
@@ -506,6 +516,7 @@ pub(super) async fn prepare_region(
         region: region.clone(),
         public: free_address()?,
         admin: free_address()?,
+        peer: free_address()?,
         postgres,
         redis,
     })

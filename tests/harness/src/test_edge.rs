@@ -51,7 +51,7 @@ impl TestEdge {
             dns,
             admin,
             operator_token_file: &spec.secrets.edge_token,
-            reader_token_file: &spec.secrets.reader_token,
+            secrets: spec.secrets,
             cookies_file: &spec.secrets.edge_cookies,
             zone: spec.zone,
             nameservers: &[dns.ip()],

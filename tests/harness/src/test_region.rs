@@ -6,9 +6,10 @@ use super::node_process::RegionNodeProcess;
 use super::region_servers::{
     free_address, start_postgres, start_redis, start_sandbox, wait_until_settled, webhook_url,
 };
+use crate::cluster::certificates::{CertificateAuthority, CertificateFiles};
 use crate::cluster::client::AdminAccess;
 use crate::cluster::home::ClusterHome;
-use crate::cluster::node_config::{ALL_ROLES, NodeConfig};
+use crate::cluster::node_config::{ALL_ROLES, NodeConfig, PeerPortSection};
 use crate::cluster::secrets::{RegionSecretFiles, SecretFiles, write_once};
 use crate::cluster::{
     ClusterFile, PostgresAccess, RedisAccess, RegionAccess, SandboxAccess, client, read_secret,
@@ -17,10 +18,11 @@ use crate::local::{LocalPostgres, LocalRedis, PostgresPurpose, TemporaryFolder, 
 use crate::sandbox::SandboxConfig;
 use crate::sandbox::faults::SandboxFaults;
 use anyhow::{Context as _, Result, bail};
+use arbiter_api::CertificateRole;
 use region_api::wire::{Concert, ConcertStatus, NodeStatus};
 use region_api::{KeyRing, RegionName};
 use serde_json::json;
-use std::net::SocketAddr;
+use std::net::{IpAddr, SocketAddr};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 use tokio_util::sync::CancellationToken;
@@ -40,9 +42,12 @@ pub struct TestRegionSpec {
     pub region: &'static str,
     /// Public address of the first node. Default: a free port.
     pub public: Option<SocketAddr>,
-    /// Names and public addresses of other regions that requests are forwarded to.
+    /// Address of the first node for other regions. Default: a free port, if there are `peers`.
+    pub peer: Option<SocketAddr>,
+    /// Names of other regions, and addresses of their peer ports.
     pub peers: Vec<(RegionName, SocketAddr)>,
-    /// Folder with the secrets of another test region, so that both accept each other's sessions.
+    /// Folder with the secrets of another test region, so that both accept each other's sessions
+    /// and certificates.
     pub shared_secrets_folder: Option<PathBuf>,
     /// Payment provider of another test region. Default: a new one.
     pub sandbox_url: Option<String>,
@@ -59,6 +64,7 @@ impl Default for TestRegionSpec {
             processing: Duration::from_secs(1),
             region: "east",
             public: None,
+            peer: None,
             peers: Vec::new(),
             shared_secrets_folder: None,
             sandbox_url: None,
@@ -156,6 +162,13 @@ impl TestRegion {
         let state_dir = folder.join("state");
         std::fs::create_dir_all(&state_dir)
             .with_context(|| format!("creating {}", state_dir.display()))?;
+        let peer_port = match spec.peer.is_some() || !spec.peers.is_empty() {
+            true => {
+                let listen = spec.peer.filter(|_| number == 0).map_or_else(free_address, Ok)?;
+                Some(PeerPortSection { listen, tls: self.certificate(&[listen.ip()])? })
+            }
+            false => None,
+        };
         let config = NodeConfig {
             region: &self.region,
             state_dir: &state_dir,
@@ -168,6 +181,7 @@ impl TestRegion {
             secrets: &self.secrets,
             sandbox_url: &self.sandbox_url,
             smtp: None,
+            peer_port: peer_port.as_ref(),
             peers: &spec.peers,
             arbiter: None,
             capacity: None,
@@ -176,6 +190,14 @@ impl TestRegion {
         std::fs::write(&file, config.text()? + &spec.extra_config)
             .with_context(|| format!("writing {}", file.display()))?;
         Ok(file)
+    }
+
+    /// The region's certificate, valid at least for these addresses. The authority is among the
+    /// secrets that regions share.
+    pub fn certificate(&self, addresses: &[IpAddr]) -> Result<CertificateFiles> {
+        let (name, authority) = (self.region.as_str(), &self.secrets.folder);
+        let role = CertificateRole::Region(name.parse()?);
+        CertificateAuthority::ensure(authority)?.ensure_issued(name, &role, addresses)
     }
 
     /// Waits until every running node is ready.
@@ -205,7 +227,7 @@ impl TestRegion {
             admin: format!("http://{}", node.admin),
             position,
             operator_token_file: self.own_secrets().operator_token,
-            door_token_file: secrets.door_token.clone(),
+            door_token_file: self.own_secrets().door_token,
             ticket_public_key_file: secrets.ticket_public_keys.clone(),
             postgres: self.postgres_access.clone(),
             redis: self.redis_access.clone(),

@@ -3,19 +3,20 @@
 //! Where it is possible, the same attempt with the right secret succeeds, so that a refusal is not
 //! caused by a mistake in the request.
 
-use harness::cluster::certificates::CertificateFiles;
+use harness::cluster::certificates::{CertificateAuthority, CertificateFiles};
 use harness::cluster::read_secret;
 use ops::full_cluster::{FullCluster, RunMode};
-use region_api::{KeyPurpose, KeyRing, PeerPass, ReservationId, Session, TicketCode, UserId};
+use region_api::{KeyPurpose, KeyRing, ReservationId, Session, TicketCode, UserId};
 use region_node::clock::now_ms;
-use region_node::config::{ArbiterClientConfig, Config};
+use region_node::config::{Config, PeerPortConfig};
 use serde_json::{Value, json};
 use std::net::SocketAddr;
 use tests::buyer::{Buyer, pay};
 use tests::raw_http::{ask, call};
 use tests::wait_until;
 
-const PASS: &str = "x-boxoffice-pass";
+const LIMITS: &str = "/v1/limits/tickets";
+const CHANGES: &str = "/v1/tickets/changes";
 
 struct Theft {
     cluster: FullCluster,
@@ -25,10 +26,6 @@ struct Theft {
 
 fn address(url: &str) -> SocketAddr {
     url.trim_start_matches("http://").parse().unwrap()
-}
-
-fn pass(from: &str, to: &str, ring: &KeyRing) -> String {
-    PeerPass::new(from.parse().unwrap(), to.parse().unwrap(), now_ms()).sign(ring)
 }
 
 impl Theft {
@@ -51,21 +48,52 @@ impl Theft {
         tokens
     }
 
-    async fn east_accepts(&self, pass: &str) -> bool {
-        let body = json!({ "concert": "demo", "users": [], "identities": [] }).to_string();
-        let headers = [(PASS, pass)];
-        let answer = ask(self.east, "POST", "/v1/limits/tickets", &headers, body.as_bytes()).await;
-        assert!(matches!(answer.status, 200 | 401), "{}", answer.text());
-        answer.status == 200
+    fn peer_port(&self, region: &str) -> PeerPortConfig {
+        let file = self.cluster.folder_of(&format!("{region}-node-1")).join("node.toml");
+        Config::load(&file).unwrap().peer_port.unwrap()
+    }
+
+    fn certificate(&self, region: &str) -> CertificateFiles {
+        let PeerPortConfig { ca_file, certificate_file, key_file, .. } = self.peer_port(region);
+        CertificateFiles { ca_file, certificate_file, key_file }
+    }
+
+    fn client(&self, region: &str) -> reqwest::Client {
+        self.certificate(region).client().unwrap().build().unwrap()
+    }
+
+    /// Calls a route at east's peer port. `None` without an answer.
+    async fn call_east(&self, client: &reqwest::Client, path: &str) -> Option<u16> {
+        let body = match path {
+            LIMITS => json!({ "concert": "demo", "users": [], "identities": [] }),
+            _ => json!({ "copied": null, "used": [], "more_used": false }),
+        };
+        let url = format!("https://{}{path}", self.peer_port("east").listen);
+        Some(client.post(url).json(&body).send().await.ok()?.status().as_u16())
     }
 
     async fn act_as_another_region(&self, buyer: &Buyer, reservation: &str) {
-        let (stolen, south) = (self.ring("west"), self.ring("south"));
-        assert!(self.east_accepts(&pass("south", "east", &south)).await);
-        let forged = pass("south", "east", &stolen);
-        assert!(!self.east_accepts(&forged).await);
-        assert!(!self.east_accepts(&forged.replace(".west.", ".south.")).await);
-        assert!(!self.east_accepts(&pass("south", "west", &south)).await, "a pass that west got");
+        let (thief, south) = (self.client("west"), self.client("south"));
+        assert_eq!(self.call_east(&thief, LIMITS).await, Some(200));
+        assert_eq!(self.call_east(&south, CHANGES).await, Some(200), "the backup region of east");
+        assert_eq!(self.call_east(&thief, CHANGES).await, Some(401));
+        let authority = CertificateAuthority::ensure(&self.cluster.operator_folder().join("thief"));
+        let role = "boxoffice://region/south".parse().unwrap();
+        let forged = authority.unwrap().ensure_issued("south", &role, &[]).unwrap();
+        let forged = CertificateFiles { ca_file: self.certificate("west").ca_file, ..forged };
+        let operator = self.cluster.description.operator_certificate.clone().unwrap();
+        for (files, status) in [(forged, None), (operator, Some(503))] {
+            let client = files.client().unwrap().build().unwrap();
+            assert_eq!(self.call_east(&client, LIMITS).await, status, "{files:?}");
+        }
+        let authority = std::fs::read(self.certificate("west").ca_file).unwrap();
+        let authority = reqwest::Certificate::from_pem_bundle(&authority).unwrap();
+        let nameless = reqwest::Client::builder().tls_certs_only(authority).build().unwrap();
+        assert_eq!(self.call_east(&nameless, LIMITS).await, None);
+        for (path, status) in [(LIMITS, 404), (CHANGES, 405), ("/v1/revocations", 404)] {
+            assert_eq!(ask(self.east, "POST", path, &[], b"{}").await.status, status, "{path}");
+        }
+        let stolen = self.ring("west");
         let id = ReservationId::parse_unverified(reservation).unwrap();
         assert_eq!(buyer.poll(&id.sign(&self.ring("east"))).await.status, 200);
         assert_eq!(buyer.poll(&id.sign(&stolen)).await.status, 404);
@@ -74,7 +102,8 @@ impl Theft {
     async fn act_as_operator(&self) {
         let cluster = &self.cluster.description;
         let arbiter_token = cluster.arbiter_token_file.as_ref().unwrap();
-        for file in [arbiter_token, &cluster.edges[0].operator_token_file] {
+        let reader_token = self.cluster.folder_of("arbiter-1").join("arbiter-reader-token");
+        for file in [arbiter_token, &reader_token, &cluster.edges[0].operator_token_file] {
             assert!(!self.stolen_tokens().contains(&read_secret(file).unwrap()), "{file:?}");
         }
         let (http, url) = (cluster.http().unwrap(), &cluster.regions[0].admin);
@@ -86,6 +115,20 @@ impl Theft {
         for token in self.stolen_tokens() {
             let status = resume(token).await;
             assert!(matches!(status, 401 | 403), "{status}");
+        }
+    }
+
+    async fn act_as_reader_and_door_staff(&self) {
+        let cluster = &self.cluster.description;
+        let (http, admin) = (cluster.http().unwrap(), &cluster.regions[0].admin);
+        let door_list = format!("http://{}/v1/tickets/void?concert=demo", self.east);
+        for (url, own) in
+            [(format!("{admin}/v1/status"), "reader-token"), (door_list, "door-token")]
+        {
+            let get =
+                async |token| http.get(&url).bearer_auth(token).send().await.unwrap().status();
+            assert_eq!(get(self.secret("east", own)).await, 200, "{url}");
+            assert_eq!(get(self.secret("west", own)).await, 401, "{url}");
         }
     }
 
@@ -163,23 +206,16 @@ impl Theft {
             Session::begin(UserId::Guest([7; 16]), true, "west".parse().unwrap(), now_ms());
         let thief = Buyer { address: self.east, token: session.sign(&stolen) };
         assert_eq!(thief.poll(reservation).await.status, 403, "a valid session of another user");
-        assert!(self.east_accepts(&pass("west", "east", &stolen)).await);
         self.cluster.run_as_operator("cargo ops keys revoke west --yes").await.unwrap();
         self.cluster.write_configuration().unwrap();
         let is_refused = async || thief.poll(reservation).await.status == 401;
         wait_until("east uses its new ring, without a restart", is_refused).await;
         assert_eq!(buyer.poll(reservation).await.status, 200);
         assert_eq!(thief.poll(reservation).await.status, 401);
-        assert!(!self.east_accepts(&pass("west", "east", &stolen)).await);
-        assert!(self.east_accepts(&pass("west", "east", &self.ring("west"))).await);
     }
 
     async fn revoke_certificate_of_west(&mut self) {
-        let node = Config::load(&self.cluster.folder_of("west-node-1").join("node.toml")).unwrap();
-        let ArbiterClientConfig { ca_file, certificate_file, key_file, .. } = node.arbiter.unwrap();
-        let files = CertificateFiles { ca_file, certificate_file, key_file };
-        let client = || files.client().unwrap().build().unwrap();
-        let (thief, arbiters) = (client(), self.cluster.description.arbiters.clone());
+        let (thief, arbiters) = (self.client("west"), self.cluster.description.arbiters.clone());
         // An accepted client learns that its body is invalid, or where the leader is.
         let refusals = async |client: &reqwest::Client| {
             let mut refusals = 0;
@@ -191,13 +227,24 @@ impl Theft {
             refusals
         };
         assert_eq!(refusals(&thief).await, 0);
+        assert_eq!(self.call_east(&thief, LIMITS).await, Some(200));
         let commands = "cargo ops certificate revoke west --yes; cargo ops certificate list";
         let listed = self.cluster.run_as_operator(commands).await.unwrap();
         let west: Vec<&str> = listed.lines().filter(|line| line.starts_with("west ")).collect();
         assert!(west[0].contains(" valid ") && west[1].contains(" revoked "), "{listed}");
         wait_until("all arbiters refuse the thief", async || refusals(&thief).await == 3).await;
+        let is_refused = async || self.call_east(&thief, LIMITS).await == Some(503);
+        wait_until("east refuses the thief, also on an open connection", is_refused).await;
+        let (buyer, east) = (Buyer::at(self.east).await, self.east);
+        let reaches_west = async || {
+            let overview = call(east, &buyer.token, "GET", "/v1/me", &Value::Null).await.json();
+            !overview["unreachable"].to_string().contains("west")
+        };
+        wait_until("east does not call the revoked key", async || !reaches_west().await).await;
         self.cluster.write_configuration().unwrap();
-        assert_eq!(refusals(&client()).await, 0, "the replacement is refused");
+        assert_eq!(refusals(&self.client("west")).await, 0, "the replacement is refused");
+        assert_eq!(self.call_east(&self.client("west"), LIMITS).await, Some(200));
+        wait_until("west shows its new certificate, without a restart", reaches_west).await;
         let again = "cargo ops certificate revoke --file secrets/tls/revoked/west-* --yes 2>&1";
         let again = self.cluster.run_as_operator(again).await.unwrap();
         assert!(again.contains("revoked before"), "{again}");
@@ -229,6 +276,7 @@ async fn the_secrets_of_one_region_give_no_rights_of_another_one() {
     let path = format!("/v1/tickets/{}", sold["tickets"][0].as_str().unwrap());
     let ticket = buyer.call("GET", &path, &Value::Null).await.json();
     theft.act_as_issuer(ticket["code"].as_str().unwrap()).await;
+    theft.act_as_reader_and_door_staff().await;
     theft.act_as_operator().await;
     theft.connect_without_tls().await;
     theft.revoke_west(&buyer, &reservation).await;

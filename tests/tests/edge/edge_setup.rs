@@ -40,6 +40,10 @@ fn public_addresses() -> [SocketAddr; 3] {
     own_addresses().map(|address| (address, 8080).into())
 }
 
+fn peer_address(at: usize) -> SocketAddr {
+    (public_addresses()[at].ip(), 7400).into()
+}
+
 /// Additional settings.
 #[derive(Default)]
 pub(crate) struct ExtraSettings {
@@ -54,13 +58,14 @@ pub(crate) struct ExtraSettings {
 fn spec(at: usize, more: &ExtraSettings) -> TestRegionSpec {
     let peers = (0..REGIONS.len()).filter(|other| *other != at);
     let peers = peers
-        .map(|other| (RegionName::new(REGIONS[other].0).unwrap(), public_addresses()[other]))
+        .map(|other| (RegionName::new(REGIONS[other].0).unwrap(), peer_address(other)))
         .collect();
     let (region, public, more) =
         (REGIONS[at].0, Some(public_addresses()[at]), more.nodes.to_owned());
     TestRegionSpec {
         region,
         public,
+        peer: Some(peer_address(at)),
         peers,
         worker_threads: Some(2),
         extra_config: more,

@@ -74,7 +74,7 @@ async fn door_staff_check_tickets_with_and_without_a_connection() {
     phone.fill("#token", "a-wrong-token").await;
     phone.tap("button", "Start scanning").await;
     phone.find("[role=alert]", "This access code is wrong").await;
-    phone.fill("#token", &read_secret(&shop.region.secrets().door_token).unwrap()).await;
+    phone.fill("#token", &read_secret(&shop.region.own_secrets().door_token).unwrap()).await;
     phone.tap("button", "Start scanning").await;
     phone.find("#answer h1", "Valid").await;
     phone.inspect("valid").await;

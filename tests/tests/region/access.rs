@@ -62,7 +62,10 @@ fn invalid_sessions(test_region: &harness::TestRegion, good: &str) -> Vec<(Strin
         ("cut", good[..good.len() - 2].to_owned()),
         ("longer", format!("{good}AA")),
         ("nothing like it", "eyJhbGciOiJub25lIn0.eyJzdWIiOiJhZG1pbiJ9.".to_owned()),
-        ("the door's", harness::cluster::read_secret(&test_region.secrets().door_token).unwrap()),
+        (
+            "the door's",
+            harness::cluster::read_secret(&test_region.own_secrets().door_token).unwrap(),
+        ),
         ("the operator's", test_region.admin().unwrap().token),
     ]
     .into_iter()
@@ -155,7 +158,7 @@ async fn operator_routes_and_the_ticket_check_require_their_credentials() {
     let ticket = sold["tickets"][0].as_str().unwrap();
     let shown = buyer.call("GET", &format!("/v1/tickets/{ticket}"), &Value::Null).await.json();
     let check = json!({ "code": shown["code"] });
-    let door = harness::cluster::read_secret(&test_region.secrets().door_token).unwrap();
+    let door = harness::cluster::read_secret(&test_region.own_secrets().door_token).unwrap();
     let operator = test_region.admin().unwrap().token;
     let before = settled(&test_region).await;
     let (cut, longer) = (&operator[1..], format!("{operator}x"));
@@ -206,9 +209,9 @@ async fn a_read_only_token_can_read_the_state_and_change_nothing() {
     let mut test_region = region(10).await;
     let buyer = Buyer::new(&test_region).await;
     buyer.hold(1).await;
-    let read = |file| harness::cluster::read_secret(file).unwrap();
+    let read = |file: &std::path::Path| harness::cluster::read_secret(file).unwrap();
     let (reader, of_the_edges) =
-        (read(&test_region.secrets().reader_token), read(&test_region.secrets().edge_token));
+        (read(&test_region.own_secrets().reader_token), read(&test_region.secrets().edge_token));
     let before = settled(&test_region).await;
     let node = test_region.nodes[0].admin;
     let open = ["/metrics", "/healthz", "/readyz", "/v1/status"];
@@ -317,7 +320,7 @@ async fn a_webhook_without_the_signature_of_the_provider_has_no_effect() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn failed_authentication_is_logged_and_slows_down_its_client_only() {
     let mut test_region = region(10).await;
-    let door = harness::cluster::read_secret(&test_region.secrets().door_token).unwrap();
+    let door = harness::cluster::read_secret(&test_region.own_secrets().door_token).unwrap();
     let check = async |token: &str| {
         call(test_region.public(), token, "POST", "/v1/tickets/check", &json!({ "code": "x" }))
             .await

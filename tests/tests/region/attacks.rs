@@ -6,27 +6,32 @@
 
 use axum::Json;
 use axum::routing::{get, post};
+use common::http_server::{admin_connections, serve};
+use common::tls::AdminTls;
+use harness::cluster::certificates::{CertificateAuthority, CertificateFiles};
 use harness::{TestRegion, TestRegionSpec};
 use nix::sys::socket::{setsockopt, sockopt};
 use region_api::RegionName;
 use serde_json::{Value, json};
 use std::net::{Ipv4Addr, SocketAddr};
+use std::path::Path;
 use std::time::{Duration, Instant};
 use tests::buyer::Buyer;
 use tests::raw_http::{self, RawAnswer, assert_refused, bearer, call};
 use tokio::io::{AsyncReadExt, AsyncWriteExt, Interest};
 use tokio::net::{TcpListener, TcpSocket, TcpStream};
-use tokio::task::JoinSet;
+use tokio::task::{JoinHandle, JoinSet};
+use tokio_util::sync::CancellationToken;
 
 use super::fixtures::*;
 
 const JOIN: &str = "/v1/concerts/demo/reservations";
 
 /// Starts a region with these lines in `[public.limits]`.
-async fn region_with(limits: &str, peers: Vec<(RegionName, SocketAddr)>) -> TestRegion {
+async fn region_with(limits: &str) -> TestRegion {
     let more = format!("[public.limits]\n{limits}\n");
     region_with_spec(
-        TestRegionSpec { extra_config: more, peers, ..TestRegionSpec::default() },
+        TestRegionSpec { extra_config: more, ..TestRegionSpec::default() },
         1_000,
         json!({}),
     )
@@ -36,7 +41,7 @@ async fn region_with(limits: &str, peers: Vec<(RegionName, SocketAddr)>) -> Test
 /// Like [`region_with`], with these trusted proxies. By default, all loopback addresses are
 /// trusted.
 async fn region_that_trusts(proxies: &str, limits: &str) -> TestRegion {
-    let mut test_region = region_with(limits, Vec::new()).await;
+    let mut test_region = region_with(limits).await;
     test_region.nodes[0].kill();
     test_region.nodes[0]
         .start_again(&[("BOXOFFICE_NODE_PUBLIC__TRUSTED_PROXIES", proxies)])
@@ -151,7 +156,7 @@ async fn attack(to: SocketAddr, connections: usize, sends: &str) -> JoinSet<()> 
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn unfinished_request_bodies_do_not_use_up_the_request_limit() {
-    let mut test_region = region_with("requests_max = 80", Vec::new()).await;
+    let mut test_region = region_with("requests_max = 80").await;
     let buyer = Buyer::new(&test_region).await;
     let authorization = format!("authorization: {}\r\n", bearer(&buyer.token));
     let mut attacks = Vec::new();
@@ -230,7 +235,7 @@ async fn watch(buyer: &Buyer, reservation: &str) -> (bool, TcpStream) {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn three_buyers_cannot_hold_all_event_streams() {
-    let mut test_region = region_with("event_streams_max = 12", Vec::new()).await;
+    let mut test_region = region_with("event_streams_max = 12").await;
     let mut streams = Vec::new();
     for _ in 0..3 {
         let buyer = Buyer::new(&test_region).await;
@@ -247,6 +252,16 @@ async fn three_buyers_cannot_hold_all_event_streams() {
     assert_healthy(&mut test_region).await;
 }
 
+/// Serves with the certificate of south, from a new authority in `secrets`.
+fn serve_as_south(listener: TcpListener, router: axum::Router, secrets: &Path) -> JoinHandle<()> {
+    let (authority, role) = (CertificateAuthority::ensure(secrets), "boxoffice://region/south");
+    let CertificateFiles { certificate_file, key_file, .. } =
+        authority.unwrap().ensure_issued("south", &role.parse().unwrap(), &[]).unwrap();
+    let tls = AdminTls::acceptor("tls", Some(&AdminTls::On { certificate_file, key_file }));
+    let (service, stop) = (move |_| router.clone(), CancellationToken::new());
+    tokio::spawn(serve(listener, tls.unwrap(), service, admin_connections(), stop))
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_unresponsive_region_does_not_delay_calls_to_other_regions() {
     let [west, south] = ["west", "south"].map(|name| RegionName::new(name).unwrap());
@@ -261,8 +276,15 @@ async fn an_unresponsive_region_does_not_delay_calls_to_other_regions() {
         .route(JOIN, post(|| async { Json(json!({ "region": "south" })) }))
         .route("/readyz", get(|| async {}))
         .route("/v1/limits/tickets", post(|| async { Json(json!({ "buyers": [] })) }));
-    let south_node = tokio::spawn(async move { axum::serve(alive, router).await });
-    let mut test_region = region_with("forwards_per_region_max = 10", peers).await;
+    let secrets = tempfile::tempdir().unwrap();
+    let south_node = serve_as_south(alive, router, secrets.path());
+    let spec = TestRegionSpec {
+        peers,
+        shared_secrets_folder: Some(secrets.path().to_owned()),
+        extra_config: "[public.limits]\nforwards_per_region_max = 10\n".to_owned(),
+        ..TestRegionSpec::default()
+    };
+    let mut test_region = region_with_spec(spec, 1_000, json!({})).await;
     let (to, ring) = (test_region.public(), test_region.ring().unwrap());
     let token_of = |region| session_signed(&ring, region, rand::random(), now_ms());
     let join = json!({ "request_id": uuid::Uuid::new_v4(), "quantity": 1, "tiers": ["A"] });

@@ -74,7 +74,7 @@ async fn every_endpoint_refuses_malformed_and_oversized_bodies() {
     let mut test_region = region(10).await;
     let buyer = Buyer::new(&test_region).await;
     let place = buyer.hold(1).await;
-    let door = harness::cluster::read_secret(&test_region.secrets().door_token).unwrap();
+    let door = harness::cluster::read_secret(&test_region.own_secrets().door_token).unwrap();
     let operator = test_region.admin().unwrap().token;
     let before = settled(&test_region).await;
 

@@ -71,7 +71,7 @@ async fn assert_copied(east: &TestRegion, west: &TestRegion) {
     let path = "/v1/tickets/changes";
     let nothing_yet = json!({ "copied": null, "used": [] });
     let refused = call(east.public(), "", "POST", path, &nothing_yet).await;
-    assert_refused(&refused, 401, "unauthenticated", "only regions may copy tickets");
+    assert_refused(&refused, 405, "method_not_allowed", "the public port has no such route");
 }
 
 /// The lost region's buyer sees everything that was bought there.

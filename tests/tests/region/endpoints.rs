@@ -39,7 +39,6 @@ const fn of(method: &'static str, path: &'static str, caller: Caller, body: Body
 pub(crate) const PUBLIC: &[Endpoint] = &[
     of("POST", "/v1/session", Caller::Anybody, BodyKind::Json),
     of("DELETE", "/v1/session", Caller::Anybody, BodyKind::Nothing),
-    of("POST", "/v1/revocations", Caller::Anybody, BodyKind::Json),
     of("GET", "/v1/challenge", Caller::Anybody, BodyKind::Nothing),
     of("GET", "/v1/concerts", Caller::Anybody, BodyKind::Nothing),
     of("GET", "/v1/concerts/demo", Caller::Anybody, BodyKind::Nothing),

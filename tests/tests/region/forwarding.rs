@@ -5,6 +5,7 @@ use harness::cluster::read_secret;
 use harness::local::{free_port, own_address};
 use harness::{TestRegion, TestRegionSpec};
 use region_api::RegionName;
+use region_node::config::Config;
 use serde_json::{Value, json};
 use std::net::SocketAddr;
 use tests::buyer::{Buyer, change_payment, reservation};
@@ -41,14 +42,14 @@ pub(crate) async fn east_and_west_with(
     let (east_at, west_at) = (free_address(), free_address());
     let west = TestRegion::start(TestRegionSpec {
         region: "west",
-        public: Some(west_at),
+        peer: Some(west_at),
         peers: vec![(name("east"), east_at)],
         extra_config: extra_config.to_owned(),
         ..TestRegionSpec::default()
     });
     let west = west.await.unwrap();
     let spec = TestRegionSpec {
-        public: Some(east_at),
+        peer: Some(east_at),
         peers: vec![(name("west"), west_at)],
         sandbox_url: Some(west.sandbox_url.clone()),
         extra_config: extra_config.to_owned(),
@@ -213,17 +214,30 @@ async fn webhooks_for_an_unreachable_region_are_refused_and_not_stored() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_join_is_forwarded_only_once() {
-    let first = region(10).await;
-    let north = session_signed(&first.ring().unwrap(), &name("north"), [7; 16], now_ms());
-    let buyer = Buyer { address: first.public(), token: north };
+    let peers = vec![(name("west"), free_address())];
+    let spec = TestRegionSpec { peers, ..TestRegionSpec::default() };
+    let east = region_with_spec(spec, 10, json!({})).await;
+    let session = |home| session_signed(&east.ring().unwrap(), &name(home), [7; 16], now_ms());
+    let buyer = Buyer { address: east.public(), token: session("north") };
     let joined = buyer.ask(Uuid::new_v4(), 1).await;
     assert_eq!(joined.json()["region"], "east", "a region that does not exist any more");
-    // `second` takes `first` for west. As `first` is not west either, it must not forward again.
-    let peers = vec![(name("west"), first.public())];
-    let second = start_beside(&first, TestRegionSpec { peers, ..TestRegionSpec::default() }).await;
-    second.create_concert("demo", definition(10, json!({}))).await.unwrap();
-    let west = session_signed(&first.ring().unwrap(), &name("west"), [7; 16], now_ms());
-    let passed = Buyer { address: second.public(), token: west }.ask(Uuid::new_v4(), 1).await;
-    assert_eq!((passed.status, &passed.json()["region"]), (200, &json!("east")), "the same guest");
-    assert_eq!(passed.header("x-boxoffice-home"), Some("west"));
+    let token = session_signed(&east.ring().unwrap(), &name("west"), [8; 16], now_ms());
+    let joined = forward_join(&east, &east, &token, 1).await;
+    assert_eq!(joined["region"], "east", "the sender has decided that west takes no joins");
+}
+
+/// Joins at the peer port of `to`, with the certificate of `from`. Returns the new reservation.
+pub(super) async fn forward_join(
+    from: &TestRegion,
+    to: &TestRegion,
+    token: &str,
+    quantity: u32,
+) -> Value {
+    let port = Config::load(to.nodes[0].config()).unwrap().peer_port.unwrap();
+    let http = from.certificate(&[]).unwrap().client().unwrap().build().unwrap();
+    let body = json!({ "request_id": Uuid::new_v4(), "quantity": quantity, "tiers": ["A"] });
+    let url = format!("https://{}/v1/concerts/demo/reservations", port.listen);
+    let joined = http.post(url).bearer_auth(token).json(&body).send().await.unwrap();
+    assert_eq!(joined.status(), 202, "{:?}", joined.text().await);
+    joined.json().await.unwrap()
 }

@@ -4,7 +4,7 @@
 use harness::cluster::read_secret;
 use harness::{TestRegion, TestRegionSpec};
 use region_api::wire::DoorTicketList;
-use region_api::{PeerPass, PublicKey, verify_json};
+use region_api::{PublicKey, verify_json};
 use serde_json::{Value, json};
 use std::time::{Duration, Instant};
 use tests::buyer::{Buyer, reservation};
@@ -12,7 +12,7 @@ use tests::raw_http::{self, RawAnswer, assert_refused, call};
 use uuid::Uuid;
 
 use super::fixtures::*;
-use super::forwarding::east_and_west_with;
+use super::forwarding::{east_and_west_with, forward_join};
 use super::identity::{ProviderKey, provider};
 
 const JOIN: &str = "/v1/concerts/demo/reservations";
@@ -23,13 +23,13 @@ pub(super) async fn check_ticket(at: &TestRegion, code: &str, identity: Option<&
     if let Some(identity) = identity {
         body["identity"] = json!(identity);
     }
-    let door = read_secret(&at.secrets().door_token).unwrap();
+    let door = read_secret(&at.own_secrets().door_token).unwrap();
     call(at.public(), &door, "POST", "/v1/tickets/check", &body).await
 }
 
 /// The list for doors without a connection.
 pub(super) async fn door_list(at: &TestRegion) -> DoorTicketList {
-    let door = read_secret(&at.secrets().door_token).unwrap();
+    let door = read_secret(&at.own_secrets().door_token).unwrap();
     let path = "/v1/tickets/void?concert=demo";
     let answer = call(at.public(), &door, "GET", path, &Value::Null).await;
     assert_eq!(answer.status, 200, "{}", answer.text());
@@ -196,14 +196,8 @@ async fn buyers_with_places_in_two_regions_get_tickets_in_one() {
     let join = async |buyer: &Buyer| {
         let (from, to) =
             if buyer.address == east.public() { (&west, &east) } else { (&east, &west) };
-        let pass = PeerPass::new(from.region(), to.region(), now_ms()).sign(&from.ring().unwrap());
-        let token = raw_http::bearer(&buyer.token);
-        let headers = [("authorization", token.as_str()), ("x-boxoffice-pass", pass.as_str())];
-        let body = json!({ "request_id": Uuid::new_v4(), "quantity": 2, "tiers": ["A"] });
-        let body = body.to_string();
-        let joined = raw_http::ask(buyer.address, "POST", JOIN, &headers, body.as_bytes()).await;
-        assert_eq!(joined.status, 202, "{}", joined.text());
-        reservation(&joined)
+        let joined = forward_join(from, to, &buyer.token, 2).await;
+        joined["reservation"].as_str().unwrap().to_owned()
     };
     let buyers = (0..20).map(|_| async {
         let there = Buyer::new(&east).await;
@@ -220,7 +214,7 @@ async fn buyers_with_places_in_two_regions_get_tickets_in_one() {
     });
     futures::future::join_all(buyers).await;
     let forged = raw_http::ask(east.public(), "POST", "/v1/limits/tickets", &[], b"{}").await;
-    assert_refused(&forged, 401, "unauthenticated", "only regions may ask what a buyer has");
+    assert_refused(&forged, 404, "not_found", "only regions may ask what a buyer has");
 }
 
 /// Both tiers are on hold, so the queue does not move, when one of them is sold.

@@ -76,7 +76,7 @@ async fn no_secret_is_in_any_log_after_a_sale() {
     let ticket = format!("/v1/tickets/{}", sold["tickets"][0].as_str().unwrap());
     let shown = buyer.call("GET", &ticket, &Value::Null).await.json();
     let code = shown["code"].as_str().unwrap().to_owned();
-    let door = harness::cluster::read_secret(&test_region.secrets().door_token).unwrap();
+    let door = harness::cluster::read_secret(&test_region.own_secrets().door_token).unwrap();
     let checked =
         call(test_region.public(), &door, "POST", "/v1/tickets/check", &json!({ "code": code }))
             .await;

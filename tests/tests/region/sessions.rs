@@ -131,14 +131,14 @@ async fn a_sign_out_ends_event_streams_that_are_open() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn another_region_learns_of_a_sign_out_even_after_an_outage() {
-    let west_at = SocketAddr::from((own_address(), free_port(own_address()).unwrap()));
-    let peers = vec![(RegionName::new("west").unwrap(), west_at)];
+    let peer = SocketAddr::from((own_address(), free_port(own_address()).unwrap()));
+    let peers = vec![(RegionName::new("west").unwrap(), peer)];
     let mut east =
         TestRegion::start(TestRegionSpec { peers, ..TestRegionSpec::default() }).await.unwrap();
     let secrets_of = Some(east.secrets().folder.clone());
     let spec = TestRegionSpec {
         region: "west",
-        public: Some(west_at),
+        peer: Some(peer),
         shared_secrets_folder: secrets_of,
         ..TestRegionSpec::default()
     };
@@ -146,6 +146,7 @@ async fn another_region_learns_of_a_sign_out_even_after_an_outage() {
         TestRegion::start(TestRegionSpec { sandbox_url: Some(east.sandbox_url.clone()), ..spec })
             .await
             .unwrap();
+    let west_at = west.public();
     let (signed_out, missed, kept) =
         (session(east.public()).await, session(east.public()).await, session(east.public()).await);
     assert_eq!(
@@ -163,9 +164,9 @@ async fn another_region_learns_of_a_sign_out_even_after_an_outage() {
     until_refused(west_at, &missed).await;
     assert_eq!(probe(west_at, &kept).await, ACCEPTED);
     let forged = json!({ "revocations": [session(west_at).await] });
-    let answer =
-        raw_http::ask(west_at, "POST", "/v1/revocations", &[], forged.to_string().as_bytes()).await;
-    assert_refused(&answer, 400, "invalid_request", "not signed as a revocation");
+    let as_east = east.certificate(&[]).unwrap().client().unwrap().build().unwrap();
+    let answer = as_east.post(format!("https://{peer}/v1/revocations")).json(&forged).send().await;
+    assert_eq!(answer.unwrap().status(), 400, "not signed as a revocation");
     assert_healthy(&mut east).await;
     assert_healthy(&mut west).await;
 }

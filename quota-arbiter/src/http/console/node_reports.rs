@@ -102,5 +102,6 @@ pub(in crate::http) async fn receive_vitals(
         waited_ms: arrived.elapsed().as_millis() as u64,
         check_provider: console.checks.is_watched(),
         questions,
+        revoked_keys: context.node.status().revoked_keys.clone(),
     }))
 }

@@ -1,5 +1,5 @@
 //! Certificate authority of one cluster. Certificates identify regions, arbiters and operators to
-//! the arbiters.
+//! the arbiters, and regions to each other.
 //!
 //! All files are in one folder: `ca.pem`, `ca-key.pem`, and `NAME.pem` with `NAME-key.pem` for each
 //! certificate. Keys are PKCS#8, readable by their owner only, and never printed. A company's own

@@ -1,10 +1,11 @@
 //! Writes the configuration file of an edge.
 
 use super::home::source_root;
+use super::secrets::SecretFiles;
 use anyhow::{Context as _, Result};
 use serde::Serialize;
 use std::net::{IpAddr, SocketAddr};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 /// A region in an edge's configuration.
 #[derive(Debug, Clone, PartialEq)]
@@ -30,8 +31,8 @@ pub struct EdgeConfig<'a> {
     pub admin: SocketAddr,
     /// File with the operators' bearer token.
     pub operator_token_file: &'a Path,
-    /// File with the bearer token that reads the regions' status and permits nothing else.
-    pub reader_token_file: &'a Path,
+    /// The cluster's secrets, of which an edge gets the regions' reader tokens.
+    pub secrets: &'a SecretFiles,
     /// File with the secret for DNS cookies.
     pub cookies_file: &'a Path,
     /// DNS zone. Buyers resolve its own name.
@@ -99,7 +100,7 @@ struct RegionSection<'a> {
     position: [f64; 2],
     ready_url: String,
     status_url: String,
-    status_token_file: &'a Path,
+    status_token_file: PathBuf,
 }
 
 /// File name of the country database. It is expected beside the configuration file.
@@ -136,7 +137,7 @@ impl EdgeConfig<'_> {
             },
             geo: GeoSection { databases: [DATABASE] },
             health: self.check_every_ms.map(|interval_ms| HealthSection { interval_ms }),
-            region: self.regions.iter().map(|region| self.region(region)).collect(),
+            region: self.regions.iter().map(|region| self.region(region)).collect::<Result<_>>()?,
         };
         Ok(format!(
             "# Written by `cargo ops`; changes are overwritten.\n{}",
@@ -144,15 +145,15 @@ impl EdgeConfig<'_> {
         ))
     }
 
-    fn region<'a>(&'a self, region: &'a EdgeRegion) -> RegionSection<'a> {
-        RegionSection {
+    fn region<'a>(&'a self, region: &'a EdgeRegion) -> Result<RegionSection<'a>> {
+        Ok(RegionSection {
             name: &region.name,
             addresses: &region.addresses,
             position: region.position,
             ready_url: format!("http://{}/readyz", region.public),
             // Reports load and stock.
             status_url: format!("http://{}/v1/status", region.admin),
-            status_token_file: self.reader_token_file,
-        }
+            status_token_file: self.secrets.of(&region.name.parse()?).reader_token,
+        })
     }
 }

@@ -130,6 +130,11 @@ impl RegionLayout {
         (self.address, 9080).into()
     }
 
+    /// Port for other regions.
+    pub fn peer(&self) -> SocketAddr {
+        (self.address, 7400).into()
+    }
+
     /// Port of PostgreSQL.
     pub fn postgres(&self) -> SocketAddr {
         (self.address, 5432).into()

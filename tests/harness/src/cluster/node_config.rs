@@ -38,7 +38,9 @@ pub struct NodeConfig<'a> {
     pub sandbox_url: &'a str,
     /// Server for mails to buyers. `None` sends none.
     pub smtp: Option<SocketAddr>,
-    /// Names and public addresses of the other regions.
+    /// The port for other regions. Needed if there are any.
+    pub peer_port: Option<&'a PeerPortSection>,
+    /// Names of the other regions, and addresses of their peer ports.
     pub peers: &'a [(RegionName, SocketAddr)],
     /// Access to the arbiters. `None` for a standalone region.
     pub arbiter: Option<&'a ArbiterSection>,
@@ -53,6 +55,16 @@ pub struct RegionCapacity {
     pub capacity_per_s: f64,
     /// Largest number of undecided queue entries.
     pub queue_max: u64,
+}
+
+/// The port of a node for other regions.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct PeerPortSection {
+    /// Address to listen on.
+    pub listen: SocketAddr,
+    /// Certificate of the region.
+    #[serde(flatten)]
+    pub tls: CertificateFiles,
 }
 
 /// Access of a region to the arbiters.
@@ -87,6 +99,8 @@ struct NodeConfigFile<'a> {
     intake: Option<RegionCapacity>,
     #[serde(skip_serializing_if = "Option::is_none")]
     arbiter: Option<&'a ArbiterSection>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    peer_port: Option<&'a PeerPortSection>,
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     peers: BTreeMap<&'a str, String>,
 }
@@ -162,8 +176,8 @@ impl NodeConfig<'_> {
             admin: AdminSection {
                 listen: self.admin,
                 operator_token_file: &own.operator_token,
-                reader_token_file: &secrets.reader_token,
-                door_token_file: &secrets.door_token,
+                reader_token_file: &own.reader_token,
+                door_token_file: &own.door_token,
             },
             postgres: PostgresSection {
                 host: postgres.host.to_string(),
@@ -193,10 +207,11 @@ impl NodeConfig<'_> {
             }),
             intake: self.capacity,
             arbiter: self.arbiter,
+            peer_port: self.peer_port,
             peers: self
                 .peers
                 .iter()
-                .map(|(region, public)| (region.as_str(), format!("http://{public}")))
+                .map(|(region, address)| (region.as_str(), format!("https://{address}")))
                 .collect(),
         };
         Ok(format!(

@@ -20,6 +20,10 @@ pub struct RegionSecretFiles {
     pub ring: PathBuf,
     /// Bearer token of its operators.
     pub operator_token: PathBuf,
+    /// Bearer token that reads its status and permits nothing else. Edges use it.
+    pub reader_token: PathBuf,
+    /// Bearer token of the door staff.
+    pub door_token: PathBuf,
     /// Signs the sandbox provider's webhooks to this region.
     pub webhook_secret: PathBuf,
 }
@@ -31,6 +35,8 @@ impl RegionSecretFiles {
         Self {
             ring: at("key-ring.json"),
             operator_token: at("operator-token"),
+            reader_token: at("reader-token"),
+            door_token: at("door-token"),
             webhook_secret: at("webhook-secret"),
         }
     }
@@ -47,13 +53,11 @@ pub struct SecretFiles {
     pub ticket_public_keys: PathBuf,
     /// Bearer token of the arbiters' operators.
     pub arbiter_token: PathBuf,
-    /// Bearer token that reads a region's status and permits nothing else. Edges use it.
-    pub reader_token: PathBuf,
+    /// Bearer token that reads the arbiters' metrics and permits nothing else.
+    pub arbiter_reader_token: PathBuf,
     /// Bearer token of the edges' operators. Different from the regions' token, so that an edge
     /// cannot change a region.
     pub edge_token: PathBuf,
-    /// Bearer token of the door staff.
-    pub door_token: PathBuf,
     /// API key of the seller at the sandbox payment provider.
     pub payment_key: PathBuf,
     /// Bearer token of the sandbox provider's control interface.
@@ -74,9 +78,8 @@ impl SecretFiles {
             master_keys: at("master-keys.json"),
             ticket_public_keys: at(TICKET_PUBLIC_KEYS),
             arbiter_token: at("operator-token"),
-            reader_token: at("reader-token"),
+            arbiter_reader_token: at("arbiter-reader-token"),
             edge_token: at("edge-token"),
-            door_token: at("door-token"),
             payment_key: at("payment-key"),
             sandbox_control_token: at("sandbox-control-token"),
             edge_cookies: at("edge-cookies"),
@@ -88,6 +91,8 @@ impl SecretFiles {
         for region in regions {
             master.add_region(region);
             ensure(&files.of(region).operator_token, "")?;
+            ensure(&files.of(region).reader_token, "")?;
+            ensure(&files.of(region).door_token, "")?;
             ensure(&files.of(region).webhook_secret, "whsec_")?;
         }
         write_keys(&files.master_keys, &master)?;
@@ -95,9 +100,8 @@ impl SecretFiles {
             write_once(&files.edge_cookies, &format!("{:032x}\n", rand::random::<u128>()))?;
         }
         ensure(&files.arbiter_token, "")?;
-        ensure(&files.reader_token, "")?;
+        ensure(&files.arbiter_reader_token, "")?;
         ensure(&files.edge_token, "")?;
-        ensure(&files.door_token, "")?;
         ensure(&files.payment_key, "sk_sandbox_")?;
         ensure(&files.sandbox_control_token, "")?;
         Ok(files)
@@ -195,9 +199,9 @@ mod tests {
         }
         let texts = [
             &files.arbiter_token,
-            &files.reader_token,
+            &files.arbiter_reader_token,
             &files.edge_token,
-            &files.door_token,
+            &files.of(&east).door_token,
             &files.sandbox_control_token,
         ];
         let tokens: std::collections::BTreeSet<String> =
