@@ -26,7 +26,7 @@ use zeroize::{Zeroize as _, Zeroizing};
 pub enum KeyPurpose {
     /// Signs reservation ids.
     Reservation,
-    /// Signs session tokens, recovery tokens, challenges and calls between regions.
+    /// Signs session tokens, recovery tokens, challenges and revocations.
     Session,
     /// Hashes user ids.
     User,

@@ -72,7 +72,7 @@ impl MasterKeys {
     }
 
     /// Replaces all session keys of a region. Nodes with new rings refuse the sessions and the
-    /// calls between regions that were signed with the earlier ones.
+    /// revocations that were signed with the earlier ones.
     pub fn revoke(&mut self, region: &RegionName) -> Result<(), KeyRingError> {
         let unknown = || KeyRingError::NoSuchRegion(region.clone());
         self.regions.get_mut(region).ok_or_else(unknown)?.revocations += 1;
