@@ -8,13 +8,13 @@ use super::concert_books::ConcertBooks;
 use anyhow::{Context as _, Result};
 use harness::cluster::{ClusterFile, client, read_secret};
 use region_api::Timestamp;
+use region_api::payment_provider::{ProviderPayment, STRIPE_API_VERSION};
+use reqwest::StatusCode;
+use serde::Deserialize;
 use serde::de::DeserializeOwned;
-use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, HashSet};
 use std::time::Duration;
 
-/// The API version that the response types below follow; the same as in the nodes.
-const API_VERSION: &str = "2024-06-20";
 /// Stripe's largest page.
 const PAGE_SIZE: &str = "100";
 /// Attempts of one request. A long list must survive a rate limit or a single failure.
@@ -24,29 +24,6 @@ const FIRST_PAUSE: Duration = Duration::from_millis(250);
 /// Payments are also read for this long before and after a sale: a hold outlasts the sale, and a
 /// payment page stays open for a day.
 const SALE_MARGIN_S: u64 = 3 * 24 * 3600;
-
-/// A payment intent, as the provider reports it.
-#[derive(Debug, Clone, Serialize, Deserialize)]
-pub struct ProviderPayment {
-    /// `pi_…`
-    pub intent: String,
-    /// Stripe's name of the status.
-    pub status: String,
-    /// Minor units requested.
-    pub amount: i64,
-    /// Minor units refunded.
-    pub amount_refunded: i64,
-    /// Minor units that were received, and neither refunded nor taken back by a bank.
-    pub kept: i64,
-    /// Whether the buyer's bank has taken the money back.
-    pub disputed: bool,
-    /// ISO 4217 in lower case.
-    pub currency: String,
-    /// Metadata of the seller: region, concert and entry.
-    pub metadata: BTreeMap<String, String>,
-    /// Time of creation, in seconds since 1970.
-    pub created_s: i64,
-}
 
 #[derive(Deserialize)]
 struct StripeList<T> {
@@ -168,16 +145,26 @@ impl ProviderApi {
     ) -> Result<T> {
         let fetch = || {
             let request = http.get(format!("{}/v1/{objects}", self.url)).query(query);
-            client::fetch_json(request.bearer_auth(&self.key).header("stripe-version", API_VERSION))
+            let request = request.header("stripe-version", STRIPE_API_VERSION);
+            client::fetch_json(request.bearer_auth(&self.key))
         };
         for attempt in 0..ATTEMPTS_MAX - 1 {
             match fetch().await {
-                Ok(answer) => return Ok(answer),
-                Err(_) => tokio::time::sleep(FIRST_PAUSE * 2_u32.pow(attempt)).await,
+                Err(error) if may_pass(&error) => {
+                    tokio::time::sleep(FIRST_PAUSE * 2_u32.pow(attempt)).await;
+                }
+                answer => return answer.context("asking the payment provider"),
             }
         }
         fetch().await.context("asking the payment provider")
     }
+}
+
+/// Whether another attempt may succeed. A wrong key or request is refused every time.
+fn may_pass(error: &anyhow::Error) -> bool {
+    error.downcast_ref().is_none_or(|client::ErrorAnswer { status, .. }| {
+        !status.is_client_error() || *status == StatusCode::TOO_MANY_REQUESTS
+    })
 }
 
 /// Times that span the sale in one region. The definition alone is not enough, because operators
@@ -188,4 +175,27 @@ fn times_of_sale(books: &ConcertBooks) -> impl Iterator<Item = Timestamp> {
     let copied = books.written_off_tickets.iter().map(|ticket| ticket.issued_at);
     let opened = state.definition.sale_opens_at.min(state.as_of);
     paid.chain(copied).chain([opened, state.closed_at.unwrap_or(state.as_of)])
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use tokio::io::{AsyncBufReadExt as _, AsyncWriteExt as _, BufReader};
+
+    #[tokio::test]
+    async fn a_rate_limit_and_a_failure_are_retried_and_a_refusal_is_not() {
+        let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let url = format!("http://{}", listener.local_addr().unwrap());
+        tokio::spawn(async move {
+            for status in [429, 500, 401, 200] {
+                let mut lines = BufReader::new(listener.accept().await.unwrap().0).lines();
+                while !lines.next_line().await.unwrap().unwrap().is_empty() {}
+                let answer = format!("HTTP/1.1 {status} -\r\nconnection: close\r\n\r\nnull");
+                lines.get_mut().write_all(answer.as_bytes()).await.unwrap();
+            }
+        });
+        let provider = ProviderApi { url, key: "wrong".to_owned() };
+        let error = provider.get::<()>(&client::http().unwrap(), "disputes", &[]).await;
+        assert!(format!("{:#}", error.unwrap_err()).contains("401 Unauthorized"));
+    }
 }

@@ -82,7 +82,7 @@ async fn a_refund_waits_for_the_end_of_a_dispute() {
         region.wait_until_true("SELECT try_after > now() + interval '1 hour' FROM refund").await;
         region.provider_action(&stray, end).await;
         region.wait_until_true("SELECT done_at IS NOT NULL FROM refund").await;
-        assert_eq!(region.provider_payments().await[0].refunds.len(), refunds, "{end}");
+        assert_eq!(region.provider_refunds().await.len(), refunds, "{end}");
         region.assert_books_balance().await;
     }
 }

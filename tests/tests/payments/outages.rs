@@ -43,7 +43,7 @@ async fn a_refund_is_retried_until_it_succeeds_and_is_made_once() {
     );
     region.faults(json!({})).await;
     region.assert_books_balance().await;
-    assert_eq!(region.provider_payments().await[0].refunds.len(), 1);
+    assert_eq!(region.provider_refunds().await.len(), 1);
     assert_eq!(
         region.query_number("SELECT count(*) FROM refund WHERE provider_refund IS NOT NULL").await,
         1
@@ -63,7 +63,7 @@ async fn a_manual_refund_at_the_provider_is_not_repeated() {
     region.provider_action(&started.intent, "refund").await;
     region.faults(json!({})).await;
     region.assert_books_balance().await;
-    assert_eq!(region.provider_payments().await[0].refunds.len(), 1);
+    assert_eq!(region.provider_refunds().await.len(), 1);
 }
 
 /// Takes a crowd through every course of a payment. With `strays`, some buyers pay twice, the

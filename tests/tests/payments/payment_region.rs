@@ -11,6 +11,7 @@ use harness::local::testing::{TestDatabase, database_from};
 use harness::sandbox::{self, SandboxConfig};
 use parking_lot::Mutex;
 use region_api::Entry;
+use region_api::payment_provider::ProviderPayment;
 use region_node::db::Db;
 use region_node::db::concert_lock::{FencingSource, FencingToken};
 use region_node::db::payments::RecheckSchedule;
@@ -443,12 +444,20 @@ impl PaymentRegion {
     }
 
     /// Returns all payments of the provider.
-    pub(crate) async fn provider_payments(&self) -> Vec<sandbox::ProviderPayment> {
+    pub(crate) async fn provider_payments(&self) -> Vec<ProviderPayment> {
         let url = format!("{}/control/payments", self.url);
         let page: sandbox::ProviderPaymentsPage =
             self.http.get(url).bearer_auth("control").send().await.unwrap().json().await.unwrap();
         assert!(page.next.is_none());
         page.payments
+    }
+
+    /// Returns the payment intent of each refund that the provider has made.
+    pub(crate) async fn provider_refunds(&self) -> Vec<String> {
+        let request = self.http.get(format!("{}/control/refunds", self.url));
+        let refunds: Vec<sandbox::ProviderRefund> =
+            request.bearer_auth("control").send().await.unwrap().json().await.unwrap();
+        refunds.into_iter().map(|refund| refund.intent).collect()
     }
 
     /// Waits until all payments are settled. Then compares the ledger with the quota and the
@@ -509,12 +518,11 @@ impl PaymentRegion {
                 1,
                 "{row:?}"
             );
-            assert!(row.refunds.is_empty());
+            assert_eq!(row.amount_refunded, 0);
         }
-        assert!(
-            provider.iter().all(|row| row.refunds.len() <= 1),
-            "money went back twice: {provider:#?}"
-        );
+        let mut refunded = self.provider_refunds().await;
+        refunded.sort_unstable();
+        assert!(refunded.is_sorted_by(|a, b| a < b), "money went back twice: {refunded:?}");
     }
 }
 

@@ -21,8 +21,8 @@ async fn a_partial_refund_is_not_repeated_after_its_idempotency_key_has_expired(
     // The provider makes the first refund, but its answers are lost. The second is never requested.
     region.faults(json!({"fail_after": 1.0, "operations": ["refund"]})).await;
     refund(1).await;
-    let made = async || region.provider_payments().await.remove(0);
-    wait_until("the provider has made the refund", async || made().await.refunds.len() == 1).await;
+    let made = async || region.provider_refunds().await.len();
+    wait_until("the provider has made the refund", async || made().await == 1).await;
     background.abort();
     assert!(background.await.unwrap_err().is_cancelled());
     refund(2).await;
@@ -35,8 +35,8 @@ async fn a_partial_refund_is_not_repeated_after_its_idempotency_key_has_expired(
     region.sql.execute(a_day_passes, &[]).await.unwrap();
     region.start_background();
     region.wait_until_true("SELECT count(DISTINCT provider_refund) = 2 FROM refund").await;
-    let payment = made().await;
-    assert_eq!((payment.refunds.len(), payment.kept), (2, 2 * PRICE), "{payment:?}");
+    let payment = region.provider_payments().await.remove(0);
+    assert_eq!((made().await, payment.kept), (2, 2 * PRICE), "{payment:?}");
 }
 
 #[tokio::test]
@@ -52,6 +52,6 @@ async fn a_refund_ends_if_its_payment_was_lost_in_a_dispute_without_a_webhook() 
     let cancel = "UPDATE concert SET cancelled_at = now(), voiding_due_at = now()";
     region.sql.execute(cancel, &[]).await.unwrap();
     region.wait_until_true("SELECT count(done_at) = 1 FROM refund").await;
-    assert!(region.provider_payments().await[0].refunds.is_empty());
+    assert!(region.provider_refunds().await.is_empty());
     region.assert_books_balance().await;
 }

@@ -424,6 +424,6 @@ async fn money_for_a_reservation_that_the_database_lacks_goes_back() {
     region.wait_until_true(done).await;
     let provider = region.provider_payments().await;
     let payment = provider.iter().find(|payment| payment.intent == intent).unwrap();
-    assert_eq!((payment.kept, payment.refunds.len()), (0, 1), "{payment:?}");
+    assert_eq!((payment.kept, region.provider_refunds().await.len()), (0, 1), "{payment:?}");
     region.assert_books_balance().await;
 }

@@ -91,8 +91,18 @@ impl AdminClient {
     }
 }
 
+/// An answer whose status is not a success.
+#[derive(Debug, thiserror::Error)]
+#[error("{request_line}: {status}: {detail}")]
+pub struct ErrorAnswer {
+    request_line: String,
+    /// Its HTTP status.
+    pub status: reqwest::StatusCode,
+    detail: String,
+}
+
 /// Sends a request and decodes the JSON answer. Returns [`ClusterError::Unreachable`] if the
-/// server does not answer.
+/// server does not answer, and [`ErrorAnswer`] if it answers with an error.
 pub async fn fetch_json<T: DeserializeOwned>(request: reqwest::RequestBuilder) -> Result<T> {
     let (client, request) = request.build_split();
     let request = request?;
@@ -107,7 +117,7 @@ pub async fn fetch_json<T: DeserializeOwned>(request: reqwest::RequestBuilder) -
     let status = response.status();
     let body = response.bytes().await.map_err(unreachable)?;
     if !status.is_success() {
-        return Err(anyhow!("{request_line}: {status}: {}", error_detail(&body)));
+        return Err(ErrorAnswer { request_line, status, detail: error_detail(&body) }.into());
     }
     serde_json::from_slice(&body)
         .map_err(|error| anyhow!("{request_line}: unexpected answer: {error}"))

@@ -13,6 +13,7 @@ use axum::extract::{Path, Query, State};
 use axum::http::HeaderMap;
 use axum::routing::{get, post};
 use axum::{Json, Router};
+use region_api::payment_provider::ProviderPayment;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
@@ -29,33 +30,6 @@ pub(super) fn router() -> Router<Arc<SandboxState>> {
         .route("/control/faults", get(faults).put(set_faults))
         .route("/control/webhooks", get(webhooks))
         .route("/control/webhooks/release", post(release))
-}
-
-/// A payment intent, as listed for tests.
-#[derive(Debug, Clone, Serialize, Deserialize)]
-pub struct ProviderPayment {
-    /// `pi_…`
-    pub intent: String,
-    /// Stripe's name of the status.
-    pub status: String,
-    /// Minor units requested.
-    pub amount: i64,
-    /// Minor units refunded.
-    pub amount_refunded: i64,
-    /// Minor units received and not refunded.
-    pub kept: i64,
-    /// True if the buyer's bank reversed the payment.
-    pub disputed: bool,
-    /// ISO 4217 in lower case.
-    pub currency: String,
-    /// Metadata of the seller: region, concert and entry.
-    pub metadata: BTreeMap<String, String>,
-    /// Time of creation, in seconds since 1970.
-    pub created_s: i64,
-    /// Time of payment, in seconds since 1970.
-    pub succeeded_s: Option<i64>,
-    /// Ids of refunds.
-    pub refunds: Vec<String>,
 }
 
 /// A page of payment intents, oldest first.
@@ -99,10 +73,6 @@ async fn payments(
     require_operator(&sandbox, &headers)?;
     let most = paging.limit.unwrap_or(limits::PAGE_MAX).clamp(1, limits::PAGE_MAX);
     Ok(Json(sandbox.read(|account| {
-        let mut refunds: BTreeMap<&str, Vec<String>> = BTreeMap::new();
-        for refund in account.refunds().values() {
-            refunds.entry(&refund.intent).or_default().push(refund.id.clone());
-        }
         let payments: Vec<ProviderPayment> = account
             .intents()
             .values()
@@ -118,8 +88,6 @@ async fn payments(
                 currency: intent.currency.clone(),
                 metadata: intent.metadata.clone(),
                 created_s: intent.created_s,
-                succeeded_s: intent.succeeded_s,
-                refunds: refunds.remove(intent.id.as_str()).unwrap_or_default(),
             })
             .collect();
         let next = (payments.len() == most).then_some(paging.after + most);

@@ -31,7 +31,7 @@ use std::time::Duration;
 use tokio::net::TcpListener;
 use tokio_util::sync::CancellationToken;
 
-pub use control::{ProviderPayment, ProviderPaymentsPage, ProviderRefund};
+pub use control::{ProviderPaymentsPage, ProviderRefund};
 pub use webhooks::signature;
 
 /// Configuration of the sandbox.

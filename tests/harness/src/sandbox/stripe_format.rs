@@ -5,6 +5,7 @@ use super::objects::{
     PaymentRefund, SessionStatus,
 };
 use super::stripe_form::Expansion;
+use region_api::payment_provider::STRIPE_API_VERSION;
 use serde_json::{Value, json};
 
 /// A payment intent. Its charge is included if `expand` names `latest_charge`.
@@ -138,5 +139,5 @@ pub(crate) fn event(id: &str, now_s: i64, event: &AccountEvent) -> Value {
         },
     };
     json!({"id": id, "object": "event", "type": kind, "created": now_s, "livemode": false,
-           "api_version": "2024-06-20", "data": {"object": object}})
+           "api_version": STRIPE_API_VERSION, "data": {"object": object}})
 }

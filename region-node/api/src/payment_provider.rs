@@ -1,0 +1,30 @@
+//! Parts of the payment provider's interface that nodes, audits and the sandbox provider share.
+
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+
+/// The version of Stripe's API that all requests name and all response types follow.
+pub const STRIPE_API_VERSION: &str = "2024-06-20";
+
+/// A payment intent, as audits compare it with the books. Archives contain it.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct ProviderPayment {
+    /// `pi_…`
+    pub intent: String,
+    /// Stripe's name of the status.
+    pub status: String,
+    /// Minor units requested.
+    pub amount: i64,
+    /// Minor units refunded.
+    pub amount_refunded: i64,
+    /// Minor units that were received, and neither refunded nor taken back by a bank.
+    pub kept: i64,
+    /// Whether the buyer's bank has taken the money back.
+    pub disputed: bool,
+    /// ISO 4217 in lower case.
+    pub currency: String,
+    /// Metadata of the seller: region, concert and entry.
+    pub metadata: BTreeMap<String, String>,
+    /// Time of creation, in seconds since 1970.
+    pub created_s: i64,
+}
