@@ -90,7 +90,7 @@ CREATE TABLE concert (
     notice           text,                    -- message to everybody who waits
     refundable       boolean NOT NULL DEFAULT false,  -- whether buyers may return tickets
     sale_paused      boolean NOT NULL DEFAULT false,  -- nobody gets tickets on hold, all keep their places
-    settling_since   timestamptz,             -- from then on it cannot be reopened or changed
+    settling_since   timestamptz,             -- from then on it cannot be changed; a reopening clears it
     settled_at       timestamptz,             -- its books agreed with the payment provider
     archived_at      timestamptz,             -- its books are in a file, and this row is their summary
     archive_sha256   text,                    -- of that file
@@ -565,7 +565,7 @@ CREATE INDEX notification_reservation ON notification (concert_id, entry);
 CREATE VIEW sold_ticket AS
 SELECT t.ticket_id, t.changed_in, c.concert, n.name AS tier, t.tier AS tier_no, t.number, t.status, t.issued_at, t.used_at,
        t.entry, r.arrival_ms, r.user_hash, r.quantity, r.identity_hash, r.signed_id, r.amount, n.price_currency, r.intent,
-       t.refund_id IS NOT NULL AS refunded
+       t.refund_id
 FROM ticket t
 CROSS JOIN LATERAL (
     SELECT * FROM reservation r WHERE r.concert_id = t.concert_id AND r.entry = t.entry LIMIT 1
@@ -594,6 +594,7 @@ CREATE TABLE ticket_copy (
     issued_at     timestamptz NOT NULL,
     used_at       timestamptz,
     refunded      boolean NOT NULL DEFAULT false, -- void for good, also after a dispute is won
+    refund_id     uuid,                        -- its refund in the selling region
     -- NULL: the concert is not cancelled. True: this region refunds it if the selling one is written off.
     refund_owed   boolean,
     use_to_report boolean,                     -- true: this region admitted it, and the selling one does not know
@@ -609,11 +610,29 @@ CREATE INDEX ticket_copy_refund_owed ON ticket_copy (region, issued_at) WHERE re
 CREATE INDEX ticket_copy_refund_to_check ON ticket_copy (region, issued_at)
     WHERE refunded AND refund_checked IS NULL;
 
+-- How far the tickets of another region are copied.
+CREATE TABLE copied_region (
+    region       text PRIMARY KEY,
+    database     text NOT NULL,                -- identity of the copied database
+    change       bigint NOT NULL,              -- its last change that is copied, see `ticket.changed_in`
+    copied_since timestamptz NOT NULL DEFAULT now(), -- tickets from before an earlier write-off are missing
+    is_replaced  boolean NOT NULL DEFAULT false, -- it has another backup region now; set when a node starts
+    changed_at   timestamptz NOT NULL DEFAULT now()
+);
+
+-- The write-offs of the regions whose backup region this one is.
+CREATE VIEW copied_write_off AS
+SELECT * FROM (
+    SELECT region, copied_since,
+           (SELECT (r.write_offs -> c.region ->> 'at')::timestamptz FROM region r) AS written_off_at
+    FROM copied_region c WHERE NOT is_replaced OFFSET 0
+) copied WHERE written_off_at IS NOT NULL;
+
 -- Copies of tickets that a region sold before its write-off. They are the only record of these sales, and
 -- so part of this region's books. Each half has its index; copies of a cancelled concert are void.
 CREATE VIEW written_off_ticket AS
 SELECT c.concert_id, t.* FROM concert c
-CROSS JOIN jsonb_each((SELECT write_offs FROM region)) w (region, write_off)
+CROSS JOIN copied_write_off w
 CROSS JOIN LATERAL (
     SELECT * FROM (
         SELECT * FROM ticket_copy WHERE concert = c.concert AND refund_owed IS NULL
@@ -621,7 +640,7 @@ CROSS JOIN LATERAL (
         SELECT * FROM ticket_copy WHERE concert = c.concert AND status <> 'valid' AND refund_owed IS NOT NULL
     ) t WHERE t.region = w.region OFFSET 0
 ) t
-WHERE t.issued_at <= (w.write_off ->> 'at')::timestamptz;
+WHERE t.issued_at <= w.written_off_at;
 
 -- Copies of a cancelled concert stay void, also if the selling region has not heard of the cancellation yet.
 CREATE FUNCTION void_cancelled_copy() RETURNS trigger LANGUAGE plpgsql AS $$
@@ -634,15 +653,6 @@ BEGIN
 END $$;
 CREATE TRIGGER ticket_copy_cancelled BEFORE INSERT OR UPDATE ON ticket_copy
     FOR EACH ROW EXECUTE FUNCTION void_cancelled_copy();
-
--- How far the tickets of another region are copied.
-CREATE TABLE copied_region (
-    region       text PRIMARY KEY,
-    database     text NOT NULL,                -- identity of the copied database
-    change       bigint NOT NULL,              -- its last change that is copied, see `ticket.changed_in`
-    copied_since timestamptz NOT NULL DEFAULT now(), -- tickets from before an earlier write-off are missing
-    changed_at   timestamptz NOT NULL DEFAULT now()
-);
 
 -- Searches for payments to regions that were written off. Those without a copied ticket are refunded.
 CREATE TABLE payment_search (
@@ -660,8 +670,12 @@ CREATE TABLE operator_action (
     at        timestamptz NOT NULL DEFAULT now(),
     operator  text NOT NULL,
     action    text NOT NULL,
-    details   jsonb NOT NULL
+    details   jsonb NOT NULL,
+    arbiter_number bigint                      -- of a command that was copied from the arbiters
 );
+-- Restored arbiters use numbers again, but at other times.
+CREATE UNIQUE INDEX operator_action_copied ON operator_action (arbiter_number, at)
+    WHERE arbiter_number IS NOT NULL;
 
 -- Sign-ins that ended early: the buyer signed out, or an operator revoked them. Every node reads new
 -- rows once a second and refuses the sessions.

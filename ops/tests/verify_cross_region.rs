@@ -5,6 +5,7 @@
 
 use arbiter_api::{CommittedLogItem, QuotaView};
 use ops::excess_orders::find_excess_orders;
+use ops::settlement::account::ConcertRecords;
 use ops::verify::arbiter_history::{self, ArbiterEvidence, ReplayStart};
 use ops::verify::arbiter_log::{ArbiterLog, ReplayBase};
 use ops::verify::buyer_limits::invariant_buyer_limits;
@@ -519,4 +520,19 @@ fn tickets_above_a_limit_are_listed_if_a_region_did_not_answer_when_they_were_he
         (1, 0),
         "it may know of east's tickets"
     );
+}
+
+#[test]
+fn an_open_dispute_of_a_copied_ticket_is_no_refund_in_the_account() {
+    let void_copy = |intent: &str, amount: i64, refunded: bool| {
+        let row = json!({"ticket_id": PERSON, "region": "west", "entry": 1, "number": 1,
+            "quantity": 1, "tier": "A", "user_hash": PERSON, "amount": amount, "currency": "EUR",
+            "intent": intent, "status": "void", "refunded": refunded, "issued_at": NOW});
+        serde_json::from_value(row).unwrap()
+    };
+    let mut east = books("east", [0; 6], PERSON);
+    east.written_off_tickets = vec![void_copy("pi_1", 700, false), void_copy("pi_2", 300, true)];
+    let account = ConcertRecords { books: vec![east], provider: None }.account();
+    let money = account.money["EUR"];
+    assert_eq!((account.tickets_refunded, money.refunded, money.kept), (1, 300, 700));
 }

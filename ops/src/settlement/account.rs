@@ -3,9 +3,8 @@
 use crate::output::{self, TextTable};
 use crate::verify::AuditEvidence;
 use crate::verify::concert_books::ConcertBooks;
-use crate::verify::provider::ProviderPayment;
 use region_api::ConcertName;
-use region_api::wire::TicketStatus;
+use region_api::payment_provider::ProviderPayment;
 use region_api::wire::ledger::PaymentStatus;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, HashMap};
@@ -84,12 +83,12 @@ impl ConcertRecords {
         for ticket in copies.clone().filter(|ticket| ticket.intent.is_some()) {
             let sum = money.entry(ticket.currency.clone()).or_default();
             sum.received += ticket.price();
-            match ticket.status {
-                TicketStatus::Void => sum.refunded += ticket.price(),
-                _ => sum.kept += ticket.price(),
+            match ticket.refunded {
+                true => sum.refunded += ticket.price(),
+                false => sum.kept += ticket.price(),
             }
         }
-        let void_copies = copies.clone().filter(|ticket| ticket.status == TicketStatus::Void);
+        let refunded_copies = copies.clone().filter(|ticket| ticket.refunded);
         for payment in self.provider.iter().flatten() {
             let sum = money.entry(payment.currency.to_uppercase()).or_default();
             *sum.at_provider.get_or_insert(0) += payment.kept;
@@ -100,7 +99,7 @@ impl ConcertRecords {
         let refunded: i64 = counters.map(|row| row.columns.refunded).sum();
         ConcertAccount {
             tickets_sold: sold + copies.count() as i64,
-            tickets_refunded: refunded + void_copies.count() as i64,
+            tickets_refunded: refunded + refunded_copies.count() as i64,
             money,
         }
     }

@@ -63,12 +63,19 @@ impl StageSource<'_> {
 
     /// The status of those concerts that the server knows.
     pub async fn status(self, names: &[ConcertName]) -> Result<Vec<SettlementStatus>> {
-        let mut all = Vec::new();
+        Ok(self.ask(names).await?.concerts)
+    }
+
+    /// Like [`Self::status`], with the write-offs that the server knew before it.
+    async fn ask(self, names: &[ConcertName]) -> Result<SettlementAnswer> {
+        let (mut concerts, mut write_offs) = (Vec::new(), None);
         for names in names.chunks(SETTLEMENT_CONCERTS_MAX) {
             let question = SettlementQuestion { concerts: names.to_vec() };
-            all.extend(self.post("/v1/settlement/status", &question).await?.concerts);
+            let answer = self.post("/v1/settlement/status", &question).await?;
+            concerts.extend(answer.concerts);
+            write_offs.get_or_insert(answer.write_offs);
         }
-        Ok(all)
+        Ok(SettlementAnswer { concerts, write_offs: write_offs.unwrap_or_default() })
     }
 
     fn name(self) -> String {
@@ -146,24 +153,40 @@ impl SettlementCluster {
             let archive = |name: &ConcertName| Some((name.clone(), archives.get(name)?.clone()));
             let archives = names.iter().filter_map(archive).collect();
             let request = SettlementRequest { stage, concerts: names.to_vec(), archives };
-            self.authority()?.post("/v1/settlement", &request).await?;
+            let after = self.authority()?.post("/v1/settlement", &request).await?.concerts;
+            if let Some(reopened) = names_before(&after, stage).first() {
+                bail!("{reopened} was reopened meanwhile");
+            }
         }
         Ok(())
     }
 
     /// Waits until every server has these concerts at `stage` or later, and without open work.
+    /// Regions must know all write-offs, because copied tickets are in their books only then.
     /// Returns what is still open at the end of the waiting time.
     pub async fn wait_for(&self, names: &[ConcertName], stage: SettlementStage) -> Vec<String> {
         let deadline = Instant::now() + self.wait;
         loop {
-            let servers = self.regions().chain(self.arbiters());
-            let asked = servers.map(|server| open_work(server, names, stage));
-            let open = futures::future::join_all(asked).await.concat();
+            let open = self.open_work(names, stage).await;
             if open.is_empty() || Instant::now() >= deadline {
                 return open;
             }
             tokio::time::sleep(POLL_INTERVAL).await;
         }
+    }
+
+    async fn open_work(&self, names: &[ConcertName], stage: SettlementStage) -> Vec<String> {
+        let servers: Vec<_> = self.regions().chain(self.arbiters()).collect();
+        let answers = futures::future::join_all(servers.iter().map(|it| it.ask(names))).await;
+        // The last server decides on stages: the arbiters, or the only region.
+        let decided = answers.last().and_then(|answer| answer.as_ref().ok());
+        let describe = |(server, answer): (&StageSource<'_>, &Result<_>)| match answer {
+            Ok(known) => {
+                describe_work(&server.name(), known, decided.unwrap_or(known), names, stage)
+            }
+            Err(error) => vec![format!("no answer from {}: {error:#}", server.name())],
+        };
+        servers.iter().zip(&answers).flat_map(describe).collect()
     }
 
     /// Like [`Self::wait_for`], but open work is an error.
@@ -219,22 +242,31 @@ pub(crate) async fn regions_with_books(
     Ok(names)
 }
 
-async fn open_work(
-    server: StageSource<'_>,
+/// The open work of one server, and the decisions that it has not received.
+fn describe_work(
+    place: &str,
+    known: &SettlementAnswer,
+    decided: &SettlementAnswer,
     names: &[ConcertName],
     stage: SettlementStage,
 ) -> Vec<String> {
-    let place = server.name();
-    let known: BTreeMap<ConcertName, SettlementStatus> = match server.status(names).await {
-        Ok(known) => known.into_iter().map(|status| (status.concert.clone(), status)).collect(),
-        Err(error) => return vec![format!("no answer from {place}: {error:#}")],
+    let missed =
+        decided.write_offs.iter().filter(|(of, at)| known.write_offs.get(*of) != Some(*at));
+    let missed = missed.map(|(of, _)| format!("{place} has not received the write-off of {of}"));
+    let cancelled = decided.concerts.iter().filter(|status| status.cancelled);
+    let cancelled: BTreeSet<_> = cancelled.map(|status| &status.concert).collect();
+    // The stage `Settling` may be from before a reopening and a cancellation.
+    let is_current = |status: &SettlementStatus| {
+        let misses_cancellation = !status.cancelled && cancelled.contains(&status.concert);
+        status.stage >= stage && !(status.stage == SettlementStage::Settling && misses_cancellation)
     };
-    let describe = |name: &ConcertName| match known.get(name) {
-        Some(status) if status.stage >= stage => (!status.waits_for.is_empty())
+    let all: BTreeMap<_, _> = known.concerts.iter().map(|it| (&it.concert, it)).collect();
+    let describe = |name: &ConcertName| match all.get(name) {
+        Some(status) if is_current(status) => (!status.waits_for.is_empty())
             .then(|| format!("{name} in {place} waits for {}", status.waits_for.join(", "))),
         _ => Some(format!("{place} has not received the latest change of {name}")),
     };
-    names.iter().filter_map(describe).collect()
+    missed.chain(names.iter().filter_map(describe)).collect()
 }
 
 /// The first of these lines, indented.

@@ -4,7 +4,7 @@
 use super::concert_books::ConcertBooks;
 use super::problems::ProblemList;
 use super::proof::{self, LostRegions};
-use super::provider::ProviderPayment;
+use region_api::payment_provider::ProviderPayment;
 use region_api::wire::ledger::{PaymentRow, PaymentStatus, RefundRow, ReservationRowState};
 use std::collections::{HashMap, HashSet};
 
@@ -23,8 +23,15 @@ struct PaymentRefunds {
 fn refunds_by_intent<'a>(
     rows: impl Iterator<Item = &'a RefundRow>,
 ) -> HashMap<&'a str, PaymentRefunds> {
-    let mut by_intent: HashMap<&str, PaymentRefunds> = HashMap::new();
+    // A written-off region and its backup region may both have a refund, which is paid once.
+    let mut by_id = HashMap::new();
     for row in rows {
+        if row.done_at.is_some() || !by_id.contains_key(&row.refund_id) {
+            by_id.insert(row.refund_id, row);
+        }
+    }
+    let mut by_intent: HashMap<&str, PaymentRefunds> = HashMap::new();
+    for row in by_id.into_values() {
         let (refunds, is_done) = (by_intent.entry(&row.intent).or_default(), row.done_at.is_some());
         refunds.amount += row.amount;
         refunds.done_amount += if is_done { row.amount } else { 0 };
@@ -132,19 +139,15 @@ pub fn invariant_provider(
         }
     }
     let copied = copied_prices(books);
-    for row in
-        provider.iter().filter(|row| row.kept > 0 && !known_intents.contains(row.intent.as_str()))
-    {
+    for row in provider.iter().filter(|row| !known_intents.contains(row.intent.as_str())) {
         if let Some(&price) = copied.get(row.intent.as_str()) {
             let decided = refunds.get(row.intent.as_str()).copied().unwrap_or_default();
-            if row.kept > price + decided.amount - decided.done_amount {
-                let detail = format!(
-                    "the provider has {} unrefunded of {}, but the tickets that are left of this \
-                     order of a written-off region cost {price}",
-                    row.kept, row.intent
-                );
+            if let Some(detail) = compare_copied_payment(price, decided, row) {
                 problems.add(INVARIANT, "provider", detail);
             }
+            continue;
+        }
+        if row.kept <= 0 {
             continue;
         }
         let begun_ms = row.created_s.unsigned_abs() * 1_000;
@@ -175,6 +178,27 @@ fn copied_prices(books: &[ConcertBooks]) -> HashMap<&str, i64> {
         }
     }
     prices
+}
+
+/// Returns the difference between the provider's payment and `price`, that of the unrefunded copied
+/// tickets that it bought.
+fn compare_copied_payment(
+    price: i64,
+    refunds: PaymentRefunds,
+    provider: &ProviderPayment,
+) -> Option<String> {
+    let ProviderPayment { intent, kept, disputed, .. } = provider;
+    let cause = if *kept > price + refunds.amount - refunds.done_amount {
+        "a refund was not sent"
+    } else if *kept < price && !disputed {
+        "a refund was paid twice, or is missing in the copies"
+    } else {
+        return None;
+    };
+    Some(format!(
+        "the provider has {kept} unrefunded of {intent}, but the tickets that are left of this \
+         order of a written-off region cost {price}: {cause}"
+    ))
 }
 
 /// Returns the differences between a region's payment and the provider's. `is_sold`: its

@@ -56,7 +56,9 @@ async fn read_status(
     let read = context.node.read(ReadConsistency::Linearizable, move |view| {
         let now = view.meta().as_of;
         let known = names.iter().filter_map(|name| view.state().settlement_status(name, now));
-        (SettlementAnswer { concerts: known.collect() }, now)
+        let write_offs = view.state().write_offs().into_iter();
+        let write_offs = write_offs.map(|(region, it)| (region.to_string(), it.at)).collect();
+        (SettlementAnswer { concerts: known.collect(), write_offs }, now)
     });
     Ok(read.await?)
 }

@@ -13,10 +13,12 @@ use region_api::wire::settlement::{
 };
 use region_api::{ConcertName, Timestamp};
 use serde_json::json;
+use std::collections::BTreeMap;
 use time::OffsetDateTime;
 use tokio_postgres::Row;
 
 statements! {
+    /// `searches` includes those that have not begun yet.
     STATUS finds [
         "payment_reservation(concert_id)", "refund_concert(concert_id)", "payment_search",
         "notification_reservation(concert_id)", "ticket_copy_ended(concert)",
@@ -39,9 +41,13 @@ SELECT c.concert, c.starts_at, c.archive_sha256, c.cancelled_at IS NOT NULL AS c
         WHERE n.concert_id = c.concert_id) AS messages,
        (SELECT count(*) FILTER (WHERE (refund_owed OR refunded AND refund_checked IS NULL)
             AND issued_at
-            <= (SELECT (r.write_offs -> t.region ->> 'at')::timestamptz FROM region r))
+            <= (SELECT written_off_at FROM copied_write_off w WHERE w.region = t.region))
         FROM ticket_copy t WHERE t.concert = c.concert AND status <> 'valid') AS owed_copies,
-       (SELECT count(*) FROM payment_search WHERE try_after < 'infinity') AS searches
+       greatest((SELECT count(*) FROM payment_search WHERE try_after < 'infinity'), (
+            SELECT count(*) FROM copied_write_off
+            WHERE copied_since <= written_off_at AND written_off_at <> ALL (ARRAY(
+                SELECT s.written_off_at FROM payment_search s WHERE try_after = 'infinity'))
+       )) AS searches
 FROM concert c WHERE c.concert = ANY ($1::text[])";
 }
 
@@ -59,6 +65,13 @@ pub enum SettlementError {
 /// Loads the status of those concerts that exist or were archived.
 pub async fn load(db: &Db, concerts: &[ConcertName]) -> Result<Vec<SettlementStatus>, DbError> {
     load_in(&db.client().await?, concerts).await
+}
+
+/// Loads the time of each region's latest write-off, as far as this database knows it.
+pub async fn load_write_offs(db: &Db) -> Result<BTreeMap<String, Timestamp>, DbError> {
+    let select = "SELECT key, (value ->> 'at')::timestamptz FROM region, jsonb_each(write_offs)";
+    let rows = db.query(select, &[]).await?;
+    Ok(rows.iter().map(|row| (row.get(0), Timestamp::from_datetime(row.get(1)))).collect())
 }
 
 async fn load_in(
@@ -212,6 +225,13 @@ async fn set_stage(
         execute(tx, summary, &[&concert_id]).await?;
     }
     record_operator_action(tx, operator, action, &json!({ "concert": concert })).await
+}
+
+/// Takes the stage `Settling` back, because the sale is reopened. Without effect in other stages.
+pub async fn abandon(db: &Db, concert: &ConcertName) -> Result<(), DbError> {
+    let update = "UPDATE concert SET settling_since = NULL, version = version + 1
+                  WHERE concert = $1 AND settling_since IS NOT NULL AND settled_at IS NULL";
+    db.execute(update, &[&concert.as_str()]).await.map(drop)
 }
 
 /// Whether the settlement of a concert has begun. Locks its row, so that the result holds until the

@@ -8,6 +8,7 @@
 use super::statements::statements;
 use super::tickets::{CheckInResult, EndedTickets, TicketRow, used_before};
 use super::{Db, DbError, ReadColumns as _, execute, query, query_one, to_i64};
+use crate::payments::provider_event::SoldTicketChange;
 use region_api::wire::{CopyPosition, SoldTicket, TicketChangesAnswer, TicketUse};
 use region_api::{ConcertName, RegionName, Timestamp};
 use time::OffsetDateTime;
@@ -63,13 +64,16 @@ INSERT INTO ticket_copy AS known
 SELECT * FROM json_populate_recordset(NULL::ticket_copy, $1::text::json) copied
 WHERE (SELECT archived_at FROM concert c WHERE c.concert = copied.concert) IS NULL
 ON CONFLICT (ticket_id) DO UPDATE SET status = excluded.status, used_at = excluded.used_at,
-    intent = excluded.intent, code = excluded.code, refunded = excluded.refunded
+    intent = excluded.intent, code = excluded.code, refunded = excluded.refunded,
+    refund_id = excluded.refund_id
 WHERE known.use_to_report IS NULL";
 
-    /// Tickets whose money the buyer gets back in another way stay void.
+    /// Tickets whose money the buyer gets back in another way stay void. `$3`: the buyer has all
+    /// the money for good, so no refund is left to check.
     SET_VOID finds ["ticket_copy_intent(intent)", "refund_intent(intent)"] = "
 UPDATE ticket_copy
-SET status = CASE WHEN $2 THEN 'void' WHEN used_at IS NULL THEN 'valid' ELSE 'used' END
+SET status = CASE WHEN $2 THEN 'void' WHEN used_at IS NULL THEN 'valid' ELSE 'used' END,
+    refunded = refunded OR $3, refund_checked = CASE WHEN $3 THEN true ELSE refund_checked END
 WHERE intent = $1
     AND ($2 OR NOT refunded
         AND (SELECT bool_or(is_last) FROM refund r WHERE r.intent = $1) IS NOT TRUE)";
@@ -149,6 +153,20 @@ pub async fn copied_regions(db: &Db) -> Result<Vec<RegionName>, DbError> {
         RegionName::new(row.get("region")).map_err(|error| DbError::Corrupt(error.to_string()))
     };
     rows.iter().map(read).collect()
+}
+
+/// Marks the copied regions that have another backup region now, and unmarks the others. Their
+/// copies stay, but are not part of this region's books after a write-off.
+pub async fn mark_replaced(
+    db: &Db,
+    is_backup_of: impl Fn(&RegionName) -> bool,
+) -> Result<(), DbError> {
+    let mark = "UPDATE copied_region SET is_replaced = $2 WHERE region = $1 AND is_replaced <> $2";
+    for region in copied_regions(db).await? {
+        let is_replaced = !is_backup_of(&region);
+        db.execute(mark, &[&region.as_str(), &is_replaced]).await?;
+    }
+    Ok(())
 }
 
 /// Lists copied tickets of a concert that are void or used, and were sold until `sold_until`.
@@ -236,8 +254,14 @@ pub async fn load_of_buyer(
 }
 
 /// Voids the copied tickets that a payment bought, or makes them valid again.
-pub async fn set_void(db: &Db, intent: &str, void: bool) -> Result<(), DbError> {
-    db.execute(SET_VOID.sql, &[&intent, &void]).await?;
+pub async fn follow_payment(
+    db: &Db,
+    intent: &str,
+    change: SoldTicketChange,
+) -> Result<(), DbError> {
+    let (void, refunded) =
+        (change != SoldTicketChange::Reinstate, change == SoldTicketChange::Refund);
+    db.execute(SET_VOID.sql, &[&intent, &void, &refunded]).await?;
     Ok(())
 }
 

@@ -50,8 +50,8 @@ pub struct TicketRow {
     pub number: u16,
     /// Whether the ticket is valid, used or void.
     pub status: TicketStatus,
-    /// Whether it was refunded.
-    pub refunded: bool,
+    /// Its refund, if it was refunded.
+    pub refund_id: Option<Uuid>,
     /// Time of the sale.
     pub issued_at: Timestamp,
     /// Time of the first check at the entrance.
@@ -87,7 +87,7 @@ impl TicketRow {
             tier_no: row.get("tier_no"),
             number: row.small("number"),
             status: status(row)?,
-            refunded: row.get("refunded"),
+            refund_id: row.get("refund_id"),
             issued_at: Timestamp::from_datetime(row.get("issued_at")),
             used_at: used_at.map(Timestamp::from_datetime),
             entry: row.entry()?,

@@ -40,11 +40,18 @@ pub(super) async fn require_changeable(
     app: &AppState,
     concert: &ConcertName,
 ) -> Result<(), Refusal> {
+    require_stage_before(app, concert, SettlementStage::Settling).await
+}
+
+/// Refuses to change a concert in a region under arbiters, or once it has reached `stage`.
+pub(super) async fn require_stage_before(
+    app: &AppState,
+    concert: &ConcertName,
+    stage: SettlementStage,
+) -> Result<(), Refusal> {
     require_standalone(app)?;
     match settlement::load(&app.db, std::slice::from_ref(concert)).await?.first() {
-        Some(status) if status.stage >= SettlementStage::Settling => {
-            Err(PutConcertError::Final.into())
-        }
+        Some(status) if status.stage >= stage => Err(PutConcertError::Final.into()),
         _ => Ok(()),
     }
 }
@@ -58,8 +65,10 @@ async fn respond_with_status(
     app: &AppState,
     concerts: &[ConcertName],
 ) -> Result<Response, Refusal> {
+    // First, so that the open work includes what follows from these write-offs.
+    let write_offs = settlement::load_write_offs(&app.db).await?;
     let concerts = settlement::load(&app.db, concerts).await?;
-    Ok(json_response(StatusCode::OK, &SettlementAnswer { concerts }))
+    Ok(json_response(StatusCode::OK, &SettlementAnswer { concerts, write_offs }))
 }
 
 async fn advance_concerts(

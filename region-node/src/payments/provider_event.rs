@@ -51,15 +51,27 @@ impl ProviderEventKind {
         }
     }
 
-    /// Whether the tickets that the payment bought are void from now on. `None` for events that
-    /// change no sold tickets.
-    pub(super) fn voids_tickets(self) -> Option<bool> {
+    /// Its effect on the tickets that the payment bought. `None` for events that change no sold
+    /// tickets.
+    pub(super) fn sold_ticket_change(self) -> Option<SoldTicketChange> {
         match self {
-            Self::Refunded | Self::Disputed | Self::DisputeLost => Some(true),
-            Self::DisputeWon => Some(false),
+            Self::Refunded | Self::DisputeLost => Some(SoldTicketChange::Refund),
+            Self::Disputed => Some(SoldTicketChange::Suspend),
+            Self::DisputeWon => Some(SoldTicketChange::Reinstate),
             Self::Succeeded | Self::Failed | Self::Processing | Self::Cancelled => None,
         }
     }
+}
+
+/// The effect of a payment event on sold tickets.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum SoldTicketChange {
+    /// They are void during a dispute.
+    Suspend,
+    /// They are valid again.
+    Reinstate,
+    /// They are void for good, and the buyer has the money.
+    Refund,
 }
 
 /// The reservation that a payment is for. Attached to the payment when it was opened.

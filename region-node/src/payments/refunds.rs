@@ -87,7 +87,7 @@ async fn request(provider: &StripeClient, owed: &OwedRefund) -> Result<String, P
         amount: (!owed.is_last).then_some(owed.amount),
     };
     if owed.key_may_have_expired
-        && let Some(made) = provider.find_refund(&new).await?
+        && let Some(made) = provider.list_refunds(&new.intent).await?.remove(&new.idempotency_key)
     {
         return Ok(made);
     }

@@ -9,6 +9,7 @@ use super::stripe_objects::{DisputeResponse, IntentResponse, SessionResponse};
 pub use super::stripe_objects::{ProviderDispute, ProviderPayment, ProviderStatus};
 use axum::body::{Body, to_bytes};
 use common::server::install_crypto_provider;
+use region_api::payment_provider::STRIPE_API_VERSION;
 use serde::Deserialize;
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
@@ -27,8 +28,6 @@ const RESPONSE_BYTES_MAX: usize = 256 * 1024;
 const PAYMENTS_PER_PAGE: &str = "40";
 /// One page has all refunds of a payment: an order has at most 100 tickets.
 const REFUNDS_PER_PAGE: &str = "100";
-/// The API version that the response types below follow.
-const API_VERSION: &str = "2024-06-20";
 
 /// Request to open a payment.
 #[derive(Debug, Clone)]
@@ -69,7 +68,7 @@ pub struct NewPaymentPage {
 #[derive(Debug, Clone)]
 pub struct RefundRequest {
     /// Repeating a request with the same key returns the same refund, for a day. The key is also
-    /// attached to the refund, for [`StripeClient::find_refund`].
+    /// attached to the refund, for [`StripeClient::list_refunds`].
     pub idempotency_key: String,
     /// The payment to refund.
     pub intent: String,
@@ -197,7 +196,8 @@ impl StripeClient {
         &self,
         request: reqwest::RequestBuilder,
     ) -> Result<T, ProviderError> {
-        let request = request.bearer_auth(self.key.as_str()).header("stripe-version", API_VERSION);
+        let request =
+            request.bearer_auth(self.key.as_str()).header("stripe-version", STRIPE_API_VERSION);
         let begun = Instant::now();
         let response = request.send().await;
         self.watch.note(begun, response.as_ref().ok().map(reqwest::Response::status));
@@ -311,16 +311,16 @@ impl StripeClient {
         Ok(refund.id)
     }
 
-    /// Looks for the refund that this request has made earlier. Returns the provider's id of it.
-    pub async fn find_refund(&self, new: &RefundRequest) -> Result<Option<String>, ProviderError> {
-        let query = [("payment_intent", new.intent.as_str()), ("limit", REFUNDS_PER_PAGE)];
+    /// The provider's ids of the refunds that nodes have made of a payment, by idempotency key.
+    pub async fn list_refunds(
+        &self,
+        intent: &str,
+    ) -> Result<BTreeMap<String, String>, ProviderError> {
+        let query = [("payment_intent", intent), ("limit", REFUNDS_PER_PAGE)];
         let request = self.client.get(self.url(&["refunds"])?).query(&query);
         let RefundListResponse { data } = self.send(request).await?;
-        let is_wanted = |refund: &RefundResponse| {
-            let key = refund.metadata.as_ref().and_then(|metadata| metadata.get("refund"));
-            key == Some(&new.idempotency_key) && !refund.has_failed()
-        };
-        Ok(data.into_iter().find(is_wanted).map(|refund| refund.id))
+        let made = data.into_iter().filter(|refund| !refund.has_failed());
+        Ok(made.filter_map(|it| Some((it.metadata?.remove("refund")?, it.id))).collect())
     }
 
     /// Whether the seller has lost a dispute about this payment.

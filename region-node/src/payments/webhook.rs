@@ -6,7 +6,7 @@
 //! the current state of the database.
 
 use super::batcher::DbBatcher;
-use super::provider_event::{self, ProviderEvent, ProviderEventKind};
+use super::provider_event::{self, ProviderEvent, ProviderEventKind, SoldTicketChange};
 use super::stripe::ProviderError;
 use super::{PaymentService, SettleError, pause, signature};
 use crate::db::archive::{self, LateEventRecord};
@@ -43,17 +43,17 @@ pub enum WebhookError {
     #[error("this webhook belongs to region {0}")]
     Foreign(String),
     /// Money has moved for tickets that a region sold before its write-off. Only its backup region
-    /// has them: forward the webhook to it, or call [`ticket_copies::set_void`] there.
+    /// has them: forward the webhook to it, or call [`ticket_copies::follow_payment`] there.
     ///
-    /// [`ticket_copies::set_void`]: crate::db::ticket_copies::set_void
+    /// [`ticket_copies::follow_payment`]: crate::db::ticket_copies::follow_payment
     #[error("this webhook is about tickets of region {region} from before its write-off")]
     CopiedTickets {
         /// The region that was written off.
         region: RegionName,
         /// `pi_…`
         intent: String,
-        /// Whether the tickets are void from now on.
-        void: bool,
+        /// The effect on the tickets.
+        change: SoldTicketChange,
     },
     /// A dispute or a forwarded event cannot be read: 503. The provider sends the webhook again.
     #[error(transparent)]
@@ -111,8 +111,8 @@ impl PaymentService {
         let Some(event) = provider_event::parse(body)? else { return Ok(()) };
         let Some(event) = self.refresh_dispute(event).await? else { return Ok(()) };
         if let Some(region) = self.written_off_region(&event) {
-            let Some(void) = event.kind.voids_tickets() else { return Ok(()) };
-            return Err(WebhookError::CopiedTickets { region, intent: event.intent, void });
+            let Some(change) = event.kind.sold_ticket_change() else { return Ok(()) };
+            return Err(WebhookError::CopiedTickets { region, intent: event.intent, change });
         }
         let foreign = event
             .metadata

@@ -22,8 +22,8 @@ const REPEAT_PAUSE: Duration = Duration::from_secs(3600);
 /// Another node may repeat a page after this time. Longer than the provider may take.
 const PAGE_LEASE: Duration = Duration::from_secs(60);
 /// Pause before each check of a refund, because the regions that still sell share the provider's
-/// limit.
-const REFUND_CHECK_PAUSE: Duration = Duration::from_millis(200);
+/// limit. A check makes two calls.
+const REFUND_CHECK_PAUSE: Duration = Duration::from_millis(400);
 
 #[derive(Debug, thiserror::Error)]
 enum SearchError {
@@ -109,7 +109,10 @@ impl PaymentService {
             };
             match inner.provider.retrieve_payment(&intent).await {
                 Ok(payment) if is_of_region(&payment) => {
-                    if written_off::refund_unsent(&inner.db, &intent, payment.returned).await? {
+                    let sent: Vec<String> =
+                        inner.provider.list_refunds(&intent).await?.into_keys().collect();
+                    let returned = payment.returned;
+                    if written_off::refund_unsent(&inner.db, &intent, returned, &sent).await? {
                         inner.owed.notify_one();
                         tracing::info!(payment.intent = intent, "payments.unsent_refund_stored");
                     }

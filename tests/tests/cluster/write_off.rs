@@ -133,15 +133,41 @@ async fn assert_only_refunds(test_cluster: &TestCluster, payments: &[&BegunPayme
     assert_eq!(refunded, expected);
 }
 
-/// The last ticket of this order counts as refunded for a while, without its money.
-async fn assert_settlement_finds_unsent_refund(test_cluster: &TestCluster, order: &BegunPayment) {
+/// A node of west that still runs would send its open refund. The provider pays it once only if the
+/// backup region has sent the same request.
+async fn assert_same_refund_in_both_regions(test_cluster: &TestCluster, order: &BegunPayment) {
+    let load = async |region: usize| -> (Uuid, i64, bool) {
+        let latest = "SELECT refund_id, amount, is_last FROM refund WHERE intent = $1
+                      ORDER BY created_at DESC LIMIT 1";
+        let sql = test_cluster.sql(region).await.unwrap();
+        let row = sql.query_one(latest, &[&order.intent()]).await.unwrap();
+        (row.get(0), row.get(1), row.get(2))
+    };
+    assert_eq!(load(EAST).await, load(WEST).await);
+}
+
+/// For a while, the copies of this order have more refunds than the provider, and then fewer.
+async fn assert_settlement_finds_wrong_refunds(test_cluster: &TestCluster, order: &BegunPayment) {
     let backup = test_cluster.sql(EAST).await.unwrap();
-    let damage = "UPDATE ticket_copy SET refunded = $2, refund_checked = true
-                  WHERE intent = $1 AND status = 'valid'";
-    backup.execute(damage, &[&order.intent(), &true]).await.unwrap();
-    let problem = format!("the provider has 1000 unrefunded of {}", order.intent());
-    OpsProgram::of(&test_cluster.cluster_file()).refused("concert settle far", &problem).await;
-    backup.execute(damage, &[&order.intent(), &false]).await.unwrap();
+    let ops = OpsProgram::of(&test_cluster.cluster_file());
+    let damage = "UPDATE ticket_copy SET refunded = NOT refunded, refund_checked = true
+                  WHERE intent = $1 AND status = $2";
+    for (status, problem) in [("valid", "was not sent"), ("void", "was paid twice")] {
+        backup.execute(damage, &[&order.intent(), &status]).await.unwrap();
+        ops.refused("concert settle far", problem).await;
+        backup.execute(damage, &[&order.intent(), &status]).await.unwrap();
+    }
+}
+
+/// East loses its contact to the arbiters, and is put back to the time before the write-off.
+async fn assert_archiving_waits_for_write_off(test_cluster: &TestCluster, archive: &str) {
+    let backup = test_cluster.sql(EAST).await.unwrap();
+    test_cluster.cut_region(EAST);
+    backup.execute("UPDATE region SET write_offs = '{}'", &[]).await.unwrap();
+    let ops = OpsProgram::of(&test_cluster.cluster_file());
+    let problem = "east has not received the write-off of west";
+    ops.refused(&format!("{archive} --wait 0s"), problem).await;
+    test_cluster.partition_proxy.heal();
 }
 
 /// Settles and archives the concert. Its archive has this order from before the write-off.
@@ -159,6 +185,7 @@ async fn assert_archived_with_order(
     ops.refused(&format!("{archive} --wait 0s"), "searches for payments").await;
     // A day later.
     backup.execute("UPDATE payment_search SET try_after = 'infinity'", &[]).await.unwrap();
+    assert_archiving_waits_for_write_off(test_cluster, archive).await;
     let owner = "SELECT DISTINCT user_hash FROM ticket_copy WHERE intent = $1";
     let owner: Uuid = backup.query_one(owner, &[&order.intent()]).await.unwrap().get(0);
     assert_eq!(ops.json(archive).await["deleted"], true);
@@ -228,6 +255,7 @@ async fn everything_in_a_written_off_region_gets_a_final_answer() {
     ];
     assert_eq!(run_ops_json(test_cluster, &write_off.concat()).await["changed"], true);
     assert_only_refunds(test_cluster, &[&unsold, &returned]).await;
+    assert_same_refund_in_both_regions(test_cluster, &returned).await;
     let ended = unsold.assert_ended(test_cluster, EAST, "rejected").await;
     assert_eq!(ended["reason"], "region_lost", "{ended}");
     assert_eq!(check_ticket(test_cluster, EAST, &code).await, (true, true));
@@ -258,7 +286,7 @@ async fn everything_in_a_written_off_region_gets_a_final_answer() {
     assert_only_refunds(test_cluster, &[&unsold, &returned]).await;
     verify_books(test_cluster).await;
     run_ops_json(test_cluster, &["concert", "close", "far"]).await;
-    assert_settlement_finds_unsent_refund(test_cluster, &returned).await;
+    assert_settlement_finds_wrong_refunds(test_cluster, &returned).await;
     let money = json!({"received": 5000, "refunded": 3000, "kept": 2000, "at_provider": 2000});
     let account = json!({"tickets_sold": 5, "tickets_refunded": 3, "money": {"EUR": money}});
     assert_archived_with_order(test_cluster, &account, &returned).await;

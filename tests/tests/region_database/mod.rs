@@ -7,7 +7,7 @@ use region_api::{ConcertName, Entry, RegionName};
 use region_node::db::concert_lock::NoFencing;
 use region_node::db::concerts::PutConcertError;
 use region_node::db::status::StoredReservation;
-use region_node::db::{self, Db, DbError, concerts, ledger, migrate};
+use region_node::db::{self, Db, DbError, concerts, ledger, migrate, settlement, ticket_copies};
 use tests::region::east;
 
 async fn connect(database: &testing::TestDatabase) -> Db {
@@ -118,6 +118,32 @@ async fn walk(db: &Db, most: u32) -> Vec<(LedgerTable, u64)> {
             return counts;
         };
         cursor = next;
+    }
+}
+
+#[tokio::test]
+async fn only_the_current_backup_region_counts_the_tickets_of_a_written_off_region() {
+    let database = testing::database().await.unwrap();
+    let db = connect(&database).await;
+    db.migrate(&east()).await.unwrap();
+    concerts::put(&db, &name(), &definition(&[100]), 8, 1, "operator", &NoFencing).await.unwrap();
+    let client = db.client().await.unwrap();
+    let refunded_copy = r#"
+        UPDATE concert SET closed_at = now(), settling_since = now(), settled_at = now();
+        UPDATE region SET write_offs = '{"west": {"at": "2099-01-01T00:00:00Z"}}';
+        INSERT INTO copied_region (region, database, change) VALUES ('west', '', 1);
+        INSERT INTO ticket_copy (ticket_id, region, concert, tier, entry, number, quantity,
+            user_hash, reservation, code, amount, currency, status, issued_at, refunded)
+        VALUES (gen_random_uuid(), 'west', 'demo', 'A', 1, 1, 1,
+            gen_random_uuid(), '', '', 1000, 'EUR', 'void', now(), true)"#;
+    client.batch_execute(refunded_copy).await.unwrap();
+    let work = "1 refunds of tickets of written-off regions, \
+                1 searches for payments to written-off regions";
+    for (is_backup, expected) in [(false, (0, "")), (true, (1, work))] {
+        ticket_copies::mark_replaced(&db, |_| is_backup).await.unwrap();
+        let counted = client.query("SELECT FROM written_off_ticket", &[]).await.unwrap().len();
+        let status = settlement::load(&db, &[name()]).await.unwrap().remove(0);
+        assert_eq!((counted, status.waits_for.join(", ").as_str()), expected);
     }
 }
 

@@ -8,7 +8,7 @@ use crate::units::{Money, Timestamp};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// How far a concert is on its way to the archive. From `Settling` on there is no way back.
+/// How far a concert is on its way to the archive. From `Settled` on there is no way back.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum SettlementStage {
@@ -16,7 +16,7 @@ pub enum SettlementStage {
     Selling,
     /// The sale is closed, or the concert is cancelled.
     Ended,
-    /// It cannot be reopened or changed. Operators can still refund orders.
+    /// It cannot be changed, unless a reopening ends this stage. Operators can still refund orders.
     Settling,
     /// Its books agree with the payment provider. Tickets stay valid, and cannot be returned.
     Settled,
@@ -107,6 +107,10 @@ impl Checked for ArchiveRequest {
 pub struct SettlementAnswer {
     /// The known ones of the concerts.
     pub concerts: Vec<SettlementStatus>,
+    /// Time of each region's latest write-off, as far as the server knows. A region that lacks one
+    /// may lack the tickets of that region in its books.
+    #[serde(default)]
+    pub write_offs: BTreeMap<String, Timestamp>,
 }
 
 /// A concert's stage, as one region or the arbiters know it.

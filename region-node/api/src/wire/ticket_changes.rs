@@ -102,6 +102,9 @@ pub struct SoldTicket {
     /// Whether it was refunded, and so is void for good.
     #[serde(default)]
     pub refunded: bool,
+    /// Id of its refund in the selling region, which is the idempotency key at the provider.
+    #[serde(default)]
+    pub refund_id: Option<Uuid>,
     /// Time of the sale.
     pub issued_at: Timestamp,
     /// Time of the first check at the entrance.

@@ -38,24 +38,29 @@ ORDER BY issued_at LIMIT 1";
     MARK_CHECKED finds ["ticket_copy_pkey(ticket_id)"] = "
 UPDATE ticket_copy SET refund_checked = true WHERE ticket_id = $1";
 
-    /// Marks all refunded tickets of the payment at once, so that only one node stores the refund.
-    /// `$2` is what the provider has returned so far.
+    /// Marks all refunded tickets of the payment at once, so that only one node stores the refunds.
+    /// `$2` is what the provider has returned so far, and `$3` has the keys of its refunds.
+    ///
+    /// A node of the lost region may still send its refunds. So a partial refund gets the same id
+    /// and amount here, and the provider pays it once. A last refund returns only what is left.
     REFUND_UNSENT finds ["ticket_copy_intent(intent)"] = "
 WITH checked AS (
     UPDATE ticket_copy SET refund_checked = true
     WHERE intent = $1 AND coalesce(refund_checked, NOT refunded) IS FALSE
-    RETURNING concert, entry, quantity, amount, currency
-), unsent AS (
-    SELECT concert, entry, currency, count(*) = quantity AS is_last,
-           amount / quantity * count(*) - $2::bigint AS amount
-    FROM checked GROUP BY concert, entry, quantity, amount, currency
+    RETURNING concert, entry, quantity, amount / quantity AS price, currency, refund_id
+), decided AS (
+    SELECT concert, entry, currency, is_last,
+           CASE WHEN NOT is_last THEN refund_id END AS partial_id,
+           sum(price)::bigint - CASE WHEN is_last THEN $2::bigint ELSE 0 END AS amount
+    FROM (SELECT *, count(*) OVER () = quantity AS is_last FROM checked) tickets
+    GROUP BY concert, entry, currency, is_last, partial_id
 )
 INSERT INTO refund (refund_id, intent, concert_id, entry, amount, currency, is_last, reason)
-SELECT gen_random_uuid(), $1,
-       coalesce((SELECT concert_id FROM concert c WHERE c.concert = unsent.concert), 0),
+SELECT coalesce(partial_id, gen_random_uuid()), $1,
+       coalesce((SELECT concert_id FROM concert c WHERE c.concert = decided.concert), 0),
        entry, amount, currency, is_last, 'region_lost'
-FROM unsent WHERE amount > 0
-ON CONFLICT (intent) WHERE is_last DO NOTHING";
+FROM decided WHERE amount > 0 AND (is_last OR partial_id::text <> ALL ($3::text[]))
+ON CONFLICT DO NOTHING";
 }
 
 /// A ticket that a lost region had refunded. The region may not have sent its money.
@@ -193,8 +198,14 @@ pub async fn mark_checked(db: &Db, ticket_id: Uuid) -> Result<(), DbError> {
     db.execute(MARK_CHECKED.sql, &[&ticket_id]).await.map(drop)
 }
 
-/// Stores a refund of what the refunded tickets of a payment cost beyond `returned`, the amount
-/// that the provider has paid back. Has this effect once. Returns whether it stored one.
-pub async fn refund_unsent(db: &Db, intent: &str, returned: i64) -> Result<bool, DbError> {
-    Ok(db.execute(REFUND_UNSENT.sql, &[&intent, &returned]).await? > 0)
+/// Stores those refunds of a payment's copied tickets that the provider has not made. `returned` is
+/// the amount that it has paid back, and `sent` has the idempotency keys of its refunds. Has this
+/// effect once. Returns whether it stored any.
+pub async fn refund_unsent(
+    db: &Db,
+    intent: &str,
+    returned: i64,
+    sent: &[String],
+) -> Result<bool, DbError> {
+    Ok(db.execute(REFUND_UNSENT.sql, &[&intent, &returned, &sent]).await? > 0)
 }

@@ -338,7 +338,7 @@ pub struct WrittenOffTicketRow {
     pub intent: Option<String>,
     /// Whether the ticket admits its holder.
     pub status: TicketStatus,
-    /// Whether a region has refunded it.
+    /// Whether its money has gone back for good. During a dispute it is only void.
     pub refunded: bool,
     /// Time of the sale.
     pub issued_at: Timestamp,
