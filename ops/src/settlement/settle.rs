@@ -67,7 +67,7 @@ pub async fn run(context: &CommandContext, cluster: &ClusterFile, args: SettleAr
 /// A concert that lies ahead may still have to be cancelled, which a settlement prevents.
 fn confirm_early_settlement(all: &[SettlementStatus], confirmation: Confirmation) -> Result<()> {
     let is_ahead = |status: &&SettlementStatus| {
-        status.stage < SettlementStage::Settling
+        status.stage < SettlementStage::Settled
             && !status.cancelled
             && status.starts_at.is_some_and(|at| now() < at)
     };

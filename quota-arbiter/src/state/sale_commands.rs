@@ -16,7 +16,7 @@ use super::{
 
 impl ReplicatedState {
     /// Also changes the order of a sale that is open here: a region without contact may have closed
-    /// it at a time that was extended since.
+    /// it at a time that was extended since. Ends a settlement that is not complete.
     pub(super) fn reopen_concert(
         &mut self,
         concert: &ConcertId,
@@ -30,12 +30,16 @@ impl ReplicatedState {
             let message = format!("{concert} is cancelled; create a new concert instead");
             return Err(OperatorCommandRefused::Conflict(message));
         }
-        check_not_settling(known)?;
+        if known.settled_at.is_some() {
+            let message = format!("{concert} is settled, so its books are final");
+            return Err(OperatorCommandRefused::Conflict(message));
+        }
         let definition = &mut known.definition;
         let closes_at = sale_closes_at.or(definition.sale_ends_at());
         ReopenRequest::check_closing_time(closes_at, definition.sale_opens_at, now)?;
         definition.sale_closes_at = sale_closes_at.or(definition.sale_closes_at);
         (known.closed_at, known.reopened_at) = (None, Some(now));
+        known.settling_since = None;
         self.note_concert_change(concert, changes);
         Ok(CommandEffect::changed("reopened; each region sells again with its next heartbeat"))
     }
@@ -85,6 +89,9 @@ impl ReplicatedState {
 /// No ticket may move once the settlement has begun.
 fn check_not_settling(order: &ConcertOrder) -> Result<(), OperatorCommandRefused> {
     let Some(since) = order.settling_since else { return Ok(()) };
-    let message = format!("the books of {} are final: its settlement began {since}", order.concert);
+    let message = format!(
+        "the settlement of {} began {since}; until it is settled, a reopening ends it",
+        order.concert
+    );
     Err(OperatorCommandRefused::Conflict(message))
 }

@@ -1,8 +1,8 @@
 //! The stages of a concert after its sale: settling, settled and archived.
 //!
 //! The route checks a request against [`ReplicatedState::settlement_status`] and proposes only what
-//! is allowed. Nothing but a reopening can come in between, and `Settling` closes the sale again.
-//! So an entry always has its effect, and `ops verify` can replay it without these rules.
+//! is allowed. Nothing but a reopening can come in between. `Settling` then closes the sale again,
+//! and `Settled` has no effect. So `ops verify` can replay an entry without the other rules.
 //!
 //! Pools stay until the archiving: a lost dispute still changes counters after the settlement, and
 //! the audit before the archiving compares them with the pools.
@@ -78,6 +78,9 @@ impl ReplicatedState {
             let Some(order) = order.filter(|order| order.stage(now) < request.stage) else {
                 continue;
             };
+            if request.stage > SettlementStage::Settling && order.settling_since.is_none() {
+                continue;
+            }
             order.closed_at.get_or_insert(now);
             order.settling_since.get_or_insert(now);
             if request.stage >= SettlementStage::Settled {

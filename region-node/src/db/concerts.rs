@@ -75,7 +75,9 @@ pub enum PutConcertError {
     #[error("the concert's sale is over; unless the concert is cancelled, reopen it first")]
     Over,
     /// Its settlement has begun.
-    #[error("the concert is settled or archived: it cannot be changed, and its name stays taken")]
+    #[error(
+        "the settlement of the concert has begun: it cannot be changed, and its name stays taken"
+    )]
     Final,
     /// See [`DbError`].
     #[error(transparent)]

@@ -6,6 +6,7 @@ use axum::extract::State;
 use axum::response::Response;
 use bytes::Bytes;
 use common::http::Refusal;
+use region_api::wire::settlement::SettlementStage;
 use region_api::wire::{NoticeRequest, ReopenRequest};
 use region_api::{Code, Timestamp};
 use std::sync::Arc;
@@ -13,9 +14,9 @@ use std::sync::Arc;
 use super::PathParam;
 use super::concerts::{parse_concert_name, respond_with_concert};
 use super::credentials::OperatorName;
-use super::settlement::require_changeable;
+use super::settlement::{require_changeable, require_stage_before};
 use crate::app::AppState;
-use crate::db::concerts;
+use crate::db::{concerts, settlement};
 
 /// `POST /v1/concerts/{concert}/reopen`
 pub(super) async fn reopen_sale(
@@ -25,7 +26,7 @@ pub(super) async fn reopen_sale(
     body: Bytes,
 ) -> Result<Response, Refusal> {
     let concert = parse_concert_name(&concert)?;
-    require_changeable(&app, &concert).await?;
+    require_stage_before(&app, &concert, SettlementStage::Settled).await?;
     let ReopenRequest { sale_closes_at } = ReopenRequest::parse(&body)?;
     let row = concerts::load(&app.db, &concert).await?;
     let row = row.ok_or_else(|| Refusal::not_found("concert"))?;
@@ -39,6 +40,7 @@ pub(super) async fn reopen_sale(
     let running_until = definition.sale_closes_at.filter(|at| *at > now.plus_ms(1_000));
     let closes_at = sale_closes_at.or(running_until).or(definition.starts_at);
     ReopenRequest::check_closing_time(closes_at, definition.sale_opens_at, now)?;
+    settlement::abandon(&app.db, &concert).await?;
     concerts::reopen(&app.db, &concert, closes_at, &operator).await?;
     app.catalog.refresh_now().await;
     respond_with_concert(&app, &concert).await

@@ -40,6 +40,18 @@ impl OpsProgram {
         tokio::task::spawn_blocking(move || command.output().unwrap()).await.unwrap()
     }
 
+    /// Runs shell lines of a document, in which `cargo ops` is this program. All must succeed.
+    /// Returns their output.
+    pub(crate) async fn run_script(&self, lines: &str) -> String {
+        let mut shell = tokio::process::Command::new("sh");
+        shell.arg("-euxc").arg(format!("cargo() {{ shift; \"$OPS\" \"$@\"; }}\n{lines}"));
+        shell.env("OPS", program("ops").unwrap()).env("BOXOFFICE_HOME", self.0.path());
+        let output = shell.current_dir(self.0.path()).stdin(Stdio::null()).output().await.unwrap();
+        let text = String::from_utf8(output.stdout).unwrap();
+        assert!(output.status.success(), "{text}{}", String::from_utf8_lossy(&output.stderr));
+        text
+    }
+
     /// Runs a command that must succeed, and returns its output.
     pub(crate) async fn text(&self, line: &str) -> String {
         let output = self.run(line).await;

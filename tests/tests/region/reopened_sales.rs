@@ -35,6 +35,9 @@ async fn a_sale_closes_when_the_concert_starts_and_rejected_buyers_join_again_af
     .await;
     assert_refused(&buyer.ask(Uuid::new_v4(), 1).await, 409, "sale_closed", "after the start");
 
+    // A settlement that was interrupted does not prevent the reopening.
+    let sql = test_region.sql().await.unwrap();
+    sql.execute("UPDATE concert SET settling_since = now()", &[]).await.unwrap();
     let refused = try_ops(&test_region, &["concert", "reopen", "demo"]).await;
     let said = String::from_utf8_lossy(&refused.stderr);
     assert!(!refused.status.success() && said.contains("give a later closing time"), "{said}");

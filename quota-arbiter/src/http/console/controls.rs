@@ -31,8 +31,10 @@ pub(super) struct ConcertControls {
     pub(super) is_paused: bool,
     pub(super) has_ended: bool,
     pub(super) is_cancelled: bool,
-    /// Whether its books are being closed, so that it can be neither reopened nor cancelled.
+    /// Whether its books are being closed, so that it cannot be cancelled.
     pub(super) is_final: bool,
+    /// Whether it is settled, so that it cannot be reopened either.
+    pub(super) is_settled: bool,
     /// The message to everybody who waits.
     pub(super) notice: Option<String>,
 }
@@ -45,14 +47,15 @@ impl ConcertControls {
             has_ended: order.has_ended(now),
             is_cancelled: order.cancelled_at.is_some(),
             is_final: order.settling_since.is_some(),
+            is_settled: order.settled_at.is_some(),
             notice: order.notice.clone(),
         }
     }
 
     /// Changes whenever the page needs other forms.
     pub(super) fn state(&self) -> String {
-        let Self { concert, is_paused, has_ended, is_cancelled, is_final, .. } = self;
-        format!("{concert} {is_paused} {has_ended} {is_cancelled} {is_final}")
+        let Self { concert, is_paused, has_ended, is_cancelled, is_final, is_settled, .. } = self;
+        format!("{concert} {is_paused} {has_ended} {is_cancelled} {is_final} {is_settled}")
     }
 }
 
