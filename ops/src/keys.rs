@@ -9,13 +9,19 @@ use crate::confirmation::Confirmation;
 use crate::output;
 use anyhow::{Context as _, Result, ensure};
 use arbiter_api::CommandReply;
-use harness::cluster::ClusterFile;
 use harness::cluster::arbiter_client::ArbiterClient;
 use harness::cluster::secrets::{read_master_keys, write_keys};
+use harness::cluster::{ClusterFile, RegionAccess, read_secret};
 use region_api::keys::{KeyId, KeyPurpose};
 use region_api::{MasterKeys, RegionName};
 use serde_json::json;
 use std::path::{Path, PathBuf};
+use std::time::{Duration, Instant};
+
+/// Time for a node to notice a key ring that was just copied.
+const RING_RELOAD_TIMEOUT: Duration = Duration::from_secs(10);
+/// Pause between two questions about a node's key ring.
+const RING_POLL_PAUSE: Duration = Duration::from_millis(200);
 
 /// Arguments of `ops keys`.
 #[derive(Debug, clap::Args)]
@@ -78,7 +84,7 @@ struct KeySelection {
 
 #[derive(Debug, Clone, Copy, clap::ValueEnum)]
 enum RotatedPurpose {
-    /// Signs sessions, guests' recovery cookies and calls between regions
+    /// Signs sessions, guests' recovery cookies and sign-outs
     Session,
     /// Signs reservation ids
     Reservation,
@@ -154,8 +160,8 @@ pub async fn run(context: &CommandContext, args: KeysArgs) -> Result<()> {
                 master.keys.activate(*purpose, key.number)?;
             }
             if matches!(key.purpose, RotatedPurpose::Person) {
-                let sent = activate_at_arbiters(context, &file, key.number).await;
-                sent.context("the arbiters must learn the key's number; no file was changed")?;
+                let sent = activate_in_cluster(context, &file, master.version, key.number).await;
+                sent.context("the key was not activated, and no file was changed")?;
             }
         }
         KeysSubcommand::Retire { key, confirmation } => {
@@ -177,19 +183,52 @@ pub async fn run(context: &CommandContext, args: KeysArgs) -> Result<()> {
 
 /// The arbiters give each new concert its key, so that all regions use the same one. A standalone
 /// region takes the active key of its ring.
-async fn activate_at_arbiters(context: &CommandContext, master: &Path, key: KeyId) -> Result<()> {
+async fn activate_in_cluster(
+    context: &CommandContext,
+    master: &Path,
+    ring_version: u32,
+    key: KeyId,
+) -> Result<()> {
     let cluster = ClusterFile::read(&context.home)?;
     ensure!(
         cluster.master_keys_file.canonicalize().ok() == Some(master.canonicalize()?),
         "{} belongs to another cluster: select that one with --home",
         master.display()
     );
+    let http = cluster.http()?;
+    for region in &cluster.regions {
+        wait_for_ring(&http, region, ring_version).await?;
+    }
     if !cluster.arbiters.is_empty() {
         let path = format!("/v1/hash-keys/{key}/activate");
         let reply: CommandReply = ArbiterClient::of(&cluster)?.post(&path, &json!({})).await?;
         output::note(reply.said);
     }
     Ok(())
+}
+
+/// Fails if a region's node keeps an older ring: it would refuse all joins of new concerts. A
+/// region that is down must not prevent the replacement of a stolen key.
+async fn wait_for_ring(http: &reqwest::Client, region: &RegionAccess, version: u32) -> Result<()> {
+    let (name, token, begun) =
+        (&region.region, read_secret(&region.operator_token_file)?, Instant::now());
+    loop {
+        let request = http.get(format!("{}/metrics", region.admin)).bearer_auth(&token);
+        let Ok(answer) = request.send().await else {
+            output::note(format_args!("{name} does not answer: make sure that it has the key"));
+            return Ok(());
+        };
+        let metrics = answer.error_for_status()?.text().await?;
+        let in_use = metrics.lines().find_map(|it| it.strip_prefix("boxoffice_key_ring_version "));
+        if in_use.and_then(|in_use| in_use.parse().ok()) == Some(version) {
+            return Ok(());
+        }
+        ensure!(
+            begun.elapsed() < RING_RELOAD_TIMEOUT,
+            "{name} does not use version {version} of its key ring: copy the rings to all nodes"
+        );
+        tokio::time::sleep(RING_POLL_PAUSE).await;
+    }
 }
 
 fn print_archive_keys(context: &CommandContext, master: &MasterKeys) -> Result<()> {

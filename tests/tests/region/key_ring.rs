@@ -82,3 +82,17 @@ async fn a_new_key_for_people_applies_to_later_concerts_and_the_older_ring_stays
     })
     .await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_key_for_people_is_not_activated_while_a_node_lacks_it() {
+    let mut test_region = region(10).await;
+    let first_ring = test_region.ring().unwrap();
+    test_region.nodes[0].stop();
+    run_ops(&test_region, &["keys", "add", "person"]).await;
+    write_once(&test_region.own_secrets().ring, &first_ring.to_json()).unwrap();
+    test_region.nodes[0].start_again(&[]).unwrap();
+    test_region.wait_until_ready().await.unwrap();
+    let refused = try_ops(&test_region, &["keys", "activate", "person", "2"]).await;
+    let message = String::from_utf8_lossy(&refused.stderr);
+    assert!(!refused.status.success() && message.contains("copy the rings"), "{message}");
+}
