@@ -311,7 +311,9 @@ async fn audit(
             arbiters.get(&format!("/v1/operator-actions?before={before}")).await?;
         let oldest = page.actions.last().map(|action| action.number);
         let actions = page.actions.into_iter();
-        orders.extend(actions.filter(|it| it.order.contains(search) || it.who.contains(search)));
+        orders.extend(actions.filter(|it| {
+            [&it.order, &it.who, &it.concerts].iter().any(|text| text.contains(search))
+        }));
         match oldest {
             Some(oldest) if oldest < before && orders.len() < last => before = oldest,
             _ => break (page.meta, page.first_number),
@@ -329,7 +331,7 @@ async fn audit(
         output::line(format_args!("commands before number {first_number} are only in old backups"));
     }
     let mut table = output::table(&["number", "when", "who", "what", "result"]);
-    for OperatorAction { number, at, who, order, refused, said } in orders {
+    for OperatorAction { number, at, who, order, refused, said, .. } in orders {
         let result = if refused { format!("refused: {said}") } else { said };
         table.add_row([number.to_string(), at.to_string(), who, order, result]);
     }

@@ -33,12 +33,18 @@ pub const REQUESTS_REMEMBERED_MAX: usize = 1_000;
 /// Concerts that one request for the list looks at: a few milliseconds of the node's thread.
 pub const CONCERTS_SEARCHED_MAX: usize = 10_000;
 
-/// Operators' actions in the replicated state: fifty a day for five years. With usually less than
-/// 200 bytes each they leave most of a snapshot to the concerts.
-pub const OPERATOR_ACTIONS_MAX: usize = 100_000;
+/// How long every action of an operator stays in the replicated state: five years. Each has usually
+/// less than 300 bytes.
+pub const ACTIONS_KEPT_MS: u64 = 5 * 366 * 86_400_000;
+
+/// The latest actions stay regardless of their age, so that a wrong clock cannot remove them.
+pub const ACTIONS_KEPT_MIN: usize = 100_000;
+
+/// Texts of operators' actions after which an answer to a region ends: about a thousand commands.
+pub const ACTIONS_PER_PAGE_MAX_BYTES: usize = 100 * 1024;
 
 /// A command or its result in the record of an action is cut after this size. Only commands about
-/// many concerts are longer, and the regions record those by concert.
+/// many concerts are longer, and the record lists the changed concerts separately.
 pub const ACTION_TEXT_MAX_BYTES: usize = 500;
 
 /// Commands in one log entry.
@@ -48,10 +54,8 @@ pub const COMMANDS_PER_ENTRY_MAX: usize = 1_000;
 /// several entries below it.
 pub const ENTRY_SIZE_MAX_BYTES: usize = 1024 * 1024;
 
-/// Size of a log entry with a registration or a write-off. Each names all pools of a region and is
-/// judged as a whole, so whatever fits into a request must fit.
-pub const REGION_ENTRY_SIZE_MAX_BYTES: usize =
-    arbiter_api::limits::REGION_BODY_MAX_BYTES + ENTRY_SIZE_MAX_BYTES;
+/// Room in a write-off for the sales of each tier that exists: the longest names and numbers.
+pub const WRITE_OFF_TIER_SIZE_BYTES: usize = 200;
 
 /// Rows in one entry that raises floors. With about 300 bytes each they stay below
 /// [`ENTRY_SIZE_MAX_BYTES`].
@@ -210,7 +214,7 @@ pub const HEADER_TIMEOUT: Duration = Duration::from_secs(30);
 /// Size of request line and headers.
 pub const HEADER_SIZE_MAX_BYTES: usize = 16 * 1024;
 
-/// Time for a request's body.
+/// Time for a request's body; for raft messages, the longest pause within it.
 pub const BODY_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// Time for the remaining requests during shutdown.
@@ -223,10 +227,10 @@ pub const PEER_CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 pub const PEER_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Bytes for which a request with raft messages may take a millisecond longer: 8 Mbit/s.
-/// A registration with all pools of a region is a single message of many megabytes.
+/// A snapshot or a write-off is a single message that grows with the concerts.
 pub const PEER_BYTES_PER_MS: u64 = 1_000;
 
-/// Time for a request with a snapshot: 64 MiB over a link of 2 Mbit/s.
+/// Time for a request with a snapshot, in addition to that for its size: 64 MiB at 2 Mbit/s.
 pub const PEER_SNAPSHOT_TIMEOUT: Duration = Duration::from_secs(300);
 
 /// Messages waiting for one arbiter. The oldest are dropped above it; raft sends them again.

@@ -17,7 +17,7 @@ use thiserror::Error;
 use uuid::Uuid;
 
 use crate::format_version::read_version;
-use crate::limits::{COMMANDS_PER_ENTRY_MAX, ENTRY_SIZE_MAX_BYTES, REGION_ENTRY_SIZE_MAX_BYTES};
+use crate::limits::{COMMANDS_PER_ENTRY_MAX, ENTRY_SIZE_MAX_BYTES};
 use crate::store::DiskId;
 
 /// The version that this program writes, and the latest that it reads.
@@ -73,6 +73,9 @@ pub enum OperatorCommand {
     ImportConcerts {
         /// The definitions, each with its name.
         definitions: Vec<ConcertDefinition>,
+        /// The definitions that may be replaced. A concert with any other one stays as it is.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        replaces: Vec<ConcertDefinition>,
     },
     /// Creates or changes a concert, including its totals, as a whole or not at all.
     PutConcert {
@@ -244,18 +247,14 @@ pub enum EntryTooLarge {
 }
 
 impl EntryPayload {
+    /// A write-off and an import are limited by their requests, and by the concerts that exist.
     fn size_max_bytes(&self) -> usize {
-        let command = match self {
-            Self::Quota(commands) if commands.len() == 1 => commands.first(),
-            Self::Request(OperatorRequest { order: OperatorCommand::Quota(command), .. }) => {
-                Some(command)
-            }
-            _ => None,
-        };
-        match command {
-            Some(QuotaCommand::Register(_) | QuotaCommand::WriteOff { .. }) => {
-                REGION_ENTRY_SIZE_MAX_BYTES
-            }
+        use OperatorCommand::{ImportConcerts, Quota};
+        match self {
+            Self::Request(OperatorRequest {
+                order: Quota(QuotaCommand::WriteOff { .. }) | ImportConcerts { .. },
+                ..
+            }) => usize::MAX,
             _ => ENTRY_SIZE_MAX_BYTES,
         }
     }

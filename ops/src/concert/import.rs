@@ -2,6 +2,7 @@
 //!
 //! The whole file is checked first, here and by the arbiters, so a mistake changes nothing. Then it
 //! is saved in parts. An interrupted import is simply repeated: saved concerts are unchanged.
+//! A concert that somebody else changes after the check is not overwritten.
 
 use super::import_file;
 use crate::cli::{CommandContext, CommandFailure};
@@ -9,7 +10,7 @@ use crate::confirmation::Confirmation;
 use crate::output;
 use anyhow::{Context as _, Result, anyhow};
 use arbiter_api::limits::{IMPORT_CONCERTS_MAX, OPERATOR_BODY_MAX_BYTES};
-use arbiter_api::{ImportRequest, ImportSummary};
+use arbiter_api::{ImportRequest, ImportSummary, ReplicatedConcerts};
 use harness::cluster::ClusterFile;
 use harness::cluster::arbiter_client::ArbiterClient;
 use indicatif::ProgressBar;
@@ -20,7 +21,7 @@ use std::path::PathBuf;
 /// Mistakes and names that a message lists.
 const LISTED_MAX: usize = 20;
 /// Room for a request's own fields.
-const ENVELOPE_BYTES: usize = 64;
+const ENVELOPE_BYTES: usize = 128;
 
 /// Arguments of `ops concert import`.
 #[derive(Debug, clap::Args)]
@@ -52,7 +53,8 @@ pub async fn run(context: &CommandContext, cluster: &ClusterFile, args: ImportAr
         CommandFailure::Usage(format!("nothing was imported from {file}:{}", list(&mistakes)))
     })?;
     let arbiters = ArbiterClient::of(cluster)?;
-    let mut summary = send(&arbiters, &concerts, true).await?;
+    let seen: ReplicatedConcerts = arbiters.get("/v1/concerts?limit=1").await?;
+    let mut summary = send(&arbiters, &concerts, true, None).await?;
     if !summary.refused.is_empty() {
         let why = format!("nothing was imported from {file}:{}", list_refused(&summary));
         return Err(CommandFailure::Check(why).into());
@@ -66,7 +68,7 @@ pub async fn run(context: &CommandContext, cluster: &ClusterFile, args: ImportAr
         }
     }
     if !args.dry_run {
-        summary = save(&arbiters, &concerts).await?;
+        summary = save_unless_changed(&arbiters, &concerts, Some(seen.concerts_version)).await?;
     }
     if context.json {
         return output::json(&summary);
@@ -82,7 +84,15 @@ pub async fn run(context: &CommandContext, cluster: &ClusterFile, args: ImportAr
 
 /// Saves concerts at the arbiters. The regions get them within seconds.
 pub async fn save(arbiters: &ArbiterClient, all: &[ConcertDefinition]) -> Result<ImportSummary> {
-    let failure = match send(arbiters, all, false).await {
+    save_unless_changed(arbiters, all, None).await
+}
+
+async fn save_unless_changed(
+    arbiters: &ArbiterClient,
+    all: &[ConcertDefinition],
+    read_version: Option<u64>,
+) -> Result<ImportSummary> {
+    let failure = match send(arbiters, all, false, read_version).await {
         Ok(summary) if summary.refused.is_empty() => return Ok(summary),
         Ok(summary) => anyhow!("refused:{}", list_refused(&summary)),
         Err(error) => error,
@@ -94,13 +104,14 @@ async fn send(
     arbiters: &ArbiterClient,
     concerts: &[ConcertDefinition],
     dry_run: bool,
+    read_version: Option<u64>,
 ) -> Result<ImportSummary> {
     let progress = ProgressBar::new(concerts.len() as u64);
     let (mut summary, mut rest) = (ImportSummary::default(), concerts);
     while !rest.is_empty() {
         let part;
         (part, rest) = rest.split_at(count_for_one_request(rest)?);
-        let request = ImportRequest { concerts: part.to_vec(), dry_run };
+        let request = ImportRequest { concerts: part.to_vec(), dry_run, read_version };
         summary.add(arbiters.post("/v1/concerts", &request).await?);
         progress.inc(part.len() as u64);
     }

@@ -57,6 +57,8 @@ pub struct ReplayBase {
     pub concerts: BTreeMap<ConcertId, ConcertDefinition>,
     /// Concerts whose settlement has begun, so that operators cannot change them.
     pub settling: HashSet<ConcertId>,
+    /// Those of them that are settled, so that operators cannot reopen them.
+    pub settled: HashSet<ConcertId>,
     /// Concerts that are cancelled, so that operators cannot reopen them.
     pub cancelled: HashSet<ConcertId>,
     /// Ids of operators' requests that were carried out.
@@ -71,6 +73,7 @@ impl Default for ReplayBase {
             issuer: Issuer::default(),
             concerts: BTreeMap::new(),
             settling: HashSet::new(),
+            settled: HashSet::new(),
             cancelled: HashSet::new(),
             handled_requests: HashSet::new(),
         }
@@ -94,9 +97,11 @@ impl ReplayBase {
         );
         let state = State::deserialize(page.state.get("state").unwrap_or(&Value::Null))?;
         let settling = state.concerts.values().filter(|order| order.settling_since.is_some());
+        let settled = state.concerts.values().filter(|order| order.settled_at.is_some());
         let cancelled = state.concerts.values().filter(|order| order.cancelled_at.is_some());
         Ok(Self {
             cancelled: cancelled.map(|order| order.concert).collect(),
+            settled: settled.map(|order| order.concert).collect(),
             settling: settling.map(|order| order.concert).collect(),
             index: page.base_index,
             founded: state.founded,
@@ -157,6 +162,9 @@ pub enum LoggedOrder {
     ImportConcerts {
         /// The definitions, each with its name.
         definitions: Vec<ConcertDefinition>,
+        /// The definitions that may be replaced. A concert with any other one stays as it is.
+        #[serde(default)]
+        replaces: Vec<ConcertDefinition>,
     },
     /// Creates or changes a concert, including its totals.
     PutConcert {

@@ -35,6 +35,7 @@ pub struct LogReplay {
     pub written_off: BTreeMap<RegionId, WrittenOffRegion>,
     founded: bool,
     settling: HashSet<ConcertId>,
+    settled: HashSet<ConcertId>,
     cancelled: HashSet<ConcertId>,
     handled_requests: HashSet<String>,
 }
@@ -42,14 +43,23 @@ pub struct LogReplay {
 impl LogReplay {
     /// Starts at the base state of a log.
     pub fn from(base: &ReplayBase) -> Self {
-        let ReplayBase { index, founded, issuer, concerts, settling, cancelled, handled_requests } =
-            base.clone();
+        let ReplayBase {
+            index,
+            founded,
+            issuer,
+            concerts,
+            settling,
+            settled,
+            cancelled,
+            handled_requests,
+        } = base.clone();
         Self {
             issuer,
             concerts,
             index,
             founded,
             settling,
+            settled,
             cancelled,
             handled_requests,
             written_off: BTreeMap::new(),
@@ -128,19 +138,11 @@ impl LogReplay {
             return;
         }
         match &request.order {
-            LoggedOrder::ImportConcerts { definitions } => {
-                for definition in definitions {
-                    let name = definition.concert.as_ref().map(|name| name.as_str().parse());
-                    if let Some(Ok(concert)) = name
-                        && !self.settling.contains(&concert)
-                    {
-                        self.put_concert(concert, definition, at_ms);
-                    }
-                }
+            LoggedOrder::ImportConcerts { definitions, replaces } => {
+                self.import_concerts(definitions, replaces, at_ms)
             }
             LoggedOrder::PutConcert { concert, .. }
             | LoggedOrder::ChangeConcert { concert, .. }
-            | LoggedOrder::ReopenConcert { concert, .. }
             | LoggedOrder::Move { pool: PoolId { concert, .. }, .. }
             | LoggedOrder::Quota(QuotaCommand::SetTotal { pool: PoolId { concert, .. }, .. })
                 if self.settling.contains(concert) => {}
@@ -192,6 +194,23 @@ impl LogReplay {
         }
     }
 
+    fn import_concerts(
+        &mut self,
+        definitions: &[ConcertDefinition],
+        replaces: &[ConcertDefinition],
+        at_ms: u64,
+    ) {
+        for definition in definitions {
+            let name = definition.concert.as_ref().map(|name| name.as_str().parse());
+            if let Some(Ok(concert)) = name
+                && !self.settling.contains(&concert)
+                && self.concerts.get(&concert).is_none_or(|present| replaces.contains(present))
+            {
+                self.put_concert(concert, definition, at_ms);
+            }
+        }
+    }
+
     fn move_from_pool(&mut self, pool: &PoolId, region: RegionId, tickets: Tickets) {
         let left = self.pool(pool).map_or(Tickets::ZERO, |existing| existing.unallocated);
         if left >= tickets && !tickets.is_zero() && self.issuer.regions().contains_key(&region) {
@@ -205,17 +224,24 @@ impl LogReplay {
     fn reopen_concert(&mut self, concert: &ConcertId, closes_at: Option<Timestamp>, at_ms: u64) {
         let Some(definition) = self.concerts.get_mut(concert) else { return };
         let (opens_at, now) = (definition.sale_opens_at, Timestamp::from_ms(at_ms));
+        let ends_at = closes_at.or(definition.sale_ends_at());
         if !self.cancelled.contains(concert)
-            && ReopenRequest::check_closing_time(closes_at, opens_at, now).is_ok()
+            && !self.settled.contains(concert)
+            && ReopenRequest::check_closing_time(ends_at, opens_at, now).is_ok()
         {
+            self.settling.remove(concert);
             definition.sale_closes_at = closes_at.or(definition.sale_closes_at);
         }
     }
 
-    /// The arbiters propose only requests that are allowed.
+    /// The arbiters propose only requests that are allowed, but a reopening may come first.
     fn advance_settlement(&mut self, request: &SettlementRequest) {
         for concert in request.concerts.iter().filter_map(|name| name.as_str().parse().ok()) {
-            self.settling.insert(concert);
+            if request.stage == SettlementStage::Settling {
+                self.settling.insert(concert);
+            } else if self.settling.contains(&concert) {
+                self.settled.insert(concert);
+            }
             if request.stage == SettlementStage::Archived {
                 self.concerts.remove(&concert);
                 self.issuer.apply(&QuotaCommand::RemovePools { concert });

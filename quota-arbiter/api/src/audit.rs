@@ -67,6 +67,12 @@ pub struct OperatorAction {
     pub refused: bool,
     /// Their answer.
     pub said: String,
+    /// Names of all concerts that it changed, separated by spaces.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub concerts: String,
+    /// Version of all concerts after it.
+    #[serde(default)]
+    pub concerts_version: u64,
 }
 
 /// A page of the operators' actions.

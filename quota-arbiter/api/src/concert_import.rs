@@ -21,6 +21,10 @@ pub struct ImportRequest {
     /// Only report what would happen.
     #[serde(default)]
     pub dry_run: bool,
+    /// The `concerts_version` that the operator has seen. A concert that changed after it is
+    /// refused, unless it has the imported definition.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub read_version: Option<u64>,
 }
 
 impl Checked for ImportRequest {

@@ -28,8 +28,8 @@ pub struct ConcertOrder {
     /// When an operator ended its sale, on the proposer's clock.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub closed_at: Option<Timestamp>,
-    /// When its settlement began. From then on it cannot be reopened, and the regions return
-    /// all unsold tickets.
+    /// When its settlement began. From then on it cannot be changed, and the regions return
+    /// all unsold tickets. A reopening before `settled_at` clears it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub settling_since: Option<Timestamp>,
     /// When its books were found to agree with the payment provider. It never changes again.
@@ -44,9 +44,6 @@ pub struct ConcertOrder {
     /// Its tickets at the time of the archiving, which removes the pools.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub archived_tickets: Option<ArchivedTickets>,
-    /// The operator who made the latest change, for the regions' audit logs.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub changed_by: Option<String>,
     /// Whether an operator has paused its sale: nobody gets tickets on hold, everybody keeps their
     /// place in the queue.
     #[serde(default)]
@@ -103,7 +100,6 @@ impl ConcertOrder {
             archived_at: None,
             archive_sha256: None,
             archived_tickets: None,
-            changed_by: None,
         }
     }
 

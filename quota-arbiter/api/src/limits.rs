@@ -6,8 +6,7 @@ pub const CERTIFICATE_NAME_MAX_BYTES: usize = 100;
 /// How long a heartbeat may wait for news: the longest configurable interval between heartbeats.
 pub const WAIT_MS_MAX: u64 = 10_000;
 
-/// Body of a region's request or of a write-off. Both may name all pools of a region, and about
-/// 100,000 fit.
+/// Body of a region's request or of its answer: the largest pages of pools and concerts fit.
 pub const REGION_BODY_MAX_BYTES: usize = 16 * 1024 * 1024;
 
 /// Body of an operator's request: several times the largest concert definition.
@@ -18,9 +17,6 @@ pub const IMPORT_CONCERTS_MAX: usize = 500;
 
 /// Concerts in one page of the list.
 pub const CONCERTS_LISTED_MAX: usize = 1_000;
-
-/// Body with raft messages: the snapshot of a large cluster fits.
-pub const RAFT_BODY_MAX_BYTES: usize = 64 * 1024 * 1024;
 
 /// Entries in one page of the log.
 pub const LOG_PAGE_MAX: usize = 1_000;
@@ -43,7 +39,8 @@ pub const PAYING_COUNTED_MAX: u32 = 10_000;
 /// Orders in a region's answer to one search. One address rarely has more.
 pub const FOUND_ORDERS_MAX: usize = 20;
 
-/// Pools in one report or answer: about 400 kB, which both sides handle within milliseconds.
+/// Pools in one report, answer or page of a registration: about 400 kB, which both sides handle
+/// within milliseconds.
 pub const POOLS_PER_PAGE_MAX: usize = 2_000;
 
 /// Concerts in one answer. A region stores as many new ones within a fraction of a heartbeat.

@@ -14,6 +14,7 @@ use serde::{Deserialize, Serialize};
 use region_api::{InvalidField, Timestamp, body::Checked};
 
 use crate::{
+    audit::OperatorAction,
     changes::{ChangeCursor, ChangeSpan},
     concerts::ConcertOrder,
     limits::WAIT_MS_MAX,
@@ -89,6 +90,10 @@ pub struct SyncReply {
     /// versions.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub concerts: Option<Vec<ConcertOrder>>,
+    /// The operators' commands that changed concerts between the region's version and
+    /// `concerts_version`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub operator_actions: Vec<OperatorAction>,
     /// Calls that the region may make to the payment provider, if there is a limit.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub provider_calls: Option<ProviderCalls>,

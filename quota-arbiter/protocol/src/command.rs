@@ -8,7 +8,7 @@ use crate::{
     counters::SliceCounters,
     ids::{ConcertId, Epoch, Incarnation, PoolId, RegionId},
     issuer::{RecoveryRefused, RegistrationRefused, WriteOffRefused},
-    message::{DatabaseRegistration, RegistrationAccepted},
+    message::{DatabaseRegistration, PagePosition, RegistrationAccepted},
     tickets::Tickets,
 };
 
@@ -61,6 +61,13 @@ pub enum QuotaCommand {
     },
     /// Registers a new database for a region.
     Register(DatabaseRegistration),
+    /// Stores a page of a registration. The last page acts like `Register` with the rows of all.
+    RegisterPage {
+        /// The registration, with the rows of this page.
+        page: DatabaseRegistration,
+        /// Its place among the pages.
+        position: PagePosition,
+    },
     /// Gives up a region whose database can never commit again.
     WriteOff {
         /// The region.
@@ -133,7 +140,7 @@ impl QuotaCommand {
                 let raised = updates.iter().filter(|update| update.counters != SliceCounters::ZERO);
                 raised.map(|update| update.pool).collect()
             }
-            Self::Register(registration) => {
+            Self::Register(registration) | Self::RegisterPage { page: registration, .. } => {
                 let databases = registration.database.iter();
                 databases.flat_map(|database| database.rows.keys()).copied().collect()
             }
@@ -207,6 +214,9 @@ pub enum CommandIgnored {
     /// The arbiters' incarnation has changed.
     #[error("the arbiters' incarnation has changed")]
     OtherIncarnation,
+    /// An earlier page of the registration is missing.
+    #[error("an earlier page of the registration is missing")]
+    PageMissing,
     /// The total has already been reached.
     #[error("the total has already been reached")]
     Reached,

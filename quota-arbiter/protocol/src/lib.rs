@@ -22,6 +22,7 @@ pub mod issuer;
 pub mod limits;
 pub mod message;
 pub mod policy;
+pub mod registration_exchange;
 pub mod sold_out;
 pub mod tickets;
 pub mod wire;

@@ -112,6 +112,26 @@ pub struct DatabaseRegistration {
     pub database: Option<DatabaseState>,
 }
 
+impl DatabaseRegistration {
+    /// The same registration with other rows. An empty database stays empty.
+    pub(crate) fn with_rows(&self, rows: BTreeMap<PoolId, SliceCounters>) -> Self {
+        let database = self.database.as_ref().map(|own| DatabaseState { epoch: own.epoch, rows });
+        Self { database, ..*self }
+    }
+}
+
+/// Place of a page in a registration whose rows do not fit into one message.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct PagePosition {
+    /// Random, and the same in all pages that come from one read of the database.
+    pub upload: u64,
+    /// From 0, without gaps.
+    pub number: u32,
+    /// No page follows.
+    pub is_last: bool,
+}
+
 /// State of a database that was registered before.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]

@@ -1,12 +1,13 @@
 //! Version 1 of the messages on the wire. Every message is checked as a whole before any of it is
 //! used, so an invalid message has no effect.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
 use crate::{
+    command::{CommandOutcome, CommandRefused, QuotaCommand},
     counters::SliceCounters,
     holder::HaltReason,
     ids::{DatabaseIdentity, Epoch, Incarnation, PoolId, RegionId},
@@ -15,8 +16,8 @@ use crate::{
         HEAD_QUANTITIES_MAX, POOLS_PER_MESSAGE_MAX, REPORTED_EPOCH_MAX, REPORTED_TICKETS_MAX,
     },
     message::{
-        CurrentRegistration, DatabaseRegistration, GrantUpdate, PoolReport, RegionReport,
-        RegistrationAccepted, SliceGrant,
+        CurrentRegistration, DatabaseRegistration, GrantUpdate, PagePosition, PoolReport,
+        RegionReport, RegistrationAccepted, SliceGrant,
     },
 };
 
@@ -92,6 +93,12 @@ pub struct RegisterRequest {
     pub version: u32,
     /// The registration.
     pub register: DatabaseRegistration,
+    /// Present if the registration has only a page of the database's rows.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub page: Option<PagePosition>,
+    /// The region has the seeds up to this pool from earlier responses.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub seeds_after: Option<PoolId>,
 }
 
 /// Response to a registration.
@@ -104,6 +111,10 @@ pub enum RegisterResponse {
     ReadAgain,
     /// The database must halt for this reason.
     Refused(HaltReason),
+    /// The page is stored: send the next one.
+    NextPage,
+    /// A page of seeds, and more follow: repeat the request with `seeds_after`.
+    MoreSeeds(BTreeMap<PoolId, SliceCounters>),
 }
 
 impl SyncRequest {
@@ -165,24 +176,47 @@ impl SyncResponse {
 impl RegisterRequest {
     /// The request for a registration.
     pub fn new(register: DatabaseRegistration) -> Self {
-        Self { version: VERSION, register }
+        Self { version: VERSION, register, page: None, seeds_after: None }
     }
 
-    /// Checks the request and returns the registration.
+    /// Checks the request and returns its command.
     ///
     /// # Errors
     /// If any part of the message is invalid.
-    pub fn into_registration(self) -> Result<DatabaseRegistration, WireError> {
+    pub fn into_command(self) -> Result<QuotaCommand, WireError> {
         check_version(self.version)?;
         check_epoch(self.register.epoch_as_read)?;
         if let Some(database) = &self.register.database {
             check_epoch(database.epoch)?;
-            // A database is judged as a whole, so only the size of the body limits its rows.
             for (pool, counters) in &database.rows {
                 check_counters(pool, counters)?;
             }
         }
-        Ok(self.register)
+        Ok(match self.page {
+            Some(position) => QuotaCommand::RegisterPage { page: self.register, position },
+            None => QuotaCommand::Register(self.register),
+        })
+    }
+}
+
+impl RegisterResponse {
+    /// The response to a request with this outcome, with at most `seeds_max` seeds. Seeds do not
+    /// change until the region reports, which it does only after it has stored all of them.
+    pub fn new(outcome: CommandOutcome, seeds_after: Option<PoolId>, seeds_max: usize) -> Self {
+        match outcome {
+            CommandOutcome::Registered(mut accepted) => {
+                accepted.seeds.retain(|pool, _| Some(*pool) > seeds_after);
+                if accepted.seeds.len() <= seeds_max {
+                    return Self::Registered(accepted);
+                }
+                Self::MoreSeeds(accepted.seeds.into_iter().take(seeds_max).collect())
+            }
+            CommandOutcome::Refused(CommandRefused::Register(reason)) => {
+                Self::Refused(HaltReason::Refused(reason))
+            }
+            CommandOutcome::Done => Self::NextPage,
+            _ => Self::ReadAgain,
+        }
     }
 }
 
@@ -261,7 +295,7 @@ mod tests {
                     "incarnation":0,"epoch_as_read":{as_read},
                     "database":{{"epoch":{database},"rows":{{}}}}}}}}"#
             );
-            serde_json::from_str::<RegisterRequest>(&text).unwrap().into_registration().map(|_| ())
+            serde_json::from_str::<RegisterRequest>(&text).unwrap().into_command().map(|_| ())
         };
         assert_eq!(register(REPORTED_EPOCH_MAX, REPORTED_EPOCH_MAX), Ok(()));
         for (as_read, database) in [(u64::MAX, 1), (1, u64::MAX), (1, REPORTED_EPOCH_MAX + 1)] {

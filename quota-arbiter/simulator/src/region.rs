@@ -228,7 +228,10 @@ impl SimulatedRegion {
                 RegisterResponse::Refused(reason) => {
                     self.begin_transaction(HolderAction::Halt(reason));
                 }
-                RegisterResponse::ReadAgain => {
+                // The few pools of a simulation need no pages.
+                RegisterResponse::ReadAgain
+                | RegisterResponse::NextPage
+                | RegisterResponse::MoreSeeds(_) => {
                     if let Some(node) = &mut self.node {
                         node.current = None;
                     }

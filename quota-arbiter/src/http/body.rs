@@ -1,6 +1,6 @@
-//! Request bodies of limited size, and the variable segments of paths.
+//! Request bodies, and the variable segments of paths.
 
-use std::{str::FromStr, time::Duration};
+use std::str::FromStr;
 
 use axum::{
     body::Body,
@@ -17,27 +17,36 @@ use crate::limits::BODY_TIMEOUT;
 
 /// Reads a whole body of at most `max_bytes`.
 pub(super) async fn read(body: Body, max_bytes: usize) -> Result<Bytes, Refusal> {
-    read_within(BODY_TIMEOUT, body, max_bytes).await
+    let reading = Limited::new(body, max_bytes).collect();
+    match tokio::time::timeout(BODY_TIMEOUT, reading).await.map_err(|_| too_slow())? {
+        Ok(body) => Ok(body.to_bytes()),
+        Err(error) if error.is::<LengthLimitError>() => {
+            Err(Refusal::new(Code::TooLarge, format!("body: at most {max_bytes} bytes")))
+        }
+        Err(_) => Err(cut_off()),
+    }
 }
 
-/// As [`read`], with another time limit.
-pub(super) async fn read_within(
-    timeout: Duration,
-    body: Body,
-    max_bytes: usize,
-) -> Result<Bytes, Refusal> {
-    let refuse = |code, detail: String| Err(Refusal::new(code, detail));
-    let reading = Limited::new(body, max_bytes).collect();
-    match tokio::time::timeout(timeout, reading).await {
-        Err(_) => refuse(Code::InvalidRequest, "body: did not arrive in time".to_owned()),
-        Ok(Ok(body)) => Ok(body.to_bytes()),
-        Ok(Err(error)) if error.is::<LengthLimitError>() => {
-            refuse(Code::TooLarge, format!("body: at most {max_bytes} bytes"))
-        }
-        Ok(Err(_)) => {
-            refuse(Code::InvalidRequest, "body: was cut off or not well framed".to_owned())
+/// Reads a body of any size, as long as data keeps arriving. Only for other arbiters: a snapshot
+/// grows with the concerts, and whoever may send one decides this arbiter's whole state anyway.
+pub(super) async fn read_unlimited(mut body: Body) -> Result<Vec<u8>, Refusal> {
+    let mut bytes = Vec::new();
+    while let Some(frame) =
+        tokio::time::timeout(BODY_TIMEOUT, body.frame()).await.map_err(|_| too_slow())?
+    {
+        if let Some(data) = frame.map_err(|_| cut_off())?.data_ref() {
+            bytes.extend_from_slice(data);
         }
     }
+    Ok(bytes)
+}
+
+fn too_slow() -> Refusal {
+    Refusal::new(Code::InvalidRequest, "body: did not arrive in time")
+}
+
+fn cut_off() -> Refusal {
+    Refusal::new(Code::InvalidRequest, "body: was cut off or not well framed")
 }
 
 /// Reads, parses and checks a body.

@@ -120,7 +120,7 @@ pub(super) async fn execute(
     command: OperatorCommand,
 ) -> Result<CommandReply, Refusal> {
     match &command {
-        OperatorCommand::ImportConcerts { definitions } => {
+        OperatorCommand::ImportConcerts { definitions, .. } => {
             tracing::info!(operator, concerts = definitions.len(), "operator.import_received")
         }
         _ => tracing::info!(operator, command = ?command, "operator.command_received"),

@@ -74,14 +74,16 @@ pub(super) async fn show(
 
 /// `POST /v1/concerts`
 pub(super) async fn import(mut request: CommandRequest) -> Result<Json<ImportSummary>, Refusal> {
-    let ImportRequest { concerts, dry_run } = request.body().await?;
+    let ImportRequest { concerts, dry_run, read_version } = request.body().await?;
     let preview = request.context.node.read(ReadConsistency::Linearizable, move |view| {
-        (view.state().preview_import(&concerts, view.meta().as_of), concerts)
+        let summary = view.state().preview_import(&concerts, read_version, view.meta().as_of);
+        (summary, view.state().replaced_definitions(&concerts), concerts)
     });
-    let (summary, definitions) = preview.await?;
+    let (summary, replaces, definitions) = preview.await?;
     let has_effect = summary.created > 0 || !summary.changed.is_empty();
     if !dry_run && has_effect && summary.refused.is_empty() {
-        let _saved = request.execute(OperatorCommand::ImportConcerts { definitions }).await?;
+        let _saved =
+            request.execute(OperatorCommand::ImportConcerts { definitions, replaces }).await?;
     }
     Ok(Json(summary))
 }

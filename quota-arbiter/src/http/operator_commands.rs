@@ -14,7 +14,10 @@ use super::{
     ApiContext, Refusal,
     command_request::{CommandRequest, CommandResponse},
 };
-use crate::{log_entry::OperatorCommand, node::ReadConsistency, state::POOL};
+use crate::{
+    limits::WRITE_OFF_TIER_SIZE_BYTES, log_entry::OperatorCommand, node::ReadConsistency,
+    state::POOL,
+};
 
 /// `PUT /v1/concerts/{concert}`
 pub(super) async fn put_concert(mut request: CommandRequest) -> CommandResponse {
@@ -141,7 +144,12 @@ pub(super) async fn resume_region(request: CommandRequest) -> CommandResponse {
 /// `POST /v1/regions/{region}/write-off`
 pub(super) async fn write_off_region(mut request: CommandRequest) -> CommandResponse {
     let region = request.path.get(0, "region")?;
-    let body: WriteOffRequest = request.body_of_size(REGION_BODY_MAX_BYTES).await?;
+    // The sales of every tier must fit, however many there are.
+    let tiers = request.context.node.read(ReadConsistency::Stale, |view| {
+        view.state().concerts(..).map(|order| order.definition.tiers.len()).sum::<usize>()
+    });
+    let size_max_bytes = REGION_BODY_MAX_BYTES + tiers.await? * WRITE_OFF_TIER_SIZE_BYTES;
+    let body: WriteOffRequest = request.body_of_size(size_max_bytes).await?;
     let request_id = body.request_id.clone();
     let command = write_off_command(&request.context, region, body).await?;
     request.execute_once(&request_id, command).await

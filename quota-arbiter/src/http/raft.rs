@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-use arbiter_api::{CertificateRole, limits::RAFT_BODY_MAX_BYTES};
+use arbiter_api::CertificateRole;
 use axum::{Extension, body::Body, extract::State};
 use bytes::Buf as _;
 use http::{HeaderMap, StatusCode};
@@ -14,7 +14,7 @@ use region_api::Code;
 
 use super::{ApiContext, Refusal, auth::AuthenticatedRole, body};
 use crate::{
-    limits::{PEER_SNAPSHOT_TIMEOUT, RAFT_MESSAGES_PER_REQUEST_MAX},
+    limits::RAFT_MESSAGES_PER_REQUEST_MAX,
     node::PeerMessages,
     raft::Message,
     store::DiskId,
@@ -35,9 +35,7 @@ pub(super) async fn receive_messages(
     let from_disk = disk(&headers, FROM_DISK)?;
     let from_disk = from_disk.ok_or_else(|| Refusal::invalid(FROM_DISK, "is missing"))?;
     let to_disk = disk(&headers, TO_DISK)?;
-    // May be a snapshot, which takes long on a slow link.
-    let body = body::read_within(PEER_SNAPSHOT_TIMEOUT, body, RAFT_BODY_MAX_BYTES).await?;
-    let messages = decode(&body)?;
+    let messages = decode(&body::read_unlimited(body).await?)?;
     if let Some(message) = messages.iter().find(|message| message.from != sender) {
         let detail = format!("arbiter {sender} may not send messages of {}", message.from);
         return Err(Refusal::new(Code::Forbidden, detail));

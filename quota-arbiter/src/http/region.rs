@@ -6,13 +6,12 @@ use std::{
 };
 
 use arbiter_api::{
-    CertificateRole, RegisterReply, ReplyMeta, SyncBody, SyncReply, limits::REGION_BODY_MAX_BYTES,
+    CertificateRole, RegisterReply, ReplyMeta, SyncBody, SyncReply,
+    limits::{POOLS_PER_PAGE_MAX, REGION_BODY_MAX_BYTES},
 };
 use axum::{Extension, Json, body::Body, extract::State};
 use quota_protocol::{
-    CommandOutcome, QuotaCommand, RegionId,
-    command::CommandRefused,
-    holder::HaltReason,
+    RegionId,
     wire::{RegisterRequest, RegisterResponse},
 };
 use region_api::{Code, InvalidField, Timestamp, body::Checked};
@@ -35,8 +34,12 @@ use crate::{
 struct RegisterBody(RegisterRequest);
 
 impl Checked for RegisterBody {
-    /// `RegisterRequest::register` does the checks.
+    /// `RegisterRequest::into_command` does the other checks.
     fn check(&self) -> Result<(), InvalidField> {
+        if self.0.register.database.iter().any(|own| own.rows.len() > POOLS_PER_PAGE_MAX) {
+            let message = format!("at most {POOLS_PER_PAGE_MAX} in one page");
+            return Err(InvalidField::new("register.database.rows", message));
+        }
         Ok(())
     }
 }
@@ -66,23 +69,18 @@ pub(super) async fn register(
 ) -> Result<Json<RegisterReply>, Refusal> {
     let region = authorized_region(&role, &path)?;
     let RegisterBody(request) = body::parse(body, REGION_BODY_MAX_BYTES).await?;
-    let register =
-        request.into_registration().map_err(|error| Refusal::invalid("register", error))?;
-    if register.region != region {
+    if request.register.region != region {
         return Err(Refusal::invalid("register.region", format!("is not {region}")));
     }
-    let payload = EntryPayload::Quota(vec![QuotaCommand::Register(register)]);
-    let (at, applied) = context.node.propose(payload).await?;
-    let EntryOutcome::Quota(outcomes) = applied.done else {
+    let seeds_after = request.seeds_after;
+    let command = request.into_command().map_err(|error| Refusal::invalid("register", error))?;
+    let (at, applied) = context.node.propose(EntryPayload::Quota(vec![command])).await?;
+    let EntryOutcome::Quota(mut outcomes) = applied.done else {
         return Err(Refusal::new(Code::Internal, "no outcome"));
     };
-    let answer = match outcomes.into_iter().next() {
-        Some(CommandOutcome::Registered(registered)) => RegisterResponse::Registered(registered),
-        Some(CommandOutcome::Refused(CommandRefused::Register(reason))) => {
-            RegisterResponse::Refused(HaltReason::Refused(reason))
-        }
-        _ => RegisterResponse::ReadAgain,
-    };
+    let answer = outcomes.pop().map_or(RegisterResponse::ReadAgain, |outcome| {
+        RegisterResponse::new(outcome, seeds_after, POOLS_PER_PAGE_MAX)
+    });
     Ok(Json(RegisterReply { meta: meta(&context, at), answer }))
 }
 
@@ -142,6 +140,7 @@ pub(super) async fn sync(
         write_offs: reply.write_offs,
         concerts_version: reply.concerts_version,
         concerts: reply.concerts,
+        operator_actions: reply.operator_actions,
         provider_calls: reply.provider_calls,
     }))
 }

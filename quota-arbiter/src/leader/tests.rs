@@ -2,13 +2,18 @@
 
 use std::collections::BTreeMap;
 
-use arbiter_api::{ChangeCursor, ChangeLog, ChangeSpan, SpanOrder, limits::POOLS_BEFORE_SALE_MS};
+use arbiter_api::{
+    ChangeCursor, ChangeLog, ChangeSpan, SpanOrder,
+    limits::{POOLS_BEFORE_SALE_MS, POOLS_PER_PAGE_MAX},
+};
 use proptest::prelude::*;
 use quota_protocol::{
-    CommandOutcome, DatabaseIdentity, DatabaseRegistration, Epoch, Incarnation, PoolId,
-    QuotaCommand, RegionId, RegionReport, SliceCounters, Tickets,
+    DatabaseIdentity, DatabaseRegistration, Epoch, Incarnation, PoolId, QuotaCommand, RegionId,
+    RegionReport, SliceCounters, Tickets,
     message::{DatabaseState, PoolReport, QueueDemand},
     policy::RebalancingPolicy,
+    registration_exchange::RegistrationExchange,
+    wire::RegisterResponse,
 };
 use region_api::Timestamp;
 
@@ -61,14 +66,24 @@ impl Arbiter {
         applied.done
     }
 
-    fn register(&mut self, epoch: u64, database: Option<DatabaseState>) -> EntryOutcome {
-        self.apply(EntryPayload::Quota(vec![QuotaCommand::Register(DatabaseRegistration {
+    fn register(&mut self, epoch: u64, database: Option<DatabaseState>) -> RegisterResponse {
+        let registration = DatabaseRegistration {
             region: east(),
             identity: DatabaseIdentity { system: 1, timeline: 1, copy: epoch.into() },
             incarnation: self.state.issuer().incarnation(),
             epoch_as_read: Epoch::new(epoch),
             database,
-        })]))
+        };
+        let mut exchange = RegistrationExchange::new(registration, 1, POOLS_PER_PAGE_MAX);
+        loop {
+            let command = exchange.request().clone().into_command().unwrap();
+            let done = self.apply(EntryPayload::Quota(vec![command]));
+            let EntryOutcome::Quota(mut outcomes) = done else { panic!("{done:?}") };
+            let response = RegisterResponse::new(outcomes.remove(0), None, usize::MAX);
+            if let Some(result) = exchange.receive(response) {
+                return result;
+            }
+        }
     }
 
     fn order(&mut self, id: u128, order: OperatorCommand) -> EntryOutcome {
@@ -174,8 +189,7 @@ fn restored_arbiters_register_a_database_with_many_pools_that_their_backup_only_
     assert_eq!(arbiter.state.usable_version(Incarnation::default(), 5), 0);
     let rows = (0..POOLS).map(|number| (pool(number), granted(400))).collect();
     let registered = arbiter.register(2, Some(DatabaseState { epoch: Epoch::new(1), rows }));
-    let EntryOutcome::Quota(outcomes) = registered else { panic!("{registered:?}") };
-    assert!(matches!(outcomes[..], [CommandOutcome::Registered(_)]), "{outcomes:?}");
+    assert!(matches!(registered, RegisterResponse::Registered(_)), "{registered:?}");
     arbiter.apply(EntryPayload::Quota(vec![QuotaCommand::FinishRecovery]));
     assert_eq!(arbiter.state.pool(&pool(77)).unwrap().unallocated, Tickets::from_u32(600));
 }

@@ -9,6 +9,7 @@ use super::{
     HeartbeatReply, RegionHeartbeat, RegionKnowledge, event_loop::EventLoop, long_polls::LongPoll,
     request::ReplySender, view,
 };
+use crate::state::ConcertChanges;
 
 impl EventLoop {
     pub(super) fn handle_heartbeat(
@@ -64,7 +65,7 @@ impl EventLoop {
     ) {
         let (view, state) = (self.view(), self.driver.machine());
         let version = state.usable_version(knows.concerts_incarnation, knows.concerts_version);
-        let concerts = state.concerts_page(version);
+        let ConcertChanges { concerts, operator_actions, reached } = state.changes_page(version);
         let provider_calls = self.config.provider_calls_per_s.map(|calls_per_s| {
             self.leader.provider_calls(state.issuer(), &region, calls_per_s, view.now_ms())
         });
@@ -74,7 +75,8 @@ impl EventLoop {
             report_cursor: self.leader.report_cursor(state.issuer(), &region),
             draining: state.issuer().is_draining(&region),
             write_offs: state.write_offs(),
-            concerts_version: concerts.last().map_or(state.concerts_version(), |last| last.version),
+            concerts_version: reached,
+            operator_actions,
             concerts: (!concerts.is_empty()).then_some(concerts),
             provider_calls,
         };

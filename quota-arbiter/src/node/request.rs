@@ -82,6 +82,8 @@ pub struct HeartbeatReply {
     pub concerts_version: u64,
     /// The next page of changed concerts.
     pub concerts: Option<Vec<ConcertOrder>>,
+    /// The commands that changed concerts up to `concerts_version`.
+    pub operator_actions: Vec<arbiter_api::audit::OperatorAction>,
     /// Calls that the region may make to the payment provider, if there is a limit.
     pub provider_calls: Option<ProviderCalls>,
 }

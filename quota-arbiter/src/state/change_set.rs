@@ -40,7 +40,8 @@ impl ChangeSet {
                 | CommandOutcome::Ignored(_)
                 | CommandOutcome::Refused(_)
                 | CommandOutcome::FloorsRaised(_),
-            ) => {}
+            )
+            | (QuotaCommand::RegisterPage { .. }, CommandOutcome::Done) => {}
             (QuotaCommand::GrantUpTo { region, pool, .. }, CommandOutcome::Granted(tickets)) => {
                 self.granted.push((*region, *pool, *tickets));
             }
@@ -52,6 +53,7 @@ impl ChangeSet {
             }
             (
                 QuotaCommand::Register(DatabaseRegistration { region, .. })
+                | QuotaCommand::RegisterPage { page: DatabaseRegistration { region, .. }, .. }
                 | QuotaCommand::WriteOff { region, .. }
                 | QuotaCommand::Drain { region }
                 | QuotaCommand::Resume { region }

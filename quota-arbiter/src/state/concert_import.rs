@@ -1,11 +1,15 @@
 //! The import of many concerts: its preview, and its effect.
 
+use std::collections::BTreeMap;
+
 use arbiter_api::{ImportSummary, RefusedDefinition};
 use quota_protocol::ConcertId;
 use region_api::{Timestamp, body::Checked as _, wire::ConcertDefinition};
 
 use super::{ChangeSet, CommandEffect, OperatorCommandRefused, ReplicatedState};
 use crate::log_entry::OperatorCommand;
+
+const CHANGED_MEANWHILE: &str = "somebody else has changed it meanwhile";
 
 /// The definitions that have a name, with that name.
 fn named(all: &[ConcertDefinition]) -> impl Iterator<Item = (ConcertId, &ConcertDefinition)> {
@@ -17,10 +21,12 @@ fn put_command(concert: ConcertId, definition: &ConcertDefinition) -> OperatorCo
 }
 
 impl ReplicatedState {
-    /// The effect that an import would have now.
+    /// The effect that an import would have now. Concerts that changed after `read_version` are
+    /// refused.
     pub fn preview_import(
         &self,
         definitions: &[ConcertDefinition],
+        read_version: Option<u64>,
         now: Timestamp,
     ) -> ImportSummary {
         let mut summary = ImportSummary::default();
@@ -28,6 +34,10 @@ impl ReplicatedState {
             let Some(concert) = definition.concert.clone() else { continue };
             match (self.concerts.get(&id), self.check_definition(&id, definition, now)) {
                 (Some(before), _) if before.definition == *definition => summary.unchanged += 1,
+                (Some(before), _) if read_version.is_some_and(|read| before.version > read) => {
+                    let reason = CHANGED_MEANWHILE.to_owned();
+                    summary.refused.push(RefusedDefinition { concert, reason })
+                }
                 (_, Err(reason)) => {
                     summary.refused.push(RefusedDefinition { concert, reason: reason.to_string() })
                 }
@@ -36,6 +46,17 @@ impl ReplicatedState {
             }
         }
         summary
+    }
+
+    /// The present definitions that an import would replace.
+    pub fn replaced_definitions(
+        &self,
+        definitions: &[ConcertDefinition],
+    ) -> Vec<ConcertDefinition> {
+        let present = named(definitions).filter_map(|(concert, new)| {
+            Some(&self.concerts.get(&concert)?.definition).filter(|present| *present != new)
+        });
+        present.cloned().collect()
     }
 
     fn check_definition(
@@ -55,18 +76,28 @@ impl ReplicatedState {
     pub(super) fn import_concerts(
         &mut self,
         definitions: &[ConcertDefinition],
+        replaces: &[ConcertDefinition],
         now: Timestamp,
         changes: &mut ChangeSet,
     ) -> Result<CommandEffect, OperatorCommandRefused> {
         let mut first_refusal = None;
+        let replaces: BTreeMap<_, _> = named(replaces).collect();
         for (concert, definition) in named(definitions) {
+            let expected = replaces.get(&concert).copied().unwrap_or(definition);
+            let present = self.concerts.get(&concert).map(|order| &order.definition);
+            if present.is_some_and(|present| present != expected && present != definition) {
+                first_refusal.get_or_insert(format!("{concert}: {CHANGED_MEANWHILE}"));
+                continue;
+            }
             let command = put_command(concert, definition);
             if let CommandEffect::Refused(reason) = self.execute(now, &command, changes) {
-                first_refusal.get_or_insert(format!("{concert}: {reason}; others may be saved"));
+                first_refusal.get_or_insert(format!("{concert}: {reason}"));
             }
         }
         match first_refusal {
-            Some(message) => Err(OperatorCommandRefused::Conflict(message)),
+            Some(refusal) => {
+                Err(OperatorCommandRefused::Conflict(format!("{refusal}; others may be saved")))
+            }
             None => Ok(CommandEffect::Changed(format!("{} concerts saved", definitions.len()))),
         }
     }

@@ -4,11 +4,24 @@ use std::ops::Bound;
 
 use arbiter_api::{
     ConcertOrder,
+    audit::OperatorAction,
     limits::{CONCERTS_PER_PAGE_MAX, POOLS_PER_PAGE_MAX},
 };
 use quota_protocol::{ConcertId, Incarnation};
 
 use super::{ChangeSet, ReplicatedState};
+use crate::limits::ACTIONS_PER_PAGE_MAX_BYTES;
+
+/// One page of the changes that a region does not have.
+#[derive(Debug)]
+pub struct ConcertChanges {
+    /// Changed concerts, in the order of their versions.
+    pub concerts: Vec<ConcertOrder>,
+    /// The commands that changed concerts, also those whose change was replaced since.
+    pub operator_actions: Vec<OperatorAction>,
+    /// The version that the region has with this page.
+    pub reached: u64,
+}
 
 impl ReplicatedState {
     /// The concerts that changed after a version, in the order of their latest changes.
@@ -17,8 +30,27 @@ impl ReplicatedState {
         later.filter_map(|(_, concert)| self.concert(concert))
     }
 
-    /// The first page of [`Self::concerts_after`].
-    pub fn concerts_page(&self, version: u64) -> Vec<ConcertOrder> {
+    /// The first page of the changes after a version.
+    pub fn changes_page(&self, version: u64) -> ConcertChanges {
+        let mut concerts = self.concerts_page(version);
+        let mut reached = concerts.last().map_or(self.concerts_version, |last| last.version);
+        let (mut operator_actions, mut size_bytes) = (Vec::new(), 0);
+        for action in self.operator_actions().changes_after(version) {
+            if action.concerts_version > reached {
+                break;
+            }
+            operator_actions.push(action.clone());
+            let texts = [&action.who, &action.order, &action.said, &action.concerts];
+            size_bytes += texts.iter().map(|text| text.len()).sum::<usize>();
+            if size_bytes > ACTIONS_PER_PAGE_MAX_BYTES {
+                reached = action.concerts_version;
+            }
+        }
+        concerts.retain(|order| order.version <= reached);
+        ConcertChanges { concerts, operator_actions, reached }
+    }
+
+    fn concerts_page(&self, version: u64) -> Vec<ConcertOrder> {
         let mut tiers = 0;
         let page = self.concerts_after(version).take(CONCERTS_PER_PAGE_MAX).take_while(|order| {
             tiers += order.definition.tiers.len();
@@ -42,7 +74,6 @@ impl ReplicatedState {
         self.concerts_by_version.remove(&order.version);
         self.concerts_by_version.insert(self.concerts_version, *concert);
         order.version = self.concerts_version;
-        order.changed_by = changes.operator.clone();
         changes.concerts.push(*concert);
         changes.all_regions = true;
     }

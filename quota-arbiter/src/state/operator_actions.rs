@@ -5,29 +5,34 @@
 use std::collections::VecDeque;
 
 use arbiter_api::audit::OperatorAction;
+use quota_protocol::ConcertId;
 use region_api::Timestamp;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::CommandResult;
 use crate::{
-    limits::{ACTION_TEXT_MAX_BYTES, OPERATOR_ACTIONS_MAX},
+    limits::{ACTION_TEXT_MAX_BYTES, ACTIONS_KEPT_MIN, ACTIONS_KEPT_MS},
     log_entry::{OperatorCommand, OperatorRequest},
 };
 
-/// The latest [`OPERATOR_ACTIONS_MAX`] actions, oldest first and numbered without gaps.
+/// The actions, oldest first and numbered without gaps. No number of later actions removes one
+/// before [`ACTIONS_KEPT_MS`].
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct OperatorActions(VecDeque<OperatorAction>);
 
 impl OperatorActions {
+    /// `concerts` are those that the request changed, which led to `concerts_version`.
     pub(super) fn record(
         &mut self,
         at: Timestamp,
         request: &OperatorRequest,
         result: &CommandResult,
+        concerts: &[ConcertId],
+        concerts_version: u64,
     ) {
         let mut order = match &request.order {
-            OperatorCommand::ImportConcerts { definitions } => {
+            OperatorCommand::ImportConcerts { definitions, .. } => {
                 let names: Vec<_> = definitions.iter().map(|it| &it.concert).collect();
                 json!({"import_concerts": {"definitions": names}})
             }
@@ -47,10 +52,24 @@ impl OperatorActions {
             order: shortened(&order.to_string()),
             refused: result.refused.is_some(),
             said: shortened(&result.message),
+            concerts: concerts.iter().map(ConcertId::as_str).collect::<Vec<_>>().join(" "),
+            concerts_version,
         });
-        if self.0.len() > OPERATOR_ACTIONS_MAX {
+        self.remove_expired(at, ACTIONS_KEPT_MIN);
+    }
+
+    fn remove_expired(&mut self, now: Timestamp, kept_min: usize) {
+        let is_expired =
+            |old: &OperatorAction| now.ms().saturating_sub(old.at.ms()) > ACTIONS_KEPT_MS;
+        while self.0.len() > kept_min && self.0.front().is_some_and(is_expired) {
             self.0.pop_front();
         }
+    }
+
+    /// The actions that changed concerts after a version, oldest first.
+    pub(super) fn changes_after(&self, version: u64) -> impl Iterator<Item = &OperatorAction> {
+        let first = self.0.partition_point(|action| action.concerts_version <= version);
+        self.0.range(first..).filter(|action| !action.concerts.is_empty())
     }
 
     /// Number of the oldest action that is kept.
@@ -69,5 +88,26 @@ fn shortened(text: &str) -> String {
     match characters.find(|at| *at >= ACTION_TEXT_MAX_BYTES) {
         Some(end) => format!("{}…", &text[..end]),
         None => text.to_owned(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::log_entry::OperatorRequestId;
+
+    #[test]
+    fn only_age_removes_actions_and_never_the_latest_ones() {
+        let mut actions = OperatorActions::default();
+        let (id, order) = (OperatorRequestId(1), OperatorCommand::Transfer { to: None });
+        let request = OperatorRequest { id, who: "ann".to_owned(), order };
+        let result = CommandResult { changed: true, refused: None, message: String::new() };
+        for at_ms in 1..=5 {
+            actions.record(Timestamp::from_ms(at_ms), &request, &result, &[], 0);
+        }
+        for (later_ms, first_number) in [(0, 1), (2, 2), (1_000, 4)] {
+            actions.remove_expired(Timestamp::from_ms(ACTIONS_KEPT_MS + later_ms), 2);
+            assert_eq!(actions.first_number(), first_number);
+        }
     }
 }

@@ -163,8 +163,8 @@ impl ReplicatedState {
             OperatorCommand::Quota(command) => {
                 Ok(CommandEffect::Quota(self.apply_quota_command(command, changes)))
             }
-            OperatorCommand::ImportConcerts { definitions } => {
-                self.import_concerts(definitions, now, changes)
+            OperatorCommand::ImportConcerts { definitions, replaces } => {
+                self.import_concerts(definitions, replaces, now, changes)
             }
             OperatorCommand::PutConcert { concert, definition } => {
                 self.put_concert(concert, definition, now, changes)

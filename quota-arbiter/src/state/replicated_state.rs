@@ -279,7 +279,10 @@ impl ReplicatedState {
     ) -> CommandOutcome {
         let named = match command {
             QuotaCommand::AddRegion { region } => std::slice::from_ref(region),
-            QuotaCommand::Register(register) => std::slice::from_ref(&register.region),
+            QuotaCommand::Register(register)
+            | QuotaCommand::RegisterPage { page: register, .. } => {
+                std::slice::from_ref(&register.region)
+            }
             QuotaCommand::BeginRecovery { regions, .. } => regions,
             _ => &[],
         };
@@ -314,7 +317,8 @@ impl ReplicatedState {
         let effect = self.execute(Timestamp::from_ms(proposed_at_ms), &request.order, changes);
         let answered =
             AnsweredRequest { operator, proposed_at_ms, digest, result: effect.result() };
-        self.operator_actions.record(Timestamp::from_ms(proposed_at_ms), request, &answered.result);
+        let (at, version) = (Timestamp::from_ms(proposed_at_ms), self.concerts_version);
+        self.operator_actions.record(at, request, &answered.result, &changes.concerts, version);
         self.requests.insert(request.id, answered);
         self.request_order.push_back(request.id);
         if self.request_order.len() > REQUESTS_REMEMBERED_MAX

@@ -5,7 +5,7 @@ use region_api::{Code, Timestamp};
 
 use super::*;
 use crate::{
-    limits::REQUESTS_REMEMBERED_MAX,
+    limits::{ACTIONS_PER_PAGE_MAX_BYTES, REQUESTS_REMEMBERED_MAX},
     log_entry::{
         ClusterBootstrap, EntryPayload, LogEntry, MemberAddress, OperatorCommand, OperatorRequest,
         OperatorRequestId,
@@ -196,32 +196,45 @@ fn a_pause_outlasts_a_new_definition_until_the_sale_is_resumed() {
     assert_eq!(told(order(&mut state, 8, pause(true))).refused, Some(Code::Conflict));
 }
 
+fn advance(stage: &str) -> OperatorCommand {
+    let request = serde_json::json!({"stage": stage, "concerts": ["demo"]});
+    OperatorCommand::AdvanceSettlement(serde_json::from_value(request).unwrap())
+}
+
+#[test]
+fn a_reopening_ends_a_settlement_whose_last_step_was_already_proposed() {
+    let mut state = ReplicatedState::default();
+    let name: ConcertId = "demo".parse().unwrap();
+    order(&mut state, 1, concert("A night", &[("A", 10)]));
+    order(&mut state, 2, advance("settling"));
+    let reopen = OperatorCommand::ReopenConcert { concert: name, sale_closes_at: None };
+    assert!(told(order(&mut state, 3, reopen)).changed);
+    assert!(!told(order(&mut state, 4, advance("settled"))).changed);
+    let reopened = &state.concerts[&name];
+    assert_eq!((reopened.final_stage(), reopened.closed_at), (None, None));
+}
+
 #[test]
 fn an_archived_concert_leaves_a_small_record_and_the_operators_actions() {
     let mut state = ReplicatedState::default();
     let name: ConcertId = "demo".parse().unwrap();
-    let advance = |stage: &str| {
-        let request = serde_json::json!({"stage": stage, "concerts": ["demo"]});
-        OperatorCommand::AdvanceSettlement(serde_json::from_value(request).unwrap())
-    };
     order(&mut state, 1, concert("A night", &[("A", 10)]));
     assert!(told(order(&mut state, 2, advance("settling"))).changed);
     let reopen = OperatorCommand::ReopenConcert { concert: name, sale_closes_at: None };
-    assert_eq!(told(order(&mut state, 3, reopen)).refused, Some(Code::Conflict));
-    order(&mut state, 4, advance("settled"));
+    order(&mut state, 3, advance("settled"));
+    assert_eq!(told(order(&mut state, 4, reopen)).refused, Some(Code::Conflict));
     order(&mut state, 5, advance("archived"));
     assert!(told(order(&mut state, 6, concert("A night", &[("A", 10)]))).refused.is_some());
     assert!(state.issuer().pools().is_empty() && state.issuer().is_removed(&name));
     assert!(state.concerts[&name].definition.tiers.is_empty());
     assert_eq!(state.concerts[&name].archived_tickets.map(|tickets| tickets.total), Some(10));
-    assert_eq!(state.concerts[&name].changed_by.as_deref(), Some("ann"));
 
     let mut restored = ReplicatedState::default();
     restored.restore(&state.snapshot()).unwrap();
-    let actions: Vec<_> = restored.operator_actions().before(4).collect();
+    let actions: Vec<_> = restored.operator_actions().before(5).collect();
     let results: Vec<_> = actions.iter().map(|action| (action.number, action.refused)).collect();
-    assert_eq!(results, [(3, true), (2, false), (1, false)]);
-    assert_eq!(actions[2].order, r#"{"put_concert":{"concert":"demo"}}"#);
+    assert_eq!(results, [(4, true), (3, false), (2, false), (1, false)]);
+    assert_eq!(actions[3].order, r#"{"put_concert":{"concert":"demo"}}"#);
 }
 
 #[test]
@@ -317,4 +330,60 @@ fn a_restored_backup_is_frozen_and_has_a_new_incarnation() {
     assert!(later.issuer().incarnation() > first.issuer().incarnation());
     let refused = ReplicatedState::restored(b"{}", Incarnation::default(), 1, regions());
     assert!(matches!(refused, Err(RestoreRefused::Backup(SnapshotError::Format(_)))));
+}
+
+#[test]
+fn a_region_gets_every_operators_change_of_a_concert_once_and_in_pages() {
+    let mut state = ReplicatedState::default();
+    order(&mut state, 0, concert("A night", &[("A", 10)]));
+    let notices = ACTIONS_PER_PAGE_MAX_BYTES / 100;
+    for number in 0..notices {
+        let notice = Some(format!("{number:0100}"));
+        let order = OperatorCommand::SetNotice { concert: "demo".parse().unwrap(), notice };
+        // The second of these changes nothing.
+        for id in [2 * number + 1, 2 * number + 2] {
+            let (id, who) = (OperatorRequestId(id as u128), format!("operator {number}"));
+            let request = OperatorRequest { id, who, order: order.clone() };
+            entry(&mut state, EntryPayload::Request(request));
+        }
+    }
+    let (mut version, mut names, mut concerts) = (1, Vec::new(), Vec::new());
+    while version < state.concerts_version() {
+        let page = state.changes_page(version);
+        assert!(page.operator_actions.len() < notices && page.reached > version);
+        assert!(page.operator_actions.iter().all(|action| action.concerts == "demo"));
+        names.extend(page.operator_actions.into_iter().map(|action| action.who));
+        concerts.extend(page.concerts);
+        version = page.reached;
+    }
+    assert!(names.into_iter().eq((0..notices).map(|number| format!("operator {number}"))));
+    assert_eq!(concerts.len(), 1);
+    assert!(state.changes_page(version).operator_actions.is_empty());
+}
+
+#[test]
+fn an_import_does_not_overwrite_what_was_defined_after_its_preview() {
+    let mut state = ReplicatedState::default();
+    let (name, now): (ConcertId, _) = ("demo".parse().unwrap(), Timestamp::from_ms(5));
+    let OperatorCommand::PutConcert { mut definition, .. } = concert("Imported", &[("A", 10)])
+    else {
+        unreachable!()
+    };
+    definition.concert = Some("demo".parse().unwrap());
+    let definitions = vec![*definition];
+    let previewed = |state: &ReplicatedState| OperatorCommand::ImportConcerts {
+        definitions: definitions.clone(),
+        replaces: state.replaced_definitions(&definitions),
+    };
+    for (id, title) in [(10, "Created meanwhile"), (20, "Changed meanwhile")] {
+        let (import, read) = (previewed(&state), Some(state.concerts_version()));
+        assert!(state.preview_import(&definitions, read, now).refused.is_empty());
+        order(&mut state, id, concert(title, &[("A", 10)]));
+        assert_eq!(state.preview_import(&definitions, read, now).refused.len(), 1);
+        assert_eq!(told(order(&mut state, id + 1, import)).refused, Some(Code::Conflict));
+        assert_eq!(state.concerts[&name].definition.title, title);
+    }
+    let import = previewed(&state);
+    assert!(told(order(&mut state, 30, import)).changed);
+    assert_eq!(state.concerts[&name].definition.title, "Imported");
 }

@@ -14,7 +14,8 @@ use std::time::Instant;
 
 use super::limits::{CONCERTS_TIME_MAX, QUEUES_PER_PAGE_MAX};
 
-/// Author of changes whose order names no operator.
+/// Author of the changes in the audit log. An order may result from commands of several operators,
+/// which have rows of their own.
 const CHANGED_BY: &str = "arbiters";
 
 /// Applies the first orders of a page and returns their number. Leaves the others for the next
@@ -32,15 +33,14 @@ pub(super) async fn apply_orders(
             && order.definition.check().is_ok()
             && has_only_a_definition(order)
     };
-    // Consecutive new concerts of one operator are stored together.
-    let creators: Vec<_> =
-        orders.iter().map(|order| is_new(order).then(|| operator_of(order))).collect();
+    // Consecutive new concerts are stored together.
+    let are_new: Vec<bool> = orders.iter().map(is_new).collect();
     let mut applied = 0;
-    for creators in creators.chunk_by(|one, next| one.is_some() && one == next) {
-        let run = &orders[applied..][..creators.len()];
-        match creators[0] {
-            Some(operator) => holder::insert_concerts(&services.db, run, shards, operator).await?,
-            None => apply_or_skip(services, shards, &run[0]).await?,
+    for are_new in are_new.chunk_by(|one, next| *one && *next) {
+        let run = &orders[applied..][..are_new.len()];
+        match are_new[0] {
+            true => holder::insert_concerts(&services.db, run, shards, CHANGED_BY).await?,
+            false => apply_or_skip(services, shards, &run[0]).await?,
         }
         applied += run.len();
         if began.elapsed() > CONCERTS_TIME_MAX {
@@ -53,15 +53,10 @@ pub(super) async fn apply_orders(
     Ok(applied)
 }
 
-fn operator_of(order: &ConcertOrder) -> &str {
-    order.changed_by.as_deref().unwrap_or(CHANGED_BY)
-}
-
 /// Whether no operator has done anything to a concert but define it.
 fn has_only_a_definition(order: &ConcertOrder) -> bool {
     let defined = ConcertOrder::new(order.concert, order.definition.clone());
-    let (version, hash_key, changed_by) = (order.version, order.hash_key, order.changed_by.clone());
-    *order == ConcertOrder { version, hash_key, changed_by, ..defined }
+    *order == ConcertOrder { version: order.version, hash_key: order.hash_key, ..defined }
 }
 
 /// Creates the queues of sales that are open or near, so that the first buyers need not wait.
@@ -103,8 +98,13 @@ async fn apply_order(
     if !settlement::find_archived(&services.db, &[concert.as_str()]).await?.is_empty() {
         return Ok(());
     }
-    let operator = operator_of(order);
+    let operator = CHANGED_BY;
     if order.archived_at.is_none() {
+        // Also if a new settlement has begun since: this region may have missed changes between
+        // the two. It gets the order's stage again below.
+        if order.reopened_at.is_some() {
+            settlement::abandon(&services.db, concert).await?;
+        }
         apply_sale(services, shards, concert, order, operator).await?;
     }
     if let Some(stage) = order.final_stage() {
@@ -124,6 +124,14 @@ async fn apply_sale(
     operator: &str,
 ) -> Result<(), PutConcertError> {
     let mut existing = concerts::load(&services.db, concert).await?;
+    // The concert was defined again after a restore of the arbiters. Its buyers here keep their
+    // hashes, which a region that gets the concert only now cannot compare with its own.
+    if let Some(here) =
+        existing.as_ref().map(|row| row.hash_key).filter(|key| *key != order.hash_key)
+    {
+        let arbiters = order.hash_key;
+        tracing::error!(concert.id = %concert, here, arbiters, "quota.hash_key_differs");
+    }
     // Also if the sale is not closed yet, because the allocator may be about to close it.
     if existing.is_some() && order.reopened_at.is_some() && order.closed_at.is_none() {
         let closes_at = order.definition.sale_ends_at();

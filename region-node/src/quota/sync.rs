@@ -21,12 +21,13 @@ use crate::db::holder::{
 };
 use crate::db::{DbError, DedicatedConnection, db_fail_point};
 use crate::fencing::services::{RegionServices, RegionServicesError};
-use arbiter_api::limits::WAIT_MS_MAX;
+use arbiter_api::limits::{POOLS_PER_PAGE_MAX, WAIT_MS_MAX};
 use arbiter_api::{ChangeSpan, ConcertOrder, PoolStock, SyncBody, SyncReply};
 use metrics::{counter, gauge};
 use quota_protocol::holder::{HaltReason, RegistrationStep};
 use quota_protocol::message::CurrentRegistration;
-use quota_protocol::wire::{RegisterRequest, RegisterResponse, SyncRequest, WireError};
+use quota_protocol::registration_exchange::RegistrationExchange;
+use quota_protocol::wire::{RegisterResponse, SyncRequest, WireError};
 use quota_protocol::{ActionEffect, GrantUpdate, PoolId, RegionReport};
 use region_api::wire::GrantSource;
 use std::collections::BTreeMap;
@@ -388,12 +389,13 @@ impl<'a> SyncSession<'a> {
             self.draining = Some(reply.draining);
         }
         let orders = reply.concerts.unwrap_or_default();
-        self.has_more_concerts = !orders.is_empty();
+        self.has_more_concerts = !orders.is_empty() || !reply.operator_actions.is_empty();
         if self.has_more_concerts || !reply.answer_span.is_last {
             let (concerts, pools) = (orders.len(), reply.stock.len());
             tracing::info!(concerts, pools, "quota.page_received");
         }
         let version = self.store_concerts(&orders).await?.unwrap_or(reply.concerts_version);
+        holder::store_operator_actions(&self.services.db, &reply.operator_actions).await?;
         self.store_stock(&reply.stock, reply.answer_span).await?;
         // Comes last, because the stock of these concerts is not sent again either.
         let cursor = ConcertsCursor { incarnation: registration.incarnation, version };
@@ -489,12 +491,19 @@ impl<'a> SyncSession<'a> {
         self.register(&registration).await
     }
 
-    /// Registers this database with all its rows.
+    /// Registers this database with all its rows, which are read at once and sent in pages.
     async fn register(&mut self, registration: &CurrentRegistration) -> Result<bool, SyncError> {
         let state = holder::read(&self.services.db).await?;
         db_fail_point!("quota.before_register");
-        let register = RegisterRequest::new(state.holder().registration_request(registration));
-        match self.client.register(&register).await?.answer {
+        let request = state.holder().registration_request(registration);
+        let mut exchange = RegistrationExchange::new(request, rand::random(), POOLS_PER_PAGE_MAX);
+        let response = loop {
+            let reply = self.client.register(exchange.request()).await?;
+            if let Some(response) = exchange.receive(reply.answer) {
+                break response;
+            }
+        };
+        match response {
             RegisterResponse::Registered(registered) => {
                 let result = match holder::adopt(&self.services.db, &registered).await {
                     // The same request gets the same seeds once all concerts have arrived.
@@ -516,7 +525,9 @@ impl<'a> SyncSession<'a> {
                 self.services.stock_returned.notify_one();
                 Ok(true)
             }
-            RegisterResponse::ReadAgain => Ok(true),
+            RegisterResponse::ReadAgain
+            | RegisterResponse::NextPage
+            | RegisterResponse::MoreSeeds(_) => Ok(true),
             RegisterResponse::Refused(reason) => {
                 self.halt(&reason).await?;
                 Ok(false)

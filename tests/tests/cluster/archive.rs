@@ -33,10 +33,7 @@ async fn is_admitted(test_cluster: &TestCluster, order: &PaidOrder, ticket: usiz
 async fn sell_and_settle(test_cluster: &TestCluster, ops: &OpsProgram) -> [PaidOrder; 2] {
     let cluster = test_cluster.cluster_file();
     let [east, west] = [0, 1].map(|at| test_cluster.regions[at].node.public);
-    let orders = tokio::join!(
-        buy_two(&cluster, east, "gone", "ann@example.org"),
-        buy_two(&cluster, west, "gone", "bob@example.org")
-    );
+    let in_east = buy_two(&cluster, east, "gone", "ann@example.org").await;
     let slow = Buyer::at(west).await;
     let hold = hold_two(&slow, "gone").await;
     ops.refused("concert settle gone", "has not ended").await;
@@ -49,6 +46,14 @@ async fn sell_and_settle(test_cluster: &TestCluster, ops: &OpsProgram) -> [PaidO
     ops.refused("concert settle gone", "the provider has amount 2000").await;
     ops.refused("concert archive gone --into books --yes", "is not settled").await;
     sql.execute("UPDATE payment SET amount = amount - 1", &[]).await.unwrap();
+    // The failed settlement has taken all unsold tickets from the regions.
+    ops.text("concert reopen gone").await;
+    ops.text("concert change gone --tier A=120@1000EUR").await;
+    let shown = async || slow.call("GET", "/v1/concerts/gone", &Value::Null).await.json();
+    wait_until("west has reopened the sale", async || shown().await["state"] == "open").await;
+    wait_until_stocked(test_cluster, "gone").await;
+    let in_west = buy_two(&cluster, west, "gone", "bob@example.org").await;
+    ops.text("concert close gone").await;
     let money =
         json!({"EUR": {"received": 4000, "refunded": 0, "kept": 4000, "at_provider": 4000}});
     let account = json!({"tickets_sold": 4, "tickets_refunded": 0, "money": money});
@@ -56,7 +61,8 @@ async fn sell_and_settle(test_cluster: &TestCluster, ops: &OpsProgram) -> [PaidO
 
     ops.refused("concert create gone --tier A=200@1000EUR", "settle").await;
     ops.refused("quota total gone A 300 --yes", "settle").await;
-    orders.into()
+    ops.refused("concert reopen gone", "is settled").await;
+    [in_east, in_west]
 }
 
 async fn archive_is_checked_without_a_cluster(ops: &OpsProgram) {
@@ -82,6 +88,19 @@ async fn late_dispute_is_recorded(test_cluster: &TestCluster, ops: &OpsProgram, 
     let found = ops.json(&find).await;
     assert_eq!((&found["concert"], &found["region"]), (&json!("gone"), &json!("west")));
     ops.refused("concert find-payment pi_unknown", "no region").await;
+}
+
+async fn the_readme_leads_from_import_to_archive(ops: &OpsProgram) {
+    let readme = include_str!("../../../README.md");
+    let (_, section) = readme.split_once("\n## From import to archive\n").unwrap();
+    let (commands, _) = section.split_once("```sh\n").unwrap().1.split_once("```").unwrap();
+    std::fs::create_dir(ops.path("ops")).unwrap();
+    let example = include_str!("../../../ops/concerts.example.csv");
+    std::fs::write(ops.path("ops/concerts.example.csv"), example).unwrap();
+    let printed = ops.run_script(commands).await;
+    assert!(printed.ends_with("✓ the books are correct\n"), "{printed}");
+    let account = &ops.json("verify --archive archives/quartet.archive").await["account"];
+    assert!(account["tickets_sold"] != 0 && account["money"]["EUR"]["kept"] == 0, "{account}");
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -116,7 +135,8 @@ async fn a_concert_is_settled_archived_and_deleted_in_all_regions() {
     for (sql, region) in sql.iter().zip(&test_cluster.regions) {
         assert_eq!(leftovers(sql, &region.redis).await, KEPT);
         assert_eq!(count(sql, "concert WHERE tickets_sold = 2").await, 1);
-        let by_name = "operator_action WHERE action = 'archive concert' AND operator = 'test'";
+        let by_name = "operator_action WHERE operator = 'test' AND details -> 'concerts' ? 'gone'
+                       AND details ->> 'command' LIKE '%\"archived\"%'";
         assert_eq!(count(sql, by_name).await, 1);
     }
     let kept: serde_json::Value =
@@ -140,6 +160,7 @@ async fn a_concert_is_settled_archived_and_deleted_in_all_regions() {
     verify_books(test_cluster).await;
     let audit = ops.text("arbiter audit --search gone").await;
     assert!(audit.contains("archived") && !audit.contains("ahead"), "{audit}");
+    the_readme_leads_from_import_to_archive(&ops).await;
 }
 
 async fn start_standalone_region() -> (TestRegion, OpsProgram) {

@@ -11,8 +11,7 @@ use axum::response::{IntoResponse, Response};
 use axum::routing::post;
 use axum::{Json, Router};
 use parking_lot::Mutex;
-use quota_protocol::command::{CommandOutcome, CommandRefused};
-use quota_protocol::holder::HaltReason;
+use quota_protocol::command::CommandOutcome;
 use quota_protocol::invariant::{invariant_agreement, invariant_conservation};
 use quota_protocol::issuer::ReportedChanges;
 use quota_protocol::message::{RegionReport, SliceGrant};
@@ -273,6 +272,7 @@ impl ArbiterState {
             write_offs: BTreeMap::new(),
             concerts_version: self.concerts_version,
             concerts: (known != self.concerts_version).then(|| self.concerts.clone()),
+            operator_actions: Vec::new(),
             provider_calls: None,
         }
     }
@@ -342,17 +342,10 @@ async fn register(
     if arbiter.state.lock().away || happens_randomly(lost_in) {
         return lost_message();
     }
-    let register = body.into_registration().unwrap();
-    let answer = {
-        let mut state = arbiter.state.lock();
-        match state.issuer.apply(&QuotaCommand::Register(register)) {
-            CommandOutcome::Registered(registered) => RegisterResponse::Registered(registered),
-            CommandOutcome::Refused(CommandRefused::Register(reason)) => {
-                RegisterResponse::Refused(HaltReason::Refused(reason))
-            }
-            _ => RegisterResponse::ReadAgain,
-        }
-    };
+    let seeds_after = body.seeds_after;
+    let outcome = arbiter.state.lock().issuer.apply(&body.into_command().unwrap());
+    // Pages of one seed, so that a concert with two tiers needs several.
+    let answer = RegisterResponse::new(outcome, seeds_after, 1);
     if happens_randomly(lost_out) {
         return lost_message();
     }

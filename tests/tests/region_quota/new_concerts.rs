@@ -1,6 +1,7 @@
-//! New concerts that are stored in bulk.
+//! New concerts and operators' commands that are stored in bulk.
 
 use arbiter_api::ConcertOrder;
+use arbiter_api::audit::OperatorAction;
 use region_api::wire::ConcertDefinition;
 use region_api::{ConcertName, Timestamp};
 use region_node::db::{concerts, holder};
@@ -41,4 +42,27 @@ async fn a_concert_stored_in_bulk_equals_one_stored_alone() {
             (name, in_bulk.concert_id, in_bulk.version);
         assert_eq!(in_bulk, alone);
     }
+}
+
+#[tokio::test]
+async fn a_command_is_recorded_once_even_if_restored_arbiters_use_its_number_again() {
+    let RegionDatabase { db, .. } = &RegionDatabase::new("east").await;
+    let action = |at_ms, who: &str| OperatorAction {
+        number: 7,
+        at: Timestamp::from_ms(at_ms),
+        who: who.to_owned(),
+        order: "{}".to_owned(),
+        refused: false,
+        said: "done".to_owned(),
+        concerts: "one two".to_owned(),
+        concerts_version: 2,
+    };
+    let actions = [action(1_000, "ann"), action(1_001, "bea")];
+    for count in [1, 2] {
+        holder::store_operator_actions(db, &actions[..count]).await.unwrap();
+    }
+    let names = "SELECT array_agg(operator ORDER BY at) FROM operator_action
+                 WHERE details -> 'concerts' ? 'two'";
+    let names = db.client().await.unwrap().query_one(names, &[]).await.unwrap();
+    assert_eq!(names.get::<_, Vec<String>>(0), ["ann", "bea"]);
 }

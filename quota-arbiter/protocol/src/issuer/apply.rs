@@ -24,6 +24,7 @@ impl Issuer {
             }
             QuotaCommand::RaiseFloors { updates } => Ok(self.raise_floors(updates)),
             QuotaCommand::Register(registration) => self.register(registration),
+            QuotaCommand::RegisterPage { page, position } => self.register_page(page, *position),
             QuotaCommand::WriteOff { region, fenced, sales } => {
                 self.write_off(region, fenced, sales)
             }

@@ -8,6 +8,7 @@
 mod apply;
 mod recovery;
 mod registration;
+mod registration_pages;
 mod removal;
 mod state;
 mod transfers;

@@ -152,6 +152,7 @@ impl Issuer {
         }
         record.identity = Some(*identity);
         self.regions.insert(*region, record);
+        self.staged.remove(region);
         if let Some(waiting) = &mut self.recovery {
             waiting.remove(region);
         }

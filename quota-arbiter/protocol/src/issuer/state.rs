@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
+use super::registration_pages::StagedRegistration;
 use crate::{
     counters::SliceCounters,
     ids::{ConcertId, DatabaseIdentity, Epoch, Incarnation, PoolId, RegionId},
@@ -24,6 +25,9 @@ pub struct Issuer {
     /// Concerts whose pools were removed. Their names are never used again.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub(super) removed: BTreeSet<ConcertId>,
+    /// Registrations whose last page has not arrived.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub(super) staged: BTreeMap<RegionId, StagedRegistration>,
 }
 
 /// A region as the issuer knows it.

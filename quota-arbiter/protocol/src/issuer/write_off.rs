@@ -98,6 +98,7 @@ impl Issuer {
         record.state = RegionState::WrittenOff;
         record.seeded = false;
         record.fenced = Some(fenced.to_owned());
+        self.staged.remove(region);
         if let Some(waiting) = &mut self.recovery {
             waiting.remove(region);
         }

@@ -11,6 +11,7 @@
 
 mod arbiter_messages;
 mod new_concerts;
+mod operator_actions;
 mod return_tickets;
 mod write_offs;
 
@@ -19,6 +20,7 @@ pub use arbiter_messages::{
     store_global_stock,
 };
 pub use new_concerts::{ConcertsCursor, existing_concerts, insert_concerts, store_concerts_cursor};
+pub use operator_actions::store_operator_actions;
 pub use return_tickets::return_tickets;
 use write_offs::read_write_offs;
 pub use write_offs::{WriteOffs, store_write_offs};

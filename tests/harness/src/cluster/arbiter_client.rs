@@ -14,7 +14,8 @@ use serde_json::Value;
 use std::time::{Duration, Instant};
 use uuid::Uuid;
 
-/// Time limit for one answer. A linearizable read waits for a round trip to the majority.
+/// Time until an answer begins, and longest pause within it. A linearizable read waits for a round
+/// trip to the majority. The whole answer has no limit, because a backup grows with the concerts.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(10);
 /// Time limit for a connection. A frozen machine neither accepts nor refuses connections.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
@@ -57,8 +58,11 @@ impl ArbiterClient {
 
     /// Creates a client for these arbiters, which authenticates with this certificate.
     pub fn new(files: &CertificateFiles, members: &[ArbiterAccess]) -> Result<Self> {
-        let http =
-            files.client()?.timeout(ANSWER_TIMEOUT).connect_timeout(CONNECT_TIMEOUT).build()?;
+        let http = files
+            .client()?
+            .read_timeout(ANSWER_TIMEOUT)
+            .connect_timeout(CONNECT_TIMEOUT)
+            .build()?;
         let members = members.iter().map(|member| (member.id, member.peer_url.clone())).collect();
         Ok(Self { http, members, patience: PATIENCE })
     }

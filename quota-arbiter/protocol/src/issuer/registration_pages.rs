@@ -1,0 +1,64 @@
+//! Collects the pages of a large registration.
+//!
+//! Pages change neither counters nor epochs. The rows of all pages are judged together when the
+//! last one arrives, so the effect is that of a single message that was delayed until then.
+
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+
+use super::{Issuer, apply::CommandResult};
+use crate::{
+    command::{CommandIgnored, CommandOutcome},
+    counters::SliceCounters,
+    ids::PoolId,
+    message::{DatabaseRegistration, PagePosition},
+};
+
+/// The first pages of a registration. Has at most one row per pool of the issuer.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct StagedRegistration {
+    /// The registration without rows.
+    header: DatabaseRegistration,
+    upload: u64,
+    next_page: u32,
+    rows: BTreeMap<PoolId, SliceCounters>,
+}
+
+impl Issuer {
+    pub(super) fn register_page(
+        &mut self,
+        page: &DatabaseRegistration,
+        PagePosition { upload, number, is_last }: PagePosition,
+    ) -> CommandResult {
+        if page.incarnation != self.incarnation {
+            return Ok(CommandIgnored::OtherIncarnation.into());
+        }
+        let mut rows = page.database.as_ref().map(|own| own.rows.clone()).unwrap_or_default();
+        rows.retain(|pool, _| !self.is_removed(&pool.concert));
+        // An unknown pool is refused before any counter is compared, whatever rows would follow.
+        let is_decided = is_last || rows.keys().any(|pool| !self.pools.contains_key(pool));
+        let header = page.with_rows(BTreeMap::new());
+        let is_same =
+            |staged: &StagedRegistration| staged.upload == upload && staged.header == header;
+        if number == 0 && !self.staged.get(&page.region).is_some_and(is_same) {
+            let (header, rows) = (header.clone(), BTreeMap::new());
+            self.staged
+                .insert(page.region, StagedRegistration { header, upload, next_page: 0, rows });
+        }
+        let staged = self.staged.get_mut(&page.region);
+        let Some(staged) = staged.filter(|staged| is_same(staged) && number <= staged.next_page)
+        else {
+            return Ok(CommandIgnored::PageMissing.into());
+        };
+        staged.next_page = staged.next_page.max(number.saturating_add(1));
+        staged.rows.extend(rows);
+        if !is_decided {
+            return Ok(CommandOutcome::Done);
+        }
+        let whole = page.with_rows(std::mem::take(&mut staged.rows));
+        self.staged.remove(&page.region);
+        self.register(&whole)
+    }
+}
