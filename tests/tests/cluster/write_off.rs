@@ -375,7 +375,11 @@ async fn a_write_off_after_a_restore_counts_a_sale_that_the_backup_knows_as_anno
         ops.json("arbiter status").await["cluster"]["awaited"].is_null()
     })
     .await;
-    let tier = &verify_books(test_cluster).await.concerts[0];
-    let in_east = tier.regions["east"].granted - tier.regions["east"].returned;
-    assert_eq!((tier.regions["west"].sold, tier.pool as i64 + in_east), (1, 99), "{tier:?}");
+    // A grant may be on its way to east during an audit.
+    wait_until("the other tickets are in the pool or in east", async || {
+        let tier = &verify_books(test_cluster).await.concerts[0];
+        assert_eq!(tier.regions["west"].sold, 1, "{tier:?}");
+        tier.pool as i64 + tier.regions["east"].granted - tier.regions["east"].returned == 99
+    })
+    .await;
 }
