@@ -184,7 +184,7 @@ pub const DUE_CONCERTS_MAX: usize = 300;
 /// Sales without a queue that are closed in a second, by one statement.
 pub const SALES_CLOSED_MAX: usize = 2_000;
 /// A batch of this size makes a sale hot. A smaller one costs mostly its round trips, so it is
-/// filled up first if further entries have been read.
+/// filled up first if further entries have been read, and is written without `COPY`.
 pub const HOT_BATCH_MIN: usize = 100;
 /// Hot sales that are decided at once. Each needs two database connections and keeps about one
 /// processor of the database busy.

@@ -21,8 +21,6 @@ use tokio::sync::Notify;
 
 /// Full batches that are trimmed from Redis together, because each trim costs an fsync there.
 const TRIM_EVERY: usize = 8;
-/// A batch below this size is filled up first, if further entries have been read.
-const SMALL_BATCH_MAX: usize = 100;
 /// Time for opening a connection before it is needed. No turn begins meanwhile.
 const PREPARED_CONNECT_MAX: Duration = Duration::from_millis(500);
 
@@ -110,7 +108,7 @@ impl BatchDecider {
             .next
             .take()
             .unwrap_or_else(|| PreparedBatch::of(state.merged_queue.take(BATCH_MAX)));
-        if batch.taken.len() < SMALL_BATCH_MAX && !state.is_idle() {
+        if batch.taken.len() < limits::HOT_BATCH_MIN && !state.is_idle() {
             // Entries can be merged once every shard has been read after them. That costs less than
             // a second transaction for the rest.
             state.merged_queue.put_back(batch.taken);

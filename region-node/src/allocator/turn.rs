@@ -23,8 +23,7 @@ const READ_AFTER_MARK: Duration = Duration::from_millis(700);
 const JOINS_AFTER_MARK: Duration = Duration::from_secs(3);
 /// How long after its opening a prepared sale stays prepared without any buyer.
 const PREPARED_AFTER_OPENING: Duration = Duration::from_secs(10);
-/// A batch of this size makes a sale hot for [`HOT_FOR`].
-const HOT_BATCH_MIN: usize = 100;
+/// How long a sale stays hot after a batch of [`limits::HOT_BATCH_MIN`].
 const HOT_FOR: Duration = Duration::from_secs(5);
 
 /// Slots for turns.
@@ -212,7 +211,7 @@ impl ScheduledConcert {
         let progress = decider.decide_batch(state).await?;
         self.has_work |= !state.is_idle() || state.waitlist > 0;
         self.needs_batch = progress.next != NextBatch::AfterChange || !state.to_trim.is_empty();
-        if progress.decided >= HOT_BATCH_MIN {
+        if progress.decided >= limits::HOT_BATCH_MIN {
             self.hot_until = Instant::now() + HOT_FOR;
         }
         if progress.next == NextBatch::AfterHousekeeping {

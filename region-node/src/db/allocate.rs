@@ -1,11 +1,11 @@
 //! The allocator's transaction, which decides and writes one batch of requests.
 //!
 //! It takes the concert lock, reads a [`BatchSnapshot`], writes the decisions and commits.
-//! Independent statements are pipelined. Holds are written by `COPY`. If one of them conflicts with
-//! an existing row, the transaction returns to a savepoint and repeats them by `INSERT … ON
-//! CONFLICT`, which costs twice as much and reports the conflicts. All checks run before the commit
-//! is sent: a confirmed commit is complete. After an unconfirmed one, the allocator reads the
-//! cursors again.
+//! Independent statements are pipelined. A few holds are written by one `INSERT … ON CONFLICT`.
+//! Many are written by `COPY`, which takes more round trips and half the time per row; if one of
+//! them conflicts with an existing row, the transaction returns to a savepoint and inserts them. All
+//! checks run before the commit is sent: a confirmed commit is complete. After an unconfirmed one,
+//! the allocator reads the cursors again.
 //!
 //! Invariants: no cursor passes an entry that has neither a reservation, a waitlist row nor a
 //! rejected range. No more tickets are held than `quota` has. Nothing is held for an entry that was
@@ -253,7 +253,7 @@ impl AllocatorConnection {
         decided: &BatchDecision,
         writing: &Notify,
     ) -> Result<bool, DbError> {
-        let (statements, commit_seq) = (&self.statements, snapshot.locked.commit_seq);
+        let statements = &self.statements;
         let (client, id): (_, Parameter<'_>) = (&self.dedicated.client, &concert_id);
         let done: Vec<i64> = decided.leaving_waitlist.iter().map(|entry| entry.to_i64()).collect();
         // Locks rows of `waitlist` before those of `reservation`, in the same order as a
@@ -264,20 +264,17 @@ impl AllocatorConnection {
             }
             Ok::<_, DbError>(())
         };
-        let (cursors, (), whole) = try_join!(
+        let (cursors, (), written) = try_join!(
             self.write_cursors(concert_id, &decided.cursors),
             leaving_waitlist,
-            self.copy_holds(concert_id, snapshot, requests, &decided.holds, writing),
+            self.write_holds(concert_id, snapshot, requests, &decided.holds, writing),
         )?;
         if cursors != decided.cursors.len() as u64 {
             return Err(DbError::ConcurrentWrite);
         }
+        let whole = written == decided.holds.len();
         if !whole {
-            self.dedicated.client.batch_execute("ROLLBACK TO SAVEPOINT held").await?;
-            let holds = self.insert_holds(concert_id, commit_seq, requests, &decided.holds).await?;
-            if holds != decided.holds.len() {
-                self.write_aliases_of_conflicts(concert_id, requests, &decided.holds).await?;
-            }
+            self.write_aliases_of_conflicts(concert_id, requests, &decided.holds).await?;
         }
         db_fail_point!("allocator.after_holds");
         let rejected_by_range: (Vec<i64>, Vec<Uuid>) = decided

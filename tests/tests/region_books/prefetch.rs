@@ -7,6 +7,7 @@ use region_node::db::allocate::{
 };
 use region_node::db::cancel::{self, CancelReason, CancelResult};
 use region_node::db::concert_lock::{FencingToken, NoFencing};
+use region_node::limits::HOT_BATCH_MIN;
 use tokio::sync::Notify;
 
 /// Decides to hold two tickets of the only tier for each entry.
@@ -38,10 +39,19 @@ fn hold_all(requests: &[QueuedRequest], snapshot: &BatchSnapshot) -> BatchDecisi
 }
 
 #[tokio::test]
-async fn a_concurrent_cancel_costs_no_other_entry_its_hold() {
-    let region = SaleRegion::new(&definition(&[100])).await;
+async fn a_concurrent_cancel_costs_no_other_entry_of_a_small_batch_its_hold() {
+    cancel_during_a_batch(6).await;
+}
+
+#[tokio::test]
+async fn a_concurrent_cancel_costs_no_other_entry_of_a_copied_batch_its_hold() {
+    cancel_during_a_batch(HOT_BATCH_MIN as u64).await;
+}
+
+async fn cancel_during_a_batch(size: u64) {
+    let region = SaleRegion::new(&definition(&[1_000])).await;
     let mut requests = Vec::new();
-    for user in 0..6 {
+    for user in 0..size {
         requests.push(region.join(user, 2, &[0], false).await);
     }
     let batches = AllocatorConnection::connect(&region.services.db, 0).await.unwrap();
@@ -69,17 +79,21 @@ async fn a_concurrent_cancel_costs_no_other_entry_its_hold() {
             "number {n}"
         );
     }
-    assert_eq!(region.count("SELECT held_in FROM quota").await, 10);
+    let holds = size as i64 - 1;
+    assert_eq!(region.count("SELECT held_in FROM quota").await, 2 * holds);
     assert_eq!(
         region.count("SELECT count(*) FROM ledger WHERE kind = 'hold'").await,
-        5,
+        holds,
         "the first attempt must be rolled back"
     );
     region.audit(&requests).await;
 
     // The connection remains usable after the refusal, and a batch without conflicts is written
     // completely.
-    let more = [region.join(20, 2, &[0], false).await];
+    let mut more = Vec::new();
+    for user in size..2 * size {
+        more.push(region.join(user, 2, &[0], false).await);
+    }
     let snapshot =
         batches.open(region.id(), FencingToken::default(), &more, None, 0).await.unwrap();
     assert!(

@@ -11,6 +11,7 @@ use super::{
 use crate::db::notifications::NotificationEvent;
 use crate::db::notifications::store::{NewNotifications, NotificationSubject};
 use crate::db::{DbError, db_fail_point, to_i16, to_i64};
+use crate::limits::HOT_BATCH_MIN;
 use bytes::Bytes;
 use futures::{SinkExt as _, try_join};
 use region_api::{Entry, IdentityHash, TierNo};
@@ -39,10 +40,34 @@ impl AllocatorConnection {
         Ok(self.dedicated.client.execute(&self.statements.move_cursors, &values).await?)
     }
 
-    /// Writes holds, ledger rows and counters behind a savepoint, pipelined. Returns `false` if a
-    /// reservation already existed: the caller then has to return to the savepoint. Notifies
-    /// `writing` when only rows are left to write.
-    pub(super) async fn copy_holds(
+    /// Writes holds, ledger rows and counters for all requests without a conflict. Returns the
+    /// number of holds. Notifies `writing` when only rows are left to write.
+    pub(super) async fn write_holds(
+        &self,
+        concert_id: i32,
+        snapshot: &BatchSnapshot,
+        all: &[QueuedRequest],
+        holds: &[Hold],
+        writing: &Notify,
+    ) -> Result<usize, DbError> {
+        if holds.is_empty() {
+            return Ok(0);
+        }
+        if holds.len() >= HOT_BATCH_MIN {
+            if self.copy_holds(concert_id, snapshot, all, holds, writing).await? {
+                return Ok(holds.len());
+            }
+            self.dedicated.client.batch_execute("ROLLBACK TO SAVEPOINT held").await?;
+        }
+        let written = self.insert_holds(concert_id, snapshot.locked.commit_seq, all, holds).await?;
+        writing.notify_one();
+        db_fail_point!("allocator.after_ledger");
+        Ok(written)
+    }
+
+    /// Copies all holds behind a savepoint, pipelined. Returns `false` if a reservation already
+    /// existed: the caller then has to return to the savepoint.
+    async fn copy_holds(
         &self,
         concert_id: i32,
         snapshot: &BatchSnapshot,
@@ -50,9 +75,6 @@ impl AllocatorConnection {
         holds: &[Hold],
         writing: &Notify,
     ) -> Result<bool, DbError> {
-        if holds.is_empty() {
-            return Ok(true);
-        }
         let (client, statements) = (&self.dedicated.client, &self.statements);
         let HeldTickets { tiers, tickets, last_arrivals_ms } = HeldTickets::by_tier(all, holds);
         let counters: [Parameter<'_>; 4] = [&concert_id, &tiers, &tickets, &last_arrivals_ms];
@@ -96,9 +118,8 @@ impl AllocatorConnection {
         sink.finish().await
     }
 
-    /// Writes holds, ledger rows and counters for all requests without a conflict. Returns the
-    /// number of holds.
-    pub(super) async fn insert_holds(
+    /// Like [`Self::write_holds`], with one statement.
+    async fn insert_holds(
         &self,
         concert_id: i32,
         commit_seq: i64,
