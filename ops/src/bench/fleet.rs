@@ -22,6 +22,7 @@ use quota_protocol::RegionId;
 use region_api::Timestamp;
 use region_api::wire::{Concert, ConcertDefinition, TierAvailability};
 use serde_json::json;
+use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -209,35 +210,41 @@ async fn measure_changes(cluster: &TestCluster) -> Result<Vec<BenchResult>> {
     ])
 }
 
-/// Joins of several concerts in turn.
-struct MixedJoins(Vec<JoinRequests>);
+/// Joins of different buyers in one region, for several concerts in turn. Their sessions are signed
+/// in advance, because buyers have theirs before a sale opens.
+struct PreparedJoins {
+    address: SocketAddr,
+    concerts: Vec<JoinRequests>,
+    requests: Vec<Request<Full<Bytes>>>,
+}
 
-impl MixedJoins {
-    fn of(&self, number: u64) -> &JoinRequests {
-        &self.0[number as usize % self.0.len()]
+impl PreparedJoins {
+    fn new(cluster: &TestCluster, at: usize, names: &[String], count: u64) -> Result<Self> {
+        let (region, address) = (&cluster.regions[at].region, cluster.regions[at].node.public);
+        let users = BenchUsers::new(cluster.ring(region)?, region.clone(), at as u64 * (1 << 32));
+        let joins = |name: &String| JoinRequests::new(users.clone(), name, address.to_string());
+        let concerts: Vec<_> = names.iter().map(joins).collect();
+        let in_turn = (0..count).zip(concerts.iter().cycle());
+        let requests = in_turn.map(|(number, joins)| joins.create_request(number)).collect();
+        Ok(Self { address, concerts, requests })
+    }
+
+    async fn send(self) -> Result<()> {
+        let (address, requests_max) = (self.address, self.requests.len() as u64);
+        let limits =
+            GeneratorLimits { address, connections: 256, requests_max, time_max: FILL_TIME_MAX };
+        run_generator(limits, Arc::new(self)).await.map(drop)
     }
 }
 
-impl RequestSource for MixedJoins {
+impl RequestSource for PreparedJoins {
     fn create_request(&self, number: u64) -> Request<Full<Bytes>> {
-        self.of(number).create_request(number)
+        self.requests[number as usize].clone()
     }
 
     fn check_answer(&self, number: u64, status: StatusCode, body: &Bytes) -> Result<()> {
-        self.of(number).check_answer(number, status, body)
+        self.concerts[number as usize % self.concerts.len()].check_answer(number, status, body)
     }
-}
-
-/// Sends joins of different buyers to one region.
-async fn send_joins(cluster: &TestCluster, at: usize, names: &[String], count: u64) -> Result<()> {
-    let (region, address) = (&cluster.regions[at].region, cluster.regions[at].node.public);
-    let users = BenchUsers::new(cluster.ring(region)?, region.clone(), at as u64 * (1 << 32));
-    let joins =
-        names.iter().map(|name| JoinRequests::new(users.clone(), name, address.to_string()));
-    let limits =
-        GeneratorLimits { address, connections: 256, requests_max: count, time_max: FILL_TIME_MAX };
-    run_generator(limits, Arc::new(MixedJoins(joins.collect()))).await?;
-    Ok(())
 }
 
 /// Where the buyers of each opening concert are.
@@ -272,10 +279,11 @@ async fn measure_openings(cluster: &TestCluster, place: OpeningBuyers) -> Result
         (names.len() as u64 * each, names)
     };
     let crowds: Vec<_> = (0..regions).map(crowd).collect();
-    tokio::time::sleep(Duration::from_millis(opens_at.ms().saturating_sub(now().ms()) + 1)).await;
     let joins = crowds.iter().enumerate();
-    let joins = joins.map(|(at, (buyers, names))| send_joins(cluster, at, names, *buyers));
-    futures::future::try_join_all(joins).await?;
+    let joins = joins.map(|(at, (buyers, names))| PreparedJoins::new(cluster, at, names, *buyers));
+    let joins = joins.collect::<Result<Vec<_>>>()?;
+    tokio::time::sleep(Duration::from_millis(opens_at.ms().saturating_sub(now().ms()) + 1)).await;
+    futures::future::try_join_all(joins.into_iter().map(PreparedJoins::send)).await?;
     // Queries would take processor time from the allocators.
     tokio::time::sleep(Duration::from_secs(3)).await;
     let mut held_after_s = Vec::new();
@@ -319,7 +327,7 @@ async fn decisions_per_second(cluster: &TestCluster, name: &str) -> Result<f64> 
         arbiters.put(&path, &definition(name, now(), 10 * HOT_RESERVATIONS)?).await?;
     let _: CommandReply = arbiters.post(&format!("{path}/pause"), &json!({})).await?;
     wait_until_shown(cluster, name, |shown| shown.paused && has_tickets(shown)).await?;
-    send_joins(cluster, 0, &[name.to_owned()], HOT_RESERVATIONS).await?;
+    PreparedJoins::new(cluster, 0, &[name.to_owned()], HOT_RESERVATIONS)?.send().await?;
     // The policy would grant the last tickets only during the sale.
     let (to, request_id) = (&cluster.regions[0].region, uuid::Uuid::new_v4());
     let order =
