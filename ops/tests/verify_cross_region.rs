@@ -178,6 +178,13 @@ fn a_correct_sale_has_no_problems() {
     assert_eq!(broken_invariants(&correct_sale()), BTreeSet::new());
 }
 
+#[test]
+fn a_sale_may_be_reported_before_its_rollup() {
+    let mut sale = correct_sale();
+    sale.books[0].state.quota[0].columns.sold = 0;
+    assert_eq!(broken_invariants(&sale), BTreeSet::new());
+}
+
 type Corruption = (&'static str, fn(&mut SaleEvidence), &'static str);
 
 const CORRUPTIONS: &[Corruption] = &[
@@ -192,7 +199,7 @@ const CORRUPTIONS: &[Corruption] = &[
     ("more refunded than sold", |sale| ledger(sale, 1, 5, 7), "invariant_row"),
     (
         "a database has less than it reported earlier",
-        |sale| sale.books[0].state.quota[0].columns.sold = 1,
+        |sale| ledger(sale, 0, 4, -1),
         "invariant_growth",
     ),
     (

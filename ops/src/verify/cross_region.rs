@@ -46,7 +46,7 @@ pub fn invariant_regions(
         }
         let state = registered.map(|registered| registered.state);
         let current = registered.map(|registered| registered.epoch.get() as i64);
-        for (tier, id, quota, row) in slice_rows(books) {
+        for (tier, id, row) in slice_rows(books) {
             if let Err(broken) = invariant_row(&row) {
                 problems.add("invariant_row", &place, format!("{id}: {broken}"));
             }
@@ -68,8 +68,7 @@ pub fn invariant_regions(
             if let Err(broken) = invariant_agreement(&slice, &row) {
                 problems.add("invariant_agreement", &place, format!("{id}: {broken}"));
             }
-            // The floor comes from reports, which count a sale only after its rollup.
-            if let Err(broken) = invariant_growth(&before.floor, &quota) {
+            if let Err(broken) = invariant_growth(&before.floor, &row) {
                 problems.add(
                     "invariant_growth",
                     &place,
@@ -178,7 +177,7 @@ pub fn invariant_all_tickets(
         if is_written_off(issuer, &region) {
             continue;
         }
-        for (_, id, _, row) in slice_rows(books) {
+        for (_, id, row) in slice_rows(books) {
             by_pool.entry(id).or_default().push((region, row));
         }
     }
@@ -278,18 +277,15 @@ fn smallest_demand(books: &[ConcertBooks], id: &PoolId) -> Option<u64> {
     demands.min()
 }
 
-/// For every pool of a region: tier number, pool, counters of the quota row, and counters
-/// recomputed from the ledger.
-fn slice_rows(books: &ConcertBooks) -> Vec<(i16, PoolId, SliceCounters, SliceCounters)> {
+/// For every pool of a region: tier number, pool, and counters recomputed from the ledger.
+fn slice_rows(books: &ConcertBooks) -> Vec<(i16, PoolId, SliceCounters)> {
     let sums = ledger::tier_counters(books);
     let tiers = books.state.definition.tiers.iter().enumerate();
     tiers
         .filter_map(|(number, tier)| {
             let (number, id) = (number as i16, pool_id(books, tier.tier.as_str())?);
-            let quota =
-                books.state.quota.iter().find(|row| row.tier == number).map(|row| row.columns);
             let ledger = sums.get(&number).copied().unwrap_or_default();
-            Some((number, id, slice_counters(quota.unwrap_or_default())?, slice_counters(ledger)?))
+            Some((number, id, slice_counters(ledger)?))
         })
         .collect()
 }

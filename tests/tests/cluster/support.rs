@@ -104,10 +104,12 @@ async fn verify_books_at_rest(test_cluster: &TestCluster) -> AuditVerdict {
     loop {
         let verdict = test_cluster.verify().await.unwrap();
         assert!(verdict.ok, "{:#?}", verdict.problems);
-        if verdict.looked_at.at_rest {
+        // A grant can be on its way although no region's books changed during the audit.
+        let is_in_transit = verdict.not_proven.iter().any(|line| line.contains("in transit"));
+        if verdict.looked_at.at_rest && !is_in_transit {
             return verdict;
         }
-        assert!(Instant::now() < deadline, "tickets never came to rest: {:?}", verdict.looked_at);
+        assert!(Instant::now() < deadline, "tickets never came to rest: {:?}", verdict.not_proven);
         tokio::time::sleep(Duration::from_millis(200)).await;
     }
 }
