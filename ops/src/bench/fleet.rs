@@ -16,11 +16,12 @@ use arbiter_api::CommandReply;
 use bytes::Bytes;
 use harness::cluster::client;
 use harness::{TestCluster, TestClusterSpec};
+use http::header::AUTHORIZATION;
 use http::{Request, StatusCode};
 use http_body_util::Full;
 use quota_protocol::RegionId;
 use region_api::Timestamp;
-use region_api::wire::{Concert, ConcertDefinition, TierAvailability};
+use region_api::wire::{Concert, ConcertDefinition, SessionAnswer, TierAvailability};
 use serde_json::json;
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -229,6 +230,18 @@ impl PreparedJoins {
         Ok(Self { address, concerts, requests })
     }
 
+    /// Replaces the sessions by guests' sessions from the region, as the shop's visitors have them.
+    /// A guest's id determines which region stores questions about it.
+    async fn of_guests(mut self, http: &reqwest::Client) -> Result<Self> {
+        let url = format!("http://{}/v1/session", self.address);
+        for request in &mut self.requests {
+            let SessionAnswer { session, .. } =
+                client::fetch_json(http.post(&url).json(&json!({}))).await?;
+            request.headers_mut().insert(AUTHORIZATION, format!("Bearer {session}").parse()?);
+        }
+        Ok(self)
+    }
+
     async fn send(self) -> Result<()> {
         let (address, requests_max) = (self.address, self.requests.len() as u64);
         let limits =
@@ -279,9 +292,12 @@ async fn measure_openings(cluster: &TestCluster, place: OpeningBuyers) -> Result
         (names.len() as u64 * each, names)
     };
     let crowds: Vec<_> = (0..regions).map(crowd).collect();
-    let joins = crowds.iter().enumerate();
-    let joins = joins.map(|(at, (buyers, names))| PreparedJoins::new(cluster, at, names, *buyers));
-    let joins = joins.collect::<Result<Vec<_>>>()?;
+    let mut joins = Vec::new();
+    for (at, (buyers, names)) in crowds.iter().enumerate() {
+        joins.push(
+            PreparedJoins::new(cluster, at, names, *buyers)?.of_guests(cluster.http()).await?,
+        );
+    }
     tokio::time::sleep(Duration::from_millis(opens_at.ms().saturating_sub(now().ms()) + 1)).await;
     futures::future::try_join_all(joins.into_iter().map(PreparedJoins::send)).await?;
     // Queries would take processor time from the allocators.

@@ -1,6 +1,6 @@
 //! Closed-loop load generator over persistent HTTP/1.1 connections, used by all benches.
 //!
-//! Each connection has its own task and histogram; they share only the counter of request numbers.
+//! Each connection has its own task and latencies; they share only the counter of request numbers.
 //! Server and baseline get the same generator, so its cost affects both sides of a ratio.
 
 use anyhow::{Context, Result, bail};
@@ -87,12 +87,15 @@ pub async fn run_generator(
         .collect();
     let mut result =
         GeneratorResult { started, answered: 0, elapsed: Duration::ZERO, latency_us: histogram() };
+    let mut latencies = Vec::new();
     for task in tasks {
-        let latencies = task.await.context("a connection's task panicked")??;
-        result.answered += latencies.len();
-        result.latency_us.add(&latencies).context("adding histograms of equal bounds")?;
+        latencies.push(task.await.context("a connection's task panicked")??);
     }
     result.elapsed = started.elapsed();
+    for latency_us in latencies.into_iter().flatten() {
+        result.answered += 1;
+        result.latency_us.saturating_record(latency_us.into());
+    }
     Ok(result)
 }
 
@@ -107,14 +110,16 @@ pub(super) async fn connect(address: SocketAddr) -> Result<SendRequest<Full<Byte
     Ok(sender)
 }
 
+/// Returns the latencies in microseconds. A histogram for each connection would take 140 kB, which
+/// delays the first requests.
 async fn run_connection(
     mut sender: SendRequest<Full<Bytes>>,
     limits: GeneratorLimits,
     started: Instant,
     next: Arc<AtomicU64>,
     source: Arc<impl RequestSource>,
-) -> Result<Histogram<u64>> {
-    let mut latency_us = histogram();
+) -> Result<Vec<u32>> {
+    let mut latency_us = Vec::new();
     while started.elapsed() < limits.time_max {
         let number = next.fetch_add(1, Relaxed);
         if number >= limits.requests_max {
@@ -132,7 +137,7 @@ async fn run_connection(
         let answer = sender.send_request(request).await.context("sending a request")?;
         let status = answer.status();
         let body = answer.into_body().collect().await.context("reading an answer")?.to_bytes();
-        latency_us.saturating_record(sent.elapsed().as_micros() as u64);
+        latency_us.push(u32::try_from(sent.elapsed().as_micros()).unwrap_or(u32::MAX));
         source.check_answer(number, status, &body).with_context(|| format!("request {number}"))?;
     }
     Ok(latency_us)
