@@ -249,7 +249,7 @@ mod tests {
         let destinations = "# comment\nwest host west\neast host east touch reloaded";
         std::fs::write(at("destinations"), destinations).unwrap();
         let script = include_str!("../../packages/boxoffice-copy-certificates");
-        let script = format!("ssh() {{ shift 5; sh -c \"$1\"; }}\n{script}");
+        let script = format!("timeout() {{ shift 5; sh -c \"$1\"; }}\n{script}");
         let mut copy = Command::new("sh");
         copy.args(["-c", &script, "copy", "tls", "destinations"]).current_dir(folder.path());
         let copied = copy.output().unwrap();

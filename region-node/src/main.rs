@@ -45,7 +45,9 @@ fn main() -> anyhow::Result<()> {
     if !arguments.core_dumps && !config.is_sandbox() {
         node::forbid_core_dumps()?;
     }
-    let connections_max = node::connections_max()?;
+    // The port for other regions may have as many connections as that for buyers.
+    let ports = if config.peer_port.is_some() { 2 } else { 1 };
+    let connections_max = node::connections_max()? / ports;
     if connections_max < config.public.limits.connections_max {
         tracing::warn!(connections_max, "config.connections_max_reduced");
         config.public.limits.connections_max = connections_max;

@@ -28,7 +28,7 @@ struct HaproxyBackend {
 }
 
 /// All requests about one reservation go to the same node, which counts its polls and caches its
-/// state. Requests about nothing in particular are spread.
+/// state. Requests about nothing in particular are spread, and so are those from other regions.
 const BY_RESERVATION: &str = "balance hash var(txn.reservation)\n    hash-type consistent";
 
 /// `nodes` gets joins, and all requests that no other group gets; `living` gets them when no node
@@ -135,6 +135,7 @@ defaults
 listen other_regions
     balance leastconn
     option allbackups
+    default-server on-marked-down shutdown-sessions
 "
         .to_owned();
         for address in &region.addresses {

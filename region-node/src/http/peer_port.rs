@@ -1,7 +1,7 @@
 //! The port for other regions: the public interface for the requests that they forward, and the
 //! routes that only regions may use.
 //!
-//! Each request is checked against the revoked keys, so a revocation also ends open connections.
+//! Each request is checked against the revoked keys, also on a connection that was open before.
 //! HAProxy cannot read this traffic and chooses a node once for each connection. So the node closes
 //! connections after a while, and sooner if it is not ready.
 

@@ -12,6 +12,7 @@
 use axum::body::Body;
 use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
+use common::errors::root_cause;
 use common::http::{REQUEST_ID, Refusal};
 use http::header::{
     ACCEPT, ACCEPT_LANGUAGE, ALLOW, AUTHORIZATION, CACHE_CONTROL, CONTENT_DISPOSITION,
@@ -136,7 +137,7 @@ impl PeerRegions {
             .client
             .http()
             .request(parts.method.clone(), url)
-            .headers(self.headers(&parts.headers, session)?)
+            .headers(forwarded_headers(&parts.headers, session)?)
             .body(body);
         match tokio::time::timeout(limits::FORWARD_TIMEOUT, exchange(request)).await {
             Ok(Ok(mut answer)) => {
@@ -145,33 +146,34 @@ impl PeerRegions {
                 }
                 Ok(answer)
             }
-            Ok(Err(error)) if safe || error.is_connect() => {
-                Err(unreachable(home, error.without_url()))
+            Ok(Err(error)) => {
+                let had_no_effect = safe || error.is_connect();
+                let refusal = unreachable(home, root_cause(&error.without_url()));
+                Err(if had_no_effect { refusal } else { refusal.unknown() })
             }
-            Ok(Err(error)) => Err(unreachable(home, error.without_url()).unknown()),
             Err(_) if safe => Err(unreachable(home, "no answer in time")),
             Err(_) => Err(unreachable(home, "no answer in time").unknown()),
         }
     }
+}
 
-    fn headers(&self, from: &HeaderMap, session: Option<&str>) -> Result<HeaderMap, Refusal> {
-        let mut headers = HeaderMap::new();
-        for name in &FORWARDED_HEADERS {
-            if let Some(value) = from.get(name) {
-                headers.insert(name, value.clone());
-            }
+fn forwarded_headers(from: &HeaderMap, session: Option<&str>) -> Result<HeaderMap, Refusal> {
+    let mut headers = HeaderMap::new();
+    for name in &FORWARDED_HEADERS {
+        if let Some(value) = from.get(name) {
+            headers.insert(name, value.clone());
         }
-        if let Some(session) = session {
-            let mut value =
-                HeaderValue::from_str(&format!("Bearer {session}")).map_err(Refusal::internal)?;
-            value.set_sensitive(true);
-            headers.insert(AUTHORIZATION, value);
-        }
-        if let Some(site) = from.get(HOST) {
-            headers.insert(SITE, site.clone());
-        }
-        Ok(headers)
     }
+    if let Some(session) = session {
+        let mut value =
+            HeaderValue::from_str(&format!("Bearer {session}")).map_err(Refusal::internal)?;
+        value.set_sensitive(true);
+        headers.insert(AUTHORIZATION, value);
+    }
+    if let Some(site) = from.get(HOST) {
+        headers.insert(SITE, site.clone());
+    }
+    Ok(headers)
 }
 
 /// Reads the body of another region's successful answer. `None` for any other answer.

@@ -28,6 +28,7 @@ use crate::http::PathParam;
 use crate::http::contact;
 use crate::http::copied_reservations::CopiedReservation;
 use crate::http::payments;
+use crate::http::peer_port;
 use crate::http::peer_regions::SITE;
 use crate::http::reservation_lookup;
 use crate::http::reservations::{self, FoundReservation, OwnedReservation, ReadableReservation};
@@ -77,6 +78,10 @@ async fn show(
     text: String,
 ) -> Result<Response, Refusal> {
     let OwnedReservation { id, view } = owned;
+    if peer_port::is_from_peer(parts) {
+        // The form before this page may have been forwarded to another node.
+        app.status_reader.invalidate(view.concert_id(), id.entry);
+    }
     let lookup = reservations::look_up_or_reclaim(app, owned).await?;
     let page = PageRequest::of(app, parts).with_known_contact(lookup.has_contact());
     let reservation = reservation_lookup::show(view, id, text, &lookup);

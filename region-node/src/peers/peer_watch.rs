@@ -187,18 +187,19 @@ impl PeerWatch {
 pub(crate) async fn run(watch: Arc<PeerWatch>, peer: PeerClient, shutdown: CancellationToken) {
     let mut url = peer.address.clone();
     url.set_path("/readyz");
+    let mut last_error = None;
     loop {
         let began = CheckTime { at: Instant::now(), at_ms: clock::now_ms() };
         let request = peer.http().get(url.clone()).timeout(limits::PEER_CHECK_TIMEOUT).send();
-        let found = tokio::select! {
-            answer = request => answer
-                .ok()
-                .filter(|answer| !is_check_refused(answer.headers(), answer.status()))
-                .map(|answer| {
-                    JoinIntake::of_answer(answer.headers(), answer.status().is_success())
-                }),
-            () = shutdown.cancelled() => return,
-        };
+        let Some(answer) = shutdown.run_until_cancelled(request).await else { return };
+        let error = answer.as_ref().err().map(|error| common::errors::root_cause(error));
+        if error.is_some() && error != last_error {
+            tracing::warn!(region = %peer.region, error, "peers.check_failed");
+        }
+        last_error = error;
+        let found = (answer.ok())
+            .filter(|answer| !is_check_refused(answer.headers(), answer.status()))
+            .map(|answer| JoinIntake::of_answer(answer.headers(), answer.status().is_success()));
         watch.note(&peer.region, began, found);
         tokio::select! {
             () = tokio::time::sleep(limits::PEER_CHECK_INTERVAL) => {}

@@ -276,11 +276,12 @@ async fn an_unresponsive_region_does_not_delay_calls_to_other_regions() {
         .route(JOIN, post(|| async { Json(json!({ "region": "south" })) }))
         .route("/readyz", get(|| async {}))
         .route("/v1/limits/tickets", post(|| async { Json(json!({ "buyers": [] })) }));
-    let secrets = tempfile::tempdir().unwrap();
-    let south_node = serve_as_south(alive, router, secrets.path());
+    let folder = tempfile::tempdir().unwrap();
+    let secrets = folder.path().join("secrets");
+    let south_node = serve_as_south(alive, router, &secrets);
     let spec = TestRegionSpec {
         peers,
-        shared_secrets_folder: Some(secrets.path().to_owned()),
+        shared_secrets_folder: Some(secrets),
         extra_config: "[public.limits]\nforwards_per_region_max = 10\n".to_owned(),
         ..TestRegionSpec::default()
     };
