@@ -143,6 +143,7 @@ impl LogReplay {
             }
             LoggedOrder::PutConcert { concert, .. }
             | LoggedOrder::ChangeConcert { concert, .. }
+            | LoggedOrder::CancelConcert { concert }
             | LoggedOrder::Move { pool: PoolId { concert, .. }, .. }
             | LoggedOrder::Quota(QuotaCommand::SetTotal { pool: PoolId { concert, .. }, .. })
                 if self.settling.contains(concert) => {}

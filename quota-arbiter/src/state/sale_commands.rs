@@ -89,9 +89,10 @@ impl ReplicatedState {
 /// No ticket may move once the settlement has begun.
 fn check_not_settling(order: &ConcertOrder) -> Result<(), OperatorCommandRefused> {
     let Some(since) = order.settling_since else { return Ok(()) };
-    let message = format!(
-        "the settlement of {} began {since}; until it is settled, a reopening ends it",
-        order.concert
-    );
+    let concert = &order.concert;
+    let message = match order.settled_at {
+        Some(_) => format!("the settlement of {concert} is complete, so its books are final"),
+        None => format!("the settlement of {concert} began {since}; a reopening ends it"),
+    };
     Err(OperatorCommandRefused::Conflict(message))
 }

@@ -3,9 +3,9 @@
 //! It takes the concert lock, reads a [`BatchSnapshot`], writes the decisions and commits.
 //! Independent statements are pipelined. A few holds are written by one `INSERT … ON CONFLICT`.
 //! Many are written by `COPY`, which takes more round trips and half the time per row; if one of
-//! them conflicts with an existing row, the transaction returns to a savepoint and inserts them. All
-//! checks run before the commit is sent: a confirmed commit is complete. After an unconfirmed one,
-//! the allocator reads the cursors again.
+//! them conflicts with an existing row, the transaction returns to a savepoint and inserts them.
+//! All checks run before the commit is sent: a confirmed commit is complete. After an unconfirmed
+//! one, the allocator reads the cursors again.
 //!
 //! Invariants: no cursor passes an entry that has neither a reservation, a waitlist row nor a
 //! rejected range. No more tickets are held than `quota` has. Nothing is held for an entry that was

@@ -496,9 +496,13 @@ impl<'a> SyncSession<'a> {
         let state = holder::read(&self.services.db).await?;
         db_fail_point!("quota.before_register");
         let request = state.holder().registration_request(registration);
+        let rows = request.database.as_ref().map_or(0, |database| database.rows.len());
+        let further_pages = (rows / POOLS_PER_PAGE_MAX) as u32;
         let mut exchange = RegistrationExchange::new(request, rand::random(), POOLS_PER_PAGE_MAX);
+        let (began, mut sent) = (Instant::now(), 0);
         let response = loop {
             let reply = self.client.register(exchange.request()).await?;
+            sent += 1;
             if let Some(response) = exchange.receive(reply.answer) {
                 break response;
             }
@@ -527,7 +531,13 @@ impl<'a> SyncSession<'a> {
             }
             RegisterResponse::ReadAgain
             | RegisterResponse::NextPage
-            | RegisterResponse::MoreSeeds(_) => Ok(true),
+            | RegisterResponse::MoreSeeds(_) => {
+                // The pages of two databases of one region replace each other. After random pauses
+                // of some uploads' length, one of them gets through.
+                let upload = began.elapsed() / sent * further_pages;
+                tokio::time::sleep(upload.mul_f64(rand::random_range(0.0..4.0))).await;
+                Ok(true)
+            }
             RegisterResponse::Refused(reason) => {
                 self.halt(&reason).await?;
                 Ok(false)

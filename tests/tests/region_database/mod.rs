@@ -130,7 +130,6 @@ async fn only_the_current_backup_region_counts_the_tickets_of_a_written_off_regi
     let client = db.client().await.unwrap();
     let refunded_copy = r#"
         UPDATE concert SET closed_at = now(), settling_since = now(), settled_at = now();
-        UPDATE region SET write_offs = '{"west": {"at": "2099-01-01T00:00:00Z"}}';
         INSERT INTO copied_region (region, database, change) VALUES ('west', '', 1);
         INSERT INTO ticket_copy (ticket_id, region, concert, tier, entry, number, quantity,
             user_hash, reservation, code, amount, currency, status, issued_at, refunded)
@@ -139,7 +138,11 @@ async fn only_the_current_backup_region_counts_the_tickets_of_a_written_off_regi
     client.batch_execute(refunded_copy).await.unwrap();
     let work = "1 refunds of tickets of written-off regions, \
                 1 searches for payments to written-off regions";
-    for (is_backup, expected) in [(false, (0, "")), (true, (1, work))] {
+    ticket_copies::mark_replaced(&db, |_| false).await.unwrap();
+    let write_off = r#"UPDATE region SET write_offs = '{"west": {"at": "2099-01-01T00:00:00Z"}}'"#;
+    client.batch_execute(write_off).await.unwrap();
+    // The last step is a region that is added after the write-off, and so has no copies.
+    for (is_backup, expected) in [(false, (0, "")), (true, (1, work)), (false, (1, work))] {
         ticket_copies::mark_replaced(&db, |_| is_backup).await.unwrap();
         let counted = client.query("SELECT FROM written_off_ticket", &[]).await.unwrap().len();
         let status = settlement::load(&db, &[name()]).await.unwrap().remove(0);
