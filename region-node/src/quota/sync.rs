@@ -40,8 +40,8 @@ use super::arbiter_lease::ArbiterLinkStatus;
 use super::concerts;
 use super::limits::{
     ASSIGNED_CALLS_HEARTBEATS, BACKOFF_MAX, BACKOFF_MIN, CONTACT_STORE_INTERVAL, HEARTBEAT_MAX,
-    HEARTBEAT_MIN, IDLE_READ_INTERVAL, REPORT_GAP_MIN, REQUESTED_REPORT_GAP,
-    STOCK_CONFIRM_INTERVAL,
+    HEARTBEAT_MIN, IDLE_READ_INTERVAL, REPORT_GAP_MIN, REPORTS_PER_HEARTBEAT_MAX,
+    REQUESTED_REPORT_GAP, STOCK_CONFIRM_INTERVAL,
 };
 use super::pool_exchange::PoolExchange;
 
@@ -231,9 +231,13 @@ impl<'a> SyncSession<'a> {
             self.pools = Some(pools);
             changed?
         };
-        let passed = self.sent_at.elapsed();
-        let pause = if changed { REPORT_GAP_MIN } else { self.heartbeat };
-        Ok(pause.saturating_sub(passed).max(if changed { REPORT_GAP_MIN } else { Duration::ZERO }))
+        // After an early answer the pause is short: changes reach the region only while it polls.
+        let rest = self.heartbeat.saturating_sub(self.sent_at.elapsed());
+        Ok(if changed {
+            REPORT_GAP_MIN
+        } else {
+            rest.min(self.heartbeat / REPORTS_PER_HEARTBEAT_MAX)
+        })
     }
 
     /// Reads the state without its rows, and passes it on to the node's other tasks.
