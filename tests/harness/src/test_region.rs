@@ -362,8 +362,8 @@ impl TestRegion {
     /// Changes the faults that the payment provider simulates.
     pub async fn set_provider_faults(&self, faults: &SandboxFaults) -> Result<()> {
         let token = read_secret(&self.secrets.sandbox_control_token)?;
-        let request = self
-            .http
+        // A new connection, because the provider may just have restarted.
+        let request = crate::cluster::client::http()?
             .put(format!("{}/control/faults", self.sandbox_url))
             .bearer_auth(token)
             .json(faults);

@@ -11,13 +11,13 @@ use std::fmt::Write as _;
 const CONCERTS: usize = 2 * IMPORT_CONCERTS_MAX + 100;
 
 /// Only the concert with the number 7 is on sale.
-fn concert_file(currency_of_last: &str) -> String {
+fn concert_file(total_on_sale: u64, currency_of_last: &str) -> String {
     let mut file = "concert,title,sale_opens_at,tier,total,price_minor,currency\n".to_owned();
     for number in 0..CONCERTS {
-        let year = if number == 7 { 2020 } else { 2099 };
+        let (year, total) = if number == 7 { (2020, total_on_sale) } else { (2099, 90) };
         let currency = if number == CONCERTS - 1 { currency_of_last } else { "EUR" };
         let concert = format!("c{number:04},Evening {number},{year}-01-01T00:00:00Z");
-        writeln!(file, "{concert},A,90,1000,{currency}").unwrap();
+        writeln!(file, "{concert},A,{total},1000,{currency}").unwrap();
     }
     file
 }
@@ -70,7 +70,7 @@ async fn a_file_is_imported_as_a_whole_or_not_at_all() {
     let test_cluster = &exclusive.test_cluster;
     let file = tempfile::NamedTempFile::new().unwrap();
     let import = ["concert", "import", file.path().to_str().unwrap()];
-    std::fs::write(&file, concert_file("EUR")).unwrap();
+    std::fs::write(&file, concert_file(90, "EUR")).unwrap();
 
     let summary = json!({"created": CONCERTS, "changed": [], "unchanged": 0, "refused": []});
     assert_eq!(run_ops_json(test_cluster, &[&import[..], &["--dry-run"]].concat()).await, summary);
@@ -82,12 +82,14 @@ async fn a_file_is_imported_as_a_whole_or_not_at_all() {
     a_new_price_applies_to_new_holds(test_cluster).await;
     a_change_does_not_overwrite_another_one(test_cluster).await;
 
+    // The former total would be refused as soon as the regions have got the additional tickets.
+    std::fs::write(&file, concert_file(130, "EUR")).unwrap();
     let unconfirmed = run_ops(test_cluster, &import).await;
     let message = String::from_utf8_lossy(&unconfirmed.stderr);
     assert!(unconfirmed.status.code() == Some(2) && message.contains("c0007"), "{message}");
 
     // A mistake in the last request also prevents the changes of the first.
-    std::fs::write(&file, concert_file("USD").replace("Evening", "Night")).unwrap();
+    std::fs::write(&file, concert_file(130, "USD").replace("Evening", "Night")).unwrap();
     let refused = run_ops(test_cluster, &[&import[..], &["--yes"]].concat()).await;
     let message = String::from_utf8_lossy(&refused.stderr);
     assert!(message.contains("c1099: tiers[0].price.currency: must stay EUR"), "{message}");
