@@ -19,8 +19,8 @@ pub const CONNECTIONS_MAX: usize = 65_536;
 /// Default for open connections of one client network: providers put hundreds of customers behind
 /// one address, and a browser opens up to six.
 pub const CONNECTIONS_PER_NETWORK_MAX: usize = 1_000;
-/// Share of open files for buyers' connections, percent. The rest is for databases, other regions
-/// and files.
+/// Share of open files for connections from buyers and from other regions, percent. The rest is for
+/// databases, calls to other regions, and files.
 pub const CONNECTION_FILES_PERCENT: usize = 85;
 /// Accept backlog. When it is full, clients retry after a second. The kernel's `net.core.somaxconn`
 /// (4,096 by default) limits it too.

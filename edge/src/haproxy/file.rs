@@ -119,6 +119,8 @@ impl HaproxyConfig {
 
     /// Passes the TLS connections of other regions on to the nodes, which check the certificates.
     /// Servers have the health and the mode of the same node in the groups `nodes` and `living`.
+    /// Connections to a node that goes down there are ended, even with a request in progress:
+    /// otherwise one hanging node would make its region count as lost.
     fn peer_section(&self, port: u16, region: &RegionConfig, regions: &[RegionConfig]) -> String {
         let mut text = "
 defaults

@@ -231,7 +231,7 @@ impl PreparedJoins {
     }
 
     /// Replaces the sessions by guests' sessions from the region, as the shop's visitors have them.
-    /// A guest's id determines which region stores questions about it.
+    /// A guest's id determines its registrar.
     async fn of_guests(mut self, http: &reqwest::Client) -> Result<Self> {
         let url = format!("http://{}/v1/session", self.address);
         for request in &mut self.requests {

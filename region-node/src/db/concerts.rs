@@ -76,7 +76,8 @@ pub enum PutConcertError {
     Over,
     /// Its settlement has begun.
     #[error(
-        "the settlement of the concert has begun: it cannot be changed, and its name stays taken"
+        "the concert is being settled, is settled or is archived: it cannot be changed, and its \
+         name stays taken"
     )]
     Final,
     /// See [`DbError`].

@@ -1,7 +1,8 @@
 //! Which region answers for the tickets of a lost one.
 //!
-//! Each region has one backup region: the next one in the order of their names. So all regions with
-//! the same configuration agree without talking, and each region copies the tickets of one other.
+//! Each region has one backup region: the next one in the order of their names, and for the last
+//! one the first. So all regions with the same configuration agree without talking, and each region
+//! copies the tickets of one other.
 //!
 //! The copies count while the other region is lost. Once an operator has written it off,
 //! what it accepted before counts only as far as it was copied, for good. The region may start

@@ -18,8 +18,8 @@ pub(super) const HEARTBEAT_MAX: Duration = Duration::from_secs(5);
 /// How many heartbeats the assigned calls to the payment provider apply: fewer than the four after
 /// which the arbiters give them to other regions.
 pub(super) const ASSIGNED_CALLS_HEARTBEATS: u32 = 3;
-/// Reports without a change in the time of one heartbeat, if the arbiters answer each at once. A
-/// changed definition may wait for the pause between them, and has to show within a second.
+/// After an early answer without changes, the region pauses for at most the heartbeat divided by
+/// this number. A changed definition waits for the end of that pause.
 pub(super) const REPORTS_PER_HEARTBEAT_MAX: u32 = 5;
 /// Shortest time between two reports.
 pub(super) const REPORT_GAP_MIN: Duration = Duration::from_millis(10);

@@ -167,6 +167,8 @@ struct SyncSession<'a> {
     draining: Option<bool>,
     /// The registration must be checked before the next report.
     must_check_registration: bool,
+    /// The current exchange has ended with the grants of an answer, and not with a problem.
+    has_applied_answer: bool,
     heartbeat: Duration,
     sent_at: Instant,
     contact_at: Option<Instant>,
@@ -197,6 +199,7 @@ impl<'a> SyncSession<'a> {
             has_more_concerts: false,
             draining: None,
             must_check_registration: true,
+            has_applied_answer: false,
             heartbeat: Duration::from_secs(1),
             sent_at: Instant::now(),
             contact_at: None,
@@ -231,13 +234,12 @@ impl<'a> SyncSession<'a> {
             self.pools = Some(pools);
             changed?
         };
-        // After an early answer the pause is short: changes reach the region only while it polls.
-        let rest = self.heartbeat.saturating_sub(self.sent_at.elapsed());
-        Ok(if changed {
-            REPORT_GAP_MIN
-        } else {
-            rest.min(self.heartbeat / REPORTS_PER_HEARTBEAT_MAX)
-        })
+        let mut rest = self.heartbeat.saturating_sub(self.sent_at.elapsed());
+        if std::mem::take(&mut self.has_applied_answer) {
+            // Changes reach the region only while it polls.
+            rest = rest.min(self.heartbeat / REPORTS_PER_HEARTBEAT_MAX);
+        }
+        Ok(if changed { REPORT_GAP_MIN } else { rest })
     }
 
     /// Reads the state without its rows, and passes it on to the node's other tasks.
@@ -363,6 +365,7 @@ impl<'a> SyncSession<'a> {
         }
         changed |= pools.return_tickets(self.services, &state, &grants).await?;
         pools.finish_moves(span, changed);
+        self.has_applied_answer = true;
         Ok(changed || self.has_more_concerts || !is_reported || !span.is_last)
     }
 

@@ -83,6 +83,8 @@ async fn a_drill_notices_joins_that_were_confirmed_without_a_write() {
     let mut failed = failed_checks(&judged);
     // The books are wrong too if the number of a lost entry was assigned again.
     failed.retain(|check| *check != "errors in the books");
+    let problems = &judged.record.books.problems;
+    assert!(problems.iter().all(|it| it.starts_with("invariant_accepted")), "{problems:?}");
     assert_eq!(failed, ["accepted requests lost"], "{}", report::text(&judged));
     assert!(!judged.ok);
 }

@@ -394,6 +394,24 @@ async fn a_crash_between_any_two_steps_repeats_nothing_and_skips_nothing() {
     scenario.teardown();
 }
 
+/// The batches of the test above are too small for `COPY`.
+#[tokio::test]
+async fn a_crash_between_the_copies_of_a_large_batch_leaves_nothing_behind() {
+    let scenario = fail::FailScenario::setup();
+    let region = SaleRegion::new(&definition(&[1_000])).await;
+    let mut joined = Vec::new();
+    for user in 0..2 * region_node::limits::HOT_BATCH_MIN as u64 {
+        joined.push(region.join(user, 1, &[0], false).await);
+    }
+    fail::cfg("allocator.after_ledger", "1*return").unwrap();
+    assert!(region.allocate(3).await.is_err());
+    assert_eq!(region.count("SELECT count(*) FROM ledger WHERE kind = 'hold'").await, 0);
+    region.allocate(4).await.unwrap();
+    assert_eq!(region.count("SELECT held_in FROM quota").await, joined.len() as i64);
+    region.audit(&joined).await;
+    scenario.teardown();
+}
+
 /// One ticket is left and everybody wants two. The waitlist must stay bounded, because such entries
 /// are unlikely to be served.
 #[tokio::test]

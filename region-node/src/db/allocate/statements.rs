@@ -102,8 +102,8 @@ WHERE q.concert_id = $1 AND q.tier = s.tier";
 COPY reservation (concert_id, entry, user_hash, request_id, identity_hash, arrival_ms, state, tier,
     quantity, amount, held_at, hold_expires_at, commit_seq, pay_opens_at) FROM STDIN BINARY";
 
-    /// Used when a row written by `COPY` conflicted with an existing one: writes the holds that
-    /// have no conflict.
+    /// Writes the holds that have no conflict: those of a small batch, and of one whose `COPY` met
+    /// an existing row.
     INSERT_HOLDS finds [] = "
 WITH held AS (
     INSERT INTO reservation (concert_id, entry, user_hash, request_id, identity_hash, arrival_ms,
