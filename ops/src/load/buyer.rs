@@ -46,6 +46,8 @@ pub struct CrowdState {
 /// First delay before a retry, doubled up to the maximum.
 const BACKOFF: Duration = Duration::from_millis(200);
 const BACKOFF_MAX: Duration = Duration::from_secs(5);
+/// A region's nodes learn of a drain one after the other. Until the last one has, it seems ready.
+const DRAIN_NOTICED_WITHIN: Duration = Duration::from_secs(3);
 /// Time without an answer after which a buyer gives up a place in the queue.
 const PLACE_LOST_AFTER: Duration = Duration::from_secs(10);
 /// With DNS routing, one buyer in this many continues in another region, as after a changed DNS
@@ -173,12 +175,7 @@ impl Buyer<'_> {
         home: &str,
     ) -> Result<BuyerOutcome, CallError> {
         let mut joined = self.join(user_id, self.user.request_id).await?;
-        // While a region is away and for a moment after its return, others take its buyers' joins.
-        // Then requests have failed.
-        if joined.region != home
-            && self.crowd.tally.repeats.load(Relaxed) == 0
-            && self.all_regions_are_ready().await
-        {
+        if joined.region != home && !self.may_be_taken_over().await {
             return Err(CallError::Broken(format!(
                 "a session of {home} got a reservation in {}",
                 joined.region
@@ -206,9 +203,22 @@ impl Buyer<'_> {
         }
     }
 
-    async fn all_regions_are_ready(&self) -> bool {
-        let ready = self.crowd.clients.iter().map(BuyerClient::is_ready);
-        futures::future::join_all(ready).await.into_iter().all(|ready| ready)
+    /// Other regions take a buyer's join while the home is away or drains, and for a moment after
+    /// that. Then requests of the crowd have failed, or a region was not ready.
+    async fn may_be_taken_over(&self) -> bool {
+        let tally = &self.crowd.tally;
+        let begun = Instant::now();
+        while tally.repeats.load(Relaxed) == 0 && !tally.has_seen_unready_region.load(Relaxed) {
+            let ready = self.crowd.clients.iter().map(BuyerClient::is_ready);
+            if futures::future::join_all(ready).await.contains(&false) {
+                tally.has_seen_unready_region.store(true, Relaxed);
+            } else if begun.elapsed() > DRAIN_NOTICED_WITHIN {
+                return false;
+            } else {
+                sleep(BACKOFF).await;
+            }
+        }
+        true
     }
 
     /// Continues from the accepted join until the reservation is final.

@@ -6,7 +6,7 @@ use hdrhistogram::Histogram;
 use parking_lot::Mutex;
 use serde::Serialize;
 use std::collections::BTreeMap;
-use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
 use std::time::Duration;
 
 /// How a buyer ended.
@@ -56,6 +56,8 @@ pub struct CrowdTally {
     pub accepted: AtomicU64,
     /// Retried requests.
     pub repeats: AtomicU64,
+    /// Whether a buyer has found a region that was not ready.
+    pub(super) has_seen_unready_region: AtomicBool,
     /// Polls sent.
     pub polls: AtomicU64,
     ended: Mutex<BTreeMap<BuyerOutcome, u64>>,
@@ -73,6 +75,7 @@ impl Default for CrowdTally {
         Self {
             accepted: AtomicU64::new(0),
             repeats: AtomicU64::new(0),
+            has_seen_unready_region: AtomicBool::new(false),
             polls: AtomicU64::new(0),
             ended: Mutex::default(),
             problems: Mutex::default(),
