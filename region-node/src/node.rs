@@ -399,7 +399,7 @@ pub fn forbid_core_dumps() -> io::Result<()> {
     Ok(prctl::set_dumpable(false)?)
 }
 
-/// Raises the limit on open files as far as possible, and returns how many incoming connections fit.
+/// Raises the limit on open files as far as possible, and returns how many connections fit.
 /// The rest stays reserved: a node without free file descriptors could not accept anybody.
 pub fn connections_max() -> io::Result<usize> {
     let files = usize::try_from(raise_open_files_limit()?).unwrap_or(usize::MAX);
