@@ -155,9 +155,12 @@ async fn missing_functions_are_loaded_again() {
     assert_eq!(read_all_entries(&queue).await.len(), 2);
 }
 
-/// Waits until the replica has all data of `primary`.
+/// Waits until the replica confirms new writes of `primary`.
 async fn wait_for_replica(primary: &LocalRedis) {
     let mut connection = primary.connect().await.unwrap();
+    // Without a write, WAIT also counts a replica that has only received the first snapshot. The
+    // writes after that are sent up to a second later.
+    let _: () = redis::cmd("INCR").arg("probe").query_async(&mut connection).await.unwrap();
     let started = Instant::now();
     loop {
         let confirmed: u32 =
@@ -190,7 +193,15 @@ async fn a_join_is_confirmed_only_if_the_replica_has_it() {
     let unconfirmed = queue.join(CONCERT, item(2, 1)).await;
     assert!(matches!(unconfirmed, Err(JoinError::Unknown(_))), "{unconfirmed:?}");
     assert!(started.elapsed() < ANSWER_WITHIN, "{:?}", started.elapsed());
-    let repeated = queue.join(CONCERT, item(2, 1)).await;
+    // If Redis answered WAIT too late, the queue sends nothing until it has connected again.
+    let repeated = loop {
+        match queue.join(CONCERT, item(2, 1)).await {
+            Err(JoinError::Unavailable(_)) if started.elapsed() < Duration::from_secs(20) => {
+                tokio::time::sleep(Duration::from_millis(5)).await;
+            }
+            answer => break answer,
+        }
+    };
     assert!(matches!(repeated, Err(JoinError::Unknown(_))), "{repeated:?}");
     replica.resume();
     wait_for_replica(&primary).await;
