@@ -175,7 +175,7 @@ async fn replace_ended(
         return Ok(false);
     }
     let id = joined.clone().into_id(&app.config.region, &view.parts().concert.concert);
-    let lookup = reservation_lookup::look_up(app, view, &id).await?;
+    let lookup = look_up_existing(app, view, &id).await?;
     // The same outcome that the outbox will send: the queue decides whether the buyer has to wait.
     let outcome = match lookup.status() {
         ReservationStatus::Sold | ReservationStatus::Refunded => FinalOutcome::Done,
@@ -395,8 +395,19 @@ async fn respond_joined(
             StatusCode::ACCEPTED,
         ));
     }
-    let lookup = reservation_lookup::look_up(app, view, &id).await?;
+    let lookup = look_up_existing(app, view, &id).await?;
     Ok(join_response(app, view, &id, id.sign(&app.keys.load()), &lookup, StatusCode::OK))
+}
+
+/// Looks up an entry that Redis has returned, in the concert's latest view. After a refresh during
+/// that call, neither `view` nor the catalog's list would contain a recent cancellation.
+async fn look_up_existing(
+    app: &AppState,
+    view: &ConcertView,
+    id: &ReservationId,
+) -> Result<ReservationLookup, Refusal> {
+    let latest = app.catalog.view(id.concert.as_str());
+    reservation_lookup::look_up(app, latest.as_deref().unwrap_or(view), id).await
 }
 
 fn join_response(
