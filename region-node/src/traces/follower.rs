@@ -31,9 +31,10 @@ pub struct TraceFollower {
 impl TraceFollower {
     /// Runs until shutdown, and once more then.
     pub async fn run(mut self, shutdown: CancellationToken) {
-        let mut was_failing = false;
-        while !shutdown.is_cancelled() {
+        let (mut was_failing, mut is_last_round) = (false, false);
+        while !is_last_round {
             shutdown.run_until_cancelled(tokio::time::sleep(limits::TRACE_INTERVAL)).await;
+            is_last_round = shutdown.is_cancelled();
             self.sampler.refill();
             let (mut spans, mut joined) = (Vec::new(), Vec::new());
             while let Ok(event) = self.events.try_recv() {
