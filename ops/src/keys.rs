@@ -219,8 +219,7 @@ async fn wait_for_ring(http: &reqwest::Client, region: &RegionAccess, version: u
             return Ok(());
         };
         let metrics = answer.error_for_status()?.text().await?;
-        let in_use = metrics.lines().find_map(|it| it.strip_prefix("boxoffice_key_ring_version "));
-        if in_use.and_then(|in_use| in_use.parse().ok()) == Some(version) {
+        if parse_ring_version(&metrics) == Some(version) {
             return Ok(());
         }
         ensure!(
@@ -229,6 +228,11 @@ async fn wait_for_ring(http: &reqwest::Client, region: &RegionAccess, version: u
         );
         tokio::time::sleep(RING_POLL_PAUSE).await;
     }
+}
+
+/// Finds the version of the key ring in use in a node's metrics.
+pub(crate) fn parse_ring_version(metrics: &str) -> Option<u32> {
+    metrics.lines().find_map(|it| it.strip_prefix("boxoffice_key_ring_version "))?.parse().ok()
 }
 
 fn print_archive_keys(context: &CommandContext, master: &MasterKeys) -> Result<()> {

@@ -24,12 +24,12 @@ pub struct ChangeArgs {
     /// Name of the concert
     name: ConcertName,
     #[command(flatten)]
-    changes: ConcertChanges,
+    changes: ChangedSettings,
 }
 
 #[derive(Debug, Default, clap::Args)]
 #[group(required = true)]
-struct ConcertChanges {
+struct ChangedSettings {
     /// Total and price of an existing or a new tier, such as A=1200@12000EUR. May be repeated
     #[arg(long = "tier", value_parser = parse_tier)]
     tiers: Vec<TierDefinition>,
@@ -59,7 +59,7 @@ struct ConcertChanges {
     max_per_person: Option<u16>,
 }
 
-impl ConcertChanges {
+impl ChangedSettings {
     fn concern_the_sale(&self) -> bool {
         let has_limits = self.max_per_order.or(self.max_per_person).is_some();
         let has_times = self.opens.or(self.closes).is_some() || self.hold_ms.is_some();

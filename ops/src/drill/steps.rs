@@ -6,6 +6,7 @@
 use super::books::{self, superuser_of};
 use super::drill_run::{DrillRun, SCARCE, STEADY, wait_for};
 use super::timeline::{NodeAccess, decides_steady, fetch_nodes};
+use crate::keys::parse_ring_version;
 use anyhow::{Context as _, Result, ensure};
 use arbiter_api::{ClusterView, MemberRole, RegionsView};
 use harness::LinkQuality;
@@ -208,13 +209,12 @@ impl DrillRun<'_> {
     async fn copy_keys(&mut self) -> Result<()> {
         self.cluster.write_configuration()?;
         let version = read_master_keys(&self.cluster.description.master_keys_file)?.version;
-        let (expected, copied_at) =
-            (format!("boxoffice_key_ring_version {version}"), OffsetDateTime::now_utc());
+        let copied_at = OffsetDateTime::now_utc();
         wait_for("all nodes use the new key rings", async || {
             for node in self.nodes.iter().flatten() {
                 let request = self.http.get(format!("{}/metrics", node.admin_url));
                 let metrics = request.bearer_auth(&node.token).send().await?.text().await?;
-                ensure!(metrics.lines().any(|line| line == expected), "{} does not", node.name);
+                ensure!(parse_ring_version(&metrics) == Some(version), "{} does not", node.name);
             }
             Ok(Some(()))
         })

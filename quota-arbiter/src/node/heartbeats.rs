@@ -9,7 +9,7 @@ use super::{
     HeartbeatReply, RegionHeartbeat, RegionKnowledge, event_loop::EventLoop, long_polls::LongPoll,
     request::ReplySender, view,
 };
-use crate::state::ConcertChanges;
+use crate::state::ConcertChangesPage;
 
 impl EventLoop {
     pub(super) fn handle_heartbeat(
@@ -65,7 +65,8 @@ impl EventLoop {
     ) {
         let (view, state) = (self.view(), self.driver.machine());
         let version = state.usable_version(knows.concerts_incarnation, knows.concerts_version);
-        let ConcertChanges { concerts, operator_actions, reached } = state.changes_page(version);
+        let ConcertChangesPage { concerts, operator_actions, reached } =
+            state.changes_page(version);
         let provider_calls = self.config.provider_calls_per_s.map(|calls_per_s| {
             self.leader.provider_calls(state.issuer(), &region, calls_per_s, view.now_ms())
         });

@@ -14,7 +14,7 @@ use crate::limits::ACTIONS_PER_PAGE_MAX_BYTES;
 
 /// One page of the changes that a region does not have.
 #[derive(Debug)]
-pub struct ConcertChanges {
+pub struct ConcertChangesPage {
     /// Changed concerts, in the order of their versions.
     pub concerts: Vec<ConcertOrder>,
     /// The commands that changed concerts, also those whose change was replaced since.
@@ -31,7 +31,7 @@ impl ReplicatedState {
     }
 
     /// The first page of the changes after a version.
-    pub fn changes_page(&self, version: u64) -> ConcertChanges {
+    pub fn changes_page(&self, version: u64) -> ConcertChangesPage {
         let mut concerts = self.concerts_page(version);
         let mut reached = concerts.last().map_or(self.concerts_version, |last| last.version);
         let (mut operator_actions, mut size_bytes) = (Vec::new(), 0);
@@ -47,7 +47,7 @@ impl ReplicatedState {
             }
         }
         concerts.retain(|order| order.version <= reached);
-        ConcertChanges { concerts, operator_actions, reached }
+        ConcertChangesPage { concerts, operator_actions, reached }
     }
 
     fn concerts_page(&self, version: u64) -> Vec<ConcertOrder> {

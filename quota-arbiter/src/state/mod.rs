@@ -19,7 +19,7 @@ mod tests;
 
 pub use change_set::ChangeSet;
 pub use compression::snapshot_json;
-pub use concert_versions::ConcertChanges;
+pub use concert_versions::ConcertChangesPage;
 pub use operator_actions::OperatorActions;
 pub use operator_commands::{CommandEffect, OperatorCommandRefused};
 pub use replicated_state::{

@@ -13,7 +13,6 @@ use region_api::wire::settlement::{
 };
 use region_api::{ConcertName, Timestamp};
 use serde_json::json;
-use std::collections::BTreeMap;
 use time::OffsetDateTime;
 use tokio_postgres::Row;
 
@@ -65,13 +64,6 @@ pub enum SettlementError {
 /// Loads the status of those concerts that exist or were archived.
 pub async fn load(db: &Db, concerts: &[ConcertName]) -> Result<Vec<SettlementStatus>, DbError> {
     load_in(&db.client().await?, concerts).await
-}
-
-/// Loads the time of each region's latest write-off, as far as this database knows it.
-pub async fn load_write_offs(db: &Db) -> Result<BTreeMap<String, Timestamp>, DbError> {
-    let select = "SELECT key, (value ->> 'at')::timestamptz FROM region, jsonb_each(write_offs)";
-    let rows = db.query(select, &[]).await?;
-    Ok(rows.iter().map(|row| (row.get(0), Timestamp::from_datetime(row.get(1)))).collect())
 }
 
 async fn load_in(

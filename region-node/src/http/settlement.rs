@@ -21,7 +21,7 @@ use super::{PathParam, json_response};
 use crate::app::AppState;
 use crate::db::concerts::PutConcertError;
 use crate::db::settlement::{self, SettlementError};
-use crate::db::{archive, people};
+use crate::db::{archive, holder, people};
 
 /// The routes, to be put behind the operators' authorization.
 pub(super) fn routes() -> Router<Arc<AppState>> {
@@ -66,7 +66,8 @@ async fn respond_with_status(
     concerts: &[ConcertName],
 ) -> Result<Response, Refusal> {
     // First, so that the open work includes what follows from these write-offs.
-    let write_offs = settlement::load_write_offs(&app.db).await?;
+    let write_offs = holder::read_registration(&app.db).await?.write_offs;
+    let write_offs = write_offs.iter().map(|(region, it)| (region.to_string(), it.at)).collect();
     let concerts = settlement::load(&app.db, concerts).await?;
     Ok(json_response(StatusCode::OK, &SettlementAnswer { concerts, write_offs }))
 }

@@ -150,6 +150,16 @@ fn note_failure(context: &SyncContext, error: &SyncError, failures: u32) {
     }
 }
 
+/// When the next exchange is due.
+enum NextExchange {
+    /// There is more to report or to fetch.
+    AtOnce,
+    /// An answer was applied. Further changes reach the region only while it polls.
+    Soon,
+    /// The exchange has ended with a problem.
+    AfterHeartbeat,
+}
+
 /// State of the node that syncs.
 struct SyncSession<'a> {
     context: &'a SyncContext,
@@ -167,8 +177,6 @@ struct SyncSession<'a> {
     draining: Option<bool>,
     /// The registration must be checked before the next report.
     must_check_registration: bool,
-    /// The current exchange has ended with the grants of an answer, and not with a problem.
-    has_applied_answer: bool,
     heartbeat: Duration,
     sent_at: Instant,
     contact_at: Option<Instant>,
@@ -199,7 +207,6 @@ impl<'a> SyncSession<'a> {
             has_more_concerts: false,
             draining: None,
             must_check_registration: true,
-            has_applied_answer: false,
             heartbeat: Duration::from_secs(1),
             sent_at: Instant::now(),
             contact_at: None,
@@ -222,7 +229,7 @@ impl<'a> SyncSession<'a> {
             return Ok(IDLE_READ_INTERVAL);
         }
         self.sent_at = Instant::now();
-        let changed = if self.must_check_registration {
+        let next = if self.must_check_registration {
             self.pools = None;
             self.check_registration(state).await?
         } else {
@@ -230,16 +237,16 @@ impl<'a> SyncSession<'a> {
                 Some(pools) => pools,
                 None => PoolExchange::start(&self.services.db).await?,
             };
-            let changed = self.report(&mut pools).await;
+            let next = self.report(&mut pools).await;
             self.pools = Some(pools);
-            changed?
+            next?
         };
-        let mut rest = self.heartbeat.saturating_sub(self.sent_at.elapsed());
-        if std::mem::take(&mut self.has_applied_answer) {
-            // Changes reach the region only while it polls.
-            rest = rest.min(self.heartbeat / REPORTS_PER_HEARTBEAT_MAX);
-        }
-        Ok(if changed { REPORT_GAP_MIN } else { rest })
+        let rest = self.heartbeat.saturating_sub(self.sent_at.elapsed());
+        Ok(match next {
+            NextExchange::AtOnce => REPORT_GAP_MIN,
+            NextExchange::Soon => rest.min(self.heartbeat / REPORTS_PER_HEARTBEAT_MAX),
+            NextExchange::AfterHeartbeat => rest,
+        })
     }
 
     /// Reads the state without its rows, and passes it on to the node's other tasks.
@@ -284,11 +291,11 @@ impl<'a> SyncSession<'a> {
 
     /// Sends a heartbeat with a report. The arbiters answer when they have changes. Stops waiting
     /// if this region requests a new report.
-    async fn report(&mut self, pools: &mut PoolExchange) -> Result<bool, SyncError> {
+    async fn report(&mut self, pools: &mut PoolExchange) -> Result<NextExchange, SyncError> {
         let state = pools.read_changes(self.services, &self.context.catalog).await?;
         let Some((report, span)) = pools.next_report(&state) else {
             self.must_check_registration = true;
-            return Ok(true);
+            return Ok(NextExchange::AtOnce);
         };
         db_fail_point!("quota.before_report");
         let may_wait = span.is_last && !pools.has_backlog();
@@ -308,7 +315,9 @@ impl<'a> SyncSession<'a> {
         let reply = tokio::select! {
             reply = self.client.sync(&body) => reply?,
             // A region that catches up is answered at once, and must not drop its page.
-            () = report_requested, if may_wait && !self.has_more_concerts => return Ok(true),
+            () = report_requested, if may_wait && !self.has_more_concerts => {
+                return Ok(NextExchange::AtOnce);
+            }
         };
         counter!("boxoffice_quota_syncs_total").increment(1);
         pools.acknowledge(reply.report_cursor);
@@ -316,15 +325,14 @@ impl<'a> SyncSession<'a> {
         self.handle_reply(reply, &state, pools, is_reported).await
     }
 
-    /// Applies a reply: concerts, then grants, then requests for returns. Returns whether to report
-    /// again at once.
+    /// Applies a reply: concerts, then grants, then requests for returns.
     async fn handle_reply(
         &mut self,
         reply: SyncReply,
         sent: &RegionHolderState,
         pools: &mut PoolExchange,
         is_reported: bool,
-    ) -> Result<bool, SyncError> {
+    ) -> Result<NextExchange, SyncError> {
         let (span, meta) = (reply.answer_span, reply.meta);
         let source = GrantSource { arbiter: meta.node, term: meta.term, log_index: meta.index };
         pools.note_answer_source(span);
@@ -334,16 +342,16 @@ impl<'a> SyncSession<'a> {
             RegistrationStep::Registered => {}
             RegistrationStep::Superseded(reason) => {
                 self.halt(&reason).await?;
-                return Ok(false);
+                return Ok(NextExchange::AfterHeartbeat);
             }
             RegistrationStep::Register => {
                 self.must_check_registration = true;
-                return Ok(true);
+                return Ok(NextExchange::AtOnce);
             }
-            RegistrationStep::Outdated => return Ok(false),
+            RegistrationStep::Outdated => return Ok(NextExchange::AfterHeartbeat),
             RegistrationStep::ArbitersBehind(behind) => {
                 tracing::warn!(%behind, "quota.arbiters_behind");
-                return Ok(false);
+                return Ok(NextExchange::AfterHeartbeat);
             }
         }
         self.note_contact().await?;
@@ -352,7 +360,7 @@ impl<'a> SyncSession<'a> {
         let result = match holder::deliver(db, &state, &grants, Some(source), self.services).await {
             Ok(ActionResult { effect: ActionEffect::Halted(reason), .. }) => {
                 self.log_halt(&reason).await?;
-                return Ok(false);
+                return Ok(NextExchange::AfterHeartbeat);
             }
             // The grant stays pending. A halted concert must not stop the exchange for the others.
             Err(HolderError::Db(DbError::Halted { .. })) => ActionEffect::Unchanged.into(),
@@ -365,8 +373,8 @@ impl<'a> SyncSession<'a> {
         }
         changed |= pools.return_tickets(self.services, &state, &grants).await?;
         pools.finish_moves(span, changed);
-        self.has_applied_answer = true;
-        Ok(changed || self.has_more_concerts || !is_reported || !span.is_last)
+        let has_more = changed || self.has_more_concerts || !is_reported || !span.is_last;
+        Ok(if has_more { NextExchange::AtOnce } else { NextExchange::Soon })
     }
 
     /// Applies the parts of a reply that do not depend on the registration. Returns the
@@ -467,7 +475,10 @@ impl<'a> SyncSession<'a> {
     }
 
     /// Reads the registration at the arbiters. Registers this database if necessary.
-    async fn check_registration(&mut self, state: RegionHolderState) -> Result<bool, SyncError> {
+    async fn check_registration(
+        &mut self,
+        state: RegionHolderState,
+    ) -> Result<NextExchange, SyncError> {
         let reply = self.client.sync(&self.request_body(&state, None, 0)).await?;
         let (registration, _) = self.apply_general_part(reply, &state).await?;
         let state = self.load_state().await?;
@@ -475,17 +486,17 @@ impl<'a> SyncSession<'a> {
             RegistrationStep::Registered => {
                 self.must_check_registration = false;
                 self.note_contact().await?;
-                return Ok(true);
+                return Ok(NextExchange::AtOnce);
             }
             RegistrationStep::Superseded(reason) => {
                 self.halt(&reason).await?;
-                return Ok(false);
+                return Ok(NextExchange::AfterHeartbeat);
             }
             RegistrationStep::ArbitersBehind(behind) => {
                 tracing::warn!(%behind, "quota.arbiters_behind");
-                return Ok(false);
+                return Ok(NextExchange::AfterHeartbeat);
             }
-            RegistrationStep::Outdated => return Ok(false),
+            RegistrationStep::Outdated => return Ok(NextExchange::AfterHeartbeat),
             RegistrationStep::Register => {
                 if state.stored.incarnation < registration.incarnation {
                     holder::observe(&self.services.db, registration.incarnation).await?;
@@ -493,13 +504,16 @@ impl<'a> SyncSession<'a> {
             }
         }
         if self.lacks_seeded_concerts && self.has_more_concerts {
-            return Ok(true);
+            return Ok(NextExchange::AtOnce);
         }
         self.register(&registration).await
     }
 
     /// Registers this database with all its rows, which are read at once and sent in pages.
-    async fn register(&mut self, registration: &CurrentRegistration) -> Result<bool, SyncError> {
+    async fn register(
+        &mut self,
+        registration: &CurrentRegistration,
+    ) -> Result<NextExchange, SyncError> {
         let state = holder::read(&self.services.db).await?;
         db_fail_point!("quota.before_register");
         let request = state.holder().registration_request(registration);
@@ -521,7 +535,11 @@ impl<'a> SyncSession<'a> {
                     Err(HolderError::UnknownPool(pool)) => {
                         tracing::info!(%pool, "quota.seeded_pool_unknown");
                         self.lacks_seeded_concerts = true;
-                        return Ok(self.has_more_concerts);
+                        return Ok(if self.has_more_concerts {
+                            NextExchange::AtOnce
+                        } else {
+                            NextExchange::AfterHeartbeat
+                        });
                     }
                     other => other?,
                 };
@@ -534,7 +552,7 @@ impl<'a> SyncSession<'a> {
                 self.must_check_registration = false;
                 self.load_state().await?;
                 self.services.stock_returned.notify_one();
-                Ok(true)
+                Ok(NextExchange::AtOnce)
             }
             RegisterResponse::ReadAgain
             | RegisterResponse::NextPage
@@ -543,11 +561,11 @@ impl<'a> SyncSession<'a> {
                 // of some uploads' length, one of them gets through.
                 let upload = began.elapsed() / sent * further_pages;
                 tokio::time::sleep(upload.mul_f64(rand::random_range(0.0..4.0))).await;
-                Ok(true)
+                Ok(NextExchange::AtOnce)
             }
             RegisterResponse::Refused(reason) => {
                 self.halt(&reason).await?;
-                Ok(false)
+                Ok(NextExchange::AfterHeartbeat)
             }
         }
     }

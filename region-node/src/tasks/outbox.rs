@@ -4,9 +4,9 @@
 //! Messages are sent first and deleted afterwards. A crash in between sends them twice, which
 //! changes nothing.
 
+use super::sweep::next_pause;
 use crate::db::{DbError, db_fail_point, outbox};
 use crate::fencing::services::{RegionServices, RegionServicesError, backoff};
-use crate::limits::IDLE_TASK_PAUSE;
 use crate::queue::{ConcertQueue, FinalEntry, QueueError};
 use foldhash::HashMap;
 use std::sync::Arc;
@@ -23,13 +23,9 @@ pub async fn run(services: Arc<RegionServices>, shutdown: CancellationToken) {
     let (mut failures, mut pause) = (0, INTERVAL);
     loop {
         pause = match round(&services).await {
-            Ok(0) => {
-                failures = 0;
-                (pause * 2).clamp(INTERVAL, IDLE_TASK_PAUSE)
-            }
             Ok(sent) => {
                 failures = 0;
-                if sent >= BATCH_MAX as usize { Duration::ZERO } else { INTERVAL }
+                next_pause(pause, INTERVAL, sent as u64, BATCH_MAX as u64)
             }
             Err(error) => {
                 failures += 1;

@@ -58,11 +58,7 @@ pub(crate) async fn run<W: SweepTask>(services: &RegionServices, shutdown: &Canc
         pause = match sweep::<W>(services, &mut failing).await {
             Ok(round) => {
                 failures = 0;
-                match round.rows {
-                    0 => (pause * 2).clamp(W::INTERVAL, IDLE_TASK_PAUSE),
-                    rows if rows < W::BATCH_MAX => W::INTERVAL,
-                    _ => Duration::ZERO,
-                }
+                next_pause(pause, W::INTERVAL, round.rows, W::BATCH_MAX)
             }
             Err(error) => {
                 failures += 1;
@@ -75,6 +71,15 @@ pub(crate) async fn run<W: SweepTask>(services: &RegionServices, shutdown: &Canc
             () = tokio::time::sleep(pause) => {}
             () = shutdown.cancelled() => return,
         }
+    }
+}
+
+/// Pause after a round that processed `rows`. Doubles while there is no work.
+pub(super) fn next_pause(last: Duration, interval: Duration, rows: u64, rows_max: u64) -> Duration {
+    match rows {
+        0 => (last * 2).clamp(interval, IDLE_TASK_PAUSE),
+        rows if rows < rows_max => interval,
+        _ => Duration::ZERO,
     }
 }
 
