@@ -60,6 +60,8 @@ struct Buyer<'a> {
     /// Region that gets the requests, as an index, and its client.
     region: usize,
     client: &'a BuyerClient,
+    /// Index of the region that began the session.
+    home_region: usize,
     session: String,
     joined_at: Instant,
     /// Ids of the reservations that this buyer has got.
@@ -126,6 +128,7 @@ async fn simulate_visit(
         crowd,
         region: user.region,
         client: &crowd.clients[user.region],
+        home_region: user.region,
         session: String::new(),
         joined_at: now,
         reservations: Vec::new(),
@@ -137,7 +140,7 @@ async fn simulate_visit(
         buyer.use_region(region);
     }
     let session = retry!(buyer, buyer.client.begin_session())?;
-    buyer.session = session.session;
+    (buyer.session, buyer.home_region) = (session.session, buyer.region);
     if let Some(dns_routing) = &crowd.dns_routing {
         dns_routing.check_arrival(buyer.region, &session.home_region)?;
         if user.number.is_multiple_of(SWITCH_REGION_EVERY) && crowd.clients.len() > 1 {
@@ -204,20 +207,29 @@ impl Buyer<'_> {
     }
 
     /// Other regions take a buyer's join while the home is away or drains, and for a moment after
-    /// that. Then requests of the crowd have failed, or a region was not ready.
+    /// that. Then requests of the crowd have failed, or the home was not ready. The region that was
+    /// asked counts too: while it is cut off, the home seems away to it.
     async fn may_be_taken_over(&self) -> bool {
-        let tally = &self.crowd.tally;
         let begun = Instant::now();
-        while tally.repeats.load(Relaxed) == 0 && !tally.has_seen_unready_region.load(Relaxed) {
-            let ready = self.crowd.clients.iter().map(BuyerClient::is_ready);
-            if futures::future::join_all(ready).await.contains(&false) {
-                tally.has_seen_unready_region.store(true, Relaxed);
-            } else if begun.elapsed() > DRAIN_NOTICED_WITHIN {
+        while self.crowd.tally.repeats.load(Relaxed) == 0
+            && !self.is_or_was_unready(self.home_region).await
+            && !self.is_or_was_unready(self.region).await
+        {
+            if begun.elapsed() > DRAIN_NOTICED_WITHIN {
                 return false;
-            } else {
-                sleep(BACKOFF).await;
             }
+            sleep(BACKOFF).await;
         }
+        true
+    }
+
+    async fn is_or_was_unready(&self, region: usize) -> bool {
+        let unready = &self.crowd.tally.unready_regions;
+        let was_unready = unready.lock().contains(&region);
+        if !was_unready && self.crowd.clients[region].is_ready().await {
+            return false;
+        }
+        unready.lock().insert(region);
         true
     }
 

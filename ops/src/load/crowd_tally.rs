@@ -5,8 +5,8 @@ use super::dns_routing::RoutingReport;
 use hdrhistogram::Histogram;
 use parking_lot::Mutex;
 use serde::Serialize;
-use std::collections::BTreeMap;
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::time::Duration;
 
 /// How a buyer ended.
@@ -56,8 +56,8 @@ pub struct CrowdTally {
     pub accepted: AtomicU64,
     /// Retried requests.
     pub repeats: AtomicU64,
-    /// Whether a buyer has found a region that was not ready.
-    pub(super) has_seen_unready_region: AtomicBool,
+    /// Indexes of the regions that a buyer has found not ready.
+    pub(super) unready_regions: Mutex<BTreeSet<usize>>,
     /// Polls sent.
     pub polls: AtomicU64,
     ended: Mutex<BTreeMap<BuyerOutcome, u64>>,
@@ -75,7 +75,7 @@ impl Default for CrowdTally {
         Self {
             accepted: AtomicU64::new(0),
             repeats: AtomicU64::new(0),
-            has_seen_unready_region: AtomicBool::new(false),
+            unready_regions: Mutex::default(),
             polls: AtomicU64::new(0),
             ended: Mutex::default(),
             problems: Mutex::default(),
