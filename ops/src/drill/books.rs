@@ -49,14 +49,15 @@ pub(super) async fn audit(cluster: &ClusterFile, written_off: Option<&str>) -> R
         Ok((verdict.looked_at.at_rest || !verdict.ok).then_some(verdict))
     })
     .await?;
+    let evidence =
+        verify::gather_evidence(&http, &AuditSources { provider: None, ..sources }).await?;
     let missing = verdict.problems.iter().filter(|found| found.invariant == "invariant_accepted");
     let describe =
         |found: &AuditProblem| format!("{} in {}: {}", found.invariant, found.place, found.detail);
     problems.extend(verdict.problems.iter().map(describe));
     let scarce = || verdict.concerts.iter().filter(|tier| tier.concert == SCARCE);
     Ok(BooksResult {
-        lost: missing.count()
-            + count_lost_by_redis(&verify::gather_evidence(&http, &sources).await?),
+        lost: missing.count() + count_lost_by_redis(&evidence),
         oversold: verdict.concerts.iter().map(oversold).sum(),
         scarce_total: scarce().map(|tier| tier.total).sum(),
         scarce_sold: scarce().map(taken).sum(),

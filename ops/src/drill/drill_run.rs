@@ -5,6 +5,7 @@
 //! strikes, and has too few tickets, so that it would be oversold if any ticket counted twice.
 //!
 //! One task owns the cluster and performs the steps. Each crowd and each watcher is another task.
+//! Crowds have threads of their own, so that thousands of buyers do not delay steps and watchers.
 
 use super::catalogue::Drill;
 use super::record::{BuyerAnswers, DrillRecord, DrillSetup, FaultTimes};
@@ -21,7 +22,9 @@ use harness::LinkQuality;
 use harness::cluster::{client, read_secret};
 use region_api::wire::{Concert, ConcertStatus};
 use std::path::PathBuf;
+use std::sync::LazyLock;
 use std::time::{Duration, Instant};
+use tokio::runtime::Runtime;
 use tokio::sync::oneshot;
 use tokio::task::JoinSet;
 use tokio::time::{sleep, sleep_until};
@@ -38,6 +41,9 @@ const RUSH: Duration = Duration::from_secs(3);
 const CALM: Duration = Duration::from_secs(11);
 /// Time limit of each wait for the cluster, which may run on a busy machine.
 const WAIT_MAX: Duration = Duration::from_secs(90);
+
+static CROWD_THREADS: LazyLock<Runtime> =
+    LazyLock::new(|| Runtime::new().expect("the threads of the crowds start"));
 
 /// Settings of a run.
 #[derive(Debug, Clone)]
@@ -68,6 +74,8 @@ pub(super) struct DrillRun<'a> {
     pub(super) has_broken_links: bool,
     /// See [`FaultTimes::broken_ms`].
     pub(super) broken_ms: Option<i64>,
+    /// See [`DrillRecord::sold_while_stopped`].
+    sold_while_stopped: Option<u64>,
     pub(super) drill: &'a Drill,
     crowds: JoinSet<Result<LoadResult>>,
 }
@@ -98,6 +106,7 @@ impl<'a> DrillRun<'a> {
             is_scarce_sale_open: false,
             has_broken_links: false,
             broken_ms: None,
+            sold_while_stopped: None,
             crowds: JoinSet::new(),
         })
     }
@@ -147,6 +156,7 @@ impl<'a> DrillRun<'a> {
             claims,
             fault,
             waiting_at_fault,
+            sold_while_stopped: self.sold_while_stopped,
             arrivals_end_ms,
             buyers,
         })
@@ -193,8 +203,8 @@ impl<'a> DrillRun<'a> {
         let (target, (sender, dropped)) =
             (LoadTarget::of(&self.cluster.description), oneshot::channel());
         let arrivals_end = async { dropped.await.unwrap_or_default() };
-        self.crowds
-            .spawn(async move { load::run_until(&target, &options, false, arrivals_end).await });
+        let crowd = async move { load::run_until(&target, &options, false, arrivals_end).await };
+        self.crowds.spawn_on(crowd, CROWD_THREADS.handle());
         sender
     }
 
@@ -206,8 +216,8 @@ impl<'a> DrillRun<'a> {
         self.timeline.act(format!("{buyers} more buyers arrive within {RUSH:?}"));
     }
 
-    /// Fails if new buyers can buy in east.
-    pub(super) async fn prove_east_stopped(&self) -> Result<()> {
+    /// Sends new buyers to east, and records how many of them get tickets.
+    pub(super) async fn prove_east_stopped(&mut self) -> Result<()> {
         let options = LoadOptions {
             spread: Some("east=1".to_owned()),
             curve: ArrivalCurve::Burst,
@@ -218,15 +228,16 @@ impl<'a> DrillRun<'a> {
         };
         let tried = load::run(&LoadTarget::of(&self.cluster.description), &options, false).await?;
         let sold = tried.crowd.tally.count(BuyerOutcome::Sold);
-        ensure!(sold == 0, "east must not sell, and has sold to {sold} new buyers");
-        self.timeline.act(format!("{} new buyers got no tickets in east", options.users));
+        self.sold_while_stopped = Some(sold);
+        self.timeline.act(format!("{sold} of {} new buyers got tickets in east", options.users));
         Ok(())
     }
 
     fn send_rush(&mut self, buyers: u64) {
         let (target, options) =
             (LoadTarget::of(&self.cluster.description), self.crowd(SCARCE, buyers));
-        self.crowds.spawn(async move { load::run(&target, &options, false).await });
+        let crowd = async move { load::run(&target, &options, false).await };
+        self.crowds.spawn_on(crowd, CROWD_THREADS.handle());
     }
 
     fn crowd(&self, concert: &str, users: u64) -> LoadOptions {

@@ -91,7 +91,7 @@ fn check_safety(record: &DrillRecord) -> Vec<DrillCheck> {
     };
     let none = |what, count| check(what, count, "0".to_owned(), count == 0);
     let (waiting, least) = (record.waiting_at_fault, record.setup.waiting);
-    vec![
+    let mut checks = vec![
         check(
             "buyers waiting at the fault",
             waiting,
@@ -105,7 +105,9 @@ fn check_safety(record: &DrillRecord) -> Vec<DrillCheck> {
         none("buyers with an invalid answer", buyers.errors),
         none("errors in the books", books.problems.len() as u64),
         none("errors in metrics and console", record.wrong_figures.len() as u64),
-    ]
+    ];
+    checks.extend(record.sold_while_stopped.map(|sold| none("sales while east must wait", sold)));
+    checks
 }
 
 fn check_times(figures: &DrillFigures, record: &DrillRecord) -> Vec<DrillCheck> {
@@ -258,6 +260,8 @@ mod tests {
         assert_eq!(failed_checks(|run| run.books.problems.push(problem)), ["errors in the books"]);
         let wrong = |run: &mut DrillRecord| run.wrong_figures.push("east is missing".to_owned());
         assert_eq!(failed_checks(wrong), ["errors in metrics and console"]);
+        let sells = |run: &mut DrillRecord| run.sold_while_stopped = Some(1);
+        assert_eq!(failed_checks(sells), ["sales while east must wait"]);
     }
 
     #[test]

@@ -115,6 +115,9 @@ pub struct DrillRecord {
     pub setup: DrillSetup,
     /// Queue entries of the scarce concert just before the fault, as the regions counted them.
     pub waiting_at_fault: u64,
+    /// New buyers who got tickets in east while it had to wait; `None` if the drill sends none.
+    #[serde(default)]
+    pub sold_while_stopped: Option<u64>,
     /// Time at which the last buyer arrived.
     pub arrivals_end_ms: i64,
     /// Steps of the drill, and reports of the cluster.

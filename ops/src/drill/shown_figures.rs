@@ -23,7 +23,9 @@ pub(super) async fn find_differences(
     nodes: &[Vec<NodeAccess>],
     written_off: Option<&str>,
 ) -> Result<Vec<String>> {
-    let (http, sources) = (cluster.http()?, AuditSources::of(cluster, None, Vec::new())?);
+    // The payments were audited before, and take long to read.
+    let sources = AuditSources { provider: None, ..AuditSources::of(cluster, None, Vec::new())? };
+    let http = cluster.http()?;
     let arbiters = ArbiterClient::of(cluster)?;
     let mut differences = Vec::new();
     // The books are read again each time, because late refunds and moves still change them.

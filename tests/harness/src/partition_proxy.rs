@@ -4,15 +4,21 @@
 //! TLS passes through unchanged, and redirects lead to the proxy again. On loopback all callers
 //! have the same address, so the proxy identifies a caller by the process that owns the socket. As
 //! in a real partition, a cut connection is not refused: no data arrives in either direction.
+//!
+//! All ports share one thread that does nothing else. On the threads of simulated buyers, raft's
+//! messages would wait for longer than an election may take.
 
 use crate::link_quality::{LinkQuality, SimulatedLink};
 use anyhow::{Context as _, Result};
+use nix::sys::socket::{AddressFamily, SockFlag, SockProtocol, SockType, socket};
 use parking_lot::Mutex;
 use std::collections::{BTreeMap, BTreeSet};
+use std::io::{Read as _, Write as _};
 use std::net::{IpAddr, SocketAddr};
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::{TcpListener, TcpStream};
+use tokio::runtime::{self, Runtime};
 use tokio::sync::{OnceCell, mpsc};
 use tokio::time::{Instant, sleep_until};
 use tokio_util::sync::CancellationToken;
@@ -21,6 +27,11 @@ use tokio_util::sync::CancellationToken;
 const ALL_CALLERS: &str = "*";
 /// Pieces of data on their way in one direction of a connection. Then the sender has to wait.
 const PIECES_IN_FLIGHT_MAX: usize = 64;
+
+static PROXY_THREAD: LazyLock<Runtime> = LazyLock::new(|| {
+    let built = runtime::Builder::new_multi_thread().worker_threads(1).enable_all().build();
+    built.expect("the proxy's thread starts")
+});
 
 /// Callers and cuts, shared by all ports of the proxy.
 #[derive(Debug, Default)]
@@ -44,7 +55,7 @@ struct Caller {
     /// another connection, too, if that leads elsewhere.
     addresses: [SocketAddr; 2],
     /// Empty for an unregistered process. Looked up only for a server that somebody is cut off
-    /// from, because the system needs longer for that the more connections there are.
+    /// from, because that reads the open files of all registered processes.
     name: OnceCell<String>,
 }
 
@@ -71,7 +82,9 @@ impl PartitionProxy {
         target: SocketAddr,
     ) {
         let (proxy, server) = (self.clone(), Arc::<str>::from(server));
-        tokio::spawn(async move {
+        let listener = listener.into_std();
+        PROXY_THREAD.spawn(async move {
+            let listener = listener.and_then(TcpListener::from_std).expect("the port is open");
             loop {
                 let accepted = tokio::select! {
                     accepted = listener.accept() => accepted,
@@ -228,8 +241,7 @@ impl PartitionProxy {
 
     /// Finds the registered process that owns the socket with these addresses.
     fn caller_at(&self, addresses: [SocketAddr; 2]) -> Option<String> {
-        let inode = (0..INODE_TRIES).find_map(|_| inode_of(addresses))?;
-        let socket = format!("socket:[{inode}]");
+        let socket = format!("socket:[{}]", inode_of(addresses)?);
         let callers = self.rules.lock().callers.clone();
         let owner = callers.into_iter().find(|(pid, _)| {
             let Ok(files) = std::fs::read_dir(format!("/proc/{pid}/fd")) else { return false };
@@ -240,23 +252,41 @@ impl PartitionProxy {
     }
 }
 
-/// Linux returns `/proc/net/tcp` in pieces, so sockets that open and close meanwhile can hide a
-/// row.
-const INODE_TRIES: usize = 20;
-
-/// Looks up the inode of the socket with this local and remote address in `/proc/net/tcp`.
-fn inode_of(addresses: [SocketAddr; 2]) -> Option<u64> {
-    let table = std::fs::read_to_string("/proc/net/tcp").ok()?;
-    let [local, remote] = addresses.map(|address| match address {
-        SocketAddr::V4(address) => {
-            let ip = u32::from_ne_bytes(address.ip().octets());
-            format!("{ip:08X}:{:04X}", address.port())
-        }
-        SocketAddr::V6(_) => String::new(),
-    });
-    let socket = format!(" {local} {remote} ");
-    let row = table.lines().find(|row| row.contains(&socket))?;
-    row.split_whitespace().nth(9)?.parse().ok()
+/// Asks Linux for the inode of the TCP socket with this local and remote address, as described in
+/// sock_diag(7). Reading `/proc/net/tcp` instead takes seconds beside a crowd.
+fn inode_of(addresses: [SocketAddr; 2]) -> Option<u32> {
+    const REQUEST_BYTES: u32 = 72;
+    const SOCK_DIAG_BY_FAMILY: u16 = 20;
+    const NLM_F_REQUEST: u16 = 1;
+    /// Position of `idiag_inode` in the answer.
+    const INODE: std::ops::Range<usize> = 84..88;
+    let [SocketAddr::V4(local), SocketAddr::V4(remote)] = addresses else { return None };
+    let request: &[&[u8]] = &[
+        // `nlmsghdr`, without sequence number and sender.
+        &REQUEST_BYTES.to_ne_bytes(),
+        &SOCK_DIAG_BY_FAMILY.to_ne_bytes(),
+        &NLM_F_REQUEST.to_ne_bytes(),
+        &[0; 8],
+        // `inet_diag_req_v2`, for sockets in all states.
+        &[AddressFamily::Inet as u8, SockProtocol::Tcp as u8, 0, 0],
+        &[u8::MAX; 4],
+        // `inet_diag_sockid`, with addresses of 16 bytes, any interface and no cookie.
+        &local.port().to_be_bytes(),
+        &remote.port().to_be_bytes(),
+        &local.ip().octets(),
+        &[0; 12],
+        &remote.ip().octets(),
+        &[0; 12],
+        &[0; 4],
+        &[u8::MAX; 8],
+    ];
+    let (family, protocol) = (AddressFamily::Netlink, SockProtocol::NetlinkSockDiag);
+    let kernel = socket(family, SockType::Datagram, SockFlag::SOCK_CLOEXEC, protocol).ok()?;
+    let (mut kernel, mut answer) = (std::fs::File::from(kernel), [0; 512]);
+    kernel.write_all(&request.concat()).ok()?;
+    let length = kernel.read(&mut answer).ok()?;
+    let is_found = length >= INODE.end && answer[4..6] == SOCK_DIAG_BY_FAMILY.to_ne_bytes();
+    Some(u32::from_ne_bytes(answer[INODE].try_into().ok()?)).filter(|_| is_found)
 }
 
 #[cfg(test)]
