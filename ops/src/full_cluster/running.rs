@@ -106,8 +106,7 @@ impl FullCluster {
         for group in groups {
             for server in &group {
                 if !self.runner.is_running(server).await? {
-                    // Ends what a crashed server has left.
-                    self.runner.end(&[server], Signal::SIGKILL).await?;
+                    self.runner.end_remains(server);
                     self.start(server).await?;
                     started.push(server.clone());
                 }

@@ -28,6 +28,8 @@ use tokio::task::block_in_place;
 const PROJECT: &str = "boxoffice-drill";
 /// Time that a server has for a tidy shutdown.
 const STOP_WITHIN: Duration = Duration::from_secs(40);
+/// Exit code of a container after SIGKILL.
+const KILLED_EXIT_CODE: &str = "137";
 /// Runs a server with the variables in the file `environment` of its folder. A write beyond a limit
 /// on file sizes fails, as on a full disk, instead of killing the server.
 const WITH_ENVIRONMENT: &str = "set -a; trap '' XFSZ; \
@@ -175,15 +177,20 @@ impl ServerRunner {
         Ok(self.processes.get_mut(server).is_some_and(|process| process.ended().is_none()))
     }
 
-    /// Sends SIGKILL or SIGTERM to all these servers at once, and waits for their end.
+    /// Sends SIGKILL or SIGTERM to all these running servers at once, and waits for their end.
     pub(super) async fn end(&mut self, servers: &[&str], signal: Signal) -> Result<()> {
         if self.layout.has_containers() {
-            let mut end = docker(["stop", "--signal", signal.as_str()]);
-            end.args(servers.iter().map(|server| container(server)));
-            return run_captured(end).await.map(drop);
+            return end_containers(servers, signal).await;
         }
         block_in_place(|| self.end_processes(servers, signal));
         Ok(())
+    }
+
+    /// Ends the processes that a crashed server has left. A container leaves none.
+    pub(super) fn end_remains(&mut self, server: &str) {
+        if !self.layout.has_containers() {
+            block_in_place(|| self.end_processes(&[server], Signal::SIGKILL));
+        }
     }
 
     fn end_processes(&mut self, servers: &[&str], signal: Signal) {
@@ -231,7 +238,7 @@ impl ServerRunner {
             let (image, user, data) = match server {
                 _ if server.contains("postgres") => ("boxoffice-servers", "postgres", "postgresql"),
                 _ if server.contains("redis") => ("boxoffice-servers", "redis", "redis"),
-                _ => ("boxoffice", "10001", "boxoffice"),
+                _ => ("boxoffice", "10001:10001", "boxoffice"),
             };
             shell = docker(["run", "--rm", "--interactive", "--network=none", "--user", user]);
             shell.arg(format!("--group-add={}", super::configuration::group()));
@@ -285,6 +292,21 @@ impl Drop for ServerRunner {
 
 fn container(server: &str) -> String {
     format!("boxoffice-{server}")
+}
+
+/// Does not use `docker stop --signal`: services before Docker 23 ignore that option and stop the
+/// server in order.
+async fn end_containers(servers: &[&str], signal: Signal) -> Result<()> {
+    let (mut kill, mut wait) = (docker(["kill", "--signal", signal.as_str()]), docker(["wait"]));
+    for command in [&mut kill, &mut wait] {
+        command.args(servers.iter().map(|server| container(server)));
+    }
+    run_captured(kill).await?;
+    let ended = tokio::time::timeout(STOP_WITHIN, run_captured(wait)).await;
+    let codes = ended.with_context(|| format!("{servers:?} still run after {signal}"))??;
+    let were_killed = codes.lines().all(|code| code == KILLED_EXIT_CODE);
+    ensure!(were_killed || signal != Signal::SIGKILL, "{servers:?} ended with codes {codes:?}");
+    Ok(())
 }
 
 /// Runs a command and returns its output. If it fails, the error contains its messages.
