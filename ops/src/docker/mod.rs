@@ -16,12 +16,15 @@ use crate::up::{build, packages};
 use anyhow::{Context as _, Result, bail};
 use harness::cluster::home::{ClusterHome, source_root};
 use std::ffi::OsStr;
+use std::path::PathBuf;
 use std::process::Command;
 use std::time::{Duration, Instant};
 
 /// Compose's name for all containers, networks and volumes of the cluster. `down` removes all that
 /// have this name. Compose calls the projects of others in folders `boxoffice` like their folder.
 const PROJECT: &str = "boxoffice-regions";
+/// Our programs in the image `boxoffice`.
+pub const PROGRAMS: [&str; 4] = ["edge", "ops", "quota-arbiter", "region-node"];
 /// Container in which operators run `ops`.
 const OPERATOR: &str = "boxoffice-operator";
 /// Time limit for the start of all containers, on two processors.
@@ -102,16 +105,20 @@ pub(crate) fn build_images(home: &ClusterHome) -> Result<()> {
         return Err(CommandFailure::Unreachable(why.to_owned()).into());
     }
     packages::ensure(&[packages::PROTOC])?;
-    let programs = build(&["edge", "ops", "quota-arbiter", "region-node"])?;
+    build_images_with(home, &build(&PROGRAMS)?)
+}
+
+/// Builds all images with these files of [`PROGRAMS`], in a subfolder of `home`.
+pub fn build_images_with(home: &ClusterHome, programs: &[PathBuf]) -> Result<()> {
     images::ensure_servers()?;
-    images::build_programs(home, &programs)
+    images::build_programs(home, programs)
 }
 
 async fn up(home: &ClusterHome, no_demo: bool) -> Result<()> {
     let _lock = home.lock()?;
     build_images(home)?;
     configuration::write(home, &FullLayout::CONTAINERS)?;
-    let mut start = compose(home, PROJECT);
+    let (begun, mut start) = (Instant::now(), compose(home, PROJECT));
     start.envs(configuration::checksums(home)?).args(["up", "--detach", "--remove-orphans"]);
     run_visibly(&mut start)
         .context("not all containers have started: `cargo ops docker logs` shows why")?;
@@ -119,6 +126,7 @@ async fn up(home: &ClusterHome, no_demo: bool) -> Result<()> {
     if !no_demo {
         run_visibly(&mut docker(["exec", OPERATOR, "ops", "concert", "demo"]))?;
     }
+    output::note(format_args!("the cluster has started in {} s", begun.elapsed().as_secs()));
     print_addresses();
     Ok(())
 }

@@ -20,12 +20,17 @@ const CLIPPY: [&str; 8] =
     ["clippy", "--quiet", "--workspace", "--all-targets", "--release", "--", "-D", "warnings"];
 /// Advisories are left out, because a new one would fail unchanged code.
 const DENY: [&str; 6] = ["--log-level", "error", "check", "bans", "licenses", "sources"];
+/// Nextest's arguments that select the tests of `--docker`.
+const IN_CONTAINERS: [&str; 3] = ["--run-ignored", "only", "in_containers"];
 
 /// Arguments of `ops test`.
 #[derive(Debug, clap::Args)]
 pub struct TestArgs {
     /// Run only tests whose name contains one of these texts, and skip all other checks
     filters: Vec<String>,
+    /// Run only the tests that need the whole cluster in containers. Other runs leave them out
+    #[arg(long, conflicts_with = "filters")]
+    docker: bool,
 }
 
 /// Number of passed and failed tests.
@@ -50,7 +55,11 @@ pub async fn run(context: &CommandContext, args: TestArgs) -> Result<()> {
     packages::ensure(&packages::FOR_TESTS)?;
     let (nextest, deny) = (CARGO_NEXTEST.path()?, CARGO_DENY.path()?);
     let mut failed_steps = Vec::new();
-    if args.filters.is_empty() {
+    let selection = match args.docker {
+        true => IN_CONTAINERS.to_vec(),
+        false => args.filters.iter().map(String::as_str).collect(),
+    };
+    if selection.is_empty() {
         let mut check = |name: &'static str, mut command: Command| -> Result<()> {
             output::note(format_args!("== {name}"));
             if !command.status().with_context(|| format!("checking {name}"))?.success() {
@@ -62,7 +71,7 @@ pub async fn run(context: &CommandContext, args: TestArgs) -> Result<()> {
         check("lints", cargo(CLIPPY))?;
         check("dependencies", cargo_plugin(deny, DENY))?;
     }
-    let counts = nextest::run(&nextest, &args.filters);
+    let counts = nextest::run(&nextest, &selection);
     // All tests have ended, so the shared server is no longer used.
     stop_shared();
     let counts = match counts? {

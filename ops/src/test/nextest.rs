@@ -12,7 +12,7 @@ use std::process::Stdio;
 const UNOPTIMISED: &str = "tests/unoptimised.toml";
 
 /// Runs the tests. Returns `None` if nextest printed no summary, because the tests do not compile.
-pub(super) fn run(program: &Path, filters: &[String]) -> Result<Option<TestCounts>> {
+pub(super) fn run(program: &Path, selection: &[&str]) -> Result<Option<TestCounts>> {
     let mut arguments =
         vec!["nextest", "run", "--workspace", "--release", "--no-fail-fast", "--cargo-quiet"];
     arguments.extend([
@@ -25,7 +25,7 @@ pub(super) fn run(program: &Path, filters: &[String]) -> Result<Option<TestCount
         "--config",
         UNOPTIMISED,
     ]);
-    arguments.extend(filters.iter().map(String::as_str));
+    arguments.extend(selection);
     output::note(format_args!("== cargo {}", arguments.join(" ")));
     let mut child = cargo_plugin(program, &arguments)
         .stderr(Stdio::piped())

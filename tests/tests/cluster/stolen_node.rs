@@ -3,80 +3,101 @@
 //! Where it is possible, the same attempt with the right secret succeeds, so that a refusal is not
 //! caused by a mistake in the request.
 
+use crate::thief::{CHANGES, LIMITS, Thief, certificate_in};
 use harness::cluster::certificates::{CertificateAuthority, CertificateFiles};
+use harness::cluster::home::ClusterHome;
+use harness::cluster::layout::RegionLayout;
 use harness::cluster::read_secret;
 use ops::full_cluster::{FullCluster, RunMode};
 use region_api::{KeyPurpose, KeyRing, ReservationId, Session, TicketCode, UserId};
 use region_node::clock::now_ms;
-use region_node::config::{Config, PeerPortConfig};
 use serde_json::{Value, json};
-use std::net::SocketAddr;
+use std::net::{SocketAddr, TcpStream};
+use std::process::Command;
+use std::time::Duration;
 use tests::buyer::{Buyer, pay};
-use tests::raw_http::{ask, call};
+use tests::raw_http::ask;
 use tests::wait_until;
 
-const LIMITS: &str = "/v1/limits/tickets";
-const CHANGES: &str = "/v1/tickets/changes";
+/// Variable with the [`Thief`] and the addresses of databases, for the test inside the container.
+const THIEF_VARIABLE: &str = "BOXOFFICE_TEST_THIEF";
 
 struct Theft {
     cluster: FullCluster,
-    /// The shop of east.
-    east: SocketAddr,
+    thief: Thief,
+    /// The buyer in east whose reservation the thief attacks.
+    buyer: Buyer,
 }
 
 fn address(url: &str) -> SocketAddr {
-    url.trim_start_matches("http://").parse().unwrap()
+    url.split_once("://").unwrap().1.parse().unwrap()
 }
 
 impl Theft {
+    /// Starts a cluster in which east has sold one ticket and holds another one.
+    async fn prepare(mode: RunMode) -> Self {
+        let mut cluster = FullCluster::new(mode).await.unwrap();
+        cluster.start_missing().await.unwrap();
+        let create = "cargo ops concert create demo --tier A=300@1000EUR";
+        cluster.run_as_operator(create).await.unwrap();
+        let servers = &cluster.description;
+        let (region, arbiter) = (&servers.regions[0], &servers.arbiters[0]);
+        // One node, not HAProxy: two nodes learn of a change at different times.
+        let (node, ports) = (address(&region.admin).ip(), &RegionLayout::first(1)[0]);
+        let east = SocketAddr::new(node, ports.public().port());
+        let is_open = async || {
+            ask(east, "GET", "/v1/concerts/demo", &[], b"").await.json()["state"] == "open"
+        };
+        wait_until("the sale is open", is_open).await;
+
+        let (owner, buyer) = (Buyer::at(east).await, Buyer::at(east).await);
+        let (bought, reservation) = (owner.hold(1).await, buyer.hold(1).await);
+        let sandbox = &servers.sandbox.as_ref().unwrap().url;
+        pay(&servers.http().unwrap(), sandbox, &owner.payment(&bought).await).await;
+        let sold = owner.until(&bought, &["sold"]).await;
+        let path = format!("/v1/tickets/{}", sold["tickets"][0].as_str().unwrap());
+        let ticket = owner.call("GET", &path, &Value::Null).await.json();
+        let payment = buyer.payment(&reservation).await;
+        let thief = Thief {
+            folder: cluster.folder_of("west-node-1"),
+            east_shop: east,
+            east_peer_port: SocketAddr::new(node, ports.peer().port()),
+            arbiter_peer_url: arbiter.peer_url.clone(),
+            operator_urls: vec![
+                format!("{}/v1/resume", region.admin),
+                format!("{}/v1/regions/east/resume", arbiter.operator_url),
+                format!("{}/v1/regions/east/resume", servers.edges[0].admin),
+            ],
+            session: buyer.token.clone(),
+            reservation,
+            payment_intent: payment["intent"].as_str().unwrap().to_owned(),
+            ticket_code: ticket["code"].as_str().unwrap().to_owned(),
+            door_token: read_secret(&region.door_token_file).unwrap(),
+        };
+        Self { cluster, thief, buyer }
+    }
+
     /// Reads a secret in the folder of a region's node.
     fn secret(&self, region: &str, name: &str) -> String {
         let folder = self.cluster.folder_of(&format!("{region}-node-1"));
         read_secret(&folder.join(format!("{region}-{name}"))).unwrap()
     }
 
-    fn ring(&self, region: &str) -> KeyRing {
-        KeyRing::from_json(self.secret(region, "key-ring.json").as_bytes()).unwrap()
-    }
-
-    /// The content of every stolen file of one line.
-    fn stolen_tokens(&self) -> Vec<String> {
-        let files = std::fs::read_dir(self.cluster.folder_of("west-node-1")).unwrap();
-        let texts = files.filter_map(|file| read_secret(&file.unwrap().path()).ok());
-        let tokens: Vec<String> = texts.filter(|text| text.lines().count() == 1).collect();
-        assert!(tokens.contains(&self.secret("west", "operator-token")));
-        tokens
-    }
-
-    fn peer_port(&self, region: &str) -> PeerPortConfig {
-        let file = self.cluster.folder_of(&format!("{region}-node-1")).join("node.toml");
-        Config::load(&file).unwrap().peer_port.unwrap()
-    }
-
     fn certificate(&self, region: &str) -> CertificateFiles {
-        let PeerPortConfig { ca_file, certificate_file, key_file, .. } = self.peer_port(region);
-        CertificateFiles { ca_file, certificate_file, key_file }
+        certificate_in(&self.cluster.folder_of(&format!("{region}-node-1")))
     }
 
     fn client(&self, region: &str) -> reqwest::Client {
         self.certificate(region).client().unwrap().build().unwrap()
     }
 
-    /// Calls a route at east's peer port. `None` without an answer.
-    async fn call_east(&self, client: &reqwest::Client, path: &str) -> Option<u16> {
-        let body = match path {
-            LIMITS => json!({ "concert": "demo", "users": [], "identities": [] }),
-            _ => json!({ "copied": null, "used": [], "more_used": false }),
-        };
-        let url = format!("https://{}{path}", self.peer_port("east").listen);
-        Some(client.post(url).json(&body).send().await.ok()?.status().as_u16())
-    }
-
-    async fn act_as_another_region(&self, buyer: &Buyer, reservation: &str) {
-        let (thief, south) = (self.client("west"), self.client("south"));
-        assert_eq!(self.call_east(&thief, LIMITS).await, Some(200));
-        assert_eq!(self.call_east(&south, CHANGES).await, Some(200), "the backup region of east");
-        assert_eq!(self.call_east(&thief, CHANGES).await, Some(401));
+    async fn call_peer_port_with_other_certificates(&self) {
+        let south = self.client("south");
+        assert_eq!(
+            self.thief.call_east(&south, CHANGES).await,
+            Some(200),
+            "the backup region of east"
+        );
         let authority = CertificateAuthority::ensure(&self.cluster.operator_folder().join("thief"));
         let role = "boxoffice://region/south".parse().unwrap();
         let forged = authority.unwrap().ensure_issued("south", &role, &[]).unwrap();
@@ -84,44 +105,41 @@ impl Theft {
         let operator = self.cluster.description.operator_certificate.clone().unwrap();
         for (files, status) in [(forged, None), (operator, Some(503))] {
             let client = files.client().unwrap().build().unwrap();
-            assert_eq!(self.call_east(&client, LIMITS).await, status, "{files:?}");
+            assert_eq!(self.thief.call_east(&client, LIMITS).await, status, "{files:?}");
         }
         let authority = std::fs::read(self.certificate("west").ca_file).unwrap();
         let authority = reqwest::Certificate::from_pem_bundle(&authority).unwrap();
         let nameless = reqwest::Client::builder().tls_certs_only(authority).build().unwrap();
-        assert_eq!(self.call_east(&nameless, LIMITS).await, None);
+        assert_eq!(self.thief.call_east(&nameless, LIMITS).await, None);
         for (path, status) in [(LIMITS, 404), (CHANGES, 405), ("/v1/revocations", 404)] {
-            assert_eq!(ask(self.east, "POST", path, &[], b"{}").await.status, status, "{path}");
+            assert_eq!(
+                ask(self.thief.east_shop, "POST", path, &[], b"{}").await.status,
+                status,
+                "{path}"
+            );
         }
-        let stolen = self.ring("west");
-        let id = ReservationId::parse_unverified(reservation).unwrap();
-        assert_eq!(buyer.poll(&id.sign(&self.ring("east"))).await.status, 200);
-        assert_eq!(buyer.poll(&id.sign(&stolen)).await.status, 404);
     }
 
-    async fn act_as_operator(&self) {
+    /// The requests for which the thief has the wrong secrets succeed with the right ones.
+    async fn use_the_right_secrets(&self) {
+        let ring = KeyRing::from_json(self.secret("east", "key-ring.json").as_bytes()).unwrap();
+        let id = ReservationId::parse_unverified(&self.thief.reservation).unwrap();
+        assert_eq!(self.buyer.poll(&id.sign(&ring)).await.status, 200);
         let cluster = &self.cluster.description;
         let arbiter_token = cluster.arbiter_token_file.as_ref().unwrap();
         let reader_token = self.cluster.folder_of("arbiter-1").join("arbiter-reader-token");
         for file in [arbiter_token, &reader_token, &cluster.edges[0].operator_token_file] {
-            assert!(!self.stolen_tokens().contains(&read_secret(file).unwrap()), "{file:?}");
+            assert!(!self.thief.tokens().contains(&read_secret(file).unwrap()), "{file:?}");
         }
-        let (http, url) = (cluster.http().unwrap(), &cluster.regions[0].admin);
-        let resume = async |token: String| {
-            let request = http.post(format!("{url}/v1/resume")).bearer_auth(token);
-            request.send().await.unwrap().status().as_u16()
-        };
-        assert_eq!(resume(self.secret("east", "operator-token")).await, 200);
-        for token in self.stolen_tokens() {
-            let status = resume(token).await;
-            assert!(matches!(status, 401 | 403), "{status}");
-        }
+        let resume = cluster.http().unwrap().post(&self.thief.operator_urls[0]);
+        let answer = resume.bearer_auth(self.secret("east", "operator-token")).send().await;
+        assert_eq!(answer.unwrap().status(), 200);
     }
 
     async fn act_as_reader_and_door_staff(&self) {
         let cluster = &self.cluster.description;
         let (http, admin) = (cluster.http().unwrap(), &cluster.regions[0].admin);
-        let door_list = format!("http://{}/v1/tickets/void?concert=demo", self.east);
+        let door_list = format!("http://{}/v1/tickets/void?concert=demo", self.thief.east_shop);
         for (url, own) in
             [(format!("{admin}/v1/status"), "reader-token"), (door_list, "door-token")]
         {
@@ -154,63 +172,41 @@ impl Theft {
         }
     }
 
-    async fn act_as_payment_provider(&self, reservation: &str, payment: &Value) {
-        let entry = ReservationId::parse_unverified(reservation).unwrap().entry.to_i64();
-        let metadata = json!({ "region": "east", "concert": "demo", "entry": entry.to_string() });
-        let object = json!({ "id": payment["intent"], "amount": 1000, "amount_received": 1000,
-                             "currency": "eur", "metadata": metadata });
-        let event = json!({ "id": "evt_1", "type": "payment_intent.succeeded",
-                            "data": { "object": object } });
-        let body = event.to_string();
-        let now_s = i64::try_from(now_ms() / 1_000).unwrap();
-        let signature =
-            harness::sandbox::signature(&[self.secret("west", "webhook-secret")], now_s, &body);
-        let send = async |to| {
-            let headers = [("stripe-signature", signature.as_str())];
-            ask(to, "POST", "/v1/webhooks/stripe", &headers, body.as_bytes()).await
-        };
-        assert_eq!(send(self.east).await.status, 400);
+    async fn report_payment_through_west(&self) {
         let west = address(&self.cluster.description.regions[1].public);
         wait_until(
             "west forwards the event, and east cannot read it at the provider",
             async || {
-                let answer = send(west).await;
+                let answer = self.thief.report_payment(west).await;
                 assert_eq!(answer.status, 503);
                 answer.text().contains("the payment provider")
             },
         )
         .await;
+        assert_eq!(self.buyer.poll(&self.thief.reservation).await.json()["status"], "held");
     }
 
-    async fn act_as_issuer(&self, code: &str) {
-        let stolen = self.ring("west");
-        let keys: Vec<_> = stolen.ticket_keys().into_values().flatten().collect();
-        let ticket = TicketCode::verify(code, &keys).unwrap();
-        let door = read_secret(&self.cluster.description.regions[0].door_token_file).unwrap();
-        let check = async |code: &str| {
-            let body = json!({ "code": code });
-            call(self.east, &door, "POST", "/v1/tickets/check", &body).await.json()
-        };
-        let key = stolen.private_key(KeyPurpose::Ticket);
-        assert_eq!(check(&ticket.sign(key)).await["reason"], "forged");
-        let of_west = TicketCode { region: "west".parse().unwrap(), ..ticket }.sign(key);
-        wait_until("west denies the sale", async || check(&of_west).await["reason"] == "unknown")
-            .await;
-        wait_until("the genuine ticket admits", async || check(code).await["first_use"] == true)
-            .await;
+    async fn issue_ticket_as_west(&self) {
+        let (thief, stolen) = (&self.thief, self.thief.ring());
+        let of_west = TicketCode { region: "west".parse().unwrap(), ..thief.ticket() };
+        let of_west = of_west.sign(stolen.private_key(KeyPurpose::Ticket));
+        let is_denied = async || thief.check_at_door(&of_west).await["reason"] == "unknown";
+        wait_until("west denies the sale", is_denied).await;
+        let admits = async || thief.check_at_door(&thief.ticket_code).await["first_use"] == true;
+        wait_until("the genuine ticket admits", admits).await;
     }
 
-    async fn revoke_west(&mut self, buyer: &Buyer, reservation: &str) {
-        let stolen = self.ring("west");
+    async fn revoke_west(&mut self) {
+        let (stolen, reservation) = (self.thief.ring(), &self.thief.reservation);
         let session =
             Session::begin(UserId::Guest([7; 16]), true, "west".parse().unwrap(), now_ms());
-        let thief = Buyer { address: self.east, token: session.sign(&stolen) };
+        let thief = Buyer { address: self.thief.east_shop, token: session.sign(&stolen) };
         assert_eq!(thief.poll(reservation).await.status, 403, "a valid session of another user");
         self.cluster.run_as_operator("cargo ops keys revoke west --yes").await.unwrap();
         self.cluster.write_configuration().unwrap();
         let is_refused = async || thief.poll(reservation).await.status == 401;
         wait_until("east uses its new ring, without a restart", is_refused).await;
-        assert_eq!(buyer.poll(reservation).await.status, 200);
+        assert_eq!(self.buyer.poll(reservation).await.status, 200);
         assert_eq!(thief.poll(reservation).await.status, 401);
     }
 
@@ -227,23 +223,23 @@ impl Theft {
             refusals
         };
         assert_eq!(refusals(&thief).await, 0);
-        assert_eq!(self.call_east(&thief, LIMITS).await, Some(200));
+        assert_eq!(self.thief.call_east(&thief, LIMITS).await, Some(200));
         let commands = "cargo ops certificate revoke west --yes; cargo ops certificate list";
         let listed = self.cluster.run_as_operator(commands).await.unwrap();
         let west: Vec<&str> = listed.lines().filter(|line| line.starts_with("west ")).collect();
         assert!(west[0].contains(" valid ") && west[1].contains(" revoked "), "{listed}");
         wait_until("all arbiters refuse the thief", async || refusals(&thief).await == 3).await;
-        let is_refused = async || self.call_east(&thief, LIMITS).await == Some(503);
+        let is_refused = async || self.thief.call_east(&thief, LIMITS).await == Some(503);
         wait_until("east refuses the thief, also on an open connection", is_refused).await;
-        let (buyer, east) = (Buyer::at(self.east).await, self.east);
+        let buyer = Buyer::at(self.thief.east_shop).await;
         let reaches_west = async || {
-            let overview = call(east, &buyer.token, "GET", "/v1/me", &Value::Null).await.json();
+            let overview = buyer.call("GET", "/v1/me", &Value::Null).await.json();
             !overview["unreachable"].to_string().contains("west")
         };
         wait_until("east does not call the revoked key", async || !reaches_west().await).await;
         self.cluster.write_configuration().unwrap();
         assert_eq!(refusals(&self.client("west")).await, 0, "the replacement is refused");
-        assert_eq!(self.call_east(&self.client("west"), LIMITS).await, Some(200));
+        assert_eq!(self.thief.call_east(&self.client("west"), LIMITS).await, Some(200));
         wait_until("west shows its new certificate, without a restart", reaches_west).await;
         let again = "cargo ops certificate revoke --file secrets/tls/revoked/west-* --yes 2>&1";
         let again = self.cluster.run_as_operator(again).await.unwrap();
@@ -253,32 +249,52 @@ impl Theft {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_secrets_of_one_region_give_no_rights_of_another_one() {
-    let mut cluster = FullCluster::new(RunMode::Processes).await.unwrap();
-    cluster.start_missing().await.unwrap();
-    cluster.run_as_operator("cargo ops concert create demo --tier A=300@1000EUR").await.unwrap();
-    // One node, not HAProxy: two nodes learn of a change at different times.
-    let node = Config::load(&cluster.folder_of("east-node-1").join("node.toml")).unwrap();
-    let east = node.public.listen;
-    let mut theft = Theft { cluster, east };
-    let buyer = Buyer::at(east).await;
-    let is_open =
-        async || ask(east, "GET", "/v1/concerts/demo", &[], b"").await.json()["state"] == "open";
-    wait_until("the sale is open", is_open).await;
-    let reservation = buyer.hold(1).await;
-    let payment = buyer.payment(&reservation).await;
-    theft.act_as_payment_provider(&reservation, &payment).await;
-    theft.act_as_another_region(&buyer, &reservation).await;
-    assert_eq!(buyer.poll(&reservation).await.json()["status"], "held");
-
-    let sandbox = &theft.cluster.description.sandbox.as_ref().unwrap().url;
-    pay(&harness::cluster::client::http().unwrap(), sandbox, &payment).await;
-    let sold = buyer.until(&reservation, &["sold"]).await;
-    let path = format!("/v1/tickets/{}", sold["tickets"][0].as_str().unwrap());
-    let ticket = buyer.call("GET", &path, &Value::Null).await.json();
-    theft.act_as_issuer(ticket["code"].as_str().unwrap()).await;
+    let mut theft = Theft::prepare(RunMode::Processes).await;
+    theft.thief.try_all_attacks().await;
+    theft.use_the_right_secrets().await;
+    theft.call_peer_port_with_other_certificates().await;
+    theft.report_payment_through_west().await;
+    theft.issue_ticket_as_west().await;
     theft.act_as_reader_and_door_staff().await;
-    theft.act_as_operator().await;
     theft.connect_without_tls().await;
-    theft.revoke_west(&buyer, &reservation).await;
+    theft.revoke_west().await;
     theft.revoke_certificate_of_west().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "builds images and starts all containers; run by `cargo ops test --docker`"]
+async fn in_containers_a_node_gives_no_rights_of_another_region() {
+    let folder = tempfile::tempdir().unwrap();
+    let programs = ops::docker::PROGRAMS.map(|name| harness::program(name).unwrap());
+    let home = ClusterHome::new(Some(folder.path().to_owned())).unwrap();
+    ops::docker::build_images_with(&home, &programs).unwrap();
+    let Theft { cluster, thief, .. } = Theft::prepare(RunMode::Containers).await;
+    let databases = cluster.description.regions.iter().map(|region| {
+        let postgres = SocketAddr::from((region.postgres.host, region.postgres.port));
+        [postgres, address(&region.redis.url)]
+    });
+    // The container sees this folder as /etc/boxoffice.
+    std::fs::copy(std::env::current_exe().unwrap(), thief.folder.join("tests")).unwrap();
+    let thief = Thief { folder: "/etc/boxoffice".into(), ..thief };
+    let inside = Command::new("docker")
+        .env(THIEF_VARIABLE, json!([thief, databases.collect::<Vec<_>>()]).to_string())
+        .args(["exec", "--env", THIEF_VARIABLE, "boxoffice-west-node-1", "/etc/boxoffice/tests"])
+        .args(["--ignored", "--exact", "stolen_node::helper_process_inside_the_container"])
+        .output()
+        .unwrap();
+    let printed = String::from_utf8_lossy(&[inside.stdout, inside.stderr].concat()).into_owned();
+    assert!(printed.contains("test result: ok. 1 passed"), "{printed}");
+}
+
+#[tokio::test]
+#[ignore = "helper process of the previous test"]
+async fn helper_process_inside_the_container() {
+    common::server::install_crypto_provider();
+    let (thief, [east, west, south]): (Thief, [[SocketAddr; 2]; 3]) =
+        serde_json::from_str(&std::env::var(THIEF_VARIABLE).unwrap()).unwrap();
+    thief.try_all_attacks().await;
+    let connects = |server| TcpStream::connect_timeout(&server, Duration::from_secs(2)).is_ok();
+    assert_eq!(west.map(connects), [true; 2], "the node's own databases");
+    assert_eq!([east, south].map(|servers| servers.map(connects)), [[false; 2]; 2]);
+    std::fs::write("/usr/local/bin/region-node", "").unwrap_err();
 }
