@@ -205,17 +205,17 @@ tests:
           - exp_labels: { region: east, severity: critical }
             exp_annotations: { summary: A concert in east sells nothing until an operator decides }
 
-  # The two certificates have 13 and 15 days left.
+  # The two certificates have 29 and 31 days left.
   - name: A certificate expires soon
     interval: 15s
     input_series:
       - series: boxoffice_certificate_remaining_seconds{instance="a", file="east.pem"}
-        values: 1123200-15x20
+        values: 2505600-15x20
       - series: boxoffice_certificate_remaining_seconds{instance="a", file="ca.pem"}
-        values: 1296000-15x20
+        values: 2678400-15x20
     alert_rule_test:
       - alertname: BoxofficeCertificateExpires
         eval_time: 2m
         exp_alerts:
           - exp_labels: { instance: a, file: east.pem, severity: warning }
-            exp_annotations: { summary: A certificate of a expires within 14 days }
+            exp_annotations: { summary: A certificate of a expires within 30 days }

@@ -88,8 +88,9 @@ groups:
         annotations:
           summary: No tickets can move to or from {{ $labels.region }}
 
+      # The daily renewal begins 60 days before the end.
       - alert: BoxofficeCertificateExpires
-        expr: min by (instance, file) (boxoffice_certificate_remaining_seconds) < 14 * 86400
+        expr: min by (instance, file) (boxoffice_certificate_remaining_seconds) < 30 * 86400
         labels: { severity: warning }
         annotations:
-          summary: A certificate of {{ $labels.instance }} expires within 14 days
+          summary: A certificate of {{ $labels.instance }} expires within 30 days

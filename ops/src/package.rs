@@ -268,14 +268,42 @@ mod tests {
         output_of(verify.args(["verify", "--man=no", "--recursive-errors=no"]).arg(unit))
     }
 
+    /// Some containers have no systemd, or not what its tools need.
+    fn can_verify_in(folder: &Path) -> bool {
+        let minimal_unit = folder.join("minimal.service");
+        std::fs::write(&minimal_unit, "[Service]\nExecStart=/bin/true\n").unwrap();
+        verify(&minimal_unit).is_ok()
+    }
+
+    #[test]
+    fn the_renewal_of_certificates_has_valid_units_and_the_sandbox_of_the_servers() {
+        let service = include_str!("../../packages/boxoffice-certificates.service");
+        let timer = include_str!("../../packages/boxoffice-certificates.timer");
+        let shared = include_str!("../../packages/10-service.conf");
+        let sandbox = shared[shared.find("LimitCORE=0").unwrap()..].lines();
+        let settings = sandbox.filter(|line| line.contains('='));
+        let missing: Vec<&str> =
+            settings.filter(|setting| !service.lines().any(|line| line == *setting)).collect();
+        // ssh needs root's home folder, and systemd never removes root's IPC objects.
+        assert_eq!(missing, ["ProtectHome=yes", "RemoveIPC=yes"]);
+
+        let folder = tempfile::tempdir().unwrap();
+        if can_verify_in(folder.path()) {
+            // The programs are not installed here.
+            let service = service.replace("=/usr/local/bin/", "=/bin/true ");
+            for (kind, text) in [("service", service.as_str()), ("timer", timer)] {
+                let unit = folder.path().join(format!("boxoffice-certificates.{kind}"));
+                std::fs::write(&unit, text).unwrap();
+                verify(&unit).unwrap();
+            }
+        }
+    }
+
     #[test]
     fn packages_contain_a_valid_service_and_private_folders() {
         let folder = tempfile::tempdir().unwrap();
         let target = TargetSystem::like_this_machine().unwrap();
-        let minimal_unit = folder.path().join("minimal.service");
-        std::fs::write(&minimal_unit, "[Service]\nExecStart=/bin/true\n").unwrap();
-        // Some containers have no systemd, or not what its tools need.
-        let can_verify = verify(&minimal_unit).is_ok();
+        let can_verify = can_verify_in(folder.path());
         for server in &SERVERS {
             let package = server.pack(Path::new("/bin/true"), folder.path(), &target).unwrap();
             let extracted = folder.path().join(server.program);
