@@ -150,6 +150,7 @@ async fn the_commands_of_the_guide_work_and_lose_nothing() {
     let keys = reader.follow("Keys").await;
     let last = keys.lines().rfind(|line| line.starts_with("session")).unwrap();
     assert_eq!(last.split_whitespace().collect::<Vec<_>>(), ["session", "2", "active"]);
+    assert!(reader.cluster.operator_folder().join("secrets/north-key-ring.json").exists());
     reader.assert_refused("cargo ops keys activate session 1", "has no key 1").await;
     assert!(reader.follow("Certificates").await.contains("revoked"));
     reader.cluster.write_configuration().unwrap();
@@ -157,6 +158,8 @@ async fn the_commands_of_the_guide_work_and_lose_nothing() {
     reader.assert_restored_postgres_halts().await;
 
     assert_eq!(reader.unread, [ARCHIVE, "Drills"].into());
+    let drills = reader.cluster.run_as_operator("cargo ops drill list").await.unwrap();
+    assert!(drills.contains("region-lost"), "{drills}");
     let syntax_only = commands_by_section()["Drills"].replace('\n', " --help\n");
     reader.cluster.run_as_operator(&syntax_only).await.unwrap();
 }

@@ -8,15 +8,21 @@ use harness::local::user::ServerUser;
 use nix::sys::signal::Signal;
 use ops::full_cluster::{FullCluster, RunMode};
 use std::net::Ipv4Addr;
+use std::path::PathBuf;
 use tests::wait_until;
 use tokio_postgres::Client;
 
 const SERVERS: [&str; 2] = ["east-postgres", "east-postgres-standby"];
 
-async fn configure_archive(cluster: &FullCluster) {
+fn create_archive_folder(cluster: &FullCluster) -> PathBuf {
     let archive = cluster.operator_folder().join("east-wal");
     std::fs::create_dir(&archive).unwrap();
     ServerUser::pick().own(&archive, 0o755).unwrap();
+    archive
+}
+
+async fn configure_archive(cluster: &FullCluster) {
+    let archive = create_archive_folder(cluster);
     let make_key = "age-keygen -o backup.key; age-keygen -y backup.key | tee backup.recipients";
     let recipients = cluster.run_as_operator(make_key).await.unwrap();
     let settings = GUIDE.split("```ini\n").nth(1).unwrap().split("```").next().unwrap();
@@ -62,6 +68,27 @@ async fn insert_and_archive(sql: &Client, note: &str) {
     wait_until("the segment is archived", is_archived).await;
 }
 
+async fn archive_mode(sql: &Client) -> String {
+    sql.query_one("SHOW archive_mode", &[]).await.unwrap().get(0)
+}
+
+/// Follows the guide's steps for a restored server that becomes the primary.
+async fn resume_archiving(cluster: &mut FullCluster, hosts: [Ipv4Addr; 2]) {
+    let reset = "ALTER SYSTEM RESET archive_mode";
+    assert!(GUIDE.contains(reset));
+    cluster.run_as_operator("mv east-wal former-wal").await.unwrap();
+    create_archive_folder(cluster);
+    for host in hosts {
+        connect(cluster, host).await.batch_execute(reset).await.unwrap();
+    }
+    cluster.end(&SERVERS, Signal::SIGKILL).await.unwrap();
+    for (server, host) in SERVERS.into_iter().zip(hosts) {
+        start(cluster, &[server]).await;
+        assert_eq!(archive_mode(&connect(cluster, host).await).await, "on", "{server}");
+    }
+    insert_and_archive(&connect(cluster, hosts[0]).await, "into the new folder").await;
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn a_restore_with_the_archive_has_the_commits_after_the_backup_and_after_a_promotion() {
     let mut cluster = FullCluster::new(RunMode::Processes).await.unwrap();
@@ -102,8 +129,8 @@ async fn a_restore_with_the_archive_has_the_commits_after_the_backup_and_after_a
     cluster.run_on_data(SERVERS[1], "rm -r data").await.unwrap();
     start(&mut cluster, &SERVERS[1..]).await;
     restored.batch_execute("INSERT INTO note VALUES ('after the restore')").await.unwrap();
-    let mode = restored.query_one("SHOW archive_mode", &[]).await.unwrap();
-    assert_eq!(mode.get::<_, &str>(0), "off");
+    assert_eq!(archive_mode(&restored).await, "off");
+    resume_archiving(&mut cluster, [access.host, access.standby_host.unwrap()]).await;
 }
 
 #[test]

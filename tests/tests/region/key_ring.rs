@@ -1,5 +1,6 @@
 //! A running node follows the file of its key ring.
 
+use harness::TestRegion;
 use harness::cluster::secrets::write_once;
 use region_api::{KeyPurpose, ReservationId};
 use serde_json::{Value, json};
@@ -9,6 +10,7 @@ use tests::wait_until;
 use uuid::Uuid;
 
 use super::fixtures::*;
+use super::other_regions::check_ticket;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_damaged_ring_changes_nothing_and_a_retired_key_is_refused_without_a_restart() {
@@ -33,6 +35,54 @@ async fn a_damaged_ring_changes_nothing_and_a_retired_key_is_refused_without_a_r
     write_once(&file, &ring.to_json()).unwrap();
     wait_until("the retired key is refused", async || status(&early).await == 401).await;
     assert_eq!(status(&late).await, 200);
+}
+
+/// Runs a command of `ops` that changes the ring, and waits until the node uses the new one.
+async fn change_ring(test_region: &TestRegion, arguments: &[&str]) {
+    let log = || std::fs::read_to_string(test_region.nodes[0].log()).unwrap();
+    let reloads = || log().matches("keys.ring_reloaded").count();
+    let before = reloads();
+    run_ops(test_region, arguments).await;
+    wait_until("the node uses the new ring", async || reloads() > before).await;
+}
+
+/// The codes that the shop shows now for the two tickets of a sold reservation.
+async fn fetch_codes(buyer: &Buyer, sold: &Value) -> [String; 2] {
+    let mut codes = Vec::new();
+    for ticket in sold["tickets"].as_array().unwrap() {
+        let path = format!("/v1/tickets/{}", ticket.as_str().unwrap());
+        let answer = buyer.call("GET", &path, &Value::Null).await;
+        assert_eq!(answer.status, 200, "{}", answer.text());
+        codes.push(answer.json()["code"].as_str().unwrap().to_owned());
+    }
+    codes.try_into().unwrap()
+}
+
+async fn assert_admitted(test_region: &TestRegion, code: &str, what: &str) {
+    let answer = check_ticket(test_region, code, None).await.json();
+    assert!(answer["valid"] == true && answer["first_use"] == true, "{what}: {answer}");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn sold_tickets_stay_valid_under_a_new_ticket_key_until_their_key_is_retired() {
+    let test_region = region(10).await;
+    let (early, late) = (Buyer::new(&test_region).await, Buyer::new(&test_region).await);
+    let sold_early = early.buy(&test_region, 2).await;
+    let old_codes = fetch_codes(&early, &sold_early).await;
+
+    change_ring(&test_region, &["keys", "add", "ticket"]).await;
+    assert_eq!(fetch_codes(&early, &sold_early).await, old_codes, "an added key signs nothing");
+    change_ring(&test_region, &["keys", "activate", "ticket", "2"]).await;
+    let new_codes = fetch_codes(&late, &late.buy(&test_region, 2).await).await;
+    assert_admitted(&test_region, &old_codes[0], "a code of the former key").await;
+    assert_admitted(&test_region, &new_codes[0], "a code of the active key").await;
+
+    change_ring(&test_region, &["keys", "retire", "ticket", "1", "--yes"]).await;
+    let refused = check_ticket(&test_region, &old_codes[1], None).await.json();
+    assert!(refused["valid"] == false && refused["reason"] == "forged", "{refused}");
+    assert_admitted(&test_region, &new_codes[1], "a code of the remaining key").await;
+    let shown_again = fetch_codes(&early, &sold_early).await;
+    assert_admitted(&test_region, &shown_again[1], "the new code of an old ticket").await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
