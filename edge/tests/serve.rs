@@ -280,7 +280,8 @@ async fn buyers_of_a_full_region_are_moved_step_by_step() {
         client().put(url).body(body).send().await.unwrap().status().as_u16()
     };
     let begun = Instant::now();
-    assert_eq!(push("west", r#"{"arrivals_per_s":0,"capacity_per_s":1000}"#).await, 204);
+    // Late reports inflate the estimated demand of east up to fivefold. West has room for that.
+    assert_eq!(push("west", r#"{"arrivals_per_s":0,"capacity_per_s":10000}"#).await, 204);
     assert_eq!(push("south", r#"{"arrivals_per_s":700,"capacity_per_s":1000}"#).await, 204);
     assert_eq!(
         push("east", r#"{"arrivals_per_s":800,"capacity_per_s":1000,"stock":0}"#).await,
@@ -304,14 +305,14 @@ async fn buyers_of_a_full_region_are_moved_step_by_step() {
     // The buyers follow, and both regions report it.
     let users_follow = || async {
         let away = away().await;
-        let report = |region: &str, arrivals: f64, stock: u32| {
+        let report = |region: &str, arrivals: f64, capacity: u32, stock: u32| {
             let body =
-                format!(r#"{{"arrivals_per_s":{arrivals},"capacity_per_s":1000,"stock":{stock}}}"#);
+                json!({"arrivals_per_s": arrivals, "capacity_per_s": capacity, "stock": stock});
             let url = format!("http://{}/v1/regions/{region}/report", edge.admin);
-            async move { client().put(url).body(body).send().await.unwrap() }
+            async move { client().put(url).body(body.to_string()).send().await.unwrap() }
         };
-        report("east", 800.0 * (1.0 - away), 0).await;
-        report("west", 800.0 * away, 10).await;
+        report("east", 800.0 * (1.0 - away), 1_000, 0).await;
+        report("west", 800.0 * away, 10_000, 10).await;
         away > 0.85
     };
     until("most of them", SECONDS(20), users_follow).await;

@@ -64,7 +64,10 @@ async fn redis_is_durable_and_keeps_acknowledged_writes_when_killed() {
         assert_eq!(value, wanted, "{setting}");
     }
     let without_password = redis::Client::open(server.url()).unwrap();
-    let mut refused = without_password.get_multiplexed_async_connection().await.unwrap();
+    let config =
+        redis::AsyncConnectionConfig::new().set_connection_timeout(None).set_response_timeout(None);
+    let mut refused =
+        without_password.get_multiplexed_async_connection_with_config(&config).await.unwrap();
     let error = redis::cmd("PING").query_async::<String>(&mut refused).await.unwrap_err();
     assert!(error.to_string().contains("NOAUTH"), "{error}");
     redis::cmd("SET").arg("key").arg("value").exec_async(&mut connection).await.unwrap();

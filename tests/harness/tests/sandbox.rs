@@ -18,6 +18,8 @@ use tokio::net::TcpListener;
 use tokio_util::sync::{CancellationToken, DropGuard};
 
 const SECRET: &str = "whsec_test";
+/// Time that a slow bank needs for a payment.
+const PROCESSING: Duration = Duration::from_millis(50);
 
 #[derive(Default)]
 struct WebhookInbox {
@@ -57,13 +59,14 @@ async fn receive(
 }
 
 async fn start_sandbox(record: Option<std::path::PathBuf>) -> TestSandbox {
-    start_sandbox_for(record, None).await
+    start_sandbox_for(record, None, PROCESSING).await
 }
 
 /// The inbox receives the webhooks of one region, or all.
 async fn start_sandbox_for(
     record: Option<std::path::PathBuf>,
     region: Option<&str>,
+    processing: Duration,
 ) -> TestSandbox {
     let stop = CancellationToken::new();
     let inbox = Arc::new(WebhookInbox::default());
@@ -78,7 +81,7 @@ async fn start_sandbox_for(
     let mut config = SandboxConfig::new(&url, "sk_test", "control");
     config.add_webhook(region, hook_url, SECRET);
     config.record = record;
-    config.processing = Duration::from_millis(50);
+    config.processing = processing;
     config.retry_first = Duration::from_millis(20);
     let token = stop.clone();
     tokio::spawn(async move { run(listener, config, token).await.unwrap() });
@@ -328,13 +331,14 @@ async fn payments_and_undelivered_events_survive_a_restart() {
 #[tokio::test]
 async fn stripe_s_official_library_works_with_the_sandbox() {
     let python = tokio::task::spawn_blocking(|| PYTHON_WITH_STRIPE.path()).await.unwrap();
-    let sandbox = start_sandbox(None).await;
+    // The script ends the processing itself, after it has seen the page that waits for the bank.
+    let sandbox = start_sandbox_for(None, None, Duration::from_secs(600)).await;
     let folder = tempfile::tempdir().unwrap();
     let webhooks = folder.path().join("webhooks");
     *sandbox.inbox.file.lock() = Some(File::create(&webhooks).unwrap());
     let script = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/stripe_library.py");
     let output = tokio::process::Command::new(python.unwrap())
-        .args([script, &sandbox.url, "sk_test", SECRET])
+        .args([script, &sandbox.url, "sk_test", "control", SECRET])
         .arg(&webhooks)
         .kill_on_drop(true)
         .output();
@@ -344,7 +348,7 @@ async fn stripe_s_official_library_works_with_the_sandbox() {
 
 #[tokio::test]
 async fn a_region_receives_only_the_events_of_its_payments() {
-    let sandbox = start_sandbox_for(None, Some("east")).await;
+    let sandbox = start_sandbox_for(None, Some("east"), PROCESSING).await;
     for region in ["east", "west"] {
         let form = [("amount", "500"), ("currency", "eur"), ("metadata[region]", region)];
         let (_, intent) = sandbox.call("/v1/payment_intents", &form, None).await;

@@ -1,6 +1,6 @@
 """Drives the sandbox with Stripe's official library.
 
-Arguments: base URL, API key, webhook secret, file with the received webhooks.
+Arguments: base URL, API key, control token, webhook secret, file with the received webhooks.
 """
 
 import json
@@ -11,7 +11,7 @@ import urllib.request
 
 import stripe
 
-URL, KEY, WEBHOOK_SECRET, WEBHOOKS = sys.argv[1:]
+URL, KEY, CONTROL_TOKEN, WEBHOOK_SECRET, WEBHOOKS = sys.argv[1:]
 client = stripe.StripeClient(KEY, base_addresses={"api": URL}, max_network_retries=0)
 checkout = client.v1.checkout.sessions
 METADATA = {"region": "east", "concert": "demo", "entry": "7"}
@@ -97,8 +97,11 @@ def test_slow_bank():
     session = new_session()
     _, page = submit(session.url, payment_method="pm_card_processing")
     assert "Your bank is still working on it" in page, page
-    while checkout.retrieve(session.id).status != "complete":
-        time.sleep(0.05)
+    intent = checkout.retrieve(session.id).payment_intent
+    succeed = f"{URL}/control/payments/{intent}/succeed"
+    headers = {"Authorization": f"Bearer {CONTROL_TOKEN}"}
+    urllib.request.urlopen(urllib.request.Request(succeed, headers=headers, method="POST")).close()
+    assert checkout.retrieve(session.id).status == "complete"
 
 
 def test_lists(paid):

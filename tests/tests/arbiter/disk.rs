@@ -191,6 +191,14 @@ async fn a_restored_cluster_gets_new_members_and_survives_the_loss_of_its_first(
     for id in [4, 5] {
         cluster.add_arbiter(id).await;
     }
+    // Without the leader, the others elect nobody unless one has applied the last promotion.
+    tests::wait_until("arbiter 4 counts arbiter 5 as a voter", async || {
+        let url = cluster.arbiters[&4].url("/v1/cluster?stale=true");
+        let view: Value = cluster.operator.get(url).send().await.unwrap().json().await.unwrap();
+        let mut members = view["members"].as_array().unwrap().iter();
+        members.any(|member| member["id"] == 5 && member["role"] != "learner")
+    })
+    .await;
     cluster.arbiters.get_mut(&1).unwrap().kill();
     let order = json!({"from": "pool", "to": "east", "tickets": 10,
         "request_id": uuid::Uuid::new_v4().to_string()});

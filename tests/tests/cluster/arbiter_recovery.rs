@@ -2,9 +2,9 @@
 //! backups. The books can always be verified, and the verdict states the evidence that it used.
 
 use crate::support::{
-    ExclusiveCluster, buyers, concert_definition, finish_transfer, hold, run_ops, run_ops_json,
-    run_ops_on_terminal, run_ops_text, start_buyers, start_cluster, wait_until_settled,
-    wait_until_stocked,
+    ExclusiveCluster, arbiter_rows, buyers, concert_definition, finish_transfer, hold, run_ops,
+    run_ops_json, run_ops_on_terminal, run_ops_text, start_buyers, start_cluster,
+    wait_until_settled, wait_until_stocked,
 };
 use harness::{TestCluster, TestClusterSpec};
 use serde_json::Value;
@@ -25,8 +25,15 @@ async fn sale(test_cluster: &TestCluster, name: &str, users: u64) {
 
 /// Runs `verify`. Everything is correct, and exactly these words are listed as not proven.
 async fn verify_except(test_cluster: &TestCluster, not_proven: &[&str]) -> Value {
-    let verdict = run_ops_json(test_cluster, &["verify"]).await;
-    assert_eq!(verdict["ok"], true, "{verdict:#}");
+    let mut verdict = Value::Null;
+    // Tickets still move after a sale or a rebalancing, and the verdict then says so.
+    wait_until("no tickets move during an audit", async || {
+        verdict = run_ops_json(test_cluster, &["verify"]).await;
+        assert_eq!(verdict["ok"], true, "{verdict:#}");
+        let is_in_transit = verdict["not_proven"].to_string().contains("in transit");
+        verdict["looked_at"]["at_rest"] == true && !is_in_transit
+    })
+    .await;
     let said: Vec<&str> = verdict["not_proven"]
         .as_array()
         .unwrap()
@@ -104,12 +111,8 @@ async fn an_arbiter_joins_leads_and_leaves(test_cluster: &mut TestCluster) {
         assert!(!added[field].is_null(), "{added}");
     }
     wait_until("the new one votes", async || {
-        let status = run_ops_json(test_cluster, &["arbiter", "status"]).await;
-        status["arbiters"]
-            .as_array()
-            .unwrap()
-            .iter()
-            .any(|row| row["id"] == 4 && row["role"] == "follower")
+        let rows = arbiter_rows(test_cluster).await;
+        rows.iter().any(|row| row["id"] == 4 && row["role"] == "follower")
     })
     .await;
     let table = run_ops_text(test_cluster, &["arbiter", "status"]).await;

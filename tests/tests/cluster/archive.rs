@@ -118,10 +118,14 @@ async fn a_concert_is_settled_archived_and_deleted_in_all_regions() {
     let [in_east, in_west] = sell_and_settle(test_cluster, &ops).await;
     assert!(is_admitted(test_cluster, &in_east, 0).await, "settled tickets stay valid");
     let sql = [test_cluster.sql(0).await.unwrap(), test_cluster.sql(1).await.unwrap()];
-    wait_until("west knows of the settlement and has copied the tickets of east", async || {
-        count(&sql[1], "concert WHERE settled_at IS NOT NULL").await == 1
-            && count(&sql[1], "ticket_copy").await == 2
-    })
+    wait_until(
+        "both know of the settlement, and west has copied the tickets of east",
+        async || {
+            count(&sql[0], "concert WHERE settled_at IS NOT NULL").await == 1
+                && count(&sql[1], "concert WHERE settled_at IS NOT NULL").await == 1
+                && count(&sql[1], "ticket_copy").await == 2
+        },
+    )
     .await;
 
     test_cluster.cut_region(1);

@@ -1,7 +1,7 @@
 //! Replaces the authority and all certificates of running servers during a sale.
 
 use crate::support::{
-    ExclusiveCluster, buyers, concert_definition, run_ops_json, start_buyers, start_cluster,
+    ExclusiveCluster, arbiter_rows, buyers, concert_definition, start_buyers, start_cluster,
     verify_books, wait_until_settled, wait_until_stocked,
 };
 use arbiter_api::CertificateRole;
@@ -71,8 +71,7 @@ async fn an_authority_and_its_certificates_are_replaced_without_a_restart() {
     wait_for_reloads(test_cluster, &seen).await;
 
     wait_until("all three arbiters lead or follow", async || {
-        let cluster = run_ops_json(test_cluster, &["arbiter", "status"]).await;
-        let rows = cluster["arbiters"].as_array().unwrap().iter();
+        let rows = arbiter_rows(test_cluster).await.into_iter();
         rows.filter(|row| row["role"] == "leader" || row["role"] == "follower").count() == 3
     })
     .await;

@@ -3,11 +3,11 @@
 
 use crate::support::{
     ExclusiveCluster, buyers, concert_definition, hold, run_ops, run_ops_json, run_ops_text,
-    start_buyers, start_cluster, verify_books, wait_until_settled, wait_until_stocked,
+    start_buyers, start_cluster, verify_books, wait_for_next_report, wait_until_settled,
+    wait_until_stocked,
 };
 use harness::TestClusterSpec;
 use std::time::Duration;
-use tests::wait_until;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_region_and_a_node_are_added_while_the_others_sell() {
@@ -36,14 +36,8 @@ async fn a_region_and_a_node_are_added_while_the_others_sell() {
     let done = running_sale.await.unwrap();
     test_cluster.regions[0].node.kill();
     std::mem::swap(&mut test_cluster.regions[0].node, &mut second);
-    let granted =
-        |view: &arbiter_api::QuotaView| view.tiers[0].regions[&"east".parse().unwrap()].last_report;
-    let before = granted(&test_cluster.quota("grown").await.unwrap());
     hold(test_cluster, 0, "grown", "A", 1).await;
-    wait_until("the second node reports to the arbiters", async || {
-        granted(&test_cluster.quota("grown").await.unwrap()) > before
-    })
-    .await;
+    wait_for_next_report(test_cluster, "grown", "east").await;
     let east = run_ops_json(test_cluster, &["region", "list"]).await["regions"][0].clone();
     assert_eq!((&east["region"], &east["silent"]), (&"east".into(), &false.into()), "{east}");
     wait_until_settled(test_cluster, &done).await;

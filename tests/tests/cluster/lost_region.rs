@@ -5,8 +5,8 @@
 use crate::archive_support::count;
 use crate::support::{
     ExclusiveCluster, buyers, concert_definition, hold, run_ops, run_ops_json, run_ops_on_terminal,
-    run_ops_text, start_buyers, start_cluster, verify_books_except, wait_until_settled,
-    wait_until_stocked,
+    run_ops_text, start_buyers, start_cluster, verify_books_except, wait_for_next_report,
+    wait_until_settled, wait_until_stocked,
 };
 use harness::{TestCluster, TestClusterSpec};
 use nix::sys::signal::Signal;
@@ -54,10 +54,11 @@ async fn a_region_can_be_quarantined_drained_written_off_and_started_again() {
 /// A suspended process: its tickets stay with it, and it is served again as soon as it reports.
 async fn a_suspended_region_is_quarantined(test_cluster: &TestCluster) {
     let begun = Instant::now();
+    wait_for_next_report(test_cluster, "far", "south").await;
     test_cluster.regions[SOUTH].node.signal(Signal::SIGSTOP);
     wait_until("south is silent", async || region(test_cluster, "south").await["silent"] == true)
         .await;
-    // Four heartbeats of a second; the last one may have been sent just before.
+    // Four heartbeats of a second after the last report.
     assert!(begun.elapsed() > Duration::from_millis(2_500), "silent after {:?}", begun.elapsed());
     let quarantined = run_ops_json(test_cluster, &["region", "quarantine"]).await;
     let unsold = &quarantined["regions"][0]["unsold"]["far/A"];
@@ -136,12 +137,30 @@ async fn sold(test_cluster: &TestCluster, at: usize) -> Vec<(i64, i64)> {
         .collect()
 }
 
+/// Like [`sold`] for south, once its cached status has the last sale.
+async fn final_sales(test_cluster: &TestCluster) -> Vec<(i64, i64)> {
+    let tickets = count(&test_cluster.sql(SOUTH).await.unwrap(), "ticket").await;
+    wait_until("the cached status of south has all sales", async || {
+        sold(test_cluster, SOUTH).await.iter().map(|tier| tier.0).sum::<i64>() == tickets
+    })
+    .await;
+    sold(test_cluster, SOUTH).await
+}
+
+/// Unsold tickets of the killed region south. The arbiters may grant it more until it is silent.
+async fn final_unsold(test_cluster: &TestCluster) -> u64 {
+    wait_until("south is silent", async || region(test_cluster, "south").await["silent"] == true)
+        .await;
+    let south = region(test_cluster, "south").await;
+    south["unsold"].as_object().unwrap().values().map(|tickets| tickets.as_u64().unwrap()).sum()
+}
+
 /// The region is written off with its sales. Its unsold tickets return to the pools, and none is
 /// sold twice.
 async fn a_lost_region_is_written_off(test_cluster: &mut TestCluster) {
     // Nothing is on hold any more, so the number of lost tickets is known exactly.
     test_cluster.wait_until_settled(Duration::from_secs(60)).await.unwrap();
-    let counted = sold(test_cluster, SOUTH).await;
+    let counted = final_sales(test_cluster).await;
     assert!(counted[0].0 > 0 && counted[1].0 > 0, "{counted:?}");
     wait_until("the arbiters know of all sales", async || {
         let cells = [(0, "sold"), (1, "sold"), (0, "available"), (1, "available")];
@@ -156,9 +175,6 @@ async fn a_lost_region_is_written_off(test_cluster: &mut TestCluster) {
     let all_copied = async || count(&backup, "ticket_copy").await == counted[0].0 + counted[1].0;
     wait_until("west has copied all tickets", all_copied).await;
     test_cluster.regions[SOUTH].node.kill();
-    let unsold = region(test_cluster, "south").await["unsold"].clone();
-    let unsold: u64 =
-        unsold.as_object().unwrap().values().map(|tickets| tickets.as_u64().unwrap()).sum();
     let write_off = |less: i64| {
         let pools = [format!("far/A={}", counted[0].0 - less), format!("far/B={}", counted[1].0)];
         let words = ["region", "write-off", "south", "--fenced", "its disks were wiped", "--sold"];
@@ -191,6 +207,7 @@ async fn a_lost_region_is_written_off(test_cluster: &mut TestCluster) {
         "{said}"
     );
     assert_eq!(region(test_cluster, "south").await["state"], "active");
+    let unsold = final_unsold(test_cluster).await;
     let done =
         run_ops_json(test_cluster, &as_str(&[words, vec!["--yes".to_owned()]].concat())).await;
     let back = format!("written off; {unsold} tickets returned to the pools");

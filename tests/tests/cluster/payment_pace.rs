@@ -26,15 +26,11 @@ async fn the_provider_s_calls_go_to_the_region_whose_buyers_wait_to_pay() {
     };
     wait_until("the region knows its limit", async || payments_per_s().await > 0.0).await;
 
-    let crowd = (0..12).map(|_| async {
-        let (buyer, id) = join(test_cluster, 0, "pace", "A", 1).await;
-        let held = buyer.until(&id, &["held"]).await;
-        (held["pay_opens_at"].as_str().map(str::to_owned), buyer, id, held)
-    });
-    let crowd = join_all(crowd).await;
-    let last = crowd.into_iter().max_by_key(|(opens_at, ..)| opens_at.clone());
-    let (opens_at, buyer, id, mut held) = last.unwrap();
-    assert!(opens_at.is_some() && held["hold_expires_at"].is_null(), "{held}");
+    // Opening times move with the limit, so only the order of the joins shows who pays last.
+    join_all((0..11).map(|_| join(test_cluster, 0, "pace", "A", 1))).await;
+    let (buyer, id) = join(test_cluster, 0, "pace", "A", 1).await;
+    let mut held = buyer.until(&id, &["held"]).await;
+    assert!(held["pay_opens_at"].is_string() && held["hold_expires_at"].is_null(), "{held}");
     // An equal part would be 0.7 payments a second.
     wait_until("the region has most of the calls", async || payments_per_s().await > 1.5).await;
     let path = format!("/v1/reservations/{id}/payment");

@@ -160,6 +160,28 @@ pub(crate) async fn finish_transfer(test_cluster: &TestCluster, to: &str) {
     .await;
 }
 
+/// The rows of `ops arbiter status`. Empty during an election, when the command fails.
+pub(crate) async fn arbiter_rows(test_cluster: &TestCluster) -> Vec<Value> {
+    let output = run_ops(test_cluster, &["--json", "arbiter", "status"]).await;
+    if output.status.code() == Some(3) {
+        return Vec::new();
+    }
+    assert!(output.status.success(), "{output:?}");
+    let status: Value = serde_json::from_slice(&output.stdout).unwrap();
+    status["arbiters"].as_array().unwrap().clone()
+}
+
+/// Waits for a report that a region sends from now on.
+pub(crate) async fn wait_for_next_report(test_cluster: &TestCluster, concert: &str, region: &str) {
+    // Not compared with the former report, whose time varies by a millisecond between two views.
+    let now = test_cluster.quota(concert).await.unwrap().meta.as_of;
+    tests::wait_until("the region reports to the arbiters", async || {
+        let view = test_cluster.quota(concert).await.unwrap();
+        view.tiers[0].regions[&region.parse().unwrap()].last_report > Some(now)
+    })
+    .await;
+}
+
 /// Runs `ops --json` and parses its output.
 pub(crate) async fn run_ops_json(test_cluster: &TestCluster, arguments: &[&str]) -> Value {
     let output = run_ops(test_cluster, &[&["--json"], arguments].concat()).await;
@@ -221,8 +243,21 @@ pub(crate) async fn join(
     quantity: u32,
 ) -> (Buyer, String) {
     let buyer = Buyer::at(test_cluster.regions[at].node.public).await;
-    let joined = buyer.ask_for(concert, tier, Uuid::new_v4(), quantity).await;
-    (buyer, reservation(&joined))
+    let (request, begun) = (Uuid::new_v4(), Instant::now());
+    loop {
+        let joined = buyer.ask_for(concert, tier, request, quantity).await;
+        // A node waits only a second for Redis, then asks the buyer to repeat the request.
+        if !is_queue_late(&joined.json()) || begun.elapsed() > Duration::from_secs(20) {
+            return (buyer, reservation(&joined));
+        }
+        tokio::time::sleep(Duration::from_millis(200)).await;
+    }
+}
+
+/// Whether a join was refused because Redis did not answer in time.
+pub(crate) fn is_queue_late(answer: &Value) -> bool {
+    let names_the_queue = |detail: &str| detail.starts_with("the queue ");
+    answer["code"] == "unavailable" && answer["detail"].as_str().is_some_and(names_the_queue)
 }
 
 /// Joins a concert in one region, waits for the hold and returns the reservation.

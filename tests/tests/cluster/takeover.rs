@@ -5,8 +5,8 @@
 //! With `BOXOFFICE_TEST_BUYERS=5000`, the cuts have as many buyers as the kill.
 
 use crate::support::{
-    buyers, concert_definition, crowd_size, start_buyers, start_cluster, verify_books,
-    wait_until_settled, wait_until_stocked,
+    buyers, concert_definition, crowd_size, is_queue_late, start_buyers, start_cluster,
+    verify_books, wait_until_settled, wait_until_stocked,
 };
 use futures::StreamExt as _;
 use futures::stream;
@@ -14,6 +14,7 @@ use harness::{TestCluster, TestClusterSpec};
 use serde_json::{Value, json};
 use std::time::{Duration, Instant};
 use tests::wait_until;
+use uuid::Uuid;
 
 const EAST: usize = 0;
 /// Requests of the crowd at the same time.
@@ -32,8 +33,13 @@ fn url(test_cluster: &TestCluster, at: usize, path: &str) -> String {
 }
 
 /// Joins once. Returns the status and the body.
-async fn join(test_cluster: &TestCluster, at: usize, buyer: &WaitingBuyer) -> (u16, Value) {
-    let body = json!({"request_id": uuid::Uuid::new_v4(), "quantity": 1, "tiers": ["A"]});
+async fn join(
+    test_cluster: &TestCluster,
+    at: usize,
+    buyer: &WaitingBuyer,
+    request_id: Uuid,
+) -> (u16, Value) {
+    let body = json!({"request_id": request_id, "quantity": 1, "tiers": ["A"]});
     let path = format!("/v1/concerts/{}/reservations", buyer.concert);
     let request = test_cluster.http().post(url(test_cluster, at, &path));
     match request.bearer_auth(&buyer.session).json(&body).send().await {
@@ -47,8 +53,14 @@ async fn arrive(test_cluster: &TestCluster, concert: &'static str) -> WaitingBuy
     let begun: Value = begun.send().await.unwrap().json().await.unwrap();
     let session = begun["session"].as_str().unwrap().to_owned();
     let mut buyer = WaitingBuyer { concert, session, reservations: Vec::new() };
-    let (status, joined) = join(test_cluster, EAST, &buyer).await;
-    assert_eq!(status, 202, "{joined}");
+    let (request_id, deadline) = (Uuid::new_v4(), Instant::now() + Duration::from_secs(20));
+    let (mut status, mut joined) = join(test_cluster, EAST, &buyer, request_id).await;
+    assert!(status == 202 || is_queue_late(&joined), "{status} {joined}");
+    while is_queue_late(&joined) && Instant::now() < deadline {
+        tokio::time::sleep(Duration::from_millis(200)).await;
+        (status, joined) = join(test_cluster, EAST, &buyer, request_id).await;
+    }
+    assert!(matches!(status, 200 | 202), "{status} {joined}");
     buyer.reservations.push(joined["reservation"].as_str().unwrap().to_owned());
     buyer
 }
@@ -94,8 +106,9 @@ async fn move_on(
 ) -> Option<String> {
     let mut last = String::new();
     while Instant::now() < deadline {
-        let (status, answer) = join(test_cluster, at, buyer).await;
-        if status == 202 {
+        let (status, answer) = join(test_cluster, at, buyer, Uuid::new_v4()).await;
+        // An earlier join may have been stored although it was not confirmed.
+        if status == 202 || (status == 200 && !last.is_empty()) {
             assert_ne!(answer["region"], "east", "{answer}");
             buyer.reservations.push(answer["reservation"].as_str().unwrap().to_owned());
             return None;

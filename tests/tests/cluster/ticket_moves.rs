@@ -131,16 +131,20 @@ async fn a_draining_region_gets_tickets_for_its_queue(test_cluster: &TestCluster
     let (waits, in_south) = join(test_cluster, SOUTH, "last", "A", 2).await;
     assert_eq!(waits.poll(&in_south).await.json()["status"], "queued");
     // `verify` knows of this demand, in whichever region it waits.
-    let evidence = test_cluster.evidence().await.unwrap();
-    let of_south = evidence.books.iter().find(|books| {
-        (books.state.region.as_str(), books.state.concert.as_str()) == ("south", "last")
-    });
-    let of_south = of_south.unwrap();
-    let queued = of_south.queue_demand.as_ref().unwrap();
-    let wishes =
-        queued.wishes.iter().filter(|wish| wish.least == 2 && wish.tiers.contains(&0)).count();
-    let waiting = of_south.waitlist.iter().filter(|row| row.min_quantity == 2).count();
-    assert!(queued.complete && wishes + waiting == 1, "{queued:?}");
+    // A request that moves to the waitlist between the two readings is in neither.
+    wait_until("the evidence has the request once", async || {
+        let evidence = test_cluster.evidence().await.unwrap();
+        let of_south = evidence.books.iter().find(|books| {
+            (books.state.region.as_str(), books.state.concert.as_str()) == ("south", "last")
+        });
+        let of_south = of_south.unwrap();
+        let queued = of_south.queue_demand.as_ref().unwrap();
+        let wishes =
+            queued.wishes.iter().filter(|wish| wish.least == 2 && wish.tiers.contains(&0)).count();
+        let waiting = of_south.waitlist.iter().filter(|row| row.min_quantity == 2).count();
+        queued.complete && wishes + waiting == 1
+    })
+    .await;
 
     run_ops_json(test_cluster, &["region", "drain", "south", "--yes"]).await;
     wait_until("south takes no joins", async || test_cluster.status(SOUTH).await.unwrap().draining)

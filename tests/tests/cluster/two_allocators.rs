@@ -69,11 +69,17 @@ async fn two_nodes_divide_the_concerts_and_one_takes_over_from_the_other() {
     let mut exclusive = start_cluster(spec).await;
     let cluster = &mut exclusive.test_cluster;
     create_concerts(cluster).await;
+    let sql = cluster.sql(EAST).await.unwrap();
+    let backlog = "UPDATE provider_limit SET opened_until = now() + interval '10 minutes'";
+    wait_until("east has a limit", async || sql.execute(backlog, &[]).await.unwrap() == 1).await;
     let mut other = cluster.add_second_node(EAST).unwrap();
     other.wait_until_ready(cluster.http()).await.unwrap();
-    let sql = cluster.sql(EAST).await.unwrap();
     let count = async |query: &str| sql.query_one(query, &[]).await.unwrap().get::<_, i64>(0);
 
+    // A change of the limit does not move holds that are being committed, which then open close to
+    // others. With the backlog, the limit changes before the first hold.
+    let raised = "SELECT count(*) FROM provider_limit WHERE payments_per_s > 1.5";
+    wait_until("east has most of the calls", async || count(raised).await == 1).await;
     let shares = wait_for_shares(cluster, &other).await;
     hold_everywhere(cluster, "A").await;
     for (node, share) in [&cluster.regions[EAST].node, &other].into_iter().zip(shares) {

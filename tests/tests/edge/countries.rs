@@ -181,9 +181,12 @@ async fn simulated_buyers_find_their_regions(setup: &EdgeWithRegions) {
 async fn a_dead_region_gets_no_buyers(setup: &mut EdgeWithRegions) {
     let west = setup.ask(0, sample_network("US")).await.addresses[0];
     let (_, place, session) = setup.join((west, 8080).into(), "demo").await.unwrap();
-    let health = async || setup.region_statuses(0).await[1].health.clone();
-    wait_until("no earlier failed check counts", async || health().await == "up").await;
-    let killed = Instant::now();
+    let mut healthy_at = Instant::now();
+    wait_until("no earlier failed check counts", async || {
+        healthy_at = Instant::now();
+        setup.region_statuses(0).await[1].health == "up"
+    })
+    .await;
     setup.regions[1].nodes[0].kill();
     // The region counts as down after ten failed checks, neither earlier nor much later.
     let moved = async || {
@@ -196,8 +199,10 @@ async fn a_dead_region_gets_no_buyers(setup: &mut EdgeWithRegions) {
     // Eleven checks, and a stall of the machine.
     let most = CHECK_EVERY * 11 + Duration::from_secs(4);
     wait_within(most, "users of the dead region are sent elsewhere", moved).await;
-    let took = killed.elapsed();
-    assert!(took > CHECK_EVERY * 8, "a region is not given up at the first bad check: {took:?}");
+    // A slow check may fail twice at once, the overdue one follows, and the next may be due at
+    // once, too. Six more take six intervals.
+    let took = healthy_at.elapsed();
+    assert!(took > CHECK_EVERY * 6, "a region is not given up at the first bad check: {took:?}");
     assert_eq!(setup.region_of(0, "DE").await, "east");
     assert_eq!(setup.region_of(0, "BR").await, "south");
     let east = setup.ask(0, sample_network("CA")).await.addresses[0];
@@ -245,6 +250,13 @@ async fn buyers_of_a_dead_region_continue_elsewhere(setup: &mut EdgeWithRegions)
     assert!(found["lost_places_max_ms"].as_u64() < Some(20_000), "{found}");
     setup.regions[1].nodes[0].start_again(&[]).unwrap();
     setup.regions[1].wait_until_ready().await.unwrap();
+    // Until the region has asked the provider, a payment made around the kill has bought nothing.
+    let pending = "SELECT EXISTS (SELECT FROM payment WHERE status = 'open') \
+                   OR EXISTS (SELECT FROM refund WHERE done_at IS NULL)";
+    wait_within(Duration::from_secs(60), "the region has settled its payments", async || {
+        !sql.query_one(pending, &[]).await.unwrap().get::<_, bool>(0)
+    })
+    .await;
     let (code, verdict, said) = setup.ops(&["verify"]).await;
     assert_eq!((code, &verdict["ok"]), (0, &json!(true)), "{verdict} {said}");
 }

@@ -4,6 +4,8 @@ use harness::cluster::read_secret;
 use qrcode::{Color, QrCode};
 use region_api::{PrivateKey, TicketCode};
 use serde_json::{Value, json};
+use std::fs::File;
+use std::io::Write as _;
 use std::path::Path;
 use tests::buyer::{Buyer, reservation};
 use tests::wait_until;
@@ -53,7 +55,19 @@ fn film(code: &str, file: &Path) {
         // Two planes of colour, at half the resolution.
         film.extend([128; WIDTH * HEIGHT / 2]);
     }
-    std::fs::write(file, film).unwrap();
+    // Chromium crashes if the file is truncated while it reads a frame. All films have one size.
+    let mut file = File::options().write(true).create(true).truncate(false).open(file).unwrap();
+    file.write_all(&film).unwrap();
+}
+
+/// Reloads the page with another code in front of the camera. Stops the camera first, because the
+/// present page would otherwise admit the ticket, and the next one would show it as used.
+async fn reload_with_code(phone: &WebPhone, code: &str, camera: &Path) {
+    const STOP_CAMERA: &str = "
+document.querySelector('video').srcObject.getTracks().forEach(track => track.stop());";
+    phone.evaluate(STOP_CAMERA, vec![]).await;
+    film(code, camera);
+    phone.reload().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -84,13 +98,11 @@ async fn door_staff_check_tickets_with_and_without_a_connection() {
     phone.inspect("used").await;
 
     shop.region.nodes[0].kill();
-    film(&codes[1], &camera);
-    phone.reload().await;
+    reload_with_code(&phone, &codes[1], &camera).await;
     phone.find("#answer h1", "Valid").await;
     phone.reload().await;
     phone.find("#answer h1", "Already used").await;
-    film(&codes[2], &camera);
-    phone.reload().await;
+    reload_with_code(&phone, &codes[2], &camera).await;
     phone.find("#answer", "The ticket was refunded").await;
     phone.inspect("void").await;
     let forger = PrivateKey::from_seed(&[1; 32]);
@@ -101,8 +113,7 @@ async fn door_staff_check_tickets_with_and_without_a_connection() {
         tier: "front".parse().unwrap(),
         holder: [0; 16],
     };
-    film(&ticket.sign(&forger), &camera);
-    phone.reload().await;
+    reload_with_code(&phone, &ticket.sign(&forger), &camera).await;
     phone.find("#answer", "This is not one of our tickets").await;
 
     // The region learns which ticket was admitted while it was away.

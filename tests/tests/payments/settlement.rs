@@ -4,6 +4,7 @@ use super::payment_region::{ANNOUNCEMENT, AVAILABLE, ID_TEXT, LONG_HOLD_MS, PRIC
 use region_node::db::payments::settle::QueueTail;
 use region_node::payments::{PaymentStartError, WebhookError};
 use serde_json::json;
+use tests::wait_until;
 use uuid::Uuid;
 
 #[tokio::test]
@@ -196,7 +197,9 @@ async fn a_late_payment_gets_free_tickets_without_other_demand_once() {
     assert_eq!(region.query_number("SELECT count(*) FROM ledger WHERE kind = 'hold'").await, 2);
     assert_eq!(region.query_number("SELECT count(*) FROM reservation WHERE revived").await, 1);
     let commit_seq = region.query_number("SELECT commit_seq FROM concert_lock").await as u64;
-    assert!(region.context.noted.lock().contains(&commit_seq), "the rollback guard has no number");
+    // The number is noted only when the database has confirmed the end of the announcement.
+    let is_noted = || region.context.noted.lock().contains(&commit_seq);
+    wait_until("the rollback guard has the number", async || is_noted()).await;
     // A second late payment for the same reservation is refunded.
     region.stray_payment(entry, 2 * PRICE).await;
     region.assert_books_balance().await;

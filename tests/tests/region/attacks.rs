@@ -310,8 +310,9 @@ async fn an_unresponsive_region_does_not_delay_calls_to_other_regions() {
             "calls to a silent region are not bounded"
         );
     };
-    // After some seconds of silence this region takes the joins itself.
-    if refused.status != 202 {
+    // After some seconds of silence this region takes the joins itself. The status is 200 if it has
+    // taken an earlier call whose answer came too late.
+    if !matches!(refused.status, 200 | 202) {
         assert_refused(&refused, 503, "overloaded", "an eleventh call to a silent region");
     }
     for _ in 0..20 {

@@ -7,6 +7,7 @@ use ops::test_sale::TestSale as _;
 use serde_json::json;
 use std::time::Duration;
 use tests::crowd::verify_books;
+use tests::wait_until;
 
 use super::fixtures::*;
 use super::repeated_requests::crowd;
@@ -34,6 +35,13 @@ async fn a_region_on_a_redis_cluster_sells_while_a_slot_moves() {
     let concert: i32 = sql.query_one("SELECT concert_id FROM concert", &[]).await.unwrap().get(0);
     let slot = cluster.slot_of(&format!("bq{{{concert}.0}}q")).await.unwrap();
     let from = RedisCluster::first_holder(slot);
+    // Until its first join, a shard has only the key of its state.
+    let (holder, slot_text) = (&mut cluster.connections[from], slot.to_string());
+    wait_until("a buyer has joined the shard", async || {
+        let keys: usize = ask(holder, &["CLUSTER", "COUNTKEYSINSLOT", &slot_text]).await.unwrap();
+        keys >= 2
+    })
+    .await;
     let moved =
         cluster.move_slot(slot, from, (from + 1) % 3, Duration::from_millis(150)).await.unwrap();
     assert!(moved.keys >= 2, "{moved:?}");

@@ -80,8 +80,12 @@ async fn a_client_s_trace_goes_through_another_region_to_the_ticket() {
     let given = at_home.call("PUT", &format!("/v1/reservations/{id}/contact"), &contact).await;
     assert_eq!(given.status, 204, "{}", given.text());
     at_home.confirm(&east, &at_home.payment(&id).await).await;
-    wait_until("the trace is complete", async || count_spans(&collector, "tickets.issued") > 0)
-        .await;
+    // Each region exports its own spans, once a second.
+    wait_until("the trace is complete", async || {
+        count_spans(&collector, "tickets.issued") > 0
+            && count_spans(&collector, "POST /v1/concerts/{concert}/reservations") >= 2
+    })
+    .await;
 
     let spans = collector.spans();
     assert!(spans.iter().all(|span| span["traceId"] == TRACE_ID), "{spans:?}");
@@ -108,7 +112,8 @@ async fn a_client_s_trace_goes_through_another_region_to_the_ticket() {
     for private in ["Ann Example", "ann@example.org", &id, &at_home.token] {
         assert!(!written.contains(private), "{private}: {written}");
     }
-    assert_eq!(query_number(&east, "SELECT count(*) FROM trace WHERE read_after IS NULL").await, 1);
+    let ended = "SELECT count(*) FROM trace WHERE read_after IS NULL";
+    wait_until("the trace is no longer read", async || query_number(&east, ended).await == 1).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

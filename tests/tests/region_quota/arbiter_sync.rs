@@ -118,8 +118,9 @@ async fn an_unreliable_network_neither_repeats_nor_loses_a_ticket_move() {
     })
     .await;
     wait_until("the arbiter knows", || async {
-        let row = region.counters("A").await;
+        // The pool is read first, so that a return in between does not count twice.
         let (pool, granted, accepted, floor) = arbiter.pool("A");
+        let row = region.counters("A").await;
         let at_rest =
             row == floor && granted == row.granted.get() && accepted == row.returned.get();
         assert!(row.held().get() + row.available().get() + pool <= 200);
@@ -146,6 +147,8 @@ async fn a_tier_is_shown_as_sold_out_only_while_the_arbiters_confirm_it() {
     region.held(&first).await;
     let second = region.join(2, 3).await;
     region.assert_stays_queued(&second, Duration::from_millis(1_500)).await;
+    // The catalog may still have the stock from between the grant and the hold.
+    wait_until("the hold is shown", || async { availability() != TierAvailability::Few }).await;
     assert_eq!(availability(), TierAvailability::NoneHere, "an unpaid hold may become free");
     let sell = "WITH paid AS (UPDATE reservation SET state = 'sold' WHERE state = 'held'
          RETURNING entry, tier, quantity),

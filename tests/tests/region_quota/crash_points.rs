@@ -109,16 +109,17 @@ async fn a_crash_between_debit_and_report_loses_no_ticket() {
         node.crash_at(point, async |node| node.arbiter.grant("A", 3)).await;
         node.wait_until_consistent(point).await;
     }
-    for point in ["quota.return.before_commit", "quota.return.after_commit"] {
+    for (point, returned) in [("quota.return.before_commit", 2), ("quota.return.after_commit", 4)] {
         node.crash_at(point, async |node| node.arbiter.request_return("A", 2)).await;
+        // Both sides also agree before the return, and the next request counts from this one.
+        wait_until("two came back", async || node.arbiter.pool("A").2 == returned).await;
         node.wait_until_consistent(point).await;
     }
     node.arbiter.state.lock().asks.clear();
     node.crash_at("quota.before_report", async |_| {}).await;
     node.wait_until_consistent("quota.before_report").await;
     let row = node.rows().await[&pool("A")].counters;
-    assert_eq!((row.granted.get(), row.held().get()), (16, 2));
-    assert!(row.returned.get() >= 2, "{row:?}");
+    assert_eq!((row.granted.get(), row.returned.get(), row.held().get()), (16, 4, 2));
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -223,6 +223,8 @@ async fn after_its_autonomy_a_region_accepts_joins_and_makes_no_holds_until_an_a
     // A restart does not extend the autonomy.
     region.stop().await;
     region.start().await;
+    wait_until("the lease is read", || async { region.services().arbiter_lease.is_registered() })
+        .await;
     region.wait_until_on_sale().await;
     region.assert_stays_queued(&third, Duration::from_millis(700)).await;
     assert!(!region.services().arbiter_lease.may_hold());

@@ -14,6 +14,9 @@ use std::time::{Duration, Instant};
 
 /// Time limit for a start, which may include replaying a long append-only file.
 const READY_WITHIN: Duration = Duration::from_secs(60);
+/// Time limit for a connection and for an answer. The crate's own limits are one second and half a
+/// second, which a busy machine exceeds.
+const ANSWER_WITHIN: Duration = Duration::from_secs(20);
 
 /// Configuration of a server.
 #[derive(Debug, Clone)]
@@ -126,7 +129,10 @@ impl LocalRedis {
     /// Opens a connection that is independent of the tested program's pool.
     pub async fn connect(&self) -> Result<::redis::aio::MultiplexedConnection, LocalServerError> {
         let client = ::redis::Client::open(self.url_with_password())?;
-        Ok(client.get_multiplexed_async_connection().await?)
+        let config = ::redis::AsyncConnectionConfig::new()
+            .set_connection_timeout(Some(ANSWER_WITHIN))
+            .set_response_timeout(Some(ANSWER_WITHIN));
+        Ok(client.get_multiplexed_async_connection_with_config(&config).await?)
     }
 
     /// Process of the server. `None` while it is stopped.
