@@ -131,9 +131,19 @@ impl Theft {
         for file in [arbiter_token, &reader_token, &cluster.edges[0].operator_token_file] {
             assert!(!self.thief.tokens().contains(&read_secret(file).unwrap()), "{file:?}");
         }
-        let resume = cluster.http().unwrap().post(&self.thief.operator_urls[0]);
-        let answer = resume.bearer_auth(self.secret("east", "operator-token")).send().await;
-        assert_eq!(answer.unwrap().status(), 200);
+        let http =
+            cluster.operator_certificate.as_ref().unwrap().client().unwrap().build().unwrap();
+        let tokens = [
+            &cluster.regions[0].operator_token_file,
+            arbiter_token,
+            &cluster.edges[0].operator_token_file,
+        ];
+        for (url, token) in self.thief.operator_urls.iter().zip(tokens) {
+            let answer = http.post(url).bearer_auth(read_secret(token).unwrap()).send().await;
+            let status = answer.unwrap().status().as_u16();
+            // An arbiter that does not lead redirects, or has no leader during an election.
+            assert!(matches!(status, 200 | 307 | 503), "{url}: {status}");
+        }
     }
 
     async fn act_as_reader_and_door_staff(&self) {

@@ -188,7 +188,7 @@ async fn a_dead_region_gets_no_buyers(setup: &mut EdgeWithRegions) {
     })
     .await;
     setup.regions[1].nodes[0].kill();
-    // The region counts as down after ten failed checks, neither earlier nor much later.
+    // The region counts as down after ten failed checks, which take six to eleven intervals.
     let moved = async || {
         let health = setup.region_statuses(0).await[1].health.clone();
         assert!(!health.contains("bad") || health.ends_with("of 10 bad checks"), "{health}");
