@@ -41,7 +41,8 @@ fn in_containers_a_cluster_starts_sells_and_leaves_nothing_behind() {
     println!("{}", run(home, "cargo ops docker up").lines().last().unwrap());
     assert!(run(home, "cargo ops docker status").contains("boxoffice-prometheus"));
     assert!(run(home, "cargo ops docker logs east-node-1").contains("east-node-1"));
-    run(home, "docker exec boxoffice-operator ops load --concert demo --users 100");
+    // Buyers who do not pay would wait ten minutes for the end of their holds.
+    run(home, "docker exec boxoffice-operator ops load --concert demo --users 100 --lapse 0");
     run(home, "docker kill boxoffice-east-node-1; cargo ops docker up");
     run(home, "docker exec boxoffice-operator ops verify");
     run(home, "cargo ops --home \"$BOXOFFICE_HOME/docker\" region servers east");
