@@ -9,7 +9,8 @@
 //!
 //! [`PaymentPace`] works on the coordinator's node. The sync task stores the part of the calls that
 //! the arbiters assign to this region. When the limits change, the coordinator stores them for all
-//! nodes and moves the opening times of all waiting buyers.
+//! nodes and moves the opening times of all waiting buyers. Holds that are being committed at that
+//! moment keep theirs, so a few payments may open closer together than the limit allows.
 
 use crate::db::payments::pace::{self, PaymentOpenings, ProviderLimits};
 use crate::db::{Db, DbError};

@@ -126,8 +126,7 @@ impl PartitionProxy {
         self.rules.lock().cuts.insert((caller.to_owned(), server.to_owned()));
     }
 
-    /// Separates all callers from a server. Needs no look-up of callers, which for a thousand
-    /// connections takes all processors for many seconds.
+    /// Separates all callers from a server, also those that are not registered.
     pub fn cut_all_callers(&self, server: &str) {
         self.cut(ALL_CALLERS, server);
     }
@@ -281,10 +280,11 @@ fn inode_of(addresses: [SocketAddr; 2]) -> Option<u32> {
         &[u8::MAX; 8],
     ];
     let (family, protocol) = (AddressFamily::Netlink, SockProtocol::NetlinkSockDiag);
-    let kernel = socket(family, SockType::Datagram, SockFlag::SOCK_CLOEXEC, protocol).ok()?;
+    let kernel = socket(family, SockType::Datagram, SockFlag::SOCK_CLOEXEC, protocol);
+    let kernel = kernel.expect("cuts need a kernel with sock_diag");
     let (mut kernel, mut answer) = (std::fs::File::from(kernel), [0; 512]);
-    kernel.write_all(&request.concat()).ok()?;
-    let length = kernel.read(&mut answer).ok()?;
+    let length = kernel.write_all(&request.concat()).and_then(|()| kernel.read(&mut answer));
+    let length = length.expect("the kernel answers");
     let is_found = length >= INODE.end && answer[4..6] == SOCK_DIAG_BY_FAMILY.to_ne_bytes();
     Some(u32::from_ne_bytes(answer[INODE].try_into().ok()?)).filter(|_| is_found)
 }
@@ -294,7 +294,6 @@ mod tests {
     use super::*;
     use std::time::Duration;
 
-    /// Waits long, because identifying a caller is slow while other tests have many sockets.
     async fn is_echoed(stream: &mut TcpStream, text: &str) -> bool {
         is_echoed_within(stream, text, Duration::from_secs(30)).await
     }
