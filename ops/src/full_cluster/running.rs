@@ -17,7 +17,7 @@ use harness::local::{TemporaryFolder, testing};
 use harness::{LinkQuality, PartitionProxy};
 use nix::sys::signal::Signal;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::process::Stdio;
 use std::time::{Duration, Instant};
 use tokio::net::TcpListener;
 use tokio::time::{sleep, timeout};
@@ -196,10 +196,7 @@ impl FullCluster {
 
     /// Runs shell commands in which `cargo ops` operates this cluster. Returns their output.
     pub async fn run_as_operator(&self, commands: &str) -> Result<String> {
-        let mut shell = Command::new("sh");
-        shell.arg("-euc").arg(format!("cargo() {{ shift; \"$OPS\" \"$@\"; }}\n{commands}"));
-        shell.env("OPS", harness::program("ops")?).env("BOXOFFICE_HOME", self.home.path());
-        shell.current_dir(self.home.path()).stdin(Stdio::null());
+        let shell = harness::operator_shell(self.home.path(), commands)?;
         run_captured(shell).await.with_context(|| commands.to_owned())
     }
 

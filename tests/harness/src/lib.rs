@@ -35,7 +35,7 @@ mod test_region;
 
 pub use cluster_arbiter::ClusterArbiter;
 pub use link_quality::LinkQuality;
-pub use managed_process::{ManagedProcess, program};
+pub use managed_process::{ManagedProcess, operator_shell, program};
 pub use node_process::RegionNodeProcess;
 pub use partition_proxy::PartitionProxy;
 pub use region_servers::wait_until_settled;

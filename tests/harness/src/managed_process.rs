@@ -6,7 +6,7 @@ use anyhow::{Context as _, Result, bail};
 use nix::sys::signal::Signal;
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
-use std::process::ExitStatus;
+use std::process::{Command, ExitStatus, Stdio};
 use std::time::{Duration, Instant};
 
 /// A program with its configuration file, running or not.
@@ -125,6 +125,16 @@ impl ManagedProcess {
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
     }
+}
+
+/// Returns a shell that runs `commands` in `home`, and stops at the first that fails. `cargo ops`
+/// is the built `ops` there, with `home` as its state folder.
+pub fn operator_shell(home: &Path, commands: &str) -> Result<Command> {
+    let mut shell = Command::new("sh");
+    shell.arg("-euc").arg(format!("cargo() {{ shift; \"$OPS\" \"$@\"; }}\n{commands}"));
+    shell.env("OPS", program("ops")?).env("BOXOFFICE_HOME", home);
+    shell.current_dir(home).stdin(Stdio::null());
+    Ok(shell)
 }
 
 /// Finds a program of this workspace: beside the running one, or in the folder above if that is a

@@ -3,7 +3,7 @@
 use harness::cluster::ClusterFile;
 use harness::cluster::home::ClusterHome;
 use harness::local::redis::LocalRedis;
-use harness::program;
+use harness::{operator_shell, program};
 use serde_json::{Value, json};
 use std::net::SocketAddr;
 use std::path::PathBuf;
@@ -43,10 +43,8 @@ impl OpsProgram {
     /// Runs shell lines of a document, in which `cargo ops` is this program. All must succeed.
     /// Returns their output.
     pub(crate) async fn run_script(&self, lines: &str) -> String {
-        let mut shell = tokio::process::Command::new("sh");
-        shell.arg("-euxc").arg(format!("cargo() {{ shift; \"$OPS\" \"$@\"; }}\n{lines}"));
-        shell.env("OPS", program("ops").unwrap()).env("BOXOFFICE_HOME", self.0.path());
-        let output = shell.current_dir(self.0.path()).stdin(Stdio::null()).output().await.unwrap();
+        let shell = operator_shell(self.0.path(), &format!("set -x\n{lines}")).unwrap();
+        let output = tokio::process::Command::from(shell).output().await.unwrap();
         let text = String::from_utf8(output.stdout).unwrap();
         assert!(output.status.success(), "{text}{}", String::from_utf8_lossy(&output.stderr));
         text

@@ -1,16 +1,13 @@
 //! The commands of `docker/README.md`, on the cluster of `docker/compose.yaml`.
 
 use std::path::Path;
-use std::process::Command;
 
 /// Selects everything that Compose has created for `ops docker up`.
 const OF_THE_CLUSTER: &str = "--filter=label=com.docker.compose.project=boxoffice-regions";
 
 /// Runs shell commands in which `cargo ops` uses `home`. Returns their output.
 fn run(home: &Path, commands: &str) -> String {
-    let mut shell = Command::new("sh");
-    shell.arg("-euc").arg(format!("cargo() {{ shift; \"$OPS\" \"$@\"; }}\n{commands}"));
-    shell.env("OPS", harness::program("ops").unwrap()).env("BOXOFFICE_HOME", home);
+    let mut shell = harness::operator_shell(home, commands).unwrap();
     // The programs are built already, and another build would replace them.
     let output = shell.env("CARGO", "true").output().unwrap();
     let printed = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
