@@ -44,13 +44,11 @@ pub(super) async fn audit(cluster: &ClusterFile, written_off: Option<&str>) -> R
         problems.extend(settled.err().map(|error| format!("{}: {error:#}", region.region)));
     }
     let (http, sources) = (cluster.http()?, AuditSources::of(cluster, None, Vec::new())?);
-    let verdict = wait_for("no tickets move between regions", async || {
-        let verdict = verify::audit_until_settled(&http, &sources).await?;
-        Ok((verdict.looked_at.at_rest || !verdict.ok).then_some(verdict))
+    let (verdict, evidence) = wait_for("no tickets move between regions", async || {
+        let (verdict, evidence) = verify::audit_until_settled(&http, &sources).await?;
+        Ok((verdict.looked_at.at_rest || !verdict.ok).then_some((verdict, evidence)))
     })
     .await?;
-    let evidence =
-        verify::gather_evidence(&http, &AuditSources { provider: None, ..sources }).await?;
     let missing = verdict.problems.iter().filter(|found| found.invariant == "invariant_accepted");
     let describe =
         |found: &AuditProblem| format!("{} in {}: {}", found.invariant, found.place, found.detail);

@@ -129,14 +129,17 @@ impl<'a> DrillRun<'a> {
         tokio::join!(sleep(CALM), sleep_until(arrivals_end));
         drop((arrivals, watchers));
         let arrivals_end_ms = self.timeline.now_ms();
+        self.timeline.act("no more buyers arrive".to_owned());
         self.perform(&[DrillStep::OpenScarceSale]).await?;
         let mut buyers = BuyerAnswers::default();
         while let Some(crowd) = self.crowds.join_next().await {
             buyers.add(&crowd??.crowd);
         }
+        self.timeline.act("all buyers have left; the audit of the books begins".to_owned());
         let (cluster, claims) = (&self.cluster.description, self.drill.claims.clone());
         let written_off = claims.written_off.as_deref();
         let books = books::audit(cluster, written_off).await?;
+        self.timeline.act("the books are audited".to_owned());
         let wrong_figures = match books.problems.is_empty() {
             true => shown_figures::find_differences(cluster, &self.nodes, written_off).await?,
             // Broken books are nothing to compare with, and fail the drill anyway.

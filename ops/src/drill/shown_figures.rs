@@ -31,7 +31,7 @@ pub(super) async fn find_differences(
     // The books are read again each time, because late refunds and moves still change them.
     let waited = wait_for("metrics and overview agree with the books", async || {
         differences.clear();
-        let verdict = verify::audit_until_settled(&http, &sources).await?;
+        let (verdict, _) = verify::audit_until_settled(&http, &sources).await?;
         let books = add_tiers(&verdict.concerts, written_off);
         ensure!(!books.is_empty(), "the books have no concert");
         for (region, nodes) in cluster.regions.iter().zip(nodes) {

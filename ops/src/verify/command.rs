@@ -67,7 +67,8 @@ pub async fn audit_cluster(
     records: Vec<PathBuf>,
 ) -> Result<AuditVerdict> {
     let sources = AuditSources::of(cluster, concert, records)?;
-    super::audit_until_settled(&cluster.http()?, &sources).await
+    let (verdict, _) = super::audit_until_settled(&cluster.http()?, &sources).await?;
+    Ok(verdict)
 }
 
 /// Columns of ticket numbers, after those that name the tier and region.

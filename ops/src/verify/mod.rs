@@ -218,22 +218,25 @@ const STRANDED_READS_MAX: u32 = 6;
 const STRANDED_PAUSE: Duration = Duration::from_millis(2_500);
 
 /// Reads everything and checks it. Repeats both while the only problems are stranded tickets.
+/// Returns the last verdict with its evidence.
 pub async fn audit_until_settled(
     http: &reqwest::Client,
     sources: &AuditSources,
-) -> Result<AuditVerdict> {
-    for _ in 1..STRANDED_READS_MAX {
-        let verdict = audit(&gather_evidence(http, sources).await?);
+) -> Result<(AuditVerdict, AuditEvidence)> {
+    let mut reads = 0;
+    loop {
+        let evidence = gather_evidence(http, sources).await?;
+        let verdict = audit(&evidence);
+        reads += 1;
         let only_stranded = verdict
             .problems
             .iter()
             .all(|problem| problem.invariant == "invariant_nothing_stranded");
-        if verdict.ok || !only_stranded {
-            return Ok(verdict);
+        if verdict.ok || !only_stranded || reads == STRANDED_READS_MAX {
+            return Ok((verdict, evidence));
         }
         tokio::time::sleep(STRANDED_PAUSE).await;
     }
-    Ok(audit(&gather_evidence(http, sources).await?))
 }
 
 /// Reads all regions, arbiters, the provider and the records of `ops load`.
