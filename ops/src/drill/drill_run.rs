@@ -33,6 +33,9 @@ pub(super) const STEADY: &str = "steady";
 pub(super) const SCARCE: &str = "scarce";
 /// The steady buyers of `--buyers` arrive within this time. More follow until the drill ends.
 const ARRIVALS: Duration = Duration::from_secs(35);
+/// The same in containers, whose networks cost processor time. At the pace of [`ARRIVALS`], 5,000
+/// buyers overload two processors before any fault.
+const ARRIVALS_IN_CONTAINERS: Duration = Duration::from_secs(65);
 /// Arrivals end after so many times as long, even if a repair never does.
 const ARRIVAL_PERIODS_MAX: u32 = 8;
 /// Time over which the buyers of the scarce concert arrive, and later a herd.
@@ -118,7 +121,7 @@ impl<'a> DrillRun<'a> {
         self.sabotage_at(SabotageTime::BeforeBuyers).await?;
         let watchers =
             self.timeline.watch(&self.http, &self.cluster.description, &self.nodes[0])?;
-        let arrivals_end = tokio::time::Instant::now() + ARRIVALS;
+        let arrivals_end = tokio::time::Instant::now() + self.arrival_period();
         let arrivals = self.send_crowds();
         sleep(CALM).await;
         let waiting_at_fault = self.wait_for_queue().await?;
@@ -169,6 +172,13 @@ impl<'a> DrillRun<'a> {
         self.options.buyers / 5
     }
 
+    fn arrival_period(&self) -> Duration {
+        match self.options.mode {
+            RunMode::Processes => ARRIVALS,
+            RunMode::Containers => ARRIVALS_IN_CONTAINERS,
+        }
+    }
+
     async fn prepare(&mut self) -> Result<()> {
         self.cluster.set_link_quality(self.options.links);
         self.cluster.start_missing().await?;
@@ -198,7 +208,7 @@ impl<'a> DrillRun<'a> {
         self.send_rush(self.waiting_buyers());
         let per_period = self.options.buyers - self.waiting_buyers();
         let options = LoadOptions {
-            over: ARRIVALS * ARRIVAL_PERIODS_MAX,
+            over: self.arrival_period() * ARRIVAL_PERIODS_MAX,
             lapse: 0.05,
             cancel: 0.05,
             ..self.crowd(STEADY, per_period * u64::from(ARRIVAL_PERIODS_MAX))
@@ -214,7 +224,7 @@ impl<'a> DrillRun<'a> {
     /// Sends buyers at 20 times the steady rate.
     pub(super) fn send_herd(&mut self) {
         let steady = self.options.buyers - self.waiting_buyers();
-        let buyers = 20 * steady * RUSH.as_secs() / ARRIVALS.as_secs();
+        let buyers = 20 * steady * RUSH.as_secs() / self.arrival_period().as_secs();
         self.send_rush(buyers);
         self.timeline.act(format!("{buyers} more buyers arrive within {RUSH:?}"));
     }
@@ -257,7 +267,7 @@ impl<'a> DrillRun<'a> {
             double: 0.1,
             // The interval that regions recommend is made for holds of minutes.
             poll_every: Some(Duration::from_secs(2)),
-            until: ARRIVALS * ARRIVAL_PERIODS_MAX,
+            until: self.arrival_period() * ARRIVAL_PERIODS_MAX,
         }
     }
 

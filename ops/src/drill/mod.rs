@@ -62,7 +62,7 @@ enum DrillSubcommand {
 
 #[derive(Debug, clap::Args)]
 struct DrillRunArgs {
-    /// Names of the drills, or `all`. Each takes one or two minutes
+    /// Names of the drills, or `all`. Each takes one to three minutes
     #[arg(required = true)]
     names: Vec<String>,
     /// Run the servers in containers instead of as processes
