@@ -1,4 +1,4 @@
-//! `ops ticket check`: verifies a ticket's signature offline, with the seller's public key.
+//! `ops ticket check`: verifies a ticket's signature offline, with the public keys of its region.
 //!
 //! Only the ticket's region knows whether the ticket is void or was already used.
 //! [`ticket_refund`] has `ops ticket refund`.
@@ -7,7 +7,8 @@ use crate::cli::{CommandContext, CommandFailure};
 use crate::output;
 use crate::ticket_refund::{self, RefundArgs};
 use anyhow::Result;
-use region_api::{PublicKey, TicketCode};
+use harness::cluster::secrets::read_ticket_keys;
+use region_api::TicketCode;
 use serde_json::json;
 use std::path::{Path, PathBuf};
 
@@ -31,9 +32,9 @@ struct CheckArgs {
     /// Text of the QR code, or a file that contains it
     #[arg(value_name = "CODE|FILE")]
     code: String,
-    /// File with the seller's public keys, such as `ticket-public-keys.pem`; may be repeated
-    #[arg(long = "key", required = true, value_name = "PEM")]
-    keys: Vec<PathBuf>,
+    /// File with the public keys of all regions: `ticket-public-keys.pem` beside the master keys
+    #[arg(long = "key", value_name = "PEM")]
+    keys_file: PathBuf,
 }
 
 /// Runs the subcommand.
@@ -46,13 +47,14 @@ pub async fn run(context: &CommandContext, args: TicketArgs) -> Result<()> {
 
 /// Prints the result. A ticket that is not genuine is a failed check.
 fn check_code(context: &CommandContext, args: &CheckArgs) -> Result<()> {
-    let keys = args.keys.iter().map(|path| read_keys(path)).collect::<Result<Vec<_>>>()?.concat();
-    let checked = TicketCode::verify(read(&args.code)?.trim(), &keys);
+    let keys = read_ticket_keys(&args.keys_file)
+        .map_err(|error| CommandFailure::Usage(format!("{error:#}")))?;
+    let checked = TicketCode::verify_issuer(read(&args.code)?.trim(), &keys);
     if context.json {
         output::json(&match &checked {
             Ok(code) => {
                 json!({"valid": true, "ticket": code.ticket, "concert": code.concert,
-                    "tier": code.tier})
+                    "tier": code.tier, "region": code.region})
             }
             Err(error) => json!({"valid": false, "reason": error.to_string()}),
         })?;
@@ -60,17 +62,11 @@ fn check_code(context: &CommandContext, args: &CheckArgs) -> Result<()> {
     let code = checked.map_err(|error| CommandFailure::Check(format!("not genuine: {error}")))?;
     if !context.json {
         output::line(format_args!(
-            "genuine: ticket {}, concert {}, tier {}",
-            code.ticket, code.concert, code.tier
+            "genuine: ticket {}, concert {}, tier {}, sold by {}",
+            code.ticket, code.concert, code.tier, code.region
         ));
     }
     Ok(())
-}
-
-fn read_keys(path: &Path) -> Result<Vec<PublicKey>> {
-    let wrong = |why: String| CommandFailure::Usage(format!("{}: {why}", path.display()));
-    let pem = std::fs::read_to_string(path).map_err(|error| wrong(error.to_string()))?;
-    Ok(PublicKey::all_from_pem(&pem).map_err(|error| wrong(error.to_string()))?)
 }
 
 /// Reads the code from a file if one has this name. A code never matches the path of a file.
@@ -85,14 +81,21 @@ fn read(code: &str) -> Result<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use region_api::{ConcertName, PrivateKey, TierName};
+    use harness::cluster::home::ClusterHome;
+    use harness::cluster::secrets::SecretFiles;
+    use region_api::{ConcertName, KeyPurpose, KeyRing, PrivateKey, RegionName, TierName};
 
     #[test]
     fn a_genuine_ticket_is_distinguished_from_a_forged_one() {
         let folder = tempfile::tempdir().unwrap();
-        let signer = PrivateKey::from_seed(&[7; 32]);
-        let pem = folder.path().join("key.pem");
-        std::fs::write(&pem, signer.public_key().to_pem()).unwrap();
+        let home = ClusterHome::new(Some(folder.path().join("home"))).unwrap();
+        home.create().unwrap();
+        let regions = ["east", "west"].map(|name| RegionName::new(name).unwrap());
+        let secrets = SecretFiles::ensure(&home, &regions).unwrap();
+        let [east, west] = regions.map(|region| {
+            KeyRing::from_json(&std::fs::read(secrets.of(&region).ring).unwrap()).unwrap()
+        });
+        let pem = secrets.ticket_public_keys;
         let ticket = TicketCode {
             region: "east".parse().unwrap(),
             ticket: uuid::Uuid::from_u128(5),
@@ -101,20 +104,23 @@ mod tests {
             holder: [1; 16],
         };
         let check = |code: &str, key: &Path| {
-            let args = CheckArgs { code: code.to_owned(), keys: vec![key.to_owned()] };
-            let home =
-                harness::cluster::home::ClusterHome::new(Some(folder.path().to_owned())).unwrap();
-            let ended = check_code(&CommandContext { json: false, home }, &args);
+            let args = CheckArgs { code: code.to_owned(), keys_file: key.to_owned() };
+            let ended = check_code(&CommandContext { json: false, home: home.clone() }, &args);
             ended.map_err(|error| (CommandFailure::exit_code(&error), error.to_string()))
         };
-        let good = ticket.sign(&signer);
+        let good = ticket.sign(east.private_key(KeyPurpose::Ticket));
         let file = folder.path().join("code");
         std::fs::write(&file, format!("{good}\n")).unwrap();
         assert_eq!(check(&good, &pem), Ok(()));
         assert_eq!(check(file.to_str().unwrap(), &pem), Ok(()));
-        let forged = check(&ticket.sign(&PrivateKey::from_seed(&[8; 32])), &pem);
-        assert_eq!(forged, Err((1, "not genuine: ticket code: forged".to_owned())));
+        for forger in [&PrivateKey::from_seed(&[8; 32]), west.private_key(KeyPurpose::Ticket)] {
+            let forged = check(&ticket.sign(forger), &pem);
+            assert_eq!(forged, Err((1, "not genuine: ticket code: forged".to_owned())));
+        }
         assert_eq!(check("rubbish", &pem).unwrap_err().0, 1);
         assert_eq!(check(&good, &folder.path().join("none")).unwrap_err().0, 2);
+        let unlabelled = east.private_key(KeyPurpose::Ticket).public_key().to_pem();
+        std::fs::write(&file, unlabelled).unwrap();
+        assert!(check(&good, &file).unwrap_err().1.contains("`Region: NAME`"));
     }
 }

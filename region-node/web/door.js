@@ -26,23 +26,31 @@ let settings = load('door-settings', null);
 const admitted = load('door-admitted', {});
 let keys, cache, readerProgram, reader, list, scanning = 0, isReporting = false;
 
-async function isSigned(message, signature) {
-  const checks = await Promise.all(keys.map(key => crypto.subtle.verify('Ed25519', key, signature, message)));
+// Returns the public keys of all regions as a list of { region, key }.
+function importKeys(byRegion) {
+  return Promise.all(Object.entries(byRegion).flatMap(([region, texts]) => texts.map(async text =>
+    ({ region, key: await crypto.subtle.importKey('raw', fromBase64(text), 'Ed25519', false, ['verify']) }))));
+}
+
+async function isSigned(message, signature, signers) {
+  const checks = await Promise.all(signers.map(({ key }) => crypto.subtle.verify('Ed25519', key, signature, message)));
   return checks.includes(true);
 }
 
-// Reads a ticket code (region-node/api/src/ticket_code.rs). Returns nothing if we did not sign it.
+// Reads a ticket code (region-node/api/src/ticket_code.rs). Returns nothing unless the region that it names signed it.
 async function readTicket(code) {
   let bytes;
   try { bytes = fromBase64(code) } catch { return }
   const message = bytes.subarray(0, -64);
-  if (message[0] !== TICKET_VERSION || !await isSigned(message, bytes.subarray(-64))) return;
+  const tierAt = 34 + message[33], regionAt = tierAt + 1 + message[tierAt];
+  const region = toText(message.subarray(regionAt + 1));
+  const signers = keys.filter(signer => signer.region === region);
+  if (message[0] !== TICKET_VERSION || !await isSigned(message, bytes.subarray(-64), signers)) return;
   const digits = Array.from(message.subarray(1, 17), byte => byte.toString(16).padStart(2, '0')).join('');
-  const tierAt = 34 + message[33];
   return {
     id: digits.replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-'),
     concert: toText(message.subarray(34, tierAt)),
-    tier: toText(message.subarray(tierAt + 1, tierAt + 1 + message[tierAt])),
+    tier: toText(message.subarray(tierAt + 1, regionAt)),
   };
 }
 
@@ -84,7 +92,7 @@ async function check(code) {
 async function useList(text) {
   const [header, content, signature] = text.split('.');
   const message = new TextEncoder().encode(`${header}.${content}`);
-  if (!await isSigned(message, fromBase64(signature))) throw new Error('the list is not signed by us');
+  if (!await isSigned(message, fromBase64(signature), keys)) throw new Error('the list is not signed by us');
   list = JSON.parse(toText(fromBase64(content)));
 }
 
@@ -211,8 +219,7 @@ async function scan() {
 async function prepare() {
   try {
     cache ??= await caches.open('door');
-    keys ??= await Promise.all(scanner.dataset.keys.split(' ')
-      .map(key => crypto.subtle.importKey('raw', fromBase64(key), 'Ed25519', false, ['verify'])));
+    keys ??= await importKeys(JSON.parse(scanner.dataset.keys));
   } catch { return 'browser' }
   try {
     readerProgram ??= await WebAssembly.compileStreaming(fetch(scanner.dataset.reader));

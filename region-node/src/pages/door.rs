@@ -4,8 +4,6 @@
 
 use axum::extract::State;
 use axum::response::{IntoResponse, Response};
-use base64::Engine as _;
-use base64::engine::general_purpose::STANDARD;
 use common::http::Refusal;
 use http::HeaderValue;
 use http::header::{CACHE_CONTROL, CONTENT_SECURITY_POLICY, CONTENT_TYPE};
@@ -35,7 +33,7 @@ const CACHING: &str = "no-cache";
 struct DoorPage<'a> {
     page: PageFrame<'a>,
     concerts: Vec<Concert>,
-    /// Public keys of ticket codes in base64, separated by spaces.
+    /// Public keys of ticket codes by region, in JSON.
     keys: String,
     /// Why scanning cannot begin. The script shows one of them.
     problems: [(&'static str, HtmlText); 4],
@@ -52,11 +50,10 @@ pub(super) async fn show_door(
     let language = request.language();
     let now = Timestamp::from_ms(app.catalog.now_ms());
     let coming = find_concerts(&app, &ConcertSearch::default(), ListOrder::Coming).await?;
-    let keys = app.tickets.public_keys().into_iter().map(|key| STANDARD.encode(key));
     let html = render(&DoorPage {
         page: PageFrame::new(&request, language.say("door"), "Boxoffice", "open", now),
         concerts: coming.concerts.clone(),
-        keys: keys.collect::<Vec<_>>().join(" "),
+        keys: serde_json::to_string(&app.tickets.public_keys()).map_err(Refusal::internal)?,
         problems: [
             ("token", language.say("door-wrong-token")),
             ("connection", language.say("door-no-connection")),

@@ -24,6 +24,7 @@ use region_api::{
     SignedJsonError, TicketCode, TierName, TierPreferences, Timestamp, UserHash,
     identity_matches_hash, sign_json, verify_json,
 };
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use uuid::Uuid;
 
@@ -173,9 +174,9 @@ impl TicketService {
         draw_qr_code(&self.get(ticket, is_owner).await?.code)
     }
 
-    /// Public keys of ticket codes and of [`Self::sign_list`].
-    pub fn public_keys(&self) -> Vec<[u8; 32]> {
-        self.keys.load().ticket_keys.values().flatten().map(PublicKey::as_bytes).copied().collect()
+    /// Public keys of ticket codes and of [`Self::sign_list`], by region.
+    pub fn public_keys(&self) -> BTreeMap<RegionName, Vec<PublicKey>> {
+        self.keys.load().ticket_keys.clone()
     }
 
     /// Lists the tickets of a concert that admit nobody any more: those of this region, and copied

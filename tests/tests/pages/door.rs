@@ -2,7 +2,7 @@
 
 use harness::cluster::read_secret;
 use qrcode::{Color, QrCode};
-use region_api::{PrivateKey, TicketCode};
+use region_api::{KeyPurpose, PrivateKey, TicketCode};
 use serde_json::{Value, json};
 use std::fs::File;
 use std::io::Write as _;
@@ -113,8 +113,12 @@ async fn door_staff_check_tickets_with_and_without_a_connection() {
         tier: "front".parse().unwrap(),
         holder: [0; 16],
     };
-    reload_with_code(&phone, &ticket.sign(&forger), &camera).await;
-    phone.find("#answer", "This is not one of our tickets").await;
+    let of_west = TicketCode { region: "west".parse().unwrap(), ..ticket.clone() };
+    let signed_by_east = of_west.sign(shop.region.ring().unwrap().private_key(KeyPurpose::Ticket));
+    for forged in [ticket.sign(&forger), signed_by_east] {
+        reload_with_code(&phone, &forged, &camera).await;
+        phone.find("#answer", "This is not one of our tickets").await;
+    }
 
     // The region learns which ticket was admitted while it was away.
     shop.region.nodes[0].start_again(&[]).unwrap();

@@ -2,9 +2,10 @@
 //! away or drains, and limits apply to both together.
 
 use harness::cluster::read_secret;
+use harness::cluster::secrets::read_ticket_keys;
 use harness::{TestRegion, TestRegionSpec};
+use region_api::verify_json;
 use region_api::wire::DoorTicketList;
-use region_api::{PublicKey, verify_json};
 use serde_json::{Value, json};
 use std::time::{Duration, Instant};
 use tests::buyer::{Buyer, reservation};
@@ -33,8 +34,8 @@ pub(super) async fn door_list(at: &TestRegion) -> DoorTicketList {
     let path = "/v1/tickets/void?concert=demo";
     let answer = call(at.public(), &door, "GET", path, &Value::Null).await;
     assert_eq!(answer.status, 200, "{}", answer.text());
-    let key = std::fs::read_to_string(&at.secrets().ticket_public_keys).unwrap();
-    verify_json(&answer.text(), &PublicKey::all_from_pem(&key).unwrap()).unwrap()
+    let keys = read_ticket_keys(&at.secrets().ticket_public_keys).unwrap();
+    verify_json(&answer.text(), &keys[at.ring().unwrap().region().unwrap()]).unwrap()
 }
 
 /// Joins with the form of the concert's page. Returns the reservation id.

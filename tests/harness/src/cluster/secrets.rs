@@ -6,12 +6,16 @@
 use super::home::ClusterHome;
 use anyhow::{Context as _, Result};
 use region_api::{KeyRing, MasterKeys, PublicKey, RegionName};
+use std::collections::BTreeMap;
 use std::io::Write as _;
 use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::{Path, PathBuf};
 
 /// File with the public keys of tickets, beside the master keys.
 const TICKET_PUBLIC_KEYS: &str = "ticket-public-keys.pem";
+/// Begins the line before the keys of a region in that file. Other programs skip such lines as
+/// explanatory text (RFC 7468).
+const REGION_LABEL: &str = "Region: ";
 
 /// Paths of the secrets that only one region has.
 #[derive(Debug, Clone)]
@@ -128,8 +132,30 @@ pub fn write_keys(file: &Path, master: &MasterKeys) -> Result<()> {
     }
     // Each ring has the public keys of all regions.
     let public_keys = rings.values().next().map(KeyRing::ticket_keys).unwrap_or_default();
-    let pem: String = public_keys.values().flatten().map(PublicKey::to_pem).collect();
+    let mut pem = String::new();
+    for (region, keys) in public_keys {
+        pem += &format!("{REGION_LABEL}{region}\n");
+        pem.extend(keys.iter().map(PublicKey::to_pem));
+    }
     write_once(&folder.join(TICKET_PUBLIC_KEYS), &pem)
+}
+
+/// Reads the public keys of tickets, by region, from a file that [`write_keys`] has written.
+pub fn read_ticket_keys(file: &Path) -> Result<BTreeMap<RegionName, Vec<PublicKey>>> {
+    let read = || -> Result<_> {
+        let text = std::fs::read_to_string(file)?;
+        let sections = text.trim_start().strip_prefix(REGION_LABEL).with_context(|| {
+            format!("before the keys of each region there must be a line `{REGION_LABEL}NAME`")
+        })?;
+        let mut keys: BTreeMap<RegionName, Vec<PublicKey>> = BTreeMap::new();
+        for section in sections.split(REGION_LABEL) {
+            let (region, pem) = section.split_once('\n').unwrap_or((section, ""));
+            let region = RegionName::new(region.trim())?;
+            keys.entry(region).or_default().extend(PublicKey::all_from_pem(pem)?);
+        }
+        Ok(keys)
+    };
+    read().with_context(|| format!("reading {}", file.display()))
 }
 
 /// Returns the password file and the password of one server, such as `east-redis`. Generates a
