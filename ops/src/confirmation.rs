@@ -16,6 +16,11 @@ pub struct Confirmation {
 }
 
 impl Confirmation {
+    /// Whether [`Self::ask`] waits for a person.
+    pub fn is_interactive(self) -> bool {
+        !self.yes
+    }
+
     /// Prints the consequences and asks the user to type `word`. On an error nothing was done.
     pub fn ask(self, what_will_happen: &str, word: &str) -> Result<()> {
         output::note(what_will_happen);

@@ -265,12 +265,16 @@ async fn promote<S: PairedServer>(region: &RegionAccess, args: &PromoteArgs) -> 
         region.region
     );
     args.confirmation.ask(&consequences, region.region.as_str())?;
-    // Read again: the primary may have returned while the operator was reading.
-    let now = ServerPair::<S>::read(region).await?;
+    // The primary may have returned while the operator was reading. Scripts skip this second
+    // look, because a silent primary delays it by seconds in which the region sells nothing.
+    let now = match args.confirmation.is_interactive() {
+        true => Some(ServerPair::<S>::read(region).await?),
+        false => None,
+    };
     // An interrupted switchover leaves a fenced primary whose standby may be behind.
     let has_writes =
         |role: &PairRole| matches!(role, PairRole::Primary { .. } | PairRole::FormerPrimary);
-    if let Some(primary) = now.find(has_writes).or(pair.find(has_writes)) {
+    if let Some(primary) = now.iter().chain([&pair]).find_map(|pair| pair.find(has_writes)) {
         primary.fence(standby).await.context("fencing the primary")?;
     }
     standby.promote().await.context("promoting the standby")
