@@ -258,7 +258,7 @@ fn postgres_drills() -> Vec<Drill> {
         Drill::new("disk-full", LostSale)
             .breaks("PostgreSQL and Redis of east cannot write to their files any more")
             .must_hold("east confirms nothing that it could not store; west and south sell")
-            .fault(&[ForbidWrites("east-redis"), ForbidWrites("east-postgres")])
+            .fault(&[ForbidWrites("east-redis"), ForbidWrites("east-postgres"), ProveEastStopped])
             .may_stop(EAST)
             .shows("east is not ready"),
     ]
@@ -331,7 +331,7 @@ fn region_drills() -> Vec<Drill> {
             .must_hold("all regions sell, and no ticket is sold on both sides")
             .fault(&[OpenScarceSale, Cut { from: OTHER_REGIONS, to: EAST }]),
         Drill::new("wan-flap", DoubleGrant)
-            .breaks("the links of east fail and return four times, then stay slow")
+            .breaks("the links of east fail and return four times, then calls to east stay slow")
             .must_hold("all regions sell, and no ticket is sold on both sides")
             .fault(&[vec![OpenScarceSale], flap.repeat(4), vec![SlowDown(EAST)]].concat()),
         Drill::new("region-lost", NoRedisLog)

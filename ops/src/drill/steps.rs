@@ -16,7 +16,7 @@ use harness::cluster::secrets::read_master_keys;
 use harness::cluster::{ArbiterAccess, read_secret};
 use nix::sys::signal::Signal;
 use region_api::wire::SessionAnswer;
-use serde_json::json;
+use serde_json::{Value, json};
 use std::num::NonZeroU64;
 use std::time::Duration;
 use time::OffsetDateTime;
@@ -130,11 +130,7 @@ impl DrillRun<'_> {
             }
             DrillStep::Cut { from, to } => self.cut(from, to).await?,
             DrillStep::IsolateLeader => self.isolate_leader().await?,
-            DrillStep::SlowDown(servers) => {
-                servers.iter().for_each(|name| self.cluster.network.set_quality(name, SLOW_LINK));
-                self.has_broken_links = true;
-                self.timeline.act(format!("links to {}: {SLOW_LINK}", servers.join(", ")));
-            }
+            DrillStep::SlowDown(servers) => self.slow_down(servers).await?,
             DrillStep::HealLinks => self.heal_links(),
             DrillStep::Operator(commands) => self.operate(commands).await?,
             DrillStep::OnData(servers, script) => {
@@ -200,7 +196,7 @@ impl DrillRun<'_> {
     /// Stops a server in order, and starts it with these shell variables.
     async fn restart(&mut self, server: &str, environment: &str) -> Result<()> {
         self.cluster.end(&[server], Signal::SIGTERM).await?;
-        std::fs::write(self.cluster.folder_of(server).join("environment"), environment)?;
+        self.cluster.write_for(server, "environment", environment)?;
         self.start(server).await?;
         sleep(RESTART_PAUSE).await;
         Ok(())
@@ -294,6 +290,19 @@ impl DrillRun<'_> {
         Ok(())
     }
 
+    async fn slow_down(&mut self, servers: &[&str]) -> Result<()> {
+        self.has_broken_links = true;
+        let network = &self.cluster.network;
+        servers.iter().for_each(|server| network.set_quality(server, SLOW_LINK));
+        wait_for("the slow links carry traffic", async || {
+            Ok(servers.iter().all(|server| network.carried_bytes(server) > 0).then_some(()))
+        })
+        .await?;
+        self.timeline
+            .act(format!("calls to {} now pass slow links: {SLOW_LINK}", servers.join(", ")));
+        Ok(())
+    }
+
     fn heal_links(&mut self) {
         if std::mem::take(&mut self.has_broken_links) {
             self.cluster.network.heal();
@@ -335,7 +344,10 @@ impl DrillRun<'_> {
     }
 
     async fn install_old_programs(&mut self) -> Result<()> {
-        let Some(folder) = self.options.old_programs.clone() else { return Ok(()) };
+        let Some(folder) = self.options.old_programs.clone() else {
+            crate::output::note("without --old-programs, the servers restart with the same build");
+            return Ok(());
+        };
         for (part, program) in
             [("edge", "edge"), ("node", "region-node"), ("arbiter", "quota-arbiter")]
         {
@@ -356,9 +368,9 @@ impl DrillRun<'_> {
         let library =
             format!("/usr/lib/{}-linux-gnu/faketime/libfaketimeMT.so.1", std::env::consts::ARCH);
         for node in self.cluster.names_with("east-node") {
-            let folder = self.cluster.folder_of(&node);
-            std::fs::copy(&library, folder.join("faketime.so")).context(library.clone())?;
-            std::fs::write(folder.join("clock"), "+0")?;
+            let content = std::fs::read(&library).context(library.clone())?;
+            self.cluster.write_for(&node, "faketime.so", content)?;
+            self.cluster.write_for(&node, "clock", "+0")?;
             self.restart(&node, ENVIRONMENT).await?;
         }
         Ok(())
@@ -366,7 +378,7 @@ impl DrillRun<'_> {
 
     async fn set_clocks_ahead(&self, seconds: i64) -> Result<()> {
         for node in self.cluster.names_with("east-node") {
-            std::fs::write(self.cluster.folder_of(&node).join("clock"), format!("{seconds:+}"))?;
+            self.cluster.write_for(&node, "clock", format!("{seconds:+}"))?;
         }
         wait_for("both nodes show the new time", async || {
             let unchanged = self.session_end(&self.nodes[EAST + 1][0]).await?;
@@ -398,10 +410,19 @@ impl DrillRun<'_> {
         });
         let faults = if are_on { storm } else { json!({}) };
         let sandbox = self.cluster.description.sandbox.as_ref().context("there is no sandbox")?;
+        let token = read_secret(&sandbox.control_token_file)?;
         let request = self.http.put(format!("{}/control/faults", sandbox.url)).json(&faults);
-        let answer = request.bearer_auth(read_secret(&sandbox.control_token_file)?).send().await?;
-        ensure!(answer.status().is_success(), "{}", answer.text().await?);
+        let _: Value = fetch_json(request.bearer_auth(&token)).await?;
         self.timeline.act(format!("faults of the payment provider: {faults}"));
+        if are_on {
+            wait_for("the provider loses a webhook", async || {
+                let request = self.http.get(format!("{}/control/webhooks", sandbox.url));
+                let webhooks: Value = fetch_json(request.bearer_auth(&token)).await?;
+                Ok(webhooks["dropped"].as_u64().filter(|dropped| *dropped > 0))
+            })
+            .await?;
+            self.timeline.act("the provider has lost a webhook".to_owned());
+        }
         Ok(())
     }
 }

@@ -25,6 +25,8 @@ use tokio::time::{sleep, timeout};
 const WATCH_INTERVAL: Duration = Duration::from_secs(1);
 /// A server that takes longer counts as not answering.
 const ANSWER_WITHIN: Duration = Duration::from_secs(3);
+/// The same for the leader of the arbiters. The client may first lose 2 s on a silent machine.
+const LEADER_WITHIN: Duration = Duration::from_secs(5);
 
 /// One line of the timeline.
 #[derive(Debug, Clone, Serialize, Deserialize)]
@@ -179,7 +181,7 @@ async fn report_postgres(region: &RegionAccess) -> Vec<String> {
 }
 
 async fn report_arbiters(arbiters: &ArbiterClient) -> Vec<String> {
-    let Ok(Ok(view)) = timeout(ANSWER_WITHIN, arbiters.get::<RegionsView>("/v1/regions")).await
+    let Ok(Ok(view)) = timeout(LEADER_WITHIN, arbiters.get::<RegionsView>("/v1/regions")).await
     else {
         return vec!["no leader of the arbiters answers".to_owned()];
     };

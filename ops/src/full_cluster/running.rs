@@ -5,6 +5,7 @@
 
 use super::configuration;
 use super::layout::FullLayout;
+use super::server_folder::ServerFolder;
 use super::server_runner::{RunMode, ServerRunner, run_captured};
 use crate::failover::PairedServer as _;
 use crate::failover::postgres_server::PostgresServer;
@@ -203,6 +204,16 @@ impl FullCluster {
     /// Folder of a server's configuration. A file `environment` there sets variables at its start.
     pub fn folder_of(&self, server: &str) -> PathBuf {
         self.runner.folder(server)
+    }
+
+    /// Writes a file into that folder, so that the server can read it also in a container.
+    pub(crate) fn write_for(
+        &self,
+        server: &str,
+        name: &str,
+        content: impl AsRef<[u8]>,
+    ) -> Result<()> {
+        ServerFolder::create(&self.home, &self.layout, server)?.write(name, content)
     }
 
     /// Runs a script beside a running server, whose process is `$PID`.
