@@ -61,6 +61,9 @@ pub const BATCH_WAIT: Duration = Duration::from_millis(50);
 const RENEWAL_INTERVAL: Duration = Duration::from_secs(1);
 /// The server ends a lease that was not renewed for this long.
 const LEASE_SILENCE_MAX: Duration = Duration::from_secs(10);
+/// Longest pause before the next attempt while the primary database is away. Nothing is decided
+/// until the allocator has found the new one.
+const PRIMARY_RETRY_MAX: Duration = Duration::from_secs(1);
 /// How often the coordinator cleans up while no lease begins or ends.
 const CLEAN_UP_INTERVAL: Duration = Duration::from_secs(10);
 /// The server's limits for statements and idle transactions are shorter than `transaction`.
@@ -115,7 +118,11 @@ pub async fn run(
         failures = if began.elapsed() > LEASE_SILENCE_MAX { 1 } else { failures + 1 };
         counter!("boxoffice_allocator_failures_total").increment(1);
         tracing::warn!(%error, failures, "allocator.restarting");
-        shutdown.run_until_cancelled(tokio::time::sleep(backoff(failures))).await;
+        let pause = match error.is_primary_lost() {
+            true => backoff(failures).min(PRIMARY_RETRY_MAX),
+            false => backoff(failures),
+        };
+        shutdown.run_until_cancelled(tokio::time::sleep(pause)).await;
     }
 }
 

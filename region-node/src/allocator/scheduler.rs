@@ -290,7 +290,7 @@ impl Allocator {
 fn tolerate_error_of_one_concert(
     error: RegionServicesError,
 ) -> Result<NextBatch, RegionServicesError> {
-    if matches!(&error, RegionServicesError::Db(db) if db.is_server_away() || db.is_read_only()) {
+    if error.is_primary_lost() {
         return Err(error);
     }
     counter!("boxoffice_allocator_failures_total").increment(1);

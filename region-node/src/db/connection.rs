@@ -31,6 +31,9 @@ const POOL_WAIT_MAX: Duration = Duration::from_secs(3);
 const IDLE_CONNECTION_LIFE: Duration = Duration::from_secs(20);
 /// Opening a connection takes milliseconds; after this time the server counts as unavailable.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
+/// The part of that time for TCP's handshake, enough for one repeated packet. Even a busy machine
+/// answers at once; a dead one is silent, and each wait for it delays the change to a new primary.
+const TCP_CONNECT_TIMEOUT: Duration = Duration::from_millis(1_500);
 /// The server ends statements that run longer, so that no lock is kept for ever. It does not end a
 /// `COPY` whose client stopped sending: [`SERVER_KEEPALIVE`] and
 /// `allocator_lease::terminate_stuck_connections` handle that.
@@ -87,7 +90,7 @@ impl DbConfig {
         }
         config.application_name(application).target_session_attrs(TargetSessionAttrs::ReadWrite);
         config.ssl_mode(if self.authority.is_some() { SslMode::Require } else { SslMode::Disable });
-        config.connect_timeout(CONNECT_TIMEOUT);
+        config.connect_timeout(TCP_CONNECT_TIMEOUT);
         config.keepalives_idle(Duration::from_secs(10)).tcp_user_timeout(Duration::from_secs(20));
         // `synchronous_commit` may be stricter than `on` (a standby), never laxer: a confirmed
         // commit has to be durable.

@@ -102,6 +102,11 @@ impl RegionServicesError {
             Self::RollbackGuard(_) | Self::AwaitingArbiters { .. } => true,
         }
     }
+
+    /// Whether the primary database is away, or no longer the primary.
+    pub(crate) fn is_primary_lost(&self) -> bool {
+        matches!(self, Self::Db(error) if error.is_server_away() || error.is_read_only())
+    }
 }
 
 impl FencingSource for RegionServices {
