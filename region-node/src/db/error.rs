@@ -2,7 +2,7 @@
 
 use deadpool_postgres::PoolError;
 use std::sync::Arc;
-use tokio_postgres::error::SqlState;
+use tokio_postgres::error::{Severity, SqlState};
 
 /// Why a database operation failed.
 #[derive(Debug, thiserror::Error)]
@@ -134,6 +134,7 @@ impl DbError {
             | Self::Unregistered
             | Self::OtherEpoch => true,
             Self::SharedFailure(error) => error.is_transient(),
+            Self::Postgres(error) if is_server_panic(error) => true,
             Self::Postgres(error) => match error.code() {
                 None => true,
                 // During a switchover, the fenced primary refuses writes.
@@ -146,6 +147,12 @@ impl DbError {
             _ => false,
         }
     }
+}
+
+/// Whether the server stops with this error. Its code may then be that of an internal error, for
+/// instance after a failed write to the log.
+fn is_server_panic(error: &tokio_postgres::Error) -> bool {
+    error.as_db_error().is_some_and(|error| error.parsed_severity() == Some(Severity::Panic))
 }
 
 /// Formats an error with its cause for logs. Omits the server's detail text, which may quote a
