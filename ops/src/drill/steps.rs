@@ -17,7 +17,9 @@ use harness::cluster::{ArbiterAccess, read_secret};
 use nix::sys::signal::Signal;
 use region_api::wire::SessionAnswer;
 use serde_json::{Value, json};
+use std::fs::Permissions;
 use std::num::NonZeroU64;
+use std::os::unix::fs::PermissionsExt as _;
 use std::time::Duration;
 use time::OffsetDateTime;
 use tokio::time::sleep;
@@ -352,8 +354,11 @@ impl DrillRun<'_> {
             [("edge", "edge"), ("node", "region-node"), ("arbiter", "quota-arbiter")]
         {
             for server in self.cluster.names_with(part) {
-                let old = folder.join(program);
-                std::fs::copy(&old, self.cluster.folder_of(&server).join(program))
+                let (old, copy) =
+                    (folder.join(program), self.cluster.folder_of(&server).join(program));
+                // A container that may not run the copy would silently start the current program.
+                std::fs::copy(&old, &copy)
+                    .and_then(|_| std::fs::set_permissions(&copy, Permissions::from_mode(0o750)))
                     .with_context(|| format!("copying {}", old.display()))?;
                 self.restart(&server, "PATH=$CONFIGURATION:$PATH").await?;
             }
