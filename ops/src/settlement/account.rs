@@ -38,8 +38,8 @@ pub struct MoneyAccount {
     pub refunded: i64,
     /// The rest.
     pub kept: i64,
-    /// What the provider has kept. Lower during a dispute, and higher by payments to a written-off
-    /// region without a copied ticket, until they are refunded. `None` if it could not be asked.
+    /// The amount that the provider has kept; `None` if it could not be asked. Lower during a
+    /// dispute. Higher by unrefunded payments to a written-off region without a copied ticket.
     pub at_provider: Option<i64>,
 }
 

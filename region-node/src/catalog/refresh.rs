@@ -25,7 +25,7 @@ const JOINS_AFTER_MARK: Duration = Duration::from_secs(3);
 /// changed: its mark may be missing.
 const USED_VIEW_LIFE: Duration = Duration::from_secs(5);
 
-/// What the task knows about a cached concert.
+/// Age and source of a cached concert's view.
 struct CachedConcert {
     /// Read before its view was built; `None` if the loader built the view.
     stamp: Option<ConcertStamp>,

@@ -31,8 +31,8 @@ const POOL_WAIT_MAX: Duration = Duration::from_secs(3);
 const IDLE_CONNECTION_LIFE: Duration = Duration::from_secs(20);
 /// Opening a connection takes milliseconds; after this time the server counts as unavailable.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
-/// The part of that time for TCP's handshake, enough for one repeated packet. Even a busy machine
-/// answers at once; a dead one is silent, and each wait for it delays the change to a new primary.
+/// Time limit of TCP's handshake, enough for one repeated packet. Even a busy machine answers at
+/// once; a dead one is silent, and each wait for it delays the change to a new primary.
 const TCP_CONNECT_TIMEOUT: Duration = Duration::from_millis(1_500);
 /// The server ends statements that run longer, so that no lock is kept for ever. It does not end a
 /// `COPY` whose client stopped sending: [`SERVER_KEEPALIVE`] and

@@ -35,7 +35,7 @@ pub struct PaymentPace(Mutex<PaceState>);
 struct PaceState {
     /// Calls per second of a region without arbiters, if there is a limit.
     own_limit: Option<f64>,
-    /// What the arbiters assigned. `None` if they know no limit.
+    /// The calls that the arbiters assigned. `None` if they know no limit.
     assigned: Option<AssignedCalls>,
     /// The limits that the present opening times follow. `None` without a limit.
     limits: Option<ProviderLimits>,
