@@ -158,17 +158,16 @@ async fn missing_functions_are_loaded_again() {
 /// Waits until the replica confirms new writes of `primary`.
 async fn wait_for_replica(primary: &LocalRedis) {
     let mut connection = primary.connect().await.unwrap();
-    // Without a write, WAIT also counts a replica that has only received the first snapshot. The
-    // writes after that are sent up to a second later.
-    let _: () = redis::cmd("INCR").arg("probe").query_async(&mut connection).await.unwrap();
-    let started = Instant::now();
-    loop {
-        let confirmed: u32 =
-            redis::cmd("WAIT").arg(1).arg(100).query_async(&mut connection).await.unwrap();
-        if confirmed == 1 {
-            return;
+    // The first write may reach the replica in its snapshot. Redis begins to send later writes up
+    // to a second after that, so only the second one proves that it has begun.
+    for _ in 0..2 {
+        let _: () = redis::cmd("INCR").arg("probe").query_async(&mut connection).await.unwrap();
+        let (started, mut confirmed) = (Instant::now(), 0);
+        while confirmed != 1_u32 {
+            assert!(started.elapsed() < Duration::from_secs(20), "no replica");
+            confirmed =
+                redis::cmd("WAIT").arg(1).arg(100).query_async(&mut connection).await.unwrap();
         }
-        assert!(started.elapsed() < Duration::from_secs(20), "no replica");
     }
 }
 
@@ -182,7 +181,8 @@ async fn a_join_is_confirmed_only_if_the_replica_has_it() {
     let queue = Queue::connect(&config).await.unwrap();
     begin_all_shards(&queue).await;
     wait_for_replica(&primary).await;
-    let accepted = queue.join(CONCERT, item(1, 1)).await.unwrap();
+    // A new replica rewrites its append-only file, and may confirm late on a busy disk.
+    let accepted = join_until_accepted(&queue, &item(1, 1)).await;
     let stream = format!("bq{{{}.{}}}q", CONCERT.concert_id, accepted.entry.shard());
     let mut connection = replica.connect().await.unwrap();
     let records: u64 = redis::cmd("XLEN").arg(stream).query_async(&mut connection).await.unwrap();
