@@ -8,14 +8,14 @@ async function load(request, cache) {
   return answer;
 }
 
-// The newest version, or the kept one if there is no answer or a slow one.
+// The newest version, or the kept one if there is no answer, a slow one, or an error of the proxy.
 async function answerFor(request) {
   const cache = await caches.open('door');
   const kept = await cache.match(request, { ignoreVary: true });
   const fresh = load(request, cache);
   if (!kept) return fresh;
   const late = new Promise(resolve => setTimeout(resolve, PATIENCE_MS, kept));
-  return Promise.race([fresh.catch(() => kept), late]);
+  return Promise.race([fresh.then(answer => answer.status < 500 ? answer : kept, () => kept), late]);
 }
 
 addEventListener('install', () => skipWaiting());

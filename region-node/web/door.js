@@ -109,7 +109,8 @@ async function loadList() {
     await useList(text);
     // A phone without free memory still has the list until the page is closed.
     await cache.put(path, new Response(text)).catch(() => {});
-  } catch {
+  } catch (error) {
+    console.warn('The list of tickets was not loaded.', error);
     // Without a stored list, or if it was signed with a former key.
     try { await useList(await stored.text()) } catch { return 'connection' }
     showConnection(false);
@@ -224,7 +225,10 @@ async function prepare() {
   try {
     readerProgram ??= await WebAssembly.compileStreaming(fetch(scanner.dataset.reader));
     reader = await WebAssembly.instantiate(readerProgram);
-  } catch { return 'connection' }
+  } catch (error) {
+    console.warn('The code reader was not loaded.', error);
+    return 'connection';
+  }
   const problem = await loadList();
   if (problem) return problem;
   try {
@@ -238,7 +242,9 @@ async function start() {
   const button = document.querySelector('#settings button');
   button.disabled = true;
   showProgress(true);
-  const problem = await prepare();
+  let problem = await prepare();
+  // One failed request does not prove that there is no connection: a change of the network ends all open ones.
+  if (problem === 'connection') problem = await prepare();
   showProgress(false);
   button.disabled = false;
   for (const text of document.querySelectorAll('[data-problem]')) text.hidden = text.dataset.problem !== problem;

@@ -110,7 +110,8 @@ impl WebPhone {
             "prefs": { "intl.accept_languages": language },
             "mobileEmulation": { "deviceMetrics": screen },
         });
-        let browser = json!({ "browserName": "chrome", "goog:chromeOptions": options });
+        let browser = json!({ "browserName": "chrome", "goog:chromeOptions": options,
+                              "goog:loggingPrefs": { "browser": "ALL" } });
         let capabilities = json!({ "capabilities": { "alwaysMatch": browser } });
         let client = reqwest::Client::builder().no_proxy().build().unwrap();
         let sessions = format!("http://127.0.0.1:{port}/session");
@@ -197,8 +198,9 @@ return [x + width / 2, y + height / 2];";
             }
             assert!(
                 begun.elapsed() < PATIENCE,
-                "no {selector} with {text:?}: {}",
-                self.text().await
+                "no {selector} with {text:?}: {}\nthe browser's console: {:#}",
+                self.text().await,
+                self.send("se/log", json!({ "type": "browser" })).await
             );
             tokio::time::sleep(Duration::from_millis(100)).await;
         }
