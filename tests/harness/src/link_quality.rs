@@ -41,15 +41,18 @@ pub(crate) struct SimulatedLink {
     quality: LinkQuality,
     /// When the data that was sent so far has left.
     busy_until: Instant,
+    /// Bytes that were sent so far.
+    pub(crate) carried_bytes: usize,
 }
 
 impl SimulatedLink {
     pub(crate) fn new(quality: LinkQuality) -> Self {
-        Self { quality, busy_until: Instant::now() }
+        Self { quality, busy_until: Instant::now(), carried_bytes: 0 }
     }
 
     /// Returns when bytes arrive that are sent `now`.
     pub(crate) fn send(&mut self, bytes: usize, now: Instant, rng: &mut impl RngExt) -> Instant {
+        self.carried_bytes += bytes;
         let LinkQuality { delay, jitter, loss, bytes_per_s } = self.quality;
         let sending_s = bytes_per_s.map_or(0.0, |limit| bytes as f64 / limit.get() as f64);
         self.busy_until = self.busy_until.max(now) + Duration::from_secs_f64(sending_s);

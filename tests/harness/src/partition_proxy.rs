@@ -42,8 +42,6 @@ struct PartitionRules {
     hosts: BTreeMap<IpAddr, String>,
     /// Links of the servers that are not reached at once.
     links: BTreeMap<String, SimulatedLink>,
-    /// Bytes that each of these links has carried since its quality was set.
-    carried_bytes: BTreeMap<String, usize>,
     /// Pairs of caller name and server that are separated.
     cuts: BTreeSet<(String, String)>,
     /// Ends the silenced connections of a pair when its cut heals.
@@ -120,14 +118,12 @@ impl PartitionProxy {
 
     /// Sets the quality of all connections to a server, open ones included.
     pub fn set_quality(&self, server: &str, quality: LinkQuality) {
-        let mut rules = self.rules.lock();
-        rules.links.insert(server.to_owned(), SimulatedLink::new(quality));
-        rules.carried_bytes.insert(server.to_owned(), 0);
+        self.rules.lock().links.insert(server.to_owned(), SimulatedLink::new(quality));
     }
 
     /// Returns the bytes to and from a server since [`Self::set_quality`].
     pub fn carried_bytes(&self, server: &str) -> usize {
-        self.rules.lock().carried_bytes.get(server).copied().unwrap_or(0)
+        self.rules.lock().links.get(server).map_or(0, |link| link.carried_bytes)
     }
 
     /// Separates a caller from a server. Connections in the other direction continue.
@@ -244,7 +240,6 @@ impl PartitionProxy {
     /// When bytes to or from a server arrive that are sent now. `None` means at once.
     fn arrival(&self, server: &str, bytes: usize) -> Option<Instant> {
         let mut rules = self.rules.lock();
-        *rules.carried_bytes.get_mut(server)? += bytes;
         Some(rules.links.get_mut(server)?.send(bytes, Instant::now(), &mut rand::rng()))
     }
 
