@@ -235,12 +235,12 @@ async fn recheck_cancelled(
         Ok(ProviderPayment { status: ProviderStatus::Succeeded, .. }) => {
             apply_payment(payments, response).await?
         }
-        // Refused: the provider does not know the payment, so it holds no money.
-        Ok(ProviderPayment { status: ProviderStatus::Cancelled, .. })
-        | Err(ProviderError::Refused { .. }) => {
+        Ok(ProviderPayment { status: ProviderStatus::Cancelled, .. }) => {
             note_cancelled(payments, due).await?;
         }
-        // Not final yet: checked again.
+        // The provider does not know the payment, so it holds no money.
+        Err(error) if error.is("resource_missing") => note_cancelled(payments, due).await?,
+        // Not final yet, or our API key may not read it: checked again.
         Ok(_) | Err(_) => {}
     }
     Ok(ExpiryVerdict::KeepHold)
