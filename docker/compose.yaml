@@ -379,7 +379,7 @@ services:
       - --base-url=http://payments.localhost:8090
       - --secret-key-file=/etc/boxoffice/payment-key
       - --control-token-file=/etc/boxoffice/sandbox-control-token
-      - --webhook-secrets-folder=/etc/boxoffice
+      - --region-secrets-folder=/etc/boxoffice
       - --record=/var/lib/boxoffice/record
       - --region-webhook-url=east=http://172.30.0.10:8080/v1/webhooks/stripe
       - --region-webhook-url=west=http://172.30.0.20:8080/v1/webhooks/stripe

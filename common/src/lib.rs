@@ -17,6 +17,7 @@ mod metric_names;
 pub mod metrics;
 pub mod open_files;
 pub mod reloaded;
+pub mod secret_versions;
 pub mod secrets;
 pub mod server;
 pub mod tls;

@@ -1,4 +1,4 @@
-//! Values that follow their files while a server runs: certificates and key rings.
+//! Values that follow their files while a server runs: certificates, key rings and payment secrets.
 //!
 //! One thread for each value looks at the files, and ends after the last handle was dropped.
 //! Readers take no lock. If changed files cannot be used, for instance between the arrival of a

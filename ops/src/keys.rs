@@ -2,15 +2,17 @@
 //!
 //! The commands change the master keys and write each region's key ring beside them. Nodes use a
 //! new ring within seconds. A new key that hashes people applies to concerts that are created
-//! later, because ticket limits compare those hashes.
+//! later, because ticket limits compare those hashes. The secrets of the payment provider take the
+//! same three steps; their files are in [`crate::provider_secrets`].
 
 use crate::cli::CommandContext;
 use crate::confirmation::Confirmation;
 use crate::output;
+use crate::provider_secrets::ProviderSecretFiles;
 use anyhow::{Context as _, Result, ensure};
 use arbiter_api::CommandReply;
 use harness::cluster::arbiter_client::ArbiterClient;
-use harness::cluster::secrets::{read_master_keys, write_keys};
+use harness::cluster::secrets::{ProviderSecret, read_master_keys, write_keys};
 use harness::cluster::{ClusterFile, RegionAccess, read_secret};
 use region_api::keys::{KeyId, KeyPurpose};
 use region_api::{MasterKeys, RegionName};
@@ -58,12 +60,16 @@ enum KeysSubcommand {
     List,
     /// Print the public keys that check archives, for auditors
     ArchiveKey,
-    /// Add a key that nodes accept, but do not sign with yet
+    /// Add a key that is accepted, but not used yet
     Add {
-        /// Purpose of the key
-        purpose: RotatedPurpose,
+        #[command(flatten)]
+        kind: KeyKind,
+        /// File with a webhook secret or an API key that the payment provider has issued [default:
+        /// new ones for the sandbox provider]
+        #[arg(long, value_name = "FILE", requires = "region")]
+        secret_file: Option<PathBuf>,
     },
-    /// Sign with a key. All nodes of all regions must have it first
+    /// Use a key. All nodes of all regions must have it first
     Activate(KeySelection),
     /// Remove a key. Everything that was signed with it becomes invalid
     Retire {
@@ -74,10 +80,30 @@ enum KeysSubcommand {
     },
 }
 
+impl KeysSubcommand {
+    /// The keys that a step of a rotation changes.
+    fn rotated(&self) -> Option<&KeyKind> {
+        match self {
+            Self::Add { kind, .. } => Some(kind),
+            Self::Activate(key) | Self::Retire { key, .. } => Some(&key.kind),
+            _ => None,
+        }
+    }
+}
+
 #[derive(Debug, clap::Args)]
-struct KeySelection {
+struct KeyKind {
     /// Purpose of the key
     purpose: RotatedPurpose,
+    /// Change only this region's key; for `webhook` and `payment` [default: all regions]
+    #[arg(long)]
+    region: Option<RegionName>,
+}
+
+#[derive(Debug, clap::Args)]
+struct KeySelection {
+    #[command(flatten)]
+    kind: KeyKind,
     /// Number of the key
     number: KeyId,
 }
@@ -92,9 +118,22 @@ enum RotatedPurpose {
     Ticket,
     /// Hashes user ids and identity documents, in concerts that are created after its activation
     Person,
+    /// Signs the payment provider's webhooks to a region
+    Webhook,
+    /// API key of a region at the payment provider
+    Payment,
 }
 
 impl RotatedPurpose {
+    /// The kind of secret, if the payment provider issues it.
+    fn provider_secret(self) -> Option<ProviderSecret> {
+        match self {
+            Self::Webhook => Some(ProviderSecret::Webhook),
+            Self::Payment => Some(ProviderSecret::Payment),
+            Self::Session | Self::Reservation | Self::Ticket | Self::Person => None,
+        }
+    }
+
     /// The keys of the ring that change together.
     fn purposes(self) -> &'static [KeyPurpose] {
         match self {
@@ -102,6 +141,7 @@ impl RotatedPurpose {
             Self::Reservation => &[KeyPurpose::Reservation],
             Self::Ticket => &[KeyPurpose::Ticket],
             Self::Person => &[KeyPurpose::User, KeyPurpose::Identity],
+            Self::Webhook | Self::Payment => &[],
         }
     }
 
@@ -125,15 +165,27 @@ impl RotatedPurpose {
                  copies in a backup region. The selling region shows them with a new code. \
                  Archives from its time need a saved output of `ops keys archive-key`."
             }
+            Self::Webhook => {
+                "Nodes refuse webhooks that are signed only with this secret. If the provider \
+                 still uses it, buyers who have paid wait longer for their tickets."
+            }
+            Self::Payment => {
+                "Nodes that still use the key cannot open payments or make refunds once the \
+                 provider refuses it. The sandbox does so at once; at a real provider, end the key \
+                 yourself."
+            }
         })
     }
 }
 
 /// Runs the subcommand, then lists the keys.
 pub async fn run(context: &CommandContext, args: KeysArgs) -> Result<()> {
-    let file = match args.master {
-        Some(file) => file,
-        None => ClusterFile::read(&context.home)?.master_keys_file,
+    let (file, has_sandbox) = match args.master {
+        Some(file) => (file, false),
+        None => {
+            let cluster = ClusterFile::read(&context.home)?;
+            (cluster.master_keys_file, cluster.sandbox.is_some() && cluster.stripe.is_none())
+        }
     };
     let mut master = if matches!(args.command, KeysSubcommand::Create { .. }) {
         ensure!(!file.exists(), "{} exists: name a new file with --master", file.display());
@@ -141,8 +193,16 @@ pub async fn run(context: &CommandContext, args: KeysArgs) -> Result<()> {
     } else {
         read_master_keys(&file)?
     };
+    if let Some(KeyKind { purpose, region }) = args.command.rotated() {
+        if let Some(secret) = purpose.provider_secret() {
+            let files = read_provider_secrets(&file, &master, secret, region.as_ref())?;
+            change_provider_secrets(files, &args.command, has_sandbox)?;
+            return list(context, &file, &master);
+        }
+        ensure!(region.is_none(), "this key changes in all regions together: omit --region");
+    }
     match args.command {
-        KeysSubcommand::List => return list(context, &master),
+        KeysSubcommand::List => return list(context, &file, &master),
         KeysSubcommand::ArchiveKey => return print_archive_keys(context, &master),
         KeysSubcommand::Create { regions } => regions.iter().for_each(|it| master.add_region(it)),
         KeysSubcommand::AddRegion { region } => master.add_region(&region),
@@ -150,23 +210,23 @@ pub async fn run(context: &CommandContext, args: KeysArgs) -> Result<()> {
             master.revoke(&region)?;
             confirmation.ask(RotatedPurpose::Session.consequences()?, region.as_str())?;
         }
-        KeysSubcommand::Add { purpose } => {
-            for purpose in purpose.purposes() {
+        KeysSubcommand::Add { kind, .. } => {
+            for purpose in kind.purpose.purposes() {
                 master.keys.rotate(*purpose, &rand::random(), false)?;
             }
         }
         KeysSubcommand::Activate(key) => {
-            for purpose in key.purpose.purposes() {
+            for purpose in key.kind.purpose.purposes() {
                 master.keys.activate(*purpose, key.number)?;
             }
-            if matches!(key.purpose, RotatedPurpose::Person) {
+            if matches!(key.kind.purpose, RotatedPurpose::Person) {
                 let sent = activate_in_cluster(context, &file, master.version, key.number).await;
                 sent.context("the key was not activated, and no file was changed")?;
             }
         }
         KeysSubcommand::Retire { key, confirmation } => {
-            let consequences = key.purpose.consequences()?;
-            for purpose in key.purpose.purposes() {
+            let consequences = key.kind.purpose.consequences()?;
+            for purpose in key.kind.purpose.purposes() {
                 master.keys.retire(*purpose, key.number)?;
             }
             confirmation.ask(consequences, &key.number.to_string())?;
@@ -178,7 +238,42 @@ pub async fn run(context: &CommandContext, args: KeysArgs) -> Result<()> {
         "wrote {}: copy each to the nodes of its region. They need no restart",
         file.with_file_name("REGION-key-ring.json").display()
     ));
-    list(context, &master)
+    list(context, &file, &master)
+}
+
+/// Reads the files beside the master keys: that of the region `only`, or else those of all regions.
+fn read_provider_secrets(
+    master_file: &Path,
+    master: &MasterKeys,
+    secret: ProviderSecret,
+    only: Option<&RegionName>,
+) -> Result<ProviderSecretFiles> {
+    let mut regions: Vec<RegionName> = master.rings().into_keys().collect();
+    if let Some(only) = only {
+        ensure!(regions.contains(only), "{} has no region {only}", master_file.display());
+        regions = vec![only.clone()];
+    }
+    ProviderSecretFiles::read(master_file.parent().unwrap_or(master_file), secret, &regions)
+}
+
+fn change_provider_secrets(
+    mut files: ProviderSecretFiles,
+    command: &KeysSubcommand,
+    has_sandbox: bool,
+) -> Result<()> {
+    if let KeysSubcommand::Add { secret_file, .. } = command {
+        ensure!(
+            has_sandbox || secret_file.is_some(),
+            "the payment provider issues this secret: name it with --region and --secret-file"
+        );
+        files.add(secret_file.as_deref())?;
+    } else if let KeysSubcommand::Activate(key) = command {
+        files.change(|versions| versions.activate(key.number))?;
+    } else if let KeysSubcommand::Retire { key, confirmation } = command {
+        files.change(|versions| versions.retire(key.number))?;
+        confirmation.ask(key.kind.purpose.consequences()?, &key.number.to_string())?;
+    }
+    files.write()
 }
 
 /// The arbiters give each new concert its key, so that all regions use the same one. A standalone
@@ -244,17 +339,28 @@ fn print_archive_keys(context: &CommandContext, master: &MasterKeys) -> Result<(
     Ok(())
 }
 
-fn list(context: &CommandContext, master: &MasterKeys) -> Result<()> {
+fn list(context: &CommandContext, master_file: &Path, master: &MasterKeys) -> Result<()> {
     let (ring, version) = (&master.keys, master.version);
     output::note(format_args!(
         "version {version}: nodes that use it show boxoffice_key_ring_version {version}"
     ));
-    let (mut table, mut rows) = (output::table(&["purpose", "key", "state"]), Vec::new());
+    let (mut table, mut rows) = (output::table(&["purpose", "region", "key", "state"]), Vec::new());
+    let mut add_row = |purpose: &str, region: Option<&RegionName>, key: KeyId, active: KeyId| {
+        let state = if key == active { "active" } else { "accepted" };
+        table.add_row([purpose, region.map_or("all", RegionName::as_str), &key.to_string(), state]);
+        rows.push(json!({"purpose": purpose, "region": region, "key": key, "state": state}));
+    };
     for purpose in KeyPurpose::ALL {
         for key in ring.key_ids(purpose) {
-            let state = if key == ring.current(purpose) { "active" } else { "accepted" };
-            table.add_row([purpose.as_str(), &key.to_string(), state]);
-            rows.push(json!({"purpose": purpose.as_str(), "key": key, "state": state}));
+            add_row(purpose.as_str(), None, key, ring.current(purpose));
+        }
+    }
+    for secret in ProviderSecret::ALL {
+        // A damaged file must not make a command fail that has already changed other keys.
+        let files = read_provider_secrets(master_file, master, secret, None)
+            .inspect_err(|error| output::note(format_args!("not listed: {error:#}")));
+        for (region, keys) in files.iter().flat_map(ProviderSecretFiles::numbers) {
+            keys.iter().for_each(|key| add_row(secret.purpose(), Some(region), *key, keys[0]));
         }
     }
     if context.json {

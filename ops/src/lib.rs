@@ -26,6 +26,7 @@ pub mod mail_viewer;
 pub mod output;
 pub mod package;
 pub mod people;
+mod provider_secrets;
 pub mod quota;
 mod readiness;
 pub mod region;

@@ -20,15 +20,15 @@ pub struct SandboxArgs {
     /// Public base URL [default: http:// and the address]
     #[arg(long)]
     base_url: Option<String>,
-    /// File with the seller's API key
+    /// File with the API key of operators
     #[arg(long)]
     secret_key_file: PathBuf,
     /// File with the bearer token of the control interface
     #[arg(long)]
     control_token_file: PathBuf,
-    /// Folder with the secrets that sign webhooks, each in a file `REGION-webhook-secret`
+    /// Folder with the files `REGION-webhook-secret` and `REGION-payment-key`, which may change
     #[arg(long)]
-    webhook_secrets_folder: PathBuf,
+    region_secrets_folder: PathBuf,
     /// URL that receives the webhooks of one region's payments; may be repeated
     #[arg(long = "region-webhook-url", value_name = "REGION=URL", value_parser = parse_region_url)]
     region_webhook_urls: Vec<(RegionName, String)>,
@@ -54,8 +54,8 @@ pub async fn run(_: &crate::cli::CommandContext, args: SandboxArgs) -> Result<()
         &read_secret(&args.control_token_file)?,
     );
     for (region, url) in args.region_webhook_urls {
-        let secrets = RegionSecretFiles::at(&args.webhook_secrets_folder, &region);
-        config.add_webhook(Some(region.as_str()), url, &read_secret(&secrets.webhook_secret)?);
+        let secrets = RegionSecretFiles::at(&args.region_secrets_folder, &region);
+        config.add_region(&secrets, Some(region.as_str()), url)?;
     }
     config.record = args.record;
     let shutdown = cancelled_by_signal()?;

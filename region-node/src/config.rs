@@ -4,7 +4,8 @@
 use common::config::{self, ServerConfig, check_rules};
 use common::logging::LogConfig;
 use common::reloaded::Reloaded;
-use common::secrets::{read_optional_secret, read_secret};
+use common::secret_versions::SecretVersions;
+use common::secrets::read_optional_secret;
 use common::tls::{AdminTls, TlsAcceptor, read_authority};
 use common_api::{Checked, InvalidField, RegionName};
 use serde::Deserialize;
@@ -213,9 +214,9 @@ pub struct PaymentProviderConfig {
     pub provider: ProviderKind,
     /// Address of the provider's API.
     pub api_url: Url,
-    /// File with the API key.
+    /// File with the API key, as `ops keys` writes it. A new file is read without a restart.
     pub secret_key_file: PathBuf,
-    /// File with the secrets that sign webhooks, one per line.
+    /// File with the secrets that sign webhooks, in the same format.
     pub webhook_secret_file: PathBuf,
     /// Calls per second that the provider accepts; by default without a limit. Only for a region
     /// without arbiters: the others get a part of `payments.calls_per_s` of the arbiters.
@@ -425,9 +426,9 @@ pub struct NodeSecrets {
     /// Keys of this region, and the public keys of all its peers.
     pub keys: Reloaded<NodeKeys>,
     /// Key of the payment provider's API.
-    pub payment_key: Secret,
-    /// Secrets that sign webhooks, one per line. There are two during a rotation.
-    pub webhook_secrets: Secret,
+    pub payment_key: Reloaded<SecretVersions>,
+    /// Secrets that sign webhooks. There are two during a rotation.
+    pub webhook_secrets: Reloaded<SecretVersions>,
     /// Password of the mail server.
     pub mail_password: Option<Secret>,
     /// Secrets that sign messages to the seller's system, one per line.
@@ -465,8 +466,11 @@ impl Config {
                 redis.password_file.as_deref(),
             )?,
             keys: NodeKeys::watch(self)?,
-            payment_key: read_secret("payments.secret_key_file", &payments.secret_key_file)?,
-            webhook_secrets: read_secret(
+            payment_key: SecretVersions::watch(
+                "payments.secret_key_file",
+                &payments.secret_key_file,
+            )?,
+            webhook_secrets: SecretVersions::watch(
                 "payments.webhook_secret_file",
                 &payments.webhook_secret_file,
             )?,

@@ -300,16 +300,13 @@ fn build_payments(
     db: &Db,
     services: &Arc<RegionServices>,
 ) -> anyhow::Result<PaymentService> {
-    let key = Zeroizing::new(secrets.payment_key.reveal().to_owned());
+    let key = secrets.payment_key.clone();
     let name = match config.payments.provider {
         ProviderKind::Sandbox => "sandbox",
         ProviderKind::Stripe => "stripe",
     };
     let provider = StripeClient::new(name, config.payments.api_url.clone(), key)?;
-    let webhook_secrets = secrets.webhook_secrets.reveal().lines();
-    let webhook_secrets =
-        webhook_secrets.map(|line| Zeroizing::new(line.trim().to_owned())).collect();
-    let settings = PaymentsConfig::new(config.region.clone(), webhook_secrets);
+    let settings = PaymentsConfig::new(config.region.clone(), secrets.webhook_secrets.clone());
     Ok(PaymentService::new(db.clone(), provider, services.clone(), settings))
 }
 

@@ -59,7 +59,7 @@ fn every_container_has_a_valid_configuration_and_only_its_own_secrets() {
         "east-key-ring.json",
         "node.toml",
         "east-operator-token",
-        "payment-key",
+        "east-payment-key",
         "east-reader-token",
         "east-webhook-secret",
     ]);
@@ -79,6 +79,9 @@ fn every_container_has_a_valid_configuration_and_only_its_own_secrets() {
     assert_eq!(files(&containers.join("edge-1")), edge);
     let sandbox = expected(&[
         "payment-key",
+        "east-payment-key",
+        "south-payment-key",
+        "west-payment-key",
         "sandbox-control-token",
         "east-webhook-secret",
         "south-webhook-secret",

@@ -42,7 +42,9 @@ check() {
 
 dpkg --install ./*.deb
 ring=/etc/boxoffice-region-node/keys/key-ring.json
-install -m 0640 east-key-ring.json $ring
+for file in key-ring.json payment-key webhook-secret; do
+    install -m 0640 east-$file /etc/boxoffice-region-node/keys/$file
+done
 fails as boxoffice-edge cat $ring
 check boxoffice-region-node east boxoffice-edge
 check boxoffice-quota-arbiter arbiter-1 boxoffice-region-node
@@ -53,4 +55,4 @@ dpkg --install boxoffice-region-node.deb
 as boxoffice-region-node test -r $ring
 dpkg --purge boxoffice-region-node
 fails test -e /usr/bin/boxoffice-region-node
-ls /etc/boxoffice-region-node/config.toml /etc/boxoffice-region-node/secrets/payment-key $ring
+ls /etc/boxoffice-region-node/config.toml /etc/boxoffice-region-node/secrets/door-token $ring

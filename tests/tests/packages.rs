@@ -14,10 +14,14 @@ const DEPENDENCIES: &str = "ca-certificates,systemd,tzdata";
 const PREPARE: &str = r#"
     DPKG_DEB_COMPRESSOR_TYPE=none "$OPS" package --programs "$(dirname "$OPS")" --output .
     "$OPS" keys --master master-keys.json create east west
+    for purpose in payment webhook; do
+        (umask 077; echo "issued-$purpose" > issued)
+        "$OPS" keys --master master-keys.json add $purpose --region east --secret-file issued
+    done
     "$OPS" certificate --authority tls issue east --role boxoffice://region/east
     "$OPS" certificate --authority tls issue arbiter-1 --role boxoffice://arbiter/1
     "$OPS" certificate --authority tls issue edge-1 --address 10.0.8.1
-    tar -cf files.tar --remove-files *.deb *.sh east-key-ring.json tls"#;
+    tar -cf files.tar --remove-files *.deb *.sh east-* tls"#;
 
 fn run(command: &mut Command) -> String {
     let output = command.output().unwrap();

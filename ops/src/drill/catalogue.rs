@@ -158,17 +158,22 @@ fn node_drills() -> Vec<Drill> {
             .preparation(&[InstallOldPrograms])
             .fault(&[RestartEach("arbiter"), RestartEach("node"), RestartEach("edge")]),
         Drill::new("key-rotation", RetiredKeys)
-            .breaks("the keys of sessions, reservations, tickets, people and a certificate change")
+            .breaks("all keys, the secrets of the payment provider and a certificate change")
             .must_hold("all regions sell, and earlier sessions and reservations stay valid")
             .fault(&[
                 Operator("cargo ops keys add session; cargo ops keys add reservation"),
                 Operator("cargo ops keys add ticket; cargo ops keys add person"),
+                Operator("cargo ops keys add webhook; cargo ops keys add payment"),
                 CopyKeys,
                 Operator("cargo ops keys activate person 2"),
                 Operator("cargo ops keys activate session 2"),
                 Operator("cargo ops keys activate reservation 2"),
                 Operator("cargo ops keys activate ticket 2"),
+                Operator("cargo ops keys activate webhook 2; cargo ops keys activate payment 2"),
                 Operator("cargo ops certificate revoke east --yes"),
+                CopyKeys,
+                Operator("cargo ops keys retire webhook 1 --yes"),
+                Operator("cargo ops keys retire payment 1 --yes"),
                 CopyKeys,
             ]),
         Drill::new("clock-jump", LostSale)

@@ -9,6 +9,7 @@ use super::timeline::{NodeAccess, decides_steady, fetch_nodes};
 use crate::keys::parse_ring_version;
 use anyhow::{Context as _, Result, ensure};
 use arbiter_api::{ClusterView, MemberRole, RegionsView};
+use common::limits::FILE_RELOAD_INTERVAL;
 use harness::LinkQuality;
 use harness::cluster::arbiter_client::ArbiterClient;
 use harness::cluster::client::fetch_json;
@@ -51,7 +52,7 @@ pub(super) enum DrillStep {
     /// Restarts the servers with this text in their names one after the other, with the current
     /// programs.
     RestartEach(&'static str),
-    /// Copies key rings and certificates to the servers, and waits until all nodes use them.
+    /// Copies keys and certificates to the servers, and waits until all nodes use them.
     CopyKeys,
     /// Ends all cuts, and starts all servers that are not running.
     RepairAll,
@@ -208,6 +209,8 @@ impl DrillRun<'_> {
         self.cluster.write_configuration()?;
         let version = read_master_keys(&self.cluster.description.master_keys_file)?.version;
         let copied_at = OffsetDateTime::now_utc();
+        // No metric shows when the secrets of the payment provider have been read.
+        sleep(FILE_RELOAD_INTERVAL * 2).await;
         wait_for("all nodes use the new key rings", async || {
             for node in self.nodes.iter().flatten() {
                 let request = self.http.get(format!("{}/metrics", node.admin_url));

@@ -435,7 +435,9 @@ impl ConfigurationWriter<'_> {
         folder.copy_secret(&self.secrets.payment_key)?;
         folder.copy_secret(&self.secrets.sandbox_control_token)?;
         for region in &self.regions {
-            folder.copy_secret(&self.secrets.of(&region.layout.region).webhook_secret)?;
+            let own = self.secrets.of(&region.layout.region);
+            folder.copy_secret(&own.webhook_secret)?;
+            folder.copy_secret(&own.payment_key)?;
         }
         Ok(())
     }

@@ -142,7 +142,7 @@ impl ServerRunner {
         }
         let mut command = format!(
             "ops sandbox --listen={} --secret-key-file=payment-key --record=\"$DATA/record\" \
-             --control-token-file=sandbox-control-token --webhook-secrets-folder=.",
+             --control-token-file=sandbox-control-token --region-secrets-folder=.",
             self.layout.sandbox()
         );
         for region in self.layout.regions() {

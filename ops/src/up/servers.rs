@@ -219,7 +219,7 @@ async fn launch_sandbox(setup: &ClusterSetup<'_>) -> Result<((), WasRunning)> {
     let files = [
         ("--secret-key-file", setup.secrets.payment_key.clone()),
         ("--control-token-file", setup.secrets.sandbox_control_token.clone()),
-        ("--webhook-secrets-folder", setup.secrets.folder.clone()),
+        ("--region-secrets-folder", setup.secrets.folder.clone()),
         ("--record", folder.join("record")),
     ];
     args.extend(files.into_iter().flat_map(|(flag, file)| [flag.into(), file.into_os_string()]));

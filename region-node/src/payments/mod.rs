@@ -37,6 +37,8 @@ use crate::db::{Db, DbError, buyer_limits, concerts};
 use crate::fencing::services::RegionServices;
 use crate::queue::ShardState;
 use batcher::DbBatcher;
+use common::reloaded::Reloaded;
+use common::secret_versions::SecretVersions;
 use futures::FutureExt as _;
 use futures::future::BoxFuture;
 use provider_event::ProviderEvent;
@@ -48,7 +50,6 @@ use stripe::StripeClient;
 use tokio::sync::{Notify, Semaphore};
 use tokio_util::sync::CancellationToken;
 use uuid::Uuid;
-use zeroize::Zeroizing;
 
 /// Payments opened at the same time; further requests queue in order. With a provider that needs
 /// half a second per call, this allows 250 payments a second.
@@ -150,7 +151,7 @@ pub struct PaymentsConfig {
     /// This region's name, attached to every payment as metadata.
     pub region: RegionName,
     /// Secrets that sign webhooks. There are two during a rotation.
-    pub webhook_secrets: Vec<Zeroizing<String>>,
+    pub webhook_secrets: Reloaded<SecretVersions>,
     /// How much longer a hold lasts while its payment is processing. Granted once.
     pub extension: Duration,
     /// How long a hold is kept after its end if the provider gives no clear answer.
@@ -168,7 +169,7 @@ pub struct PaymentsConfig {
 
 impl PaymentsConfig {
     /// Configuration with the default times.
-    pub fn new(region: RegionName, webhook_secrets: Vec<Zeroizing<String>>) -> Self {
+    pub fn new(region: RegionName, webhook_secrets: Reloaded<SecretVersions>) -> Self {
         Self {
             region,
             webhook_secrets,

@@ -2,10 +2,10 @@
 //!
 //! Pure: the caller passes the time. All comparisons take constant time.
 
+use common::secret_versions::SecretVersions;
 use hmac::{Hmac, KeyInit, Mac};
 use sha2::Sha256;
 use subtle::ConstantTimeEq;
-use zeroize::Zeroizing;
 
 /// Maximum difference between the signature's time and now, in seconds. Same value as in Stripe's
 /// own libraries.
@@ -30,7 +30,7 @@ pub enum SignatureError {
 /// Checks that one of `secrets` signed this body, at most [`TOLERANCE_S`] away from `now_s`
 /// (seconds since 1970). Several secrets and several signatures occur during a rotation.
 pub fn verify(
-    secrets: &[Zeroizing<String>],
+    secrets: &SecretVersions,
     header: &str,
     body: &[u8],
     now_s: i64,
@@ -53,8 +53,8 @@ pub fn verify(
         return Err(SignatureError::Malformed);
     }
     let mut matches = subtle::Choice::from(0);
-    for secret in secrets {
-        let expected = sign(secret, text, body);
+    for secret in secrets.accepted() {
+        let expected = sign(secret.reveal(), text, body);
         for signature in &signatures {
             matches |= expected.ct_eq(signature);
         }
@@ -98,8 +98,8 @@ mod tests {
     /// `printf '12345.{"id":"evt"}' | openssl dgst -sha256 -hmac whsec_test`
     const V1: &str = "855315825e238523793596e15e01e30ea52325c0896858878a8a4c120dbaf1e5";
 
-    fn secrets(secrets: &[&str]) -> Vec<Zeroizing<String>> {
-        secrets.iter().map(|secret| Zeroizing::new((*secret).to_owned())).collect()
+    fn secrets(secrets: &[&str]) -> SecretVersions {
+        SecretVersions::parse(&secrets.join("\n")).unwrap()
     }
 
     #[test]
@@ -124,7 +124,6 @@ mod tests {
         let header = format!("t=12345,v1={},v0=old,v1={V1}", "0".repeat(64));
         assert_eq!(verify(&secrets(&["next", "whsec_test"]), &header, BODY, 12345), Ok(()));
         assert_eq!(verify(&secrets(&["next"]), &header, BODY, 12345), Err(SignatureError::Wrong));
-        assert_eq!(verify(&[], &header, BODY, 12345), Err(SignatureError::Wrong));
     }
 
     #[test]

@@ -8,6 +8,8 @@ use super::provider_watch::ProviderWatch;
 use super::stripe_objects::{DisputeResponse, IntentResponse, SessionResponse};
 pub use super::stripe_objects::{ProviderDispute, ProviderPayment, ProviderStatus};
 use axum::body::{Body, to_bytes};
+use common::reloaded::Reloaded;
+use common::secret_versions::SecretVersions;
 use common::server::install_crypto_provider;
 use region_api::payment_provider::STRIPE_API_VERSION;
 use serde::Deserialize;
@@ -15,7 +17,6 @@ use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 use std::time::{Duration, Instant};
 use url::Url;
-use zeroize::Zeroizing;
 
 /// Time limit for a connection.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
@@ -106,7 +107,7 @@ impl ProviderError {
 pub struct StripeClient {
     name: &'static str,
     base: Url,
-    key: Zeroizing<String>,
+    key: Reloaded<SecretVersions>,
     client: reqwest::Client,
     /// Counts the calls.
     pub watch: ProviderWatch,
@@ -169,7 +170,7 @@ impl StripeClient {
     pub fn new(
         name: &'static str,
         base: Url,
-        key: Zeroizing<String>,
+        key: Reloaded<SecretVersions>,
     ) -> Result<Self, StripeClientError> {
         install_crypto_provider();
         let client = reqwest::Client::builder()
@@ -196,8 +197,8 @@ impl StripeClient {
         &self,
         request: reqwest::RequestBuilder,
     ) -> Result<T, ProviderError> {
-        let request =
-            request.bearer_auth(self.key.as_str()).header("stripe-version", STRIPE_API_VERSION);
+        let request = request.bearer_auth(self.key.load().active().reveal());
+        let request = request.header("stripe-version", STRIPE_API_VERSION);
         let begun = Instant::now();
         let response = request.send().await;
         self.watch.note(begun, response.as_ref().ok().map(reqwest::Response::status));
@@ -229,7 +230,7 @@ impl StripeClient {
 
     /// Whether payments move real money. Stripe's keys say so in their prefix.
     pub fn is_live(&self) -> bool {
-        self.name == "stripe" && self.key.get(2..8) == Some("_live_")
+        self.name == "stripe" && self.key.load().active().reveal().get(2..8) == Some("_live_")
     }
 
     /// Opens a payment.
@@ -390,8 +391,9 @@ fn refusal(status: u16, body: &[u8]) -> ProviderError {
     let code = code.or(kind).unwrap_or_else(|| status.to_string());
     let message: String = message.chars().take(300).collect();
     match status {
-        // Rate limit, or a concurrent request with the same key: this one was not processed.
-        409 | 429 => ProviderError::Unreachable(format!("{status} {code}: {message}")),
+        // An API key that has ended, a concurrent request with the same idempotency key, or the
+        // rate limit. The request was not processed, and the answer says nothing about the payment.
+        401 | 409 | 429 => ProviderError::Unreachable(format!("{status} {code}: {message}")),
         400..=499 => ProviderError::Refused { code, message },
         _ => ProviderError::Unknown(format!("{status} {code}: {message}")),
     }
@@ -410,6 +412,7 @@ mod tests {
         .as_bytes();
         assert!(refusal(404, body).is("resource_missing"));
         assert!(refusal(400, b"<html>").is("400"));
+        assert!(matches!(refusal(401, body), ProviderError::Unreachable(_)));
         assert!(matches!(refusal(429, b""), ProviderError::Unreachable(_)));
         assert!(matches!(refusal(409, body), ProviderError::Unreachable(_)));
         assert!(matches!(refusal(500, body), ProviderError::Unknown(_)));

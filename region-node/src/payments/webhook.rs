@@ -89,7 +89,7 @@ impl PaymentService {
     ) -> Result<(), WebhookError> {
         let inner = &*self.0;
         let now_s = i64::try_from(now_ms / 1_000).unwrap_or(i64::MAX);
-        signature::verify(&inner.config.webhook_secrets, header, body, now_s)?;
+        signature::verify(&inner.config.webhook_secrets.load(), header, body, now_s)?;
         self.store_event(body).await
     }
 

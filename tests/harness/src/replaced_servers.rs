@@ -80,7 +80,8 @@ impl TestCluster {
     /// Creates the secrets of a region that will be added, and restarts the nodes of the others
     /// with its public keys.
     pub async fn add_keys_of(&mut self, name: &str) -> Result<()> {
-        SecretFiles::ensure(&self.home, [&RegionName::new(name)?])?;
+        let region = RegionName::new(name)?;
+        SecretFiles::ensure(&self.home, [&region])?.share_payment_key(&region)?;
         for at in 0..self.regions.len() {
             self.regions[at].node.stop();
             self.restart_node(at)?;

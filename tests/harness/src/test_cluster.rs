@@ -140,8 +140,7 @@ impl TestCluster {
             config.processing = Duration::from_secs(1);
             for prepared in &prepared_regions {
                 let (region, url) = (&prepared.region, webhook_url(prepared.public));
-                let secret = read_secret(&secrets.of(region).webhook_secret)?;
-                config.add_webhook(Some(region.as_str()), url, &secret);
+                config.add_region(&secrets.of(region), Some(region.as_str()), url)?;
             }
             Ok(())
         })

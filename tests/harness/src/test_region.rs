@@ -115,16 +115,17 @@ impl TestRegion {
         }
         let sandbox_stop = CancellationToken::new();
         let sandbox_url = match &spec.sandbox_url {
-            Some(url) => url.clone(),
+            Some(url) => {
+                secrets.share_payment_key(&region)?;
+                url.clone()
+            }
             None => {
                 let configure = |config: &mut SandboxConfig| {
                     config.processing = spec.processing;
                     // The node forwards the events of other regions that use this provider.
-                    if let Some((public, _)) = addresses.first() {
-                        let secret = read_secret(&secrets.of(&region).webhook_secret)?;
-                        config.add_webhook(None, webhook_url(*public), &secret);
-                    }
-                    Ok(())
+                    addresses.first().map_or(Ok(()), |(public, _)| {
+                        config.add_region(&secrets.of(&region), None, webhook_url(*public))
+                    })
                 };
                 start_sandbox(&secrets, sandbox_stop.clone(), configure).await?
             }

@@ -149,7 +149,10 @@ async fn the_commands_of_the_guide_work_and_lose_nothing() {
     reader.restore_redis().await;
     let keys = reader.follow("Keys").await;
     let last = keys.lines().rfind(|line| line.starts_with("session")).unwrap();
-    assert_eq!(last.split_whitespace().collect::<Vec<_>>(), ["session", "2", "active"]);
+    assert_eq!(last.split_whitespace().collect::<Vec<_>>(), ["session", "all", "2", "active"]);
+    let keys = reader.follow("Payment secrets").await;
+    let last = keys.lines().rfind(|line| line.starts_with("webhook")).unwrap();
+    assert_eq!(last.split_whitespace().collect::<Vec<_>>(), ["webhook", "west", "2", "active"]);
     assert!(reader.cluster.operator_folder().join("secrets/north-key-ring.json").exists());
     reader.assert_refused("cargo ops keys activate session 1", "has no key 1").await;
     assert!(reader.follow("Certificates").await.contains("revoked"));

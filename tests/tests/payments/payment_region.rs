@@ -6,6 +6,8 @@ use axum::body::Bytes;
 use axum::extract::State;
 use axum::http::{HeaderMap, StatusCode};
 use axum::routing::post;
+use common::reloaded::Reloaded;
+use common::secret_versions::SecretVersions;
 use futures::future::BoxFuture;
 use harness::local::testing::{TestDatabase, database_from};
 use harness::sandbox::{self, SandboxConfig};
@@ -28,7 +30,6 @@ use tests::region::{connect, east};
 use tokio::net::TcpListener;
 use tokio_util::sync::{CancellationToken, DropGuard};
 use uuid::Uuid;
-use zeroize::Zeroizing;
 
 pub(crate) const SECRET: &str = "whsec_test";
 pub(crate) const PRICE: i64 = 5000;
@@ -175,11 +176,11 @@ impl PaymentRegion {
         let provider = StripeClient::new(
             "sandbox",
             url.parse().unwrap(),
-            Zeroizing::new("sk_test".to_owned()),
+            Reloaded::fixed(SecretVersions::single("sk_test")),
         )
         .unwrap();
         let context = Arc::new(TestPaymentContext::default());
-        let secrets = vec![Zeroizing::new(SECRET.to_owned())];
+        let secrets = Reloaded::fixed(SecretVersions::single(SECRET));
         let mut config = PaymentsConfig::new(east(), secrets);
         shorten_timeouts(&mut config);
         change(&mut config);

@@ -1,11 +1,12 @@
-//! A running node follows the file of its key ring.
+//! A running node follows the files of its key ring and of its secrets at the payment provider.
 
 use harness::TestRegion;
+use harness::cluster::read_secret;
 use harness::cluster::secrets::write_once;
 use region_api::{KeyPurpose, ReservationId};
 use serde_json::{Value, json};
 use tests::buyer::{Buyer, reservation};
-use tests::raw_http::assert_refused;
+use tests::raw_http::{self, assert_refused};
 use tests::wait_until;
 use uuid::Uuid;
 
@@ -39,11 +40,59 @@ async fn a_damaged_ring_changes_nothing_and_a_retired_key_is_refused_without_a_r
 
 /// Runs a command of `ops` that changes the ring, and waits until the node uses the new one.
 async fn change_ring(test_region: &TestRegion, arguments: &[&str]) {
+    run_until_logged(test_region, arguments, "keys.ring_reloaded").await;
+}
+
+/// Runs a command of `ops`, and waits until the node logs the event once more.
+async fn run_until_logged(test_region: &TestRegion, arguments: &[&str], event: &str) {
     let log = || std::fs::read_to_string(test_region.nodes[0].log()).unwrap();
-    let reloads = || log().matches("keys.ring_reloaded").count();
-    let before = reloads();
+    let before = log().matches(event).count();
     run_ops(test_region, arguments).await;
-    wait_until("the node uses the new ring", async || reloads() > before).await;
+    wait_until(event, async || log().matches(event).count() > before).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_secrets_of_the_payment_provider_are_replaced_without_a_restart() {
+    let test_region = region(10).await;
+    let files = test_region.own_secrets();
+    let [old_key, old_secret] =
+        [&files.payment_key, &files.webhook_secret].map(|file| read_secret(file).unwrap());
+    let call_with_old_key = async || {
+        let url = format!("{}/v1/payment_intents/pi_unknown", test_region.sandbox_url);
+        test_region.http().get(url).bearer_auth(&old_key).send().await.unwrap().status()
+    };
+    let send_with_old_secret = async || {
+        let body = json!({ "id": "evt_1", "type": "ping", "data": { "object": {} } }).to_string();
+        let now_s = i64::try_from(now_ms() / 1000).unwrap();
+        let signed = harness::sandbox::signature(std::slice::from_ref(&old_secret), now_s, &body);
+        let (path, headers) = ("/v1/webhooks/stripe", [("stripe-signature", signed.as_str())]);
+        raw_http::ask(test_region.public(), "POST", path, &headers, body.as_bytes()).await.status
+    };
+    let change = async |arguments: &[&str]| {
+        run_until_logged(&test_region, arguments, "secrets.reloaded").await;
+    };
+
+    for purpose in ["webhook", "payment"] {
+        change(&["keys", "add", purpose]).await;
+        change(&["keys", "activate", purpose, "2"]).await;
+    }
+    assert_eq!((call_with_old_key().await.as_u16(), send_with_old_secret().await), (404, 200));
+    for (arguments, problem) in [
+        (&["keys", "retire", "payment", "2", "--yes"][..], "key 2 is active"),
+        (&["keys", "add", "payment", "--region", "north"], "has no region north"),
+        (&["keys", "add", "ticket", "--region", "east"], "omit --region"),
+    ] {
+        let said = String::from_utf8(try_ops(&test_region, arguments).await.stderr).unwrap();
+        assert!(said.contains(problem), "{said}");
+    }
+
+    for purpose in ["payment", "webhook"] {
+        change(&["keys", "retire", purpose, "1", "--yes"]).await;
+    }
+    wait_until("the provider refuses the old key", async || call_with_old_key().await == 401).await;
+    wait_until("the node refuses the old secret", async || send_with_old_secret().await == 400)
+        .await;
+    Buyer::new(&test_region).await.buy(&test_region, 1).await;
 }
 
 /// The codes that the shop shows now for the two tickets of a sold reservation.

@@ -162,8 +162,7 @@ struct MailSection {
 impl NodeConfig<'_> {
     /// Returns the file's text, which contains paths of secrets but no secrets.
     pub fn text(&self) -> Result<String> {
-        let (secrets, postgres, redis) = (self.secrets, self.postgres, self.redis);
-        let own = secrets.of(self.region);
+        let (own, postgres, redis) = (self.secrets.of(self.region), self.postgres, self.redis);
         let file = NodeConfigFile {
             region: self.region.as_str(),
             state_dir: self.state_dir,
@@ -198,7 +197,7 @@ impl NodeConfig<'_> {
             payments: PaymentsSection {
                 provider: "sandbox",
                 api_url: self.sandbox_url,
-                secret_key_file: &secrets.payment_key,
+                secret_key_file: &own.payment_key,
                 webhook_secret_file: &own.webhook_secret,
             },
             mail: self.smtp.map(|server| MailSection {

@@ -17,6 +17,47 @@ const TICKET_PUBLIC_KEYS: &str = "ticket-public-keys.pem";
 /// explanatory text (RFC 7468).
 const REGION_LABEL: &str = "Region: ";
 
+/// A secret that one region shares with the payment provider. Its file has the format of
+/// [`common::secret_versions`].
+#[derive(Debug, Clone, Copy)]
+pub enum ProviderSecret {
+    /// Signs the provider's webhooks to the region.
+    Webhook,
+    /// Permits the region to call the provider.
+    Payment,
+}
+
+impl ProviderSecret {
+    /// Both kinds.
+    pub const ALL: [Self; 2] = [Self::Webhook, Self::Payment];
+
+    /// Name in `ops keys`.
+    pub fn purpose(self) -> &'static str {
+        match self {
+            Self::Webhook => "webhook",
+            Self::Payment => "payment",
+        }
+    }
+
+    /// Path of a region's file in a folder of secrets.
+    pub fn file(self, folder: &Path, region: &RegionName) -> PathBuf {
+        let files = RegionSecretFiles::at(folder, region);
+        match self {
+            Self::Webhook => files.webhook_secret,
+            Self::Payment => files.payment_key,
+        }
+    }
+
+    /// A new secret for the sandbox provider.
+    pub fn generate(self) -> String {
+        let prefix = match self {
+            Self::Webhook => "whsec_",
+            Self::Payment => "sk_sandbox_",
+        };
+        format!("{prefix}{}", crate::local::new_password())
+    }
+}
+
 /// Paths of the secrets that only one region has.
 #[derive(Debug, Clone)]
 pub struct RegionSecretFiles {
@@ -28,8 +69,10 @@ pub struct RegionSecretFiles {
     pub reader_token: PathBuf,
     /// Bearer token of the door staff.
     pub door_token: PathBuf,
-    /// Signs the sandbox provider's webhooks to this region.
+    /// Signs the payment provider's webhooks to this region.
     pub webhook_secret: PathBuf,
+    /// Its API key at the payment provider.
+    pub payment_key: PathBuf,
 }
 
 impl RegionSecretFiles {
@@ -42,6 +85,7 @@ impl RegionSecretFiles {
             reader_token: at("reader-token"),
             door_token: at("door-token"),
             webhook_secret: at("webhook-secret"),
+            payment_key: at("payment-key"),
         }
     }
 }
@@ -62,7 +106,7 @@ pub struct SecretFiles {
     /// Bearer token of the edges' operators. Different from the regions' token, so that an edge
     /// cannot change a region.
     pub edge_token: PathBuf,
-    /// API key of the seller at the sandbox payment provider.
+    /// API key of operators at the sandbox payment provider. Each region has another one.
     pub payment_key: PathBuf,
     /// Bearer token of the sandbox provider's control interface.
     pub sandbox_control_token: PathBuf,
@@ -94,26 +138,32 @@ impl SecretFiles {
         };
         for region in regions {
             master.add_region(region);
-            ensure(&files.of(region).operator_token, "")?;
-            ensure(&files.of(region).reader_token, "")?;
-            ensure(&files.of(region).door_token, "")?;
-            ensure(&files.of(region).webhook_secret, "whsec_")?;
+            ensure(&files.of(region).operator_token)?;
+            ensure(&files.of(region).reader_token)?;
+            ensure(&files.of(region).door_token)?;
+            for secret in ProviderSecret::ALL {
+                write_if_missing(&secret.file(&files.folder, region), &secret.generate())?;
+            }
         }
         write_keys(&files.master_keys, &master)?;
-        if !files.edge_cookies.exists() {
-            write_once(&files.edge_cookies, &format!("{:032x}\n", rand::random::<u128>()))?;
-        }
-        ensure(&files.arbiter_token, "")?;
-        ensure(&files.arbiter_reader_token, "")?;
-        ensure(&files.edge_token, "")?;
-        ensure(&files.payment_key, "sk_sandbox_")?;
-        ensure(&files.sandbox_control_token, "")?;
+        write_if_missing(&files.edge_cookies, &format!("{:032x}", rand::random::<u128>()))?;
+        ensure(&files.arbiter_token)?;
+        ensure(&files.arbiter_reader_token)?;
+        ensure(&files.edge_token)?;
+        write_if_missing(&files.payment_key, &ProviderSecret::Payment.generate())?;
+        ensure(&files.sandbox_control_token)?;
         Ok(files)
     }
 
     /// Returns the paths of one region's secrets.
     pub fn of(&self, region: &RegionName) -> RegionSecretFiles {
         RegionSecretFiles::at(&self.folder, region)
+    }
+
+    /// Gives a region the operators' API key. For tests that start a region after the sandbox
+    /// provider, which knows only the keys of earlier regions.
+    pub(crate) fn share_payment_key(&self, region: &RegionName) -> Result<()> {
+        write_once(&self.of(region).payment_key, &super::read_secret(&self.payment_key)?)
     }
 }
 
@@ -162,16 +212,21 @@ pub fn read_ticket_keys(file: &Path) -> Result<BTreeMap<RegionName, Vec<PublicKe
 /// missing password.
 pub fn server_password(home: &ClusterHome, server: &str) -> Result<(PathBuf, String)> {
     let file = home.secrets().join(format!("{server}-password"));
-    ensure(&file, "")?;
+    ensure(&file)?;
     let password = super::read_secret(&file)?;
     Ok((file, password))
 }
 
-fn ensure(file: &Path, prefix: &str) -> Result<()> {
+/// Generates a missing password or token.
+fn ensure(file: &Path) -> Result<()> {
+    write_if_missing(file, &crate::local::new_password())
+}
+
+fn write_if_missing(file: &Path, secret: &str) -> Result<()> {
     if file.exists() {
         return Ok(());
     }
-    write_once(file, &format!("{prefix}{}\n", crate::local::new_password()))
+    write_once(file, &format!("{secret}\n"))
 }
 
 /// Replaces a file atomically, readable by its owner only. A killed `up` leaves no partial secret.

@@ -78,7 +78,8 @@ pub(super) fn require_token(headers: &HeaderMap, token: &str) -> Result<(), ApiE
 }
 
 fn require_seller(sandbox: &SandboxState, headers: &HeaderMap) -> Result<(), ApiError> {
-    require_token(headers, &sandbox.config.secret_key)
+    let is_seller = sandbox.config.is_api_key(bearer_token(headers).unwrap_or_default());
+    if is_seller { Ok(()) } else { Err(ApiError::unauthorized()) }
 }
 
 /// Parses the query of a request.

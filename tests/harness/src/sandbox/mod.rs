@@ -24,6 +24,9 @@ mod stripe_form;
 mod stripe_format;
 mod webhooks;
 
+use crate::cluster::secrets::RegionSecretFiles;
+use common::reloaded::Reloaded;
+use common::secret_versions::SecretVersions;
 use common::server::install_crypto_provider;
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -39,9 +42,9 @@ pub use webhooks::signature;
 pub struct SandboxConfig {
     /// Public base URL without a trailing slash.
     pub base_url: String,
-    /// The seller's API key, `sk_…`.
-    pub secret_key: String,
-    /// Bearer token of the control interface; must differ from `secret_key`.
+    /// The seller's API keys, `sk_…`: that of the operators, and one for each region.
+    api_keys: Vec<Reloaded<SecretVersions>>,
+    /// Bearer token of the control interface; must differ from the API keys.
     pub control_token: String,
     /// Receivers of events.
     pub webhooks: Vec<Arc<WebhookEndpoint>>,
@@ -62,7 +65,7 @@ impl SandboxConfig {
     pub fn new(base_url: &str, secret_key: &str, control_token: &str) -> Self {
         Self {
             base_url: base_url.trim_end_matches('/').to_owned(),
-            secret_key: secret_key.to_owned(),
+            api_keys: vec![Reloaded::fixed(SecretVersions::single(secret_key))],
             control_token: control_token.to_owned(),
             webhooks: Vec::new(),
             record: None,
@@ -75,8 +78,34 @@ impl SandboxConfig {
 
     /// Adds a receiver of the events of one region's payments, or of all events.
     pub fn add_webhook(&mut self, region: Option<&str>, url: String, secret: &str) {
-        let (region, secret) = (region.map(str::to_owned), secret.to_owned());
-        self.webhooks.push(Arc::new(WebhookEndpoint { region, url, secret }));
+        self.add_endpoint(region, url, Reloaded::fixed(SecretVersions::single(secret)));
+    }
+
+    /// Like [`Self::add_webhook`], and accepts the region's API keys. Follows the region's files.
+    pub fn add_region(
+        &mut self,
+        files: &RegionSecretFiles,
+        events_of: Option<&str>,
+        url: String,
+    ) -> anyhow::Result<()> {
+        self.api_keys.push(SecretVersions::watch("API key", &files.payment_key)?);
+        let secrets = SecretVersions::watch("webhook secret", &files.webhook_secret)?;
+        self.add_endpoint(events_of, url, secrets);
+        Ok(())
+    }
+
+    fn add_endpoint(
+        &mut self,
+        region: Option<&str>,
+        url: String,
+        secrets: Reloaded<SecretVersions>,
+    ) {
+        let region = region.map(str::to_owned);
+        self.webhooks.push(Arc::new(WebhookEndpoint { region, url, secrets }));
+    }
+
+    fn is_api_key(&self, given: &str) -> bool {
+        self.api_keys.iter().any(|keys| keys.load().accepted().any(|key| key.matches(given)))
     }
 
     /// Receivers of the events of a payment of this region.
@@ -91,7 +120,7 @@ impl SandboxConfig {
 pub struct WebhookEndpoint {
     region: Option<String>,
     url: String,
-    secret: String,
+    secrets: Reloaded<SecretVersions>,
 }
 
 /// Serves until `shutdown`, then finishes open requests. Fails if the record file cannot be read.
@@ -102,8 +131,8 @@ pub async fn run(
 ) -> anyhow::Result<()> {
     install_crypto_provider();
     anyhow::ensure!(
-        config.control_token != config.secret_key,
-        "control_token must differ from secret_key"
+        !config.is_api_key(&config.control_token),
+        "control_token must differ from the API keys"
     );
     let (sandbox, jobs) = state::SandboxState::open(config)?;
     let sender = tokio::spawn(webhooks::run(sandbox.clone(), jobs, shutdown.clone()));

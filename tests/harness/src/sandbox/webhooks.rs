@@ -215,8 +215,8 @@ impl WebhookSender {
 
     fn start_delivery(&mut self, delivery: WebhookDelivery) {
         let event = &delivery.event;
-        let signature =
-            signature(std::slice::from_ref(&delivery.endpoint.secret), now_s(), &event.body);
+        let secret = delivery.endpoint.secrets.load().active().reveal().to_owned();
+        let signature = signature(&[secret], now_s(), &event.body);
         let request = self
             .client
             .post(&delivery.endpoint.url)
