@@ -17,7 +17,7 @@ use anyhow::{Context as _, Result, bail};
 use harness::cluster::home::{ClusterHome, source_root};
 use std::ffi::OsStr;
 use std::path::PathBuf;
-use std::process::Command;
+use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
 /// Compose's name for all containers, networks and volumes of the cluster. `down` removes all that
@@ -29,6 +29,8 @@ pub const PROGRAMS: [&str; 4] = ["edge", "ops", "quota-arbiter", "region-node"];
 const OPERATOR: &str = "boxoffice-operator";
 /// Time limit for the start of all containers, on two processors.
 const HEALTHY_WITHIN: Duration = Duration::from_secs(300);
+/// Time limit for a simple question to Docker's service.
+const ANSWER_WITHIN: Duration = Duration::from_secs(30);
 
 /// Arguments of `ops docker`.
 #[derive(Debug, clap::Args)]
@@ -95,15 +97,21 @@ pub async fn run(context: &CommandContext, args: DockerArgs) -> Result<()> {
     }
 }
 
+/// Fails if Docker is missing or hangs. A hanging service may still answer `docker version`.
+pub(crate) fn check_service() -> Result<()> {
+    run_within(&mut docker(["info"]), ANSWER_WITHIN).map_err(|error| {
+        let why = format!(
+            "Docker does not answer: install it (Debian packages docker.io and docker-compose), \
+             start or restart its service, and check with `docker info` that you may use it\n\
+             {error:#}"
+        );
+        CommandFailure::Unreachable(why).into()
+    })
+}
+
 /// Builds our programs and all images, in a subfolder of `home`.
 pub(crate) fn build_images(home: &ClusterHome) -> Result<()> {
-    let server = docker(["version", "--format", "{{.Server.Version}}"]).output();
-    if !server.is_ok_and(|server| server.status.success()) {
-        let why = "Docker does not answer: install it (Debian packages docker.io and \
-                   docker-compose), start its service, and check with `docker version` that you \
-                   may use it";
-        return Err(CommandFailure::Unreachable(why.to_owned()).into());
-    }
+    check_service()?;
     packages::ensure(&[packages::PROTOC])?;
     build_images_with(home, &build(&PROGRAMS)?)
 }
@@ -227,6 +235,28 @@ pub(crate) fn docker(arguments: impl IntoIterator<Item = impl AsRef<OsStr>>) -> 
     command
 }
 
+/// Runs a command without showing its output, and kills it after `limit`. Docker's own commands
+/// wait for ever when its service hangs.
+pub(crate) fn run_within(command: &mut Command, limit: Duration) -> Result<()> {
+    let name = command.get_program().to_string_lossy().into_owned();
+    command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::piped());
+    let mut child = command.spawn().with_context(|| format!("running {name}"))?;
+    // Read meanwhile, because a full pipe would stop the command.
+    let pipe = child.stderr.take().context("the command has no standard error")?;
+    let errors = std::thread::spawn(|| std::io::read_to_string(pipe).unwrap_or_default());
+    let begun = Instant::now();
+    while begun.elapsed() < limit {
+        match child.try_wait()? {
+            Some(status) if status.success() => return Ok(()),
+            Some(_) => bail!("{name} failed: {}", errors.join().unwrap_or_default().trim()),
+            None => std::thread::sleep(Duration::from_millis(50)),
+        }
+    }
+    child.kill()?;
+    child.wait()?;
+    bail!("{name} did not end within {} s", limit.as_secs())
+}
+
 /// Runs a command whose output the user sees.
 fn run_visibly(command: &mut Command) -> Result<()> {
     let name = command.get_program().to_string_lossy().into_owned();
@@ -252,7 +282,7 @@ fn run_step(what: &str, command: &mut Command) -> Result<()> {
 
 #[cfg(test)]
 mod tests {
-    use super::is_healthy;
+    use super::*;
 
     #[test]
     fn only_running_containers_with_a_successful_check_are_healthy() {
@@ -267,5 +297,16 @@ mod tests {
         ] {
             assert_eq!(is_healthy(&format!("boxoffice-east-redis: {state}")), healthy, "{state}");
         }
+    }
+
+    #[test]
+    fn a_command_that_fails_or_hangs_is_reported() {
+        let run = |script: &str, limit_s| {
+            let limit = Duration::from_secs(limit_s);
+            run_within(Command::new("sh").args(["-c", script]), limit).map_err(|it| it.to_string())
+        };
+        assert_eq!(run("head -c 200000 /dev/zero >&2", 60), Ok(()));
+        assert_eq!(run("echo refused >&2; exit 1", 60), Err("sh failed: refused".to_owned()));
+        assert_eq!(run("exec sleep 600", 1), Err("sh did not end within 1 s".to_owned()));
     }
 }

@@ -160,6 +160,10 @@ async fn run_selected(context: &CommandContext, args: DrillRunArgs) -> Result<()
     };
     let (interrupted, mut results) = (cancelled_by_signal()?, Vec::new());
     for drill in &drills {
+        // With a hanging service, each further drill would only wait for its time limits.
+        if args.docker {
+            docker::check_service()?;
+        }
         let catalogue::DrillClaims { name, broken, must_hold, .. } = &drill.claims;
         output::note(format_args!("== {name}: {broken}\nmust hold: {must_hold}"));
         let since = SystemTime::now().duration_since(UNIX_EPOCH)?.as_millis();

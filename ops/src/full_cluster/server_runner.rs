@@ -5,7 +5,7 @@
 
 use super::configuration::{data_folder, server_folders};
 use super::layout::FullLayout;
-use crate::docker::{compose, docker};
+use crate::docker::{compose, docker, run_within};
 use crate::output;
 use anyhow::{Context as _, Result, ensure};
 use harness::cluster::home::ClusterHome;
@@ -28,6 +28,8 @@ use tokio::task::block_in_place;
 const PROJECT: &str = "boxoffice-drill";
 /// Time that a server has for a tidy shutdown.
 const STOP_WITHIN: Duration = Duration::from_secs(40);
+/// Time to remove all containers. It normally takes some seconds.
+const REMOVE_WITHIN: Duration = Duration::from_secs(120);
 /// Exit code of a container after SIGKILL.
 const KILLED_EXIT_CODE: &str = "137";
 /// Runs a server with the variables in the file `environment` of its folder. A write beyond a limit
@@ -66,7 +68,7 @@ impl ServerRunner {
             }
             return Ok(runner);
         }
-        run_captured(runner.remove_containers()).await?;
+        block_in_place(|| runner.remove_containers())?;
         let service = |server: &String| {
             let settings = json!({
                 "restart": "no",
@@ -267,19 +269,19 @@ impl ServerRunner {
         Ok(())
     }
 
-    fn remove_containers(&self) -> Command {
+    fn remove_containers(&self) -> Result<()> {
         let mut down = compose(&self.home, PROJECT);
         down.args(["down", "--volumes", "--remove-orphans", "--timeout", "0"]);
-        down
+        run_within(&mut down, REMOVE_WITHIN)
     }
 }
 
 impl Drop for ServerRunner {
     fn drop(&mut self) {
         if self.layout.has_containers()
-            && !self.remove_containers().output().is_ok_and(|down| down.status.success())
+            && let Err(error) = self.remove_containers()
         {
-            output::note(format_args!("the containers of the Compose project {PROJECT} remain"));
+            output::note(format_args!("the containers of {PROJECT} remain: {error:#}"));
         }
         // PostgreSQL frees its shared memory after SIGQUIT, and not after SIGKILL.
         for (server, process) in &mut self.processes {
