@@ -16,8 +16,10 @@ use crate::up::{build, packages};
 use anyhow::{Context as _, Result, bail};
 use harness::cluster::home::{ClusterHome, source_root};
 use std::ffi::OsStr;
+use std::io::Read;
 use std::path::PathBuf;
 use std::process::{Command, Stdio};
+use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
 /// Compose's name for all containers, networks and volumes of the cluster. `down` removes all that
@@ -31,6 +33,8 @@ const OPERATOR: &str = "boxoffice-operator";
 const HEALTHY_WITHIN: Duration = Duration::from_secs(300);
 /// Time limit for a simple question to Docker's service.
 const ANSWER_WITHIN: Duration = Duration::from_secs(30);
+/// Time limit for one step of a removal. Longer than every `stop_grace_period` in the Compose file.
+const REMOVE_WITHIN: Duration = Duration::from_secs(120);
 
 /// Arguments of `ops docker`.
 #[derive(Debug, clap::Args)]
@@ -77,12 +81,15 @@ pub async fn run(context: &CommandContext, args: DockerArgs) -> Result<()> {
         DockerSubcommand::Up { no_demo } => up(&home, no_demo).await,
         DockerSubcommand::Down { keep_data } => {
             let _lock = home.lock()?;
-            let mut down = compose(&home, PROJECT);
-            down.args(["down", "--remove-orphans"]);
-            if !keep_data {
-                down.arg("--volumes");
+            let step = ProgressStep::begin("removing the containers");
+            match remove_cluster(&home, PROJECT, keep_data) {
+                Ok(()) => step.done(""),
+                Err(error) => {
+                    step.failed();
+                    return Err(error);
+                }
             }
-            run_visibly(&mut down)
+            Ok(())
         }
         DockerSubcommand::Status => status(context),
         DockerSubcommand::Logs { services, follow, tail } => {
@@ -98,8 +105,8 @@ pub async fn run(context: &CommandContext, args: DockerArgs) -> Result<()> {
 }
 
 /// Fails if Docker is missing or hangs. A hanging service may still answer `docker version`.
-pub(crate) fn check_service() -> Result<()> {
-    run_within(&mut docker(["info"]), ANSWER_WITHIN).map_err(|error| {
+pub fn check_service() -> Result<()> {
+    run_within(&mut docker(["info"]), ANSWER_WITHIN).map(drop).map_err(|error| {
         let why = format!(
             "Docker does not answer: install it (Debian packages docker.io and docker-compose), \
              start or restart its service, and check with `docker info` that you may use it\n\
@@ -107,6 +114,29 @@ pub(crate) fn check_service() -> Result<()> {
         );
         CommandFailure::Unreachable(why).into()
     })
+}
+
+/// Removes the containers and networks of a Compose project, and its volumes unless `keep_data`.
+///
+/// Compose would end the containers in parallel. Docker 20.10, which Debian 12 has, can deadlock
+/// when two containers leave a network at the same time (github.com/moby/moby/issues/46661), and
+/// then answers nothing until it is restarted. So they end one after the other, the newest first:
+/// Compose creates a container after those that it depends on.
+pub(crate) fn remove_cluster(home: &ClusterHome, project: &str, keep_data: bool) -> Result<()> {
+    let containers = run_within(&mut list_containers(project, "{{.Names}}"), ANSWER_WITHIN)?;
+    for container in containers.lines() {
+        let run = |arguments: &[&str]| {
+            run_within(docker(arguments).arg(container), REMOVE_WITHIN)
+                .with_context(|| format!("removing {container}"))
+        };
+        if keep_data {
+            run(&["stop"])?;
+        }
+        run(&["rm", "--force", "--volumes"])?;
+    }
+    let mut down = compose(home, project);
+    down.arg("down").args((!keep_data).then_some("--volumes"));
+    run_within(&mut down, REMOVE_WITHIN).map(drop)
 }
 
 /// Builds our programs and all images, in a subfolder of `home`.
@@ -160,11 +190,8 @@ async fn wait_until_healthy() -> Result<()> {
 
 /// Returns the containers that do not run or are not healthy, each with its state.
 fn unhealthy_containers() -> Result<Vec<String>> {
-    let listed = list_containers("{{.Names}}: {{.Status}}").output().context("running docker")?;
-    if !listed.status.success() {
-        bail!("docker ps: {}", String::from_utf8_lossy(&listed.stderr));
-    }
-    let listed = String::from_utf8(listed.stdout)?;
+    let mut list = list_containers(PROJECT, "{{.Names}}: {{.Status}}");
+    let listed = run_within(&mut list, ANSWER_WITHIN)?;
     if listed.trim().is_empty() {
         bail!("all containers were removed while they started");
     }
@@ -180,7 +207,7 @@ fn is_healthy(line: &str) -> bool {
 
 fn status(context: &CommandContext) -> Result<()> {
     if !context.json {
-        run_visibly(&mut list_containers("table {{.Names}}\t{{.Status}}\t{{.Ports}}"))?;
+        run_visibly(&mut list_containers(PROJECT, "table {{.Names}}\t{{.Status}}\t{{.Ports}}"))?;
         output::line("");
     }
     let mut status = docker(["exec", OPERATOR, "ops"]);
@@ -206,10 +233,10 @@ fn print_addresses() {
     ));
 }
 
-/// Returns a command that lists all containers of the cluster, also those that do not run. `format`
-/// is a template of Docker.
-fn list_containers(format: &str) -> Command {
-    let filter = format!("label=com.docker.compose.project={PROJECT}");
+/// Returns a command that lists all containers of a Compose project, also those that do not run.
+/// `format` is a template of Docker.
+fn list_containers(project: &str, format: &str) -> Command {
+    let filter = format!("label=com.docker.compose.project={project}");
     docker(["ps", "--all", "--filter", &filter, "--format", format])
 }
 
@@ -235,19 +262,18 @@ pub(crate) fn docker(arguments: impl IntoIterator<Item = impl AsRef<OsStr>>) -> 
     command
 }
 
-/// Runs a command without showing its output, and kills it after `limit`. Docker's own commands
-/// wait for ever when its service hangs.
-pub(crate) fn run_within(command: &mut Command, limit: Duration) -> Result<()> {
+/// Runs a command and returns its output, or kills it after `limit`. Docker's own commands wait for
+/// ever when its service hangs.
+fn run_within(command: &mut Command, limit: Duration) -> Result<String> {
     let name = command.get_program().to_string_lossy().into_owned();
-    command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::piped());
+    command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
     let mut child = command.spawn().with_context(|| format!("running {name}"))?;
-    // Read meanwhile, because a full pipe would stop the command.
-    let pipe = child.stderr.take().context("the command has no standard error")?;
-    let errors = std::thread::spawn(|| std::io::read_to_string(pipe).unwrap_or_default());
+    let text = read_in_background(child.stdout.take());
+    let errors = read_in_background(child.stderr.take());
     let begun = Instant::now();
     while begun.elapsed() < limit {
         match child.try_wait()? {
-            Some(status) if status.success() => return Ok(()),
+            Some(status) if status.success() => return Ok(text.join().unwrap_or_default()),
             Some(_) => bail!("{name} failed: {}", errors.join().unwrap_or_default().trim()),
             None => std::thread::sleep(Duration::from_millis(50)),
         }
@@ -255,6 +281,13 @@ pub(crate) fn run_within(command: &mut Command, limit: Duration) -> Result<()> {
     child.kill()?;
     child.wait()?;
     bail!("{name} did not end within {} s", limit.as_secs())
+}
+
+/// Reads a pipe while its command runs, because a full pipe would stop the command.
+fn read_in_background(pipe: Option<impl Read + Send + 'static>) -> JoinHandle<String> {
+    std::thread::spawn(|| {
+        pipe.and_then(|pipe| std::io::read_to_string(pipe).ok()).unwrap_or_default()
+    })
 }
 
 /// Runs a command whose output the user sees.
@@ -305,7 +338,7 @@ mod tests {
             let limit = Duration::from_secs(limit_s);
             run_within(Command::new("sh").args(["-c", script]), limit).map_err(|it| it.to_string())
         };
-        assert_eq!(run("head -c 200000 /dev/zero >&2", 60), Ok(()));
+        assert_eq!(run("head -c 200000 /dev/zero >&2; echo done", 60), Ok("done\n".to_owned()));
         assert_eq!(run("echo refused >&2; exit 1", 60), Err("sh failed: refused".to_owned()));
         assert_eq!(run("exec sleep 600", 1), Err("sh did not end within 1 s".to_owned()));
     }

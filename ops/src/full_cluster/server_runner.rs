@@ -5,7 +5,7 @@
 
 use super::configuration::{data_folder, server_folders};
 use super::layout::FullLayout;
-use crate::docker::{compose, docker, run_within};
+use crate::docker::{compose, docker, remove_cluster};
 use crate::output;
 use anyhow::{Context as _, Result, ensure};
 use harness::cluster::home::ClusterHome;
@@ -28,8 +28,6 @@ use tokio::task::block_in_place;
 const PROJECT: &str = "boxoffice-drill";
 /// Time that a server has for a tidy shutdown.
 const STOP_WITHIN: Duration = Duration::from_secs(40);
-/// Time to remove all containers. It normally takes some seconds.
-const REMOVE_WITHIN: Duration = Duration::from_secs(120);
 /// Exit code of a container after SIGKILL.
 const KILLED_EXIT_CODE: &str = "137";
 /// Runs a server with the variables in the file `environment` of its folder. A write beyond a limit
@@ -179,7 +177,7 @@ impl ServerRunner {
         Ok(self.processes.get_mut(server).is_some_and(|process| process.ended().is_none()))
     }
 
-    /// Sends SIGKILL or SIGTERM to all these running servers at once, and waits for their end.
+    /// Ends these running servers with SIGKILL or SIGTERM, and waits until they are gone.
     pub(super) async fn end(&mut self, servers: &[&str], signal: Signal) -> Result<()> {
         if self.layout.has_containers() {
             return end_containers(servers, signal).await;
@@ -270,9 +268,8 @@ impl ServerRunner {
     }
 
     fn remove_containers(&self) -> Result<()> {
-        let mut down = compose(&self.home, PROJECT);
-        down.args(["down", "--volumes", "--remove-orphans", "--timeout", "0"]);
-        run_within(&mut down, REMOVE_WITHIN)
+        let keep_data = false;
+        remove_cluster(&self.home, PROJECT, keep_data)
     }
 }
 
@@ -296,18 +293,27 @@ fn container(server: &str) -> String {
     format!("boxoffice-{server}")
 }
 
+/// Containers must end one after the other: see [`remove_cluster`]. Several that are killed still
+/// fail together, because their main processes get SIGSTOP first. `docker pause` sometimes fails on
+/// a busy machine.
+///
 /// Does not use `docker stop --signal`: services before Docker 23 ignore that option and stop the
 /// server in order.
 async fn end_containers(servers: &[&str], signal: Signal) -> Result<()> {
-    let (mut kill, mut wait) = (docker(["kill", "--signal", signal.as_str()]), docker(["wait"]));
-    for command in [&mut kill, &mut wait] {
-        command.args(servers.iter().map(|server| container(server)));
+    let is_kill = signal == Signal::SIGKILL;
+    if is_kill && servers.len() > 1 {
+        let mut freeze = docker(["kill", "--signal", Signal::SIGSTOP.as_str()]);
+        freeze.args(servers.iter().map(|server| container(server)));
+        run_captured(freeze).await?;
     }
-    run_captured(kill).await?;
-    let ended = tokio::time::timeout(STOP_WITHIN, run_captured(wait)).await;
-    let codes = ended.with_context(|| format!("{servers:?} still run after {signal}"))??;
-    let were_killed = codes.lines().all(|code| code == KILLED_EXIT_CODE);
-    ensure!(were_killed || signal != Signal::SIGKILL, "{servers:?} ended with codes {codes:?}");
+    for server in servers {
+        run_captured(docker(["kill", "--signal", signal.as_str(), &container(server)])).await?;
+        let wait = run_captured(docker(["wait", &container(server)]));
+        let ended = tokio::time::timeout(STOP_WITHIN, wait).await;
+        let code = ended.with_context(|| format!("{server} still runs after {signal}"))??;
+        let code = code.trim();
+        ensure!(!is_kill || code == KILLED_EXIT_CODE, "{server} ended with code {code}");
+    }
     Ok(())
 }
 
