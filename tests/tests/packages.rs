@@ -33,7 +33,8 @@ fn run(command: &mut Command) -> String {
 /// Runs only where Docker answers.
 #[test]
 fn the_packages_install_and_their_services_accept_the_example_configurations() {
-    if !Command::new("docker").arg("info").output().is_ok_and(|info| info.status.success()) {
+    if let Err(error) = ops::docker::check_service() {
+        eprintln!("skipped: {error:#}");
         return;
     }
     ops::docker::ensure_debian_image(IMAGE, DEPENDENCIES).unwrap();
