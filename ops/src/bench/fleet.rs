@@ -63,10 +63,23 @@ pub async fn run(options: &BenchOptions) -> Result<Vec<BenchResult>> {
     add(vec![measure_restart(&mut cluster).await?]);
     add(measure_changes(&cluster).await?);
     for buyers in [OpeningBuyers::InOneRegion, OpeningBuyers::InAllRegions] {
-        add(vec![measure_openings(&cluster, buyers).await?]);
+        add(vec![measure_openings(&cluster, buyers, 0).await?]);
     }
     add(vec![measure_hot_sale(&cluster, options).await?]);
     Ok(results)
+}
+
+/// Runs `bench openings`. All rounds use one cluster, like the sales of one day.
+pub async fn run_openings(options: &BenchOptions) -> Result<Vec<BenchResult>> {
+    let cluster = TestCluster::start(TestClusterSpec::default()).await?;
+    let mut rounds = Vec::new();
+    for round in 0..options.rounds {
+        let result = measure_openings(&cluster, OpeningBuyers::InAllRegions, round).await?;
+        output::note(format_args!("  round {}: {:.2} s", round + 1, result.value));
+        rounds.push(result);
+    }
+    let value = median(rounds.iter().map(|round| round.value));
+    Ok(Vec::from_iter(rounds.pop().map(|last| BenchResult { bench: "openings", value, ..last })))
 }
 
 fn definition(name: &str, opens_at: Timestamp, total: u64) -> Result<ConcertDefinition> {
@@ -270,13 +283,17 @@ enum OpeningBuyers {
 }
 
 /// Measures from the opening until 99 % of the buyers have a hold.
-async fn measure_openings(cluster: &TestCluster, place: OpeningBuyers) -> Result<BenchResult> {
+async fn measure_openings(
+    cluster: &TestCluster,
+    place: OpeningBuyers,
+    round: u32,
+) -> Result<BenchResult> {
     let (prefix, described) = match place {
         OpeningBuyers::InOneRegion => ("local", "one region"),
         OpeningBuyers::InAllRegions => ("spread", "all regions"),
     };
     let opens_at = now().plus_ms(OPENING_AFTER.as_millis() as u64);
-    let names: Vec<_> = (0..OPENINGS).map(|number| format!("{prefix}-{number}")).collect();
+    let names: Vec<_> = (0..OPENINGS).map(|number| format!("{prefix}-{round}-{number}")).collect();
     let concerts = names.iter().map(|name| definition(name, opens_at, 1_000));
     concert::import::save(&cluster.operator()?, &concerts.collect::<Result<Vec<_>>>()?).await?;
     let regions = cluster.regions.len();

@@ -61,6 +61,9 @@ pub enum BenchName {
     Sale,
     /// Cost of very many concerts: idle servers, import, restart, openings, and a hot sale
     Fleet,
+    /// 200 concerts that open at once for buyers in all regions: one part of `fleet`, without its
+    /// import
+    Openings,
     /// Time and size of the console's pages, with 30 regions and very many concerts
     Console,
     /// All benches
@@ -141,6 +144,7 @@ pub async fn run(context: &CommandContext, options: BenchOptions) -> Result<()> 
             BenchName::Quota => quota::run(&options).await,
             BenchName::Sale => sale::run(&options).await,
             BenchName::Fleet => fleet::run(&options).await,
+            BenchName::Openings => fleet::run_openings(&options).await,
             BenchName::Console => console::run(&options).await,
             BenchName::Burst | BenchName::All => burst::run(&options).await,
         };
