@@ -173,6 +173,27 @@ async fn trimming_removes_entries_and_on_request_their_users() {
     }
 }
 
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn many_positions_are_read_in_their_order_and_each_up_to_the_limit() {
+    let redis = testing::redis().await.unwrap();
+    let queue = queue_on(&redis).await;
+    let users = (0..CONCERT.shards).flat_map(|shard| users_of_shard(shard).take(5));
+    try_join_all(users.map(|number| queue.join(CONCERT, item(number, 1)))).await.unwrap();
+    queue.begin_generation(CONCERT, 0, 2).await.unwrap();
+    let of_all_shards = |after_seq| {
+        (0..CONCERT.shards).map(move |shard| ReadPosition { shard, generation: 1, after_seq })
+    };
+    let positions: Vec<_> = (0..=6).flat_map(of_all_shards).collect();
+    assert!(positions.len() > queue.shards_per_read_call());
+    let found = queue.read_shards(CONCERT, &positions, 3).await.unwrap();
+    assert_eq!(found.len(), positions.len());
+    for (position, entries) in positions.iter().zip(found) {
+        let read = entries.iter().map(|read| (read.entry.shard(), read.entry.sequence()));
+        let expected = (position.after_seq + 1..=5).take(3).map(|next| (position.shard, next));
+        assert_eq!(Vec::from_iter(read), Vec::from_iter(expected), "{position:?}");
+    }
+}
+
 #[tokio::test]
 async fn a_shard_without_a_generation_refuses_joins() {
     let redis = testing::redis().await.unwrap();

@@ -109,8 +109,8 @@ impl BatchDecider {
             .take()
             .unwrap_or_else(|| PreparedBatch::of(state.merged_queue.take(BATCH_MAX)));
         if batch.taken.len() < limits::HOT_BATCH_MIN && !state.is_idle() {
-            // Entries can be merged once every shard has been read after them. That costs less than
-            // a second transaction for the rest.
+            // If the shards were read in several calls, as in a Redis Cluster, their newest entries
+            // can be merged only after another read. That costs less than a second transaction.
             state.merged_queue.put_back(batch.taken);
             state.merged_queue.refill(&services.queue).await?;
             batch = PreparedBatch::of(state.merged_queue.take(BATCH_MAX));

@@ -3,9 +3,8 @@
 //! Invariant: an entry is only returned when no shard can still contain an earlier, unread one.
 
 use crate::db::snapshot::QueueGeneration;
-use crate::queue::{ConcertQueue, Queue, QueueEntry, QueueError};
+use crate::queue::{ConcertQueue, Queue, QueueEntry, QueueError, ReadPosition};
 use foldhash::quality::FixedState;
-use futures::future::try_join_all;
 use std::collections::VecDeque;
 use std::hash::BuildHasher as _;
 
@@ -19,7 +18,7 @@ const REFILL_BELOW: usize = 800;
 pub(crate) struct MergedQueue {
     queue: ConcertQueue,
     shards: Vec<ShardQueue>,
-    /// Every entry that arrived up to this time has been read, in every shard.
+    /// Every entry that arrived up to this time has been read, in every exhausted shard.
     horizon_ms: u64,
 }
 
@@ -33,8 +32,14 @@ struct ShardQueue {
     /// For a lost generation: the last sequence number that survived in Redis.
     end_seq: Option<u64>,
     buffer: VecDeque<QueueEntry>,
-    /// The last read returned fewer entries than requested.
+    /// The last refill has read the shard to its end.
     exhausted: bool,
+}
+
+impl ShardQueue {
+    fn is_low(&self) -> bool {
+        self.buffer.len() < REFILL_BELOW
+    }
 }
 
 /// The generations that have undecided entries, or may get some.
@@ -74,27 +79,43 @@ impl MergedQueue {
         self.shards.iter_mut().find(|shard| shard.key == key)
     }
 
-    /// Reads more entries from the shards whose buffers are low. Shards assign entries in order of
-    /// time, so whatever a shard receives later also arrived later: all entries that were buffered
-    /// before can then be merged.
+    /// Reads more entries from the shards whose buffers are low.
     pub(crate) async fn refill(&mut self, source: &Queue) -> Result<(), QueueError> {
-        let buffered = self.shards.iter().filter_map(|shard| shard.buffer.back());
-        let latest_buffered_ms = buffered.map(|entry| entry.arrival_ms).max();
-        let queue = self.queue;
-        let low = self.shards.iter().filter(|shard| shard.buffer.len() < REFILL_BELOW);
-        let reads = low.map(|shard| async move {
-            let ((number, generation), after_seq) = (shard.key, shard.read_seq);
-            let found = source.read_entries(queue, number, generation, after_seq, READ_MAX).await?;
-            Ok::<_, QueueError>((shard.key, found))
-        });
-        for (key, entries) in try_join_all(reads).await? {
-            let Some(shard) = self.shard(key) else { continue };
-            shard.exhausted = entries.len() < READ_MAX;
-            shard.read_seq = entries.last().map_or(shard.read_seq, |last| last.entry.sequence());
-            shard.buffer.extend(entries);
-        }
-        self.horizon_ms = self.horizon_ms.max(latest_buffered_ms.unwrap_or(0));
+        let position = |&ShardQueue { key: (shard, generation), read_seq, .. }: &ShardQueue| {
+            ReadPosition { shard, generation, after_seq: read_seq }
+        };
+        let low = self.shards.iter().filter(|shard| shard.is_low());
+        let positions: Vec<ReadPosition> = low.map(position).collect();
+        let found = source.read_shards(self.queue, &positions, READ_MAX).await?;
+        self.add(found, positions.len() <= source.shards_per_read_call());
         Ok(())
+    }
+
+    /// Adds what was found in each low shard. Shards assign entries in order of time, so whatever a
+    /// shard receives later also arrived later: all entries that were buffered before can now be
+    /// merged. So can the new ones, if they were read in one atomic call.
+    fn add(&mut self, found: Vec<Vec<QueueEntry>>, was_one_call: bool) {
+        let buffered_before_ms = self.latest_buffered_ms();
+        let mut found = found.into_iter();
+        for shard in &mut self.shards {
+            // A shard that was not read may have received entries since its last read.
+            shard.exhausted = false;
+            if shard.is_low()
+                && let Some(entries) = found.next()
+            {
+                shard.exhausted = entries.len() < READ_MAX;
+                shard.read_seq =
+                    entries.last().map_or(shard.read_seq, |last| last.entry.sequence());
+                shard.buffer.extend(entries);
+            }
+        }
+        let complete_ms = if was_one_call { self.latest_buffered_ms() } else { buffered_before_ms };
+        self.horizon_ms = self.horizon_ms.max(complete_ms);
+    }
+
+    fn latest_buffered_ms(&self) -> u64 {
+        let last_entries = self.shards.iter().filter_map(|shard| shard.buffer.back());
+        last_entries.map(|entry| entry.arrival_ms).max().unwrap_or(0)
     }
 
     /// Takes up to `most` entries in order of arrival. Within a millisecond the shards draw lots,
@@ -180,6 +201,31 @@ mod tests {
         assert_eq!(sequences(&taken), [(0, 1), (1, 1), (0, 2), (1, 2)]);
         merged_queue.put_back(taken[2..].to_vec());
         assert_eq!(sequences(&merged_queue.take(2)), [(0, 2), (1, 2)]);
+    }
+
+    #[test]
+    fn new_entries_wait_for_another_refill_unless_all_shards_were_read_in_one_call() {
+        let found = || vec![vec![entry(0, 1, 10)], vec![]];
+        let (mut in_one_call, mut one_by_one) = (merged_queue(2), merged_queue(2));
+        in_one_call.add(found(), true);
+        assert_eq!(sequences(&in_one_call.take(9)), [(0, 1)]);
+        one_by_one.add(found(), false);
+        assert!(one_by_one.take(9).is_empty(), "shard 1 may have been read before 10 ms");
+        one_by_one.add(vec![vec![], vec![entry(1, 1, 9)]], false);
+        assert_eq!(sequences(&one_by_one.take(9)), [(1, 1), (0, 1)]);
+    }
+
+    #[test]
+    fn no_entry_overtakes_those_of_a_shard_that_was_too_full_to_be_read_again() {
+        let mut merged_queue = merged_queue(2);
+        let many = (1..=REFILL_BELOW as u64).map(|sequence| entry(0, sequence, 10)).collect();
+        merged_queue.add(vec![many, vec![]], true);
+        // Shard 0 receives an entry at 20 ms, but only shard 1 is read.
+        merged_queue.add(vec![vec![entry(1, 1, 30)]], true);
+        assert_eq!(merged_queue.take(READ_MAX).len(), REFILL_BELOW);
+        let next = REFILL_BELOW as u64 + 1;
+        merged_queue.add(vec![vec![entry(0, next, 20)], vec![]], true);
+        assert_eq!(sequences(&merged_queue.take(9)), [(0, next), (1, 1)]);
     }
 
     #[test]

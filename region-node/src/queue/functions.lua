@@ -1,4 +1,4 @@
-#!lua name=boxoffice_queue_2
+#!lua name=boxoffice_queue_3
 -- The queue's functions in Redis.
 --
 -- Raise the number in the names of the library and its functions (also in redis_names.rs) when
@@ -272,19 +272,20 @@ local function begin_generation(keys, argv)
   return shard_state(keys)
 end
 
--- Returns the key of a generation's stream. keys: m q q:GENERATION.
+-- Returns the key of a generation's stream, and for the current generation its last sequence
+-- number. keys: m q q:GENERATION.
 local function stream_of(keys, generation)
-  local current = read_state(keys[1])
-  return current == generation and keys[2] or keys[3]
+  local current, last_seq = read_state(keys[1])
+  if current == generation then return keys[2], last_seq end
+  return keys[3]
 end
 
--- KEYS: m q q:GENERATION; ARGV: generation, sequence number to read after, number of items to read.
--- Answer: last sequence number and value of stream records in turn, with at least so many items
--- unless the stream ends.
-local function read_entries(keys, argv)
-  local stream = stream_of(keys, tonumber(argv[1]))
-  local next_seq, items_max = tonumber(argv[2]) + 1, tonumber(argv[3])
-  local found, items = {}, 0
+-- Returns last sequence number and value of stream records in turn, with at least `items_max` items
+-- unless the stream ends. keys: m q q:GENERATION.
+local function read_shard(keys, generation, after_seq, items_max)
+  local stream, tail_seq = stream_of(keys, generation)
+  if tail_seq and tail_seq <= after_seq then return {} end
+  local next_seq, found, items = after_seq + 1, {}, 0
   while items < items_max do
     local records = call('XRANGE', stream, record_id(next_seq), '+', 'COUNT', RECORDS_PER_READ)
     for _, record in ipairs(records) do
@@ -298,6 +299,17 @@ local function read_entries(keys, argv)
     if #records < RECORDS_PER_READ then break end
   end
   return found
+end
+
+-- KEYS: m q q:GENERATION of each shard; ARGV: number of items to read from each, then for each its
+-- generation and the sequence number to read after. Answer: that of `read_shard` for each.
+local function read_entries(keys, argv)
+  local items_max, answers = tonumber(argv[1]), {}
+  for i = 1, #keys / 3 do
+    local shard_keys = { keys[i * 3 - 2], keys[i * 3 - 1], keys[i * 3] }
+    answers[i] = read_shard(shard_keys, tonumber(argv[i * 2]), tonumber(argv[i * 2 + 1]), items_max)
+  end
+  return answers
 end
 
 -- Removes the stored entries of a stream record up to `upto_seq`, except for final ones and those
@@ -342,7 +354,8 @@ end
 -- Removes the stream records that end at or before the sequence number. Answer: 1 if some are left.
 local function trim(keys, argv)
   local generation, upto_seq = tonumber(argv[1]), tonumber(argv[2])
-  local stream, has_more, trimmed_seq = stream_of(keys, generation), 0, upto_seq
+  local stream = stream_of(keys, generation)
+  local has_more, trimmed_seq = 0, upto_seq
   if argv[3] == '1' then
     local records = call('XRANGE', stream, '-', '+', 'COUNT', RECORDS_PER_READ)
     for i, record in ipairs(records) do
@@ -430,25 +443,25 @@ local function remove_marks(keys, argv)
   return 1
 end
 
-redis.register_function('boxoffice_queue_2_join', with_libraries(join))
+redis.register_function('boxoffice_queue_3_join', with_libraries(join))
 redis.register_function {
-  function_name = 'boxoffice_queue_2_states',
+  function_name = 'boxoffice_queue_3_states',
   callback = with_libraries(shard_states),
   flags = { 'no-writes' }
 }
-redis.register_function('boxoffice_queue_2_begin', with_libraries(begin_generation))
+redis.register_function('boxoffice_queue_3_begin', with_libraries(begin_generation))
 redis.register_function {
-  function_name = 'boxoffice_queue_2_peek',
+  function_name = 'boxoffice_queue_3_peek',
   callback = with_libraries(read_entries),
   flags = { 'no-writes' }
 }
-redis.register_function('boxoffice_queue_2_trim', with_libraries(trim))
-redis.register_function('boxoffice_queue_2_settle', with_libraries(mark_final))
-redis.register_function('boxoffice_queue_2_note_commit_seq', with_libraries(note_commit_seq))
-redis.register_function('boxoffice_queue_2_mark', with_libraries(mark_active))
+redis.register_function('boxoffice_queue_3_trim', with_libraries(trim))
+redis.register_function('boxoffice_queue_3_settle', with_libraries(mark_final))
+redis.register_function('boxoffice_queue_3_note_commit_seq', with_libraries(note_commit_seq))
+redis.register_function('boxoffice_queue_3_mark', with_libraries(mark_active))
 redis.register_function {
-  function_name = 'boxoffice_queue_2_active',
+  function_name = 'boxoffice_queue_3_active',
   callback = with_libraries(active_concerts),
   flags = { 'no-writes' }
 }
-redis.register_function('boxoffice_queue_2_unmark', with_libraries(remove_marks))
+redis.register_function('boxoffice_queue_3_unmark', with_libraries(remove_marks))

@@ -14,6 +14,9 @@ pub(super) const BUSY_ITEMS: usize = 500;
 /// Most tiers of an item: its stored form then fits Redis's 48-byte allocation class.
 pub(super) const TIERS_MAX: usize = 8;
 
+/// Most shards whose entries one call reads. Joins wait while it runs, so it must stay short.
+pub(super) const READ_SHARDS_MAX: usize = 16;
+
 /// Longest wait for an answer of Redis. Covers an fsync on a busy disk.
 pub(super) const RESPONSE_MAX: Duration = Duration::from_millis(1_000);
 

@@ -25,6 +25,6 @@ pub use client::{Queue, shard_of};
 pub use marks::MarkAges;
 pub use types::{
     AcceptedJoin, ArrivalSample, AssignedSequence, ConcertQueue, FinalEntry, FinalOutcome,
-    JoinError, JoinOutcome, QueueConfig, QueueEntry, QueueError, QueueHealth, QueueItem, Secret,
-    ServerHealth, ShardState,
+    JoinError, JoinOutcome, QueueConfig, QueueEntry, QueueError, QueueHealth, QueueItem,
+    ReadPosition, Secret, ServerHealth, ShardState,
 };

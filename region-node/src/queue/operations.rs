@@ -3,7 +3,9 @@
 
 use super::client::{Queue, shard_of};
 use super::join_group::ShardIntake;
-use super::limits::{FINAL_ENTRIES_MAX, LAPSE_COOL_DOWN, LAPSES_MAX, VOID_COOL_DOWN};
+use super::limits::{
+    FINAL_ENTRIES_MAX, LAPSE_COOL_DOWN, LAPSES_MAX, READ_SHARDS_MAX, VOID_COOL_DOWN,
+};
 use super::redis_names::*;
 use super::redis_server::RedisCallError;
 use super::types::*;
@@ -126,26 +128,53 @@ impl Queue {
         after_seq: u64,
         entries_max: usize,
     ) -> Result<Vec<QueueEntry>, QueueError> {
-        let malformed = QueueError::Corrupt("malformed stream");
-        let intake = self.intake(concert, shard);
-        let keys = &intake.keys;
-        let older_stream = keys.older_stream(generation);
-        let mut call = function_call(READ_ENTRIES, &[&keys.meta, &keys.stream, &older_stream]);
-        call.arg(generation).arg(after_seq).arg(entries_max);
-        let Value::Array(records) = self.call(keys.slot, call).await? else {
-            return Err(malformed);
-        };
-        let mut entries = Vec::with_capacity(entries_max.min(records.len() * 64));
-        for record in records.chunks(2) {
-            let [Value::BulkString(last_seq), Value::BulkString(record)] = record else {
-                return Err(malformed);
-            };
-            let last_seq = parse_number(last_seq).ok_or(malformed.clone())?;
-            let read = wire_format::read_stream_record(intake.shard, generation, last_seq, record)?;
-            let read = read.into_iter().filter(|entry| entry.entry.sequence() > after_seq);
-            entries.extend(read.take(entries_max - entries.len()));
+        let position = [ReadPosition { shard, generation, after_seq }];
+        Ok(self.read_in_one_call(concert, &position, entries_max).await?.pop().unwrap_or_default())
+    }
+
+    /// Like [`Self::read_entries`] for each position, in as few calls as possible.
+    pub async fn read_shards(
+        &self,
+        concert: ConcertQueue,
+        positions: &[ReadPosition],
+        entries_max: usize,
+    ) -> Result<Vec<Vec<QueueEntry>>, QueueError> {
+        let calls = (positions.chunks(self.shards_per_read_call()))
+            .map(|positions| self.read_in_one_call(concert, positions, entries_max));
+        Ok(try_join_all(calls).await?.into_iter().flatten().collect())
+    }
+
+    /// How many shards [`Self::read_shards`] reads in one atomic call.
+    pub fn shards_per_read_call(&self) -> usize {
+        if self.router().is_cluster() { 1 } else { READ_SHARDS_MAX }
+    }
+
+    async fn read_in_one_call(
+        &self,
+        concert: ConcertQueue,
+        positions: &[ReadPosition],
+        entries_max: usize,
+    ) -> Result<Vec<Vec<QueueEntry>>, QueueError> {
+        let mut call = redis::cmd("FCALL");
+        call.arg(READ_ENTRIES).arg(positions.len() * 3);
+        let mut slot = 0;
+        for position in positions {
+            let keys = &self.intake(concert, position.shard).keys;
+            call.arg(&keys.meta).arg(&keys.stream).arg(keys.older_stream(position.generation));
+            slot = keys.slot;
         }
-        Ok(entries)
+        call.arg(entries_max);
+        for position in positions {
+            call.arg(position.generation).arg(position.after_seq);
+        }
+        match self.call(slot, call).await? {
+            Value::Array(shards) if shards.len() == positions.len() => {
+                (positions.iter().zip(shards))
+                    .map(|(position, records)| parse_entries(*position, records, entries_max))
+                    .collect()
+            }
+            _ => Err(QueueError::Corrupt("malformed answer")),
+        }
     }
 
     /// Removes the entries up to `upto_seq` from the stream.
@@ -293,6 +322,27 @@ fn function_call(name: &str, keys: &[&String]) -> Cmd {
     let mut command = redis::cmd("FCALL");
     command.arg(name).arg(keys.len()).arg(keys);
     command
+}
+
+/// Returns the entries of one shard's stream records that come after `position`.
+fn parse_entries(
+    ReadPosition { shard, generation, after_seq }: ReadPosition,
+    records: Value,
+    entries_max: usize,
+) -> Result<Vec<QueueEntry>, QueueError> {
+    let malformed = QueueError::Corrupt("malformed stream");
+    let Value::Array(records) = records else { return Err(malformed) };
+    let mut entries = Vec::new();
+    for record in records.chunks(2) {
+        let [Value::BulkString(last_seq), Value::BulkString(record)] = record else {
+            return Err(malformed);
+        };
+        let last_seq = parse_number(last_seq).ok_or(malformed.clone())?;
+        let read = wire_format::read_stream_record(shard, generation, last_seq, record)?;
+        let read = read.into_iter().filter(|entry| entry.entry.sequence() > after_seq);
+        entries.extend(read.take(entries_max - entries.len()));
+    }
+    Ok(entries)
 }
 
 fn into_bytes(value: Value) -> Result<Vec<u8>, QueueError> {

@@ -6,7 +6,7 @@ pub(super) const FUNCTION_LIBRARY: &str = include_str!("functions.lua");
 /// The name contains the version of the library, so that nodes of two versions can share a server.
 macro_rules! function_name {
     ($name:literal) => {
-        concat!("boxoffice_queue_2_", $name)
+        concat!("boxoffice_queue_3_", $name)
     };
 }
 
@@ -98,7 +98,7 @@ mod tests {
         for name in names {
             assert!(FUNCTION_LIBRARY.contains(&format!("'{name}'")), "{name}");
         }
-        assert!(FUNCTION_LIBRARY.starts_with("#!lua name=boxoffice_queue_2\n"));
+        assert!(FUNCTION_LIBRARY.starts_with("#!lua name=boxoffice_queue_3\n"));
     }
 
     #[test]

@@ -178,6 +178,17 @@ pub struct ShardState {
     pub tail_arrival_ms: u64,
 }
 
+/// Where the reading of a queue shard continues.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct ReadPosition {
+    /// Number of the shard.
+    pub shard: u16,
+    /// The generation to read.
+    pub generation: u16,
+    /// Entries up to this sequence number are left out.
+    pub after_seq: u64,
+}
+
 /// A sequence number of a queue shard that was assigned.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct AssignedSequence {

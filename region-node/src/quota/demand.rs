@@ -16,7 +16,7 @@ use crate::db::snapshot::QueueGeneration;
 use crate::db::waitlist::{self, WaitlistDemand};
 use crate::db::{DbError, generations};
 use crate::fencing::services::RegionServices;
-use crate::queue::{ConcertQueue, QueueEntry, QueueError, ShardState};
+use crate::queue::{ConcertQueue, QueueEntry, QueueError, ReadPosition, ShardState};
 use foldhash::HashMap;
 use futures::future::join_all;
 use quota_protocol::limits::HEAD_QUANTITIES_MAX;
@@ -266,36 +266,40 @@ impl DemandMeter {
         tails: Result<Vec<ShardState>, QueueError>,
     ) -> Result<Vec<ShardDemand>, QueueError> {
         let tails = tails?;
-        let mut shards = Vec::with_capacity(generations.len());
-        for generation in generations {
-            shards.push(self.read_shard(services, queue, generation, &tails).await?);
+        let (mut cursors, mut undecided) = (Vec::new(), Vec::new());
+        for known in generations {
+            let QueueGeneration { shard, generation, cursor_seq, .. } = known;
+            match count_undecided(&known, &tails) {
+                0 => drop(self.scans.remove(&(queue.concert_id, shard, generation))),
+                count => {
+                    cursors.push(ReadPosition { shard, generation, after_seq: cursor_seq });
+                    undecided.push(count);
+                }
+            }
+        }
+        let heads = services.queue.read_shards(queue, &cursors, HEAD_ENTRIES_MAX).await?;
+        let mut shards = Vec::with_capacity(heads.len());
+        for ((cursor, undecided), entries) in cursors.into_iter().zip(undecided).zip(heads) {
+            let smallest = self.scan_shard(services, queue, cursor, &entries).await?;
+            shards.push(ShardDemand { undecided, entries, smallest });
         }
         Ok(shards)
     }
 
-    async fn read_shard(
+    /// Reads further behind the `head` of a long shard. Returns the smallest quantities so far, by
+    /// the tiers that their buyers want.
+    async fn scan_shard(
         &mut self,
         services: &RegionServices,
         queue: ConcertQueue,
-        generation: QueueGeneration,
-        tails: &[ShardState],
-    ) -> Result<ShardDemand, QueueError> {
-        let QueueGeneration { shard, generation: number, cursor_seq, tail_seq, survived_seq } =
-            generation;
-        let is_current = |state: &&ShardState| (state.shard, state.generation) == (shard, number);
-        let tail_seq =
-            tails.iter().find(is_current).map_or(tail_seq, |state| state.tail_seq.max(tail_seq));
-        let undecided = survived_seq.unwrap_or(tail_seq).saturating_sub(cursor_seq);
+        cursor: ReadPosition,
+        head: &[QueueEntry],
+    ) -> Result<HashMap<Vec<TierNo>, u64>, QueueError> {
+        let ReadPosition { shard, generation: number, after_seq: cursor_seq } = cursor;
         let key = (queue.concert_id, shard, number);
-        if undecided == 0 {
+        let Some(last) = head.last().filter(|_| head.len() >= HEAD_ENTRIES_MAX) else {
             self.scans.remove(&key);
-            return Ok(ShardDemand::default());
-        }
-        let entries =
-            services.queue.read_entries(queue, shard, number, cursor_seq, HEAD_ENTRIES_MAX).await?;
-        let Some(last) = entries.last().filter(|_| entries.len() >= HEAD_ENTRIES_MAX) else {
-            self.scans.remove(&key);
-            return Ok(ShardDemand { undecided, entries, smallest: HashMap::default() });
+            return Ok(HashMap::default());
         };
         let read_seq = last.entry.sequence();
         let new_scan = || QueueScan { cursor_seq, read_seq, smallest: HashMap::default() };
@@ -313,8 +317,16 @@ impl DemandMeter {
             *smallest = quantity.min(*smallest);
             scan.read_seq = entry.entry.sequence();
         }
-        Ok(ShardDemand { undecided, entries, smallest: scan.smallest.clone() })
+        Ok(scan.smallest.clone())
     }
+}
+
+/// `tails` are the states of the shards in Redis, which may be newer than the database.
+fn count_undecided(known: &QueueGeneration, tails: &[ShardState]) -> u64 {
+    let is_current =
+        |state: &&ShardState| (state.shard, state.generation) == (known.shard, known.generation);
+    let tail_seq = tails.iter().find(is_current).map_or(0, |state| state.tail_seq);
+    known.survived_seq.unwrap_or(tail_seq.max(known.tail_seq)).saturating_sub(known.cursor_seq)
 }
 
 fn empty_tier_queues(view: &ConcertView) -> BTreeMap<TierNo, TierQueue> {
@@ -323,7 +335,6 @@ fn empty_tier_queues(view: &ConcertView) -> BTreeMap<TierNo, TierQueue> {
 }
 
 /// Demand in one queue shard.
-#[derive(Default)]
 struct ShardDemand {
     undecided: u64,
     entries: Vec<QueueEntry>,
