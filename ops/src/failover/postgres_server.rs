@@ -12,6 +12,9 @@ use tokio_postgres::Client;
 /// Nodes do not connect to a server with this setting.
 const READ_ONLY: &str = "default_transaction_read_only";
 const REQUIRED_STANDBYS: &str = "synchronous_standby_names";
+/// Pause of a standby between its attempts to reach the primary, 5 s by default. It may pause once
+/// more after it was told to become the primary.
+const RETRY_PAUSE: &str = "wal_retrieve_retry_interval";
 
 /// The superuser's access to one server.
 pub(crate) struct PostgresServer(pub(crate) DatabaseAddress);
@@ -107,7 +110,11 @@ impl PairedServer for PostgresServer {
     async fn promote(&self) -> Result<()> {
         let client = self.0.connect().await?;
         change_setting(&client, REQUIRED_STANDBYS, "").await?;
+        change_setting(&client, RETRY_PAUSE, "100ms").await?;
         let row = client.query_one("SELECT pg_promote() AS is_done", &[]).await?;
+        // A later standby gets a copy of the settings.
+        client.batch_execute(&format!("ALTER SYSTEM RESET {RETRY_PAUSE}")).await?;
+        client.batch_execute("SELECT pg_reload_conf()").await?;
         ensure!(row.get::<_, bool>("is_done"), "the standby is still applying its log");
         // Stores the new timeline, which a restarting server compares with its partner's.
         Ok(client.batch_execute("CHECKPOINT").await?)
