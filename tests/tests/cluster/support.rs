@@ -100,16 +100,20 @@ pub(crate) async fn wait_until_settled(test_cluster: &TestCluster, done: &load::
 /// Checks the books once nothing moves. Tickets may still be moving when the last buyer has an
 /// answer.
 async fn verify_books_at_rest(test_cluster: &TestCluster) -> AuditVerdict {
-    let deadline = Instant::now() + Duration::from_secs(30);
+    // On a slow machine, a single audit of a thousand concerts can last until the deadline.
+    const AUDITS_MIN: u32 = 3;
+    let (deadline, mut audits) = (Instant::now() + Duration::from_secs(30), 0);
     loop {
         let verdict = test_cluster.verify().await.unwrap();
+        audits += 1;
         assert!(verdict.ok, "{:#?}", verdict.problems);
         // A grant can be on its way although no region's books changed during the audit.
         let is_in_transit = verdict.not_proven.iter().any(|line| line.contains("in transit"));
         if verdict.looked_at.at_rest && !is_in_transit {
             return verdict;
         }
-        assert!(Instant::now() < deadline, "tickets never came to rest: {:?}", verdict.not_proven);
+        let may_repeat = audits < AUDITS_MIN || Instant::now() < deadline;
+        assert!(may_repeat, "tickets moved during {audits} audits: {:?}", verdict.not_proven);
         tokio::time::sleep(Duration::from_millis(200)).await;
     }
 }
