@@ -278,6 +278,9 @@ pub const DATABASE_RETRY: Duration = Duration::from_millis(500);
 /// Time that a PostgreSQL or Redis server has to say whether it is the primary. A dead machine
 /// delays each search by this.
 pub const PRIMARY_SEARCH_TIMEOUT: Duration = Duration::from_secs(2);
+/// Time that the other servers still have when one has answered with a new promotion. One of them
+/// may have been promoted even later.
+pub const PRIMARY_SEARCH_AFTER_PROMOTION: Duration = Duration::from_millis(300);
 /// Concerts in one answer: about 700 KiB.
 pub const CONCERTS_LISTED_MAX: usize = 1_000;
 /// Shortest wait before a payment that buyers are told of. They need that long to press the button.

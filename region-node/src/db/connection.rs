@@ -254,7 +254,7 @@ impl Db {
     /// Takes a pooled connection. If a dropped future left a transaction open, it is rolled back
     /// before the next use.
     pub async fn client(&self) -> Result<deadpool_postgres::Object, DbError> {
-        let client = self.primary.of(&self.servers).pool.get().await;
+        let client = self.primary.connect(&self.servers, |server| server.pool.get()).await;
         if client.is_err() {
             // A task of its own, because the caller may give up before a dead server times out.
             tokio::spawn(self.clone().find_primary());
@@ -301,8 +301,11 @@ impl Db {
         &self,
         application: &str,
     ) -> Result<DedicatedConnection, DbError> {
-        let config = self.config.to_postgres(&self.primary.of(&self.servers).host, application);
-        let (client, mut connection) = config.connect(self.config.tls()).await?;
+        let connected = self.primary.connect(&self.servers, |server| {
+            let config = self.config.to_postgres(&server.host, application);
+            async move { config.connect(self.config.tls()).await }
+        });
+        let (client, mut connection) = connected.await?;
         let notified = Arc::new(Notify::new());
         let notify = notified.clone();
         let driver = tokio::spawn(async move {
