@@ -111,9 +111,11 @@ impl PairedServer for PostgresServer {
         let client = self.0.connect().await?;
         change_setting(&client, REQUIRED_STANDBYS, "").await?;
         change_setting(&client, RETRY_PAUSE, "100ms").await?;
-        let row = client.query_one("SELECT pg_promote() AS is_done", &[]).await?;
+        let promoted = client.query_one("SELECT pg_promote() AS is_done", &[]).await;
         // A later standby gets a copy of the settings.
-        client.batch_execute(&format!("ALTER SYSTEM RESET {RETRY_PAUSE}")).await?;
+        let reset = client.batch_execute(&format!("ALTER SYSTEM RESET {RETRY_PAUSE}")).await;
+        let row = promoted?;
+        reset?;
         client.batch_execute("SELECT pg_reload_conf()").await?;
         ensure!(row.get::<_, bool>("is_done"), "the standby is still applying its log");
         // Stores the new timeline, which a restarting server compares with its partner's.
