@@ -146,17 +146,11 @@ fn has_sale_ended(concert: &ConcertRow, now_ms: u64) -> bool {
 
 /// Whether entries are left to decide. `tails` are the states of the queue's shards in Redis.
 pub(super) fn has_undecided_entries(generations: &[QueueGeneration], tails: &[ShardState]) -> bool {
-    let last_seq = |g: &QueueGeneration| g.survived_seq.unwrap_or(g.tail_seq);
-    with_tails(generations, tails).iter().any(|g| g.cursor_seq < last_seq(g))
+    generations.iter().any(|known| known.with_tail_in(tails).undecided() > 0)
 }
 
 fn with_tails(generations: &[QueueGeneration], tails: &[ShardState]) -> Vec<QueueGeneration> {
-    let raise = |g: &QueueGeneration| {
-        let here = |state: &&ShardState| (state.shard, state.generation) == (g.shard, g.generation);
-        let tail = tails.iter().find(here).map_or(0, |state| state.tail_seq);
-        QueueGeneration { tail_seq: g.tail_seq.max(tail), ..*g }
-    };
-    generations.iter().map(raise).collect()
+    generations.iter().map(|known| known.with_tail_in(tails)).collect()
 }
 
 /// Rejections to write.

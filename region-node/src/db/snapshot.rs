@@ -3,6 +3,7 @@
 
 use super::statements::statements;
 use super::{Db, DbError, ReadColumns as _, concert_lock, query_each_concert, to_i64, to_u64};
+use crate::queue::ShardState;
 use foldhash::HashMap;
 use futures::try_join;
 use region_api::{Entry, TierNo, UserHash};
@@ -202,6 +203,19 @@ impl QueueGeneration {
             tail_seq: row.number("tail_seq"),
             survived_seq: row.number_or_null("survived_seq"),
         }
+    }
+
+    /// Adopts the tail from the states of the shards in Redis, if it is newer than the database's.
+    pub(crate) fn with_tail_in(self, tails: &[ShardState]) -> Self {
+        let is_same =
+            |state: &&ShardState| (state.shard, state.generation) == (self.shard, self.generation);
+        let tail_seq = tails.iter().find(is_same).map_or(0, |state| state.tail_seq);
+        Self { tail_seq: self.tail_seq.max(tail_seq), ..self }
+    }
+
+    /// Number of entries that are left to decide.
+    pub(crate) fn undecided(self) -> u64 {
+        self.survived_seq.unwrap_or(self.tail_seq).saturating_sub(self.cursor_seq)
     }
 }
 

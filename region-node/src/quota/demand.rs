@@ -269,7 +269,7 @@ impl DemandMeter {
         let (mut cursors, mut undecided) = (Vec::new(), Vec::new());
         for known in generations {
             let QueueGeneration { shard, generation, cursor_seq, .. } = known;
-            match count_undecided(&known, &tails) {
+            match known.with_tail_in(&tails).undecided() {
                 0 => drop(self.scans.remove(&(queue.concert_id, shard, generation))),
                 count => {
                     cursors.push(ReadPosition { shard, generation, after_seq: cursor_seq });
@@ -319,14 +319,6 @@ impl DemandMeter {
         }
         Ok(scan.smallest.clone())
     }
-}
-
-/// `tails` are the states of the shards in Redis, which may be newer than the database.
-fn count_undecided(known: &QueueGeneration, tails: &[ShardState]) -> u64 {
-    let is_current =
-        |state: &&ShardState| (state.shard, state.generation) == (known.shard, known.generation);
-    let tail_seq = tails.iter().find(is_current).map_or(0, |state| state.tail_seq);
-    known.survived_seq.unwrap_or(tail_seq.max(known.tail_seq)).saturating_sub(known.cursor_seq)
 }
 
 fn empty_tier_queues(view: &ConcertView) -> BTreeMap<TierNo, TierQueue> {
