@@ -64,6 +64,8 @@ struct Buyer<'a> {
     home_region: usize,
     session: String,
     joined_at: Instant,
+    /// Ids of the joins that this buyer made before the current one.
+    earlier_request_ids: Vec<String>,
     /// Ids of the reservations that this buyer has got.
     reservations: Vec<String>,
     /// Has a place in a queue that can be given up: nothing was paid for it.
@@ -131,6 +133,7 @@ async fn simulate_visit(
         home_region: user.region,
         session: String::new(),
         joined_at: now,
+        earlier_request_ids: Vec::new(),
         reservations: Vec::new(),
         may_leave: false,
         retries,
@@ -259,6 +262,8 @@ impl Buyer<'_> {
         let joined = retry!(self, self.join_once(&parameters))?;
         self.joined_at = Instant::now();
         self.may_leave = crowd.dns_routing.is_some();
+        let earlier_request_ids = self.earlier_request_ids.clone();
+        self.earlier_request_ids.push(parameters.request_id.to_string());
         // A lost region that is back answers a new join with the place that the buyer had given up.
         if self.reservations.iter().any(|earlier| is_same_place(earlier, &joined.reservation)) {
             return Ok(joined);
@@ -269,6 +274,7 @@ impl Buyer<'_> {
             reservation: joined.reservation.clone(),
             user: user_id.into(),
             request_id: parameters.request_id.to_string(),
+            earlier_request_ids,
             quantity: parameters.quantity,
         })?;
         crowd.tally.accepted.fetch_add(1, Relaxed);
@@ -277,7 +283,9 @@ impl Buyer<'_> {
 
     async fn join_once(&self, parameters: &JoinParameters<'_>) -> Result<JoinResponse, CallError> {
         let sent = Instant::now();
-        let joined = if self.user.doubles {
+        // Only a first join has one right answer. Of two copies of a later one, the first may get
+        // an earlier place, and the second a new one because that place has ended meanwhile.
+        let joined = if self.user.doubles && self.earlier_request_ids.is_empty() {
             require_same_place(tokio::join!(
                 self.client.join(&self.session, parameters),
                 self.client.join(&self.session, parameters)

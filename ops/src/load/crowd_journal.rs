@@ -25,6 +25,10 @@ pub enum CrowdRecord {
         user: String,
         /// Idempotency id of the join.
         request_id: String,
+        /// Ids of the buyer's earlier joins. The reservation may belong to one whose answer was
+        /// lost, because a buyer has only one place in a region.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        earlier_request_ids: Vec<String>,
         /// Requested number of tickets.
         quantity: u8,
     },

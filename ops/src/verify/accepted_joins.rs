@@ -114,7 +114,8 @@ impl<'a> EntryLookup<'a> {
 /// A join that was answered with `202`.
 struct AcceptedJoin {
     id: ReservationId,
-    request: String,
+    /// The requests of this buyer to which the reservation may belong.
+    request_ids: Vec<String>,
     user: String,
     quantity: u8,
 }
@@ -138,7 +139,15 @@ pub fn invariant_accepted(
     let mut crowd: HashMap<&str, AcceptedJoin> = HashMap::new();
     let mut requests: HashMap<(&str, &str), &str> = HashMap::new();
     for record in records {
-        let CrowdRecord::Accepted { reservation, user, request_id, quantity, .. } = record else {
+        let CrowdRecord::Accepted {
+            reservation,
+            user,
+            request_id,
+            earlier_request_ids,
+            quantity,
+            ..
+        } = record
+        else {
             continue;
         };
         let id = match parse_id(reservation, &rings) {
@@ -165,7 +174,7 @@ pub fn invariant_accepted(
         }
         let join = AcceptedJoin {
             id,
-            request: request_id.clone(),
+            request_ids: earlier_request_ids.iter().chain([request_id]).cloned().collect(),
             user: user.clone(),
             quantity: *quantity,
         };
@@ -240,7 +249,7 @@ fn check_join(
             );
         }
         EntryLocation::Row(row) if row.entry == id.entry.to_i64() => {
-            let same = row.request_id.is_none_or(|request| request.to_string() == join.request);
+            let same = row.request_id.is_none_or(|id| join.request_ids.contains(&id.to_string()));
             if !same
                 || row.quantity > i16::from(id.quantity)
                 || row.arrival_ms != id.arrival_ms as i64

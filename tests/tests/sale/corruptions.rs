@@ -128,6 +128,12 @@ const CORRUPTIONS: &[(&str, &str, &str)] = &[
         "invariant_accepted",
     ),
     (
+        "a reservation of a request that its buyer never made",
+        "UPDATE reservation SET request_id = gen_random_uuid() WHERE entry = (SELECT min(entry) \
+         FROM reservation WHERE state = 'sold')",
+        "invariant_accepted",
+    ),
+    (
         "one request with two reservations",
         "INSERT INTO reservation (concert_id, entry, user_hash, request_id, arrival_ms, state, \
          quantity) SELECT concert_id, entry + 1000000, user_hash, request_id, arrival_ms, \
