@@ -189,7 +189,7 @@ async fn explain(
     }
     let mut last = None;
     for edge in asked {
-        match explain_network(edge, network).await {
+        match explain_network(&http_trusting(&edge.admin_ca_file)?, edge, network).await {
             Ok(reply) if context.json => return output::json(&reply),
             Ok(reply) => {
                 print_explanation(edge, &reply);
@@ -201,11 +201,13 @@ async fn explain(
     Err(last.unwrap_or_else(|| anyhow!("no edge was asked")))
 }
 
-/// Asks an edge which region it sends a network to.
-pub async fn explain_network(edge: &EdgeAccess, network: &str) -> Result<Explanation> {
-    let request = http_trusting(&edge.admin_ca_file)?
-        .get(format!("{}/v1/where", edge.admin))
-        .query(&[("ip", network)]);
+/// Asks an edge which region it sends a network to. `http` must trust the edge's authority.
+pub async fn explain_network(
+    http: &reqwest::Client,
+    edge: &EdgeAccess,
+    network: &str,
+) -> Result<Explanation> {
+    let request = http.get(format!("{}/v1/where", edge.admin)).query(&[("ip", network)]);
     client::fetch_json(request).await
 }
 

@@ -8,6 +8,7 @@ use super::buyer_client::CallError;
 use super::sample_networks::{SAMPLE_NETWORKS, SampleNetwork};
 use crate::edge;
 use harness::cluster::EdgeAccess;
+use harness::cluster::client::http_trusting;
 use harness::dns;
 use hickory_proto::rr::RecordType;
 use parking_lot::Mutex;
@@ -57,6 +58,8 @@ struct CachedRoute {
 /// Looks up the region of each buyer.
 pub struct DnsRouting {
     targets: DnsTargets,
+    /// For the edges' operators' ports.
+    http: reqwest::Client,
     positions: Vec<[f64; 2]>,
     cache: Vec<tokio::sync::Mutex<Option<CachedRoute>>>,
     report: Mutex<RoutingReport>,
@@ -85,14 +88,15 @@ pub struct RoutingReport {
 
 impl DnsRouting {
     /// Creates an empty cache and report.
-    pub fn new(targets: DnsTargets) -> Self {
+    pub fn new(targets: DnsTargets) -> anyhow::Result<Self> {
         let positions = targets.regions.iter().map(|place| place.position).collect();
-        Self {
+        Ok(Self {
+            http: http_trusting(targets.edges.iter().flat_map(|edge| &edge.admin_ca_file))?,
             targets,
             positions,
             cache: SAMPLE_NETWORKS.iter().map(|_| Default::default()).collect(),
             report: Mutex::default(),
-        }
+        })
     }
 
     /// Where buyers were sent so far.
@@ -216,8 +220,8 @@ impl DnsRouting {
         nearest: usize,
     ) -> RoutingOutcome {
         let (address, prefix) = network.network();
-        let Ok(explanation) = edge::explain_network(edge, &format!("{address}/{prefix}")).await
-        else {
+        let network = format!("{address}/{prefix}");
+        let Ok(explanation) = edge::explain_network(&self.http, edge, &network).await else {
             return RoutingOutcome::Misplaced;
         };
         let regions = &self.targets.regions;

@@ -155,7 +155,7 @@ pub async fn run_until(
     }
     let dns_routing = match (options.via, &target.dns) {
         (None, _) => None,
-        (Some(RegionLookup::Dns), Some(via)) => Some(DnsRouting::new(via.clone())),
+        (Some(RegionLookup::Dns), Some(via)) => Some(DnsRouting::new(via.clone())?),
         (Some(RegionLookup::Dns), None) => {
             bail!("--via dns needs a cluster with an edge, and a position for every region")
         }
