@@ -31,11 +31,10 @@ use tokio::time::{sleep, sleep_until};
 
 pub(super) const STEADY: &str = "steady";
 pub(super) const SCARCE: &str = "scarce";
-/// The steady buyers of `--buyers` arrive within this time. More follow until the drill ends.
-const ARRIVALS: Duration = Duration::from_secs(35);
-/// The same in containers, whose networks cost processor time. At the pace of [`ARRIVALS`], 5,000
-/// buyers overload two processors before any fault.
-const ARRIVALS_IN_CONTAINERS: Duration = Duration::from_secs(65);
+/// Holds of the steady concert. Buyers who do not pay delay the end of the drill by this time.
+const STEADY_HOLD: Duration = Duration::from_secs(10);
+/// Polls of a buyer during one hold. The interval that regions recommend is made for longer holds.
+const POLLS_PER_HOLD: u32 = 5;
 /// Arrivals end after so many times as long, even if a repair never does.
 const ARRIVAL_PERIODS_MAX: u32 = 8;
 /// Time over which the buyers of the scarce concert arrive, and later a herd.
@@ -47,6 +46,26 @@ const WAIT_MAX: Duration = Duration::from_secs(90);
 
 static CROWD_THREADS: LazyLock<Runtime> =
     LazyLock::new(|| Runtime::new().expect("the threads of the crowds start"));
+
+/// How much work the buyers cause. The limits of a drill assume that the machine has processor time
+/// left before the fault.
+struct CrowdPace {
+    /// The steady buyers of `--buyers` arrive within this time. More follow until the drill ends.
+    arrival_period: Duration,
+    /// Holds of the scarce concert. With longer ones, its waiting buyers poll less often.
+    scarce_hold: Duration,
+}
+
+impl CrowdPace {
+    fn of(mode: RunMode) -> Self {
+        let seconds = Duration::from_secs;
+        match mode {
+            RunMode::Processes => Self { arrival_period: seconds(35), scarce_hold: STEADY_HOLD },
+            // Each request passes through the containers' networks, which cost processor time.
+            RunMode::Containers => Self { arrival_period: seconds(90), scarce_hold: seconds(25) },
+        }
+    }
+}
 
 /// Settings of a run.
 #[derive(Debug, Clone)]
@@ -173,22 +192,23 @@ impl<'a> DrillRun<'a> {
     }
 
     fn arrival_period(&self) -> Duration {
-        match self.options.mode {
-            RunMode::Processes => ARRIVALS,
-            RunMode::Containers => ARRIVALS_IN_CONTAINERS,
-        }
+        CrowdPace::of(self.options.mode).arrival_period
+    }
+
+    fn hold_time(&self, concert: &str) -> Duration {
+        if concert == SCARCE { CrowdPace::of(self.options.mode).scarce_hold } else { STEADY_HOLD }
     }
 
     async fn prepare(&mut self) -> Result<()> {
         self.cluster.set_link_quality(self.options.links);
         self.cluster.start_missing().await?;
-        // An average buyer wants more than two tickets. Buyers who do not pay delay the end of the
-        // drill by the hold time.
+        // An average buyer wants more than two tickets.
         for (concert, total) in
             [(STEADY, self.options.buyers * 20), (SCARCE, self.waiting_buyers() / 2)]
         {
             let tiers = format!("--tier A={total}@1000EUR --tier B={total}@1000EUR");
-            let create = format!("cargo ops concert create {concert} {tiers} --hold 10s");
+            let hold_s = self.hold_time(concert).as_secs();
+            let create = format!("cargo ops concert create {concert} {tiers} --hold {hold_s}s");
             self.cluster.run_as_operator(&create).await?;
         }
         self.cluster.run_as_operator(&format!("cargo ops concert pause {SCARCE}")).await?;
@@ -265,8 +285,7 @@ impl<'a> DrillRun<'a> {
             lapse: 0.0,
             cancel: 0.0,
             double: 0.1,
-            // The interval that regions recommend is made for holds of minutes.
-            poll_every: Some(Duration::from_secs(2)),
+            poll_every: Some(self.hold_time(concert) / POLLS_PER_HOLD),
             until: self.arrival_period() * ARRIVAL_PERIODS_MAX,
         }
     }
