@@ -114,9 +114,9 @@ impl PairedServer for PostgresServer {
         let promoted = client.query_one("SELECT pg_promote() AS is_done", &[]).await;
         // A later standby gets a copy of the settings.
         let reset = client.batch_execute(&format!("ALTER SYSTEM RESET {RETRY_PAUSE}")).await;
+        let reloaded = client.batch_execute("SELECT pg_reload_conf()").await;
         let row = promoted?;
-        reset?;
-        client.batch_execute("SELECT pg_reload_conf()").await?;
+        reset.and(reloaded)?;
         ensure!(row.get::<_, bool>("is_done"), "the standby is still applying its log");
         // Stores the new timeline, which a restarting server compares with its partner's.
         Ok(client.batch_execute("CHECKPOINT").await?)
