@@ -40,8 +40,8 @@ impl PrimaryChoice {
             let changed = self.changed.notified();
             tokio::select! {
                 biased;
-                connection = connect(self.of(servers)) => return connection,
                 () = changed => {}
+                connection = connect(self.of(servers)) => return connection,
             }
         }
     }
@@ -120,6 +120,18 @@ mod tests {
         });
         let (server, ()) = tokio::join!(connection, search(&choice, [(1, 60_000), (2, 0)]));
         assert_eq!(server, "second");
+    }
+
+    #[tokio::test]
+    async fn after_a_promotion_a_search_waits_only_a_moment_for_the_other_server() {
+        let in_time_ms = PRIMARY_SEARCH_AFTER_PROMOTION.as_millis() as u64 / 3;
+        let late_ms = PRIMARY_SEARCH_TIMEOUT.as_millis() as u64 - 1;
+        for (delay_ms, expected) in [(in_time_ms, "first"), (late_ms, "second")] {
+            let choice = PrimaryChoice::default();
+            search(&choice, [(1, 0), (0, 0)]).await;
+            search(&choice, [(3, delay_ms), (2, 0)]).await;
+            assert_eq!(*choice.of(&SERVERS), expected, "first answers after {delay_ms} ms");
+        }
     }
 
     #[tokio::test]
