@@ -112,6 +112,32 @@ mod tests {
     use rcgen::{CertificateParams, KeyPair, date_time_ymd};
 
     use super::*;
+    use std::task::{Context, Waker};
+
+    #[tokio::test]
+    async fn every_file_has_a_metric_and_a_warning_begins_30_days_before_the_end() {
+        let folder = tempfile::tempdir().unwrap();
+        let ends_in = |days: u64| {
+            let mut params = CertificateParams::default();
+            let end = SystemTime::now() + Duration::from_secs(days * 86_400);
+            params.not_after = end.into();
+            let file = folder.path().join(format!("{days}-days.pem"));
+            let certificate = params.self_signed(&KeyPair::generate().unwrap()).unwrap();
+            std::fs::write(&file, certificate.pem()).unwrap();
+            file
+        };
+        let log_file = folder.path().join("log");
+        let log = tracing_subscriber::fmt().with_writer(std::fs::File::create(&log_file).unwrap());
+        let _logging = tracing::subscriber::set_default(log.finish());
+        let watch = std::pin::pin!(watch_expiry(vec![ends_in(29), ends_in(31)]));
+        let metrics = crate::metrics::render_once(|| {
+            assert!(watch.poll(&mut Context::from_waker(Waker::noop())).is_pending());
+        });
+        assert_eq!(metrics.matches("boxoffice_certificate_remaining_seconds{").count(), 2);
+        let log = std::fs::read_to_string(log_file).unwrap();
+        assert!(log.contains("certificate.expires_soon") && log.contains("29-days.pem"), "{log}");
+        assert!(!log.contains("31-days.pem"), "{log}");
+    }
 
     #[test]
     fn the_first_certificate_of_a_file_that_expires_counts() {
