@@ -135,12 +135,13 @@ async fn the_commands_of_the_guide_work_and_lose_nothing() {
     let mut reader = GuideReader { cluster, unread: commands_by_section().into_keys().collect() };
     reader.follow("The day before").await;
     reader.assert_east_sells().await;
-    reader.follow("The night").await;
     let (arrivals, dropped) = oneshot::channel::<()>();
     let crowd = tokio::spawn(async move {
         let arrivals_end = async { dropped.await.unwrap_or_default() };
         load::run_until(&target, &paying_buyers(1_000, 200), false, arrivals_end).await.unwrap()
     });
+    // Includes the backup, which must work while buyers pay.
+    reader.follow("The night").await;
     reader.fail_over_and_back().await;
     drop(arrivals);
     let tally = &crowd.await.unwrap().crowd.tally;
