@@ -182,7 +182,7 @@ async fn renew_lease(
         lease.clean_up(STUCK_AFTER).await?;
         if !state.is_coordinator() {
             let is_standalone = services.arbiter_lease.is_standalone();
-            services.payment_pace.resume(&services.db, is_standalone).await?;
+            services.payment_pace.resume(&services.db.reserved(), is_standalone).await?;
         }
     }
     let (allocators, is_coordinator) = (share.leases.len(), share.is_coordinator);

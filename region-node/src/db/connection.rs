@@ -1,4 +1,4 @@
-//! The connection pool, and single connections outside it.
+//! The connection pool, a few reserved connections, and single connections outside both.
 //!
 //! Connections lead to the primary. When none can be had, the node looks for a promoted standby.
 
@@ -26,6 +26,8 @@ use zeroize::Zeroizing;
 
 /// Maximum time to wait for a pooled connection. After that the request is refused.
 const POOL_WAIT_MAX: Duration = Duration::from_secs(3);
+/// Connections of [`Db::reserved`]: one for the sync task, one for whatever else a failover needs.
+const RESERVED_CONNECTIONS: usize = 2;
 /// A pooled connection is closed if nobody has used it for this long. Each takes about 10 MB in the
 /// server, and a burst opens all of them.
 const IDLE_CONNECTION_LIFE: Duration = Duration::from_secs(20);
@@ -66,7 +68,7 @@ pub struct DbConfig {
     pub password: Option<Zeroizing<String>>,
     /// Authority of the servers' certificates. With it, connections without TLS are refused.
     pub authority: Option<RootCertStore>,
-    /// Maximum number of pooled connections. The allocator has its own in addition.
+    /// Maximum number of pooled connections. Reserved and dedicated ones come in addition.
     pub pool_size: usize,
 }
 
@@ -160,19 +162,31 @@ pub(super) async fn query_each_concert(
 /// The primary or a standby.
 struct DbServer {
     host: String,
-    pool: Pool,
+    shared: Pool,
+    reserved: Pool,
 }
 
 impl DbServer {
-    /// Prepares the pool without connecting. `connects` counts its connections.
-    fn new(config: &DbConfig, host: &str, connects: Arc<AtomicU64>) -> Result<Self, DbError> {
+    /// Prepares the pools without connecting. `connects` counts their connections.
+    fn new(config: &DbConfig, host: &str, connects: &Arc<AtomicU64>) -> Result<Self, DbError> {
+        let pool = |size| Self::build_pool(config, host, size, connects.clone());
+        let (shared, reserved) = (pool(config.pool_size)?, pool(RESERVED_CONNECTIONS)?);
+        Ok(Self { host: host.to_owned(), shared, reserved })
+    }
+
+    fn build_pool(
+        config: &DbConfig,
+        host: &str,
+        size: usize,
+        connects: Arc<AtomicU64>,
+    ) -> Result<Pool, DbError> {
         let manager = Manager::from_config(
             config.to_postgres(host, "region-node"),
             config.tls(),
             ManagerConfig { recycling_method: RecyclingMethod::Fast },
         );
-        let pool = Pool::builder(manager)
-            .max_size(config.pool_size)
+        Pool::builder(manager)
+            .max_size(size)
             // The latest connection first, so that those which are not needed become idle.
             .queue_mode(QueueMode::Lifo)
             .wait_timeout(Some(POOL_WAIT_MAX))
@@ -184,14 +198,13 @@ impl DbServer {
                 Ok(())
             }))
             .build()
-            .map_err(|error| DbError::Build(error.to_string()))?;
-        Ok(Self { host: host.to_owned(), pool })
+            .map_err(|error| DbError::Build(error.to_string()))
     }
 
     /// The timeline, which each promotion raises. `None` if the server is no primary.
     async fn timeline(&self) -> Option<u64> {
         let query = "SELECT left(pg_walfile_name(pg_current_wal_lsn()), 8) AS timeline";
-        let row = self.pool.get().await.ok()?.query_one(query, &[]).await.ok()?;
+        let row = self.reserved.get().await.ok()?.query_one(query, &[]).await.ok()?;
         u64::from_str_radix(row.get("timeline"), 16).ok()
     }
 }
@@ -204,6 +217,7 @@ pub struct Db {
     config: Arc<DbConfig>,
     connects: Arc<AtomicU64>,
     enabled_channels: EnabledChannels,
+    is_reserved: bool,
 }
 
 impl fmt::Debug for Db {
@@ -219,7 +233,7 @@ impl Db {
         let connects = Arc::new(AtomicU64::new(0));
         let mut servers = Vec::new();
         for host in std::iter::once(&config.host).chain(&config.standby_hosts) {
-            servers.push(DbServer::new(config, host, connects.clone())?);
+            servers.push(DbServer::new(config, host, &connects)?);
         }
         let db = Self {
             servers: servers.into(),
@@ -227,6 +241,7 @@ impl Db {
             config: Arc::new(config.clone()),
             connects,
             enabled_channels: EnabledChannels::default(),
+            is_reserved: false,
         };
         db.clone().find_primary().await;
         drop(db.client().await?);
@@ -246,6 +261,12 @@ impl Db {
         Self { enabled_channels, ..self }
     }
 
+    /// The same database through a few connections that buyers' requests never take. It is for work
+    /// on which all sales wait, and which must therefore not wait behind their buyers.
+    pub fn reserved(&self) -> Self {
+        Self { is_reserved: true, ..self.clone() }
+    }
+
     /// Channels for which transactions store notifications.
     pub(crate) fn enabled_channels(&self) -> EnabledChannels {
         self.enabled_channels
@@ -254,7 +275,11 @@ impl Db {
     /// Takes a pooled connection. If a dropped future left a transaction open, it is rolled back
     /// before the next use.
     pub async fn client(&self) -> Result<deadpool_postgres::Object, DbError> {
-        let client = self.primary.connect(&self.servers, |server| server.pool.get()).await;
+        let client = self.primary.connect(&self.servers, |server| match self.is_reserved {
+            true => server.reserved.get(),
+            false => server.shared.get(),
+        });
+        let client = client.await;
         if client.is_err() {
             // A task of its own, because the caller may give up before a dead server times out.
             tokio::spawn(self.clone().find_primary());
@@ -266,7 +291,7 @@ impl Db {
     pub(crate) async fn close_idle_connections(self, shutdown: CancellationToken) {
         let pause = || tokio::time::sleep(IDLE_CONNECTION_LIFE / 2);
         while shutdown.run_until_cancelled(pause()).await.is_some() {
-            for DbServer { pool, .. } in self.servers.iter() {
+            for pool in self.servers.iter().flat_map(|server| [&server.shared, &server.reserved]) {
                 pool.retain(|_, metrics| metrics.last_used() < IDLE_CONNECTION_LIFE);
             }
         }

@@ -19,7 +19,7 @@ use crate::config::ArbiterClientConfig;
 use crate::db::holder::{
     self, ActionResult, ConcertsCursor, HolderError, RegionHolderState, WriteOffs,
 };
-use crate::db::{DbError, DedicatedConnection, db_fail_point};
+use crate::db::{Db, DbError, DedicatedConnection, db_fail_point};
 use crate::fencing::services::{RegionServices, RegionServicesError};
 use arbiter_api::limits::{POOLS_PER_PAGE_MAX, WAIT_MS_MAX};
 use arbiter_api::{ChangeSpan, ConcertOrder, PoolStock, SyncBody, SyncReply};
@@ -96,8 +96,8 @@ pub async fn run(context: SyncContext, shutdown: CancellationToken) {
             match &mut session {
                 Some(session) => session.exchange().await,
                 None => {
-                    let services = &context.services;
-                    services.arbiter_lease.update(holder::read_registration(&services.db).await?);
+                    let state = holder::read_registration(&context.services.db.reserved()).await?;
+                    context.services.arbiter_lease.update(state);
                     session = SyncSession::try_start(&context).await?;
                     Ok(if session.is_some() { Duration::ZERO } else { IDLE_READ_INTERVAL })
                 }
@@ -164,6 +164,8 @@ enum NextExchange {
 struct SyncSession<'a> {
     context: &'a SyncContext,
     services: &'a RegionServices,
+    /// Reserved connections: after a failover nothing is sold until the database is registered.
+    db: Db,
     /// The advisory lock lasts as long as this connection.
     lock: DedicatedConnection,
     client: ArbiterClient,
@@ -200,6 +202,7 @@ impl<'a> SyncSession<'a> {
         Ok(Some(Self {
             context,
             services: &context.services,
+            db: context.services.db.reserved(),
             lock,
             client,
             pools: None,
@@ -235,7 +238,7 @@ impl<'a> SyncSession<'a> {
         } else {
             let mut pools = match self.pools.take() {
                 Some(pools) => pools,
-                None => PoolExchange::start(&self.services.db).await?,
+                None => PoolExchange::start(&self.db).await?,
             };
             let next = self.report(&mut pools).await;
             self.pools = Some(pools);
@@ -251,7 +254,7 @@ impl<'a> SyncSession<'a> {
 
     /// Reads the state without its rows, and passes it on to the node's other tasks.
     async fn load_state(&self) -> Result<RegionHolderState, SyncError> {
-        let state = holder::read_registration(&self.services.db).await?;
+        let state = holder::read_registration(&self.db).await?;
         let arbiter_lease = &self.services.arbiter_lease;
         arbiter_lease.update(state.clone());
         gauge!("boxoffice_quota_halted")
@@ -355,7 +358,7 @@ impl<'a> SyncSession<'a> {
             }
         }
         self.note_contact().await?;
-        let db = &self.services.db;
+        let db = &self.db;
         let (state, grants) = pools.next_moves(db, state, answered).await?;
         let result = match holder::deliver(db, &state, &grants, Some(source), self.services).await {
             Ok(ActionResult { effect: ActionEffect::Halted(reason), .. }) => {
@@ -398,7 +401,7 @@ impl<'a> SyncSession<'a> {
         self.note_write_offs(&reply.write_offs).await?;
         gauge!("boxoffice_quota_connected").set(1.0);
         if self.draining != Some(reply.draining) {
-            if holder::store_draining(&self.services.db, reply.draining).await? {
+            if holder::store_draining(&self.db, reply.draining).await? {
                 tracing::info!(draining = reply.draining, "quota.region_drain_changed");
             }
             self.draining = Some(reply.draining);
@@ -410,12 +413,12 @@ impl<'a> SyncSession<'a> {
             tracing::info!(concerts, pools, "quota.page_received");
         }
         let version = self.store_concerts(&orders).await?.unwrap_or(reply.concerts_version);
-        holder::store_operator_actions(&self.services.db, &reply.operator_actions).await?;
+        holder::store_operator_actions(&self.db, &reply.operator_actions).await?;
         self.store_stock(&reply.stock, reply.answer_span).await?;
         // Comes last, because the stock of these concerts is not sent again either.
         let cursor = ConcertsCursor { incarnation: registration.incarnation, version };
         if cursor != sent.concerts_cursor || self.has_more_concerts {
-            holder::store_concerts_cursor(&self.services.db, cursor).await?;
+            holder::store_concerts_cursor(&self.db, cursor).await?;
         }
         Ok((registration, grants))
     }
@@ -435,12 +438,12 @@ impl<'a> SyncSession<'a> {
         span: ChangeSpan,
     ) -> Result<(), SyncError> {
         if !stock.is_empty() {
-            holder::store_global_stock(&self.services.db, stock).await?;
+            holder::store_global_stock(&self.db, stock).await?;
         }
         let is_due =
             self.stock_confirmed_at.is_none_or(|at| at.elapsed() >= STOCK_CONFIRM_INTERVAL);
         if span.is_last && is_due {
-            holder::confirm_global_stock(&self.services.db).await?;
+            holder::confirm_global_stock(&self.db).await?;
             self.stock_confirmed_at = Some(Instant::now());
         }
         Ok(())
@@ -451,7 +454,7 @@ impl<'a> SyncSession<'a> {
     async fn note_write_offs(&self, write_offs: &WriteOffs) -> Result<(), SyncError> {
         let stored = self.services.arbiter_lease.write_offs();
         if write_offs.iter().any(|(region, new)| stored.get(region) != Some(new)) {
-            holder::store_write_offs(&self.services.db, write_offs).await?;
+            holder::store_write_offs(&self.db, write_offs).await?;
             self.load_state().await?;
         }
         Ok(())
@@ -462,7 +465,7 @@ impl<'a> SyncSession<'a> {
         let every =
             autonomy.map_or(CONTACT_STORE_INTERVAL, |most| CONTACT_STORE_INTERVAL.min(most / 4));
         if self.contact_at.is_none_or(|at| at.elapsed() >= every) {
-            self.services.arbiter_lease.update(holder::note_contact(&self.services.db).await?);
+            self.services.arbiter_lease.update(holder::note_contact(&self.db).await?);
             self.contact_at = Some(Instant::now());
         }
         Ok(())
@@ -499,7 +502,7 @@ impl<'a> SyncSession<'a> {
             RegistrationStep::Outdated => return Ok(NextExchange::AfterHeartbeat),
             RegistrationStep::Register => {
                 if state.stored.incarnation < registration.incarnation {
-                    holder::observe(&self.services.db, registration.incarnation).await?;
+                    holder::observe(&self.db, registration.incarnation).await?;
                 }
             }
         }
@@ -514,7 +517,7 @@ impl<'a> SyncSession<'a> {
         &mut self,
         registration: &CurrentRegistration,
     ) -> Result<NextExchange, SyncError> {
-        let state = holder::read(&self.services.db).await?;
+        let state = holder::read(&self.db).await?;
         db_fail_point!("quota.before_register");
         let request = state.holder().registration_request(registration);
         let rows = request.database.as_ref().map_or(0, |database| database.rows.len());
@@ -530,7 +533,7 @@ impl<'a> SyncSession<'a> {
         };
         match response {
             RegisterResponse::Registered(registered) => {
-                let result = match holder::adopt(&self.services.db, &registered).await {
+                let result = match holder::adopt(&self.db, &registered).await {
                     // The same request gets the same seeds once all concerts have arrived.
                     Err(HolderError::UnknownPool(pool)) => {
                         tracing::info!(%pool, "quota.seeded_pool_unknown");
@@ -571,7 +574,7 @@ impl<'a> SyncSession<'a> {
     }
 
     async fn halt(&mut self, reason: &HaltReason) -> Result<(), SyncError> {
-        holder::halt(&self.services.db, reason).await?;
+        holder::halt(&self.db, reason).await?;
         self.log_halt(reason).await
     }
 
