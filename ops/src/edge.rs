@@ -189,7 +189,9 @@ async fn explain(
     }
     let mut last = None;
     for edge in asked {
-        match explain_network(&http_trusting(&edge.admin_ca_file)?, edge, network).await {
+        let reply =
+            async { explain_network(&http_trusting(&edge.admin_ca_file)?, edge, network).await };
+        match reply.await {
             Ok(reply) if context.json => return output::json(&reply),
             Ok(reply) => {
                 print_explanation(edge, &reply);
