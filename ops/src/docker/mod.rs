@@ -160,7 +160,7 @@ async fn up(home: &ClusterHome, no_demo: bool) -> Result<()> {
     start.envs(configuration::checksums(home)?).args(["up", "--detach", "--remove-orphans"]);
     run_visibly(&mut start)
         .context("not all containers have started: `cargo ops docker logs` shows why")?;
-    wait_until_healthy().await?;
+    wait_until_healthy(begun).await?;
     if !no_demo {
         run_visibly(&mut docker(["exec", OPERATOR, "ops", "concert", "demo"]))?;
     }
@@ -169,10 +169,9 @@ async fn up(home: &ClusterHome, no_demo: bool) -> Result<()> {
     Ok(())
 }
 
-/// Waits until the health checks of all containers succeed.
-async fn wait_until_healthy() -> Result<()> {
+/// Waits until the health checks of all containers succeed. Their start has `begun` earlier.
+async fn wait_until_healthy(begun: Instant) -> Result<()> {
     let step = ProgressStep::begin("waiting until all containers are healthy");
-    let begun = Instant::now();
     loop {
         let waiting = unhealthy_containers()?;
         if waiting.is_empty() {
