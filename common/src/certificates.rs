@@ -1,5 +1,6 @@
 //! The role, the key and the end of certificates; a metric, and warnings in time to renew them.
 
+use std::collections::HashMap;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant, SystemTime};
 
@@ -75,32 +76,48 @@ impl CertificateHolder {
     }
 }
 
-/// Seconds until the first certificate in a PEM file expires; negative afterwards. `None` if the
-/// file has no certificate.
-fn remaining_s(file: &Path, now: SystemTime) -> Option<i64> {
+/// When the first certificate in a PEM file expires. `None` if the file has no certificate.
+fn first_end(file: &Path) -> Option<SystemTime> {
     let certificates = CertificateDer::pem_file_iter(file).ok()?.filter_map(Result::ok);
-    let end = certificates.filter_map(|certificate| expires_at(&certificate)).min()?;
-    Some(match end.duration_since(now) {
+    certificates.filter_map(|certificate| expires_at(&certificate)).min()
+}
+
+/// Seconds from `now` until `end`; negative afterwards.
+fn remaining_s(end: SystemTime, now: SystemTime) -> i64 {
+    match end.duration_since(now) {
         Ok(left) => left.as_secs() as i64,
         Err(past) => -(past.duration().as_secs() as i64),
-    })
+    }
+}
+
+/// When each certificate was last warned about.
+#[derive(Debug, Default)]
+pub struct ExpiryWarnings(HashMap<String, Instant>);
+
+impl ExpiryWarnings {
+    /// Sets the metric of a certificate, and warns once a day if its `end` is near. `name` is its
+    /// file, or the server that shows it.
+    pub fn report(&mut self, name: String, end: SystemTime) {
+        let seconds = remaining_s(end, SystemTime::now());
+        gauge!("boxoffice_certificate_remaining_seconds", "file" => name.clone())
+            .set(seconds as f64);
+        let is_due = |at: &Instant| at.elapsed() >= CERTIFICATE_WARNING_INTERVAL;
+        if seconds < CERTIFICATE_WARNING_S && self.0.get(&name).is_none_or(is_due) {
+            let days = seconds.div_euclid(86_400);
+            tracing::warn!(file = name, days, "certificate.expires_soon");
+            self.0.insert(name, Instant::now());
+        }
+    }
 }
 
 /// Watches PEM files for certificates that are about to expire, as long as the process runs.
 pub async fn watch_expiry(files: Vec<PathBuf>) {
-    let mut warned_at: Option<Instant> = None;
+    let mut warnings = ExpiryWarnings::default();
     while !files.is_empty() {
-        let warns = warned_at.is_none_or(|at| at.elapsed() >= CERTIFICATE_WARNING_INTERVAL);
         for file in &files {
             // A few kilobytes: a blocking read is acceptable.
-            let Some(seconds) = remaining_s(file, SystemTime::now()) else { continue };
-            let name = file.display().to_string();
-            gauge!("boxoffice_certificate_remaining_seconds", "file" => name.clone())
-                .set(seconds as f64);
-            if warns && seconds < CERTIFICATE_WARNING_S {
-                warned_at = Some(Instant::now());
-                let days = seconds.div_euclid(86_400);
-                tracing::warn!(file = name, days, "certificate.expires_soon");
+            if let Some(end) = first_end(file) {
+                warnings.report(file.display().to_string(), end);
             }
         }
         tokio::time::sleep(CERTIFICATE_CHECK_INTERVAL).await;
@@ -109,21 +126,24 @@ pub async fn watch_expiry(files: Vec<PathBuf>) {
 
 #[cfg(test)]
 mod tests {
-    use rcgen::{CertificateParams, KeyPair, date_time_ymd};
+    use rcgen::{CertificateParams, KeyPair};
 
     use super::*;
     use std::task::{Context, Waker};
+
+    fn pem_ending_at(end: SystemTime) -> String {
+        let mut params = CertificateParams::default();
+        params.not_after = end.into();
+        params.self_signed(&KeyPair::generate().unwrap()).unwrap().pem()
+    }
 
     #[tokio::test]
     async fn every_file_has_a_metric_and_a_warning_begins_30_days_before_the_end() {
         let folder = tempfile::tempdir().unwrap();
         let ends_in = |days: u64| {
-            let mut params = CertificateParams::default();
             let end = SystemTime::now() + Duration::from_secs(days * 86_400);
-            params.not_after = end.into();
             let file = folder.path().join(format!("{days}-days.pem"));
-            let certificate = params.self_signed(&KeyPair::generate().unwrap()).unwrap();
-            std::fs::write(&file, certificate.pem()).unwrap();
+            std::fs::write(&file, pem_ending_at(end)).unwrap();
             file
         };
         let log_file = folder.path().join("log");
@@ -143,17 +163,13 @@ mod tests {
     fn the_first_certificate_of_a_file_that_expires_counts() {
         let folder = tempfile::tempdir().unwrap();
         let file = folder.path().join("chain.pem");
-        let ends_in = |year| {
-            let mut params = CertificateParams::default();
-            params.not_after = date_time_ymd(year, 1, 1);
-            params.self_signed(&KeyPair::generate().unwrap()).unwrap().pem()
-        };
-        std::fs::write(&file, ends_in(2041) + &ends_in(2040)).unwrap();
         // The first of January 2040.
         let end = SystemTime::UNIX_EPOCH + Duration::from_secs(2_208_988_800);
-        assert_eq!(remaining_s(&file, end - Duration::from_secs(60)), Some(60));
-        assert_eq!(remaining_s(&file, end + Duration::from_secs(60)), Some(-60));
+        let minute = Duration::from_secs(60);
+        std::fs::write(&file, pem_ending_at(end + minute) + &pem_ending_at(end)).unwrap();
+        assert_eq!(first_end(&file), Some(end));
+        assert_eq!([end - minute, end + minute].map(|now| remaining_s(end, now)), [60, -60]);
         std::fs::write(&file, "no certificate").unwrap();
-        assert_eq!(remaining_s(&file, end), None);
+        assert_eq!(first_end(&file), None);
     }
 }

@@ -51,7 +51,10 @@ const COUNTERS: &[(&str, &str)] = &[
 
 const GAUGES: &[(&str, &str)] = &[
     // All programs
-    ("boxoffice_certificate_remaining_seconds", "Time until a file's first certificate expires."),
+    (
+        "boxoffice_certificate_remaining_seconds",
+        "Time until the first certificate of a file, of a PostgreSQL or of a Redis expires.",
+    ),
     // Region nodes
     ("boxoffice_http_requests_in_progress", "Requests in progress."),
     ("boxoffice_queue_waiting_reservations", "Undecided reservations, waitlist included."),

@@ -49,6 +49,7 @@ use crate::peers::peer_watch::{self, PeerWatch};
 use crate::peers::ticket_copier::TicketCopier;
 use crate::queue::{Queue, QueueConfig};
 use crate::quota::{self, ArbiterLease};
+use crate::tasks::server_certificates::{self, TlsServer};
 use crate::traces::JoinTracer;
 
 /// The sockets of a node.
@@ -347,6 +348,7 @@ fn spawn_tasks(tasks: &mut JoinSet<()>, app: &Arc<AppState>) {
     tasks.spawn(outage_watch::run(app.outage_watch.clone(), app.db.clone(), stop()));
     tasks.spawn(rollback_guard::run(app.services.clone(), stop()));
     tasks.spawn(crate::tasks::archive_cleanup::run(app.services.clone(), stop()));
+    tasks.spawn(server_certificates::run(TlsServer::all_in(&app.config), stop()));
     for peer in app.peers.clients() {
         tasks.spawn(peer_watch::run(app.peer_watch.clone(), peer.clone(), stop()));
     }

@@ -1,4 +1,4 @@
-//! Background tasks that go through all concerts: they end expired holds, count sales and send
+//! Background tasks. Most go through all concerts: they end expired holds, count sales and send
 //! final states to the queue.
 
 pub mod archive_cleanup;
@@ -6,4 +6,5 @@ pub mod fail_points;
 pub mod outbox;
 pub mod recycler;
 pub mod sales_rollup;
+pub(crate) mod server_certificates;
 mod sweep;

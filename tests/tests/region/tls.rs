@@ -90,6 +90,19 @@ async fn a_node_sells_over_tls_and_trusts_only_its_authority() {
         JOIN pg_stat_activity USING (pid) WHERE application_name LIKE 'region-node%'";
     assert_eq!(query_number(&test_region, encrypted).await, 1);
 
+    wait_until("the node watches the certificates of both servers", async || {
+        let client = own.client().unwrap().build().unwrap();
+        let answer = client.get(format!("https://{admin}/metrics")).bearer_auth(&token).send();
+        let metrics = answer.await.unwrap().text().await.unwrap();
+        let days_left = |name: &str| {
+            let line = metrics.lines().find(|line| line.contains(&format!("file=\"{name}")))?;
+            Some(line.rsplit_once(' ')?.1.parse::<f64>().ok()? / 86_400.0)
+        };
+        let lasts_a_year = |days: f64| (360.0..370.0).contains(&days);
+        ["postgres://", &url].into_iter().all(|name| days_left(name).is_some_and(lasts_a_year))
+    })
+    .await;
+
     assert!(!is_ready(&other).await);
     std::fs::copy(&other.certificate_file, certificate_file).unwrap();
     std::fs::copy(&other.key_file, key_file).unwrap();
