@@ -1,4 +1,4 @@
-//! `ops package`: builds a Debian package of each server, for machines with systemd.
+//! `ops package`: builds a Debian package of each server and of `ops`, for machines with systemd.
 //!
 //! `dpkg-deb` packs a folder with the program, the files in `packages/` and, for an edge, its
 //! country database. The services, accounts and folders have the names of their packages.
@@ -56,11 +56,16 @@ const SERVERS: [ServerPackage; 3] = [
     },
 ];
 
+/// Name of the package with `ops` and the daily renewal of certificates, and of `ops` in it.
+const OPS_PACKAGE: &str = "boxoffice-ops";
+/// Folder of systemd's units in a package.
+const UNITS: &str = "usr/lib/systemd/system";
+
 /// Builds the programs and their packages, and prints the packages' files.
 pub fn run(context: &CommandContext, args: PackageArgs) -> Result<()> {
-    let names = SERVERS.map(|server| server.program);
+    let names: Vec<&str> = SERVERS.iter().map(|server| server.program).chain(["ops"]).collect();
     let programs = match &args.programs {
-        Some(folder) => names.map(|name| folder.join(name)).into(),
+        Some(folder) => names.iter().map(|name| folder.join(name)).collect(),
         None => packages::ensure(&[packages::PROTOC]).and_then(|()| build(&names))?,
     };
     let folder = args.output.unwrap_or_else(|| source_root().join("target/debian"));
@@ -71,6 +76,9 @@ pub fn run(context: &CommandContext, args: PackageArgs) -> Result<()> {
         files.push(server.pack(program, &folder, &target)?);
         step.done("");
     }
+    let step = ProgressStep::begin(format!("package {OPS_PACKAGE}"));
+    files.push(pack_ops(&programs[SERVERS.len()], &folder, &target)?);
+    step.done("");
     if context.json {
         return output::json(&files);
     }
@@ -78,6 +86,21 @@ pub fn run(context: &CommandContext, args: PackageArgs) -> Result<()> {
         output::line(file.display());
     }
     Ok(())
+}
+
+/// Builds the package for the machine of the certificate authority, and returns its file.
+fn pack_ops(program: &Path, folder: &Path, target: &TargetSystem) -> Result<PathBuf> {
+    let tree = PackageTree::begin(folder, OPS_PACKAGE, program)?;
+    let summary = "commands for operators, and the daily renewal of certificates";
+    tree.write("DEBIAN", "control", target.control(OPS_PACKAGE, summary, &["openssh-client"]))?;
+    set_mode(&tree.copy("packages/ops.prerm", "DEBIAN", "prerm")?, 0o755)?;
+    let script = "boxoffice-copy-certificates";
+    set_mode(&tree.copy(&format!("packages/{script}"), "usr/bin", script)?, 0o755)?;
+    for unit in ["boxoffice-certificates.service", "boxoffice-certificates.timer"] {
+        tree.copy(&format!("packages/{unit}"), UNITS, unit)?;
+    }
+    set_mode(&tree.folder("var/lib/boxoffice-authority")?, 0o700)?;
+    tree.pack()
 }
 
 /// Copies a program without its debugging information.
@@ -112,6 +135,24 @@ impl TargetSystem {
             c_library: c_library.split('-').next().unwrap_or_default().to_owned(),
         })
     }
+
+    /// Returns a package's description for dpkg and apt. `recommended` are packages that apt
+    /// installs with it.
+    fn control(&self, name: &str, summary: &str, recommended: &[&str]) -> String {
+        let Self { version, architecture, c_library } = self;
+        let recommends = match recommended {
+            [] => String::new(),
+            _ => format!("Recommends: {}\n", recommended.join(", ")),
+        };
+        // systemd 250 is the first that makes copies of all secrets in a folder.
+        format!(
+            "Package: {name}\nVersion: {version}\nArchitecture: {architecture}\n\
+             Maintainer: Boxoffice\nSection: net\nPriority: optional\n\
+             Depends: ca-certificates, libc6 (>= {c_library}), libgcc-s1, systemd (>= 250), \
+             tzdata\n\
+             {recommends}Description: {summary}\n"
+        )
+    }
 }
 
 impl ServerPackage {
@@ -122,64 +163,33 @@ impl ServerPackage {
 
     /// Builds the package in a folder and returns its file.
     fn pack(&self, program: &Path, folder: &Path, target: &TargetSystem) -> Result<PathBuf> {
-        let tree = PackageTree { root: folder.join(self.name()) };
-        let file = folder.join(format!("{}.deb", self.name()));
-        tree.remove()?;
-        self.fill(&tree, program, target)?;
-        let mut pack = Command::new("dpkg-deb");
-        output_of(pack.args(["--root-owner-group", "--build"]).arg(&tree.root).arg(&file))?;
-        tree.remove()?;
-        Ok(file)
-    }
-
-    fn fill(&self, tree: &PackageTree, program: &Path, target: &TargetSystem) -> Result<()> {
         let name = self.name();
-        std::fs::create_dir_all(&tree.root)
-            .with_context(|| format!("creating {}", tree.root.display()))?;
-        set_mode(&tree.root, 0o755)?;
-        tree.write("DEBIAN", "control", self.control(target))?;
+        let tree = PackageTree::begin(folder, &name, program)?;
+        tree.write("DEBIAN", "control", target.control(&name, self.summary, &[]))?;
         for script in ["postinst", "prerm"] {
             set_mode(&tree.copy(&format!("packages/{script}"), "DEBIAN", script)?, 0o755)?;
         }
-        copy_stripped(program, &tree.folder("usr/bin")?.join(&name))?;
 
-        let units = "usr/lib/systemd/system";
         let (unit, settings) = (format!("{name}.service"), "10-service.conf");
-        tree.copy(&format!("packages/{unit}"), units, &unit)?;
-        tree.copy(&format!("packages/{settings}"), &format!("{units}/{unit}.d"), settings)?;
+        tree.copy(&format!("packages/{unit}"), UNITS, &unit)?;
+        tree.copy(&format!("packages/{settings}"), &format!("{UNITS}/{unit}.d"), settings)?;
         let account = format!("u {name} - \"Boxoffice {}\"\n", self.program);
         tree.write("usr/lib/sysusers.d", &format!("{name}.conf"), account)?;
 
-        let (shared, documents) = (format!("usr/share/{name}"), format!("usr/share/doc/{name}"));
+        let shared = format!("usr/share/{name}");
         let example = format!("packages/{}.example.toml", self.program);
         tree.copy(&example, &shared, "config.example.toml")?;
         for data in self.data {
             let file = data.rsplit('/').next().unwrap_or(data);
             tree.copy(data, &shared, file)?;
         }
-        tree.copy("packages/README.md", &documents, "README.md")?;
-        tree.copy("LICENSE", &documents, "copyright")?;
 
         set_mode(&tree.folder(&format!("etc/{name}/secrets"))?, 0o700)?;
         // The account does not exist yet: `postinst` lets it read the files.
         for folder in self.watched_folders {
             set_mode(&tree.folder(&format!("etc/{name}/{folder}"))?, 0o750)?;
         }
-        Ok(())
-    }
-
-    /// Returns the package's description for dpkg and apt.
-    fn control(&self, target: &TargetSystem) -> String {
-        let (name, summary) = (self.name(), self.summary);
-        let TargetSystem { version, architecture, c_library } = target;
-        // systemd 250 is the first that makes copies of all secrets in a folder.
-        format!(
-            "Package: {name}\nVersion: {version}\nArchitecture: {architecture}\n\
-             Maintainer: Boxoffice\nSection: net\nPriority: optional\n\
-             Depends: ca-certificates, libc6 (>= {c_library}), libgcc-s1, systemd (>= 250), \
-             tzdata\n\
-             Description: {summary}\n"
-        )
+        tree.pack()
     }
 }
 
@@ -189,6 +199,29 @@ struct PackageTree {
 }
 
 impl PackageTree {
+    /// Creates the tree of the package `name` in a folder, with its program and its documents.
+    fn begin(folder: &Path, name: &str, program: &Path) -> Result<Self> {
+        let tree = Self { root: folder.join(name) };
+        tree.remove()?;
+        std::fs::create_dir_all(&tree.root)
+            .with_context(|| format!("creating {}", tree.root.display()))?;
+        set_mode(&tree.root, 0o755)?;
+        copy_stripped(program, &tree.folder("usr/bin")?.join(name))?;
+        let documents = format!("usr/share/doc/{name}");
+        tree.copy("packages/README.md", &documents, "README.md")?;
+        tree.copy("LICENSE", &documents, "copyright")?;
+        Ok(tree)
+    }
+
+    /// Replaces the tree by its package, and returns that file.
+    fn pack(self) -> Result<PathBuf> {
+        let file = self.root.with_extension("deb");
+        let mut pack = Command::new("dpkg-deb");
+        output_of(pack.args(["--root-owner-group", "--build"]).arg(&self.root).arg(&file))?;
+        self.remove()?;
+        Ok(file)
+    }
+
     /// Creates a folder, and those above it.
     fn folder(&self, path: &str) -> Result<PathBuf> {
         let mut folder = self.root.clone();
@@ -290,7 +323,7 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         if can_verify_in(folder.path()) {
             // The programs are not installed here.
-            let service = service.replace("=/usr/local/bin/", "=/bin/true ");
+            let service = service.replace("=/usr/bin/", "=/bin/true ");
             for (kind, text) in [("service", service.as_str()), ("timer", timer)] {
                 let unit = folder.path().join(format!("boxoffice-certificates.{kind}"));
                 std::fs::write(&unit, text).unwrap();

@@ -50,6 +50,18 @@ check boxoffice-region-node east boxoffice-edge
 check boxoffice-quota-arbiter arbiter-1 boxoffice-region-node
 check boxoffice-edge edge-1 boxoffice-quota-arbiter
 
+# The command of the daily renewal runs where there is no source tree.
+[ "$(stat -c '%U %a' /var/lib/boxoffice-authority)" = "root 700" ]
+systemd-analyze verify --man=no --recursive-errors=no boxoffice-certificates.timer
+systemd-analyze verify --man=no --recursive-errors=no boxoffice-certificates.service
+(cd /var/lib/boxoffice-authority
+ boxoffice-ops certificate --authority tls issue ann --role boxoffice://operator/ann)
+renewal=/usr/lib/systemd/system/boxoffice-certificates.service
+env $(sed -n 's/^Environment=//p; s/^ExecStart=//p' $renewal)
+dpkg --purge boxoffice-ops
+ls /var/lib/boxoffice-authority/tls/ann.pem
+echo "checked boxoffice-ops"
+
 # An upgrade keeps the rights, and a removal keeps configuration and secrets.
 dpkg --install boxoffice-region-node.deb
 as boxoffice-region-node test -r $ring

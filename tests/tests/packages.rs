@@ -49,5 +49,5 @@ fn the_packages_install_and_their_services_accept_the_example_configurations() {
     install.args(["run", "--rm", "--interactive", "--network=none", "--workdir=/root", IMAGE]);
     install.args(["timeout", "240", "sh", "-euc", "tar -x; sh -eux install-packages.sh"]);
     let output = run(install.stdin(File::open(folder.path().join("files.tar")).unwrap()));
-    assert_eq!(output.lines().filter(|line| line.starts_with("checked ")).count(), 3, "{output}");
+    assert_eq!(output.lines().filter(|line| line.starts_with("checked ")).count(), 4, "{output}");
 }
