@@ -149,6 +149,23 @@ async fn a_promoted_standby_sells_nothing_until_it_is_registered_even_over_an_ol
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_database_is_registered_while_buyers_occupy_all_pooled_connections() {
+    let arbiter = TestArbiter::start().await;
+    arbiter.away(true);
+    let database = testing::database().await.unwrap();
+    let mut region = Region::new(database.address().clone(), &arbiter, None).await;
+    let mut occupied = Vec::new();
+    for _ in 0..tests::region::db_config(database.address()).pool_size {
+        occupied.push(region.services().db.client().await.unwrap());
+    }
+    assert!(!region.services().arbiter_lease.is_registered());
+    arbiter.away(false);
+    region.registered().await;
+    drop(occupied);
+    region.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_draining_region_keeps_its_tickets_while_it_cannot_read_its_queue() {
     let arbiter = TestArbiter::start().await;
     let database = testing::database().await.unwrap();
