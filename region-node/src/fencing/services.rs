@@ -89,6 +89,12 @@ pub enum RegionServicesError {
         /// Highest commit sequence noted outside the database.
         noted_seq: u64,
     },
+    /// The database lacks a concert that has a commit sequence in the state folder.
+    #[error(
+        "the database lacks {0}, of which this node has sold tickets: bring the newer database \
+         back, or create the concert again"
+    )]
+    ConcertLost(ConcertName),
 }
 
 impl RegionServicesError {
@@ -100,6 +106,7 @@ impl RegionServicesError {
                 matches!(error, QueueError::Unavailable(_) | QueueError::Unknown(_))
             }
             Self::RollbackGuard(_) | Self::AwaitingArbiters { .. } => true,
+            Self::ConcertLost(_) => false,
         }
     }
 
@@ -212,6 +219,18 @@ impl RegionServices {
         };
         self.concerts.write().insert(concert.concert_id, verified);
         Ok(())
+    }
+
+    /// Like [`Self::check_not_rolled_back`], for a concert that may be newer than the database.
+    pub async fn check_not_rolled_back_by_name(
+        &self,
+        concert: &ConcertName,
+    ) -> Result<(), RegionServicesError> {
+        match concerts::load(&self.db, concert).await? {
+            Some(row) => self.check_not_rolled_back(&row).await,
+            None if self.rollback_guard.read(concert)? == 0 => Ok(()),
+            None => Err(RegionServicesError::ConcertLost(concert.clone())),
+        }
     }
 
     /// Halts a concert if `error` says that its database is an older copy.

@@ -89,6 +89,9 @@ impl From<RegionServicesError> for Refusal {
             RegionServicesError::AwaitingArbiters { .. } => {
                 Self::unavailable("the region is waiting for its arbiters", error)
             }
+            RegionServicesError::ConcertLost(_) => {
+                Self::unavailable("the database is an older copy", error)
+            }
             RegionServicesError::RollbackGuard(error) => {
                 Self::unavailable("the node's state folder cannot be used", error)
             }

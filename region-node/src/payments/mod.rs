@@ -42,7 +42,7 @@ use common::secret_versions::SecretVersions;
 use futures::FutureExt as _;
 use futures::future::BoxFuture;
 use provider_event::ProviderEvent;
-use region_api::{RegionName, Timestamp};
+use region_api::{ConcertName, RegionName, Timestamp};
 use sale::payment::PaymentAction;
 use std::sync::Arc;
 use std::time::Duration;
@@ -77,6 +77,10 @@ pub trait PaymentContext: FencingSource + Send + Sync {
     fn is_registered(&self) -> bool {
         true
     }
+    /// Fails if the database may be an older copy, which lacks reservations of this concert.
+    fn check_database(&self, _concert: ConcertName) -> BoxFuture<'_, Result<(), String>> {
+        Box::pin(std::future::ready(Ok(())))
+    }
     /// Whether the region may make new holds. A late payment needs one.
     fn may_hold(&self) -> bool;
     /// Decides whether the buyer of an ended reservation may get its tickets after all, with regard
@@ -100,6 +104,14 @@ impl PaymentContext for RegionServices {
 
     fn is_registered(&self) -> bool {
         self.arbiter_lease.is_registered()
+    }
+
+    fn check_database(&self, concert: ConcertName) -> BoxFuture<'_, Result<(), String>> {
+        async move {
+            let checked = self.check_not_rolled_back_by_name(&concert).await;
+            checked.map_err(|error| error.to_string())
+        }
+        .boxed()
     }
 
     fn may_hold(&self) -> bool {
@@ -216,6 +228,8 @@ enum SettleError {
     Db(#[from] DbError),
     #[error("the end of the queue cannot be read from Redis: {0}")]
     Queue(String),
+    #[error("the reservation is missing, and the database may be an older copy: {0}")]
+    DatabaseInDoubt(String),
 }
 
 impl PaymentService {
@@ -274,6 +288,18 @@ impl PaymentService {
                 self.withdraw_announcement(batch, &settled).await;
             }
             outcome = settled?;
+        }
+        if outcome == SettleOutcome::NeedsDatabaseCheck {
+            let named = report.metadata.and_then(|it| ConcertName::new(&it.concert).ok());
+            if let Some(concert) = named {
+                inner
+                    .context
+                    .check_database(concert)
+                    .await
+                    .map_err(SettleError::DatabaseInDoubt)?;
+            }
+            let mode = SettleMode::LockedWithoutRevival;
+            outcome = settle::settle(&inner.db, report, mode, &*inner.context, provider).await?;
         }
         fail::fail_point!("payments.settle.after_commit");
         if outcome == SettleOutcome::UnknownReservation && report.metadata.is_some() {

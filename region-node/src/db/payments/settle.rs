@@ -173,6 +173,9 @@ pub enum SettleOutcome {
         /// Whether an expired hold might be revived.
         may_revive: bool,
     },
+    /// Nothing was changed: the payment's reservation is missing. Make sure that this database is
+    /// no older copy, and call [`settle`] again with the concert lock.
+    NeedsDatabaseCheck,
     /// The payment belongs to no reservation of this region. If it was opened here, its money goes
     /// back: the reservation was lost with a newer copy of the database.
     UnknownReservation,
@@ -241,7 +244,8 @@ impl ReservationKey {
 }
 
 /// Applies a payment report. Call it with [`SettleMode::Unlocked`] first. If it returns
-/// [`SettleOutcome::NeedsConcertLock`], call it again with a locked mode.
+/// [`SettleOutcome::NeedsConcertLock`] or [`SettleOutcome::NeedsDatabaseCheck`], call it again with
+/// a locked mode.
 pub async fn settle(
     db: &Db,
     report: PaymentReport<'_>,
@@ -252,7 +256,12 @@ pub async fn settle(
     let mut client = db.client().await?;
     let tx = client.transaction().await?;
     let Some(key) = find_reservation(&tx, &report).await? else {
-        refund_unknown_reservation(&tx, &report).await?;
+        if let Some(metadata) = report.metadata.filter(|_| !report.undone && report.amount > 0) {
+            if mode == SettleMode::Unlocked {
+                return Ok(SettleOutcome::NeedsDatabaseCheck);
+            }
+            refund_unknown_reservation(&tx, &report, metadata, fencing).await?;
+        }
         mark_event(&tx, report.event_id).await?;
         tx.commit().await?;
         return Ok(SettleOutcome::UnknownReservation);
@@ -472,16 +481,19 @@ async fn apply_action(
     }
 }
 
-/// Stores the refund of money for a reservation that this database does not have.
+/// Stores the refund of money for a reservation that this database does not have. An older copy
+/// must not do that: the newer one may have the reservation, and sell its tickets.
 async fn refund_unknown_reservation(
     tx: &Transaction<'_>,
     report: &PaymentReport<'_>,
+    metadata: &PaymentMetadata,
+    fencing: &(impl FencingSource + ?Sized),
 ) -> Result<(), DbError> {
-    let Some(metadata) = report.metadata.filter(|_| !report.undone && report.amount > 0) else {
-        return Ok(());
-    };
-    let find = "SELECT coalesce((SELECT concert_id FROM concert WHERE concert = $1), 0)";
-    let concert_id: i32 = query_one(tx, find, &[&metadata.concert]).await?.get(0);
-    let key = ReservationKey { concert_id, entry: metadata.entry };
+    let find = "SELECT concert_id FROM concert WHERE concert = $1";
+    let concert_id = query_opt(tx, find, &[&metadata.concert]).await?.map(|row| row.get(0));
+    if let Some(concert_id) = concert_id {
+        concert_lock::check_may_write(tx, concert_id, fencing.fencing_token(concert_id)).await?;
+    }
+    let key = ReservationKey { concert_id: concert_id.unwrap_or(0), entry: metadata.entry };
     store_refund(tx, &key, report, RefundReason::UnknownReservation, Uuid::now_v7()).await
 }
