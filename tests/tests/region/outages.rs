@@ -189,7 +189,7 @@ async fn swap_in(test_region: &TestRegion, copy: &str) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn an_older_copy_of_the_database_sells_nothing_until_an_operator_accepts_it() {
+async fn an_older_copy_of_the_database_sells_and_refunds_nothing_until_an_operator_accepts_it() {
     let mut test_region = region(20).await;
     Buyer::new(&test_region).await.buy(&test_region, 1).await;
     // PostgreSQL copies only a database without connections.
@@ -199,10 +199,13 @@ async fn an_older_copy_of_the_database_sells_nothing_until_an_operator_accepts_i
     test_region.nodes[0].start_again(&[]).unwrap();
     test_region.wait_until_ready().await.unwrap();
     Buyer::new(&test_region).await.buy(&test_region, 2).await;
+    let paying = Buyer::new(&test_region).await;
+    let payment = paying.payment(&paying.hold(1).await).await;
     let before = test_region.concert_status("demo").await.unwrap();
     // The rollback guard stores the commit sequence a moment after the commit.
     tokio::time::sleep(Duration::from_millis(500)).await;
     swap_in(&test_region, "older").await;
+    paying.confirm(&test_region, &payment).await;
 
     let late = Buyer::new(&test_region).await;
     let reservation_id = late.join(1).await;
@@ -224,6 +227,12 @@ async fn an_older_copy_of_the_database_sells_nothing_until_an_operator_accepts_i
         "queued",
         "an older database makes no holds"
     );
+    let tried = "SELECT count(*) FROM webhook_event WHERE kind = 'succeeded' AND attempts > 0 \
+                 AND processed_at IS NULL";
+    wait_until("the webhook is postponed", async || query_number(&test_region, tried).await == 1)
+        .await;
+    let refunds = "SELECT count(*) FROM refund WHERE reason = 'unknown_reservation'";
+    assert_eq!(query_number(&test_region, refunds).await, 0, "the newer database may return");
 
     let access = test_region.admin().unwrap();
     let accept = async |body: &Value| {
@@ -236,6 +245,8 @@ async fn an_older_copy_of_the_database_sells_nothing_until_an_operator_accepts_i
     let accepted = accept(&json!({ "reason": "the newer database is lost for good" })).await;
     assert_eq!(accepted.status().as_u16(), 200, "{}", accepted.text().await.unwrap());
     late.until(&reservation_id, &["held"]).await;
+    wait_until("the lost hold is refunded", async || query_number(&test_region, refunds).await == 1)
+        .await;
     let after = test_region.concert_status("demo").await.unwrap();
     assert!(
         after.commit_seq > before.commit_seq,
