@@ -56,7 +56,7 @@ const SERVERS: [ServerPackage; 3] = [
     },
 ];
 
-/// Name of the package with `ops` and the daily renewal of certificates, and of `ops` in it.
+/// Name of the package that renews certificates, and of the program `ops` in it.
 const OPS_PACKAGE: &str = "boxoffice-ops";
 /// Folder of systemd's units in a package.
 const UNITS: &str = "usr/lib/systemd/system";

@@ -169,7 +169,7 @@ async fn up(home: &ClusterHome, no_demo: bool) -> Result<()> {
     Ok(())
 }
 
-/// Waits until the health checks of all containers succeed. Their start has `begun` earlier.
+/// Waits until the health checks of all containers succeed. `begun` is when they were started.
 async fn wait_until_healthy(begun: Instant) -> Result<()> {
     let step = ProgressStep::begin("waiting until all containers are healthy");
     loop {

@@ -7,7 +7,7 @@
 
 use crate::db::concert_lock::{self, FencingSource, FencingToken};
 use crate::db::concerts::{self, ConcertRow};
-use crate::db::{Db, DbError};
+use crate::db::{Db, DbError, settlement};
 use crate::fencing::generations;
 use crate::fencing::rollback_guard::{RollbackGuard, RollbackGuardError};
 use crate::payments::pace::PaymentPace;
@@ -91,8 +91,8 @@ pub enum RegionServicesError {
     },
     /// The database lacks a concert that has a commit sequence in the state folder.
     #[error(
-        "the database lacks {0}, of which this node has sold tickets: bring the newer database \
-         back, or create the concert again"
+        "the database lacks {0}, which this node has worked on: bring the newer database back. If \
+         it is lost, create the concert again and POST /v1/concerts/{0}/accept-books"
     )]
     ConcertLost(ConcertName),
 }
@@ -226,11 +226,15 @@ impl RegionServices {
         &self,
         concert: &ConcertName,
     ) -> Result<(), RegionServicesError> {
-        match concerts::load(&self.db, concert).await? {
-            Some(row) => self.check_not_rolled_back(&row).await,
-            None if self.rollback_guard.read(concert)? == 0 => Ok(()),
-            None => Err(RegionServicesError::ConcertLost(concert.clone())),
+        if let Some(row) = concerts::load(&self.db, concert).await? {
+            return self.check_not_rolled_back(&row).await;
         }
+        let is_archived =
+            !settlement::find_archived(&self.db, &[concert.as_str()]).await?.is_empty();
+        if is_archived || self.rollback_guard.read(concert)? == 0 {
+            return Ok(());
+        }
+        Err(RegionServicesError::ConcertLost(concert.clone()))
     }
 
     /// Halts a concert if `error` says that its database is an older copy.

@@ -1,7 +1,7 @@
 //! Warns before the certificate of a PostgreSQL or Redis server expires.
 //!
 //! These servers read a renewed file only when they are told to, so the file proves nothing. The
-//! node makes a TLS handshake with each of them, standbys included, and looks at what it shows.
+//! node makes a TLS handshake with each one in its configuration, and looks at what it shows.
 
 use anyhow::{Context as _, ensure};
 use common::certificates::{ExpiryWarnings, expires_at};
@@ -20,6 +20,8 @@ use crate::config::Config;
 
 /// Time for connecting to one server and for its handshake.
 const HANDSHAKE_MAX: Duration = Duration::from_secs(5);
+/// Time for the server to close the connection afterwards.
+const CLOSE_MAX: Duration = Duration::from_secs(1);
 /// The message `SSLRequest` of PostgreSQL's protocol, which comes before the handshake.
 const POSTGRES_TLS_REQUEST: [u8; 8] = [0, 0, 0, 8, 0x04, 0xd2, 0x16, 0x2f];
 /// Port of a Redis whose URL has none.
@@ -59,7 +61,7 @@ impl TlsServer {
         format!("{product}://{}:{}", self.host, self.port)
     }
 
-    /// When the first of the certificates expires that the server shows now.
+    /// The earliest end among the certificates that the server shows now.
     async fn certificate_end(&self) -> anyhow::Result<SystemTime> {
         let mut stream = TcpStream::connect((self.host.as_str(), self.port)).await?;
         if self.is_postgres {
@@ -72,8 +74,11 @@ impl TlsServer {
         let shown = stream.get_ref().1.peer_certificates().unwrap_or_default();
         let end = shown.iter().filter_map(expires_at).min();
         // Without an orderly end the server logs an error.
-        stream.shutdown().await?;
-        tokio::io::copy(&mut stream, &mut tokio::io::sink()).await.ok();
+        let close = async {
+            stream.shutdown().await?;
+            tokio::io::copy(&mut stream, &mut tokio::io::sink()).await
+        };
+        let _ = tokio::time::timeout(CLOSE_MAX, close).await;
         end.context("the server shows no certificate")
     }
 }

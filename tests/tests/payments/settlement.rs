@@ -356,6 +356,20 @@ async fn events_of_unknown_payments_are_ignored_or_forwarded() {
 }
 
 #[tokio::test]
+async fn money_that_arrives_for_an_archived_concert_is_refunded() {
+    let region = PaymentRegion::new(3).await;
+    let archive = "UPDATE concert SET closed_at = now(), settling_since = now(), \
+                   settled_at = now(), archived_at = now(); DELETE FROM concert_lock";
+    region.sql.batch_execute(archive).await.unwrap();
+    let metadata = json!({"region": "east", "concert": "demo", "entry": "7"});
+    let late =
+        json!({"id": "pi_late", "amount_received": 5, "currency": "eur", "metadata": metadata});
+    region.webhook("evt_1", "payment_intent.succeeded", late).await.unwrap();
+    let refunds = "SELECT count(*) FROM refund WHERE intent = 'pi_late' AND concert_id <> 0";
+    tests::wait_until("a refund is stored", async || region.query_number(refunds).await == 1).await;
+}
+
+#[tokio::test]
 async fn a_webhook_with_a_wrong_signature_changes_nothing() {
     let region = PaymentRegion::new(3).await;
     let entry = region.hold(1, LONG_HOLD_MS).await;

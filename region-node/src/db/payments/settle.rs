@@ -174,7 +174,7 @@ pub enum SettleOutcome {
         may_revive: bool,
     },
     /// Nothing was changed: the payment's reservation is missing. Make sure that this database is
-    /// no older copy, and call [`settle`] again with the concert lock.
+    /// not an older copy, and call [`settle`] again with a locked mode.
     NeedsDatabaseCheck,
     /// The payment belongs to no reservation of this region. If it was opened here, its money goes
     /// back: the reservation was lost with a newer copy of the database.
@@ -489,11 +489,13 @@ async fn refund_unknown_reservation(
     metadata: &PaymentMetadata,
     fencing: &(impl FencingSource + ?Sized),
 ) -> Result<(), DbError> {
-    let find = "SELECT concert_id FROM concert WHERE concert = $1";
-    let concert_id = query_opt(tx, find, &[&metadata.concert]).await?.map(|row| row.get(0));
-    if let Some(concert_id) = concert_id {
+    let find = "SELECT concert_id, archived_at IS NULL AS has_lock FROM concert WHERE concert = $1";
+    let found = query_opt(tx, find, &[&metadata.concert]).await?;
+    let (concert_id, has_lock) =
+        found.map_or((0, false), |row| (row.get("concert_id"), row.get("has_lock")));
+    if has_lock {
         concert_lock::check_may_write(tx, concert_id, fencing.fencing_token(concert_id)).await?;
     }
-    let key = ReservationKey { concert_id: concert_id.unwrap_or(0), entry: metadata.entry };
+    let key = ReservationKey { concert_id, entry: metadata.entry };
     store_refund(tx, &key, report, RefundReason::UnknownReservation, Uuid::now_v7()).await
 }
