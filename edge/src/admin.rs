@@ -28,7 +28,7 @@ use crate::haproxy::{HaproxyError, HaproxySync};
 use crate::limits::ADMIN_BODY_MAX_BYTES;
 use crate::net::SharedDnsState;
 use crate::regions::{LoadReport, RegionTableError, RegionTableHandle};
-use crate::routing::{ClientNetwork, explain_routing};
+use crate::routing::ClientNetwork;
 
 /// State shared by all handlers.
 #[derive(Clone)]
@@ -138,23 +138,15 @@ async fn where_is(
 ) -> Answer {
     let Query(WhereParameters { ip }) =
         query.map_err(|e| Refusal::new(Code::InvalidRequest, format!("ip: {e}")))?;
-    let client = client(&ip).ok_or_else(|| {
+    let client = parse_network(&ip).ok_or_else(|| {
         Refusal::new(Code::InvalidRequest, "ip: an address or a network is needed")
     })?;
-    let snapshot = admin.shared.snapshot.load();
-    let rules = &snapshot.rules;
-    let explanation = explain_routing(
-        &snapshot.policy,
-        &snapshot.geo,
-        &snapshot.availability,
-        snapshot.step_ms,
-        client,
-        |pick| rules.ttl_s(pick),
-    );
+    let explanation = admin.shared.snapshot.load().explain(client);
     Ok(with_origin(&admin, serde_json::to_value(explanation).unwrap_or_default()))
 }
 
-fn client(text: &str) -> Option<ClientNetwork> {
+/// Reads an address or a network.
+pub(crate) fn parse_network(text: &str) -> Option<ClientNetwork> {
     if let Ok(address) = text.parse::<IpAddr>() {
         return Some(ClientNetwork { address, prefix: if address.is_ipv4() { 32 } else { 128 } });
     }

@@ -32,7 +32,7 @@ pub enum ConfigReloadError {
     Name(#[from] NameLookupError),
     /// The region table refused the configuration.
     #[error(transparent)]
-    Watch(#[from] RegionTableError),
+    RegionTable(#[from] RegionTableError),
     /// The task that builds the snapshot failed.
     #[error("building ended early: {0}")]
     Task(String),

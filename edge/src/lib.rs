@@ -19,6 +19,7 @@
 //! TCP.
 
 pub mod admin;
+pub mod cli;
 pub mod config;
 pub mod config_reloader;
 pub mod dns;

@@ -43,7 +43,7 @@ pub enum EdgeStartError {
     Drains(#[from] DrainFileError),
     /// The client for health checks cannot be built.
     #[error(transparent)]
-    Watch(#[from] RegionTableError),
+    RegionTable(#[from] RegionTableError),
     /// An address or thread is not available.
     #[error("{0}: {1}")]
     Io(String, std::io::Error),

@@ -5,7 +5,10 @@ use std::sync::Arc;
 use crate::config::EdgeSettings;
 use crate::dns::{AnswerRules, CookieSecrets, CookieSecretsError, https_content};
 use crate::geo::{GeoDatabases, GeoError};
-use crate::routing::{RegionAvailability, RoutingPolicy, RoutingPolicyError};
+use crate::routing::{
+    ClientNetwork, RegionAvailability, RoutingExplanation, RoutingPolicy, RoutingPolicyError,
+    explain_routing,
+};
 use crate::zone::{ServedZone, ZoneError};
 
 /// The configuration has a bad value.
@@ -50,6 +53,12 @@ pub struct AnswerSnapshot {
 }
 
 impl AnswerSnapshot {
+    /// The regions for a network, in order, with reasons.
+    pub fn explain(&self, client: ClientNetwork) -> RoutingExplanation {
+        let Self { policy, geo, availability, step_ms, rules, .. } = self;
+        explain_routing(policy, geo, availability, *step_ms, client, |pick| rules.ttl_s(pick))
+    }
+
     /// Checks the whole configuration and builds the snapshot. `cookie_secret` is used where no
     /// file with secrets is configured.
     ///

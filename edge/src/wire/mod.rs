@@ -33,8 +33,6 @@ pub mod rtype {
     pub const AAAA: u16 = 28;
     /// EDNS pseudo-record (RFC 6891).
     pub const OPT: u16 = 41;
-    /// Service binding (RFC 9460).
-    pub const SVCB: u16 = 64;
     /// Service binding for HTTPS (RFC 9460).
     pub const HTTPS: u16 = 65;
     /// All records.
