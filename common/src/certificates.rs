@@ -77,7 +77,7 @@ impl CertificateHolder {
 }
 
 /// When the first certificate in a PEM file expires. `None` if the file has no certificate.
-fn first_end(file: &Path) -> Option<SystemTime> {
+pub fn first_end(file: &Path) -> Option<SystemTime> {
     let certificates = CertificateDer::pem_file_iter(file).ok()?.filter_map(Result::ok);
     certificates.filter_map(|certificate| expires_at(&certificate)).min()
 }

@@ -104,7 +104,7 @@ pub async fn run(context: &CommandContext, args: ArbiterArgs) -> Result<()> {
     match args.command {
         ArbiterSubcommand::Status => status(context, &arbiters, &cluster.arbiters).await,
         ArbiterSubcommand::Add { id, peer_url, operator_url } => {
-            let body = AddMemberRequest { id, address: peer_url, people: operator_url };
+            let body = AddMemberRequest { id, address: peer_url, operator_url };
             let reply: CommandReply = arbiters.post("/v1/cluster/members", &body).await?;
             output::print_command_reply(context, &reply)
         }
@@ -243,11 +243,11 @@ async fn status(
             .cloned()
             .collect::<Vec<_>>()
         {
-            let arbiter_api::ClusterMember { id, address, people, .. } = known;
+            let arbiter_api::ClusterMember { id, address, operator_url, .. } = known;
             members.push(ArbiterAccess {
                 id,
                 peer_url: address,
-                operator_url: people,
+                operator_url,
                 data_dir: PathBuf::new(),
             });
         }

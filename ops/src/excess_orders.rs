@@ -40,7 +40,7 @@ pub struct ExcessOrder {
     pub entry: i64,
     /// Its tickets.
     pub tickets: i64,
-    /// What the limit applies to: `person` or `identity`.
+    /// Kind of the limit: `person` or `identity`.
     pub limited: &'static str,
     /// Hash of the person or of the identity document.
     pub buyer: Uuid,

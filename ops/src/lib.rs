@@ -21,7 +21,7 @@ pub mod excess_orders;
 pub mod failover;
 pub mod full_cluster;
 pub mod keys;
-pub mod load;
+mod load_command;
 pub mod mail_viewer;
 pub mod output;
 pub mod package;

@@ -79,7 +79,7 @@ struct WriteOffArgs {
     /// The region
     region: RegionId,
     /// How its database was prevented from ever committing again: destroyed, or storage or
-    /// credentials revoked. That the region is silent is not enough
+    /// credentials revoked. Being unreachable is not enough
     #[arg(long, value_name = "TEXT")]
     fenced: String,
     /// Tickets that the region sold, counted after fencing over all its databases, such as

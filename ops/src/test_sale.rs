@@ -1,10 +1,10 @@
 //! Simulated buyers and audits for the regions and clusters of tests and benches.
 
-use crate::load::{self, LoadOptions, LoadResult, LoadTarget};
 use crate::verify::{self, AuditEvidence, AuditSources, AuditVerdict};
 use anyhow::Result;
 use harness::cluster::{ClusterFile, client};
 use harness::{TestCluster, TestRegion};
+use load::{LoadOptions, LoadResult, LoadTarget};
 
 /// A sale that tests and benches run and verify.
 pub trait TestSale: Sync {

@@ -20,7 +20,7 @@ pub struct RefundArgs {
     /// Refund only this ticket: 2 for "Ticket 2 of 4". May be repeated [default: all]
     #[arg(long = "ticket", value_name = "NUMBER")]
     tickets: Vec<u16>,
-    /// Why. Stored in the region's audit log
+    /// Reason for the refund. Stored in the region's audit log
     #[arg(long)]
     reason: String,
     #[command(flatten)]

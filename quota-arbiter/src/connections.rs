@@ -1,7 +1,7 @@
 //! Admission of connections at one port.
 //!
 //! Nothing is known of a client before its TLS handshake, so all handshakes share one small table.
-//! Afterwards each role has a table of its own: no number of connections of strangers, regions or
+//! Afterwards each role has a table of its own: no connection of anonymous clients, regions or
 //! operators takes a place from an arbiter.
 
 use std::{

@@ -5,6 +5,8 @@
 //!
 //! A connection is closed with its next response once the arbiter has new certificates or the
 //! client's certificate has expired or was revoked, so that the client must authenticate again.
+//!
+//! A ready-made server such as `axum-server` cannot limit or evict connections by their role.
 
 use std::{io, net::SocketAddr, sync::Arc, time::SystemTime};
 

@@ -12,6 +12,7 @@
 
 pub mod backup;
 pub mod backup_signature;
+pub mod cli;
 pub mod config;
 mod connections;
 pub mod failpoints;

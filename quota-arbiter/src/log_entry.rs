@@ -2,6 +2,9 @@
 //!
 //! A node stops at an entry whose version or command it does not know. If it skipped the entry, its
 //! state would differ from that of the other nodes.
+//!
+//! Some names are stored under an earlier spelling (`serde(rename)`), here and in the snapshots, so
+//! that existing logs and backups stay readable.
 
 use std::collections::BTreeMap;
 

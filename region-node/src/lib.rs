@@ -3,6 +3,7 @@
 pub mod allocator;
 pub mod app;
 pub mod catalog;
+pub mod cli;
 pub mod clock;
 pub mod config;
 pub mod db;

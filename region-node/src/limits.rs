@@ -189,9 +189,14 @@ pub const HOT_BATCH_MIN: usize = 100;
 /// Hot sales that are decided at once. Each needs two database connections and keeps about one
 /// processor of the database busy.
 pub const HOT_SALES_AT_ONCE: usize = 2;
-/// Small sales that are decided at once, with two connections each. They mostly wait for commits
-/// and for other regions.
+/// Small sales that are decided at once, with two connections each. They mostly wait for commits.
 pub const SMALL_SALES_AT_ONCE: usize = 4;
+/// Turns of small sales, including those that wait for other regions: 200 a second at a round trip
+/// of 120 ms. With more, batches would be read long before they are written, and so be smaller.
+pub const SMALL_TURNS_MAX: usize = 32;
+/// Least time between two groups of small batches that ask the other regions. The lane works on
+/// earlier groups meanwhile.
+pub const ANNOUNCEMENT_INTERVAL: Duration = Duration::from_millis(40);
 /// Public pages kept for a second each: a few languages of all concerts that people look at, 10 KB
 /// each.
 pub const PUBLIC_PAGES_MAX: usize = 1_000;
@@ -288,3 +293,17 @@ pub const PAYMENT_WAIT_MIN: Duration = Duration::from_secs(1);
 /// Calls for expired holds and refunds should be made this soon, because the next buyers wait for
 /// the tickets. Payments open slower if necessary.
 pub const FOLLOW_UPS_DONE_WITHIN: Duration = Duration::from_secs(10);
+/// Shortest pause between two reports of vitals, even while an operator's search keeps failing.
+pub const VITALS_GAP_MIN: Duration = Duration::from_millis(100);
+/// Pause after vitals that no arbiter took: about an election.
+pub const VITALS_RETRY_PAUSE: Duration = Duration::from_secs(1);
+/// Time limit of a query for the console. Vitals must arrive also while the database hangs.
+pub const VITALS_QUERY_TIMEOUT: Duration = Duration::from_secs(2);
+/// Period over which the rates in vitals are averaged, as the arbiters do for sales.
+pub const VITALS_RATE_PERIOD: Duration = Duration::from_secs(10);
+/// Interval for reading the certificate files for vitals.
+pub const VITALS_SLOW_INTERVAL: Duration = Duration::from_secs(10);
+/// Interval between calls that only check the payment provider. They count against its limit.
+pub const PROVIDER_CHECK_INTERVAL: Duration = Duration::from_secs(30);
+/// Failed calls to the provider in the period of rates below which there is no alarm.
+pub const PROVIDER_FAILURES_MIN: u64 = 3;

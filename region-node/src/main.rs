@@ -1,66 +1,9 @@
-//! The `region-node` program.
-
-use clap::Parser;
-use common::config::ServerConfig as _;
-use common::fail_points;
-use common::server::{self, ServerOptions, environment_help};
-use region_node::config::{Config, NodeRole};
-use region_node::http::Credentials;
-use region_node::{node, tasks};
+//! The `region-node` program. Its code is in the library, because async functions are compiled
+//! again in each crate that calls them.
 
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
-/// One node of one region: queues reservations, allocates tickets and takes payments.
-#[derive(Parser)]
-#[command(version, after_help = environment_help(Config::ENV_PREFIX))]
-struct Arguments {
-    #[command(flatten)]
-    server: ServerOptions,
-    /// Background tasks of this node, separated by commas. Overrides the configuration file.
-    #[arg(long, value_delimiter = ',')]
-    roles: Option<Vec<NodeRole>>,
-    /// Allow core dumps and debuggers. Both can read the region's keys.
-    #[arg(long)]
-    core_dumps: bool,
-}
-
 fn main() -> anyhow::Result<()> {
-    let arguments = Arguments::parse();
-    let mut config: Config = arguments.server.start()?;
-    if let Some(roles) = arguments.roles {
-        config.roles = roles;
-    }
-    if arguments.server.check {
-        config.read_secrets()?;
-        Credentials::load(&config.admin)?;
-        tracing::info!("config.valid");
-        return Ok(());
-    }
-    if fail_points::arm_from_environment(Config::ENV_PREFIX, tasks::fail_points::ALL)? {
-        let problem = "fail points are for tests: they need the payment provider `sandbox` \
-                       and listeners on loopback";
-        anyhow::ensure!(config.is_sandbox(), problem);
-    }
-    if !arguments.core_dumps && !config.is_sandbox() {
-        node::forbid_core_dumps()?;
-    }
-    // The port for other regions may have as many connections as that for buyers.
-    let ports = if config.peer_port.is_some() { 2 } else { 1 };
-    let connections_max = node::connections_max()? / ports;
-    if connections_max < config.public.limits.connections_max {
-        tracing::warn!(connections_max, "config.connections_max_reduced");
-        config.public.limits.connections_max = connections_max;
-    }
-    if !config.telemetry.metrics {
-        common::metrics::disable();
-    }
-    server::run(config.certificate_files(), config.worker_threads, async |shutdown| {
-        // Before it listens: clients of a node that waits must not wait too.
-        if !node::wait_for_database(&config, &shutdown).await? {
-            return Ok(());
-        }
-        let listeners = node::listen(&config).await?;
-        node::run(listeners, config, shutdown).await
-    })
+    region_node::cli::main()
 }

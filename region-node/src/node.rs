@@ -50,6 +50,7 @@ use crate::peers::ticket_copier::TicketCopier;
 use crate::queue::{Queue, QueueConfig};
 use crate::quota::{self, ArbiterLease};
 use crate::tasks::server_certificates::{self, TlsServer};
+use crate::tasks::vitals;
 use crate::traces::JoinTracer;
 
 /// The sockets of a node.
@@ -161,7 +162,7 @@ pub async fn wait_for_database(
     loop {
         match Db::connect(&settings).await {
             Ok(_) => return Ok(true),
-            Err(error) if error.is_server_away() => {
+            Err(error) if error.is_server_unreachable() => {
                 tracing::warn!(%error, "node.waits_for_database");
             }
             Err(error) => return Err(error).context("postgres"),
@@ -250,7 +251,7 @@ async fn build_app(
         backups.clone(),
     );
     if let Some(buyer_limits) = buyer_limits {
-        services.buyer_limits.get_or_init(|| buyer_limits);
+        services.buyer_limits.get_or_init(|| Arc::new(buyer_limits));
     }
     let region = config.region.clone();
     let tickets =
@@ -361,7 +362,7 @@ fn spawn_tasks(tasks: &mut JoinSet<()>, app: &Arc<AppState>) {
             shards: app.config.intake.shards,
         };
         tasks.spawn(quota::run(parts, stop()));
-        tasks.spawn(quota::report_vitals(app.clone(), arbiter.clone()));
+        tasks.spawn(vitals::report_vitals(app.clone(), arbiter.clone()));
     }
     if app.config.has_role(NodeRole::Allocator) {
         tasks.spawn(crate::allocator::run(app.services.clone(), app.allocator.clone(), stop()));

@@ -45,6 +45,7 @@ const LARGE_TABLES: &[&str] = &[
     "refund",
     "ticket",
     "buyer_question",
+    "hold_intent",
     "contact",
     "notification",
     "ticket_copy",

@@ -1,7 +1,7 @@
 //! Crowds of simulated buyers, and the check of the books after their sale.
 
-use ops::load::LoadOptions;
-use ops::load::crowd_plan::ArrivalCurve;
+use load::LoadOptions;
+use load::crowd_plan::ArrivalCurve;
 use ops::test_sale::TestSale;
 use ops::verify::AuditVerdict;
 use std::time::Duration;

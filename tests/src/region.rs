@@ -8,8 +8,12 @@ use region_api::{Currency, Money, RegionName, TierName, Timestamp, UserHash};
 use region_node::db::allocate::QueuedRequest;
 use region_node::db::{Db, DbConfig};
 use region_node::queue::{ConcertQueue, Queue, QueueConfig, QueueItem, Secret};
+use std::collections::BTreeSet;
 use uuid::Uuid;
 use zeroize::Zeroizing;
+
+/// Key in Redis with the marks of active concerts.
+pub const MARKS_KEY: &str = "bq:active";
 
 /// Name of the region in tests with a single region.
 pub fn east() -> RegionName {
@@ -107,4 +111,10 @@ pub async fn join(
         tiers: joined.item.tiers,
         any_quantity,
     }
+}
+
+/// Ids of the concerts that are marked as active.
+pub async fn marked_concerts(redis: &LocalRedis) -> BTreeSet<i32> {
+    let mut connection = redis.connect().await.unwrap();
+    redis::cmd("ZRANGE").arg(&[MARKS_KEY, "0", "-1"]).query_async(&mut connection).await.unwrap()
 }

@@ -10,11 +10,11 @@
 //! All use the same database server, one after another, each with a concert of its own.
 
 use super::bench_region::BenchRegion;
-use super::bench_requests::{BenchUsers, JoinRequests};
-use super::load_generator::{GeneratorLimits, run_generator};
 use super::report::BenchResult;
 use super::{BenchOptions, FILL_TIME_MAX, print_round};
 use anyhow::{Context, Result, bail};
+use load::bench_requests::{BenchUsers, JoinRequests};
+use load::generator::{GeneratorLimits, run_generator};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicI64, Ordering::Relaxed};
 use std::time::{Duration, Instant};

@@ -6,11 +6,11 @@
 //! its state.
 
 use super::bench_region::BenchRegion;
-use super::bench_requests::{BenchUsers, JoinRequests, PollRequests};
-use super::load_generator::{GeneratorLimits, run_generator};
 use super::report::BenchResult;
 use super::{BenchOptions, print_round};
 use anyhow::{Result, bail};
+use load::bench_requests::{BenchUsers, JoinRequests, PollRequests};
+use load::generator::{GeneratorLimits, run_generator};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 

@@ -4,8 +4,6 @@
 //! baseline of the hot sale is a second cluster without these concerts. It starts after the idle
 //! cluster was measured, and shares the machine with the idle load of the first one.
 
-use super::bench_requests::{BenchUsers, JoinRequests};
-use super::load_generator::{GeneratorLimits, RequestSource, run_generator};
 use super::processor_time::{ProgramUsage, usage_of_descendants};
 use super::report::{BenchLimit, BenchResult, median};
 use super::{BenchOptions, FILL_TIME_MAX, print_round};
@@ -15,10 +13,12 @@ use anyhow::{Result, bail};
 use arbiter_api::CommandReply;
 use bytes::Bytes;
 use harness::cluster::client;
-use harness::{TestCluster, TestClusterSpec};
+use harness::{LinkQuality, TestCluster, TestClusterSpec};
 use http::header::AUTHORIZATION;
 use http::{Request, StatusCode};
 use http_body_util::Full;
+use load::bench_requests::{BenchUsers, JoinRequests};
+use load::generator::{GeneratorLimits, RequestSource, run_generator};
 use quota_protocol::RegionId;
 use region_api::Timestamp;
 use region_api::wire::{Concert, ConcertDefinition, SessionAnswer, TierAvailability};
@@ -72,6 +72,10 @@ pub async fn run(options: &BenchOptions) -> Result<Vec<BenchResult>> {
 /// Runs `bench openings`. All rounds use one cluster, like the sales of one day.
 pub async fn run_openings(options: &BenchOptions) -> Result<Vec<BenchResult>> {
     let cluster = TestCluster::start(TestClusterSpec::default()).await?;
+    for region in &cluster.regions {
+        let quality = LinkQuality { delay: options.delay, ..LinkQuality::default() };
+        cluster.partition_proxy.set_quality(region.region.as_str(), quality);
+    }
     let mut rounds = Vec::new();
     for round in 0..options.rounds {
         let result = measure_openings(&cluster, OpeningBuyers::InAllRegions, round).await?;

@@ -4,11 +4,11 @@
 //! answers must equal the number of reservations in Redis.
 
 use super::bench_region::BenchRegion;
-use super::bench_requests::{BenchUsers, JoinRequests};
-use super::load_generator::{GeneratorLimits, run_generator};
 use super::report::BenchResult;
 use super::{BenchOptions, print_round};
 use anyhow::{Result, ensure};
+use load::bench_requests::{BenchUsers, JoinRequests};
+use load::generator::{GeneratorLimits, run_generator};
 use std::sync::Arc;
 use std::time::Duration;
 

@@ -5,11 +5,11 @@
 //! echo server right before them.
 
 use super::bench_region::BenchRegion;
-use super::bench_requests::{BenchUsers, JoinRequests};
-use super::load_generator::{GeneratorLimits, run_generator};
 use super::report::BenchResult;
 use super::{BenchOptions, FILL_TIME_MAX, print_round};
 use anyhow::Result;
+use load::bench_requests::{BenchUsers, JoinRequests};
+use load::generator::{GeneratorLimits, run_generator};
 use std::sync::Arc;
 
 /// Queue lengths to measure, as far as `--requests` allows.

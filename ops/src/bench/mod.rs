@@ -6,13 +6,11 @@
 
 pub mod allocate;
 pub mod bench_region;
-pub mod bench_requests;
 pub mod burst;
 pub mod console;
 pub mod dns;
 pub mod fleet;
 pub mod intake;
-pub mod load_generator;
 pub mod memory;
 pub mod page;
 pub mod poll;
@@ -22,7 +20,6 @@ pub mod quota;
 pub mod report;
 pub mod sale;
 pub mod scripted_region;
-pub mod shared_connections;
 pub mod telemetry;
 
 use crate::cli::CommandContext;
@@ -97,6 +94,9 @@ pub struct BenchOptions {
     #[arg(long, default_value_t = 100_000,
         value_parser = clap::value_parser!(u64).range(1..=1_000_000))]
     pub concerts: u64,
+    /// One-way latency between the regions of `openings`
+    #[arg(long, default_value = "0ms", value_parser = humantime::parse_duration)]
+    pub delay: Duration,
     /// Processors shared by all processes; 0 means no limit
     #[arg(long, default_value_t = 2)]
     pub processors: usize,

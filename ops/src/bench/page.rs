@@ -2,16 +2,16 @@
 //! bytes.
 
 use super::bench_region::BenchRegion;
-use super::load_generator::{GeneratorLimits, RequestSource, run_generator};
 use super::processor_time::processor_time;
 use super::report::BenchResult;
-use super::shared_connections::{ReadAnswer as _, SharedConnections};
 use super::{BenchOptions, print_round};
 use anyhow::{Result, ensure};
 use bytes::Bytes;
 use http::header::{ACCEPT, HOST};
 use http::{Request, StatusCode};
 use http_body_util::Full;
+use load::generator::{GeneratorLimits, RequestSource, run_generator};
+use load::shared_connections::{ReadAnswer as _, SharedConnections};
 use std::net::SocketAddr;
 use std::sync::Arc;
 

@@ -4,11 +4,11 @@
 //! Reservations are polled in turn, so none is voided for polling too often.
 
 use super::bench_region::BenchRegion;
-use super::bench_requests::{BenchUsers, JoinRequests, PollRequests};
-use super::load_generator::{GeneratorLimits, run_generator};
 use super::report::BenchResult;
 use super::{BenchOptions, print_round};
 use anyhow::Result;
+use load::bench_requests::{BenchUsers, JoinRequests, PollRequests};
+use load::generator::{GeneratorLimits, run_generator};
 use std::sync::Arc;
 
 /// At 80,000 polls per second, each reservation is polled less than once a second; 20 polls in 10 s

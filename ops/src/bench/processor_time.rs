@@ -17,7 +17,7 @@ struct ProcessStat {
     time: Duration,
 }
 
-/// What all processes of one program use.
+/// Resources that all processes of one program use.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct ProgramUsage {
     /// Processor time since they began.

@@ -7,14 +7,14 @@
 //! runs in this process and shares the processors, like the load generator.
 
 use super::bench_region::BenchRegion;
-use super::bench_requests::{BenchUsers, JoinRequests};
-use super::load_generator::{GeneratorLimits, run_generator};
 use super::processor_time::processor_time;
 use super::report::{BenchResult, median};
-use super::shared_connections::{ReadAnswer as _, SharedConnections};
 use super::{BenchOptions, print_round};
 use anyhow::{Context as _, Result, ensure};
 use futures::future::try_join_all;
+use load::bench_requests::{BenchUsers, JoinRequests};
+use load::generator::{GeneratorLimits, run_generator};
+use load::shared_connections::{ReadAnswer as _, SharedConnections};
 use region_api::wire::{
     JoinAnswer, PaymentAnswer, Reservation, ReservationStatus, SessionAnswer, Ticket,
 };

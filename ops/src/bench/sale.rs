@@ -8,12 +8,12 @@
 
 use super::report::BenchResult;
 use super::{BenchOptions, print_round};
-use crate::load::crowd_plan::{ArrivalCurve, CrowdSpec, PlannedBuyer};
-use crate::load::{self, LoadResult, LoadTarget};
 use crate::test_sale::TestSale as _;
 use crate::verify::AuditVerdict;
 use anyhow::{Context as _, Result, ensure};
 use harness::{TestCluster, TestClusterSpec, TestRegion, TestRegionSpec};
+use load::crowd_plan::{ArrivalCurve, CrowdSpec, PlannedBuyer};
+use load::{LoadResult, LoadTarget};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::time::{Duration, SystemTime};

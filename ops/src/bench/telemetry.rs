@@ -7,12 +7,12 @@
 //! are exported and the metrics are fetched. The load generator and the collector do not count.
 
 use super::bench_region::{BenchRegion, RegionProcessorTimes};
-use super::bench_requests::{BenchUsers, JoinRequests};
-use super::load_generator::{GeneratorLimits, run_generator};
 use super::report::{BenchLimit, BenchResult, median};
 use super::{BenchOptions, FILL_TIME_MAX, print_round};
 use anyhow::{Result, ensure};
 use harness::span_collector::SpanCollector;
+use load::bench_requests::{BenchUsers, JoinRequests};
+use load::generator::{GeneratorLimits, run_generator};
 use std::sync::Arc;
 use std::time::Duration;
 

@@ -44,7 +44,7 @@ enum OpsCommand {
     Package(crate::package::PackageArgs),
     /// Check formatting, lints and dependencies, and run all tests
     Test(crate::test::TestArgs),
-    /// Create, list, show or close concerts
+    /// Manage concerts: create, import, list, change, pause, cancel, settle, archive
     Concert(crate::concert::ConcertArgs),
     /// Export or delete a person's data
     People(crate::people::PeopleArgs),
@@ -61,7 +61,7 @@ enum OpsCommand {
     /// Issue, renew and revoke the certificates of regions, arbiters and operators
     Certificate(crate::certificate::CertificateArgs),
     /// Send simulated buyers, then verify the books
-    Load(crate::load::LoadOptions),
+    Load(load::LoadOptions),
     /// Verify the books of all regions against the ledgers and the arbiters' logs
     Verify(crate::verify::command::VerifyArgs),
     /// Measure performance, each value beside a baseline from the same run
@@ -138,7 +138,7 @@ async fn dispatch(context: &CommandContext, command: OpsCommand) -> anyhow::Resu
         OpsCommand::Keys(args) => crate::keys::run(context, args).await,
         OpsCommand::Certificate(args) => crate::certificate::run(context, args).await,
         OpsCommand::Simulate(args) => crate::simulate::run(context, args).await,
-        OpsCommand::Load(options) => crate::load::command::run(context, options).await,
+        OpsCommand::Load(options) => crate::load_command::run(context, options).await,
         OpsCommand::Verify(args) => crate::verify::command::run(context, args).await,
         OpsCommand::Bench(options) => crate::bench::run(context, options).await,
         OpsCommand::Drill(args) => crate::drill::run(context, args).await,

@@ -78,7 +78,7 @@ impl ClusterAccount {
         totals
     }
 
-    /// What is not done yet, as sentences.
+    /// The unfinished work, as sentences.
     fn open_work(&self) -> Vec<String> {
         let unreachable = self.unreachable.iter();
         let mut open: Vec<String> =

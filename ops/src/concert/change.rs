@@ -1,8 +1,10 @@
 //! `ops concert change`: changes single settings of a concert and keeps the others.
 
+use super::command::print;
+use super::save::wait_until_saved;
+use super::value_parsers::{parse_duration_ms, parse_tier, parse_time};
 use crate::cli::{CommandContext, CommandFailure};
 use crate::clock::now;
-use crate::concert::{self, parse_duration_ms, parse_tier, parse_time};
 use anyhow::Result;
 use arbiter_api::{ChangeConcertRequest, CommandReply, ConcertOrder};
 use harness::cluster::ClusterFile;
@@ -107,6 +109,6 @@ pub async fn run(context: &CommandContext, cluster: &ClusterFile, args: ChangeAr
     let to = args.changes.apply(order.definition.clone());
     let change = ChangeConcertRequest { from: order.definition, to };
     let _: CommandReply = arbiters.post(&format!("{path}/change"), &change).await?;
-    let saved = concert::wait_until_saved(cluster, cluster.region(None)?, &args.name, &change.to);
-    concert::print(context, &saved.await?)
+    let saved = wait_until_saved(cluster, cluster.region(None)?, &args.name, &change.to);
+    print(context, &saved.await?)
 }

@@ -220,7 +220,7 @@ fn read_cell(cell_type: CellType, cell: &str) -> Result<Value, &'static str> {
             .parse::<Timestamp>()
             .map(|time| json!(time))
             .map_err(|_| "must be a time with its zone, such as 2030-01-31T18:00:00+01:00"),
-        CellType::Duration => super::parse_duration_ms(cell)
+        CellType::Duration => super::value_parsers::parse_duration_ms(cell)
             .map(Value::from)
             .map_err(|_| "must be a duration, such as 10m"),
         CellType::YesOrNo => match cell.to_lowercase().as_str() {

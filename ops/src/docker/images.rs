@@ -5,29 +5,44 @@
 //! packages. Our programs are compiled on this machine, so its C library must not be newer than the
 //! one of Debian 12.
 
-use super::{docker, run_step};
+use super::docker_cli::{check_service, docker, run_step};
 use crate::package::copy_stripped;
-use crate::up::packages;
+use crate::up::{build, packages};
 use anyhow::{Context as _, Result};
 use harness::cluster::home::{ClusterHome, source_root};
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+/// Our programs in the image `boxoffice`.
+pub const PROGRAMS: [&str; 4] = ["edge", "ops", "quota-arbiter", "region-node"];
 /// Image with our programs.
-const PROGRAMS: &str = "boxoffice";
+const PROGRAMS_IMAGE: &str = "boxoffice";
 /// Image with the servers that our programs use.
-const SERVERS: &str = "boxoffice-servers";
-/// Debian packages in [`SERVERS`].
+const SERVERS_IMAGE: &str = "boxoffice-servers";
+/// Debian packages in [`SERVERS_IMAGE`].
 const SERVER_PACKAGES: &str = "haproxy,postgresql-15,prometheus,redis-server";
 /// Debian's own image.
 const DEBIAN: &str = "debian:bookworm-slim";
 /// Certificates of public authorities. The programs cannot create HTTPS clients without them.
 const AUTHORITIES: &str = "/etc/ssl/certs/ca-certificates.crt";
 
+/// Builds our programs and all images, in a subfolder of `home`.
+pub(crate) fn build_images(home: &ClusterHome) -> Result<()> {
+    check_service()?;
+    packages::ensure(&[packages::PROTOC])?;
+    build_images_with(home, &build(&PROGRAMS)?)
+}
+
+/// Builds all images with these files of [`PROGRAMS`], in a subfolder of `home`.
+pub fn build_images_with(home: &ClusterHome, programs: &[PathBuf]) -> Result<()> {
+    ensure_servers()?;
+    build_programs(home, programs)
+}
+
 /// Builds the images that do not contain our programs, if they are missing.
-pub(super) fn ensure_servers() -> Result<()> {
+fn ensure_servers() -> Result<()> {
     ensure_debian_image(DEBIAN, "")?;
-    ensure_debian_image(SERVERS, SERVER_PACKAGES)
+    ensure_debian_image(SERVERS_IMAGE, SERVER_PACKAGES)
 }
 
 /// Builds an image of Debian with these packages, separated by commas, if it is missing.
@@ -52,7 +67,7 @@ pub fn ensure_debian_image(image: &str, contents: &str) -> Result<()> {
 }
 
 /// Builds the image with our programs, without their debugging information.
-pub(super) fn build_programs(home: &ClusterHome, programs: &[PathBuf]) -> Result<()> {
+fn build_programs(home: &ClusterHome, programs: &[PathBuf]) -> Result<()> {
     let folder = home.subfolder("image");
     std::fs::create_dir_all(&folder).with_context(|| format!("creating {}", folder.display()))?;
     for program in programs {
@@ -63,8 +78,8 @@ pub(super) fn build_programs(home: &ClusterHome, programs: &[PathBuf]) -> Result
         std::fs::copy(file, folder.join(file.file_name().unwrap_or_default()))
             .with_context(|| format!("copying {}", file.display()))?;
     }
-    let mut build = docker(["build", "--tag", PROGRAMS]);
-    run_step(&format!("image {PROGRAMS}"), build.arg(folder))
+    let mut build = docker(["build", "--tag", PROGRAMS_IMAGE]);
+    run_step(&format!("image {PROGRAMS_IMAGE}"), build.arg(folder))
 }
 
 fn exists(image: &str) -> Result<bool> {

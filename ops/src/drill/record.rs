@@ -4,8 +4,8 @@
 use super::catalogue::DrillClaims;
 use super::timeline::TimelineEvent;
 use crate::full_cluster::RunMode;
-use crate::load::buyer::CrowdState;
-use crate::load::crowd_tally::BuyerOutcome;
+use load::buyer::CrowdState;
+use load::crowd_tally::BuyerOutcome;
 use serde::{Deserialize, Serialize};
 use std::sync::atomic::Ordering::Relaxed;
 

@@ -1,7 +1,7 @@
 //! The steps of a failover in PostgreSQL. Settings are changed with `ALTER SYSTEM`, so they last
 //! over a restart.
 
-use super::{CATCH_UP_WITHIN, POLL_INTERVAL, PairRole, PairedServer};
+use super::server_pair::{CATCH_UP_WITHIN, POLL_INTERVAL, PairRole, PairedServer};
 use anyhow::{Context as _, Result, bail, ensure};
 use harness::cluster::{RegionAccess, read_secret};
 use harness::local::postgres::{self, DatabaseAddress};

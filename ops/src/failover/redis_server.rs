@@ -1,7 +1,7 @@
 //! The steps of a failover in Redis. A server keeps its role over a restart only if it can write
 //! its configuration file.
 
-use super::{ANSWER_WITHIN, CATCH_UP_WITHIN, POLL_INTERVAL, PairRole, PairedServer};
+use super::server_pair::{ANSWER_WITHIN, CATCH_UP_WITHIN, POLL_INTERVAL, PairRole, PairedServer};
 use anyhow::{Context as _, Result, ensure};
 use harness::cluster::{RegionAccess, read_secret};
 use redis::{

@@ -1,5 +1,6 @@
 //! `ops quota watch`: shows a concert's tickets, refreshed in place, and moves between regions.
 
+use super::command::fetch_quota;
 use super::flow::{TicketFlow, flows_between};
 use super::show::region_state;
 use crate::cli::CommandContext;
@@ -38,7 +39,7 @@ pub(super) async fn run(
     let mut screen =
         WatchScreen { in_place: std::io::stdout().is_terminal(), flows: VecDeque::new(), moved: 0 };
     // The first request uses the normal time limit, and its error ends the command.
-    let mut before = super::fetch_quota(arbiters, concert, false).await?;
+    let mut before = fetch_quota(arbiters, concert, false).await?;
     let impatient = arbiters.clone().with_patience(PATIENCE);
     let ends = time.map(|time| Instant::now() + time);
     show(context, &mut screen, &before, Vec::new())?;
@@ -52,7 +53,7 @@ pub(super) async fn run(
         if ends.is_some_and(|ends| Instant::now() >= ends) {
             return Ok(());
         }
-        match super::fetch_quota(&impatient, concert, false).await {
+        match fetch_quota(&impatient, concert, false).await {
             Ok(after) => {
                 show(context, &mut screen, &after, flows_between(&before, &after))?;
                 before = after;

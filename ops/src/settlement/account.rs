@@ -9,7 +9,7 @@ use region_api::wire::ledger::PaymentStatus;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, HashMap};
 
-/// What all regions and the provider have recorded about one concert.
+/// The records of all regions and of the provider about one concert.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct ConcertRecords {
     /// The books of each region.

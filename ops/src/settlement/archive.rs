@@ -159,7 +159,7 @@ fn new_archive(
     }
 }
 
-/// Writes an archive and checks it as a stranger would. Returns its SHA-256.
+/// Writes an archive and checks the written file. Returns its SHA-256.
 fn write_checked(archive: &ConcertArchive, path: &Path, keys: &MasterKeys) -> Result<String> {
     let bytes = seal_archive(archive, &keys.archive_key())?;
     // It may be the only copy of other books, such as those of another standalone region.

@@ -35,7 +35,7 @@ pub struct ConcertArchive {
     pub account: ConcertAccount,
     /// Tickets that there were of each tier, over all regions.
     pub totals: BTreeMap<String, u64>,
-    /// What the audit before the archiving could not check.
+    /// Statements that the audit before archiving could not prove.
     pub not_proven: Vec<String>,
     /// The rows.
     pub records: ConcertRecords,

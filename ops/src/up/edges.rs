@@ -94,9 +94,7 @@ fn write_if_changed(file: &Path, content: &[u8]) -> Result<bool> {
     if std::fs::read(file).is_ok_and(|before| before == content) {
         return Ok(false);
     }
-    let new = file.with_extension("new");
-    std::fs::write(&new, content)
-        .and_then(|()| std::fs::rename(&new, file))
+    common::files::replace_durably(file, content)
         .with_context(|| format!("writing {}", file.display()))?;
     Ok(true)
 }

@@ -4,10 +4,12 @@ use crate::output;
 use harness::cluster::ClusterFile;
 use harness::cluster::home::ClusterHome;
 
-/// Prints the addresses of the shop and of the mails that it sends, then those of all servers.
+/// Prints the addresses of the shop, its door page and its mails, then those of all servers.
 pub(super) fn print_addresses(cluster: &ClusterFile) {
     if let Some(region) = cluster.regions.first() {
         output::line(format_args!("Shop:  {}", region.public));
+        let code_file = region.door_token_file.display();
+        output::line(format_args!("Door:  {}/door   (access code in {code_file})", region.public));
     }
     if let Some(mail_viewer) = &cluster.mail_viewer {
         output::line(format_args!("Mails: {mail_viewer}"));
@@ -44,18 +46,11 @@ pub(super) fn print_addresses(cluster: &ClusterFile) {
 }
 
 /// Prints the next commands.
-pub(super) fn print_next_steps(home: &ClusterHome, cluster: &ClusterFile, has_demo: bool) {
+pub(super) fn print_next_steps(home: &ClusterHome, has_demo: bool) {
     output::line("");
     if has_demo {
         output::line("Buy a ticket:    open the shop in a browser");
         output::line("Simulate buyers: cargo ops load --concert demo --users 2000");
-    }
-    if let Some(region) = cluster.regions.first() {
-        output::line(format_args!(
-            "Check tickets:   {}/door   (access code: {})",
-            region.public,
-            region.door_token_file.display()
-        ));
     }
     output::line(format_args!(
         "Stop:            cargo ops down   (keeps data and logs in {})",

@@ -160,7 +160,7 @@ fn report(
         "the cluster is running"
     });
     hints::print_addresses(cluster);
-    hints::print_next_steps(&context.home, cluster, !no_demo);
+    hints::print_next_steps(&context.home, !no_demo);
     Ok(())
 }
 

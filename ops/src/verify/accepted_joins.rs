@@ -5,7 +5,7 @@ use super::AuditEvidence;
 use super::concert_books::ConcertBooks;
 use super::problems::ProblemList;
 use super::proof::LostRegions;
-use crate::load::crowd_journal::CrowdRecord;
+use load::crowd_journal::CrowdRecord;
 use region_api::session::Subject;
 use region_api::wire::ledger::{ReservationRow, ReservationRowState};
 use region_api::wire::{NodeStatus, TicketStatus};

@@ -17,7 +17,7 @@ use std::collections::BTreeMap;
 pub(super) const ARBITERS: &str = "arbiters";
 const INVARIANT: &str = "invariant_logs";
 
-/// What was read from the arbiters.
+/// The records that were read from the arbiters.
 #[derive(Debug, Clone)]
 pub struct ArbiterEvidence {
     /// Logs of all arbiters that answered.

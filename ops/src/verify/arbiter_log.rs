@@ -57,7 +57,7 @@ pub struct ReplayBase {
     pub concerts: BTreeMap<ConcertId, ConcertDefinition>,
     /// Concerts whose settlement has begun, so that operators cannot change them.
     pub settling: HashSet<ConcertId>,
-    /// Those of them that are settled, so that operators cannot reopen them.
+    /// The concerts that are settled, so that operators cannot reopen them.
     pub settled: HashSet<ConcertId>,
     /// Concerts that are cancelled, so that operators cannot reopen them.
     pub cancelled: HashSet<ConcertId>,

@@ -269,10 +269,11 @@ fn smallest_demand(books: &[ConcertBooks], id: &PoolId) -> Option<u64> {
         let tiers = books.state.definition.tiers.iter();
         let number = tiers.map(|tier| tier.tier.as_str()).position(|tier| tier == id.tier.as_str());
         let waitlist = books.waitlist.iter().filter(move |row| Some(row.tier as usize) == number);
-        let queue_demand = books.queue_demand.iter().flat_map(|queue_demand| &queue_demand.wishes);
+        let queue_demand =
+            books.queue_demand.iter().flat_map(|queue_demand| &queue_demand.by_tiers);
         let queue_demand = queue_demand
-            .filter(move |wish| number.is_some_and(|no| wish.tiers.contains(&(no as u8))));
-        waitlist.map(|row| row.min_quantity as u64).chain(queue_demand.map(|wish| wish.least))
+            .filter(move |demand| number.is_some_and(|no| demand.tiers.contains(&(no as u8))));
+        waitlist.map(|row| row.min_quantity as u64).chain(queue_demand.map(|demand| demand.least))
     });
     demands.min()
 }

@@ -9,7 +9,7 @@ pub struct AuditProblem {
     pub invariant: &'static str,
     /// `region/concert`, or `arbiters`, `crowd`, `provider`.
     pub place: String,
-    /// What is wrong, with the numbers that show it.
+    /// The problem, with the numbers that show it.
     pub detail: String,
 }
 

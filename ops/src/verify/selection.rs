@@ -3,9 +3,9 @@
 
 use super::AuditSources;
 use super::concert_books::ConcertBooks;
-use crate::load::crowd_journal::{self, CrowdRecord};
 use crate::settlement::stages::StageSource;
 use anyhow::{Result, bail};
+use load::crowd_journal::{self, CrowdRecord};
 use region_api::ConcertName;
 use region_api::wire::settlement::SettlementStage;
 use std::collections::BTreeSet;

@@ -44,7 +44,8 @@ pub struct ClusterMember {
     /// Base URL for other arbiters, regions and operators with a certificate (`https://…:7400`).
     pub address: String,
     /// Base URL for operators with a token (`https://…:9080`).
-    pub people: String,
+    #[serde(rename = "people")]
+    pub operator_url: String,
     /// Its role in raft.
     pub role: MemberRole,
     /// Index of the last entry that it is known to have. Only the leader knows it.
@@ -72,7 +73,8 @@ pub struct AddMemberRequest {
     /// Base URL for other arbiters, regions and operators with a certificate.
     pub address: String,
     /// Base URL for operators with a token.
-    pub people: String,
+    #[serde(rename = "people")]
+    pub operator_url: String,
 }
 
 /// Body of `POST /v1/cluster/transfer`.
@@ -111,7 +113,7 @@ impl Checked for AddMemberRequest {
         if self.id > MEMBER_ID_MAX {
             return Err(InvalidField::new("id", format!("must be at most {MEMBER_ID_MAX}")));
         }
-        for (field, url) in [("address", &self.address), ("people", &self.people)] {
+        for (field, url) in [("address", &self.address), ("people", &self.operator_url)] {
             if url.len() > TEXT_MAX_CHARS || !is_base(url) {
                 return Err(InvalidField::new(field, "must be an https address without a path"));
             }

@@ -3,7 +3,7 @@
 /// Name of a revoked certificate: a host name with room to spare.
 pub const CERTIFICATE_NAME_MAX_BYTES: usize = 100;
 
-/// How long a heartbeat may wait for news: the longest configurable interval between heartbeats.
+/// How long a heartbeat may wait for changes: the longest configurable interval between heartbeats.
 pub const WAIT_MS_MAX: u64 = 10_000;
 
 /// Body of a region's request or of its answer: the largest pages of pools and concerts fit.

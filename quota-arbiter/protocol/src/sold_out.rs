@@ -2,7 +2,6 @@
 //! never come too early.
 
 use crate::{
-    ids::PoolId,
     issuer::{Issuer, Pool, RegionState},
     tickets::Tickets,
 };
@@ -20,17 +19,12 @@ pub enum PoolAvailability {
     SoldOut,
 }
 
-/// Availability of a pool, by the latest reports; `None` if the pool is unknown.
+/// Availability of a pool, by the latest reports. The issuer need not have created it yet.
 ///
 /// A pool is sold out if nothing is unallocated, and every region that is not written off has
 /// reported after its last grant that it has nothing available and nothing on hold. Counters only
 /// grow within an epoch, so the floor is the latest report, and `floor.granted == granted` shows
 /// that it was made after the last grant.
-pub fn pool_availability(issuer: &Issuer, id: &PoolId) -> Option<PoolAvailability> {
-    issuer.pools().get(id).map(|pool| availability_of(issuer, pool))
-}
-
-/// Like [`pool_availability`], also for a pool that the issuer has not created yet.
 pub fn availability_of(issuer: &Issuer, pool: &Pool) -> PoolAvailability {
     if issuer.recovering().is_some() {
         // The backup does not know how many tickets were returned since.
@@ -64,16 +58,15 @@ mod tests {
     fn no_pool_is_sold_out_during_a_recovery() {
         let (pool, region) = ("demo/A".parse().unwrap(), "east".parse().unwrap());
         let mut issuer = Issuer::default();
-        assert_eq!(pool_availability(&issuer, &pool), None);
         issuer.apply(&QuotaCommand::CreatePool { pool, total: Tickets::ZERO });
         issuer.apply(&QuotaCommand::AddRegion { region });
-        assert_eq!(pool_availability(&issuer, &pool), Some(PoolAvailability::SoldOut));
+        assert_eq!(availability_of(&issuer, &issuer.pools()[&pool]), PoolAvailability::SoldOut);
         let total = Tickets::from_u32(7);
         issuer.apply(&QuotaCommand::SetTotal { pool, from: Tickets::ZERO, to: total });
         let incarnation = Incarnation::default().following(5);
         let begin = QuotaCommand::BeginRecovery { incarnation, regions: vec![region] };
         assert_eq!(issuer.apply(&begin), CommandOutcome::Done);
         let availability = PoolAvailability::MayBecomeAvailable { at_most: total };
-        assert_eq!(pool_availability(&issuer, &pool), Some(availability));
+        assert_eq!(availability_of(&issuer, &issuer.pools()[&pool]), availability);
     }
 }

@@ -105,7 +105,7 @@ pub(crate) struct ArbiterProcess {
     next_proposal: u64,
     leader: QuotaLeader,
     last_round_ms: u64,
-    /// Regions whose heartbeat waits for news, with their index.
+    /// Regions whose heartbeat waits for changes, with their index.
     polls: BTreeMap<RegionId, usize>,
 }
 
@@ -314,14 +314,14 @@ impl ArbiterProcess {
     ) {
         output.messages.extend(persisted.messages);
         let mut results = BTreeMap::new();
-        let mut regions_with_news = BTreeSet::new();
+        let mut regions_with_changes = BTreeSet::new();
         for committed in persisted.committed {
             match committed {
                 CommittedEntry::Applied { at, applied } => {
-                    self.leader.applied(self.driver.machine(), now_ms, &applied.news);
-                    regions_with_news.extend(applied.news.regions_to_notify());
+                    self.leader.applied(self.driver.machine(), now_ms, &applied.changes);
+                    regions_with_changes.extend(applied.changes.regions_to_notify());
                     output.applied.push(AppliedDigest::new(at, &applied));
-                    results.insert(at.index, applied.done);
+                    results.insert(at.index, applied.outcome);
                 }
                 CommittedEntry::Members { at, members } => {
                     output.applied.push(AppliedDigest::new(at, &members));
@@ -339,7 +339,7 @@ impl ArbiterProcess {
             }
         }
         if self.driver.leads() {
-            self.reply_to_polls(regions_with_news, output);
+            self.reply_to_polls(regions_with_changes, output);
         }
     }
 }

@@ -44,7 +44,7 @@ impl LimitTables {
     }
 }
 
-/// What a node knows about the limits in memory.
+/// A node's in-memory state of the limit checks.
 #[derive(Debug, Default)]
 pub(crate) struct LimitMemory {
     pub(crate) check: Option<LimitCheck>,

@@ -127,7 +127,7 @@ pub(super) async fn execute(
     }
     let request = OperatorRequest { id, who: operator, order: command };
     let (at, applied) = context.node.request(request).await?;
-    let (result, repeated) = match applied.done {
+    let (result, repeated) = match applied.outcome {
         EntryOutcome::Request(effect) => (effect.result(), false),
         EntryOutcome::Repeated(answered) => (answered.result, true),
         EntryOutcome::OtherContent => {

@@ -31,11 +31,11 @@ fn is_member(view: &NodeView<'_>, id: u64) -> bool {
 
 /// `POST /v1/cluster/members`
 pub(super) async fn add_member(mut request: CommandRequest) -> CommandResponse {
-    let AddMemberRequest { id, address, people } = request.body().await?;
+    let AddMemberRequest { id, address, operator_url } = request.body().await?;
     let node = request.context.node.clone();
     let known = node.read(ReadConsistency::Linearizable, move |view| is_member(view, id)).await?;
     // The address must be in the log first: the leader connects to the new member by it.
-    let address = MemberAddress { peer_url: address, operator_url: people };
+    let address = MemberAddress { peer_url: address, operator_url };
     let acted = request.execute_step(OperatorCommand::PutMember { id, address }).await?;
     if known {
         return Ok(Json(acted));

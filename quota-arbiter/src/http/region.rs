@@ -75,7 +75,7 @@ pub(super) async fn register(
     let seeds_after = request.seeds_after;
     let command = request.into_command().map_err(|error| Refusal::invalid("register", error))?;
     let (at, applied) = context.node.propose(EntryPayload::Quota(vec![command])).await?;
-    let EntryOutcome::Quota(mut outcomes) = applied.done else {
+    let EntryOutcome::Quota(mut outcomes) = applied.outcome else {
         return Err(Refusal::new(Code::Internal, "no outcome"));
     };
     let answer = outcomes.pop().map_or(RegisterResponse::ReadAgain, |outcome| {

@@ -176,11 +176,11 @@ fn cluster_view(view: &NodeView<'_>, known_leader: &Option<KnownLeader>) -> Clus
         recorded.or_else(|| leader.and_then(|leader| leader.address.clone()))
     };
     let member = |(id, role): (u64, MemberRole)| {
-        let (address, people) = match address(id) {
+        let (address, operator_url) = match address(id) {
             Some(MemberAddress { peer_url, operator_url }) => (peer_url, operator_url),
             None => (String::new(), String::new()),
         };
-        ClusterMember { id, address, people, role, matched: driver.matched(id) }
+        ClusterMember { id, address, operator_url, role, matched: driver.matched(id) }
     };
     let voters = members.voters.iter().map(|id| (*id, role(*id)));
     let learners = members.learners.iter().map(|id| (*id, MemberRole::Learner));

@@ -150,7 +150,7 @@ impl QuotaLeader {
 
     /// Whether a region lacks a grant or a request to return tickets, or has no answer of this
     /// leader yet.
-    pub fn has_news(&self, region: &RegionId, cursor: Option<ChangeCursor>) -> bool {
+    pub fn has_changes(&self, region: &RegionId, cursor: Option<ChangeCursor>) -> bool {
         let PoolChanges { log, urgent, .. } = &self.pool_changes;
         let first = log.latest().min(1);
         log.received_up_to(cursor) < urgent.get(region).copied().unwrap_or_default().max(first)

@@ -62,8 +62,8 @@ impl Arbiter {
 
     fn apply(&mut self, payload: EntryPayload) -> EntryOutcome {
         let applied = self.state.apply(&LogEntry::new(5, payload).encode().unwrap()).unwrap();
-        self.leader.applied(&self.state, self.now_ms, &applied.news);
-        applied.done
+        self.leader.applied(&self.state, self.now_ms, &applied.changes);
+        applied.outcome
     }
 
     fn register(&mut self, epoch: u64, database: Option<DatabaseState>) -> RegisterResponse {
@@ -151,12 +151,12 @@ fn quiet_pools_are_neither_planned_nor_answered_until_a_new_leader_comes() {
     assert_eq!((first.answer.slices.len(), first.stock.len()), (3, 3));
     arbiter.heartbeat(OPENS_AT_MS);
     assert!(arbiter.answer(cursor).answer.slices.is_empty());
-    assert!(!arbiter.leader.has_news(&east(), cursor));
+    assert!(!arbiter.leader.has_changes(&east(), cursor));
 
     let (epoch, more) = (Epoch::new(1), Tickets::from_u32(450));
     let grant = QuotaCommand::GrantUpTo { region: east(), epoch, pool: pool(1), granted: more };
     arbiter.apply(EntryPayload::Quota(vec![grant]));
-    assert!(arbiter.leader.has_news(&east(), cursor));
+    assert!(arbiter.leader.has_changes(&east(), cursor));
     let next = arbiter.answer(cursor);
     let slices: Vec<_> = next.answer.slices.iter().map(|one| (one.pool, one.granted)).collect();
     assert_eq!(slices, [(pool(1), more)]);
@@ -206,7 +206,7 @@ fn a_write_off_during_a_recovery_needs_the_sales_of_concerts_that_opened_after_t
     let (id, who) = (OperatorRequestId(9), "ann".to_owned());
     let request = OperatorRequest { id, who, order: OperatorCommand::Quota(write_off) };
     let entry = LogEntry::new(OPENS_AT_MS, EntryPayload::Request(request));
-    let outcome = state.apply(&entry.encode().unwrap()).unwrap().done;
+    let outcome = state.apply(&entry.encode().unwrap()).unwrap().outcome;
     assert!(format!("{outcome:?}").contains("SalesMissing(c0/A)"), "{outcome:?}");
 }
 

@@ -312,13 +312,13 @@ impl EventLoop {
             match committed {
                 CommittedEntry::Applied { at, applied } => {
                     metrics::counter!("boxoffice_arbiter_entries_applied_total").increment(1);
-                    self.sales.record(&applied.news.sold);
-                    self.leader.applied(self.driver.machine(), now_ms, &applied.news);
-                    if applied.news.all_regions {
+                    self.sales.record(&applied.changes.sold);
+                    self.leader.applied(self.driver.machine(), now_ms, &applied.changes);
+                    if applied.changes.all_regions {
                         regions.extend(self.long_polls.regions());
                     }
-                    regions.extend(applied.news.regions_to_notify());
-                    if let EntryOutcome::Quota(outcomes) = &applied.done {
+                    regions.extend(applied.changes.regions_to_notify());
+                    if let EntryOutcome::Quota(outcomes) = &applied.outcome {
                         Self::warn_of_totals(outcomes);
                     }
                     applied_here.insert(at.index, applied);

@@ -32,8 +32,9 @@ impl EventLoop {
             self.leader.note_waiting_buyers(region, buyers);
         }
         // After a gap the region has to learn at once where to continue.
-        let has_news = order == Some(SpanOrder::Gap) || self.has_news(&region, &heartbeat.knows);
-        match heartbeat.wait_until.filter(|until| !has_news && *until > Instant::now()) {
+        let has_changes =
+            order == Some(SpanOrder::Gap) || self.has_changes(&region, &heartbeat.knows);
+        match heartbeat.wait_until.filter(|until| !has_changes && *until > Instant::now()) {
             None => self.answer_heartbeat(region, &heartbeat.knows, reply),
             Some(until) => {
                 let poll = LongPoll { knows: heartbeat.knows, until, reply };
@@ -45,7 +46,7 @@ impl EventLoop {
     }
 
     /// Whether a region has to hear something before its next heartbeat.
-    fn has_news(&self, region: &RegionId, knows: &RegionKnowledge) -> bool {
+    fn has_changes(&self, region: &RegionId, knows: &RegionKnowledge) -> bool {
         let state = self.driver.machine();
         let current = state.issuer().current_registration(region);
         let same_registration = current.incarnation == knows.incarnation
@@ -54,7 +55,7 @@ impl EventLoop {
         let version = state.usable_version(knows.concerts_incarnation, knows.concerts_version);
         !same_registration
             || version != state.concerts_version()
-            || self.leader.has_news(region, knows.answer_cursor)
+            || self.leader.has_changes(region, knows.answer_cursor)
     }
 
     fn answer_heartbeat(
@@ -96,7 +97,7 @@ impl EventLoop {
             return;
         }
         for poll in self.long_polls.take(region) {
-            if self.has_news(region, &poll.knows) {
+            if self.has_changes(region, &poll.knows) {
                 self.answer_heartbeat(*region, &poll.knows, poll.reply);
             } else {
                 self.long_polls.add(*region, poll);

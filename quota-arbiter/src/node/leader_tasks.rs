@@ -32,7 +32,7 @@ impl EventLoop {
         self.last_round_ms = now_ms;
         self.record_member_disks();
         if !self.driver.machine().is_bootstrapped() {
-            // Comes last: whoever has this entry has applied the one with the disks.
+            // Comes last: a member with this entry has applied the one with the disks.
             if self.knows_all_disks() {
                 let bootstrap = self.config.bootstrap.clone();
                 self.propose_in_background(EntryPayload::Bootstrap(bootstrap));
@@ -91,7 +91,7 @@ impl EventLoop {
         applied: &AppliedEntry,
         now_ms: u64,
     ) {
-        if !matches!(applied.done, EntryOutcome::Request(CommandEffect::Changed(_))) {
+        if !matches!(applied.outcome, EntryOutcome::Request(CommandEffect::Changed(_))) {
             return;
         }
         let state = self.driver.machine();

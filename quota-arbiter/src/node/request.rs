@@ -48,7 +48,7 @@ pub struct RegionHeartbeat {
     pub waiting_buyers: Option<u64>,
 }
 
-/// The state that a region has stored, to find out whether an answer has news for it.
+/// The state that a region has stored, to find out whether an answer has changes for it.
 #[derive(Clone, Debug)]
 pub struct RegionKnowledge {
     /// The arbiters' incarnation.

@@ -155,7 +155,7 @@ async fn register(leader: &NodeHandle) -> Epoch {
     };
     let (_, applied) =
         leader.propose(EntryPayload::Quota(vec![QuotaCommand::Register(register)])).await.unwrap();
-    match applied.done {
+    match applied.outcome {
         EntryOutcome::Quota(outcomes) => match &outcomes[..] {
             [CommandOutcome::Registered(registered)] => registered.epoch,
             other => panic!("{other:?}"),
@@ -213,9 +213,9 @@ async fn a_command_is_applied_once_and_visible_on_every_leader() {
     let cluster = ClusterConfig::start(&[1, 2, 3]);
     let leader = cluster.leader().await;
     let (at, applied) = leader.request(concert(7)).await.unwrap();
-    assert!(matches!(applied.done, EntryOutcome::Request(_)), "{applied:?}");
+    assert!(matches!(applied.outcome, EntryOutcome::Request(_)), "{applied:?}");
     let (again, applied) = leader.request(concert(7)).await.unwrap();
-    assert!(again > at && matches!(applied.done, EntryOutcome::Repeated(_)), "{applied:?}");
+    assert!(again > at && matches!(applied.outcome, EntryOutcome::Repeated(_)), "{applied:?}");
     let known =
         leader.read(ReadConsistency::Linearizable, |view| view.state().concerts(..).count()).await;
     assert_eq!(known, Ok(1));
@@ -257,7 +257,7 @@ async fn an_isolated_leader_answers_no_linearizable_reads() {
 }
 
 #[tokio::test]
-async fn a_heartbeat_waits_for_news_and_no_longer() {
+async fn a_heartbeat_is_answered_as_soon_as_something_changes() {
     let cluster = ClusterConfig::start(&[1]);
     let leader = cluster.leader().await;
     let epoch = register(&leader).await;
@@ -265,21 +265,21 @@ async fn a_heartbeat_waits_for_news_and_no_longer() {
     let nothing = leader.heartbeat(heartbeat(epoch, &[], 0, 200)).await.unwrap();
     assert!(since.elapsed() >= Duration::from_millis(150), "answered after {:?}", since.elapsed());
     assert_eq!((nothing.concerts_version, nothing.concerts), (0, None));
-    // A new concert is news, and then the grant to a region with a queue.
+    // A new concert is a change, and then the grant to a region with a queue.
     let waiting = tokio::spawn({
         let leader = leader.clone();
         async move { leader.heartbeat(heartbeat(epoch, &[], 0, 10_000)).await }
     });
     leader.request(concert(1)).await.unwrap();
-    let news =
+    let changes =
         tokio::time::timeout(Duration::from_secs(5), waiting).await.unwrap().unwrap().unwrap();
-    assert_eq!(news.concerts.unwrap().len(), 1);
+    assert_eq!(changes.concerts.unwrap().len(), 1);
     let since = Instant::now();
     let granted = leader.heartbeat(heartbeat(epoch, &[(0, 50)], 1, 10_000)).await.unwrap().pools;
     assert!(since.elapsed() < Duration::from_secs(5));
     let (cursor, granted) = (granted.span.end(), granted.answer.slices[0].granted);
     assert!(granted >= Tickets::from_u32(2), "{granted}");
-    // The same answer is not news a second time, even if the region has not stored its grant.
+    // A repeated answer does not count as a change, even if the region has not stored its grant.
     let since = Instant::now();
     let mut next = heartbeat(epoch, &[(0, 0)], 1, 300);
     next.knows.answer_cursor = Some(cursor);

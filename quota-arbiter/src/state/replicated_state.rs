@@ -115,9 +115,9 @@ pub enum RestoreRefused {
 #[derive(Clone, Debug, PartialEq)]
 pub struct AppliedEntry {
     /// The result for the request that proposed the command.
-    pub done: EntryOutcome,
+    pub outcome: EntryOutcome,
     /// For regions and operators.
-    pub news: ChangeSet,
+    pub changes: ChangeSet,
 }
 
 /// The outcome of a log entry.
@@ -354,21 +354,22 @@ impl StateMachine for ReplicatedState {
 
     fn apply(&mut self, entry: &[u8]) -> Result<AppliedEntry, UnreadableEntry> {
         let entry = LogEntry::decode(entry)?;
-        let mut news = ChangeSet::default();
-        let done = match &entry.work {
+        let mut changes = ChangeSet::default();
+        let outcome = match &entry.work {
             EntryPayload::Quota(commands) => {
                 let sold = SoldBefore::of(&self.issuer, commands);
                 let commands = commands.iter();
-                let outcomes = commands.map(|command| self.apply_quota_command(command, &mut news));
+                let outcomes =
+                    commands.map(|command| self.apply_quota_command(command, &mut changes));
                 let outcomes = outcomes.collect();
-                news.sold = sold.compare(&self.issuer, entry.proposed_at_ms);
+                changes.sold = sold.compare(&self.issuer, entry.proposed_at_ms);
                 EntryOutcome::Quota(outcomes)
             }
             EntryPayload::Request(request) => {
-                self.apply_request(entry.proposed_at_ms, request, &mut news)
+                self.apply_request(entry.proposed_at_ms, request, &mut changes)
             }
             EntryPayload::Bootstrap(bootstrap) => {
-                self.bootstrap(bootstrap, &mut news);
+                self.bootstrap(bootstrap, &mut changes);
                 EntryOutcome::Noted
             }
             EntryPayload::MemberDisks(disks) => {
@@ -378,7 +379,7 @@ impl StateMachine for ReplicatedState {
                 EntryOutcome::Noted
             }
         };
-        Ok(AppliedEntry { done, news })
+        Ok(AppliedEntry { outcome, changes })
     }
 
     fn snapshot(&self) -> Vec<u8> {

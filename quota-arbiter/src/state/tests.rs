@@ -26,7 +26,7 @@ fn order(state: &mut ReplicatedState, id: u128, order: OperatorCommand) -> Entry
             order,
         }),
     )
-    .done
+    .outcome
 }
 
 fn create(total: u32) -> OperatorCommand {
@@ -49,8 +49,8 @@ fn concert(title: &str, tiers: &[(&str, u64)]) -> OperatorCommand {
     OperatorCommand::PutConcert { concert: "demo".parse().unwrap(), definition }
 }
 
-fn told(done: EntryOutcome) -> CommandResult {
-    match done {
+fn result_of(outcome: EntryOutcome) -> CommandResult {
+    match outcome {
         EntryOutcome::Request(effect) => effect.result(),
         other => panic!("{other:?}"),
     }
@@ -68,7 +68,7 @@ fn a_repeated_request_is_applied_once_and_gets_the_same_answer() {
     };
     assert!(before.result.changed && before.operator == "ann");
     assert_eq!(order(&mut state, 1, create(99)), EntryOutcome::OtherContent);
-    assert_eq!(told(order(&mut state, 2, create(99))).refused, Some(Code::Conflict));
+    assert_eq!(result_of(order(&mut state, 2, create(99))).refused, Some(Code::Conflict));
 }
 
 #[test]
@@ -90,9 +90,9 @@ fn old_requests_are_dropped_in_order_and_recent_ones_survive_a_snapshot() {
 #[test]
 fn a_concert_is_stored_completely_or_not_at_all() {
     let mut state = ReplicatedState::default();
-    assert!(told(order(&mut state, 1, concert("A night", &[("A", 10), ("B", 5)]))).changed);
+    assert!(result_of(order(&mut state, 1, concert("A night", &[("A", 10), ("B", 5)]))).changed);
     assert_eq!(state.concerts_version(), 1);
-    assert!(!told(order(&mut state, 2, concert("A night", &[("A", 10), ("B", 5)]))).changed);
+    assert!(!result_of(order(&mut state, 2, concert("A night", &[("A", 10), ("B", 5)]))).changed);
     assert_eq!(state.concerts_version(), 1);
     // Four tickets of tier B are granted, so its total cannot shrink to one. The total of tier A
     // must not grow then either.
@@ -107,15 +107,15 @@ fn a_concert_is_stored_completely_or_not_at_all() {
         to: arbiter_api::TicketPlace::Region(region),
         tickets: Tickets::from_u32(4),
     };
-    assert!(told(order(&mut state, 3, to_east)).changed);
-    let shrunk = told(order(&mut state, 4, concert("A night", &[("A", 20), ("B", 1)])));
+    assert!(result_of(order(&mut state, 3, to_east)).changed);
+    let shrunk = result_of(order(&mut state, 4, concert("A night", &[("A", 20), ("B", 1)])));
     assert_eq!(shrunk.refused, Some(Code::Conflict), "{shrunk:?}");
     assert_eq!(state.issuer().pools()[&"demo/A".parse().unwrap()].total, Tickets::from_u32(10));
-    assert!(told(order(&mut state, 5, concert("A night", &[("A", 20), ("B", 4)]))).changed);
+    assert!(result_of(order(&mut state, 5, concert("A night", &[("A", 20), ("B", 4)]))).changed);
     assert_eq!(state.issuer().pools()[&"demo/A".parse().unwrap()].total, Tickets::from_u32(20));
     assert_eq!(state.weight(&"demo".parse().unwrap(), &region), 3);
     assert_eq!(state.weight(&"demo".parse().unwrap(), &"west".parse().unwrap()), 1);
-    let removed = told(order(&mut state, 6, concert("A night", &[("A", 20)])));
+    let removed = result_of(order(&mut state, 6, concert("A night", &[("A", 20)])));
     assert_eq!(removed.refused, Some(Code::InvalidRequest));
 }
 
@@ -156,12 +156,12 @@ fn a_total_is_the_same_in_the_pool_and_in_the_definition() {
             to: Tickets::new(to).unwrap(),
         })
     };
-    assert!(told(order(&mut state, 2, total(10, 12))).changed);
+    assert!(result_of(order(&mut state, 2, total(10, 12))).changed);
     assert_eq!(state.concerts[&pool.concert].definition.tiers[0].total, 12);
-    assert_eq!(told(order(&mut state, 3, total(10, 13))).refused, Some(Code::Conflict));
+    assert_eq!(result_of(order(&mut state, 3, total(10, 13))).refused, Some(Code::Conflict));
     // Totals are limited, so that sums of counters cannot overflow.
     assert_eq!(
-        told(order(&mut state, 4, total(12, (1 << 53) - 1))).refused,
+        result_of(order(&mut state, 4, total(12, (1 << 53) - 1))).refused,
         Some(Code::InvalidRequest)
     );
     assert_eq!(state.concerts[&pool.concert].definition.tiers[0].total, 12);
@@ -171,10 +171,10 @@ fn a_total_is_the_same_in_the_pool_and_in_the_definition() {
 fn a_sale_is_closed_once_and_permanently() {
     let mut state = ReplicatedState::default();
     let close = || OperatorCommand::CloseConcert { concert: "demo".parse().unwrap() };
-    assert_eq!(told(order(&mut state, 1, close())).refused, Some(Code::NotFound));
+    assert_eq!(result_of(order(&mut state, 1, close())).refused, Some(Code::NotFound));
     order(&mut state, 2, concert("A night", &[("A", 10)]));
-    assert!(told(order(&mut state, 3, close())).changed);
-    assert!(!told(order(&mut state, 4, close())).changed);
+    assert!(result_of(order(&mut state, 3, close())).changed);
+    assert!(!result_of(order(&mut state, 4, close())).changed);
     order(&mut state, 5, concert("Another night", &[("A", 10)]));
     assert_eq!(state.concerts[&"demo".parse().unwrap()].closed_at, Some(Timestamp::from_ms(5)));
 }
@@ -184,16 +184,16 @@ fn a_pause_outlasts_a_new_definition_until_the_sale_is_resumed() {
     let mut state = ReplicatedState::default();
     let name: ConcertId = "demo".parse().unwrap();
     let pause = |paused| OperatorCommand::PauseConcert { concert: name, paused };
-    assert_eq!(told(order(&mut state, 1, pause(true))).refused, Some(Code::NotFound));
+    assert_eq!(result_of(order(&mut state, 1, pause(true))).refused, Some(Code::NotFound));
     order(&mut state, 2, concert("A night", &[("A", 10)]));
-    assert!(told(order(&mut state, 3, pause(true))).changed);
-    assert!(!told(order(&mut state, 4, pause(true))).changed);
+    assert!(result_of(order(&mut state, 3, pause(true))).changed);
+    assert!(!result_of(order(&mut state, 4, pause(true))).changed);
     order(&mut state, 5, concert("Another night", &[("A", 10)]));
     assert!(state.concerts[&name].paused);
-    assert!(told(order(&mut state, 6, pause(false))).changed);
+    assert!(result_of(order(&mut state, 6, pause(false))).changed);
     assert!(!state.concerts[&name].paused);
     order(&mut state, 7, OperatorCommand::CloseConcert { concert: name });
-    assert_eq!(told(order(&mut state, 8, pause(true))).refused, Some(Code::Conflict));
+    assert_eq!(result_of(order(&mut state, 8, pause(true))).refused, Some(Code::Conflict));
 }
 
 fn advance(stage: &str) -> OperatorCommand {
@@ -208,8 +208,8 @@ fn a_reopening_ends_a_settlement_whose_last_step_was_already_proposed() {
     order(&mut state, 1, concert("A night", &[("A", 10)]));
     order(&mut state, 2, advance("settling"));
     let reopen = OperatorCommand::ReopenConcert { concert: name, sale_closes_at: None };
-    assert!(told(order(&mut state, 3, reopen)).changed);
-    assert!(!told(order(&mut state, 4, advance("settled"))).changed);
+    assert!(result_of(order(&mut state, 3, reopen)).changed);
+    assert!(!result_of(order(&mut state, 4, advance("settled"))).changed);
     let reopened = &state.concerts[&name];
     assert_eq!((reopened.final_stage(), reopened.closed_at), (None, None));
 }
@@ -219,12 +219,12 @@ fn an_archived_concert_leaves_a_small_record_and_the_operators_actions() {
     let mut state = ReplicatedState::default();
     let name: ConcertId = "demo".parse().unwrap();
     order(&mut state, 1, concert("A night", &[("A", 10)]));
-    assert!(told(order(&mut state, 2, advance("settling"))).changed);
+    assert!(result_of(order(&mut state, 2, advance("settling"))).changed);
     let reopen = OperatorCommand::ReopenConcert { concert: name, sale_closes_at: None };
     order(&mut state, 3, advance("settled"));
-    assert_eq!(told(order(&mut state, 4, reopen)).refused, Some(Code::Conflict));
+    assert_eq!(result_of(order(&mut state, 4, reopen)).refused, Some(Code::Conflict));
     order(&mut state, 5, advance("archived"));
-    assert!(told(order(&mut state, 6, concert("A night", &[("A", 10)]))).refused.is_some());
+    assert!(result_of(order(&mut state, 6, concert("A night", &[("A", 10)]))).refused.is_some());
     assert!(state.issuer().pools().is_empty() && state.issuer().is_removed(&name));
     assert!(state.concerts[&name].definition.tiers.is_empty());
     assert_eq!(state.concerts[&name].archived_tickets.map(|tickets| tickets.total), Some(10));
@@ -248,13 +248,16 @@ fn a_closed_sale_can_be_reopened_unless_the_concert_is_cancelled() {
     let cancel = || OperatorCommand::CancelConcert { concert: name };
     order(&mut state, 1, concert("A night", &[("A", 10)]));
     order(&mut state, 2, OperatorCommand::CloseConcert { concert: name });
-    assert_eq!(told(order(&mut state, 3, reopen(Some(4)))).refused, Some(Code::InvalidRequest));
-    assert!(told(order(&mut state, 4, reopen(None))).changed);
+    assert_eq!(
+        result_of(order(&mut state, 3, reopen(Some(4)))).refused,
+        Some(Code::InvalidRequest)
+    );
+    assert!(result_of(order(&mut state, 4, reopen(None))).changed);
     assert!(!state.concerts[&name].has_ended(Timestamp::from_ms(5)));
-    assert!(told(order(&mut state, 5, cancel())).changed);
-    assert!(!told(order(&mut state, 6, cancel())).changed);
+    assert!(result_of(order(&mut state, 5, cancel())).changed);
+    assert!(!result_of(order(&mut state, 6, cancel())).changed);
     order(&mut state, 7, concert("Another night", &[("A", 10)]));
-    assert_eq!(told(order(&mut state, 8, reopen(None))).refused, Some(Code::Conflict));
+    assert_eq!(result_of(order(&mut state, 8, reopen(None))).refused, Some(Code::Conflict));
     assert!(state.concerts[&name].has_ended(Timestamp::from_ms(5)));
 }
 
@@ -265,14 +268,14 @@ fn a_sale_that_ended_at_its_time_cannot_be_paused() {
     if let OperatorCommand::PutConcert { definition, .. } = &mut created {
         definition.sale_closes_at = Some(Timestamp::from_ms(2_000_000_000_000));
     }
-    assert!(told(order(&mut state, 1, created)).changed);
+    assert!(result_of(order(&mut state, 1, created)).changed);
     let pause = EntryPayload::Request(OperatorRequest {
         id: OperatorRequestId(2),
         who: "ann".to_owned(),
         order: OperatorCommand::PauseConcert { concert: "demo".parse().unwrap(), paused: true },
     });
     let later = LogEntry::new(2_000_000_000_000, pause).encode().unwrap();
-    assert_eq!(told(state.apply(&later).unwrap().done).refused, Some(Code::Conflict));
+    assert_eq!(result_of(state.apply(&later).unwrap().outcome).refused, Some(Code::Conflict));
 }
 
 #[test]
@@ -282,7 +285,7 @@ fn the_time_of_a_write_off_is_still_known_after_the_region_has_restarted() {
     order(&mut state, 1, OperatorCommand::Quota(QuotaCommand::AddRegion { region }));
     let fenced = "its disks were wiped".to_owned();
     let write_off = QuotaCommand::WriteOff { region, fenced, sales: Vec::new() };
-    assert!(told(order(&mut state, 2, OperatorCommand::Quota(write_off))).changed);
+    assert!(result_of(order(&mut state, 2, OperatorCommand::Quota(write_off))).changed);
     let at = Timestamp::from_ms(5);
     let expected = |has_restarted| arbiter_api::sync::RegionWriteOff { at, has_restarted };
     assert_eq!(state.write_offs()[&region], expected(false));
@@ -312,7 +315,7 @@ fn no_region_is_named_pool_and_a_cluster_is_founded_once() {
     let regions = state.issuer().regions().keys().map(RegionId::as_str).collect::<Vec<_>>();
     assert_eq!(regions, ["east"]);
     let add = OperatorCommand::Quota(QuotaCommand::AddRegion { region: POOL.parse().unwrap() });
-    assert_eq!(told(order(&mut state, 1, add)).refused, Some(Code::NotFound));
+    assert_eq!(result_of(order(&mut state, 1, add)).refused, Some(Code::NotFound));
 }
 
 #[test]
@@ -380,10 +383,10 @@ fn an_import_does_not_overwrite_what_was_defined_after_its_preview() {
         assert!(state.preview_import(&definitions, read, now).refused.is_empty());
         order(&mut state, id, concert(title, &[("A", 10)]));
         assert_eq!(state.preview_import(&definitions, read, now).refused.len(), 1);
-        assert_eq!(told(order(&mut state, id + 1, import)).refused, Some(Code::Conflict));
+        assert_eq!(result_of(order(&mut state, id + 1, import)).refused, Some(Code::Conflict));
         assert_eq!(state.concerts[&name].definition.title, title);
     }
     let import = previewed(&state);
-    assert!(told(order(&mut state, 30, import)).changed);
+    assert!(result_of(order(&mut state, 30, import)).changed);
     assert_eq!(state.concerts[&name].definition.title, "Imported");
 }

@@ -7,7 +7,7 @@
 use crate::codec::Reader;
 use crate::keys::KeyRing;
 use crate::limits;
-use crate::seal::{self, HEAD_BYTES, Kind, SealError, TAG_BYTES};
+use crate::seal::{self, HEAD_BYTES, SealError, SealKind, TAG_BYTES};
 use common_api::{Code, Problem};
 use sha2::{Digest as _, Sha256};
 
@@ -53,9 +53,9 @@ const MAX_BYTES: usize = HEAD_BYTES + 16 + 1 + 6 + TAG_BYTES;
 impl Challenge {
     /// Signs the challenge. The result is the nonce.
     pub fn sign(&self, ring: &KeyRing) -> String {
-        let mut writer = seal::begin::<MAX_BYTES>(Kind::Challenge, ring);
+        let mut writer = seal::begin::<MAX_BYTES>(SealKind::Challenge, ring);
         writer.put(&self.random).u8(self.difficulty_bits).u48(self.expires_at_ms);
-        seal::finish(Kind::Challenge, ring, writer)
+        seal::finish(SealKind::Challenge, ring, writer)
     }
 
     /// Checks nonce and solution. The caller must then check that the nonce was not used before.
@@ -69,7 +69,7 @@ impl Challenge {
             return Err(ChallengeError::TooLong);
         }
         let mut buffer = [0; MAX_BYTES];
-        let body = seal::open(Kind::Challenge, nonce, ring, &mut buffer)?;
+        let body = seal::open(SealKind::Challenge, nonce, ring, &mut buffer)?;
         let challenge = Self::read(body).ok_or(ChallengeError::Contents)?;
         if now_ms >= challenge.expires_at_ms {
             return Err(ChallengeError::Expired);

@@ -7,7 +7,7 @@ use crate::codec::Reader;
 use crate::keys::{KeyRing, user_hash, user_matches_hash};
 use crate::limits::FORMER_GUESTS_MAX;
 use crate::names::UserHash;
-use crate::seal::{self, HEAD_BYTES, Kind, TAG_BYTES};
+use crate::seal::{self, HEAD_BYTES, SealKind, TAG_BYTES};
 use crate::session::{TokenError, UserId};
 
 /// Head, pairs of user and guest, tag.
@@ -34,17 +34,17 @@ impl GuestLinks {
 
     /// Signs with the ring's current key.
     pub fn sign(&self, ring: &KeyRing) -> String {
-        let mut writer = seal::begin::<MAX_BYTES>(Kind::GuestLinks, ring);
+        let mut writer = seal::begin::<MAX_BYTES>(SealKind::GuestLinks, ring);
         for (user, guest) in &self.0 {
             writer.put(&user.0).put(guest);
         }
-        seal::finish(Kind::GuestLinks, ring, writer)
+        seal::finish(SealKind::GuestLinks, ring, writer)
     }
 
     /// Checks the signature, in constant time, then reads.
     pub fn verify(text: &str, ring: &KeyRing) -> Result<Self, TokenError> {
         let mut buffer = [0; MAX_BYTES];
-        let mut reader = Reader::new(seal::open(Kind::GuestLinks, text, ring, &mut buffer)?);
+        let mut reader = Reader::new(seal::open(SealKind::GuestLinks, text, ring, &mut buffer)?);
         let mut links = Vec::new();
         while let Some(user) = reader.array() {
             links.push((UserHash(user), reader.array().ok_or(TokenError::Contents)?));
@@ -58,7 +58,7 @@ impl GuestLinks {
 mod tests {
     use super::*;
     use crate::limits::SUBJECT_MAX_BYTES;
-    use crate::session::{Session, Verified};
+    use crate::session::{Session, VerifiedSession};
 
     #[test]
     fn the_newest_links_are_kept_and_fit_into_a_session() {
@@ -74,6 +74,9 @@ mod tests {
         assert_eq!(former_guests[..2], [[19; 16], [18; 16]]);
         let session = Session::begin(user, false, "east".parse().unwrap(), 0);
         let session = Session { former_guests, ..session };
-        assert_eq!(Session::verify(&session.sign(&ring), &ring, 0), Ok(Verified::Fresh(session)));
+        assert_eq!(
+            Session::verify(&session.sign(&ring), &ring, 0),
+            Ok(VerifiedSession::Fresh(session))
+        );
     }
 }

@@ -42,6 +42,6 @@ pub use names::{
 pub use reservation_id::{ReservationId, ReservationIdError, TierPreferences};
 pub use revocation::{Revocation, SignIns};
 pub use seal::SealError;
-pub use session::{Recovery, Session, TokenError, UserId, Verified};
+pub use session::{Recovery, Session, TokenError, UserId, VerifiedSession};
 pub use signed_json::{SignedJsonError, sign_json, verify_json};
 pub use ticket_code::{TicketCode, TicketCodeError};

@@ -8,7 +8,7 @@ use crate::codec::Reader;
 use crate::keys::KeyRing;
 use crate::limits;
 use crate::names::{ConcertName, Entry, IdentityHash, RegionName, TierNo, UserHash};
-use crate::seal::{self, HEAD_BYTES, Kind, SealError, TAG_BYTES};
+use crate::seal::{self, HEAD_BYTES, SealError, SealKind, TAG_BYTES};
 use common_api::{Code, Problem};
 use smallvec::SmallVec;
 
@@ -89,7 +89,7 @@ impl ReservationId {
     /// must not have been accepted.
     pub fn sign(&self, ring: &KeyRing) -> String {
         assert!(self.is_in_bounds(), "a reservation id is out of bounds: {self:?}");
-        let mut writer = seal::begin::<MAX_BYTES>(Kind::Reservation, ring);
+        let mut writer = seal::begin::<MAX_BYTES>(SealKind::Reservation, ring);
         let any_quantity = if self.any_quantity { FLAG_ANY_QUANTITY } else { 0 };
         let identity = if self.identity.is_some() { FLAG_IDENTITY } else { 0 };
         let tier_count = (self.tiers.len() as u8) << TIER_COUNT_SHIFT;
@@ -105,13 +105,13 @@ impl ReservationId {
         if let Some(identity) = self.identity {
             writer.put(&identity.0);
         }
-        seal::finish(Kind::Reservation, ring, writer)
+        seal::finish(SealKind::Reservation, ring, writer)
     }
 
     /// Checks the signature with any key of the ring, then reads the fields.
     pub fn parse(text: &str, ring: &KeyRing) -> Result<ReservationId, ReservationIdError> {
         let mut buffer = [0; MAX_BYTES];
-        let body = seal::open(Kind::Reservation, text, ring, &mut buffer)?;
+        let body = seal::open(SealKind::Reservation, text, ring, &mut buffer)?;
         let id = Self::read(body).ok_or(ReservationIdError::Contents)?;
         if id.is_in_bounds() { Ok(id) } else { Err(ReservationIdError::Contents) }
     }
@@ -119,7 +119,7 @@ impl ReservationId {
     /// Reads the fields without checking the signature. Anybody can make up such an id.
     pub fn parse_unverified(text: &str) -> Result<ReservationId, ReservationIdError> {
         let mut buffer = [0; MAX_BYTES];
-        let body = seal::decode(Kind::Reservation, text, &mut buffer)?.body;
+        let body = seal::decode(SealKind::Reservation, text, &mut buffer)?.body;
         Self::read(body).filter(Self::is_in_bounds).ok_or(SealError::Malformed.into())
     }
 

@@ -7,7 +7,7 @@ use crate::codec::{Reader, U48_MAX};
 use crate::keys::{KeyRing, user_hash};
 use crate::limits;
 use crate::names::UserHash;
-use crate::seal::{self, HEAD_BYTES, Kind, TAG_BYTES};
+use crate::seal::{self, HEAD_BYTES, SealKind, TAG_BYTES};
 use crate::session::{TokenError, UserId};
 
 /// Sign-ins of one user, by time (milliseconds since 1970).
@@ -64,19 +64,19 @@ impl Revocation {
             SignIns::At(at_ms) => (0, at_ms),
             SignIns::Until(until_ms) => (ALL_UNTIL, until_ms),
         };
-        let mut writer = seal::begin::<MAX_BYTES>(Kind::Revocation, ring);
+        let mut writer = seal::begin::<MAX_BYTES>(SealKind::Revocation, ring);
         writer
             .u8(flags)
             .put(&self.user.0)
             .u48(at_ms.min(U48_MAX))
             .u48(self.expires_at_ms.min(U48_MAX));
-        seal::finish(Kind::Revocation, ring, writer)
+        seal::finish(SealKind::Revocation, ring, writer)
     }
 
     /// Checks the signature, in constant time, then reads.
     pub fn verify(text: &str, ring: &KeyRing) -> Result<Revocation, TokenError> {
         let mut buffer = [0; MAX_BYTES];
-        let body = seal::open(Kind::Revocation, text, ring, &mut buffer)?;
+        let body = seal::open(SealKind::Revocation, text, ring, &mut buffer)?;
         Self::read(body).ok_or(TokenError::Contents)
     }
 

@@ -23,7 +23,7 @@ pub(crate) const HEAD_BYTES: usize = 2;
 
 /// Kind of a sealed text: the lower half of the first byte.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Kind {
+pub(crate) enum SealKind {
     Reservation = 1,
     Session = 2,
     Recovery = 3,
@@ -37,18 +37,18 @@ pub(crate) enum Kind {
 /// own; only their kind is numbered here.
 pub(crate) const TICKET_FIRST_BYTE: u8 = VERSION << 4 | 8;
 
-impl Kind {
+impl SealKind {
     fn first_byte(self) -> u8 {
         VERSION << 4 | self as u8
     }
     fn purpose(self) -> KeyPurpose {
         match self {
-            Kind::Reservation => KeyPurpose::Reservation,
-            Kind::Session
-            | Kind::Recovery
-            | Kind::Challenge
-            | Kind::Revocation
-            | Kind::GuestLinks => KeyPurpose::Session,
+            SealKind::Reservation => KeyPurpose::Reservation,
+            SealKind::Session
+            | SealKind::Recovery
+            | SealKind::Challenge
+            | SealKind::Revocation
+            | SealKind::GuestLinks => KeyPurpose::Session,
         }
     }
 }
@@ -71,14 +71,18 @@ pub enum SealError {
 }
 
 /// Writes the head. The caller appends the body.
-pub(crate) fn begin<const N: usize>(kind: Kind, ring: &KeyRing) -> Writer<N> {
+pub(crate) fn begin<const N: usize>(kind: SealKind, ring: &KeyRing) -> Writer<N> {
     let mut writer = Writer::new();
     writer.u8(kind.first_byte()).u8(ring.current(kind.purpose()));
     writer
 }
 
 /// Signs head and body and encodes the whole text.
-pub(crate) fn finish<const N: usize>(kind: Kind, ring: &KeyRing, mut writer: Writer<N>) -> String {
+pub(crate) fn finish<const N: usize>(
+    kind: SealKind,
+    ring: &KeyRing,
+    mut writer: Writer<N>,
+) -> String {
     let purpose = kind.purpose();
     let tag = ring.tag(purpose, ring.current(purpose), writer.bytes());
     let tag = tag.expect("the current key exists");
@@ -86,7 +90,7 @@ pub(crate) fn finish<const N: usize>(kind: Kind, ring: &KeyRing, mut writer: Wri
     let mut text = String::with_capacity(writer.bytes().len() * 4 / 3 + 1);
     URL_SAFE_NO_PAD.encode_string(writer.bytes(), &mut text);
     if let Some(region) = &ring.region
-        && kind != Kind::Reservation
+        && kind != SealKind::Reservation
         && !region.others.is_empty()
     {
         let signature = ring.private_key(purpose).sign_bytes(text.as_bytes());
@@ -107,7 +111,7 @@ pub(crate) struct UncheckedText<'a> {
 
 /// Decodes a sealed text into `buffer` and checks its kind.
 pub(crate) fn decode<'a>(
-    kind: Kind,
+    kind: SealKind,
     sealed: &str,
     buffer: &'a mut [u8],
 ) -> Result<UncheckedText<'a>, SealError> {
@@ -141,12 +145,12 @@ impl<'a> SignedText<'a> {
 /// Decodes a text into `buffer` and returns the body. Checks the kind, and the HMAC of this region
 /// or the signature of another one.
 pub(crate) fn open<'a>(
-    kind: Kind,
+    kind: SealKind,
     text: &str,
     ring: &KeyRing,
     buffer: &'a mut [u8],
 ) -> Result<&'a [u8], SealError> {
-    let signed = if kind == Kind::Reservation { None } else { SignedText::split(text) };
+    let signed = if kind == SealKind::Reservation { None } else { SignedText::split(text) };
     let sealed = signed.as_ref().map_or(text, |signed| signed.sealed);
     let UncheckedText { message, tag, key, body } = decode(kind, sealed, buffer)?;
     if let (Some(signed), Some(region)) = (signed, &ring.region)

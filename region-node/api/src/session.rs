@@ -12,7 +12,7 @@ use crate::codec::{Reader, U48_MAX, Writer};
 use crate::keys::{KeyRing, user_matches_hash};
 use crate::limits;
 use crate::names::{RegionName, UserHash};
-use crate::seal::{self, HEAD_BYTES, Kind, SealError, TAG_BYTES};
+use crate::seal::{self, HEAD_BYTES, SealError, SealKind, TAG_BYTES};
 use std::fmt;
 use std::str::FromStr;
 use uuid::Uuid;
@@ -111,7 +111,7 @@ pub struct Session {
 
 /// A token whose signature is right.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Verified {
+pub enum VerifiedSession {
     /// Good for everything.
     Fresh(Session),
     /// Over, by at most a day: good for nothing but being renewed.
@@ -220,7 +220,7 @@ impl Session {
 
     /// Signs with the ring's current key. Times past 48 bits are cut to it.
     pub fn sign(&self, ring: &KeyRing) -> String {
-        let mut writer = seal::begin::<SESSION_MAX_BYTES>(Kind::Session, ring);
+        let mut writer = seal::begin::<SESSION_MAX_BYTES>(SealKind::Session, ring);
         let guest = if self.user.is_guest() { GUEST } else { 0 };
         let challenge_solved = if self.challenge_solved { CHALLENGE_SOLVED } else { 0 };
         let former_guest = if self.former_guests.is_empty() { 0 } else { FORMER_GUEST };
@@ -234,19 +234,19 @@ impl Session {
         for guest in self.former_guests.iter().take(limits::FORMER_GUESTS_MAX) {
             writer.put(guest);
         }
-        seal::finish(Kind::Session, ring, writer)
+        seal::finish(SealKind::Session, ring, writer)
     }
 
     /// Checks the signature, in constant time, then reads, then compares with the time.
-    pub fn verify(text: &str, ring: &KeyRing, now_ms: u64) -> Result<Verified, TokenError> {
+    pub fn verify(text: &str, ring: &KeyRing, now_ms: u64) -> Result<VerifiedSession, TokenError> {
         let mut buffer = [0; SESSION_MAX_BYTES];
-        let body = seal::open(Kind::Session, text, ring, &mut buffer)?;
+        let body = seal::open(SealKind::Session, text, ring, &mut buffer)?;
         let session = Self::read(body).ok_or(TokenError::Contents)?;
         if now_ms < session.expires_at_ms {
-            return Ok(Verified::Fresh(session));
+            return Ok(VerifiedSession::Fresh(session));
         }
         if now_ms - session.expires_at_ms <= limits::SESSION_RENEW_MS {
-            return Ok(Verified::Renewable(session));
+            return Ok(VerifiedSession::Renewable(session));
         }
         Err(TokenError::Expired)
     }
@@ -300,16 +300,16 @@ impl Recovery {
 
     /// Signs with the ring's current key. Times past 48 bits are cut to it.
     pub fn sign(&self, ring: &KeyRing) -> String {
-        let mut writer = seal::begin::<RECOVERY_MAX_BYTES>(Kind::Recovery, ring);
+        let mut writer = seal::begin::<RECOVERY_MAX_BYTES>(SealKind::Recovery, ring);
         put_times(&mut writer, [self.signed_in_at_ms, self.issued_at_ms, self.expires_at_ms]);
         writer.short(self.home.as_str()).put(&self.guest);
-        seal::finish(Kind::Recovery, ring, writer)
+        seal::finish(SealKind::Recovery, ring, writer)
     }
 
     /// Checks the signature, in constant time, then reads, then compares with the time.
     pub fn verify(text: &str, ring: &KeyRing, now_ms: u64) -> Result<Recovery, TokenError> {
         let mut buffer = [0; RECOVERY_MAX_BYTES];
-        let body = seal::open(Kind::Recovery, text, ring, &mut buffer)?;
+        let body = seal::open(SealKind::Recovery, text, ring, &mut buffer)?;
         let recovery = Self::read(body).ok_or(TokenError::Contents)?;
         if now_ms < recovery.expires_at_ms { Ok(recovery) } else { Err(TokenError::Expired) }
     }

@@ -51,7 +51,7 @@ fn a_session_is_valid_in_every_region_unless_it_was_changed() {
     let [east, west, _] = rings(&master());
     let text = session().sign(&east);
     for ring in [&east, &west, &west] {
-        assert_eq!(Session::verify(&text, ring, NOW_MS), Ok(Verified::Fresh(session())));
+        assert_eq!(Session::verify(&text, ring, NOW_MS), Ok(VerifiedSession::Fresh(session())));
     }
     let is_refused = |text: &str| Session::verify(text, &west, NOW_MS).is_err();
     assert_mutations_are_refused(&text, is_refused);

@@ -128,12 +128,12 @@ fn tokens_stay_valid_after_a_rotation_until_their_key_is_retired() {
     let new = session().sign(&ring);
     assert_ne!(old, new);
     for text in [&old, &new] {
-        assert_eq!(Session::verify(text, &ring, NOW_MS), Ok(Verified::Fresh(session())));
+        assert_eq!(Session::verify(text, &ring, NOW_MS), Ok(VerifiedSession::Fresh(session())));
     }
     ring.retire(KeyPurpose::Session, 1).unwrap();
     let refused = Session::verify(&old, &ring, NOW_MS);
     assert_eq!(refused, Err(TokenError::Seal(SealError::UnknownKey)));
-    assert_eq!(Session::verify(&new, &ring, NOW_MS), Ok(Verified::Fresh(session())));
+    assert_eq!(Session::verify(&new, &ring, NOW_MS), Ok(VerifiedSession::Fresh(session())));
 }
 
 #[test]
@@ -152,13 +152,13 @@ fn a_session_is_valid_for_half_an_hour_and_renewable_for_a_day() {
     let ring = key_ring();
     let text = session().sign(&ring);
     let after = |ms| Session::verify(&text, &ring, NOW_MS + ms);
-    assert_eq!(after(0), Ok(Verified::Fresh(session())));
-    assert_eq!(after(HALF_AN_HOUR_MS - 1), Ok(Verified::Fresh(session())));
-    assert_eq!(after(HALF_AN_HOUR_MS), Ok(Verified::Renewable(session())));
-    assert_eq!(after(HALF_AN_HOUR_MS + A_DAY_MS), Ok(Verified::Renewable(session())));
+    assert_eq!(after(0), Ok(VerifiedSession::Fresh(session())));
+    assert_eq!(after(HALF_AN_HOUR_MS - 1), Ok(VerifiedSession::Fresh(session())));
+    assert_eq!(after(HALF_AN_HOUR_MS), Ok(VerifiedSession::Renewable(session())));
+    assert_eq!(after(HALF_AN_HOUR_MS + A_DAY_MS), Ok(VerifiedSession::Renewable(session())));
     assert_eq!(after(HALF_AN_HOUR_MS + A_DAY_MS + 1), Err(TokenError::Expired));
     let clock_set_back = Session::verify(&text, &ring, 0);
-    assert_eq!(clock_set_back, Ok(Verified::Fresh(session())));
+    assert_eq!(clock_set_back, Ok(VerifiedSession::Fresh(session())));
     let renewed = session().renewed(NOW_MS + A_DAY_MS);
     assert_eq!((&renewed.user, &renewed.home), (&session().user, &session().home));
     assert_eq!(renewed.expires_at_ms, NOW_MS + A_DAY_MS + HALF_AN_HOUR_MS);
@@ -185,7 +185,7 @@ fn a_guest_who_signs_in_keeps_reservations_and_their_home() {
     assert_eq!((&signed_in.user, &signed_in.home), (&ann, &guest.home));
     let renewed = signed_in.renewed(NOW_MS + 1_000);
     let text = renewed.sign(&ring);
-    assert_eq!(Session::verify(&text, &ring, NOW_MS), Ok(Verified::Fresh(renewed.clone())));
+    assert_eq!(Session::verify(&text, &ring, NOW_MS), Ok(VerifiedSession::Fresh(renewed.clone())));
     for user in [&ann, &guest.user] {
         assert!(renewed.owns(&ring, user_hash(&ring, user)), "{user}");
     }
@@ -269,7 +269,8 @@ proptest! {
     ) {
         let session = Session::begin(user, challenge_solved, home, now_ms);
         let text = session.sign(&key_ring());
-        prop_assert_eq!(Session::verify(&text, &key_ring(), now_ms), Ok(Verified::Fresh(session)));
+        let verified = Session::verify(&text, &key_ring(), now_ms);
+        prop_assert_eq!(verified, Ok(VerifiedSession::Fresh(session)));
     }
 
     #[test]
@@ -390,8 +391,8 @@ proptest! {
         }
         let text = change(&Session::begin(user, false, home, NOW_MS).sign(&ring));
         let accepted = Session::verify(&text, &ring, NOW_MS);
-        if let Ok(Verified::Fresh(accepted) | Verified::Renewable(accepted)) = accepted {
-            prop_assert_eq!(accepted.sign(&ring), text);
+        if let Ok(VerifiedSession::Fresh(read) | VerifiedSession::Renewable(read)) = accepted {
+            prop_assert_eq!(read.sign(&ring), text);
         }
     }
 

@@ -34,5 +34,6 @@ pub const PEER_ANSWER_TIMEOUT: Duration = Duration::from_secs(3);
 /// Longest pause before a buyer is considered again about whom another region was deciding.
 pub const BUSY_BUYER_PAUSE_MAX: Duration = Duration::from_secs(2);
 /// How long other regions wait for the decision about a buyer, if the announcement is not
-/// withdrawn: longer than the database lets a transaction take.
+/// withdrawn. A batch must begin its transaction in the first half; the second is as long as a
+/// transaction may take.
 pub const HOLD_INTENT_LIFE: Duration = Duration::from_secs(120);

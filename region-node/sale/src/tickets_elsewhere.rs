@@ -2,10 +2,11 @@
 //! the others. Region nodes and the simulator carry out the same protocol with it.
 //!
 //! **Asking.** Before a region holds tickets, it announces the buyers in its own database and asks
-//! all other regions what these buyers have there. It withdraws the announcement after its
-//! transaction. Of two regions that decide about the same buyer at the same time, at least one sees
-//! the other's announcement or its holds, whatever the order of the messages. It leaves the buyer
-//! waiting and tries again after a random time, because both may have seen each other.
+//! all other regions what these buyers have there. It withdraws the announcement with the commit of
+//! its holds or later; a batch whose announcement is gone does not commit. Of two regions that
+//! decide about the same buyer at the same time, at least one sees the other's announcement or its
+//! holds, whatever the order of the messages. It leaves the buyer waiting and tries again after a
+//! random time, because both may have seen each other.
 //!
 //! **Silence.** Every buyer has a registrar: one of the regions. It stores which regions have asked
 //! about the buyer, before it answers, and no region holds tickets for a buyer without its
@@ -55,7 +56,7 @@ impl TicketsElsewhere {
     }
 }
 
-/// What a region may do for a buyer, considering the other regions.
+/// Whether a buyer may get tickets, considering the other regions.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum BuyerStatus {
     /// The buyer may get tickets, within the limits.
@@ -140,7 +141,7 @@ impl RegionAnswers {
         self.skipped.iter().copied()
     }
 
-    /// What the other regions have of a buyer.
+    /// A buyer's tickets in the other regions.
     pub fn of(&self, buyer: u128) -> TicketsElsewhere {
         let mut found = self.found.get(&buyer).copied().unwrap_or_default();
         let registrar = registrar(buyer, self.regions);

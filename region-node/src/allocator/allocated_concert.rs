@@ -1,4 +1,4 @@
-//! What the allocator remembers about an active concert. All of it can be read again from SQL and
+//! The allocator's state of an active concert. All of it can be read again from SQL and
 //! Redis.
 
 use super::buyer_check::BusyBuyers;

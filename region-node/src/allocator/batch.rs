@@ -1,15 +1,17 @@
 //! Decides the next batch of one concert: reads its queue, asks the other regions, runs the
 //! transaction and trims Redis.
 
+use super::AllocatorState;
 use super::allocated_concert::AllocatedConcert;
+use super::announcer::BuyerAnnouncer;
 use super::buyer_check::{BuyerCheck, ServableRequests, check_buyers, end_check};
+use super::lanes::TurnSlot;
 use super::prepared_batch::PreparedBatch;
 use super::transaction::{BatchInput, BatchResult, WaitlistLimit, run_transaction};
-use super::{AllocatorState, BATCH_MAX};
 use crate::db::allocate::{AllocatorConnection, CursorMove};
 use crate::db::concerts::ConcertRow;
-use crate::db::db_fail_point;
 use crate::db::waitlist::HAS_STOCK_AND_WAITLIST;
+use crate::db::{DbError, db_fail_point};
 use crate::fencing::services::{RegionServices, RegionServicesError};
 use crate::limits;
 use futures::future::try_join_all;
@@ -18,6 +20,11 @@ use parking_lot::Mutex;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 use tokio::sync::Notify;
+
+/// Requests per batch. Each batch takes the concert lock once.
+pub const BATCH_MAX: usize = 2_000;
+/// Pause between batches that were not full.
+pub const BATCH_WAIT: Duration = Duration::from_millis(50);
 
 /// Full batches that are trimmed from Redis together, because each trim costs an fsync there.
 const TRIM_EVERY: usize = 8;
@@ -29,6 +36,8 @@ const PREPARED_CONNECT_MAX: Duration = Duration::from_millis(500);
 pub(super) struct BatchDecider {
     pub(super) services: Arc<RegionServices>,
     pub(super) allocator: Arc<AllocatorState>,
+    /// `None` in a region without others.
+    pub(super) announcer: Option<BuyerAnnouncer>,
     /// Connections that no batch uses at the moment. More are opened when needed.
     pub(super) spare: Arc<Mutex<Vec<AllocatorConnection>>>,
     pub(super) waitlist_max: u64,
@@ -83,6 +92,7 @@ impl BatchDecider {
     pub(super) async fn decide_batch(
         &self,
         state: &mut AllocatedConcert,
+        slot: &mut TurnSlot<'_>,
     ) -> Result<BatchProgress, RegionServicesError> {
         let services = &*self.services;
         let closed = state.concert.closed_at_ms.is_some();
@@ -124,31 +134,35 @@ impl BatchDecider {
             let next = if state.is_idle() { NextBatch::AfterChange } else { NextBatch::Soon };
             return Ok(BatchProgress::none(next));
         }
+        let check = self.check_batch(state, &mut batch, slot).await?;
+        self.decide_taken(state, batch, &check).await
+    }
+
+    /// Takes a spare connection or opens one. Return it to `spare` after use, but drop it after an
+    /// error, because its state is unknown then.
+    async fn take_connection(&self) -> Result<AllocatorConnection, DbError> {
         let spare = self.spare.lock().pop();
-        let connection = match spare {
-            Some(connection) => connection,
-            None => AllocatorConnection::connect(&services.db, self.allocator.lease()).await?,
-        };
-        // After an error the connection is dropped, because its state is unknown.
-        let progress = self.decide_taken(&connection, state, batch).await?;
-        self.spare.lock().push(connection);
-        Ok(progress)
+        match spare {
+            Some(connection) => Ok(connection),
+            None => AllocatorConnection::connect(&self.services.db, self.allocator.lease()).await,
+        }
     }
 
     /// Decides a batch that was taken from the queue, and puts back what stays undecided.
     async fn decide_taken(
         &self,
-        connection: &AllocatorConnection,
         state: &mut AllocatedConcert,
-        mut batch: PreparedBatch,
+        batch: PreparedBatch,
+        check: &BuyerCheck,
     ) -> Result<BatchProgress, RegionServicesError> {
-        let check = self.check_batch(connection, state, &mut batch).await?;
         let PreparedBatch { taken, requests, prefetched } = batch;
         let full = taken.len() >= BATCH_MAX / 2;
         let prefetched = prefetched.as_ref();
-        let input = BatchInput { check: &check, requests: &requests, prefetched };
-        let written = self.write_batch(connection, state, input, full).await;
-        end_check(&self.services, &check).await;
+        let input = BatchInput { check, requests: &requests, prefetched };
+        let written = self.write_batch(state, input, full).await;
+        if !written.as_ref().is_ok_and(|(batch, _)| batch.is_committed) {
+            end_check(&self.services, check).await;
+        }
         let (batch, mut next) = written?;
         state.note_cursors(batch.cursors);
         if let (Some(prefetched), Some(commit_seq)) =
@@ -187,22 +201,22 @@ impl BatchDecider {
     /// batch in the queue.
     async fn check_batch(
         &self,
-        connection: &AllocatorConnection,
         state: &mut AllocatedConcert,
         batch: &mut PreparedBatch,
+        slot: &mut TurnSlot<'_>,
     ) -> Result<BuyerCheck, RegionServicesError> {
-        let Some(buyer_limits) = self.services.buyer_limits.get() else {
+        let Some(announcer) = &self.announcer else {
             return Ok(BuyerCheck::default());
         };
         let id = state.concert.concert_id;
+        let connection = self.take_connection().await?;
         let (available, waitlist) = connection.preview(id, BATCH_MAX as i64).await?;
+        self.spare.lock().push(connection);
         let servable =
             ServableRequests::find(&available, &waitlist, &batch.requests, &state.busy_buyers);
         let decided_now = servable.queued;
         let busy = &mut state.busy_buyers;
-        let (services, lease) = (&self.services, connection.lease());
-        let check =
-            check_buyers(services, buyer_limits, lease, busy, &state.concert, &servable).await?;
+        let check = check_buyers(announcer, slot, busy, &state.concert, &servable).await?;
         batch.requests.truncate(decided_now);
         state.merged_queue.put_back(batch.taken.split_off(decided_now));
         Ok(check)
@@ -211,11 +225,11 @@ impl BatchDecider {
     /// Writes one batch. Meanwhile prepares the next one and trims decided entries from Redis.
     async fn write_batch(
         &self,
-        connection: &AllocatorConnection,
         state: &mut AllocatedConcert,
         input: BatchInput<'_>,
         full: bool,
     ) -> Result<(BatchResult, Option<PreparedBatch>), RegionServicesError> {
+        let connection = self.take_connection().await?;
         let began = Instant::now();
         let trims =
             if full && state.untrimmed_batches < TRIM_EVERY { vec![] } else { state.take_trims() };
@@ -226,7 +240,8 @@ impl BatchDecider {
         // that, both would compete for the processor while the concert lock is held.
         let writing = Notify::new();
         let transaction = async {
-            let done = run_transaction(services, connection, concert, input, limit, &writing).await;
+            let done =
+                run_transaction(services, &connection, concert, input, limit, &writing).await;
             if done.is_err() {
                 // Rolls back at once to free the concert lock. The result is ignored: a broken
                 // connection rolls back by itself.
@@ -241,7 +256,7 @@ impl BatchDecider {
                 if !full && merged_queue.is_empty() {
                     return Ok(None);
                 }
-                PreparedBatch::read(services, connection, concert.concert_id, merged_queue).await
+                PreparedBatch::read(services, &connection, concert.concert_id, merged_queue).await
             };
             tokio::join!(next, trim(services, concert, trims))
         };
@@ -254,6 +269,7 @@ impl BatchDecider {
             }
         };
         let next = next?;
+        self.spare.lock().push(connection);
         trimmed?;
         histogram!("boxoffice_allocator_batch_duration_seconds").record(began.elapsed());
         counter!("boxoffice_allocator_decided_total").increment(batch.decided as u64);

@@ -3,13 +3,17 @@
 //! `sale::tickets_elsewhere` decides. A region without others checks nobody: all its buyers are
 //! free.
 
+use super::announcer::BuyerAnnouncer;
+use super::lanes::TurnSlot;
 use crate::db::DbError;
-use crate::db::allocate::QueuedRequest;
-use crate::db::buyer_limits::{self, HoldIntentOrigin};
+use crate::db::allocate::{HoldIntent, QueuedRequest};
+use crate::db::buyer_limits;
 use crate::db::concerts::ConcertRow;
 use crate::fencing::services::RegionServices;
-use crate::peers::buyer_limits::{AnnouncedBuyers, BuyerLimits};
+use crate::limits;
+use crate::peers::buyer_limits::AnnouncedBuyers;
 use foldhash::{HashMap, HashSet};
+use region_api::wire::BuyerTicketsRequest;
 use sale::limits::BUSY_BUYER_PAUSE_MAX;
 use sale::tickets_elsewhere::{BuyerStatus, RegionAnswers};
 use std::time::Instant;
@@ -26,6 +30,10 @@ pub(crate) struct BuyerCheck {
 }
 
 impl BuyerCheck {
+    pub(super) fn hold_intent(&self) -> Option<HoldIntent> {
+        Some(HoldIntent { batch: self.batch?, buyers: self.asked.as_ref()?.len() as u64 })
+    }
+
     pub(super) fn status(&self, request: &QueuedRequest) -> BuyerStatus {
         let Some(asked) = &self.asked else {
             return BuyerStatus::Free { of_user: 0, of_identity: 0 };
@@ -98,12 +106,10 @@ impl<'a> ServableRequests<'a> {
     }
 }
 
-/// Asks the other regions about the buyers of these requests. `lease` is that of the connection
-/// which writes the batch.
+/// Asks the other regions about the buyers of these requests.
 pub(super) async fn check_buyers(
-    services: &RegionServices,
-    limits: &BuyerLimits,
-    lease: i32,
+    announcer: &BuyerAnnouncer,
+    slot: &mut TurnSlot<'_>,
     busy: &mut BusyBuyers,
     concert: &ConcertRow,
     requests: &ServableRequests<'_>,
@@ -115,16 +121,21 @@ pub(super) async fn check_buyers(
     if asked.is_empty() {
         return Ok(BuyerCheck { asked: Some(asked), ..BuyerCheck::default() });
     }
-    let buyers = (users.into_iter().collect(), identities.into_iter().collect());
-    let concert = (concert.concert_id, &concert.concert);
-    let AnnouncedBuyers { batch, answers } = limits
-        .announce(&services.db, concert, buyers, HoldIntentOrigin::Allocator { lease })
-        .await?;
+    let request = BuyerTicketsRequest {
+        concert: concert.concert.clone(),
+        users: users.into_iter().collect(),
+        identities: identities.into_iter().collect(),
+    };
+    let joins_group = slot.is_lane_crowded() && requests.asked.len() < limits::HOT_BATCH_MIN;
+    let AnnouncedBuyers { batch, answers } = match joins_group {
+        true => slot.release_during(announcer.announce_in_group(request)).await?,
+        false => announcer.announce_alone(request).await?,
+    };
     busy.note(&asked, &answers);
     Ok(BuyerCheck { asked: Some(asked), answers, batch: Some(batch) })
 }
 
-/// Withdraws the announcement of a batch whose transaction has ended. If that fails, it expires.
+/// Withdraws the announcement of a batch that was not committed. If that fails, it expires.
 pub(super) async fn end_check(services: &RegionServices, check: &BuyerCheck) {
     let Some(batch) = check.batch else { return };
     if let Err(error) = buyer_limits::withdraw(&services.db, batch).await {
@@ -208,6 +219,7 @@ mod tests {
             locked: ConcertLock { commit_seq: 1 },
             version: 1,
             sale_ended: false,
+            has_provider_limit: false,
             now_us: 0,
             stock: vec![TierStock { granted: 2, ..TierStock::default() }],
             generations: vec![],

@@ -153,6 +153,7 @@ pub(crate) fn decide(
         }
         result.taken = n + 1;
     }
+    result.decided.hold_intent = check.hold_intent();
     result.decided.cursors =
         cursors(&requests[from_waitlist.min(result.taken)..result.taken], snapshot);
     result

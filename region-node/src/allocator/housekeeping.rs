@@ -165,7 +165,7 @@ struct HousekeepingPlan {
 enum WaitlistRejection {
     /// All of them.
     All,
-    /// Those that this many unsold tickets per tier cannot serve.
+    /// The entries that this many unsold tickets per tier cannot serve.
     Unservable(Vec<u16>),
 }
 

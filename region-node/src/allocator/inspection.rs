@@ -96,7 +96,8 @@ async fn sweep_for_ever(services: &RegionServices, state: &AllocatorState) -> In
 /// Marks those of these concerts whose queue needs a turn.
 async fn sweep(services: &RegionServices, ids: &[i32]) -> Result<(), RegionServicesError> {
     let recorded = generations::load_each(&services.db, ids).await?;
-    let concerts = concert_activity::load_queues(&services.db, ids).await?;
+    // A concert may have been archived since the sweep began. Its deleted queue would look lost.
+    let concerts = concert_activity::load_open_queues(&services.db, ids).await?;
     let checks: Vec<_> =
         concerts.iter().map(|concert| mark_unless_decided(services, *concert, &recorded)).collect();
     futures::future::join_all(checks).await.into_iter().collect()

@@ -5,9 +5,11 @@
 //! while buyers wait, or if its sale opens soon or has ended. [`inspection`] finds whatever these
 //! have missed. All other concerts cost nothing, and so do those of other allocators.
 
+use super::announcer::BuyerAnnouncer;
 use super::batch::{BatchDecider, NextBatch};
 use super::concert_share::ConcertShare;
-use super::turn::{ScheduledConcert, TurnLanes};
+use super::lanes::TurnLanes;
+use super::turn::ScheduledConcert;
 use super::{AllocatorState, BATCH_WAIT, inspection};
 use crate::db::allocate::AllocatorConnection;
 use crate::db::{concert_activity, waitlist};
@@ -67,10 +69,14 @@ impl Allocator {
     ) -> Result<Self, RegionServicesError> {
         let connection = AllocatorConnection::connect(&services.db, allocator.lease()).await?;
         let (spare, waitlist_max) = (Arc::new(Mutex::new(vec![connection])), limits::WAITLIST_MAX);
+        let announcer = services.buyer_limits.get().map(|buyer_limits| {
+            BuyerAnnouncer::spawn(services.db.clone(), buyer_limits.clone(), allocator.lease())
+        });
+        let services = services.clone();
         Ok(Self {
             share: allocator.share.load_full(),
             due_elsewhere: Vec::new(),
-            decider: BatchDecider { services: services.clone(), allocator, spare, waitlist_max },
+            decider: BatchDecider { services, allocator, announcer, spare, waitlist_max },
             lanes: Arc::default(),
             waiting: HashMap::default(),
             running: HashMap::default(),

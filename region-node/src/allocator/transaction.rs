@@ -44,6 +44,8 @@ pub(super) struct BatchResult {
     pub(super) no_stock: bool,
     /// The concert's definition changed since it was read; nothing was written.
     pub(super) definition_changed: bool,
+    /// The transaction was committed, and has withdrawn the hold intent.
+    pub(super) is_committed: bool,
     /// Cursors to trim in Redis.
     pub(super) cursors: Vec<CursorMove>,
     /// Commit sequence of the transaction, if exactly `rows` were written.
@@ -66,7 +68,8 @@ pub(super) async fn run_transaction(
         .open(id, services.fencing_token(id), requests, prefetched, BATCH_MAX as i64)
         .await?;
     let definition_changed = snapshot.version != concert.version;
-    if definition_changed || snapshot.sale_ended {
+    // The region's autonomy may have ended while the batch waited for other regions or for a slot.
+    if definition_changed || snapshot.sale_ended || !services.arbiter_lease.may_hold() {
         connection.roll_back().await?;
         return Ok(BatchResult {
             undecided: requests.len(),
@@ -94,7 +97,9 @@ pub(super) async fn run_transaction(
     );
     let from_queue = outcome.taken.saturating_sub(from_waitlist);
     let mut decided = outcome.decided;
-    pace_payments(connection, &mut decided.holds).await?;
+    if snapshot.has_provider_limit {
+        pace_payments(connection, &mut decided.holds).await?;
+    }
     let mut result = BatchResult {
         decided: decided.holds.len()
             + decided.non_holds.len()
@@ -112,6 +117,7 @@ pub(super) async fn run_transaction(
     let whole = connection.commit(id, &snapshot, &all, &decided, writing).await?;
     services.note_commit_seq(id, to_u64(snapshot.locked.commit_seq));
     db_fail_point!("allocator.after_note");
+    result.is_committed = true;
     result.exact_commit_seq = whole.then_some(snapshot.locked.commit_seq);
     result.rows = decided.new_reservations(&all);
     result.cursors = decided.cursors;

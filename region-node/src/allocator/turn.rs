@@ -1,10 +1,8 @@
 //! One turn of one concert: housekeeping if it is due, then batches for as long as they are full.
-//!
-//! Turns run side by side in three lanes, each with its own few slots. So a hot sale never waits
-//! for small ones, and small ones wait neither for a hot one nor for concerts without buyers.
 
 use super::allocated_concert::AllocatedConcert;
 use super::batch::{BatchDecider, NextBatch};
+use super::lanes::{TurnLanes, TurnSlot};
 use super::{BATCH_WAIT, housekeeping};
 use crate::db::concert_activity::ConcertStamp;
 use crate::db::concerts::{self, ConcertRow};
@@ -13,10 +11,12 @@ use crate::fencing::generations::{self, QueueState};
 use crate::fencing::services::{RegionServices, RegionServicesError, backoff};
 use crate::limits;
 use std::time::{Duration, Instant};
-use tokio::sync::{Notify, Semaphore};
+use tokio::sync::Notify;
 
 /// Interval of housekeeping while buyers join or wait.
 const HOUSEKEEPING_INTERVAL: Duration = Duration::from_secs(1);
+/// Housekeeping is not postponed for batches if the last one is older than this.
+const HOUSEKEEPING_GAP_MAX: Duration = Duration::from_secs(3);
 /// How long after a mark the queue is read in every round: until the next mark would have come.
 const READ_AFTER_MARK: Duration = Duration::from_millis(700);
 /// How long after a mark its joins may still arrive in Redis. Housekeeping finds these.
@@ -25,23 +25,6 @@ const JOINS_AFTER_MARK: Duration = Duration::from_secs(3);
 const PREPARED_AFTER_OPENING: Duration = Duration::from_secs(10);
 /// How long a sale stays hot after a batch of [`limits::HOT_BATCH_MIN`].
 const HOT_FOR: Duration = Duration::from_secs(5);
-
-/// Slots for turns.
-pub(super) struct TurnLanes {
-    hot: Semaphore,
-    small: Semaphore,
-    without_buyers: Semaphore,
-}
-
-impl Default for TurnLanes {
-    fn default() -> Self {
-        Self {
-            hot: Semaphore::new(limits::HOT_SALES_AT_ONCE),
-            small: Semaphore::new(limits::SMALL_SALES_AT_ONCE),
-            without_buyers: Semaphore::new(1),
-        }
-    }
-}
 
 /// A concert that the allocator looks after, and when it needs its next turn.
 pub(super) struct ScheduledConcert {
@@ -96,6 +79,8 @@ impl ScheduledConcert {
         } else if stamp.map(|new| new.commit_seq) != self.stamp.map(|old| old.commit_seq) {
             self.needs_batch = true;
         }
+        // Work would make the scheduler mark the concert again before its next turn.
+        self.has_work &= stamp.is_some();
         self.stamp = stamp;
     }
 
@@ -135,6 +120,12 @@ impl ScheduledConcert {
         self.housekeeping_at.is_none_or(|at| is_active && at.elapsed() >= HOUSEKEEPING_INTERVAL)
     }
 
+    /// While sales wait for slots, new buyers come first. Housekeeping has little to do for a
+    /// concert in which everybody was served so far.
+    fn may_postpone_housekeeping(&self) -> bool {
+        !self.has_work && self.housekeeping_at.is_some_and(|at| at.elapsed() < HOUSEKEEPING_GAP_MAX)
+    }
+
     fn has_fresh_mark(&self) -> bool {
         self.marked_at.is_some_and(|at| self.batch_at < at + READ_AFTER_MARK)
     }
@@ -155,17 +146,17 @@ impl ScheduledConcert {
     ) -> Result<NextBatch, RegionServicesError> {
         let mut next = NextBatch::AtOnce;
         for _ in 0..batches_max {
-            let _slot = if self.hot_until > Instant::now() {
-                lanes.hot.acquire().await
+            let mut slot = if self.hot_until > Instant::now() {
+                lanes.enter_hot().await
             } else if self.marked_at.is_some() || self.has_work {
-                lanes.small.acquire().await
+                lanes.enter_small().await
             } else {
                 tokio::select! {
-                    slot = lanes.without_buyers.acquire() => slot,
-                    () = marked.notified() => lanes.small.acquire().await,
+                    slot = lanes.enter_without_buyers() => slot,
+                    () = marked.notified() => lanes.enter_small().await,
                 }
             };
-            next = match self.step(decider).await {
+            next = match self.step(decider, &mut slot).await {
                 Ok(next) => next,
                 Err(error) => return self.pause_after(error),
             };
@@ -192,14 +183,19 @@ impl ScheduledConcert {
         Err(error)
     }
 
-    /// Runs housekeeping if it is due, and decides one batch.
-    async fn step(&mut self, decider: &BatchDecider) -> Result<NextBatch, RegionServicesError> {
+    /// Runs housekeeping if it is due and not postponed, and decides one batch.
+    async fn step(
+        &mut self,
+        decider: &BatchDecider,
+        slot: &mut TurnSlot<'_>,
+    ) -> Result<NextBatch, RegionServicesError> {
         let is_asked = std::mem::take(&mut self.needs_batch) || self.has_fresh_mark();
         // Skips housekeeping before the first batch, because many sales may open together.
         if self.has_fresh_mark() && self.prepared_until.take().is_some() {
             self.housekeeping_at = self.housekeeping_at.map(|_| Instant::now());
         }
-        if self.needs_housekeeping() {
+        let is_postponed = is_asked && self.may_postpone_housekeeping() && slot.is_lane_crowded();
+        if self.needs_housekeeping() && !is_postponed {
             self.run_housekeeping(&decider.services).await?;
         }
         self.batch_at = Instant::now();
@@ -208,7 +204,7 @@ impl ScheduledConcert {
         let Some(state) = self.state.as_mut().filter(is_useful) else {
             return Ok(NextBatch::AfterChange);
         };
-        let progress = decider.decide_batch(state).await?;
+        let progress = decider.decide_batch(state, slot).await?;
         self.has_work |= !state.is_idle() || state.waitlist > 0;
         self.needs_batch = progress.next != NextBatch::AfterChange || !state.to_trim.is_empty();
         if progress.decided >= limits::HOT_BATCH_MIN {
@@ -289,5 +285,35 @@ async fn reject_all_unservable(
         if done.rejected == 0 {
             return Ok(housekeeping::HousekeepingResult { cursors_advanced, ..done });
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn concert(has_work: bool, since_housekeeping: Duration) -> ScheduledConcert {
+        let housekeeping_at = Instant::now().checked_sub(since_housekeeping);
+        let stamp = Some(ConcertStamp::default());
+        ScheduledConcert { has_work, housekeeping_at, stamp, ..ScheduledConcert::new(1) }
+    }
+
+    #[test]
+    fn housekeeping_is_not_postponed_for_long_nor_with_waiting_buyers_nor_after_a_change() {
+        assert!(!concert(false, HOUSEKEEPING_GAP_MAX).may_postpone_housekeeping());
+        assert!(!concert(true, Duration::ZERO).may_postpone_housekeeping());
+        let mut served = concert(false, Duration::ZERO);
+        assert!(served.may_postpone_housekeeping());
+        served.note_stamp(Some(ConcertStamp { version: 1, ..Default::default() }));
+        assert!(!served.may_postpone_housekeeping());
+    }
+
+    #[test]
+    fn a_deleted_concert_has_no_work_even_before_its_next_turn() {
+        let mut concert = concert(true, Duration::ZERO);
+        concert.note_stamp(concert.stamp);
+        assert!(concert.has_work());
+        concert.note_stamp(None);
+        assert!(!concert.has_work());
     }
 }

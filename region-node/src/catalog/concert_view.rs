@@ -277,8 +277,8 @@ impl ConcertView {
         let outlook = |&tier: &u8| {
             let stock = self.stock(tier);
             let (available, held) = (stock.available(), stock.held());
-            // Assumes that the others want the same tiers and quantity; their wishes are not known
-            // here.
+            // Assumes that the others want the same tiers and quantity; their requests are not
+            // known here.
             let demand = ahead.saturating_mul(u64::from(id.quantity));
             let elsewhere = stock.unsold_anywhere().unwrap_or(0).saturating_sub(stock.unsold());
             TierOutlook {

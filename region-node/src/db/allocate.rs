@@ -9,7 +9,8 @@
 //!
 //! Invariants: no cursor passes an entry that has neither a reservation, a waitlist row nor a
 //! rejected range. No more tickets are held than `quota` has. Nothing is held for an entry that was
-//! cancelled or voided first.
+//! cancelled or voided first. A batch commits only together with the withdrawal of its hold intent,
+//! so other regions see either the intent or the holds.
 
 mod batch;
 mod copy_rows;
@@ -18,8 +19,8 @@ mod statements;
 mod write;
 
 pub use self::batch::{
-    BatchDecision, BatchSnapshot, CursorMove, Hold, NonHoldOutcome, NonHoldRow, QueuedRequest,
-    UserReservation,
+    BatchDecision, BatchSnapshot, CursorMove, Hold, HoldIntent, NonHoldOutcome, NonHoldRow,
+    QueuedRequest, UserReservation,
 };
 pub use self::prefetch::PrefetchedReservations;
 pub(in crate::db) use self::statements::STATEMENTS;
@@ -29,7 +30,7 @@ use super::concert_lock::{self, FencingToken};
 use super::notifications::EnabledChannels;
 use super::payments::pace::PaymentOpenings;
 use super::snapshot::{QueueGeneration, RejectedRange, TierStock};
-use super::{DbError, ReadColumns as _, db_fail_point};
+use super::{DbError, ReadColumns as _, db_fail_point, to_u64};
 use futures::try_join;
 use region_api::IdentityHash;
 use tokio::sync::Notify;
@@ -64,7 +65,6 @@ pub struct AllocatorConnection {
     prefetching: super::DedicatedConnection,
     prefetch_statements: PrefetchStatements,
     enabled_channels: EnabledChannels,
-    lease: i32,
 }
 
 type Parameter<'a> = &'a (dyn ToSql + Sync);
@@ -89,19 +89,7 @@ impl AllocatorConnection {
         let statements = AllocatorStatements::prepare(&dedicated.client).await?;
         let prefetch_statements = PrefetchStatements::prepare(&prefetching.client).await?;
         let enabled_channels = db.enabled_channels();
-        Ok(Self {
-            dedicated,
-            statements,
-            prefetching,
-            prefetch_statements,
-            enabled_channels,
-            lease,
-        })
-    }
-
-    /// Id of the lease under which the connection was opened.
-    pub(crate) fn lease(&self) -> i32 {
-        self.lease
+        Ok(Self { dedicated, statements, prefetching, prefetch_statements, enabled_channels })
     }
 
     /// Reserves the next opening times for so many payments. `None` if the provider has no limit.
@@ -145,14 +133,12 @@ impl AllocatorConnection {
         waitlist_max: i64,
     ) -> Result<(Vec<u64>, Vec<QueuedRequest>), DbError> {
         let (client, statements) = (&self.dedicated.client, &self.statements);
-        let id: Parameter<'_> = &concert_id;
-        let (by_concert, waitlist): ([Parameter<'_>; 1], [Parameter<'_>; 2]) =
-            ([id], [id, &waitlist_max]);
-        let (stock, waitlist) = try_join!(
-            client.query(&statements.stock, &by_concert),
-            client.query(&statements.waitlist, &waitlist),
-        )?;
-        let available = stock.iter().map(|row| TierStock::read(row).available()).collect();
+        let row = client.query_one(&statements.preview, &[&concert_id]).await?;
+        let available = row.get::<_, Vec<i64>>("available").into_iter().map(to_u64).collect();
+        let waitlist = match row.get("has_waitlist") {
+            true => client.query(&statements.waitlist, &[&concert_id, &waitlist_max]).await?,
+            false => Vec::new(),
+        };
         Ok((available, waitlist.iter().map(QueuedRequest::read).collect::<Result<_, _>>()?))
     }
 
@@ -196,6 +182,7 @@ impl AllocatorConnection {
             locked: concert_lock::check_lock_row(concert_id, &lock, token)?,
             version: concert.number("version"),
             sale_ended: concert.get("sale_ended"),
+            has_provider_limit: concert.get("has_provider_limit"),
             now_us: concert.get("now_us"),
             stock: stock.iter().map(TierStock::read).collect(),
             generations: generations.iter().map(QueueGeneration::read).collect(),
@@ -244,7 +231,7 @@ impl AllocatorConnection {
     /// Writes the decisions and commits. Notifies `writing` when only rows are left to write.
     /// Returns `false` if a hold conflicted with an existing row, so that not everything was
     /// written as decided. Fails with `ConcurrentWrite`, storing nothing, if another transaction
-    /// moved a cursor.
+    /// moved a cursor or the hold intent is gone.
     pub async fn commit(
         &self,
         concert_id: i32,
@@ -264,12 +251,14 @@ impl AllocatorConnection {
             }
             Ok::<_, DbError>(())
         };
-        let (cursors, (), written) = try_join!(
+        // The intent is withdrawn first, so that a return to the holds' savepoint does not undo it.
+        let (was_announced, cursors, (), written) = try_join!(
+            self.withdraw_intent(decided.hold_intent),
             self.write_cursors(concert_id, &decided.cursors),
             leaving_waitlist,
             self.write_holds(concert_id, snapshot, requests, &decided.holds, writing),
         )?;
-        if cursors != decided.cursors.len() as u64 {
+        if !was_announced || cursors != decided.cursors.len() as u64 {
             return Err(DbError::ConcurrentWrite);
         }
         let whole = written == decided.holds.len();

@@ -85,7 +85,7 @@ WITH batch AS MATERIALIZED (
 SELECT count(*) FROM batch");
     BUYER_QUESTIONS finds ["buyer_question_pkey(concert)"] =
         delete_batch!("buyer_question", by_name!());
-    HOLD_INTENTS finds [] = delete_batch!("hold_intent");
+    HOLD_INTENTS finds ["hold_intent_pkey(concert_id)"] = delete_batch!("hold_intent");
     REJECTED_RANGES finds [] = delete_batch!("rejected_range");
     GENERATIONS finds [] = delete_batch!("queue_generation");
     GLOBAL_STOCK finds [] = delete_batch!("global_stock");

@@ -7,60 +7,145 @@ use super::statements::statements;
 use super::{Db, DbError, ReadColumns as _};
 use futures::future::try_join_all;
 use region_api::wire::{BuyerQuestion, BuyerTickets, BuyerTicketsAnswer, BuyerTicketsRequest};
-use region_api::{ConcertName, RegionName, Timestamp};
+use region_api::{RegionName, Timestamp};
 use sale::limits::HOLD_INTENT_LIFE;
 use std::collections::BTreeMap;
 use tokio_postgres::Row;
+use tokio_postgres::types::ToSql;
 use uuid::Uuid;
 
+/// SQL table `b` with a row for each buyer of a [`BuyerLists`] in `$1` to `$4`. `list` counts from
+/// 0. `concert_id` is looked up once per list, and is NULL if this region lacks the concert.
+macro_rules! listed_buyers {
+    () => {
+        "(SELECT list, concert, concert_id, unnest(($4::uuid[])[first:last]) AS buyer FROM (
+    SELECT l.*, l.n - 1 AS list, (SELECT concert_id FROM concert c WHERE c.concert = l.concert)
+    FROM unnest($1::text[], $2::integer[], $3::integer[]) WITH ORDINALITY
+        l (concert, first, last, n)
+    OFFSET 0
+) l) b"
+    };
+}
+
 statements! {
-    TICKETS_OF_USERS finds ["reservation_request(concert_id, user_hash)"] = "
-SELECT u.buyer, sum(r.quantity - r.refunded_tickets) AS tickets,
+    TICKETS_OF_USERS finds ["reservation_request(concert_id, user_hash)"] = concat!("
+SELECT b.list, b.buyer, sum(r.quantity - r.refunded_tickets) AS tickets,
        bool_or(r.state <> 'sold') AS on_hold,
        (extract(epoch FROM max(r.held_at)) * 1000)::bigint AS last_held_at_ms
-FROM unnest($2::uuid[]) u (buyer)
+FROM ", listed_buyers!(), "
 CROSS JOIN LATERAL (
     SELECT * FROM reservation r
-    WHERE r.concert_id = (SELECT concert_id FROM concert WHERE concert = $1)
-        AND r.user_hash = u.buyer AND r.state <> 'alias'
+    WHERE r.concert_id = b.concert_id AND r.user_hash = b.buyer AND r.state <> 'alias'
     ORDER BY r.request_id
 ) r
-WHERE r.state IN ('held', 'expiring', 'sold') AND r.held_at > $3 GROUP BY 1";
+WHERE r.state IN ('held', 'expiring', 'sold') AND r.held_at > $5 GROUP BY 1, 2");
 
-    TICKETS_OF_IDENTITIES finds ["reservation_identity(concert_id, identity_hash)"] = "
-SELECT i.buyer, sum(r.quantity - r.refunded_tickets) AS tickets,
+    TICKETS_OF_IDENTITIES finds ["reservation_identity(concert_id, identity_hash)"] = concat!("
+SELECT b.list, b.buyer, sum(r.quantity - r.refunded_tickets) AS tickets,
        bool_or(r.state <> 'sold') AS on_hold,
        (extract(epoch FROM max(r.held_at)) * 1000)::bigint AS last_held_at_ms
-FROM unnest($2::uuid[]) i (buyer)
+FROM ", listed_buyers!(), "
 CROSS JOIN LATERAL (
     SELECT * FROM reservation r
-    WHERE r.concert_id = (SELECT concert_id FROM concert WHERE concert = $1)
-        AND r.identity_hash = i.buyer AND r.state IN ('held', 'expiring', 'sold')
+    WHERE r.concert_id = b.concert_id AND r.identity_hash = b.buyer
+        AND r.state IN ('held', 'expiring', 'sold')
     ORDER BY r.arrival_ms
 ) r
-WHERE r.held_at > $3 GROUP BY 1";
+WHERE r.held_at > $5 GROUP BY 1, 2");
 
-    COPIES_OF_USERS finds ["ticket_copy_user(user_hash)"] = "
-SELECT b.buyer, count(*) AS tickets FROM unnest($2::uuid[]) b (buyer)
-CROSS JOIN LATERAL (SELECT * FROM ticket_copy c WHERE c.user_hash = b.buyer OFFSET 0) c
-WHERE c.concert = $1 AND c.region = $3 AND c.issued_at <= $4 AND c.status <> 'void' GROUP BY 1";
-
-    COPIES_OF_IDENTITIES finds ["ticket_copy_identity(identity_hash)"] = "
-SELECT b.buyer, count(*) AS tickets FROM unnest($2::uuid[]) b (buyer)
-CROSS JOIN LATERAL (SELECT * FROM ticket_copy c WHERE c.identity_hash = b.buyer OFFSET 0) c
-WHERE c.concert = $1 AND c.region = $3 AND c.issued_at <= $4 AND c.status <> 'void' GROUP BY 1";
-
-    QUESTIONS_ABOUT finds ["buyer_question_pkey(concert, buyer)"] = "
-SELECT q.buyer, q.region FROM unnest($2::uuid[]) b (buyer)
+    ANNOUNCED finds ["hold_intent_pkey(concert_id, buyer)"] = concat!("
+SELECT b.list, b.buyer FROM ", listed_buyers!(), "
 CROSS JOIN LATERAL (
-    SELECT * FROM buyer_question q WHERE q.concert = $1 AND q.buyer = b.buyer ORDER BY q.region
-) q";
+    SELECT FROM hold_intent h
+    WHERE h.concert_id = b.concert_id AND h.buyer = b.buyer AND h.expires_at > now() LIMIT 1
+) h");
+
+    /// In one order, so that two questions about the same buyers do not wait for each other.
+    NOTE_QUESTIONS finds [] = concat!("
+INSERT INTO buyer_question (concert, buyer, region)
+SELECT concert, buyer, $5::text FROM ", listed_buyers!(), " ORDER BY concert, buyer
+ON CONFLICT DO NOTHING");
+
+    ANNOUNCE finds [] = concat!("
+INSERT INTO hold_intent (concert_id, buyer, batch, expires_at, lease)
+SELECT DISTINCT concert_id, buyer, ($5::uuid[])[list + 1], now() + make_interval(secs => $6),
+       $7::integer
+FROM ", listed_buyers!(), " WHERE concert_id IS NOT NULL");
+
+    WITHDRAW finds ["hold_intent_batch(batch)"] = "DELETE FROM hold_intent WHERE batch = $1";
+
+    /// Skips locked rows, because a commit may wait long for the standby.
+    WITHDRAW_ABANDONED finds ["hold_intent"] = "
+DELETE FROM hold_intent WHERE ctid = ANY (ARRAY(
+    SELECT ctid FROM hold_intent WHERE expires_at < now() OR pg_try_advisory_xact_lock($1, lease)
+    FOR UPDATE SKIP LOCKED))";
+
+    COPIES_OF_USERS finds ["ticket_copy_user(user_hash)"] = concat!("
+SELECT b.list, b.buyer, count(*) AS tickets FROM ", listed_buyers!(), "
+CROSS JOIN LATERAL (SELECT * FROM ticket_copy c WHERE c.user_hash = b.buyer OFFSET 0) c
+WHERE c.concert = b.concert AND c.region = $5 AND c.issued_at <= $6 AND c.status <> 'void'
+GROUP BY 1, 2");
+
+    COPIES_OF_IDENTITIES finds ["ticket_copy_identity(identity_hash)"] = concat!("
+SELECT b.list, b.buyer, count(*) AS tickets FROM ", listed_buyers!(), "
+CROSS JOIN LATERAL (SELECT * FROM ticket_copy c WHERE c.identity_hash = b.buyer OFFSET 0) c
+WHERE c.concert = b.concert AND c.region = $5 AND c.issued_at <= $6 AND c.status <> 'void'
+GROUP BY 1, 2");
+
+    QUESTIONS_ABOUT finds ["buyer_question_pkey(concert, buyer)"] = concat!("
+SELECT b.list, q.buyer, q.region FROM ", listed_buyers!(), "
+CROSS JOIN LATERAL (
+    SELECT * FROM buyer_question q WHERE q.concert = b.concert AND q.buyer = b.buyer
+    ORDER BY q.region
+) q");
 
     BUYERS_OF_ENTRY finds ["reservation_pkey(concert_id, entry)"] = "
 SELECT user_hash, identity_hash FROM reservation WHERE concert_id = $1 AND entry = $2";
 }
 
-/// Who announces that tickets will be held.
+/// One list of buyers for each request. SQL has no arrays of arrays with different lengths, so the
+/// lists are ranges of one array.
+#[derive(Default)]
+struct BuyerLists<'a> {
+    concerts: Vec<&'a str>,
+    /// Positions of each list's first and last buyer, counted from 1.
+    firsts: Vec<i32>,
+    lasts: Vec<i32>,
+    buyers: Vec<Uuid>,
+}
+
+impl<'a> BuyerLists<'a> {
+    fn new<I: Iterator<Item = Uuid>>(
+        requests: &'a [BuyerTicketsRequest],
+        select: impl Fn(&'a BuyerTicketsRequest) -> I,
+    ) -> Self {
+        let mut lists = Self::default();
+        for request in requests {
+            lists.concerts.push(request.concert.as_str());
+            lists.firsts.push(lists.buyers.len() as i32 + 1);
+            lists.buyers.extend(select(request));
+            lists.lasts.push(lists.buyers.len() as i32);
+        }
+        lists
+    }
+
+    fn of_users(requests: &'a [BuyerTicketsRequest]) -> Self {
+        Self::new(requests, |request| request.users.iter().copied())
+    }
+
+    fn of_identities(requests: &'a [BuyerTicketsRequest]) -> Self {
+        Self::new(requests, |request| request.identities.iter().copied())
+    }
+
+    /// The parameters of [`listed_buyers`], followed by `more`.
+    fn values<'v>(&'v self, more: Values<'v>) -> Vec<&'v (dyn ToSql + Sync)> {
+        let lists: [&(dyn ToSql + Sync); 4] =
+            [&self.concerts, &self.firsts, &self.lasts, &self.buyers];
+        [&lists, more].concat()
+    }
+}
+
+/// The task that announces that tickets will be held.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum HoldIntentOrigin {
     /// The allocator, for a batch of requests.
@@ -72,76 +157,67 @@ pub enum HoldIntentOrigin {
     LatePayment,
 }
 
-/// Announces that this region is about to hold tickets for these buyers. Returns the batch, to be
-/// withdrawn after the transaction that holds them.
+/// Announces that this region is about to hold tickets for these buyers. Returns a batch for each
+/// request, to be withdrawn in or after the transaction that holds them.
 pub async fn announce(
     db: &Db,
-    concert_id: i32,
-    buyers: &[Uuid],
+    requests: &[BuyerTicketsRequest],
     by: HoldIntentOrigin,
-) -> Result<Uuid, DbError> {
-    let (batch, life_s) = (Uuid::now_v7(), HOLD_INTENT_LIFE.as_secs_f64());
-    let insert = "INSERT INTO hold_intent (concert_id, buyer, batch, expires_at, lease)
-                  SELECT DISTINCT $1::integer, buyer, $3::uuid, now() + make_interval(secs => $4),
-                         $5::integer
-                  FROM unnest($2::uuid[]) buyer";
+) -> Result<Vec<Uuid>, DbError> {
+    let batches: Vec<Uuid> = requests.iter().map(|_| Uuid::now_v7()).collect();
+    let buyers = BuyerLists::new(requests, BuyerTicketsRequest::buyers);
+    let life_s = HOLD_INTENT_LIFE.as_secs_f64();
     let lease = match by {
         HoldIntentOrigin::Allocator { lease } => Some(lease),
         HoldIntentOrigin::LatePayment => None,
     };
-    db.execute(insert, &[&concert_id, &buyers, &batch, &life_s, &lease]).await?;
-    Ok(batch)
+    db.execute(ANNOUNCE.sql, &buyers.values(&[&batches, &life_s, &lease])).await?;
+    Ok(batches)
 }
 
 /// Withdraws what allocators announced before they ended, and deletes what has expired. The end of
 /// a lease is not enough: while one of its connections is left, a transaction may still commit.
+/// A living allocator without any connection loses its intents too, and repeats these batches.
 pub async fn withdraw_of_ended_allocators(client: &tokio_postgres::Client) -> Result<(), DbError> {
-    let delete =
-        "DELETE FROM hold_intent WHERE expires_at < now() OR pg_try_advisory_xact_lock($1, lease)";
-    client.execute(delete, &[&CONNECTION_LOCK]).await?;
+    client.execute(WITHDRAW_ABANDONED.sql, &[&CONNECTION_LOCK]).await?;
     Ok(())
 }
 
-/// Withdraws an announcement. Each batch does this, so it must not read the whole table.
+/// Withdraws an announcement.
 pub async fn withdraw(db: &Db, batch: Uuid) -> Result<(), DbError> {
-    db.execute("DELETE FROM hold_intent WHERE batch = $1", &[&batch]).await?;
+    db.execute(WITHDRAW.sql, &[&batch]).await?;
     Ok(())
 }
 
-/// In one order, so that two questions about the same buyers do not wait for each other.
-const NOTE_QUESTIONS: &str = "
-INSERT INTO buyer_question (concert, buyer, region)
-SELECT $1::text, buyer, $3::text FROM unnest($2::uuid[]) buyer ORDER BY buyer
-ON CONFLICT DO NOTHING";
-
-const ANNOUNCED: &str = "
-SELECT DISTINCT buyer FROM hold_intent
-WHERE concert_id = (SELECT concert_id FROM concert WHERE concert = $1)
-    AND buyer = ANY ($2::uuid[]) AND expires_at > now()";
-
-/// Returns which regions have asked about buyers whose registrar this one is.
+/// Returns, for each request, which regions have asked about the buyers of this registrar.
 pub async fn load_questions(
     db: &Db,
-    concert: &ConcertName,
-    buyers: Vec<Uuid>,
-) -> Result<Vec<BuyerQuestion>, DbError> {
-    if buyers.is_empty() {
-        return Ok(Vec::new());
+    requests: &[BuyerTicketsRequest],
+    is_registrar_of: impl Fn(Uuid) -> bool,
+) -> Result<Vec<Vec<BuyerQuestion>>, DbError> {
+    let registered = registered_buyers(requests, is_registrar_of);
+    let mut questions = vec![Vec::new(); requests.len()];
+    for row in db.query(QUESTIONS_ABOUT.sql, &registered.values(&[])).await? {
+        questions[row.number("list") as usize].extend(read_question(&row));
     }
-    Ok(read_questions(&db.query(QUESTIONS_ABOUT.sql, &[&concert.as_str(), &buyers]).await?))
+    Ok(questions)
 }
 
-fn read_questions(rows: &[Row]) -> Vec<BuyerQuestion> {
-    let question = |row: &Row| {
-        let region = RegionName::new(row.get("region")).ok()?;
-        Some(BuyerQuestion { buyer: row.get("buyer"), region })
-    };
-    rows.iter().filter_map(question).collect()
+fn registered_buyers(
+    requests: &[BuyerTicketsRequest],
+    is_registrar_of: impl Fn(Uuid) -> bool,
+) -> BuyerLists<'_> {
+    BuyerLists::new(requests, |request| request.buyers().filter(|buyer| is_registrar_of(*buyer)))
 }
 
-/// Returns the buyers' tickets in this region for another one, and records its question about the
-/// `registered` buyers. Leaves out tickets from before this region's write-off, which its backup
-/// region counts.
+fn read_question(row: &Row) -> Option<BuyerQuestion> {
+    let region = RegionName::new(row.get("region")).ok()?;
+    Some(BuyerQuestion { buyer: row.get("buyer"), region })
+}
+
+/// Answers each request of another region with the buyers' tickets in this one, and records its
+/// questions as their registrar. Leaves out tickets from before this region's write-off, which its
+/// backup region counts.
 ///
 /// The statements are pipelined, and each commits before the next begins. Their order matters:
 /// - The question is stored before anything is read: of two regions that ask at once, one sees the
@@ -149,36 +225,51 @@ fn read_questions(rows: &[Row]) -> Vec<BuyerQuestion> {
 /// - Announcements are read before holds: if one was withdrawn by then, its holds are committed.
 pub async fn answer(
     db: &Db,
-    asked: &BuyerTicketsRequest,
+    requests: &[BuyerTicketsRequest],
     asked_by: &RegionName,
-    registered: &[Uuid],
+    is_registrar_of: impl Fn(Uuid) -> bool,
     written_off_at: Option<Timestamp>,
-) -> Result<BuyerTicketsAnswer, DbError> {
-    let (concert, asked_by) = (asked.concert.as_str(), asked_by.as_str());
-    let (users, identities) = (&asked.users, &asked.identities);
-    let both: Vec<Uuid> = users.iter().chain(identities).copied().collect();
+) -> Result<Vec<BuyerTicketsAnswer>, DbError> {
+    let registered = registered_buyers(requests, is_registrar_of);
+    let all = BuyerLists::new(requests, BuyerTicketsRequest::buyers);
+    let (users, identities) = (BuyerLists::of_users(requests), BuyerLists::of_identities(requests));
     let held_after = written_off_at.unwrap_or(Timestamp::from_ms(0)).to_datetime();
-    let steps: [(&str, &[Uuid], Values<'_>); 5] = [
-        (NOTE_QUESTIONS, registered, &[&concert, &registered, &asked_by]),
-        (QUESTIONS_ABOUT.sql, registered, &[&concert, &registered]),
-        (ANNOUNCED, &both, &[&concert, &both]),
-        (TICKETS_OF_USERS.sql, users, &[&concert, users, &held_after]),
-        (TICKETS_OF_IDENTITIES.sql, identities, &[&concert, identities, &held_after]),
+    let steps: [(&str, &BuyerLists<'_>, Values<'_>); 5] = [
+        (NOTE_QUESTIONS.sql, &registered, &[&asked_by.as_str()]),
+        (QUESTIONS_ABOUT.sql, &registered, &[]),
+        (ANNOUNCED.sql, &all, &[]),
+        (TICKETS_OF_USERS.sql, &users, &[&held_after]),
+        (TICKETS_OF_IDENTITIES.sql, &identities, &[&held_after]),
     ];
     let client = &db.client().await?;
     let mut queries = Vec::new();
-    for (sql, buyers, values) in steps {
+    for (sql, lists, more) in steps {
         // Prepared first, because a query that had to wait for that would be overtaken.
-        let statement = client.prepare_cached(sql).await?;
+        let statement =
+            if lists.buyers.is_empty() { None } else { Some(client.prepare_cached(sql).await?) };
         queries.push(async move {
-            if buyers.is_empty() { Ok(Vec::new()) } else { client.query(&statement, values).await }
+            let Some(statement) = statement else { return Ok(Vec::new()) };
+            client.query(&statement, &lists.values(more)).await
         });
     }
     let rows = try_join_all(queries).await?;
-    let (questions, announced, tickets) = (&rows[1], &rows[2], rows[3..].iter().flatten());
+    let answer = |list: u64| {
+        let of_step = |step: usize| rows[step].iter().filter(move |row| row.number("list") == list);
+        BuyerTicketsAnswer {
+            questions: of_step(1).filter_map(read_question).collect(),
+            buyers: read_tickets(of_step(2), of_step(3).chain(of_step(4))),
+        }
+    };
+    Ok((0..requests.len() as u64).map(answer).collect())
+}
+
+fn read_tickets<'a>(
+    announced: impl Iterator<Item = &'a Row>,
+    tickets: impl Iterator<Item = &'a Row>,
+) -> Vec<BuyerTickets> {
     let mut found: BTreeMap<Uuid, BuyerTickets> = BTreeMap::new();
-    for row in announced {
-        found.insert(row.get(0), BuyerTickets { is_deciding: true, ..nothing(row.get(0)) });
+    for buyer in announced.map(|row| row.get("buyer")) {
+        found.insert(buyer, BuyerTickets { is_deciding: true, ..nothing(buyer) });
     }
     for row in tickets {
         let buyer = row.get("buyer");
@@ -188,25 +279,28 @@ pub async fn answer(
         let last_held_at = row.number_or_null("last_held_at_ms").map(Timestamp::from_ms);
         buyer.last_held_at = buyer.last_held_at.max(last_held_at);
     }
-    let buyers = found.into_values().collect();
-    Ok(BuyerTicketsAnswer { buyers, questions: read_questions(questions) })
+    found.into_values().collect()
 }
 
 /// Counts the copied tickets that buyers bought in these regions before their write-off. A buyer
-/// has one result for each region.
+/// has one result for each region. Returns a list for each request.
 pub async fn load_copied(
     db: &Db,
-    asked: &BuyerTicketsRequest,
+    requests: &[BuyerTicketsRequest],
     write_offs: &[(RegionName, Timestamp)],
-) -> Result<Vec<BuyerTickets>, DbError> {
-    let lookups = [(COPIES_OF_USERS, &asked.users), (COPIES_OF_IDENTITIES, &asked.identities)];
-    let (concert, mut found) = (asked.concert.as_str(), Vec::new());
+) -> Result<Vec<Vec<BuyerTickets>>, DbError> {
+    let lookups = [
+        (COPIES_OF_USERS, BuyerLists::of_users(requests)),
+        (COPIES_OF_IDENTITIES, BuyerLists::of_identities(requests)),
+    ];
+    let mut found = vec![Vec::new(); requests.len()];
     for (region, written_off_at) in write_offs {
         let (region, sold_until) = (region.as_str(), written_off_at.to_datetime());
-        for (statement, buyers) in lookups.iter().filter(|(_, buyers)| !buyers.is_empty()) {
-            for row in db.query(statement.sql, &[&concert, buyers, &region, &sold_until]).await? {
+        for (statement, lists) in lookups.iter().filter(|(_, lists)| !lists.buyers.is_empty()) {
+            for row in db.query(statement.sql, &lists.values(&[&region, &sold_until])).await? {
                 let tickets = u32::try_from(row.number("tickets")).unwrap_or(u32::MAX);
-                found.push(BuyerTickets { tickets, ..nothing(row.get("buyer")) });
+                let copied = BuyerTickets { tickets, ..nothing(row.get("buyer")) };
+                found[row.number("list") as usize].push(copied);
             }
         }
     }

@@ -20,15 +20,6 @@ FROM (
 WHERE request_id = $3 OR state IN ('held', 'expiring')
 ORDER BY (request_id = $3) IS TRUE DESC LIMIT 1";
 
-    SOLD_TO_USER finds ["reservation_request(concert_id, user_hash)"] = "
-SELECT entry, arrival_ms, quantity, identity_hash, ARRAY[coalesce(tier, 0::smallint)] AS tiers,
-       signed_id
-FROM (
-    SELECT * FROM reservation
-    WHERE concert_id = $1 AND user_hash = $2 AND state <> 'alias' ORDER BY request_id
-) r
-WHERE state IN ('sold', 'refunded') ORDER BY arrival_ms DESC";
-
     TICKETS_OF_USER finds ["reservation_request(concert_id, user_hash)"] = "
 SELECT coalesce(sum(quantity - refunded_tickets), 0) FROM (
     SELECT * FROM reservation
@@ -77,16 +68,6 @@ pub async fn find_earlier(
 ) -> Result<Option<EarlierReservation>, DbError> {
     let row = db.query_opt(EARLIER.sql, &[&concert_id, &user.to_uuid(), &request_id]).await?;
     row.map(|row| earlier_reservation(&row, user)).transpose()
-}
-
-/// Finds what the buyer has bought for a concert, the newest first.
-pub async fn find_sold(
-    db: &Db,
-    concert_id: i32,
-    user: UserHash,
-) -> Result<Vec<EarlierReservation>, DbError> {
-    let rows = db.query(SOLD_TO_USER.sql, &[&concert_id, &user.to_uuid()]).await?;
-    rows.iter().map(|row| earlier_reservation(row, user)).collect()
 }
 
 pub(super) fn earlier_reservation(

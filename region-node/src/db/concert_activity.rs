@@ -104,10 +104,12 @@ pub async fn on_sale(db: &Db) -> Result<Vec<i32>, DbError> {
     Ok(ids(&db.query(select, &[]).await?))
 }
 
-/// Returns the queues of these concerts.
-pub async fn load_queues(db: &Db, ids: &[i32]) -> Result<Vec<ConcertQueue>, DbError> {
-    let select = "SELECT concert_id, shards FROM concert WHERE concert_id = ANY ($1)";
-    let queue = |row: &Row| ConcertQueue { concert_id: row.get(0), shards: row.small("shards") };
+/// Returns the queues of those of these concerts whose sale is not closed.
+pub async fn load_open_queues(db: &Db, ids: &[i32]) -> Result<Vec<ConcertQueue>, DbError> {
+    let select = "SELECT concert_id, shards FROM concert
+                  WHERE concert_id = ANY ($1) AND closed_at IS NULL AND has_queue";
+    let queue =
+        |row: &Row| ConcertQueue { concert_id: row.get("concert_id"), shards: row.small("shards") };
     Ok(db.query(select, &[&ids]).await?.iter().map(queue).collect())
 }
 

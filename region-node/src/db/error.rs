@@ -105,10 +105,11 @@ pub enum DbError {
 impl DbError {
     /// Whether the server does not run, or is still starting. False for a wrong password or
     /// database name.
-    pub fn is_server_away(&self) -> bool {
+    pub fn is_server_unreachable(&self) -> bool {
         use std::error::Error as _;
         match self {
             Self::Pool(PoolError::Timeout(_)) => true,
+            Self::SharedFailure(error) => error.is_server_unreachable(),
             Self::Pool(PoolError::Backend(error)) | Self::Postgres(error) => {
                 error.code() == Some(&SqlState::CANNOT_CONNECT_NOW)
                     || error.is_closed()
@@ -120,8 +121,11 @@ impl DbError {
 
     /// Whether the server refuses all writes, as the former primary does during a switchover.
     pub fn is_read_only(&self) -> bool {
-        let read_only = Some(&SqlState::READ_ONLY_SQL_TRANSACTION);
-        matches!(self, Self::Postgres(error) if error.code() == read_only)
+        match self {
+            Self::Postgres(error) => error.code() == Some(&SqlState::READ_ONLY_SQL_TRANSACTION),
+            Self::SharedFailure(error) => error.is_read_only(),
+            _ => false,
+        }
     }
 
     /// Whether the cause is the connection or the server's state, so that a later attempt may

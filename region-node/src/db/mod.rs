@@ -48,6 +48,7 @@ mod error;
 pub mod allocate;
 pub mod allocator_lease;
 pub mod archive;
+pub(crate) mod batcher;
 pub mod buyer_limits;
 pub mod buyer_overview;
 pub mod buyer_reservations;

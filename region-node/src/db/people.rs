@@ -92,5 +92,7 @@ pub async fn store_salts(db: &Db, proposed: &PersonSalts) -> Result<PersonSalts,
                   ON CONFLICT (user_hash) DO UPDATE SET salt = person_salt.salt
                   RETURNING user_hash, salt";
     let rows = db.query(insert, &[&users, &salts]).await?;
-    Ok(PersonSalts { salts: rows.iter().map(|row| (row.get(0), row.get(1))).collect() })
+    Ok(PersonSalts {
+        salts: rows.iter().map(|row| (row.get("user_hash"), row.get("salt"))).collect(),
+    })
 }

@@ -77,11 +77,11 @@ pub struct ReservationRow {
     pub pay_opens_at_ms: Option<u64>,
     /// The hold has not expired, and its buyer has not asked for more time yet.
     pub more_time_available: bool,
-    /// What the bank answered to the last attempt to pay, spelled as in the HTTP API.
+    /// The bank's answer to the last attempt to pay, spelled as in the HTTP API.
     pub last_payment: Option<String>,
     /// Ticket ids, in order.
     pub tickets: Vec<Uuid>,
-    /// Those of them that were refunded.
+    /// The refunded tickets.
     pub refunded_tickets: Vec<Uuid>,
     /// The buyer has given an address, and has tickets or a hold.
     pub has_contact: bool,

@@ -39,7 +39,7 @@ pub struct RegionServices {
     /// Cached state of the region's registration with the arbiters.
     pub arbiter_lease: Arc<ArbiterLease>,
     /// Asks the other regions about buyers; empty in a region without others.
-    pub buyer_limits: OnceLock<BuyerLimits>,
+    pub buyer_limits: OnceLock<Arc<BuyerLimits>>,
     /// How fast payments may open.
     pub payment_pace: PaymentPace,
     /// Notified when tickets were returned, so that an allocator without stock looks again at once.
@@ -112,7 +112,7 @@ impl RegionServicesError {
 
     /// Whether the primary database is away, or no longer the primary.
     pub(crate) fn is_primary_lost(&self) -> bool {
-        matches!(self, Self::Db(error) if error.is_server_away() || error.is_read_only())
+        matches!(self, Self::Db(error) if error.is_server_unreachable() || error.is_read_only())
     }
 }
 

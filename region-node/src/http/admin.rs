@@ -147,7 +147,7 @@ pub(super) async fn get_metrics(State(app): State<Arc<AppState>>) -> Response {
 
 /// `GET /readyz`, with server addresses and errors, which the public route leaves out.
 pub(super) async fn get_readiness(State(app): State<Arc<AppState>>) -> Response {
-    super::readiness_response(readiness_problems(&app))
+    super::health::readiness_response(readiness_problems(&app))
 }
 
 fn readiness_problems(app: &AppState) -> Vec<String> {
@@ -321,13 +321,13 @@ pub(super) async fn get_queue_demand(
             count_generation(&app, &view, of, (generation.cursor_seq, to), &mut count).await;
         counted.map_err(|error| Refusal::new(Code::Unavailable, error.to_string()))?;
     }
-    let wish = |(tiers, (requests, least))| TierDemand { tiers, requests, least };
+    let demand = |(tiers, (requests, least))| TierDemand { tiers, requests, least };
     let answer = QueueDemand {
         concert,
         region: app.config.region.clone(),
         requests: count.requests,
         complete: !count.cut_short,
-        wishes: count.demand.into_iter().map(wish).collect(),
+        by_tiers: count.demand.into_iter().map(demand).collect(),
     };
     Ok(json_response(StatusCode::OK, &answer))
 }

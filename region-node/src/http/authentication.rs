@@ -7,7 +7,7 @@
 use common::http::{Refusal, bearer_token};
 use http::header::{COOKIE, HOST, ORIGIN};
 use http::{HeaderMap, HeaderName, HeaderValue};
-use region_api::session::Verified;
+use region_api::session::VerifiedSession;
 use region_api::{Code, Session};
 use url::Url;
 
@@ -76,9 +76,11 @@ pub(super) fn authenticate<'a>(
     let (token, by_cookie) = session_token(headers, Cookies::of(app.config.uses_https()))
         .ok_or_else(|| unauthenticated("a session is needed: POST /v1/session"))?;
     match Session::verify(token, &app.keys.load(), clock::now_ms()) {
-        Ok(Verified::Fresh(session)) if is_revoked(app, &session) => Err(session_ended()),
-        Ok(Verified::Fresh(session)) => Ok(AuthenticatedCaller { session, token, by_cookie }),
-        Ok(Verified::Renewable(_)) => {
+        Ok(VerifiedSession::Fresh(session)) if is_revoked(app, &session) => Err(session_ended()),
+        Ok(VerifiedSession::Fresh(session)) => {
+            Ok(AuthenticatedCaller { session, token, by_cookie })
+        }
+        Ok(VerifiedSession::Renewable(_)) => {
             Err(unauthenticated("the session has expired: POST /v1/session renews it"))
         }
         Err(_) => Err(unauthenticated("the session is not valid")),

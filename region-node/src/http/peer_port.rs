@@ -18,7 +18,8 @@ use std::sync::Arc;
 use tokio::net::TcpListener;
 use tower::Service as _;
 
-use super::{PublicService, peer_router, with_headers};
+use super::routes::peer_router;
+use super::{PublicService, with_headers};
 use crate::app::AppState;
 use crate::limits;
 use crate::peers::peer_tls::PeerTls;

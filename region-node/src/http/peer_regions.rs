@@ -131,7 +131,7 @@ impl PeerRegions {
             let detail = "too many requests are being forwarded to the home region";
             Refusal::overloaded(format!("{detail} {home}"))
         })?;
-        ::metrics::counter!("boxoffice_http_passed_on_total").increment(1);
+        ::metrics::counter!("boxoffice_http_forwarded_total").increment(1);
         let safe = matches!(parts.method, Method::GET | Method::HEAD);
         let request = peer
             .client

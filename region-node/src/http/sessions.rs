@@ -14,7 +14,7 @@ use http::header::{CACHE_CONTROL, SET_COOKIE};
 use http::{HeaderMap, HeaderValue, StatusCode};
 use region_api::challenge::Challenge;
 use region_api::guest_links::GuestLinks;
-use region_api::session::Verified;
+use region_api::session::VerifiedSession;
 use region_api::wire::session::ChallengeAlgorithm;
 use region_api::wire::{
     ChallengeAnswer, ChallengeSolution, RevocationMessage, RevokeSessions, SessionAnswer,
@@ -154,7 +154,7 @@ fn renewable_session(
         {
             Err(authentication::foreign_page())
         }
-        Ok(Verified::Fresh(session) | Verified::Renewable(session))
+        Ok(VerifiedSession::Fresh(session) | VerifiedSession::Renewable(session))
             if !authentication::is_revoked(app, &session) =>
         {
             Ok(Some(session))

@@ -59,7 +59,7 @@ impl ConcertFacts {
 }
 
 /// A small ticket in a list that leads to a concert or a reservation.
-pub(super) struct TicketRow {
+pub(super) struct ListRow {
     pub(super) state: &'static str,
     pub(super) date: Option<RowDate>,
     /// `None` if the page behind it cannot be shown now.
@@ -100,7 +100,7 @@ fn tiers_on_sale(concert: &Concert) -> impl Iterator<Item = &ConcertTier> {
 }
 
 /// The row of a concert in the list.
-pub(super) fn concert_row(request: &PageRequest<'_>, concert: &Concert) -> TicketRow {
+pub(super) fn concert_row(request: &PageRequest<'_>, concert: &Concert) -> ListRow {
     let language = request.language();
     let cheapest = tiers_on_sale(concert).min_by_key(|tier| tier.price.amount);
     let price = cheapest.map(|tier| language.money(tier.price));
@@ -121,7 +121,7 @@ pub(super) fn concert_row(request: &PageRequest<'_>, concert: &Concert) -> Ticke
             ("announced", language.fill("row-announced", values))
         }
     };
-    TicketRow {
+    ListRow {
         state,
         date: RowDate::of(request, concert),
         link: Some(request.link(&format!("/concerts/{}", concert.concert))),
@@ -149,7 +149,7 @@ pub(super) struct ConcertListPage<'a> {
     pub(super) is_searchable: bool,
     pub(super) search: String,
     pub(super) nothing_found: Option<HtmlText>,
-    pub(super) rows: Vec<TicketRow>,
+    pub(super) rows: Vec<ListRow>,
     /// Address of the next page of the list.
     pub(super) next: Option<String>,
 }

@@ -10,8 +10,7 @@ use region_api::wire::{Concert, ConcertList, ConcertState};
 use std::sync::Arc;
 
 use super::concert_view::{
-    ConcertListPage, JoinForm, JoinFormProblems, TicketRow, concert_row, is_sold_out,
-    render_concert,
+    ConcertListPage, JoinForm, JoinFormProblems, ListRow, concert_row, is_sold_out, render_concert,
 };
 use super::frame::{PageFrame, PageRequest, private_page, query_value, render};
 use super::public_pages::public_page;
@@ -62,7 +61,7 @@ fn render_list(
 ) -> Result<String, Refusal> {
     let (language, now) = (request.language(), Timestamp::from_ms(app.catalog.now_ms()));
     let is_searchable = !is_first_page(search) || found.concerts.len() > SHORT_LIST;
-    let rows: Vec<TicketRow> =
+    let rows: Vec<ListRow> =
         found.concerts.iter().map(|concert| concert_row(request, concert)).collect();
     let wanted = search.search.trim();
     let nothing_found = rows.is_empty().then(|| match wanted {
@@ -91,7 +90,7 @@ pub(super) async fn offers(
     app: &AppState,
     request: &PageRequest<'_>,
     except: &Concert,
-) -> Vec<TicketRow> {
+) -> Vec<ListRow> {
     let (state, limit) = (Some(ConcertState::Open), Some(OFFER_CANDIDATES));
     let search = ConcertSearch { state, limit, ..ConcertSearch::default() };
     let Ok(on_sale) = concerts::find_concerts(app, &search, ListOrder::Coming).await else {

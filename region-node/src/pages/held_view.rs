@@ -108,7 +108,7 @@ struct TimeWarning {
 }
 
 struct GiveBackOffer {
-    /// What happens without a payment. `None` while the time to pay has not begun.
+    /// The consequence of not paying. `None` while the time to pay has not begun.
     unpaid: Option<HtmlText>,
     button: HtmlText,
     warnings: Vec<TimeWarning>,

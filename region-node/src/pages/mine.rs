@@ -10,7 +10,7 @@ use region_api::{RegionName, Timestamp};
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::concert_view::{RowDate, TicketRow};
+use super::concert_view::{ListRow, RowDate};
 use super::frame::{PageFrame, PageRequest, private_page, render};
 use super::texts::HtmlText;
 use super::visitor::PageVisitor;
@@ -24,7 +24,7 @@ const POLL_MS: u64 = 30_000;
 #[template(path = "mine.html")]
 struct MyTicketsPage<'a> {
     page: PageFrame<'a>,
-    rows: Vec<TicketRow>,
+    rows: Vec<ListRow>,
 }
 
 /// `GET /me`
@@ -67,7 +67,7 @@ async fn render_mine(
         .unreachable
         .iter()
         .map(|region| away_row(request, region, app.peer_watch.lost_since(region, Duration::ZERO)));
-    let rows: Vec<TicketRow> = reservations.chain(away).collect();
+    let rows: Vec<ListRow> = reservations.chain(away).collect();
     let heading = request.language().say(if rows.is_empty() { "mine-none" } else { "my-tickets" });
     let page = PageFrame::new(request, heading, "Boxoffice", "open", Timestamp::from_ms(now_ms));
     let page = if is_changing { page.refreshing(POLL_MS, false) } else { page };
@@ -88,7 +88,7 @@ fn reservation_row(
     request: &PageRequest<'_>,
     concert: Option<&Concert>,
     reservation: &Reservation,
-) -> TicketRow {
+) -> ListRow {
     let language = request.language();
     let kept = usize::from(reservation.quantity).saturating_sub(reservation.refunded_tickets.len());
     let tickets = || [("quantity", kept.into())];
@@ -111,7 +111,7 @@ fn reservation_row(
         ReservationStatus::Refunded => ("ended", language.say("mine-refunded")),
         _ => ("ended", language.say("mine-ended")),
     };
-    TicketRow {
+    ListRow {
         state,
         date: concert.and_then(|concert| RowDate::of(request, concert)),
         link: Some(request.link(&format!("/r/{}", reservation.reservation))),
@@ -124,13 +124,13 @@ fn reservation_row(
 }
 
 /// The row of a region that cannot be asked: what the person has there is not gone.
-fn away_row(request: &PageRequest<'_>, region: &RegionName, since: Option<Timestamp>) -> TicketRow {
+fn away_row(request: &PageRequest<'_>, region: &RegionName, since: Option<Timestamp>) -> ListRow {
     let language = request.language();
     let why = match since {
         Some(since) => language.fill("mine-away-since", [("time", (&request.clock(since)).into())]),
         None => language.say("mine-away-why"),
     };
-    TicketRow {
+    ListRow {
         state: "ended",
         date: None,
         link: None,

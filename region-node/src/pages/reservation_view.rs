@@ -11,7 +11,7 @@ use region_api::wire::{
     TierAvailability,
 };
 
-use super::concert_view::{ConcertFacts, TicketRow, is_sold_out, tickets_left};
+use super::concert_view::{ConcertFacts, ListRow, is_sold_out, tickets_left};
 use super::frame::{ContactForm, PageFrame, PageRequest, render};
 use super::held_view::render_held;
 use super::texts::{HtmlText, round_people};
@@ -39,7 +39,7 @@ pub(super) struct ReservationFacts<'a> {
     /// The buyer comes from the payment page, probably after paying.
     pub(super) is_back_from_payment: bool,
     /// Other concerts on sale, for reservations that ended without tickets.
-    pub(super) other_concerts: Vec<TicketRow>,
+    pub(super) other_concerts: Vec<ListRow>,
     /// The database's clock.
     pub(super) now: Timestamp,
 }
@@ -69,7 +69,7 @@ struct ReachTime {
     time: HtmlText,
 }
 
-struct WishRow {
+struct RequestedTierRow {
     title: HtmlText,
     price: HtmlText,
     left: HtmlText,
@@ -82,7 +82,7 @@ struct QueuedPage<'a> {
     concert: ConcertFacts,
     place: Vec<HtmlText>,
     asked_for: HtmlText,
-    wish: Vec<WishRow>,
+    requested_tiers: Vec<RequestedTierRow>,
     prices_are_for: HtmlText,
     hold_promise: HtmlText,
     /// Offered to those who will probably get nothing.
@@ -100,11 +100,11 @@ struct EndedPage<'a> {
     concert: ConcertFacts,
     explanation: Vec<HtmlText>,
     asked_for: HtmlText,
-    wish: Vec<WishRow>,
+    requested_tiers: Vec<RequestedTierRow>,
     reach: Option<TicketReach>,
     has_receipt: bool,
     can_join_again: bool,
-    rows: Vec<TicketRow>,
+    rows: Vec<ListRow>,
 }
 
 /// Renders a reservation. Sold ones have a page of their own.
@@ -155,7 +155,7 @@ fn render_queued(
         concert,
         place,
         asked_for: language.fill("asked-for", [("quantity", quantity.into())]),
-        wish: wish(request, facts),
+        requested_tiers: requested_tiers(request, facts),
         prices_are_for: language.fill("price-of-all", [("quantity", quantity.into())]),
         hold_promise: language
             .fill("next-step-2", [("quantity", quantity.into()), ("minutes", hold_minutes.into())]),
@@ -194,7 +194,10 @@ pub(super) fn poll_ms(reservation: &Reservation) -> u64 {
     reservation.poll_after_ms.unwrap_or(URGENT_POLL_MS)
 }
 
-fn wish(request: &PageRequest<'_>, facts: &ReservationFacts<'_>) -> Vec<WishRow> {
+fn requested_tiers(
+    request: &PageRequest<'_>,
+    facts: &ReservationFacts<'_>,
+) -> Vec<RequestedTierRow> {
     let language = request.language();
     let row = |(index, &WishedTier { tier, .. }): (usize, &WishedTier<'_>)| {
         let title = match index {
@@ -206,7 +209,7 @@ fn wish(request: &PageRequest<'_>, facts: &ReservationFacts<'_>) -> Vec<WishRow>
             ConcertState::Cancelled => HtmlText::escape(""),
             _ => tickets_left(language, tier.availability),
         };
-        WishRow { title, price: language.money(price), left }
+        RequestedTierRow { title, price: language.money(price), left }
     };
     facts.wished.iter().enumerate().map(row).collect()
 }
@@ -224,7 +227,7 @@ fn render_ended(request: &PageRequest<'_>, facts: ReservationFacts<'_>) -> Resul
         concert,
         explanation,
         asked_for: language.fill("asked-for", [("quantity", quantity.into())]),
-        wish: wish(request, &facts),
+        requested_tiers: requested_tiers(request, &facts),
         reach: (reservation.reason == Some(ReservationReason::SoldOut))
             .then(|| ticket_reach(request, &facts))
             .flatten(),

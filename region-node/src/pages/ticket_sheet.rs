@@ -34,7 +34,7 @@ const BLACK: RedGreenBlue = [0; 3];
 
 type RedGreenBlue = [u8; 3];
 
-/// What a sheet shows. Empty texts take no space.
+/// The content of a sheet. Empty texts take no space.
 pub(super) struct TicketSheet<'a> {
     /// Such as "Ticket 1 of 2".
     pub(super) number: String,

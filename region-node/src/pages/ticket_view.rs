@@ -26,7 +26,7 @@ pub(super) struct TicketOrder<'a> {
     pub(super) reservation: &'a str,
     /// All tickets of the order, or only the one to show.
     pub(super) tickets: Vec<Ticket>,
-    /// Those of them that were refunded.
+    /// The refunded tickets.
     pub(super) refunded: Vec<Uuid>,
     /// Position of the first of `tickets` within the order, from 1.
     pub(super) first_number: usize,
@@ -65,7 +65,7 @@ struct TicketsPage<'a> {
     tickets: Vec<TicketView>,
     paid: HtmlText,
     receipt_link: String,
-    /// What was sent back for some of the tickets.
+    /// The amount refunded for some of the tickets.
     refunded: Option<HtmlText>,
     refund_link: Option<String>,
 }

@@ -7,7 +7,7 @@ use axum::response::Response;
 use common::http::{Refusal, bearer_token};
 use http::HeaderMap;
 use http::header::SET_COOKIE;
-use region_api::session::Verified;
+use region_api::session::VerifiedSession;
 use region_api::{Code, Recovery, Session};
 
 use crate::app::AppState;
@@ -32,15 +32,15 @@ impl PageVisitor {
         let token = authentication::session_token(headers, cookies).map(|(token, _)| token);
         let session = token.and_then(|token| Session::verify(token, &app.keys.load(), now_ms).ok());
         let session = session.filter(|session| {
-            let (Verified::Fresh(session) | Verified::Renewable(session)) = session;
+            let (VerifiedSession::Fresh(session) | VerifiedSession::Renewable(session)) = session;
             !authentication::is_revoked(app, session)
         });
         match (session, token) {
-            (Some(Verified::Fresh(session)), Some(token)) => {
+            (Some(VerifiedSession::Fresh(session)), Some(token)) => {
                 let token = token.to_owned();
                 Some(Self { session, token, new_cookies: HeaderMap::new() })
             }
-            (Some(Verified::Renewable(session)), _) => {
+            (Some(VerifiedSession::Renewable(session)), _) => {
                 Some(Self::begin(app, session.renewed(now_ms), now_ms))
             }
             _ => {

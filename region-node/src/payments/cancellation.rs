@@ -3,7 +3,7 @@
 //!
 //! Every node runs this task. The progress is in the database, so another node can continue.
 
-use super::{PaymentService, pause};
+use super::service::{PaymentService, pause};
 use crate::db::DbError;
 use crate::db::payments::cancellation;
 use std::time::Duration;

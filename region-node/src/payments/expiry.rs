@@ -4,9 +4,10 @@
 //! released. If the payment cannot be cancelled, or the provider does not answer, the hold is kept
 //! for a limited time. No transaction is open during a call to the provider.
 
+use super::apply_report::SettleError;
 use super::follow_ups::FollowUpPace;
+use super::service::{PaymentService, pause};
 use super::stripe::{ProviderError, ProviderPayment, ProviderStatus};
-use super::{PaymentService, SettleError, pause};
 use crate::db::payments::settle::PaymentReport;
 use crate::db::payments::{self, DuePayment, DuePaymentState, expire};
 use futures::StreamExt;

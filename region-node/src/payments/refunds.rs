@@ -6,8 +6,8 @@
 //! succeeds after a partial refund that this database does not know.
 
 use super::follow_ups::FollowUpPace;
+use super::service::{PaymentService, pause};
 use super::stripe::{ProviderError, RefundRequest, StripeClient};
-use super::{PaymentService, pause};
 use crate::db::payments::{self, OwedRefund, disputes};
 use futures::StreamExt;
 use std::time::Duration;

@@ -7,9 +7,10 @@
 //! same payment, and a call that was interrupted is completed by the next one. The amount comes
 //! from the hold, never from the client. Free tickets are sold at once, without the provider.
 
-use super::batcher::DbBatcher;
+use super::context::PaymentContext;
+use super::service::{OPENING_MAX, PaymentService};
 use super::stripe::{NewPayment, NewPaymentPage, ProviderError, ReturnUrls};
-use super::{OPENING_MAX, PaymentContext, PaymentService};
+use crate::db::batcher::DbBatcher;
 use crate::db::payments::{
     self, AttachOutcome, OpenedPayment, PayableLookup, PayableReservation, PaymentToAttach, settle,
 };

@@ -6,7 +6,7 @@
 //! While another region is lost, its backup region answers for its tickets, from copies. After a
 //! write-off it always does, also if the old database of the region returns.
 
-use super::batcher::DbBatcher;
+use crate::db::batcher::DbBatcher;
 use crate::db::tickets::{self, CheckInResult, EndedTickets, TicketRow};
 use crate::db::{Db, DbError, ticket_copies};
 use crate::limits;

@@ -5,11 +5,13 @@
 //! the first delivery. The order of delivery does not matter, because each effect depends only on
 //! the current state of the database.
 
-use super::batcher::DbBatcher;
+use super::apply_report::SettleError;
 use super::provider_event::{self, ProviderEvent, ProviderEventKind, SoldTicketChange};
+use super::service::{PaymentService, pause};
+use super::signature;
 use super::stripe::ProviderError;
-use super::{PaymentService, SettleError, pause, signature};
 use crate::db::archive::{self, LateEventRecord};
+use crate::db::batcher::DbBatcher;
 use crate::db::payments::sell::sell_paid;
 use crate::db::payments::settle::PaymentReport;
 use crate::db::payments::{disputes, last_payment};

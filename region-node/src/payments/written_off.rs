@@ -7,8 +7,8 @@
 //! The progress is in the database, so one node at a time works on a page, and another one can
 //! continue.
 
+use super::service::{PaymentService, pause};
 use super::stripe::{PaymentPage, ProviderError, ProviderPayment, ProviderStatus};
-use super::{PaymentService, pause};
 use crate::db::DbError;
 use crate::db::payments::cancellation;
 use crate::db::payments::written_off::{self, LostPayment, PaymentSearch, RefundedCopy};

@@ -13,17 +13,16 @@ use common::reloaded::Reloaded;
 use parking_lot::Mutex;
 use region_api::wire::{BuyerQuestion, BuyerTicketsAnswer, BuyerTicketsRequest};
 use region_api::{ConcertName, RegionName, UserId, user_hash};
-use sale::limits::PEER_ANSWER_TIMEOUT;
 use sale::tickets_elsewhere::{PeerContact, RegionAnswers, TicketsElsewhere, registrar};
 use std::sync::Arc;
 use std::time::Instant;
-use url::Url;
 use uuid::Uuid;
 
 use crate::db::buyer_limits::{self, HoldIntentOrigin};
 use crate::db::{Db, DbError};
 use crate::node_keys::NodeKeys;
 use crate::peers::backup_regions::BackupRegions;
+use crate::peers::buyer_messages;
 use crate::peers::peer_tls::PeerClient;
 use crate::peers::peer_watch::PeerWatch;
 
@@ -46,7 +45,6 @@ struct AskedRegion {
     region: RegionName,
     /// Position among all regions.
     number: usize,
-    url: Url,
     client: PeerClient,
     contact: Mutex<PeerContact>,
     /// Whether `unchecked_region` says that the region is skipped; `None` since the start.
@@ -56,9 +54,9 @@ struct AskedRegion {
 /// Buyers that this region has announced.
 #[derive(Debug)]
 pub(crate) struct AnnouncedBuyers {
-    /// To be withdrawn after the transaction.
+    /// To be withdrawn in or after the transaction.
     pub(crate) batch: Uuid,
-    /// What the other regions have of them.
+    /// Their tickets in the other regions.
     pub(crate) answers: RegionAnswers,
 }
 
@@ -76,12 +74,10 @@ impl BuyerLimits {
         regions.sort();
         regions.dedup();
         let peer = |client: &PeerClient| {
-            let (region, mut url) = (&client.region, client.address.clone());
-            url.set_path("/v1/limits/tickets");
+            let region = &client.region;
             AskedRegion {
                 region: region.clone(),
                 number: number_of(&regions, region).unwrap_or_default(),
-                url,
                 client: client.clone(),
                 contact: Mutex::default(),
                 recorded_as_skipped: Mutex::default(),
@@ -120,48 +116,80 @@ impl BuyerLimits {
     pub(crate) async fn announce(
         &self,
         db: &Db,
-        (concert_id, concert): (i32, &ConcertName),
-        (users, identities): (Vec<Uuid>, Vec<Uuid>),
+        request: BuyerTicketsRequest,
         by: HoldIntentOrigin,
     ) -> Result<AnnouncedBuyers, DbError> {
-        let both: Vec<Uuid> = users.iter().chain(&identities).copied().collect();
-        let batch = buyer_limits::announce(db, concert_id, &both, by).await?;
-        let mut request = BuyerTicketsRequest { concert: concert.clone(), users, identities };
-        let mut answers = RegionAnswers::new(self.regions.len());
-        self.ask_all(db, &request, &mut answers).await?;
-        let repeated = answers.begin_second_round();
-        if !repeated.is_empty() {
-            request.users.retain(|buyer| repeated.contains(&buyer.as_u128()));
-            request.identities.retain(|buyer| repeated.contains(&buyer.as_u128()));
-            self.ask_all(db, &request, &mut answers).await?;
-        }
-        if answers.needs_own_questions() {
-            // Read after the announcement: a region that asks from now on sees that.
-            let own = both.into_iter().filter(|buyer| self.is_registrar_of(*buyer)).collect();
-            let questions = buyer_limits::load_questions(db, concert, own).await?;
-            self.add_questions(&mut answers, &questions);
-        }
-        Ok(AnnouncedBuyers { batch, answers })
+        Ok(self.announce_all(db, &[request], by).await?.remove(0))
     }
 
-    /// Asks all regions at the same time, and adds the copies that count in this one.
+    /// Like [`Self::announce`] for each request, with shared statements and messages.
+    pub(crate) async fn announce_all(
+        &self,
+        db: &Db,
+        requests: &[BuyerTicketsRequest],
+        by: HoldIntentOrigin,
+    ) -> Result<Vec<AnnouncedBuyers>, DbError> {
+        let batches = buyer_limits::announce(db, requests, by).await?;
+        let answers = self.ask_in_rounds(db, requests).await;
+        if answers.is_err() {
+            // Through reserved connections, because the pool may be the cause. If this fails too,
+            // the announcements expire.
+            for &batch in &batches {
+                buyer_limits::withdraw(&db.reserved(), batch).await?;
+            }
+        }
+        let announced = batches.into_iter().zip(answers?);
+        Ok(announced.map(|(batch, answers)| AnnouncedBuyers { batch, answers }).collect())
+    }
+
+    /// Returns the answers to each request, whose buyers must be announced.
+    async fn ask_in_rounds(
+        &self,
+        db: &Db,
+        requests: &[BuyerTicketsRequest],
+    ) -> Result<Vec<RegionAnswers>, DbError> {
+        let mut answers = vec![RegionAnswers::new(self.regions.len()); requests.len()];
+        self.ask_all(db, requests, answers.iter_mut().collect()).await?;
+        let (repeated, second_answers): (Vec<_>, Vec<_>) = (requests.iter().zip(&mut answers))
+            .filter_map(|(request, answers)| Some((second_round(request, answers)?, answers)))
+            .unzip();
+        if !repeated.is_empty() {
+            self.ask_all(db, &repeated, second_answers).await?;
+        }
+        if answers.iter().any(RegionAnswers::needs_own_questions) {
+            // Read after the announcement: a region that asks from now on sees that.
+            let is_own = |buyer| self.is_registrar_of(buyer);
+            let questions = buyer_limits::load_questions(db, requests, is_own).await?;
+            for (answers, questions) in answers.iter_mut().zip(questions) {
+                self.add_questions(answers, &questions);
+            }
+        }
+        Ok(answers)
+    }
+
+    /// Asks all regions at the same time, and adds the copies that count in this one. `answers` has
+    /// one element for each request.
     async fn ask_all(
         &self,
         db: &Db,
-        request: &BuyerTicketsRequest,
-        answers: &mut RegionAnswers,
+        requests: &[BuyerTicketsRequest],
+        mut answers: Vec<&mut RegionAnswers>,
     ) -> Result<(), DbError> {
-        let buyers = buyer_limits::load_copied(db, request, &self.backups.written_off()).await?;
-        self.add_answer(answers, BuyerTicketsAnswer { buyers, questions: Vec::new() });
-        let asked = self.peers.iter().map(|peer| self.ask_if_due(peer, request));
-        for (peer, answer) in self.peers.iter().zip(futures::future::join_all(asked).await) {
-            if let Some(answer) = answer {
-                self.add_answer(answers, answer);
+        let copied = buyer_limits::load_copied(db, requests, &self.backups.written_off()).await?;
+        for (answers, buyers) in answers.iter_mut().zip(copied) {
+            self.add_answer(answers, BuyerTicketsAnswer { buyers, questions: Vec::new() });
+        }
+        let asked = self.peers.iter().map(|peer| self.ask_if_due(peer, requests));
+        for (peer, of_peer) in self.peers.iter().zip(futures::future::join_all(asked).await) {
+            if let Some(of_peer) = of_peer {
+                for (answers, answer) in answers.iter_mut().zip(of_peer) {
+                    self.add_answer(answers, answer);
+                }
                 Self::record_skipped(db, peer, false).await?;
                 continue;
             }
             let may_skip = peer.contact.lock().may_skip(self.started.elapsed());
-            answers.add_silence(peer.number, may_skip);
+            answers.iter_mut().for_each(|answers| answers.add_silence(peer.number, may_skip));
             // Without an answer, the region may still be skipped by another node.
             if may_skip {
                 Self::record_skipped(db, peer, true).await?;
@@ -199,9 +227,10 @@ impl BuyerLimits {
         concert: (i32, &ConcertName),
         entry: i64,
     ) -> Result<Option<Uuid>, DbError> {
-        let asked = buyer_limits::buyers_of_entry(db, concert.0, entry).await?;
-        let buyers: Vec<Uuid> = asked.0.iter().chain(&asked.1).copied().collect();
-        let announced = self.announce(db, concert, asked, HoldIntentOrigin::LatePayment).await?;
+        let (users, identities) = buyer_limits::buyers_of_entry(db, concert.0, entry).await?;
+        let request = BuyerTicketsRequest { concert: concert.1.clone(), users, identities };
+        let buyers: Vec<Uuid> = request.buyers().collect();
+        let announced = self.announce(db, request, HoldIntentOrigin::LatePayment).await?;
         let has_nothing =
             |buyer: &Uuid| announced.answers.of(buyer.as_u128()) == TicketsElsewhere::default();
         if buyers.iter().all(has_nothing) {
@@ -215,8 +244,8 @@ impl BuyerLimits {
     async fn ask_if_due(
         &self,
         peer: &AskedRegion,
-        request: &BuyerTicketsRequest,
-    ) -> Option<BuyerTicketsAnswer> {
+        requests: &[BuyerTicketsRequest],
+    ) -> Option<Vec<BuyerTicketsAnswer>> {
         let now = self.started.elapsed();
         if let Some(silence) = self.watch.silence(&peer.region) {
             // Holds would wait for nothing until the question times out.
@@ -226,7 +255,7 @@ impl BuyerLimits {
         if !peer.contact.lock().is_due(now) {
             return None;
         }
-        let answer = Self::ask(peer, request).await;
+        let answer = buyer_messages::ask(&peer.client.http(), &peer.client.address, requests).await;
         peer.contact.lock().note(now, answer.is_ok());
         answer
             .inspect_err(|error| {
@@ -251,32 +280,18 @@ impl BuyerLimits {
         *peer.recorded_as_skipped.lock() = Some(is_skipped);
         Ok(())
     }
+}
 
-    /// Asks one region, in messages of limited size.
-    async fn ask(
-        peer: &AskedRegion,
-        request: &BuyerTicketsRequest,
-    ) -> Result<BuyerTicketsAnswer, reqwest::Error> {
-        let most = region_api::limits::BUYERS_PER_MESSAGE_MAX;
-        let message = |users: &[Uuid], identities: &[Uuid]| BuyerTicketsRequest {
-            concert: request.concert.clone(),
-            users: users.to_vec(),
-            identities: identities.to_vec(),
-        };
-        let users = request.users.chunks(most).map(|users| message(users, &[]));
-        let identities = request.identities.chunks(most).map(|all| message(&[], all));
-        let answers = users.chain(identities).map(|message| async move {
-            let request = peer.client.http().post(peer.url.clone()).json(&message);
-            let answer = request.timeout(PEER_ANSWER_TIMEOUT).send().await?;
-            answer.error_for_status()?.json::<BuyerTicketsAnswer>().await
-        });
-        let mut all = BuyerTicketsAnswer::default();
-        for mut answer in futures::future::try_join_all(answers).await? {
-            all.buyers.append(&mut answer.buyers);
-            all.questions.append(&mut answer.questions);
-        }
-        Ok(all)
-    }
+/// Begins the second round and returns its request, if some buyers need one.
+fn second_round(
+    first: &BuyerTicketsRequest,
+    answers: &mut RegionAnswers,
+) -> Option<BuyerTicketsRequest> {
+    let repeated = answers.begin_second_round();
+    let mut request = (!repeated.is_empty()).then(|| first.clone())?;
+    request.users.retain(|buyer| repeated.contains(&buyer.as_u128()));
+    request.identities.retain(|buyer| repeated.contains(&buyer.as_u128()));
+    Some(request)
 }
 
 fn number_of(regions: &[RegionName], region: &RegionName) -> Option<usize> {

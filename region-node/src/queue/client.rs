@@ -54,7 +54,7 @@ impl Queue {
         let is_cluster = config.cluster;
         let tolerate = |error| match error {
             QueueError::Unavailable(reason) if !is_cluster => {
-                tracing::warn!(reason, "queue.server_away_at_start");
+                tracing::warn!(reason, "queue.server_unreachable_at_start");
                 Ok(())
             }
             error => Err(error),

@@ -345,7 +345,9 @@ impl RedisServer {
                     tracing::info!(redis.address = %self.address, "queue.server_connected");
                 }
                 Err(error) => {
-                    tracing::debug!(redis.address = %self.address, %error, "queue.server_away");
+                    tracing::debug!(
+                        redis.address = %self.address, %error, "queue.server_unreachable"
+                    );
                     tokio::time::sleep(pause).await;
                     pause = (pause * 2).min(RECONNECT_PAUSE_MAX);
                 }

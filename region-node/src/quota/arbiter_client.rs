@@ -27,7 +27,7 @@ use super::limits;
 
 /// Why an exchange failed.
 #[derive(Debug, thiserror::Error)]
-pub(super) enum ArbiterClientError {
+pub(crate) enum ArbiterClientError {
     /// A certificate file is invalid.
     #[error(transparent)]
     File(#[from] ConfigError),
@@ -54,8 +54,8 @@ struct CertificateFiles {
     identity: Vec<u8>,
 }
 
-/// Client of the sync task. Sends one request at a time.
-pub(super) struct ArbiterClient {
+/// Sends one request at a time. The sync task and the vitals task each own one.
+pub(crate) struct ArbiterClient {
     config: ArbiterClientConfig,
     region: RegionName,
     files: CertificateFiles,
@@ -66,7 +66,7 @@ pub(super) struct ArbiterClient {
 }
 
 impl ArbiterClient {
-    pub(super) fn open(
+    pub(crate) fn open(
         config: ArbiterClientConfig,
         region: RegionName,
     ) -> Result<Self, ArbiterClientError> {
@@ -81,7 +81,7 @@ impl ArbiterClient {
     }
 
     /// Loads changed certificate files. Checks them at most every few seconds.
-    pub(super) fn refresh(&mut self) {
+    pub(crate) fn refresh(&mut self) {
         if self.checked_at.elapsed() < limits::CERTIFICATE_CHECK_INTERVAL {
             return;
         }
@@ -110,7 +110,7 @@ impl ArbiterClient {
     }
 
     /// Sends a node's vitals.
-    pub(super) async fn send_vitals(
+    pub(crate) async fn send_vitals(
         &mut self,
         body: &VitalsBody,
     ) -> Result<VitalsReply, ArbiterClientError> {

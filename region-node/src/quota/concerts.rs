@@ -1,6 +1,10 @@
 //! Copies the arbiters' concert definitions into this region's database: creates, changes,
 //! pauses, closes, reopens and cancels concerts. New quota rows are empty; tickets arrive through
-//! grants. Idempotent.
+//! grants. The sync task calls it.
+//!
+//! A [`ConcertOrder`] is the arbiters' record of one concert: its definition and its state.
+//!
+//! Invariant: applying a concert order again changes nothing.
 
 use crate::db::concerts::{self, PutConcertError};
 use crate::db::{DbError, holder, settlement};
@@ -18,8 +22,8 @@ use super::limits::{CONCERTS_TIME_MAX, QUEUES_PER_PAGE_MAX};
 /// which have rows of their own.
 const CHANGED_BY: &str = "arbiters";
 
-/// Applies the first orders of a page and returns their number. Leaves the others for the next
-/// exchange if tickets would have to wait too long. An order that is refused is logged and skipped.
+/// Applies the first concert orders of a page and returns their number. Leaves the others for the
+/// next exchange, so that grants do not wait long. Logs and skips an order that is refused.
 pub(super) async fn apply_orders(
     services: &RegionServices,
     shards: u16,

@@ -1,7 +1,8 @@
 //! Measures the demand for each pool, for the report to the arbiters: queued tickets, quantities at
 //! the head of the queue, waiting time and rate.
 //!
-//! Also decides how many tickets the region can return when the arbiters request some.
+//! Also decides how many tickets the region can return when the arbiters request some. The sync
+//! task owns the [`DemandMeter`], which only reads.
 //!
 //! Sources are the waitlist in SQL and the queue in Redis. The first entries of each shard are read
 //! individually and the rest is extrapolated. While a queue does not advance, each report reads
@@ -29,7 +30,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use super::limits::{HEAD_ENTRIES_MAX, SCAN_ENTRIES_MAX};
-use super::reported_pools::ReportedPools;
+use super::pool_tables::ReportedPools;
 
 /// Shortest interval for measuring a rate.
 const RATE_INTERVAL_MIN: Duration = Duration::from_millis(500);
@@ -43,8 +44,8 @@ pub(super) struct DemandMeter {
     rates: BTreeMap<PoolId, DemandRate>,
     /// Pools whose latest demand lacks the queue, because Redis could not be read.
     incomplete: BTreeSet<PoolId>,
-    /// Not even the active concerts could be read.
-    is_redis_away: bool,
+    /// Redis did not even answer which concerts are active.
+    is_redis_unreachable: bool,
     measured_at: Option<Instant>,
 }
 
@@ -61,7 +62,7 @@ struct DemandRate {
     per_min: f64,
 }
 
-/// What is read about a concert before its queue entries.
+/// The data of a concert that is read before its queue entries.
 struct DemandSources {
     waitlists: Vec<WaitlistDemand>,
     generations: Vec<QueueGeneration>,
@@ -138,7 +139,7 @@ impl DemandMeter {
         let mut all = BTreeMap::new();
         // Without Redis, only the waitlists are reported.
         let active = services.queue.active_concerts().await;
-        self.is_redis_away = active.is_err();
+        self.is_redis_unreachable = active.is_err();
         let active = active.unwrap_or_default();
         catalog.load_missing(&services.db, active.iter().copied().collect()).await?;
         self.incomplete.clear();
@@ -177,7 +178,7 @@ impl DemandMeter {
 
     /// Whether the latest demand for a pool lacks the queue. Its buyers may need every ticket.
     pub(super) fn is_incomplete(&self, pool: &PoolId) -> bool {
-        self.is_redis_away || self.incomplete.contains(pool)
+        self.is_redis_unreachable || self.incomplete.contains(pool)
     }
 
     /// Returns the requested tickets per minute. `requested` is the sum of held and queued tickets,

@@ -41,21 +41,6 @@ pub(super) const HEAD_ENTRIES_MAX: usize = 200;
 /// Further entries of a shard that are read with each report while the queue does not advance.
 pub(super) const SCAN_ENTRIES_MAX: usize = 1_000;
 
-/// Shortest pause between two vitals, also while an operator's search fails again and again.
-pub(super) const VITALS_GAP_MIN: Duration = Duration::from_millis(100);
-/// Pause after vitals that no arbiter took: about an election.
-pub(super) const VITALS_RETRY_PAUSE: Duration = Duration::from_secs(1);
-/// Time limit of a query for the console. Vitals must arrive also while the database hangs.
-pub(super) const VITALS_QUERY_TIMEOUT: Duration = Duration::from_secs(2);
-/// Period over which the rates in vitals are averaged, as the arbiters do for sales.
-pub(super) const VITALS_RATE_PERIOD: Duration = Duration::from_secs(10);
-/// Interval for reading the certificate files for vitals.
-pub(super) const VITALS_SLOW_INTERVAL: Duration = Duration::from_secs(10);
-/// Interval between calls that only check the payment provider. They count against its limit.
-pub(super) const PROVIDER_CHECK_INTERVAL: Duration = Duration::from_secs(30);
-/// Failed calls to the provider in the period of rates below which there is no alarm.
-pub(super) const PROVIDER_FAILURES_MIN: u64 = 3;
-
 /// Time for changed concerts in one exchange. The grants in the same answer wait meanwhile.
 pub(super) const CONCERTS_TIME_MAX: Duration = Duration::from_millis(200);
 /// Largest page of concerts whose queues are created at once. Each shard costs a write to disk in
@@ -65,5 +50,5 @@ pub(super) const QUEUES_PER_PAGE_MAX: usize = 8;
 pub(super) const QUIET_MOVES_MAX: usize = 50;
 /// How often the newest ledger rows are read again, for transactions that committed late.
 pub(super) const LEDGER_RECHECK_INTERVAL: Duration = Duration::from_secs(1);
-/// Concerts whose counters are read then without a sign of a change: 2,100 in a minute.
+/// Each recheck also reads the counters of this many unchanged concerts: 2,100 in a minute.
 pub(super) const SWEPT_CONCERTS_MAX: usize = 35;

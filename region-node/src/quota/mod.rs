@@ -1,12 +1,20 @@
 //! The region's side of the quota protocol: keeps the database in sync with the arbiters.
 //!
-//! - [`arbiter_lease`]: what every task of this node knows about the registration.
-//! - `sync`: the background task. `arbiter_client`: its HTTPS client.
-//! - `pool_exchange`: the task's work on pools, for which it has the next three modules.
-//! - `reported_pools`: the changes that the task reports. `ledger_watch`: how it finds them.
-//! - `pending_slices`: the grants and returns that it still has to carry out.
-//! - `demand`: what the task reports and returns. `concerts`: definitions that it copies.
-//! - `vitals`: a second task, which serves the arbiters' console.
+//! Read in this order:
+//!
+//! 1. `sync`: the sync task, which one node of the region runs at a time. It registers the
+//!    database, sends reports and applies the answers.
+//! 2. `pool_exchange`: which counters go into a report, and which grants and returns follow from an
+//!    answer. `pool_tables` holds what it keeps in memory.
+//! 3. [`crate::db::holder`]: the transactions that store a registration and move tickets.
+//! 4. [`arbiter_lease`]: the copy of the registration that all other tasks of a node read.
+//!
+//! The sync task also uses these modules, which can be read separately:
+//!
+//! - `demand` measures the queues for a report.
+//! - `concerts` copies the definitions of concerts from an answer.
+//! - `arbiter_client` finds the leader and sends requests over HTTPS.
+//! - `limits` has the intervals and sizes.
 //!
 //! The invariants for tickets are enforced in `db::holder` and `db::concert_lock`, and defined in
 //! the crate `quota-protocol`. A standalone region has an [`ArbiterLease`] too, which always
@@ -16,14 +24,11 @@ mod arbiter_client;
 pub mod arbiter_lease;
 mod concerts;
 mod demand;
-mod ledger_watch;
 mod limits;
-mod pending_slices;
 mod pool_exchange;
-mod reported_pools;
+mod pool_tables;
 mod sync;
-mod vitals;
 
+pub(crate) use arbiter_client::{ArbiterClient, ArbiterClientError};
 pub use arbiter_lease::ArbiterLease;
 pub use sync::{SyncContext, run};
-pub use vitals::report_vitals;

@@ -1,6 +1,15 @@
-//! The sync task's work on pools under one registration: it reads what changed for the next report,
-//! and chooses the grants and returns to carry out after an answer.
+//! The sync task's work on pools under one registration. Before a report, [`PoolExchange`] reads
+//! the counters that changed. After an answer, it chooses the grants and returns to carry out.
+//!
+//! The sync task owns it. This file does the I/O; the tables in memory are in
+//! [`super::pool_tables`].
+//!
+//! Invariants: only committed counters are reported, so a return is committed before the arbiters
+//! learn of it. A late report cannot cause overselling.
 
+use super::demand::{DemandMeter, returnable_tickets};
+use super::limits::{LEDGER_RECHECK_INTERVAL, SWEPT_CONCERTS_MAX};
+use super::pool_tables::{PendingSlices, ReportedPools};
 use crate::catalog::ConcertCatalog;
 use crate::db::holder::{self, HolderError, RegionHolderState};
 use crate::db::{Db, DbError};
@@ -10,11 +19,7 @@ use metrics::counter;
 use quota_protocol::message::{QueueDemand, SliceGrant};
 use quota_protocol::{ActionRefused, ConcertId, GrantUpdate, RegionReport, Tickets};
 use std::collections::BTreeSet;
-
-use super::demand::{DemandMeter, returnable_tickets};
-use super::ledger_watch::LedgerWatch;
-use super::pending_slices::PendingSlices;
-use super::reported_pools::ReportedPools;
+use std::time::Instant;
 
 /// Both directions of the exchange. Drop it if the database or its registration may have changed.
 pub(super) struct PoolExchange {
@@ -22,7 +27,8 @@ pub(super) struct PoolExchange {
     demand_meter: DemandMeter,
     reported: ReportedPools,
     pending: PendingSlices,
-    /// Concerts that had their turn. Another node may have stored their grants unnoticed.
+    /// Concerts whose tickets the latest exchange moved. Their counters are read again, because
+    /// another node may have stored the same grants first.
     last_turn: BTreeSet<ConcertId>,
     /// The latest answer whose floors were checked.
     answered: Option<ChangeSpan>,
@@ -85,20 +91,20 @@ impl PoolExchange {
         self.answered.map(|span| span.end())
     }
 
-    /// Must precede storing an answer's stock. Other arbiters, even outdated ones, overwrite it, so
-    /// the previous leader would have to send everything again.
+    /// Forgets the cursor if another arbiter has answered. Call it before storing the answer's
+    /// stock: that overwrites what the previous leader sent, which must then send all of it again.
     pub(super) fn note_answer_source(&mut self, span: ChangeSpan) {
         self.answered = self.answered.filter(|answered| answered.source == span.source);
     }
 
-    /// Whether there is work for the next exchange even if the leader has no news.
+    /// Whether there is work for the next exchange even if the leader has no changes.
     pub(super) fn has_backlog(&self) -> bool {
         self.is_moving || self.answered.is_some_and(|span| !span.is_last)
     }
 
-    /// Takes an answer to the present registration. Returns an update with all its floors and with
-    /// the grants and returns whose turn it is, and the present rows of their concerts.
-    /// `registration` was read after the answer had arrived.
+    /// Chooses the work for an answer to the current registration. Returns the current rows of the
+    /// affected concerts, and an update with all floors of the answer and the grants and returns
+    /// whose turn it is. `registration` was read after the answer had arrived.
     pub(super) async fn next_moves(
         &mut self,
         db: &Db,
@@ -169,5 +175,49 @@ impl PoolExchange {
         let returnable = returnable_tickets(row.counters.available().get(), demand);
         let requested = slice.return_up_to.saturating_sub(row.counters.returned);
         requested.min(Tickets::new(returnable).unwrap_or_default())
+    }
+}
+
+/// Finds the concerts whose counters may have changed, without reading all counters and without any
+/// cost for the transactions of a sale: every change of a counter writes a ledger row.
+///
+/// Ledger ids are assigned before the commit, so a row may appear behind rows that were read
+/// already. The rows of the last second or two are therefore read again. A sweep over all concerts
+/// with tickets finds transactions that took even longer.
+struct LedgerWatch {
+    /// The highest id that was read.
+    latest: u64,
+    /// `latest` at the last two rechecks, the older one first.
+    earlier: [u64; 2],
+    rechecked_at: Instant,
+    /// The concert after which the sweep continues.
+    swept: Option<ConcertId>,
+}
+
+impl LedgerWatch {
+    /// Begins at the end of the ledger. Read all counters afterwards.
+    async fn start(db: &Db) -> Result<Self, DbError> {
+        let latest = holder::last_ledger_id(db).await?;
+        Ok(Self { latest, earlier: [latest; 2], rechecked_at: Instant::now(), swept: None })
+    }
+
+    /// The concerts whose counters have to be read for the next report.
+    async fn concerts_to_read(
+        &mut self,
+        db: &Db,
+        reported: &ReportedPools,
+    ) -> Result<BTreeSet<ConcertId>, DbError> {
+        let rechecks = self.rechecked_at.elapsed() >= LEDGER_RECHECK_INTERVAL;
+        let after = if rechecks { self.earlier[0] } else { self.latest };
+        let moved = holder::moved_concerts(db, after).await?;
+        self.latest = moved.values().copied().fold(self.latest, u64::max);
+        let mut concerts: BTreeSet<_> = moved.into_keys().collect();
+        if rechecks {
+            (self.earlier, self.rechecked_at) = ([self.earlier[1], self.latest], Instant::now());
+            let swept = reported.concerts_after(self.swept, SWEPT_CONCERTS_MAX);
+            self.swept = swept.last().copied().filter(|_| swept.len() == SWEPT_CONCERTS_MAX);
+            concerts.extend(swept);
+        }
+        Ok(concerts)
     }
 }

@@ -339,7 +339,7 @@ impl<'a> SyncSession<'a> {
         let (span, meta) = (reply.answer_span, reply.meta);
         let source = GrantSource { arbiter: meta.node, term: meta.term, log_index: meta.index };
         pools.note_answer_source(span);
-        let (registration, answered) = self.apply_general_part(reply, sent).await?;
+        let (registration, answered) = self.store_copied_data(reply, sent).await?;
         let state = self.load_state().await?;
         match state.holder().next_registration_step(&registration) {
             RegistrationStep::Registered => {}
@@ -380,9 +380,9 @@ impl<'a> SyncSession<'a> {
         Ok(if has_more { NextExchange::AtOnce } else { NextExchange::Soon })
     }
 
-    /// Applies the parts of a reply that do not depend on the registration. Returns the
-    /// registration and the grants.
-    async fn apply_general_part(
+    /// Stores what a region only copies from the arbiters, such as concerts and write-offs. That is
+    /// valid under any registration. Returns the rest: the registration and the grants.
+    async fn store_copied_data(
         &mut self,
         reply: SyncReply,
         sent: &RegionHolderState,
@@ -415,7 +415,7 @@ impl<'a> SyncSession<'a> {
         let version = self.store_concerts(&orders).await?.unwrap_or(reply.concerts_version);
         holder::store_operator_actions(&self.db, &reply.operator_actions).await?;
         self.store_stock(&reply.stock, reply.answer_span).await?;
-        // Comes last, because the stock of these concerts is not sent again either.
+        // The cursor is stored last: after that, neither concerts nor their stock are sent again.
         let cursor = ConcertsCursor { incarnation: registration.incarnation, version };
         if cursor != sent.concerts_cursor || self.has_more_concerts {
             holder::store_concerts_cursor(&self.db, cursor).await?;
@@ -449,8 +449,8 @@ impl<'a> SyncSession<'a> {
         Ok(())
     }
 
-    /// Stores new write-offs. Before the concerts of a reply: a region that starts again must know
-    /// that it was written off when buyers ask for what they had.
+    /// Stores new write-offs. This precedes the concerts of a reply: once a concert exists, buyers
+    /// can ask for reservations that were lost in this region's write-off.
     async fn note_write_offs(&self, write_offs: &WriteOffs) -> Result<(), SyncError> {
         let stored = self.services.arbiter_lease.write_offs();
         if write_offs.iter().any(|(region, new)| stored.get(region) != Some(new)) {
@@ -483,7 +483,7 @@ impl<'a> SyncSession<'a> {
         state: RegionHolderState,
     ) -> Result<NextExchange, SyncError> {
         let reply = self.client.sync(&self.request_body(&state, None, 0)).await?;
-        let (registration, _) = self.apply_general_part(reply, &state).await?;
+        let (registration, _) = self.store_copied_data(reply, &state).await?;
         let state = self.load_state().await?;
         match state.holder().next_registration_step(&registration) {
             RegistrationStep::Registered => {
@@ -560,8 +560,8 @@ impl<'a> SyncSession<'a> {
             RegisterResponse::ReadAgain
             | RegisterResponse::NextPage
             | RegisterResponse::MoreSeeds(_) => {
-                // The pages of two databases of one region replace each other. After random pauses
-                // of some uploads' length, one of them gets through.
+                // Two databases of one region may upload at once and overwrite each other's pages.
+                // A random pause, up to four times as long as an upload, lets one of them finish.
                 let upload = began.elapsed() / sent * further_pages;
                 tokio::time::sleep(upload.mul_f64(rand::random_range(0.0..4.0))).await;
                 Ok(NextExchange::AtOnce)

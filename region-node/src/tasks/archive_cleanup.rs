@@ -58,6 +58,7 @@ async fn delete_next_concerts(services: &RegionServices) -> Result<bool, RegionS
         services.queue.delete_concert(concert.queue, concert.last_generation).await?;
     }
     let concert_ids: Vec<i32> = due.iter().map(|concert| concert.queue.concert_id).collect();
+    services.queue.remove_marks(&concert_ids, Duration::ZERO).await?;
     let rows = archive::delete_rows(&services.db, &concert_ids).await?;
     tracing::info!(concerts = due.len(), rows, "archive.rows_deleted");
     Ok(true)

@@ -2,9 +2,10 @@
 //! final states to the queue.
 
 pub mod archive_cleanup;
+mod batch_loop;
 pub mod fail_points;
 pub mod outbox;
 pub mod recycler;
 pub mod sales_rollup;
 pub(crate) mod server_certificates;
-mod sweep;
+pub(crate) mod vitals;

@@ -4,7 +4,7 @@
 //! Messages are sent first and deleted afterwards. A crash in between sends them twice, which
 //! changes nothing.
 
-use super::sweep::next_pause;
+use super::batch_loop::next_pause;
 use crate::db::{DbError, db_fail_point, outbox};
 use crate::fencing::services::{RegionServices, RegionServicesError, backoff};
 use crate::queue::{ConcertQueue, FinalEntry, QueueError};

@@ -6,7 +6,7 @@
 use crate::db::concert_lock::CommittedBatch;
 use crate::db::{DbError, release};
 use crate::fencing::services::{RegionServices, RegionServicesError};
-use crate::tasks::sweep::{self, SweepTask};
+use crate::tasks::batch_loop::{self, BatchTask};
 use metrics::counter;
 use std::sync::Arc;
 use std::time::Duration;
@@ -14,7 +14,7 @@ use tokio_util::sync::CancellationToken;
 
 struct Recycler;
 
-impl SweepTask for Recycler {
+impl BatchTask for Recycler {
     const NAME: &'static str = "recycler";
     const INTERVAL: Duration = Duration::from_millis(250);
     const BATCH_MAX: u64 = 1_000;
@@ -36,10 +36,10 @@ impl SweepTask for Recycler {
 
 /// Runs until shutdown.
 pub async fn run(services: Arc<RegionServices>, shutdown: CancellationToken) {
-    sweep::run::<Recycler>(&services, &shutdown).await;
+    batch_loop::run::<Recycler>(&services, &shutdown).await;
 }
 
 /// Expires one batch of holds in every concert that has expired ones. Returns the number of holds.
 pub async fn round(services: &RegionServices) -> Result<u64, RegionServicesError> {
-    sweep::round::<Recycler>(services).await
+    batch_loop::round::<Recycler>(services).await
 }

@@ -6,14 +6,14 @@
 use crate::db::concert_lock::CommittedBatch;
 use crate::db::{DbError, sales_rollup};
 use crate::fencing::services::{RegionServices, RegionServicesError};
-use crate::tasks::sweep::{self, SweepTask};
+use crate::tasks::batch_loop::{self, BatchTask};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio_util::sync::CancellationToken;
 
 struct SalesRollup;
 
-impl SweepTask for SalesRollup {
+impl BatchTask for SalesRollup {
     const NAME: &'static str = "sales_rollup";
     const INTERVAL: Duration = Duration::from_millis(500);
     const BATCH_MAX: u64 = 5_000;
@@ -33,10 +33,10 @@ impl SweepTask for SalesRollup {
 
 /// Runs until shutdown.
 pub async fn run(services: Arc<RegionServices>, shutdown: CancellationToken) {
-    sweep::run::<SalesRollup>(&services, &shutdown).await;
+    batch_loop::run::<SalesRollup>(&services, &shutdown).await;
 }
 
 /// Rolls up one batch of every concert that has new sales. Returns the number of sales.
 pub async fn round(services: &RegionServices) -> Result<u64, RegionServicesError> {
-    sweep::round::<SalesRollup>(services).await
+    batch_loop::round::<SalesRollup>(services).await
 }

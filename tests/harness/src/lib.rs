@@ -2,6 +2,7 @@
 //!
 //! - [`local`] starts PostgreSQL, Redis and other programs, for tests and for `cargo ops up`.
 //! - [`cluster`] writes the configuration files, certificates and secrets of a cluster.
+//! - [`dns`] and [`edge_client`] ask an edge for a region, and for its reasons.
 //! - [`sandbox`] is a payment provider that moves no money.
 //! - [`mail_server`] keeps mails instead of delivering them, for tests.
 //! - [`mail_viewer`] shows them in a browser, for `cargo ops up`.
@@ -15,6 +16,7 @@
 
 pub mod cluster;
 pub mod dns;
+pub mod edge_client;
 pub mod local;
 pub mod mail_server;
 pub mod mail_viewer;

@@ -17,7 +17,7 @@ const RETRANSMISSION_MIN: Duration = Duration::from_millis(200);
 /// Properties of a link. The default is a perfect one.
 #[derive(Debug, Clone, Copy, Default, PartialEq)]
 pub struct LinkQuality {
-    /// Time of travel in one direction.
+    /// One-way latency.
     pub delay: Duration,
     /// Longest random addition to that.
     pub jitter: Duration,

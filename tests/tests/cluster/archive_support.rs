@@ -135,9 +135,11 @@ pub(crate) async fn leftovers(sql: &Client, redis: &LocalRedis) -> Vec<String> {
     left.dedup();
     let mut connection = redis.connect().await.unwrap();
     let keys: Vec<String> = redis::cmd("KEYS").arg("*").query_async(&mut connection).await.unwrap();
+    let marks = tests::region::marked_concerts(redis).await;
     let archived = "SELECT concert_id FROM concert WHERE archived_at IS NOT NULL";
     for row in sql.query(archived, &[]).await.unwrap() {
         let id: i32 = row.get(0);
+        left.extend(marks.contains(&id).then(|| format!("mark of {id}")));
         let tags = [format!("{{{id}."), format!("{{{id}}}")];
         left.extend(keys.iter().filter(|key| tags.iter().any(|tag| key.contains(tag))).cloned());
     }

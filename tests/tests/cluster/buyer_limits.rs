@@ -33,7 +33,7 @@ const SHORT_CUT: Duration = Duration::from_secs(4);
 /// An account that is signed in at every region.
 struct Account {
     http: reqwest::Client,
-    concert: &'static str,
+    concert: String,
     /// Number of the identity document, where the concert asks for one.
     document: Option<usize>,
     /// Base URL of each region, and the session that began there.
@@ -41,7 +41,7 @@ struct Account {
 }
 
 impl Account {
-    fn sign_in(test_cluster: &TestCluster, concert: &'static str, number: usize) -> Self {
+    fn sign_in(test_cluster: &TestCluster, concert: &str, number: usize) -> Self {
         let now_ms = SystemTime::now().duration_since(UNIX_EPOCH).unwrap().as_millis() as u64;
         let user = UserId::Subject(Subject::new(&format!("{concert}-{number}")).unwrap());
         let regions = test_cluster.regions.iter().map(|region| {
@@ -52,7 +52,7 @@ impl Account {
             )
         });
         let http = test_cluster.http().clone();
-        Self { http, concert, document: None, regions: regions.collect() }
+        Self { http, concert: concert.to_owned(), document: None, regions: regions.collect() }
     }
 
     /// Repeats a request until the region answers.
@@ -149,6 +149,21 @@ async fn accounts_in_three_regions_never_exceed_their_limit_unless_a_cut_is_long
     assert!(refunded >= over_limit as u64, "{refunded} orders of {over_limit} buyers");
     verify_books_except(test_cluster, &[]).await;
     assert_only_the_later_concert_has_the_new_key(test_cluster).await;
+}
+
+/// Their batches share announcements and messages, and are more than the allocator has slots.
+#[tokio::test(flavor = "multi_thread")]
+async fn limits_apply_in_each_of_many_small_sales_that_are_decided_together() {
+    let exclusive = start_cluster(TestClusterSpec::default()).await;
+    let test_cluster = &exclusive.test_cluster;
+    let concerts: Vec<String> = (0..12).map(|number| format!("small-{number}")).collect();
+    join_all(concerts.iter().map(|name| create_free_concert(test_cluster, name, 100, None))).await;
+    let buy = async |concert: &String| {
+        let account = Account::sign_in(test_cluster, concert, 0);
+        account.buy_in(&[EAST, WEST, SOUTH], LIMIT).await
+    };
+    assert_eq!(join_all(concerts.iter().map(buy)).await, [LIMIT; 12]);
+    verify_books_except(test_cluster, &[]).await;
 }
 
 async fn assert_only_the_later_concert_has_the_new_key(test_cluster: &TestCluster) {

@@ -41,10 +41,18 @@ async fn concerts_are_found(test_cluster: &TestCluster) {
 
 async fn a_new_price_applies_to_new_holds(test_cluster: &TestCluster) {
     let before = hold(test_cluster, 0, "c0007", "A", 1).await;
+    let sql = test_cluster.sql(1).await.unwrap();
+    let rows_of_others = async || -> String {
+        let versions = "SELECT md5(string_agg(c.xmin || ' ' || l.xmin, ' ' ORDER BY concert))
+             FROM concert c JOIN concert_lock l USING (concert_id) WHERE concert <> 'c0007'";
+        sql.query_one(versions, &[]).await.unwrap().get(0)
+    };
+    let unchanged = rows_of_others().await;
     let change = ["concert", "change", "c0007", "--tier", "A=120@1500EUR"];
     assert_eq!(run_ops_json(test_cluster, &change).await["title"], "Evening 7");
     let after = hold(test_cluster, 1, "c0007", "A", 1).await;
     assert_eq!([&before["amount"]["amount"], &after["amount"]["amount"]], [1000, 1500]);
+    assert_eq!(rows_of_others().await, unchanged, "no other concert is written");
     assert_eq!(test_cluster.quota("c0007").await.unwrap().tiers[0].total.get(), 120);
 }
 

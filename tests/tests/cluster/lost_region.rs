@@ -33,7 +33,7 @@ async fn quota(test_cluster: &TestCluster, cells: &[(usize, &str)]) -> Vec<u64> 
 
 async fn sale(test_cluster: &TestCluster, users: u64, spread: Option<&str>) {
     let spread = spread.map(str::to_owned);
-    let options = ops::load::LoadOptions { spread, ..buyers("far", users, Duration::from_secs(3)) };
+    let options = load::LoadOptions { spread, ..buyers("far", users, Duration::from_secs(3)) };
     let done = start_buyers(test_cluster, &options).await.unwrap();
     wait_until_settled(test_cluster, &done).await;
 }

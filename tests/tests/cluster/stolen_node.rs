@@ -3,7 +3,7 @@
 //! Where it is possible, the same attempt with the right secret succeeds, so that a refusal is not
 //! caused by a mistake in the request.
 
-use crate::thief::{CHANGES, LIMITS, Thief, certificate_in};
+use crate::thief::{CHANGES, LIMITS, SHARED_LIMITS, Thief, certificate_in};
 use harness::cluster::certificates::{CertificateAuthority, CertificateFiles};
 use harness::cluster::home::ClusterHome;
 use harness::cluster::layout::RegionLayout;
@@ -111,7 +111,9 @@ impl Theft {
         let authority = reqwest::Certificate::from_pem_bundle(&authority).unwrap();
         let nameless = reqwest::Client::builder().tls_certs_only(authority).build().unwrap();
         assert_eq!(self.thief.call_east(&nameless, LIMITS).await, None);
-        for (path, status) in [(LIMITS, 404), (CHANGES, 405), ("/v1/revocations", 404)] {
+        for (path, status) in
+            [(LIMITS, 404), (SHARED_LIMITS, 404), (CHANGES, 405), ("/v1/revocations", 404)]
+        {
             assert_eq!(
                 ask(self.thief.east_shop, "POST", path, &[], b"{}").await.status,
                 status,

@@ -2,8 +2,8 @@
 
 use harness::cluster::read_secret;
 use harness::{RegionNodeProcess, TestCluster, TestClusterSpec, program};
-use ops::load::crowd_tally::{BuyerOutcome, CrowdReport};
-use ops::load::{self, LoadOptions};
+use load::LoadOptions;
+use load::crowd_tally::{BuyerOutcome, CrowdReport};
 use ops::test_sale::TestSale as _;
 use ops::verify::AuditVerdict;
 use serde_json::{Value, json};

@@ -220,7 +220,7 @@ async fn check_takeover(fault: RegionFault, buyer_count: usize) {
     let mut crowd = crowd_in_east(test_cluster, "far", waiting).await;
     let others = (buyer_count - waiting) as u64;
     let arriving_for = Duration::from_millis(others * 8).min(Duration::from_secs(30));
-    let others = ops::load::LoadOptions {
+    let others = load::LoadOptions {
         spread: Some("west=1,south=1".to_owned()),
         ..buyers("near", others, arriving_for)
     };

@@ -16,6 +16,8 @@ use tests::raw_http::{RawAnswer, ask, call};
 
 /// A route of the peer port that every region may call.
 pub(crate) const LIMITS: &str = "/v1/limits/tickets";
+/// The same for several concerts. If it were missing, regions would silently use [`LIMITS`].
+pub(crate) const SHARED_LIMITS: &str = "/v1/limits/concerts";
 /// A route of east's peer port that only its backup region, south, may call.
 pub(crate) const CHANGES: &str = "/v1/tickets/changes";
 
@@ -83,8 +85,10 @@ impl Thief {
 
     /// Calls a route at east's peer port. `None` without an answer.
     pub(crate) async fn call_east(&self, client: &reqwest::Client, path: &str) -> Option<u16> {
+        let request = json!({ "concert": "demo", "users": [], "identities": [] });
         let body = match path {
-            LIMITS => json!({ "concert": "demo", "users": [], "identities": [] }),
+            LIMITS => request,
+            SHARED_LIMITS => json!({ "requests": [request, request] }),
             _ => json!({ "copied": null, "used": [], "more_used": false }),
         };
         let url = format!("https://{}{path}", self.east_peer_port);
@@ -114,6 +118,7 @@ impl Thief {
     async fn act_as_another_region(&self) {
         let client = self.client();
         assert_eq!(self.call_east(&client, LIMITS).await, Some(200));
+        assert_eq!(self.call_east(&client, SHARED_LIMITS).await, Some(200));
         assert_eq!(self.call_east(&client, CHANGES).await, Some(401));
         let sync = client.post(format!("{}/v1/regions/east/sync", self.arbiter_peer_url));
         assert_eq!(sync.json(&json!({})).send().await.unwrap().status(), 403);

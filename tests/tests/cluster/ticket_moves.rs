@@ -6,8 +6,8 @@ use crate::support::{
     verify_sale,
 };
 use harness::{TestCluster, TestClusterSpec, program};
-use ops::load::LoadOptions;
-use ops::load::crowd_plan::ArrivalCurve;
+use load::LoadOptions;
+use load::crowd_plan::ArrivalCurve;
 use ops::test_sale::TestSale as _;
 use serde_json::{Value, json};
 use std::io::{BufRead as _, BufReader, Read as _};
@@ -139,10 +139,10 @@ async fn a_draining_region_gets_tickets_for_its_queue(test_cluster: &TestCluster
         });
         let of_south = of_south.unwrap();
         let queued = of_south.queue_demand.as_ref().unwrap();
-        let wishes =
-            queued.wishes.iter().filter(|wish| wish.least == 2 && wish.tiers.contains(&0)).count();
+        let in_queue =
+            queued.by_tiers.iter().filter(|row| row.least == 2 && row.tiers.contains(&0)).count();
         let waiting = of_south.waitlist.iter().filter(|row| row.min_quantity == 2).count();
-        queued.complete && wishes + waiting == 1
+        queued.complete && in_queue + waiting == 1
     })
     .await;
 

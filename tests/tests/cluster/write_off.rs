@@ -10,7 +10,7 @@ use harness::cluster::read_secret;
 use harness::sandbox::faults::{ApiOperation, SandboxFaults};
 use harness::{TestCluster, TestClusterSpec};
 use region_api::Session;
-use region_api::session::Verified;
+use region_api::session::VerifiedSession;
 use serde_json::{Value, json};
 use tests::buyer::{Buyer, change_payment, pay, reservation};
 use tests::raw_http::call;
@@ -220,7 +220,7 @@ async fn assert_copy_follows(test_cluster: &TestCluster, payment: &Value, steps:
 /// The owner of one copied ticket cannot get the full limit of four tickets in any region.
 async fn assert_copy_counts_for_limit(test_cluster: &TestCluster, owner: &Buyer) {
     let ring = test_cluster.ring(&test_cluster.regions[0].region).unwrap();
-    let Ok(Verified::Fresh(session)) = Session::verify(&owner.token, &ring, 0) else {
+    let Ok(VerifiedSession::Fresh(session)) = Session::verify(&owner.token, &ring, 0) else {
         panic!("the session is not valid");
     };
     for region in &test_cluster.regions {

@@ -3,7 +3,7 @@
 
 use harness::dns;
 use hickory_proto::rr::RecordType;
-use ops::load::sample_networks::{SAMPLE_NETWORKS, SampleNetwork};
+use load::sample_networks::{SAMPLE_NETWORKS, SampleNetwork};
 use serde_json::json;
 use std::net::{IpAddr, SocketAddr};
 use std::time::{Duration, Instant};

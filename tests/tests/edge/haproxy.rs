@@ -4,8 +4,8 @@ use edge::haproxy::{ServerMode, server_statuses, servers, set_node_mode, set_ser
 use harness::local::process::{self, LaunchSpec, StartedProcess};
 use harness::local::{ProcessLifetime, TemporaryFolder, free_port, own_addresses, testing};
 use harness::{TestEdge, TestEdgeSpec, TestRegion, TestRegionSpec};
+use load::{LoadOptions, LoadTarget};
 use nix::sys::signal::Signal;
-use ops::load::{self, LoadOptions, LoadTarget};
 use ops::test_sale::TestSale as _;
 use serde_json::json;
 use std::net::SocketAddr;

@@ -62,7 +62,7 @@ fn metadata() -> Metadata {
 
 /// Crates of the workspace that each crate may depend on, outside its tests. A crate that is not
 /// listed may depend on none.
-const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 10] = [
+const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 11] = [
     ("common", &["common-api"]),
     ("edge", &["common", "common-api", "region-api"]),
     ("region-api", &["common-api"]),
@@ -74,7 +74,8 @@ const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 10] = [
     ("quota-arbiter", &["common", "common-api", "quota-protocol", "region-api", "arbiter-api"]),
     ("quota-simulator", &["quota-protocol", "quota-arbiter", "sale"]),
     ("harness", &["common", "region-api", "arbiter-api"]),
-    ("ops", &["common", "region-api", "quota-protocol", "arbiter-api", "harness"]),
+    ("load", &["common", "region-api", "harness"]),
+    ("ops", &["common", "region-api", "quota-protocol", "arbiter-api", "harness", "load"]),
     (
         "tests",
         &[
@@ -87,6 +88,7 @@ const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 10] = [
             "quota-arbiter",
             "edge",
             "harness",
+            "load",
             "ops",
         ],
     ),

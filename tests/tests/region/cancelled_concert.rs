@@ -6,7 +6,7 @@ use harness::local::own_address;
 use harness::sandbox::faults::{PaidAfterCancel, SandboxFaults};
 use harness::sandbox::{self, ProviderRefund, SandboxConfig};
 use harness::{TestRegion, TestRegionSpec};
-use ops::load::LoadOptions;
+use load::LoadOptions;
 use ops::test_sale::TestSale as _;
 use serde_json::{Value, json};
 use std::net::SocketAddr;

@@ -2,7 +2,6 @@
 
 use harness::TestRegionSpec;
 use harness::local::redis_cluster::{RedisCluster, ask};
-use ops::load;
 use ops::test_sale::TestSale as _;
 use serde_json::json;
 use std::time::Duration;

@@ -7,6 +7,7 @@ use serde_json::{Value, json};
 use std::time::{Duration, Instant};
 use tests::buyer::{Buyer, reservation};
 use tests::raw_http::{self, RawAnswer};
+use tests::region::{MARKS_KEY, marked_concerts};
 use tests::wait_until;
 use uuid::Uuid;
 
@@ -174,8 +175,8 @@ async fn concerts_that_open_together_are_served_although_one_of_them_fails() {
     assert!(log.contains("allocator.concert_failed") && !log.contains("allocator.restarting"));
 }
 
-/// Starts a region with `on_sale` concerts, and leaves a join without a mark in the last of them.
-async fn join_without_a_mark(on_sale: u32) -> (TestRegion, Buyer, RawAnswer) {
+/// Starts a region with `on_sale` concerts, and leaves a join without a mark in each of `numbers`.
+async fn join_without_a_mark(on_sale: u32, numbers: &[u32]) -> (TestRegion, Buyer, Vec<RawAnswer>) {
     let nodes = vec![vec!["intake"], vec!["intake", "allocator", "recycler"]];
     let spec = TestRegionSpec { nodes, ..TestRegionSpec::default() };
     let mut test_region = TestRegion::start(spec).await.unwrap();
@@ -186,10 +187,13 @@ async fn join_without_a_mark(on_sale: u32) -> (TestRegion, Buyer, RawAnswer) {
     wait_for_number(&test_region, queues, on_sale.into()).await;
     test_region.nodes[1].stop();
     let buyer = Buyer::new(&test_region).await;
-    let joined = buyer.ask_for(&format!("night-{on_sale}"), "A", Uuid::new_v4(), 1).await;
+    let mut joined = Vec::new();
+    for number in numbers {
+        joined.push(buyer.ask_for(&format!("night-{number}"), "A", Uuid::new_v4(), 1).await);
+    }
     test_region.nodes[0].kill();
     let mut redis = test_region.redis.connect().await.unwrap();
-    let () = redis::cmd("DEL").arg("bq:active").query_async(&mut redis).await.unwrap();
+    let () = redis::cmd("DEL").arg(MARKS_KEY).query_async(&mut redis).await.unwrap();
     for node in &mut test_region.nodes {
         node.start_again(&[]).unwrap();
     }
@@ -200,12 +204,21 @@ async fn join_without_a_mark(on_sale: u32) -> (TestRegion, Buyer, RawAnswer) {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_buyer_whose_join_left_no_mark_is_served() {
     // The sweep would take most of a minute to reach the last of these.
-    let (_test_region, buyer, joined) = join_without_a_mark(150).await;
-    buyer.until(&reservation(&joined), &["held"]).await;
+    let (_test_region, buyer, joined) = join_without_a_mark(150, &[150]).await;
+    buyer.until(&reservation(&joined[0]), &["held"]).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn the_sweep_finds_a_buyer_without_a_mark_who_does_not_poll() {
-    let (test_region, _, _) = join_without_a_mark(15).await;
-    wait_for_number(&test_region, "SELECT count(*) FROM reservation WHERE state = 'held'", 1).await;
+async fn the_sweep_finds_a_buyer_without_a_mark_and_skips_a_sale_that_ended_meanwhile() {
+    // The sweep's first step takes ten concerts, and its second one the others.
+    let (test_region, _, _) = join_without_a_mark(15, &[1, 15]).await;
+    let held =
+        |id| format!("SELECT count(*) FROM reservation WHERE state = 'held' AND concert_id = {id}");
+    wait_for_number(&test_region, &held(1), 1).await;
+    // Between the two steps, another concert loses its queue as an archived one does.
+    let end = "UPDATE concert SET closed_at = now() WHERE concert_id = 14;
+               DELETE FROM queue_generation WHERE concert_id = 14";
+    execute(&test_region, end).await;
+    wait_for_number(&test_region, &held(15), 1).await;
+    assert_eq!(marked_concerts(&test_region.redis).await, [1, 15].into());
 }

@@ -2,7 +2,6 @@
 
 use harness::{TestRegion, TestRegionSpec};
 use nix::sys::signal::Signal;
-use ops::load;
 use ops::test_sale::TestSale as _;
 use serde_json::{Value, json};
 use std::time::{Duration, Instant};

@@ -1,7 +1,7 @@
 //! Tests of repeated requests, too frequent polls, and orders over the limits.
 
 use harness::TestRegionSpec;
-use ops::load::LoadOptions;
+use load::LoadOptions;
 use ops::test_sale::TestSale as _;
 use serde_json::{Value, json};
 use std::time::{Duration, Instant};

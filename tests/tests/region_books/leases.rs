@@ -1,5 +1,6 @@
-//! What the coordinator cleans up after other allocators, and what it must leave alone.
+//! The coordinator cleans up after dead allocators, and leaves living ones alone.
 
+use super::hold_intents::about;
 use super::sale_region::{SaleRegion, definition};
 use region_node::allocator::{self, AllocatorState};
 use region_node::db::allocate::AllocatorConnection;
@@ -54,7 +55,7 @@ async fn hold_intents_stay_while_a_connection_of_their_allocator_is_left() {
     let _hanging = AllocatorConnection::connect(db, hanging).await.unwrap();
     let allocators = [living, hanging, dead].map(|lease| HoldIntentOrigin::Allocator { lease });
     for by in allocators.into_iter().chain([HoldIntentOrigin::LatePayment]) {
-        buyer_limits::announce(db, region.id(), &[Uuid::new_v4()], by).await.unwrap();
+        buyer_limits::announce(db, &[about("demo", &[Uuid::new_v4()])], by).await.unwrap();
     }
     let left = async || -> Vec<Option<i32>> {
         buyer_limits::withdraw_of_ended_allocators(&coordinator).await.unwrap();

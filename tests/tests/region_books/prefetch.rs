@@ -11,7 +11,7 @@ use region_node::limits::HOT_BATCH_MIN;
 use tokio::sync::Notify;
 
 /// Decides to hold two tickets of the only tier for each entry.
-fn hold_all(requests: &[QueuedRequest], snapshot: &BatchSnapshot) -> BatchDecision {
+pub(super) fn hold_all(requests: &[QueuedRequest], snapshot: &BatchSnapshot) -> BatchDecision {
     let hold = |request| Hold {
         request_index: request,
         tier: 0,

@@ -277,7 +277,7 @@ impl ArbiterState {
         }
     }
 
-    fn has_news(&self, body: &SyncBody) -> bool {
+    fn has_changes(&self, body: &SyncBody) -> bool {
         let reported = |pool: &PoolId| {
             self.reports
                 .get(&east())?
@@ -324,7 +324,7 @@ async fn sync(Shared(arbiter): Shared<TestArbiter>, Json(body): Json<SyncBody>) 
         arbiter.state.lock().take(&body);
     }
     let until = Instant::now() + Duration::from_millis(body.wait_ms);
-    while Instant::now() < until && !arbiter.state.lock().has_news(&body) {
+    while Instant::now() < until && !arbiter.state.lock().has_changes(&body) {
         tokio::time::sleep(Duration::from_millis(5)).await;
     }
     if arbiter.state.lock().away || happens_randomly(lost_out) {

@@ -4,8 +4,8 @@
 use super::support::{concert, crowd, start, start_crowd};
 use harness::TestRegionSpec;
 use harness::sandbox::faults::{PaidAfterCancel, SandboxFaults};
-use ops::load::LoadOptions;
-use ops::load::crowd_plan::ArrivalCurve;
+use load::LoadOptions;
+use load::crowd_plan::ArrivalCurve;
 use region_node::tasks::fail_points;
 use std::time::Duration;
 use tests::crowd::verify_books;
@@ -61,7 +61,7 @@ async fn crash_at_each_fail_point(part: usize) {
         let done = crowd.await.unwrap();
         let problems = done.crowd.tally.problems();
         assert_eq!(
-            done.crowd.tally.count(ops::load::crowd_tally::BuyerOutcome::Error),
+            done.crowd.tally.count(load::crowd_tally::BuyerOutcome::Error),
             0,
             "{problems:?}"
         );

@@ -2,7 +2,7 @@
 
 use super::support::{assert_sale_in_order, concert, crowd, start, start_crowd};
 use harness::{TestRegion, TestRegionSpec};
-use ops::load::LoadOptions;
+use load::LoadOptions;
 use std::time::Duration;
 use tokio::time::sleep;
 
@@ -10,7 +10,7 @@ use tokio::time::sleep;
 async fn sale_during(mut test_region: TestRegion, outage: impl AsyncFnOnce(&mut TestRegion)) {
     test_region.create_concert("trouble", concert(400)).await.unwrap();
     let options = LoadOptions {
-        curve: ops::load::crowd_plan::ArrivalCurve::Flat,
+        curve: load::crowd_plan::ArrivalCurve::Flat,
         ..crowd("trouble", 2_500, Duration::from_secs(12))
     };
     let users = options.users;

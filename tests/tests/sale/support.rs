@@ -1,9 +1,9 @@
 //! Shared by the tests of whole sales: the concert, the crowd, and the check of the books.
 
 use harness::TestRegion;
-use ops::load::crowd_plan::ArrivalCurve;
-use ops::load::crowd_tally::{BuyerOutcome, CrowdReport};
-use ops::load::{LoadOptions, LoadResult};
+use load::crowd_plan::ArrivalCurve;
+use load::crowd_tally::{BuyerOutcome, CrowdReport};
+use load::{LoadOptions, LoadResult};
 use ops::test_sale::TestSale as _;
 use ops::verify::AuditVerdict;
 use serde_json::{Value, json};
@@ -28,7 +28,7 @@ pub(crate) async fn start_crowd(
         std::future::pending::<()>().await;
     };
     let buyers = tokio::spawn(async move {
-        ops::load::run_until(&target, &options, false, arrivals_end).await.unwrap()
+        load::run_until(&target, &options, false, arrivals_end).await.unwrap()
     });
     begun.await.expect("the crowd did not start");
     buyers

@@ -230,9 +230,9 @@ impl ModelRegion {
         self.returns.retain(|sent| sent.epoch == record.epoch && sent.returned > slice.accepted);
         self.returns.sort();
         self.reports.retain(|sent| {
-            let is_news =
+            let has_changes =
                 !record.has_reported || slice.floor.first_decrease(&sent.counters).is_some();
-            sent.epoch == record.epoch && is_news
+            sent.epoch == record.epoch && has_changes
         });
         self.reports.sort_by_key(|sent| (sent.epoch, column_values(&sent.counters)));
         self.registrations.retain(|sent| sent.epoch_as_read == record.epoch);

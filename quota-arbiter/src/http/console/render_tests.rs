@@ -1,4 +1,4 @@
-//! What the console says in each state of a sale.
+//! The console's texts in each state of a sale.
 
 use arbiter_api::{
     ReplyMeta,

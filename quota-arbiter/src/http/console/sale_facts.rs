@@ -1,4 +1,4 @@
-//! What the leader knows about the sale, as plain figures. Each has its age, by the leader's clock.
+//! The leader's view of the sale, as plain figures. Each has its age, by the leader's clock.
 //!
 //! Reading them blocks the node's thread. It takes one pass over the pools, which exist only around
 //! a sale, and never one over all concerts. Tickets come from the floors in the log, so they add up

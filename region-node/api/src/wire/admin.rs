@@ -238,7 +238,8 @@ pub struct QueueDemand {
     /// Whether all entries were read. Of a long queue only the head is.
     pub complete: bool,
     /// Demand by accepted tiers.
-    pub wishes: Vec<TierDemand>,
+    #[serde(rename = "wishes")]
+    pub by_tiers: Vec<TierDemand>,
 }
 
 /// The queue entries that accept the same tiers.

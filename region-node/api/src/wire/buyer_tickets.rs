@@ -21,11 +21,37 @@ pub struct BuyerTicketsRequest {
     pub identities: Vec<Uuid>,
 }
 
+impl BuyerTicketsRequest {
+    /// The users, then the identity documents.
+    pub fn buyers(&self) -> impl Iterator<Item = Uuid> {
+        self.users.iter().chain(&self.identities).copied()
+    }
+}
+
 impl Checked for BuyerTicketsRequest {
     fn check(&self) -> Result<(), InvalidField> {
         let most = limits::BUYERS_PER_MESSAGE_MAX;
         if self.users.len() + self.identities.len() > most {
             return Err(InvalidField::new("users", format!("more than {most} with identities")));
+        }
+        Ok(())
+    }
+}
+
+/// Body of `POST /v1/limits/concerts`. The answer is a list with a [`BuyerTicketsAnswer`] for each
+/// request, in their order.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct BuyerTicketsMessage {
+    /// Requests about any concerts.
+    pub requests: Vec<BuyerTicketsRequest>,
+}
+
+impl Checked for BuyerTicketsMessage {
+    fn check(&self) -> Result<(), InvalidField> {
+        let most = limits::BUYERS_PER_MESSAGE_MAX;
+        if self.requests.iter().flat_map(BuyerTicketsRequest::buyers).count() > most {
+            return Err(InvalidField::new("requests", format!("more than {most} buyers")));
         }
         Ok(())
     }

@@ -25,7 +25,9 @@ pub use admin::{
     NodeStatus, PoolStatus, QueueDemand, QuotaCounters, ReadinessAnswer, ShardStatus, TicketSums,
     TierDemand,
 };
-pub use buyer_tickets::{BuyerQuestion, BuyerTickets, BuyerTicketsAnswer, BuyerTicketsRequest};
+pub use buyer_tickets::{
+    BuyerQuestion, BuyerTickets, BuyerTicketsAnswer, BuyerTicketsMessage, BuyerTicketsRequest,
+};
 pub use concert::{
     Concert, ConcertList, ConcertState, ConcertTier, QueueSummary, TierAvailability,
 };

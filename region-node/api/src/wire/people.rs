@@ -42,7 +42,7 @@ pub struct PersonalData {
     pub salts: BTreeMap<Uuid, Uuid>,
 }
 
-/// What a region has deleted of a person.
+/// Personal data that a region has deleted.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PersonForgotten {
     /// Names and e-mail addresses.

@@ -38,7 +38,7 @@ pub struct RefundOrderRequest {
     /// Positions of the tickets in the order, from 1. By default all that are left.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ticket_numbers: Option<Vec<u16>>,
-    /// Why. Stored for ever.
+    /// Reason for the refund. Stored for ever.
     pub reason: String,
 }
 

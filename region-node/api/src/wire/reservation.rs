@@ -132,7 +132,7 @@ pub struct Reservation {
     /// Whether the buyer can get more time to pay, once.
     #[serde(default)]
     pub more_time_available: bool,
-    /// What the bank answered to the last attempt to pay, while held; null without an answer.
+    /// The bank's answer to the last attempt to pay, while held; null without an answer.
     #[serde(default)]
     pub last_payment: Option<LastPayment>,
     /// Ids of the tickets, once sold.
@@ -241,7 +241,7 @@ impl std::str::FromStr for ReservationReason {
 #[error("unknown reason")]
 pub struct UnknownReason;
 
-/// What the buyer's bank answered to the last attempt to pay.
+/// The answer of the buyer's bank to the last attempt to pay.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum LastPayment {

@@ -224,7 +224,7 @@ pub struct ArchivedPayment {
     pub status: String,
     /// When the region deletes this record.
     pub kept_until: Timestamp,
-    /// What the provider reported afterwards, oldest first.
+    /// The provider's later reports, oldest first.
     pub late_events: Vec<LatePaymentEvent>,
 }
 

@@ -123,6 +123,8 @@ pub enum NonHoldOutcome {
 /// Everything that a batch's transaction writes.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct BatchDecision {
+    /// The announcement on which the decisions rely; `None` if no other region was asked.
+    pub hold_intent: Option<HoldIntent>,
     /// Cursors to move.
     pub cursors: Vec<CursorMove>,
     /// Tickets to hold.
@@ -200,6 +202,8 @@ pub struct BatchSnapshot {
     pub version: u64,
     /// The sale has ended: nothing is held any more.
     pub sale_ended: bool,
+    /// Whether payments have to be paced for the provider.
+    pub has_provider_limit: bool,
     /// The transaction's time by the database's clock, microseconds since 2000.
     pub now_us: i64,
     /// Stock by tier number.
@@ -214,4 +218,13 @@ pub struct BatchSnapshot {
     pub identities: Vec<(IdentityHash, u16)>,
     /// Waitlist entries that may be served now, by arrival.
     pub waitlist: Vec<QueuedRequest>,
+}
+
+/// The rows of one batch in the table `hold_intent`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct HoldIntent {
+    /// Id of the batch.
+    pub batch: Uuid,
+    /// Number of announced buyers.
+    pub buyers: u64,
 }

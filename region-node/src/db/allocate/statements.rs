@@ -9,6 +9,8 @@ use tokio_postgres::{Client, Statement};
 pub(super) struct AllocatorStatements {
     pub(super) lock: Statement,
     pub(super) concert: Statement,
+    pub(super) preview: Statement,
+    pub(super) withdraw_intent: Statement,
     pub(super) stock: Statement,
     pub(super) generations: Statement,
     pub(super) rejected_ranges: Statement,
@@ -33,9 +35,19 @@ statements! {
 SELECT version,
        closed_at IS NOT NULL OR cancelled_at IS NOT NULL
            OR coalesce(sale_closes_at <= now(), false) AS sale_ended,
+       EXISTS (SELECT FROM provider_limit) AS has_provider_limit,
        (extract(epoch FROM now() - timestamptz '2000-01-01 00:00:00+00') * 1000000)::bigint
            AS now_us
 FROM concert WHERE concert_id = $1";
+
+    PREVIEW finds ["waitlist_pkey(concert_id)"] = "
+SELECT ARRAY(SELECT granted - returned - held_in + released + refunded FROM quota
+             WHERE concert_id = $1 ORDER BY tier) AS available,
+       EXISTS (SELECT FROM waitlist WHERE concert_id = $1) AS has_waitlist";
+
+    /// Leaves rows that could expire before the transaction ends; `$2` is that time in seconds.
+    WITHDRAW_INTENT finds ["hold_intent_batch(batch)"] = "
+DELETE FROM hold_intent WHERE batch = $1 AND expires_at > now() + make_interval(secs => $2)";
 
     BUYER_RESERVATIONS finds ["reservation_request(concert_id, user_hash)"] = "
 SELECT r.user_hash, r.entry, r.state IN ('held', 'expiring') AS active,
@@ -217,6 +229,8 @@ impl AllocatorStatements {
         Ok(Self {
             lock: client.prepare(concert_lock::LOCK).await?,
             concert: client.prepare(CONCERT.sql).await?,
+            preview: client.prepare(PREVIEW.sql).await?,
+            withdraw_intent: client.prepare(WITHDRAW_INTENT.sql).await?,
             stock: client.prepare(snapshot::STOCK).await?,
             generations: client.prepare(snapshot::GENERATIONS).await?,
             rejected_ranges: client.prepare(snapshot::REJECTED_RANGES).await?,

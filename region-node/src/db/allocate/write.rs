@@ -5,8 +5,8 @@
 
 use super::copy_rows::CopyRows;
 use super::{
-    AllocatorConnection, BatchSnapshot, CursorMove, Hold, NonHoldOutcome, NonHoldRow, Parameter,
-    QueuedRequest,
+    AllocatorConnection, BatchSnapshot, CursorMove, Hold, HoldIntent, NonHoldOutcome, NonHoldRow,
+    Parameter, QueuedRequest,
 };
 use crate::db::notifications::NotificationEvent;
 use crate::db::notifications::store::{NewNotifications, NotificationSubject};
@@ -15,6 +15,7 @@ use crate::limits::HOT_BATCH_MIN;
 use bytes::Bytes;
 use futures::{SinkExt as _, try_join};
 use region_api::{Entry, IdentityHash, TierNo};
+use sale::limits::HOLD_INTENT_LIFE;
 use std::collections::BTreeMap;
 use std::pin::pin;
 use tokio::sync::Notify;
@@ -23,6 +24,17 @@ use tokio_postgres::error::SqlState;
 use uuid::Uuid;
 
 impl AllocatorConnection {
+    /// Returns `false` if the intent is gone or about to expire, for example after a failover or a
+    /// long wait. Another region may then hold tickets for the same buyers.
+    pub(super) async fn withdraw_intent(
+        &self,
+        intent: Option<HoldIntent>,
+    ) -> Result<bool, DbError> {
+        let Some(HoldIntent { batch, buyers }) = intent else { return Ok(true) };
+        let (client, rest_s) = (&self.dedicated.client, HOLD_INTENT_LIFE.as_secs_f64() / 2.0);
+        Ok(client.execute(&self.statements.withdraw_intent, &[&batch, &rest_s]).await? == buyers)
+    }
+
     pub(super) async fn write_cursors(
         &self,
         concert_id: i32,

@@ -11,7 +11,7 @@ use serde_json::json;
 use tokio_postgres::Row;
 use uuid::Uuid;
 
-/// Who asks for a refund, and of which tickets of the order.
+/// The requester of a refund, and the tickets of the order to refund.
 #[derive(Debug, Clone, Copy)]
 pub enum RefundRequester<'a> {
     /// May also refund tickets that were used or whose payment is disputed.

@@ -163,13 +163,13 @@ impl SecretFiles {
     /// Gives a region the operators' API key. For tests that start a region after the sandbox
     /// provider, which knows only the keys of earlier regions.
     pub(crate) fn share_payment_key(&self, region: &RegionName) -> Result<()> {
-        write_once(&self.of(region).payment_key, &super::read_secret(&self.payment_key)?)
+        write_once(&self.of(region).payment_key, &read_secret(&self.payment_key)?)
     }
 }
 
 /// Reads the file with the master keys.
 pub fn read_master_keys(file: &Path) -> Result<MasterKeys> {
-    let master = MasterKeys::from_json(super::read_secret(file)?.as_bytes());
+    let master = MasterKeys::from_json(read_secret(file)?.as_bytes());
     master.with_context(|| format!("reading the master keys in {}", file.display()))
 }
 
@@ -213,7 +213,7 @@ pub fn read_ticket_keys(file: &Path) -> Result<BTreeMap<RegionName, Vec<PublicKe
 pub fn server_password(home: &ClusterHome, server: &str) -> Result<(PathBuf, String)> {
     let file = home.secrets().join(format!("{server}-password"));
     ensure(&file)?;
-    let password = super::read_secret(&file)?;
+    let password = read_secret(&file)?;
     Ok((file, password))
 }
 
@@ -241,6 +241,13 @@ pub fn write_once(file: &Path, text: &str) -> Result<()> {
         std::fs::rename(&new, file)
     };
     write().with_context(|| format!("writing {}", file.display()))
+}
+
+/// Reads a file that contains one secret on one line.
+pub fn read_secret(file: &Path) -> Result<String> {
+    let text = std::fs::read_to_string(file)
+        .with_context(|| format!("reading the credential {}", file.display()))?;
+    Ok(text.trim_end().to_owned())
 }
 
 #[cfg(test)]
@@ -286,7 +293,7 @@ mod tests {
             &files.sandbox_control_token,
         ];
         let tokens: std::collections::BTreeSet<String> =
-            texts.iter().map(|file| super::super::read_secret(file).unwrap()).collect();
+            texts.iter().map(|file| read_secret(file).unwrap()).collect();
         assert_eq!(tokens.len(), 5, "all tokens differ");
     }
 }

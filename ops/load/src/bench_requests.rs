@@ -1,0 +1,144 @@
+//! Joins and polls for the load generator, by buyers whose sessions the bench signs itself.
+//!
+//! Each request is derived from its number, so a million buyers need no memory. The baseline
+//! receives the same requests, including session tokens.
+
+use crate::generator::RequestSource;
+use anyhow::{Result, bail};
+use bytes::Bytes;
+use http::{Request, StatusCode};
+use http_body_util::Full;
+use parking_lot::Mutex;
+use region_api::{KeyRing, RegionName, Session, UserId};
+use serde::Deserialize;
+use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
+
+/// Signs sessions of numbered buyers.
+#[derive(Clone)]
+pub struct BenchUsers {
+    ring: KeyRing,
+    region: RegionName,
+    now_ms: u64,
+    /// Number of the first buyer; differs between rounds, so that buyers do too.
+    first: u64,
+}
+
+impl BenchUsers {
+    /// Buyers from number `first`, with sessions that begin now.
+    pub fn new(ring: KeyRing, region: RegionName, first: u64) -> Self {
+        let since =
+            std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH).unwrap_or_default();
+        Self { ring, region, now_ms: since.as_millis() as u64, first }
+    }
+
+    /// Signed session of a buyer.
+    pub fn session(&self, number: u64) -> String {
+        let mut guest = [0; 16];
+        guest[..8].copy_from_slice(&(self.first + number).to_be_bytes());
+        // The number alone identifies the buyer; queue shards are chosen by hash.
+        Session::begin(UserId::Guest(guest), false, self.region.clone(), self.now_ms)
+            .sign(&self.ring)
+    }
+}
+
+#[derive(Deserialize)]
+struct AcceptedReservation {
+    reservation: String,
+}
+
+/// Joins of one concert, each by another buyer.
+pub struct JoinRequests {
+    users: BenchUsers,
+    uri: String,
+    host: String,
+    /// Keeps the reservation id of one answer in this many; `None` keeps none.
+    keep_every: Option<u64>,
+    ids: Mutex<Vec<(u64, String)>>,
+    accepted: AtomicU64,
+}
+
+impl JoinRequests {
+    /// Joins for a concert; only the status of answers is checked.
+    pub fn new(users: BenchUsers, concert: &str, host: String) -> Self {
+        let uri = format!("/v1/concerts/{concert}/reservations");
+        Self {
+            users,
+            uri,
+            host,
+            keep_every: None,
+            ids: Mutex::default(),
+            accepted: AtomicU64::new(0),
+        }
+    }
+    /// Keeps one reservation id in `every`, for polls.
+    pub fn keep_ids(self, every: u64) -> Self {
+        Self { keep_every: Some(every), ..self }
+    }
+    /// Number of `202` answers.
+    pub fn accepted(&self) -> u64 {
+        self.accepted.load(Relaxed)
+    }
+    /// Takes the kept reservation ids, each with the number of its request.
+    pub fn take_ids(&self) -> Vec<(u64, String)> {
+        std::mem::take(&mut *self.ids.lock())
+    }
+}
+
+impl RequestSource for JoinRequests {
+    fn create_request(&self, number: u64) -> Request<Full<Bytes>> {
+        let request_id = uuid::Uuid::from_u128(u128::from(self.users.first + number));
+        let body = format!(
+            r#"{{"request_id":"{request_id}","quantity":1,"tiers":["A","B"],"any_quantity":false}}"#
+        );
+        let request = Request::post(&self.uri)
+            .header(http::header::HOST, &self.host)
+            .header(http::header::AUTHORIZATION, format!("Bearer {}", self.users.session(number)))
+            .header(http::header::CONTENT_TYPE, "application/json")
+            .body(Full::new(Bytes::from(body)));
+        request.unwrap_or_else(|error| unreachable!("a request of visible characters: {error}"))
+    }
+
+    fn check_answer(&self, number: u64, status: StatusCode, body: &Bytes) -> Result<()> {
+        if status != StatusCode::ACCEPTED {
+            bail!("a join was answered {status}: {}", String::from_utf8_lossy(body));
+        }
+        self.accepted.fetch_add(1, Relaxed);
+        if self.keep_every.is_some_and(|every| number.is_multiple_of(every)) {
+            let joined: AcceptedReservation = serde_json::from_slice(body)?;
+            self.ids.lock().push((number, joined.reservation));
+        }
+        Ok(())
+    }
+}
+
+/// Polls of reservations, in turn.
+pub struct PollRequests {
+    users: BenchUsers,
+    host: String,
+    ids: Vec<(u64, String)>,
+}
+
+impl PollRequests {
+    /// Polls `ids` as the buyers who own them.
+    pub fn new(users: BenchUsers, host: String, ids: Vec<(u64, String)>) -> Self {
+        Self { users, host, ids }
+    }
+}
+
+impl RequestSource for PollRequests {
+    fn create_request(&self, number: u64) -> Request<Full<Bytes>> {
+        let (user, id) = &self.ids[number as usize % self.ids.len()];
+        let request = Request::get(format!("/v1/reservations/{id}"))
+            .header(http::header::HOST, &self.host)
+            .header(http::header::AUTHORIZATION, format!("Bearer {}", self.users.session(*user)))
+            .body(Full::default());
+        request.unwrap_or_else(|error| unreachable!("a request of visible characters: {error}"))
+    }
+
+    fn check_answer(&self, _number: u64, status: StatusCode, body: &Bytes) -> Result<()> {
+        if status != StatusCode::OK {
+            bail!("a poll was answered {status}: {}", String::from_utf8_lossy(body));
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,357 @@
+//! A crowd of simulated buyers who join, poll, pay, cancel or let holds expire.
+//!
+//! The load is open-loop. All arrivals are planned in advance, so a slow server does not reduce the
+//! load. Each buyer is one task.
+
+use crate::buyer::{self, CrowdState};
+use crate::buyer_client::{BuyerClient, RequestPlaces};
+use crate::crowd_journal::CrowdJournal;
+use crate::crowd_plan::{ArrivalCurve, CrowdSpec, PlannedBuyer};
+use crate::crowd_tally::{BuyerOutcome, CrowdReport, CrowdTally};
+use crate::dns_routing::{DnsRouting, DnsTargets};
+use anyhow::{Context, Result, bail};
+use harness::cluster::ClusterFile;
+use indicatif::{ProgressBar, ProgressStyle};
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::sync::atomic::Ordering::Relaxed;
+use std::time::{Duration, Instant};
+use tokio::task::JoinSet;
+
+/// Open files assumed if the system's limit cannot be read or is lower.
+const OPEN_FILES_MIN: usize = 256;
+/// More open files than this are of no use.
+const OPEN_FILES_MAX: u64 = 20_000;
+
+/// Where buyers send their requests.
+#[derive(Debug, Clone)]
+pub struct LoadTarget {
+    /// Name and public base URL of every region.
+    pub regions: Vec<(String, String)>,
+    /// Base URL of the sandbox provider; `None` if payments go elsewhere.
+    pub sandbox: Option<String>,
+    /// Folder for the records of buyers' joins.
+    pub records: PathBuf,
+    /// Name servers for `--via dns`.
+    pub dns: Option<DnsTargets>,
+}
+
+impl LoadTarget {
+    /// Returns the regions, the payment provider and the name servers of a running cluster.
+    pub fn of(cluster: &ClusterFile) -> Self {
+        let regions = cluster.regions.iter();
+        Self {
+            regions: regions
+                .map(|region| (region.region.to_string(), region.public.clone()))
+                .collect(),
+            sandbox: cluster.sandbox.as_ref().map(|sandbox| sandbox.url.clone()),
+            records: cluster.records_folder.clone(),
+            dns: DnsTargets::of(cluster),
+        }
+    }
+}
+
+/// How buyers find their region.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
+pub enum RegionLookup {
+    /// Ask the edges' name servers, each buyer from a network in some country
+    Dns,
+}
+
+/// Options of `ops load`. Shares are fractions of 1.
+#[derive(Debug, Clone, clap::Args)]
+pub struct LoadOptions {
+    /// Concert to buy tickets for
+    #[arg(long)]
+    pub concert: String,
+    /// Number of buyers
+    #[arg(long, default_value_t = 1000,
+        value_parser = clap::value_parser!(u64).range(1..=1_000_000))]
+    pub users: u64,
+    /// Seed of all random choices
+    #[arg(long, default_value_t = 1)]
+    pub seed: u64,
+    /// Buyers per region as weights, such as east=8,west=1 [default: equal]
+    #[arg(long)]
+    pub spread: Option<String>,
+    /// How buyers find their region, instead of --spread
+    #[arg(long, value_enum, conflicts_with = "spread")]
+    pub via: Option<RegionLookup>,
+    /// Time over which buyers arrive
+    #[arg(long, default_value = "10s", value_parser = humantime::parse_duration)]
+    pub over: Duration,
+    /// Distribution of arrivals over that time
+    #[arg(long, value_enum, default_value_t = ArrivalCurve::Spike)]
+    pub curve: ArrivalCurve,
+    /// Share of buyers who let their hold expire
+    #[arg(long, default_value_t = 0.1, value_parser = parse_share)]
+    pub lapse: f64,
+    /// Share of buyers who cancel
+    #[arg(long, default_value_t = 0.05, value_parser = parse_share)]
+    pub cancel: f64,
+    /// Share of buyers who send every join twice at once with the same request id
+    #[arg(long, default_value_t = 0.1, value_parser = parse_share)]
+    pub double: f64,
+    /// Polling interval, instead of the one that the server asks for (more than 20 polls in 10 s
+    /// void a reservation)
+    #[arg(long, value_parser = humantime::parse_duration)]
+    pub poll_every: Option<Duration>,
+    /// Time after which all buyers stop
+    #[arg(long, default_value = "15m", value_parser = humantime::parse_duration)]
+    pub until: Duration,
+}
+
+/// Parses a share of the buyers, from 0 to 1.
+pub fn parse_share(text: &str) -> Result<f64, String> {
+    match text.parse::<f64>() {
+        Ok(share) if (0.0..=1.0).contains(&share) => Ok(share),
+        _ => Err("a share must be a number from 0 to 1".into()),
+    }
+}
+
+/// Result of a simulated crowd.
+pub struct LoadResult {
+    /// Counts and latencies of all buyers.
+    pub crowd: Arc<CrowdState>,
+    /// File with the buyers' joins, payments and final states.
+    pub record: PathBuf,
+    /// Time from the first arrival to the last buyer's end.
+    pub elapsed: Duration,
+}
+
+impl LoadResult {
+    /// Creates the report. `books_ok` is the result of the audit.
+    pub fn report(&self, users: u64, books_ok: bool) -> CrowdReport {
+        let mut report =
+            self.crowd.tally.report(users, self.elapsed, if books_ok { "ok" } else { "broken" });
+        report.via_dns = self.crowd.dns_routing.as_ref().map(DnsRouting::report);
+        report
+    }
+}
+
+/// Runs all buyers to their end. Shows a progress bar on standard error if `progress` is set.
+pub async fn run(target: &LoadTarget, options: &LoadOptions, progress: bool) -> Result<LoadResult> {
+    run_until(target, options, progress, std::future::pending()).await
+}
+
+/// Like [`run`], but no more buyers arrive once `arrivals_end` is ready.
+pub async fn run_until(
+    target: &LoadTarget,
+    options: &LoadOptions,
+    progress: bool,
+    arrivals_end: impl Future<Output = ()>,
+) -> Result<LoadResult> {
+    if options.lapse + options.cancel > 1.0 {
+        bail!("--lapse and --cancel must not exceed 1 together");
+    }
+    let dns_routing = match (options.via, &target.dns) {
+        (None, _) => None,
+        (Some(RegionLookup::Dns), Some(via)) => Some(DnsRouting::new(via.clone())?),
+        (Some(RegionLookup::Dns), None) => {
+            bail!("--via dns needs a cluster with an edge, and a position for every region")
+        }
+    };
+    let files = raise_open_files_limit();
+    let http = build_http_client(files / 4 / (target.regions.len() + 1))?;
+    let places = RequestPlaces::new(files / 4);
+    let spread = parse_spread(target, options.spread.as_deref())?;
+    let concert = fetch_concert(&http, target, &spread, &options.concert).await?;
+    let spec = CrowdSpec {
+        users: options.users,
+        seed: options.seed,
+        spread,
+        tiers: concert.tiers.len(),
+        quantity_max: concert.max_per_order.min(concert.max_per_person),
+        over: options.over,
+        curve: options.curve,
+        lapse: options.lapse,
+        cancel: options.cancel,
+        double: options.double,
+    };
+    let record = new_record_path(&target.records, &options.concert)?;
+    let client = |url: &String| {
+        BuyerClient::new(http.clone(), places.clone(), url.clone(), target.sandbox.clone())
+    };
+    let clients = target.regions.iter().map(|(_, url)| client(url)).collect();
+    let started = Instant::now();
+    let crowd = Arc::new(CrowdState {
+        concert: options.concert.clone(),
+        tiers: concert.tiers.into_iter().map(|tier| tier.tier).collect(),
+        clients,
+        dns_routing,
+        started,
+        ends_at: started + options.until,
+        poll_every: options.poll_every,
+        journal: CrowdJournal::create(&record)?,
+        tally: CrowdTally::default(),
+    });
+    tokio::select! {
+        ended = run_buyers(&crowd, spec.plan(), arrivals_end) => ended?,
+        () = show_progress(&crowd, options.users), if progress => {}
+    }
+    crowd.journal.flush()?;
+    Ok(LoadResult { crowd, record, elapsed: started.elapsed() })
+}
+
+/// Starts each buyer at the planned time, and waits for all of them.
+async fn run_buyers(
+    crowd: &Arc<CrowdState>,
+    mut plan: Vec<PlannedBuyer>,
+    arrivals_end: impl Future<Output = ()>,
+) -> Result<()> {
+    plan.sort_by_key(|user| user.arrives_after);
+    let mut buyers = JoinSet::new();
+    let arrivals = async {
+        for user in plan {
+            let arrival = crowd.started + user.arrives_after;
+            if arrival > Instant::now() {
+                tokio::time::sleep_until(arrival.into()).await;
+            }
+            buyer::spawn(&mut buyers, Arc::clone(crowd), user);
+        }
+    };
+    tokio::select! {
+        () = arrivals => {}
+        () = arrivals_end => {}
+    }
+    while let Some(ended) = buyers.join_next().await {
+        ended.context("a buyer's task panicked")?;
+    }
+    Ok(())
+}
+
+/// Raises the limit of open files as far as the system allows, and returns it. Every request in
+/// flight and every idle connection needs a file; without enough files, buyers would wait for each
+/// other and not for the servers.
+fn raise_open_files_limit() -> usize {
+    use nix::sys::resource::{Resource, getrlimit, setrlimit};
+    let Ok((soft, hard)) = getrlimit(Resource::RLIMIT_NOFILE) else { return OPEN_FILES_MIN };
+    let wanted = hard.min(OPEN_FILES_MAX);
+    let files = if soft < wanted && setrlimit(Resource::RLIMIT_NOFILE, wanted, hard).is_ok() {
+        wanted
+    } else {
+        soft
+    };
+    usize::try_from(files.min(OPEN_FILES_MAX)).unwrap_or(OPEN_FILES_MIN).max(OPEN_FILES_MIN)
+}
+
+fn build_http_client(idle_max: usize) -> Result<reqwest::Client> {
+    reqwest::Client::builder()
+        .timeout(Duration::from_secs(20))
+        .pool_max_idle_per_host(idle_max)
+        .pool_idle_timeout(Duration::from_secs(20))
+        .no_proxy()
+        .build()
+        .context("building the HTTP client")
+}
+
+#[derive(serde::Deserialize)]
+struct ConcertAnswer {
+    max_per_order: u8,
+    max_per_person: u8,
+    tiers: Vec<ConcertTier>,
+}
+
+#[derive(serde::Deserialize)]
+struct ConcertTier {
+    tier: String,
+}
+
+/// Reads the concert from the first region that answers. Fails if a region that buyers use does not
+/// have it. Tolerates unreachable regions, because tests stop regions on purpose.
+async fn fetch_concert(
+    http: &reqwest::Client,
+    target: &LoadTarget,
+    weights: &[f64],
+    concert: &str,
+) -> Result<ConcertAnswer> {
+    let used_regions = target.regions.iter().zip(weights).filter(|(_, weight)| **weight > 0.0);
+    let (mut answer, mut failure) = (None, None);
+    for ((region, url), _) in used_regions {
+        match fetch_concert_from(http, url, concert).await {
+            Ok(Some(concert)) => answer = answer.or(Some(concert)),
+            Ok(None) => {
+                bail!(
+                    "region {region} has no concert {concert:?}; run `cargo ops concert list` to \
+                     see all"
+                )
+            }
+            Err(error) => failure = failure.or(Some(error)),
+        }
+    }
+    match (answer, failure) {
+        (Some(answer), _) => Ok(answer),
+        (None, Some(error)) => Err(error),
+        (None, None) => bail!("this cluster has no region"),
+    }
+}
+
+async fn fetch_concert_from(
+    http: &reqwest::Client,
+    url: &str,
+    concert: &str,
+) -> Result<Option<ConcertAnswer>> {
+    let answer =
+        http.get(format!("{url}/v1/concerts/{concert}")).send().await.with_context(|| {
+            format!("{url} does not answer; check the cluster with `cargo ops status`")
+        })?;
+    if answer.status() == reqwest::StatusCode::NOT_FOUND {
+        return Ok(None);
+    }
+    answer.error_for_status()?.json().await.context("reading the concert").map(Some)
+}
+
+fn parse_spread(target: &LoadTarget, spread: Option<&str>) -> Result<Vec<f64>> {
+    let Some(spread) = spread else { return Ok(vec![1.0; target.regions.len()]) };
+    let mut weights = vec![0.0; target.regions.len()];
+    for part in spread.split(',') {
+        let weight = part
+            .split_once('=')
+            .and_then(|(name, weight)| Some((name, weight.parse::<f64>().ok()?)));
+        let Some((name, weight)) =
+            weight.filter(|(_, weight)| weight.is_finite() && *weight >= 0.0)
+        else {
+            bail!("--spread must be REGION=WEIGHT,…, not {part:?}");
+        };
+        let Some(index) = target.regions.iter().position(|(region, _)| region == name) else {
+            let names: Vec<&str> =
+                target.regions.iter().map(|(region, _)| region.as_str()).collect();
+            bail!(
+                "--spread contains the unknown region {name:?}; the regions are {}",
+                names.join(", ")
+            );
+        };
+        weights[index] = weight;
+    }
+    if weights.iter().sum::<f64>() <= 0.0 {
+        bail!("--spread needs a weight above 0");
+    }
+    Ok(weights)
+}
+
+fn new_record_path(records: &Path, concert: &str) -> Result<PathBuf> {
+    std::fs::create_dir_all(records).with_context(|| format!("creating {}", records.display()))?;
+    let since = std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH)?.as_millis();
+    Ok(records.join(format!("{concert}-{since}.jsonl")))
+}
+
+/// Never ends. The bar disappears when this future is dropped.
+async fn show_progress(crowd: &CrowdState, users: u64) {
+    let bar = ProgressBar::new(users);
+    if let Ok(style) =
+        ProgressStyle::with_template("{elapsed_precise} {bar:30} {pos}/{len} answered  {msg}")
+    {
+        bar.set_style(style);
+    }
+    loop {
+        bar.set_position(crowd.tally.ended_total());
+        bar.set_message(format!(
+            "{} accepted, {} sold, {} rejected, {} errors",
+            crowd.tally.accepted.load(Relaxed),
+            crowd.tally.count(BuyerOutcome::Sold),
+            crowd.tally.count(BuyerOutcome::Rejected),
+            crowd.tally.count(BuyerOutcome::Error),
+        ));
+        tokio::time::sleep(Duration::from_millis(200)).await;
+    }
+}

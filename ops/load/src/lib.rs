@@ -1,0 +1,23 @@
+//! Simulated buyers for `ops load`, drills and tests, and the load generator of the benches.
+//!
+//! - [`run`] sends a crowd. [`crowd_plan`] plans its buyers, [`buyer`] is one of them,
+//!   [`crowd_tally`] counts their outcomes, and [`crowd_journal`] records them for `ops verify`.
+//! - [`generator`] sends [`bench_requests`] as fast as a server answers them.
+//!
+//! This code competes with the servers for processor time, so it is a crate of its own and fully
+//! optimised, unlike `ops`. An `async fn` is optimised with the crate that awaits it. Plain
+//! functions of this crate therefore spawn or box the futures that handle requests.
+
+pub mod bench_requests;
+pub mod buyer;
+pub mod buyer_client;
+mod crowd;
+pub mod crowd_journal;
+pub mod crowd_plan;
+pub mod crowd_tally;
+pub mod dns_routing;
+pub mod generator;
+pub mod sample_networks;
+pub mod shared_connections;
+
+pub use crowd::{LoadOptions, LoadResult, LoadTarget, RegionLookup, parse_share, run, run_until};

@@ -1,0 +1,62 @@
+//! Parses tiers, durations and times in arguments and imported files.
+
+use crate::clock::now;
+use anyhow::{Result, anyhow};
+use region_api::wire::TierDefinition;
+use region_api::{Currency, Money, TierName, Timestamp};
+use time::OffsetDateTime;
+use time::format_description::well_known::Rfc3339;
+
+/// Parses a tier such as `A=1000@12000EUR`.
+pub(super) fn parse_tier(text: &str) -> Result<TierDefinition> {
+    let shape =
+        || anyhow!("write a tier as NAME=TOTAL@PRICE in minor units, such as A=1000@12000EUR");
+    let (name, rest) = text.split_once('=').ok_or_else(shape)?;
+    let (total, price) = rest.split_once('@').ok_or_else(shape)?;
+    let split = price.find(|c: char| !c.is_ascii_digit()).ok_or_else(shape)?;
+    let (amount, currency) = price.split_at(split);
+    let price =
+        Money { amount: amount.parse().map_err(|_| shape())?, currency: Currency::new(currency)? };
+    let total = total.parse().map_err(|_| shape())?;
+    Ok(TierDefinition { tier: TierName::new(name)?, title: String::new(), price, total })
+}
+
+/// Parses a duration such as `10m` into milliseconds.
+pub(super) fn parse_duration_ms(text: &str) -> Result<u64> {
+    Ok(u64::try_from(humantime::parse_duration(text)?.as_millis())?)
+}
+
+/// Parses `now` or an RFC 3339 time.
+pub(super) fn parse_time(text: &str) -> Result<Timestamp> {
+    if text == "now" {
+        return Ok(now());
+    }
+    let parsed = OffsetDateTime::parse(text, &Rfc3339);
+    parsed
+        .map(Timestamp::from_datetime)
+        .map_err(|_| anyhow!("write `now` or an RFC 3339 time, such as 2030-01-31T18:00:00Z"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_tier_is_parsed_as_documented() {
+        let read = parse_tier("A=1000@12000EUR").unwrap();
+        assert_eq!((read.tier.as_str(), read.total, read.price.amount), ("A", 1000, 12_000));
+        assert_eq!(read.price.currency.as_str(), "EUR");
+        for wrong in
+            ["A", "A=1", "A=1@EUR", "A=1@5", "=1@5EUR", "A=x@5EUR", "A=1@5euro", "A=-1@5EUR"]
+        {
+            assert!(parse_tier(wrong).is_err(), "{wrong}");
+        }
+    }
+
+    #[test]
+    fn a_time_is_now_or_rfc_3339() {
+        assert_eq!(parse_time("2030-01-31T18:00:00Z").unwrap().ms(), 1_896_112_800_000);
+        assert!(parse_time("now").unwrap().ms() > 1_700_000_000_000);
+        assert!(parse_time("tomorrow").is_err());
+    }
+}

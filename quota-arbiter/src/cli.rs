@@ -1,0 +1,183 @@
+//! Command line of an arbiter: runs it, writes a backup, or restores a cluster from one.
+
+use std::path::{Path, PathBuf};
+
+use crate::{
+    backup::StateBackup,
+    config::Config,
+    failpoints,
+    limits::PEER_SNAPSHOT_TIMEOUT,
+    server as arbiter,
+    store::{DiskStore, LogStore as _},
+    tls::TlsIdentity,
+};
+use anyhow::{Context as _, bail};
+use clap::{Parser, Subcommand};
+use common::{
+    config::ServerConfig as _,
+    fail_points,
+    files::create_durably,
+    server::{self, ServerOptions, environment_help},
+};
+use http::header::LOCATION;
+use quota_protocol::{Incarnation, RegionId};
+use tokio::signal::unix::{SignalKind, signal};
+use url::Url;
+
+/// An arbiter of a Boxoffice cluster. Arbiters move unsold tickets between regions
+#[derive(Parser)]
+#[command(version, after_help = environment_help(Config::ENV_PREFIX))]
+struct Arguments {
+    #[command(flatten)]
+    server: ServerOptions,
+    #[command(subcommand)]
+    task: Option<ArbiterTask>,
+}
+
+/// Signal number on Linux.
+const SIGXFSZ: i32 = 25;
+
+#[derive(Subcommand)]
+enum ArbiterTask {
+    /// Write a backup of the replicated state.
+    ///
+    /// The leader provides it. If no leader can be reached, the backup is made from this arbiter's
+    /// log; the arbiter must be stopped then. Its log may be behind: compare the arbiters' backups
+    /// and keep the one with the highest index.
+    Backup {
+        /// File to create. It must not exist.
+        #[arg(long)]
+        out: PathBuf,
+    },
+    /// Restore the cluster from a backup after a majority of the arbiters was lost for good.
+    ///
+    /// Stop all arbiters and move their data folders away first. This arbiter then starts with an
+    /// empty folder as the only member, and grants no tickets until every region has registered
+    /// again. Add the other arbiters as new members afterwards, with unused ids, empty folders and
+    /// cluster.join = true.
+    Restore {
+        /// Backup file.
+        #[arg(long)]
+        from: PathBuf,
+        /// Latest incarnation of the arbiters, if known. Regions refuse to register if they know a
+        /// later one, and report its number.
+        #[arg(long, default_value_t = 0)]
+        above: u64,
+        /// All regions that ever existed, including those added after the backup. Leave out only
+        /// regions that were written off before the backup and never started again.
+        #[arg(long, value_delimiter = ',', required = true)]
+        regions: Vec<RegionId>,
+        /// Accept a backup without a valid signature.
+        ///
+        /// Needed for backups of older versions, and for those made before the certificate
+        /// authority was replaced. Whoever could write the file could change every total.
+        #[arg(long)]
+        accept_unverified: bool,
+    },
+}
+
+/// Runs the program with the arguments of this process.
+pub fn main() -> anyhow::Result<()> {
+    let arguments = Arguments::parse();
+    let config: Config = arguments.server.start()?;
+    if arguments.server.check {
+        arbiter::check(&config)?;
+        tracing::info!("config.valid");
+        return Ok(());
+    }
+    if fail_points::arm_from_environment(Config::ENV_PREFIX, failpoints::ALL)? {
+        let listens = [config.peer_listen, config.operator_listen];
+        let problem = "fail points are for tests: they need listeners on loopback";
+        anyhow::ensure!(listens.iter().all(|at| at.ip().is_loopback()), problem);
+    }
+    match arguments.task {
+        None => server::run(config.certificate_files(), None, async |shutdown| {
+            // Without a handler, reaching a limit on file sizes kills the process. With one, the
+            // write fails like on a full disk, and the error tells the operator what to do.
+            let _file_size_limit = signal(SignalKind::from_raw(SIGXFSZ))?;
+            arbiter::run(config, shutdown).await
+        }),
+        Some(ArbiterTask::Backup { out }) => {
+            tokio::runtime::Runtime::new()?.block_on(backup(&config, &out))
+        }
+        Some(ArbiterTask::Restore { from, above, regions, accept_unverified }) => {
+            let backup = read_backup(&config, &from, accept_unverified);
+            let backup = backup.with_context(|| from.display().to_string())?;
+            restore(&config, &backup, above, &regions)
+        }
+    }
+}
+
+async fn backup(config: &Config, out: &Path) -> anyhow::Result<()> {
+    let identity = TlsIdentity::read(&config.tls, config.id)?;
+    let bytes = match from_leader(config, &identity.client).await {
+        Ok(bytes) => bytes,
+        Err(problem) => {
+            tracing::warn!(%problem, "backup.no_leader_reading_own_log");
+            let mut store = DiskStore::open(&config.log_file())?;
+            let stored = store.load()?.context("this arbiter's folder is empty")?;
+            StateBackup::of_stored(&stored)?.signed(&identity.key)?.to_bytes()
+        }
+    };
+    StateBackup::read(&bytes)?;
+    create_durably(out, &bytes).with_context(|| out.display().to_string())
+}
+
+async fn from_leader(config: &Config, client: &reqwest::Client) -> anyhow::Result<Vec<u8>> {
+    let mut problem = anyhow::anyhow!("no members are configured");
+    for member in &config.cluster.members {
+        match download_backup(client, member.peer_url.join("/v1/backup")?).await {
+            Ok(bytes) => return Ok(bytes),
+            Err(error) => problem = error,
+        }
+    }
+    Err(problem)
+}
+
+async fn download_backup(client: &reqwest::Client, mut url: Url) -> anyhow::Result<Vec<u8>> {
+    // At most one redirect, to the leader.
+    for _ in 0..2 {
+        let response = client.get(url.clone()).timeout(PEER_SNAPSHOT_TIMEOUT).send().await?;
+        if response.status().is_success() {
+            return Ok(response.bytes().await?.to_vec());
+        }
+        let location = response.headers().get(LOCATION).and_then(|value| value.to_str().ok());
+        let answered = || format!("{url} answered {}", response.status());
+        url = location.with_context(answered)?.parse()?;
+    }
+    bail!("{url} is not the leader either")
+}
+
+fn read_backup(
+    config: &Config,
+    from: &Path,
+    accept_unverified: bool,
+) -> anyhow::Result<StateBackup> {
+    let backup = StateBackup::read(&std::fs::read(from)?)?;
+    if !accept_unverified {
+        backup.verify(&common::tls::read_authority("tls.ca_file", &config.tls.ca_file)?)?;
+    }
+    Ok(backup)
+}
+
+fn restore(
+    config: &Config,
+    backup: &StateBackup,
+    above: u64,
+    regions: &[RegionId],
+) -> anyhow::Result<()> {
+    let address = config.node().bootstrap.members.remove(&config.id);
+    let address =
+        address.context("configuration key `cluster.members`: must name this arbiter itself")?;
+    let chance = uuid::Uuid::new_v4().as_u128() as u32;
+    let stored =
+        backup.restore((config.id, address), (Incarnation::new(above), chance), regions)?;
+    std::fs::create_dir_all(&config.data_dir)?;
+    let mut store = DiskStore::open(&config.log_file())?;
+    if store.load()?.is_some() {
+        bail!("{} has a log already; move the folder away first", config.data_dir.display());
+    }
+    store.persist(&stored.as_batch())?;
+    tracing::info!(next = "start this arbiter; it waits for all regions", "backup.restored");
+    Ok(())
+}

@@ -1,0 +1,64 @@
+//! Command line of a region node.
+
+use crate::config::{Config, NodeRole};
+use crate::http::Credentials;
+use crate::{node, tasks};
+use clap::Parser;
+use common::config::ServerConfig as _;
+use common::fail_points;
+use common::server::{self, ServerOptions, environment_help};
+
+/// One node of one region: queues reservations, allocates tickets and takes payments.
+#[derive(Parser)]
+#[command(version, after_help = environment_help(Config::ENV_PREFIX))]
+struct Arguments {
+    #[command(flatten)]
+    server: ServerOptions,
+    /// Background tasks of this node, separated by commas. Overrides the configuration file.
+    #[arg(long, value_delimiter = ',')]
+    roles: Option<Vec<NodeRole>>,
+    /// Allow core dumps and debuggers. Both can read the region's keys.
+    #[arg(long)]
+    core_dumps: bool,
+}
+
+/// Runs the program with the arguments of this process.
+pub fn main() -> anyhow::Result<()> {
+    let arguments = Arguments::parse();
+    let mut config: Config = arguments.server.start()?;
+    if let Some(roles) = arguments.roles {
+        config.roles = roles;
+    }
+    if arguments.server.check {
+        config.read_secrets()?;
+        Credentials::load(&config.admin)?;
+        tracing::info!("config.valid");
+        return Ok(());
+    }
+    if fail_points::arm_from_environment(Config::ENV_PREFIX, tasks::fail_points::ALL)? {
+        let problem = "fail points are for tests: they need the payment provider `sandbox` \
+                       and listeners on loopback";
+        anyhow::ensure!(config.is_sandbox(), problem);
+    }
+    if !arguments.core_dumps && !config.is_sandbox() {
+        node::forbid_core_dumps()?;
+    }
+    // The port for other regions may have as many connections as that for buyers.
+    let ports = if config.peer_port.is_some() { 2 } else { 1 };
+    let connections_max = node::connections_max()? / ports;
+    if connections_max < config.public.limits.connections_max {
+        tracing::warn!(connections_max, "config.connections_max_reduced");
+        config.public.limits.connections_max = connections_max;
+    }
+    if !config.telemetry.metrics {
+        common::metrics::disable();
+    }
+    server::run(config.certificate_files(), config.worker_threads, async |shutdown| {
+        // Before it listens: clients of a node that waits must not wait too.
+        if !node::wait_for_database(&config, &shutdown).await? {
+            return Ok(());
+        }
+        let listeners = node::listen(&config).await?;
+        node::run(listeners, config, shutdown).await
+    })
+}

@@ -1,0 +1,252 @@
+//! The two tables of pools that the sync task keeps in memory, one for each direction. Pure;
+//! [`super::pool_exchange`] owns and fills them.
+//!
+//! - [`ReportedPools`]: this region's counters and demand, and which of them the arbiters' leader
+//!   does not have yet.
+//! - [`PendingSlices`]: the leader's grants and requests to return tickets.
+//!
+//! Invariants: a changed row is reported until the leader acknowledges it. A grant or request stays
+//! pending until the counters show it, because the arbiters send each only once.
+
+use super::limits::QUIET_MOVES_MAX;
+use arbiter_api::limits::POOLS_PER_PAGE_MAX;
+use arbiter_api::{ChangeCursor, ChangeLog, ChangeSpan};
+use quota_protocol::holder::SliceRow;
+use quota_protocol::message::{PoolReport, QueueDemand, SliceGrant};
+use quota_protocol::{ConcertId, PoolId, SliceCounters, TierId};
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Bound;
+
+/// This region's counters and demand by pool. Reports keep the leader's copy of them current.
+pub(super) struct ReportedPools {
+    /// Committed counters of all pools with a grant, as they were last read.
+    counters: BTreeMap<ConcertId, Vec<(TierId, SliceCounters)>>,
+    /// The counters that the latest read has replaced.
+    replaced: BTreeMap<PoolId, SliceCounters>,
+    /// Only pools with demand. Those without a grant have no counters, but may have a queue.
+    demands: BTreeMap<PoolId, QueueDemand>,
+    changes: ChangeLog<PoolId>,
+    /// The changes that the leader has, by its latest answer.
+    pub(super) acknowledged: Option<ChangeCursor>,
+}
+
+impl ReportedPools {
+    /// Begins with all rows of the database. `source` is random.
+    pub(super) fn new(source: u64, rows: &BTreeMap<PoolId, SliceRow>) -> Self {
+        let mut reported = Self {
+            counters: BTreeMap::new(),
+            replaced: BTreeMap::new(),
+            demands: BTreeMap::new(),
+            changes: ChangeLog::new(source),
+            acknowledged: None,
+        };
+        reported.store_counters(&BTreeSet::new(), rows);
+        reported.replaced.clear();
+        reported
+    }
+
+    /// Takes the rows that were read for some concerts. A row that is gone counts as zeros, which
+    /// the leader answers with its floor.
+    pub(super) fn store_counters(
+        &mut self,
+        concerts: &BTreeSet<ConcertId>,
+        rows: &BTreeMap<PoolId, SliceRow>,
+    ) {
+        let mut before = BTreeMap::new();
+        for &concert in concerts {
+            let tiers = self.counters.remove(&concert).unwrap_or_default().into_iter();
+            before.extend(tiers.map(|(tier, counters)| (PoolId { concert, tier }, counters)));
+        }
+        for (pool, row) in rows {
+            self.counters.entry(pool.concert).or_default().push((pool.tier, row.counters));
+            before.entry(*pool).or_default();
+        }
+        before.retain(|pool, before| rows.get(pool).is_none_or(|row| row.counters != *before));
+        for pool in before.keys() {
+            self.changes.note(*pool);
+        }
+        self.replaced = before;
+    }
+
+    /// Replaces the demand for all pools. A pool that is missing has none.
+    pub(super) fn store_demands(&mut self, mut demands: BTreeMap<PoolId, QueueDemand>) {
+        demands.retain(|_, demand| *demand != QueueDemand::default());
+        for pool in demands.keys().chain(self.demands.keys()) {
+            if demands.get(pool) != self.demands.get(pool) {
+                self.changes.note(*pool);
+            }
+        }
+        self.demands = demands;
+    }
+
+    pub(super) fn counters(&self, pool: &PoolId) -> SliceCounters {
+        let mut tiers = self.counters.get(&pool.concert).into_iter().flatten();
+        tiers.find(|(tier, _)| *tier == pool.tier).map(|(_, found)| *found).unwrap_or_default()
+    }
+
+    /// A pool's counters before the latest read.
+    pub(super) fn earlier_counters(&self, pool: &PoolId) -> SliceCounters {
+        self.replaced.get(pool).copied().unwrap_or_else(|| self.counters(pool))
+    }
+
+    pub(super) fn demand(&self, pool: &PoolId) -> Option<&QueueDemand> {
+        self.demands.get(pool)
+    }
+
+    /// At most `count` concerts with tickets, in the order of their names.
+    pub(super) fn concerts_after(&self, after: Option<ConcertId>, count: usize) -> Vec<ConcertId> {
+        let after = after.map_or(Bound::Unbounded, Bound::Excluded);
+        let later = self.counters.range((after, Bound::Unbounded));
+        later.take(count).map(|(concert, _)| *concert).collect()
+    }
+
+    /// The next page of rows that the leader does not have. Every page also has the pools with
+    /// demand: they changed most recently, and would otherwise wait for the last page.
+    pub(super) fn next_page(&self) -> (ChangeSpan, Vec<PoolReport>) {
+        let (span, pools) = self.changes.page(self.acknowledged, POOLS_PER_PAGE_MAX);
+        let mut pools: BTreeSet<PoolId> = pools.into_iter().collect();
+        if !span.is_last {
+            pools.extend(self.demands.keys().take(POOLS_PER_PAGE_MAX));
+        }
+        let rows = pools.into_iter().map(|pool| PoolReport {
+            pool,
+            counters: self.counters(&pool),
+            demand: self.demand(&pool).cloned().unwrap_or_default(),
+        });
+        (span, rows.collect())
+    }
+}
+
+/// The latest slice of each pool with a grant or a return that is not carried out yet.
+///
+/// Concerts with waiting buyers come first. The others take turns, so that neither thousands of
+/// first grants nor a concert that fails can delay a running sale.
+#[derive(Default)]
+pub(super) struct PendingSlices {
+    slices: BTreeMap<PoolId, SliceGrant>,
+    /// The last concert that had its turn.
+    last_turn: Option<ConcertId>,
+}
+
+impl PendingSlices {
+    /// Takes the slices of an answer, and drops all that are carried out.
+    pub(super) fn update(&mut self, answered: &[SliceGrant], reported: &ReportedPools) {
+        // A floor is checked on arrival only: later its concert may be archived and without rows.
+        let without_floor =
+            |slice: &SliceGrant| SliceGrant { floor: SliceCounters::ZERO, ..*slice };
+        self.slices.extend(answered.iter().map(|slice| (slice.pool, without_floor(slice))));
+        self.slices.retain(|pool, slice| {
+            let own = reported.counters(pool);
+            slice.granted > own.granted || slice.return_up_to > own.returned
+        });
+    }
+
+    /// The slices to work on in this exchange.
+    pub(super) fn next_turn(&mut self, reported: &ReportedPools) -> Vec<SliceGrant> {
+        let mut concerts: Vec<_> = self.slices.keys().map(|pool| pool.concert).collect();
+        concerts.dedup();
+        let had_turn = concerts.partition_point(|concert| Some(*concert) <= self.last_turn);
+        concerts.rotate_left(had_turn);
+        concerts.truncate(QUIET_MOVES_MAX);
+        self.last_turn = concerts.last().copied();
+        let concerts: BTreeSet<_> = concerts.into_iter().collect();
+        let slices = self.slices.values().filter(|slice| {
+            concerts.contains(&slice.pool.concert) || reported.demand(&slice.pool).is_some()
+        });
+        slices.cloned().collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use quota_protocol::{DatabaseIdentity, Epoch, Tickets};
+
+    /// Rows with these numbers of granted tickets.
+    fn rows(granted: &[(&str, u32)]) -> BTreeMap<PoolId, SliceRow> {
+        let row = |granted| SliceRow {
+            counters: SliceCounters { granted: Tickets::from_u32(granted), ..SliceCounters::ZERO },
+            epoch: Epoch::new(1),
+            registered_as: DatabaseIdentity { system: 1, timeline: 1, copy: 1 },
+            seeded: Tickets::ZERO,
+        };
+        granted.iter().map(|(pool, granted)| (pool.parse().unwrap(), row(*granted))).collect()
+    }
+
+    /// Sends a page that arrives. Returns its pools with their granted and queued tickets.
+    fn send(reported: &mut ReportedPools) -> Vec<String> {
+        let (span, rows) = reported.next_page();
+        reported.acknowledged = Some(span.end());
+        let text = |row: PoolReport| {
+            format!("{} {} {}", row.pool, row.counters.granted, row.demand.queued)
+        };
+        rows.into_iter().map(text).collect()
+    }
+
+    #[test]
+    fn a_running_sale_is_in_the_first_of_several_pages() {
+        let names: Vec<_> = (0..=POOLS_PER_PAGE_MAX).map(|number| format!("c{number}/A")).collect();
+        let quiet: Vec<_> = names.iter().map(|name| (name.as_str(), 5)).collect();
+        let mut reported = ReportedPools::new(7, &rows(&quiet));
+        let queue = QueueDemand { queued: Tickets::from_u32(3), ..QueueDemand::default() };
+        reported.store_demands([("hot/A".parse().unwrap(), queue)].into());
+        let first = send(&mut reported);
+        assert!(first.len() == POOLS_PER_PAGE_MAX + 1 && first.contains(&"hot/A 0 3".to_owned()));
+        assert_eq!(send(&mut reported).len(), 2);
+    }
+
+    #[test]
+    fn a_report_has_only_the_rows_that_the_leader_lacks() {
+        let mut reported =
+            ReportedPools::new(7, &rows(&[("one/A", 5), ("one/B", 5), ("two/A", 9)]));
+        assert_eq!(send(&mut reported), ["one/A 5 0", "one/B 5 0", "two/A 9 0"]);
+        let one = BTreeSet::from(["one".parse().unwrap()]);
+        reported.store_counters(&one, &rows(&[("one/A", 5), ("one/B", 8)]));
+        assert_eq!(send(&mut reported), ["one/B 8 0"]);
+        assert!(send(&mut reported).is_empty());
+
+        let queue = QueueDemand { queued: Tickets::from_u32(3), ..QueueDemand::default() };
+        reported.store_demands([("new/A".parse().unwrap(), queue)].into());
+        assert_eq!(send(&mut reported), ["new/A 0 3"]);
+        reported.store_demands(BTreeMap::new());
+        assert_eq!(send(&mut reported), ["new/A 0 0"], "the end of a queue is a change");
+        reported.store_counters(&one, &rows(&[("one/B", 8)]));
+        assert_eq!(send(&mut reported), ["one/A 0 0"], "so is a lost row");
+
+        reported.acknowledged = None;
+        assert_eq!(send(&mut reported).len(), 4, "a new leader gets everything");
+    }
+
+    fn grant(pool: &str) -> SliceGrant {
+        let (pool, granted) = (pool.parse().unwrap(), Tickets::from_u32(5));
+        SliceGrant { pool, granted, floor: SliceCounters::ZERO, return_up_to: Tickets::ZERO }
+    }
+
+    #[test]
+    fn waiting_buyers_come_first_and_all_other_grants_get_their_turn() {
+        let stored = grant("stored/A");
+        let row = SliceRow {
+            counters: SliceCounters { granted: stored.granted, ..SliceCounters::ZERO },
+            epoch: Epoch::new(1),
+            registered_as: DatabaseIdentity { system: 1, timeline: 1, copy: 1 },
+            seeded: Tickets::ZERO,
+        };
+        let mut reported = ReportedPools::new(7, &[(stored.pool, row)].into());
+        let hot = grant("z-hot/A");
+        let queue = QueueDemand { queued: Tickets::from_u32(3), ..QueueDemand::default() };
+        reported.store_demands([(hot.pool, queue)].into());
+        let quiet = (0..2 * QUIET_MOVES_MAX).map(|number| grant(&format!("quiet-{number}/A")));
+        let answered: Vec<_> = quiet.chain([hot.clone(), stored]).collect();
+        let mut pending = PendingSlices::default();
+        pending.update(&answered, &reported);
+        // No grant succeeds.
+        let mut tried = BTreeSet::new();
+        for _ in 0..3 {
+            let turn = pending.next_turn(&reported);
+            assert!(turn.contains(&hot) && turn.len() <= QUIET_MOVES_MAX + 1);
+            tried.extend(turn.iter().map(|slice| slice.pool));
+            pending.update(&[], &reported);
+        }
+        assert_eq!(tried.len(), answered.len() - 1, "all but the stored one");
+    }
+}
