@@ -1,26 +1,59 @@
 // Keeps the page of the door staff and its files, so that it opens without a connection.
+// Only this worker stores them. It stores a page after the files that the page names, so the kept
+// page is complete even if the connection ends during an upgrade.
+const PAGE = '/door';
+const FILES_OF_PAGE = /(?:href|src|data-reader)="(\/assets\/[^"]+)"/g;
 const PATIENCE_MS = 4000;
 
-async function load(request, cache) {
-  const answer = await fetch(request);
-  // Without free memory, the page works as long as there is a connection.
-  if (answer.ok) await cache.put(request, answer.clone()).catch(() => {});
-  return answer;
+const isPage = address => new URL(address).pathname === PAGE;
+const findKept = address => caches.match(address, { cacheName: 'door', ignoreVary: true });
+const keep = async (address, answer) => (await caches.open('door')).put(address, answer);
+
+async function keepFile(address) {
+  if (await findKept(address)) return;
+  const answer = await fetch(address);
+  // During an upgrade, a node of the other version sends its own file with `no-store`.
+  if (!answer.ok || answer.headers.get('cache-control')?.includes('no-store')) {
+    throw new Error(`${address} is not available`);
+  }
+  await keep(address, answer);
 }
 
-// The newest version, or the kept one if there is no answer, a slow one, or an error of the proxy.
-async function answerFor(request) {
-  const cache = await caches.open('door');
-  const kept = await cache.match(request, { ignoreVary: true });
-  const fresh = load(request, cache);
+// Replaces the kept page, whatever its language.
+async function keepPage(answer) {
+  if (!answer.ok) throw new Error(`${PAGE} has the status ${answer.status}`);
+  const html = await answer.clone().text();
+  await Promise.all(Array.from(html.matchAll(FILES_OF_PAGE), ([, address]) => keepFile(address)));
+  await keep(PAGE, answer);
+}
+
+// The newest page, or the kept one if there is no answer, a slow one, or an error.
+async function answerForPage(event) {
+  const fresh = fetch(event.request);
+  // If the page cannot be stored, it still works as long as there is a connection.
+  event.waitUntil(fresh.then(answer => keepPage(answer.clone())).catch(console.warn));
+  const kept = await findKept(PAGE);
   if (!kept) return fresh;
+  const isUsable = answer => answer.ok || answer.type === 'opaqueredirect';
   const late = new Promise(resolve => setTimeout(resolve, PATIENCE_MS, kept));
-  return Promise.race([fresh.then(answer => answer.status < 500 ? answer : kept, () => kept), late]);
+  return Promise.race([fresh.then(answer => isUsable(answer) ? answer : kept, () => kept), late]);
 }
 
-addEventListener('install', () => skipWaiting());
+// The first visit began before this worker existed. After a failure, the next visit tries again.
+async function install() {
+  const tabs = await clients.matchAll({ includeUncontrolled: true });
+  await keepPage(await fetch(tabs.map(tab => tab.url).find(isPage) ?? PAGE));
+  await skipWaiting();
+}
+
+addEventListener('install', event => event.waitUntil(install()));
 addEventListener('activate', event => event.waitUntil(clients.claim()));
 addEventListener('fetch', event => {
-  if (new URL(event.request.url).pathname.startsWith('/v1/')) return;
-  event.respondWith(answerFor(event.request));
+  const { url } = event.request;
+  if (isPage(url)) {
+    event.respondWith(answerForPage(event));
+  } else if (new URL(url).pathname.startsWith('/assets/')) {
+    // The address of a file contains its hash, so a kept file is never out of date.
+    event.respondWith(findKept(url).then(kept => kept ?? fetch(event.request)));
+  }
 });

@@ -269,11 +269,7 @@ find('end').addEventListener('click', () => {
   find('settings').hidden = false;
 });
 
-// The worker keeps the page for a reload without a connection. It does not see the files of the first visit.
+// The worker keeps the page for a reload without a connection.
 // Browsers have neither worker nor camera for pages without HTTPS.
-if (window.isSecureContext) {
-  navigator.serviceWorker.register('/door-worker.js', { scope: '/door' });
-  const files = Array.from(document.querySelectorAll('link[href], script[src]'), file => file.href ?? file.src);
-  caches.open('door').then(cache => cache.addAll([location.href, scanner.dataset.reader, ...files])).catch(() => {});
-}
+if (window.isSecureContext) navigator.serviceWorker.register('/door-worker.js', { scope: '/door' });
 if (settings) start();

@@ -23,6 +23,10 @@ use crate::http::concerts::find_concerts;
 const POLICY: &str = "default-src 'none'; style-src 'self'; script-src 'self' 'wasm-unsafe-eval'; \
                       img-src 'self'; connect-src 'self'; form-action 'none'; base-uri 'none'; \
                       frame-ancestors 'none'";
+/// Allows the service worker to load the page and its files. A worker follows the policy of its own
+/// script, and the default one forbids all requests. Phones take a changed policy only together
+/// with a changed script.
+const WORKER_POLICY: &str = "default-src 'none'; connect-src 'self'; frame-ancestors 'none'";
 /// Allows the page to ask for the camera.
 const PERMISSIONS: &str = "camera=(self), geolocation=(), microphone=()";
 /// Browsers ask for a newer version each time.
@@ -75,6 +79,10 @@ pub(super) async fn show_door(
 
 /// `GET /door-worker.js`: a service worker must be at or above the address of its page.
 pub(super) async fn get_worker() -> Response {
-    let headers = [(CONTENT_TYPE, "text/javascript; charset=utf-8"), (CACHE_CONTROL, CACHING)];
+    let headers = [
+        (CONTENT_TYPE, "text/javascript; charset=utf-8"),
+        (CACHE_CONTROL, CACHING),
+        (CONTENT_SECURITY_POLICY, WORKER_POLICY),
+    ];
     (headers, include_str!("../../web/door-worker.js")).into_response()
 }

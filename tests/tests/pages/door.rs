@@ -70,6 +70,14 @@ document.querySelector('video').srcObject.getTracks().forEach(track => track.sto
     phone.reload().await;
 }
 
+/// The service worker takes control once it has stored the page.
+async fn wait_until_page_is_kept(phone: &WebPhone) {
+    wait_until("the service worker answers for the page", async || {
+        phone.evaluate("return !!navigator.serviceWorker.controller", vec![]).await == true
+    })
+    .await;
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn door_staff_check_tickets_with_and_without_a_connection() {
     let mut shop = TestShop::open().await;
@@ -84,6 +92,7 @@ async fn door_staff_check_tickets_with_and_without_a_connection() {
     let mut phone = WebPhone::with_camera("door", &camera).await;
 
     phone.open(&shop.address("/door")).await;
+    wait_until_page_is_kept(&phone).await;
     phone.inspect("settings").await;
     phone.fill("#token", "a-wrong-token").await;
     phone.tap("button", "Start scanning").await;
@@ -129,4 +138,20 @@ async fn door_staff_check_tickets_with_and_without_a_connection() {
         sql.query_one(used, &[]).await.unwrap().get::<_, i64>(0) == 2
     })
     .await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_phone_that_has_kept_the_page_gets_later_concerts_and_keeps_them() {
+    let mut shop = TestShop::open().await;
+    let phone = WebPhone::start("door", "en", true).await;
+    phone.open(&shop.address("/door")).await;
+    wait_until_page_is_kept(&phone).await;
+    shop.announce("night-ferries", "The Night Ferries", json!({})).await;
+    let offers_the_concert = async || {
+        phone.reload().await;
+        phone.text().await.contains("The Night Ferries")
+    };
+    wait_until("the page offers the new concert", offers_the_concert).await;
+    shop.region.nodes[0].kill();
+    wait_until("the kept page offers it too", offers_the_concert).await;
 }
