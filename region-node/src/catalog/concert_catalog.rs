@@ -42,7 +42,7 @@ pub struct ConcertCatalog {
     pub(super) refreshed: Notify,
     /// The database's clock when this node started, milliseconds since 1970. This machine's clock
     /// until the first refresh.
-    pub(super) clock_base_ms: AtomicU64,
+    clock_base_ms: AtomicU64,
     /// Entries cancelled through this node since their concert was last refreshed.
     pub(super) cancelled: Mutex<Vec<(i32, Entry)>>,
     /// Whether `cancelled` has entries: checked by every poll, so that few need the lock.
@@ -150,6 +150,18 @@ impl ConcertCatalog {
     pub fn now_ms(&self) -> u64 {
         self.clock_base_ms.load(Ordering::Relaxed) + self.started.elapsed().as_millis() as u64
     }
+    /// Corrects [`Self::now_ms`] by the time that the database gave for a query sent at `asked_at`.
+    /// The database read its clock at an unknown moment since then, so only an estimate outside
+    /// that span is wrong. A slow answer must not set the clock back: that would close a sale that
+    /// has just opened.
+    pub(super) fn correct_clock(&self, database_ms: u64, asked_at: Instant) {
+        let base_if_read_at = |moment: Instant| {
+            database_ms.saturating_sub((moment - self.started).as_millis() as u64)
+        };
+        let (lowest, highest) = (base_if_read_at(Instant::now()), base_if_read_at(asked_at));
+        let base = self.clock_base_ms.load(Ordering::Relaxed).clamp(lowest, highest);
+        self.clock_base_ms.store(base, Ordering::Relaxed);
+    }
     /// Time since the last refresh, milliseconds. `None` before the first one.
     pub fn age_ms(&self) -> Option<u64> {
         let at = self.refreshed_at_ms.load(Ordering::Relaxed);
@@ -217,5 +229,33 @@ pub async fn run(
         () = shutdown.cancelled() => {}
         () = refresh::run(&catalog, &builder) => {}
         () = loader::run(&catalog, &builder) => {}
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::time::Duration;
+
+    #[test]
+    fn a_slow_answer_of_the_database_does_not_set_the_clock_back() {
+        let catalog = ConcertCatalog::default();
+        let (database_ms, asked_at) = (catalog.now_ms(), Instant::now());
+        std::thread::sleep(Duration::from_millis(50));
+        let before_ms = catalog.now_ms();
+        catalog.correct_clock(database_ms + 10, asked_at);
+        assert!(catalog.now_ms() >= before_ms);
+    }
+
+    #[test]
+    fn a_wrong_clock_is_corrected_in_both_directions() {
+        const HOUR_MS: u64 = 3_600_000;
+        let catalog = ConcertCatalog::default();
+        for database_ms in [catalog.now_ms() + HOUR_MS, catalog.now_ms() - HOUR_MS] {
+            let asked_at = Instant::now();
+            catalog.correct_clock(database_ms, asked_at);
+            let ahead_ms = catalog.now_ms().checked_sub(database_ms).unwrap();
+            assert!(u128::from(ahead_ms) <= asked_at.elapsed().as_millis() + 1);
+        }
     }
 }

@@ -90,9 +90,9 @@ impl CatalogRefresher {
         let db = &builder.db;
         // First, because the node becomes ready once the concerts have been read.
         catalog.revocations.refresh(db).await?;
+        let asked_at = Instant::now();
         let notable = concert_activity::notable(db, limits::NOTABLE_CONCERTS_MAX).await?;
-        let clock_base_ms = notable.now_ms.saturating_sub(elapsed_ms(catalog));
-        catalog.clock_base_ms.store(clock_base_ms, Ordering::Relaxed);
+        catalog.correct_clock(notable.now_ms, asked_at);
         // Without Redis nobody can join.
         let marks = builder.queue.marks(None).await.ok();
         let cancelled: Vec<i32> = catalog.cancelled.lock().iter().map(|(id, _)| *id).collect();
