@@ -6,7 +6,7 @@
 //! - Late or duplicate messages, and those for another database, change nothing.
 //! - A grant is raised only by an update of the newest known incarnation.
 //! - Held tickets are never returned: the available stock is checked under the concert lock.
-//! - A seed (first counters for an empty database after a write-off) never overwrites an existing row.
+//! - A seed (first counters of a database after a write-off) never overwrites an existing row.
 //! - A transaction that waited for a concert lock fails if the database was registered again or
 //!   halted in the meantime.
 
