@@ -27,19 +27,28 @@ async function keepPage(answer) {
   await keep(PAGE, answer);
 }
 
-// The newest page, or the kept one if there is no answer, a slow one, or an error.
-async function answerForPage(event) {
-  const fresh = fetch(event.request);
-  // If the page cannot be stored, it still works as long as there is a connection.
-  event.waitUntil(fresh.then(answer => keepPage(answer.clone())).catch(console.warn));
-  const kept = await findKept(PAGE);
-  if (!kept) return fresh;
-  const isUsable = answer => answer.ok || answer.type === 'opaqueredirect';
-  const late = new Promise(resolve => setTimeout(resolve, PATIENCE_MS, kept));
-  return Promise.race([fresh.then(answer => isUsable(answer) ? answer : kept, () => kept), late]);
+// Loads the newest page with all its files. Fails if one of them is missing.
+async function loadPage(request) {
+  const answer = await fetch(request);
+  if (answer.type === 'opaqueredirect') return answer;
+  // Without free memory, the page works as long as there is a connection.
+  await keepPage(answer.clone()).catch(error => {
+    if (error.name !== 'QuotaExceededError') throw error;
+  });
+  return answer;
 }
 
-// The first visit began before this worker existed. After a failure, the next visit tries again.
+// The newest page, or the kept one if loading fails or is slow.
+async function answerForPage(event) {
+  const fresh = loadPage(event.request);
+  event.waitUntil(fresh.catch(console.warn));
+  const kept = await findKept(PAGE);
+  if (!kept) return fresh.catch(() => fetch(event.request));
+  const late = new Promise(resolve => setTimeout(resolve, PATIENCE_MS, kept));
+  return Promise.race([fresh.catch(() => kept), late]);
+}
+
+// The first visit began before this worker existed. After a failure, the page tries again.
 async function install() {
   const tabs = await clients.matchAll({ includeUncontrolled: true });
   await keepPage(await fetch(tabs.map(tab => tab.url).find(isPage) ?? PAGE));

@@ -117,6 +117,8 @@ async function loadList() {
     return;
   }
   showConnection(true);
+  // An earlier attempt may have failed for lack of a connection.
+  installWorker();
   reportAdmitted(askedAt);
 }
 
@@ -269,7 +271,11 @@ find('end').addEventListener('click', () => {
   find('settings').hidden = false;
 });
 
-// The worker keeps the page for a reload without a connection.
+// The worker keeps the page for a reload without a connection. Once it is installed, this does nothing.
 // Browsers have neither worker nor camera for pages without HTTPS.
-if (window.isSecureContext) navigator.serviceWorker.register('/door-worker.js', { scope: '/door' });
+function installWorker() {
+  navigator.serviceWorker?.register('/door-worker.js', { scope: '/door' }).catch(console.warn);
+}
+
+installWorker();
 if (settings) start();

@@ -350,7 +350,7 @@ return found;";
     async fn check_size(&self, state: &str) {
         // What a service worker answers has no compressed size.
         const SIZE: &str = "
-if (navigator.serviceWorker?.controller) return null;
+if (performance.getEntriesByType('navigation')[0].workerStart > 0) return null;
 const loaded = ['navigation', 'resource'].flatMap(kind => performance.getEntriesByType(kind))
     .filter(({ initiatorType }) => initiatorType !== 'fetch');
 const sizes = new Map(loaded.map(({ name, encodedBodySize }) => [name, encodedBodySize]));
