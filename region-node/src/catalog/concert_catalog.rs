@@ -240,7 +240,7 @@ mod tests {
     #[test]
     fn a_slow_answer_of_the_database_does_not_set_the_clock_back() {
         let catalog = ConcertCatalog::default();
-        let (database_ms, asked_at) = (catalog.now_ms(), Instant::now());
+        let (asked_at, database_ms) = (Instant::now(), catalog.now_ms());
         std::thread::sleep(Duration::from_millis(50));
         let before_ms = catalog.now_ms();
         catalog.correct_clock(database_ms + 10, asked_at);

@@ -98,7 +98,8 @@ async fn clock_jumps_of_several_hours_do_not_affect_buyers() {
     let mut test_region = region_with_spec(TestRegionSpec::default(), 40, window).await;
     test_region.nodes[0].stop();
     let clock = test_region.folder().join("clock");
-    std::fs::write(&clock, "+0").unwrap();
+    // By the clock with which the node starts, the sale is already over.
+    std::fs::write(&clock, "+2h").unwrap();
     let library = library();
     let env = [
         ("LD_PRELOAD", library.to_str().unwrap()),
@@ -111,7 +112,7 @@ async fn clock_jumps_of_several_hours_do_not_affect_buyers() {
     let mut sleeper = RenewingBuyer(Buyer::new(&test_region).await);
     let (kept, held) = sleeper.hold().await;
     let mut sold = 0;
-    let session_s = ahead_s(&test_region).await;
+    let session_s = ahead_s(&test_region).await - 2 * 3_600;
     for hours in [5, -3, 20, -20, 0] {
         // The file is replaced by a rename, so that libfaketime never reads a part of it.
         std::fs::write(clock.with_extension("new"), format!("{hours:+}h")).unwrap();

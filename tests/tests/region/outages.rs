@@ -110,8 +110,15 @@ async fn without_redis_joins_are_refused_and_polls_still_work() {
     let (buyer, other) = (Buyer::new(&test_region).await, Buyer::new(&test_region).await);
     let reservation_id = buyer.join(1).await;
     test_region.redis.kill();
-    let refused = other.ask(uuid::Uuid::new_v4(), 1).await;
-    assert_refused(&refused, 503, "unavailable", "a join without Redis");
+    // Until the node notices the closed connection, it cannot know whether a join was stored.
+    let join = async || other.ask(uuid::Uuid::new_v4(), 1).await;
+    tests::wait_until("the node notices that Redis is gone", async || {
+        let refused = join().await;
+        assert_eq!(refused.status, 503, "{}", refused.text());
+        refused.json()["side_effects"] == "none"
+    })
+    .await;
+    assert_refused(&join().await, 503, "unavailable", "a join without Redis");
     assert_eq!(buyer.poll(&reservation_id).await.status, 200);
 }
 
