@@ -51,7 +51,7 @@ pub struct ConcertCatalog {
     pub buyers: KnownBuyers,
     /// Revoked sessions.
     pub revocations: Revocations,
-    pub(super) started: Instant,
+    started: Instant,
     pub(super) refreshed_at_ms: AtomicU64,
     /// Undecided reservations of all active concerts, as of the last refresh.
     pub(super) waiting: AtomicU64,
@@ -148,16 +148,18 @@ impl ConcertCatalog {
     /// Estimate of the database's clock, milliseconds since 1970, for sale windows and webhook
     /// signatures. It advances steadily between refreshes, even if this machine's clock is changed.
     pub fn now_ms(&self) -> u64 {
-        self.clock_base_ms.load(Ordering::Relaxed) + self.started.elapsed().as_millis() as u64
+        self.clock_base_ms.load(Ordering::Relaxed) + self.uptime_ms(Instant::now())
+    }
+    /// Milliseconds from this node's start to `moment`.
+    pub(super) fn uptime_ms(&self, moment: Instant) -> u64 {
+        (moment - self.started).as_millis() as u64
     }
     /// Corrects [`Self::now_ms`] by the time that the database gave for a query sent at `asked_at`.
     /// The database read its clock at an unknown moment since then, so only an estimate outside
     /// that span is wrong. A slow answer must not set the clock back: that would close a sale that
     /// has just opened.
     pub(super) fn correct_clock(&self, database_ms: u64, asked_at: Instant) {
-        let base_if_read_at = |moment: Instant| {
-            database_ms.saturating_sub((moment - self.started).as_millis() as u64)
-        };
+        let base_if_read_at = |moment| database_ms.saturating_sub(self.uptime_ms(moment));
         let (lowest, highest) = (base_if_read_at(Instant::now()), base_if_read_at(asked_at));
         let base = self.clock_base_ms.load(Ordering::Relaxed).clamp(lowest, highest);
         self.clock_base_ms.store(base, Ordering::Relaxed);
@@ -165,7 +167,7 @@ impl ConcertCatalog {
     /// Time since the last refresh, milliseconds. `None` before the first one.
     pub fn age_ms(&self) -> Option<u64> {
         let at = self.refreshed_at_ms.load(Ordering::Relaxed);
-        (at > 0).then(|| (self.started.elapsed().as_millis() as u64).saturating_sub(at))
+        (at > 0).then(|| self.uptime_ms(Instant::now()).saturating_sub(at))
     }
 
     /// Remembers a cancelled queue entry until the next refresh reads it.

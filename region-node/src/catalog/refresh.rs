@@ -116,7 +116,7 @@ impl CatalogRefresher {
         gauge!("boxoffice_halted_concerts").set(halted.count() as f64);
         // These entries had been written to the database before it was read.
         catalog.forget_cancelled(cancelled.len());
-        catalog.refreshed_at_ms.store(elapsed_ms(catalog).max(1), Ordering::Relaxed);
+        catalog.refreshed_at_ms.store(catalog.uptime_ms(Instant::now()).max(1), Ordering::Relaxed);
         catalog.buyers.refresh(db, &mut self.buyers).await
     }
 
@@ -215,8 +215,4 @@ fn publish(catalog: &ConcertCatalog, built: &[Arc<ConcertView>], dropped: &HashS
             catalog.lists.expire();
         }
     }
-}
-
-fn elapsed_ms(catalog: &ConcertCatalog) -> u64 {
-    catalog.started.elapsed().as_millis() as u64
 }

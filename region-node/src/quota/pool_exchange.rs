@@ -104,7 +104,7 @@ impl PoolExchange {
 
     /// Chooses the work for an answer to the current registration. Returns the current rows of the
     /// affected concerts, and an update with all floors of the answer and the grants and returns
-    /// whose turn it is. `registration` was read after the answer had arrived.
+    /// that are next in line. `registration` was read after the answer had arrived.
     pub(super) async fn next_moves(
         &mut self,
         db: &Db,
