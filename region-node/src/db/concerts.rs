@@ -491,6 +491,34 @@ pub async fn set_details(
     change_sale(db, concert, operator, "put concert", only_if, set, &values).await
 }
 
+/// Appends the tiers that a concert lacks, also after its sale. The arbiters may have granted
+/// tickets of them, and the settlement waits until the region has returned those. Without effect if
+/// the definition does not begin with the stored tiers. Idempotent.
+pub async fn add_missing_tiers(
+    db: &Db,
+    concert: &ConcertName,
+    definition: &ConcertDefinition,
+    operator: &str,
+) -> Result<(), PutConcertError> {
+    let mut client = db.client().await?;
+    let tx = client.transaction().await?;
+    let lock = "SELECT concert_id FROM concert WHERE concert = $1 FOR NO KEY UPDATE";
+    let concert_id: i32 = tx.query_one(lock, &[&concert.as_str()]).await?.get(0);
+    let stored = tiers_of(&tx, concert_id).await?;
+    let names_agree = stored.iter().zip(&definition.tiers).all(|(old, new)| old.0 == new.tier);
+    if names_agree && stored.len() < definition.tiers.len() {
+        for (number, tier) in (0_i16..).zip(&definition.tiers).skip(stored.len()) {
+            upsert_tier(&tx, concert_id, number, tier).await?;
+        }
+        let update = "UPDATE concert SET version = version + 1 WHERE concert_id = $1";
+        tx.execute(update, &[&concert_id]).await?;
+        let details = json!({ "concert": concert });
+        concert_lock::record_operator_action(&tx, operator, "put concert", &details).await?;
+    }
+    tx.commit().await?;
+    Ok(())
+}
+
 /// Sets or removes the message to everybody who waits. Idempotent.
 pub async fn set_notice(
     db: &Db,

@@ -158,7 +158,10 @@ async fn apply_sale(
         concerts::define(&services.db, concert, &definition, shards, order.hash_key, operator)
             .await?;
     } else {
-        concerts::set_details(&services.db, concert, &order.definition, operator).await?;
+        let row = concerts::set_details(&services.db, concert, &order.definition, operator).await?;
+        if row.definition.tiers.len() < order.definition.tiers.len() {
+            concerts::add_missing_tiers(&services.db, concert, &order.definition, operator).await?;
+        }
     }
     if order.paused != is_paused && !is_over {
         concerts::set_sale_paused(&services.db, concert, order.paused, operator).await?;

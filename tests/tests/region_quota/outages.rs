@@ -6,7 +6,7 @@ use region_node::db::concert_lock::{self, FencingToken};
 use std::time::Duration;
 use tests::wait_until;
 
-use super::arbiter::TestArbiter;
+use super::arbiter::{TestArbiter, east, pool};
 use super::region::Region;
 use super::sql::definition;
 
@@ -256,5 +256,29 @@ async fn after_its_autonomy_a_region_accepts_joins_and_makes_no_holds_until_an_a
     given_up.await.unwrap();
     arbiter.away(false);
     region.held(&third).await;
+    region.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_region_returns_the_tickets_of_a_tier_that_it_missed_before_the_sale_closed() {
+    let arbiter = TestArbiter::start().await;
+    let database = testing::database().await.unwrap();
+    let mut region = region_with_five(database.address(), &arbiter).await;
+    arbiter.away(true);
+    // A reply that is still under way could contain the new tier.
+    wait_until("no contact", || async { !region.services().arbiter_lease.link_status().connected })
+        .await;
+    arbiter.define(&definition(&[100, 10]));
+    arbiter.grant("B", 4);
+    arbiter.close();
+    arbiter.away(false);
+    wait_until("the grant is stored", || async { region.counters("B").await.granted.get() == 4 })
+        .await;
+    arbiter.request_return("B", 4);
+    wait_until("the figures of the new tier are final", || async {
+        arbiter.state.lock().issuer.slice(&east(), &pool("B")).is_used_up()
+    })
+    .await;
+    arbiter.audit(&region.services().db).await;
     region.stop().await;
 }
