@@ -51,7 +51,8 @@ pub struct ConcertOrder {
     /// When the latest pause ended, on the proposer's clock.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub resumed_at: Option<Timestamp>,
-    /// When an operator last reopened its sale, on the proposer's clock.
+    /// When an operator last reopened or extended its sale, on the proposer's clock. A region opens
+    /// a closed sale again only if this is set.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reopened_at: Option<Timestamp>,
     /// When an operator cancelled the concert, on the proposer's clock. Final; closes the sale.

@@ -133,6 +133,12 @@ fn in_bounds(sales: &CountedSales) -> bool {
     sales.sold.get() <= REPORTED_TICKETS_MAX && sales.refunded.get() <= REPORTED_TICKETS_MAX
 }
 
+/// Whether a new definition moves the end of the sale to a later time, or removes it.
+fn ends_later(new: &ConcertDefinition, old: &ConcertDefinition) -> bool {
+    let Some(old_end) = old.sale_ends_at() else { return false };
+    new.sale_ends_at().is_none_or(|new_end| new_end > old_end)
+}
+
 impl ReplicatedState {
     pub(super) fn execute(
         &mut self,
@@ -255,6 +261,9 @@ impl ReplicatedState {
                 // A later closing time does not reopen a sale that has ended.
                 if order.has_ended(now) {
                     order.closed_at = order.closed_at.or(order.definition.sale_ends_at());
+                } else if ends_later(&definition, &order.definition) {
+                    // A region without contact closes the sale at the former time.
+                    order.reopened_at = Some(now);
                 }
                 order.definition = definition;
             }

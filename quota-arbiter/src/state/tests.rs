@@ -180,6 +180,34 @@ fn a_sale_is_closed_once_and_permanently() {
 }
 
 #[test]
+fn only_a_later_end_of_a_running_sale_lets_regions_reopen_it() {
+    let ending = |starts_at_ms: Option<u64>, closes_at_ms: Option<u64>| {
+        let mut command = concert("A night", &[("A", 10)]);
+        let OperatorCommand::PutConcert { definition, .. } = &mut command else { unreachable!() };
+        definition.sale_opens_at = Timestamp::from_ms(1);
+        definition.starts_at = starts_at_ms.map(Timestamp::from_ms);
+        definition.sale_closes_at = closes_at_ms.map(Timestamp::from_ms);
+        command
+    };
+    let name: ConcertId = "demo".parse().unwrap();
+    // Commands are applied at 5 ms.
+    for (case, before, after, reopens) in [
+        ("extended", ending(None, Some(10)), ending(None, Some(20)), true),
+        ("postponed", ending(Some(10), None), ending(Some(20), None), true),
+        ("end removed", ending(None, Some(10)), ending(None, None), true),
+        ("same end", ending(Some(10), Some(10)), ending(Some(20), Some(10)), false),
+        ("shortened", ending(None, Some(20)), ending(None, Some(10)), false),
+        ("end added", ending(None, None), ending(None, Some(10)), false),
+        ("already ended", ending(None, Some(4)), ending(None, Some(20)), false),
+    ] {
+        let mut state = ReplicatedState::default();
+        assert!(result_of(order(&mut state, 1, before)).changed, "{case}");
+        assert!(result_of(order(&mut state, 2, after)).changed, "{case}");
+        assert_eq!(state.concerts[&name].reopened_at.is_some(), reopens, "{case}");
+    }
+}
+
+#[test]
 fn a_pause_outlasts_a_new_definition_until_the_sale_is_resumed() {
     let mut state = ReplicatedState::default();
     let name: ConcertId = "demo".parse().unwrap();
