@@ -8,8 +8,8 @@
 //! what it accepted before counts only as far as it was copied, for good. The region may start
 //! again on an empty database; times then tell what is from before.
 //!
-//! Copies do not move. So a new region must not get a name directly after that of a region that was
-//! written off: it would answer for tickets that it does not have.
+//! Copies do not move. So the arbiters refuse a new region whose name directly follows that of a
+//! written-off region: it would answer for tickets that it does not have.
 
 use region_api::{RegionName, Timestamp};
 use std::sync::Arc;
