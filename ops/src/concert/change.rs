@@ -17,11 +17,14 @@ use region_api::{ConcertName, Timestamp};
 #[command(after_help = "\
 Until the sale has ended:
   texts and times   at any time
+  --refundable      at any time, also for tickets that are already sold
   prices, --hold    for new holds; existing holds and orders keep theirs
   limits            for new holds; nobody loses tickets
   more tickets      at any time, also in a new tier
   fewer tickets     only those that no region has: `cargo ops quota move` takes them back
-Never: the names, order and currencies of existing tiers, and the number of shards.")]
+Never: the names, order and currencies of existing tiers, and the number of shards.
+To change another setting or remove the limit per identity, repeat `cargo ops concert create` with
+all settings.")]
 pub struct ChangeArgs {
     /// Name of the concert
     name: ConcertName,
@@ -59,11 +62,18 @@ struct ChangedSettings {
     /// Most tickets of one buyer in all orders
     #[arg(long)]
     max_per_person: Option<u16>,
+    /// Most tickets for one identity document. Earlier joins without a document do not count
+    #[arg(long)]
+    max_per_identity: Option<u16>,
+    /// Let buyers return unused tickets until the concert starts; --refundable=false ends that
+    #[arg(long, num_args = 0..=1, require_equals = true, default_missing_value = "true")]
+    refundable: Option<bool>,
 }
 
 impl ChangedSettings {
     fn concern_the_sale(&self) -> bool {
-        let has_limits = self.max_per_order.or(self.max_per_person).is_some();
+        let has_limits =
+            self.max_per_order.or(self.max_per_person).or(self.max_per_identity).is_some();
         let has_times = self.opens.or(self.closes).is_some() || self.hold_ms.is_some();
         has_limits || has_times || !self.tiers.is_empty()
     }
@@ -84,6 +94,8 @@ impl ChangedSettings {
             hold_ms: self.hold_ms.unwrap_or(before.hold_ms),
             max_per_order: self.max_per_order.unwrap_or(before.max_per_order),
             max_per_person: self.max_per_person.unwrap_or(before.max_per_person),
+            max_per_identity: self.max_per_identity.or(before.max_per_identity),
+            refundable: self.refundable.unwrap_or(before.refundable),
             ..before
         }
     }
@@ -100,8 +112,8 @@ pub async fn run(context: &CommandContext, cluster: &ClusterFile, args: ChangeAr
     let order: ConcertOrder = arbiters.get(&path).await?;
     if order.has_ended(now()) && args.changes.concern_the_sale() {
         let why = format!(
-            "the sale of {0} has ended, so only --title, --venue and --starts can change. Run \
-             `cargo ops concert reopen {0}` first",
+            "the sale of {0} has ended, so only --title, --venue, --starts and --refundable can \
+             change. Run `cargo ops concert reopen {0}` first",
             args.name
         );
         return Err(CommandFailure::Usage(why).into());

@@ -81,6 +81,7 @@ fn matches_definition(shown: &Concert, definition: &ConcertDefinition) -> bool {
         && shown.hold_ms == definition.hold_ms
         && (shown.max_per_order, shown.max_per_person)
             == (definition.max_per_order, definition.max_per_person)
+        && shown.max_per_identity == definition.max_per_identity
         && shown.tiers.len() == definition.tiers.len()
         && shown.tiers.iter().zip(&definition.tiers).all(tier)
 }

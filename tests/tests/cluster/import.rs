@@ -56,6 +56,15 @@ async fn a_new_price_applies_to_new_holds(test_cluster: &TestCluster) {
     assert_eq!(test_cluster.quota("c0007").await.unwrap().tiers[0].total.get(), 120);
 }
 
+async fn refunds_and_the_limit_per_identity_can_be_changed(test_cluster: &TestCluster) {
+    let change = ["concert", "change", "c0007", "--refundable", "--max-per-identity", "2"];
+    let shown = run_ops_json(test_cluster, &change).await;
+    assert_eq!([&shown["refundable"], &shown["max_per_identity"]], [&json!(true), &json!(2)]);
+    let change = ["concert", "change", "c0007", "--refundable=false"];
+    let shown = run_ops_json(test_cluster, &change).await;
+    assert_eq!([&shown["refundable"], &shown["max_per_identity"]], [&json!(false), &json!(2)]);
+}
+
 /// `verify` has to replay both: the refused total, and the one after a reopening.
 async fn a_change_does_not_overwrite_another_one(test_cluster: &TestCluster) {
     let (arbiters, path) = (test_cluster.operator().unwrap(), "/v1/concerts/c0007");
@@ -88,6 +97,7 @@ async fn a_file_is_imported_as_a_whole_or_not_at_all() {
     assert_eq!(run_ops_json(test_cluster, &import).await["unchanged"], CONCERTS);
     concerts_are_found(test_cluster).await;
     a_new_price_applies_to_new_holds(test_cluster).await;
+    refunds_and_the_limit_per_identity_can_be_changed(test_cluster).await;
     a_change_does_not_overwrite_another_one(test_cluster).await;
 
     // The former total would be refused as soon as the regions have got the additional tickets.
