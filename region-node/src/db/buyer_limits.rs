@@ -252,15 +252,18 @@ pub async fn answer(
             client.query(&statement, &lists.values(more)).await
         });
     }
-    let rows = try_join_all(queries).await?;
-    let answer = |list: u64| {
-        let of_step = |step: usize| rows[step].iter().filter(move |row| row.number("list") == list);
-        BuyerTicketsAnswer {
-            questions: of_step(1).filter_map(read_question).collect(),
-            buyers: read_tickets(of_step(2), of_step(3).chain(of_step(4))),
+    let mut rows: Vec<[Vec<Row>; 5]> = requests.iter().map(|_| Default::default()).collect();
+    for (step, found) in try_join_all(queries).await?.into_iter().enumerate() {
+        for row in found {
+            rows[row.number("list") as usize][step].push(row);
         }
-    };
-    Ok((0..requests.len() as u64).map(answer).collect())
+    }
+    let answer =
+        |[_, questions, announced, users, identities]: &[Vec<Row>; 5]| BuyerTicketsAnswer {
+            questions: questions.iter().filter_map(read_question).collect(),
+            buyers: read_tickets(announced.iter(), users.iter().chain(identities)),
+        };
+    Ok(rows.iter().map(answer).collect())
 }
 
 fn read_tickets<'a>(
