@@ -29,7 +29,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use super::limits::{HEAD_ENTRIES_MAX, SCAN_ENTRIES_MAX};
+use super::limits::{HEAD_ENTRIES_MAX, JOINS_SEEN_AFTER, SCAN_ENTRIES_MAX};
 use super::pool_tables::ReportedPools;
 
 /// Shortest interval for measuring a rate.
@@ -138,21 +138,29 @@ impl DemandMeter {
     ) -> Result<BTreeMap<PoolId, QueueDemand>, DbError> {
         let mut all = BTreeMap::new();
         // Without Redis, only the waitlists are reported.
-        let active = services.queue.active_concerts().await;
-        self.is_redis_unreachable = active.is_err();
-        let active = active.unwrap_or_default();
-        catalog.load_missing(&services.db, active.iter().copied().collect()).await?;
+        let marks = services.queue.marks(None).await;
+        self.is_redis_unreachable = marks.is_err();
+        let marks = marks.unwrap_or_default();
+        catalog.load_missing(&services.db, marks.keys().copied().collect()).await?;
         self.incomplete.clear();
         let since = self.measured_at.replace(Instant::now()).unwrap_or_else(Instant::now);
         let is_busy =
-            |view: &ConcertView| view.waiting() > 0 || active.contains(&view.concert_id());
+            |view: &ConcertView| view.waiting() > 0 || marks.contains_key(&view.concert_id());
         let is_open = |view: &ConcertView| view.state(catalog.now_ms()) == ConcertState::Open;
-        let views: Vec<_> = (catalog.views().values())
+        let catalog_age = catalog.age_ms().map_or(Duration::MAX, Duration::from_millis);
+        let (served, waiting): (Vec<_>, Vec<_>) = (catalog.views().values())
             .filter(|view| is_busy(view) && is_open(view))
             .cloned()
-            .collect();
-        for (view, sources) in views.iter().zip(DemandSources::load(services, &views).await?) {
-            for (tier, tier_queue) in self.measure_tiers(services, view, sources).await {
+            .partition(|view| {
+                is_all_served(view.waiting(), marks.get(&view.concert_id()).copied(), catalog_age)
+            });
+        let mut measured: Vec<_> =
+            served.iter().map(|view| (view, empty_tier_queues(view))).collect();
+        for (view, sources) in waiting.iter().zip(DemandSources::load(services, &waiting).await?) {
+            measured.push((view, self.measure_tiers(services, view, sources).await));
+        }
+        for (view, tier_queues) in measured {
+            for (tier, tier_queue) in tier_queues {
                 let Some((name, _)) = view.tier(tier) else { continue };
                 let pool = pool_id(&view.parts().concert.concert, name)?;
                 if tier_queue.is_incomplete {
@@ -322,6 +330,12 @@ impl DemandMeter {
     }
 }
 
+/// Whether the catalog has seen every buyer of a concert, and none of them waits. Its queue then
+/// need not be read, which would cost as much as that of a busy concert until the mark expires.
+fn is_all_served(waiting: u64, mark_age: Option<Duration>, catalog_age: Duration) -> bool {
+    waiting == 0 && mark_age.is_some_and(|age| age.saturating_sub(catalog_age) > JOINS_SEEN_AFTER)
+}
+
 fn empty_tier_queues(view: &ConcertView) -> BTreeMap<TierNo, TierQueue> {
     let tiers = view.parts().concert.definition.tiers.len();
     (0..tiers).map(|tier| (tier as TierNo, TierQueue::default())).collect()
@@ -365,6 +379,15 @@ fn to_tickets(count: u64) -> Tickets {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_queue_is_read_unless_a_refresh_long_after_the_last_join_found_it_empty() {
+        let (fresh, old) = (Duration::from_secs(1), Duration::from_secs(30));
+        assert!(is_all_served(0, Some(old), fresh));
+        assert!(!is_all_served(1, Some(old), fresh), "somebody waits");
+        assert!(!is_all_served(0, Some(fresh), fresh), "somebody has just joined");
+        assert!(!is_all_served(0, Some(old), old), "the catalog may not know of the last join");
+    }
 
     #[test]
     fn the_smallest_quantity_is_always_at_the_head() {

@@ -40,6 +40,9 @@ pub(super) const BACKOFF_MAX: Duration = Duration::from_secs(1);
 pub(super) const HEAD_ENTRIES_MAX: usize = 200;
 /// Further entries of a shard that are read with each report while the queue does not advance.
 pub(super) const SCAN_ENTRIES_MAX: usize = 1_000;
+/// A refresh of the catalog that ends this long after a mark has seen the joins of that mark. They
+/// arrive within three seconds; the rest is for a slow refresh.
+pub(super) const JOINS_SEEN_AFTER: Duration = Duration::from_secs(10);
 
 /// Time for changed concerts in one exchange. The grants in the same answer wait meanwhile.
 pub(super) const CONCERTS_TIME_MAX: Duration = Duration::from_millis(200);
@@ -50,5 +53,7 @@ pub(super) const QUEUES_PER_PAGE_MAX: usize = 8;
 pub(super) const QUIET_MOVES_MAX: usize = 50;
 /// How often the newest ledger rows are read again, for transactions that committed late.
 pub(super) const LEDGER_RECHECK_INTERVAL: Duration = Duration::from_secs(1);
-/// Each recheck also reads the counters of this many unchanged concerts: 2,100 in a minute.
-pub(super) const SWEPT_CONCERTS_MAX: usize = 35;
+/// Each recheck also reads the counters of this many unchanged concerts: 2,000 in four minutes.
+/// It only finds a transaction that took seconds and was the last one of its concert, and it is the
+/// most expensive query of an idle region.
+pub(super) const SWEPT_CONCERTS_MAX: usize = 8;
