@@ -219,7 +219,8 @@ async fn measure_changes(cluster: &TestCluster) -> Result<Vec<BenchResult>> {
         changed_ms.push(begun.elapsed().as_secs_f64() * 1e3);
     }
     let result = |name: &str, samples: Vec<f64>, limit| {
-        BenchResult::without_baseline(BENCH, name, median(samples.into_iter()), "ms")
+        let slowest = samples.into_iter().fold(0.0, f64::max);
+        BenchResult::without_baseline(BENCH, format!("{name}, slowest of {SAMPLES}"), slowest, "ms")
             .with_limit(BenchLimit::AtMost(limit))
     };
     Ok(vec![

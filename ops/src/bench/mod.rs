@@ -73,8 +73,9 @@ pub struct BenchOptions {
     /// Bench to run
     #[arg(value_enum)]
     pub name: BenchName,
-    /// Rounds; value and baseline alternate, and medians are printed
-    #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u32).range(1..=50))]
+    /// Rounds; value and baseline alternate, and medians are printed. `fleet` has 9 by default
+    #[arg(long, default_value_t = 3, default_value_if("name", "fleet", "9"),
+        value_parser = clap::value_parser!(u32).range(1..=50))]
     pub rounds: u32,
     /// Length of a timed round
     #[arg(long, default_value = "5s", value_parser = humantime::parse_duration)]
