@@ -191,12 +191,15 @@ pub const HOT_BATCH_MIN: usize = 100;
 pub const HOT_SALES_AT_ONCE: usize = 2;
 /// Small sales that are decided at once, with two connections each. They mostly wait for commits.
 pub const SMALL_SALES_AT_ONCE: usize = 4;
-/// Turns of small sales, including those that wait for other regions: 200 a second at a round trip
-/// of 120 ms. With more, batches would be read long before they are written, and so be smaller.
-pub const SMALL_TURNS_MAX: usize = 32;
-/// Least time between two groups of small batches that ask the other regions. The lane works on
-/// earlier groups meanwhile.
-pub const ANNOUNCEMENT_INTERVAL: Duration = Duration::from_millis(40);
+/// Turns of small sales, including those that wait for other regions or for a shared transaction.
+/// They wait for up to two round trips: at 120 ms, that allows about 400 turns a second.
+pub const SMALL_TURNS_MAX: usize = 128;
+/// Batches in one shared transaction. It keeps the locks of all their concerts, for up to 6,400
+/// rows.
+pub const SHARED_BATCHES_MAX: usize = 64;
+/// Longest wait of a shared transaction for a lock, so that one concert does not delay the others.
+/// It also ends a deadlock before PostgreSQL looks for one and may cancel the other transaction.
+pub const SHARED_LOCK_WAIT_MAX: Duration = Duration::from_millis(100);
 /// Public pages kept for a second each: a few languages of all concerts that people look at, 10 KB
 /// each.
 pub const PUBLIC_PAGES_MAX: usize = 1_000;

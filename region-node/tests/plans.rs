@@ -29,7 +29,8 @@ DO $$ DECLARE name regclass; BEGIN
 END $$";
 
 /// Statements that also run for several concerts at once.
-const FOR_EACH_CONCERT: [&str; 3] = ["READ_STOCK", "SAMPLE_WAITLIST", "DEMAND"];
+const FOR_EACH_CONCERT: [&str; 4] =
+    ["READ_STOCK", "SAMPLE_WAITLIST", "SERVABLE_WAITLIST", "DEMAND"];
 
 /// Tables that grow with the number of buyers. All others have a few rows per concert and may be
 /// scanned.

@@ -5,7 +5,11 @@ use harness::local::LocalRedis;
 use harness::local::postgres::DatabaseAddress;
 use region_api::wire::{ConcertDefinition, TierDefinition};
 use region_api::{Currency, Money, RegionName, TierName, Timestamp, UserHash};
-use region_node::db::allocate::QueuedRequest;
+use region_node::db::DbError;
+use region_node::db::allocate::{
+    AllocatorConnection, BatchDecision, BatchSnapshot, BatchToRead, BatchToWrite, QueuedRequest,
+};
+use region_node::db::concert_lock::FencingToken;
 use region_node::db::{Db, DbConfig};
 use region_node::queue::{ConcertQueue, Queue, QueueConfig, QueueItem, Secret};
 use std::collections::BTreeSet;
@@ -117,4 +121,27 @@ pub async fn join(
 pub async fn marked_concerts(redis: &LocalRedis) -> BTreeSet<i32> {
     let mut connection = redis.connect().await.unwrap();
     redis::cmd("ZRANGE").arg(&[MARKS_KEY, "0", "-1"]).query_async(&mut connection).await.unwrap()
+}
+
+/// Opens the allocator's transaction for one batch, without prefetched rows and waitlist.
+pub async fn open_batch(
+    connection: &AllocatorConnection,
+    concert_id: i32,
+    token: FencingToken,
+    requests: &[QueuedRequest],
+) -> Result<BatchSnapshot, DbError> {
+    let batch = BatchToRead { concert_id, token, requests, prefetched: None };
+    Ok(connection.open(&[batch], 0, None).await?.remove(0))
+}
+
+/// Commits the transaction of [`open_batch`]. Returns `false` if a hold had a conflict.
+pub async fn commit_batch(
+    connection: &AllocatorConnection,
+    concert_id: i32,
+    snapshot: &BatchSnapshot,
+    requests: &[QueuedRequest],
+    decided: &BatchDecision,
+) -> Result<bool, DbError> {
+    let batch = BatchToWrite { concert_id, snapshot, requests, decided };
+    connection.commit(&[batch], &tokio::sync::Notify::new()).await
 }

@@ -5,20 +5,19 @@ use super::AllocatorState;
 use super::allocated_concert::AllocatedConcert;
 use super::announcer::BuyerAnnouncer;
 use super::buyer_check::{BuyerCheck, ServableRequests, check_buyers, end_check};
+use super::connections::SpareConnections;
 use super::lanes::TurnSlot;
 use super::prepared_batch::PreparedBatch;
+use super::shared_transactions::SharedTransactions;
 use super::transaction::{BatchInput, BatchResult, WaitlistLimit, run_transaction};
-use crate::db::allocate::{AllocatorConnection, CursorMove};
+use crate::db::allocate::CursorMove;
 use crate::db::concerts::ConcertRow;
-use crate::db::waitlist::HAS_STOCK_AND_WAITLIST;
-use crate::db::{DbError, db_fail_point};
+use crate::db::db_fail_point;
 use crate::fencing::services::{RegionServices, RegionServicesError};
 use crate::limits;
 use futures::future::try_join_all;
-use metrics::{counter, histogram};
-use parking_lot::Mutex;
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 use tokio::sync::Notify;
 
 /// Requests per batch. Each batch takes the concert lock once.
@@ -28,8 +27,6 @@ pub const BATCH_WAIT: Duration = Duration::from_millis(50);
 
 /// Full batches that are trimmed from Redis together, because each trim costs an fsync there.
 const TRIM_EVERY: usize = 8;
-/// Time for opening a connection before it is needed. No turn begins meanwhile.
-const PREPARED_CONNECT_MAX: Duration = Duration::from_millis(500);
 
 /// Decides batches of any concert, several at once. Cheap to clone.
 #[derive(Clone)]
@@ -38,8 +35,8 @@ pub(super) struct BatchDecider {
     pub(super) allocator: Arc<AllocatorState>,
     /// `None` in a region without others.
     pub(super) announcer: Option<BuyerAnnouncer>,
-    /// Connections that no batch uses at the moment. More are opened when needed.
-    pub(super) spare: Arc<Mutex<Vec<AllocatorConnection>>>,
+    pub(super) connections: Arc<SpareConnections>,
+    pub(super) shared: SharedTransactions,
     pub(super) waitlist_max: u64,
 }
 
@@ -71,22 +68,6 @@ impl BatchProgress {
 }
 
 impl BatchDecider {
-    /// Opens one more connection if the sales that open soon lack some; after a failure their
-    /// batches try again. While no concert is active, closes connections that are not needed: each
-    /// takes memory in the database's server.
-    pub(super) async fn prepare_connections(&self, openings: usize, any_active: bool) {
-        let wanted = openings.min(limits::SMALL_SALES_AT_ONCE);
-        if self.spare.lock().len() < wanted {
-            let connect = AllocatorConnection::connect(&self.services.db, self.allocator.lease());
-            match tokio::time::timeout(PREPARED_CONNECT_MAX, connect).await {
-                Ok(Ok(connection)) => self.spare.lock().push(connection),
-                Ok(Err(_)) | Err(_) => tracing::debug!("allocator.connection_not_prepared"),
-            }
-        } else if !any_active {
-            self.spare.lock().truncate(wanted.max(1));
-        }
-    }
-
     /// Decides one batch of a concert, if it has open requests and available tickets. After an
     /// error, drop `state`.
     pub(super) async fn decide_batch(
@@ -135,33 +116,25 @@ impl BatchDecider {
             return Ok(BatchProgress::none(next));
         }
         let check = self.check_batch(state, &mut batch, slot).await?;
-        self.decide_taken(state, batch, &check).await
-    }
-
-    /// Takes a spare connection or opens one. Return it to `spare` after use, but drop it after an
-    /// error, because its state is unknown then.
-    async fn take_connection(&self) -> Result<AllocatorConnection, DbError> {
-        let spare = self.spare.lock().pop();
-        match spare {
-            Some(connection) => Ok(connection),
-            None => AllocatorConnection::connect(&self.services.db, self.allocator.lease()).await,
-        }
+        self.decide_taken(state, batch, check, slot).await
     }
 
     /// Decides a batch that was taken from the queue, and puts back what stays undecided.
     async fn decide_taken(
         &self,
         state: &mut AllocatedConcert,
-        batch: PreparedBatch,
-        check: &BuyerCheck,
+        PreparedBatch { taken, requests, prefetched }: PreparedBatch,
+        check: BuyerCheck,
+        slot: &mut TurnSlot<'_>,
     ) -> Result<BatchProgress, RegionServicesError> {
-        let PreparedBatch { taken, requests, prefetched } = batch;
         let full = taken.len() >= BATCH_MAX / 2;
-        let prefetched = prefetched.as_ref();
-        let input = BatchInput { check, requests: &requests, prefetched };
-        let written = self.write_batch(state, input, full).await;
+        let concert = state.concert.clone();
+        let waitlist_limit =
+            WaitlistLimit { waitlist: state.waitlist, extra_max: self.waitlist_max };
+        let input = Arc::new(BatchInput { concert, check, requests, prefetched, waitlist_limit });
+        let written = self.write_batch(state, &input, full, slot).await;
         if !written.as_ref().is_ok_and(|(batch, _)| batch.is_committed) {
-            end_check(&self.services, check).await;
+            end_check(&self.services, &input.check).await;
         }
         let (batch, mut next) = written?;
         state.note_cursors(batch.cursors);
@@ -173,7 +146,7 @@ impl BatchDecider {
         if batch.undecided > 0 {
             // Undecided entries go back in front of those that were read after them.
             state.merged_queue.put_back(next.take().map_or_else(Vec::new, |next| next.taken));
-            let decided = requests.len() - batch.undecided;
+            let decided = input.requests.len() - batch.undecided;
             state.merged_queue.put_back(taken.into_iter().skip(decided).collect());
         }
         state.next = next;
@@ -209,9 +182,13 @@ impl BatchDecider {
             return Ok(BuyerCheck::default());
         };
         let id = state.concert.concert_id;
-        let connection = self.take_connection().await?;
-        let (available, waitlist) = connection.preview(id, BATCH_MAX as i64).await?;
-        self.spare.lock().push(connection);
+        let connection = self.connections.take().await?;
+        let (available, has_waitlist) = connection.preview(id).await?;
+        let waitlist = match has_waitlist {
+            true => connection.preview_waitlist(id, BATCH_MAX as i64).await?,
+            false => Vec::new(),
+        };
+        self.connections.put_back(connection);
         let servable =
             ServableRequests::find(&available, &waitlist, &batch.requests, &state.busy_buyers);
         let decided_now = servable.queued;
@@ -222,34 +199,47 @@ impl BatchDecider {
         Ok(check)
     }
 
-    /// Writes one batch. Meanwhile prepares the next one and trims decided entries from Redis.
+    /// Writes one batch: together with others if it is small and they wait too, otherwise alone.
     async fn write_batch(
         &self,
         state: &mut AllocatedConcert,
-        input: BatchInput<'_>,
+        input: &Arc<BatchInput>,
+        full: bool,
+        slot: &mut TurnSlot<'_>,
+    ) -> Result<(BatchResult, Option<PreparedBatch>), RegionServicesError> {
+        // A waitlist can fill a batch, or leave it with nothing to write.
+        let is_small =
+            (1..limits::HOT_BATCH_MIN).contains(&input.requests.len()) && state.waitlist == 0;
+        if is_small && slot.is_lane_crowded() {
+            let shared = self.shared.try_write(input.clone());
+            let meanwhile = trim_all(&self.services, state);
+            let both = futures::future::join(shared, meanwhile);
+            let (batch, trimmed) = slot.release_during(both).await;
+            trimmed?;
+            if let Some(batch) = batch {
+                return Ok((batch, None));
+            }
+        }
+        self.write_alone(state, input, full).await
+    }
+
+    /// Writes one batch. Meanwhile prepares the next one and trims decided entries from Redis.
+    async fn write_alone(
+        &self,
+        state: &mut AllocatedConcert,
+        input: &Arc<BatchInput>,
         full: bool,
     ) -> Result<(BatchResult, Option<PreparedBatch>), RegionServicesError> {
-        let connection = self.take_connection().await?;
-        let began = Instant::now();
+        let connection = self.connections.take().await?;
         let trims =
             if full && state.untrimmed_batches < TRIM_EVERY { vec![] } else { state.take_trims() };
         let services = &*self.services;
         let (concert, merged_queue) = (&state.concert, &mut state.merged_queue);
-        let limit = WaitlistLimit { waitlist: state.waitlist, extra_max: self.waitlist_max };
         // The next batch is prepared only once this one has nothing but rows left to write: before
         // that, both would compete for the processor while the concert lock is held.
         let writing = Notify::new();
-        let transaction = async {
-            let done =
-                run_transaction(services, &connection, concert, input, limit, &writing).await;
-            if done.is_err() {
-                // Rolls back at once to free the concert lock. The result is ignored: a broken
-                // connection rolls back by itself.
-                let _ = connection.roll_back().await;
-            }
-            writing.notify_one();
-            done
-        };
+        let transaction =
+            run_transaction(services, &connection, std::slice::from_ref(input), None, &writing);
         let meanwhile = async {
             writing.notified().await;
             let next = async {
@@ -262,17 +252,15 @@ impl BatchDecider {
         };
         let (done, (next, trimmed)) = tokio::join!(transaction, meanwhile);
         let batch = match done {
-            Ok(batch) => batch,
+            Ok(mut batches) => batches.remove(0),
             Err(error) => {
                 services.halt_if_rolled_back(&concert.concert, &error).await?;
                 return Err(error.into());
             }
         };
         let next = next?;
-        self.spare.lock().push(connection);
+        self.connections.put_back(connection);
         trimmed?;
-        histogram!("boxoffice_allocator_batch_duration_seconds").record(began.elapsed());
-        counter!("boxoffice_allocator_decided_total").increment(batch.decided as u64);
         Ok((batch, next))
     }
 
@@ -289,8 +277,10 @@ impl BatchDecider {
         &self,
         concert_id: i32,
     ) -> Result<(bool, bool), RegionServicesError> {
-        let row = self.services.db.query_one(HAS_STOCK_AND_WAITLIST.sql, &[&concert_id]).await?;
-        Ok((row.get("has_stock"), row.get("has_waitlist")))
+        let connection = self.connections.take().await?;
+        let (available, has_waitlist) = connection.preview(concert_id).await?;
+        self.connections.put_back(connection);
+        Ok((available.iter().any(|tickets| *tickets > 0), has_waitlist))
     }
 }
 

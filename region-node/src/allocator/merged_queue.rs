@@ -122,7 +122,8 @@ impl MergedQueue {
     /// because a buyer always has the same shard, and hundreds of joins have the same arrival.
     pub(crate) fn take(&mut self, most: usize) -> Vec<QueueEntry> {
         let concert_id = self.queue.concert_id;
-        let mut taken = Vec::with_capacity(most.min(1_000));
+        let buffered: usize = self.shards.iter().map(|shard| shard.buffer.len()).sum();
+        let mut taken = Vec::with_capacity(most.min(buffered));
         while taken.len() < most {
             // A shard with an empty buffer may still contain an entry earlier than all buffered
             // ones.

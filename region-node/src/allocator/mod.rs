@@ -1,5 +1,5 @@
-//! The allocator decides the requests in the queues, in batches of up to [`BATCH_MAX`], one SQL
-//! transaction per batch.
+//! The allocator decides the requests in the queues, in batches of up to [`BATCH_MAX`], each within
+//! one SQL transaction.
 //!
 //! Every node with the role `allocator` holds a lease in the database, reads the leases of the
 //! others once a second, and decides its [`concert_share`]. Leases only avoid duplicate work. Two
@@ -22,7 +22,8 @@
 //! end of the pause within a second.
 //!
 //! A region with others first asks them about the buyers of a batch, see [`buyer_check`]. Small
-//! batches of different concerts ask together, see [`announcer`].
+//! batches of different concerts ask together, see [`announcer`], and are written together, see
+//! [`shared_transactions`].
 //!
 //! Invariant: no decision exists only in memory. After any error the concert starts again from
 //! the state in SQL.
@@ -32,6 +33,7 @@ mod announcer;
 mod batch;
 mod buyer_check;
 mod concert_share;
+mod connections;
 pub(crate) mod decide;
 pub(crate) mod housekeeping;
 mod inspection;
@@ -40,6 +42,7 @@ mod lease_task;
 pub(crate) mod merged_queue;
 mod prepared_batch;
 mod scheduler;
+mod shared_transactions;
 mod transaction;
 mod turn;
 

@@ -8,17 +8,17 @@
 use super::announcer::BuyerAnnouncer;
 use super::batch::{BatchDecider, NextBatch};
 use super::concert_share::ConcertShare;
+use super::connections::SpareConnections;
 use super::lanes::TurnLanes;
+use super::shared_transactions::SharedTransactions;
 use super::turn::ScheduledConcert;
 use super::{AllocatorState, BATCH_WAIT, inspection};
-use crate::db::allocate::AllocatorConnection;
 use crate::db::{concert_activity, waitlist};
 use crate::fencing::services::{RegionServices, RegionServicesError};
 use crate::limits;
 use crate::queue::MarkAges;
 use foldhash::HashMap;
 use metrics::counter;
-use parking_lot::Mutex;
 use std::convert::Infallible;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -67,8 +67,10 @@ impl Allocator {
         services: &Arc<RegionServices>,
         allocator: Arc<AllocatorState>,
     ) -> Result<Self, RegionServicesError> {
-        let connection = AllocatorConnection::connect(&services.db, allocator.lease()).await?;
-        let (spare, waitlist_max) = (Arc::new(Mutex::new(vec![connection])), limits::WAITLIST_MAX);
+        let connections = SpareConnections::connect(services.db.clone(), allocator.lease()).await?;
+        let (connections, waitlist_max) = (Arc::new(connections), limits::WAITLIST_MAX);
+        let shared =
+            SharedTransactions::spawn(services.clone(), allocator.clone(), connections.clone());
         let announcer = services.buyer_limits.get().map(|buyer_limits| {
             BuyerAnnouncer::spawn(services.db.clone(), buyer_limits.clone(), allocator.lease())
         });
@@ -76,7 +78,14 @@ impl Allocator {
         Ok(Self {
             share: allocator.share.load_full(),
             due_elsewhere: Vec::new(),
-            decider: BatchDecider { services, allocator, announcer, spare, waitlist_max },
+            decider: BatchDecider {
+                services,
+                allocator,
+                announcer,
+                connections,
+                shared,
+                waitlist_max,
+            },
             lanes: Arc::default(),
             waiting: HashMap::default(),
             running: HashMap::default(),
@@ -258,7 +267,7 @@ impl Allocator {
         }
         if self.running.is_empty() {
             let openings = self.waiting.values().filter(|concert| concert.awaits_opening()).count();
-            self.decider.prepare_connections(openings, !marks.is_empty()).await;
+            self.decider.connections.prepare(openings, !marks.is_empty()).await;
         }
         self.passes = self.passes.wrapping_add(1);
         self.pass_at = Instant::now() + PASS_INTERVAL;

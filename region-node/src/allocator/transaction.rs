@@ -1,15 +1,20 @@
-//! Decides and writes one batch of a concert in one SQL transaction.
+//! Decides and writes batches in one SQL transaction: one batch of a concert, or small batches of
+//! several concerts.
 
 use super::buyer_check::BuyerCheck;
 use super::{BATCH_MAX, decide};
 use crate::db::allocate::{
-    AllocatorConnection, CursorMove, Hold, PrefetchedReservations, QueuedRequest, UserReservation,
+    AllocatorConnection, BatchDecision, BatchSnapshot, BatchToRead, BatchToWrite, CursorMove,
+    PrefetchedReservations, QueuedRequest, UserReservation,
 };
 use crate::db::concert_lock::FencingSource as _;
 use crate::db::concerts::ConcertRow;
 use crate::db::{DbError, db_fail_point, to_u64};
 use crate::fencing::services::RegionServices;
 use crate::payments::pace::opening_delay;
+use metrics::{counter, histogram};
+use std::sync::Arc;
+use std::time::{Duration, Instant};
 use tokio::sync::Notify;
 
 /// Limit of the waitlist.
@@ -22,16 +27,18 @@ pub(super) struct WaitlistLimit {
 }
 
 /// A batch to decide.
-pub(super) struct BatchInput<'a> {
+pub(super) struct BatchInput {
+    pub(super) concert: ConcertRow,
     /// Answers of the other regions about the buyers.
-    pub(super) check: &'a BuyerCheck,
+    pub(super) check: BuyerCheck,
     /// Requests from the queue.
-    pub(super) requests: &'a [QueuedRequest],
+    pub(super) requests: Vec<QueuedRequest>,
     /// The buyers' reservations, if they were prefetched.
-    pub(super) prefetched: Option<&'a PrefetchedReservations>,
+    pub(super) prefetched: Option<PrefetchedReservations>,
+    pub(super) waitlist_limit: WaitlistLimit,
 }
 
-/// Result of one transaction.
+/// Result of one batch.
 #[derive(Default)]
 pub(super) struct BatchResult {
     /// Requests that were put on hold, rejected or added to the waitlist.
@@ -53,83 +60,140 @@ pub(super) struct BatchResult {
     pub(super) rows: Vec<UserReservation>,
 }
 
-/// Decides and writes one batch. Notifies `writing` when only rows are left to write.
+/// A batch that is decided under its concert lock, and not yet written.
+struct PendingBatch {
+    snapshot: BatchSnapshot,
+    /// Requests from the waitlist, then those from the queue.
+    requests: Vec<QueuedRequest>,
+    decided: BatchDecision,
+    result: BatchResult,
+}
+
+/// Decides and writes batches of different concerts, and returns a result for each. Writes all or
+/// none: if one has nothing to write, no result is committed, and only that one is meaningful.
+/// Notifies `writing` when only rows are left to write. After an error, drop the connection.
 pub(super) async fn run_transaction(
     services: &RegionServices,
     connection: &AllocatorConnection,
-    concert: &ConcertRow,
-    input: BatchInput<'_>,
-    waitlist_limit: WaitlistLimit,
+    inputs: &[Arc<BatchInput>],
+    lock_wait_max: Option<Duration>,
     writing: &Notify,
-) -> Result<BatchResult, DbError> {
-    let BatchInput { check, requests, prefetched } = input;
-    let id = concert.concert_id;
-    let mut snapshot = connection
-        .open(id, services.fencing_token(id), requests, prefetched, BATCH_MAX as i64)
-        .await?;
-    let definition_changed = snapshot.version != concert.version;
-    // The region's autonomy may have ended while the batch waited for other regions or for a slot.
-    if definition_changed || snapshot.sale_ended || !services.arbiter_lease.may_hold() {
+) -> Result<Vec<BatchResult>, DbError> {
+    let began = Instant::now();
+    let done = decide_and_write(services, connection, inputs, lock_wait_max, writing).await;
+    if done.is_err() {
+        // Rolls back at once to free the concert locks. The result is ignored: a broken connection
+        // rolls back by itself.
+        let _ = connection.roll_back().await;
+    }
+    writing.notify_one();
+    let results = done?;
+    let decided = results.iter().filter(|batch| batch.is_committed).map(|it| it.decided as u64);
+    histogram!("boxoffice_allocator_batch_duration_seconds").record(began.elapsed());
+    counter!("boxoffice_allocator_decided_total").increment(decided.sum());
+    Ok(results)
+}
+
+async fn decide_and_write(
+    services: &RegionServices,
+    connection: &AllocatorConnection,
+    inputs: &[Arc<BatchInput>],
+    lock_wait_max: Option<Duration>,
+    writing: &Notify,
+) -> Result<Vec<BatchResult>, DbError> {
+    let to_read: Vec<_> = inputs.iter().map(|input| input.to_read(services)).collect();
+    let snapshots = connection.open(&to_read, BATCH_MAX as i64, lock_wait_max).await?;
+    // The region's autonomy may have ended while the batches waited for other regions or a slot.
+    let may_hold = services.arbiter_lease.may_hold();
+    let mut batches: Vec<PendingBatch> =
+        inputs.iter().zip(snapshots).map(|(input, read)| input.decide(read, may_hold)).collect();
+    if batches.iter().any(|batch| batch.decided.is_empty()) {
         connection.roll_back().await?;
-        return Ok(BatchResult {
-            undecided: requests.len(),
-            no_stock: snapshot.sale_ended,
-            definition_changed,
-            ..BatchResult::default()
-        });
+        return Ok(batches.into_iter().map(|batch| batch.result).collect());
     }
-    let mut all = std::mem::take(&mut snapshot.waitlist);
-    let from_waitlist = all.len();
-    // If the waitlist fills the batch, the queue has its turn in the next one.
-    let room = BATCH_MAX.saturating_sub(from_waitlist).min(requests.len());
-    all.extend_from_slice(&requests[..room]);
-    let unsold: u64 = snapshot.stock.iter().map(|tier| tier.unsold()).sum();
-    let room =
-        unsold.saturating_add(waitlist_limit.extra_max).saturating_sub(waitlist_limit.waitlist);
-    let outcome = decide::decide(
-        &concert.definition,
-        &snapshot,
-        check,
-        &all,
-        from_waitlist,
-        room,
-        rand::random::<f64>,
-    );
-    let from_queue = outcome.taken.saturating_sub(from_waitlist);
-    let mut decided = outcome.decided;
-    if snapshot.has_provider_limit {
-        pace_payments(connection, &mut decided.holds).await?;
+    pace_payments(connection, &mut batches).await?;
+    let to_write: Vec<_> = (to_read.iter().zip(&batches))
+        .map(|(read, PendingBatch { snapshot, requests, decided, .. })| BatchToWrite {
+            concert_id: read.concert_id,
+            snapshot,
+            requests,
+            decided,
+        })
+        .collect();
+    let is_whole = connection.commit(&to_write, writing).await?;
+    for batch in to_write {
+        services.note_commit_seq(batch.concert_id, to_u64(batch.snapshot.locked.commit_seq));
     }
-    let mut result = BatchResult {
-        decided: decided.holds.len()
-            + decided.non_holds.len()
-            + decided.waitlisted.len()
-            + decided.rejected_by_range.len(),
-        waitlisted: decided.waitlisted.len(),
-        undecided: requests.len() - from_queue,
-        no_stock: outcome.no_stock,
-        ..BatchResult::default()
-    };
-    if decided.is_empty() {
-        connection.roll_back().await?;
-        return Ok(result);
-    }
-    let whole = connection.commit(id, &snapshot, &all, &decided, writing).await?;
-    services.note_commit_seq(id, to_u64(snapshot.locked.commit_seq));
     db_fail_point!("allocator.after_note");
-    result.is_committed = true;
-    result.exact_commit_seq = whole.then_some(snapshot.locked.commit_seq);
-    result.rows = decided.new_reservations(&all);
-    result.cursors = decided.cursors;
-    Ok(result)
+    let committed = |PendingBatch { snapshot, requests, decided, result }| BatchResult {
+        is_committed: true,
+        exact_commit_seq: is_whole.then_some(snapshot.locked.commit_seq),
+        rows: decided.new_reservations(&requests),
+        cursors: decided.cursors,
+        ..result
+    };
+    Ok(batches.into_iter().map(committed).collect())
+}
+
+impl BatchInput {
+    fn to_read(&self, services: &RegionServices) -> BatchToRead<'_> {
+        let concert_id = self.concert.concert_id;
+        let (requests, prefetched) = (&self.requests, self.prefetched.as_ref());
+        BatchToRead { concert_id, token: services.fencing_token(concert_id), requests, prefetched }
+    }
+
+    fn decide(&self, mut snapshot: BatchSnapshot, may_hold: bool) -> PendingBatch {
+        let Self { concert, check, requests: queued, waitlist_limit, .. } = self;
+        let mut requests = std::mem::take(&mut snapshot.waitlist);
+        let definition_changed = snapshot.version != concert.version;
+        if definition_changed || snapshot.sale_ended || !may_hold {
+            let result = BatchResult {
+                undecided: queued.len(),
+                no_stock: snapshot.sale_ended,
+                definition_changed,
+                ..BatchResult::default()
+            };
+            return PendingBatch { snapshot, requests, decided: BatchDecision::default(), result };
+        }
+        let from_waitlist = requests.len();
+        // If the waitlist fills the batch, the queue has its turn in the next one.
+        let room = BATCH_MAX.saturating_sub(from_waitlist).min(queued.len());
+        requests.extend_from_slice(&queued[..room]);
+        let unsold: u64 = snapshot.stock.iter().map(|tier| tier.unsold()).sum();
+        let room =
+            unsold.saturating_add(waitlist_limit.extra_max).saturating_sub(waitlist_limit.waitlist);
+        let decide::DecidedBatch { decided, taken, no_stock } = decide::decide(
+            &concert.definition,
+            &snapshot,
+            check,
+            &requests,
+            from_waitlist,
+            room,
+            rand::random::<f64>,
+        );
+        let result = BatchResult {
+            decided: decided.holds.len()
+                + decided.non_holds.len()
+                + decided.waitlisted.len()
+                + decided.rejected_by_range.len(),
+            waitlisted: decided.waitlisted.len(),
+            undecided: queued.len() - taken.saturating_sub(from_waitlist),
+            no_stock,
+            ..BatchResult::default()
+        };
+        PendingBatch { snapshot, requests, decided, result }
+    }
 }
 
 /// Gives each hold with a price the time from which it can be paid, if the provider has a limit.
+/// If the transaction then fails, these times stay unused, which delays later payments as long.
 async fn pace_payments(
     connection: &AllocatorConnection,
-    holds: &mut [Hold],
+    batches: &mut [PendingBatch],
 ) -> Result<(), DbError> {
-    let priced: Vec<&mut Hold> = holds.iter_mut().filter(|hold| hold.amount > 0).collect();
+    let limited = batches.iter_mut().filter(|batch| batch.snapshot.has_provider_limit);
+    let holds = limited.flat_map(|batch| &mut batch.decided.holds);
+    let priced: Vec<_> = holds.filter(|hold| hold.amount > 0).collect();
     if priced.is_empty() {
         return Ok(());
     }

@@ -1,6 +1,7 @@
-//! The allocator's transaction, which decides and writes one batch of requests.
+//! The allocator's transaction, which decides and writes one batch of requests, or small batches of
+//! several concerts.
 //!
-//! It takes the concert lock, reads a [`BatchSnapshot`], writes the decisions and commits.
+//! It takes the concert locks, reads a [`BatchSnapshot`] of each, writes the decisions and commits.
 //! Independent statements are pipelined. A few holds are written by one `INSERT … ON CONFLICT`.
 //! Many are written by `COPY`, which takes more round trips and half the time per row; if one of
 //! them conflicts with an existing row, the transaction returns to a savepoint and inserts them.
@@ -19,40 +20,42 @@ mod statements;
 mod write;
 
 pub use self::batch::{
-    BatchDecision, BatchSnapshot, CursorMove, Hold, HoldIntent, NonHoldOutcome, NonHoldRow,
-    QueuedRequest, UserReservation,
+    BatchDecision, BatchSnapshot, BatchToRead, BatchToWrite, CursorMove, Hold, HoldIntent,
+    NonHoldOutcome, NonHoldRow, QueuedRequest, UserReservation,
 };
 pub use self::prefetch::PrefetchedReservations;
 pub(in crate::db) use self::statements::STATEMENTS;
 use self::statements::{AllocatorStatements, PrefetchStatements};
 use super::allocator_lease::CONNECTION_LOCK;
-use super::concert_lock::{self, FencingToken};
+use super::concert_lock;
 use super::notifications::EnabledChannels;
 use super::payments::pace::PaymentOpenings;
 use super::snapshot::{QueueGeneration, RejectedRange, TierStock};
-use super::{DbError, ReadColumns as _, db_fail_point, to_u64};
+use super::{DbError, ReadColumns as _, by_concert, db_fail_point, to_u64};
+use foldhash::HashMap;
+use futures::future::try_join_all;
 use futures::try_join;
 use region_api::IdentityHash;
+use std::time::Duration;
 use tokio::sync::Notify;
 use tokio_postgres::Row;
 use tokio_postgres::types::ToSql;
 use uuid::Uuid;
 
-/// Rows about the buyers of some requests.
-#[derive(Default)]
+/// Rows about the buyers of some requests, by concert id.
 struct BuyerRows {
-    reservations: Vec<Row>,
-    identities: Vec<Row>,
+    reservations: HashMap<i32, Vec<Row>>,
+    identities: HashMap<i32, Vec<Row>>,
 }
 
 impl BatchSnapshot {
-    fn add(&mut self, rows: &BuyerRows) -> Result<(), DbError> {
-        for row in &rows.reservations {
+    fn add(&mut self, concert_id: i32, rows: &BuyerRows) -> Result<(), DbError> {
+        for row in rows_of(&rows.reservations, concert_id) {
             self.reservations.push(UserReservation::read(row)?);
         }
         let identity =
             |row: &Row| (IdentityHash::from_uuid(row.get("identity_hash")), row.small("tickets"));
-        self.identities.extend(rows.identities.iter().map(identity));
+        self.identities.extend(rows_of(&rows.identities, concert_id).map(identity));
         Ok(())
     }
 }
@@ -112,8 +115,9 @@ impl AllocatorConnection {
     ) -> Result<PrefetchedReservations, DbError> {
         let (client, statements) = (&self.prefetching.client, &self.prefetch_statements);
         let users = users_of(requests);
+        let concert_ids = vec![concert_id; users.len()];
         let (by_concert, by_users): ([Parameter<'_>; 1], [Parameter<'_>; 2]) =
-            ([&concert_id], [&concert_id, &users]);
+            ([&concert_id], [&concert_ids, &users]);
         // Sent in this order: the reservations are those of this commit sequence or a later one.
         let (commit_seq, reservations) = try_join!(
             client.query_opt(&statements.commit_seq, &by_concert),
@@ -125,173 +129,163 @@ impl AllocatorConnection {
         Ok(PrefetchedReservations::new(commit_seq, requests, reservations))
     }
 
-    /// Reads, outside any transaction, how many tickets each tier has available and which waitlist
-    /// entries they may serve.
-    pub async fn preview(
-        &self,
-        concert_id: i32,
-        waitlist_max: i64,
-    ) -> Result<(Vec<u64>, Vec<QueuedRequest>), DbError> {
-        let (client, statements) = (&self.dedicated.client, &self.statements);
-        let row = client.query_one(&statements.preview, &[&concert_id]).await?;
+    /// Reads, outside any transaction, how many tickets each tier has available, and whether the
+    /// waitlist has entries.
+    pub async fn preview(&self, concert_id: i32) -> Result<(Vec<u64>, bool), DbError> {
+        let row = self.dedicated.client.query_one(&self.statements.preview, &[&concert_id]).await?;
         let available = row.get::<_, Vec<i64>>("available").into_iter().map(to_u64).collect();
-        let waitlist = match row.get("has_waitlist") {
-            true => client.query(&statements.waitlist, &[&concert_id, &waitlist_max]).await?,
-            false => Vec::new(),
-        };
-        Ok((available, waitlist.iter().map(QueuedRequest::read).collect::<Result<_, _>>()?))
+        Ok((available, row.get("has_waitlist")))
     }
 
-    /// Opens the transaction, takes the concert lock and reads the snapshot for deciding
-    /// `requests`. Reservations are read only where `prefetched` is not valid. Includes up to
-    /// `waitlist_max` waitlist entries that may be served now. After an error, or to give up, call
-    /// [`AllocatorConnection::roll_back`].
+    /// Reads, outside any transaction, the waitlist entries that the available tickets may serve.
+    pub async fn preview_waitlist(
+        &self,
+        concert_id: i32,
+        most: i64,
+    ) -> Result<Vec<QueuedRequest>, DbError> {
+        let values: [Parameter<'_>; 2] = [&vec![concert_id], &most];
+        let rows = self.dedicated.client.query(&self.statements.waitlist, &values).await?;
+        rows.iter().map(QueuedRequest::read).collect()
+    }
+
+    /// Opens the transaction, takes the concert locks and reads a snapshot for each batch. No two
+    /// batches may have the same concert. A snapshot includes up to `waitlist_max` waitlist entries
+    /// that may be served now. With `lock_wait_max`, the transaction fails if it waits longer for
+    /// any lock. After an error, or to give up, call [`AllocatorConnection::roll_back`].
     pub async fn open(
         &self,
-        concert_id: i32,
-        token: FencingToken,
-        requests: &[QueuedRequest],
-        prefetched: Option<&PrefetchedReservations>,
+        batches: &[BatchToRead<'_>],
         waitlist_max: i64,
-    ) -> Result<BatchSnapshot, DbError> {
+        lock_wait_max: Option<Duration>,
+    ) -> Result<Vec<BatchSnapshot>, DbError> {
         let (client, statements) = (&self.dedicated.client, &self.statements);
-        let id: Parameter<'_> = &concert_id;
-        let by_concert = [id];
-        let waitlist: [Parameter<'_>; 2] = [id, &waitlist_max];
+        let ids: Vec<i32> = batches.iter().map(|batch| batch.concert_id).collect();
+        let (by_ids, waitlist): ([Parameter<'_>; 1], [Parameter<'_>; 2]) =
+            ([&ids], [&ids, &waitlist_max]);
+        let not_prefetched = batches.iter().filter(|batch| batch.prefetched.is_none());
+        let unknown: Vec<_> = not_prefetched.map(|it| (it.concert_id, it.requests)).collect();
+        let begin = match lock_wait_max {
+            Some(most) => format!("BEGIN; SET LOCAL lock_timeout = {}", most.as_millis()),
+            None => "BEGIN".to_owned(),
+        };
         db_fail_point!("allocator.before_open");
-        // Sent in this order: everything after the lock is read while no other transaction can move
-        // tickets.
-        let ((), lock, concert, stock, generations, rejected_ranges, buyers, waitlist) = try_join!(
-            client.batch_execute("BEGIN"),
-            client.query_opt(&statements.lock, &by_concert),
-            client.query_opt(&statements.concert, &by_concert),
-            client.query(&statements.stock, &by_concert),
-            client.query(&statements.generations, &by_concert),
-            client.query(&statements.rejected_ranges, &by_concert),
-            async {
-                match prefetched {
-                    Some(_) => Ok(None),
-                    None => self.look_up(concert_id, requests).await.map(Some),
-                }
-            },
+        // Sent in this order: everything after the locks is read while no other transaction can
+        // move tickets.
+        let ((), locks, concerts, stock, generations, ranges, buyers, waitlist) = try_join!(
+            client.batch_execute(&begin),
+            client.query(&statements.lock, &by_ids),
+            client.query(&statements.concerts, &by_ids),
+            client.query(&statements.stock, &by_ids),
+            client.query(&statements.generations, &by_ids),
+            client.query(&statements.rejected_ranges, &by_ids),
+            self.look_up(&unknown),
             client.query(&statements.waitlist, &waitlist),
         )?;
-        let (lock, concert) = (lock.ok_or(DbError::NoConcert)?, concert.ok_or(DbError::NoConcert)?);
-        let rejected_ranges = rejected_ranges.iter().map(RejectedRange::read);
-        let mut snapshot = BatchSnapshot {
-            locked: concert_lock::check_lock_row(concert_id, &lock, token)?,
-            version: concert.number("version"),
-            sale_ended: concert.get("sale_ended"),
-            has_provider_limit: concert.get("has_provider_limit"),
-            now_us: concert.get("now_us"),
-            stock: stock.iter().map(TierStock::read).collect(),
-            generations: generations.iter().map(QueueGeneration::read).collect(),
-            rejected_ranges: rejected_ranges.collect::<Result<_, _>>()?,
-            reservations: Vec::new(),
-            identities: Vec::new(),
-            waitlist: waitlist.iter().map(QueuedRequest::read).collect::<Result<_, _>>()?,
-        };
-        let commit_seq = snapshot.locked.commit_seq;
-        let valid = prefetched.and_then(|rows| rows.reservations_for(commit_seq, requests));
-        match (buyers, valid) {
-            (Some(buyers), _) => snapshot.add(&buyers)?,
-            (None, Some(reservations)) => snapshot.reservations.extend_from_slice(reservations),
-            (None, None) => snapshot.add(&self.look_up(concert_id, requests).await?)?,
-        }
-        if !snapshot.waitlist.is_empty() {
-            let buyers = self.look_up(concert_id, &snapshot.waitlist).await?;
-            snapshot.add(&buyers)?;
+        let [locks, concerts, stock, generations, ranges, waitlist] =
+            [locks, concerts, stock, generations, ranges, waitlist].map(by_concert);
+        let mut snapshots = Vec::with_capacity(batches.len());
+        for batch in batches {
+            let id = batch.concert_id;
+            let lock = rows_of(&locks, id).next().ok_or(DbError::NoConcert)?;
+            let concert = rows_of(&concerts, id).next().ok_or(DbError::NoConcert)?;
+            let rejected_ranges = rows_of(&ranges, id).map(RejectedRange::read);
+            let waitlist = rows_of(&waitlist, id).map(QueuedRequest::read);
+            let mut snapshot = BatchSnapshot {
+                locked: concert_lock::check_lock_row(id, lock, batch.token)?,
+                version: concert.number("version"),
+                sale_ended: concert.get("sale_ended"),
+                has_provider_limit: concert.get("has_provider_limit"),
+                now_us: concert.get("now_us"),
+                stock: rows_of(&stock, id).map(TierStock::read).collect(),
+                generations: rows_of(&generations, id).map(QueueGeneration::read).collect(),
+                rejected_ranges: rejected_ranges.collect::<Result<_, _>>()?,
+                reservations: Vec::new(),
+                identities: Vec::new(),
+                waitlist: waitlist.collect::<Result<_, _>>()?,
+            };
+            snapshot.add(id, &buyers)?;
+            self.add_other_buyers(batch, &mut snapshot).await?;
+            snapshots.push(snapshot);
         }
         db_fail_point!("allocator.after_open");
-        Ok(snapshot)
+        Ok(snapshots)
     }
 
-    /// Reads the reservations of the requests' buyers and the tickets of their identities.
+    /// Adds the reservations of prefetched buyers, and of those on the waitlist.
+    async fn add_other_buyers(
+        &self,
+        &BatchToRead { concert_id, requests, prefetched, .. }: &BatchToRead<'_>,
+        snapshot: &mut BatchSnapshot,
+    ) -> Result<(), DbError> {
+        if let Some(prefetched) = prefetched {
+            match prefetched.reservations_for(snapshot.locked.commit_seq, requests) {
+                Some(reservations) => snapshot.reservations.extend_from_slice(reservations),
+                None => {
+                    snapshot.add(concert_id, &self.look_up(&[(concert_id, requests)]).await?)?
+                }
+            }
+        }
+        let waiting = self.look_up(&[(concert_id, &snapshot.waitlist)]).await?;
+        snapshot.add(concert_id, &waiting)
+    }
+
+    /// Reads the reservations of the requests' buyers and the tickets of their identities. Each
+    /// list of requests comes with the id of its concert.
     async fn look_up(
         &self,
-        concert_id: i32,
-        requests: &[QueuedRequest],
+        lists: &[(i32, &[QueuedRequest])],
     ) -> Result<BuyerRows, tokio_postgres::Error> {
-        let (client, statements) = (&self.dedicated.client, &self.statements);
-        let (users, identities) = (users_of(requests), identities_of(requests));
-        let (by_users, ids): ([Parameter<'_>; 2], [Parameter<'_>; 2]) =
-            ([&concert_id, &users], [&concert_id, &identities]);
-        let identities = async {
-            if identities.is_empty() {
-                Ok(Vec::new())
-            } else {
-                client.query(&statements.identities, &ids).await
+        let find = async |statement, buyers_of: fn(&[QueuedRequest]) -> Vec<Uuid>| {
+            let (mut concert_ids, mut buyers) = (Vec::new(), Vec::new());
+            for (concert_id, requests) in lists {
+                buyers.extend(buyers_of(requests));
+                concert_ids.resize(buyers.len(), *concert_id);
             }
+            if buyers.is_empty() {
+                return Ok(HashMap::default());
+            }
+            self.dedicated.client.query(statement, &[&concert_ids, &buyers]).await.map(by_concert)
         };
-        let (reservations, identities) =
-            try_join!(client.query(&statements.reservations, &by_users), identities)?;
+        let (reservations, identities) = try_join!(
+            find(&self.statements.reservations, users_of),
+            find(&self.statements.identities, identities_of)
+        )?;
         Ok(BuyerRows { reservations, identities })
     }
 
     /// Writes the decisions and commits. Notifies `writing` when only rows are left to write.
     /// Returns `false` if a hold conflicted with an existing row, so that not everything was
     /// written as decided. Fails with `ConcurrentWrite`, storing nothing, if another transaction
-    /// moved a cursor or the hold intent is gone.
+    /// moved a cursor or a hold intent is gone.
     pub async fn commit(
         &self,
-        concert_id: i32,
-        snapshot: &BatchSnapshot,
-        requests: &[QueuedRequest],
-        decided: &BatchDecision,
+        batches: &[BatchToWrite<'_>],
         writing: &Notify,
     ) -> Result<bool, DbError> {
-        let statements = &self.statements;
-        let (client, id): (_, Parameter<'_>) = (&self.dedicated.client, &concert_id);
-        let done: Vec<i64> = decided.leaving_waitlist.iter().map(|entry| entry.to_i64()).collect();
-        // Locks rows of `waitlist` before those of `reservation`, in the same order as a
-        // cancellation: otherwise the two can deadlock.
-        let leaving_waitlist = async {
-            if !done.is_empty() {
-                client.execute(&statements.delete_waitlisted, &[id, &done]).await?;
-            }
-            Ok::<_, DbError>(())
-        };
-        // The intent is withdrawn first, so that a return to the holds' savepoint does not undo it.
-        let (was_announced, cursors, (), written) = try_join!(
-            self.withdraw_intent(decided.hold_intent),
-            self.write_cursors(concert_id, &decided.cursors),
-            leaving_waitlist,
-            self.write_holds(concert_id, snapshot, requests, &decided.holds, writing),
+        // The intents are withdrawn first, so that a return to the holds' savepoint does not undo
+        // it. Rows of `waitlist` are locked before those of `reservation`, in the same order as by
+        // a cancellation: otherwise the two can deadlock.
+        let (were_announced, have_moved, (), is_whole) = try_join!(
+            self.withdraw_intents(batches),
+            self.write_cursors(batches),
+            self.delete_waitlisted(batches),
+            self.write_holds(batches, writing),
         )?;
-        if !was_announced || cursors != decided.cursors.len() as u64 {
+        if !were_announced || !have_moved {
             return Err(DbError::ConcurrentWrite);
         }
-        let whole = written == decided.holds.len();
-        if !whole {
-            self.write_aliases_of_conflicts(concert_id, requests, &decided.holds).await?;
+        if !is_whole {
+            for batch in batches {
+                self.write_aliases_of_conflicts(*batch).await?;
+            }
         }
         db_fail_point!("allocator.after_holds");
-        let rejected_by_range: (Vec<i64>, Vec<Uuid>) = decided
-            .rejected_by_range
-            .iter()
-            .map(|&n| (requests[n].entry.to_i64(), requests[n].user.to_uuid()))
-            .unzip();
-        let rejected_by_range = async {
-            if !rejected_by_range.0.is_empty() {
-                client
-                    .execute(
-                        &statements.send_range_rejections,
-                        &[id, &rejected_by_range.0, &rejected_by_range.1],
-                    )
-                    .await?;
-            }
-            Ok::<_, DbError>(())
-        };
-        try_join!(
-            self.write_non_holds(concert_id, requests, &decided.non_holds),
-            self.write_waitlisted(concert_id, requests, &decided.waitlisted),
-            self.notify_holders(concert_id, requests, &decided.holds),
-            rejected_by_range,
-        )?;
+        let others: Vec<_> = batches.iter().map(|batch| self.write_other_rows(*batch)).collect();
+        try_join!(try_join_all(others), self.notify_holders(batches))?;
         db_fail_point!("allocator.before_commit");
-        client.batch_execute("COMMIT").await?;
+        self.dedicated.client.batch_execute("COMMIT").await?;
         db_fail_point!("allocator.after_commit");
-        Ok(whole)
+        Ok(is_whole)
     }
 
     /// Rolls back the open transaction. After an error of [`AllocatorConnection::commit`], drop the
@@ -299,6 +293,10 @@ impl AllocatorConnection {
     pub async fn roll_back(&self) -> Result<(), DbError> {
         Ok(self.dedicated.client.batch_execute("ROLLBACK").await?)
     }
+}
+
+fn rows_of(rows: &HashMap<i32, Vec<Row>>, concert_id: i32) -> std::slice::Iter<'_, Row> {
+    rows.get(&concert_id).map_or_else(Default::default, |rows| rows.iter())
 }
 
 fn users_of(requests: &[QueuedRequest]) -> Vec<Uuid> {

@@ -23,8 +23,14 @@ struct BatchedRequest<T, R> {
 }
 
 /// Handle of the task that runs requests of one kind. The task ends with its last handle.
-#[derive(Clone)]
 pub(crate) struct DbBatcher<T, R>(mpsc::Sender<BatchedRequest<T, R>>);
+
+// A derived one would require that requests and results can be cloned.
+impl<T, R> Clone for DbBatcher<T, R> {
+    fn clone(&self) -> Self {
+        Self(self.0.clone())
+    }
+}
 
 impl<T: Send + 'static, R: Send + 'static> DbBatcher<T, R> {
     /// `run_batch` gets up to `size_max` requests and returns one result for each, in their order.
@@ -61,7 +67,7 @@ impl<T: Send + 'static, R: Send + 'static> DbBatcher<T, R> {
 }
 
 /// Sends each caller its result, or all of them the error. Skips callers that were aborted.
-pub(crate) fn send_results<R>(
+fn send_results<R>(
     callers: Vec<oneshot::Sender<Result<R, DbError>>>,
     results: Result<Vec<R>, DbError>,
 ) {

@@ -64,12 +64,13 @@ impl ConcertLock {
     }
 }
 
-/// Columns of a row `l` of `concert_lock` that [`check_permission`] reads.
+/// Columns of a row `l` of `concert_lock` that [`check_permission`] reads. As a subquery, the
+/// identity is read once for all rows.
 macro_rules! permission_columns {
     () => {
         "l.commit_seq, l.halt_reason, l.epoch, l.registered_identity, l.halted_identity,
          CASE WHEN num_nonnulls(l.registered_identity, l.halted_identity) > 0
-             THEN database_identity() END
+             THEN (SELECT database_identity()) END
              AS identity,
          CASE WHEN l.halted_identity IS NOT NULL
              THEN (SELECT halt_text FROM region) END AS halt_text"
@@ -88,9 +89,15 @@ macro_rules! halt_reason {
 pub(crate) use {halt_reason, permission_columns};
 
 /// The statement of [`lock`]. Its parameter is the concert id.
-pub(crate) const LOCK: &str = concat!(
+const LOCK: &str = concat!(
     "UPDATE concert_lock l SET commit_seq = commit_seq + 1 WHERE concert_id = $1 RETURNING ",
     permission_columns!()
+);
+/// Like [`LOCK`], for an array of concert ids.
+pub(crate) const LOCK_ALL: &str = concat!(
+    "UPDATE concert_lock l SET commit_seq = commit_seq + 1 WHERE concert_id = ANY ($1) RETURNING ",
+    permission_columns!(),
+    ", concert_id"
 );
 const READ_PERMISSION: &str =
     concat!("SELECT ", permission_columns!(), " FROM concert_lock l WHERE concert_id = $1");
@@ -117,7 +124,7 @@ pub(crate) async fn check_may_write(
     check_permission(concert_id, &row, row.number("commit_seq"), token)
 }
 
-/// Checks the row that [`LOCK`] returned.
+/// Checks a row that [`LOCK`] or [`LOCK_ALL`] returned.
 pub(crate) fn check_lock_row(
     concert_id: i32,
     row: &Row,

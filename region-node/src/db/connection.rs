@@ -152,11 +152,16 @@ pub(super) async fn query_each_concert(
     sql: &str,
     values: Values<'_>,
 ) -> Result<HashMap<i32, Vec<Row>>, DbError> {
+    Ok(by_concert(query(client, &for_each_concert(sql), values).await?))
+}
+
+/// Groups rows by their last column, the id of their concert.
+pub(super) fn by_concert(rows: Vec<Row>) -> HashMap<i32, Vec<Row>> {
     let mut by_concert: HashMap<i32, Vec<Row>> = HashMap::default();
-    for row in query(client, &for_each_concert(sql), values).await? {
+    for row in rows {
         by_concert.entry(row.get(row.len() - 1)).or_default().push(row);
     }
-    Ok(by_concert)
+    by_concert
 }
 
 /// The primary or a standby.

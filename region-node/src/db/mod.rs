@@ -86,7 +86,7 @@ pub(crate) use columns::to_u64;
 use columns::{ReadColumns, to_i16, to_i64, to_smallints};
 pub(crate) use connection::DedicatedConnection;
 pub use connection::{Db, DbConfig};
-use connection::{execute, query, query_each_concert, query_one, query_opt};
+use connection::{by_concert, execute, query, query_each_concert, query_one, query_opt};
 pub use error::DbError;
 pub(crate) use error::db_fail_point;
 pub use snapshot::load_snapshot;

@@ -46,11 +46,6 @@ SELECT EXISTS (
         SELECT FROM unnest(w.tiers) t
         WHERE coalesce(($2::smallint[])[t + 1] >= w.min_quantity, true))))";
 
-    HAS_STOCK_AND_WAITLIST finds ["waitlist_pkey(concert_id)"] = "
-SELECT EXISTS (SELECT FROM quota WHERE concert_id = $1
-                   AND granted - returned - held_in + released + refunded > 0) AS has_stock,
-       EXISTS (SELECT FROM waitlist WHERE concert_id = $1) AS has_waitlist";
-
     CLOSE_SALE_IF_EMPTY finds ["waitlist_pkey(concert_id)"] = "
 UPDATE concert SET closed_at = now(), version = version + 1
 WHERE concert_id = $1 AND closed_at IS NULL

@@ -8,7 +8,7 @@ use region_node::db::DbError;
 use region_node::db::allocate::{AllocatorConnection, BatchDecision, HoldIntent, QueuedRequest};
 use region_node::db::buyer_limits::{self, HoldIntentOrigin};
 use region_node::db::concert_lock::FencingToken;
-use tokio::sync::Notify;
+use tests::region::{commit_batch, open_batch};
 use uuid::Uuid;
 
 const ALLOCATOR: HoldIntentOrigin = HoldIntentOrigin::Allocator { lease: 0 };
@@ -29,10 +29,10 @@ async fn hold(
     let batch = buyer_limits::announce(db, &announced, ALLOCATOR).await?[0];
     db.client().await?.batch_execute(meanwhile).await?;
     let connection = AllocatorConnection::connect(db, 0).await?;
-    let snapshot = connection.open(region.id(), FencingToken::default(), requests, None, 0).await?;
+    let snapshot = open_batch(&connection, region.id(), FencingToken::default(), requests).await?;
     let hold_intent = Some(HoldIntent { batch, buyers: 1 });
     let decided = BatchDecision { hold_intent, ..hold_all(requests, &snapshot) };
-    connection.commit(region.id(), &snapshot, requests, &decided, &Notify::new()).await
+    commit_batch(&connection, region.id(), &snapshot, requests, &decided).await
 }
 
 #[tokio::test]

@@ -7,6 +7,7 @@ mod leases;
 mod older_copies;
 mod prefetch;
 mod sale_region;
+mod shared_transactions;
 
 use region_node::allocator::Allocator;
 use region_node::db::cancel::{self, CancelReason, CancelResult};

@@ -3,12 +3,12 @@
 
 use super::sale_region::{SaleRegion, definition};
 use region_node::db::allocate::{
-    AllocatorConnection, BatchDecision, BatchSnapshot, CursorMove, Hold, QueuedRequest,
+    AllocatorConnection, BatchDecision, BatchSnapshot, BatchToRead, CursorMove, Hold, QueuedRequest,
 };
 use region_node::db::cancel::{self, CancelReason, CancelResult};
 use region_node::db::concert_lock::{FencingToken, NoFencing};
 use region_node::limits::HOT_BATCH_MIN;
-use tokio::sync::Notify;
+use tests::region::{commit_batch, open_batch};
 
 /// Decides to hold two tickets of the only tier for each entry.
 pub(super) fn hold_all(requests: &[QueuedRequest], snapshot: &BatchSnapshot) -> BatchDecision {
@@ -56,7 +56,7 @@ async fn cancel_during_a_batch(size: u64) {
     }
     let batches = AllocatorConnection::connect(&region.services.db, 0).await.unwrap();
     let snapshot =
-        batches.open(region.id(), FencingToken::default(), &requests, None, 0).await.unwrap();
+        open_batch(&batches, region.id(), FencingToken::default(), &requests).await.unwrap();
     let ended = cancel::cancel_reservation(
         &region.services.db,
         region.id(),
@@ -67,10 +67,10 @@ async fn cancel_during_a_batch(size: u64) {
     .await
     .unwrap();
     assert_eq!(ended, CancelResult::LeftQueue);
-    let whole = batches
-        .commit(region.id(), &snapshot, &requests, &hold_all(&requests, &snapshot), &Notify::new())
-        .await
-        .unwrap();
+    let whole =
+        commit_batch(&batches, region.id(), &snapshot, &requests, &hold_all(&requests, &snapshot))
+            .await
+            .unwrap();
     assert!(!whole, "the batch conflicts with the cancelled entry");
     for (n, request) in requests.iter().enumerate() {
         assert_eq!(
@@ -94,11 +94,9 @@ async fn cancel_during_a_batch(size: u64) {
     for user in size..2 * size {
         more.push(region.join(user, 2, &[0], false).await);
     }
-    let snapshot =
-        batches.open(region.id(), FencingToken::default(), &more, None, 0).await.unwrap();
+    let snapshot = open_batch(&batches, region.id(), FencingToken::default(), &more).await.unwrap();
     assert!(
-        batches
-            .commit(region.id(), &snapshot, &more, &hold_all(&more, &snapshot), &Notify::new())
+        commit_batch(&batches, region.id(), &snapshot, &more, &hold_all(&more, &snapshot))
             .await
             .unwrap()
     );
@@ -118,10 +116,10 @@ async fn prefetched_reservations_are_discarded_when_the_commit_sequence_changes(
     region.allocate(2).await.unwrap();
     assert_eq!(region.state(&requests[0]).await, "held");
     for ahead in [early, batches.prefetch(region.id(), &requests).await.unwrap()] {
-        let snapshot = batches
-            .open(region.id(), FencingToken::default(), &requests, Some(&ahead), 0)
-            .await
-            .unwrap();
+        let (concert_id, token) = (region.id(), FencingToken::default());
+        let batch =
+            BatchToRead { concert_id, token, requests: &requests, prefetched: Some(&ahead) };
+        let snapshot = batches.open(&[batch], 0, None).await.unwrap().remove(0);
         let found: Vec<_> =
             snapshot.reservations.iter().map(|row| (row.entry, row.active)).collect();
         assert_eq!(

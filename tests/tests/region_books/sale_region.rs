@@ -179,7 +179,7 @@ impl SaleRegion {
         let over = format!(
             "SELECT count(*) FROM (SELECT user_hash FROM reservation
              WHERE state IN ('held', 'expiring', 'sold')
-             GROUP BY user_hash HAVING sum(quantity) > {most}) o"
+             GROUP BY concert_id, user_hash HAVING sum(quantity) > {most}) o"
         );
         assert_eq!(self.count(&over).await, 0, "a user is over the limit");
     }

@@ -17,8 +17,8 @@ use region_node::db::payments::settle::{self, PaymentReport, SettleMode, SettleO
 use region_node::payments::provider_event::PaymentMetadata;
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use tests::region::{commit_batch, open_batch};
 use tokio::runtime::Runtime;
-use tokio::sync::Notify;
 use uuid::Uuid;
 
 use super::sql::{FencedNode, RegionDatabase};
@@ -125,21 +125,20 @@ impl SqlHolder {
             any_quantity: false,
         };
         let known = FencingToken { commit_seq: 0, epoch: Some(epoch.get()) };
-        let snapshot = match self
-            .batches
-            .open(self.sql.id(), known, std::slice::from_ref(&request), None, 0)
-            .await
-        {
-            Ok(snapshot) => snapshot,
-            Err(error) => {
-                self.batches.roll_back().await.unwrap();
-                // The real transaction checks the lock before the row, and either one can
-                // refuse.
-                let refused = refused(error.into());
-                let no_row = refused != ActionRefused::Halted && !self.granted().await;
-                return Err(if no_row { ActionRefused::NoRow } else { refused });
-            }
-        };
+        let snapshot =
+            match open_batch(&self.batches, self.sql.id(), known, std::slice::from_ref(&request))
+                .await
+            {
+                Ok(snapshot) => snapshot,
+                Err(error) => {
+                    self.batches.roll_back().await.unwrap();
+                    // The real transaction checks the lock before the row, and either one can
+                    // refuse.
+                    let refused = refused(error.into());
+                    let no_row = refused != ActionRefused::Halted && !self.granted().await;
+                    return Err(if no_row { ActionRefused::NoRow } else { refused });
+                }
+            };
         let available = Tickets::new(snapshot.stock[0].available()).unwrap();
         let state = self.state(order).await.filter(|state| *state != OrderState::Released);
         let refused = if snapshot.stock[0].granted == 0 {
@@ -170,16 +169,15 @@ impl SqlHolder {
             opens_after_ms: 0,
         };
         let decided = BatchDecision { holds: vec![hold], ..BatchDecision::default() };
-        self.batches
-            .commit(
-                self.sql.id(),
-                &snapshot,
-                std::slice::from_ref(&request),
-                &decided,
-                &Notify::new(),
-            )
-            .await
-            .unwrap();
+        commit_batch(
+            &self.batches,
+            self.sql.id(),
+            &snapshot,
+            std::slice::from_ref(&request),
+            &decided,
+        )
+        .await
+        .unwrap();
         self.orders.insert(order, PlacedOrder { pool, request });
         assert_eq!(self.state(order).await, Some(OrderState::Held));
         Ok(ActionEffect::Changed)

@@ -1,7 +1,8 @@
 //! The data of one allocator batch: the requests, the snapshot on which they are decided, and the
 //! decisions.
 
-use crate::db::concert_lock::ConcertLock;
+use super::PrefetchedReservations;
+use crate::db::concert_lock::{ConcertLock, FencingToken};
 use crate::db::snapshot::{QueueGeneration, RejectedRange, TierStock};
 use crate::db::{DbError, ReadColumns as _};
 use crate::queue::QueueEntry;
@@ -190,6 +191,39 @@ impl UserReservation {
             sold: row.small("sold"),
             request_id: row.get("request_id"),
         })
+    }
+}
+
+/// A batch for which a [`BatchSnapshot`] is read.
+#[derive(Debug, Clone, Copy)]
+pub struct BatchToRead<'a> {
+    /// Its concert.
+    pub concert_id: i32,
+    /// Checked when the concert lock is taken.
+    pub token: FencingToken,
+    /// Requests from the queue.
+    pub requests: &'a [QueuedRequest],
+    /// Their buyers' reservations, which are read again unless they are still valid.
+    pub prefetched: Option<&'a PrefetchedReservations>,
+}
+
+/// A batch whose decisions are written.
+#[derive(Debug, Clone, Copy)]
+pub struct BatchToWrite<'a> {
+    /// Its concert.
+    pub concert_id: i32,
+    /// The data on which it was decided.
+    pub snapshot: &'a BatchSnapshot,
+    /// The requests to which the indexes in `decided` refer.
+    pub requests: &'a [QueuedRequest],
+    /// The rows to write.
+    pub decided: &'a BatchDecision,
+}
+
+impl<'a> BatchToWrite<'a> {
+    /// The request of each hold.
+    pub(super) fn holders(self) -> impl Iterator<Item = &'a QueuedRequest> {
+        self.decided.holds.iter().map(move |hold| &self.requests[hold.request_index])
     }
 }
 

@@ -1,14 +1,15 @@
 //! The SQL statements of the allocator's transaction, prepared on the allocator's connection.
 
 use crate::db::payments::pace::RESERVE_OPENINGS;
-use crate::db::statements::statements;
+use crate::db::statements::{for_each_concert, statements};
 use crate::db::{DbError, concert_lock, notifications, snapshot};
 use tokio_postgres::{Client, Statement};
 
-/// The prepared statements.
+/// The prepared statements. Those that every batch needs take several concerts at once; the last
+/// column of their rows is the concert's id.
 pub(super) struct AllocatorStatements {
     pub(super) lock: Statement,
-    pub(super) concert: Statement,
+    pub(super) concerts: Statement,
     pub(super) preview: Statement,
     pub(super) withdraw_intent: Statement,
     pub(super) stock: Statement,
@@ -31,14 +32,14 @@ pub(super) struct AllocatorStatements {
 }
 
 statements! {
-    CONCERT finds [] = "
+    CONCERTS finds [] = "
 SELECT version,
        closed_at IS NOT NULL OR cancelled_at IS NOT NULL
            OR coalesce(sale_closes_at <= now(), false) AS sale_ended,
        EXISTS (SELECT FROM provider_limit) AS has_provider_limit,
        (extract(epoch FROM now() - timestamptz '2000-01-01 00:00:00+00') * 1000000)::bigint
-           AS now_us
-FROM concert WHERE concert_id = $1";
+           AS now_us, concert_id
+FROM concert WHERE concert_id = ANY ($1)";
 
     PREVIEW finds ["waitlist_pkey(concert_id)"] = "
 SELECT ARRAY(SELECT granted - returned - held_in + released + refunded FROM quota
@@ -47,29 +48,31 @@ SELECT ARRAY(SELECT granted - returned - held_in + released + refunded FROM quot
 
     /// Leaves rows that could expire before the transaction ends; `$2` is that time in seconds.
     WITHDRAW_INTENT finds ["hold_intent_batch(batch)"] = "
-DELETE FROM hold_intent WHERE batch = $1 AND expires_at > now() + make_interval(secs => $2)";
+DELETE FROM hold_intent
+WHERE batch = ANY ($1) AND expires_at > now() + make_interval(secs => $2)";
 
     BUYER_RESERVATIONS finds ["reservation_request(concert_id, user_hash)"] = "
 SELECT r.user_hash, r.entry, r.state IN ('held', 'expiring') AS active,
        CASE WHEN r.state = 'sold' THEN r.quantity - r.refunded_tickets ELSE 0::smallint END AS sold,
-       r.request_id
-FROM unnest($2::uuid[]) u (user_hash)
+       r.request_id, r.concert_id
+FROM unnest($1::integer[], $2::uuid[]) u (concert_id, user_hash)
 CROSS JOIN LATERAL (
     SELECT * FROM reservation r
-    WHERE r.concert_id = $1 AND r.user_hash = u.user_hash AND r.state <> 'alias'
+    WHERE r.concert_id = u.concert_id AND r.user_hash = u.user_hash AND r.state <> 'alias'
     ORDER BY r.request_id
 ) r";
 
     IDENTITIES finds ["reservation_identity(concert_id, identity_hash)"] = "
-SELECT i.identity_hash, least(sum(r.quantity - r.refunded_tickets), 32767)::smallint AS tickets
-FROM unnest($2::uuid[]) i (identity_hash)
+SELECT i.identity_hash, least(sum(r.quantity - r.refunded_tickets), 32767)::smallint AS tickets,
+       i.concert_id
+FROM unnest($1::integer[], $2::uuid[]) i (concert_id, identity_hash)
 CROSS JOIN LATERAL (
     SELECT * FROM reservation r
-    WHERE r.concert_id = $1 AND r.identity_hash = i.identity_hash
+    WHERE r.concert_id = i.concert_id AND r.identity_hash = i.identity_hash
         AND r.state IN ('held', 'expiring', 'sold')
     ORDER BY r.arrival_ms
 ) r
-GROUP BY 1";
+GROUP BY i.concert_id, i.identity_hash";
 
     /// For each tier with stock, and for each number of tickets that the stock can serve, the first
     /// waitlist entries by arrival.
@@ -91,13 +94,14 @@ CROSS JOIN LATERAL (
 WHERE q.concert_id = $1 AND EXISTS (SELECT FROM waitlist WHERE concert_id = $1)
 ORDER BY w.arrival_ms, w.entry LIMIT $2";
 
+    /// `$1` has each concert once, so that no plan reads the rows of others.
     MOVE_CURSORS finds [] = "
 UPDATE queue_generation g
 SET cursor_seq = c.to_seq, tail_seq = greatest(g.tail_seq, c.tail_seq, c.to_seq)
-FROM unnest($2::smallint[], $3::smallint[], $4::bigint[], $5::bigint[], $6::bigint[])
-    c (shard, generation, from_seq, to_seq, tail_seq)
-WHERE g.concert_id = $1 AND g.shard = c.shard AND g.generation = c.generation
-    AND g.cursor_seq = c.from_seq";
+FROM unnest($2::integer[], $3::smallint[], $4::smallint[], $5::bigint[], $6::bigint[], $7::bigint[])
+    c (concert_id, shard, generation, from_seq, to_seq, tail_seq)
+WHERE g.concert_id = ANY ($1) AND g.concert_id = c.concert_id AND g.shard = c.shard
+    AND g.generation = c.generation AND g.cursor_seq = c.from_seq";
 
     /// Columns in the order of `write::encode_ledger_rows`.
     COPY_LEDGER finds [] = "
@@ -114,30 +118,31 @@ WHERE q.concert_id = $1 AND q.tier = s.tier";
 COPY reservation (concert_id, entry, user_hash, request_id, identity_hash, arrival_ms, state, tier,
     quantity, amount, held_at, hold_expires_at, commit_seq, pay_opens_at) FROM STDIN BINARY";
 
-    /// Writes the holds that have no conflict: those of a small batch, and of one whose `COPY` met
-    /// an existing row.
+    /// Writes the holds that have no conflict: those of small batches, and of one whose `COPY` met
+    /// an existing row. `$1` as in `MOVE_CURSORS`.
     INSERT_HOLDS finds [] = "
 WITH held AS (
     INSERT INTO reservation (concert_id, entry, user_hash, request_id, identity_hash, arrival_ms,
         state, tier, quantity, amount, held_at, hold_expires_at, commit_seq, pay_opens_at)
-    SELECT $1, h.entry, h.user_hash, h.request_id, h.identity_hash, h.arrival_ms, 'held', h.tier,
-        h.quantity, h.amount, now(), now() + (h.opens_after_ms + h.hold_ms) * interval '1 ms', $2,
+    SELECT h.concert_id, h.entry, h.user_hash, h.request_id, h.identity_hash, h.arrival_ms, 'held',
+        h.tier, h.quantity, h.amount, now(),
+        now() + (h.opens_after_ms + h.hold_ms) * interval '1 ms', h.commit_seq,
         now() + nullif(h.opens_after_ms, 0) * interval '1 ms'
-    FROM unnest($3::bigint[], $4::uuid[], $5::uuid[], $6::uuid[], $7::bigint[], $8::smallint[],
-        $9::smallint[], $10::bigint[], $11::bigint[], $12::bigint[])
-        h (entry, user_hash, request_id, identity_hash, arrival_ms, tier, quantity, amount, hold_ms,
-            opens_after_ms)
+    FROM unnest($2::integer[], $3::bigint[], $4::bigint[], $5::uuid[], $6::uuid[], $7::uuid[],
+        $8::bigint[], $9::smallint[], $10::smallint[], $11::bigint[], $12::bigint[], $13::bigint[])
+        h (concert_id, commit_seq, entry, user_hash, request_id, identity_hash, arrival_ms, tier,
+            quantity, amount, hold_ms, opens_after_ms)
     ON CONFLICT DO NOTHING
-    RETURNING entry, tier, quantity, arrival_ms
+    RETURNING concert_id, commit_seq, entry, tier, quantity, arrival_ms
 ), ledger_rows AS (
     INSERT INTO ledger (concert_id, commit_seq, kind, tier, entry, tickets)
-    SELECT $1, $2, 'hold', tier, entry, quantity FROM held
+    SELECT concert_id, commit_seq, 'hold', tier, entry, quantity FROM held
 ), counters AS (
     UPDATE quota q SET held_in = q.held_in + s.tickets,
         last_served_arrival_ms = greatest(q.last_served_arrival_ms, s.arrival_ms)
-    FROM (SELECT tier, sum(quantity) AS tickets, max(arrival_ms) AS arrival_ms
-          FROM held GROUP BY tier) s
-    WHERE q.concert_id = $1 AND q.tier = s.tier
+    FROM (SELECT concert_id, tier, sum(quantity) AS tickets, max(arrival_ms) AS arrival_ms
+          FROM held GROUP BY concert_id, tier) s
+    WHERE q.concert_id = ANY ($1) AND q.concert_id = s.concert_id AND q.tier = s.tier
 )
 SELECT count(*) FROM held";
 
@@ -192,8 +197,10 @@ ON CONFLICT DO NOTHING";
 
     DELETE_WAITLISTED finds ["waitlist_pkey(concert_id, entry)"] = "
 WITH rows AS MATERIALIZED (
-    SELECT w.ctid FROM unnest($2::bigint[]) decided (entry) CROSS JOIN LATERAL (
-        SELECT ctid FROM waitlist w WHERE w.concert_id = $1 AND w.entry = decided.entry OFFSET 0
+    SELECT w.ctid FROM unnest($1::integer[], $2::bigint[]) decided (concert_id, entry)
+    CROSS JOIN LATERAL (
+        SELECT ctid FROM waitlist w
+        WHERE w.concert_id = decided.concert_id AND w.entry = decided.entry OFFSET 0
     ) w
 )
 DELETE FROM waitlist WHERE ctid = ANY (ARRAY(SELECT ctid FROM rows))";
@@ -227,16 +234,16 @@ impl AllocatorStatements {
     /// Prepares the statements on the allocator's connection.
     pub(super) async fn prepare(client: &Client) -> Result<Self, DbError> {
         Ok(Self {
-            lock: client.prepare(concert_lock::LOCK).await?,
-            concert: client.prepare(CONCERT.sql).await?,
+            lock: client.prepare(concert_lock::LOCK_ALL).await?,
+            concerts: client.prepare(CONCERTS.sql).await?,
             preview: client.prepare(PREVIEW.sql).await?,
             withdraw_intent: client.prepare(WITHDRAW_INTENT.sql).await?,
-            stock: client.prepare(snapshot::STOCK).await?,
-            generations: client.prepare(snapshot::GENERATIONS).await?,
-            rejected_ranges: client.prepare(snapshot::REJECTED_RANGES).await?,
+            stock: client.prepare(&for_each_concert(snapshot::STOCK)).await?,
+            generations: client.prepare(&for_each_concert(snapshot::GENERATIONS)).await?,
+            rejected_ranges: client.prepare(&for_each_concert(snapshot::REJECTED_RANGES)).await?,
             reservations: client.prepare(BUYER_RESERVATIONS.sql).await?,
             identities: client.prepare(IDENTITIES.sql).await?,
-            waitlist: client.prepare(SERVABLE_WAITLIST.sql).await?,
+            waitlist: client.prepare(&for_each_concert(SERVABLE_WAITLIST.sql)).await?,
             move_cursors: client.prepare(MOVE_CURSORS.sql).await?,
             copy_ledger: client.prepare(COPY_LEDGER.sql).await?,
             count_held_tickets: client.prepare(COUNT_HELD_TICKETS.sql).await?,

@@ -1,12 +1,12 @@
-//! Writes the rows of an allocator batch, one kind at a time.
+//! Writes the rows of the allocator's batches, one kind at a time.
 //!
 //! Invariant: every held reservation has its ledger row and is counted in `quota.held_in`, and vice
 //! versa.
 
 use super::copy_rows::CopyRows;
 use super::{
-    AllocatorConnection, BatchSnapshot, CursorMove, Hold, HoldIntent, NonHoldOutcome, NonHoldRow,
-    Parameter, QueuedRequest,
+    AllocatorConnection, BatchSnapshot, BatchToWrite, Hold, NonHoldOutcome, NonHoldRow, Parameter,
+    QueuedRequest,
 };
 use crate::db::notifications::NotificationEvent;
 use crate::db::notifications::store::{NewNotifications, NotificationSubject};
@@ -24,57 +24,81 @@ use tokio_postgres::error::SqlState;
 use uuid::Uuid;
 
 impl AllocatorConnection {
-    /// Returns `false` if the intent is gone or about to expire, for example after a failover or a
+    /// Returns `false` if an intent is gone or about to expire, for example after a failover or a
     /// long wait. Another region may then hold tickets for the same buyers.
-    pub(super) async fn withdraw_intent(
+    pub(super) async fn withdraw_intents(
         &self,
-        intent: Option<HoldIntent>,
+        batches: &[BatchToWrite<'_>],
     ) -> Result<bool, DbError> {
-        let Some(HoldIntent { batch, buyers }) = intent else { return Ok(true) };
+        let intents = batches.iter().filter_map(|batch| batch.decided.hold_intent);
+        let (ids, buyers): (Vec<Uuid>, Vec<u64>) = intents.map(|it| (it.batch, it.buyers)).unzip();
+        if ids.is_empty() {
+            return Ok(true);
+        }
         let (client, rest_s) = (&self.dedicated.client, HOLD_INTENT_LIFE.as_secs_f64() / 2.0);
-        Ok(client.execute(&self.statements.withdraw_intent, &[&batch, &rest_s]).await? == buyers)
+        let withdrawn = client.execute(&self.statements.withdraw_intent, &[&ids, &rest_s]).await?;
+        Ok(withdrawn == buyers.iter().sum::<u64>())
     }
 
+    /// Returns `false` if another transaction has moved a cursor.
     pub(super) async fn write_cursors(
         &self,
-        concert_id: i32,
-        cursors: &[CursorMove],
-    ) -> Result<u64, DbError> {
-        if cursors.is_empty() {
-            return Ok(0);
+        batches: &[BatchToWrite<'_>],
+    ) -> Result<bool, DbError> {
+        let cursors = || batches.iter().flat_map(|batch| &batch.decided.cursors);
+        let concerts = for_each_row(batches, |it| (it.concert_id, it.decided.cursors.len()));
+        if concerts.is_empty() {
+            return Ok(true);
         }
-        let shards: Vec<i16> = cursors.iter().map(|c| to_i16(c.shard)).collect();
-        let generations: Vec<i16> = cursors.iter().map(|c| to_i16(c.generation)).collect();
-        let from: Vec<i64> = cursors.iter().map(|c| to_i64(c.from_seq)).collect();
-        let to: Vec<i64> = cursors.iter().map(|c| to_i64(c.to_seq)).collect();
-        let tails: Vec<i64> = cursors.iter().map(|c| to_i64(c.tail_seq)).collect();
-        let values: [Parameter<'_>; 6] = [&concert_id, &shards, &generations, &from, &to, &tails];
-        Ok(self.dedicated.client.execute(&self.statements.move_cursors, &values).await?)
+        let shards: Vec<i16> = cursors().map(|c| to_i16(c.shard)).collect();
+        let generations: Vec<i16> = cursors().map(|c| to_i16(c.generation)).collect();
+        let from: Vec<i64> = cursors().map(|c| to_i64(c.from_seq)).collect();
+        let to: Vec<i64> = cursors().map(|c| to_i64(c.to_seq)).collect();
+        let tails: Vec<i64> = cursors().map(|c| to_i64(c.tail_seq)).collect();
+        let values: [Parameter<'_>; 7] =
+            [&concert_ids(batches), &concerts, &shards, &generations, &from, &to, &tails];
+        let moved = self.dedicated.client.execute(&self.statements.move_cursors, &values).await?;
+        Ok(moved == concerts.len() as u64)
     }
 
-    /// Writes holds, ledger rows and counters for all requests without a conflict. Returns the
-    /// number of holds. Notifies `writing` when only rows are left to write.
+    pub(super) async fn delete_waitlisted(
+        &self,
+        batches: &[BatchToWrite<'_>],
+    ) -> Result<(), DbError> {
+        let leaving = batches.iter().flat_map(|batch| &batch.decided.leaving_waitlist);
+        let entries: Vec<i64> = leaving.map(|entry| entry.to_i64()).collect();
+        if !entries.is_empty() {
+            let concerts =
+                for_each_row(batches, |it| (it.concert_id, it.decided.leaving_waitlist.len()));
+            let delete = &self.statements.delete_waitlisted;
+            self.dedicated.client.execute(delete, &[&concerts, &entries]).await?;
+        }
+        Ok(())
+    }
+
+    /// Writes holds, ledger rows and counters for all requests without a conflict. Returns `false`
+    /// if there was one. Notifies `writing` when only rows are left to write.
     pub(super) async fn write_holds(
         &self,
-        concert_id: i32,
-        snapshot: &BatchSnapshot,
-        all: &[QueuedRequest],
-        holds: &[Hold],
+        batches: &[BatchToWrite<'_>],
         writing: &Notify,
-    ) -> Result<usize, DbError> {
-        if holds.is_empty() {
-            return Ok(0);
+    ) -> Result<bool, DbError> {
+        let holds: usize = batches.iter().map(|batch| batch.decided.holds.len()).sum();
+        if holds == 0 {
+            return Ok(true);
         }
-        if holds.len() >= HOT_BATCH_MIN {
-            if self.copy_holds(concert_id, snapshot, all, holds, writing).await? {
-                return Ok(holds.len());
+        if let &[BatchToWrite { concert_id, snapshot, requests, decided }] = batches
+            && holds >= HOT_BATCH_MIN
+        {
+            if self.copy_holds(concert_id, snapshot, requests, &decided.holds, writing).await? {
+                return Ok(true);
             }
             self.dedicated.client.batch_execute("ROLLBACK TO SAVEPOINT held").await?;
         }
-        let written = self.insert_holds(concert_id, snapshot.locked.commit_seq, all, holds).await?;
+        let written = self.insert_holds(batches).await?;
         writing.notify_one();
         db_fail_point!("allocator.after_ledger");
-        Ok(written)
+        Ok(written == holds)
     }
 
     /// Copies all holds behind a savepoint, pipelined. Returns `false` if a reservation already
@@ -130,23 +154,22 @@ impl AllocatorConnection {
         sink.finish().await
     }
 
-    /// Like [`Self::write_holds`], with one statement.
-    async fn insert_holds(
-        &self,
-        concert_id: i32,
-        commit_seq: i64,
-        all: &[QueuedRequest],
-        holds: &[Hold],
-    ) -> Result<usize, DbError> {
-        let columns = RequestColumns::of(all, holds.iter().map(|hold| hold.request_index));
-        let tiers: Vec<i16> = holds.iter().map(|hold| hold.tier.into()).collect();
-        let quantities: Vec<i16> = holds.iter().map(|hold| to_i16(hold.quantity)).collect();
-        let amounts: Vec<i64> = holds.iter().map(|hold| hold.amount).collect();
-        let hold_ms: Vec<i64> = holds.iter().map(|hold| hold.hold_ms).collect();
-        let opens_after_ms: Vec<i64> = holds.iter().map(|hold| hold.opens_after_ms).collect();
-        let values: [Parameter<'_>; 12] = [
-            &concert_id,
-            &commit_seq,
+    /// Like [`Self::write_holds`], with one statement. Returns the number of holds.
+    async fn insert_holds(&self, batches: &[BatchToWrite<'_>]) -> Result<usize, DbError> {
+        let holds = || batches.iter().flat_map(|batch| &batch.decided.holds);
+        let concerts = for_each_row(batches, |it| (it.concert_id, it.decided.holds.len()));
+        let commit_seqs =
+            for_each_row(batches, |it| (it.snapshot.locked.commit_seq, it.decided.holds.len()));
+        let columns = RequestColumns::of(batches.iter().flat_map(|batch| batch.holders()));
+        let tiers: Vec<i16> = holds().map(|hold| hold.tier.into()).collect();
+        let quantities: Vec<i16> = holds().map(|hold| to_i16(hold.quantity)).collect();
+        let amounts: Vec<i64> = holds().map(|hold| hold.amount).collect();
+        let hold_ms: Vec<i64> = holds().map(|hold| hold.hold_ms).collect();
+        let opens_after_ms: Vec<i64> = holds().map(|hold| hold.opens_after_ms).collect();
+        let values: [Parameter<'_>; 13] = [
+            &concert_ids(batches),
+            &concerts,
+            &commit_seqs,
             &columns.entries,
             &columns.users,
             &columns.request_ids,
@@ -166,17 +189,16 @@ impl AllocatorConnection {
     /// the conflicting reservations.
     pub(super) async fn write_aliases_of_conflicts(
         &self,
-        concert_id: i32,
-        requests: &[QueuedRequest],
-        holds: &[Hold],
+        batch: BatchToWrite<'_>,
     ) -> Result<(), DbError> {
-        let columns = RequestColumns::of(requests, holds.iter().map(|hold| hold.request_index));
+        let BatchToWrite { concert_id, requests, decided, .. } = batch;
+        let columns = RequestColumns::of(batch.holders());
         let values: [Parameter<'_>; 4] =
             [&concert_id, &columns.entries, &columns.users, &columns.request_ids];
         let missing = self.dedicated.client.query(&self.statements.find_conflicts, &values).await?;
         let mut aliases = Vec::with_capacity(missing.len());
         for row in missing {
-            let request = holds[row.get::<_, i64>("n") as usize - 1].request_index;
+            let request = decided.holds[row.get::<_, i64>("n") as usize - 1].request_index;
             let other = row
                 .get::<_, Option<i64>>("entry")
                 .and_then(Entry::from_i64)
@@ -189,7 +211,34 @@ impl AllocatorConnection {
         self.write_non_holds(concert_id, requests, &aliases).await
     }
 
-    pub(super) async fn write_non_holds(
+    /// Writes the rows of the requests that get no hold. Most small batches have none.
+    pub(super) async fn write_other_rows(
+        &self,
+        BatchToWrite { concert_id, requests, decided, .. }: BatchToWrite<'_>,
+    ) -> Result<(), DbError> {
+        try_join!(
+            self.write_non_holds(concert_id, requests, &decided.non_holds),
+            self.write_waitlisted(concert_id, requests, &decided.waitlisted),
+            self.send_range_rejections(concert_id, requests, &decided.rejected_by_range),
+        )?;
+        Ok(())
+    }
+
+    async fn send_range_rejections(
+        &self,
+        concert_id: i32,
+        requests: &[QueuedRequest],
+        rejected: &[usize],
+    ) -> Result<(), DbError> {
+        if !rejected.is_empty() {
+            let columns = RequestColumns::of(rejected.iter().map(|&n| &requests[n]));
+            let values: [Parameter<'_>; 3] = [&concert_id, &columns.entries, &columns.users];
+            self.dedicated.client.execute(&self.statements.send_range_rejections, &values).await?;
+        }
+        Ok(())
+    }
+
+    async fn write_non_holds(
         &self,
         concert_id: i32,
         requests: &[QueuedRequest],
@@ -199,7 +248,7 @@ impl AllocatorConnection {
             return Ok(());
         }
         let columns =
-            RequestColumns::of(requests, non_holds.iter().map(|other| other.request_index));
+            RequestColumns::of(non_holds.iter().map(|other| &requests[other.request_index]));
         let quantities: Vec<i16> =
             non_holds.iter().map(|other| to_i16(requests[other.request_index].quantity)).collect();
         let (mut states, mut reasons, mut aliases) = (Vec::new(), Vec::new(), Vec::new());
@@ -230,7 +279,7 @@ impl AllocatorConnection {
         Ok(())
     }
 
-    pub(super) async fn write_waitlisted(
+    async fn write_waitlisted(
         &self,
         concert_id: i32,
         requests: &[QueuedRequest],
@@ -239,8 +288,8 @@ impl AllocatorConnection {
         if waitlisted.is_empty() {
             return Ok(());
         }
-        let columns = RequestColumns::of(requests, waitlisted.iter().copied());
         let waitlist = || waitlisted.iter().map(|&n| &requests[n]);
+        let columns = RequestColumns::of(waitlist());
         let min_quantities: Vec<i16> =
             waitlist().map(|request| to_i16(request.min_quantity())).collect();
         let quantities: Vec<i16> = waitlist().map(|request| to_i16(request.quantity)).collect();
@@ -264,17 +313,14 @@ impl AllocatorConnection {
 
     /// Stores mails to the buyers whose tickets are on hold now. A buyer who gives an address at
     /// the same moment may get none, but is looking at the page.
-    pub(super) async fn notify_holders(
-        &self,
-        concert_id: i32,
-        requests: &[QueuedRequest],
-        holds: &[Hold],
-    ) -> Result<(), DbError> {
-        let held = holds.iter().map(|hold| {
-            NotificationSubject::order(concert_id, requests[hold.request_index].entry.to_i64())
-        });
+    pub(super) async fn notify_holders(&self, batches: &[BatchToWrite<'_>]) -> Result<(), DbError> {
+        let mut held = Vec::new();
+        for batch in batches {
+            let orders = batch.holders().map(|request| request.entry.to_i64());
+            held.extend(orders.map(|entry| NotificationSubject::order(batch.concert_id, entry)));
+        }
         let event = NotificationEvent::TicketsHeld;
-        if let Some(new) = NewNotifications::new(self.enabled_channels, event, held) {
+        if let Some(new) = NewNotifications::new(self.enabled_channels, event, held.into_iter()) {
             let statement = &self.statements.store_notifications;
             self.dedicated.client.execute(statement, &new.values()).await?;
         }
@@ -282,7 +328,20 @@ impl AllocatorConnection {
     }
 }
 
+fn concert_ids(batches: &[BatchToWrite<'_>]) -> Vec<i32> {
+    batches.iter().map(|batch| batch.concert_id).collect()
+}
+
+/// A column that has one value in all rows of a batch. `rows` gives that value and their number.
+fn for_each_row<T: Clone>(
+    batches: &[BatchToWrite<'_>],
+    rows: impl Fn(&BatchToWrite<'_>) -> (T, usize),
+) -> Vec<T> {
+    batches.iter().map(rows).flat_map(|(value, count)| std::iter::repeat_n(value, count)).collect()
+}
+
 /// The columns that all kinds of rows have in common.
+#[derive(Default)]
 struct RequestColumns {
     entries: Vec<i64>,
     users: Vec<Uuid>,
@@ -292,17 +351,16 @@ struct RequestColumns {
 }
 
 impl RequestColumns {
-    fn of(requests: &[QueuedRequest], which: impl Iterator<Item = usize> + Clone) -> Self {
-        let picked = || which.clone().map(|n| &requests[n]);
-        Self {
-            entries: picked().map(|request| request.entry.to_i64()).collect(),
-            users: picked().map(|request| request.user.to_uuid()).collect(),
-            request_ids: picked().map(|request| request.request_id).collect(),
-            identities: picked()
-                .map(|request| request.identity.map(IdentityHash::to_uuid))
-                .collect(),
-            arrivals: picked().map(|request| to_i64(request.arrival_ms)).collect(),
+    fn of<'a>(requests: impl Iterator<Item = &'a QueuedRequest>) -> Self {
+        let mut columns = Self::default();
+        for request in requests {
+            columns.entries.push(request.entry.to_i64());
+            columns.users.push(request.user.to_uuid());
+            columns.request_ids.push(request.request_id);
+            columns.identities.push(request.identity.map(IdentityHash::to_uuid));
+            columns.arrivals.push(to_i64(request.arrival_ms));
         }
+        columns
     }
 }
 
