@@ -3,6 +3,9 @@
 use super::payment_region::{
     ID_TEXT, LONG_HOLD_MS, LONG_TIMEOUT, PRICE, PaymentRegion, lasting_extension,
 };
+use region_node::db::concert_lock::NoFencing;
+use region_node::db::payments::settle::{PaymentReport, SettleMode, settle};
+use region_node::payments::provider_event::PaymentMetadata;
 use region_node::payments::stripe::ReturnUrls;
 use region_node::payments::{PaymentStartError, StartedPayment};
 use serde_json::json;
@@ -177,6 +180,40 @@ async fn a_page_that_was_paid_without_a_webhook_is_honoured_when_time_is_up() {
     region.end_hold(entry).await;
     region.wait_for_state(entry, "sold").await;
     region.assert_books_balance().await;
+}
+
+#[tokio::test]
+async fn a_page_that_is_paid_while_its_row_is_being_changed_remains_one_payment() {
+    let region = PaymentRegion::without_background(3, |_| {}).await;
+    let entry = region.hold(1, LONG_HOLD_MS).await;
+    region.open_page(entry).await;
+    let metadata = PaymentMetadata {
+        region: "east".to_owned(),
+        concert: region.sql.query_one("SELECT concert FROM concert", &[]).await.unwrap().get(0),
+        entry: entry.to_i64(),
+        checkout: true,
+        held_at_s: None,
+    };
+    let report = PaymentReport {
+        intent: "pi_paid",
+        amount: PRICE,
+        currency: "EUR",
+        undone: false,
+        metadata: Some(&metadata),
+        event_id: None,
+    };
+    // The task that checks payments changes their rows in the same way.
+    region.sql.batch_execute("BEGIN; UPDATE payment SET check_after = check_after").await.unwrap();
+    let end_change = async {
+        let report_waits = "SELECT EXISTS (SELECT FROM pg_locks
+            WHERE NOT granted AND pg_backend_pid() = ANY (pg_blocking_pids(pid)))";
+        region.wait_until_true(report_waits).await;
+        region.sql.batch_execute("COMMIT").await.unwrap();
+    };
+    let apply = settle(&region.db, report, SettleMode::Unlocked, &NoFencing, "sandbox");
+    tokio::join!(apply, end_change).0.unwrap();
+    assert_eq!(region.state(entry).await.0, "sold");
+    assert_eq!(region.query_number("SELECT count(*) FROM payment").await, 1);
 }
 
 #[tokio::test]

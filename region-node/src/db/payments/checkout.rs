@@ -10,10 +10,11 @@ use deadpool_postgres::Transaction;
 statements! {
     /// Skips locked reservations, because a transaction that locks many rows could deadlock if it
     /// waited. Payments are locked after their reservation, and are waited for: a skipped one would
-    /// keep the id of its session.
+    /// keep the id of its session. They are changed by key and not by `ctid`, because this
+    /// statement cannot see the position that a row got during the wait.
     REPLACE_SESSION_IDS finds ["reservation_pkey(concert_id, entry)", "payment_pkey(intent)"] = "
 WITH paid AS MATERIALIZED (
-    SELECT r.ctid, payment.ctid AS payment, report.intent
+    SELECT r.ctid, r.intent AS session, report.intent
     FROM unnest($1::text[], $2::text[], $3::bigint[]) report (intent, concert, entry)
     CROSS JOIN LATERAL (
         SELECT ctid, intent FROM reservation r
@@ -22,12 +23,13 @@ WITH paid AS MATERIALIZED (
         LIMIT 1 FOR NO KEY UPDATE SKIP LOCKED
     ) r
     CROSS JOIN LATERAL (
-        SELECT ctid FROM payment p WHERE p.intent = r.intent LIMIT 1 FOR UPDATE
+        SELECT FROM payment p WHERE p.intent = r.intent LIMIT 1 FOR UPDATE
     ) payment
     WHERE r.intent LIKE 'cs\\_%'
       AND (SELECT p.intent FROM payment p WHERE p.intent = report.intent LIMIT 1) IS NULL
 ), payments AS (
-    UPDATE payment p SET intent = paid.intent FROM paid WHERE p.ctid = paid.payment
+    UPDATE payment p SET intent = (SELECT jsonb_object_agg(session, intent) FROM paid) ->> p.intent
+    WHERE p.intent = ANY (ARRAY(SELECT session FROM paid))
 )
 UPDATE reservation r SET intent = paid.intent FROM paid WHERE r.ctid = paid.ctid";
 }
