@@ -88,12 +88,7 @@ macro_rules! halt_reason {
 }
 pub(crate) use {halt_reason, permission_columns};
 
-/// The statement of [`lock`]. Its parameter is the concert id.
-const LOCK: &str = concat!(
-    "UPDATE concert_lock l SET commit_seq = commit_seq + 1 WHERE concert_id = $1 RETURNING ",
-    permission_columns!()
-);
-/// Like [`LOCK`], for an array of concert ids.
+/// The statement of [`lock`]. Its parameter is an array of concert ids.
 pub(crate) const LOCK_ALL: &str = concat!(
     "UPDATE concert_lock l SET commit_seq = commit_seq + 1 WHERE concert_id = ANY ($1) RETURNING ",
     permission_columns!(),
@@ -109,8 +104,8 @@ pub async fn lock(
     concert_id: i32,
     token: FencingToken,
 ) -> Result<ConcertLock, DbError> {
-    let row = query_opt(tx, LOCK, &[&concert_id]).await?.ok_or(DbError::NoConcert)?;
-    check_lock_row(concert_id, &row, token)
+    let row = query_opt(tx, LOCK_ALL, &[&[concert_id].as_slice()]).await?;
+    check_lock_row(concert_id, &row.ok_or(DbError::NoConcert)?, token)
 }
 
 /// Makes the checks of [`lock`] without taking the lock. A sale, or a buyer who leaves the queue,
@@ -124,7 +119,7 @@ pub(crate) async fn check_may_write(
     check_permission(concert_id, &row, row.number("commit_seq"), token)
 }
 
-/// Checks a row that [`LOCK`] or [`LOCK_ALL`] returned.
+/// Checks a row that [`LOCK_ALL`] returned.
 pub(crate) fn check_lock_row(
     concert_id: i32,
     row: &Row,

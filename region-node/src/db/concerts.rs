@@ -279,14 +279,24 @@ async fn write(
         }
     }
     if changed {
-        let update = "UPDATE concert SET version = version + 1 WHERE concert_id = $1";
-        tx.execute(update, &[&concert_id]).await?;
-        let details = json!({ "concert": concert });
-        concert_lock::record_operator_action(&tx, operator, "put concert", &details).await?;
+        note_new_definition(&tx, concert_id, concert, operator).await?;
     }
     tx.commit().await?;
     drop(client);
     Ok(load(db, concert).await?.ok_or(DbError::NoConcert)?)
+}
+
+/// Raises a concert's version, and records who has changed its definition.
+async fn note_new_definition(
+    tx: &deadpool_postgres::Transaction<'_>,
+    concert_id: i32,
+    concert: &ConcertName,
+    operator: &str,
+) -> Result<(), DbError> {
+    let update = "UPDATE concert SET version = version + 1 WHERE concert_id = $1";
+    tx.execute(update, &[&concert_id]).await?;
+    let details = json!({ "concert": concert });
+    concert_lock::record_operator_action(tx, operator, "put concert", &details).await
 }
 
 /// Inserts or updates the concert's row and locks it. Returns its id and whether it changed.
@@ -510,10 +520,7 @@ pub async fn add_missing_tiers(
         for (number, tier) in (0_i16..).zip(&definition.tiers).skip(stored.len()) {
             upsert_tier(&tx, concert_id, number, tier).await?;
         }
-        let update = "UPDATE concert SET version = version + 1 WHERE concert_id = $1";
-        tx.execute(update, &[&concert_id]).await?;
-        let details = json!({ "concert": concert });
-        concert_lock::record_operator_action(&tx, operator, "put concert", &details).await?;
+        note_new_definition(&tx, concert_id, concert, operator).await?;
     }
     tx.commit().await?;
     Ok(())
