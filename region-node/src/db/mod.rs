@@ -32,7 +32,9 @@
 //!   AND (SELECT … FROM hold)`.
 //! - **Many rows by key** are found one by one: `CROSS JOIN LATERAL (SELECT … WHERE key LIMIT 1)`.
 //!   To change them, lock them this way and use their physical positions: `WHERE ctid = ANY
-//!   (ARRAY(SELECT ctid FROM …))`.
+//!   (ARRAY(SELECT ctid FROM …))`. This skips a row that another transaction changed after the
+//!   statement began, even if the statement waited for its lock. So lock in an earlier statement or
+//!   change by key, unless skipped rows are picked up later.
 //! - **Many rows by other columns** are read in the order of the intended index: `ORDER BY` its
 //!   next column.
 //! - Where an index could still replace a primary key, it has a condition that is always true and

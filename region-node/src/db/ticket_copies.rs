@@ -25,22 +25,23 @@ ORDER BY changed_in FETCH FIRST ($2) ROWS WITH TIES";
 
     /// Changes every row, also of a ticket that was used or voided here, so that its state is
     /// copied again. Returns the tickets that were admitted here too. `$3` has the ids of messages
-    /// to the seller's system; it is empty if the region sends none.
+    /// to the seller's system; it is empty if the region sends none. Rows are changed by key,
+    /// because a ticket may have got another `ctid` during the wait for its lock.
     RECORD_USES finds ["ticket_pkey(ticket_id)"] = "
 WITH known AS MATERIALIZED (
     SELECT reported.ticket_id, reported.used_at, reported.notification_id,
-           t.ctid, t.used_at AS used_here_at, t.status, t.concert_id, t.entry
+           t.used_at AS used_here_at, t.status, t.concert_id, t.entry
     FROM unnest($1::uuid[], $2::timestamptz[], $3::uuid[])
         reported (ticket_id, used_at, notification_id)
     CROSS JOIN LATERAL (
-        SELECT ctid, used_at, status, concert_id, entry FROM ticket t
+        SELECT used_at, status, concert_id, entry FROM ticket t
         WHERE t.ticket_id = reported.ticket_id LIMIT 1
         FOR NO KEY UPDATE
     ) t
 ), recorded AS (
     UPDATE ticket t SET status = CASE t.status WHEN 'valid' THEN 'used' ELSE t.status END,
-        used_at = coalesce(t.used_at, known.used_at)
-    FROM known WHERE t.ctid = known.ctid
+        used_at = coalesce(t.used_at, ($2::timestamptz[])[array_position($1::uuid[], t.ticket_id)])
+    WHERE t.ticket_id = ANY (ARRAY(SELECT ticket_id FROM known))
 ), messages AS (
     INSERT INTO notification (notification_id, channel, event, concert_id, entry, ticket_id)
     SELECT notification_id, 'webhook', 'ticket.checked_in', concert_id, entry, ticket_id FROM known

@@ -202,16 +202,9 @@ async fn a_page_that_is_paid_while_its_row_is_being_changed_remains_one_payment(
         metadata: Some(&metadata),
         event_id: None,
     };
-    // The task that checks payments changes their rows in the same way.
-    region.sql.batch_execute("BEGIN; UPDATE payment SET check_after = check_after").await.unwrap();
-    let end_change = async {
-        let report_waits = "SELECT EXISTS (SELECT FROM pg_locks
-            WHERE NOT granted AND pg_backend_pid() = ANY (pg_blocking_pids(pid)))";
-        region.wait_until_true(report_waits).await;
-        region.sql.batch_execute("COMMIT").await.unwrap();
-    };
     let apply = settle(&region.db, report, SettleMode::Unlocked, &NoFencing, "sandbox");
-    tokio::join!(apply, end_change).0.unwrap();
+    // The task that checks payments changes their rows in the same way.
+    region.during_change("UPDATE payment SET check_after = check_after", apply).await.unwrap();
     assert_eq!(region.state(entry).await.0, "sold");
     assert_eq!(region.query_number("SELECT count(*) FROM payment").await, 1);
 }

@@ -1,8 +1,12 @@
 //! Tests of disputes: who has the money decides whether the tickets are valid.
 
 use super::payment_region::{AVAILABLE, LONG_HOLD_MS, PRICE, PaymentRegion};
+use region_api::Timestamp;
+use region_api::wire::TicketUse;
+use region_node::db::ticket_copies::record_uses;
 use region_node::payments::WebhookError;
 use serde_json::json;
+use tokio_postgres::Row;
 
 const VOID_TICKETS: &str = "SELECT count(*) FROM ticket WHERE status = 'void'";
 
@@ -30,6 +34,33 @@ async fn disputed_tickets_are_void_until_the_seller_wins() {
     let used = "SELECT count(*) FROM ticket WHERE status = 'used' AND number = 1";
     assert_eq!(region.query_number(used).await, 1, "a used ticket does not become valid again");
     region.assert_books_balance().await;
+}
+
+#[tokio::test]
+async fn a_dispute_voids_a_ticket_that_is_being_admitted() {
+    let region = PaymentRegion::new(3).await;
+    let (_, intent) = sell(&region).await;
+    let admit = "UPDATE ticket SET status = 'used', used_at = now() WHERE number = 1";
+    region.during_change(admit, region.provider_action(&intent, "dispute")).await;
+    region.wait_until_true("SELECT disputed FROM payment").await;
+    assert_eq!(region.query_number(VOID_TICKETS).await, 2);
+}
+
+#[tokio::test]
+async fn an_admission_in_the_backup_region_is_recorded_while_its_ticket_is_being_voided() {
+    let region = PaymentRegion::new(3).await;
+    sell(&region).await;
+    let tickets = region.sql.query("SELECT ticket_id, number::bigint FROM ticket", &[]).await;
+    let admission = |row: &Row| TicketUse {
+        ticket: row.get("ticket_id"),
+        used_at: Timestamp::from_ms(row.get::<_, i64>("number").unsigned_abs() * 1_000),
+    };
+    let uses: Vec<_> = tickets.unwrap().iter().map(admission).collect();
+    let record = record_uses(&region.db, &uses);
+    region.during_change("UPDATE ticket SET status = 'void'", record).await.unwrap();
+    let used = "SELECT count(*) FROM ticket WHERE used_at = to_timestamp(number)";
+    assert_eq!(region.query_number(used).await, 2, "else a won dispute would make them valid");
+    assert_eq!(region.query_number(VOID_TICKETS).await, 2);
 }
 
 #[tokio::test]

@@ -405,6 +405,23 @@ impl PaymentRegion {
         }
     }
 
+    /// Runs `action` while another transaction has made `change`, and commits that as soon as the
+    /// action waits for it.
+    pub(crate) async fn during_change<T>(
+        &self,
+        change: &str,
+        action: impl Future<Output = T>,
+    ) -> T {
+        self.sql.batch_execute(&format!("BEGIN; {change}")).await.unwrap();
+        let commit = async {
+            let action_waits = "SELECT EXISTS (SELECT FROM pg_locks
+                WHERE NOT granted AND pg_backend_pid() = ANY (pg_blocking_pids(pid)))";
+            self.wait_until_true(action_waits).await;
+            self.sql.batch_execute("COMMIT").await.unwrap();
+        };
+        tokio::join!(action, commit).0
+    }
+
     pub(crate) async fn query_number(&self, query: &str) -> i64 {
         self.sql.query_one(query, &[]).await.unwrap().get(0)
     }

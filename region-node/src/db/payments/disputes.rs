@@ -4,15 +4,16 @@
 //! A lost dispute is a reversed payment, see [`super::settle`].
 
 use super::seconds;
+use super::ticket_refunds::lock_tickets;
 use super::webhooks::MARK_PROCESSED;
 use crate::db::statements::statements;
-use crate::db::{Db, DbError, execute};
+use crate::db::{Db, DbError, execute, query};
 use crate::payments::provider_event::ProviderEvent;
 use std::time::Duration;
 use uuid::Uuid;
 
 statements! {
-    /// The reservation is locked. Refunded tickets stay void.
+    /// The reservation and its tickets are locked. Refunded tickets stay void.
     SET_VOID finds [
         "reservation_intent(intent)",
         "ticket_concert_id_entry_number_key(concert_id, entry)",
@@ -32,7 +33,7 @@ WHERE ctid = ANY (ARRAY(SELECT ctid FROM tickets))";
 
     /// Before [`SET_VOID`], so that it sees a refund that was being committed.
     LOCK_ORDER finds ["reservation_intent(intent)"] = "
-SELECT FROM reservation WHERE intent = $1 FOR NO KEY UPDATE";
+SELECT concert_id, entry FROM reservation WHERE intent = $1 FOR NO KEY UPDATE";
 
     NOTE_DISPUTE finds ["payment_pkey(intent)"] = "
 UPDATE payment SET disputed = $2 WHERE intent = $1";
@@ -64,7 +65,9 @@ pub async fn reinstate_tickets(db: &Db, event: &ProviderEvent) -> Result<(), DbE
 async fn set_void(db: &Db, event: &ProviderEvent, void: bool) -> Result<(), DbError> {
     let mut client = db.client().await?;
     let tx = client.transaction().await?;
-    execute(&tx, LOCK_ORDER.sql, &[&event.intent]).await?;
+    for order in query(&tx, LOCK_ORDER.sql, &[&event.intent]).await? {
+        lock_tickets(&tx, order.get("concert_id"), &[order.get("entry")]).await?;
+    }
     execute(&tx, SET_VOID.sql, &[&event.intent, &void]).await?;
     execute(&tx, NOTE_DISPUTE.sql, &[&event.intent, &void]).await?;
     if !void {

@@ -152,7 +152,7 @@ impl TicketRefund {
     }
 }
 
-/// Locks the tickets of orders, so that no door admits one while it is refunded.
+/// Locks the tickets of orders, so that no door admits one while it is voided.
 pub(super) async fn lock_tickets(
     tx: &Transaction<'_>,
     concert_id: i32,
