@@ -149,6 +149,14 @@ impl TestArbiter {
         state.concerts_version += 1;
     }
 
+    /// Moves the end of the sale to a later time.
+    pub(crate) fn extend(&self, closes_at: Timestamp) {
+        let mut state = self.state.lock();
+        state.concerts[0].definition.sale_closes_at = Some(closes_at);
+        state.concerts[0].reopened_at = Some(Timestamp::from_ms(2_000));
+        state.concerts_version += 1;
+    }
+
     pub(crate) fn close(&self) {
         let mut state = self.state.lock();
         state.concerts[0].closed_at = Some(Timestamp::from_ms(2_000));

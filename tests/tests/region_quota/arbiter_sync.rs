@@ -220,6 +220,28 @@ async fn a_concert_that_the_arbiters_closed_stays_closed_in_the_region() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_region_that_missed_an_extension_reopens_the_sale() {
+    let arbiter = TestArbiter::start().await;
+    arbiter.define(&definition(&[10]));
+    let database = testing::database().await.unwrap();
+    let region = Region::new(database.address().clone(), &arbiter, None).await;
+    region.registered().await;
+    region.wait_until_on_sale().await;
+    arbiter.away(true);
+    let reach_former_end = "UPDATE concert SET sale_closes_at = now(), version = version + 1";
+    let client = region.services().db.client().await.unwrap();
+    client.execute(reach_former_end, &[]).await.unwrap();
+    let closed = "SELECT count(*) FROM concert WHERE closed_at IS NOT NULL";
+    wait_until("the sale has closed", || async { region.count(closed).await == 1 }).await;
+
+    arbiter.extend("2099-01-01T00:00:00Z".parse().unwrap());
+    arbiter.grant("A", 10);
+    arbiter.away(false);
+    wait_until("the sale is open again", || async { region.count(closed).await == 0 }).await;
+    region.held(&region.join(1, 2).await).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn changed_certificates_are_loaded_and_invalid_ones_ignored() {
     let arbiter = TestArbiter::start().await;
     arbiter.define(&definition(&[10]));
