@@ -81,6 +81,11 @@ impl Drill {
         drills
     }
 
+    /// Whether the fault replaces the programs of servers with the current ones.
+    pub(super) fn is_upgrade(&self) -> bool {
+        self.fault.iter().any(|step| matches!(step, RestartEach(_)))
+    }
+
     /// Returns the drill of this name.
     pub fn find(name: &str, seed: u64) -> Option<Self> {
         Self::all(seed).into_iter().find(|drill| drill.claims.name == name)
@@ -155,7 +160,6 @@ fn node_drills() -> Vec<Drill> {
         Drill::new("rolling-upgrade", LostQueue)
             .breaks("all arbiters, nodes and edges restart one by one, see --old-programs")
             .must_hold("all regions sell")
-            .preparation(&[InstallOldPrograms])
             .fault(&[RestartEach("arbiter"), RestartEach("node"), RestartEach("edge")]),
         Drill::new("key-rotation", RetiredKeys)
             .breaks("all keys, the secrets of the payment provider and a certificate change")

@@ -201,6 +201,9 @@ impl<'a> DrillRun<'a> {
 
     async fn prepare(&mut self) -> Result<()> {
         self.cluster.set_link_quality(self.options.links);
+        if self.drill.is_upgrade() {
+            self.install_old_programs()?;
+        }
         self.cluster.start_missing().await?;
         // An average buyer wants more than two tickets.
         for (concert, total) in

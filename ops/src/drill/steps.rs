@@ -75,7 +75,6 @@ pub(super) enum DrillStep {
     AddArbiter(usize),
     WriteOffEast,
     ForbidWrites(&'static str),
-    InstallOldPrograms,
     /// Restarts the nodes of east with clocks that can be set.
     InstallClocks,
     SetClocksAhead {
@@ -154,7 +153,6 @@ impl DrillRun<'_> {
                 self.operate(&command).await?;
             }
             DrillStep::ForbidWrites(server) => self.forbid_writes(server).await?,
-            DrillStep::InstallOldPrograms => self.install_old_programs().await?,
             DrillStep::InstallClocks => self.install_clocks().await?,
             DrillStep::SetClocksAhead { seconds } => self.set_clocks_ahead(seconds).await?,
             DrillStep::ProviderFaults { are_on } => self.set_provider_faults(are_on).await?,
@@ -348,8 +346,9 @@ impl DrillRun<'_> {
         Ok(())
     }
 
-    async fn install_old_programs(&mut self) -> Result<()> {
-        let Some(folder) = self.options.old_programs.clone() else {
+    /// Must precede the first start: a node refuses a database that a newer one has migrated.
+    pub(super) fn install_old_programs(&self) -> Result<()> {
+        let Some(folder) = &self.options.old_programs else {
             crate::output::note("without --old-programs, the servers restart with the same build");
             return Ok(());
         };
@@ -363,7 +362,7 @@ impl DrillRun<'_> {
                 std::fs::copy(&old, &copy)
                     .and_then(|_| std::fs::set_permissions(&copy, Permissions::from_mode(0o750)))
                     .with_context(|| format!("copying {}", old.display()))?;
-                self.restart(&server, "PATH=$CONFIGURATION:$PATH").await?;
+                self.cluster.write_for(&server, "environment", "PATH=$CONFIGURATION:$PATH")?;
             }
         }
         Ok(())
