@@ -6,12 +6,12 @@
 use crate::cli::CommandContext;
 use crate::confirmation::Confirmation;
 use crate::output;
-use crate::verify::buyer_limits::is_unchecked;
+use crate::verify::buyer_limits::{LimitKind, is_unchecked};
 use crate::verify::concert_books::ConcertBooks;
 use anyhow::{Result, bail};
 use harness::cluster::ClusterFile;
 use harness::cluster::client::{AdminAccess, AdminClient};
-use region_api::wire::ledger::{ReservationRow, ReservationRowState};
+use region_api::wire::ledger::{LedgerState, ReservationRow, ReservationRowState};
 use region_api::wire::{RefundOrderAnswer, RefundOrderRequest};
 use region_api::{ConcertName, RegionName};
 use serde::Serialize;
@@ -122,20 +122,17 @@ async fn refund(cluster: &ClusterFile, name: &ConcertName, order: &ExcessOrder) 
 
 /// Chooses the orders to refund: for each buyer above a limit the latest ones, until the rest is
 /// within it. Tickets on hold do not count, since they may still expire. Buyers who got all their
-/// tickets while the regions answered are left alone: the limit was higher then. `books` are those
-/// of one concert.
+/// tickets while the regions answered are left alone. A limit that was lowered after an order does
+/// not apply to it. `books` are those of one concert.
 pub fn find_excess_orders(books: &[ConcertBooks]) -> Vec<ExcessOrder> {
-    let Some(rules) = books.first().map(|books| &books.state.definition) else {
-        return Vec::new();
-    };
-    let mut sold: BTreeMap<(&str, Uuid), Vec<(&RegionName, &ReservationRow)>> = BTreeMap::new();
-    let mut unchecked: BTreeSet<(&str, Uuid)> = BTreeSet::new();
+    let mut sold: BTreeMap<(LimitKind, Uuid), Vec<(&LedgerState, &ReservationRow)>> =
+        BTreeMap::new();
+    let mut unchecked: BTreeSet<(LimitKind, Uuid)> = BTreeSet::new();
     for books in books {
         let orders = books.reservations.iter();
         for order in orders.filter(|order| order.state == ReservationRowState::Sold) {
-            let identity = order.identity_hash.map(|identity| ("identity", identity));
-            for buyer in [("person", order.user_hash)].into_iter().chain(identity) {
-                sold.entry(buyer).or_default().push((&books.state.region, order));
+            for buyer in LimitKind::buyers_of(order) {
+                sold.entry(buyer).or_default().push((&books.state, order));
                 if is_unchecked(order.held_at, &books.state.unchecked_regions) {
                     unchecked.insert(buyer);
                 }
@@ -144,29 +141,24 @@ pub fn find_excess_orders(books: &[ConcertBooks]) -> Vec<ExcessOrder> {
     }
     sold.retain(|buyer, _| unchecked.contains(buyer));
     let mut excess: Vec<ExcessOrder> = Vec::new();
-    for ((limited, buyer), mut orders) in sold {
-        let most = match limited {
-            "person" => Some(rules.max_per_person),
-            _ => rules.max_per_identity,
-        };
-        let Some(most) = most.map(i64::from) else { continue };
+    for ((kind, buyer), mut orders) in sold {
         let bought = count_tickets(&orders);
-        if bought <= most {
-            continue;
-        }
         // An order may exceed both limits.
-        orders.retain(|(region, order)| {
-            !excess.iter().any(|found| (&found.region, found.entry) == (*region, order.entry))
+        orders.retain(|(state, order)| {
+            !excess.iter().any(|found| found.region == state.region && found.entry == order.entry)
         });
-        orders.sort_by_key(|(region, order)| (order.held_at, *region, order.entry));
-        while count_tickets(&orders) > most
-            && let Some((region, order)) = orders.pop()
-        {
+        orders.sort_by_key(|(state, order)| (order.held_at, &state.region, order.entry));
+        while let Some(&(state, order)) = orders.last() {
+            let most = kind.highest_since(order.held_at, state);
+            if count_tickets(&orders) <= most {
+                break;
+            }
+            orders.pop();
             excess.push(ExcessOrder {
-                region: region.clone(),
+                region: state.region.clone(),
                 entry: order.entry,
                 tickets: (order.quantity - order.refunded_tickets).into(),
-                limited,
+                limited: kind.as_str(),
                 buyer,
                 bought,
                 most,
@@ -176,7 +168,7 @@ pub fn find_excess_orders(books: &[ConcertBooks]) -> Vec<ExcessOrder> {
     excess
 }
 
-fn count_tickets(orders: &[(&RegionName, &ReservationRow)]) -> i64 {
+fn count_tickets(orders: &[(&LedgerState, &ReservationRow)]) -> i64 {
     orders.iter().map(|(_, order)| i64::from(order.quantity - order.refunded_tickets)).sum()
 }
 

@@ -13,6 +13,8 @@ use ops::verify::concert_books::ConcertBooks;
 use ops::verify::cross_region;
 use ops::verify::problems::ProblemList;
 use ops::verify::replay::LogReplay;
+use ops::verify::reservations::invariant_limits;
+use region_api::Timestamp;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
@@ -494,7 +496,7 @@ fn the_latest_orders_above_a_limit_are_refunded_and_no_others() {
     for books in &mut sale.books {
         books.reservations[0].user_hash = PERSON.parse().unwrap();
     }
-    assert_eq!(find_excess_orders(&sale.books), [], "all regions answered: the limit was higher");
+    assert_eq!(find_excess_orders(&sale.books), [], "all regions answered");
     for books in &mut sale.books {
         let period = json!([{"region": "south", "began_at": "2029-12-31T00:00:00Z",
             "ended_at": null}]);
@@ -506,6 +508,40 @@ fn the_latest_orders_above_a_limit_are_refunded_and_no_others() {
     assert_eq!(found, [("west", 3, 5)], "two tickets are within the limit of four");
     sale.books[1].reservations[0].held_at = None;
     assert_eq!(find_excess_orders(&sale.books)[0].region.as_str(), "east", "the later order");
+}
+
+#[test]
+fn a_lower_limit_applies_only_to_later_holds() {
+    // Counts the problems of east and of all regions, and the orders to refund. East has sold two
+    // tickets to one buyer on day 2, and west three on day 4.
+    let on_day = |day: u8| format!("2030-01-0{day}T00:00:00Z").parse::<Timestamp>().unwrap();
+    let lowered_at = |days: [u8; 2], revived: bool| {
+        let mut books = correct_sale().books;
+        for (ConcertBooks { state, reservations, .. }, day) in books.iter_mut().zip(days) {
+            let (rules, order) = (&mut state.definition, &mut reservations[0]);
+            (rules.max_per_order, rules.max_per_person, rules.max_per_identity) = (1, 1, Some(1));
+            order.user_hash = PERSON.parse().unwrap();
+            (order.identity_hash, order.revived) = (Some(order.user_hash), revived);
+            order.held_at = Some(on_day(if state.region.as_str() == "east" { 2 } else { 4 }));
+            let former = json!([
+                {"replaced_at": on_day(day), "max_per_order": 3, "max_per_person": 5},
+                {"replaced_at": on_day(9), "max_per_order": 1, "max_per_person": 1,
+                    "max_per_identity": 1}]);
+            state.former_limits = serde_json::from_value(former).unwrap();
+        }
+        let (mut in_east, mut in_all) = (ProblemList::default(), ProblemList::default());
+        invariant_limits(&books[0], &mut in_east);
+        invariant_buyer_limits(&books, &mut in_all);
+        let period = json!([{"region": "east", "began_at": NOW, "ended_at": null}]);
+        books[1].state.unchecked_regions = serde_json::from_value(period).unwrap();
+        let to_refund = find_excess_orders(&books).len();
+        [in_east.into_problems().len(), in_all.into_problems().len(), to_refund]
+    };
+    assert_eq!(lowered_at([4, 4], false), [0, 0, 0], "after both holds");
+    assert_eq!(lowered_at([3, 5], false), [0, 0, 0], "west got the change late");
+    assert_eq!(lowered_at([3, 3], false), [0, 2, 1], "between them");
+    assert_eq!(lowered_at([1, 1], false), [3, 2, 2], "before both");
+    assert_eq!(lowered_at([1, 1], true), [2, 2, 2], "before late payments");
 }
 
 #[test]

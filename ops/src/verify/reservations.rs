@@ -1,9 +1,10 @@
 //! Invariants of reservations: limits, duplicates and the order of decisions.
 
+use super::buyer_limits::LimitKind;
 use super::concert_books::ConcertBooks;
 use super::problems::ProblemList;
-use region_api::Entry;
 use region_api::wire::ledger::{ReservationRow, ReservationRowState};
+use region_api::{Entry, Timestamp};
 use std::collections::{HashMap, HashSet};
 use uuid::Uuid;
 
@@ -19,41 +20,32 @@ pub(super) fn has_tickets(row: &ReservationRow) -> bool {
 pub fn invariant_limits(books: &ConcertBooks, problems: &mut ProblemList) {
     const INVARIANT: &str = "invariant_limits";
     let place = books.label();
-    let rules = &books.state.definition;
-    let mut persons: HashMap<Uuid, i64> = HashMap::new();
-    let mut identities: HashMap<Uuid, i64> = HashMap::new();
+    // The tickets of each buyer, and the time of the latest hold.
+    let mut buyers: HashMap<(LimitKind, Uuid), (i64, Option<Timestamp>)> = HashMap::new();
     for row in books.reservations.iter().filter(|row| has_tickets(row)) {
         let quantity = i64::from(row.quantity - row.refunded_tickets);
-        if quantity > i64::from(rules.max_per_order) {
-            let detail = format!(
-                "entry {} has {quantity} tickets, the limit per order is {}",
-                row.entry, rules.max_per_order
-            );
+        // A late payment sets `held_at` again, but the size of the order was decided before.
+        let decided_at = row.held_at.filter(|_| !row.revived);
+        let most = LimitKind::Order.highest_since(decided_at, &books.state);
+        if quantity > most {
+            let entry = row.entry;
+            let detail =
+                format!("entry {entry} has {quantity} tickets, the limit per order is {most}");
             problems.add(INVARIANT, &place, detail);
         }
-        *persons.entry(row.user_hash).or_default() += quantity;
-        if let Some(identity) = row.identity_hash {
-            *identities.entry(identity).or_default() += quantity;
+        for buyer in LimitKind::buyers_of(row) {
+            let (tickets, held_at) = buyers.entry(buyer).or_default();
+            *tickets += quantity;
+            *held_at = row.held_at.max(*held_at);
         }
     }
-    for (person, tickets) in
-        persons.into_iter().filter(|(_, tickets)| *tickets > i64::from(rules.max_per_person))
-    {
-        problems.add(
-            INVARIANT,
-            &place,
-            format!("buyer {person} has {tickets} tickets, the limit is {}", rules.max_per_person),
-        );
-    }
-    let Some(most) = rules.max_per_identity else { return };
-    for (identity, tickets) in
-        identities.into_iter().filter(|(_, tickets)| *tickets > i64::from(most))
-    {
-        problems.add(
-            INVARIANT,
-            &place,
-            format!("identity {identity} has {tickets} tickets, the limit is {most}"),
-        );
+    for ((kind, buyer), (tickets, held_at)) in buyers {
+        let most = kind.highest_since(held_at, &books.state);
+        if tickets > most {
+            let kind = kind.as_str();
+            let detail = format!("{kind} {buyer} has {tickets} tickets, the limit is {most}");
+            problems.add(INVARIANT, &place, detail);
+        }
     }
 }
 

@@ -89,6 +89,7 @@ SELECT count(*) FROM batch");
     REJECTED_RANGES finds [] = delete_batch!("rejected_range");
     GENERATIONS finds [] = delete_batch!("queue_generation");
     GLOBAL_STOCK finds [] = delete_batch!("global_stock");
+    FORMER_LIMITS finds [] = delete_batch!("former_limits");
     QUOTA finds [] = delete_batch!("quota");
     TIERS finds [] = delete_batch!("tier");
 
@@ -108,7 +109,7 @@ WHERE c.archived_at IS NOT NULL LIMIT 1";
 }
 
 /// In the order that the foreign keys require.
-const DELETIONS: [SaleStatement; 20] = [
+const DELETIONS: [SaleStatement; 21] = [
     PAYMENTS,
     REFUNDS,
     TICKETS,
@@ -127,6 +128,7 @@ const DELETIONS: [SaleStatement; 20] = [
     REJECTED_RANGES,
     GENERATIONS,
     GLOBAL_STOCK,
+    FORMER_LIMITS,
     QUOTA,
     TIERS,
 ];

@@ -197,6 +197,13 @@ const GENERATIONS: &str = concat!(
     " FROM queue_generation WHERE concert_id = $1 ORDER BY shard, generation) g"
 );
 
+const FORMER_LIMITS: &str = concat!(
+    "SELECT coalesce(json_agg(row_to_json(l)), '[]')::text FROM (
+        SELECT max_per_order, max_per_person, max_per_identity, ",
+    at!("replaced_at"),
+    " FROM former_limits WHERE concert_id = $1 ORDER BY former_limits.replaced_at) l"
+);
+
 const UNCHECKED_REGIONS: &str = concat!(
     "SELECT coalesce(json_agg(row_to_json(u)), '[]')::text FROM (SELECT region, ",
     at!("began_at"),
@@ -213,6 +220,7 @@ async fn load_state(tx: &Transaction<'_>, concert: ConcertRow) -> Result<LedgerS
     let row = query_one(tx, CONCERT, &[&id]).await?;
     let quota: Vec<QuotaRow> = parse(query_one(tx, QUOTA, &[&id]).await?.get(0))?;
     let generations: Vec<GenerationRow> = parse(query_one(tx, GENERATIONS, &[&id]).await?.get(0))?;
+    let former_limits = parse(query_one(tx, FORMER_LIMITS, &[&id]).await?.get(0))?;
     let unchecked_regions = parse(query_one(tx, UNCHECKED_REGIONS, &[]).await?.get(0))?;
     let counts: Vec<i64> = query_one(tx, &counts, &[&id]).await?.get(0);
     let region: &str = row.get("region");
@@ -222,6 +230,7 @@ async fn load_state(tx: &Transaction<'_>, concert: ConcertRow) -> Result<LedgerS
         region: region.parse().map_err(|_| DbError::Corrupt(format!("region {region:?}")))?,
         identity: row.get("copy_id"),
         definition: concert.definition,
+        former_limits,
         version: to_i64(concert.version),
         closed_at: concert.closed_at_ms.map(Timestamp::from_ms),
         cancelled_at: concert.cancelled_at_ms.map(Timestamp::from_ms),

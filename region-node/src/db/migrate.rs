@@ -10,8 +10,10 @@ use uuid::Uuid;
 
 /// Every file in `migrations/`, in order. (refinery's macro would find them by itself, but compiles
 /// a dozen crates a second time.)
-const MIGRATIONS: [(&str, &str); 1] =
-    [("V1__region", include_str!("../../../migrations/V1__region.sql"))];
+const MIGRATIONS: [(&str, &str); 2] = [
+    ("V1__region", include_str!("../../../migrations/V1__region.sql")),
+    ("V2__former_limits", include_str!("../../../migrations/V2__former_limits.sql")),
+];
 
 /// Key of the advisory lock that keeps nodes from migrating at the same time (an arbitrary number).
 const MIGRATION_LOCK: i64 = 0x626f_786f_6666_0001;

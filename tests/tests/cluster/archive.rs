@@ -53,6 +53,12 @@ async fn sell_and_settle(test_cluster: &TestCluster, ops: &OpsProgram) -> [PaidO
     wait_until("west has reopened the sale", async || shown().await["state"] == "open").await;
     wait_until_stocked(test_cluster, "gone").await;
     let in_west = buy_two(&cluster, west, "gone", "bob@example.org").await;
+    // Both orders are above these limits, and must still pass the audit of the archive.
+    ops.text("concert change gone --max-per-order 1 --max-per-person 1").await;
+    for sql in [sql, test_cluster.sql(1).await.unwrap()] {
+        let is_lowered = async || count(&sql, "concert WHERE max_per_person = 1").await == 1;
+        wait_until("the region has the lower limits", is_lowered).await;
+    }
     ops.text("concert close gone").await;
     let money =
         json!({"EUR": {"received": 4000, "refunded": 0, "kept": 4000, "at_provider": 4000}});

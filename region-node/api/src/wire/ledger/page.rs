@@ -41,6 +41,9 @@ pub struct LedgerState {
     pub identity: Uuid,
     /// Definition in force.
     pub definition: ConcertDefinition,
+    /// Ticket limits of earlier definitions, oldest first.
+    #[serde(default)]
+    pub former_limits: Vec<FormerLimits>,
     /// Version of the definition.
     pub version: i64,
     /// When the sale had closed and the last waiting buyer was answered.

@@ -42,6 +42,19 @@ pub struct GenerationRow {
     pub survived_seq: Option<i64>,
 }
 
+/// Ticket limits that a change of the concert has replaced. Buyers keep what they got under them.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct FormerLimits {
+    /// When this region replaced them. No later hold was decided by them.
+    pub replaced_at: Timestamp,
+    /// Most tickets in one order.
+    pub max_per_order: u16,
+    /// Most tickets of one buyer.
+    pub max_per_person: u16,
+    /// Most tickets for one identity document; null if there was no such limit.
+    pub max_per_identity: Option<u16>,
+}
+
 /// A time in which the region held tickets without asking another one what its buyers have there.
 /// Ticket limits may be exceeded then.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
