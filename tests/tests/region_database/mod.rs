@@ -2,6 +2,7 @@
 //! progress, concert definitions, and what the schema refuses.
 
 use harness::local::testing;
+use refinery_core::{Migration, Runner};
 use region_api::wire::{ConcertDefinition, LedgerCursor, LedgerTable};
 use region_api::{ConcertName, Entry, RegionName};
 use region_node::db::concert_lock::NoFencing;
@@ -72,13 +73,25 @@ async fn a_database_of_an_unreleased_version_is_refused_and_not_changed() {
     assert!(client.query_one(missing, &[]).await.unwrap().get::<_, bool>(0));
 }
 
+/// Stores a sale of the region east in the first schema, as the first version of the node did.
+async fn store_sale_in_first_schema(db: &Db) {
+    let schema = include_str!("../../../migrations/V1__region.sql");
+    let first = Migration::unapplied("V1__region", schema).unwrap();
+    let mut client = db.client().await.unwrap();
+    let client: &mut tokio_postgres::Client = &mut client;
+    client.batch_execute("SET statement_timeout = 0").await.unwrap();
+    Runner::new(&[first]).run_async(client).await.unwrap();
+    let assign = "INSERT INTO region (region, copy_id) VALUES ('east', gen_random_uuid())";
+    client.batch_execute(assign).await.unwrap();
+    client.batch_execute(include_str!("sale.sql")).await.unwrap();
+}
+
 #[tokio::test]
-async fn a_sale_in_progress_is_read_as_it_was_stored() {
+async fn a_sale_in_progress_is_read_as_it_was_stored_before_an_upgrade() {
     let database = testing::database().await.unwrap();
     let db = connect(&database).await;
+    store_sale_in_first_schema(&db).await;
     db.migrate(&east()).await.unwrap();
-    let sale = include_str!("sale.sql");
-    db.client().await.unwrap().batch_execute(sale).await.unwrap();
     let all = concerts::load_all(&db).await.unwrap();
     assert_eq!((all.len(), all[0].commit_seq), (1, 4));
     let snapshot = db::load_snapshot(&db, all[0].concert_id).await.unwrap();
