@@ -241,6 +241,9 @@ pub const REVOCATIONS_MAX: usize = 1_000_000;
 /// Interval of reading all revocations, which drops expired ones. They are valid for at least a
 /// week.
 pub const REVOCATIONS_RELOAD: Duration = Duration::from_secs(3600);
+/// How often a node searches for revocations to send to another region. Normally a new revocation
+/// starts the search at once.
+pub const REVOCATIONS_SEARCH: Duration = Duration::from_secs(5);
 /// Shortest bearer token of operators, monitoring and door staff: 16 random bytes in Base64.
 pub const TOKEN_MIN_BYTES: usize = 22;
 /// Operators with their own tokens: each request is compared with all of them.

@@ -384,7 +384,8 @@ fn spawn_tasks(tasks: &mut JoinSet<()>, app: &Arc<AppState>) {
         tasks.spawn(async move { payments.refund_lost_payments(&backups, &end).await });
         tasks.spawn(revocations::delete_expired(app.db.clone(), stop()));
         for peer in app.peers.clients() {
-            tasks.spawn(revocations::send(app.db.clone(), app.keys.clone(), peer.clone(), stop()));
+            let (db, catalog, keys) = (app.db.clone(), app.catalog.clone(), app.keys.clone());
+            tasks.spawn(revocations::send(db, catalog, keys, peer.clone(), stop()));
             if app.backups.is_backup_of(&peer.region) {
                 let (db, backups) = (app.db.clone(), app.backups.clone());
                 let copier = TicketCopier { db, copied: peer.clone(), backups };

@@ -18,8 +18,10 @@ use smallvec::SmallVec;
 use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
+use tokio::sync::Notify;
 use tokio_util::sync::CancellationToken;
 
+use super::concert_catalog::ConcertCatalog;
 use crate::db::{Db, DbError, revocations};
 use crate::fencing::services::backoff;
 use crate::limits;
@@ -29,7 +31,7 @@ use crate::peers::peer_tls::PeerClient;
 /// How long after its own timestamp a revocation may become visible (the timestamp is the start of
 /// its transaction), milliseconds.
 const LATE_ROWS_MS: u64 = 30_000;
-/// Pause of [`send`] when nothing is left to send.
+/// Pause of [`send`] after it has sent all waiting revocations.
 const SEND_EVERY: Duration = Duration::from_secs(1);
 /// A new revocation copies only the recent ones. Beyond this number they are merged into the rest,
 /// which copies everything.
@@ -113,6 +115,8 @@ pub struct Revocations {
     snapshot: ArcSwap<RevocationSnapshot>,
     /// Locked while the snapshot is replaced.
     progress: Mutex<RefreshProgress>,
+    /// Wakes [`send`] when this node has stored or read a new revocation.
+    added: Notify,
 }
 
 impl Revocations {
@@ -145,6 +149,7 @@ impl Revocations {
             next.merge();
         }
         self.snapshot.store(Arc::new(next));
+        self.added.notify_waiters();
     }
 
     /// Reads new revocations. From time to time it reads all of them, which drops expired ones.
@@ -205,19 +210,24 @@ impl RevocationSnapshot {
 /// repetitions have no effect.
 pub(crate) async fn send(
     db: Db,
+    catalog: Arc<ConcertCatalog>,
     keys: Reloaded<NodeKeys>,
     to: PeerClient,
     shutdown: CancellationToken,
 ) {
     let mut failures = 0;
     loop {
-        let pause = match send_batch(&db, &keys.load_full(), &to).await {
+        // Created before the query, so that it also notices what is added during the query.
+        let added = catalog.revocations.added.notified();
+        let sent = send_batch(&db, &keys.load_full(), &to).await;
+        let is_idle = matches!(sent, Ok(0));
+        let pause = match sent {
             Ok(sent) => {
                 failures = 0;
-                if sent == region_api::limits::REVOCATIONS_PER_MESSAGE_MAX {
-                    Duration::ZERO
-                } else {
-                    SEND_EVERY
+                match sent {
+                    0 => limits::REVOCATIONS_SEARCH,
+                    region_api::limits::REVOCATIONS_PER_MESSAGE_MAX => Duration::ZERO,
+                    _ => SEND_EVERY,
                 }
             }
             Err(error) => {
@@ -231,6 +241,7 @@ pub(crate) async fn send(
         };
         tokio::select! {
             () = tokio::time::sleep(pause) => {}
+            () = added, if is_idle => {}
             () = shutdown.cancelled() => return,
         }
     }
@@ -277,6 +288,7 @@ pub(crate) async fn delete_expired(db: Db, shutdown: CancellationToken) {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use futures::FutureExt as _;
     use region_api::KeyPurpose;
     use region_api::session::Subject;
 
@@ -299,6 +311,17 @@ mod tests {
         assert!(!revocations.contains(&ring, &user("ann"), NOW_MS + 1), "another device");
         assert!(!revocations.contains(&ring, &user("bea"), NOW_MS), "signed in at the same time");
         assert_eq!(revocations.snapshot.load().recent.count, 1);
+    }
+
+    #[test]
+    fn only_a_new_revocation_wakes_the_senders() {
+        let (ring, revocations) = (ring(), Revocations::default());
+        let sign_out = Revocation::new(&ring, &user("ann"), SignIns::At(NOW_MS), NOW_MS);
+        for is_new in [true, false] {
+            let senders = [revocations.added.notified(), revocations.added.notified()];
+            revocations.note(&[sign_out]);
+            assert_eq!(senders.map(|sender| sender.now_or_never().is_some()), [is_new; 2]);
+        }
     }
 
     #[test]
