@@ -22,7 +22,7 @@ use std::future::Future;
 use std::time::{Duration, Instant};
 use tokio_util::sync::CancellationToken;
 
-/// Pause between two searches for notifications.
+/// Pause after a search that found some notifications.
 const INTERVAL: Duration = Duration::from_millis(500);
 /// Notifications claimed at once.
 const CLAIM_MAX: usize = 64;
@@ -60,7 +60,11 @@ pub(crate) async fn run<S: NotificationSender>(db: Db, sender: S, shutdown: Canc
         let pause = match delivery::claim(&db, S::CHANNEL, CLAIM_MAX as i64, lease).await {
             Ok(claimed) => {
                 failures = 0;
-                let is_full = claimed.len() == CLAIM_MAX;
+                let pause = match claimed.len() {
+                    0 => limits::IDLE_TASK_PAUSE,
+                    CLAIM_MAX => Duration::ZERO,
+                    _ => INTERVAL,
+                };
                 // At shutdown, deliveries in progress end. The others are claimed again later.
                 futures::stream::iter(claimed)
                     .for_each_concurrent(AT_ONCE, |notification| {
@@ -72,7 +76,7 @@ pub(crate) async fn run<S: NotificationSender>(db: Db, sender: S, shutdown: Canc
                         }
                     })
                     .await;
-                if is_full { Duration::ZERO } else { INTERVAL }
+                pause
             }
             Err(error) => {
                 failures += 1;

@@ -6,11 +6,7 @@
 use super::service::{PaymentService, pause};
 use crate::db::DbError;
 use crate::db::payments::cancellation;
-use std::time::Duration;
 use tokio_util::sync::CancellationToken;
-
-/// Pause between two looks into the index of unfinished cancellations, which is normally empty.
-const POLL: Duration = Duration::from_secs(1);
 
 /// Processes cancellations until `shutdown`.
 pub(super) async fn run(payments: &PaymentService, shutdown: &CancellationToken) {
@@ -19,7 +15,9 @@ pub(super) async fn run(payments: &PaymentService, shutdown: &CancellationToken)
             tracing::warn!(%error, "cancellation.postponed");
             false
         });
-        if shutdown.is_cancelled() || !more && !pause(shutdown, None, POLL).await {
+        if shutdown.is_cancelled()
+            || !more && !pause(shutdown, None, payments.0.config.idle_poll()).await
+        {
             return;
         }
     }

@@ -13,12 +13,21 @@ use crate::db::payments::{self, DuePayment, DuePaymentState, expire};
 use futures::StreamExt;
 use sale::payment::{ExpiryAction, ProviderAnswer, decide_expiry};
 use std::collections::BTreeMap;
+use std::time::{Duration, Instant};
 use tokio_util::sync::CancellationToken;
 
 /// Concurrent requests to the provider.
 const AT_ONCE: usize = 16;
 /// Payments claimed per round.
 const CLAIM: i64 = 64;
+
+/// How much work a batch found.
+enum BatchFill {
+    Empty,
+    Partial,
+    /// More work may be waiting.
+    Full,
+}
 
 /// Decision about the hold of a due payment.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -33,24 +42,34 @@ enum ExpiryVerdict {
 
 /// Handles due payments until `shutdown`.
 pub(super) async fn run(payments: &PaymentService, shutdown: &CancellationToken) {
+    let config = &payments.0.config;
     let mut pace = FollowUpPace::new(CLAIM);
+    let mut worked_at = Instant::now();
     loop {
-        let more = handle_batch(payments, &mut pace).await.unwrap_or_else(|error| {
+        let fill = handle_batch(payments, &mut pace).await.unwrap_or_else(|error| {
             tracing::warn!(%error, "payments.expiry_failed");
-            false
+            BatchFill::Partial
         });
-        let rest = if more { pace.pause() } else { pace.pause().max(payments.0.config.poll) };
+        if !matches!(fill, BatchFill::Empty) {
+            worked_at = Instant::now();
+        }
+        let rest = pace.pause().max(match fill {
+            BatchFill::Full => Duration::ZERO,
+            // The check of an expired hold is due at most `jitter` after the batch that found it.
+            _ if worked_at.elapsed() <= config.jitter => config.poll,
+            _ => config.idle_poll(),
+        });
         if shutdown.is_cancelled() || !rest.is_zero() && !pause(shutdown, None, rest).await {
             return;
         }
     }
 }
 
-/// Handles one batch. Returns whether more work may be waiting.
+/// Handles one batch.
 async fn handle_batch(
     payments: &PaymentService,
     pace: &mut FollowUpPace,
-) -> Result<bool, SettleError> {
+) -> Result<BatchFill, SettleError> {
     let inner = &*payments.0;
     let config = &inner.config;
     let marked = payments::mark_due(&inner.db, CLAIM, config.jitter).await?;
@@ -63,7 +82,13 @@ async fn handle_batch(
     if room > 0 {
         due.extend(payments::claim_cancelled(&inner.db, room, config.retry).await?);
     }
-    let full = marked == CLAIM as u64 || due.len() as i64 == batch_max;
+    let fill = if marked == CLAIM as u64 || due.len() as i64 == batch_max {
+        BatchFill::Full
+    } else if marked > 0 || !due.is_empty() {
+        BatchFill::Partial
+    } else {
+        BatchFill::Empty
+    };
     pace.count(&inner.db, due.iter().map(|due| calls_for(due.state)).sum()).await;
     let checks = due.into_iter().map(|due| async move {
         let verdict = check_payment(payments, &due).await;
@@ -108,7 +133,7 @@ async fn handle_batch(
         metrics::counter!("boxoffice_holds_expired_total", "cancelled" => cancelled)
             .increment(batch.rows);
     }
-    Ok(full)
+    Ok(fill)
 }
 
 /// Calls that a check normally needs: the first asks for the payment's state, the second closes it.

@@ -44,7 +44,7 @@ pub(super) async fn run(payments: &PaymentService, shutdown: &CancellationToken)
         let rest = pace.pause();
         if shutdown.is_cancelled()
             || !rest.is_zero() && !pause(shutdown, None, rest).await
-            || !more && !pause(shutdown, Some(&inner.owed), inner.config.poll).await
+            || !more && !pause(shutdown, Some(&inner.owed), inner.config.idle_poll()).await
         {
             return;
         }

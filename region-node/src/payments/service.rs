@@ -59,6 +59,12 @@ impl PaymentsConfig {
             },
         }
     }
+
+    /// Pause after a search that found nothing, for work that may begin later. These searches
+    /// are a fifth of the queries of an idle region.
+    pub(super) fn idle_poll(&self) -> Duration {
+        self.poll * 2
+    }
 }
 
 /// Handle of the payment service. Cheap to clone.

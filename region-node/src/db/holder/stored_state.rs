@@ -44,15 +44,26 @@ impl RegionHolderState {
     }
 }
 
-statements! {
-    /// One row per quota row with a grant, each with the columns of the region. Without such rows,
-    /// one row without a concert. The parameter names the concerts; `NULL` means all.
-    STORED finds ["sale_to_roll_up_pkey(concert_id)"] = "
+/// Selects the columns of `region r` that [`holder_state`] reads.
+macro_rules! select_region {
+    () => {
+        "
 SELECT r.region, (SELECT database_identity()) AS identity, r.incarnation, r.registered_incarnation,
        r.epoch, r.registered_identity, r.halt_reason::text, r.halted_identity, r.halt_text,
        r.draining, r.concerts_incarnation, r.concerts_version,
        (extract(epoch FROM r.last_contact_at) * 1000)::bigint AS last_contact_ms,
-       (extract(epoch FROM clock_timestamp()) * 1000)::bigint AS now_ms, r.write_offs::text,
+       (extract(epoch FROM clock_timestamp()) * 1000)::bigint AS now_ms, r.write_offs::text"
+    };
+}
+
+/// Like [`STORED`] for no concerts. It runs twice a second in an idle region, where the joins
+/// would cost time although they find nothing.
+const REGISTRATION: &str = concat!(select_region!(), ", NULL::text AS concert FROM region r");
+
+statements! {
+    /// One row per quota row with a grant, each with the columns of the region. Without such rows,
+    /// one row without a concert. The parameter names the concerts; `NULL` means all.
+    STORED finds ["sale_to_roll_up_pkey(concert_id)"] = concat!(select_region!(), ",
        q.concert, q.tier, q.granted, q.returned, q.held_in, q.released, q.sold, q.refunded,
        q.seeded,
        q.epoch AS quota_epoch, q.registered_identity AS quota_identity
@@ -70,7 +81,7 @@ FROM region r LEFT JOIN (
         SELECT sum(tickets) AS tickets FROM sale_to_roll_up s
         WHERE s.concert_id = q.concert_id AND s.tier = q.tier
     ) s
-    WHERE q.granted > 0 AND c.concert = wanted.concert OFFSET 0) found) q ON true";
+    WHERE q.granted > 0 AND c.concert = wanted.concert OFFSET 0) found) q ON true");
 
     LAST_LEDGER_ID finds ["ledger_pkey()"] =
         "SELECT ledger_id FROM ledger ORDER BY ledger_id DESC LIMIT 1";
@@ -101,7 +112,7 @@ pub async fn read_concerts(
 
 /// Like [`read`], without any rows.
 pub async fn read_registration(db: &Db) -> Result<RegionHolderState, DbError> {
-    read_concerts(db, &BTreeSet::new()).await
+    holder_state(&db.query(REGISTRATION, &[]).await?)
 }
 
 /// The id of the latest row in the ledger; 0 if there is none.
