@@ -16,13 +16,14 @@ use crate::db::notifications::delivery::{self, ClaimedNotification, DeliveryResu
 use crate::db::{Db, DbError};
 use crate::fencing::services::backoff;
 use crate::limits;
+use crate::tasks::batch_loop::next_pause;
 use futures::StreamExt as _;
 use metrics::counter;
 use std::future::Future;
 use std::time::{Duration, Instant};
 use tokio_util::sync::CancellationToken;
 
-/// Pause after a search that found some notifications.
+/// Pause between two searches for notifications. Doubled after a search that found none.
 const INTERVAL: Duration = Duration::from_millis(500);
 /// Notifications claimed at once.
 const CLAIM_MAX: usize = 64;
@@ -60,11 +61,7 @@ pub(crate) async fn run<S: NotificationSender>(db: Db, sender: S, shutdown: Canc
         let pause = match delivery::claim(&db, S::CHANNEL, CLAIM_MAX as i64, lease).await {
             Ok(claimed) => {
                 failures = 0;
-                let pause = match claimed.len() {
-                    0 => limits::IDLE_TASK_PAUSE,
-                    CLAIM_MAX => Duration::ZERO,
-                    _ => INTERVAL,
-                };
+                let pause = next_pause(INTERVAL, INTERVAL, claimed.len() as u64, CLAIM_MAX as u64);
                 // At shutdown, deliveries in progress end. The others are claimed again later.
                 futures::stream::iter(claimed)
                     .for_each_concurrent(AT_ONCE, |notification| {

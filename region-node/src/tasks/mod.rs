@@ -2,7 +2,7 @@
 //! final states to the queue.
 
 pub mod archive_cleanup;
-mod batch_loop;
+pub(crate) mod batch_loop;
 pub mod fail_points;
 pub mod outbox;
 pub mod recycler;
