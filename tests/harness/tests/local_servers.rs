@@ -79,6 +79,14 @@ async fn redis_is_durable_and_keeps_acknowledged_writes_when_killed() {
 }
 
 #[tokio::test]
+async fn a_killed_postgres_restarts_while_its_process_is_a_zombie() {
+    let mut server = testing::private_postgres().await.unwrap();
+    // Unlike `kill`, this does not collect the exit status.
+    server.record().unwrap().stop(nix::sys::signal::Signal::SIGKILL, Duration::ZERO);
+    server.start_again().await.unwrap();
+}
+
+#[tokio::test]
 async fn a_killed_postgres_restarts_with_all_committed_data() {
     let mut server = testing::private_postgres().await.unwrap();
     let address = server.ensure_database("region", "a password", "region").await.unwrap();

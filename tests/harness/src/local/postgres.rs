@@ -107,6 +107,19 @@ async fn run_connection(connection: impl Future<Output = Result<(), tokio_postgr
     }
 }
 
+/// Removes the lock file of a server that has ended. PostgreSQL would take a zombie for a running
+/// server, and the first process of a container may leave zombies for a long time.
+fn remove_stale_lock(data: &Path) -> Result<(), LocalServerError> {
+    let lock = data.join("postmaster.pid");
+    let text = std::fs::read_to_string(&lock).unwrap_or_default();
+    let pid = text.lines().next().and_then(|line| line.parse().ok());
+    if pid.is_some_and(|pid| ProcessRecord::of_pid(pid).is_none()) {
+        std::fs::remove_file(&lock)
+            .map_err(LocalServerError::io(format!("removing {}", lock.display())))?;
+    }
+    Ok(())
+}
+
 impl LocalPostgres {
     /// Starts a server and waits until it accepts connections. Existing data is kept.
     pub async fn start(spec: PostgresSpec) -> Result<Self, LocalServerError> {
@@ -185,6 +198,7 @@ impl LocalPostgres {
         for left in process::processes_in(&data) {
             left.stop(Signal::SIGKILL, Duration::ZERO);
         }
+        remove_stale_lock(&data)?;
         let lifetime = self.spec.lifetime;
         self.started = Some(process::launch(&LaunchSpec {
             program: &program("postgres")?,
