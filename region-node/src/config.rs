@@ -23,6 +23,7 @@ use crate::peers::peer_tls::PeerTls;
 
 mod mail;
 mod public;
+mod redis;
 mod seller_webhook;
 mod telemetry;
 #[cfg(test)]
@@ -30,6 +31,7 @@ mod tests;
 
 pub use mail::MailConfig;
 pub use public::{PublicConfig, PublicLimits};
+pub use redis::RedisConfig;
 pub use seller_webhook::SellerWebhookConfig;
 pub use telemetry::TelemetryConfig;
 
@@ -146,26 +148,6 @@ pub struct PostgresConfig {
     /// Maximum number of connections of this node.
     #[serde(default = "postgres_pool_size")]
     pub pool_size: usize,
-}
-
-/// `[redis]`
-#[derive(Debug, Clone, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct RedisConfig {
-    /// `redis://host:port` of the server and its replicas, or of some nodes of a cluster.
-    pub urls: Vec<String>,
-    /// User name, if Redis uses ACLs.
-    pub username: Option<String>,
-    /// File with the password.
-    pub password_file: Option<PathBuf>,
-    /// Authority of the servers' certificates. With it, all connections use TLS.
-    pub ca_file: Option<PathBuf>,
-    /// Whether the servers form a Redis Cluster.
-    #[serde(default)]
-    pub cluster: bool,
-    /// Replicas that must confirm a join before the response `202`.
-    #[serde(default)]
-    pub wait_replicas: u32,
 }
 
 /// `[intake]`
@@ -356,12 +338,6 @@ impl Checked for Config {
                 "roles",
                 "must name at least one of intake, allocator, recycler",
             ),
-            (!self.redis.urls.is_empty(), "redis.urls", "must name at least one server"),
-            (
-                !self.redis.urls.iter().any(|url| url.starts_with("rediss:")),
-                "redis.urls",
-                "must begin with redis://; `redis.ca_file` turns TLS on",
-            ),
             AdminTls::rule("admin.tls", self.admin.tls.as_ref(), self.admin.listen),
             (self.postgres.pool_size >= 2, "postgres.pool_size", "must be at least 2"),
             ((1..=1024).contains(&shards), "intake.shards", "must be between 1 and 1024"),
@@ -385,6 +361,7 @@ impl Checked for Config {
                 "belongs into the configuration of the arbiters, which divide the calls",
             ),
         ])?;
+        self.redis.check()?;
         self.check_peers()?;
         self.public.limits.check()?;
         self.mail.as_ref().map_or(Ok(()), Checked::check)?;

@@ -283,6 +283,8 @@ pub const TRACE_KEPT_FOR: Duration = Duration::from_secs(14 * 86_400);
 pub const TRACE_EVENTS_MAX: usize = 256;
 /// Time that a collector has for the spans of a round.
 pub const TRACE_EXPORT_TIMEOUT: Duration = Duration::from_secs(5);
+/// Default for the longest wait for an answer of Redis. Covers an fsync on a busy disk.
+pub const REDIS_RESPONSE_TIMEOUT_MS: u64 = 1_000;
 /// Pause between two attempts of a starting node to reach its database.
 pub const DATABASE_RETRY: Duration = Duration::from_millis(500);
 

@@ -206,6 +206,7 @@ async fn build_app(
         ca_file: config.redis.ca_file.clone(),
         cluster: config.redis.cluster,
         wait_replicas: config.redis.wait_replicas,
+        response_timeout: Duration::from_millis(config.redis.response_timeout_ms),
         batch_items_max: config.intake.batch_items_max,
         batch_wait_max: Duration::from_millis(config.intake.batch_wait_max_ms),
         inflight_max: config.intake.inflight_max,

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
 use std::time::{Duration, Instant};
 
-/// How long a call follows a moving slot, and how long it waits for an answer.
+/// How long a call follows a moving slot.
 const CALL_TIMEOUT: Duration = Duration::from_millis(1_000);
 
 async fn queue_on_cluster(cluster: &RedisCluster) -> Queue {

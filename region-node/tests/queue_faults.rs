@@ -9,10 +9,19 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
 use std::time::{Duration, Instant};
 
+/// Like [`queue_on`], but waits for Redis only as long as in production.
+async fn queue_with_default_timeout(redis: &LocalRedis) -> Queue {
+    let response_timeout = QueueConfig::single(redis.url()).response_timeout;
+    let config = QueueConfig { response_timeout, ..config_of(redis) };
+    let queue = Queue::connect(&config).await.unwrap();
+    begin_all_shards(&queue).await;
+    queue
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn no_confirmed_join_is_lost_when_redis_is_killed_under_load() {
     let mut redis = testing::redis().await.unwrap();
-    let queue = queue_on(&redis).await;
+    let queue = queue_with_default_timeout(&redis).await;
     let next_user = Arc::new(AtomicU64::new(0));
     let mut answers = CrowdAnswers::default();
     for round in 0..6u64 {
@@ -54,7 +63,7 @@ async fn no_confirmed_join_is_lost_when_redis_is_killed_under_load() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_hung_server_delays_only_the_first_join() {
     let redis = testing::redis().await.unwrap();
-    let queue = queue_on(&redis).await;
+    let queue = queue_with_default_timeout(&redis).await;
     redis.pause();
     let started = Instant::now();
     let first = queue.join(CONCERT, item(1, 1)).await;

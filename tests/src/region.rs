@@ -1,6 +1,7 @@
 //! The database and the queue of a region without a node: connections to them, joins, and the
 //! definition of a test concert.
 
+use harness::cluster::node_config::TEST_REDIS_TIMEOUT_MS;
 use harness::local::LocalRedis;
 use harness::local::postgres::DatabaseAddress;
 use region_api::wire::{ConcertDefinition, TierDefinition};
@@ -13,6 +14,7 @@ use region_node::db::concert_lock::FencingToken;
 use region_node::db::{Db, DbConfig};
 use region_node::queue::{ConcertQueue, Queue, QueueConfig, QueueItem, Secret};
 use std::collections::BTreeSet;
+use std::time::Duration;
 use uuid::Uuid;
 use zeroize::Zeroizing;
 
@@ -76,6 +78,7 @@ pub fn definition(totals: &[u64], shards: u16) -> ConcertDefinition {
 pub fn queue_config(redis: &LocalRedis) -> QueueConfig {
     let mut config = QueueConfig::single(redis.url());
     config.password = Some(Secret::new(redis.password().to_owned()));
+    config.response_timeout = Duration::from_millis(TEST_REDIS_TIMEOUT_MS);
     config
 }
 

@@ -63,6 +63,22 @@ fn check(change: impl Fn(&str) -> String, expected: Expect) {
 }
 
 #[test]
+fn the_wait_for_redis_is_one_second_by_default_and_at_most_a_minute() {
+    let with = |ms: u64| GOOD.replace("[redis]", &format!("[redis]\nresponse_timeout_ms = {ms}"));
+    let read = |text: &str| Config::from_toml(text, "node.toml").unwrap().redis.response_timeout_ms;
+    assert_eq!((read(GOOD), read(&with(60_000))), (1_000, 60_000));
+    for refused in [999, 60_001] {
+        check(
+            |_| with(refused),
+            expect![
+                "configuration key `redis.response_timeout_ms` (node.toml): must be between 1000 \
+                 and 60000"
+            ],
+        );
+    }
+}
+
+#[test]
 fn every_error_names_the_key_and_the_file() {
     check(
         |t| t.replace("region = \"east\"", ""),

@@ -17,11 +17,8 @@ pub(super) const TIERS_MAX: usize = 8;
 /// Most shards whose entries one call reads. Joins wait while it runs, so it must stay short.
 pub(super) const READ_SHARDS_MAX: usize = 16;
 
-/// Longest wait for an answer of Redis. Covers an fsync on a busy disk.
-pub(super) const RESPONSE_MAX: Duration = Duration::from_millis(1_000);
-
-/// Longest wait for replicas. Shorter than [`RESPONSE_MAX`], so that Redis answers how many
-/// confirmed.
+/// Longest wait for replicas. Shorter than any `redis.response_timeout_ms`, so that Redis answers
+/// how many confirmed.
 pub(super) const WAIT_MAX: Duration = Duration::from_millis(700);
 
 /// Longest wait for a new connection.

@@ -18,6 +18,7 @@ use redis::{
 use region_api::redis_replication::{PROMOTIONS_KEY, REPLICA_RELEASED_KEY, ReplicationInfo};
 use std::collections::{HashMap, VecDeque};
 use std::sync::Arc;
+use std::time::Duration;
 use tokio::sync::Notify;
 use tokio_util::sync::CancellationToken;
 
@@ -29,6 +30,7 @@ pub(super) struct RedisServer {
     primary: PrimaryChoice,
     /// Replicas that must confirm a join.
     wait_replicas: u32,
+    response_timeout: Duration,
     state: RwLock<ConnectionState>,
     connection_lost: Notify,
     /// Queue shards with joins for the committer.
@@ -75,6 +77,7 @@ impl RedisServer {
             clients: clients.collect::<Result<_, _>>()?,
             primary: PrimaryChoice::default(),
             wait_replicas: config.wait_replicas,
+            response_timeout: config.response_timeout,
             state: RwLock::default(),
             connection_lost: Notify::new(),
             waiting_intakes: Mutex::default(),
@@ -220,7 +223,7 @@ impl RedisServer {
         };
         let config = AsyncConnectionConfig::new()
             .set_connection_timeout(Some(CONNECT_MAX))
-            .set_response_timeout(Some(RESPONSE_MAX))
+            .set_response_timeout(Some(self.response_timeout))
             .set_push_sender(on_push);
         let unavailable = |reason: &dyn std::fmt::Display| {
             QueueError::Unavailable(format!("{}: {reason}", self.address))

@@ -22,6 +22,8 @@ pub struct QueueConfig {
     pub cluster: bool,
     /// Number of replicas that must confirm a join before it is answered.
     pub wait_replicas: u32,
+    /// Longest wait for an answer of Redis. The outcome of a join is unknown after that.
+    pub response_timeout: Duration,
     /// Most joins in a batch.
     pub batch_items_max: usize,
     /// How long a batch may wait for more joins. A single join is never delayed.
@@ -40,6 +42,7 @@ impl QueueConfig {
             ca_file: None,
             cluster: false,
             wait_replicas: 0,
+            response_timeout: Duration::from_millis(crate::limits::REDIS_RESPONSE_TIMEOUT_MS),
             batch_items_max: 2_000,
             batch_wait_max: Duration::from_millis(2),
             inflight_max: 50_000,

@@ -1,6 +1,7 @@
 //! Shared by the queue's tests: items to join with, a queue on a private Redis, a crowd of buyers,
 //! and reading back everything that the queue contains.
 
+use harness::cluster::node_config::TEST_REDIS_TIMEOUT_MS;
 use harness::local::LocalRedis;
 use region_api::{Entry, TierPreferences, UserHash};
 use region_node::queue::*;
@@ -14,7 +15,7 @@ use uuid::Uuid;
 /// With four shards some batches contain one shard and some several.
 pub(crate) const CONCERT: ConcertQueue = ConcertQueue { concert_id: 7, shards: 4 };
 
-/// A join waits for Redis for one second. The rest allows for a slow machine.
+/// By default a join waits for Redis for one second. The rest allows for a slow machine.
 pub(crate) const ANSWER_WITHIN: Duration = Duration::from_secs(4);
 
 pub(crate) fn user(number: u64) -> UserHash {
@@ -42,7 +43,8 @@ pub(crate) fn item(user_number: u64, request: u64) -> QueueItem {
 
 pub(crate) fn config_of(redis: &LocalRedis) -> QueueConfig {
     let password = Some(Secret::new(redis.password().to_owned()));
-    QueueConfig { password, ..QueueConfig::single(redis.url()) }
+    let response_timeout = Duration::from_millis(TEST_REDIS_TIMEOUT_MS);
+    QueueConfig { password, response_timeout, ..QueueConfig::single(redis.url()) }
 }
 
 /// A queue on `redis` whose shards all have generation 1.

@@ -9,7 +9,7 @@ use super::region_servers::{
 use crate::cluster::certificates::{CertificateAuthority, CertificateFiles};
 use crate::cluster::client::AdminAccess;
 use crate::cluster::home::ClusterHome;
-use crate::cluster::node_config::{ALL_ROLES, NodeConfig, PeerPortSection};
+use crate::cluster::node_config::{ALL_ROLES, NodeConfig, PeerPortSection, TEST_REDIS_TIMEOUT_MS};
 use crate::cluster::secrets::{RegionSecretFiles, SecretFiles, write_once};
 use crate::cluster::{
     ClusterFile, PostgresAccess, RedisAccess, RegionAccess, SandboxAccess, client, read_secret,
@@ -34,6 +34,8 @@ pub struct TestRegionSpec {
     pub nodes: Vec<Vec<&'static str>>,
     /// Threads of each node's runtime.
     pub worker_threads: Option<usize>,
+    /// How long nodes wait for Redis. `None` keeps the node's default.
+    pub redis_timeout_ms: Option<u64>,
     /// PostgreSQL settings to use.
     pub purpose: PostgresPurpose,
     /// Time that the sandbox provider needs for a payment.
@@ -60,6 +62,7 @@ impl Default for TestRegionSpec {
         Self {
             nodes: vec![ALL_ROLES.to_vec()],
             worker_threads: None,
+            redis_timeout_ms: Some(TEST_REDIS_TIMEOUT_MS),
             purpose: PostgresPurpose::Tests,
             processing: Duration::from_secs(1),
             region: "east",
@@ -188,7 +191,8 @@ impl TestRegion {
             capacity: None,
         };
         let file = folder.join("node.toml");
-        std::fs::write(&file, config.text()? + &spec.extra_config)
+        let text = config.text_with_redis_timeout(spec.redis_timeout_ms)?;
+        std::fs::write(&file, text + &spec.extra_config)
             .with_context(|| format!("writing {}", file.display()))?;
         Ok(file)
     }

@@ -13,6 +13,10 @@ use std::path::Path;
 /// All roles of a node.
 pub const ALL_ROLES: [&str; 3] = ["intake", "allocator", "recycler"];
 
+/// How long the nodes of tests wait for Redis, which shares its disk and processors with the
+/// servers of other tests.
+pub const TEST_REDIS_TIMEOUT_MS: u64 = 10_000;
+
 /// Settings of a node. Settings not listed here keep the node's default.
 #[derive(Debug, Clone, Copy)]
 pub struct NodeConfig<'a> {
@@ -135,6 +139,8 @@ struct PostgresSection<'a> {
 struct RedisSection<'a> {
     urls: Vec<&'a String>,
     wait_replicas: u32,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    response_timeout_ms: Option<u64>,
     password_file: &'a Path,
     #[serde(skip_serializing_if = "Option::is_none")]
     ca_file: Option<&'a Path>,
@@ -162,6 +168,11 @@ struct MailSection {
 impl NodeConfig<'_> {
     /// Returns the file's text, which contains paths of secrets but no secrets.
     pub fn text(&self) -> Result<String> {
+        self.text_with_redis_timeout(None)
+    }
+
+    /// Like [`Self::text`], with a value for `redis.response_timeout_ms`.
+    pub(crate) fn text_with_redis_timeout(&self, timeout_ms: Option<u64>) -> Result<String> {
         let (own, postgres, redis) = (self.secrets.of(self.region), self.postgres, self.redis);
         let file = NodeConfigFile {
             region: self.region.as_str(),
@@ -190,6 +201,7 @@ impl NodeConfig<'_> {
             redis: RedisSection {
                 urls: std::iter::once(&redis.url).chain(&redis.replica_url).collect(),
                 wait_replicas: redis.replica_url.is_some().into(),
+                response_timeout_ms: timeout_ms,
                 password_file: &redis.password_file,
                 ca_file: redis.ca_file.as_deref(),
             },
