@@ -33,7 +33,8 @@ struct TestSandbox {
     url: String,
     client: reqwest::Client,
     inbox: Arc<WebhookInbox>,
-    _stop: DropGuard,
+    stop: DropGuard,
+    server: tokio::task::JoinHandle<()>,
 }
 
 async fn receive(
@@ -84,9 +85,9 @@ async fn start_sandbox_for(
     config.processing = processing;
     config.retry_first = Duration::from_millis(20);
     let token = stop.clone();
-    tokio::spawn(async move { run(listener, config, token).await.unwrap() });
+    let server = tokio::spawn(async move { run(listener, config, token).await.unwrap() });
     let _ = rustls::crypto::ring::default_provider().install_default();
-    TestSandbox { url, client: reqwest::Client::new(), inbox, _stop: stop.drop_guard() }
+    TestSandbox { url, client: reqwest::Client::new(), inbox, stop: stop.drop_guard(), server }
 }
 
 impl TestSandbox {
@@ -320,8 +321,8 @@ async fn payments_and_undelivered_events_survive_a_restart() {
     let intent = first.open(Some("k")).await;
     first.pay(&intent, "pm_card_visa").await;
     let rows = first.list_payments().await;
-    drop(first);
-    tokio::time::sleep(Duration::from_millis(100)).await;
+    drop((first.stop, first.client));
+    first.server.await.unwrap();
     let second = start_sandbox(Some(record)).await;
     assert_eq!(second.event_types(1).await, ["payment_intent.succeeded"]);
     assert_eq!(second.list_payments().await, rows);

@@ -1,8 +1,8 @@
 //! The operator's commands on a running cluster, and the output that scripts rely on.
 
 use crate::support::{
-    concert_definition, finish_transfer, run_ops, run_ops_json, run_ops_on_terminal, run_ops_text,
-    start_cluster, wait_until_stocked,
+    concert_definition, finish_transfer, on_terminal, ops_command, run_ops, run_ops_json,
+    run_ops_on_terminal, run_ops_text, start_cluster, start_watch, wait_until_stocked,
 };
 use harness::{TestCluster, TestClusterSpec};
 use serde_json::Value;
@@ -39,27 +39,19 @@ async fn wait_until_moves_end(test_cluster: &TestCluster) {
 async fn tickets_are_moved_by_hand_and_watched(test_cluster: &TestCluster) {
     wait_until_moves_end(test_cluster).await;
     let before = granted(test_cluster, "east").await;
-    let moves = async {
-        tokio::time::sleep(Duration::from_secs(3)).await;
-        let said = run_ops_text(
-            test_cluster,
-            &["quota", "move", "shown", "A", "5", "--from", "west", "--to", "east"],
-        )
-        .await;
-        assert!(said.contains("✓ west is asked for 5") && said.contains(", index "), "{said}");
-        wait_until("east was granted the tickets", async || {
-            granted(test_cluster, "east").await >= before + 5
-        })
-        .await;
-    };
     let watch = ["quota", "watch", "shown", "--every", "200ms", "--for", "11s"];
-    let (screen, piped, ()) = tokio::join!(
-        run_ops_on_terminal(test_cluster, &watch, ""),
-        run_ops_text(test_cluster, &watch),
-        moves
-    );
-    let (code, screen) = screen;
-    assert_eq!(code, 0, "{screen}");
+    let watch = ops_command(test_cluster, &watch);
+    let (screen, piped) = (start_watch(on_terminal(&watch)), start_watch(watch));
+
+    let move_east = ["quota", "move", "shown", "A", "5", "--from", "west", "--to", "east"];
+    let said = run_ops_text(test_cluster, &move_east).await;
+    assert!(said.contains("✓ west is asked for 5") && said.contains(", index "), "{said}");
+    wait_until("east was granted the tickets", async || {
+        granted(test_cluster, "east").await >= before + 5
+    })
+    .await;
+
+    let (screen, piped) = (screen.await.unwrap(), piped.await.unwrap());
     for look in [&screen, &piped] {
         assert!(
             look.contains("west ──") && look.contains("──▶ east") && look.contains("█ sold"),

@@ -7,8 +7,7 @@ use load::crowd_tally::{BuyerOutcome, CrowdReport};
 use ops::test_sale::TestSale as _;
 use ops::verify::AuditVerdict;
 use serde_json::{Value, json};
-use std::fs::File;
-use std::io::Write as _;
+use std::io::{BufRead as _, BufReader, Read as _, Write as _};
 use std::process::{Command, Output, Stdio};
 use std::time::{Duration, Instant};
 use tests::buyer::{Buyer, reservation};
@@ -16,24 +15,15 @@ pub(crate) use tests::crowd::crowd_size;
 pub(crate) use tests::wait_until_stocked;
 use uuid::Uuid;
 
-/// A cluster, and the lock that makes tests run one after another.
+/// A cluster that belongs to one test.
 pub(crate) struct ExclusiveCluster {
     pub(crate) test_cluster: TestCluster,
-    _lock: File,
 }
 
-/// Waits for the lock, then starts a cluster.
+/// Starts a cluster.
 pub(crate) async fn start_cluster(spec: TestClusterSpec) -> ExclusiveCluster {
-    let path = std::env::temp_dir().join("boxoffice-cluster-tests.lock");
-    let waiting = tokio::task::spawn_blocking(move || {
-        let file = File::options().create(true).append(true).open(path).unwrap();
-        file.lock().unwrap();
-        file
-    });
-    let lock = waiting.await.unwrap();
     ExclusiveCluster {
         test_cluster: TestCluster::start(spec).await.unwrap_or_else(|error| panic!("{error:#}")),
-        _lock: lock,
     }
 }
 
@@ -140,14 +130,40 @@ pub(crate) async fn verify_books(test_cluster: &TestCluster) -> AuditVerdict {
     verdict
 }
 
+/// `ops` for the cluster, without a terminal.
+pub(crate) fn ops_command(test_cluster: &TestCluster, arguments: &[&str]) -> Command {
+    let mut command = Command::new(program("ops").unwrap());
+    command.arg("--home").arg(test_cluster.write_cluster_file().unwrap());
+    command.args(arguments).stdin(Stdio::null());
+    command
+}
+
+/// The same command on a terminal created by script(1), which lasts until its input is closed.
+pub(crate) fn on_terminal(command: &Command) -> Command {
+    let words = std::iter::once(command.get_program()).chain(command.get_args());
+    let words = words.map(|word| format!("'{}'", word.to_str().unwrap().replace('\'', "'\\''")));
+    let line = words.collect::<Vec<_>>().join(" ");
+    let mut script = Command::new("script");
+    script.args(["--quiet", "--return", "--flush", "--command", &line, "/dev/null"]);
+    script.stdin(Stdio::piped());
+    script
+}
+
+/// Starts `ops quota watch` and waits for its first look. The task returns the whole output.
+pub(crate) fn start_watch(mut command: Command) -> tokio::task::JoinHandle<String> {
+    let mut child = command.stdout(Stdio::piped()).spawn().unwrap();
+    let (mut output, mut text) = (BufReader::new(child.stdout.take().unwrap()), String::new());
+    output.read_line(&mut text).unwrap();
+    tokio::task::spawn_blocking(move || {
+        output.read_to_string(&mut text).unwrap();
+        assert!(child.wait().unwrap().success(), "{text}");
+        text
+    })
+}
+
 /// Runs `ops` on the cluster, without a terminal.
 pub(crate) async fn run_ops(test_cluster: &TestCluster, arguments: &[&str]) -> Output {
-    let mut command = Command::new(program("ops").unwrap());
-    command
-        .arg("--home")
-        .arg(test_cluster.write_cluster_file().unwrap())
-        .args(arguments)
-        .stdin(Stdio::null());
+    let mut command = ops_command(test_cluster, arguments);
     tokio::task::spawn_blocking(move || command.output().unwrap()).await.unwrap()
 }
 
@@ -211,18 +227,8 @@ pub(crate) async fn run_ops_on_terminal(
     arguments: &[&str],
     typed: &str,
 ) -> (i32, String) {
-    let words = [
-        program("ops").unwrap().to_str().unwrap(),
-        "--home",
-        test_cluster.write_cluster_file().unwrap().to_str().unwrap(),
-    ]
-    .into_iter()
-    .chain(arguments.iter().copied())
-    .map(|word| format!("'{}'", word.replace('\'', "'\\''")))
-    .collect::<Vec<_>>();
-    let mut command = Command::new("script");
-    command.args(["--quiet", "--return", "--flush", "--command", &words.join(" "), "/dev/null"]);
-    command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
+    let mut command = on_terminal(&ops_command(test_cluster, arguments));
+    command.stdout(Stdio::piped()).stderr(Stdio::piped());
     let typed = format!("{typed}\n");
     let run = move || {
         let mut child =

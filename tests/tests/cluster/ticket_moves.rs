@@ -2,17 +2,15 @@
 //! tickets, and the queue of a region that drains.
 
 use crate::support::{
-    buyers, concert_definition, hold, join, run_ops, run_ops_json, start_buyers, start_cluster,
-    verify_sale,
+    buyers, concert_definition, hold, join, ops_command, run_ops, run_ops_json, start_buyers,
+    start_cluster, start_watch, verify_sale,
 };
-use harness::{TestCluster, TestClusterSpec, program};
+use harness::{TestCluster, TestClusterSpec};
 use load::LoadOptions;
 use load::crowd_plan::ArrivalCurve;
 use ops::test_sale::TestSale as _;
 use serde_json::{Value, json};
-use std::io::{BufRead as _, BufReader, Read as _};
 use std::ops::RangeInclusive;
-use std::process::Stdio;
 use std::time::{Duration, Instant};
 use tests::wait_until;
 
@@ -41,25 +39,6 @@ async fn a_skewed_sale_sells_out_and_nothing_is_stranded() {
     }
 }
 
-/// Starts `ops quota watch` and waits for its first look. The task returns the whole output.
-fn start_watch(test_cluster: &TestCluster) -> tokio::task::JoinHandle<String> {
-    let mut command = std::process::Command::new(program("ops").unwrap());
-    command
-        .arg("--home")
-        .arg(test_cluster.write_cluster_file().unwrap())
-        .args(["--json", "quota", "watch", "dry", "--every", "100ms", "--for", "10s"])
-        .stdin(Stdio::null())
-        .stdout(Stdio::piped());
-    let mut child = command.spawn().unwrap();
-    let (mut output, mut text) = (BufReader::new(child.stdout.take().unwrap()), String::new());
-    output.read_line(&mut text).unwrap();
-    tokio::task::spawn_blocking(move || {
-        output.read_to_string(&mut text).unwrap();
-        child.wait().unwrap();
-        text
-    })
-}
-
 #[tokio::test(flavor = "multi_thread")]
 async fn a_buyer_in_a_region_without_tickets_gets_one_from_another_region() {
     let exclusive = start_cluster(TestClusterSpec::default()).await;
@@ -73,7 +52,8 @@ async fn a_buyer_in_a_region_without_tickets_gets_one_from_another_region() {
         .unwrap();
     wait_until_west_has_all(test_cluster).await;
     // The watch must have seen the tickets before they move.
-    let watch = start_watch(test_cluster);
+    let watch = ["--json", "quota", "watch", "dry", "--every", "100ms", "--for", "10s"];
+    let watch = start_watch(ops_command(test_cluster, &watch));
 
     let before = test_cluster.quota("dry").await.unwrap();
     let row = |view: &arbiter_api::QuotaView, region: &str| {

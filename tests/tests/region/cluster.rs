@@ -29,7 +29,6 @@ async fn a_region_on_a_redis_cluster_sells_while_a_slot_moves() {
         .unwrap();
     let (target, options) = (test_region.load_target(), crowd(250, 0.2));
     let buyers = tokio::spawn(async move { load::run(&target, &options, false).await });
-    tokio::time::sleep(Duration::from_millis(1_000)).await;
     let sql = test_region.sql().await.unwrap();
     let concert: i32 = sql.query_one("SELECT concert_id FROM concert", &[]).await.unwrap().get(0);
     let slot = cluster.slot_of(&format!("bq{{{concert}.0}}q")).await.unwrap();

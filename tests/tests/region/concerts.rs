@@ -106,10 +106,12 @@ async fn a_bounded_waitlist_keeps_the_first_entries_and_rejects_the_rest() {
         for (buyer, reservation) in &buyers {
             seen.push(buyer.poll(reservation).await.json());
         }
-        if seen.iter().any(|seen| seen["status"] == "rejected") {
+        // The first buyers may have been polled before their holds were made.
+        let count = |wanted: &str| seen.iter().filter(|seen| seen["status"] == wanted).count();
+        if count("rejected") > 0 && count("held") >= 2 {
             break seen;
         }
-        assert!(begun.elapsed() < Duration::from_secs(20), "none was rejected: {seen:?}");
+        assert!(begun.elapsed() < Duration::from_secs(20), "not decided: {seen:?}");
         tokio::time::sleep(Duration::from_secs(1)).await;
     };
     let count = |wanted: &str| seen.iter().filter(|seen| seen["status"] == wanted).count();

@@ -208,8 +208,12 @@ async fn an_older_copy_of_the_database_sells_and_refunds_nothing_until_an_operat
     let paying = Buyer::new(&test_region).await;
     let payment = paying.payment(&paying.hold(1).await).await;
     let before = test_region.concert_status("demo").await.unwrap();
-    // The rollback guard stores the commit sequence a moment after the commit.
-    tokio::time::sleep(Duration::from_millis(500)).await;
+    let guard_file = test_region.nodes[0].folder().join("state/books/demo");
+    wait_until("the rollback guard has stored the commit sequence", async || {
+        let stored = std::fs::read_to_string(&guard_file).unwrap_or_default();
+        stored.trim().parse().is_ok_and(|stored: i64| stored >= before.commit_seq)
+    })
+    .await;
     swap_in(&test_region, "older").await;
     paying.confirm(&test_region, &payment).await;
 
@@ -273,11 +277,30 @@ async fn an_older_copy_of_the_database_sells_and_refunds_nothing_until_an_operat
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_join_outlasts_a_stall_of_redis_within_the_configured_time() {
+    let spec = TestRegionSpec { redis_timeout_ms: Some(30_000), ..TestRegionSpec::default() };
+    let test_region = region_with_spec(spec, 10, json!({})).await;
+    Buyer::new(&test_region).await.hold(1).await;
+    let buyer = Buyer::new(&test_region).await;
+
+    test_region.redis.pause();
+    let stall = async {
+        let default = Duration::from_millis(region_node::limits::REDIS_RESPONSE_TIMEOUT_MS);
+        tokio::time::sleep(2 * default).await;
+        test_region.redis.resume();
+    };
+    let (joined, ()) = tokio::join!(buyer.ask(uuid::Uuid::new_v4(), 1), stall);
+    assert_eq!(joined.status, 202, "{}", joined.text());
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_node_that_shuts_down_under_load_answers_accepted_requests_and_ends_in_time() {
     let mut test_region =
         region_with_spec(TestRegionSpec::default(), 300, json!({ "hold_ms": 12_000 })).await;
     let (target, options) = (test_region.load_target(), crowd(300, 0.2));
     let buyers = tokio::spawn(async move { load::run(&target, &options, false).await });
+    let decided = async || query_number(&test_region, "SELECT count(*) FROM reservation").await > 0;
+    wait_until("the sale has begun", decided).await;
     for _ in 0..2 {
         tokio::time::sleep(Duration::from_millis(1_500)).await;
         test_region.nodes[0].signal(Signal::SIGTERM);
