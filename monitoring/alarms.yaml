@@ -1,5 +1,5 @@
-# Alarms on what buyers and sellers notice. README.md says for each what to do. `critical` needs a
-# person at once, `warning` within a day.
+# Alarms on what buyers and sellers notice. docs/operations/monitoring.md says for each what to do.
+# `critical` needs a person at once, `warning` within a day.
 groups:
   - name: boxoffice
     rules:

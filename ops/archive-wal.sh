@@ -1,6 +1,6 @@
 # PostgreSQL's archive_command: compresses and encrypts the file $3 of its log for the public keys in
 # the file $1, and stores it in the folder $2 as NAME.DIGEST.gz.age. Succeeds only when that file is
-# complete and on disk. Needs bash and age. See "Archive of the log" in README.md.
+# complete and on disk. Needs bash and age. See "Archive of the log" in docs/operations/backups.md.
 set -euo pipefail
 shopt -s nullglob
 recipients=$1 folder=$2 file=$3

@@ -14,6 +14,9 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use time::OffsetDateTime;
 
+/// Folder of the operations guide, which every package contains.
+const GUIDE: &str = "docs/operations";
+
 /// Arguments of `ops package`.
 #[derive(Debug, clap::Args)]
 pub struct PackageArgs {
@@ -208,7 +211,13 @@ impl PackageTree {
         set_mode(&tree.root, 0o755)?;
         copy_stripped(program, &tree.folder("usr/bin")?.join(name))?;
         let documents = format!("usr/share/doc/{name}");
-        tree.copy("packages/README.md", &documents, "README.md")?;
+        let pages = std::fs::read_dir(source_root().join(GUIDE));
+        for page in pages.with_context(|| format!("listing {GUIDE}"))? {
+            let page = page?.file_name().to_string_lossy().into_owned();
+            if page.ends_with(".md") {
+                tree.copy(&format!("{GUIDE}/{page}"), &documents, &page)?;
+            }
+        }
         tree.copy("LICENSE", &documents, "copyright")?;
         Ok(tree)
     }
@@ -376,7 +385,26 @@ mod tests {
             drwxr-xr-x ./usr/share/doc/
             drwxr-xr-x ./usr/share/doc/boxoffice-quota-arbiter/
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/README.md
+            -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/backups.md
+            -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/certificates.md
+            -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/console.md
+            -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/containers.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/copyright
+            -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/drills.md
+            -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/edges.md
+            -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/failover.md
+            -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/install.md
+            -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/keys.md
+            -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/local-cluster.md
+            -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/lost-region.md
+            -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/monitoring.md
+            -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/payments.md
+            -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/personal-data.md
+            -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/sale-day.md
+            -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/settings.md
+            -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/settlement.md
+            -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/sizing.md
+            -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/upgrades.md
         "#]]
         .assert_eq(&contents(&folder.path().join("boxoffice-quota-arbiter.deb")));
     }

@@ -6,7 +6,7 @@
 //! reordered. [`invariant`] lists what must always hold; [`policy`] decides which tickets to move.
 //!
 //! The crate is pure: no clock, no randomness, no I/O. Times, random numbers and database
-//! identities are arguments. `PROTOCOL.md` explains the rules and their reasons.
+//! identities are arguments. `docs/design/quota-protocol.md` explains the rules and their reasons.
 
 #[macro_use]
 mod mutant;

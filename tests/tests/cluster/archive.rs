@@ -1,7 +1,7 @@
 //! The end of concerts: settlement, archives, deletion, late disputes and personal data.
 
 use crate::archive_support::{OpsProgram, PaidOrder, buy_two, count, hold_two, leftovers};
-use crate::support::{start_cluster, verify_books, wait_until_stocked};
+use crate::support::{verify_books, wait_until_stocked};
 use futures::StreamExt as _;
 use harness::cluster::client::AdminClient;
 use harness::cluster::read_secret;
@@ -96,9 +96,9 @@ async fn late_dispute_is_recorded(test_cluster: &TestCluster, ops: &OpsProgram, 
     ops.refused("concert find-payment pi_unknown", "no region").await;
 }
 
-async fn the_readme_leads_from_import_to_archive(ops: &OpsProgram) {
-    let readme = include_str!("../../../README.md");
-    let (_, section) = readme.split_once("\n## From import to archive\n").unwrap();
+async fn the_tutorial_leads_from_import_to_archive(ops: &OpsProgram) {
+    let tutorial = include_str!("../../../docs/tutorial.md");
+    let (_, section) = tutorial.split_once("\n## From import to archive\n").unwrap();
     let (commands, _) = section.split_once("```sh\n").unwrap().1.split_once("```").unwrap();
     std::fs::create_dir(ops.path("ops")).unwrap();
     let example = include_str!("../../../ops/concerts.example.csv");
@@ -112,8 +112,7 @@ async fn the_readme_leads_from_import_to_archive(ops: &OpsProgram) {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_concert_is_settled_archived_and_deleted_in_all_regions() {
     let spec = TestClusterSpec { regions: vec!["east", "west"], arbiters: 1, ..Default::default() };
-    let mut running = start_cluster(spec).await;
-    let test_cluster = &mut running.test_cluster;
+    let test_cluster = &mut TestCluster::start(spec).await.unwrap();
     let ops = OpsProgram::of(&test_cluster.cluster_file());
     let mut ahead = definition();
     ahead["starts_at"] = json!("2099-01-01T00:00:00Z");
@@ -170,7 +169,7 @@ async fn a_concert_is_settled_archived_and_deleted_in_all_regions() {
     verify_books(test_cluster).await;
     let audit = ops.text("arbiter audit --search gone").await;
     assert!(audit.contains("archived") && !audit.contains("ahead"), "{audit}");
-    the_readme_leads_from_import_to_archive(&ops).await;
+    the_tutorial_leads_from_import_to_archive(&ops).await;
 }
 
 async fn start_standalone_region() -> (TestRegion, OpsProgram) {

@@ -9,7 +9,17 @@ use std::time::Duration;
 use tests::wait_until;
 use tokio::sync::oneshot;
 
-pub(crate) const GUIDE: &str = include_str!("../../../ops/README.md");
+/// The pages whose commands operate a running cluster.
+pub(crate) const GUIDE: &str = concat!(
+    include_str!("../../../docs/operations/sale-day.md"),
+    include_str!("../../../docs/operations/failover.md"),
+    include_str!("../../../docs/operations/lost-region.md"),
+    include_str!("../../../docs/operations/backups.md"),
+    include_str!("../../../docs/operations/keys.md"),
+    include_str!("../../../docs/operations/certificates.md"),
+    include_str!("../../../docs/operations/settlement.md"),
+    include_str!("../../../docs/operations/drills.md"),
+);
 /// The section that `wal_archive` runs.
 pub(crate) const ARCHIVE: &str = "Archive of the log";
 
@@ -140,15 +150,18 @@ async fn the_commands_of_the_guide_work_and_lose_nothing() {
         let arrivals_end = async { dropped.await.unwrap_or_default() };
         load::run_until(&target, &paying_buyers(1_000, 200), false, arrivals_end).await.unwrap()
     });
-    // Includes the backup, which must work while buyers pay.
     reader.follow("The night").await;
+    // The backup must work while buyers pay.
+    reader.follow("Back up").await;
     reader.fail_over_and_back().await;
     drop(arrivals);
     let tally = &crowd.await.unwrap().crowd.tally;
     assert_eq!(tally.count(BuyerOutcome::Sold), tally.ended_total(), "{:?}", tally.problems());
-    reader.follow("A region is lost").await;
+    reader.follow("Wait or write off").await;
     reader.restore_redis().await;
-    let keys = reader.follow("Keys").await;
+    let mut keys = reader.follow("Rotate a key").await;
+    keys += &reader.follow("Add a region").await;
+    keys += &reader.follow("After a theft").await;
     let last = keys.lines().rfind(|line| line.starts_with("session")).unwrap();
     assert_eq!(last.split_whitespace().collect::<Vec<_>>(), ["session", "all", "2", "active"]);
     let keys = reader.follow("Payment secrets").await;
@@ -156,14 +169,15 @@ async fn the_commands_of_the_guide_work_and_lose_nothing() {
     assert_eq!(last.split_whitespace().collect::<Vec<_>>(), ["webhook", "west", "2", "active"]);
     assert!(reader.cluster.operator_folder().join("secrets/north-key-ring.json").exists());
     reader.assert_refused("cargo ops keys activate session 1", "has no key 1").await;
-    assert!(reader.follow("Certificates").await.contains("revoked"));
+    reader.follow("Renew").await;
+    assert!(reader.follow("Revoke").await.contains("revoked"));
     reader.cluster.write_configuration().unwrap();
     assert!(reader.follow("The day after").await.contains("the books are correct"));
     reader.assert_restored_postgres_halts().await;
 
-    assert_eq!(reader.unread, [ARCHIVE, "Drills"].into());
+    assert_eq!(reader.unread, [ARCHIVE, "Run a drill"].into());
     let drills = reader.cluster.run_as_operator("cargo ops drill list").await.unwrap();
     assert!(drills.contains("region-lost"), "{drills}");
-    let syntax_only = commands_by_section()["Drills"].replace('\n', " --help\n");
+    let syntax_only = commands_by_section()["Run a drill"].replace('\n', " --help\n");
     reader.cluster.run_as_operator(&syntax_only).await.unwrap();
 }

@@ -1,7 +1,8 @@
-//! Documents: required files exist, links resolve, and README and CI name commands that exist.
+//! Documents: required files exist, links resolve, and pages and CI name commands that exist.
 
 use super::{no_breaches, root, texts};
 use regex::Regex;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Component, Path, PathBuf};
 
 #[test]
@@ -26,7 +27,8 @@ fn anchor(heading: &str) -> String {
 }
 
 fn anchors(text: &str) -> Vec<String> {
-    let headings = text.lines().filter(|line| line.starts_with('#'));
+    let outside_code = text.split("\n```").step_by(2).flat_map(str::lines);
+    let headings = outside_code.filter(|line| line.starts_with('#'));
     headings.map(|line| anchor(line.trim_start_matches('#').trim())).collect()
 }
 
@@ -42,32 +44,51 @@ fn normalized(path: &Path) -> PathBuf {
     })
 }
 
+/// Targets of a page's links and pictures in the project: the file, and an anchor or nothing.
+fn links<'a>(page: &Path, text: &'a str) -> Vec<(PathBuf, &'a str)> {
+    let link = Regex::new(r#"\]\(([^)\s]+)\)|<img src="([^"]+)""#).expect("a valid pattern");
+    let folder = page.parent().unwrap_or(Path::new(""));
+    let mut links = Vec::new();
+    for (_, [target]) in link.captures_iter(text).map(|capture| capture.extract()) {
+        if ["http://", "https://", "mailto:"].iter().any(|scheme| target.starts_with(scheme)) {
+            continue;
+        }
+        let (path, heading) = target.split_once('#').unwrap_or((target, ""));
+        let file = if path.is_empty() { page.to_owned() } else { normalized(&folder.join(path)) };
+        links.push((file, heading));
+    }
+    links
+}
+
 #[test]
 fn links_in_markdown_resolve() {
-    let link = Regex::new(r"\]\(([^)\s]+)\)").expect("a valid pattern");
     let mut breaches = Vec::new();
-    for (file, text) in texts(".md") {
-        for (_, [target]) in link.captures_iter(&text).map(|capture| capture.extract()) {
-            if target.starts_with("http://")
-                || target.starts_with("https://")
-                || target.starts_with("mailto:")
-            {
-                continue;
-            }
-            let (path, heading) = target.split_once('#').unwrap_or((target, ""));
-            let folder = file.parent().unwrap_or(Path::new(""));
-            let wanted =
-                if path.is_empty() { file.clone() } else { normalized(&folder.join(path)) };
-            let there = root().join(&wanted);
+    for (page, text) in texts(".md") {
+        for (file, heading) in links(&page, &text) {
+            let there = root().join(&file);
             let text = std::fs::read_to_string(&there).unwrap_or_default();
             if !there.exists()
                 || (!heading.is_empty() && !anchors(&text).iter().any(|known| known == heading))
             {
-                breaches.push(format!("{}: {target}", file.display()));
+                breaches.push(format!("{}: {} {heading}", page.display(), file.display()));
             }
         }
     }
     no_breaches("these links have no target:", &breaches);
+}
+
+#[test]
+fn links_lead_from_the_readme_to_every_page_of_the_manual() {
+    let mut unreached = BTreeMap::from_iter(texts(".md"));
+    let mut linked = BTreeSet::from([PathBuf::from("README.md")]);
+    while let Some(page) = linked.pop_first() {
+        if let Some(text) = unreached.remove(&page) {
+            linked.extend(links(&page, &text).into_iter().map(|(file, _)| file));
+        }
+    }
+    let pages = unreached.keys().filter(|page| page.starts_with("docs"));
+    let breaches: Vec<String> = pages.map(|page| page.display().to_string()).collect();
+    no_breaches("add a link to these pages:", &breaches);
 }
 
 #[test]
@@ -95,21 +116,23 @@ fn ci_runs_the_readme_s_test_command_and_nothing_else() {
 }
 
 #[test]
-fn every_command_in_the_readme_exists() {
-    let readme = std::fs::read_to_string(root().join("README.md")).expect("README.md");
+fn every_command_in_the_documents_exists() {
     let named = Regex::new(r"cargo ops ([a-z]+)").expect("a valid pattern");
     let known = ops::cli::commands();
     let mut breaches = Vec::new();
-    for (_, [command]) in named.captures_iter(&readme).map(|capture| capture.extract()) {
-        if !known.iter().any(|name| name == command) {
-            breaches.push(format!("cargo ops {command}"));
+    for (page, text) in texts(".md") {
+        for (_, [command]) in named.captures_iter(&text).map(|capture| capture.extract()) {
+            if !known.iter().any(|name| name == command) {
+                breaches.push(format!("{}: cargo ops {command}", page.display()));
+            }
         }
     }
-    no_breaches("README names commands that do not exist:", &breaches);
+    no_breaches("these commands do not exist:", &breaches);
 }
 
 #[test]
 fn anchors_and_paths_are_normalized_like_on_github() {
     assert_eq!(anchor("Code map: what is where"), "code-map-what-is-where");
+    assert_eq!(anchors("# Title\n```sh\n# comment\n```\n## Part"), ["title", "part"]);
     assert_eq!(normalized(Path::new("a/b/../c/./d")), Path::new("a/c/d"));
 }

@@ -100,7 +100,7 @@ fn alarms_and_dashboards_use_metrics_that_exist() {
 
 #[test]
 fn the_runbook_explains_every_alarm_with_commands_that_exist() {
-    let (rules, runbook) = (read("monitoring/alarms.yaml"), read("monitoring/README.md"));
+    let (rules, runbook) = (read("monitoring/alarms.yaml"), read("docs/operations/monitoring.md"));
     let names = |pattern: &str, text: &str| -> BTreeSet<String> {
         let pattern = Regex::new(pattern).expect("a valid pattern");
         pattern.captures_iter(text).map(|found| found[1].to_owned()).collect()

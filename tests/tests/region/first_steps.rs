@@ -1,4 +1,4 @@
-//! The first steps of README.md buy a ticket. The test runs the lines that a newcomer copies.
+//! The first steps of the tutorial buy a ticket. The test runs the lines that a newcomer copies.
 
 use harness::cluster::home::source_root;
 use std::time::Duration;
@@ -8,14 +8,14 @@ use super::fixtures::region;
 
 /// Returns the shell lines below the heading "First steps".
 fn first_steps() -> String {
-    let readme = std::fs::read_to_string(source_root().join("README.md")).unwrap();
-    let (_, section) = readme.split_once("\n## First steps\n").unwrap();
+    let tutorial = std::fs::read_to_string(source_root().join("docs/tutorial.md")).unwrap();
+    let (_, section) = tutorial.split_once("\n## First steps\n").unwrap();
     let (_, lines) = section.split_once("```sh\n").unwrap();
     lines.split_once("\n```").unwrap().0.to_owned()
 }
 
 #[tokio::test]
-async fn the_first_steps_of_the_readme_buy_a_ticket() {
+async fn the_first_steps_of_the_tutorial_buy_a_ticket() {
     let test_region = region(10).await;
     let steps = first_steps();
     assert!(steps.contains("http://127.0.11.1:8080") && steps.contains("http://127.0.41.1:8090"));
