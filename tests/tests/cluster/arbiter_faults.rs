@@ -71,8 +71,7 @@ async fn wait_for_new_leader(test_cluster: &TestCluster, killed: u64) -> Duratio
 
 #[tokio::test(flavor = "multi_thread")]
 async fn regions_sell_while_arbiters_crash_and_networks_are_partitioned() {
-    let mut exclusive = start_cluster(TestClusterSpec::default()).await;
-    let test_cluster = &mut exclusive.test_cluster;
+    let test_cluster = &mut start_cluster(TestClusterSpec::default()).await;
     let mut took = Vec::new();
     run_sale_with_fault(test_cluster, "leader", async |test_cluster: &mut TestCluster| {
         let leader = kill_leader(test_cluster).await;
@@ -119,8 +118,7 @@ async fn regions_sell_while_arbiters_crash_and_networks_are_partitioned() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_killed_region_restarts_and_sells_without_reachable_arbiters() {
-    let mut exclusive = start_cluster(TestClusterSpec::default()).await;
-    let test_cluster = &mut exclusive.test_cluster;
+    let test_cluster = &mut start_cluster(TestClusterSpec::default()).await;
     run_sale_with_fault(test_cluster, "alone", async |test_cluster: &mut TestCluster| {
         for arbiter in &mut test_cluster.arbiters {
             arbiter.kill();

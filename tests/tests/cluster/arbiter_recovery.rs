@@ -2,9 +2,9 @@
 //! backups. The books can always be verified, and the verdict states the evidence that it used.
 
 use crate::support::{
-    ExclusiveCluster, arbiter_rows, buyers, concert_definition, finish_transfer, hold, run_ops,
-    run_ops_json, run_ops_on_terminal, run_ops_text, start_buyers, start_cluster,
-    wait_until_settled, wait_until_stocked,
+    arbiter_rows, buyers, concert_definition, finish_transfer, hold, run_ops, run_ops_json,
+    run_ops_on_terminal, run_ops_text, start_buyers, start_cluster, wait_until_settled,
+    wait_until_stocked,
 };
 use harness::{TestCluster, TestClusterSpec};
 use serde_json::Value;
@@ -66,8 +66,7 @@ async fn books_can_be_verified_after_log_compaction_and_restored_backups() {
         arbiter_env: SMALL_LOGS,
         ..TestClusterSpec::default()
     };
-    let mut exclusive = start_cluster(spec).await;
-    let ExclusiveCluster { test_cluster, .. } = &mut exclusive;
+    let test_cluster = &mut start_cluster(spec).await;
     // Enough tickets that the pool keeps some after the first grants. A command below moves one
     // from there.
     test_cluster.create_concert("kept", concert_definition(2_000)).await.unwrap();

@@ -133,8 +133,7 @@ async fn create_free_concert(
 
 #[tokio::test(flavor = "multi_thread")]
 async fn accounts_in_three_regions_never_exceed_their_limit_unless_a_cut_is_long() {
-    let mut exclusive = start_cluster(TestClusterSpec::default()).await;
-    let test_cluster = &mut exclusive.test_cluster;
+    let test_cluster = &mut start_cluster(TestClusterSpec::default()).await;
     let mut bought = buy_during_short_faults(test_cluster, crowd_size(200)).await;
     assert!(bought.iter().all(|bought| *bought >= LIMIT), "everybody gets the limit: {bought:?}");
     run_ops_json(test_cluster, &["keys", "add", "person"]).await;
@@ -154,8 +153,7 @@ async fn accounts_in_three_regions_never_exceed_their_limit_unless_a_cut_is_long
 /// Their batches share announcements and messages, and are more than the allocator has slots.
 #[tokio::test(flavor = "multi_thread")]
 async fn limits_apply_in_each_of_many_small_sales_that_are_decided_together() {
-    let exclusive = start_cluster(TestClusterSpec::default()).await;
-    let test_cluster = &exclusive.test_cluster;
+    let test_cluster = &start_cluster(TestClusterSpec::default()).await;
     let concerts: Vec<String> = (0..12).map(|number| format!("small-{number}")).collect();
     join_all(concerts.iter().map(|name| create_free_concert(test_cluster, name, 100, None))).await;
     let buy = async |concert: &String| {

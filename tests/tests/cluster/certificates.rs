@@ -1,8 +1,8 @@
 //! Replaces the authority and all certificates of running servers during a sale.
 
 use crate::support::{
-    ExclusiveCluster, arbiter_rows, buyers, concert_definition, start_buyers, start_cluster,
-    verify_books, wait_until_settled, wait_until_stocked,
+    arbiter_rows, buyers, concert_definition, start_buyers, start_cluster, verify_books,
+    wait_until_settled, wait_until_stocked,
 };
 use arbiter_api::CertificateRole;
 use harness::cluster::certificates::CertificateAuthority;
@@ -36,7 +36,7 @@ async fn wait_for_reloads(test_cluster: &TestCluster, before: &[usize]) {
 #[tokio::test(flavor = "multi_thread")]
 async fn an_authority_and_its_certificates_are_replaced_without_a_restart() {
     let spec = TestClusterSpec { regions: vec!["east", "west"], ..TestClusterSpec::default() };
-    let ExclusiveCluster { test_cluster, .. } = &start_cluster(spec).await;
+    let test_cluster = &start_cluster(spec).await;
     test_cluster.create_concert("sealed", concert_definition(800)).await.unwrap();
     wait_until_stocked(test_cluster, "sealed").await;
     let running_sale = start_buyers(test_cluster, &buyers("sealed", 400, Duration::from_secs(15)));

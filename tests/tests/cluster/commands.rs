@@ -129,12 +129,11 @@ async fn totals_change_and_a_sale_is_closed(test_cluster: &TestCluster) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn commands_print_the_documented_output_and_dangerous_ones_ask_first() {
-    let mut exclusive = start_cluster(TestClusterSpec {
+    let test_cluster = &mut start_cluster(TestClusterSpec {
         regions: vec!["east", "west"],
         ..TestClusterSpec::default()
     })
     .await;
-    let test_cluster = &exclusive.test_cluster;
     test_cluster.create_concert("shown", concert_definition(300)).await.unwrap();
     wait_until_stocked(test_cluster, "shown").await;
 
@@ -213,10 +212,10 @@ async fn commands_print_the_documented_output_and_dangerous_ones_ask_first() {
         "never written over"
     );
 
-    for arbiter in &mut exclusive.test_cluster.arbiters {
+    for arbiter in &mut test_cluster.arbiters {
         arbiter.kill();
     }
-    let unreachable = run_ops(&exclusive.test_cluster, &["quota", "show", "shown"]).await;
+    let unreachable = run_ops(test_cluster, &["quota", "show", "shown"]).await;
     assert_eq!(unreachable.status.code(), Some(3));
     assert!(
         String::from_utf8_lossy(&unreachable.stderr).contains("arbiter 3"),

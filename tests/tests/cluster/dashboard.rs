@@ -10,8 +10,7 @@ use tests::wait_until;
 #[tokio::test(flavor = "multi_thread")]
 async fn the_dashboard_shows_the_sale_and_restores_the_terminal() {
     let spec = TestClusterSpec { regions: vec!["east", "west"], ..TestClusterSpec::default() };
-    let exclusive = start_cluster(spec).await;
-    let test_cluster = &exclusive.test_cluster;
+    let test_cluster = &start_cluster(spec).await;
     let mut definition = concert_definition(300);
     definition["hold_ms"] = 600_000.into();
     test_cluster.create_concert("shown", definition).await.unwrap();

@@ -2,9 +2,8 @@
 //! fails.
 
 use crate::support::{
-    ExclusiveCluster, buyers, concert_definition, hold, run_ops, run_ops_json, run_ops_text,
-    start_buyers, start_cluster, verify_books, wait_for_next_report, wait_until_settled,
-    wait_until_stocked,
+    buyers, concert_definition, hold, run_ops, run_ops_json, run_ops_text, start_buyers,
+    start_cluster, verify_books, wait_for_next_report, wait_until_settled, wait_until_stocked,
 };
 use harness::TestClusterSpec;
 use std::time::Duration;
@@ -12,8 +11,7 @@ use std::time::Duration;
 #[tokio::test(flavor = "multi_thread")]
 async fn a_region_and_a_node_are_added_while_the_others_sell() {
     let spec = TestClusterSpec { regions: vec!["east", "west"], ..TestClusterSpec::default() };
-    let mut exclusive = start_cluster(spec).await;
-    let ExclusiveCluster { test_cluster, .. } = &mut exclusive;
+    let test_cluster = &mut start_cluster(spec).await;
     test_cluster.add_keys_of("south").await.unwrap();
     test_cluster.create_concert("grown", concert_definition(600)).await.unwrap();
     wait_until_stocked(test_cluster, "grown").await;

@@ -83,8 +83,7 @@ async fn a_change_does_not_overwrite_another_one(test_cluster: &TestCluster) {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_file_is_imported_as_a_whole_or_not_at_all() {
     let spec = TestClusterSpec { regions: vec!["east", "west"], ..TestClusterSpec::default() };
-    let exclusive = start_cluster(spec).await;
-    let test_cluster = &exclusive.test_cluster;
+    let test_cluster = &start_cluster(spec).await;
     let file = tempfile::NamedTempFile::new().unwrap();
     let import = ["concert", "import", file.path().to_str().unwrap()];
     std::fs::write(&file, concert_file(90, "EUR")).unwrap();

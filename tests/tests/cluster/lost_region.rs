@@ -4,9 +4,9 @@
 
 use crate::archive_support::count;
 use crate::support::{
-    ExclusiveCluster, buyers, concert_definition, hold, run_ops, run_ops_json, run_ops_on_terminal,
-    run_ops_text, start_buyers, start_cluster, verify_books_except, wait_for_next_report,
-    wait_until_settled, wait_until_stocked,
+    buyers, concert_definition, hold, run_ops, run_ops_json, run_ops_on_terminal, run_ops_text,
+    start_buyers, start_cluster, verify_books_except, wait_for_next_report, wait_until_settled,
+    wait_until_stocked,
 };
 use harness::{TestCluster, TestClusterSpec};
 use nix::sys::signal::Signal;
@@ -40,8 +40,7 @@ async fn sale(test_cluster: &TestCluster, users: u64, spread: Option<&str>) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_region_can_be_quarantined_drained_written_off_and_started_again() {
-    let mut exclusive = start_cluster(TestClusterSpec::default()).await;
-    let ExclusiveCluster { test_cluster, .. } = &mut exclusive;
+    let test_cluster = &mut start_cluster(TestClusterSpec::default()).await;
     test_cluster.create_concert("far", concert_definition(600)).await.unwrap();
     wait_until_stocked(test_cluster, "far").await;
     sale(test_cluster, 150, None).await;

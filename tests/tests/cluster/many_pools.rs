@@ -68,8 +68,7 @@ async fn tickets_move_east(test_cluster: &TestCluster, concert: &str) {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn tickets_move_among_more_than_ten_thousand_pools() {
     let spec = TestClusterSpec { regions: vec!["east", "west"], ..TestClusterSpec::default() };
-    let exclusive = start_cluster(spec).await;
-    let test_cluster = &exclusive.test_cluster;
+    let test_cluster = &start_cluster(spec).await;
     define(test_cluster, "announced", 3, "2099-01-01T00:00:00Z").await;
     test_cluster.cut_region(0);
     for number in 0..CONCERTS {
@@ -145,8 +144,7 @@ async fn idle_work(test_cluster: &TestCluster) -> [i64; 3] {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_region_catches_up_with_five_thousand_concerts_which_then_cost_nothing() {
     let spec = TestClusterSpec { regions: vec!["east"], arbiters: 1, ..TestClusterSpec::default() };
-    let exclusive = start_cluster(spec).await;
-    let test_cluster = &exclusive.test_cluster;
+    let test_cluster = &start_cluster(spec).await;
     let (early, all) = (CONCERTS_PER_PAGE_MAX + 20, 5_000);
     import(test_cluster, 0..early, "Early").await;
     wait_for_sql(test_cluster, 0, &format!("SELECT count(*) = {early} FROM concert")).await;

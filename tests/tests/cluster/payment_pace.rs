@@ -13,8 +13,7 @@ async fn the_provider_s_calls_go_to_the_region_whose_buyers_wait_to_pay() {
     // At most two payments a second, in all three regions together.
     let arbiter_env = &[("BOXOFFICE_ARBITER_PAYMENTS__CALLS_PER_S", "4")];
     let spec = TestClusterSpec { arbiter_env, ..TestClusterSpec::default() };
-    let exclusive = start_cluster(spec).await;
-    let test_cluster = &exclusive.test_cluster;
+    let test_cluster = &start_cluster(spec).await;
     let mut definition = concert_definition(100);
     definition["hold_ms"] = json!(60_000);
     test_cluster.create_concert("pace", definition).await.unwrap();

@@ -15,16 +15,9 @@ pub(crate) use tests::crowd::crowd_size;
 pub(crate) use tests::wait_until_stocked;
 use uuid::Uuid;
 
-/// A cluster that belongs to one test.
-pub(crate) struct ExclusiveCluster {
-    pub(crate) test_cluster: TestCluster,
-}
-
 /// Starts a cluster.
-pub(crate) async fn start_cluster(spec: TestClusterSpec) -> ExclusiveCluster {
-    ExclusiveCluster {
-        test_cluster: TestCluster::start(spec).await.unwrap_or_else(|error| panic!("{error:#}")),
-    }
+pub(crate) async fn start_cluster(spec: TestClusterSpec) -> TestCluster {
+    TestCluster::start(spec).await.unwrap_or_else(|error| panic!("{error:#}"))
 }
 
 /// A concert with two tiers of `total` tickets each.

@@ -212,8 +212,7 @@ impl RegionFault {
 
 /// Loses east while a fifth of the buyers wait there. The others buy in the other regions.
 async fn check_takeover(fault: RegionFault, buyer_count: usize) {
-    let mut exclusive = start_cluster(TestClusterSpec::default()).await;
-    let test_cluster = &mut exclusive.test_cluster;
+    let test_cluster = &mut start_cluster(TestClusterSpec::default()).await;
     test_cluster.create_concert("near", concert_definition(300)).await.unwrap();
     wait_until_stocked(test_cluster, "near").await;
     let waiting = buyer_count / 5;

@@ -16,8 +16,7 @@ use tests::wait_until;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_skewed_sale_sells_out_and_nothing_is_stranded() {
-    let exclusive = start_cluster(TestClusterSpec::default()).await;
-    let test_cluster = &exclusive.test_cluster;
+    let test_cluster = &start_cluster(TestClusterSpec::default()).await;
     test_cluster.create_concert("skew", concert_definition(1_500)).await.unwrap();
     let options = LoadOptions {
         spread: Some("east=90,west=5,south=5".to_owned()),
@@ -41,8 +40,7 @@ async fn a_skewed_sale_sells_out_and_nothing_is_stranded() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_buyer_in_a_region_without_tickets_gets_one_from_another_region() {
-    let exclusive = start_cluster(TestClusterSpec::default()).await;
-    let test_cluster = &exclusive.test_cluster;
+    let test_cluster = &start_cluster(TestClusterSpec::default()).await;
     let tiers = json!([{"tier": "A", "price": {"amount": 1000, "currency": "EUR"}, "total": 40}]);
     // So uneven that all forty tickets belong to region west.
     let weights = json!({"east": 1, "west": 1000, "south": 1});

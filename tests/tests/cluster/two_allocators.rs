@@ -66,8 +66,7 @@ async fn two_nodes_divide_the_concerts_and_one_takes_over_from_the_other() {
     let arbiter_env = &[("BOXOFFICE_ARBITER_PAYMENTS__CALLS_PER_S", "4")];
     let regions = vec!["east", "west"];
     let spec = TestClusterSpec { regions, arbiters: 1, arbiter_env, ..TestClusterSpec::default() };
-    let mut exclusive = start_cluster(spec).await;
-    let cluster = &mut exclusive.test_cluster;
+    let cluster = &mut start_cluster(spec).await;
     create_concerts(cluster).await;
     let sql = cluster.sql(EAST).await.unwrap();
     let backlog = "UPDATE provider_limit SET opened_until = now() + interval '10 minutes'";

@@ -3,8 +3,7 @@
 
 use crate::archive_support::{OpsProgram, count, leftovers};
 use crate::support::{
-    ExclusiveCluster, concert_definition, run_ops, run_ops_json, start_cluster, verify_books,
-    wait_until_stocked,
+    concert_definition, run_ops, run_ops_json, start_cluster, verify_books, wait_until_stocked,
 };
 use harness::cluster::read_secret;
 use harness::sandbox::faults::{ApiOperation, SandboxFaults};
@@ -235,8 +234,7 @@ async fn assert_copy_counts_for_limit(test_cluster: &TestCluster, owner: &Buyer)
 #[tokio::test(flavor = "multi_thread")]
 async fn everything_in_a_written_off_region_gets_a_final_answer() {
     let spec = TestClusterSpec { regions: vec!["east", "west"], arbiters: 1, ..Default::default() };
-    let mut exclusive = start_cluster(spec).await;
-    let ExclusiveCluster { test_cluster, .. } = &mut exclusive;
+    let test_cluster = &mut start_cluster(spec).await;
     let mut definition = concert_definition(100);
     definition["hold_ms"] = json!(15_000);
     definition["refundable"] = json!(true);
@@ -295,8 +293,7 @@ async fn everything_in_a_written_off_region_gets_a_final_answer() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_cancelled_concert_is_refunded_by_the_backup_region_after_a_write_off() {
     let spec = TestClusterSpec { regions: vec!["east", "west"], arbiters: 1, ..Default::default() };
-    let mut exclusive = start_cluster(spec).await;
-    let ExclusiveCluster { test_cluster, .. } = &mut exclusive;
+    let test_cluster = &mut start_cluster(spec).await;
     let mut definition = concert_definition(100);
     definition["hold_ms"] = json!(60_000);
     test_cluster.create_concert("far", definition).await.unwrap();
@@ -349,8 +346,7 @@ async fn a_cancelled_concert_is_refunded_by_the_backup_region_after_a_write_off(
 #[tokio::test(flavor = "multi_thread")]
 async fn a_write_off_after_a_restore_counts_a_sale_that_the_backup_knows_as_announced() {
     let spec = TestClusterSpec { regions: vec!["east", "west"], arbiters: 1, ..Default::default() };
-    let mut exclusive = start_cluster(spec).await;
-    let ExclusiveCluster { test_cluster, .. } = &mut exclusive;
+    let test_cluster = &mut start_cluster(spec).await;
     let ops = OpsProgram::of(&test_cluster.cluster_file());
     ops.text("concert create far --tier A=100@1000EUR --opens 2099-01-01T00:00:00Z").await;
     ops.text("arbiter backup --out backup").await;
