@@ -138,14 +138,17 @@ pub fn operator_shell(home: &Path, commands: &str) -> Result<Command> {
 }
 
 /// Finds a program of this workspace: beside the running one, or in the folder above if that is a
-/// test.
+/// test. While a release is recorded, `BOXOFFICE_RELEASE_PROGRAMS` names the folder.
 pub fn program(name: &str) -> Result<PathBuf> {
+    if let Some(folder) = std::env::var_os("BOXOFFICE_RELEASE_PROGRAMS") {
+        return Ok(Path::new(&folder).join(name));
+    }
     let own = std::env::current_exe().context("finding the running program")?;
     let folders = own.ancestors().skip(1).take(2);
     let found = folders.map(|folder| folder.join(name)).find(|path| path.is_file());
     found.with_context(|| {
         format!(
-            "{name} is not built: `cargo build --release --workspace --bins` builds it beside {}",
+            "{name} is not built: `cargo build --workspace --bins` builds it beside {}",
             own.display()
         )
     })

@@ -37,6 +37,16 @@ impl DerefMut for RegionNodeProcess {
 }
 
 impl RegionNodeProcess {
+    /// Creates the node without starting it.
+    pub(super) fn new(
+        number: usize,
+        config: PathBuf,
+        public: SocketAddr,
+        admin: SocketAddr,
+    ) -> Self {
+        Self { number, public, admin, process: ManagedProcess::new("region-node", "node", config) }
+    }
+
     /// Starts a node. `env` is added to the inherited environment.
     pub fn start(
         number: usize,
@@ -45,12 +55,7 @@ impl RegionNodeProcess {
         admin: SocketAddr,
         env: &[(&str, &str)],
     ) -> Result<RegionNodeProcess> {
-        let mut node = RegionNodeProcess {
-            number,
-            public,
-            admin,
-            process: ManagedProcess::new("region-node", "node", config),
-        };
+        let mut node = Self::new(number, config, public, admin);
         node.start_again(env)?;
         Ok(node)
     }

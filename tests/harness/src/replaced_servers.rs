@@ -4,12 +4,12 @@
 use super::cluster_arbiter::ClusterArbiter;
 use super::node_process::RegionNodeProcess;
 use super::program;
-use super::region_servers::{free_address, start_postgres, start_redis};
+use super::region_servers::{free_address, add_region_database, start_redis};
 use super::test_cluster::{TestCluster, arbiter_name, prepare_region};
 use crate::cluster::arbiter_config::ArbiterConfig;
 use crate::cluster::secrets::SecretFiles;
 use crate::cluster::{ArbiterAccess, PostgresAccess, RedisAccess};
-use crate::local::{LocalPostgres, LocalRedis, PostgresPurpose, own_address};
+use crate::local::{LocalPostgres, LocalRedis, testing, own_address};
 use anyhow::{Context as _, Result, ensure};
 use arbiter_api::CertificateRole;
 use region_api::RegionName;
@@ -31,7 +31,9 @@ impl TestCluster {
     pub async fn restart_on_empty_servers(&mut self, at: usize) -> Result<ReplacedServers> {
         let region = self.regions[at].region.clone();
         let names = [format!("{region}-postgres-again"), format!("{region}-redis-again")];
-        let postgres = start_postgres(&self.home, &names[0], PostgresPurpose::Tests);
+        // No copy: another server has another system identifier.
+        let server = testing::private_postgres().await?;
+        let postgres = add_region_database(&self.home, &names[0], server);
         let ((postgres, postgres_access), (redis, redis_access)) =
             tokio::try_join!(postgres, start_redis(&self.home, &names[1]))?;
         let node = &self.regions[at].node;
@@ -95,9 +97,9 @@ impl TestCluster {
     pub async fn add_region(&mut self, name: &'static str) -> Result<()> {
         let prepared = prepare_region(&self.home, &RegionName::new(name)?).await?;
         self.peers.push((prepared.region.clone(), prepared.peer));
-        let region = self.start_region(prepared)?;
+        let region = self.configure_region(prepared)?;
         self.regions.push(region);
-        Ok(())
+        self.restart_node(self.regions.len() - 1)
     }
 
     /// Adds a second node to a region.

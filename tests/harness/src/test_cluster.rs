@@ -14,7 +14,9 @@ use crate::cluster::arbiter_client::ArbiterClient;
 use crate::cluster::arbiter_config::ArbiterConfig;
 use crate::cluster::certificates::{CertificateAuthority, CertificateFiles};
 use crate::cluster::home::ClusterHome;
-use crate::cluster::node_config::{ALL_ROLES, ArbiterSection, NodeConfig, PeerPortSection};
+use crate::cluster::node_config::{
+    ALL_ROLES, ArbiterSection, NodeConfig, PeerPortSection, TEST_REDIS_TIMEOUT_MS,
+};
 use crate::cluster::secrets::SecretFiles;
 use crate::cluster::{
     ArbiterAccess, ClusterFile, PostgresAccess, RedisAccess, RegionAccess, SandboxAccess, client,
@@ -47,6 +49,8 @@ pub struct TestClusterSpec {
     pub heartbeat_ms: Option<u64>,
     /// Threads of each node's runtime.
     pub worker_threads: Option<usize>,
+    /// How long nodes wait for Redis. `None` keeps the node's default.
+    pub redis_timeout_ms: Option<u64>,
     /// Environment of the arbiters. `BOXOFFICE_ARBITER_…` overrides their configuration files.
     pub arbiter_env: &'static [(&'static str, &'static str)],
 }
@@ -60,8 +64,16 @@ impl Default for TestClusterSpec {
             autonomy_ms: None,
             heartbeat_ms: None,
             worker_threads: Some(2),
+            redis_timeout_ms: Some(TEST_REDIS_TIMEOUT_MS),
             arbiter_env: &[],
         }
+    }
+}
+
+impl TestClusterSpec {
+    /// The default cluster, whose nodes wait for Redis as long as in production.
+    pub fn for_benches() -> Self {
+        Self { redis_timeout_ms: None, ..Self::default() }
     }
 }
 
@@ -118,6 +130,20 @@ impl TestCluster {
     /// Starts all servers and waits until they are ready.
     pub async fn start(spec: TestClusterSpec) -> Result<TestCluster> {
         let folder = testing::temporary_folder("cluster")?;
+        let mut cluster = Self::start_without_nodes(spec, folder).await?;
+        for at in 0..cluster.regions.len() {
+            cluster.restart_node(at)?;
+        }
+        cluster.wait_until_ready().await?;
+        Ok(cluster)
+    }
+
+    /// Starts all servers but the region nodes, which [`Self::restart_node`] starts. `folder`
+    /// becomes the state folder, and may already hold secrets and the arbiters' logs.
+    pub async fn start_without_nodes(
+        spec: TestClusterSpec,
+        folder: TemporaryFolder,
+    ) -> Result<TestCluster> {
         let home = ClusterHome::new(Some(folder.path().to_owned()))?;
         home.create()?;
         let names =
@@ -170,14 +196,13 @@ impl TestCluster {
         };
         cluster.wait_until_arbiters_ready().await?;
         for prepared in prepared_regions {
-            let region = cluster.start_region(prepared)?;
+            let region = cluster.configure_region(prepared)?;
             cluster.regions.push(region);
         }
-        cluster.wait_until_ready().await?;
         Ok(cluster)
     }
 
-    pub(super) fn start_region(&self, prepared: PreparedRegion) -> Result<ClusterRegion> {
+    pub(super) fn configure_region(&self, prepared: PreparedRegion) -> Result<ClusterRegion> {
         let PreparedRegion {
             region,
             public,
@@ -194,11 +219,8 @@ impl TestCluster {
             (&postgres_access, &redis_access),
         )?;
         std::fs::write(&file, text).with_context(|| format!("writing {}", file.display()))?;
-        let node = RegionNodeProcess::start(self.regions.len(), file, public, admin, &[])?;
-        let region =
-            ClusterRegion { region, node, postgres, redis, peer, postgres_access, redis_access };
-        self.register_caller(region.node.pid(), region.region.as_str());
-        Ok(region)
+        let node = RegionNodeProcess::new(self.regions.len(), file, public, admin);
+        Ok(ClusterRegion { region, node, postgres, redis, peer, postgres_access, redis_access })
     }
 
     /// Returns a node's configuration. `state` names the node's state folder.
@@ -237,7 +259,7 @@ impl TestCluster {
             arbiter: Some(&access),
             capacity: None,
         };
-        config.text()
+        config.text_with_redis_timeout(self.spec.redis_timeout_ms)
     }
 
     pub(super) fn register_caller(&self, pid: Option<i32>, name: &str) {
