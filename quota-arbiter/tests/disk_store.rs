@@ -313,3 +313,33 @@ fn a_log_with_a_hole_is_refused_with_instructions() {
         );
     }
 }
+
+#[test]
+fn a_log_of_another_version_is_not_called_damaged_and_stays_whole() {
+    use sha2::{Digest as _, Sha256};
+    let backend = Backend::default();
+    let set_version = |version: &str| {
+        let database = Database::builder().create_with_backend(backend.clone()).unwrap();
+        let transaction = database.begin_write().unwrap();
+        let records = redb::TableDefinition::<&str, &[u8]>::new("records");
+        let sealed = [&Sha256::digest(version)[..8], version.as_bytes()].concat();
+        transaction.open_table(records).unwrap().insert("format", sealed.as_slice()).unwrap();
+        transaction.commit().unwrap();
+    };
+    let mut store = open(&backend).unwrap();
+    store.persist(&StoredRaftState::first(vec![1], Vec::new()).as_batch()).unwrap();
+    store.persist(&append(2, 10, 1)).unwrap();
+    let written = store.load().unwrap();
+    drop(store);
+
+    for version in ["1", "3"] {
+        set_version(version);
+        let text = open(&backend).unwrap().load().unwrap_err().to_string();
+        let versions = format!("format version {version}, but this program reads version 2");
+        assert!(text.contains(&versions), "{text}");
+        assert!(!text.contains("damaged") && !text.contains("wipe"), "{text}");
+    }
+
+    set_version("2");
+    assert_eq!(open(&backend).unwrap().load().unwrap(), written);
+}

@@ -277,7 +277,6 @@ impl LogStore for DiskStore {
 impl DiskStore {
     fn read_all(&mut self) -> Result<Option<StoredRaftState>, LogStoreError> {
         let transaction = self.database.get()?.begin_read().map_err(reading)?;
-        let entries = transaction.open_table(ENTRIES).map_err(reading)?;
         let records = transaction.open_table(RECORDS).map_err(reading)?;
         let record = |key: &str| -> Result<Vec<u8>, LogStoreError> {
             let sealed = records.get(key).map_err(reading)?;
@@ -285,11 +284,13 @@ impl DiskStore {
                 sealed.ok_or_else(|| LogStoreError::Damaged(format!("the {key} is missing")))?;
             Ok(opened(sealed.value(), key)?.to_vec())
         };
-        if record(FORMAT)? != FORMAT_VERSION {
-            return Err(LogStoreError::Damaged(
-                "it is of another format than this program's".to_owned(),
-            ));
+        let format = record(FORMAT)?;
+        if format != FORMAT_VERSION {
+            let text = |version| String::from_utf8_lossy(version).into_owned();
+            let (found, supported) = (text(&format), text(FORMAT_VERSION));
+            return Err(LogStoreError::OtherVersion { found, supported });
         }
+        let entries = transaction.open_table(ENTRIES).map_err(reading)?;
         if records.len().map_err(reading)? == FIRST_RECORDS
             && entries.is_empty().map_err(reading)?
         {

@@ -71,6 +71,19 @@ pub enum LogStoreError {
          new id; if it is the only one left, restore the arbiters from a backup"
     )]
     Damaged(String),
+    /// An earlier or a later release wrote the log.
+    #[error(
+        "the log has format version {found}, but this program reads version {supported}: another \
+         release of the arbiter wrote it. Its entries were not changed. Keep the folder, and start \
+         that release here. To upgrade from an earlier format, make a backup with that release and \
+         restore it with this one"
+    )]
+    OtherVersion {
+        /// The version of the log.
+        found: String,
+        /// The version that this program reads and writes.
+        supported: String,
+    },
 }
 
 impl StoredRaftState {
