@@ -117,7 +117,7 @@ fn ci_runs_the_readme_s_test_command_and_nothing_else() {
 
 #[test]
 fn every_command_in_the_documents_exists() {
-    let named = Regex::new(r"cargo ops ([a-z]+)").expect("a valid pattern");
+    let named = Regex::new(r"cargo ops ([a-z][a-z-]*)").expect("a valid pattern");
     let known = ops::cli::commands();
     let mut breaches = Vec::new();
     for (page, text) in texts(".md") {
