@@ -19,5 +19,6 @@ pub mod dns_routing;
 pub mod generator;
 pub mod sample_networks;
 pub mod shared_connections;
+pub mod sql_batches;
 
 pub use crowd::{LoadOptions, LoadResult, LoadTarget, RegionLookup, parse_share, run, run_until};

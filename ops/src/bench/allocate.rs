@@ -4,7 +4,7 @@
 //! * One row lock per order: eight connections, one transaction per order, as most shops do it.
 //!   Each locks the quota row, reads the buyer's other reservations as the allocator does, and
 //!   writes. Measured again without that read.
-//! * Hand-written batches: one connection that writes batches of 2,000 generated rows, without a
+//! * Hand-written batches: one connection that copies batches of 2,000 generated rows, without a
 //!   queue and without decisions.
 //!
 //! All use the same database server, one after another, each with a concert of its own.
@@ -19,13 +19,10 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicI64, Ordering::Relaxed};
 use std::time::{Duration, Instant};
 use tokio_postgres::Client;
-use tokio_postgres::types::ToSql;
 use uuid::Uuid;
 
 /// Reservations per round, for the allocator and the hand-written batches.
 const RESERVATIONS: u64 = 200_000;
-/// Orders per batch, as in the allocator.
-const BATCH: usize = 2_000;
 /// Connections of the program with row locks.
 const CONNECTIONS: usize = 8;
 /// Time limit for the allocator.
@@ -188,49 +185,8 @@ const INSERT_ONE: &str = "INSERT INTO reservation \
      held_at, hold_expires_at, commit_seq) \
      VALUES ($1, $2, $3, $4, 0, 'held', 0, 1, 1, now(), now() + interval '10 minutes', 1)";
 
-const INSERT_BATCH: &str = "INSERT INTO reservation \
-     (concert_id, entry, user_hash, request_id, arrival_ms, state, tier, quantity, amount, \
-     held_at, hold_expires_at, commit_seq) \
-     SELECT $1, entry, user_hash, request_id, 0, 'held', 0, 1, 1, now(), \
-     now() + interval '10 minutes', $5 \
-     FROM unnest($2::bigint[], $3::uuid[], $4::uuid[]) AS batch (entry, user_hash, request_id) \
-     ON CONFLICT DO NOTHING";
-
 async fn measure_batches(region: &BenchRegion) -> Result<f64> {
-    let mut sql = region.sql().await?;
+    let sql = region.sql().await?;
     let concert = create_baseline_concert(&sql, "by-hand").await?;
-    let lock = "UPDATE concert_lock SET commit_seq = commit_seq + 1 WHERE concert_id = $1";
-    let lock = sql.prepare(lock).await?;
-    let quota = sql
-        .prepare("UPDATE quota SET held_in = held_in + $2 WHERE concert_id = $1 AND tier = 0")
-        .await?;
-    let insert = sql.prepare(INSERT_BATCH).await?;
-    let ledger = sql
-        .prepare(
-            "INSERT INTO ledger (concert_id, commit_seq, kind, tier, entry, tickets) \
-             SELECT $1, $3, 'hold', 0, entry, 1 FROM unnest($2::bigint[]) AS batch (entry)",
-        )
-        .await?;
-    let started = Instant::now();
-    let batches = RESERVATIONS as usize / BATCH;
-    for batch in 0..batches as i64 {
-        let entries: Vec<i64> = (0..BATCH as i64).map(|i| batch * BATCH as i64 + i + 1).collect();
-        let users: Vec<Uuid> = entries.iter().map(|_| Uuid::new_v4()).collect();
-        let requests: Vec<Uuid> = entries.iter().map(|_| Uuid::new_v4()).collect();
-        let number = batch + 1;
-        let transaction = sql.transaction().await?;
-        // Pipelined: PostgreSQL executes one statement while the next one arrives.
-        let tickets = BATCH as i64;
-        let orders: [&(dyn ToSql + Sync); 5] = [&concert, &entries, &users, &requests, &number];
-        let (moved, held): ([&(dyn ToSql + Sync); 3], [&(dyn ToSql + Sync); 2]) =
-            ([&concert, &entries, &number], [&concert, &tickets]);
-        futures::try_join!(
-            transaction.execute(&lock, &held[..1]),
-            transaction.execute(&insert, &orders),
-            transaction.execute(&ledger, &moved),
-            transaction.execute(&quota, &held),
-        )?;
-        transaction.commit().await?;
-    }
-    Ok((batches * BATCH) as f64 / started.elapsed().as_secs_f64())
+    load::sql_batches::write_batches(sql, concert, RESERVATIONS as i64).await
 }
