@@ -1,0 +1,91 @@
+//! The folders in `tests/releases`, one for each release, and the lists in them.
+//!
+//! A list is a sorted text file with one entry a line.
+
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
+
+/// The root of the source tree.
+pub(crate) fn root() -> PathBuf {
+    let tests = Path::new(env!("CARGO_MANIFEST_DIR"));
+    tests.parent().expect("the crate lies below the root").to_path_buf()
+}
+
+/// What was recorded of one release.
+pub(crate) struct Release {
+    pub name: String,
+    pub folder: PathBuf,
+}
+
+impl Release {
+    fn named(name: String) -> Self {
+        Self { folder: root().join("tests/releases").join(&name), name }
+    }
+
+    /// All recorded releases, by name. There is at least one.
+    pub(crate) fn all() -> Vec<Self> {
+        let entries = std::fs::read_dir(root().join("tests/releases")).expect("tests/releases");
+        let names: BTreeSet<String> = entries
+            .map(|entry| entry.expect("a folder can be read"))
+            .filter(|entry| entry.path().is_dir())
+            .map(|entry| entry.file_name().to_string_lossy().into_owned())
+            .collect();
+        assert!(!names.is_empty(), "tests/releases holds no release");
+        names.into_iter().map(Self::named).collect()
+    }
+
+    /// Writes the list `file`, such as `routes.txt`.
+    pub(crate) fn write_list(&self, file: &str, entries: &BTreeSet<String>) {
+        assert!(!entries.is_empty(), "nothing was found for {file}");
+        let text: String = entries.iter().flat_map(|entry| [entry, "\n"]).collect();
+        std::fs::write(self.folder.join(file), text).expect("the list can be written");
+    }
+
+    /// The entries of the list `file`. There is at least one.
+    pub(crate) fn list(&self, file: &str) -> BTreeSet<String> {
+        let path = self.folder.join(file);
+        let text = std::fs::read_to_string(&path)
+            .unwrap_or_else(|error| panic!("{}: {error}", path.display()));
+        assert!(!text.is_empty(), "{} is empty", path.display());
+        text.lines().map(str::to_owned).collect()
+    }
+
+    /// Fails unless `today` has every entry of the list `file`. `advice` says what to do then.
+    pub(crate) fn assert_kept(&self, file: &str, today: &BTreeSet<String>, advice: &str) {
+        let lost: Vec<String> = self.list(file).difference(today).cloned().collect();
+        assert!(
+            lost.is_empty(),
+            "these entries of tests/releases/{}/{file} no longer hold:\n  {}\n\
+             {advice} Do not edit the list: users rely on that release.",
+            self.name,
+            lost.join("\n  "),
+        );
+    }
+}
+
+/// The release that the ignored tests `record_*` write. `tests/releases/add.sh` runs them.
+pub(crate) struct Recording {
+    /// Named by `BOXOFFICE_RELEASE`.
+    pub release: Release,
+    /// A checkout of it: `BOXOFFICE_RELEASE_SOURCE`.
+    pub source: PathBuf,
+    /// The folder of its built programs: `BOXOFFICE_RELEASE_PROGRAMS`.
+    pub programs: PathBuf,
+}
+
+impl Recording {
+    /// Reads the three variables and creates the release's folder.
+    pub(crate) fn from_environment() -> Self {
+        let variable = |name: &str| {
+            std::env::var(name)
+                .unwrap_or_else(|_| panic!("{name} is not set; use tests/releases/add.sh"))
+        };
+        let recording = Self {
+            release: Release::named(variable("BOXOFFICE_RELEASE")),
+            source: variable("BOXOFFICE_RELEASE_SOURCE").into(),
+            programs: variable("BOXOFFICE_RELEASE_PROGRAMS").into(),
+        };
+        std::fs::create_dir_all(&recording.release.folder).expect("the folder can be created");
+        recording
+    }
+}
