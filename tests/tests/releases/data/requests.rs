@@ -1,0 +1,111 @@
+//! Sends the requests of `requests.txt` to a cluster on a release's data set.
+
+use super::sale::{EAST, SavedOrders};
+use super::stored_cluster::{StoredCluster, redis_timeout_ms, run_shell};
+use crate::release::Release;
+use harness::cluster::edge_config::EdgeRegion;
+use harness::cluster::home::ClusterHome;
+use harness::cluster::secrets::{SecretFiles, write_once};
+use harness::cluster::{ClusterFile, read_secret};
+use harness::{TestEdge, TestEdgeSpec, TestRegion, TestRegionSpec};
+use serde_json::Value;
+use std::time::Duration;
+
+/// The required fields of a concert.
+const DEFINITION: &str = r#""title": "Extra", "sale_opens_at": "2020-01-01T00:00:00Z",
+    "tiers": [{"tier": "A", "total": 10, "price": {"amount": 1000, "currency": "EUR"}}]"#;
+
+/// The cluster of a data set, an edge in front of it, and an empty standalone region.
+pub(super) struct RequestTargets {
+    _edge: TestEdge,
+    standalone: TestRegion,
+    cluster: StoredCluster,
+    addresses: ClusterFile,
+    http: reqwest::Client,
+    placeholders: Vec<(&'static str, String)>,
+}
+
+impl RequestTargets {
+    pub(super) async fn start(release: &Release) -> Self {
+        let cluster = StoredCluster::open(release).await;
+        let home = ClusterHome::new(Some(cluster.home.clone())).unwrap();
+        let edge = start_edge(&cluster, &home).await;
+        let spec = TestRegionSpec { redis_timeout_ms: redis_timeout_ms(), ..Default::default() };
+        let standalone = TestRegion::start(spec).await.unwrap();
+
+        let mut addresses = cluster.servers.cluster_file();
+        addresses.edges.push(edge.edge.clone());
+        let password_file = home.secrets().join("east-superuser-password");
+        let superuser = cluster.servers.regions[EAST].postgres.superuser("postgres");
+        write_once(&password_file, &superuser.password).unwrap();
+        addresses.regions[EAST].postgres.superuser_password_file = Some(password_file);
+        addresses.write(&home).unwrap();
+
+        let SavedOrders { paid, archived, .. } = SavedOrders::read(&cluster);
+        let placeholders = vec![
+            ("{user}", paid.user_id),
+            ("{reservation}", paid.reservation),
+            ("{code}", paid.codes[0].clone()),
+            ("{archived_user}", archived.user_id),
+            ("{archived_payment}", archived.payment["intent"].as_str().unwrap().to_owned()),
+            ("{peer_url}", addresses.arbiters[0].peer_url.clone()),
+            ("{operator_url}", addresses.arbiters[0].operator_url.clone()),
+            ("{digest}", "0".repeat(64)),
+            ("{definition}", DEFINITION.to_owned()),
+        ];
+        let http = cluster.servers.operator_files().client().unwrap();
+        let http = http.https_only(false).timeout(Duration::from_secs(30)).build().unwrap();
+        Self { _edge: edge, standalone, cluster, addresses, http, placeholders }
+    }
+
+    /// Sends one request, which must succeed, and returns the answer.
+    pub(super) async fn send(&self, request: &str) -> Value {
+        let fill = |text: String, (name, value): &(&str, String)| text.replace(name, value);
+        let request = self.placeholders.iter().fold(request.to_owned(), fill);
+        let (target, rest) = request.split_once(' ').unwrap();
+
+        let ClusterFile { regions, edges, arbiters, arbiter_token_file, .. } = &self.addresses;
+        let sandbox = self.addresses.sandbox.as_ref().unwrap();
+        let standalone = &self.standalone.cluster_file().regions[0];
+        let (url, token_file) = match target {
+            "ops" => return self.cluster.ops(rest).await,
+            "shell" => return run_shell(&self.cluster.home, rest).await.into(),
+            "node" => (&regions[EAST].admin, &regions[EAST].operator_token_file),
+            "standalone" => (&standalone.admin, &standalone.operator_token_file),
+            "arbiter" => (&arbiters[0].operator_url, arbiter_token_file.as_ref().unwrap()),
+            "edge" => (&edges[0].admin, &edges[0].operator_token_file),
+            "sandbox" => (&sandbox.url, &sandbox.control_token_file),
+            _ => panic!("{request}: unknown target"),
+        };
+
+        let mut parts = rest.splitn(3, ' ');
+        let (method, path) = (parts.next().unwrap(), parts.next().unwrap());
+        let mut call = self.http.request(method.parse().unwrap(), format!("{url}{path}"));
+        if let Some(body) = parts.next() {
+            call = call.json(&serde_json::from_str::<Value>(body).unwrap());
+        }
+        let answer = call.bearer_auth(read_secret(token_file).unwrap()).send().await.unwrap();
+        let (status, text) = (answer.status(), answer.text().await.unwrap());
+        assert!(status.is_success(), "{request}: {status}: {text}");
+        serde_json::from_str(&text).unwrap_or_else(|error| panic!("{request}: {error}: {text}"))
+    }
+}
+
+async fn start_edge(cluster: &StoredCluster, home: &ClusterHome) -> TestEdge {
+    let regions = cluster.servers.regions.iter().map(|region| EdgeRegion {
+        name: region.region.to_string(),
+        addresses: vec![region.node.public.ip()],
+        position: [50.0, 9.0],
+        public: region.node.public,
+        admin: region.node.admin,
+    });
+    let spec = TestEdgeSpec {
+        name: "edge-1",
+        zone: "tickets.example",
+        regions: &regions.collect::<Vec<_>>(),
+        secrets: &SecretFiles::ensure(home, []).unwrap(),
+        check_every_ms: 1000,
+        extra_config: "",
+    };
+    TestEdge::start(&spec).await.unwrap()
+}
