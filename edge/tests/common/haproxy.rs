@@ -124,7 +124,6 @@ impl TestHaproxy {
             .arg("-db")
             .arg("-f")
             .arg(&file)
-            .stderr(Stdio::null())
             .stdout(Stdio::null())
             .spawn();
         let process = Process(child.unwrap_or_else(|_| panic!("{MISSING}")));

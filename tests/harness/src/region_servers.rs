@@ -3,7 +3,9 @@
 use crate::cluster::home::ClusterHome;
 use crate::cluster::secrets::{SecretFiles, server_password, write_once};
 use crate::cluster::{PostgresAccess, RedisAccess, read_secret};
-use crate::local::{LocalPostgres, LocalRedis, PostgresPurpose, free_port, own_address, testing};
+use crate::local::{
+    LocalPostgres, LocalRedis, PostgresPurpose, free_port, own_address, postgres_copies, testing,
+};
 use crate::sandbox::SandboxConfig;
 use anyhow::{Context as _, Result, bail};
 use std::net::SocketAddr;
@@ -56,7 +58,15 @@ pub(super) async fn start_postgres(
     name: &str,
     purpose: PostgresPurpose,
 ) -> Result<(LocalPostgres, PostgresAccess)> {
-    let server = testing::private_postgres_for(purpose).await?;
+    add_region_database(home, name, postgres_copies::start(purpose).await?).await
+}
+
+/// Creates the empty database of one region in a running server.
+pub(super) async fn add_region_database(
+    home: &ClusterHome,
+    name: &str,
+    server: LocalPostgres,
+) -> Result<(LocalPostgres, PostgresAccess)> {
     let (password_file, password) = server_password(home, name)?;
     let address = server.ensure_database(ROLE, &password, ROLE).await?;
     let (host, port, user, database) = (address.host, address.port, address.user, address.database);

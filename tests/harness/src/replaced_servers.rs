@@ -4,12 +4,12 @@
 use super::cluster_arbiter::ClusterArbiter;
 use super::node_process::RegionNodeProcess;
 use super::program;
-use super::region_servers::{free_address, add_region_database, start_redis};
+use super::region_servers::{add_region_database, free_address, start_redis};
 use super::test_cluster::{TestCluster, arbiter_name, prepare_region};
 use crate::cluster::arbiter_config::ArbiterConfig;
 use crate::cluster::secrets::SecretFiles;
 use crate::cluster::{ArbiterAccess, PostgresAccess, RedisAccess};
-use crate::local::{LocalPostgres, LocalRedis, testing, own_address};
+use crate::local::{LocalPostgres, LocalRedis, own_address, testing};
 use anyhow::{Context as _, Result, ensure};
 use arbiter_api::CertificateRole;
 use region_api::RegionName;

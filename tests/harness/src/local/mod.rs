@@ -11,11 +11,13 @@
 
 mod address;
 pub mod postgres;
+pub(crate) mod postgres_copies;
 pub mod process;
 pub mod python_program;
 pub mod redis;
 pub mod redis_cluster;
 mod server_folder;
+pub mod test_logs;
 pub mod testing;
 pub mod user;
 

@@ -180,7 +180,7 @@ impl LocalPostgres {
         Ok(server)
     }
 
-    fn prepare(spec: PostgresSpec) -> Result<Self, LocalServerError> {
+    pub(super) fn prepare(spec: PostgresSpec) -> Result<Self, LocalServerError> {
         let user = ServerUser::pick();
         let folder = create_server_folder(&spec.folder, &user)?;
         let server = Self { spec, user, folder, started: None, temporary: None };

@@ -64,6 +64,11 @@ pub struct StartedProcess {
 /// Starts a program and waits until its record is written.
 pub fn launch(launch: &LaunchSpec<'_>) -> Result<StartedProcess, LocalServerError> {
     let name = launch.program.display();
+    // A detached server is shared, and does not belong to the test that starts it.
+    if launch.lifetime != ProcessLifetime::Detached {
+        super::test_logs::keep(launch.log)
+            .map_err(LocalServerError::io(format!("linking the log {}", launch.log.display())))?;
+    }
     let log = File::options()
         .create(true)
         .append(true)

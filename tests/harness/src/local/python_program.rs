@@ -62,6 +62,12 @@ pub const CARGO_DENY: PythonProgram = PythonProgram {
     version: "0.20.2",
     has_dependencies: false,
 };
+/// Lints Python scripts.
+pub const RUFF: PythonProgram =
+    PythonProgram { program: "ruff", package: "ruff", version: "0.17.8", has_dependencies: false };
+/// Checks the types of Python scripts.
+pub const MYPY: PythonProgram =
+    PythonProgram { program: "mypy", package: "mypy", version: "2.5.0", has_dependencies: true };
 
 impl PythonProgram {
     /// Returns the path of the program. Installs it into a virtual environment if it is missing.
@@ -82,6 +88,7 @@ impl PythonProgram {
         if complete.exists() {
             return Ok(program);
         }
+        eprintln!("installing {} {} in {}", self.package, self.version, folder.display());
         let _ = std::fs::remove_dir_all(&folder);
         self.run(Command::new("python3").args(["-m", "venv"]).arg(&folder), &folder)?;
         let package = format!("{}=={}", self.package, self.version);

@@ -146,16 +146,23 @@ pub async fn private_postgres() -> Result<LocalPostgres, LocalServerError> {
 pub async fn private_postgres_for(
     purpose: PostgresPurpose,
 ) -> Result<LocalPostgres, LocalServerError> {
-    let (folder, address) = (temporary_path("postgres")?, own_address());
-    let spec = PostgresSpec {
-        folder: folder.0.clone(),
+    let folder = temporary_path("postgres")?;
+    LocalPostgres::start_temporary(private_spec(folder.path(), purpose)?, folder).await
+}
+
+pub(super) fn private_spec(
+    folder: &Path,
+    purpose: PostgresPurpose,
+) -> Result<PostgresSpec, LocalServerError> {
+    let address = own_address();
+    Ok(PostgresSpec {
+        folder: folder.to_owned(),
         address,
         port: free_port(address)?,
         password: new_password(),
         purpose,
         lifetime: ProcessLifetime::WithOwner(Signal::SIGQUIT),
-    };
-    LocalPostgres::start_temporary(spec, folder).await
+    })
 }
 
 /// Creates a folder that is removed with this value, or by a later test if this
@@ -176,11 +183,10 @@ pub fn temporary_server_folder(what: &str) -> Result<TemporaryFolder, LocalServe
 
 /// Like [`temporary_folder`], but does not create the folder, because servers create theirs
 /// themselves.
-fn temporary_path(what: &str) -> Result<TemporaryFolder, LocalServerError> {
+pub(super) fn temporary_path(what: &str) -> Result<TemporaryFolder, LocalServerError> {
     static NEXT: AtomicU32 = AtomicU32::new(0);
     static ABANDONED_REMOVED: OnceLock<()> = OnceLock::new();
-    let is_test = std::env::var_os("NEXTEST").is_some();
-    let above = if is_test { root_in_memory() } else { root() }.join("own");
+    let above = if is_test_run() { root_in_memory() } else { root() }.join("own");
     std::fs::create_dir_all(&above)
         .map_err(LocalServerError::io(format!("creating {}", above.display())))?;
     ABANDONED_REMOVED.get_or_init(|| remove_abandoned_folders(&above));
@@ -191,12 +197,27 @@ fn temporary_path(what: &str) -> Result<TemporaryFolder, LocalServerError> {
     Ok(TemporaryFolder(folder))
 }
 
+/// Whether this process is a test, and not a bench or a drill.
+pub(crate) fn is_test_run() -> bool {
+    std::env::var_os("NEXTEST").is_some()
+}
+
+/// Like [`stop_shared`], unless a test of another run is using the server.
+pub fn stop_shared_if_unused() {
+    if let Ok(users) = open_lock(&users_file())
+        && users.try_lock().is_ok()
+    {
+        stop_shared();
+    }
+}
+
 /// Stops the shared server if it is running. Tests that still use it fail.
 pub fn stop_shared() {
     if let Some(shared) = read_shared() {
         shared.keeper.stop(Signal::SIGTERM, Duration::from_secs(20));
     }
     let _ = remove_server_folder(&shared_folder());
+    let _ = remove_server_folder(&super::postgres_copies::original_folder());
 }
 
 async fn create_database(template: &str) -> Result<TestDatabase, LocalServerError> {
@@ -323,7 +344,7 @@ async fn join_or_start() -> Result<SharedPostgres, LocalServerError> {
 }
 
 /// Taken while the server is started or a template is filled.
-async fn lock_start() -> Result<File, LocalServerError> {
+pub(super) async fn lock_start() -> Result<File, LocalServerError> {
     let path = root().join("start.lock");
     blocking(move || {
         let file = open_lock(&path)?;
@@ -334,7 +355,7 @@ async fn lock_start() -> Result<File, LocalServerError> {
 }
 
 /// Every process that uses the server holds this lock until its end. The keeper checks it.
-async fn register_as_user() -> Result<(), LocalServerError> {
+pub(super) async fn register_as_user() -> Result<(), LocalServerError> {
     static HELD: OnceLock<File> = OnceLock::new();
     let file = blocking(|| {
         let file = open_lock(&users_file())?;
@@ -391,7 +412,7 @@ pub(super) fn root() -> PathBuf {
 }
 
 /// Returns a folder in `/dev/shm` for this checkout, or [`root`] if there can be none.
-fn root_in_memory() -> PathBuf {
+pub(super) fn root_in_memory() -> PathBuf {
     let memory = Path::new("/dev/shm");
     let is_large = nix::sys::statvfs::statvfs(memory)
         .is_ok_and(|system| system.blocks() * system.fragment_size() >= MEMORY_SIZE_MIN_BYTES);

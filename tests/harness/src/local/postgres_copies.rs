@@ -1,0 +1,66 @@
+//! PostgreSQL servers for tests whose data folder is a copy, because `initdb` takes a second of
+//! processor time and a run starts hundreds of servers.
+//!
+//! All copies have the same system identifier. A test in which a node has to tell two servers apart
+//! starts the second one with [`testing::private_postgres`].
+
+use super::postgres::write_private;
+use super::user::ServerUser;
+use super::{LocalPostgres, LocalServerError, PostgresPurpose, process, testing};
+use super::{create_server_folder, remove_server_folder};
+use std::path::{Path, PathBuf};
+
+/// Like [`testing::private_postgres_for`], but quicker in a run of the tests.
+pub(crate) async fn start(purpose: PostgresPurpose) -> Result<LocalPostgres, LocalServerError> {
+    if !testing::is_test_run() {
+        return testing::private_postgres_for(purpose).await;
+    }
+    let (folder, user) = (testing::temporary_path("postgres")?, ServerUser::pick());
+    let mut spec = testing::private_spec(folder.path(), purpose)?;
+    spec.password = ensure_original(&user).await?;
+
+    let original = create_server_folder(&original_folder(), &user)?.join("data");
+    let copy = create_server_folder(folder.path(), &user)?;
+    process::run(&user, &copy, Path::new("cp"), &["-a", &original.to_string_lossy(), "data"])?;
+    LocalPostgres::start_temporary(spec, folder).await
+}
+
+/// Folder of the data that is copied. No server runs there.
+pub(super) fn original_folder() -> PathBuf {
+    testing::root_in_memory().join("original")
+}
+
+/// Runs `initdb` unless another test has done so. Returns the superuser's password.
+async fn ensure_original(user: &ServerUser) -> Result<String, LocalServerError> {
+    let _lock = testing::lock_start().await?;
+    testing::register_as_user().await?;
+    // Written last, so that an interrupted `initdb` is repeated.
+    let password_file = original_folder().join("password");
+    if let Ok(password) = std::fs::read_to_string(&password_file) {
+        return Ok(password);
+    }
+
+    remove_server_folder(&original_folder())?;
+    let spec = testing::private_spec(&original_folder(), PostgresPurpose::Tests)?;
+    LocalPostgres::prepare(spec.clone())?;
+    write_private(&password_file, &spec.password, user)?;
+    Ok(spec.password)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn a_copy_does_not_see_the_changes_of_another() {
+        let first = start(PostgresPurpose::Tests).await.unwrap();
+        first.ensure_database("seller", "secret", "sale").await.unwrap();
+        let second = start(PostgresPurpose::Tests).await.unwrap();
+
+        for (server, databases) in [(first, 1), (second, 0)] {
+            let sql = server.superuser("postgres").connect().await.unwrap();
+            let found = sql.query("SELECT FROM pg_database WHERE datname = 'sale'", &[]).await;
+            assert_eq!(found.unwrap().len(), databases);
+        }
+    }
+}
