@@ -74,6 +74,12 @@ fn report(context: &CommandContext, result: StopResult) -> Result<()> {
     Ok(())
 }
 
+/// The recorded processes of the cluster. Some may have ended.
+pub(crate) fn process_records(home: &ClusterHome) -> Vec<ProcessRecord> {
+    let parts = cluster_processes(home);
+    parts.iter().filter_map(|part| ProcessRecord::read(&part.record_file)).collect()
+}
+
 fn cluster_processes(home: &ClusterHome) -> Vec<ClusterProcess> {
     let part = |folder: String, name: &str, ask, patience_s| ClusterProcess {
         record_file: record_file(&home.subfolder(&folder), name),

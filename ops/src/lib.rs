@@ -6,6 +6,7 @@
 pub mod arbiter;
 pub mod backup;
 pub mod bench;
+mod build_profile;
 pub mod cargo;
 pub mod certificate;
 pub mod cli;

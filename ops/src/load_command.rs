@@ -1,5 +1,6 @@
 //! The subcommand `load`: simulates buyers on the running cluster, then audits the sale.
 
+use crate::build_profile::{BuildProfile, continue_in_release_build};
 use crate::cli::{CommandContext, CommandFailure};
 use crate::{output, verify};
 use anyhow::Result;
@@ -13,6 +14,7 @@ use region_api::ConcertName;
 /// Runs the command. Exit code 1 if an invariant is broken or a response breaks the API.
 pub(crate) async fn run(context: &CommandContext, options: LoadOptions) -> Result<()> {
     let cluster = ClusterFile::read(&context.home)?;
+    choose_build(context, &cluster)?;
     let done = load::run(&LoadTarget::of(&cluster), &options, true).await?;
     output::note("auditing the sale");
     let concert = ConcertName::new(&options.concert)?;
@@ -58,6 +60,24 @@ pub(crate) async fn run(context: &CommandContext, options: LoadOptions) -> Resul
     } else {
         Err(CommandFailure::Check("the books are wrong".to_owned()).into())
     }
+}
+
+/// Changes to the release build if the servers have it, so that the buyers are not the slower part.
+/// Servers beyond loopback come from packages or images.
+fn choose_build(context: &CommandContext, cluster: &ClusterFile) -> Result<()> {
+    let servers = BuildProfile::of_cluster(&context.home);
+    let is_local = cluster.regions.iter().all(|region| region.public.contains("://127."));
+    if servers == Some(BuildProfile::Release) || !is_local {
+        continue_in_release_build(&[])?;
+    }
+
+    let buyers = BuildProfile::own();
+    output::note(match servers {
+        Some(servers) if servers == buyers => format!("servers and buyers run the {buyers}"),
+        Some(servers) => format!("the servers run the {servers}, the buyers the {buyers}"),
+        None => format!("the buyers run the {buyers}"),
+    });
+    Ok(())
 }
 
 fn print_routing(routing: &RoutingReport) {

@@ -41,6 +41,7 @@ impl BenchRegion {
             purpose: PostgresPurpose::Region,
             // Benches also measure queues longer than a region should accept.
             extra_config: format!("[intake]\nqueue_max = {}\n", u64::MAX >> 1),
+            redis_timeout_ms: None,
             ..TestRegionSpec::default()
         })
         .await?;

@@ -50,7 +50,7 @@ const WAIT_MAX: Duration = Duration::from_secs(300);
 
 /// Runs the bench.
 pub async fn run(options: &BenchOptions) -> Result<Vec<BenchResult>> {
-    let mut cluster = TestCluster::start(TestClusterSpec::default()).await?;
+    let mut cluster = TestCluster::start(TestClusterSpec::for_benches()).await?;
     let mut results = Vec::new();
     let mut add = |measured: Vec<BenchResult>| {
         for BenchResult { name, value, unit, .. } in &measured {
@@ -71,7 +71,7 @@ pub async fn run(options: &BenchOptions) -> Result<Vec<BenchResult>> {
 
 /// Runs `bench openings`. All rounds use one cluster, like the sales of one day.
 pub async fn run_openings(options: &BenchOptions) -> Result<Vec<BenchResult>> {
-    let cluster = TestCluster::start(TestClusterSpec::default()).await?;
+    let cluster = TestCluster::start(TestClusterSpec::for_benches()).await?;
     for region in &cluster.regions {
         let quality = LinkQuality { delay: options.delay, ..LinkQuality::default() };
         cluster.partition_proxy.set_quality(region.region.as_str(), quality);
@@ -345,7 +345,7 @@ async fn measure_openings(
 }
 
 async fn measure_hot_sale(fleet: &TestCluster, options: &BenchOptions) -> Result<BenchResult> {
-    let empty = TestCluster::start(TestClusterSpec::default()).await?;
+    let empty = TestCluster::start(TestClusterSpec::for_benches()).await?;
     let mut rounds = Vec::new();
     for round in 0..options.rounds {
         let name = format!("hot-{round}");

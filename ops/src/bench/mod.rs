@@ -22,6 +22,7 @@ pub mod sale;
 pub mod scripted_region;
 pub mod telemetry;
 
+use crate::build_profile::continue_in_release_build;
 use crate::cli::CommandContext;
 use crate::up::{build, packages};
 use anyhow::{Context as _, Result};
@@ -47,7 +48,7 @@ pub enum BenchName {
     Allocate,
     /// Redis memory per reservation, and the cost of a join as the queue grows
     Memory,
-    /// Time to accept and decide half a million requests, compared with an echo
+    /// Time to accept half a million requests and hold all tickets, compared with an echo
     Burst,
     /// DNS queries per second of the edge's CPU time, compared with gdnsd and Knot
     Dns,
@@ -166,7 +167,9 @@ pub async fn run(context: &CommandContext, options: BenchOptions) -> Result<()> 
 /// Installs and builds the servers that benches start. Takes a second if nothing changed.
 fn build_servers() -> Result<()> {
     packages::ensure(&[packages::POSTGRESQL, packages::REDIS, packages::PROTOC])?;
-    build(&["region-node", "quota-arbiter", "echo"]).map(drop)
+    let servers = ["region-node", "quota-arbiter", "echo"];
+    continue_in_release_build(&servers)?;
+    build(&servers).map(drop)
 }
 
 /// Restricts this process and its children to the first processors.

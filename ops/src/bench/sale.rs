@@ -181,7 +181,7 @@ impl SaleCrowd {
     }
 
     async fn sell_in_three_regions(&self) -> Result<SaleMeasurement> {
-        let cluster = TestCluster::start(TestClusterSpec::default()).await?;
+        let cluster = TestCluster::start(TestClusterSpec::for_benches()).await?;
         ensure!(
             cluster.regions.len() == SPREAD.len(),
             "the crowd is planned for {} regions",
@@ -210,6 +210,7 @@ impl SaleCrowd {
         let workers = TestClusterSpec::default().worker_threads;
         let region = TestRegion::start(TestRegionSpec {
             worker_threads: workers,
+            redis_timeout_ms: None,
             ..TestRegionSpec::default()
         })
         .await?;

@@ -6,6 +6,7 @@
 //! one of Debian 12.
 
 use super::docker_cli::{check_service, docker, run_step};
+use crate::build_profile::continue_in_release_build;
 use crate::package::copy_stripped;
 use crate::up::{build, packages};
 use anyhow::{Context as _, Result};
@@ -30,6 +31,7 @@ const AUTHORITIES: &str = "/etc/ssl/certs/ca-certificates.crt";
 pub(crate) fn build_images(home: &ClusterHome) -> Result<()> {
     check_service()?;
     packages::ensure(&[packages::PROTOC])?;
+    continue_in_release_build(&PROGRAMS)?;
     build_images_with(home, &build(&PROGRAMS)?)
 }
 

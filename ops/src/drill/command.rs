@@ -5,6 +5,7 @@ use super::catalogue::{self, Drill};
 use super::drill_run::{DrillOptions, DrillRun};
 use super::judge::{self, DrillReport};
 use super::{books, report};
+use crate::build_profile::continue_in_release_build;
 use crate::cli::{CommandContext, CommandFailure};
 use crate::full_cluster::{FullCluster, RunMode};
 use crate::up::{build, packages};
@@ -122,10 +123,12 @@ async fn run_selected(context: &CommandContext, args: DrillRunArgs) -> Result<()
     use packages::{AGE, FAKETIME, HAPROXY, POSTGRESQL, PROTOC, REDIS};
     let (drills, reports) = (select(&args)?, source_root().join("target/drills"));
     packages::ensure(&[POSTGRESQL, REDIS, PROTOC, HAPROXY, AGE, FAKETIME])?;
+    let servers = ["region-node", "quota-arbiter", "edge"];
+    continue_in_release_build(&servers)?;
     if args.docker {
         docker::build_images(&ClusterHome::new(Some(reports.clone()))?)?;
     } else {
-        build(&["region-node", "quota-arbiter", "edge"])?;
+        build(&servers)?;
     }
     let options = DrillOptions {
         mode: if args.docker { RunMode::Containers } else { RunMode::Processes },

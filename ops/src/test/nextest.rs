@@ -1,50 +1,95 @@
-//! Runs the tests with cargo-nextest and parses its summary.
+//! Runs the tests with cargo-nextest, shows its progress and parses its results.
 
-use super::TestCounts;
 use crate::cargo::cargo_plugin;
 use crate::output;
 use anyhow::{Context as _, Result};
+use harness::local::test_logs::TestRunLogs;
+use serde::Serialize;
 use std::io::{BufRead as _, BufReader};
 use std::path::Path;
 use std::process::Stdio;
 
-/// Cargo settings that compile the project's own crates without optimisation.
-const UNOPTIMISED: &str = "tests/unoptimised.toml";
+/// Options on which the parsers depend: one plain line for each test.
+const OPTIONS: [&str; 4] =
+    ["--color=never", "--status-level=pass", "--final-status-level=none", "--no-tests=fail"];
+/// Nextest's exit code `NO_TESTS_RUN`.
+const NO_TESTS_RUN: i32 = 4;
 
-/// Runs the tests. Returns `None` if nextest printed no summary, because the tests do not compile.
-pub(super) fn run(program: &Path, selection: &[&str]) -> Result<Option<TestCounts>> {
-    let mut arguments =
-        vec!["nextest", "run", "--workspace", "--release", "--no-fail-fast", "--cargo-quiet"];
-    arguments.extend([
-        "--status-level",
-        "fail",
-        "--final-status-level",
-        "fail",
-        "--no-tests",
-        "pass",
-        "--config",
-        UNOPTIMISED,
-    ]);
-    arguments.extend(selection);
-    output::note(format_args!("== cargo {}", arguments.join(" ")));
-    let mut child = cargo_plugin(program, &arguments)
-        .stderr(Stdio::piped())
-        .spawn()
-        .context("running cargo nextest")?;
-    let mut counts = None;
-    if let Some(stderr) = child.stderr.take() {
-        for line in BufReader::new(stderr).lines() {
-            let line = line.context("reading nextest's output")?;
-            counts = parse_summary(&line).or(counts);
-            output::note(line);
+/// Number of passed and failed tests.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(super) struct TestCounts {
+    pub(super) passed: usize,
+    pub(super) failed: usize,
+}
+
+/// The result of one test.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub(super) struct FinishedTest {
+    pub(super) program: String,
+    pub(super) name: String,
+    pub(super) passed: bool,
+    pub(super) elapsed_ms: u64,
+}
+
+pub(super) enum NextestOutcome {
+    Finished(TestCounts, Vec<FinishedTest>),
+    /// Nextest printed no summary, because the tests do not compile.
+    NotBuilt,
+    /// The selection contains no test.
+    NoMatch,
+}
+
+/// Runs the tests, and removes the logs of those that pass.
+pub(super) fn run(
+    program: &Path,
+    selection: &[&str],
+    logs: &TestRunLogs,
+) -> Result<NextestOutcome> {
+    output::note(format_args!("== cargo nextest run {}", selection.join(" ")));
+    let mut command = cargo_plugin(program, ["nextest", "run"]);
+    logs.collect_from(command.args(OPTIONS).args(selection));
+    let mut child = command.stderr(Stdio::piped()).spawn().context("running cargo nextest")?;
+
+    let (mut counts, mut tests) = (None, Vec::new());
+    let stderr = child.stderr.take().context("nextest has no output")?;
+    for line in BufReader::new(stderr).split(b'\n') {
+        let line = line.context("reading nextest's output")?;
+        let line = String::from_utf8_lossy(&line);
+        counts = parse_summary(&line).or(counts);
+        if let Some(test) = parse_result(&line) {
+            if test.passed {
+                logs.remove(&test.program, &test.name);
+            }
+            if !tests.contains(&test) {
+                tests.push(test);
+            }
         }
+        output::note(line);
     }
+
     let status = child.wait().context("waiting for nextest")?;
+    if status.code() == Some(NO_TESTS_RUN) {
+        return Ok(NextestOutcome::NoMatch);
+    }
+    let Some(mut counts) = counts else { return Ok(NextestOutcome::NotBuilt) };
     // A failed exit code counts as a failed test, even if the summary reports none.
-    Ok(counts.map(|counts| match counts {
-        TestCounts { passed, failed: 0 } if !status.success() => TestCounts { passed, failed: 1 },
-        counts => counts,
-    }))
+    if !status.success() {
+        counts.failed = counts.failed.max(1);
+    }
+    Ok(NextestOutcome::Finished(counts, tests))
+}
+
+/// Parses `PASS [   0.006s] ( 1/11) tests::main joins::sells`.
+fn parse_result(line: &str) -> Option<FinishedTest> {
+    let (status, rest) = line.trim_start().split_once(" [")?;
+    let (seconds, rest) = rest.split_once("s] (")?;
+    let (program, name) = rest.split_once(") ")?.1.split_once(' ')?;
+    Some(FinishedTest {
+        program: program.to_owned(),
+        name: name.to_owned(),
+        passed: ["PASS", "LEAK"].contains(&status),
+        elapsed_ms: (seconds.trim().parse::<f64>().ok()? * 1e3).round() as u64,
+    })
 }
 
 /// Parses `Summary [ 6.1s] 11 tests run: 9 passed (1 slow), 1 failed, 1 timed out, 2 skipped`.
@@ -66,6 +111,29 @@ fn parse_summary(line: &str) -> Option<TestCounts> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_the_last_line_about_a_test_is_a_result() {
+        for (status, passed) in [
+            ("PASS", true),
+            ("LEAK", true),
+            ("FAIL", false),
+            ("TIMEOUT", false),
+            ("SIGABRT", false),
+        ] {
+            let line = format!("{status:>12} [  61.006s] (  7/110) tests::main joins::sells");
+            let (program, name) = ("tests::main".to_owned(), "joins::sells".to_owned());
+            let expected = FinishedTest { program, name, passed, elapsed_ms: 61_006 };
+            assert_eq!(parse_result(&line), Some(expected));
+        }
+        for line in [
+            "        SLOW [> 60.000s] (───────) tests::main joins::sells",
+            " TERMINATING [>300.000s] (───────) tests::main joins::sells",
+            "     Summary [  25.100s] 11 tests run: 11 passed (1 slow), 1 skipped",
+        ] {
+            assert_eq!(parse_result(line), None, "{line}");
+        }
+    }
 
     #[test]
     fn the_summary_is_parsed() {

@@ -12,7 +12,7 @@ pub mod packages;
 mod schema;
 mod servers;
 
-use crate::cargo::cargo;
+use crate::build_profile::{BuildProfile, continue_in_release_build};
 use crate::cli::{CommandContext, CommandFailure};
 use crate::concert;
 use crate::output;
@@ -39,6 +39,10 @@ pub struct UpArgs {
     /// Do not create the demo concert
     #[arg(long)]
     no_demo: bool,
+    /// Run the fully optimised build, which takes longer to compile. Restarts running servers of
+    /// the everyday build. The cluster keeps this build until `down`
+    #[arg(long)]
+    release: bool,
 }
 
 /// Starts the servers that are not running and waits until all are ready.
@@ -51,6 +55,9 @@ pub async fn run(context: &CommandContext, args: UpArgs) -> Result<()> {
     packages::ensure(&[packages::POSTGRESQL, packages::REDIS])?;
     if !args.standalone {
         packages::ensure(&[packages::PROTOC])?;
+    }
+    if args.release || BuildProfile::of_cluster(home) == Some(BuildProfile::Release) {
+        continue_in_release_build(ClusterPrograms::names(args.standalone))?;
     }
     let programs = ClusterPrograms::build(args.standalone)?;
     let _lock = home.lock()?;
@@ -151,6 +158,7 @@ fn report(
     no_demo: bool,
     was_running: bool,
 ) -> Result<()> {
+    output::note(format_args!("the servers run the {}", BuildProfile::own()));
     if context.json {
         return output::json(cluster);
     }
@@ -172,9 +180,13 @@ struct ClusterPrograms {
 }
 
 impl ClusterPrograms {
+    fn names(standalone: bool) -> &'static [&'static str] {
+        let names = &["region-node", "edge", "quota-arbiter"];
+        if standalone { &names[..2] } else { names }
+    }
+
     fn build(standalone: bool) -> Result<Self> {
-        let names = ["region-node", "edge", "quota-arbiter"];
-        let mut built = build(if standalone { &names[..2] } else { &names })?.into_iter();
+        let mut built = BuildProfile::own().build(Self::names(standalone))?.into_iter();
         match (built.next(), built.next(), built.next()) {
             (Some(node), Some(edge), arbiter) => Ok(Self { node, edge, arbiter }),
             _ => bail!("cargo did not build all programs"),
@@ -186,22 +198,7 @@ impl ClusterPrograms {
     }
 }
 
-/// Builds programs of this workspace. They are placed beside the running program.
+/// Builds fully optimised programs of this workspace.
 pub fn build(names: &[&str]) -> Result<Vec<PathBuf>> {
-    let us = std::env::current_exe().context("finding the running program")?;
-    // Without `--package`, see `.cargo/config.toml` on features.
-    let selection: Vec<&str> = names.iter().flat_map(|name| ["--bin", name]).collect();
-    let status =
-        cargo(["build", "--release"].iter().chain(&selection)).status().context("running cargo")?;
-    if !status.success() {
-        bail!("`cargo build --release {}` failed ({status}); see above", selection.join(" "));
-    }
-    let programs: Vec<PathBuf> = names.iter().map(|name| us.with_file_name(name)).collect();
-    if let Some(missing) = programs.iter().find(|program| !program.exists()) {
-        bail!(
-            "cargo did not build {}: was CARGO_TARGET_DIR changed since this program was built?",
-            missing.display()
-        );
-    }
-    Ok(programs)
+    BuildProfile::Release.build(names)
 }

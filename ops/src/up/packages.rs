@@ -63,6 +63,14 @@ pub const FOR_TESTS: [RequiredPackage; 14] = [
     RequiredPackage { package: "poppler-utils", present: || on_path("pdftoppm") },
 ];
 
+/// Linters and type checkers for scripts. Those for Python come from its package index.
+pub(crate) const FOR_SCRIPT_CHECKS: [RequiredPackage; 3] = [
+    RequiredPackage { package: "shellcheck", present: || on_path("shellcheck") },
+    // Not from `PATH`: the versions of other sources need other options.
+    RequiredPackage { package: "eslint", present: || is_program("/usr/bin/eslint".as_ref()) },
+    RequiredPackage { package: "node-typescript", present: || is_program("/usr/bin/tsc".as_ref()) },
+];
+
 /// Installs the missing packages with apt. If that is impossible, the error names the command to
 /// run.
 pub fn ensure(needs: &[RequiredPackage]) -> Result<()> {
@@ -89,10 +97,8 @@ pub fn ensure(needs: &[RequiredPackage]) -> Result<()> {
     command.args(["-c", include_str!("install.sh"), "install"]).args(&packages);
     // `sudo` asks for the password on the terminal, not through these pipes. The output of apt is
     // only shown on errors.
-    let step = ProgressStep::begin(format!(
-        "installing {} (without starting services)",
-        packages.join(", ")
-    ));
+    output::note(format_args!("missing packages: {}", packages.join(", ")));
+    let step = ProgressStep::begin("installing them (without starting services)");
     let installed = command.stdin(Stdio::inherit()).output()?;
     if installed.status.success() && missing.iter().all(|need| (need.present)()) {
         step.done("");

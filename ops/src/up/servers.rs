@@ -1,5 +1,6 @@
 //! Starts the servers of a region and the payment provider, and finds those that are running.
 
+use crate::build_profile::BuildProfile;
 use crate::output::ProgressStep;
 use anyhow::{Context as _, Result, bail};
 use arbiter_api::CertificateRole;
@@ -268,7 +269,7 @@ pub(super) async fn start_program(
     Ok(((), WasRunning(launched.was_running)))
 }
 
-/// Starts a program unless it is running.
+/// Starts a program unless it is running. Replaces a program of the other build.
 pub(super) fn launch_program(
     folder: &Path,
     name: &str,
@@ -278,7 +279,10 @@ pub(super) fn launch_program(
 ) -> Result<RunningProgram> {
     let (record_file, log) = (process::record_file(folder, name), folder.join("log"));
     if let Some(record) = ProcessRecord::read(&record_file).filter(ProcessRecord::alive) {
-        return Ok(RunningProgram { was_running: true, record, log });
+        if BuildProfile::of_process(&record).is_none_or(|build| build == BuildProfile::own()) {
+            return Ok(RunningProgram { was_running: true, record, log });
+        }
+        record.stop(Signal::SIGTERM, Duration::from_secs(40));
     }
     for address in listen_addresses {
         ensure_address_free(*address, folder, name)?;

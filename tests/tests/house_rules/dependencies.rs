@@ -48,21 +48,27 @@ struct EdgeKind {
     kind: Option<String>,
 }
 
-fn metadata() -> Metadata {
+fn cargo_output(arguments: &[&str]) -> String {
     let cargo = std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into());
     let output = Command::new(cargo)
-        .args(["metadata", "--format-version", "1", "--locked", "--offline"])
-        .args(["--filter-platform", "x86_64-unknown-linux-gnu"])
+        .args(arguments)
+        .args(["--locked", "--offline"])
         .current_dir(root())
         .output()
         .expect("cargo runs");
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
-    serde_json::from_slice(&output.stdout).expect("cargo's metadata is as documented")
+    String::from_utf8(output.stdout).expect("cargo prints UTF-8")
+}
+
+fn metadata() -> Metadata {
+    let platform = "--filter-platform=x86_64-unknown-linux-gnu";
+    let json = cargo_output(&["metadata", "--format-version=1", platform]);
+    serde_json::from_str(&json).expect("cargo's metadata is as documented")
 }
 
 /// Crates of the workspace that each crate may depend on, outside its tests. A crate that is not
 /// listed may depend on none.
-const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 11] = [
+const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 12] = [
     ("common", &["common-api"]),
     ("edge", &["common", "common-api", "region-api"]),
     ("region-api", &["common-api"]),
@@ -92,6 +98,7 @@ const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 11] = [
             "ops",
         ],
     ),
+    ("workspace-features", &["quota-simulator", "tests"]),
 ];
 
 #[test]
@@ -178,4 +185,21 @@ fn ops_builds_without_raft_and_protoc() {
         .map(|name| (*name).to_owned())
         .collect();
     no_breaches("`cargo ops up` must not need protoc; ops is built with:", &breaches);
+}
+
+#[test]
+fn programs_and_tests_use_the_same_features_of_each_dependency() {
+    let features = |selection: &[&str]| -> BTreeSet<String> {
+        let tree =
+            cargo_output(&[&["tree", "--prefix=none", "--format={p} {f}"], selection].concat());
+        let packages = tree.lines().filter(|line| !line.is_empty());
+        packages.map(|line| line.trim_end_matches(" (*)").to_owned()).collect()
+    };
+    let least = features(&["--package=workspace-features", "--edges=no-dev"]);
+    let breaches: Vec<String> = features(&["--workspace"]).difference(&least).cloned().collect();
+    no_breaches(
+        "add the crate or test dependency that brings these to tests/features/Cargo.toml, so that \
+         nothing is compiled twice:",
+        &breaches,
+    );
 }
