@@ -4,6 +4,7 @@ mod dependencies;
 mod documents;
 mod metrics;
 mod readability;
+mod scripts;
 mod sources;
 
 use std::path::{Path, PathBuf};

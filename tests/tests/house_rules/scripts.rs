@@ -1,0 +1,147 @@
+//! Lints new scripts, and checks the types of those that are not tests.
+
+use super::{files, is_test, no_breaches, root};
+use harness::local::python_program::{MYPY, RUFF};
+use std::path::Path;
+use std::process::Command;
+
+/// Scripts that are older than these checks. Nothing is added here.
+const UNCHECKED: [&str; 20] = [
+    ".ci/run",
+    "docker/debian-image.sh",
+    "docker/start-postgres.sh",
+    "docker/start-redis.sh",
+    "edge/tests/zonemaster/run.sh",
+    "ops/archive-wal.sh",
+    "ops/src/up/install.sh",
+    "packages/boxoffice-copy-certificates",
+    "packages/ops.prerm",
+    "packages/postinst",
+    "packages/prerm",
+    "quota-arbiter/web/console.js",
+    "region-node/web/door-worker.js",
+    "region-node/web/door.js",
+    "region-node/web/live.js",
+    "tests/harness/src/local/keeper.sh",
+    "tests/harness/src/local/launch.sh",
+    "tests/harness/tests/stripe_library.py",
+    "tests/tests/install-packages.sh",
+    "tests/tests/region/otlp_schema.py",
+];
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum ScriptTool {
+    Shellcheck,
+    Ruff,
+    Mypy,
+    Eslint,
+    Tsc,
+}
+
+use ScriptTool::{Eslint, Mypy, Ruff, Shellcheck, Tsc};
+
+impl ScriptTool {
+    fn command(self) -> Command {
+        let (program, options) = match self {
+            Shellcheck => ("shellcheck".into(), ""),
+            Ruff => (RUFF.path().expect("ruff is installed"), "check --no-cache"),
+            Mypy => (MYPY.path().expect("mypy is installed"), "--strict --cache-dir=target/mypy"),
+            Eslint => (
+                "/usr/bin/eslint".into(),
+                "-f unix --no-ignore --no-eslintrc -c .config/eslint.json",
+            ),
+            Tsc => (
+                "/usr/bin/tsc".into(),
+                "--noEmit --allowJs --checkJs --strict --skipLibCheck --target es2020",
+            ),
+        };
+        let mut command = Command::new(program);
+        // Only Debian's own Node.js finds Debian's modules by itself.
+        command.env("NODE_PATH", "/usr/share/nodejs");
+        command.args(options.split_whitespace()).current_dir(root());
+        command
+    }
+}
+
+/// The tools for a file, chosen by its ending or its first line.
+fn tools_for(file: &Path, text: &str) -> Vec<ScriptTool> {
+    let interpreter = text.lines().next().and_then(|line| line.strip_prefix("#!"));
+    let ending = file.extension().and_then(|ending| ending.to_str());
+    let mut words = ending.into_iter().chain(interpreter.unwrap_or_default().split(['/', ' ']));
+    let tools = words.find_map(|word| match word {
+        "sh" | "bash" | "dash" => Some((Shellcheck, None)),
+        "py" | "python" | "python3" => Some((Ruff, Some(Mypy))),
+        "js" | "mjs" | "cjs" | "node" => Some((Eslint, Some(Tsc))),
+        _ => None,
+    });
+    let Some((linter, type_checker)) = tools else { return Vec::new() };
+    [linter].into_iter().chain(type_checker.filter(|_| !is_test(file))).collect()
+}
+
+/// The output of the tools that refuse a file below `folder`.
+fn findings(folder: &Path, file: &Path) -> String {
+    let path = folder.join(file);
+    let text = std::fs::read(&path).expect("a readable file");
+    let mut findings = String::new();
+    for tool in tools_for(file, &String::from_utf8_lossy(&text)) {
+        let output = tool.command().arg(&path).output();
+        let output = output.unwrap_or_else(|error| panic!("{tool:?} cannot be started: {error}"));
+        if !output.status.success() {
+            findings += &format!("{tool:?} on {}:\n", file.display());
+            findings += &String::from_utf8_lossy(&[output.stdout, output.stderr].concat());
+        }
+    }
+    findings
+}
+
+#[test]
+fn new_scripts_pass_their_linters_and_type_checkers() {
+    let mut new = files();
+    new.retain(|file| !UNCHECKED.iter().any(|old| file == Path::new(old)));
+    let mut breaches: Vec<String> = new.iter().map(|file| findings(&root(), file)).collect();
+    breaches.retain(|findings| !findings.is_empty());
+    no_breaches("mend these scripts:", &breaches);
+}
+
+#[test]
+fn scripts_are_found_by_ending_or_first_line_and_tests_need_no_types() {
+    for (file, text, tools) in [
+        ("packages/ops.postrm", "#!/bin/sh -e\n", &[Shellcheck][..]),
+        ("ops/report", "#!/usr/bin/env python3\n", &[Ruff, Mypy]),
+        ("edge/tests/check.py", "", &[Ruff]),
+        ("region-node/web/map.js", "", &[Eslint, Tsc]),
+        ("tests/tests/pages/map.js", "", &[Eslint]),
+        ("edge/src/lib.rs", "#![deny(missing_docs)]\n", &[]),
+    ] {
+        assert_eq!(tools_for(Path::new(file), text), tools, "{file}");
+    }
+}
+
+#[test]
+fn each_tool_accepts_a_sound_script_and_refuses_a_faulty_one() {
+    let folder = tempfile::tempdir().unwrap();
+    let check = |name: &str, text: &str| {
+        std::fs::write(folder.path().join(name), text).unwrap();
+        findings(folder.path(), Path::new(name))
+    };
+    for (name, sound, faulty, rules) in [
+        ("a.sh", "#!/bin/sh\nls \"$1\"\n", "#!/bin/sh\nls $1\n", &["SC2086"][..]),
+        (
+            "a.py",
+            "def twice(n: int) -> int:\n    return 2 * n\n",
+            "import os\n\n\ndef twice(n):\n    return 2 * n\n",
+            &["imported but unused", "no-untyped-def"],
+        ),
+        (
+            "a.js",
+            "/** @param {string} id */\n\
+             export const text = (id) => document.getElementById(id)?.textContent ?? '';\n",
+            "const twice = (n) => 2 * n;\n",
+            &["no-unused-vars", "TS7006"],
+        ),
+    ] {
+        assert_eq!(check(name, sound), "");
+        let found = check(name, faulty);
+        assert!(rules.iter().all(|rule| found.contains(rule)), "{found}");
+    }
+}
