@@ -66,7 +66,7 @@ impl Disk {
         for write in self.writes.drain(..) {
             match (write, dice.below(3)) {
                 (_, 0) => {}
-                (Write::Length(length), _) => left.resize(length as usize, 0),
+                (Write::Length(length), _) => resize(&mut left, length as usize),
                 (Write::Bytes(at, bytes), torn) => {
                     let reached = if torn == 1 {
                         bytes.len()
@@ -83,10 +83,16 @@ impl Disk {
     }
 }
 
+/// Like `Vec::resize`, which writes byte by byte in unoptimised code.
+fn resize(bytes: &mut Vec<u8>, length: usize) {
+    bytes.truncate(length);
+    bytes.extend_from_slice(&vec![0; length - bytes.len()]);
+}
+
 fn put(to: &mut Vec<u8>, at: u64, bytes: &[u8]) {
     let (from, end) = (at as usize, at as usize + bytes.len());
     if to.len() < end {
-        to.resize(end, 0);
+        resize(to, end);
     }
     to[from..end].copy_from_slice(bytes);
 }
@@ -112,7 +118,7 @@ impl StorageBackend for Backend {
         if disk.size_max_bytes.is_some_and(|most| len > most) {
             return Err(io::Error::from(io::ErrorKind::StorageFull));
         }
-        disk.seen.resize(len as usize, 0);
+        resize(&mut disk.seen, len as usize);
         disk.writes.push(Write::Length(len));
         Ok(())
     }
