@@ -20,6 +20,11 @@ const TICKETS: u64 = 5_000;
 /// Time limit for deciding all requests.
 const DECIDED_WITHIN: Duration = Duration::from_secs(120);
 
+/// Name of the main result in `--json`, by which scripts select it.
+pub(super) const RELEASED_NAME: &str = "accepted and decided";
+/// Name of that result in the table.
+pub(super) const SHOWN_NAME: &str = "accepted, and all tickets on hold";
+
 /// Runs the bench.
 pub async fn run(options: &BenchOptions) -> Result<Vec<BenchResult>> {
     let mut rounds = Vec::new();
@@ -64,7 +69,7 @@ pub async fn run(options: &BenchOptions) -> Result<Vec<BenchResult>> {
         BenchResult::with_baseline("burst", format!("{} accepted", options.requests), "s", &accept),
         BenchResult::with_baseline(
             "burst",
-            format!("{} accepted, and all tickets on hold", options.requests),
+            format!("{} {RELEASED_NAME}", options.requests),
             "s",
             &rounds,
         ),

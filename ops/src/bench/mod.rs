@@ -159,6 +159,9 @@ pub async fn run(context: &CommandContext, options: BenchOptions) -> Result<()> 
         lines.extend(measured);
     }
     if !context.json {
+        for line in &mut lines {
+            line.name = line.name.replace(burst::RELEASED_NAME, burst::SHOWN_NAME);
+        }
         crate::output::line(report::table(&lines));
     }
     Ok(())
