@@ -13,7 +13,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 /// A profile of the workspace's `Cargo.toml`.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum BuildProfile {
     /// Cargo's `dev`: incremental and lightly optimised.
     Everyday,
@@ -34,9 +34,10 @@ impl BuildProfile {
         Self::of_program(&program).filter(|_| record.alive())
     }
 
-    /// The build of the servers that `up` has started, if any of them is running.
+    /// The build of the servers that `up` has started, if any of them is running. After an
+    /// interrupted `up --release`, that is the release build.
     pub(crate) fn of_cluster(home: &ClusterHome) -> Option<Self> {
-        crate::down::process_records(home).iter().find_map(Self::of_process)
+        crate::down::process_records(home).iter().filter_map(Self::of_process).max()
     }
 
     fn of_program(program: &Path) -> Option<Self> {

@@ -56,7 +56,8 @@ pub async fn run(context: &CommandContext, args: UpArgs) -> Result<()> {
     if !args.standalone {
         packages::ensure(&[packages::PROTOC])?;
     }
-    if args.release || BuildProfile::of_cluster(home) == Some(BuildProfile::Release) {
+    let running_build = BuildProfile::of_cluster(home);
+    if args.release || running_build == Some(BuildProfile::Release) {
         continue_in_release_build(ClusterPrograms::names(args.standalone))?;
     }
     let programs = ClusterPrograms::build(args.standalone)?;
@@ -77,7 +78,8 @@ pub async fn run(context: &CommandContext, args: UpArgs) -> Result<()> {
     if !args.no_demo {
         concert::ensure_demo(&cluster).await?;
     }
-    report(context, &cluster, args.no_demo, before.is_some())
+    let was_running = before.is_some() && running_build.is_none_or(|it| it == BuildProfile::own());
+    report(context, &cluster, args.no_demo, was_running)
 }
 
 /// Returns the number of regions. Running regions are never stopped.
