@@ -1,6 +1,6 @@
 //! Tests that need several crates or real servers, each subject in its own module.
 //!
-//! The tests of whole clusters are another program, because only a few run at the same time.
+//! The tests of whole clusters are another program, because they run one after another.
 
 #![allow(clippy::unwrap_used, reason = "a test may panic")]
 

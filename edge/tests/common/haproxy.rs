@@ -120,12 +120,8 @@ impl TestHaproxy {
         let file = folder.path().join("haproxy.cfg");
         std::fs::write(&file, config.write(&own, &regions).unwrap()).unwrap();
         check_with_haproxy(&file).unwrap_or_else(|e| panic!("{e} ({MISSING})"));
-        let child = Command::new("haproxy")
-            .arg("-db")
-            .arg("-f")
-            .arg(&file)
-            .stdout(Stdio::null())
-            .spawn();
+        let child =
+            Command::new("haproxy").arg("-db").arg("-f").arg(&file).stdout(Stdio::null()).spawn();
         let process = Process(child.unwrap_or_else(|_| panic!("{MISSING}")));
         let _ = rustls::crypto::ring::default_provider().install_default();
         let client = reqwest::Client::builder()

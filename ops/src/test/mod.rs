@@ -29,7 +29,10 @@ const DENY: [&str; 6] = ["--log-level", "error", "check", "bans", "licenses", "s
 pub async fn run(context: &CommandContext, args: TestArgs) -> Result<()> {
     let begun = Instant::now();
     packages::ensure(&[packages::POSTGRESQL, packages::REDIS, packages::PROTOC])?;
-    packages::ensure(&[&packages::FOR_TESTS[..], &packages::FOR_SCRIPT_CHECKS].concat())?;
+    packages::ensure(&packages::FOR_TESTS)?;
+    if args.may_run_house_rules() {
+        packages::ensure(&packages::FOR_SCRIPT_CHECKS)?;
+    }
     let nextest = CARGO_NEXTEST.path()?;
 
     let mut report = TestRunReport::default();

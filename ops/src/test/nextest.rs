@@ -12,6 +12,8 @@ use std::process::Stdio;
 /// Options on which the parsers depend: one plain line for each test.
 const OPTIONS: [&str; 4] =
     ["--color=never", "--status-level=pass", "--final-status-level=none", "--no-tests=fail"];
+/// Variable with the number of tests that run at the same time.
+const THREADS: &str = "NEXTEST_TEST_THREADS";
 /// Nextest's exit code `NO_TESTS_RUN`.
 const NO_TESTS_RUN: i32 = 4;
 
@@ -48,6 +50,11 @@ pub(super) fn run(
     output::note(format_args!("== cargo nextest run {}", selection.join(" ")));
     let mut command = cargo_plugin(program, ["nextest", "run"]);
     logs.collect_from(command.args(OPTIONS).args(selection));
+    if std::env::var_os(THREADS).is_none() {
+        // One more than there are cores, because most tests wait for servers.
+        let cores = std::thread::available_parallelism().context("counting the cores")?;
+        command.env(THREADS, cores.saturating_add(1).to_string());
+    }
     let mut child = command.stderr(Stdio::piped()).spawn().context("running cargo nextest")?;
 
     let (mut counts, mut tests) = (None, Vec::new());

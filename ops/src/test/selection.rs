@@ -21,7 +21,8 @@ pub struct TestArgs {
     /// Build and run only this test program of the crate, such as `main` or `cluster`
     #[arg(long, requires = "packages", value_name = "PROGRAM")]
     test: Option<String>,
-    /// Check formatting, lints and house rules, and run the tests that start no region
+    /// Check formatting, lints and house rules, and run the tests that start no region, except
+    /// for the long searches of the quota model and simulator
     #[arg(long)]
     quick: bool,
     /// Run only the tests that need the whole cluster in containers. Other runs leave them out
@@ -41,8 +42,15 @@ impl TestArgs {
         if self.docker {
             return Some(BuildProfile::Release);
         }
-        let starts_programs = self.packages.iter().any(|package| package == SYSTEM_TESTS);
-        starts_programs.then_some(BuildProfile::Everyday)
+        self.names_system_tests().then_some(BuildProfile::Everyday)
+    }
+
+    pub(super) fn may_run_house_rules(&self) -> bool {
+        self.packages.is_empty() || self.names_system_tests()
+    }
+
+    fn names_system_tests(&self) -> bool {
+        self.packages.iter().any(|package| package == SYSTEM_TESTS)
     }
 
     /// The arguments of `cargo nextest run` that select the tests.

@@ -1,7 +1,7 @@
 //! Several regions and the arbiters between them, with real servers, buyers and network partitions.
 //! The books are checked after each case.
 //!
-//! Each test starts a whole cluster, so only a few run at the same time.
+//! Each test starts a whole cluster, so they run one after another.
 
 #![allow(missing_docs, clippy::unwrap_used)]
 
