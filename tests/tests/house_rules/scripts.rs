@@ -41,7 +41,7 @@ enum ScriptTool {
 use ScriptTool::{Eslint, Mypy, Ruff, Shellcheck, Tsc};
 
 impl ScriptTool {
-    fn command(self) -> Command {
+    fn command(self, script: &Path) -> Command {
         let (program, options) = match self {
             Shellcheck => ("shellcheck".into(), ""),
             Ruff => (RUFF.path().expect("ruff is installed"), "check --no-cache"),
@@ -58,7 +58,10 @@ impl ScriptTool {
         let mut command = Command::new(program);
         // Only Debian's own Node.js finds Debian's modules by itself.
         command.env("NODE_PATH", "/usr/share/nodejs");
-        command.args(options.split_whitespace()).current_dir(root());
+        command.args(options.split_whitespace()).arg(script).current_dir(root());
+        if self == Tsc && script.to_string_lossy().ends_with("-worker.js") {
+            command.args(["--lib", "es2020,webworker"]);
+        }
         command
     }
 }
@@ -84,7 +87,7 @@ fn findings(folder: &Path, file: &Path) -> String {
     let text = std::fs::read(&path).expect("a readable file");
     let mut findings = String::new();
     for tool in tools_for(file, &String::from_utf8_lossy(&text)) {
-        let output = tool.command().arg(&path).output();
+        let output = tool.command(&path).output();
         let output = output.unwrap_or_else(|error| panic!("{tool:?} cannot be started: {error}"));
         if !output.status.success() {
             findings += &format!("{tool:?} on {}:\n", file.display());

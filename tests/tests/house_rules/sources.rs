@@ -3,6 +3,7 @@
 use super::{files, is_test, no_breaches, root, texts};
 use regex::Regex;
 use std::path::{Path, PathBuf};
+use std::sync::LazyLock;
 
 /// Longest source file, in lines.
 const LINES_MAX: usize = 600;
@@ -20,15 +21,16 @@ fn product_sources() -> Vec<(PathBuf, String)> {
 
 /// Paths, without `.rs`, of the modules that a file declares for tests only.
 fn test_modules(file: &Path, text: &str) -> Vec<PathBuf> {
-    let declared =
-        Regex::new(r"#\[cfg\(test\)\]\s*(?:pub(?:\(\w+\))? )?mod (\w+);").expect("a valid pattern");
+    static DECLARED: LazyLock<Regex> = LazyLock::new(|| {
+        Regex::new(r"#\[cfg\(test\)\]\s*(?:pub(?:\(\w+\))? )?mod (\w+);").expect("a valid pattern")
+    });
     let folder = match file.file_name().and_then(|name| name.to_str()) {
         Some("lib.rs" | "main.rs" | "mod.rs") => {
             file.parent().unwrap_or(Path::new("")).to_path_buf()
         }
         _ => file.with_extension(""),
     };
-    declared.captures_iter(text).map(|found| folder.join(&found[1])).collect()
+    DECLARED.captures_iter(text).map(|found| folder.join(&found[1])).collect()
 }
 
 /// A source file without its unit tests: up to the first `#[cfg(test)]` that opens a module.
