@@ -9,7 +9,6 @@ use load::crowd_plan::ArrivalCurve;
 use region_node::tasks::fail_points;
 use std::time::Duration;
 use tests::crowd::verify_books;
-use tests::region::marked_concerts;
 use tests::wait_until;
 
 /// Fail points that an ordinary sale does not reach. Each has its own test.
@@ -21,10 +20,9 @@ const TEST_COUNT: usize = 4;
 
 async fn wait_for_first_join(test_region: &TestRegion, concert: &str) {
     let sql = test_region.sql().await.unwrap();
-    let select = "SELECT concert_id FROM concert WHERE concert = $1";
-    let concert_id: i32 = sql.query_one(select, &[&concert]).await.unwrap().get(0);
-    let is_marked = async || marked_concerts(&test_region.redis).await.contains(&concert_id);
-    wait_until("a buyer has joined", is_marked).await;
+    let select = "SELECT FROM reservation JOIN concert USING (concert_id) WHERE concert = $1";
+    let has_joined = async || !sql.query(select, &[&concert]).await.unwrap().is_empty();
+    wait_until("a buyer has joined", has_joined).await;
 }
 
 async fn crash_at_each_fail_point(part: usize) {
