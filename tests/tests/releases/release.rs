@@ -3,13 +3,9 @@
 //! A list is a sorted text file with one entry a line.
 
 use std::collections::BTreeSet;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
-/// The root of the source tree.
-pub(crate) fn root() -> PathBuf {
-    let tests = Path::new(env!("CARGO_MANIFEST_DIR"));
-    tests.parent().expect("the crate lies below the root").to_path_buf()
-}
+pub(crate) use harness::cluster::home::source_root as root;
 
 /// What was recorded of one release.
 pub(crate) struct Release {

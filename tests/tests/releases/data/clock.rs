@@ -20,6 +20,7 @@ const STEP_VARIABLE: &str = "BOXOFFICE_TEST_STEP";
 
 /// Runs `work` with a clock that starts at `unix_s`. Only a new process can get that clock, so the
 /// calling `test` runs again in a child process, which skips all steps but this one.
+#[expect(clippy::print_stdout, reason = "the parent process reads it")]
 pub(super) fn run_at(unix_s: i64, test: &str, step: &str, work: impl Future<Output = ()>) {
     let finished = format!("step {step} has finished");
     if let Ok(wanted) = std::env::var(STEP_VARIABLE) {

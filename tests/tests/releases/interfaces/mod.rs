@@ -13,6 +13,7 @@ mod defaults;
 mod help_text;
 mod metrics;
 mod migrations;
+mod reports;
 mod routes;
 mod serde_shape;
 mod source_tree;
@@ -57,5 +58,6 @@ fn record_interfaces() {
     release.write_list("configuration.txt", &configuration::entries(&tree));
     release.write_list("metrics.txt", &metrics::entries(&tree));
     release.write_list("migrations.txt", &migrations::entries(&source));
+    release.write_list("reports.txt", &reports::entries(&tree));
     release.write_list("routes.txt", &routes::entries(&tree));
 }
