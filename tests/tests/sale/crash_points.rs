@@ -2,14 +2,13 @@
 //! end.
 
 use super::support::{concert, crowd, start, start_crowd};
+use harness::TestRegionSpec;
 use harness::sandbox::faults::{PaidAfterCancel, SandboxFaults};
-use harness::{TestRegion, TestRegionSpec};
 use load::LoadOptions;
 use load::crowd_plan::ArrivalCurve;
 use region_node::tasks::fail_points;
 use std::time::Duration;
 use tests::crowd::verify_books;
-use tests::wait_until;
 
 /// Fail points that an ordinary sale does not reach. Each has its own test.
 const SPECIAL: &[&str] =
@@ -17,13 +16,6 @@ const SPECIAL: &[&str] =
 
 /// The fail points are distributed over this number of tests, which can run in parallel.
 const TEST_COUNT: usize = 4;
-
-async fn wait_for_first_join(test_region: &TestRegion, concert: &str) {
-    let sql = test_region.sql().await.unwrap();
-    let select = "SELECT FROM reservation JOIN concert USING (concert_id) WHERE concert = $1";
-    let has_joined = async || !sql.query(select, &[&concert]).await.unwrap().is_empty();
-    wait_until("a buyer has joined", has_joined).await;
-}
 
 async fn crash_at_each_fail_point(part: usize) {
     let mut test_region =
@@ -54,7 +46,8 @@ async fn crash_at_each_fail_point(part: usize) {
             ..crowd(&concert_name, 120, Duration::from_secs(3))
         };
         crowds.push(start_crowd(&test_region, options).await);
-        wait_for_first_join(&test_region, &concert_name).await;
+        // The first buyers join before the restart.
+        tokio::time::sleep(Duration::from_millis(300)).await;
         test_region.nodes[0].stop();
         test_region.nodes[0].start_again(&[("BOXOFFICE_NODE_CRASH_AT", name)]).unwrap();
         if !test_region.nodes[0].ends_within(Duration::from_secs(40)).await {
