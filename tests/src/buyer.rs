@@ -114,10 +114,15 @@ impl Buyer {
 
 /// Pays at the provider.
 pub async fn pay(http: &reqwest::Client, sandbox_url: &str, payment: &Value) {
+    pay_with(http, sandbox_url, payment, "pm_card_visa").await;
+}
+
+/// Pays at the provider with one of its test cards.
+pub async fn pay_with(http: &reqwest::Client, sandbox_url: &str, payment: &Value, card: &str) {
     let intent = payment["intent"].as_str().unwrap();
     let secret = payment["client_secret"].as_str().unwrap();
     let url = format!("{sandbox_url}/v1/payment_intents/{intent}/confirm");
-    let form = [("client_secret", secret), ("payment_method", "pm_card_visa")];
+    let form = [("client_secret", secret), ("payment_method", card)];
     let answer = http.post(url).form(&form).send().await.unwrap();
     assert!(answer.status().is_success(), "{}", answer.text().await.unwrap());
 }

@@ -8,11 +8,14 @@ use load::LoadOptions;
 use load::crowd_plan::ArrivalCurve;
 use region_node::tasks::fail_points;
 use std::time::Duration;
+use tests::buyer::{Buyer, pay_with};
 use tests::crowd::verify_books;
+
+const AFTER_EXTENSION: &str = "payments.expiry.after_extend";
 
 /// Fail points that an ordinary sale does not reach. Each has its own test.
 const SPECIAL: &[&str] =
-    &["generations.after_record", "reclaim.before_commit", "archive.after_batch"];
+    &["generations.after_record", "reclaim.before_commit", "archive.after_batch", AFTER_EXTENSION];
 
 /// The fail points are distributed over this number of tests, which can run in parallel.
 const TEST_COUNT: usize = 4;
@@ -89,6 +92,34 @@ async fn a_sale_survives_crashes_at_fail_points_3() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_sale_survives_crashes_at_fail_points_4() {
     crash_at_each_fail_point(3).await;
+}
+
+/// Only one in a hundred buyers of a crowd pays slowly, so this sale begins with one who does.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_sale_survives_a_crash_after_a_hold_was_extended() {
+    let spec = TestRegionSpec { processing: Duration::from_secs(12), ..TestRegionSpec::default() };
+    let mut test_region = start(spec).await;
+    test_region.nodes[0].stop();
+    test_region.nodes[0].start_again(&[("BOXOFFICE_NODE_CRASH_AT", AFTER_EXTENSION)]).unwrap();
+    test_region.wait_until_ready().await.unwrap();
+    let mut definition = concert(30);
+    definition["hold_ms"] = 6_000.into();
+    test_region.create_concert("demo", definition).await.unwrap();
+
+    let buyer = Buyer::new(&test_region).await;
+    let reservation = buyer.hold(1).await;
+    let payment = buyer.payment(&reservation).await;
+    pay_with(test_region.http(), &test_region.sandbox_url, &payment, "pm_card_processing").await;
+    let buyers = start_crowd(&test_region, crowd("demo", 120, Duration::from_secs(3))).await;
+    let died = test_region.nodes[0].ends_within(Duration::from_secs(40)).await;
+    assert!(died, "fail point not reached: {AFTER_EXTENSION}");
+
+    test_region.nodes[0].start_again(&[]).unwrap();
+    test_region.wait_until_ready().await.unwrap();
+    buyer.until(&reservation, &["sold"]).await;
+    let done = buyers.await.unwrap();
+    test_region.wait_until_settled(Duration::from_secs(60)).await.unwrap();
+    super::support::assert_sale_in_order(&test_region, &done, 120).await;
 }
 
 /// Empties Redis during a sale, and crashes the node while it repairs the queue.
