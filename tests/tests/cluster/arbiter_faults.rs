@@ -1,9 +1,10 @@
 //! Arbiters crash, lose their majority or become unreachable. Regions must continue to sell, and
 //! the books must be correct afterwards.
 
+use crate::long_holds::{concert_with_long_holds, start_buyers_with_long_holds};
 use crate::support::{
-    buyers, concert_definition, join, start_buyers, start_cluster, tickets_sold_or_held,
-    verify_books, verify_sale, wait_until_stocked,
+    buyers, join, start_cluster, tickets_sold_or_held, verify_books, verify_sale,
+    wait_until_stocked,
 };
 use harness::{TestCluster, TestClusterSpec};
 use std::time::{Duration, Instant};
@@ -16,10 +17,10 @@ async fn run_sale_with_fault(
     name: &str,
     fault: impl AsyncFnOnce(&mut TestCluster),
 ) {
-    test_cluster.create_concert(name, concert_definition(1_200)).await.unwrap();
+    test_cluster.create_concert(name, concert_with_long_holds(1_200)).await.unwrap();
     wait_until_stocked(test_cluster, name).await;
     let options = buyers(name, 700, Duration::from_secs(7));
-    let running_sale = start_buyers(test_cluster, &options);
+    let running_sale = start_buyers_with_long_holds(test_cluster, &options).await;
     sleep(Duration::from_millis(1_500)).await;
     wait_until("the sale has begun", async || tickets_sold_or_held(test_cluster, name).await > 0)
         .await;
@@ -34,16 +35,21 @@ async fn run_sale_with_fault(
 /// comes to each region if nothing happens.
 async fn wait_for_sales(test_cluster: &TestCluster, concert: &str, held: impl AsyncFn() -> i64) {
     let before = held().await;
-    let (begun, mut has_joined) = (Instant::now(), false);
+    let (begun, mut late_buyers) = (Instant::now(), Vec::new());
     while held().await <= before {
         assert!(begun.elapsed() < Duration::from_secs(15), "{concert}: no tickets are sold");
-        if !has_joined && begun.elapsed() > Duration::from_secs(3) {
-            has_joined = true;
+        if late_buyers.is_empty() && begun.elapsed() > Duration::from_secs(3) {
             for at in 0..test_cluster.regions.len() {
-                join(test_cluster, at, concert, "A", 1).await;
+                late_buyers.push(join(test_cluster, at, concert, "A", 1).await);
             }
         }
         sleep(Duration::from_millis(50)).await;
+    }
+
+    // Their holds would outlast the test.
+    for (buyer, reservation) in late_buyers {
+        let is_answered = async || buyer.cancel(&reservation).await.status < 500;
+        wait_until("a late buyer cancels", is_answered).await;
     }
 }
 

@@ -17,6 +17,7 @@ mod docker;
 mod drill;
 mod growth;
 mod import;
+mod long_holds;
 mod lost_region;
 mod many_pools;
 mod operations_guide;

@@ -4,9 +4,10 @@
 //!
 //! With `BOXOFFICE_TEST_BUYERS=5000`, the cuts have as many buyers as the kill.
 
+use crate::long_holds::{concert_with_long_holds, start_buyers_with_long_holds};
 use crate::support::{
-    buyers, concert_definition, crowd_size, is_queue_late, start_buyers, start_cluster,
-    verify_books, wait_until_settled, wait_until_stocked,
+    buyers, concert_definition, crowd_size, is_queue_late, start_cluster, verify_books,
+    wait_until_settled, wait_until_stocked,
 };
 use futures::StreamExt as _;
 use futures::stream;
@@ -213,7 +214,7 @@ impl RegionFault {
 /// Loses east while a fifth of the buyers wait there. The others buy in the other regions.
 async fn check_takeover(fault: RegionFault, buyer_count: usize) {
     let test_cluster = &mut start_cluster(TestClusterSpec::default()).await;
-    test_cluster.create_concert("near", concert_definition(300)).await.unwrap();
+    test_cluster.create_concert("near", concert_with_long_holds(300)).await.unwrap();
     wait_until_stocked(test_cluster, "near").await;
     let waiting = buyer_count / 5;
     let mut crowd = crowd_in_east(test_cluster, "far", waiting).await;
@@ -223,7 +224,7 @@ async fn check_takeover(fault: RegionFault, buyer_count: usize) {
         spread: Some("west=1,south=1".to_owned()),
         ..buyers("near", others, arriving_for)
     };
-    let others = start_buyers(test_cluster, &others);
+    let others = start_buyers_with_long_holds(test_cluster, &others).await;
 
     fault.begin(test_cluster);
     all_move_on(test_cluster, &mut crowd).await;

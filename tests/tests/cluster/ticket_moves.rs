@@ -1,9 +1,10 @@
 //! Tickets move to the regions with demand: an uneven sale, a single buyer in a region without
 //! tickets, and the queue of a region that drains.
 
+use crate::long_holds::{concert_with_long_holds, start_buyers_with_long_holds};
 use crate::support::{
-    buyers, concert_definition, hold, join, ops_command, run_ops, run_ops_json, start_buyers,
-    start_cluster, start_watch, verify_sale,
+    buyers, concert_definition, hold, join, ops_command, run_ops, run_ops_json, start_cluster,
+    start_watch, verify_sale,
 };
 use harness::{TestCluster, TestClusterSpec};
 use load::LoadOptions;
@@ -17,13 +18,16 @@ use tests::wait_until;
 #[tokio::test(flavor = "multi_thread")]
 async fn a_skewed_sale_sells_out_and_nothing_is_stranded() {
     let test_cluster = &start_cluster(TestClusterSpec::default()).await;
-    test_cluster.create_concert("skew", concert_definition(1_500)).await.unwrap();
+    test_cluster.create_concert("skew", concert_with_long_holds(1_500)).await.unwrap();
     let options = LoadOptions {
         spread: Some("east=90,west=5,south=5".to_owned()),
         curve: ArrivalCurve::Spike,
+        // More polls of so many buyers leave a slow machine no time for their payments.
+        poll_every: Some(Duration::from_secs(2)),
         ..buyers("skew", 2_600, Duration::from_secs(10))
     };
-    let done = start_buyers(test_cluster, &options).await.unwrap();
+    let running_sale = start_buyers_with_long_holds(test_cluster, &options).await;
+    let done = running_sale.await.unwrap();
     let (report, verdict) = verify_sale(test_cluster, &done, options.users).await;
     assert_eq!(report.waiting, 0, "{report:?}");
     assert!(
@@ -72,6 +76,7 @@ async fn a_buyer_in_a_region_without_tickets_gets_one_from_another_region() {
     );
     assert_eq!(held["region"], "east");
     the_trace_names_the_grant(test_cluster, &held, before.meta.index..=after.meta.index).await;
+    a_draining_region_gets_tickets_for_its_queue(test_cluster).await;
 
     let watched = watch.await.unwrap();
     let looks: Vec<Value> =
@@ -80,7 +85,6 @@ async fn a_buyer_in_a_region_without_tickets_gets_one_from_another_region() {
         looks.iter().flat_map(|look| look["flows"].as_array().unwrap()).collect();
     assert!(flows.iter().any(|flow| flow["from"] == "west"), "west gave: {flows:?}");
     assert!(flows.iter().any(|flow| flow["to"] == "east"), "east got: {flows:?}");
-    a_draining_region_gets_tickets_for_its_queue(test_cluster).await;
 }
 
 /// The buyer waited for a grant, which the arbiters made within these entries of their log.
