@@ -236,7 +236,7 @@ async fn everything_in_a_written_off_region_gets_a_final_answer() {
     let spec = TestClusterSpec { regions: vec!["east", "west"], arbiters: 1, ..Default::default() };
     let test_cluster = &mut start_cluster(spec).await;
     let mut definition = concert_definition(100);
-    definition["hold_ms"] = json!(15_000);
+    definition["hold_ms"] = json!(600_000);
     definition["refundable"] = json!(true);
     test_cluster.create_concert("far", definition).await.unwrap();
     wait_until_stocked(test_cluster, "far").await;
