@@ -1,16 +1,19 @@
 //! Replaces the authority and all certificates of running servers during a sale.
 
 use crate::support::{
-    arbiter_rows, buyers, concert_definition, start_buyers, start_cluster, verify_books,
-    wait_until_settled, wait_until_stocked,
+    arbiter_rows, buyers, concert_definition, start_cluster, verify_books, wait_until_settled,
+    wait_until_stocked,
 };
 use arbiter_api::CertificateRole;
 use harness::cluster::certificates::CertificateAuthority;
 use harness::{TestCluster, TestClusterSpec};
+use ops::test_sale::TestSale as _;
 use std::net::IpAddr;
 use std::path::Path;
 use std::time::Duration;
 use tests::wait_until;
+use tokio::sync::oneshot;
+use tokio::task::JoinHandle;
 
 /// How often each server has reloaded its certificates.
 fn certificate_reloads(test_cluster: &TestCluster) -> Vec<usize> {
@@ -33,13 +36,25 @@ async fn wait_for_reloads(test_cluster: &TestCluster, before: &[usize]) {
     .await;
 }
 
+/// Buyers arrive until the sender is dropped, for at most a minute.
+fn start_sale(test_cluster: &TestCluster) -> (oneshot::Sender<()>, JoinHandle<load::LoadResult>) {
+    let target = test_cluster.load_target();
+    let options = buyers("sealed", 1_600, Duration::from_secs(60));
+    let (arrivals, dropped) = oneshot::channel::<()>();
+    let running_sale = tokio::spawn(async move {
+        let arrivals_end = async { dropped.await.unwrap_or_default() };
+        load::run_until(&target, &options, false, arrivals_end).await.unwrap()
+    });
+    (arrivals, running_sale)
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn an_authority_and_its_certificates_are_replaced_without_a_restart() {
     let spec = TestClusterSpec { regions: vec!["east", "west"], ..TestClusterSpec::default() };
     let test_cluster = &start_cluster(spec).await;
-    test_cluster.create_concert("sealed", concert_definition(800)).await.unwrap();
+    test_cluster.create_concert("sealed", concert_definition(3_200)).await.unwrap();
     wait_until_stocked(test_cluster, "sealed").await;
-    let running_sale = start_buyers(test_cluster, &buyers("sealed", 400, Duration::from_secs(15)));
+    let (arrivals, running_sale) = start_sale(test_cluster);
     let before = test_cluster.operator().unwrap();
     assert!(before.get::<serde_json::Value>("/v1/cluster").await.is_ok());
 
@@ -84,6 +99,7 @@ async fn an_authority_and_its_certificates_are_replaced_without_a_restart() {
         hasty.get::<serde_json::Value>("/v1/cluster").await.is_err(),
         "the old authority is still believed"
     );
+    drop(arrivals);
     let done = running_sale.await.unwrap();
     wait_until_settled(test_cluster, &done).await;
     verify_books(test_cluster).await;
