@@ -2,7 +2,6 @@
 
 use harness::TestRegionSpec;
 use harness::local::redis_cluster::{RedisCluster, ask};
-use ops::test_sale::TestSale as _;
 use serde_json::json;
 use std::time::Duration;
 use tests::crowd::verify_books;
@@ -10,6 +9,8 @@ use tests::wait_until;
 
 use super::fixtures::*;
 use super::repeated_requests::crowd;
+use crate::sale::support::start_crowd;
+use crate::sale::unpaid_holds::{PAYABLE_HOLD_MS, finish_crowd};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_region_on_a_redis_cluster_sells_while_a_slot_moves() {
@@ -24,11 +25,11 @@ async fn a_region_on_a_redis_cluster_sells_while_a_slot_moves() {
     test_region.nodes[0].start_again(&env).unwrap();
     test_region.wait_until_ready().await.unwrap();
     test_region
-        .create_concert("demo", definition(300, json!({ "hold_ms": 12_000 })))
+        .create_concert("demo", definition(300, json!({ "hold_ms": PAYABLE_HOLD_MS })))
         .await
         .unwrap();
-    let (target, options) = (test_region.load_target(), crowd(250, 0.2));
-    let buyers = tokio::spawn(async move { load::run(&target, &options, false).await });
+    let options = crowd(250, 0.2);
+    let buyers = start_crowd(&test_region, options.clone()).await;
     let sql = test_region.sql().await.unwrap();
     let concert: i32 = sql.query_one("SELECT concert_id FROM concert", &[]).await.unwrap().get(0);
     let slot = cluster.slot_of(&format!("bq{{{concert}.0}}q")).await.unwrap();
@@ -43,7 +44,7 @@ async fn a_region_on_a_redis_cluster_sells_while_a_slot_moves() {
     let moved =
         cluster.move_slot(slot, from, (from + 1) % 3, Duration::from_millis(150)).await.unwrap();
     assert!(moved.keys >= 2, "{moved:?}");
-    let report = buyers.await.unwrap().unwrap().report(250, true);
+    let report = finish_crowd(&test_region, &options, buyers).await.unwrap().report(250, true);
     assert_eq!(report.errors, 0, "{report:?}");
     assert!(report.sold > 50, "{report:?}");
     let mut spread = 0;

@@ -2,7 +2,6 @@
 
 use harness::{TestRegion, TestRegionSpec};
 use nix::sys::signal::Signal;
-use ops::test_sale::TestSale as _;
 use serde_json::{Value, json};
 use std::time::{Duration, Instant};
 use tests::buyer::{Buyer, reservation};
@@ -12,6 +11,8 @@ use tests::wait_until;
 
 use super::fixtures::*;
 use super::repeated_requests::{crowd, one_ticket_concert};
+use crate::sale::support::start_crowd;
+use crate::sale::unpaid_holds::{PAYABLE_HOLD_MS, finish_crowd};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn entries_of_an_emptied_queue_are_reclaimed_once_and_in_order() {
@@ -296,11 +297,13 @@ async fn a_join_outlasts_a_stall_of_redis_within_the_configured_time() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_node_that_shuts_down_under_load_answers_accepted_requests_and_ends_in_time() {
     let mut test_region =
-        region_with_spec(TestRegionSpec::default(), 300, json!({ "hold_ms": 12_000 })).await;
-    let (target, options) = (test_region.load_target(), crowd(300, 0.2));
-    let buyers = tokio::spawn(async move { load::run(&target, &options, false).await });
+        region_with_spec(TestRegionSpec::default(), 300, json!({ "hold_ms": PAYABLE_HOLD_MS }))
+            .await;
+    let options = crowd(300, 0.2);
+    let buyers = start_crowd(&test_region, options.clone()).await;
     let decided = async || query_number(&test_region, "SELECT count(*) FROM reservation").await > 0;
     wait_until("the sale has begun", decided).await;
+    // Unpaid holds keep buyers waiting and polling until both shutdowns are over.
     for _ in 0..2 {
         tokio::time::sleep(Duration::from_millis(1_500)).await;
         test_region.nodes[0].signal(Signal::SIGTERM);
@@ -309,7 +312,7 @@ async fn a_node_that_shuts_down_under_load_answers_accepted_requests_and_ends_in
         test_region.nodes[0].start_again(&[]).unwrap();
         test_region.wait_until_ready().await.unwrap();
     }
-    let done = buyers.await.unwrap().unwrap();
+    let done = finish_crowd(&test_region, &options, buyers).await.unwrap();
     let report = done.report(300, true);
     assert_eq!(report.errors, 0, "{report:?}");
     assert!(report.sold > 50, "{report:?}");

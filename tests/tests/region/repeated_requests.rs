@@ -2,7 +2,6 @@
 
 use harness::TestRegionSpec;
 use load::LoadOptions;
-use ops::test_sale::TestSale as _;
 use serde_json::{Value, json};
 use std::time::{Duration, Instant};
 use tests::buyer::{Buyer, reservation};
@@ -11,6 +10,7 @@ use tests::raw_http::{RawAnswer, assert_refused};
 use uuid::Uuid;
 
 use super::fixtures::*;
+use crate::sale::unpaid_holds::{PAYABLE_HOLD_MS, run_crowd};
 
 /// A concert with one ticket. The second buyer waits in the queue.
 pub(crate) fn one_ticket_concert() -> Value {
@@ -18,14 +18,11 @@ pub(crate) fn one_ticket_concert() -> Value {
     json!({ "tiers": [{ "tier": "A", "title": "Front", "price": price, "total": 1 }] })
 }
 
-/// A crowd that arrives within a few seconds. Holds must last longer than the pause between two
-/// polls.
+/// A crowd that arrives within a few seconds.
 pub(crate) fn crowd(users: u64, double: f64) -> LoadOptions {
     LoadOptions {
         cancel: 0.1,
         double,
-        poll_every: None,
-        until: Duration::from_secs(45),
         ..tests::crowd::crowd("demo", users, Duration::from_secs(4))
     }
 }
@@ -99,8 +96,9 @@ async fn a_repeated_request_creates_one_reservation() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_crowd_that_sends_every_join_twice_gets_every_ticket_once() {
     let mut test_region =
-        region_with_spec(TestRegionSpec::default(), 300, json!({ "hold_ms": 12_000 })).await;
-    let done = test_region.run_load(&crowd(250, 1.0)).await.unwrap();
+        region_with_spec(TestRegionSpec::default(), 300, json!({ "hold_ms": PAYABLE_HOLD_MS }))
+            .await;
+    let done = run_crowd(&test_region, &crowd(250, 1.0)).await;
     let report = done.report(250, true);
     assert_eq!(report.errors, 0, "{report:?}");
     assert!(report.sold > 50, "{report:?}");

@@ -1,7 +1,8 @@
 //! Test of `ops verify`: it must find each of these corruptions of a real database and name the
 //! violated invariant.
 
-use super::support::{assert_sale_in_order, concert, crowd, start};
+use super::support::{assert_sale_in_order, concert_with_long_holds, crowd, start};
+use super::unpaid_holds::run_crowd;
 use harness::cluster::node_config::ALL_ROLES;
 use harness::{TestRegion, TestRegionSpec};
 use ops::test_sale::TestSale as _;
@@ -149,9 +150,9 @@ async fn every_corruption_is_found_and_named() {
         ..TestRegionSpec::default()
     })
     .await;
-    test_region.create_concert("victim", concert(60)).await.unwrap();
+    test_region.create_concert("victim", concert_with_long_holds(60)).await.unwrap();
     let options = crowd("victim", 80, Duration::from_secs(1));
-    let done = test_region.run_load(&options).await.unwrap();
+    let done = run_crowd(&test_region, &options).await;
     test_region.wait_until_settled(Duration::from_secs(30)).await.unwrap();
     assert_sale_in_order(&test_region, &done, options.users).await;
     // Only the node that `verify` asks keeps running, and none that writes.

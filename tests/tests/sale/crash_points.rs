@@ -1,15 +1,18 @@
 //! Crashes a node at each fail point during a sale and restarts it. The books must balance in the
 //! end.
 
-use super::support::{concert, crowd, start, start_crowd};
-use harness::TestRegionSpec;
+use super::support::{concert, concert_with_long_holds, crowd, start, start_crowd};
+use super::unpaid_holds::finish_crowd;
 use harness::sandbox::faults::{PaidAfterCancel, SandboxFaults};
+use harness::{TestRegion, TestRegionSpec};
 use load::LoadOptions;
 use load::crowd_plan::ArrivalCurve;
+use ops::test_sale::TestSale as _;
 use region_node::tasks::fail_points;
 use std::time::Duration;
 use tests::buyer::{Buyer, pay_with};
 use tests::crowd::verify_books;
+use tests::wait_until;
 
 const AFTER_EXTENSION: &str = "payments.expiry.after_extend";
 
@@ -19,6 +22,13 @@ const SPECIAL: &[&str] =
 
 /// The fail points are distributed over this number of tests, which can run in parallel.
 const TEST_COUNT: usize = 4;
+
+async fn wait_for_first_reservation(test_region: &TestRegion, concert: &str) {
+    let sql = test_region.sql().await.unwrap();
+    let select = "SELECT FROM reservation JOIN concert USING (concert_id) WHERE concert = $1";
+    let has_begun = async || !sql.query(select, &[&concert]).await.unwrap().is_empty();
+    wait_until("the sale has begun", has_begun).await;
+}
 
 async fn crash_at_each_fail_point(part: usize) {
     let mut test_region =
@@ -41,7 +51,12 @@ async fn crash_at_each_fail_point(part: usize) {
     let mut never = Vec::new();
     for (number, name) in points.enumerate() {
         let concert_name = format!("c{number}");
-        test_region.create_concert(&concert_name, concert(30)).await.unwrap();
+        test_region.create_concert(&concert_name, concert(35)).await.unwrap();
+        // A few buyers join before the restart. They leave most tickets to the crowd, which has to
+        // reach the fail point after it.
+        let (target, few) = (test_region.load_target(), crowd(&concert_name, 4, Duration::ZERO));
+        crowds.push(tokio::spawn(async move { load::run(&target, &few, false).await.unwrap() }));
+        wait_for_first_reservation(&test_region, &concert_name).await;
         let options = LoadOptions {
             curve: ArrivalCurve::Flat,
             lapse: 0.35,
@@ -49,8 +64,6 @@ async fn crash_at_each_fail_point(part: usize) {
             ..crowd(&concert_name, 120, Duration::from_secs(3))
         };
         crowds.push(start_crowd(&test_region, options).await);
-        // The first buyers join before the restart.
-        tokio::time::sleep(Duration::from_millis(300)).await;
         test_region.nodes[0].stop();
         test_region.nodes[0].start_again(&[("BOXOFFICE_NODE_CRASH_AT", name)]).unwrap();
         if !test_region.nodes[0].ends_within(Duration::from_secs(40)).await {
@@ -102,22 +115,25 @@ async fn a_sale_survives_a_crash_after_a_hold_was_extended() {
     test_region.nodes[0].stop();
     test_region.nodes[0].start_again(&[("BOXOFFICE_NODE_CRASH_AT", AFTER_EXTENSION)]).unwrap();
     test_region.wait_until_ready().await.unwrap();
-    let mut definition = concert(30);
-    definition["hold_ms"] = 6_000.into();
-    test_region.create_concert("demo", definition).await.unwrap();
+    test_region.create_concert("demo", concert_with_long_holds(30)).await.unwrap();
 
     let buyer = Buyer::new(&test_region).await;
     let reservation = buyer.hold(1).await;
     let payment = buyer.payment(&reservation).await;
+    let options = crowd("demo", 120, Duration::from_secs(3));
+    let buyers = start_crowd(&test_region, options.clone()).await;
+    let sql = test_region.sql().await.unwrap();
     pay_with(test_region.http(), &test_region.sandbox_url, &payment, "pm_card_processing").await;
-    let buyers = start_crowd(&test_region, crowd("demo", 120, Duration::from_secs(3))).await;
+    let end_hold = "UPDATE reservation SET hold_expires_at = now() WHERE intent = $1";
+    let intent = payment["intent"].as_str().unwrap();
+    assert_eq!(sql.execute(end_hold, &[&intent]).await.unwrap(), 1);
     let died = test_region.nodes[0].ends_within(Duration::from_secs(40)).await;
     assert!(died, "fail point not reached: {AFTER_EXTENSION}");
 
     test_region.nodes[0].start_again(&[]).unwrap();
     test_region.wait_until_ready().await.unwrap();
+    let done = finish_crowd(&test_region, &options, buyers).await.unwrap();
     buyer.until(&reservation, &["sold"]).await;
-    let done = buyers.await.unwrap();
     test_region.wait_until_settled(Duration::from_secs(60)).await.unwrap();
     super::support::assert_sale_in_order(&test_region, &done, 120).await;
 }

@@ -6,4 +6,5 @@ mod corruptions;
 mod crash_points;
 mod ordinary;
 mod process_kills;
-mod support;
+pub(crate) mod support;
+pub(crate) mod unpaid_holds;

@@ -1,6 +1,7 @@
 //! Sales without failures of servers: every buyer is answered, and all tickets are sold.
 
-use super::support::{assert_sale_in_order, concert, crowd, start};
+use super::support::{assert_sale_in_order, concert, concert_with_long_holds, crowd, start};
+use super::unpaid_holds::run_crowd;
 use harness::TestRegionSpec;
 use ops::test_sale::TestSale as _;
 use std::time::Duration;
@@ -8,9 +9,9 @@ use std::time::Duration;
 #[tokio::test(flavor = "multi_thread")]
 async fn a_crowd_buys_all_tickets_and_every_buyer_is_answered() {
     let test_region = start(TestRegionSpec::default()).await;
-    test_region.create_concert("night", concert(300)).await.unwrap();
+    test_region.create_concert("night", concert_with_long_holds(300)).await.unwrap();
     let options = crowd("night", 1_500, Duration::from_secs(3));
-    let done = test_region.run_load(&options).await.unwrap();
+    let done = run_crowd(&test_region, &options).await;
     let (report, verdict) = assert_sale_in_order(&test_region, &done, options.users).await;
     assert_eq!(report.waiting, 0, "{report:?}");
     assert!(report.rejected + report.refused > 0, "more people than tickets");
@@ -23,9 +24,9 @@ async fn a_crowd_buys_all_tickets_and_every_buyer_is_answered() {
 #[tokio::test(flavor = "multi_thread")]
 async fn with_enough_tickets_every_paying_buyer_gets_some() {
     let test_region = start(TestRegionSpec::default()).await;
-    test_region.create_concert("matinee", concert(2_000)).await.unwrap();
+    test_region.create_concert("matinee", concert_with_long_holds(2_000)).await.unwrap();
     let options = crowd("matinee", 400, Duration::from_secs(2));
-    let done = test_region.run_load(&options).await.unwrap();
+    let done = run_crowd(&test_region, &options).await;
     let (report, _) = assert_sale_in_order(&test_region, &done, options.users).await;
     assert_eq!(
         report.sold + report.expired + report.cancelled + report.refunded,
@@ -39,9 +40,9 @@ async fn with_enough_tickets_every_paying_buyer_gets_some() {
 async fn two_nodes_with_all_roles_sell_as_one() {
     let nodes = vec![harness::cluster::node_config::ALL_ROLES.to_vec(); 2];
     let test_region = start(TestRegionSpec { nodes, ..TestRegionSpec::default() }).await;
-    test_region.create_concert("both", concert(200)).await.unwrap();
+    test_region.create_concert("both", concert_with_long_holds(200)).await.unwrap();
     let options = crowd("both", 1_000, Duration::from_secs(2));
-    let done = test_region.run_load(&options).await.unwrap();
+    let done = run_crowd(&test_region, &options).await;
     let (report, verdict) = assert_sale_in_order(&test_region, &done, options.users).await;
     assert_eq!(report.waiting, 0, "{report:?}");
     let sold: i64 = verdict

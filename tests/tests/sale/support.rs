@@ -1,5 +1,6 @@
 //! Shared by the tests of whole sales: the concert, the crowd, and the check of the books.
 
+use super::unpaid_holds::PAYABLE_HOLD_MS;
 use harness::TestRegion;
 use load::crowd_plan::ArrivalCurve;
 use load::crowd_tally::{BuyerOutcome, CrowdReport};
@@ -41,6 +42,13 @@ pub(crate) fn concert(tickets: u64) -> Value {
         json!({"tier": name, "price": price, "total": tickets})
     };
     json!({"hold_ms": 3_000, "tiers": [tier("A"), tier("B")]})
+}
+
+/// Like [`concert`], for a test that needs its buyers to pay in time.
+pub(crate) fn concert_with_long_holds(tickets: u64) -> Value {
+    let mut definition = concert(tickets);
+    definition["hold_ms"] = PAYABLE_HOLD_MS.into();
+    definition
 }
 
 /// Checks that every buyer got a proper answer and that the books balance. Returns the crowd's
