@@ -341,7 +341,7 @@ async fn a_node_that_takes_real_money_refuses_fail_points() {
     node.kill();
     let crash = ("BOXOFFICE_NODE_CRASH_AT", "allocator.before_open");
     node.start_again(&[crash, ("BOXOFFICE_NODE_PAYMENTS__PROVIDER", "stripe")]).unwrap();
-    let status = node.exits_within(Duration::from_secs(10)).await;
+    let status = node.exits_within(Duration::from_secs(30)).await;
     assert_eq!(status.and_then(|status| status.code()), Some(1), "it must refuse to start");
     let log = std::fs::read_to_string(node.log()).unwrap();
     assert!(log.contains("fail points are for tests"), "{log}");

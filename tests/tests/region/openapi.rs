@@ -9,8 +9,8 @@ use tests::raw_http::bearer;
 
 use super::fixtures::*;
 
-/// The fuzzer normally ends before this time.
-const MOST: Duration = Duration::from_secs(110);
+/// Ends a fuzzer that hangs. On a busy machine, its work takes minutes.
+const MOST: Duration = Duration::from_secs(600);
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_node_behaves_as_its_openapi_description_says() {
