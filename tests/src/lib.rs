@@ -9,6 +9,7 @@ pub mod crowd;
 pub mod model;
 pub mod raw_http;
 pub mod region;
+pub mod unpaid_holds;
 
 use harness::TestCluster;
 use harness::local::own_address;

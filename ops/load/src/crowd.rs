@@ -156,18 +156,7 @@ pub async fn run_until(
     let places = RequestPlaces::new(files / 4);
     let spread = parse_spread(target, options.spread.as_deref())?;
     let concert = fetch_concert(&http, target, &spread, &options.concert).await?;
-    let spec = CrowdSpec {
-        users: options.users,
-        seed: options.seed,
-        spread,
-        tiers: concert.tiers.len(),
-        quantity_max: concert.max_per_order.min(concert.max_per_person),
-        over: options.over,
-        curve: options.curve,
-        lapse: options.lapse,
-        cancel: options.cancel,
-        double: options.double,
-    };
+    let spec = describe_crowd(options, spread, &concert);
     let record = new_record_path(&target.records, &options.concert)?;
     let client = |url: &String| {
         BuyerClient::new(http.clone(), places.clone(), url.clone(), target.sandbox.clone())
@@ -191,6 +180,28 @@ pub async fn run_until(
     }
     crowd.journal.flush()?;
     Ok(LoadResult { crowd, record, elapsed: started.elapsed() })
+}
+
+/// The buyers that [`run`] sends with these options.
+pub async fn fetch_plan(target: &LoadTarget, options: &LoadOptions) -> Result<Vec<PlannedBuyer>> {
+    let spread = parse_spread(target, options.spread.as_deref())?;
+    let concert = fetch_concert(&build_http_client(0)?, target, &spread, &options.concert).await?;
+    Ok(describe_crowd(options, spread, &concert).plan())
+}
+
+fn describe_crowd(options: &LoadOptions, spread: Vec<f64>, concert: &ConcertAnswer) -> CrowdSpec {
+    CrowdSpec {
+        users: options.users,
+        seed: options.seed,
+        spread,
+        tiers: concert.tiers.len(),
+        quantity_max: concert.max_per_order.min(concert.max_per_person),
+        over: options.over,
+        curve: options.curve,
+        lapse: options.lapse,
+        cancel: options.cancel,
+        double: options.double,
+    }
 }
 
 /// Starts each buyer at the planned time, and waits for all of them.

@@ -21,4 +21,6 @@ pub mod sample_networks;
 pub mod shared_connections;
 pub mod sql_batches;
 
-pub use crowd::{LoadOptions, LoadResult, LoadTarget, RegionLookup, parse_share, run, run_until};
+pub use crowd::{
+    LoadOptions, LoadResult, LoadTarget, RegionLookup, fetch_plan, parse_share, run, run_until,
+};

@@ -3,30 +3,15 @@
 
 use crate::support::{concert_definition, start_buyers};
 use harness::TestCluster;
-use load::crowd_plan::{BuyerBehaviour, CrowdSpec};
 use load::{LoadOptions, LoadResult};
 use serde_json::{Value, json};
-use std::time::Duration;
+use tests::unpaid_holds::{LONG_HOLD_MS, UnpaidHolds};
 use tokio::task::JoinHandle;
-use uuid::Uuid;
 
-const QUANTITY_MAX: u8 = 4;
-const SEARCH_EVERY: Duration = Duration::from_millis(500);
-
-/// The buyers in `$2` start a payment first. Skips locked rows, to avoid a deadlock with the node.
-const END_ABANDONED_HOLDS: &str = "
-    UPDATE reservation SET hold_expires_at = now() WHERE ctid = ANY (ARRAY(
-        SELECT ctid FROM reservation
-        WHERE state = 'held' AND hold_expires_at > now() AND held_at < now() - interval '2 s'
-            AND (request_id = ANY ($1) OR request_id = ANY ($2) AND intent IS NOT NULL)
-        FOR NO KEY UPDATE SKIP LOCKED))";
-
-/// A concert with two tiers of `total` tickets each, and holds of ten minutes.
+/// A concert with two tiers of `total` tickets each, and holds that outlast the test.
 pub(crate) fn concert_with_long_holds(total: u64) -> Value {
     let mut definition = concert_definition(total);
-    definition["hold_ms"] = json!(600_000);
-    definition["max_per_order"] = json!(QUANTITY_MAX);
-    definition["max_per_person"] = json!(QUANTITY_MAX);
+    definition["hold_ms"] = json!(LONG_HOLD_MS);
     definition
 }
 
@@ -42,36 +27,7 @@ pub(crate) async fn start_buyers_with_long_holds(
             databases.push(test_cluster.sql(at).await.unwrap());
         }
     }
-    let without_payment = plan_request_ids(options, BuyerBehaviour::Lapses);
-    let with_payment = plan_request_ids(options, BuyerBehaviour::StartsAndLapses);
-
+    let unpaid = UnpaidHolds::of(test_cluster, options).await;
     let crowd = start_buyers(test_cluster, options);
-    tokio::spawn(async move {
-        while !crowd.is_finished() {
-            for sql in &databases {
-                sql.execute(END_ABANDONED_HOLDS, &[&without_payment, &with_payment]).await.unwrap();
-            }
-            tokio::time::sleep(SEARCH_EVERY).await;
-        }
-        crowd.await.unwrap()
-    })
-}
-
-/// Request ids of the buyers with this behaviour. The seed gives the same ones as in [`load::run`],
-/// with any weights of the regions.
-fn plan_request_ids(options: &LoadOptions, behaviour: BuyerBehaviour) -> Vec<Uuid> {
-    let spec = CrowdSpec {
-        users: options.users,
-        seed: options.seed,
-        spread: vec![1.0],
-        tiers: 2,
-        quantity_max: QUANTITY_MAX,
-        over: options.over,
-        curve: options.curve,
-        lapse: options.lapse,
-        cancel: options.cancel,
-        double: options.double,
-    };
-    let buyers = spec.plan().into_iter().filter(|buyer| buyer.behaviour == behaviour);
-    buyers.map(|buyer| Uuid::from_u128(buyer.request_id)).collect()
+    tokio::spawn(async move { unpaid.end_during(&databases, crowd).await.unwrap() })
 }

@@ -10,7 +10,7 @@ use tests::wait_until;
 use super::fixtures::*;
 use super::repeated_requests::crowd;
 use crate::sale::support::start_crowd;
-use crate::sale::unpaid_holds::{PAYABLE_HOLD_MS, finish_crowd};
+use tests::unpaid_holds::{LONG_HOLD_MS, finish_crowd};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_region_on_a_redis_cluster_sells_while_a_slot_moves() {
@@ -25,7 +25,7 @@ async fn a_region_on_a_redis_cluster_sells_while_a_slot_moves() {
     test_region.nodes[0].start_again(&env).unwrap();
     test_region.wait_until_ready().await.unwrap();
     test_region
-        .create_concert("demo", definition(300, json!({ "hold_ms": PAYABLE_HOLD_MS })))
+        .create_concert("demo", definition(300, json!({ "hold_ms": LONG_HOLD_MS })))
         .await
         .unwrap();
     let options = crowd(250, 0.2);

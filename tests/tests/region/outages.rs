@@ -12,7 +12,7 @@ use tests::wait_until;
 use super::fixtures::*;
 use super::repeated_requests::{crowd, one_ticket_concert};
 use crate::sale::support::start_crowd;
-use crate::sale::unpaid_holds::{PAYABLE_HOLD_MS, finish_crowd};
+use tests::unpaid_holds::{LONG_HOLD_MS, finish_crowd};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn entries_of_an_emptied_queue_are_reclaimed_once_and_in_order() {
@@ -297,8 +297,7 @@ async fn a_join_outlasts_a_stall_of_redis_within_the_configured_time() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_node_that_shuts_down_under_load_answers_accepted_requests_and_ends_in_time() {
     let mut test_region =
-        region_with_spec(TestRegionSpec::default(), 300, json!({ "hold_ms": PAYABLE_HOLD_MS }))
-            .await;
+        region_with_spec(TestRegionSpec::default(), 300, json!({ "hold_ms": LONG_HOLD_MS })).await;
     let options = crowd(300, 0.2);
     let buyers = start_crowd(&test_region, options.clone()).await;
     let decided = async || query_number(&test_region, "SELECT count(*) FROM reservation").await > 0;

@@ -10,7 +10,7 @@ use tests::raw_http::{RawAnswer, assert_refused};
 use uuid::Uuid;
 
 use super::fixtures::*;
-use crate::sale::unpaid_holds::{PAYABLE_HOLD_MS, run_crowd};
+use tests::unpaid_holds::{LONG_HOLD_MS, run_crowd};
 
 /// A concert with one ticket. The second buyer waits in the queue.
 pub(crate) fn one_ticket_concert() -> Value {
@@ -96,9 +96,9 @@ async fn a_repeated_request_creates_one_reservation() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_crowd_that_sends_every_join_twice_gets_every_ticket_once() {
     let mut test_region =
-        region_with_spec(TestRegionSpec::default(), 300, json!({ "hold_ms": PAYABLE_HOLD_MS }))
-            .await;
-    let done = run_crowd(&test_region, &crowd(250, 1.0)).await;
+        region_with_spec(TestRegionSpec::default(), 300, json!({ "hold_ms": LONG_HOLD_MS })).await;
+    // These buyers poll as often as the node recommends.
+    let done = run_crowd(&test_region, &LoadOptions { poll_every: None, ..crowd(250, 1.0) }).await;
     let report = done.report(250, true);
     assert_eq!(report.errors, 0, "{report:?}");
     assert!(report.sold > 50, "{report:?}");

@@ -2,11 +2,11 @@
 //! violated invariant.
 
 use super::support::{assert_sale_in_order, concert_with_long_holds, crowd, start};
-use super::unpaid_holds::run_crowd;
 use harness::cluster::node_config::ALL_ROLES;
 use harness::{TestRegion, TestRegionSpec};
 use ops::test_sale::TestSale as _;
 use std::time::Duration;
+use tests::unpaid_holds::run_crowd;
 
 /// Description, SQL statement, and the invariant that must report it.
 const CORRUPTIONS: &[(&str, &str, &str)] = &[

@@ -2,7 +2,6 @@
 //! end.
 
 use super::support::{concert, concert_with_long_holds, crowd, start, start_crowd};
-use super::unpaid_holds::finish_crowd;
 use harness::sandbox::faults::{PaidAfterCancel, SandboxFaults};
 use harness::{TestRegion, TestRegionSpec};
 use load::LoadOptions;
@@ -12,6 +11,7 @@ use region_node::tasks::fail_points;
 use std::time::Duration;
 use tests::buyer::{Buyer, pay_with};
 use tests::crowd::verify_books;
+use tests::unpaid_holds::finish_crowd;
 use tests::wait_until;
 
 const AFTER_EXTENSION: &str = "payments.expiry.after_extend";

@@ -7,4 +7,3 @@ mod crash_points;
 mod ordinary;
 mod process_kills;
 pub(crate) mod support;
-pub(crate) mod unpaid_holds;

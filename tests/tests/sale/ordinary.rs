@@ -1,10 +1,10 @@
 //! Sales without failures of servers: every buyer is answered, and all tickets are sold.
 
 use super::support::{assert_sale_in_order, concert, concert_with_long_holds, crowd, start};
-use super::unpaid_holds::run_crowd;
 use harness::TestRegionSpec;
 use ops::test_sale::TestSale as _;
 use std::time::Duration;
+use tests::unpaid_holds::run_crowd;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_crowd_buys_all_tickets_and_every_buyer_is_answered() {

@@ -1,6 +1,5 @@
 //! Shared by the tests of whole sales: the concert, the crowd, and the check of the books.
 
-use super::unpaid_holds::PAYABLE_HOLD_MS;
 use harness::TestRegion;
 use load::crowd_plan::ArrivalCurve;
 use load::crowd_tally::{BuyerOutcome, CrowdReport};
@@ -10,6 +9,7 @@ use ops::verify::AuditVerdict;
 use serde_json::{Value, json};
 use std::time::Duration;
 use tests::crowd::verify_books;
+use tests::unpaid_holds::LONG_HOLD_MS;
 use tokio::task::JoinHandle;
 
 pub(crate) fn crowd(concert: &str, users: u64, over: Duration) -> LoadOptions {
@@ -47,7 +47,7 @@ pub(crate) fn concert(tickets: u64) -> Value {
 /// Like [`concert`], for a test that needs its buyers to pay in time.
 pub(crate) fn concert_with_long_holds(tickets: u64) -> Value {
     let mut definition = concert(tickets);
-    definition["hold_ms"] = PAYABLE_HOLD_MS.into();
+    definition["hold_ms"] = LONG_HOLD_MS.into();
     definition
 }
 
