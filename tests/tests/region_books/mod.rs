@@ -6,6 +6,7 @@ mod hold_intents;
 mod interleave;
 mod leases;
 mod older_copies;
+mod older_queue;
 mod prefetch;
 mod sale_region;
 mod shared_transactions;

@@ -1,0 +1,42 @@
+//! A Redis that was restored from an older copy, at a node that was started afterwards.
+
+use super::sale_region::{SaleRegion, definition};
+use region_node::catalog::{self, ConcertCatalog};
+use region_node::queue::{JoinError, Queue, QueueItem, shard_of};
+use std::sync::Arc;
+use tests::region::{east, queue_config, user_hash};
+
+#[tokio::test]
+async fn a_new_node_does_not_assign_numbers_again_before_an_allocator_has_seen_the_loss() {
+    let mut region = SaleRegion::new(&definition(&[10])).await;
+    let (log, backup) = (region.redis.folder().join("appendonlydir"), region.folder.path());
+    let copied = std::process::Command::new("cp").arg("-a").arg(&log).arg(backup).status();
+    assert!(copied.unwrap().success());
+    let decided = region.join(1, 1, &[0], false).await;
+    region.allocate(4).await.unwrap();
+    assert_eq!(region.state(&decided).await, "held");
+
+    region.redis.kill();
+    for file in std::fs::read_dir(backup.join("appendonlydir")).unwrap().map(Result::unwrap) {
+        std::fs::copy(file.path(), log.join(file.file_name())).unwrap();
+    }
+    region.redis.start_again().await.unwrap();
+
+    let queue = Queue::connect(&queue_config(&region.redis)).await.unwrap();
+    let (concerts, db) = (Arc::new(ConcertCatalog::default()), region.services.db.clone());
+    tokio::spawn(catalog::run(concerts.clone(), db, queue.clone(), east(), Default::default()));
+    tests::wait_until("the concert is loaded", async || concerts.find("demo").await.is_ok()).await;
+
+    let shard = decided.entry.shard();
+    let user = (2..100).map(user_hash).find(|user| shard_of(user, region.concert.shards) == shard);
+    let item = QueueItem {
+        user: user.unwrap(),
+        request_id: uuid::Uuid::new_v4(),
+        quantity: 1,
+        tiers: decided.tiers,
+        any_quantity: false,
+        identity: None,
+    };
+    let joined = queue.join(region.concert.queue(), item).await;
+    assert_eq!(joined, Err(JoinError::NoGeneration { shard }));
+}
