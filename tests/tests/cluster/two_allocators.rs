@@ -27,6 +27,13 @@ async fn share_of(cluster: &TestCluster, node: &RegionNodeProcess) -> Vec<String
     own.map(|concert| concert.concert.to_string()).collect()
 }
 
+/// Waits until a node has seen this number of leases.
+async fn wait_for_allocators(node: &RegionNodeProcess, allocators: usize) {
+    let field = format!("\"allocators\":{allocators}");
+    let is_logged = async || std::fs::read_to_string(node.log()).unwrap().contains(&field);
+    wait_until("the node knows the allocators", is_logged).await;
+}
+
 /// Waits until both nodes have a lease and know of each other. Returns their concerts.
 async fn wait_for_shares(cluster: &TestCluster, other: &RegionNodeProcess) -> [Vec<String>; 2] {
     let first = &cluster.regions[EAST].node;
@@ -67,12 +74,15 @@ async fn two_nodes_divide_the_concerts_and_one_takes_over_from_the_other() {
     let regions = vec!["east", "west"];
     let spec = TestClusterSpec { regions, arbiters: 1, arbiter_env, ..TestClusterSpec::default() };
     let cluster = &mut start_cluster(spec).await;
+    // Before the concerts exist: a turn that began before its concert moved decides one more batch.
+    wait_for_allocators(&cluster.regions[EAST].node, 1).await;
+    let mut other = cluster.add_second_node(EAST).unwrap();
+    other.wait_until_ready(cluster.http()).await.unwrap();
+    wait_for_allocators(&cluster.regions[EAST].node, 2).await;
     create_concerts(cluster).await;
     let sql = cluster.sql(EAST).await.unwrap();
     let backlog = "UPDATE provider_limit SET opened_until = now() + interval '10 minutes'";
     wait_until("east has a limit", async || sql.execute(backlog, &[]).await.unwrap() == 1).await;
-    let mut other = cluster.add_second_node(EAST).unwrap();
-    other.wait_until_ready(cluster.http()).await.unwrap();
     let count = async |query: &str| sql.query_one(query, &[]).await.unwrap().get::<_, i64>(0);
 
     // A change of the limit does not move holds that are being committed, which then open close to
@@ -81,11 +91,11 @@ async fn two_nodes_divide_the_concerts_and_one_takes_over_from_the_other() {
     wait_until("east has most of the calls", async || count(raised).await == 1).await;
     let shares = wait_for_shares(cluster, &other).await;
     hold_everywhere(cluster, "A").await;
-    for (node, share) in [&cluster.regions[EAST].node, &other].into_iter().zip(shares) {
-        let decided = async || read_counter(cluster, EAST, node, DECIDED).await;
-        wait_until("a node decides its concerts", async || decided().await == share.len() as i64)
-            .await;
-    }
+    let nodes = [&cluster.regions[EAST].node, &other];
+    let decided = || join_all(nodes.map(|node| read_counter(cluster, EAST, node, DECIDED)));
+    let are_counted = async || decided().await.iter().sum::<i64>() >= CONCERTS as i64;
+    wait_until("the nodes have counted their decisions", are_counted).await;
+    assert_eq!(decided().await, shares.map(|share| share.len() as i64));
     assert_payments_share_one_limit(&sql).await;
 
     // The first node is the coordinator. Tier B is still in west, so the second must also sync.
