@@ -96,7 +96,8 @@ impl ServedRequests {
         while self.send(to, token, ("GET", &reservation), &Value::Null, 200).await?.json()["status"]
             != "held"
         {
-            tokio::time::sleep(Duration::from_millis(250)).await;
+            // Faster polls would void the reservation of a buyer who waits for five seconds.
+            tokio::time::sleep(Duration::from_millis(550)).await;
         }
         let payment = format!("{reservation}/payment");
         self.send(to, token, ("POST", &payment), &Value::Null, 200).await.map(|_| ())
