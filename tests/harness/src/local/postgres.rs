@@ -451,10 +451,12 @@ pub fn settings(spec: &PostgresSpec) -> String {
         PostgresPurpose::Region => ("256MB", 100, "1GB", "2GB"),
         PostgresPurpose::Tests => ("64MB", 400, "80MB", "1GB"),
     };
+    // `DROP DATABASE` waits for all logins in progress, also for one of the test that it blocks.
+    let login_s = if spec.purpose == PostgresPurpose::Tests { 10 } else { 60 };
     format!(
         "listen_addresses = '{address}'\nport = {port}\nunix_socket_directories = ''\n\
          password_encryption = 'scram-sha-256'\nmax_connections = {connections}\n\
-         shared_buffers = '{shared_buffers}'\n\
+         shared_buffers = '{shared_buffers}'\nauthentication_timeout = {login_s}\n\
          # Requests are acknowledged only when they are on disk.\n\
          fsync = on\nsynchronous_commit = on\nfull_page_writes = on\n\
          # Keeps log segments for reuse: creating one takes as long as three batches.\n\
