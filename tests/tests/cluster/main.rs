@@ -1,7 +1,7 @@
 //! Several regions and the arbiters between them, with real servers, buyers and network partitions.
 //! The books are checked after each case.
 //!
-//! Each test starts a whole cluster, so they run one after another.
+//! Each test starts a whole cluster, so only two run at a time; see `.config/nextest.toml`.
 
 #![allow(missing_docs, clippy::unwrap_used)]
 
