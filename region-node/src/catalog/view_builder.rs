@@ -134,12 +134,9 @@ async fn load_shard_progress(
             shard.cursor_seq = generation.cursor_seq;
             shard.tail_seq = generation.tail_seq;
         }
-        // Before any join can use the view: an older copy of Redis would assign these numbers
-        // again. An unused queue is left out, to save memory.
+        // Before a join can use the view: an older copy of Redis would assign these numbers again.
         let assigned = generation.tail_seq.max(generation.cursor_seq);
-        if (generation.generation, assigned) != (1, 0) {
-            queue.note_assigned(name, generation.shard, generation.generation, assigned);
-        }
+        queue.note_assigned(name, generation.shard, generation.generation, assigned);
     }
     for generation in &snapshot.generations {
         let (shard, number) = (generation.shard, generation.generation);
