@@ -48,8 +48,8 @@ async fn wait_for_sales(test_cluster: &TestCluster, concert: &str, held: impl As
 
     // Their holds would outlast the test.
     for (buyer, reservation) in late_buyers {
-        let is_answered = async || buyer.cancel(&reservation).await.status < 500;
-        wait_until("a late buyer cancels", is_answered).await;
+        let has_ended = async || matches!(buyer.cancel(&reservation).await.status, 200 | 409);
+        wait_until("a late buyer cancels", has_ended).await;
     }
 }
 

@@ -108,12 +108,18 @@ async fn two_nodes_divide_the_concerts_and_one_takes_over_from_the_other() {
     other.signal(Signal::SIGCONT);
     wait_until("the node takes a new lease", async || count(LEASES).await == 2).await;
     wait_for_shares(cluster, &other).await;
+    let decided = async || read_counter(cluster, EAST, &other, DECIDED).await;
+    let before = decided().await;
+    hold_everywhere(cluster, "B").await;
+    wait_until("the node decides concerts that it got back", async || decided().await > before)
+        .await;
+
     let kill = async {
         tokio::time::sleep(Duration::from_millis(100)).await;
         other.kill();
     };
     tokio::join!(hold_everywhere(cluster, "A"), kill);
-    assert_eq!(count("SELECT count(*) FROM reservation").await, 3 * CONCERTS as i64);
+    assert_eq!(count("SELECT count(*) FROM reservation").await, 4 * CONCERTS as i64);
     let intents = "SELECT count(*) FROM hold_intent";
     wait_until("no buyer stays announced", async || count(intents).await == 0).await;
     verify_books(cluster).await;
