@@ -13,7 +13,8 @@ use uuid::Uuid;
 pub const LONG_HOLD_MS: u64 = 600_000;
 const SEARCH_EVERY: Duration = Duration::from_millis(400);
 
-/// The requests `$2` start a payment first. Skips locked rows, to avoid a deadlock with the node.
+/// Buyers get a second to see their holds, and those of `$2` start a payment first.
+/// Skips locked rows, to avoid a deadlock with the node.
 const END_HOLDS: &str = "
 UPDATE reservation SET hold_expires_at = now() WHERE (concert_id, entry) IN (
     SELECT concert_id, entry FROM reservation

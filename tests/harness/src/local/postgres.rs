@@ -451,7 +451,7 @@ pub fn settings(spec: &PostgresSpec) -> String {
         PostgresPurpose::Region => ("256MB", 100, "1GB", "2GB"),
         PostgresPurpose::Tests => ("64MB", 400, "80MB", "1GB"),
     };
-    // `DROP DATABASE` waits for all logins in progress, also for one of the test that it blocks.
+    // `DROP DATABASE` waits for all logins in progress. A test cannot finish its own meanwhile.
     let login_s = if spec.purpose == PostgresPurpose::Tests { 10 } else { 60 };
     format!(
         "listen_addresses = '{address}'\nport = {port}\nunix_socket_directories = ''\n\
