@@ -45,7 +45,8 @@ impl ScriptTool {
         let (program, options) = match self {
             Shellcheck => ("shellcheck".into(), ""),
             Ruff => (RUFF.path().expect("ruff is installed"), "check --no-cache"),
-            Mypy => (MYPY.path().expect("mypy is installed"), "--strict --cache-dir=target/mypy"),
+            // Its cache misses a change that keeps a file's size and the second of its last change.
+            Mypy => (MYPY.path().expect("mypy is installed"), "--strict --cache-dir=/dev/null"),
             Eslint => (
                 "/usr/bin/eslint".into(),
                 "-f unix --no-ignore --no-eslintrc -c .config/eslint.json",
