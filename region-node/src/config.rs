@@ -18,8 +18,9 @@ pub use common::config::ConfigError;
 pub use common::secrets::Secret;
 
 use crate::limits;
-use crate::node_keys::NodeKeys;
+use crate::node_keys::{KeyRingFile, NodeKeys};
 use crate::peers::peer_tls::PeerTls;
+use crate::traces::TraceSettings;
 
 mod accepted_risks;
 mod mail;
@@ -375,6 +376,13 @@ impl Checked for Config {
     }
 }
 
+impl From<&Config> for TraceSettings {
+    fn from(Config { region, telemetry, .. }: &Config) -> Self {
+        let (sampled_per_s, otlp_url) = (telemetry.sampled_per_s(), telemetry.otlp_url.clone());
+        Self { region: region.clone(), sampled_per_s, otlp_url }
+    }
+}
+
 /// Secrets from the files that the configuration names. Bearer tokens are in
 /// [`crate::http::Credentials`].
 pub struct NodeSecrets {
@@ -432,7 +440,12 @@ impl Config {
                 "redis.password_file",
                 redis.password_file.as_deref(),
             )?,
-            keys: NodeKeys::watch(self)?,
+            keys: NodeKeys::watch(KeyRingFile {
+                path: self.keys.ring_file.clone(),
+                state_dir: self.state_dir.clone(),
+                region: self.region.clone(),
+                peers: self.peers.keys().cloned().collect(),
+            })?,
             otlp_headers: self.telemetry.read_otlp_headers()?,
             payment_key: SecretVersions::watch(
                 "payments.secret_key_file",

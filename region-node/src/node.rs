@@ -341,8 +341,9 @@ fn build_mailer(
 ) -> anyhow::Result<Option<BuyerMailer>> {
     let Some(mail) = &config.mail else { return Ok(None) };
     let (password, catalog, keys) = (secrets.mail_password.as_ref(), catalog.clone(), keys.clone());
+    let (base_url, zone) = (&config.public.base_url, config.public.time_zone.clone());
     let mailer =
-        BuyerMailer::new(mail, password, &config.public, db.clone(), tickets.clone(), catalog);
+        BuyerMailer::new(mail, password, base_url, zone, db.clone(), tickets.clone(), catalog);
     Ok(Some(mailer.context("mail.smtp_url")?.with_order_links(keys)))
 }
 

@@ -20,8 +20,6 @@ use std::ops::Deref;
 use std::path::{Path, PathBuf};
 use uuid::Uuid;
 
-use crate::config::Config;
-
 const CONFIGURATION_KEY: &str = "keys.ring_file";
 /// File in the state folder with the [`RingIdentity`] of the last ring in use.
 const LAST_RING_FILE: &str = "last-key-ring.json";
@@ -40,13 +38,7 @@ impl NodeKeys {
     }
 
     /// Reads the node's ring, and again whenever its file changes.
-    pub(crate) fn watch(config: &Config) -> Result<Reloaded<Self>, ConfigError> {
-        let file = KeyRingFile {
-            path: config.keys.ring_file.clone(),
-            state_dir: config.state_dir.clone(),
-            region: config.region.clone(),
-            peers: config.peers.keys().cloned().collect(),
-        };
+    pub(crate) fn watch(file: KeyRingFile) -> Result<Reloaded<Self>, ConfigError> {
         let paths = vec![file.path.clone()];
         let read = move |in_use: Option<&Self>| file.read(in_use);
         let keys = Reloaded::watch(CONFIGURATION_KEY, paths, read, log_reload)?;
@@ -134,11 +126,15 @@ impl RingIdentity {
 }
 
 /// The file of the ring, and the regions that it must have keys of.
-struct KeyRingFile {
-    path: PathBuf,
-    state_dir: PathBuf,
-    region: RegionName,
-    peers: Vec<RegionName>,
+pub(crate) struct KeyRingFile {
+    /// `keys.ring_file`
+    pub(crate) path: PathBuf,
+    /// Folder with the record of the last ring.
+    pub(crate) state_dir: PathBuf,
+    /// This region.
+    pub(crate) region: RegionName,
+    /// The other regions.
+    pub(crate) peers: Vec<RegionName>,
 }
 
 impl KeyRingFile {

@@ -6,7 +6,7 @@
 use super::NotificationSender;
 use super::smtp_relay::SmtpRelay;
 use crate::catalog::ConcertCatalog;
-use crate::config::{MailConfig, PublicConfig, Secret};
+use crate::config::{MailConfig, Secret};
 use crate::db::notifications::NotificationChannel;
 use crate::db::notifications::delivery::{ClaimedNotification, DeliveryResult};
 use crate::db::notifications::order::{self, ReservedOrder};
@@ -25,6 +25,7 @@ use lettre::transport::smtp::Error as SmtpError;
 use region_api::order_link::OrderKey;
 use region_api::wire::Concert;
 use std::sync::Arc;
+use url::Url;
 use uuid::Uuid;
 
 /// Connection to the mail server. Cheap to clone.
@@ -46,12 +47,13 @@ impl BuyerMailer {
     pub(crate) fn new(
         config: &MailConfig,
         password: Option<&Secret>,
-        public: &PublicConfig,
+        base_url: &Url,
+        time_zone: TimeZone,
         db: Db,
         tickets: TicketService,
         catalog: Arc<ConcertCatalog>,
     ) -> Result<Self, SmtpError> {
-        let shop_url = config.shop_url.as_ref().unwrap_or(&public.base_url);
+        let shop_url = config.shop_url.as_ref().unwrap_or(base_url);
         Ok(Self {
             db,
             tickets,
@@ -61,7 +63,7 @@ impl BuyerMailer {
             connections: config.connections,
             from: config.from.clone(),
             shop_url: shop_url.as_str().trim_end_matches('/').to_owned(),
-            time_zone: public.time_zone.clone(),
+            time_zone,
         })
     }
 

@@ -268,7 +268,7 @@ pub(super) async fn cancel(
     PathParam(text): PathParam,
     parts: Parts,
 ) -> Result<Response, Refusal> {
-    change(&app, &parts, text, ReservationChange::Cancel, Bytes::new()).await
+    change(&app, &parts, text, reservations::cancel_owned, Bytes::new()).await
 }
 
 /// `POST /r/{reservation}/more-time`: extends the hold, once.
@@ -278,12 +278,7 @@ pub(super) async fn more_time(
     parts: Parts,
     body: Bytes,
 ) -> Result<Response, Refusal> {
-    change(&app, &parts, text, ReservationChange::MoreTime, body).await
-}
-
-enum ReservationChange {
-    Cancel,
-    MoreTime,
+    change(&app, &parts, text, payments::extend_owned, body).await
 }
 
 /// Changes the visitor's reservation, then shows its page.
@@ -291,7 +286,7 @@ async fn change(
     app: &Arc<AppState>,
     parts: &Parts,
     text: String,
-    change: ReservationChange,
+    action: impl AsyncFnOnce(&AppState, &OwnedReservation, String) -> Result<Reservation, Refusal>,
     body: Bytes,
 ) -> Result<Response, Refusal> {
     check_same_site(app, &parts.headers)?;
@@ -302,11 +297,7 @@ async fn change(
     };
     let own_page = PageRequest::of(app, parts).link(&format!("/r/{text}"));
     let draft = ContactDraft::read(&body)?;
-    let changed = match change {
-        ReservationChange::Cancel => reservations::cancel_owned(app, &owned, text.clone()).await,
-        ReservationChange::MoreTime => payments::extend_owned(app, &owned, text.clone()).await,
-    };
-    match changed {
+    match action(app, &owned, text.clone()).await {
         Ok(_) => {}
         // It has ended or was paid in the meantime: the reservation's page says so.
         Err(refusal) if refusal.code() == Code::Conflict => {}

@@ -24,4 +24,4 @@ mod tracer;
 
 pub use context::TRACEPARENT;
 pub use follower::TraceFollower;
-pub use tracer::JoinTracer;
+pub use tracer::{JoinTracer, TraceSettings};

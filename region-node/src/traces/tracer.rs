@@ -15,7 +15,6 @@ use super::context::{TRACEPARENT, TraceContext};
 use super::follower::TraceFollower;
 use super::otlp::{FinishedSpan, SpanExporter, SpanKind};
 use super::sampler::TraceSampler;
-use crate::config::Config;
 use crate::db::Db;
 use crate::db::traces::StoredTrace;
 use crate::limits;
@@ -27,6 +26,16 @@ pub(super) enum TraceEvent {
     Joined(StoredTrace),
     /// A join was accepted, here or by the region that it was passed on to.
     Answered(FinishedSpan),
+}
+
+/// The part of a node's configuration that traces need.
+pub struct TraceSettings {
+    /// This region's name.
+    pub region: region_api::RegionName,
+    /// Traces that the node begins each second.
+    pub sampled_per_s: u32,
+    /// Address of the collector, if there is one.
+    pub otlp_url: Option<url::Url>,
 }
 
 /// Begins the traces of joins.
@@ -45,10 +54,15 @@ pub struct RequestSpan {
 
 impl JoinTracer {
     /// Creates the tracer and the task that continues its traces. `None` if nothing is sampled.
-    pub fn new(config: &Config, db: Db, client: reqwest::Client) -> Option<(Self, TraceFollower)> {
-        let per_s = Some(config.telemetry.sampled_per_s()).filter(|per_s| *per_s > 0)?;
+    pub fn new(
+        settings: impl Into<TraceSettings>,
+        db: Db,
+        client: reqwest::Client,
+    ) -> Option<(Self, TraceFollower)> {
+        let TraceSettings { region, sampled_per_s, otlp_url } = settings.into();
+        let per_s = Some(sampled_per_s).filter(|per_s| *per_s > 0)?;
         let (events, received) = mpsc::channel(limits::TRACE_EVENTS_MAX);
-        let exporter = SpanExporter::new(client, config.telemetry.otlp_url.clone(), &config.region);
+        let exporter = SpanExporter::new(client, otlp_url, &region);
         let sampler = Arc::new(TraceSampler::new(per_s));
         let tracer = Self { sampler: Arc::clone(&sampler), events };
         Some((tracer, TraceFollower { db, exporter, sampler, events: received }))
