@@ -3,34 +3,42 @@
 //! Created once by [`crate::node::run`]. Handlers hold it in an `Arc` and change only counters and
 //! caches.
 
+mod find_limits;
+pub(crate) mod open_streams;
+pub(crate) mod page_service;
+pub(crate) mod poll_counter;
+
 use common::reloaded::Reloaded;
+use inventory::allocator::AllocatorState;
+use inventory::catalog::ConcertCatalog;
+use inventory::catalog::status_reader::StatusReader;
+use inventory::fencing::services::RegionServices;
+use inventory::peers::backup_regions::BackupRegions;
+use inventory::peers::outage_watch::OutageWatch;
+use inventory::peers::peer_tls::PeerTls;
+use inventory::peers::peer_watch::{JoinIntake, PeerWatch};
+use orders::notifications::{BuyerMailer, SellerWebhookSender};
+use orders::payments::PaymentService;
+use orders::tickets::TicketService;
+use orders::traces::JoinTracer;
+use queue::Queue;
 use std::fmt;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use store::db::Db;
+use store::node_keys::NodeKeys;
 use tokio::sync::Semaphore;
 use tokio_util::sync::CancellationToken;
 
-use crate::allocator::AllocatorState;
-use crate::catalog::ConcertCatalog;
-use crate::catalog::status_reader::StatusReader;
 use crate::config::{Config, NodeRole};
-use crate::db::Db;
-use crate::fencing::services::RegionServices;
-use crate::http::{
-    Credentials, EventStreams, IdentityProviderKeys, PeerRegions, PollCounter, RequestAdmission,
-};
 use crate::limits;
-use crate::node_keys::NodeKeys;
-use crate::notifications::{BuyerMailer, SellerWebhookSender};
-use crate::pages::PageService;
-use crate::payments::PaymentService;
-use crate::payments::tickets::TicketService;
-use crate::peers::backup_regions::BackupRegions;
-use crate::peers::outage_watch::OutageWatch;
-use crate::peers::peer_tls::PeerTls;
-use crate::peers::peer_watch::{JoinIntake, PeerWatch};
-use crate::queue::Queue;
-use crate::traces::JoinTracer;
+use crate::requests::credentials::Credentials;
+use crate::requests::identity_provider::IdentityProviderKeys;
+use crate::requests::peer_regions::PeerRegions;
+use crate::requests::request_admission::RequestAdmission;
+use open_streams::EventStreams;
+use page_service::PageService;
+use poll_counter::PollCounter;
 
 /// State shared by all requests.
 pub struct AppState {

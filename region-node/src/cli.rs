@@ -1,8 +1,8 @@
 //! Command line of a region node.
 
 use crate::config::{Config, NodeRole};
-use crate::http::Credentials;
-use crate::{node, tasks};
+use crate::node;
+use crate::requests::credentials::Credentials;
 use clap::Parser;
 use common::config::ServerConfig as _;
 use common::fail_points;
@@ -38,12 +38,12 @@ pub fn main() -> anyhow::Result<()> {
         tracing::info!("config.valid");
         return Ok(());
     }
-    if fail_points::arm_from_environment(Config::ENV_PREFIX, tasks::fail_points::ALL)? {
+    if fail_points::arm_from_environment(Config::ENV_PREFIX, crate::fail_points::ALL)? {
         let problem = "fail points are for tests: they need the payment provider `sandbox` \
                        and listeners on loopback";
         anyhow::ensure!(config.is_sandbox(), problem);
     }
-    let safeguards = tasks::fail_points::SAFEGUARDS;
+    let safeguards = crate::fail_points::SAFEGUARDS;
     fail_points::switch_off_from_environment(Config::ENV_PREFIX, safeguards, config.is_sandbox())?;
     if !arguments.core_dumps && !config.is_sandbox() {
         node::forbid_core_dumps()?;

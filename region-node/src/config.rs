@@ -1,6 +1,26 @@
 //! Configuration of a region node: a TOML file, overridden by `BOXOFFICE_NODE_…` variables (see
 //! [`common::config`]).
 
+mod payments;
+mod plain_http;
+pub(crate) mod public;
+mod redis;
+mod telemetry;
+#[cfg(test)]
+mod tests;
+
+pub use common::config::ConfigError;
+pub use common::secrets::Secret;
+pub use inventory::peers::peer_tls::PeerPortConfig;
+pub use inventory::quota::arbiter_client::ArbiterClientConfig;
+pub use orders::notifications::mail_config::MailConfig;
+pub use orders::notifications::seller_webhook_config::SellerWebhookConfig;
+pub use payments::{PaymentProviderConfig, ProviderKind};
+pub use public::{PublicConfig, PublicLimits};
+pub use queue::storage_checks::accepted_risks::AcceptedRisks;
+pub use redis::RedisConfig;
+pub use telemetry::TelemetryConfig;
+
 use common::config::{self, ServerConfig, check_rules};
 use common::logging::LogConfig;
 use common::reloaded::Reloaded;
@@ -8,38 +28,16 @@ use common::secret_versions::SecretVersions;
 use common::secrets::read_optional_secret;
 use common::tls::{AdminTls, TlsAcceptor, read_authority};
 use common_api::{Checked, InvalidField, RegionName};
+use inventory::peers::peer_tls::PeerTls;
+use orders::traces::TraceSettings;
 use serde::Deserialize;
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
+use store::node_keys::{KeyRingFile, NodeKeys};
 use url::Url;
 
-pub use common::config::ConfigError;
-pub use common::secrets::Secret;
-
 use crate::limits;
-use crate::node_keys::{KeyRingFile, NodeKeys};
-use crate::peers::peer_tls::PeerTls;
-use crate::traces::TraceSettings;
-
-mod accepted_risks;
-mod mail;
-mod payments;
-mod plain_http;
-mod public;
-mod redis;
-mod seller_webhook;
-mod telemetry;
-#[cfg(test)]
-mod tests;
-
-pub use accepted_risks::AcceptedRisks;
-pub use mail::MailConfig;
-pub use payments::{PaymentProviderConfig, ProviderKind};
-pub use public::{PublicConfig, PublicLimits};
-pub use redis::RedisConfig;
-pub use seller_webhook::SellerWebhookConfig;
-pub use telemetry::TelemetryConfig;
 
 /// Work of a node besides serving HTTP.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Deserialize, clap::ValueEnum)]
@@ -205,37 +203,6 @@ pub struct IdentityProviderConfig {
     pub other_audiences: Vec<String>,
 }
 
-/// `[arbiter]`
-#[derive(Debug, Clone, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct ArbiterClientConfig {
-    /// Addresses of the arbiters' peer interface, in any order.
-    pub urls: Vec<Url>,
-    /// File with the certificate of the authority that signs the arbiters' certificates.
-    pub ca_file: PathBuf,
-    /// File with this region's certificate.
-    pub certificate_file: PathBuf,
-    /// File with the certificate's key.
-    pub key_file: PathBuf,
-    /// How long the region may make holds without contact to the arbiters; without a limit if
-    /// absent. A limit bounds what a database can sell that was replaced but not fenced.
-    pub autonomy_ms: Option<u64>,
-}
-
-/// `[peer_port]`. The node shows the same certificate when it calls other regions.
-#[derive(Debug, Clone, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct PeerPortConfig {
-    /// Address to listen on.
-    pub listen: SocketAddr,
-    /// File with the certificate of the authority that signs the regions' certificates.
-    pub ca_file: PathBuf,
-    /// File with this region's certificate, which has the role `boxoffice://region/NAME`.
-    pub certificate_file: PathBuf,
-    /// File with the certificate's key.
-    pub key_file: PathBuf,
-}
-
 fn all_roles() -> Vec<NodeRole> {
     vec![NodeRole::Intake, NodeRole::Allocator, NodeRole::Recycler]
 }
@@ -384,7 +351,7 @@ impl From<&Config> for TraceSettings {
 }
 
 /// Secrets from the files that the configuration names. Bearer tokens are in
-/// [`crate::http::Credentials`].
+/// [`crate::requests::credentials::Credentials`].
 pub struct NodeSecrets {
     /// Certificate and key of the operators' port.
     pub admin_tls: Option<TlsAcceptor>,

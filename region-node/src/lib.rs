@@ -1,25 +1,38 @@
-//! One region of a ticket sale: HTTP API, queue, allocator, payments and tickets.
+//! The server of a region: configuration, ports, handlers and pages.
+//!
+//! Each feature has a folder. There, `api` and `page` parse a request and render the answer, and
+//! both call `action`. Transactions and background tasks are in the crates `inventory` and
+//! `orders`. [`http`] has the routes, and [`node`] starts everything.
 
-pub mod allocator;
 pub mod app;
-pub mod catalog;
 pub mod cli;
-pub mod clock;
+mod concerts;
 pub mod config;
-pub mod db;
-pub mod fencing;
+mod contact;
+mod door;
+mod fail_points;
+#[doc(hidden)]
+mod former_paths;
+mod health;
 pub mod http;
+mod join;
 pub mod limits;
 pub mod metrics;
+mod more_time;
 pub mod node;
-pub mod node_keys;
-pub mod notifications;
+mod operators;
+mod overview;
 pub mod pages;
-pub mod payments;
-pub mod peers;
-pub mod queue;
-pub mod quota;
-mod retry_after;
-mod storage_checks;
-pub mod tasks;
-pub mod traces;
+mod payment;
+mod problems;
+mod refunds;
+mod regions;
+#[cfg(test)]
+mod render_tests;
+mod requests;
+mod reservation;
+mod sessions;
+mod tickets;
+
+#[doc(hidden)]
+pub use former_paths::*;

@@ -3,18 +3,19 @@
 //! Joins and polls are counted without the recorder, whose histograms keep every sample with its
 //! time until the next upkeep. Here a request adds to three numbers of its own thread.
 
+pub use common::metrics::{recorder, render, render_once};
+
 use arbiter_api::vitals::SettingFinding;
 use common::metrics::{LATENCY_BUCKETS_S, histogram_help};
+use inventory::catalog::concert_view::ConcertView;
 use metrics::{Counter, Gauge, counter, gauge};
 use region_api::ConcertName;
-use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering::Relaxed};
+use std::sync::atomic::Ordering::Relaxed;
+use std::sync::atomic::{AtomicU64, AtomicUsize};
 use std::time::{Duration, Instant};
+use store::concerts::snapshot::TierStock;
 
-use crate::catalog::concert_view::ConcertView;
-use crate::db::snapshot::TierStock;
 use crate::limits::REQUEST_COUNT_SHARDS;
-
-pub use common::metrics::{recorder, render, render_once};
 
 const DURATION: &str = "boxoffice_http_request_duration_seconds";
 const STATUS_CLASSES: [&str; 5] = ["1xx", "2xx", "3xx", "4xx", "5xx"];

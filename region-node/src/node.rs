@@ -3,17 +3,43 @@
 //!
 //! When `shutdown` fires, tasks stop and requests in progress are still answered.
 
+mod server_certificates;
+mod vitals;
+
 use anyhow::Context;
 use common::http_server::{admin_connections, serve};
 use common::open_files::raise_open_files_limit;
 use common::server::install_crypto_provider;
+use inventory::catalog::status_reader::StatusReader;
+use inventory::catalog::{self, ConcertCatalog, revocations};
+use inventory::fencing::rollback_guard;
+use inventory::fencing::services::RegionServices;
+use inventory::peers::backup_regions::BackupRegions;
+use inventory::peers::buyer_limits::BuyerLimits;
+use inventory::peers::outage_watch::{self, OutageWatch};
+use inventory::peers::peer_tls::PeerTls;
+use inventory::peers::peer_watch::{self, PeerWatch};
+use inventory::quota;
 use nix::sys::prctl;
+use orders::notifications::{self, BuyerMailer, SellerWebhookSender};
+use orders::payments::{PaymentService, PaymentsConfig};
+use orders::provider::stripe::StripeClient;
+use orders::tickets::TicketService;
+use orders::tickets::inherited_tickets::CopyCollector;
+use orders::tickets::ticket_copier::TicketCopier;
+use orders::traces::JoinTracer;
+use queue::{Queue, QueueConfig};
 use std::io;
 use std::net::SocketAddr;
 use std::pin::pin;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64};
 use std::time::Duration;
+use store::db::EnabledChannels;
+use store::db::{Db, DbConfig};
+use store::holder;
+use store::holder::arbiter_lease::ArbiterLease;
+use store::storage_checks::{DatabaseChecker, refuse_shared_sessions};
 use tokio::net::{TcpListener, TcpSocket};
 use tokio::sync::Semaphore;
 use tokio::task::JoinSet;
@@ -23,37 +49,18 @@ use tower::util::option_layer;
 use zeroize::Zeroizing;
 
 use crate::app::AppState;
-use crate::catalog::revocations;
-use crate::catalog::status_reader::StatusReader;
-use crate::catalog::{self, ConcertCatalog};
+use crate::app::open_streams::EventStreams;
+use crate::app::page_service::PageService;
+use crate::app::poll_counter::PollCounter;
 use crate::config::{Config, NodeRole, NodeSecrets, ProviderKind};
-use crate::db::notifications::EnabledChannels;
-use crate::db::{Db, DbConfig, holder};
-use crate::fencing::rollback_guard;
-use crate::fencing::services::RegionServices;
-use crate::http::{
-    Credentials, EventStreams, IdentityProviderKeys, PeerRegions, PollCounter, PublicService,
-    RequestAdmission, admin_router, cors, peer_port, router, with_client, with_headers,
-};
+use crate::http::{PublicService, admin_router, peer_port, router};
 use crate::limits;
-use crate::notifications::{self, BuyerMailer, SellerWebhookSender};
-use crate::pages::PageService;
-use crate::payments::stripe::StripeClient;
-use crate::payments::tickets::TicketService;
-use crate::payments::{PaymentService, PaymentsConfig};
-use crate::peers::backup_regions::BackupRegions;
-use crate::peers::buyer_limits::BuyerLimits;
-use crate::peers::inherited_tickets::CopyCollector;
-use crate::peers::outage_watch::{self, OutageWatch};
-use crate::peers::peer_tls::PeerTls;
-use crate::peers::peer_watch::{self, PeerWatch};
-use crate::peers::ticket_copier::TicketCopier;
-use crate::queue::{Queue, QueueConfig};
-use crate::quota::{self, ArbiterLease};
-use crate::storage_checks::{DatabaseChecker, refuse_shared_sessions};
-use crate::tasks::server_certificates::{self, TlsServer};
-use crate::tasks::vitals;
-use crate::traces::JoinTracer;
+use crate::requests::credentials::{Credentials, with_client};
+use crate::requests::headers::{cors, with_headers};
+use crate::requests::identity_provider::IdentityProviderKeys;
+use crate::requests::peer_regions::PeerRegions;
+use crate::requests::request_admission::RequestAdmission;
+use server_certificates::TlsServer;
 
 /// The sockets of a node.
 pub struct NodeListeners {
@@ -337,7 +344,7 @@ fn build_mailer(
     db: &Db,
     tickets: &TicketService,
     catalog: &Arc<ConcertCatalog>,
-    keys: &common::reloaded::Reloaded<crate::node_keys::NodeKeys>,
+    keys: &common::reloaded::Reloaded<store::node_keys::NodeKeys>,
 ) -> anyhow::Result<Option<BuyerMailer>> {
     let Some(mail) = &config.mail else { return Ok(None) };
     let (password, catalog, keys) = (secrets.mail_password.as_ref(), catalog.clone(), keys.clone());
@@ -369,7 +376,7 @@ fn spawn_tasks(tasks: &mut JoinSet<()>, app: &Arc<AppState>) {
     tasks.spawn(app.db.clone().close_idle_connections(stop()));
     tasks.spawn(outage_watch::run(app.outage_watch.clone(), app.db.clone(), stop()));
     tasks.spawn(rollback_guard::run(app.services.clone(), stop()));
-    tasks.spawn(crate::tasks::archive_cleanup::run(app.services.clone(), stop()));
+    tasks.spawn(orders::settlement::archive_cleanup::run(app.services.clone(), stop()));
     tasks.spawn(server_certificates::run(TlsServer::all_in(&app.config), stop()));
     for peer in app.peers.clients() {
         tasks.spawn(peer_watch::run(app.peer_watch.clone(), peer.clone(), stop()));
@@ -386,12 +393,12 @@ fn spawn_tasks(tasks: &mut JoinSet<()>, app: &Arc<AppState>) {
         tasks.spawn(vitals::report_vitals(app.clone(), arbiter.clone()));
     }
     if app.config.has_role(NodeRole::Allocator) {
-        tasks.spawn(crate::allocator::run(app.services.clone(), app.allocator.clone(), stop()));
+        tasks.spawn(inventory::allocator::run(app.services.clone(), app.allocator.clone(), stop()));
     }
     if app.config.has_role(NodeRole::Recycler) {
-        tasks.spawn(crate::tasks::recycler::run(app.services.clone(), stop()));
-        tasks.spawn(crate::tasks::sales_rollup::run(app.services.clone(), stop()));
-        tasks.spawn(crate::tasks::outbox::run(app.services.clone(), stop()));
+        tasks.spawn(inventory::holds::recycler::run(app.services.clone(), stop()));
+        tasks.spawn(inventory::holds::sales_rollup::run(app.services.clone(), stop()));
+        tasks.spawn(inventory::holds::outbox::run(app.services.clone(), stop()));
         if let Some(mailer) = &app.mailer {
             tasks.spawn(notifications::run(app.db.clone(), mailer.clone(), stop()));
             tasks.spawn(notifications::announce_moves(app.db.clone(), stop()));

@@ -74,12 +74,12 @@ async fn statements_use_their_index_after_many_small_sales() {
     check_plans(&format!("{SMALL_SALES}; ANALYZE")).await;
 }
 
-/// Every statement on these tables must be declared in the module `db` with `statements!`, so that
-/// its plan is checked here.
+/// Every statement on these tables must be declared with `statements!`, so that its plan is
+/// checked here.
 #[test]
 fn all_statements_on_large_tables_are_declared() {
     let mut undeclared = Vec::new();
-    visit_files(Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/src")), &mut |path, text| {
+    visit_files(Path::new(env!("CARGO_MANIFEST_DIR")), &mut |path, text| {
         let declared = text.split("\nstatements! {\n").enumerate();
         // Only the text after the end of a declaration is outside of it.
         let outside = declared
@@ -104,7 +104,12 @@ fn visit_files(folder: &Path, look: &mut impl FnMut(&Path, &str)) {
         let path = entry.unwrap().path();
         if path.is_dir() {
             visit_files(&path, look);
-        } else {
+        } else if path
+            .strip_prefix(env!("CARGO_MANIFEST_DIR"))
+            .unwrap()
+            .iter()
+            .any(|it| it == "src")
+        {
             look(&path, &std::fs::read_to_string(&path).unwrap());
         }
     }

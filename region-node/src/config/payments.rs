@@ -1,8 +1,8 @@
 //! `[payments]`: the payment provider, its limits and the methods that buyers may use.
 
-use crate::payments::stripe::check_methods;
 use common::config::check_rules;
 use common_api::InvalidField;
+use orders::provider::stripe::check_methods;
 use serde::Deserialize;
 use std::collections::BTreeMap;
 use std::path::PathBuf;

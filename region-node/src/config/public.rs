@@ -100,3 +100,41 @@ impl Default for PublicLimits {
         }
     }
 }
+
+/// For `deserialize_with`: parses origins in the form that browsers send.
+pub fn origins<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<HeaderValue>, D::Error> {
+    let origin = |text: &String| {
+        let exact = Url::parse(text)
+            .is_ok_and(|url| url.has_host() && url.origin().ascii_serialization() == *text);
+        let value = HeaderValue::from_str(text).ok().filter(|_| exact);
+        value.ok_or_else(|| {
+            D::Error::custom(format!("{text:?} is no origin such as https://tickets.example"))
+        })
+    };
+    Vec::<String>::deserialize(deserializer)?.iter().map(origin).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_origin_is_written_as_browsers_send_it() {
+        let read =
+            |text: &str| origins(serde_json::json!([text])).map(|origins| origins[0].clone());
+        for good in ["https://tickets.example", "http://127.0.0.1:8080"] {
+            assert_eq!(read(good).unwrap(), good);
+        }
+        for bad in [
+            "*",
+            "null",
+            "",
+            "tickets.example",
+            "https://tickets.example/",
+            "https://tickets.example:443",
+            "file:///",
+        ] {
+            assert!(read(bad).is_err(), "{bad}");
+        }
+    }
+}

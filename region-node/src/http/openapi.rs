@@ -11,34 +11,34 @@ use serde_json::{Value, json};
 use std::sync::{Arc, LazyLock};
 use utoipa::OpenApi;
 
-use super::authentication::Cookies;
 use crate::app::AppState;
+use crate::sessions::authentication::Cookies;
 
 #[derive(OpenApi)]
 #[openapi(
     paths(
-        super::sessions::create_session,
-        super::sessions::delete_session,
-        super::sessions::issue_challenge,
-        super::concerts::list_concerts,
-        super::concerts::get_concert,
-        super::join::handle_join_routed,
-        super::reservations::handle_poll_routed,
-        super::reservations::cancel_reservation,
-        super::event_streams::stream_events,
-        super::reservations::reclaim_reservation,
-        super::payments::start_payment,
-        super::contact::put_contact,
-        super::payments::extend_hold,
-        super::refunds::refund_reservation,
-        super::payments::receive_webhook,
-        super::buyer_overview::get_buyer_overview,
-        super::tickets::get_ticket,
-        super::door::check_ticket,
-        super::door::undo_check,
-        super::tickets::get_door_list,
-        super::health::get_health,
-        super::health::get_readiness,
+        crate::sessions::api::create_session,
+        crate::sessions::api::delete_session,
+        crate::sessions::api::issue_challenge,
+        crate::concerts::api::list_concerts,
+        crate::concerts::api::get_concert,
+        crate::join::api::handle_join_routed,
+        crate::reservation::api::handle_poll_routed,
+        crate::reservation::api::cancel_reservation,
+        crate::reservation::event_streams::stream_events,
+        crate::reservation::api::reclaim_reservation,
+        crate::payment::api::start_payment,
+        crate::contact::api::put_contact,
+        crate::more_time::api::extend_hold,
+        crate::refunds::api::refund_reservation,
+        crate::payment::webhook::receive_webhook,
+        crate::overview::api::get_buyer_overview,
+        crate::tickets::api::get_ticket,
+        crate::door::api::check_ticket,
+        crate::door::api::undo_check,
+        crate::door::api::get_door_list,
+        crate::health::get_health,
+        crate::health::get_readiness,
         get_description,
         show_description,
     ),

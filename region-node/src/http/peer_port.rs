@@ -10,33 +10,20 @@ use common::certificates::CertificateHolder;
 use common::http::Refusal;
 use common::http_server::{ClientBody, serve_with_changing_tls};
 use http::header::CONNECTION;
-use http::request::Parts;
 use http::{HeaderValue, Request};
-use region_api::{Code, RegionName};
+use inventory::peers::peer_tls::PeerTls;
+use region_api::Code;
 use std::convert::Infallible;
 use std::sync::Arc;
 use tokio::net::TcpListener;
 use tower::Service as _;
 
+use super::PublicService;
 use super::routes::peer_router;
-use super::{PublicService, with_headers};
 use crate::app::AppState;
 use crate::limits;
-use crate::peers::peer_tls::PeerTls;
-
-/// Request extension: the region in the client's certificate.
-#[derive(Clone)]
-struct CallingRegion(RegionName);
-
-/// The region that sent the request; `None` on the public port.
-pub(crate) fn calling_region(parts: &Parts) -> Option<&RegionName> {
-    parts.extensions.get().map(|CallingRegion(region)| region)
-}
-
-/// Whether another region sent the request. It is then not forwarded again.
-pub(crate) fn is_from_peer(parts: &Parts) -> bool {
-    calling_region(parts).is_some()
-}
+use crate::requests::caller::CallingRegion;
+use crate::requests::headers::with_headers;
 
 /// Serves until shutdown. Ends at once if the node has no such port.
 pub(crate) async fn serve(listener: Option<TcpListener>, app: &Arc<AppState>) {

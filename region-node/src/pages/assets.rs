@@ -12,7 +12,7 @@ use sha2::{Digest, Sha256};
 use std::io::Write as _;
 use std::sync::LazyLock;
 
-use crate::http::PathParam;
+use crate::requests::handler_helpers::PathParam;
 
 /// A file that pages load.
 struct PageAsset {
@@ -82,7 +82,7 @@ pub(super) fn accepts_gzip(headers: &HeaderMap) -> bool {
 
 /// `GET /assets/{file}`. While nodes are being replaced, a page of the new version may ask an old
 /// node: it gets that node's file, which browsers must not keep.
-pub(super) async fn get_asset(
+pub(crate) async fn get_asset(
     PathParam(file): PathParam,
     headers: HeaderMap,
 ) -> Result<Response, Refusal> {
@@ -108,7 +108,7 @@ pub(super) async fn get_asset(
 }
 
 /// `GET /favicon.ico`
-pub(super) async fn get_favicon() -> Response {
+pub(crate) async fn get_favicon() -> Response {
     let headers = [(CONTENT_TYPE, "image/x-icon"), (CACHE_CONTROL, "public, max-age=86400")];
     (headers, FAVICON).into_response()
 }

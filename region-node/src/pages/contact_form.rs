@@ -10,25 +10,25 @@ use serde::Deserialize;
 /// The content of the fields. As an extension of a request, it fills them on the page.
 #[derive(Clone, Default, Deserialize)]
 #[serde(default)]
-pub(super) struct ContactDraft {
-    pub(super) name: String,
-    pub(super) email: String,
+pub(crate) struct ContactDraft {
+    pub(crate) name: String,
+    pub(crate) email: String,
     /// Id of the text that says what is wrong.
     #[serde(skip)]
-    pub(super) problem: Option<&'static str>,
+    pub(crate) problem: Option<&'static str>,
 }
 
 impl ContactDraft {
-    pub(super) fn read(form: &[u8]) -> Result<Self, Refusal> {
+    pub(crate) fn read(form: &[u8]) -> Result<Self, Refusal> {
         serde_urlencoded::from_bytes(form).map_err(|error| Refusal::invalid("body", error))
     }
 
-    pub(super) fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.name.trim().is_empty() && self.email.trim().is_empty()
     }
 
     /// The contact, or the draft with its problem. Mails need no name.
-    pub(super) fn check(self) -> Result<Contact, Self> {
+    pub(crate) fn check(self) -> Result<Contact, Self> {
         let problem = match self.email.parse::<EmailAddress>() {
             Err(error) => address_problem(error),
             Ok(_) if Contact::check_name(&self.name).is_err() => "contact-name-wrong",
@@ -39,7 +39,7 @@ impl ContactDraft {
 }
 
 /// Id of the text that explains a wrong address.
-pub(super) fn address_problem(error: EmailAddressError) -> &'static str {
+pub(crate) fn address_problem(error: EmailAddressError) -> &'static str {
     match error {
         EmailAddressError::Malformed => "contact-wrong",
         EmailAddressError::UserNotAscii => "contact-accents",

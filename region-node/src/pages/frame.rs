@@ -1,24 +1,26 @@
 //! Common parts of all pages: language, links, title, refresh, and the headers of the answer.
 
+pub(super) use region_api::venue_zone::venue_time;
+
 use axum::response::{IntoResponse, Response};
 use common::http::Refusal;
+use documents::concert_times::VenueClock;
+use documents::texts::{HtmlText, PageLanguage, clock_time};
 use http::header::{
     CACHE_CONTROL, CONTENT_SECURITY_POLICY, CONTENT_TYPE, LOCATION, REFERRER_POLICY,
 };
 use http::request::Parts;
-use http::{HeaderMap, HeaderValue, StatusCode};
+use http::{HeaderMap, HeaderValue, StatusCode, Uri};
 use jiff::ZonedDateTime;
 use jiff::tz::TimeZone;
+use percent_encoding::percent_decode_str;
 use region_api::Timestamp;
 use region_api::order_link::OrderKey;
-pub(super) use region_api::venue_zone::venue_time;
 use region_api::venue_zone::zone_label;
 use region_api::wire::Concert;
 
 use super::assets;
-use super::concert_times::VenueClock;
 use super::contact_form::ContactDraft;
-use super::texts::{HtmlText, PageLanguage, clock_time};
 use crate::app::AppState;
 
 /// Shortest reload interval without scripts, while nothing urgent happens. A reload takes away the
@@ -27,7 +29,7 @@ const RELOAD_MIN_S: u64 = 20;
 
 /// The form for name and e-mail address on a reservation's page.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum ContactForm {
+pub(crate) enum ContactForm {
     /// The buyer can fill it in.
     Open,
     /// It contains text that was sent, but not stored.
@@ -39,7 +41,7 @@ pub(super) enum ContactForm {
 }
 
 impl ContactForm {
-    pub(super) fn is_given(self) -> bool {
+    pub(crate) fn is_given(self) -> bool {
         self == Self::Given
     }
 
@@ -59,7 +61,7 @@ impl ContactForm {
 
 /// How a visitor asked for a page.
 #[derive(Clone)]
-pub(super) struct PageRequest<'a> {
+pub(crate) struct PageRequest<'a> {
     language: &'static PageLanguage,
     /// Whether the address names the language. Links then name it too.
     has_chosen_language: bool,
@@ -78,7 +80,7 @@ pub(super) struct PageRequest<'a> {
 
 impl<'a> PageRequest<'a> {
     /// Reads language and options of a request.
-    pub(super) fn of(app: &'a AppState, parts: &'a Parts) -> Self {
+    pub(crate) fn of(app: &'a AppState, parts: &'a Parts) -> Self {
         let chosen = query_value(parts, "lang").and_then(|tag| PageLanguage::by_tag(&tag));
         Self {
             language: chosen.unwrap_or_else(|| PageLanguage::accepted(&parts.headers)),
@@ -86,7 +88,7 @@ impl<'a> PageRequest<'a> {
             is_updating: query_value(parts, "updates").is_none_or(|value| value != "off"),
             contact_form: ContactForm::of(app, parts),
             draft: parts.extensions.get(),
-            key: super::linked_order::key_in(&parts.uri),
+            key: key_in(&parts.uri),
             is_order_link: false,
             path: parts.uri.path(),
             time_zone: app.pages.time_zone(),
@@ -97,7 +99,7 @@ impl<'a> PageRequest<'a> {
     /// Closes the form for buyers who gave an address earlier, whatever address their browser asks
     /// for.
     #[must_use]
-    pub(super) fn with_known_contact(mut self, has_contact: bool) -> Self {
+    pub(crate) fn with_known_contact(mut self, has_contact: bool) -> Self {
         if has_contact && self.contact_form == Some(ContactForm::Open) {
             self.contact_form = Some(ContactForm::Given);
         }
@@ -106,25 +108,25 @@ impl<'a> PageRequest<'a> {
 
     /// Leaves the form out.
     #[must_use]
-    pub(super) fn without_contact_form(self) -> Self {
+    pub(crate) fn without_contact_form(self) -> Self {
         Self { contact_form: None, ..self }
     }
 
     /// Leaves out everything that needs the buyer's session.
     #[must_use]
-    pub(super) fn for_order_link(self) -> Self {
+    pub(crate) fn for_order_link(self) -> Self {
         Self { is_order_link: true, ..self.without_contact_form() }
     }
 
     /// The link by which a visitor without the buyer's session sees this order.
-    pub(super) fn order_link(&self) -> Option<String> {
+    pub(crate) fn order_link(&self) -> Option<String> {
         let key = self.key.filter(|_| self.is_order_link)?;
         Some(self.link_with(self.path, &key.to_parameter()))
     }
 
     /// A request for the render tests.
     #[cfg(test)]
-    pub(super) fn for_tests(tag: &str, path: &'a str, time_zone: &'a TimeZone) -> Self {
+    pub(crate) fn for_tests(tag: &str, path: &'a str, time_zone: &'a TimeZone) -> Self {
         let language = PageLanguage::by_tag(tag).expect("a known language");
         let has_chosen_language = language.tag != "en";
         Self {
@@ -141,12 +143,12 @@ impl<'a> PageRequest<'a> {
         }
     }
 
-    pub(super) fn language(&self) -> &'static PageLanguage {
+    pub(crate) fn language(&self) -> &'static PageLanguage {
         self.language
     }
 
     /// A link on this site that keeps the chosen language.
-    pub(super) fn link(&self, path: &str) -> String {
+    pub(crate) fn link(&self, path: &str) -> String {
         match self.chosen_language() {
             Some(tag) => format!("{path}?lang={tag}"),
             None => path.to_owned(),
@@ -154,17 +156,17 @@ impl<'a> PageRequest<'a> {
     }
 
     /// Like [`Self::link`], with an option such as `updates=off`.
-    pub(super) fn link_with(&self, path: &str, option: &str) -> String {
+    pub(crate) fn link_with(&self, path: &str, option: &str) -> String {
         let language = self.chosen_language().map(|tag| format!("&lang={tag}"));
         format!("{path}?{option}{}", language.unwrap_or_default())
     }
 
     /// Address of the page itself, without options.
-    pub(super) fn own_link(&self) -> String {
+    pub(crate) fn own_link(&self) -> String {
         self.link(self.path)
     }
 
-    pub(super) fn is_updating(&self) -> bool {
+    pub(crate) fn is_updating(&self) -> bool {
         self.is_updating
     }
 
@@ -179,51 +181,51 @@ impl<'a> PageRequest<'a> {
     }
 
     /// Formats the times of a concert.
-    pub(super) fn venue_clock<'c>(&'c self, concert: &'c Concert) -> VenueClock<'c> {
+    pub(crate) fn venue_clock<'c>(&'c self, concert: &'c Concert) -> VenueClock<'c> {
         let zone = concert.time_zone.as_ref();
         VenueClock { language: self.language, zone, shop_zone: self.time_zone }
     }
 
     /// A time in the zone of a concert's venue.
-    pub(super) fn venue_time(&self, concert: &Concert, at: Timestamp) -> ZonedDateTime {
+    pub(crate) fn venue_time(&self, concert: &Concert, at: Timestamp) -> ZonedDateTime {
         self.venue_clock(concert).local(at)
     }
 
     /// Hours and minutes of a time.
-    pub(super) fn clock(&self, at: Timestamp) -> String {
+    pub(crate) fn clock(&self, at: Timestamp) -> String {
         clock_time(&self.local_time(at))
     }
 }
 
 /// Value of a parameter in the request's address.
-pub(super) fn query_value(parts: &Parts, name: &str) -> Option<String> {
+pub(crate) fn query_value(parts: &Parts, name: &str) -> Option<String> {
     let query = parts.uri.query()?.as_bytes();
     let mut pairs = url::form_urlencoded::parse(query);
     pairs.find(|(key, _)| key == name).map(|(_, value)| value.into_owned())
 }
 
 /// The frame around the content of a page, for `base.html`.
-pub(super) struct PageFrame<'a> {
+pub(crate) struct PageFrame<'a> {
     request: &'a PageRequest<'a>,
     /// Main heading. States of a reservation are headings.
-    pub(super) heading: HtmlText,
+    pub(crate) heading: HtmlText,
     /// Title of the window.
-    pub(super) title: HtmlText,
+    pub(crate) title: HtmlText,
     /// Colours the tickets on the page.
-    pub(super) state: &'static str,
+    pub(crate) state: &'static str,
     /// Server time, to which countdowns are set.
-    pub(super) now: Timestamp,
+    pub(crate) now: Timestamp,
     /// Whether the page needs its script.
-    pub(super) is_live: bool,
+    pub(crate) is_live: bool,
     /// Interval at which the script refreshes the page.
-    pub(super) poll_ms: Option<u64>,
+    pub(crate) poll_ms: Option<u64>,
     /// Interval at which browsers without scripts reload the page.
-    pub(super) reload_s: Option<u64>,
+    pub(crate) reload_s: Option<u64>,
 }
 
 impl<'a> PageFrame<'a> {
     /// A page that does not change by itself. `context` follows the heading in the title.
-    pub(super) fn new(
+    pub(crate) fn new(
         request: &'a PageRequest<'a>,
         heading: HtmlText,
         context: &str,
@@ -237,7 +239,7 @@ impl<'a> PageFrame<'a> {
     /// Makes the page refresh itself, unless the visitor has switched that off. An urgent page is
     /// also reloaded at short intervals where scripts are off.
     #[must_use]
-    pub(super) fn refreshing(mut self, every_ms: u64, is_urgent: bool) -> Self {
+    pub(crate) fn refreshing(mut self, every_ms: u64, is_urgent: bool) -> Self {
         self.is_live = true;
         if self.request.is_updating {
             self.poll_ms = Some(every_ms);
@@ -248,71 +250,71 @@ impl<'a> PageFrame<'a> {
         self
     }
 
-    pub(super) fn language(&self) -> &'static PageLanguage {
+    pub(crate) fn language(&self) -> &'static PageLanguage {
         self.request.language
     }
-    pub(super) fn other_languages(&self) -> impl Iterator<Item = &'static PageLanguage> {
+    pub(crate) fn other_languages(&self) -> impl Iterator<Item = &'static PageLanguage> {
         let own = &self.request.language.tag;
         PageLanguage::all().iter().filter(move |other| other.tag != *own)
     }
     /// Link to this page in another language.
-    pub(super) fn link_in(&self, language: &PageLanguage) -> String {
+    pub(crate) fn link_in(&self, language: &PageLanguage) -> String {
         let key = self.request.key.map(|key| format!("&{}", key.to_parameter()));
         format!("?lang={}{}", language.tag, key.unwrap_or_default())
     }
-    pub(super) fn say(&self, id: &str) -> HtmlText {
+    pub(crate) fn say(&self, id: &str) -> HtmlText {
         self.request.language.say(id)
     }
-    pub(super) fn title_classes(&self, title: &str) -> String {
+    pub(crate) fn title_classes(&self, title: &str) -> String {
         super::title_style::title_classes(title)
     }
-    pub(super) fn asset(&self, name: &str) -> &'static str {
+    pub(crate) fn asset(&self, name: &str) -> &'static str {
         assets::asset_path(name)
     }
     /// Complete address of the picture in previews of a link: other sites load it.
-    pub(super) fn share_picture(&self) -> String {
+    pub(crate) fn share_picture(&self) -> String {
         format!("{}{}", self.request.site, assets::asset_path("share.png"))
     }
-    pub(super) fn link(&self, path: &str) -> String {
+    pub(crate) fn link(&self, path: &str) -> String {
         self.request.link(path)
     }
-    pub(super) fn path(&self) -> &str {
+    pub(crate) fn path(&self) -> &str {
         self.request.path
     }
-    pub(super) fn chosen_language(&self) -> Option<&'static str> {
+    pub(crate) fn chosen_language(&self) -> Option<&'static str> {
         self.request.chosen_language()
     }
-    pub(super) fn own_link(&self) -> String {
+    pub(crate) fn own_link(&self) -> String {
         self.request.own_link()
     }
     /// Address of a form on a reservation's page.
-    pub(super) fn action(&self, action: &str) -> String {
+    pub(crate) fn action(&self, action: &str) -> String {
         self.request.link(&format!("{}/{action}", self.request.path))
     }
-    pub(super) fn contact_form(&self) -> Option<ContactForm> {
+    pub(crate) fn contact_form(&self) -> Option<ContactForm> {
         self.request.contact_form
     }
     /// Whether the page has fields for name and address.
-    pub(super) fn takes_contact(&self) -> bool {
+    pub(crate) fn takes_contact(&self) -> bool {
         self.contact_form().is_some_and(|form| form != ContactForm::NoMail)
     }
-    pub(super) fn draft(&self) -> ContactDraft {
+    pub(crate) fn draft(&self) -> ContactDraft {
         self.request.draft.cloned().unwrap_or_default()
     }
     /// A text about mails, which differs before and after the sale.
-    pub(super) fn about_contact(&self, id: &str) -> HtmlText {
+    pub(crate) fn about_contact(&self, id: &str) -> HtmlText {
         // Stages of a hold have names such as `held-refused`.
         let state = self.state.split('-').next().unwrap_or_default();
         self.request.language.fill(id, [("state", state.into())])
     }
-    pub(super) fn is_updating(&self) -> bool {
+    pub(crate) fn is_updating(&self) -> bool {
         self.request.is_updating
     }
-    pub(super) fn without_updates(&self) -> String {
+    pub(crate) fn without_updates(&self) -> String {
         self.request.link_with("", "updates=off")
     }
     /// Time of the last update. Names its zone, because the concert on the page may have another.
-    pub(super) fn updated(&self) -> HtmlText {
+    pub(crate) fn updated(&self) -> HtmlText {
         let now = self.request.local_time(self.now);
         let time = format!("{} {}", now.strftime("%H:%M:%S"), zone_label(&now));
         self.request.language.fill("updated", [("time", (&time).into())])
@@ -320,12 +322,12 @@ impl<'a> PageFrame<'a> {
 }
 
 /// Renders a template. Fails only if a template is wrong.
-pub(super) fn render(template: &impl askama::Template) -> Result<String, Refusal> {
+pub(crate) fn render(template: &impl askama::Template) -> Result<String, Refusal> {
     template.render().map_err(Refusal::internal)
 }
 
 /// Headers of every page.
-pub(super) fn page_headers(app: &AppState, caching: &'static str) -> HeaderMap {
+pub(crate) fn page_headers(app: &AppState, caching: &'static str) -> HeaderMap {
     HeaderMap::from_iter([
         (CONTENT_TYPE, HeaderValue::from_static("text/html; charset=utf-8")),
         (CACHE_CONTROL, HeaderValue::from_static(caching)),
@@ -336,18 +338,25 @@ pub(super) fn page_headers(app: &AppState, caching: &'static str) -> HeaderMap {
 }
 
 /// A page for one visitor. It is never stored, so that the back button shows the current state.
-pub(super) fn private_page(app: &AppState, status: StatusCode, html: String) -> Response {
+pub(crate) fn private_page(app: &AppState, status: StatusCode, html: String) -> Response {
     (status, page_headers(app, "no-store"), html).into_response()
 }
 
 /// Redirects with `303`: the browser gets the new address, whatever method this request has.
-pub(super) fn redirect(address: &str) -> Result<Response, Refusal> {
+pub(crate) fn redirect(address: &str) -> Result<Response, Refusal> {
     redirect_with(StatusCode::SEE_OTHER, address)
 }
 
 /// Redirects with the given status.
-pub(super) fn redirect_with(status: StatusCode, address: &str) -> Result<Response, Refusal> {
+pub(crate) fn redirect_with(status: StatusCode, address: &str) -> Result<Response, Refusal> {
     let location = HeaderValue::from_str(address).map_err(Refusal::internal)?;
     let headers = [(LOCATION, location), (CACHE_CONTROL, HeaderValue::from_static("no-store"))];
     Ok((status, headers).into_response())
+}
+
+/// The key in a request's address. Redirectors may have encoded the `?` and `=` before it.
+pub(crate) fn key_in(uri: &Uri) -> Option<OrderKey> {
+    let link = uri.path_and_query()?.as_str();
+    let may_have_key = link.starts_with("/r/") && link.contains(['?', '%']);
+    may_have_key.then(|| OrderKey::find(&percent_decode_str(link).decode_utf8_lossy()))?
 }

@@ -2,90 +2,26 @@
 //! number of visitors.
 
 use axum::response::{IntoResponse, Response};
-use bytes::Bytes;
 use common::http::Refusal;
 use flate2::Compression;
 use foldhash::fast::FixedState;
 use http::header::{CONTENT_ENCODING, ETAG, IF_NONE_MATCH, VARY};
 use http::{HeaderMap, HeaderValue, StatusCode};
-use jiff::tz::TimeZone;
-use parking_lot::Mutex;
-use std::collections::HashMap;
 use std::hash::BuildHasher;
 use std::sync::Arc;
 use std::time::Instant;
 
 use super::assets;
-use super::find_limits::FindRequestLimits;
 use super::frame::{PageRequest, page_headers};
 use crate::app::AppState;
-use crate::config::{Config, ProviderKind};
+use crate::app::page_service::PublicPage;
 use crate::limits;
-use crate::payments::stripe::CHECKOUT_ORIGIN;
 
 /// Any cache may answer with a page of the last seconds, so that a crowd does not reach the node.
 const PUBLIC_CACHING: &str = "public, max-age=1, stale-while-revalidate=5";
 
-/// Settings of all pages, and the public pages of the last second.
-pub struct PageService {
-    policy: HeaderValue,
-    time_zone: TimeZone,
-    pub(super) find_limits: FindRequestLimits,
-    pages: Mutex<HashMap<PublicPageKey, Arc<PublicPage>>>,
-}
-
-/// A public page: its address and the tag of its language.
-type PublicPageKey = (String, &'static str);
-
-struct PublicPage {
-    rendered_at: Instant,
-    etag: HeaderValue,
-    plain: Bytes,
-    compressed: Bytes,
-}
-
-impl PageService {
-    /// Reads the settings that pages need.
-    pub fn new(config: &Config) -> Self {
-        Self {
-            policy: content_policy(config),
-            time_zone: config.public.time_zone.clone(),
-            find_limits: FindRequestLimits::default(),
-            pages: Mutex::default(),
-        }
-    }
-
-    /// Content security policy of all pages.
-    pub(super) fn policy(&self) -> HeaderValue {
-        self.policy.clone()
-    }
-
-    /// Zone of the times on the pages.
-    pub(super) fn time_zone(&self) -> &TimeZone {
-        &self.time_zone
-    }
-}
-
-/// Browsers apply `form-action` also to the redirect that follows a form, so it has to name the
-/// payment provider.
-fn content_policy(config: &Config) -> HeaderValue {
-    let mut provider = match config.payments.provider {
-        ProviderKind::Stripe => CHECKOUT_ORIGIN.to_owned(),
-        ProviderKind::Sandbox => config.payments.api_url.origin().ascii_serialization(),
-    };
-    if let Some(custom) = &config.payments.checkout_origin {
-        provider = format!("{provider} {}", custom.origin().ascii_serialization());
-    }
-    let policy = format!(
-        "default-src 'none'; style-src 'self'; script-src 'self'; img-src 'self'; \
-         connect-src 'self'; form-action 'self' {provider}; base-uri 'none'; \
-         frame-ancestors 'none'"
-    );
-    HeaderValue::from_str(&policy).expect("an origin is ASCII")
-}
-
 /// Answers with the page of the last second, or renders it.
-pub(super) fn public_page(
+pub(crate) fn public_page(
     app: &AppState,
     headers: &HeaderMap,
     request: &PageRequest<'_>,

@@ -5,7 +5,7 @@ use percent_encoding::percent_decode_str;
 
 /// The address that was meant, if it differs: without what follows its last letter or digit, and
 /// in lower case except for a reservation id.
-pub(super) fn correct_link(uri: &Uri) -> Option<String> {
+pub(crate) fn correct_link(uri: &Uri) -> Option<String> {
     let is_of_name = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '_');
     let typed = percent_decode_str(uri.path()).decode_utf8().ok()?;
     let typed = typed.trim_end_matches(|c| !is_of_name(c)).trim_start_matches('/');

@@ -68,14 +68,46 @@ fn metadata() -> Metadata {
 
 /// Crates of the workspace that each crate may depend on, outside its tests. A crate that is not
 /// listed may depend on none.
-const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 12] = [
+const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 17] = [
     ("common", &["common-api"]),
     ("edge", &["common", "common-api", "region-api"]),
     ("region-api", &["common-api"]),
     ("arbiter-api", &["common-api", "region-api", "quota-protocol"]),
+    ("queue", &["common", "region-api", "arbiter-api"]),
+    ("store", &["common", "region-api", "sale", "quota-protocol", "arbiter-api", "queue"]),
+    ("documents", &["region-api"]),
+    (
+        "inventory",
+        &["common", "region-api", "sale", "quota-protocol", "arbiter-api", "queue", "store"],
+    ),
+    (
+        "orders",
+        &[
+            "common",
+            "common-api",
+            "region-api",
+            "sale",
+            "arbiter-api",
+            "queue",
+            "store",
+            "documents",
+            "inventory",
+        ],
+    ),
     (
         "region-node",
-        &["common", "common-api", "region-api", "sale", "quota-protocol", "arbiter-api"],
+        &[
+            "common",
+            "common-api",
+            "region-api",
+            "sale",
+            "arbiter-api",
+            "queue",
+            "store",
+            "documents",
+            "inventory",
+            "orders",
+        ],
     ),
     ("quota-arbiter", &["common", "common-api", "quota-protocol", "region-api", "arbiter-api"]),
     ("quota-simulator", &["quota-protocol", "quota-arbiter", "sale"]),

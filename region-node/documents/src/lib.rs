@@ -1,0 +1,10 @@
+//! Texts in all languages, and tickets as PDF files. Reads fonts, and does no other I/O.
+
+pub mod concert_times;
+pub mod pdf_fonts;
+mod pdf_text;
+#[cfg(test)]
+mod sample;
+pub mod texts;
+pub mod ticket_pdf;
+mod ticket_sheet;

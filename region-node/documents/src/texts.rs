@@ -1,0 +1,413 @@
+//! Texts of the pages in all languages, and numbers, money and times in the form of a language.
+//!
+//! Each language is one Fluent file in `web/`. Texts may contain HTML. Values are escaped.
+
+use fluent_bundle::concurrent::FluentBundle;
+use fluent_bundle::{FluentArgs, FluentResource};
+use http::HeaderMap;
+use http::header::ACCEPT_LANGUAGE;
+use jiff::ZonedDateTime;
+use region_api::Money;
+use std::fmt;
+use std::sync::LazyLock;
+
+/// One file per language. The first one is for visitors whose languages we do not have.
+const LANGUAGE_FILES: [&str; 2] =
+    [include_str!("../texts/en.ftl"), include_str!("../texts/zh-Hans.ftl")];
+
+static LANGUAGES: LazyLock<Vec<PageLanguage>> =
+    LazyLock::new(|| LANGUAGE_FILES.into_iter().map(PageLanguage::parse).collect());
+
+/// Waits of this length and more are given in hours.
+const LONG_WAIT_MINUTES: u64 = 120;
+
+/// Text of a page, already escaped.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct HtmlText(String);
+
+impl askama::filters::HtmlSafe for HtmlText {}
+
+impl fmt::Display for HtmlText {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.0)
+    }
+}
+
+impl HtmlText {
+    /// Escapes a text.
+    pub fn escape(text: &str) -> Self {
+        let mut html = String::with_capacity(text.len() + 8);
+        for letter in text.chars() {
+            match letter {
+                '&' => html.push_str("&amp;"),
+                '<' => html.push_str("&lt;"),
+                '>' => html.push_str("&gt;"),
+                '"' => html.push_str("&quot;"),
+                '\'' => html.push_str("&#39;"),
+                other => html.push(other),
+            }
+        }
+        Self(html)
+    }
+
+    /// Two texts with a separator between them.
+    pub fn joined(first: &Self, separator: &str, second: &Self) -> Self {
+        Self(format!("{first}{separator}{second}"))
+    }
+
+    /// The same text without tags, for `<title>` and attributes.
+    pub fn without_tags(&self) -> Self {
+        let mut in_tag = false;
+        let keep = |letter: &char| match letter {
+            '<' => {
+                in_tag = true;
+                false
+            }
+            '>' => {
+                in_tag = false;
+                false
+            }
+            _ => !in_tag,
+        };
+        Self(self.0.chars().filter(keep).collect())
+    }
+
+    /// The text without tags and escapes, for mails.
+    pub fn to_plain_text(&self) -> String {
+        let escapes =
+            [("&lt;", "<"), ("&gt;", ">"), ("&quot;", "\""), ("&#39;", "'"), ("&amp;", "&")];
+        let text = self.without_tags().0;
+        escapes.iter().fold(text, |text, (escape, letter)| text.replace(escape, letter))
+    }
+}
+
+/// Tag of the language that suits a client best.
+pub fn accepted_language(headers: &HeaderMap) -> &'static str {
+    &PageLanguage::accepted(headers).tag
+}
+
+/// Encloses a text that runs from right to left in marks, so that it does not reorder the numbers
+/// and punctuation around it.
+pub fn isolate(text: &str) -> String {
+    use unicode_bidi::BidiClass::{AL, R};
+    let is_right_to_left = |letter| matches!(unicode_bidi::bidi_class(letter), AL | R);
+    match !text.is_ascii() && text.chars().any(is_right_to_left) {
+        true => format!("\u{2068}{text}\u{2069}"),
+        false => text.to_owned(),
+    }
+}
+
+/// Value in a text.
+pub enum TextValue {
+    /// A number, which may select a plural form.
+    Number(u64),
+    /// A text that is already escaped.
+    Html(HtmlText),
+}
+
+impl From<u64> for TextValue {
+    fn from(number: u64) -> Self {
+        Self::Number(number)
+    }
+}
+impl From<u16> for TextValue {
+    fn from(number: u16) -> Self {
+        Self::Number(number.into())
+    }
+}
+impl From<usize> for TextValue {
+    fn from(number: usize) -> Self {
+        Self::Number(number as u64)
+    }
+}
+impl From<&str> for TextValue {
+    fn from(text: &str) -> Self {
+        Self::Html(HtmlText::escape(&isolate(text)))
+    }
+}
+impl From<&String> for TextValue {
+    fn from(text: &String) -> Self {
+        text.as_str().into()
+    }
+}
+impl From<HtmlText> for TextValue {
+    fn from(text: HtmlText) -> Self {
+        Self::Html(text)
+    }
+}
+
+/// A language of the pages.
+pub struct PageLanguage {
+    /// BCP 47 tag, such as `zh-Hans`.
+    pub tag: String,
+    /// Its name in the language itself.
+    pub name: String,
+    bundle: FluentBundle<FluentResource>,
+}
+
+impl PageLanguage {
+    fn parse(file: &'static str) -> Self {
+        let resource = FluentResource::try_new(file.to_owned())
+            .map_err(|(_, errors)| errors)
+            .expect("the tests read every language file");
+        let tag = file.lines().find_map(|line| line.strip_prefix("language-tag = "));
+        let tag = tag.expect("every language file has a tag").to_owned();
+        let locale = tag.parse().expect("a tag is valid BCP 47");
+        let mut bundle = FluentBundle::new_concurrent(vec![locale]);
+        // Isolation marks around values are for lines that mix directions of writing.
+        bundle.set_use_isolating(false);
+        bundle.add_resource(resource).expect("every text is defined once");
+        let mut language = Self { tag, name: String::new(), bundle };
+        language.name = language.say("language-name").0;
+        language
+    }
+
+    /// All languages.
+    pub fn all() -> &'static [PageLanguage] {
+        &LANGUAGES
+    }
+
+    /// The language with this tag.
+    pub fn by_tag(tag: &str) -> Option<&'static PageLanguage> {
+        LANGUAGES.iter().find(|language| language.tag == tag)
+    }
+
+    /// The best language for a browser.
+    pub fn accepted(headers: &HeaderMap) -> &'static PageLanguage {
+        let accepted = headers.get(ACCEPT_LANGUAGE).and_then(|value| value.to_str().ok());
+        let mut best: (f32, &PageLanguage) = (0.0, &LANGUAGES[0]);
+        for entry in accepted.unwrap_or_default().split(',') {
+            let (tag, quality) = entry.split_once(";q=").unwrap_or((entry, "1"));
+            let quality = quality.trim().parse().unwrap_or(0.0);
+            let is_same = |language: &&PageLanguage| {
+                primary_tag(&language.tag).eq_ignore_ascii_case(primary_tag(tag.trim()))
+            };
+            if quality > best.0
+                && let Some(language) = LANGUAGES.iter().find(is_same)
+            {
+                best = (quality, language);
+            }
+        }
+        best.1
+    }
+
+    /// A text without values.
+    pub fn say(&self, id: &str) -> HtmlText {
+        self.fill(id, [])
+    }
+
+    /// A text with values.
+    pub fn fill<const N: usize>(
+        &self,
+        id: &str,
+        values: [(&'static str, TextValue); N],
+    ) -> HtmlText {
+        let mut args = FluentArgs::with_capacity(N);
+        for (name, value) in values {
+            match value {
+                TextValue::Number(number) => args.set(name, number),
+                TextValue::Html(text) => args.set(name, text.0),
+            }
+        }
+        self.format(id, &args)
+    }
+
+    /// A missing text shows its name: the tests look for the brackets.
+    fn format(&self, id: &str, args: &FluentArgs<'_>) -> HtmlText {
+        let message = self.bundle.get_message(id);
+        let Some(pattern) = message.and_then(|message| message.value()) else {
+            return HtmlText(format!("⟦{id}⟧"));
+        };
+        let mut errors = Vec::new();
+        let text = self.bundle.format_pattern(pattern, Some(args), &mut errors).into_owned();
+        HtmlText(if errors.is_empty() { text } else { format!("⟦{id}⟧") })
+    }
+
+    /// A number with separated groups of digits.
+    pub fn number(&self, number: u64) -> String {
+        let digits = number.to_string();
+        let separator = self.say("digit-group").0;
+        let mut text = String::with_capacity(digits.len() + 4);
+        for (index, digit) in digits.chars().enumerate() {
+            if index > 0 && (digits.len() - index).is_multiple_of(3) {
+                text.push_str(&separator);
+            }
+            text.push(digit);
+        }
+        text
+    }
+
+    /// An amount of money, or "free".
+    pub fn money(&self, money: Money) -> HtmlText {
+        if money.amount == 0 {
+            return self.say("free");
+        }
+        let text = money.number_text(&self.say("digit-group").0, &self.say("digit-decimal").0);
+        let values = [("currency", money.currency.as_str().into()), ("amount", (&text).into())];
+        self.fill("money", values)
+    }
+
+    /// Day and time, such as "Saturday 12 June 2027, 20:00".
+    pub fn day_and_time(&self, at: &ZonedDateTime) -> HtmlText {
+        self.moment("day-and-time", at)
+    }
+
+    /// Fills a text that describes a moment.
+    pub fn moment(&self, id: &str, at: &ZonedDateTime) -> HtmlText {
+        self.moment_with_clock(id, at, clock_time(at))
+    }
+
+    /// Like [`Self::moment`], with the given text for the time of day.
+    pub(crate) fn moment_with_clock(
+        &self,
+        id: &str,
+        at: &ZonedDateTime,
+        clock: String,
+    ) -> HtmlText {
+        let mut args = FluentArgs::with_capacity(5);
+        args.set("weekday", at.weekday().to_monday_one_offset());
+        args.set("day", at.day());
+        args.set("month", at.month());
+        args.set("year", at.year());
+        args.set("time", clock);
+        self.format(id, &args)
+    }
+
+    /// A rough waiting time: a range, because nobody can know it exactly.
+    pub fn wait(&self, wait_ms: u64) -> HtmlText {
+        let minutes = wait_ms / 60_000;
+        if minutes >= LONG_WAIT_MINUTES {
+            return self.fill("wait-hours", [("hours", ((minutes + 30) / 60).into())]);
+        }
+        let (low, high) = match minutes {
+            0 => (0, 1),
+            1..10 => (minutes, minutes + minutes.div_ceil(2)),
+            _ => (minutes / 5 * 5, minutes * 5 / 4 / 5 * 5 + 5),
+        };
+        self.fill("wait", [("low", low.into()), ("high", high.into())])
+    }
+}
+
+/// Hours and minutes. Times in UTC say so, because they are rarely those of the visitor's clock.
+pub fn clock_time(at: &ZonedDateTime) -> String {
+    // jiff calls the zone of a machine without a configured one `Etc/Unknown`.
+    let is_utc = matches!(at.time_zone().iana_name(), Some("UTC" | "Etc/UTC" | "Etc/Unknown"));
+    let suffix = if is_utc { " UTC" } else { "" };
+    format!("{:02}:{:02}{suffix}", at.hour(), at.minute())
+}
+
+fn primary_tag(tag: &str) -> &str {
+    tag.split('-').next().unwrap_or(tag)
+}
+
+/// People ahead in the queue, rounded as far as the number is an estimate.
+pub fn round_people(people: u64) -> u64 {
+    match people {
+        0..100 => people,
+        100..1_000 => people / 10 * 10,
+        _ => {
+            let unit = 10_u64.pow(people.ilog10() - 1);
+            people / unit * unit
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use jiff::civil::date;
+    use region_api::Currency;
+    use std::collections::BTreeSet;
+
+    fn english() -> &'static PageLanguage {
+        PageLanguage::by_tag("en").unwrap()
+    }
+    fn chinese() -> &'static PageLanguage {
+        PageLanguage::by_tag("zh-Hans").unwrap()
+    }
+
+    /// Names of the texts of a language file.
+    fn names(file: &str) -> BTreeSet<&str> {
+        let lines = file.lines().filter(|line| !line.starts_with([' ', '#']));
+        lines.filter_map(|line| Some(line.split_once(" = ")?.0)).collect()
+    }
+
+    #[test]
+    fn every_language_has_the_texts_of_the_first() {
+        let [first, others @ ..] = LANGUAGE_FILES;
+        for other in others {
+            // A language may need fewer helpers, such as names of months.
+            let helpers = ["month"];
+            let missing: Vec<_> = names(first)
+                .into_iter()
+                .filter(|name| !names(other).contains(name) && !helpers.contains(name))
+                .collect();
+            let unknown: Vec<_> =
+                names(other).into_iter().filter(|name| !names(first).contains(name)).collect();
+            assert_eq!((missing, unknown), (vec![], vec![]));
+        }
+    }
+
+    #[test]
+    fn money_and_numbers_have_the_form_of_the_language() {
+        let money = |amount, currency| {
+            let money = Money { amount, currency: Currency::new(currency).unwrap() };
+            (english().money(money).to_string(), chinese().money(money).to_string())
+        };
+        let both = |text: &str| (text.to_owned(), text.to_owned());
+        assert_eq!(money(12_000, "EUR"), both("€120.00"));
+        assert_eq!(money(123_456_789, "USD"), both("$1,234,567.89"));
+        assert_eq!(money(5_000, "JPY"), both("JPY 5,000"));
+        assert_eq!(money(0, "EUR"), ("Free".into(), "免费".into()));
+    }
+
+    #[test]
+    fn a_date_has_the_form_of_the_language() {
+        let at = date(2027, 6, 12).at(20, 0, 0, 0).in_tz("Europe/Amsterdam").unwrap();
+        assert_eq!(english().day_and_time(&at).to_string(), "Saturday 12 June 2027, 20:00");
+        assert_eq!(chinese().day_and_time(&at).to_string(), "2027 年 6 月 12 日（周六）20:00");
+        let utc = at.in_tz("UTC").unwrap();
+        assert_eq!(clock_time(&utc), "18:00 UTC");
+    }
+
+    #[test]
+    fn a_wait_is_a_range() {
+        let wait = |minutes: u64| english().wait(minutes * 60_000).to_string();
+        assert_eq!(wait(0), "less than a minute");
+        assert_eq!(wait(1), "1 to 2 minutes");
+        assert_eq!(wait(10), "10 to 15 minutes");
+        assert_eq!(wait(300), "about 5 hours");
+    }
+
+    #[test]
+    fn a_browser_gets_the_language_it_prefers() {
+        let chosen = |accepted: &'static str| {
+            let value = http::HeaderValue::from_static(accepted);
+            PageLanguage::accepted(&HeaderMap::from_iter([(ACCEPT_LANGUAGE, value)])).tag.as_str()
+        };
+        assert_eq!(chosen("zh-CN,zh;q=0.9,en;q=0.8"), "zh-Hans");
+        assert_eq!(chosen("nl,en;q=0.8,zh;q=0.5"), "en");
+        assert_eq!(chosen("nl"), "en");
+        assert_eq!(chosen(""), "en");
+    }
+
+    #[test]
+    fn values_are_escaped_and_tags_can_be_removed() {
+        let text = english().fill("search-none", [("search", "<b>&\"".into())]).to_string();
+        assert!(text.contains("&lt;b&gt;&amp;&quot;"), "{text}");
+        let heading = english().fill("ahead", [("ahead", 5_u64.into()), ("people", "5".into())]);
+        assert_eq!(heading.without_tags().to_string(), "5 people are ahead of you");
+    }
+
+    #[test]
+    fn a_value_from_right_to_left_keeps_its_direction_to_itself() {
+        let text = english().fill("or-tier", [("tier", "\u{5d0}".into())]);
+        assert_eq!(text.to_string(), "or \u{2068}\u{5d0}\u{2069}");
+    }
+
+    #[test]
+    fn estimates_are_rounded() {
+        let rounded = [7, 99, 345, 4_234, 31_290].map(round_people);
+        assert_eq!(rounded, [7, 99, 340, 4_200, 31_000]);
+    }
+}

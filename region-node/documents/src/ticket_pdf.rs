@@ -1,0 +1,241 @@
+//! Tickets as a PDF file with one page each: for printers, for phones without a connection, and as
+//! an attachment of mails.
+//!
+//! The same tickets and fonts always give the same bytes.
+
+use jiff::tz::TimeZone;
+use krilla::Document;
+use krilla::metadata::Metadata;
+use krilla::page::PageSettings;
+use qrcode::QrCode;
+use region_api::Money;
+use region_api::wire::ticket::TicketStatus;
+use region_api::wire::{Concert, Ticket};
+
+use crate::concert_times::VenueClock;
+use crate::pdf_fonts::FontWeight::{Bold, Regular};
+use crate::pdf_text::ShapedText;
+use crate::texts::PageLanguage;
+use crate::ticket_sheet::{OrderTexts, PAGE_HEIGHT, PAGE_WIDTH, TicketAdmission, TicketSheet};
+
+/// Tickets of one order, all or some.
+pub struct TicketPdf {
+    /// Tag of the language, such as `zh-Hans`. English if there are no texts in it.
+    pub language: String,
+    /// Zone of the concert's time.
+    pub time_zone: TimeZone,
+    /// The concert.
+    pub concert: Concert,
+    /// Name of the buyer, if known.
+    pub buyer: Option<String>,
+    /// The tickets to draw.
+    pub tickets: Vec<Ticket>,
+    /// Position of the first of `tickets` within the order, from 1.
+    pub first_number: usize,
+    /// Number of tickets in the order.
+    pub quantity: u16,
+    /// The price that was paid for the whole order.
+    pub amount: Money,
+}
+
+/// Why there is no PDF file.
+#[derive(Debug, thiserror::Error)]
+pub enum TicketPdfError {
+    /// The QR code could not be drawn.
+    #[error("no QR code: {0}")]
+    Code(#[from] qrcode::types::QrError),
+    /// The file could not be written.
+    #[error("no PDF file: {0}")]
+    File(String),
+}
+
+impl TicketPdf {
+    /// Returns the file. Works on a thread that may block, because it may have to read fonts.
+    pub async fn render(self) -> Result<Vec<u8>, TicketPdfError> {
+        let written = tokio::task::spawn_blocking(move || self.write()).await;
+        written.map_err(|error| TicketPdfError::File(error.to_string()))?
+    }
+
+    fn write(&self) -> Result<Vec<u8>, TicketPdfError> {
+        let language = PageLanguage::by_tag(&self.language).unwrap_or(&PageLanguage::all()[0]);
+        let size = PageSettings::from_wh(PAGE_WIDTH, PAGE_HEIGHT).expect("an A4 page has an area");
+        let mut document = Document::new();
+        document.set_metadata(
+            Metadata::new().title(self.concert.title.clone()).language(language.tag.clone()),
+        );
+        let order = &self.order_texts(language);
+        for (ticket, number) in self.tickets.iter().zip(self.first_number..) {
+            let values = [("number", number.into()), ("quantity", self.quantity.into())];
+            let number = language.fill("ticket-of", values).to_plain_text();
+            let number = ShapedText::new(&number, Regular);
+            let sheet = TicketSheet { number, order, admission: admission(language, ticket)? };
+            let mut page = document.start_page_with(size.clone());
+            let mut surface = page.surface();
+            sheet.draw(&mut surface);
+            surface.finish();
+            page.finish();
+        }
+        document.finish().map_err(|error| TicketPdfError::File(format!("{error:?}")))
+    }
+
+    fn order_texts(&self, language: &PageLanguage) -> OrderTexts {
+        let zone = self.concert.time_zone.as_ref();
+        let clock = VenueClock { language, zone, shop_zone: &self.time_zone };
+        let day = clock.schedule(&self.concert).map(|text| text.to_plain_text());
+        let tier = self.tickets.first().map_or("", |ticket| {
+            let tier = self.concert.tiers.iter().find(|tier| tier.tier == ticket.tier);
+            tier.map_or(ticket.tier.as_str(), |tier| &tier.title)
+        });
+        // The marks keep the price together after a title that runs from right to left.
+        let price = language.money(ticket_price(self.amount, self.quantity)).to_plain_text();
+        let tier = format!("{tier}, \u{2066}{price}\u{2069}");
+        OrderTexts {
+            title: ShapedText::new(&self.concert.title, Bold),
+            day: ShapedText::new(&day.unwrap_or_default(), Regular),
+            venue: ShapedText::new(&self.concert.venue, Regular),
+            tier: ShapedText::new(&tier, Bold),
+            buyer: ShapedText::new(self.buyer.as_deref().unwrap_or_default(), Regular),
+        }
+    }
+}
+
+fn admission(language: &PageLanguage, ticket: &Ticket) -> Result<TicketAdmission, TicketPdfError> {
+    let refusal =
+        |id| TicketAdmission::Refused(ShapedText::new(&language.say(id).to_plain_text(), Bold));
+    Ok(match ticket.status {
+        TicketStatus::Valid => {
+            let how_to_use = language.fill("sold-how", [("quantity", 1_u64.into())]);
+            let how_to_use = ShapedText::new(&how_to_use.to_plain_text(), Regular);
+            TicketAdmission::Code { code: QrCode::new(&ticket.code)?, how_to_use }
+        }
+        TicketStatus::Used => refusal("ticket-used"),
+        TicketStatus::Void => refusal("ticket-void"),
+    })
+}
+
+/// The price that was paid for one ticket of an order. Its tier may have another one by now.
+pub fn ticket_price(total: Money, quantity: u16) -> Money {
+    Money { amount: total.amount / i64::from(quantity.max(1)), ..total }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::sample;
+    use region_api::TicketCode;
+    use std::path::Path;
+    use std::process::Command;
+    use uuid::Uuid;
+
+    fn ticket(code: &str, status: TicketStatus) -> Ticket {
+        let concert = sample::concert();
+        Ticket {
+            ticket: Uuid::nil(),
+            tier: concert.tiers[0].tier.clone(),
+            concert: concert.concert,
+            reservation: "abc".into(),
+            status,
+            code: code.into(),
+        }
+    }
+
+    fn render(language: &str, concert: &Concert, tickets: &[Ticket]) -> Vec<u8> {
+        let pdf = TicketPdf {
+            language: language.into(),
+            time_zone: TimeZone::get("Europe/Amsterdam").unwrap(),
+            concert: concert.clone(),
+            buyer: Some("Zoë Ødegård".into()),
+            tickets: tickets.to_vec(),
+            amount: sample::concert().tiers[0].price.times(tickets.len() as u16).unwrap(),
+            first_number: 1,
+            quantity: tickets.len() as u16,
+        };
+        pdf.write().unwrap()
+    }
+
+    fn run(folder: &Path, program: &str, arguments: &[&str]) -> Vec<u8> {
+        let output = Command::new(program).args(arguments).current_dir(folder).output();
+        let output = output
+            .unwrap_or_else(|error| panic!("{program} (package poppler-utils) fails: {error}"));
+        assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+        output.stdout
+    }
+
+    /// The text of a file, as a viewer copies it.
+    fn read_text(file: &[u8]) -> String {
+        let folder = tempfile::tempdir().unwrap();
+        std::fs::write(folder.path().join("ticket.pdf"), file).unwrap();
+        String::from_utf8(run(folder.path(), "pdftotext", &["ticket.pdf", "-"])).unwrap()
+    }
+
+    /// Draws a page as wide as a phone's screen, and reads the QR codes in it.
+    fn scan(file: &[u8], page: &str) -> Vec<String> {
+        let folder = tempfile::tempdir().unwrap();
+        std::fs::write(folder.path().join("ticket.pdf"), file).unwrap();
+        let size = ["-gray", "-scale-to-x", "780", "-scale-to-y", "1104"];
+        let picture = ["-f", page, "-l", page, "ticket.pdf"];
+        let picture = run(folder.path(), "pdftoppm", &[&size[..], &picture[..]].concat());
+        let pixels = picture.strip_prefix(b"P5\n780 1104\n255\n").unwrap();
+        let brightness = |x, y| pixels[y * 780 + x];
+        let mut image = rqrr::PreparedImage::prepare_from_greyscale(780, 1104, brightness);
+        image.detect_grids().iter().map(|grid| grid.decode().unwrap().1).collect()
+    }
+
+    #[test]
+    fn a_scanner_reads_the_code_of_every_valid_ticket() {
+        let codes = ["a", "b"].map(|letter| letter.repeat(TicketCode::TEXT_MAX));
+        let mut tickets = codes.each_ref().map(|code| ticket(code, TicketStatus::Valid)).to_vec();
+        tickets.push(ticket("c", TicketStatus::Used));
+        let mut concert = sample::concert();
+        concert.title = "A title that leaves the least space for the code ".repeat(5);
+        concert.venue = "A hall with a very long name ".repeat(9);
+        let file = render("en", &concert, &tickets);
+        assert_eq!(scan(&file, "1"), codes[..1]);
+        assert_eq!(scan(&file, "2"), codes[1..]);
+        assert_eq!(scan(&file, "3"), [""; 0]);
+        let text = read_text(&file);
+        let expected =
+            ["Ticket 3 of 3", "Front seats, €120.00", "Zoë Ødegård", "This ticket was used"];
+        for expected in expected {
+            assert!(text.contains(expected), "{text}");
+        }
+    }
+
+    #[test]
+    fn a_ticket_has_the_day_of_the_venue_and_not_that_of_the_shop() {
+        let mut concert = sample::concert();
+        concert.starts_at = Some("2031-06-13T03:00:00Z".parse().unwrap());
+        concert.time_zone = Some("America/Los_Angeles".parse().unwrap());
+        let text = read_text(&render("en", &concert, &[ticket("A", TicketStatus::Valid)]));
+        assert!(text.contains("Thursday 12 June 2031, 20:00"), "{text}");
+    }
+
+    #[test]
+    fn the_longest_texts_are_complete_and_leave_room_for_the_price_paid_and_the_code() {
+        let mut concert = sample::concert();
+        concert.title = "봄".repeat(200);
+        concert.venue = "ฌ".repeat(200);
+        concert.tiers[0].title = "W".repeat(200);
+        concert.tiers[0].price.amount = 8_000;
+        let file = render("en", &concert, &[ticket("A", TicketStatus::Valid)]);
+        let text = read_text(&file);
+        assert_eq!(['봄', 'ฌ', 'W'].map(|letter| text.matches(letter).count()), [200; 3], "{text}");
+        assert!(text.contains("€120.00") && text.contains("Show this code"), "{text}");
+        assert_eq!(scan(&file, "1"), ["A"]);
+    }
+
+    #[test]
+    fn the_same_tickets_give_the_same_small_file_in_chinese_too() {
+        let mut concert = sample::concert();
+        concert.title = "今夜渡轮：Dvořák".into();
+        let tickets = [ticket("A", TicketStatus::Valid)];
+        let file = render("zh-Hans", &concert, &tickets);
+        assert_eq!(file, render("zh-Hans", &concert, &tickets));
+        assert!(file.len() < 60_000, "{}", file.len());
+        let text = read_text(&file);
+        for expected in [concert.title.as_str(), "2027 年 6 月 12 日（周六）20:00", "入场"]
+        {
+            assert!(text.contains(expected), "{expected}: {text}");
+        }
+    }
+}

@@ -1,0 +1,242 @@
+//! Draws a ticket on a page of a PDF file: A4 for printers, with letters large enough for a phone
+//! that shows the whole width.
+//!
+//! Pure. Lengths are in points (1/72 inch), from the top left corner.
+
+use krilla::color::rgb;
+use krilla::geom::{Path, PathBuilder, Rect};
+use krilla::paint::{Fill, Paint, Stroke, StrokeDash};
+use krilla::surface::Surface;
+use qrcode::{Color, QrCode};
+use std::ops::RangeInclusive;
+
+use crate::pdf_text::{GlyphCluster, ShapedText};
+
+pub(crate) const PAGE_WIDTH: f32 = 595.0;
+pub(crate) const PAGE_HEIGHT: f32 = 842.0;
+const MARGIN: f32 = 42.0;
+/// Space between the ticket's edge and its content.
+const PADDING: f32 = 26.0;
+const TEXT_WIDTH: f32 = PAGE_WIDTH - 2.0 * (MARGIN + PADDING);
+/// Side of the QR code with its border: 10 cm, half the width of a phone's screen.
+const CODE_SIDE: f32 = 300.0;
+/// White border around a QR code, in modules: scanners need it.
+const QUIET_ZONE: usize = 4;
+/// Space below each text.
+const BLOCK_GAP: f32 = 12.0;
+/// Height of the lower part: the QR code and a line below it.
+const CODE_PANEL_HEIGHT: f32 = CODE_SIDE + 2.0 * PADDING + 28.0;
+/// With this much text above the code, the ticket fills the page.
+const UPPER_TEXT_HEIGHT_MAX: f32 =
+    PAGE_HEIGHT - 2.0 * (MARGIN + PADDING) - CODE_PANEL_HEIGHT + BLOCK_GAP;
+const CORNER_RADIUS: f32 = 14.0;
+
+// The colours of a sold ticket on the pages.
+const INK: RedGreenBlue = [0x16, 0x18, 0x1d];
+const SOLD: RedGreenBlue = [0xae, 0xe9, 0xbf];
+const ENDED: RedGreenBlue = [0xe7, 0xe9, 0xee];
+const WHITE: RedGreenBlue = [0xff; 3];
+const BLACK: RedGreenBlue = [0; 3];
+
+type RedGreenBlue = [u8; 3];
+
+/// The content of a sheet. Empty texts take no space.
+pub(crate) struct TicketSheet<'a> {
+    /// Such as "Ticket 1 of 2".
+    pub(crate) number: ShapedText,
+    pub(crate) order: &'a OrderTexts,
+    pub(crate) admission: TicketAdmission,
+}
+
+/// The texts that all tickets of an order share.
+pub(crate) struct OrderTexts {
+    pub(crate) title: ShapedText,
+    pub(crate) day: ShapedText,
+    pub(crate) venue: ShapedText,
+    /// The tier with the price that was paid.
+    pub(crate) tier: ShapedText,
+    pub(crate) buyer: ShapedText,
+}
+
+/// The lower part of a ticket.
+pub(crate) enum TicketAdmission {
+    /// A code to show at the door, and what to do with it.
+    Code { code: QrCode, how_to_use: ShapedText },
+    /// Why the ticket admits nobody.
+    Refused(ShapedText),
+}
+
+/// Lines of one size.
+struct TextBlock<'a> {
+    text: &'a ShapedText,
+    lines: Vec<&'a [GlyphCluster]>,
+    size: f32,
+}
+
+impl<'a> TextBlock<'a> {
+    fn new(text: &'a ShapedText, size: f32) -> Self {
+        Self { text, lines: text.break_lines(TEXT_WIDTH / size), size }
+    }
+
+    /// Chooses the largest of these sizes at which the text is at most this high and its words stay
+    /// whole, or else the smallest.
+    fn fit(text: &'a ShapedText, sizes: RangeInclusive<f32>, height: f32) -> Self {
+        let mut block = Self::new(text, *sizes.end());
+        while block.size > *sizes.start()
+            && (block.lines_height() > height || block.size * text.word_width_max() > TEXT_WIDTH)
+        {
+            block.shrink();
+        }
+        block
+    }
+
+    fn shrink(&mut self) {
+        *self = Self::new(self.text, self.size * 0.94);
+    }
+
+    fn lines_height(&self) -> f32 {
+        self.lines.len() as f32 * self.size * self.text.line_height()
+    }
+
+    /// Height with the space below it.
+    fn height(&self) -> f32 {
+        if self.lines.is_empty() { 0.0 } else { self.lines_height() + BLOCK_GAP }
+    }
+
+    fn draw(&self, surface: &mut Surface<'_>, left: f32, top: f32) {
+        let (column, line_height) = (left..PAGE_WIDTH - left, self.size * self.text.line_height());
+        for (index, line) in self.lines.iter().enumerate() {
+            let baseline = top + index as f32 * line_height + self.size;
+            self.text.draw_line(surface, line, &column, baseline, self.size, &paint(INK));
+        }
+    }
+}
+
+impl TicketSheet<'_> {
+    /// The texts of the upper part. None is cut: the highest shrinks until all fit.
+    fn upper_blocks(&self) -> [TextBlock<'_>; 6] {
+        let OrderTexts { title, day, venue, tier, buyer } = self.order;
+        let mut blocks = [
+            TextBlock::new(&self.number, 20.0),
+            TextBlock::fit(title, 22.0..=46.0, 110.0),
+            TextBlock::fit(day, 18.0..=22.0, 34.0),
+            TextBlock::fit(venue, 16.0..=22.0, 50.0),
+            TextBlock::fit(tier, 16.0..=22.0, 44.0),
+            TextBlock::fit(buyer, 16.0..=22.0, 34.0),
+        ];
+        while blocks.iter().map(TextBlock::height).sum::<f32>() > UPPER_TEXT_HEIGHT_MAX
+            && let Some(highest) = blocks.iter_mut().max_by_key(|block| block.height() as u32)
+        {
+            highest.shrink();
+        }
+        blocks
+    }
+
+    /// Draws the ticket on an empty page.
+    pub(crate) fn draw(&self, surface: &mut Surface<'_>) {
+        let blocks = self.upper_blocks();
+        let text_height: f32 = blocks.iter().map(TextBlock::height).sum();
+        let perforation = MARGIN + 2.0 * PADDING + text_height - BLOCK_GAP;
+        let (lower_height, color) = match &self.admission {
+            TicketAdmission::Code { .. } => (CODE_PANEL_HEIGHT, SOLD),
+            TicketAdmission::Refused(_) => (80.0, ENDED),
+        };
+        let width = PAGE_WIDTH - 2.0 * MARGIN;
+        fill(surface, color, panel(MARGIN, MARGIN, width, perforation - MARGIN, CORNER_RADIUS));
+        fill(surface, color, panel(MARGIN, perforation, width, lower_height, CORNER_RADIUS));
+        draw_perforation(surface, perforation);
+        let mut top = MARGIN + PADDING;
+        for block in &blocks {
+            block.draw(surface, MARGIN + PADDING, top);
+            top += block.height();
+        }
+        let top = perforation + PADDING;
+        match &self.admission {
+            TicketAdmission::Code { code, how_to_use } => {
+                let left = (PAGE_WIDTH - CODE_SIDE) / 2.0;
+                draw_code(surface, code, left, top);
+                TextBlock::fit(how_to_use, 14.0..=18.0, 30.0).draw(
+                    surface,
+                    left,
+                    top + CODE_SIDE + BLOCK_GAP,
+                );
+            }
+            TicketAdmission::Refused(why) => {
+                TextBlock::fit(why, 16.0..=22.0, 34.0).draw(surface, MARGIN + PADDING, top);
+            }
+        }
+    }
+}
+
+fn paint([red, green, blue]: RedGreenBlue) -> Paint {
+    rgb::Color::new(red, green, blue).into()
+}
+
+fn fill(surface: &mut Surface<'_>, color: RedGreenBlue, path: Option<Path>) {
+    let Some(path) = path else { return };
+    surface.set_stroke(None);
+    surface.set_fill(Some(Fill { paint: paint(color), ..Fill::default() }));
+    surface.draw_path(&path);
+}
+
+/// A rectangle with round corners.
+fn panel(left: f32, top: f32, width: f32, height: f32, radius: f32) -> Option<Path> {
+    // Distance of the control points with which a Bézier curve is closest to a quarter circle.
+    let bend = radius * (1.0 - 0.552_285);
+    let (right, bottom) = (left + width, top + height);
+    let mut path = PathBuilder::new();
+    path.move_to(left + radius, top);
+    path.line_to(right - radius, top);
+    path.cubic_to(right - bend, top, right, top + bend, right, top + radius);
+    path.line_to(right, bottom - radius);
+    path.cubic_to(right, bottom - bend, right - bend, bottom, right - radius, bottom);
+    path.line_to(left + radius, bottom);
+    path.cubic_to(left + bend, bottom, left, bottom - bend, left, bottom - radius);
+    path.line_to(left, top + radius);
+    path.cubic_to(left, top + bend, left + bend, top, left + radius, top);
+    path.close();
+    path.finish()
+}
+
+/// The dotted line between the two parts of a ticket.
+fn draw_perforation(surface: &mut Surface<'_>, y: f32) {
+    let mut path = PathBuilder::new();
+    path.move_to(MARGIN + CORNER_RADIUS, y);
+    path.line_to(PAGE_WIDTH - MARGIN - CORNER_RADIUS, y);
+    let Some(path) = path.finish() else { return };
+    surface.set_fill(None);
+    surface.set_stroke(Some(Stroke {
+        paint: paint(WHITE),
+        width: 4.0,
+        dash: Some(StrokeDash { array: vec![4.0, 5.0], offset: 0.0 }),
+        ..Stroke::default()
+    }));
+    surface.draw_path(&path);
+    surface.set_stroke(None);
+}
+
+/// Draws the runs of dark modules of each row as one path, so that viewers show no gaps.
+fn draw_code(surface: &mut Surface<'_>, code: &QrCode, left: f32, top: f32) {
+    fill(surface, WHITE, panel(left, top, CODE_SIDE, CODE_SIDE, 8.0));
+    let width = code.width();
+    let module = CODE_SIDE / (width + 2 * QUIET_ZONE) as f32;
+    let place = |modules: usize| (modules + QUIET_ZONE) as f32 * module;
+    let mut path = PathBuilder::new();
+    for (row, modules) in code.to_colors().chunks(width).enumerate() {
+        let mut column = 0;
+        for run in modules.chunk_by(|a, b| a == b) {
+            let end = column + run.len();
+            let area = Rect::from_ltrb(
+                left + place(column),
+                top + place(row),
+                left + place(end),
+                top + place(row + 1),
+            );
+            if let (Color::Dark, Some(area)) = (run[0], area) {
+                path.push_rect(area);
+            }
+            column = end;
+        }
+    }
+    fill(surface, BLACK, path.finish());
+}

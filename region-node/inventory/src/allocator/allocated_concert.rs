@@ -1,0 +1,63 @@
+//! The allocator's state of an active concert. All of it can be read again from SQL and
+//! Redis.
+
+use super::allocate::CursorMove;
+use super::buyer_check::BusyBuyers;
+use super::merged_queue::MergedQueue;
+use super::prepared_batch::PreparedBatch;
+use store::concerts::ConcertRow;
+use store::concerts::snapshot::QueueGeneration;
+
+/// State of a concert whose queue is being decided.
+pub(super) struct AllocatedConcert {
+    pub(super) concert: ConcertRow,
+    pub(super) merged_queue: MergedQueue,
+    /// The next batch, already taken from `merged_queue`.
+    pub(super) next: Option<PreparedBatch>,
+    pub(super) busy_buyers: BusyBuyers,
+    /// No tickets are available: nothing is decided, the cursors stay.
+    pub(super) no_stock: bool,
+    /// The arbiters already know that buyers here wait for tickets that this region does not have.
+    pub(super) notified_arbiters: bool,
+    /// Entries on the waitlist: counted by housekeeping, plus those added since.
+    pub(super) waitlist: u64,
+    /// Cursors that are decided in SQL and not yet trimmed in Redis.
+    pub(super) to_trim: Vec<CursorMove>,
+    pub(super) untrimmed_batches: usize,
+}
+
+impl AllocatedConcert {
+    /// Starts at the cursors of these generations.
+    pub(super) fn new(concert: ConcertRow, generations: &[QueueGeneration]) -> Self {
+        Self {
+            merged_queue: MergedQueue::new(concert.queue(), generations),
+            concert,
+            next: None,
+            busy_buyers: BusyBuyers::default(),
+            no_stock: false,
+            notified_arbiters: false,
+            waitlist: 0,
+            to_trim: Vec::new(),
+            untrimmed_batches: 0,
+        }
+    }
+
+    /// Takes the cursors that have to be trimmed now.
+    pub(super) fn take_trims(&mut self) -> Vec<CursorMove> {
+        self.untrimmed_batches = 0;
+        std::mem::take(&mut self.to_trim)
+    }
+
+    /// Remembers the cursors that a batch moved, for the next trim.
+    pub(super) fn note_cursors(&mut self, cursors: Vec<CursorMove>) {
+        self.untrimmed_batches += 1;
+        let of = |cursor: &CursorMove| (cursor.shard, cursor.generation);
+        self.to_trim.retain(|earlier| cursors.iter().all(|cursor| of(cursor) != of(earlier)));
+        self.to_trim.extend(cursors);
+    }
+
+    /// Whether every entry that was read is decided.
+    pub(super) fn is_idle(&self) -> bool {
+        self.next.is_none() && self.merged_queue.is_empty()
+    }
+}

@@ -1,0 +1,308 @@
+//! Decides the next batch of one concert: reads its queue, asks the other regions, runs the
+//! transaction and trims Redis.
+
+use super::AllocatorState;
+use super::allocate::CursorMove;
+use super::allocated_concert::AllocatedConcert;
+use super::announcer::BuyerAnnouncer;
+use super::buyer_check::{BuyerCheck, ServableRequests, check_buyers, end_check};
+use super::connections::SpareConnections;
+use super::lanes::TurnSlot;
+use super::prepared_batch::PreparedBatch;
+use super::shared_transactions::SharedTransactions;
+use super::transaction::{BatchInput, BatchResult, WaitlistLimit, run_transaction};
+use crate::fencing::services::{RegionServices, RegionServicesError};
+use crate::limits;
+use futures::future::try_join_all;
+use std::sync::Arc;
+use std::time::Duration;
+use store::concerts::ConcertRow;
+use store::db::db_fail_point;
+use tokio::sync::Notify;
+
+/// Requests per batch. Each batch takes the concert lock once.
+pub const BATCH_MAX: usize = 2_000;
+/// Pause between batches that were not full.
+pub const BATCH_WAIT: Duration = Duration::from_millis(50);
+
+/// Full batches that are trimmed from Redis together, because each trim costs an fsync there.
+const TRIM_EVERY: usize = 8;
+
+/// Decides batches of any concert, several at once. Cheap to clone.
+#[derive(Clone)]
+pub(super) struct BatchDecider {
+    pub(super) services: Arc<RegionServices>,
+    pub(super) allocator: Arc<AllocatorState>,
+    /// `None` in a region without others.
+    pub(super) announcer: Option<BuyerAnnouncer>,
+    pub(super) connections: Arc<SpareConnections>,
+    pub(super) shared: SharedTransactions,
+    pub(super) waitlist_max: u64,
+}
+
+/// When a concert needs its next batch.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum NextBatch {
+    /// Without a pause.
+    AtOnce,
+    /// After the usual pause.
+    Soon,
+    /// When buyers join or tickets move.
+    AfterChange,
+    /// When its definition has been read again.
+    AfterHousekeeping,
+}
+
+/// Result of [`BatchDecider::decide_batch`].
+#[derive(Debug, Clone, Copy)]
+pub(super) struct BatchProgress {
+    /// Requests that were decided.
+    pub(super) decided: usize,
+    pub(super) next: NextBatch,
+}
+
+impl BatchProgress {
+    fn none(next: NextBatch) -> Self {
+        Self { decided: 0, next }
+    }
+}
+
+impl BatchDecider {
+    /// Decides one batch of a concert, if it has open requests and available tickets. After an
+    /// error, drop `state`.
+    pub(super) async fn decide_batch(
+        &self,
+        state: &mut AllocatedConcert,
+        slot: &mut TurnSlot<'_>,
+    ) -> Result<BatchProgress, RegionServicesError> {
+        let services = &*self.services;
+        let closed = state.concert.closed_at_ms.is_some();
+        if state.concert.sale_paused || closed || !services.may_allocate() {
+            trim_all(services, state).await?;
+            return Ok(BatchProgress::none(NextBatch::AfterChange));
+        }
+        if state.is_idle() {
+            state.merged_queue.refill(&services.queue).await?;
+        }
+        let (stock, waitlist) = if state.no_stock || state.is_idle() {
+            self.check_stock_and_waitlist(state.concert.concert_id).await?
+        } else {
+            (true, true)
+        };
+        if !stock {
+            state.no_stock = true;
+            trim_all(services, state).await?;
+            self.notify_arbiters(state, waitlist || !state.is_idle());
+            return Ok(BatchProgress::none(NextBatch::AfterChange));
+        }
+        let mut batch = state
+            .next
+            .take()
+            .unwrap_or_else(|| PreparedBatch::of(state.merged_queue.take(BATCH_MAX)));
+        if batch.taken.len() < limits::HOT_BATCH_MIN && !state.is_idle() {
+            // If the shards were read in several calls, as in a Redis Cluster, their newest entries
+            // can be merged only after another read. That costs less than a second transaction.
+            state.merged_queue.put_back(batch.taken);
+            state.merged_queue.refill(&services.queue).await?;
+            batch = PreparedBatch::of(state.merged_queue.take(BATCH_MAX));
+        }
+        if batch.taken.is_empty() && !waitlist {
+            if std::mem::take(&mut state.no_stock) {
+                // Tickets were returned and no request here needs them; another region may.
+                services.arbiter_lease.request_report();
+            }
+            trim_all(services, state).await?;
+            let next = if state.is_idle() { NextBatch::AfterChange } else { NextBatch::Soon };
+            return Ok(BatchProgress::none(next));
+        }
+        let check = self.check_batch(state, &mut batch, slot).await?;
+        self.decide_taken(state, batch, check, slot).await
+    }
+
+    /// Decides a batch that was taken from the queue, and puts back what stays undecided.
+    async fn decide_taken(
+        &self,
+        state: &mut AllocatedConcert,
+        PreparedBatch { taken, requests, prefetched }: PreparedBatch,
+        check: BuyerCheck,
+        slot: &mut TurnSlot<'_>,
+    ) -> Result<BatchProgress, RegionServicesError> {
+        let full = taken.len() >= BATCH_MAX / 2;
+        let concert = state.concert.clone();
+        let waitlist_limit =
+            WaitlistLimit { waitlist: state.waitlist, extra_max: self.waitlist_max };
+        let input = Arc::new(BatchInput { concert, check, requests, prefetched, waitlist_limit });
+        let written = self.write_batch(state, &input, full, slot).await;
+        if !written.as_ref().is_ok_and(|(batch, _)| batch.is_committed) {
+            end_check(&self.services, &input.check).await;
+        }
+        let (batch, mut next) = written?;
+        state.note_cursors(batch.cursors);
+        if let (Some(prefetched), Some(commit_seq)) =
+            (next.as_mut().and_then(|next| next.prefetched.as_mut()), batch.exact_commit_seq)
+        {
+            prefetched.note_own_batch(commit_seq, batch.rows);
+        }
+        if batch.undecided > 0 {
+            // Undecided entries go back in front of those that were read after them.
+            state.merged_queue.put_back(next.take().map_or_else(Vec::new, |next| next.taken));
+            let decided = input.requests.len() - batch.undecided;
+            state.merged_queue.put_back(taken.into_iter().skip(decided).collect());
+        }
+        state.next = next;
+        state.waitlist += batch.waitlisted as u64;
+        state.no_stock = batch.no_stock;
+        if batch.no_stock || batch.waitlisted == 0 {
+            state.notified_arbiters = false;
+        }
+        self.notify_arbiters(state, batch.waitlisted > 0 || (batch.no_stock && !state.is_idle()));
+        let next = if batch.definition_changed {
+            NextBatch::AfterHousekeeping
+        } else if batch.no_stock {
+            NextBatch::AfterChange
+        } else if full || batch.decided >= BATCH_MAX / 2 {
+            NextBatch::AtOnce
+        } else if batch.decided > 0 || !state.is_idle() || state.busy_buyers.any() {
+            NextBatch::Soon
+        } else {
+            NextBatch::AfterChange
+        };
+        Ok(BatchProgress { decided: batch.decided, next })
+    }
+
+    /// Asks the other regions about the buyers who may get tickets next. Leaves the rest of the
+    /// batch in the queue.
+    async fn check_batch(
+        &self,
+        state: &mut AllocatedConcert,
+        batch: &mut PreparedBatch,
+        slot: &mut TurnSlot<'_>,
+    ) -> Result<BuyerCheck, RegionServicesError> {
+        let Some(announcer) = &self.announcer else {
+            return Ok(BuyerCheck::default());
+        };
+        let id = state.concert.concert_id;
+        let connection = self.connections.take().await?;
+        let (available, has_waitlist) = connection.preview(id).await?;
+        let waitlist = match has_waitlist {
+            true => connection.preview_waitlist(id, BATCH_MAX as i64).await?,
+            false => Vec::new(),
+        };
+        self.connections.put_back(connection);
+        let servable =
+            ServableRequests::find(&available, &waitlist, &batch.requests, &state.busy_buyers);
+        let decided_now = servable.queued;
+        let busy = &mut state.busy_buyers;
+        let check = check_buyers(announcer, slot, busy, &state.concert, &servable).await?;
+        batch.requests.truncate(decided_now);
+        state.merged_queue.put_back(batch.taken.split_off(decided_now));
+        Ok(check)
+    }
+
+    /// Writes one batch: together with others if it is small and they wait too, otherwise alone.
+    async fn write_batch(
+        &self,
+        state: &mut AllocatedConcert,
+        input: &Arc<BatchInput>,
+        full: bool,
+        slot: &mut TurnSlot<'_>,
+    ) -> Result<(BatchResult, Option<PreparedBatch>), RegionServicesError> {
+        // A waitlist can fill a batch, or leave it with nothing to write.
+        let is_small =
+            (1..limits::HOT_BATCH_MIN).contains(&input.requests.len()) && state.waitlist == 0;
+        if is_small && slot.is_lane_crowded() {
+            let shared = self.shared.try_write(input.clone());
+            let meanwhile = trim_all(&self.services, state);
+            let both = futures::future::join(shared, meanwhile);
+            let (batch, trimmed) = slot.release_during(both).await;
+            trimmed?;
+            if let Some(batch) = batch {
+                return Ok((batch, None));
+            }
+        }
+        self.write_alone(state, input, full).await
+    }
+
+    /// Writes one batch. Meanwhile prepares the next one and trims decided entries from Redis.
+    async fn write_alone(
+        &self,
+        state: &mut AllocatedConcert,
+        input: &Arc<BatchInput>,
+        full: bool,
+    ) -> Result<(BatchResult, Option<PreparedBatch>), RegionServicesError> {
+        let connection = self.connections.take().await?;
+        let trims =
+            if full && state.untrimmed_batches < TRIM_EVERY { vec![] } else { state.take_trims() };
+        let services = &*self.services;
+        let (concert, merged_queue) = (&state.concert, &mut state.merged_queue);
+        // The next batch is prepared only once this one has nothing but rows left to write: before
+        // that, both would compete for the processor while the concert lock is held.
+        let writing = Notify::new();
+        let transaction =
+            run_transaction(services, &connection, std::slice::from_ref(input), None, &writing);
+        let meanwhile = async {
+            writing.notified().await;
+            let next = async {
+                if !full && merged_queue.is_empty() {
+                    return Ok(None);
+                }
+                PreparedBatch::read(services, &connection, concert.concert_id, merged_queue).await
+            };
+            tokio::join!(next, trim(services, concert, trims))
+        };
+        let (done, (next, trimmed)) = tokio::join!(transaction, meanwhile);
+        let batch = match done {
+            Ok(mut batches) => batches.remove(0),
+            Err(error) => {
+                services.halt_if_rolled_back(&concert.concert, &error).await?;
+                return Err(error.into());
+            }
+        };
+        let next = next?;
+        self.connections.put_back(connection);
+        trimmed?;
+        Ok((batch, next))
+    }
+
+    /// Notifies the arbiters once when buyers wait for tickets that this region does not have.
+    fn notify_arbiters(&self, state: &mut AllocatedConcert, buyers_wait: bool) {
+        if buyers_wait && !state.notified_arbiters {
+            self.services.arbiter_lease.request_report();
+        }
+        state.notified_arbiters = buyers_wait;
+    }
+
+    /// Returns whether tickets are available and whether the waitlist has entries.
+    async fn check_stock_and_waitlist(
+        &self,
+        concert_id: i32,
+    ) -> Result<(bool, bool), RegionServicesError> {
+        let connection = self.connections.take().await?;
+        let (available, has_waitlist) = connection.preview(concert_id).await?;
+        self.connections.put_back(connection);
+        Ok((available.iter().any(|tickets| *tickets > 0), has_waitlist))
+    }
+}
+
+/// Trims everything that is decided in SQL and still in Redis.
+async fn trim_all(
+    services: &RegionServices,
+    state: &mut AllocatedConcert,
+) -> Result<(), RegionServicesError> {
+    let trims = state.take_trims();
+    trim(services, &state.concert, trims).await
+}
+
+/// Removes decided entries from Redis, in all shards at once.
+async fn trim(
+    services: &RegionServices,
+    concert: &ConcertRow,
+    trims: Vec<CursorMove>,
+) -> Result<(), RegionServicesError> {
+    let trim_shard = |CursorMove { shard, generation, to_seq, .. }| async move {
+        services.queue.trim(concert.queue(), shard, generation, to_seq, false).await?;
+        db_fail_point!("allocator.between_trims");
+        Ok::<_, RegionServicesError>(())
+    };
+    try_join_all(trims.into_iter().map(trim_shard)).await.map(drop)
+}

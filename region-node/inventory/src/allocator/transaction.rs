@@ -1,0 +1,208 @@
+//! Decides and writes batches in one SQL transaction: one batch of a concert, or small batches of
+//! several concerts.
+
+use super::allocate::{
+    AllocatorConnection, BatchDecision, BatchSnapshot, BatchToRead, BatchToWrite, CursorMove,
+    PrefetchedReservations, QueuedRequest, UserReservation,
+};
+use super::buyer_check::BuyerCheck;
+use super::{BATCH_MAX, decide};
+use crate::fencing::services::RegionServices;
+use metrics::{counter, histogram};
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+use store::concerts::ConcertRow;
+use store::concerts::concert_lock::FencingSource as _;
+use store::db::{DbError, db_fail_point, to_u64};
+use store::payment_pace::opening_delay;
+use tokio::sync::Notify;
+
+/// Limit of the waitlist.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct WaitlistLimit {
+    /// Entries on the waitlist now.
+    pub(super) waitlist: u64,
+    /// Entries allowed in addition to the number of unsold tickets.
+    pub(super) extra_max: u64,
+}
+
+/// A batch to decide.
+pub(super) struct BatchInput {
+    pub(super) concert: ConcertRow,
+    /// Answers of the other regions about the buyers.
+    pub(super) check: BuyerCheck,
+    /// Requests from the queue.
+    pub(super) requests: Vec<QueuedRequest>,
+    /// The buyers' reservations, if they were prefetched.
+    pub(super) prefetched: Option<PrefetchedReservations>,
+    pub(super) waitlist_limit: WaitlistLimit,
+}
+
+/// Result of one batch.
+#[derive(Default)]
+pub(super) struct BatchResult {
+    /// Requests that were put on hold, rejected or added to the waitlist.
+    pub(super) decided: usize,
+    /// Requests that were added to the waitlist.
+    pub(super) waitlisted: usize,
+    /// Requests that stay in the queue, counted from the end of the batch.
+    pub(super) undecided: usize,
+    /// No tier has tickets left.
+    pub(super) no_stock: bool,
+    /// The concert's definition changed since it was read; nothing was written.
+    pub(super) definition_changed: bool,
+    /// The transaction was committed, and has withdrawn the hold intent.
+    pub(super) is_committed: bool,
+    /// Cursors to trim in Redis.
+    pub(super) cursors: Vec<CursorMove>,
+    /// Commit sequence of the transaction, if exactly `rows` were written.
+    pub(super) exact_commit_seq: Option<i64>,
+    pub(super) rows: Vec<UserReservation>,
+}
+
+/// A batch that is decided under its concert lock, and not yet written.
+struct PendingBatch {
+    snapshot: BatchSnapshot,
+    /// Requests from the waitlist, then those from the queue.
+    requests: Vec<QueuedRequest>,
+    decided: BatchDecision,
+    result: BatchResult,
+}
+
+/// Decides and writes batches of different concerts, and returns a result for each. Writes all or
+/// none: if one has nothing to write, no result is committed, and only that one is meaningful.
+/// Notifies `writing` when only rows are left to write. After an error, drop the connection.
+pub(super) async fn run_transaction(
+    services: &RegionServices,
+    connection: &AllocatorConnection,
+    inputs: &[Arc<BatchInput>],
+    lock_wait_max: Option<Duration>,
+    writing: &Notify,
+) -> Result<Vec<BatchResult>, DbError> {
+    let began = Instant::now();
+    let done = decide_and_write(services, connection, inputs, lock_wait_max, writing).await;
+    if done.is_err() {
+        // Rolls back at once to free the concert locks. The result is ignored: a broken connection
+        // rolls back by itself.
+        let _ = connection.roll_back().await;
+    }
+    writing.notify_one();
+    let results = done?;
+    let decided = results.iter().filter(|batch| batch.is_committed).map(|it| it.decided as u64);
+    histogram!("boxoffice_allocator_batch_duration_seconds").record(began.elapsed());
+    counter!("boxoffice_allocator_decided_total").increment(decided.sum());
+    Ok(results)
+}
+
+async fn decide_and_write(
+    services: &RegionServices,
+    connection: &AllocatorConnection,
+    inputs: &[Arc<BatchInput>],
+    lock_wait_max: Option<Duration>,
+    writing: &Notify,
+) -> Result<Vec<BatchResult>, DbError> {
+    let to_read: Vec<_> = inputs.iter().map(|input| input.to_read(services)).collect();
+    let snapshots = connection.open(&to_read, BATCH_MAX as i64, lock_wait_max).await?;
+    // The region's autonomy may have ended while the batches waited for other regions or a slot.
+    let may_hold = services.may_allocate();
+    let mut batches: Vec<PendingBatch> =
+        inputs.iter().zip(snapshots).map(|(input, read)| input.decide(read, may_hold)).collect();
+    if batches.iter().any(|batch| batch.decided.is_empty()) {
+        connection.roll_back().await?;
+        return Ok(batches.into_iter().map(|batch| batch.result).collect());
+    }
+    pace_payments(connection, &mut batches).await?;
+    let to_write: Vec<_> = (to_read.iter().zip(&batches))
+        .map(|(read, PendingBatch { snapshot, requests, decided, .. })| BatchToWrite {
+            concert_id: read.concert_id,
+            snapshot,
+            requests,
+            decided,
+        })
+        .collect();
+    if common::fail_points::is_switched_off("allocator.atomic_cursors") {
+        AllocatorConnection::write_cursors_apart(&services.db, &to_write).await?;
+    }
+    let is_whole = connection.commit(&to_write, writing).await?;
+    for batch in to_write {
+        services.note_commit_seq(batch.concert_id, to_u64(batch.snapshot.locked.commit_seq));
+    }
+    db_fail_point!("allocator.after_note");
+    let committed = |PendingBatch { snapshot, requests, decided, result }| BatchResult {
+        is_committed: true,
+        exact_commit_seq: is_whole.then_some(snapshot.locked.commit_seq),
+        rows: decided.new_reservations(&requests),
+        cursors: decided.cursors,
+        ..result
+    };
+    Ok(batches.into_iter().map(committed).collect())
+}
+
+impl BatchInput {
+    fn to_read(&self, services: &RegionServices) -> BatchToRead<'_> {
+        let concert_id = self.concert.concert_id;
+        let (requests, prefetched) = (&self.requests, self.prefetched.as_ref());
+        BatchToRead { concert_id, token: services.fencing_token(concert_id), requests, prefetched }
+    }
+
+    fn decide(&self, mut snapshot: BatchSnapshot, may_hold: bool) -> PendingBatch {
+        let Self { concert, check, requests: queued, waitlist_limit, .. } = self;
+        let mut requests = std::mem::take(&mut snapshot.waitlist);
+        let definition_changed = snapshot.version != concert.version;
+        if definition_changed || snapshot.sale_ended || !may_hold {
+            let result = BatchResult {
+                undecided: queued.len(),
+                no_stock: snapshot.sale_ended,
+                definition_changed,
+                ..BatchResult::default()
+            };
+            return PendingBatch { snapshot, requests, decided: BatchDecision::default(), result };
+        }
+        let from_waitlist = requests.len();
+        // If the waitlist fills the batch, the queue has its turn in the next one.
+        let room = BATCH_MAX.saturating_sub(from_waitlist).min(queued.len());
+        requests.extend_from_slice(&queued[..room]);
+        let unsold: u64 = snapshot.stock.iter().map(|tier| tier.unsold()).sum();
+        let room =
+            unsold.saturating_add(waitlist_limit.extra_max).saturating_sub(waitlist_limit.waitlist);
+        let decide::DecidedBatch { decided, taken, no_stock } = decide::decide(
+            &concert.definition,
+            &snapshot,
+            check,
+            &requests,
+            from_waitlist,
+            room,
+            rand::random::<f64>,
+        );
+        let result = BatchResult {
+            decided: decided.holds.len()
+                + decided.non_holds.len()
+                + decided.waitlisted.len()
+                + decided.rejected_by_range.len(),
+            waitlisted: decided.waitlisted.len(),
+            undecided: queued.len() - taken.saturating_sub(from_waitlist),
+            no_stock,
+            ..BatchResult::default()
+        };
+        PendingBatch { snapshot, requests, decided, result }
+    }
+}
+
+/// Gives each hold with a price the time from which it can be paid, if the provider has a limit.
+/// If the transaction then fails, these times stay unused, which delays later payments as long.
+async fn pace_payments(
+    connection: &AllocatorConnection,
+    batches: &mut [PendingBatch],
+) -> Result<(), DbError> {
+    let limited = batches.iter_mut().filter(|batch| batch.snapshot.has_provider_limit);
+    let holds = limited.flat_map(|batch| &mut batch.decided.holds);
+    let priced: Vec<_> = holds.filter(|hold| hold.amount > 0).collect();
+    if priced.is_empty() {
+        return Ok(());
+    }
+    let Some(openings) = connection.reserve_openings(priced.len()).await? else { return Ok(()) };
+    for (number, hold) in (0..).zip(priced) {
+        hold.opens_after_ms = opening_delay(openings, number).as_millis() as i64;
+    }
+    Ok(())
+}

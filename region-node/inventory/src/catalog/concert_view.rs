@@ -1,0 +1,367 @@
+//! Immutable view of one concert, rebuilt from database and Redis about once a second while it has
+//! buyers. It answers most polls from memory.
+//!
+//! A view may be a second old, which clients see from `as_of`. Whatever it cannot know is left to
+//! the database.
+
+use queue::ConcertQueue;
+use queue::positions::{PositionTracker, QueuePositions};
+use region_api::wire::{
+    Chance, Concert, ConcertState, ConcertTier, QueueSummary, ReservationReason, TierAvailability,
+};
+use region_api::{Entry, Money, RegionName, ReservationId, TierName, Timestamp};
+use sale::early_rejection;
+use sale::waiting::{self, TierOutlook};
+use std::collections::{HashMap, HashSet};
+use std::sync::atomic::{AtomicBool, Ordering};
+use store::concerts::ConcertRow;
+use store::concerts::snapshot::{ConcertSnapshot, RangeReason, TierStock};
+
+/// Availability is `few` below this many tickets, or below a twentieth of the granted ones.
+const FEW_TICKETS: u64 = 20;
+/// Expected share of holds that are paid, per thousand: typical for a sale with ten minutes to pay.
+const PAID_PERMILLE: u16 = 800;
+/// Progress of one queue shard.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct ShardProgress {
+    /// Current generation. 0 if there is none yet.
+    pub generation: u16,
+    /// Last sequence number that was decided.
+    pub cursor_seq: u64,
+    /// Last sequence number that was assigned.
+    pub tail_seq: u64,
+}
+
+/// Data that a view is built from.
+pub struct ConcertViewParts {
+    /// Name of this region.
+    pub region: RegionName,
+    /// Definition of the concert.
+    pub concert: ConcertRow,
+    /// Stock, rejected ranges, waitlist and generations from the database.
+    pub snapshot: ConcertSnapshot,
+    /// Progress of each shard.
+    pub shards: Vec<ShardProgress>,
+    /// Estimates how many entries are ahead of another one.
+    pub positions: QueuePositions,
+    /// Entries that were cancelled while queued. They have a row although the cursor has not
+    /// reached them.
+    pub cancelled: HashSet<Entry>,
+    /// Recent decisions per second. 0 if there were none.
+    pub decided_per_s: f64,
+}
+
+/// Status of a queue entry, as far as the view knows it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum CachedStatus {
+    /// Not decided yet.
+    Queued,
+    /// In a rejected range.
+    Rejected(ReservationReason),
+    /// Unknown: the database row must be read.
+    ReadRow,
+}
+
+/// Immutable view of one concert.
+pub struct ConcertView {
+    parts: ConcertViewParts,
+    tiers: Vec<(TierName, Money)>,
+    stock: Vec<TierStock>,
+    ranges: HashMap<u16, Vec<usize>>,
+    waiting: u64,
+    as_of: Timestamp,
+    /// Whether a request has used this view since the catalog last asked.
+    used: AtomicBool,
+}
+
+impl ConcertView {
+    /// Builds the view and its indexes.
+    pub fn new(parts: ConcertViewParts) -> Self {
+        let tiers: Vec<_> =
+            parts.concert.definition.tiers.iter().map(|t| (t.tier.clone(), t.price)).collect();
+        let mut stock = vec![TierStock::default(); tiers.len()];
+        for row in &parts.snapshot.stock {
+            if let Some(tier_stock) = stock.get_mut(usize::from(row.tier)) {
+                *tier_stock = *row;
+            }
+        }
+        let mut ranges: HashMap<u16, Vec<usize>> = HashMap::new();
+        for (index, range) in parts.snapshot.rejected_ranges.iter().enumerate() {
+            ranges.entry(range.shard).or_default().push(index);
+        }
+        let undecided: u64 =
+            parts.shards.iter().map(|s| s.tail_seq.saturating_sub(s.cursor_seq)).sum();
+        let rejected: u64 = parts
+            .shards
+            .iter()
+            .enumerate()
+            .map(|(no, shard)| rejected_in_queue(&parts, no as u16, shard))
+            .sum();
+        let waiting = undecided.saturating_sub(rejected) + parts.snapshot.waitlist.count;
+        let as_of = Timestamp::from_ms(parts.snapshot.now_ms);
+        Self { parts, tiers, stock, ranges, waiting, as_of, used: AtomicBool::new(false) }
+    }
+
+    /// A view with only the definition and the stock, for lists.
+    pub(super) fn without_queue(
+        region: &RegionName,
+        concert: ConcertRow,
+        stock: Vec<TierStock>,
+        now_ms: u64,
+    ) -> Self {
+        Self::new(ConcertViewParts {
+            region: region.clone(),
+            concert,
+            snapshot: ConcertSnapshot { now_ms, stock, ..ConcertSnapshot::default() },
+            shards: Vec::new(),
+            positions: PositionTracker::default().snapshot(),
+            cancelled: HashSet::new(),
+            decided_per_s: 0.0,
+        })
+    }
+
+    pub(super) fn note_used(&self) {
+        // Reads first, so that the processors of a busy node can share the cache line.
+        if !self.used.load(Ordering::Relaxed) {
+            self.used.store(true, Ordering::Relaxed);
+        }
+    }
+    pub(super) fn take_used(&self) -> bool {
+        self.used.swap(false, Ordering::Relaxed)
+    }
+
+    /// Data that the view was built from.
+    pub fn parts(&self) -> &ConcertViewParts {
+        &self.parts
+    }
+    /// Id of the concert in the database.
+    pub fn concert_id(&self) -> i32 {
+        self.parts.concert.concert_id
+    }
+    /// How long tickets are held, milliseconds.
+    pub fn hold_ms(&self) -> u64 {
+        self.parts.concert.definition.hold_ms
+    }
+    /// Name of the concert in Redis.
+    pub fn queue(&self) -> ConcertQueue {
+        self.parts.concert.queue()
+    }
+    /// Undecided reservations, in the queue and on the waitlist.
+    pub fn waiting(&self) -> u64 {
+        self.waiting
+    }
+    /// Time of the data, by the database's clock.
+    pub fn as_of(&self) -> Timestamp {
+        self.as_of
+    }
+    /// Index of a tier.
+    pub fn tier_no(&self, tier: &TierName) -> Option<u8> {
+        self.tiers.iter().position(|(name, _)| name == tier).map(|no| no as u8)
+    }
+    /// Name and price of a tier.
+    pub fn tier(&self, no: u8) -> Option<&(TierName, Money)> {
+        self.tiers.get(usize::from(no))
+    }
+    /// Stock of a tier in this region.
+    pub fn stock(&self, no: u8) -> TierStock {
+        self.stock.get(usize::from(no)).copied().unwrap_or_default()
+    }
+
+    /// When the last of the buyers who got tickets of a tier joined. `None` if nobody got any.
+    pub fn last_served_arrival(&self, no: u8) -> Option<Timestamp> {
+        Some(self.stock(no).last_served_arrival_ms).filter(|ms| *ms > 0).map(Timestamp::from_ms)
+    }
+
+    /// State of the sale at a time of the database's clock.
+    pub fn state(&self, now_ms: u64) -> ConcertState {
+        let concert = &self.parts.concert;
+        if concert.cancelled_at_ms.is_some() {
+            ConcertState::Cancelled
+        } else if concert.closed_at_ms.is_some()
+            || concert.definition.sale_closes_at.is_some_and(|at| at.ms() <= now_ms)
+        {
+            ConcertState::Closed
+        } else if now_ms < concert.definition.sale_opens_at.ms() {
+            ConcertState::Announced
+        } else {
+            ConcertState::Open
+        }
+    }
+
+    /// Whether none of these tiers has `need` unsold tickets in any region.
+    pub fn is_sold_out_for(&self, tiers: &[u8], need: u64) -> bool {
+        tiers
+            .iter()
+            .all(|&tier| self.stock(tier).unsold_anywhere().is_some_and(|unsold| unsold < need))
+    }
+
+    /// Looks up an entry without reading its row.
+    pub fn cached_status(&self, id: &ReservationId) -> CachedStatus {
+        let entry = id.entry;
+        let Some(shard) = self.parts.shards.get(usize::from(entry.shard())) else {
+            return CachedStatus::ReadRow;
+        };
+        let decided =
+            entry.generation() == shard.generation && entry.sequence() <= shard.cursor_seq;
+        // A newer generation began after this view was built; an older one may have been lost.
+        if decided || entry.generation() < shard.generation || self.parts.cancelled.contains(&entry)
+        {
+            return CachedStatus::ReadRow;
+        }
+        self.range_rejection(id).map_or(CachedStatus::Queued, CachedStatus::Rejected)
+    }
+
+    /// Whether a reservation without a row is in a rejected range.
+    pub fn range_rejection(&self, id: &ReservationId) -> Option<ReservationReason> {
+        self.range_rejection_for(
+            id.entry,
+            early_rejection::min_quantity(u16::from(id.quantity), id.any_quantity),
+            &id.tiers,
+        )
+    }
+
+    /// Like [`Self::range_rejection`], for an entry that needs at least `need` tickets of these
+    /// tiers.
+    pub fn range_rejection_for(
+        &self,
+        entry: Entry,
+        need: u16,
+        tiers: &[u8],
+    ) -> Option<ReservationReason> {
+        let mut of_shard = self
+            .ranges
+            .get(&entry.shard())?
+            .iter()
+            .map(|&index| &self.parts.snapshot.rejected_ranges[index]);
+        of_shard.find(|range| range.rejects(entry, need, tiers)).map(|range| match range.reason {
+            RangeReason::SoldOut => ReservationReason::SoldOut,
+            RangeReason::SaleClosed => ReservationReason::SaleClosed,
+        })
+    }
+
+    /// Whether Redis ever lost entries of this concert.
+    pub fn has_lost_entries(&self) -> bool {
+        self.parts.snapshot.generations.iter().any(|generation| generation.survived_seq.is_some())
+    }
+
+    /// Whether an entry without a row was lost with Redis.
+    pub fn is_lost(&self, entry: Entry) -> bool {
+        let mut generations = self.parts.snapshot.generations.iter();
+        let found =
+            generations.find(|g| g.shard == entry.shard() && g.generation == entry.generation());
+        found
+            .and_then(|generation| generation.survived_seq)
+            .is_some_and(|survived| entry.sequence() > survived)
+    }
+
+    /// Number of undecided entries ahead of a queued reservation.
+    pub fn entries_ahead(&self, id: &ReservationId) -> u64 {
+        let queued = self.parts.positions.ahead(id.entry, id.arrival_ms);
+        let waiting = &self.parts.snapshot.waitlist;
+        let samples = waiting.arrivals_ms.partition_point(|&at| at < id.arrival_ms) as u64;
+        queued + (samples * waiting.step).min(waiting.count)
+    }
+
+    /// Estimated time until `ahead` entries are decided, milliseconds. `None` while nothing is
+    /// being decided.
+    pub fn wait_ms(&self, ahead: u64) -> Option<u64> {
+        if self.parts.concert.sale_paused {
+            return None;
+        }
+        waiting::estimated_wait_ms(ahead, self.parts.decided_per_s)
+    }
+
+    /// Estimates the chance of tickets with `ahead` entries in front.
+    pub fn chance(&self, id: &ReservationId, ahead: u64) -> Chance {
+        let outlook = |&tier: &u8| {
+            let stock = self.stock(tier);
+            let (available, held) = (stock.available(), stock.held());
+            // Assumes that the others want the same tiers and quantity; their requests are not
+            // known here.
+            let demand = ahead.saturating_mul(u64::from(id.quantity));
+            let elsewhere = stock.unsold_anywhere().unwrap_or(0).saturating_sub(stock.unsold());
+            TierOutlook {
+                wanted_before: demand,
+                available,
+                held,
+                unsold_elsewhere: elsewhere,
+                paid_permille: PAID_PERMILLE,
+            }
+        };
+        let need = early_rejection::min_quantity(u16::from(id.quantity), id.any_quantity);
+        match waiting::best_chance(need, id.tiers.iter().map(outlook)) {
+            waiting::ChanceLevel::Likely => Chance::Likely,
+            waiting::ChanceLevel::Unlikely => Chance::Unlikely,
+            waiting::ChanceLevel::Slight => Chance::Slight,
+        }
+    }
+
+    /// The concert as the public API shows it, at a time of the database's clock.
+    pub fn concert(&self, now_ms: u64) -> Concert {
+        let definition = &self.parts.concert.definition;
+        let tier = |(no, (name, price)): (usize, &(TierName, Money))| ConcertTier {
+            tier: name.clone(),
+            title: definition.tiers[no].title().to_owned(),
+            price: *price,
+            availability: availability(self.stock[no]),
+        };
+        let state = self.state(now_ms);
+        let is_over = matches!(state, ConcertState::Closed | ConcertState::Cancelled);
+        Concert {
+            concert: self.parts.concert.concert.clone(),
+            title: definition.title.clone(),
+            venue: definition.venue.clone(),
+            starts_at: definition.starts_at,
+            ends_at: definition.ends_at,
+            doors_open_at: definition.doors_open_at,
+            time_zone: definition.time_zone.clone(),
+            sale_opens_at: definition.sale_opens_at,
+            sale_closes_at: definition.sale_closes_at,
+            state,
+            paused: self.parts.concert.sale_paused && !is_over,
+            notice: self.parts.concert.notice.clone(),
+            refundable: definition.refundable,
+            hold_ms: definition.hold_ms,
+            max_per_order: definition.max_per_order,
+            max_per_person: definition.max_per_person,
+            max_per_identity: definition.max_per_identity,
+            guests: definition.guests,
+            challenge: definition.challenge,
+            tiers: self.tiers.iter().enumerate().map(tier).collect(),
+            queue: QueueSummary {
+                waiting: self.waiting,
+                estimated_wait_ms: self.wait_ms(self.waiting),
+            },
+            as_of: self.as_of,
+            region: self.parts.region.clone(),
+        }
+    }
+}
+
+/// Number of undecided entries of a shard that are rejected whatever they want.
+fn rejected_in_queue(parts: &ConcertViewParts, no: u16, shard: &ShardProgress) -> u64 {
+    let whole = |range: &&store::concerts::snapshot::RejectedRange| {
+        range.shard == no && range.generation == shard.generation && range.unsold.is_none()
+    };
+    // The ranges are ordered by their beginnings, and may overlap.
+    let (mut counted_seq, mut rejected) = (shard.cursor_seq, 0);
+    for range in parts.snapshot.rejected_ranges.iter().filter(whole) {
+        let to_seq = range.to_seq.min(shard.tail_seq);
+        rejected += to_seq.saturating_sub(counted_seq.max(range.from_seq.saturating_sub(1)));
+        counted_seq = counted_seq.max(to_seq);
+    }
+    rejected
+}
+
+fn availability(stock: TierStock) -> TierAvailability {
+    let available = stock.available();
+    if stock.is_sold_out() {
+        TierAvailability::SoldOut
+    } else if available == 0 {
+        TierAvailability::NoneHere
+    } else if available < FEW_TICKETS.max(stock.granted / 20) {
+        TierAvailability::Few
+    } else {
+        TierAvailability::Plenty
+    }
+}

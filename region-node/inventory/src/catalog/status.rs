@@ -1,0 +1,157 @@
+//! Loads the state of many reservations with one query, for a batch of polls.
+
+pub use sale::reservation_state::ReservationState;
+
+use region_api::{Entry, TierNo, UserHash};
+use store::db::statements::statements;
+use store::db::{Db, DbError, ReadColumns as _};
+use tokio_postgres::Row;
+use uuid::Uuid;
+
+statements! {
+    STATUS finds [
+        "reservation_pkey(concert_id, entry)", "waitlist_pkey(concert_id, entry)",
+        "ticket_concert_id_entry_number_key(concert_id, entry)",
+        "contact_pkey(concert_id, entry, user_hash)",
+    ] = "
+SELECT r.entry, coalesce(r.user_hash, w.user_hash) AS user_hash, r.state::text, r.reason, r.tier,
+       r.quantity, r.amount,
+       (extract(epoch FROM r.hold_expires_at) * 1000)::bigint AS hold_expires_at_ms,
+       CASE WHEN r.pay_opens_at > now()
+           THEN (extract(epoch FROM r.pay_opens_at) * 1000)::bigint END AS pay_opens_at_ms,
+       r.state = 'held' AND r.hold_expires_at > now() AND NOT r.more_time AS more_time_available,
+       r.last_payment,
+       CASE WHEN r.state IN ('sold', 'refunded') THEN
+           array(SELECT ticket_id FROM ticket t
+                 WHERE t.concert_id = r.concert_id AND t.entry = r.entry ORDER BY number)
+       END AS tickets,
+       CASE WHEN r.refunded_tickets > 0 THEN
+           array(SELECT ticket_id FROM ticket t
+                 WHERE t.concert_id = r.concert_id AND t.entry = r.entry AND t.refund_id IS NOT NULL
+                 ORDER BY number)
+       END AS refunded_tickets,
+       CASE WHEN r.state IN ('held', 'expiring', 'sold') THEN
+           (SELECT true FROM contact c
+            WHERE c.concert_id = r.concert_id AND c.entry = r.entry AND c.user_hash = r.user_hash
+            LIMIT 1)
+       END AS has_contact,
+       (extract(epoch FROM r.changed_at) * 1000)::bigint AS changed_at_ms,
+       w.arrival_ms AS waitlisted_since_ms
+FROM unnest($1::int[], $2::bigint[]) WITH ORDINALITY AS q (concert_id, entry, n)
+LEFT JOIN LATERAL (
+    SELECT alias_of FROM reservation a
+    WHERE a.concert_id = q.concert_id AND a.entry = q.entry LIMIT 1
+) a ON true
+LEFT JOIN LATERAL (
+    SELECT * FROM reservation r
+    WHERE r.concert_id = q.concert_id AND r.entry = coalesce(a.alias_of, q.entry) LIMIT 1
+) r ON r.state <> 'alias'
+LEFT JOIN LATERAL (
+    SELECT arrival_ms, user_hash FROM waitlist w
+    WHERE r.entry IS NULL AND w.concert_id = q.concert_id
+        AND w.entry = coalesce(a.alias_of, q.entry) LIMIT 1
+) w ON true
+ORDER BY q.n";
+}
+
+/// The row of a reservation. For an alias, the row of the reservation that it refers to.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ReservationRow {
+    /// The row's own entry. For an alias this is not the requested one.
+    pub entry: Entry,
+    /// The buyer. Compare it with the signed id, because a sequence number of a lost queue may be
+    /// assigned again.
+    pub user: UserHash,
+    /// State.
+    pub state: ReservationState,
+    /// Reason, spelled as in the HTTP API.
+    pub reason: Option<String>,
+    /// Tier, if tickets were held.
+    pub tier: Option<TierNo>,
+    /// Number of tickets held or requested.
+    pub quantity: u16,
+    /// Price in minor currency units.
+    pub amount: Option<u64>,
+    /// When the hold expires, milliseconds since 1970 by the database's clock.
+    pub hold_expires_at_ms: Option<u64>,
+    /// When the buyer can pay, milliseconds since 1970; `None` if that time has come.
+    pub pay_opens_at_ms: Option<u64>,
+    /// The hold has not expired, and its buyer has not asked for more time yet.
+    pub more_time_available: bool,
+    /// The bank's answer to the last attempt to pay, spelled as in the HTTP API.
+    pub last_payment: Option<String>,
+    /// Ticket ids, in order.
+    pub tickets: Vec<Uuid>,
+    /// The refunded tickets.
+    pub refunded_tickets: Vec<Uuid>,
+    /// The buyer has given an address, and has tickets or a hold.
+    pub has_contact: bool,
+    /// Last change, milliseconds since 1970.
+    pub changed_at_ms: u64,
+}
+
+impl ReservationRow {
+    fn read(row: &Row) -> Result<Self, DbError> {
+        let ids = |column| row.get::<_, Option<Vec<Uuid>>>(column).unwrap_or_default();
+        Ok(Self {
+            entry: row.entry()?,
+            user: row.user(),
+            state: row.state()?,
+            reason: row.get("reason"),
+            tier: row.get::<_, Option<i16>>("tier").and_then(|tier| TierNo::try_from(tier).ok()),
+            quantity: row.small("quantity"),
+            amount: row.number_or_null("amount"),
+            hold_expires_at_ms: row.number_or_null("hold_expires_at_ms"),
+            pay_opens_at_ms: row.number_or_null("pay_opens_at_ms"),
+            more_time_available: row.get("more_time_available"),
+            last_payment: row.get("last_payment"),
+            tickets: ids("tickets"),
+            refunded_tickets: ids("refunded_tickets"),
+            has_contact: row.get::<_, Option<bool>>("has_contact").unwrap_or_default(),
+            changed_at_ms: row.number("changed_at_ms"),
+        })
+    }
+}
+
+/// State of a queue entry in the database.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum StoredReservation {
+    /// Decided, or cancelled while queued.
+    Decided(Box<ReservationRow>),
+    /// On the waitlist; buyers see it as queued.
+    Waitlisted {
+        /// Arrival time, milliseconds since 1970.
+        arrival_ms: u64,
+        /// The buyer.
+        user: UserHash,
+    },
+    /// No row: still queued, rejected by a range, or lost.
+    NotStored,
+}
+
+impl StoredReservation {
+    fn read(row: &Row) -> Result<Self, DbError> {
+        if row.get::<_, Option<i64>>("entry").is_some() {
+            return Ok(Self::Decided(Box::new(ReservationRow::read(row)?)));
+        }
+        Ok(match row.number_or_null("waitlisted_since_ms") {
+            Some(arrival_ms) => Self::Waitlisted { arrival_ms, user: row.user() },
+            None => Self::NotStored,
+        })
+    }
+}
+
+/// Loads the states of these entries, in the same order, with one query.
+pub async fn load_statuses(
+    db: &Db,
+    entries: &[(i32, Entry)],
+) -> Result<Vec<StoredReservation>, DbError> {
+    let (concerts, numbers): (Vec<i32>, Vec<i64>) =
+        entries.iter().map(|(concert_id, entry)| (*concert_id, entry.to_i64())).unzip();
+    let rows = db.query(STATUS.sql, &[&concerts, &numbers]).await?;
+    if rows.len() != entries.len() {
+        let text = format!("{} states of {} entries", rows.len(), entries.len());
+        return Err(DbError::Corrupt(text));
+    }
+    rows.iter().map(StoredReservation::read).collect()
+}

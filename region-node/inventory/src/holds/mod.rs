@@ -1,0 +1,8 @@
+//! Ends holds and places in the queue, and records the result in the stock and in Redis.
+
+pub mod cancel;
+pub mod outbox;
+pub mod reclaim;
+pub mod recycler;
+pub mod release;
+pub mod sales_rollup;

@@ -1,0 +1,90 @@
+//! Restores entries of a lost queue from their signed ids. They are added to the waitlist with
+//! their original arrival time.
+
+use crate::allocator::allocate::QueuedRequest;
+use store::concerts::concert_lock::{self, FencingSource};
+use store::concerts::snapshot::{self, RejectedRange};
+use store::db::statements::statements;
+use store::db::{Db, DbError, db_fail_point, execute, to_i16, to_i64};
+use tokio_postgres::types::ToSql;
+
+statements! {
+    ADD_TO_WAITLIST finds ["reservation_pkey(concert_id, entry)"] = "
+INSERT INTO waitlist (concert_id, entry, tier, min_quantity, arrival_ms, user_hash, request_id,
+    identity_hash, quantity, any_quantity, tiers)
+SELECT $1, $2, t.tier, $3, $4, $5, $6, $7, $8, $9, $10::smallint[]
+FROM unnest($10::smallint[]) t (tier)
+WHERE NOT EXISTS (SELECT FROM reservation r WHERE r.concert_id = $1 AND r.entry = $2)
+ON CONFLICT DO NOTHING";
+}
+
+const WAS_LOST: &str = "
+SELECT 1 FROM queue_generation
+WHERE concert_id = $1 AND shard = $2 AND generation = $3 AND lost_at IS NOT NULL
+    AND survived_seq < $4";
+
+const RAISE_TAIL: &str = "
+UPDATE queue_generation SET tail_seq = greatest(tail_seq, $4)
+WHERE concert_id = $1 AND shard = $2 AND generation = $3";
+
+/// Result of a reclaim.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum ReclaimResult {
+    /// The entry is on the waitlist.
+    Requeued,
+    /// Nothing to do: the entry was not lost, has a reservation, or was rejected.
+    Unchanged,
+}
+
+/// Restores an entry if its generation is recorded as lost and the entry did not survive. The
+/// concert lock orders this against rejected ranges and the close of the sale, the primary keys
+/// against all other writers. Idempotent.
+pub async fn reclaim(
+    db: &Db,
+    concert_id: i32,
+    request: &QueuedRequest,
+    fencing: &impl FencingSource,
+) -> Result<ReclaimResult, DbError> {
+    let (shard, generation) = (to_i16(request.entry.shard()), to_i16(request.entry.generation()));
+    let sequence = to_i64(request.entry.sequence());
+    let place: [&(dyn ToSql + Sync); 4] = [&concert_id, &shard, &generation, &sequence];
+    let mut client = db.client().await?;
+    if client.query_opt(WAS_LOST, &place).await?.is_none() {
+        return Ok(ReclaimResult::Unchanged);
+    }
+    let tx = client.transaction().await?;
+    concert_lock::lock(&tx, concert_id, fencing.fencing_token(concert_id)).await?;
+    let rejected_ranges = tx.query(snapshot::REJECTED_RANGES, &[&concert_id]).await?;
+    for row in &rejected_ranges {
+        if RejectedRange::read(row)?.rejects(request.entry, request.min_quantity(), &request.tiers)
+        {
+            return Ok(ReclaimResult::Unchanged);
+        }
+    }
+    let is_closed = "SELECT closed_at IS NOT NULL FROM concert WHERE concert_id = $1";
+    if tx.query_one(is_closed, &[&concert_id]).await?.get(0) {
+        return Ok(ReclaimResult::Unchanged);
+    }
+    let tiers: Vec<i16> = request.tiers.iter().map(|&tier| tier.into()).collect();
+    let added = execute(
+        &tx,
+        ADD_TO_WAITLIST.sql,
+        &[
+            &concert_id,
+            &request.entry.to_i64(),
+            &to_i16(request.min_quantity()),
+            &to_i64(request.arrival_ms),
+            &request.user.to_uuid(),
+            &request.request_id,
+            &request.identity.map(|identity| identity.to_uuid()),
+            &to_i16(request.quantity),
+            &request.any_quantity,
+            &tiers,
+        ],
+    )
+    .await?;
+    tx.execute(RAISE_TAIL, &place).await?;
+    db_fail_point!("reclaim.before_commit");
+    tx.commit().await?;
+    Ok(if added > 0 { ReclaimResult::Requeued } else { ReclaimResult::Unchanged })
+}

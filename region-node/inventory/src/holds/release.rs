@@ -1,0 +1,117 @@
+//! Releases tickets on hold: expired holds in batches, and single holds that were cancelled.
+//!
+//! Expired holds with a payment intent are not handled here, because the payment provider has to be
+//! asked first. Every statement checks the state again under the row's lock, so that no hold is
+//! released that was sold, cancelled or given an intent in the meantime.
+
+use deadpool_postgres::Transaction;
+use region_api::Entry;
+use store::concerts::concert_lock::{self, CommittedBatch, FencingSource};
+use store::db::statements::statements;
+use store::db::{Db, DbError, db_fail_point, query_one, query_opt, to_u64};
+
+/// Continues a `WITH` whose query `released` has ended holds: writes their ledger rows, counters
+/// and outbox rows. `$1` is the concert and `$2` the commit sequence.
+#[macro_export]
+macro_rules! record_release {
+    ($state_for_redis:literal) => {
+        concat!(
+            ", ledger_rows AS (
+    INSERT INTO ledger (concert_id, commit_seq, kind, tier, entry, tickets)
+    SELECT $1, $2, 'release', tier, entry, quantity FROM released
+), messages AS (
+    INSERT INTO outbox (concert_id, entry, user_hash, state)
+    SELECT $1, entry, user_hash, '",
+            $state_for_redis,
+            "' FROM released
+), counters AS (
+    UPDATE quota q SET released = q.released + s.tickets
+    FROM (SELECT tier, sum(quantity) AS tickets FROM released GROUP BY tier) s
+    WHERE q.concert_id = $1 AND q.tier = s.tier
+)"
+        )
+    };
+}
+pub use record_release;
+
+statements! {
+    /// Without halted concerts, whose holds would fill the limit.
+    CONCERTS_WITH_EXPIRED_HOLDS finds ["reservation_hold_end(hold_expires_at)"] = "
+SELECT DISTINCT concert_id FROM (
+    SELECT concert_id FROM reservation
+    WHERE state = 'held' AND hold_expires_at <= now() AND intent IS NULL
+        AND concert_id <> ALL (ARRAY(
+            SELECT concert_id FROM concert_lock WHERE halt_reason IS NOT NULL ORDER BY concert_id))
+    ORDER BY hold_expires_at LIMIT 10000) due";
+
+    EXPIRE_UNPAID finds ["reservation_hold_end(hold_expires_at)"] = concat!("
+WITH due AS MATERIALIZED (
+    SELECT ctid FROM reservation
+    WHERE concert_id = $1 AND state = 'held' AND hold_expires_at <= now() AND intent IS NULL
+    ORDER BY hold_expires_at LIMIT $3 FOR NO KEY UPDATE SKIP LOCKED
+), released AS (
+    UPDATE reservation SET state = 'expired', changed_at = now()
+    WHERE ctid = ANY (ARRAY(SELECT ctid FROM due))
+    RETURNING entry, user_hash, tier, quantity
+)", record_release!("expired"), "
+SELECT count(*) FROM released");
+
+    /// For Redis the hold has expired, or buyers could keep tickets for free by cancelling in time.
+    RELEASE_HOLD finds ["reservation_pkey(concert_id, entry)"] = concat!("
+WITH hold AS MATERIALIZED (
+    SELECT state FROM reservation WHERE concert_id = $1 AND entry = $3 FOR NO KEY UPDATE
+), released AS (
+    UPDATE reservation SET state = $4::text::reservation_state, changed_at = now()
+    WHERE concert_id = $1 AND entry = $3 AND (SELECT state IN ('held', 'expiring') FROM hold)
+    RETURNING entry, user_hash, tier, quantity, intent
+)", record_release!("expired"), "
+SELECT intent FROM released");
+}
+
+/// Returns the concerts with expired holds that have no payment intent.
+pub async fn concerts_with_expired_holds(db: &Db) -> Result<Vec<i32>, DbError> {
+    Ok(db.query(CONCERTS_WITH_EXPIRED_HOLDS.sql, &[]).await?.iter().map(|row| row.get(0)).collect())
+}
+
+/// Expires at most `most` holds of a concert that have no payment intent, with counters, ledger and
+/// outbox, in one transaction. Skips rows that are locked by another transaction.
+pub async fn expire_holds(
+    db: &Db,
+    concert_id: i32,
+    most: i64,
+    fencing: &impl FencingSource,
+) -> Result<CommittedBatch, DbError> {
+    let mut client = db.client().await?;
+    let tx = client.transaction().await?;
+    db_fail_point!("recycler.before_expire");
+    let locked = concert_lock::lock(&tx, concert_id, fencing.fencing_token(concert_id)).await?;
+    let expired =
+        query_one(&tx, EXPIRE_UNPAID.sql, &[&concert_id, &locked.commit_seq, &most]).await?;
+    let batch = locked.batch_of(to_u64(expired.get(0)));
+    if batch.rows > 0 {
+        db_fail_point!("recycler.before_commit");
+        tx.commit().await?;
+        db_fail_point!("recycler.after_commit");
+    }
+    Ok(batch)
+}
+
+/// A hold that was released.
+pub(crate) struct ReleasedHold {
+    /// Its payment intent, if a payment was begun.
+    pub(crate) intent: Option<String>,
+}
+
+/// Releases a held or expiring reservation and gives it another final state. Requires the concert
+/// lock. Returns `None` if it is not held.
+pub(crate) async fn release_hold(
+    tx: &Transaction<'_>,
+    concert_id: i32,
+    commit_seq: i64,
+    entry: Entry,
+    state: &str,
+) -> Result<Option<ReleasedHold>, DbError> {
+    let row = query_opt(tx, RELEASE_HOLD.sql, &[&concert_id, &commit_seq, &entry.to_i64(), &state])
+        .await?;
+    Ok(row.map(|row| ReleasedHold { intent: row.get("intent") }))
+}

@@ -1,0 +1,12 @@
+//! The tickets of a region until they are paid: stock, allocation, holds, and the exchange with
+//! arbiters and other regions.
+
+pub mod allocator;
+pub mod catalog;
+pub mod fencing;
+pub mod holds;
+pub mod limits;
+pub mod more_time;
+pub mod peers;
+pub mod quota;
+pub mod statement_list;

@@ -1,0 +1,433 @@
+//! Measures the demand for each pool, for the report to the arbiters: queued tickets, quantities at
+//! the head of the queue, waiting time and rate.
+//!
+//! Also decides how many tickets the region can return when the arbiters request some. The sync
+//! task owns the [`DemandMeter`], which only reads.
+//!
+//! Sources are the waitlist in SQL and the queue in Redis. The first entries of each shard are read
+//! individually and the rest is extrapolated. While a queue does not advance, each report reads
+//! further entries to find the smallest quantity: near the end of a sale, a single ticket must
+//! reach the buyer who wants just one. An entry counts for its first tier that still has unsold
+//! tickets anywhere.
+
+use foldhash::HashMap;
+use futures::future::join_all;
+use queue::{ConcertQueue, QueueEntry, QueueError, ReadPosition, ShardState};
+use quota_protocol::limits::HEAD_QUANTITIES_MAX;
+use quota_protocol::message::QueueDemand;
+use quota_protocol::{PoolId, Tickets};
+use region_api::TierNo;
+use region_api::wire::ConcertState;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+use store::concerts::snapshot::QueueGeneration;
+use store::db::DbError;
+use store::holder::pool_id;
+
+use super::limits::{HEAD_ENTRIES_MAX, JOINS_SEEN_AFTER, SCAN_ENTRIES_MAX};
+use super::pool_tables::ReportedPools;
+use crate::allocator::waitlist::{self, WaitlistDemand};
+use crate::catalog::ConcertCatalog;
+use crate::catalog::concert_view::ConcertView;
+use crate::fencing::generations;
+use crate::fencing::services::RegionServices;
+
+/// Shortest interval for measuring a rate.
+const RATE_INTERVAL_MIN: Duration = Duration::from_millis(500);
+/// Weight of a new measurement in the average rate.
+const RATE_SMOOTHING: f64 = 0.2;
+
+/// State that is kept between reports.
+#[derive(Default)]
+pub(super) struct DemandMeter {
+    scans: HashMap<(i32, u16, u16), QueueScan>,
+    rates: BTreeMap<PoolId, DemandRate>,
+    /// Pools whose latest demand lacks the queue, because Redis could not be read.
+    incomplete: BTreeSet<PoolId>,
+    /// Redis did not even answer which concerts are active.
+    is_redis_unreachable: bool,
+    measured_at: Option<Instant>,
+}
+
+/// Progress of the search for small quantities in a shard that does not advance.
+struct QueueScan {
+    cursor_seq: u64,
+    read_seq: u64,
+    smallest: HashMap<Vec<TierNo>, u64>,
+}
+
+struct DemandRate {
+    at: Instant,
+    requested: u64,
+    per_min: f64,
+}
+
+/// The data of a concert that is read before its queue entries.
+struct DemandSources {
+    waitlists: Vec<WaitlistDemand>,
+    generations: Vec<QueueGeneration>,
+    tails: Result<Vec<ShardState>, QueueError>,
+}
+
+impl DemandSources {
+    /// Reads all concerts together, and returns them in the same order.
+    async fn load(
+        services: &RegionServices,
+        views: &[Arc<ConcertView>],
+    ) -> Result<Vec<Self>, DbError> {
+        if views.is_empty() {
+            return Ok(Vec::new());
+        }
+        let ids: Vec<i32> = views.iter().map(|view| view.concert_id()).collect();
+        let head = HEAD_QUANTITIES_MAX as u32;
+        let mut waitlists = waitlist::load_demand(&services.db, &ids, head).await?;
+        let mut generations = generations::sql::load_each(&services.db, &ids).await?;
+        let tails: Vec<_> = views.iter().map(|view| services.queue.shards(view.queue())).collect();
+        let sources = |(id, tails)| Self {
+            waitlists: waitlists.remove(id).unwrap_or_default(),
+            generations: generations.remove(id).unwrap_or_default(),
+            tails,
+        };
+        Ok(ids.iter().zip(join_all(tails).await).map(sources).collect())
+    }
+}
+
+/// Demand for one tier.
+#[derive(Default)]
+struct TierQueue {
+    tickets: f64,
+    head: Vec<u64>,
+    smallest: Option<u64>,
+    /// Arrival of the first waiting buyer, by the queue's clock.
+    first_ms: Option<u64>,
+    /// The queue could not be read, so this is only the demand on the waitlist.
+    is_incomplete: bool,
+}
+
+impl TierQueue {
+    fn note_arrival(&mut self, arrival_ms: u64) {
+        self.first_ms = Some(self.first_ms.map_or(arrival_ms, |first_ms| first_ms.min(arrival_ms)));
+    }
+
+    fn note_quantity(&mut self, quantity: u64) {
+        self.smallest = Some(self.smallest.map_or(quantity, |smallest| smallest.min(quantity)));
+    }
+
+    /// Quantities at the head of the queue. The smallest quantity is always included, if necessary
+    /// as the last one.
+    fn head_quantities(mut self) -> Vec<u64> {
+        self.head.truncate(HEAD_QUANTITIES_MAX);
+        match self.smallest {
+            Some(smallest) if !self.head.contains(&smallest) => {
+                self.head.truncate(HEAD_QUANTITIES_MAX - 1);
+                self.head.push(smallest);
+            }
+            _ => {}
+        }
+        self.head
+    }
+}
+
+impl DemandMeter {
+    /// Returns the demand in open concerts in which buyers wait or have joined lately.
+    pub(super) async fn measure(
+        &mut self,
+        services: &RegionServices,
+        catalog: &ConcertCatalog,
+        reported: &ReportedPools,
+    ) -> Result<BTreeMap<PoolId, QueueDemand>, DbError> {
+        let mut all = BTreeMap::new();
+        // Without Redis, only the waitlists are reported.
+        let marks = services.queue.marks(None).await;
+        self.is_redis_unreachable = marks.is_err();
+        let marks = marks.unwrap_or_default();
+        catalog.load_missing(&services.db, marks.keys().copied().collect()).await?;
+        self.incomplete.clear();
+        let since = self.measured_at.replace(Instant::now()).unwrap_or_else(Instant::now);
+        let is_busy =
+            |view: &ConcertView| view.waiting() > 0 || marks.contains_key(&view.concert_id());
+        let is_open = |view: &ConcertView| view.state(catalog.now_ms()) == ConcertState::Open;
+        let catalog_age = catalog.age_ms().map_or(Duration::MAX, Duration::from_millis);
+        let (served, waiting): (Vec<_>, Vec<_>) = (catalog.views().values())
+            .filter(|view| is_busy(view) && is_open(view))
+            .cloned()
+            .partition(|view| {
+                is_all_served(view.waiting(), marks.get(&view.concert_id()).copied(), catalog_age)
+            });
+        let mut measured: Vec<_> =
+            served.iter().map(|view| (view, empty_tier_queues(view))).collect();
+        for (view, sources) in waiting.iter().zip(DemandSources::load(services, &waiting).await?) {
+            measured.push((view, self.measure_tiers(services, view, sources).await));
+        }
+        for (view, tier_queues) in measured {
+            for (tier, tier_queue) in tier_queues {
+                let Some((name, _)) = view.tier(tier) else { continue };
+                let pool = pool_id(&view.parts().concert.concert, name)?;
+                if tier_queue.is_incomplete {
+                    self.incomplete.insert(pool);
+                }
+                let queued = tier_queue.tickets.round() as u64;
+                let requested = reported.earlier_counters(&pool).held_in.get();
+                let quiet = DemandRate { at: since, requested, per_min: 0.0 };
+                let held_in = reported.counters(&pool).held_in.get();
+                let rate_per_min = self.update_rate(pool, held_in + queued, quiet);
+                let now_ms = catalog.now_ms();
+                let waited_ms = tier_queue.first_ms.map_or(0, |at| now_ms.saturating_sub(at));
+                let head_quantities = tier_queue.head_quantities();
+                let head_quantities = head_quantities.into_iter().map(to_tickets).collect();
+                let queued = to_tickets(queued);
+                let demand = QueueDemand { queued, head_quantities, waited_ms, rate_per_min };
+                all.insert(pool, demand);
+            }
+        }
+        self.rates.retain(|pool, _| all.contains_key(pool));
+        Ok(all)
+    }
+
+    /// Whether the latest demand for a pool lacks the queue. Its buyers may need every ticket.
+    pub(super) fn is_incomplete(&self, pool: &PoolId) -> bool {
+        self.is_redis_unreachable || self.incomplete.contains(pool)
+    }
+
+    /// Returns the requested tickets per minute. `requested` is the sum of held and queued tickets,
+    /// which grows only with new requests. A pool without a rate so far begins with `quiet`.
+    fn update_rate(&mut self, pool: PoolId, requested: u64, quiet: DemandRate) -> Tickets {
+        let at = Instant::now();
+        let rate = self.rates.entry(pool).or_insert(quiet);
+        let elapsed = at.duration_since(rate.at);
+        if elapsed >= RATE_INTERVAL_MIN {
+            let new = requested.saturating_sub(rate.requested) as f64;
+            let current_per_min = new * 60.0 / elapsed.as_secs_f64();
+            let per_min = rate.per_min + (current_per_min - rate.per_min) * RATE_SMOOTHING;
+            *rate = DemandRate { at, requested, per_min };
+        }
+        to_tickets(rate.per_min.round() as u64)
+    }
+
+    async fn measure_tiers(
+        &mut self,
+        services: &RegionServices,
+        view: &ConcertView,
+        DemandSources { waitlists, generations, tails }: DemandSources,
+    ) -> BTreeMap<TierNo, TierQueue> {
+        let is_gone = |tier: TierNo| {
+            let stock = view.stock(tier);
+            stock.is_sold_out() || stock.unsold_anywhere() == Some(0)
+        };
+        let first_available_tier =
+            |tiers: &[TierNo]| tiers.iter().copied().find(|tier| !is_gone(*tier));
+        let mut tier_queues = empty_tier_queues(view);
+        // Buyers on the waitlist arrived before those in the queue.
+        for waitlist in waitlists {
+            let Some(tier_queue) =
+                first_available_tier(&waitlist.tiers).and_then(|tier| tier_queues.get_mut(&tier))
+            else {
+                continue;
+            };
+            tier_queue.tickets += waitlist.tickets as f64;
+            tier_queue.note_quantity(waitlist.least);
+            tier_queue.note_arrival(waitlist.first_ms);
+            tier_queue.head.extend(waitlist.head);
+        }
+        let shards = match self.read_shards(services, view.queue(), generations, tails).await {
+            Ok(shards) => shards,
+            // Without Redis, the waitlist is still reported.
+            Err(error) => {
+                tracing::debug!(%error, "quota.queue_unreadable");
+                tier_queues.values_mut().for_each(|tier_queue| tier_queue.is_incomplete = true);
+                return tier_queues;
+            }
+        };
+        let mut heads: Vec<(u64, TierNo, u64)> = Vec::new();
+        for shard in shards {
+            for (tiers, smallest) in shard.smallest {
+                if let Some(tier_queue) =
+                    first_available_tier(&tiers).and_then(|tier| tier_queues.get_mut(&tier))
+                {
+                    tier_queue.note_quantity(smallest);
+                }
+            }
+            let weight = shard.undecided as f64 / shard.entries.len().max(1) as f64;
+            for entry in shard.entries {
+                let Some(tier) = first_available_tier(&entry.item.tiers) else { continue };
+                let Some(tier_queue) = tier_queues.get_mut(&tier) else { continue };
+                tier_queue.tickets += f64::from(entry.item.quantity) * weight;
+                let quantity = min_quantity(&entry);
+                tier_queue.note_quantity(quantity);
+                tier_queue.note_arrival(entry.arrival_ms);
+                heads.push((entry.arrival_ms, tier, quantity));
+            }
+        }
+        heads.sort_unstable();
+        for (_, tier, quantity) in heads {
+            if let Some(tier_queue) = tier_queues.get_mut(&tier) {
+                tier_queue.head.push(quantity);
+            }
+        }
+        tier_queues
+    }
+
+    async fn read_shards(
+        &mut self,
+        services: &RegionServices,
+        queue: ConcertQueue,
+        generations: Vec<QueueGeneration>,
+        tails: Result<Vec<ShardState>, QueueError>,
+    ) -> Result<Vec<ShardDemand>, QueueError> {
+        let tails = tails?;
+        let (mut cursors, mut undecided) = (Vec::new(), Vec::new());
+        for known in generations {
+            let QueueGeneration { shard, generation, cursor_seq, .. } = known;
+            match known.with_tail_in(&tails).undecided() {
+                0 => drop(self.scans.remove(&(queue.concert_id, shard, generation))),
+                count => {
+                    cursors.push(ReadPosition { shard, generation, after_seq: cursor_seq });
+                    undecided.push(count);
+                }
+            }
+        }
+        let heads = services.queue.read_shards(queue, &cursors, HEAD_ENTRIES_MAX).await?;
+        let mut shards = Vec::with_capacity(heads.len());
+        for ((cursor, undecided), entries) in cursors.into_iter().zip(undecided).zip(heads) {
+            let smallest = self.scan_shard(services, queue, cursor, &entries).await?;
+            shards.push(ShardDemand { undecided, entries, smallest });
+        }
+        Ok(shards)
+    }
+
+    /// Reads further behind the `head` of a long shard. Returns the smallest quantities so far, by
+    /// the tiers that their buyers want.
+    async fn scan_shard(
+        &mut self,
+        services: &RegionServices,
+        queue: ConcertQueue,
+        cursor: ReadPosition,
+        head: &[QueueEntry],
+    ) -> Result<HashMap<Vec<TierNo>, u64>, QueueError> {
+        let ReadPosition { shard, generation: number, after_seq: cursor_seq } = cursor;
+        let key = (queue.concert_id, shard, number);
+        let Some(last) = head.last().filter(|_| head.len() >= HEAD_ENTRIES_MAX) else {
+            self.scans.remove(&key);
+            return Ok(HashMap::default());
+        };
+        let read_seq = last.entry.sequence();
+        let new_scan = || QueueScan { cursor_seq, read_seq, smallest: HashMap::default() };
+        let scan = self.scans.entry(key).or_insert_with(new_scan);
+        if scan.cursor_seq != cursor_seq {
+            *scan = new_scan();
+        }
+        let more = services
+            .queue
+            .read_entries(queue, shard, number, scan.read_seq, SCAN_ENTRIES_MAX)
+            .await?;
+        for entry in &more {
+            let quantity = min_quantity(entry);
+            let smallest = scan.smallest.entry(entry.item.tiers.to_vec()).or_insert(quantity);
+            *smallest = quantity.min(*smallest);
+            scan.read_seq = entry.entry.sequence();
+        }
+        Ok(scan.smallest.clone())
+    }
+}
+
+/// Whether the catalog has seen every buyer of a concert, and none of them waits. Its queue then
+/// need not be read, which would cost as much as that of a busy concert until the mark expires.
+fn is_all_served(waiting: u64, mark_age: Option<Duration>, catalog_age: Duration) -> bool {
+    waiting == 0 && mark_age.is_some_and(|age| age.saturating_sub(catalog_age) > JOINS_SEEN_AFTER)
+}
+
+fn empty_tier_queues(view: &ConcertView) -> BTreeMap<TierNo, TierQueue> {
+    let tiers = view.parts().concert.definition.tiers.len();
+    (0..tiers).map(|tier| (tier as TierNo, TierQueue::default())).collect()
+}
+
+/// Demand in one queue shard.
+struct ShardDemand {
+    undecided: u64,
+    entries: Vec<QueueEntry>,
+    smallest: HashMap<Vec<TierNo>, u64>,
+}
+
+/// Returns how many of the `available` tickets the waiting buyers cannot use. The arbiters may have
+/// them even while buyers wait: a single ticket is useless to a buyer who wants two, but may be
+/// useful in another region.
+pub(super) fn returnable_tickets(available: u64, demand: &QueueDemand) -> u64 {
+    let mut left = available;
+    for quantity in demand.head_quantities.iter().map(|quantity| quantity.get()) {
+        left -= if quantity <= left { quantity } else { 0 };
+    }
+    // The report lists only the head of the queue. Buyers behind it may need tickets too.
+    if demand.head_quantities.len() >= HEAD_QUANTITIES_MAX && left > 0 {
+        let head: u64 = demand.head_quantities.iter().map(|quantity| quantity.get()).sum();
+        let smallest =
+            demand.head_quantities.iter().map(|quantity| quantity.get()).min().unwrap_or(u64::MAX);
+        if smallest <= left {
+            left = left.saturating_sub(demand.queued.get().saturating_sub(head));
+        }
+    }
+    left
+}
+
+fn min_quantity(entry: &QueueEntry) -> u64 {
+    sale::early_rejection::min_quantity(entry.item.quantity.into(), entry.item.any_quantity).into()
+}
+
+fn to_tickets(count: u64) -> Tickets {
+    Tickets::new(count).unwrap_or_default()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_queue_is_read_unless_a_refresh_long_after_the_last_join_found_it_empty() {
+        let (fresh, old) = (Duration::from_secs(1), Duration::from_secs(30));
+        assert!(is_all_served(0, Some(old), fresh));
+        assert!(!is_all_served(1, Some(old), fresh), "somebody waits");
+        assert!(!is_all_served(0, Some(fresh), fresh), "somebody has just joined");
+        assert!(!is_all_served(0, Some(old), old), "the catalog may not know of the last join");
+    }
+
+    #[test]
+    fn the_smallest_quantity_is_always_at_the_head() {
+        let tier_queue = |head: &[u64], smallest| TierQueue {
+            head: head.to_vec(),
+            smallest,
+            ..TierQueue::default()
+        };
+        assert_eq!(tier_queue(&[4, 2], Some(2)).head_quantities(), [4, 2]);
+        assert_eq!(tier_queue(&[4, 2], Some(1)).head_quantities(), [4, 2, 1]);
+        let full = tier_queue(&[4; 40], Some(1)).head_quantities();
+        assert_eq!((full.len(), full.last()), (HEAD_QUANTITIES_MAX, Some(&1)));
+        assert!(tier_queue(&[], None).head_quantities().is_empty());
+    }
+
+    fn demand(queued: u32, head: &[u32]) -> QueueDemand {
+        QueueDemand {
+            queued: Tickets::from_u32(queued),
+            head_quantities: head.iter().map(|quantity| Tickets::from_u32(*quantity)).collect(),
+            ..QueueDemand::default()
+        }
+    }
+
+    #[test]
+    fn tickets_that_no_waiting_buyer_can_use_are_returned() {
+        assert_eq!(returnable_tickets(10, &demand(0, &[])), 10);
+        assert_eq!(returnable_tickets(10, &demand(6, &[4, 2])), 4);
+        assert_eq!(returnable_tickets(3, &demand(8, &[4, 4])), 3, "no buyer can use three tickets");
+        assert_eq!(
+            returnable_tickets(3, &demand(9, &[4, 4, 1])),
+            2,
+            "one buyer wants a single ticket"
+        );
+        assert_eq!(
+            returnable_tickets(100, &demand(500, &[2; 32])),
+            0,
+            "more buyers wait behind a full head"
+        );
+        assert_eq!(returnable_tickets(100, &demand(74, &[2; 32])), 26);
+        assert_eq!(returnable_tickets(0, &demand(9, &[1])), 0);
+    }
+}

@@ -1,0 +1,32 @@
+//! The region's side of the quota protocol: keeps the database in sync with the arbiters.
+//!
+//! Read in this order:
+//!
+//! 1. `sync`: the sync task, which one node of the region runs at a time. It registers the
+//!    database, sends reports and applies the answers.
+//! 2. `pool_exchange`: which counters go into a report, and which grants and returns follow from an
+//!    answer. `pool_tables` holds what it keeps in memory.
+//! 3. [`store::holder`]: the transactions that store a registration and move tickets.
+//! 4. [`store::holder::arbiter_lease`]: the copy of the registration that all other tasks read.
+//!
+//! The sync task also uses these modules, which can be read separately:
+//!
+//! - `demand` measures the queues for a report.
+//! - `concerts` copies the definitions of concerts from an answer.
+//! - `arbiter_client` finds the leader and sends requests over HTTPS.
+//! - `limits` has the intervals and sizes.
+//!
+//! The invariants for tickets are enforced in `store::holder` and `concert_lock`, and defined in
+//! the crate `quota-protocol`. A standalone region has an `ArbiterLease` too, which always
+//! permits sales.
+
+pub mod arbiter_client;
+mod concerts;
+mod demand;
+mod limits;
+mod pool_exchange;
+mod pool_tables;
+mod sync;
+
+pub use arbiter_client::{ArbiterClient, ArbiterClientError};
+pub use sync::{SyncContext, run};

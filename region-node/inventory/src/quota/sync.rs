@@ -1,0 +1,589 @@
+//! The sync task: reports this region's counters and demand to the arbiters, stores their grants,
+//! returns tickets on request, and registers the database.
+//!
+//! One node of the region syncs at a time: the coordinator of the allocators, protected by an
+//! advisory lock. The lock only saves work. Two syncing nodes are harmless, because the messages
+//! contain cumulative counters and every change is checked in its transaction. The other nodes read
+//! the registration from the database.
+//!
+//! Reports and answers contain only the pools that changed, see [`arbiter_api::changes`]. A new
+//! session or registration reads and reports all pools and gets all of them answered, so every
+//! counter is compared with its floor.
+//!
+//! Invariants: only committed data is reported, and the state is read again before a reply is
+//! applied.
+
+use arbiter_api::limits::{POOLS_PER_PAGE_MAX, WAIT_MS_MAX};
+use arbiter_api::{ChangeSpan, ConcertOrder, PoolStock, SyncBody, SyncReply};
+use metrics::{counter, gauge};
+use quota_protocol::holder::{HaltReason, RegistrationStep};
+use quota_protocol::message::CurrentRegistration;
+use quota_protocol::registration_exchange::RegistrationExchange;
+use quota_protocol::wire::{RegisterResponse, SyncRequest, WireError};
+use quota_protocol::{ActionEffect, GrantUpdate, PoolId, RegionReport};
+use region_api::wire::GrantSource;
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+use store::db::{Db, DbError, DedicatedConnection, db_fail_point};
+use store::holder::arbiter_lease::ArbiterLinkStatus;
+use store::holder::{
+    self, ActionResult, ConcertsCursor, HolderError, RegionHolderState, WriteOffs,
+};
+use tokio_util::sync::CancellationToken;
+
+use super::arbiter_client::{ArbiterClient, ArbiterClientConfig, ArbiterClientError};
+use super::concerts;
+use super::limits::{
+    ASSIGNED_CALLS_HEARTBEATS, BACKOFF_MAX, BACKOFF_MIN, CONTACT_STORE_INTERVAL, HEARTBEAT_MAX,
+    HEARTBEAT_MIN, IDLE_READ_INTERVAL, REPORT_GAP_MIN, REPORTS_PER_HEARTBEAT_MAX,
+    REQUESTED_REPORT_GAP, STOCK_CONFIRM_INTERVAL,
+};
+use super::pool_exchange::PoolExchange;
+use crate::allocator::AllocatorState;
+use crate::catalog::ConcertCatalog;
+use crate::fencing::services::{RegionServices, RegionServicesError};
+
+/// Advisory lock of the syncing node. The number is arbitrary.
+const SYNC_LOCK: i64 = 0x626f_786f_6666_0004;
+/// Ends the session of an earlier coordinator. A node that hangs would keep the lock for ever.
+const END_OTHER_SESSION: &str = "
+SELECT pg_terminate_backend(pid, 1000) FROM pg_locks
+WHERE locktype = 'advisory' AND objsubid = 1 AND (classid::bigint << 32) | objid::bigint = $1
+    AND database = (SELECT oid FROM pg_database WHERE datname = current_database())";
+/// A node that is no longer the coordinator gives up the lock after this many exchanges.
+const IDLE_ROUNDS_MAX: u32 = 20;
+
+/// Dependencies and settings of the sync task.
+pub struct SyncContext {
+    /// The region's database, queue and arbiter lease.
+    pub services: Arc<RegionServices>,
+    /// The concerts on sale, and the stock of other regions.
+    pub catalog: Arc<ConcertCatalog>,
+    /// Tells whether this node is the coordinator.
+    pub allocator: Arc<AllocatorState>,
+    /// `[arbiter]`
+    pub config: ArbiterClientConfig,
+    /// Queue shards of concerts that do not define a number.
+    pub shards: u16,
+}
+
+#[derive(Debug, thiserror::Error)]
+enum SyncError {
+    #[error(transparent)]
+    ArbiterClient(#[from] ArbiterClientError),
+    #[error("invalid reply of an arbiter: {0}")]
+    Wire(#[from] WireError),
+    #[error(transparent)]
+    Services(#[from] RegionServicesError),
+    #[error(transparent)]
+    Holder(#[from] HolderError),
+}
+
+impl From<DbError> for SyncError {
+    fn from(error: DbError) -> Self {
+        Self::Services(error.into())
+    }
+}
+
+/// Runs until shutdown. Reads the registration, and syncs if no other node does.
+pub async fn run(context: SyncContext, shutdown: CancellationToken) {
+    let mut session: Option<SyncSession<'_>> = None;
+    let mut failures = 0;
+    while !shutdown.is_cancelled() {
+        let round = async {
+            match &mut session {
+                Some(session) => session.exchange().await,
+                None => {
+                    let state = holder::read_registration(&context.services.db.reserved()).await?;
+                    context.services.arbiter_lease.update(state);
+                    session = SyncSession::try_start(&context).await?;
+                    Ok(if session.is_some() { Duration::ZERO } else { IDLE_READ_INTERVAL })
+                }
+            }
+        };
+        let done = tokio::select! {
+            done = round => done,
+            () = shutdown.cancelled() => return,
+        };
+        let pause = match done {
+            Ok(pause) => {
+                failures = 0;
+                pause
+            }
+            Err(error) => {
+                failures += 1;
+                counter!("boxoffice_quota_sync_failures_total").increment(1);
+                note_failure(&context, &error, failures);
+                if matches!(&error, SyncError::Services(_)) {
+                    // A database error. The advisory lock may be lost too.
+                    session = None;
+                }
+                let backoff = (BACKOFF_MIN * 2u32.pow(failures.min(6))).min(BACKOFF_MAX);
+                backoff.mul_f64(0.5 + rand::random::<f64>())
+            }
+        };
+        if session.as_ref().is_some_and(|session| session.has_ended()) {
+            session = None;
+        }
+        tokio::select! {
+            () = tokio::time::sleep(pause) => {}
+            () = shutdown.cancelled() => return,
+        }
+    }
+}
+
+fn note_failure(context: &SyncContext, error: &SyncError, failures: u32) {
+    let arbiter_lease = &context.services.arbiter_lease;
+    let lost = arbiter_lease.set_link_status(ArbiterLinkStatus {
+        connected: false,
+        leader_url: arbiter_lease.link_status().leader_url,
+    });
+    gauge!("boxoffice_quota_connected").set(0.0);
+    match error {
+        // Only the first failure is a warning; a log line per retry would flood the log.
+        _ if lost || failures == 1 => {
+            tracing::warn!(%error, "quota.sync_lost")
+        }
+        _ => tracing::debug!(%error, failures, "quota.sync_failed"),
+    }
+}
+
+/// When the next exchange is due.
+enum NextExchange {
+    /// There is more to report or to fetch.
+    AtOnce,
+    /// An answer was applied. Further changes reach the region only while it polls.
+    Soon,
+    /// The exchange has ended with a problem.
+    AfterHeartbeat,
+}
+
+/// State of the node that syncs.
+struct SyncSession<'a> {
+    context: &'a SyncContext,
+    services: &'a RegionServices,
+    /// Reserved connections: after a failover nothing is sold until the database is registered.
+    db: Db,
+    /// The advisory lock lasts as long as this connection.
+    lock: DedicatedConnection,
+    client: ArbiterClient,
+    /// `None` until the first report after a check of the registration.
+    pools: Option<PoolExchange>,
+    /// The registration has seeds for concerts that have not arrived yet.
+    lacks_seeded_concerts: bool,
+    /// The latest answer had concerts, so more may follow.
+    has_more_concerts: bool,
+    /// Whether the region drains, as stored by this session.
+    draining: Option<bool>,
+    /// The registration must be checked before the next report.
+    must_check_registration: bool,
+    heartbeat: Duration,
+    sent_at: Instant,
+    contact_at: Option<Instant>,
+    stock_confirmed_at: Option<Instant>,
+    idle_rounds: u32,
+}
+
+impl<'a> SyncSession<'a> {
+    /// Starts a session if this node is the coordinator.
+    async fn try_start(context: &'a SyncContext) -> Result<Option<Self>, SyncError> {
+        if !context.allocator.is_coordinator() {
+            return Ok(None);
+        }
+        let lock = context.services.db.dedicated("region-node quota").await?;
+        lock.client.execute(END_OTHER_SESSION, &[&SYNC_LOCK]).await.map_err(DbError::from)?;
+        let locked = lock.client.query_one("SELECT pg_try_advisory_lock($1)", &[&SYNC_LOCK]).await;
+        if !locked.map_err(DbError::from)?.get::<_, bool>(0) {
+            return Ok(None);
+        }
+        let client = ArbiterClient::open(context.config.clone(), context.services.region.clone())?;
+        Ok(Some(Self {
+            context,
+            services: &context.services,
+            db: context.services.db.reserved(),
+            lock,
+            client,
+            pools: None,
+            lacks_seeded_concerts: false,
+            has_more_concerts: false,
+            draining: None,
+            must_check_registration: true,
+            heartbeat: Duration::from_secs(1),
+            sent_at: Instant::now(),
+            contact_at: None,
+            stock_confirmed_at: None,
+            idle_rounds: 0,
+        }))
+    }
+
+    fn has_ended(&self) -> bool {
+        self.lock.client.is_closed() || self.idle_rounds > IDLE_ROUNDS_MAX
+    }
+
+    /// Exchanges one message. Returns the delay before the next one.
+    async fn exchange(&mut self) -> Result<Duration, SyncError> {
+        self.idle_rounds =
+            if self.context.allocator.is_coordinator() { 0 } else { self.idle_rounds + 1 };
+        self.client.refresh();
+        let state = self.load_state().await?;
+        if state.holder().halted().is_some() {
+            return Ok(IDLE_READ_INTERVAL);
+        }
+        self.sent_at = Instant::now();
+        let next = if self.must_check_registration {
+            self.pools = None;
+            self.check_registration(state).await?
+        } else {
+            let mut pools = match self.pools.take() {
+                Some(pools) => pools,
+                None => PoolExchange::start(&self.db).await?,
+            };
+            let next = self.report(&mut pools).await;
+            self.pools = Some(pools);
+            next?
+        };
+        let rest = self.heartbeat.saturating_sub(self.sent_at.elapsed());
+        Ok(match next {
+            NextExchange::AtOnce => REPORT_GAP_MIN,
+            NextExchange::Soon => rest.min(self.heartbeat / REPORTS_PER_HEARTBEAT_MAX),
+            NextExchange::AfterHeartbeat => rest,
+        })
+    }
+
+    /// Reads the state without its rows, and passes it on to the node's other tasks.
+    async fn load_state(&self) -> Result<RegionHolderState, SyncError> {
+        let state = holder::read_registration(&self.db).await?;
+        let arbiter_lease = &self.services.arbiter_lease;
+        arbiter_lease.update(state.clone());
+        gauge!("boxoffice_quota_halted")
+            .set(f64::from(u8::from(state.holder().halted().is_some())));
+        gauge!("boxoffice_quota_epoch")
+            .set(state.holder().epoch().map_or(0, |epoch| epoch.get()) as f64);
+        if let Some(left_ms) = arbiter_lease.autonomy_left_ms() {
+            gauge!("boxoffice_quota_autonomy_seconds").set(left_ms as f64 / 1_000.0);
+        }
+        Ok(state)
+    }
+
+    fn request_body(
+        &self,
+        state: &RegionHolderState,
+        report: Option<RegionReport>,
+        wait_ms: u64,
+    ) -> SyncBody {
+        let stored = &state.stored;
+        // A report belongs to the incarnation that registered the database, even if a newer one is
+        // known.
+        let incarnation = report.as_ref().map_or(stored.incarnation, |report| report.incarnation);
+        let sync = SyncRequest::new(stored.region, stored.identity, incarnation, report);
+        let provider_calls = self.services.payment_pace.waiting_calls();
+        let waiting_buyers = Some(self.context.catalog.waiting());
+        SyncBody {
+            sync,
+            report_span: None,
+            answer_cursor: None,
+            concerts_incarnation: state.concerts_cursor.incarnation,
+            concerts_version: state.concerts_cursor.version,
+            wait_ms,
+            provider_calls,
+            waiting_buyers,
+        }
+    }
+
+    /// Sends a heartbeat with a report. The arbiters answer when they have changes. Stops waiting
+    /// if this region requests a new report.
+    async fn report(&mut self, pools: &mut PoolExchange) -> Result<NextExchange, SyncError> {
+        let state = pools.read_changes(self.services, &self.context.catalog).await?;
+        let Some((report, span)) = pools.next_report(&state) else {
+            self.must_check_registration = true;
+            return Ok(NextExchange::AtOnce);
+        };
+        db_fail_point!("quota.before_report");
+        let may_wait = span.is_last && !pools.has_backlog();
+        let wait_ms =
+            if may_wait { (self.heartbeat.as_millis() as u64).min(WAIT_MS_MAX) } else { 0 };
+        let body = SyncBody {
+            report_span: Some(span),
+            answer_cursor: pools.answer_cursor(),
+            ..self.request_body(&state, Some(report), wait_ms)
+        };
+        let gap = REQUESTED_REPORT_GAP.saturating_sub(self.sent_at.elapsed());
+        let services = self.services;
+        let report_requested = async {
+            tokio::time::sleep(gap).await;
+            services.arbiter_lease.report_requested().await;
+        };
+        let reply = tokio::select! {
+            reply = self.client.sync(&body) => reply?,
+            // A region that catches up is answered at once, and must not drop its page.
+            () = report_requested, if may_wait && !self.has_more_concerts => {
+                return Ok(NextExchange::AtOnce);
+            }
+        };
+        counter!("boxoffice_quota_syncs_total").increment(1);
+        pools.acknowledge(reply.report_cursor);
+        let is_reported = span.is_last && reply.report_cursor == Some(span.end());
+        self.handle_reply(reply, &state, pools, is_reported).await
+    }
+
+    /// Applies a reply: concerts, then grants, then requests for returns.
+    async fn handle_reply(
+        &mut self,
+        reply: SyncReply,
+        sent: &RegionHolderState,
+        pools: &mut PoolExchange,
+        is_reported: bool,
+    ) -> Result<NextExchange, SyncError> {
+        let (span, meta) = (reply.answer_span, reply.meta);
+        let source = GrantSource { arbiter: meta.node, term: meta.term, log_index: meta.index };
+        pools.note_answer_source(span);
+        let (registration, answered) = self.store_copied_data(reply, sent).await?;
+        let state = self.load_state().await?;
+        match state.holder().next_registration_step(&registration) {
+            RegistrationStep::Registered => {}
+            RegistrationStep::Superseded(reason) => {
+                self.halt(&reason).await?;
+                return Ok(NextExchange::AfterHeartbeat);
+            }
+            RegistrationStep::Register => {
+                self.must_check_registration = true;
+                return Ok(NextExchange::AtOnce);
+            }
+            RegistrationStep::Outdated => return Ok(NextExchange::AfterHeartbeat),
+            RegistrationStep::ArbitersBehind(behind) => {
+                tracing::warn!(%behind, "quota.arbiters_behind");
+                return Ok(NextExchange::AfterHeartbeat);
+            }
+        }
+        self.note_contact().await?;
+        let db = &self.db;
+        let (state, grants) = pools.next_moves(db, state, answered).await?;
+        let result = match holder::deliver(db, &state, &grants, Some(source), self.services).await {
+            Ok(ActionResult { effect: ActionEffect::Halted(reason), .. }) => {
+                self.log_halt(&reason).await?;
+                return Ok(NextExchange::AfterHeartbeat);
+            }
+            // The grant stays pending. A halted concert must not stop the exchange for the others.
+            Err(HolderError::Db(DbError::Halted { .. })) => ActionEffect::Unchanged.into(),
+            other => other?,
+        };
+        let mut changed = result.effect == ActionEffect::Changed;
+        if changed {
+            self.note_commits(&result);
+            self.services.stock_returned.notify_one();
+        }
+        changed |= pools.return_tickets(self.services, &state, &grants).await?;
+        pools.finish_moves(span, changed);
+        let has_more = changed || self.has_more_concerts || !is_reported || !span.is_last;
+        Ok(if has_more { NextExchange::AtOnce } else { NextExchange::Soon })
+    }
+
+    /// Stores what a region only copies from the arbiters, such as concerts and write-offs. That is
+    /// valid under any registration. Returns the rest: the registration and the grants.
+    async fn store_copied_data(
+        &mut self,
+        reply: SyncReply,
+        sent: &RegionHolderState,
+    ) -> Result<(CurrentRegistration, GrantUpdate), SyncError> {
+        let (registration, grants) = reply.sync.into_parts()?;
+        self.heartbeat =
+            Duration::from_millis(reply.heartbeat_ms).clamp(HEARTBEAT_MIN, HEARTBEAT_MAX);
+        let valid_until = self.sent_at + self.heartbeat * ASSIGNED_CALLS_HEARTBEATS;
+        self.services.payment_pace.assign(reply.provider_calls, valid_until);
+        let leader_url = self.client.leader().map(ToString::to_string);
+        let status = ArbiterLinkStatus { connected: true, leader_url };
+        if self.services.arbiter_lease.set_link_status(status) {
+            let (arbiter, term) = (reply.meta.node, reply.meta.term);
+            tracing::info!(arbiter, term, "quota.sync_established");
+        }
+        self.note_write_offs(&reply.write_offs).await?;
+        if reply.backup_regions != sent.backup_regions && !reply.backup_regions.is_empty() {
+            holder::store_backup_regions(&self.db, &reply.backup_regions).await?;
+        }
+        gauge!("boxoffice_quota_connected").set(1.0);
+        if self.draining != Some(reply.draining) {
+            if holder::store_draining(&self.db, reply.draining).await? {
+                tracing::info!(draining = reply.draining, "quota.region_drain_changed");
+            }
+            self.draining = Some(reply.draining);
+        }
+        let orders = reply.concerts.unwrap_or_default();
+        self.has_more_concerts = !orders.is_empty() || !reply.operator_actions.is_empty();
+        if self.has_more_concerts || !reply.answer_span.is_last {
+            let (concerts, pools) = (orders.len(), reply.stock.len());
+            tracing::info!(concerts, pools, "quota.page_received");
+        }
+        let version = self.store_concerts(&orders).await?.unwrap_or(reply.concerts_version);
+        holder::store_operator_actions(&self.db, &reply.operator_actions).await?;
+        self.store_stock(&reply.stock, reply.answer_span).await?;
+        // The cursor is stored last: after that, neither concerts nor their stock are sent again.
+        let cursor = ConcertsCursor { incarnation: registration.incarnation, version };
+        if cursor != sent.concerts_cursor || self.has_more_concerts {
+            holder::store_concerts_cursor(&self.db, cursor).await?;
+        }
+        Ok((registration, grants))
+    }
+
+    /// Stores a page of concerts. If time runs out before its end, returns the version reached.
+    async fn store_concerts(&self, orders: &[ConcertOrder]) -> Result<Option<u64>, SyncError> {
+        if orders.is_empty() {
+            return Ok(None);
+        }
+        let applied = concerts::apply_orders(self.services, self.context.shards, orders).await?;
+        Ok(orders[..applied].last().map(|last| last.version).filter(|_| applied < orders.len()))
+    }
+
+    async fn store_stock(
+        &mut self,
+        stock: &BTreeMap<PoolId, PoolStock>,
+        span: ChangeSpan,
+    ) -> Result<(), SyncError> {
+        if !stock.is_empty() {
+            holder::store_global_stock(&self.db, stock).await?;
+        }
+        let is_due =
+            self.stock_confirmed_at.is_none_or(|at| at.elapsed() >= STOCK_CONFIRM_INTERVAL);
+        if span.is_last && is_due {
+            holder::confirm_global_stock(&self.db).await?;
+            self.stock_confirmed_at = Some(Instant::now());
+        }
+        Ok(())
+    }
+
+    /// Stores new write-offs. This precedes the concerts of a reply: once a concert exists, buyers
+    /// can ask for reservations that were lost in this region's write-off.
+    async fn note_write_offs(&self, write_offs: &WriteOffs) -> Result<(), SyncError> {
+        let stored = self.services.arbiter_lease.write_offs();
+        if write_offs.iter().any(|(region, new)| stored.get(region) != Some(new)) {
+            holder::store_write_offs(&self.db, write_offs).await?;
+            self.load_state().await?;
+        }
+        Ok(())
+    }
+
+    async fn note_contact(&mut self) -> Result<(), SyncError> {
+        let autonomy = self.context.config.autonomy_ms.map(Duration::from_millis);
+        let every =
+            autonomy.map_or(CONTACT_STORE_INTERVAL, |most| CONTACT_STORE_INTERVAL.min(most / 4));
+        if self.contact_at.is_none_or(|at| at.elapsed() >= every) {
+            self.services.arbiter_lease.update(holder::note_contact(&self.db).await?);
+            self.contact_at = Some(Instant::now());
+        }
+        Ok(())
+    }
+
+    fn note_commits(&self, result: &ActionResult) {
+        for (concert_id, commit_seq) in &result.commits {
+            self.services.note_commit_seq(*concert_id, *commit_seq);
+        }
+    }
+
+    /// Reads the registration at the arbiters. Registers this database if necessary.
+    async fn check_registration(
+        &mut self,
+        state: RegionHolderState,
+    ) -> Result<NextExchange, SyncError> {
+        let reply = self.client.sync(&self.request_body(&state, None, 0)).await?;
+        let (registration, _) = self.store_copied_data(reply, &state).await?;
+        let state = self.load_state().await?;
+        match state.holder().next_registration_step(&registration) {
+            RegistrationStep::Registered => {
+                self.must_check_registration = false;
+                self.note_contact().await?;
+                return Ok(NextExchange::AtOnce);
+            }
+            RegistrationStep::Superseded(reason) => {
+                self.halt(&reason).await?;
+                return Ok(NextExchange::AfterHeartbeat);
+            }
+            RegistrationStep::ArbitersBehind(behind) => {
+                tracing::warn!(%behind, "quota.arbiters_behind");
+                return Ok(NextExchange::AfterHeartbeat);
+            }
+            RegistrationStep::Outdated => return Ok(NextExchange::AfterHeartbeat),
+            RegistrationStep::Register => {
+                if state.stored.incarnation < registration.incarnation {
+                    holder::observe(&self.db, registration.incarnation).await?;
+                }
+            }
+        }
+        if self.lacks_seeded_concerts && self.has_more_concerts {
+            return Ok(NextExchange::AtOnce);
+        }
+        self.register(&registration).await
+    }
+
+    /// Registers this database with all its rows, which are read at once and sent in pages.
+    async fn register(
+        &mut self,
+        registration: &CurrentRegistration,
+    ) -> Result<NextExchange, SyncError> {
+        let state = holder::read(&self.db).await?;
+        db_fail_point!("quota.before_register");
+        let request = state.holder().registration_request(registration);
+        let rows = request.database.as_ref().map_or(0, |database| database.rows.len());
+        let further_pages = (rows / POOLS_PER_PAGE_MAX) as u32;
+        let mut exchange = RegistrationExchange::new(request, rand::random(), POOLS_PER_PAGE_MAX);
+        let (began, mut sent) = (Instant::now(), 0);
+        let response = loop {
+            let reply = self.client.register(exchange.request()).await?;
+            sent += 1;
+            if let Some(response) = exchange.receive(reply.answer) {
+                break response;
+            }
+        };
+        match response {
+            RegisterResponse::Registered(registered) => {
+                let result = match holder::adopt(&self.db, &registered).await {
+                    // The same request gets the same seeds once all concerts have arrived.
+                    Err(HolderError::UnknownPool(pool)) => {
+                        tracing::info!(%pool, "quota.seeded_pool_unknown");
+                        self.lacks_seeded_concerts = true;
+                        return Ok(if self.has_more_concerts {
+                            NextExchange::AtOnce
+                        } else {
+                            NextExchange::AfterHeartbeat
+                        });
+                    }
+                    other => other?,
+                };
+                self.note_commits(&result);
+                if result.effect == ActionEffect::Changed {
+                    let (epoch, identity) = (registered.epoch, registered.identity);
+                    tracing::info!(%epoch, %identity, "quota.registered");
+                }
+                self.contact_at = None;
+                self.must_check_registration = false;
+                self.load_state().await?;
+                self.services.stock_returned.notify_one();
+                Ok(NextExchange::AtOnce)
+            }
+            RegisterResponse::ReadAgain
+            | RegisterResponse::NextPage
+            | RegisterResponse::MoreSeeds(_) => {
+                // Two databases of one region may upload at once and overwrite each other's pages.
+                // A random pause, up to four times as long as an upload, lets one of them finish.
+                let upload = began.elapsed() / sent * further_pages;
+                tokio::time::sleep(upload.mul_f64(rand::random_range(0.0..4.0))).await;
+                Ok(NextExchange::AtOnce)
+            }
+            RegisterResponse::Refused(reason) => {
+                self.halt(&reason).await?;
+                Ok(NextExchange::AfterHeartbeat)
+            }
+        }
+    }
+
+    async fn halt(&mut self, reason: &HaltReason) -> Result<(), SyncError> {
+        holder::halt(&self.db, reason).await?;
+        self.log_halt(reason).await
+    }
+
+    /// Logs the halt. Nothing is sold until an operator acts; the status page shows the reason.
+    async fn log_halt(&mut self, reason: &HaltReason) -> Result<(), SyncError> {
+        tracing::error!(reason = %reason, "quota.region_halted");
+        self.load_state().await?;
+        Ok(())
+    }
+}

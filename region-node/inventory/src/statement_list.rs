@@ -1,0 +1,18 @@
+//! The list of this crate's declared statements, for the test of their plans.
+
+use store::db::statements::SaleStatement;
+
+/// The statements of each module.
+pub const BY_MODULE: &[(&str, &[SaleStatement])] = &[
+    ("allocate", crate::allocator::allocate::STATEMENTS),
+    ("cancel", crate::holds::cancel::STATEMENTS),
+    ("buyer_reservations", crate::catalog::buyer_reservations::STATEMENTS),
+    ("sales_rollup", crate::holds::sales_rollup::sql::STATEMENTS),
+    ("more_time", crate::more_time::STATEMENTS),
+    ("outbox", crate::holds::outbox::sql::STATEMENTS),
+    ("reclaim", crate::holds::reclaim::STATEMENTS),
+    ("release", crate::holds::release::STATEMENTS),
+    ("status", crate::catalog::status::STATEMENTS),
+    ("waitlist", crate::allocator::waitlist::STATEMENTS),
+    ("fencing::restore_search", crate::fencing::restore_search::STATEMENTS),
+];

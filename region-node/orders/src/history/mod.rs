@@ -1,0 +1,5 @@
+//! Reads that follow reservations through all their stages, for buyers and operators.
+
+pub mod buyer_overview;
+pub mod console;
+pub mod order_history;

@@ -1,0 +1,12 @@
+//! Money and tickets: payments, refunds, tickets, notifications and the settlement.
+
+pub mod history;
+pub mod limits;
+pub mod notifications;
+pub mod payments;
+pub mod provider;
+mod retry_after;
+pub mod settlement;
+pub mod statement_list;
+pub mod tickets;
+pub mod traces;

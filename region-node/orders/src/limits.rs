@@ -1,0 +1,121 @@
+//! Limits of this crate, each with its reason.
+
+use std::ops::RangeInclusive;
+use std::time::Duration;
+
+/// Interval of copying another region's tickets: a copy is to be at most five seconds old.
+pub const TICKET_COPY_INTERVAL: Duration = Duration::from_secs(1);
+/// Tickets in one message between regions: a megabyte of JSON.
+pub const TICKET_COPIES_PER_MESSAGE: usize = 2_000;
+/// Longest time from a hold until its money arrives: the provider closes payment pages after a day.
+pub const PAYMENT_LIFE: Duration = Duration::from_secs(26 * 3600);
+/// Providers forget an idempotency key after 24 hours. An older refund is looked up before it is
+/// requested; an hour is left for clocks and slow requests.
+pub(crate) const IDEMPOTENCY_KEY_LIFE: Duration = Duration::from_secs(23 * 3600);
+/// Pause before the provider is asked about a pending refund. Its webhook normally comes first, and
+/// all refunds of a cancelled concert may be pending for days.
+pub(crate) const PENDING_REFUND_PAUSE: Duration = Duration::from_secs(3 * 3600);
+/// The same for a refund that waits for a dispute, which takes weeks.
+pub(crate) const DISPUTED_REFUND_PAUSE: Duration = Duration::from_secs(24 * 3600);
+/// From this attempt on, a refusal leaves a refund to an operator. Earlier refusals may come from a
+/// refund or a dispute that began at the same moment.
+pub(crate) const REFUND_ATTEMPTS_MAX: i32 = 5;
+/// Pause between two counts of the open refunds: a usual interval of Prometheus.
+pub(crate) const REFUND_METRICS_PAUSE: Duration = Duration::from_secs(15);
+/// Open refunds in one answer: about 150 KB of JSON.
+pub(crate) const OPEN_REFUNDS_PAGE: i64 = 500;
+/// Reservations, and copied tickets, in one transaction of a cancellation: it ends in a fraction of
+/// a second, so that buyers' payments do not wait long for their rows.
+pub(crate) const CANCELLATION_BATCH_MAX: i64 = 200;
+/// Times that the buyer of a reservation can change name and address. Each change after the sale
+/// sends a mail, and nobody should be able to flood a stranger with them.
+pub const CONTACT_CHANGES_MAX: i16 = 10;
+/// A number of times at once, and then one in each period.
+#[derive(Debug, Clone, Copy)]
+pub struct BurstAndRate {
+    /// Requests that may come at once.
+    pub burst: u32,
+    /// Time after which one more may come.
+    pub every: Duration,
+}
+
+impl BurstAndRate {
+    /// How much of the future may be used up when another time is still allowed.
+    pub fn advance(self) -> Duration {
+        self.every * (self.burst - 1)
+    }
+}
+
+/// Mails of "Find my tickets" about one order. Strangers can ask for them, and the link in an
+/// earlier one still works.
+pub(crate) const LINK_MAILS_PER_ORDER: BurstAndRate =
+    BurstAndRate { burst: 3, every: Duration::from_secs(4 * 3_600) };
+/// Mails of a region for one such request: a season of concerts. The next request gets the others.
+pub(crate) const LINK_MAILS_PER_REQUEST_MAX: i64 = 20;
+/// Mails about a new date or venue that are stored at once: few, because others wait behind them.
+pub(crate) const MOVE_MAILS_PER_BATCH: usize = 64;
+/// Names and e-mail addresses are removed so many days after the concert.
+pub const CONTACT_DAYS: i32 = 30;
+/// Payment ids of an archived concert are kept this long: card networks allow disputes for up to
+/// 540 days.
+pub const ARCHIVED_PAYMENT_MONTHS: i32 = 18;
+/// Rows of archived concerts that one transaction deletes: few enough not to delay a sale.
+pub const DELETION_BATCH_ROWS: i64 = 2_000;
+/// Archived concerts that are deleted together, so that small ones share their statements.
+pub const DELETION_CONCERTS_MAX: i64 = 100;
+/// Time between archiving and deletion: other nodes stop using the concert, so that they write no
+/// new keys to Redis.
+pub const DELETION_DELAY: Duration = Duration::from_secs(2);
+/// How often a node looks for concerts that another node has archived, and for old payment ids.
+pub const DELETION_INTERVAL: Duration = Duration::from_secs(60);
+/// Notifications of one channel that a node delivers at the same time, so that a slow one does not
+/// delay the others.
+pub const DELIVERIES_AT_ONCE: usize = 16;
+/// Highest `mail.connections`: each mail also reads from the database, which buyers need more.
+pub const MAIL_CONNECTIONS_MAX: usize = 64;
+/// Time for one attempt to deliver a notification: slow mail servers check a mail while the sender
+/// waits.
+pub const DELIVERY_TIMEOUT: Duration = Duration::from_secs(30);
+/// Pause of all webhooks to a seller's system that is overloaded and names no time itself.
+pub(crate) const WEBHOOK_OVERLOAD_PAUSE: Duration = Duration::from_secs(5);
+/// The same after `410`. Short enough that a replay after the repair is not delayed for long.
+pub(crate) const WEBHOOK_GONE_PAUSE: Duration = Duration::from_secs(60);
+/// Pauses between the attempts to deliver a notification, three days in total: a receiver may be
+/// away for a weekend.
+pub const DELIVERY_PAUSES: [Duration; 10] = [
+    Duration::from_secs(2),
+    Duration::from_secs(30),
+    Duration::from_secs(5 * 60),
+    Duration::from_secs(30 * 60),
+    Duration::from_secs(2 * 3_600),
+    Duration::from_secs(5 * 3_600),
+    Duration::from_secs(10 * 3_600),
+    Duration::from_secs(14 * 3_600),
+    Duration::from_secs(20 * 3_600),
+    Duration::from_secs(20 * 3_600 + 25 * 60),
+];
+/// Key that signs messages to the seller's system, bytes: as the specification Standard Webhooks
+/// demands.
+pub const WEBHOOK_KEY_SIZE_BYTES: RangeInclusive<usize> = 24..=64;
+/// Between two rounds of the task that exports spans.
+pub const TRACE_INTERVAL: Duration = Duration::from_secs(1);
+/// Histories read per round, one after the other: bounds the database's work for traces.
+pub const TRACES_READ_MAX: i64 = 100;
+/// Longest pause between two readings of a traced reservation. Its spans appear that late.
+pub const TRACE_READ_PAUSE_MAX: Duration = Duration::from_secs(300);
+/// A trace ends after this time, even if its buyer is still on the waitlist.
+pub const TRACE_FOLLOWED_FOR: Duration = Duration::from_secs(86_400);
+/// How long the trace id of a reservation is known. Collectors rarely keep traces longer.
+pub const TRACE_KEPT_FOR: Duration = Duration::from_secs(14 * 86_400);
+/// Results of sampled joins that wait for the next round: two each, for some slow rounds.
+pub const TRACE_EVENTS_MAX: usize = 256;
+/// Longest pause that another service can ask for, so that one wrong header does little harm.
+pub(crate) const RETRY_AFTER_MAX: Duration = Duration::from_secs(3600);
+/// Spans that wait for a busy collector: about a megabyte in one request.
+pub(crate) const TRACE_SPANS_WAITING_MAX: usize = 2_000;
+/// Attempts to export spans. Their pauses double, and together cover a restart of the collector.
+pub(crate) const TRACE_EXPORT_ATTEMPTS: u32 = 5;
+/// Largest answer of a collector that is read: a number and one message.
+pub(crate) const TRACE_ANSWER_MAX_BYTES: usize = 16 * 1024;
+/// Time that a collector has for the spans of a round.
+pub const TRACE_EXPORT_TIMEOUT: Duration = Duration::from_secs(5);

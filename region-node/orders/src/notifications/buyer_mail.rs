@@ -1,0 +1,262 @@
+//! Texts of the mails to buyers. Pure.
+
+use documents::concert_times::VenueClock;
+use documents::texts::{HtmlText, PageLanguage, isolate};
+use jiff::tz::TimeZone;
+use region_api::Money;
+use sale::reservation_state::ReservationState;
+use store::notifications::event::NotificationEvent;
+
+use super::sql::order::ReservedOrder;
+
+/// Content of a mail.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct BuyerMail {
+    pub(crate) subject: String,
+    pub(crate) text: String,
+    /// Whether the tickets are to be attached.
+    pub(crate) has_tickets: bool,
+}
+
+/// Writes a mail about an order. `link` leads to the reservation's page. `None` if the event is not
+/// true any more, for instance because a hold was paid meanwhile.
+pub(crate) fn write_mail(
+    event: NotificationEvent,
+    order: &ReservedOrder,
+    link: &str,
+    time_zone: &TimeZone,
+) -> Option<BuyerMail> {
+    let language = PageLanguage::by_tag(&order.language).unwrap_or(&PageLanguage::all()[0]);
+    let clock = VenueClock { language, zone: order.time_zone.as_ref(), shop_zone: time_zone };
+    let quantity = || ("quantity", order.quantity.into());
+    let (heading, explanation) = match (event, order.state) {
+        (NotificationEvent::TicketsHeld, ReservationState::Held) => match order.hold_expires_at {
+            Some(expires_at) => {
+                let time = clock.sale_clock(expires_at);
+                let heading = language.fill("held", [quantity(), ("time", (&time).into())]);
+                (heading, language.fill("unpaid-why", [("time", (&time).into())]))
+            }
+            None => (language.say("mine-pay-opens"), language.say("pay-opens-why")),
+        },
+        (NotificationEvent::OrderPaid, ReservationState::Sold) => {
+            let (how, attached) =
+                (language.fill("sold-how", [quantity()]), language.say("mail-attached"));
+            (language.fill("sold", [quantity()]), HtmlText::joined(&how, "\n", &attached))
+        }
+        (NotificationEvent::OrderRefunded, ReservationState::Refunded)
+        | (NotificationEvent::TicketsRefunded | NotificationEvent::PaymentReturned, _) => {
+            explain_refund(event, order, language)?
+        }
+        (NotificationEvent::RefundFailed, _) => {
+            (language.say("refund-failed"), language.say("refund-failed-why"))
+        }
+        (NotificationEvent::LinkRequested, ReservationState::Sold) => {
+            (language.say("mail-found"), language.say("mail-found-why"))
+        }
+        (
+            NotificationEvent::ConcertMoved,
+            ReservationState::Held | ReservationState::Expiring | ReservationState::Sold,
+        ) if !order.is_cancelled => (language.say("mail-moved"), explain_move(order, clock)),
+        _ => return None,
+    };
+    let heading = heading.to_plain_text();
+    let when = clock.schedule_of(order.starts_at, order.ends_at, order.doors_open_at);
+    let when = when.as_ref().map_or_else(String::new, HtmlText::to_plain_text);
+    let amount = language.money(order.amount).to_plain_text();
+    let ReservedOrder { concert_title, venue, tier_title, quantity, .. } = order;
+    let text = [
+        heading.clone(),
+        String::new(),
+        concert_title.clone(),
+        when,
+        venue.clone(),
+        format!("{quantity} × {}, {amount}", isolate(tier_title)),
+        String::new(),
+        explanation.to_plain_text(),
+        String::new(),
+        link.to_owned(),
+        language.say("mail-link").to_plain_text(),
+        match order.state {
+            ReservationState::Held => language.say("link-cannot-pay").to_plain_text() + "\n",
+            _ => String::new(),
+        },
+    ]
+    .join("\n");
+    let has_tickets = order.state == ReservationState::Sold
+        && matches!(event, NotificationEvent::OrderPaid | NotificationEvent::ConcertMoved);
+    Some(BuyerMail { subject: format!("{heading} – {concert_title}"), text, has_tickets })
+}
+
+/// Says what the date and the venue were before, and what follows for the buyer.
+fn explain_move(order: &ReservedOrder, clock: VenueClock<'_>) -> HtmlText {
+    let (language, former) = (clock.language, &order.former);
+    let former_clock = VenueClock { zone: former.time_zone.as_ref(), ..clock };
+    let date = former.starts_at.filter(|at| Some(*at) != order.starts_at).map(|at| {
+        let date = language.day_and_time(&former_clock.local(at));
+        language.fill("mail-former-date", [("date", date.into())])
+    });
+    let venue = former.venue.as_ref().filter(|venue| !venue.is_empty() && **venue != order.venue);
+    let venue = venue.map(|venue| language.fill("mail-former-venue", [("venue", venue.into())]));
+    let is_sold = order.state == ReservationState::Sold;
+    let last = language.say(if is_sold { "mail-moved-sold" } else { "mail-moved-held" });
+    [date, venue].iter().flatten().rfold(last, |rest, line| HtmlText::joined(line, "\n", &rest))
+}
+
+/// Heading and explanation of a mail about money that goes back.
+fn explain_refund(
+    event: NotificationEvent,
+    order: &ReservedOrder,
+    language: &PageLanguage,
+) -> Option<(HtmlText, HtmlText)> {
+    let each = order.amount.amount / i64::from(order.quantity.max(1));
+    let money = match event {
+        NotificationEvent::PaymentReturned => order.returned?,
+        _ => Money { amount: each * i64::from(order.refunded_quantity), ..order.amount },
+    };
+    let heading = match event {
+        NotificationEvent::TicketsRefunded => "refunded-some",
+        _ if order.is_cancelled && money.amount == 0 => "concert-cancelled",
+        _ if order.is_cancelled => "ended-cancelled",
+        NotificationEvent::PaymentReturned => "mail-returned",
+        _ => "ended-refunded",
+    };
+    let values =
+        [("price", language.money(money).into()), ("quantity", order.refunded_quantity.into())];
+    let explanation = if money.amount == 0 { "refund-free" } else { "refund-when" };
+    Some((language.fill(heading, values), language.say(explanation)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use expect_test::{Expect, expect};
+    use region_api::wire::Contact;
+    use region_api::{Currency, Timestamp};
+
+    fn euros(cents: i64) -> Money {
+        Money { amount: cents, currency: Currency::new("EUR").unwrap() }
+    }
+
+    fn at(text: &str) -> Option<Timestamp> {
+        Some(text.parse().unwrap())
+    }
+
+    fn order(state: ReservationState, language: &str) -> ReservedOrder {
+        ReservedOrder {
+            concert: "rock".into(),
+            concert_title: "Rock & Roll".into(),
+            venue: "Tidal Hall".into(),
+            starts_at: at("2027-06-12T18:00:00Z"),
+            time_zone: None,
+            ends_at: None,
+            doors_open_at: None,
+            former: Default::default(),
+            tier_title: "Front seats".into(),
+            state,
+            quantity: 2,
+            tickets: Vec::new(),
+            amount: euros(24_000),
+            hold_expires_at: at("2027-01-15T09:10:00Z"),
+            returned: Some(euros(12_000)),
+            refunded_quantity: 2,
+            is_cancelled: false,
+            signed_id: "abc".into(),
+            contact: Contact { name: "Ann".into(), email: "ann@example.org".into() },
+            language: language.into(),
+        }
+    }
+
+    fn write(event: NotificationEvent, order: &ReservedOrder) -> Option<BuyerMail> {
+        let zone = TimeZone::get("Europe/Amsterdam").unwrap();
+        write_mail(event, order, "https://tickets.example/r/abc", &zone)
+    }
+
+    fn check(event: NotificationEvent, order: &ReservedOrder, expected: Expect) {
+        let mail = write(event, order).unwrap();
+        expected.assert_eq(&format!("{}\n\n{}", mail.subject, mail.text));
+    }
+
+    #[test]
+    fn a_mail_has_the_facts_of_the_order_in_the_buyer_s_language() {
+        use NotificationEvent::{OrderPaid, TicketsHeld};
+        let held = expect![[r#"
+            2 tickets are yours until 10:10 – Rock & Roll
+
+            2 tickets are yours until 10:10
+
+            Rock & Roll
+            Saturday 12 June 2027, 20:00
+            Tidal Hall
+            2 × Front seats, €240.00
+
+            If you do not pay by 10:10, the next person gets the tickets and you are not charged.
+
+            https://tickets.example/r/abc
+            This link shows your order on any device, so keep it to yourself.
+            To pay, use the browser with which you joined the queue.
+        "#]];
+        let sold = expect![[r#"
+            购票成功，共 2 张 – Rock & Roll
+
+            购票成功，共 2 张
+
+            Rock & Roll
+            2027 年 6 月 12 日（周六）20:00
+            Tidal Hall
+            2 × Front seats, €240.00
+
+            入场时每人出示一个二维码。
+            您的票在附件中。
+
+            https://tickets.example/r/abc
+            此链接可在任何设备上查看您的订单，请勿转发。
+        "#]];
+        check(TicketsHeld, &order(ReservationState::Held, "en"), held);
+        check(OrderPaid, &order(ReservationState::Sold, "zh-Hans"), sold);
+    }
+
+    #[test]
+    fn money_that_goes_back_is_named_in_the_subject() {
+        use NotificationEvent::{OrderRefunded, PaymentReturned};
+        let subject = |event, state| write(event, &order(state, "en")).unwrap().subject;
+        assert_eq!(
+            subject(OrderRefunded, ReservationState::Refunded),
+            "Your tickets were returned. You get €240.00 back – Rock & Roll"
+        );
+        assert_eq!(
+            subject(PaymentReturned, ReservationState::Expired),
+            "This payment bought no tickets. You get €120.00 back – Rock & Roll"
+        );
+    }
+
+    #[test]
+    fn a_mail_names_only_the_money_of_its_refund_and_says_if_the_concert_is_cancelled() {
+        use NotificationEvent::{OrderRefunded, TicketsRefunded};
+        let one = |state, tag| ReservedOrder { refunded_quantity: 1, ..order(state, tag) };
+        assert_eq!(
+            write(TicketsRefunded, &one(ReservationState::Sold, "en")).unwrap().subject,
+            "You returned 1 ticket. You get €120.00 back – Rock & Roll"
+        );
+        let cancelled =
+            ReservedOrder { is_cancelled: true, ..one(ReservationState::Refunded, "zh-Hans") };
+        assert_eq!(
+            write(OrderRefunded, &cancelled).unwrap().subject,
+            "演出已取消，退款金额 €120.00 – Rock & Roll"
+        );
+    }
+
+    #[test]
+    fn before_the_payment_opens_a_mail_names_no_end_of_the_hold() {
+        let held = ReservedOrder { hold_expires_at: None, ..order(ReservationState::Held, "en") };
+        let mail = write(NotificationEvent::TicketsHeld, &held).unwrap();
+        assert_eq!(mail.subject, "Your tickets are safe. Payment opens soon – Rock & Roll");
+    }
+
+    #[test]
+    fn nothing_is_said_that_is_not_true_any_more() {
+        use NotificationEvent::{OrderPaid, TicketsHeld};
+        assert_eq!(write(TicketsHeld, &order(ReservationState::Sold, "en")), None);
+        assert_eq!(write(TicketsHeld, &order(ReservationState::Expired, "en")), None);
+        assert_eq!(write(OrderPaid, &order(ReservationState::Refunded, "en")), None);
+    }
+}

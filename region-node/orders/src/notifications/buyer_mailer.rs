@@ -1,0 +1,171 @@
+//! Sends mails to buyers over SMTP.
+//!
+//! The texts come from [`super::buyer_mail`]. No name and no answer of a mail server is
+//! logged, because both may contain addresses.
+
+use super::NotificationSender;
+use super::buyer_mail::{self, BuyerMail};
+use super::mail_config::MailConfig;
+use super::smtp_relay::SmtpRelay;
+use super::sql::delivery::{ClaimedNotification, DeliveryResult};
+use super::sql::order::{self, ReservedOrder};
+use crate::tickets::TicketService;
+use common::reloaded::Reloaded;
+use common::secrets::Secret;
+use documents::ticket_pdf::TicketPdf;
+use futures::future::try_join_all;
+use inventory::catalog::ConcertCatalog;
+use jiff::tz::TimeZone;
+use lettre::Address;
+use lettre::message::header::{ContentType, HeaderName, HeaderValue};
+use lettre::message::{Attachment, Mailbox, Message, MultiPart, SinglePart};
+use lettre::transport::smtp::Error as SmtpError;
+use region_api::order_link::OrderKey;
+use region_api::wire::Concert;
+use std::sync::Arc;
+use store::db::{Db, DbError};
+use store::node_keys::NodeKeys;
+use store::notifications::event::NotificationChannel;
+use url::Url;
+use uuid::Uuid;
+
+/// Connection to the mail server. Cheap to clone.
+#[derive(Clone)]
+pub struct BuyerMailer {
+    db: Db,
+    tickets: TicketService,
+    catalog: Arc<ConcertCatalog>,
+    keys: Option<Reloaded<NodeKeys>>,
+    smtp: SmtpRelay,
+    connections: usize,
+    from: Mailbox,
+    shop_url: String,
+    time_zone: TimeZone,
+}
+
+impl BuyerMailer {
+    /// Connects only when a mail is sent.
+    pub fn new(
+        config: &MailConfig,
+        password: Option<&Secret>,
+        base_url: &Url,
+        time_zone: TimeZone,
+        db: Db,
+        tickets: TicketService,
+        catalog: Arc<ConcertCatalog>,
+    ) -> Result<Self, SmtpError> {
+        let shop_url = config.shop_url.as_ref().unwrap_or(base_url);
+        Ok(Self {
+            db,
+            tickets,
+            catalog,
+            keys: None,
+            smtp: SmtpRelay::new(&config.smtp_url, password.map(Secret::reveal))?,
+            connections: config.connections,
+            from: config.from.clone(),
+            shop_url: shop_url.as_str().trim_end_matches('/').to_owned(),
+            time_zone,
+        })
+    }
+
+    /// Makes the links in mails open their order on any device.
+    #[must_use]
+    pub fn with_order_links(self, keys: Reloaded<NodeKeys>) -> Self {
+        Self { keys: Some(keys), ..self }
+    }
+
+    /// Builds a mail. Its `Message-ID` is the same in every attempt, so that mail servers and
+    /// programs recognise a repeated one. The buyer's name is left out: anybody can write anything
+    /// there, and send it to a stranger.
+    fn message(
+        &self,
+        id: Uuid,
+        to: &str,
+        mail: BuyerMail,
+        tickets: Option<Vec<u8>>,
+    ) -> Result<Message, String> {
+        let to: Address = to.parse().map_err(|_| "not an address".to_owned())?;
+        let automatic = HeaderName::new_from_ascii_str("Auto-Submitted");
+        let message = Message::builder()
+            .from(self.from.clone())
+            .to(Mailbox::new(None, to))
+            .subject(mail.subject)
+            .message_id(Some(format!("<{id}@{}>", self.from.email.domain())))
+            .raw_header(HeaderValue::new(automatic, "auto-generated".to_owned()));
+        let text = SinglePart::plain(mail.text);
+        let message = match tickets {
+            Some(file) => {
+                let kind = ContentType::parse("application/pdf").map_err(|e| e.to_string())?;
+                let file = Attachment::new("tickets.pdf".to_owned()).body(file, kind);
+                message.multipart(MultiPart::mixed().singlepart(text).singlepart(file))
+            }
+            None => message.singlepart(text),
+        };
+        message.map_err(|error| error.to_string())
+    }
+
+    /// Renders the tickets as a PDF file, which works on every device and without a connection.
+    async fn render_tickets(&self, order: &ReservedOrder) -> Result<Vec<u8>, String> {
+        let view = self.catalog.find(&order.concert).await.map_err(|error| error.to_string())?;
+        let view = view.ok_or("the concert no longer exists")?;
+        // The catalog may not have the change yet that the mail is about.
+        let concert = Concert {
+            venue: order.venue.clone(),
+            starts_at: order.starts_at,
+            ends_at: order.ends_at,
+            doors_open_at: order.doors_open_at,
+            time_zone: order.time_zone.clone(),
+            ..view.concert(self.catalog.now_ms())
+        };
+        let tickets = order.tickets.iter().map(|ticket| self.tickets.get(*ticket, |_| true));
+        let tickets = try_join_all(tickets).await.map_err(|error| error.to_string())?;
+        let pdf = TicketPdf {
+            language: order.language.clone(),
+            time_zone: self.time_zone.clone(),
+            concert,
+            buyer: None,
+            tickets,
+            amount: order.amount,
+            first_number: 1,
+            quantity: order.quantity,
+        };
+        pdf.render().await.map_err(|error| error.to_string())
+    }
+}
+
+impl NotificationSender for BuyerMailer {
+    const CHANNEL: NotificationChannel = NotificationChannel::Mail;
+
+    async fn deliver(&self, notification: &ClaimedNotification) -> Result<DeliveryResult, DbError> {
+        let ClaimedNotification { notification_id, event, concert_id, entry, refund_id, .. } =
+            notification;
+        let order = order::load(&self.db, *concert_id, *entry, *refund_id).await?;
+        let Some(order) = order else { return Ok(DeliveryResult::Obsolete) };
+        let key = self
+            .keys
+            .as_ref()
+            .and_then(|keys| OrderKey::new(&keys.load(), &order.signed_id, &order.contact.email));
+        let query = key.map(|key| format!("?{}", key.to_parameter())).unwrap_or_default();
+        let link = format!("{}/r/{}{query}", self.shop_url, order.signed_id);
+        let Some(mail) = buyer_mail::write_mail(*event, &order, &link, &self.time_zone) else {
+            return Ok(DeliveryResult::Obsolete);
+        };
+        let tickets = match mail.has_tickets {
+            true => match self.render_tickets(&order).await {
+                Ok(file) => Some(file),
+                Err(problem) => return Ok(DeliveryResult::Failed(problem)),
+            },
+            false => None,
+        };
+        let message = self.message(*notification_id, &order.contact.email, mail, tickets);
+        let message = match message {
+            Ok(message) => message,
+            Err(problem) => return Ok(DeliveryResult::Refused(problem)),
+        };
+        Ok(self.smtp.send(message).await)
+    }
+
+    fn at_once(&self) -> usize {
+        self.connections
+    }
+}

@@ -1,0 +1,161 @@
+//! Delivers notifications: mails to buyers, and webhooks to the seller's own system.
+//!
+//! One task per channel and node claims notifications in the database, so several nodes can share
+//! the work. A node that dies between sending and recording sends the notification again, with the
+//! same id.
+
+mod buyer_mail;
+mod buyer_mailer;
+pub mod mail_config;
+mod seller_webhook;
+pub mod seller_webhook_config;
+mod smtp_relay;
+pub mod sql;
+
+pub use buyer_mailer::BuyerMailer;
+pub use seller_webhook::SellerWebhookSender;
+
+use futures::StreamExt as _;
+use inventory::fencing::batch_loop::next_pause;
+use inventory::fencing::services::backoff;
+use metrics::counter;
+use std::future::Future;
+use std::time::{Duration, Instant};
+use store::db::{Db, DbError};
+use store::notifications::event::NotificationChannel;
+use tokio_util::sync::CancellationToken;
+
+use crate::limits;
+use sql::delivery::{self, ClaimedNotification, DeliveryResult};
+use sql::{contact, moved_concerts};
+
+/// Pause between two searches for notifications. Doubled after a search that found none.
+const INTERVAL: Duration = Duration::from_millis(500);
+/// Notifications claimed at once, as a multiple of those that are delivered at the same time.
+const ROUNDS_PER_CLAIM: usize = 4;
+
+/// Pause between two searches for concerts with a new date or venue.
+const MOVE_INTERVAL: Duration = Duration::from_secs(5);
+/// How often old names and addresses are removed.
+const REMOVAL_INTERVAL: Duration = Duration::from_secs(3600);
+
+/// Delivers the notifications of one channel.
+pub trait NotificationSender: Sync {
+    /// The channel.
+    const CHANNEL: NotificationChannel;
+
+    /// Notifications delivered at the same time.
+    fn at_once(&self) -> usize {
+        limits::DELIVERIES_AT_ONCE
+    }
+
+    /// Makes one attempt. Ends within [`limits::DELIVERY_TIMEOUT`].
+    fn deliver(
+        &self,
+        notification: &ClaimedNotification,
+    ) -> impl Future<Output = Result<DeliveryResult, DbError>> + Send;
+
+    /// The time for which the receiver still wants no notifications.
+    fn remaining_pause(&self) -> Duration {
+        Duration::ZERO
+    }
+}
+
+/// Delivers notifications until `shutdown`.
+pub async fn run<S: NotificationSender>(db: Db, sender: S, shutdown: CancellationToken) {
+    // A claim ends when all of its notifications had their time.
+    let lease = limits::DELIVERY_TIMEOUT * (ROUNDS_PER_CLAIM + 2) as u32;
+    let claim_max = sender.at_once() * ROUNDS_PER_CLAIM;
+    let mut failures = 0;
+    let mut remove_at = Instant::now();
+    loop {
+        if remove_at <= Instant::now() {
+            remove_at = Instant::now() + REMOVAL_INTERVAL;
+            if let Err(error) = contact::remove_old(&db).await {
+                tracing::warn!(%error, "contacts.not_removed");
+            }
+        }
+        let pause = match delivery::claim(&db, S::CHANNEL, claim_max as i64, lease).await {
+            Ok(claimed) => {
+                failures = 0;
+                let pause = next_pause(INTERVAL, INTERVAL, claimed.len() as u64, claim_max as u64);
+                // At shutdown, deliveries in progress end. The others are claimed again later.
+                futures::stream::iter(claimed)
+                    .for_each_concurrent(sender.at_once(), |notification| {
+                        let (db, sender, shutdown) = (&db, &sender, &shutdown);
+                        async move {
+                            if !shutdown.is_cancelled() {
+                                deliver(db, sender, &notification).await;
+                            }
+                        }
+                    })
+                    .await;
+                pause
+            }
+            Err(error) => {
+                failures += 1;
+                tracing::warn!(channel = S::CHANNEL.as_str(), %error, "notifications.unreadable");
+                backoff(failures)
+            }
+        };
+        tokio::select! {
+            () = shutdown.cancelled() => return,
+            () = tokio::time::sleep(pause.max(sender.remaining_pause())) => {}
+        }
+    }
+}
+
+/// Stores the mails about new dates and venues until `shutdown`.
+pub async fn announce_moves(db: Db, shutdown: CancellationToken) {
+    let work = async {
+        loop {
+            let has_more = moved_concerts::store_next_mails(&db).await.unwrap_or_else(|error| {
+                tracing::warn!(%error, "notifications.move_not_announced");
+                false
+            });
+            tokio::time::sleep(if has_more { INTERVAL } else { MOVE_INTERVAL }).await;
+        }
+    };
+    shutdown.run_until_cancelled(work).await;
+}
+
+async fn deliver<S: NotificationSender>(db: &Db, sender: &S, notification: &ClaimedNotification) {
+    let ClaimedNotification { notification_id: id, event, attempts, .. } = notification;
+    let (channel, event) = (S::CHANNEL.as_str(), event.as_str());
+    let pause = sender.remaining_pause();
+    if !pause.is_zero() {
+        if let Err(error) = delivery::put_back(db, *id, pause).await {
+            tracing::warn!(channel, event, %id, attempts, %error, "notification.interrupted");
+        }
+        return;
+    }
+
+    let outcome = match attempt(db, sender, notification).await {
+        Ok((state, DeliveryResult::Failed(result) | DeliveryResult::Refused(result))) => {
+            tracing::warn!(
+                channel, event, %id, attempts, result, state,
+                "notification.not_delivered"
+            );
+            state
+        }
+        Ok((state, _)) => state,
+        // The notification is claimed again when the lease ends.
+        Err(error) => {
+            tracing::warn!(channel, event, %id, attempts, %error, "notification.interrupted");
+            "interrupted"
+        }
+    };
+    counter!("boxoffice_notification_attempts_total", "channel" => channel, "outcome" => outcome)
+        .increment(1);
+}
+
+/// Makes one attempt and records it. Returns the notification's new state.
+async fn attempt<S: NotificationSender>(
+    db: &Db,
+    sender: &S,
+    notification: &ClaimedNotification,
+) -> Result<(&'static str, DeliveryResult), DbError> {
+    let result = sender.deliver(notification).await?;
+    let state = delivery::record_attempt(db, notification, &result).await?;
+    Ok((state.as_str(), result))
+}

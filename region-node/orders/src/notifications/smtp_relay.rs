@@ -1,0 +1,117 @@
+//! Hands mails to the mail server, and decides which of its refusals are final.
+//!
+//! Each mail has its own connection: lettre is built without its pool. After a timeout, the late
+//! answer to one mail would otherwise be taken for the answer to the next, which could be lost.
+
+use super::sql::delivery::DeliveryResult;
+use crate::limits;
+use common::errors::root_cause;
+use lettre::transport::smtp::Error as SmtpError;
+use lettre::transport::smtp::authentication::Credentials;
+use lettre::{AsyncSmtpTransport, AsyncTransport as _, Message, Tokio1Executor};
+use percent_encoding::percent_decode_str;
+use url::Url;
+
+/// Status codes that blame the recipient (RFC 3463, RFC 7505): no such mailbox or domain, bad
+/// syntax, moved, a domain without mail, a disabled mailbox.
+const REFUSED_RECIPIENT: [&str; 6] = ["5.1.1", "5.1.2", "5.1.3", "5.1.6", "5.1.10", "5.2.1"];
+
+/// The mail server. Cheap to clone.
+#[derive(Clone)]
+pub(super) struct SmtpRelay(AsyncSmtpTransport<Tokio1Executor>);
+
+impl SmtpRelay {
+    /// Connects only when a mail is sent.
+    pub(super) fn new(url: &Url, password: Option<&str>) -> Result<Self, SmtpError> {
+        let mut smtp = AsyncSmtpTransport::<Tokio1Executor>::from_url(url.as_str())?;
+        if let Some(password) = password {
+            let user = percent_decode_str(url.username()).decode_utf8_lossy();
+            smtp = smtp.credentials(Credentials::new(user.into_owned(), password.to_owned()));
+        }
+        Ok(Self(smtp.timeout(Some(limits::DELIVERY_TIMEOUT)).build()))
+    }
+
+    /// Makes one attempt.
+    pub(super) async fn send(&self, message: Message) -> DeliveryResult {
+        match tokio::time::timeout(limits::DELIVERY_TIMEOUT, self.0.send(message)).await {
+            Ok(Ok(_)) => DeliveryResult::Delivered,
+            Ok(Err(error)) => explain_failure(&error),
+            Err(_) => DeliveryResult::Failed("no answer in time".to_owned()),
+        }
+    }
+}
+
+/// Only a refused recipient is final. A reply code alone does not show that: servers also answer
+/// `550` and `554` to an unverified sender, or above a daily limit.
+///
+/// Keeps only the codes of an answer, because its text may contain the buyer's address.
+fn explain_failure(error: &SmtpError) -> DeliveryResult {
+    let cause = root_cause(error);
+    let code = match error.status() {
+        Some(code) => code,
+        None if error.is_response() => return DeliveryResult::Failed("a malformed answer".into()),
+        None => return DeliveryResult::Failed(cause),
+    };
+    let is_status = |word: &&str| word.split('.').all(|part| part.parse::<u16>().is_ok());
+    let status = cause.split_whitespace().next().filter(is_status).unwrap_or_default();
+    let text = format!("the mail server answered {code} {status}").trim_end().to_owned();
+    match error.is_permanent() && REFUSED_RECIPIENT.contains(&status) {
+        true => DeliveryResult::Refused(text),
+        false => DeliveryResult::Failed(text),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use base64::Engine as _;
+    use tokio::io::{AsyncBufReadExt as _, AsyncWriteExt as _, BufReader};
+    use tokio::net::TcpListener;
+
+    /// Sends a mail to a server that refuses one command. Also returns the line that it refused.
+    async fn send(refused: &str, refusal: &str) -> (DeliveryResult, String) {
+        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let url = format!("smtp://shop%40example.org@{}", listener.local_addr().unwrap());
+        let server = async {
+            let mut client = BufReader::new(listener.accept().await.unwrap().0);
+            let (mut answer, mut line) = ("220 ready", String::new());
+            while !line.starts_with(refused) {
+                client.write_all(format!("{answer}\r\n").as_bytes()).await.unwrap();
+                line.clear();
+                client.read_line(&mut line).await.unwrap();
+                answer =
+                    if &line[..4] == "EHLO" { "250-hello\r\n250 AUTH PLAIN" } else { "250 ok" };
+            }
+            client.write_all(format!("{refusal}\r\n").as_bytes()).await.unwrap();
+            line
+        };
+        let relay = SmtpRelay::new(&url.parse().unwrap(), Some("k9%41x")).unwrap();
+        let ann = || "ann@example.org".parse().unwrap();
+        let mail = Message::builder().from(ann()).to(ann()).body(String::new()).unwrap();
+        tokio::join!(relay.send(mail), server)
+    }
+
+    #[tokio::test]
+    async fn the_password_is_sent_as_it_is_written() {
+        let login = base64::prelude::BASE64_STANDARD.encode("\0shop@example.org\0k9%41x");
+        assert_eq!(send("AUTH", "535 no").await.1, format!("AUTH PLAIN {login}\r\n"));
+    }
+
+    #[tokio::test]
+    async fn only_a_refused_recipient_is_final() {
+        use DeliveryResult::{Failed, Refused};
+        for (command, codes, is_final) in [
+            ("RCPT", "550 5.1.1", true),
+            ("RCPT", "556 5.1.10", true),
+            ("RCPT", "450 4.1.1", false),
+            ("RCPT", "554 5.7.1", false),
+            ("MAIL", "553 5.1.8", false),
+            ("DATA", "554 5.2.0", false),
+            ("DATA", "554", false),
+        ] {
+            let (result, _) = send(command, &format!("{codes} ann@example.org: refused")).await;
+            let text = format!("the mail server answered {codes}");
+            assert_eq!(result, if is_final { Refused(text) } else { Failed(text) });
+        }
+    }
+}

@@ -1,0 +1,110 @@
+//! Stores the name and e-mail address of a buyer.
+//!
+//! A sale that commits at the same time either sees the address or is seen here, because both lock
+//! the reservation. So a buyer who gives an address always gets the tickets by mail.
+
+use crate::limits;
+use region_api::wire::Contact;
+use region_api::{Entry, ReservationId, UserHash};
+use store::db::statements::statements;
+use store::db::{Db, DbError};
+use tokio_postgres::types::ToSql;
+use uuid::Uuid;
+
+statements! {
+    /// `$9` is the id of a mail with the tickets, which is stored if they are sold already, or NULL
+    /// if this region sends no mails. Each attempt to pay repeats the address, which is no change.
+    GIVE finds ["reservation_pkey(concert_id, entry)"] = "
+WITH own AS MATERIALIZED (
+    SELECT entry, user_hash, state FROM reservation WHERE concert_id = $1 AND entry = coalesce(
+        (SELECT alias_of FROM reservation WHERE concert_id = $1 AND entry = $2), $2
+    ) FOR SHARE
+), given AS (
+    INSERT INTO contact (concert_id, entry, user_hash, signed_id, name, email, language)
+    VALUES ($1, coalesce((SELECT entry FROM own), $2), $3, $4, $5, $6, $7)
+    ON CONFLICT (concert_id, entry, user_hash) DO UPDATE
+    SET name = excluded.name, email = excluded.email,
+        language = excluded.language, times_given = contact.times_given + (
+            contact.email <> excluded.email OR EXISTS (SELECT FROM own WHERE state = 'sold')
+        )::integer
+    WHERE contact.times_given < $8
+    RETURNING entry
+), tickets AS (
+    INSERT INTO notification (notification_id, channel, event, concert_id, entry)
+    SELECT $9, 'mail', 'order.paid', $1, given.entry FROM given, own
+    WHERE own.state = 'sold' AND own.user_hash = $3 AND $9::uuid IS NOT NULL
+)
+SELECT entry FROM given";
+
+    /// Reads the whole table, once an hour.
+    REMOVE_OLD finds ["contact"] = "
+DELETE FROM contact c
+WHERE (SELECT coalesce(n.ends_at, n.starts_at) FROM concert n WHERE n.concert_id = c.concert_id)
+    < now() - make_interval(days => $1)";
+
+    /// `$4` to `$6` belong to the new reservation.
+    COPY_CONTACT finds ["contact_pkey(concert_id, entry, user_hash)"] = "
+INSERT INTO contact (concert_id, entry, user_hash, signed_id, name, email, language)
+SELECT concert_id, $4::bigint, $5::uuid, $6::text, name, email, language FROM contact
+WHERE concert_id = $1 AND entry = $2 AND user_hash = $3
+ON CONFLICT DO NOTHING";
+}
+
+/// The contact that a buyer gives for a reservation.
+#[derive(Debug, Clone, Copy)]
+pub struct GivenContact<'a> {
+    /// Concert of the reservation.
+    pub concert_id: i32,
+    /// Queue entry of the reservation.
+    pub entry: Entry,
+    /// The buyer.
+    pub user: UserHash,
+    /// The reservation id as the buyer has it, for links.
+    pub signed_id: &'a str,
+    /// Name and address. They were checked.
+    pub contact: &'a Contact,
+    /// Tag of the language for mails.
+    pub language: &'a str,
+}
+
+/// Stores a contact, or replaces the earlier one. If the reservation is sold, its tickets are sent
+/// to the new address. Returns `false` if the contact was changed too often.
+pub async fn give(db: &Db, given: &GivenContact<'_>) -> Result<bool, DbError> {
+    let GivenContact { concert_id, entry, user, signed_id, contact, language } = given;
+    let (entry, user) = (entry.to_i64(), user.to_uuid());
+    let mail = db.enabled_channels().mail.then(Uuid::now_v7);
+    let values: [&(dyn ToSql + Sync); 9] = [
+        concert_id,
+        &entry,
+        &user,
+        signed_id,
+        &contact.name.trim(),
+        &contact.email,
+        language,
+        &limits::CONTACT_CHANGES_MAX,
+        &mail,
+    ];
+    Ok(db.query_opt(GIVE.sql, &values).await?.is_some())
+}
+
+/// Copies the contact of a reservation to the one that the buyer has chosen instead, whose id is
+/// `signed_id`. Returns `false` if there is none.
+pub async fn copy(
+    db: &Db,
+    concert_id: i32,
+    former: &ReservationId,
+    new: &ReservationId,
+    signed_id: &str,
+) -> Result<bool, DbError> {
+    let [former_entry, entry] = [former, new].map(|id| id.entry.to_i64());
+    let [former_user, user] = [former, new].map(|id| id.user.to_uuid());
+    let values: [&(dyn ToSql + Sync); 6] =
+        [&concert_id, &former_entry, &former_user, &entry, &user, &signed_id];
+    Ok(db.execute(COPY_CONTACT.sql, &values).await? > 0)
+}
+
+/// Removes the contacts of concerts that ended more than [`limits::CONTACT_DAYS`] days ago.
+pub async fn remove_old(db: &Db) -> Result<(), DbError> {
+    db.execute(REMOVE_OLD.sql, &[&limits::CONTACT_DAYS]).await?;
+    Ok(())
+}

@@ -1,0 +1,210 @@
+//! Claims notifications for one node, and records each attempt to deliver them.
+
+use crate::limits;
+use region_api::Timestamp;
+use std::time::Duration;
+use store::db::statements::statements;
+use store::db::{Db, DbError};
+use store::notifications::event::{NotificationChannel, NotificationEvent};
+use tokio_postgres::Row;
+use tokio_postgres::types::ToSql;
+use uuid::Uuid;
+
+statements! {
+    CLAIM finds ["notification_due(channel, try_after)"] = "
+WITH due AS MATERIALIZED (
+    SELECT ctid FROM notification WHERE channel = $1 AND state = 'waiting' AND try_after <= now()
+    ORDER BY try_after LIMIT $2 FOR NO KEY UPDATE SKIP LOCKED
+)
+UPDATE notification
+SET attempts = attempts + 1, try_after = now() + make_interval(secs => $3::double precision)
+WHERE ctid = ANY (ARRAY(SELECT ctid FROM due))
+RETURNING notification_id, event, concert_id, entry, refund_id, ticket_id, created_at, attempts";
+
+    PUT_BACK finds ["notification_pkey(notification_id)"] = "
+UPDATE notification SET attempts = greatest(attempts - 1, 0),
+    try_after = now() + make_interval(secs => $2::double precision)
+WHERE notification_id = $1";
+
+    /// Skips locked rows, because several deliveries may run it at once.
+    GIVE_UP_ALL finds ["notification_due(channel)"] = "
+WITH waiting AS MATERIALIZED (
+    SELECT ctid FROM notification WHERE channel = $1 AND state = 'waiting'
+    ORDER BY try_after FOR NO KEY UPDATE SKIP LOCKED
+)
+UPDATE notification SET state = 'failed', last_result = $2, try_after = now()
+WHERE ctid = ANY (ARRAY(SELECT ctid FROM waiting))";
+
+    /// A notification that another node has delivered meanwhile stays delivered.
+    RECORD finds ["notification_pkey(notification_id)"] = "
+UPDATE notification SET state = CASE WHEN state = 'waiting' THEN $2 ELSE state END,
+    last_result = $3,
+    try_after = now() + make_interval(secs => $4::double precision)
+WHERE notification_id = $1";
+}
+
+/// A notification to deliver.
+#[derive(Debug, Clone)]
+pub struct ClaimedNotification {
+    /// The receiver recognises repeated deliveries by it.
+    pub notification_id: Uuid,
+    /// The event.
+    pub event: NotificationEvent,
+    /// Concert of the reservation.
+    pub concert_id: i32,
+    /// Queue entry of the reservation.
+    pub entry: i64,
+    /// The refund, if tickets or money go back.
+    pub refund_id: Option<Uuid>,
+    /// The ticket that was used at the entrance.
+    pub ticket_id: Option<Uuid>,
+    /// Time of the event.
+    pub created_at: Timestamp,
+    /// Number of attempts, including this one.
+    pub attempts: i32,
+}
+
+impl ClaimedNotification {
+    /// `None` if only nodes of a newer version know the event. They claim it later.
+    fn read(row: &Row) -> Option<Self> {
+        Some(Self {
+            notification_id: row.get("notification_id"),
+            event: NotificationEvent::parse(row.get("event"))?,
+            concert_id: row.get("concert_id"),
+            entry: row.get("entry"),
+            refund_id: row.get("refund_id"),
+            ticket_id: row.get("ticket_id"),
+            created_at: Timestamp::from_datetime(row.get("created_at")),
+            attempts: row.get("attempts"),
+        })
+    }
+}
+
+/// Result of an attempt to deliver a notification. The texts are stored and logged, so they contain
+/// neither names nor addresses.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum DeliveryResult {
+    /// The receiver has it.
+    Delivered,
+    /// There is nothing to say any more, for instance about a hold that has ended.
+    Obsolete,
+    /// To be repeated later.
+    Failed(String),
+    /// The receiver will never accept it.
+    Refused(String),
+}
+
+/// State of a notification after an attempt.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum NotificationState {
+    /// Another attempt follows after this pause.
+    Waiting(Duration),
+    /// Accepted by the receiver.
+    Delivered,
+    /// Dropped, because there was nothing left to report.
+    Obsolete,
+    /// Given up.
+    Failed,
+}
+
+impl NotificationState {
+    /// Decides what follows after this number of attempts.
+    fn after(result: &DeliveryResult, attempts: i32) -> Self {
+        match result {
+            DeliveryResult::Delivered => Self::Delivered,
+            DeliveryResult::Obsolete => Self::Obsolete,
+            DeliveryResult::Refused(_) => Self::Failed,
+            DeliveryResult::Failed(_) => {
+                let number = usize::try_from(attempts - 1).unwrap_or(0);
+                limits::DELIVERY_PAUSES
+                    .get(number)
+                    .map_or(Self::Failed, |&pause| Self::Waiting(pause))
+            }
+        }
+    }
+
+    /// Name in the database, in logs and in metrics.
+    pub fn as_str(self) -> &'static str {
+        match self {
+            Self::Waiting(_) => "waiting",
+            Self::Delivered => "delivered",
+            Self::Obsolete => "obsolete",
+            Self::Failed => "failed",
+        }
+    }
+}
+
+/// Claims notifications that are due. They can be claimed again after `lease`.
+pub async fn claim(
+    db: &Db,
+    channel: NotificationChannel,
+    most: i64,
+    lease: Duration,
+) -> Result<Vec<ClaimedNotification>, DbError> {
+    let rows = db.query(CLAIM.sql, &[&channel.as_str(), &most, &lease.as_secs_f64()]).await?;
+    Ok(rows.iter().filter_map(ClaimedNotification::read).collect())
+}
+
+/// Ends a claim without counting an attempt. The notification is due again after `pause`.
+pub(crate) async fn put_back(db: &Db, notification: Uuid, pause: Duration) -> Result<(), DbError> {
+    db.execute(PUT_BACK.sql, &[&notification, &pause.as_secs_f64()]).await.map(drop)
+}
+
+/// Gives up all waiting notifications of a channel.
+pub(crate) async fn give_up_all(
+    db: &Db,
+    channel: NotificationChannel,
+    reason: &str,
+) -> Result<(), DbError> {
+    db.execute(GIVE_UP_ALL.sql, &[&channel.as_str(), &reason]).await.map(drop)
+}
+
+/// Varies a pause by a tenth, so that notifications that failed together do not return together.
+fn with_jitter(pause: Duration) -> Duration {
+    pause.mul_f64(rand::random_range(0.9..1.1))
+}
+
+/// Records an attempt, and returns what follows.
+pub async fn record_attempt(
+    db: &Db,
+    notification: &ClaimedNotification,
+    result: &DeliveryResult,
+) -> Result<NotificationState, DbError> {
+    let state = NotificationState::after(result, notification.attempts);
+    let text = match result {
+        DeliveryResult::Delivered | DeliveryResult::Obsolete => None,
+        DeliveryResult::Failed(text) | DeliveryResult::Refused(text) => Some(text),
+    };
+    let pause = if let NotificationState::Waiting(pause) = state { pause } else { Duration::ZERO };
+    let values: [&(dyn ToSql + Sync); 4] =
+        [&notification.notification_id, &state.as_str(), &text, &with_jitter(pause).as_secs_f64()];
+    db.execute(RECORD.sql, &values).await?;
+    Ok(state)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn pauses_differ_a_little() {
+        let pauses = [Duration::from_secs(100); 20].map(with_jitter);
+        assert!(pauses.iter().all(|pause| (90..=110).contains(&pause.as_secs())), "{pauses:?}");
+        assert!(pauses.iter().any(|pause| *pause != pauses[0]));
+    }
+
+    #[test]
+    fn failures_are_repeated_for_three_days_and_refusals_are_final() {
+        let after =
+            |attempts| NotificationState::after(&DeliveryResult::Failed(String::new()), attempts);
+        let (mut attempts, mut total) = (1, Duration::ZERO);
+        while let NotificationState::Waiting(pause) = after(attempts) {
+            assert!(attempts < 20);
+            total += pause;
+            attempts += 1;
+        }
+        assert_eq!((after(attempts), total.as_secs() / 3_600), (NotificationState::Failed, 72));
+        let refused = DeliveryResult::Refused(String::new());
+        assert_eq!(NotificationState::after(&refused, 1), NotificationState::Failed);
+    }
+}

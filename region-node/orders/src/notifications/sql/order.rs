@@ -1,0 +1,145 @@
+//! Reads a reservation with its buyer's contact, tickets and concert, for the text of a
+//! notification.
+
+use region_api::wire::Contact;
+use region_api::{Currency, Money, Timestamp, VenueZone};
+use sale::reservation_state::ReservationState;
+use store::db::statements::statements;
+use store::db::{Db, DbError, ReadColumns as _};
+use tokio_postgres::Row;
+use uuid::Uuid;
+
+statements! {
+    /// `$3` is a refund or NULL.
+    ORDER finds [
+        "reservation_pkey(concert_id, entry)",
+        "contact_pkey(concert_id, entry, user_hash)",
+        "refund_pkey(refund_id)",
+        "ticket_concert_id_entry_number_key(concert_id, entry)",
+    ] = "
+SELECT c.concert, c.title, c.venue, c.starts_at, t.title AS tier_title, t.price_currency,
+       r.state::text, r.quantity, r.amount, c.time_zone,
+       CASE WHEN coalesce(r.pay_opens_at <= now(), true) THEN r.hold_expires_at END
+           AS hold_expires_at,
+       c.ends_at, c.doors_open_at, c.former_starts_at, c.former_time_zone, c.former_venue,
+       k.signed_id, k.name, k.email, k.language,
+       (SELECT amount FROM refund WHERE refund_id = $3) AS returned,
+       (SELECT count(*) FILTER (WHERE i.refund_id = $3)::smallint FROM ticket i
+        WHERE i.concert_id = r.concert_id AND i.entry = r.entry) AS refunded_quantity,
+       c.cancelled_at IS NOT NULL AS is_cancelled,
+       ARRAY(SELECT ticket_id FROM ticket i WHERE i.concert_id = r.concert_id AND i.entry = r.entry
+             ORDER BY i.number) AS tickets
+FROM (SELECT * FROM reservation r WHERE r.concert_id = $1 AND r.entry = $2 LIMIT 1) r
+JOIN concert c ON c.concert_id = r.concert_id
+JOIN tier t ON t.concert_id = r.concert_id AND t.tier = r.tier
+CROSS JOIN LATERAL (
+    SELECT * FROM contact k
+    WHERE k.concert_id = r.concert_id AND k.entry = r.entry AND k.user_hash = r.user_hash
+    LIMIT 1
+) k";
+}
+
+/// A reservation that had tickets, with everything that a mail about it needs.
+#[derive(Debug, Clone)]
+pub struct ReservedOrder {
+    /// Name of the concert.
+    pub concert: String,
+    /// Title of the concert.
+    pub concert_title: String,
+    /// Where it takes place.
+    pub venue: String,
+    /// When it begins, if that is known.
+    pub starts_at: Option<Timestamp>,
+    /// Zone of the venue.
+    pub time_zone: Option<VenueZone>,
+    /// When it ends.
+    pub ends_at: Option<Timestamp>,
+    /// When its doors open.
+    pub doors_open_at: Option<Timestamp>,
+    /// Date and venue before their last change.
+    pub former: FormerDateAndVenue,
+    /// Title of the tier.
+    pub tier_title: String,
+    /// Current state.
+    pub state: ReservationState,
+    /// Number of tickets.
+    pub quantity: u16,
+    /// Ids of the tickets, if they are sold.
+    pub tickets: Vec<Uuid>,
+    /// Price of all tickets.
+    pub amount: Money,
+    /// End of the hold; `None` until the buyer can pay, because it may still change.
+    pub hold_expires_at: Option<Timestamp>,
+    /// Money that goes back although it bought nothing.
+    pub returned: Option<Money>,
+    /// Number of tickets in the refund that the mail is about.
+    pub refunded_quantity: u16,
+    /// Whether the concert is cancelled.
+    pub is_cancelled: bool,
+    /// The reservation id as the buyer has it.
+    pub signed_id: String,
+    /// The buyer's name and address.
+    pub contact: Contact,
+    /// Tag of the language for mails.
+    pub language: String,
+}
+
+/// The facts of a concert before it was moved.
+#[derive(Debug, Clone, Default)]
+pub struct FormerDateAndVenue {
+    /// When it was to begin.
+    pub starts_at: Option<Timestamp>,
+    /// Zone of the former venue.
+    pub time_zone: Option<VenueZone>,
+    /// Where it was to take place.
+    pub venue: Option<String>,
+}
+
+impl ReservedOrder {
+    fn read(row: &Row) -> Result<Self, DbError> {
+        let currency = Currency::new(row.get("price_currency"));
+        let currency = currency.map_err(|error| DbError::Corrupt(error.to_string()))?;
+        let time = |column| row.get::<_, Option<_>>(column).map(Timestamp::from_datetime);
+        let money = |column| {
+            let amount: Option<i64> = row.get(column);
+            amount.map(|amount| Money { amount, currency })
+        };
+        Ok(Self {
+            concert: row.get("concert"),
+            concert_title: row.get("title"),
+            venue: row.get("venue"),
+            starts_at: time("starts_at"),
+            time_zone: row.get::<_, Option<_>>("time_zone").map(VenueZone::from_stored),
+            ends_at: time("ends_at"),
+            doors_open_at: time("doors_open_at"),
+            former: FormerDateAndVenue {
+                starts_at: time("former_starts_at"),
+                time_zone: row.get::<_, Option<_>>("former_time_zone").map(VenueZone::from_stored),
+                venue: row.get("former_venue"),
+            },
+            tier_title: row.get("tier_title"),
+            state: row.state()?,
+            quantity: row.small("quantity"),
+            tickets: row.get("tickets"),
+            amount: money("amount").unwrap_or(Money { amount: 0, currency }),
+            hold_expires_at: time("hold_expires_at"),
+            returned: money("returned"),
+            refunded_quantity: row.small("refunded_quantity"),
+            is_cancelled: row.get("is_cancelled"),
+            signed_id: row.get("signed_id"),
+            contact: Contact { name: row.get("name"), email: row.get("email") },
+            language: row.get("language"),
+        })
+    }
+}
+
+/// Loads a reservation. `None` if it never had tickets, or its buyer gave no contact.
+pub async fn load(
+    db: &Db,
+    concert_id: i32,
+    entry: i64,
+    refund: Option<Uuid>,
+) -> Result<Option<ReservedOrder>, DbError> {
+    let row = db.query_opt(ORDER.sql, &[&concert_id, &entry, &refund]).await?;
+    row.as_ref().map(ReservedOrder::read).transpose()
+}

@@ -1,0 +1,12 @@
+//! Money that goes back: returned tickets, cancelled concerts, disputes and written-off regions.
+//!
+//! This folder is a part of `payments`, because each needs the other: a late payment is refunded,
+//! and a refund first applies its payment.
+
+pub(crate) mod cancellation;
+pub mod reconcile;
+mod refund_plan;
+pub mod returns;
+pub(crate) mod sender;
+pub mod sql;
+pub(crate) mod written_off;

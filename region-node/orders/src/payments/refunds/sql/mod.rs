@@ -1,0 +1,18 @@
+//! Refunds in the database.
+//!
+//! - [`refunds`]: money to send back. [`open_refunds`]: the operators' view of it.
+//! - `reconcile`: applies the provider's refunds and disputes, also to the `reversed_order`.
+//!   [`disputes`]: voids the tickets of a disputed payment.
+//! - [`ticket_refunds`]: takes sold tickets back, for [`manual_refund`] (by an operator or the
+//!   buyer) and [`cancellation`] (of a concert).
+//! - [`written_off`]: payments to regions that were written off.
+
+pub mod cancellation;
+pub mod disputes;
+pub mod manual_refund;
+pub mod open_refunds;
+pub(crate) mod reconcile;
+pub mod refunds;
+pub(crate) mod reversed_order;
+pub mod ticket_refunds;
+pub mod written_off;

@@ -1,0 +1,107 @@
+//! After a restore, finds the payments, refunds and disputes of the lost time at the provider.
+//!
+//! The lost database has acknowledged their webhooks, so the provider does not send them again. The
+//! search lists the region's payments, and stores an event for each that may differ from the books.
+//! It decides nothing itself: its events are applied like webhooks, and so wait while their concert
+//! is halted. One node at a time works on a page.
+
+use super::follow_ups::FollowUpPace;
+use super::refunds::written_off::{PAGE_LEASE, REPEAT_PAUSE, SearchError};
+use super::service::{PaymentService, pause};
+use super::sql::restore_search::{self, BookedMoney, RestoreSearch};
+use super::sql::store_events;
+use crate::provider::provider_event::{PaymentMetadata, ProviderEvent, ProviderEventKind};
+use crate::provider::{PaymentPage, ProviderPayment, ProviderStatus};
+use tokio_util::sync::CancellationToken;
+
+/// Works on the search, whenever there is one, until `shutdown`.
+pub(super) async fn run(payments: &PaymentService, shutdown: &CancellationToken) {
+    let mut pace = FollowUpPace::new(1);
+    loop {
+        let searched = search_page(payments, &mut pace).await.unwrap_or_else(|error| {
+            tracing::warn!(%error, "payments.restore_search_postponed");
+            false
+        });
+        let rest = if searched { pace.pause() } else { payments.0.config.retry };
+        if !pause(shutdown, None, rest).await {
+            return;
+        }
+    }
+}
+
+/// Returns whether a page was due.
+async fn search_page(
+    payments: &PaymentService,
+    pace: &mut FollowUpPace,
+) -> Result<bool, SearchError> {
+    let inner = &*payments.0;
+    let Some(search) = restore_search::claim(&inner.db, PAGE_LEASE).await? else {
+        return Ok(false);
+    };
+    pace.count(&inner.db, 1).await;
+    let PaymentPage { payments: listed, more } =
+        inner.provider.list_payments(search.opened_s.clone(), search.position.as_deref()).await?;
+    let last = listed.last().filter(|_| more).map(|payment| payment.id.clone());
+
+    let (mut paid, mut intents, mut concerts) = (Vec::new(), Vec::new(), Vec::new());
+    for payment in listed {
+        if let Some(metadata) = &payment.metadata
+            && payment.status == ProviderStatus::Succeeded
+            && is_of_this_database(payments, metadata)
+        {
+            intents.push(payment.id.clone());
+            concerts.push(metadata.concert.clone());
+            paid.push(payment);
+        }
+    }
+
+    let booked = restore_search::load_booked(&inner.db, &intents, &concerts).await?;
+    let event = |(payment, booked)| missed_event(&search, payment, booked);
+    let events: Vec<ProviderEvent> = paid.into_iter().zip(booked).filter_map(event).collect();
+    store_events(&inner.db, &events).await?;
+    inner.arrived.notify_one();
+    inner.reversed.notify_one();
+
+    match last {
+        Some(last) => restore_search::advance(&inner.db, &search, &last).await?,
+        None => {
+            restore_search::end_pass(&inner.db, &search, REPEAT_PAUSE).await?;
+            tracing::info!("payments.restore_search_passed");
+        }
+    }
+    Ok(true)
+}
+
+/// Another region answers for the holds from before a write-off.
+fn is_of_this_database(payments: &PaymentService, metadata: &PaymentMetadata) -> bool {
+    let region = &payments.0.config.region;
+    metadata.region == region.as_str()
+        && !payments.is_of_other_installation(Some(metadata))
+        && payments.0.context.written_off_at(region).is_none_or(|at| !metadata.is_held_until(at))
+}
+
+/// The event that brings the books up to date. Its id is the same in each pass of a search, so it
+/// is applied once.
+fn missed_event(
+    search: &RestoreSearch,
+    payment: ProviderPayment,
+    booked: BookedMoney,
+) -> Option<ProviderEvent> {
+    let is_reversed = payment.undone || payment.returned > 0;
+    let kind = match (booked, is_reversed) {
+        (BookedMoney::Archived, _) | (BookedMoney::Received, false) => return None,
+        (BookedMoney::Missing, false) => ProviderEventKind::Succeeded,
+        // Also if only the books have a refund: it may have failed in the lost time.
+        (BookedMoney::Reversed, _) | (_, true) => ProviderEventKind::RefundChanged,
+    };
+    Some(ProviderEvent {
+        event_id: format!("restore_{}_{}", search.accepted_at.unix_timestamp_nanos(), payment.id),
+        created_s: search.accepted_at.unix_timestamp(),
+        kind,
+        intent: payment.id,
+        amount: payment.received,
+        currency: payment.currency,
+        metadata: payment.metadata,
+        dispute: None,
+    })
+}

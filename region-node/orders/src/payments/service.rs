@@ -1,0 +1,169 @@
+//! [`PaymentService`]: its settings, the state that its tasks share, and the start of these tasks.
+//! The other files of this module add its methods.
+
+use super::context::PaymentContext;
+use super::refunds::{cancellation, reconcile, sender};
+use super::sql::{AttachOutcome, PayableLookup, PaymentToAttach, RecheckSchedule};
+use super::{expiry, restore_search, start, webhook};
+use crate::provider::provider_event::{PaymentMetadata, ProviderEvent};
+use crate::provider::stripe::StripeClient;
+use common::reloaded::Reloaded;
+use common::secret_versions::SecretVersions;
+use region_api::RegionName;
+use region_api::payment_provider::is_other_installation;
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+use store::db::Db;
+use store::db::batcher::DbBatcher;
+use tokio::sync::{Notify, Semaphore};
+use tokio_util::sync::CancellationToken;
+
+/// Payments opened at the same time; further requests queue in order. With a provider that needs
+/// half a second per call, this allows 250 payments a second.
+pub(super) const OPENING_MAX: usize = 128;
+
+/// Settings of [`PaymentService`].
+#[derive(Clone)]
+pub struct PaymentsConfig {
+    /// This region's name, attached to every payment as metadata.
+    pub region: RegionName,
+    /// The installation's id, also attached. Payments that name another one are ignored.
+    pub installation: Option<String>,
+    /// Secrets that sign webhooks. There are two during a rotation.
+    pub webhook_secrets: Reloaded<SecretVersions>,
+    /// The provider's names of the payment methods, by currency in capitals. Others have cards.
+    pub methods: BTreeMap<String, Vec<String>>,
+    /// How much longer a hold lasts while its payment is processing. Granted once.
+    pub extension: Duration,
+    /// How long a hold is kept after its end if the provider gives no clear answer.
+    pub keep: Duration,
+    /// Checks of expired holds are spread over this time, to protect the provider from bursts.
+    pub jitter: Duration,
+    /// Pause between two searches for work.
+    pub poll: Duration,
+    /// Pause before failed work is repeated. It grows with each failure.
+    pub retry: Duration,
+    /// When to check cancelled payments again. The first check finds money that was in transit at
+    /// the cancellation, the last one finds overnight bank transfers.
+    pub rechecks: RecheckSchedule,
+}
+
+impl PaymentsConfig {
+    /// Configuration with the default times.
+    pub fn new(region: RegionName, webhook_secrets: Reloaded<SecretVersions>) -> Self {
+        Self {
+            region,
+            installation: None,
+            webhook_secrets,
+            methods: BTreeMap::new(),
+            extension: Duration::from_secs(300),
+            keep: Duration::from_secs(300),
+            jitter: Duration::from_secs(2),
+            poll: inventory::limits::IDLE_TASK_PAUSE,
+            retry: Duration::from_secs(5),
+            rechecks: RecheckSchedule {
+                first: Duration::from_secs(120),
+                last: Duration::from_secs(26 * 3600),
+            },
+        }
+    }
+
+    /// Pause after a search that found nothing, for work that may begin later. These searches
+    /// are a fifth of the queries of an idle region.
+    pub(super) fn idle_poll(&self) -> Duration {
+        self.poll * 2
+    }
+}
+
+/// Handle of the payment service. Cheap to clone.
+#[derive(Clone)]
+pub struct PaymentService(pub(super) Arc<ServiceState>);
+
+pub(super) struct ServiceState {
+    pub(crate) db: Db,
+    pub(crate) provider: StripeClient,
+    pub(super) context: Arc<dyn PaymentContext>,
+    pub(super) config: PaymentsConfig,
+    /// Limits how many payments are opened at the same time.
+    pub(super) opening: Semaphore,
+    /// Reads the reservations that buyers want to pay, by concert and entry.
+    pub(super) payables: DbBatcher<(i32, i64), PayableLookup>,
+    /// Stores opened payments.
+    pub(super) openings: DbBatcher<PaymentToAttach, AttachOutcome>,
+    /// Stores webhooks.
+    pub(super) webhooks: DbBatcher<ProviderEvent, ()>,
+    /// Notified when a webhook was stored.
+    pub(super) arrived: Notify,
+    /// Notified when a webhook about a refund or a dispute was stored.
+    pub(super) reversed: Notify,
+    /// Notified when a refund was stored.
+    pub(super) owed: Notify,
+}
+
+impl PaymentService {
+    /// Creates the service and starts the tasks that store payments and webhooks.
+    pub fn new(
+        db: Db,
+        provider: StripeClient,
+        context: Arc<dyn PaymentContext>,
+        config: PaymentsConfig,
+    ) -> Self {
+        Self(Arc::new(ServiceState {
+            opening: Semaphore::new(OPENING_MAX),
+            payables: start::reading_task(db.clone(), context.clone()),
+            arrived: Notify::new(),
+            reversed: Notify::new(),
+            owed: Notify::new(),
+            openings: start::storing_task(db.clone()),
+            webhooks: webhook::storing_task(db.clone()),
+            db,
+            provider,
+            context,
+            config,
+        }))
+    }
+
+    /// The client of the payment provider.
+    pub fn provider(&self) -> &StripeClient {
+        &self.0.provider
+    }
+
+    /// Whether another installation on the same account of the provider has opened a payment.
+    pub fn is_of_other_installation(&self, metadata: Option<&PaymentMetadata>) -> bool {
+        let named = metadata.and_then(|metadata| metadata.installation.as_deref());
+        is_other_installation(self.0.config.installation.as_deref(), named)
+    }
+
+    /// Runs the background work until `shutdown`. Interrupted work is claimed again later.
+    pub async fn run(&self, shutdown: CancellationToken) {
+        tokio::join!(
+            webhook::run(self, &shutdown),
+            reconcile::run(self, &shutdown),
+            sender::export_metrics(self, &shutdown),
+            expiry::run(self, &shutdown),
+            restore_search::run(self, &shutdown),
+            cancellation::run(self, &shutdown),
+            sender::run(self, &shutdown)
+        );
+    }
+}
+
+/// Waits for `wake` or `at_most`. Returns `false` at shutdown.
+pub(super) async fn pause(
+    shutdown: &CancellationToken,
+    wake: Option<&Notify>,
+    at_most: Duration,
+) -> bool {
+    let woken = async {
+        match wake {
+            Some(notify) => notify.notified().await,
+            None => std::future::pending().await,
+        }
+    };
+    tokio::select! {
+        () = shutdown.cancelled() => false,
+        () = tokio::time::sleep(at_most) => true,
+        () = woken => true,
+    }
+}

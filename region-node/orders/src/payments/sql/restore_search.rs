@@ -1,0 +1,100 @@
+//! The progress of the search for payments after a restore, and what the books have of a payment.
+
+use crate::limits;
+use std::ops::RangeInclusive;
+use std::time::Duration;
+use store::db::seconds;
+use store::db::statements::statements;
+use store::db::{Db, DbError};
+use time::OffsetDateTime;
+
+statements! {
+    BOOKED finds ["payment_pkey(intent)", "refund_intent(intent)"] = "
+SELECT (SELECT archived_at FROM concert c WHERE c.concert = found.concert) IS NOT NULL AS archived,
+       (p.status = 'refunded' OR p.disputed OR r.intent IS NOT NULL) IS TRUE AS reversed,
+       (p.status = 'succeeded') IS TRUE AS received
+FROM unnest($1::text[], $2::text[]) WITH ORDINALITY found (intent, concert, n)
+LEFT JOIN LATERAL (SELECT * FROM payment p WHERE p.intent = found.intent LIMIT 1) p ON true
+LEFT JOIN LATERAL (SELECT * FROM refund r WHERE r.intent = found.intent LIMIT 1) r ON true
+ORDER BY found.n";
+}
+
+/// A claimed page of the search.
+#[derive(Debug)]
+pub(crate) struct RestoreSearch {
+    /// Identifies the search: another acceptance replaces it.
+    pub(crate) accepted_at: OffsetDateTime,
+    /// When the payments were opened, seconds since 1970.
+    pub(crate) opened_s: RangeInclusive<i64>,
+    /// The last payment that was looked at.
+    pub(crate) position: Option<String>,
+}
+
+/// The books' record of a payment's money.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum BookedMoney {
+    /// The payment is unknown, open or cancelled.
+    Missing,
+    /// Received, and kept in full.
+    Received,
+    /// The payment has a refund or a dispute.
+    Reversed,
+    /// The books of its concert are in an archive.
+    Archived,
+}
+
+/// Claims the next page. Another node may claim it after `lease`.
+pub(crate) async fn claim(db: &Db, lease: Duration) -> Result<Option<RestoreSearch>, DbError> {
+    let claim = "
+        UPDATE restore_search SET try_after = now() + make_interval(secs => $1)
+        WHERE try_after <= now() RETURNING accepted_at, opened_after, position";
+    let Some(row) = db.query_opt(claim, &[&seconds(lease)]).await? else { return Ok(None) };
+    let accepted_at: OffsetDateTime = row.get("accepted_at");
+    let opened_after: OffsetDateTime = row.get("opened_after");
+    // A payment page makes its payment only when the buyer pays.
+    let opened_until = accepted_at + limits::PAYMENT_LIFE;
+    let opened_s = opened_after.unix_timestamp()..=opened_until.unix_timestamp();
+    Ok(Some(RestoreSearch { accepted_at, opened_s, position: row.get("position") }))
+}
+
+/// Stores that the search has come to this payment.
+pub(crate) async fn advance(db: &Db, search: &RestoreSearch, to: &str) -> Result<(), DbError> {
+    let advance =
+        "UPDATE restore_search SET position = $2, try_after = now() WHERE accepted_at = $1";
+    db.execute(advance, &[&search.accepted_at, &to]).await.map(drop)
+}
+
+/// Ends a pass. As long as buyers may pay for lost holds, one through the recent payments follows
+/// after `pause`.
+pub(crate) async fn end_pass(
+    db: &Db,
+    search: &RestoreSearch,
+    pause: Duration,
+) -> Result<(), DbError> {
+    let life = seconds(limits::PAYMENT_LIFE);
+    let repeat = "
+        UPDATE restore_search SET position = NULL, try_after = now() + make_interval(secs => $3),
+            opened_after = greatest(opened_after, accepted_at - make_interval(secs => $2))
+        WHERE accepted_at = $1 AND now() < accepted_at + make_interval(secs => $2)";
+    if db.execute(repeat, &[&search.accepted_at, &life, &seconds(pause)]).await? == 0 {
+        let end = "DELETE FROM restore_search WHERE accepted_at = $1";
+        db.execute(end, &[&search.accepted_at]).await?;
+    }
+    Ok(())
+}
+
+/// Looks up payments, each with the name of its concert. The results have the same order.
+pub(crate) async fn load_booked(
+    db: &Db,
+    intents: &[String],
+    concerts: &[String],
+) -> Result<Vec<BookedMoney>, DbError> {
+    let rows = db.query(BOOKED.sql, &[&intents, &concerts]).await?;
+    let booked = rows.iter().map(|row| match (row.get("archived"), row.get("reversed")) {
+        (true, _) => BookedMoney::Archived,
+        (false, true) => BookedMoney::Reversed,
+        (false, false) if row.get("received") => BookedMoney::Received,
+        (false, false) => BookedMoney::Missing,
+    });
+    Ok(booked.collect())
+}

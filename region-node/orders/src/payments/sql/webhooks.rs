@@ -1,0 +1,88 @@
+//! Webhooks of the payment provider: stored first, then claimed by one node and applied.
+
+use crate::provider::provider_event::ProviderEvent;
+use std::time::Duration;
+use store::db::seconds;
+use store::db::statements::statements;
+use store::db::{Db, DbError};
+use tokio_postgres::Row;
+
+statements! {
+    /// Nodes of release 76d8c98 fail a whole batch for a payload of a kind that they do not know.
+    /// So such a payload names a kind without effect, and the column has the true one.
+    STORE_EVENTS finds [] = "
+INSERT INTO webhook_event (event_id, kind, payload)
+SELECT event ->> 'event', event ->> 'kind',
+       CASE WHEN event ->> 'kind' IN ('refund_changed', 'refund_failed')
+           THEN event || jsonb_build_object('kind', 'cancelled') ELSE event END
+FROM unnest($1::jsonb[]) event ON CONFLICT DO NOTHING";
+
+    IS_STORED finds ["webhook_event_pkey(event_id)"] = "
+SELECT FROM webhook_event WHERE event_id = $1";
+
+    /// `$3` chooses the events about refunds and disputes, or all others.
+    CLAIM_EVENTS finds ["webhook_event_open(try_after)"] = "
+WITH due AS MATERIALIZED (
+    SELECT ctid FROM webhook_event WHERE processed_at IS NULL AND try_after <= now()
+        AND (kind LIKE 'refund%' OR kind LIKE 'dispute%') = $3
+    ORDER BY try_after LIMIT $1 FOR NO KEY UPDATE SKIP LOCKED
+)
+UPDATE webhook_event SET attempts = attempts + 1,
+    try_after = now() + make_interval(secs => $2::double precision * least(attempts + 1, 60))
+WHERE ctid = ANY (ARRAY(SELECT ctid FROM due))
+RETURNING event_id, payload || jsonb_build_object('kind', kind) AS payload";
+
+    MARK_PROCESSED finds ["webhook_event_pkey(event_id)"] = "
+UPDATE webhook_event SET processed_at = coalesce(processed_at, now())
+WHERE event_id = ANY ($1::text[])";
+}
+
+/// Stores webhook events in one transaction. Returns how many are new.
+pub async fn store_events(db: &Db, events: &[ProviderEvent]) -> Result<u64, DbError> {
+    let events = events.iter().map(serde_json::to_value).collect::<Result<Vec<_>, _>>();
+    let events = events.map_err(|error| DbError::Corrupt(error.to_string()))?;
+    db.execute(STORE_EVENTS.sql, &[&events]).await
+}
+
+/// Whether an event was received before.
+pub async fn is_event_stored(db: &Db, event_id: &str) -> Result<bool, DbError> {
+    Ok(db.query_opt(IS_STORED.sql, &[&event_id]).await?.is_some())
+}
+
+/// Claims events about attempts to pay. They can be claimed again after `lease`.
+pub async fn claim_events(
+    db: &Db,
+    limit: i64,
+    lease: Duration,
+) -> Result<Vec<ProviderEvent>, DbError> {
+    Ok(read_events(&db.query(CLAIM_EVENTS.sql, &[&limit, &seconds(lease), &false]).await?))
+}
+
+/// Like [`claim_events`], for events about refunds and disputes.
+pub(crate) async fn claim_reversal_events(
+    db: &Db,
+    limit: i64,
+    lease: Duration,
+) -> Result<Vec<ProviderEvent>, DbError> {
+    Ok(read_events(&db.query(CLAIM_EVENTS.sql, &[&limit, &seconds(lease), &true]).await?))
+}
+
+/// Skips unreadable rows. They stay open, because a newer node may be able to read them.
+fn read_events(rows: &[Row]) -> Vec<ProviderEvent> {
+    let read = |row: &Row| {
+        let event: &str = row.get("event_id");
+        let log = |error: &serde_json::Error| {
+            tracing::error!(%error, payment.event = event, "payments.webhook_unreadable");
+        };
+        serde_json::from_value(row.get("payload")).inspect_err(log).ok()
+    };
+    rows.iter().filter_map(read).collect()
+}
+
+/// Marks webhook events as processed that need no action.
+pub async fn mark_processed(db: &Db, events: &[&str]) -> Result<(), DbError> {
+    if !events.is_empty() {
+        db.execute(MARK_PROCESSED.sql, &[&events]).await?;
+    }
+    Ok(())
+}

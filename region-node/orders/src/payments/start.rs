@@ -1,0 +1,295 @@
+//! `POST …/payment`: opens one payment per hold, even for repeated or concurrent requests.
+//!
+//! A hold is paid either by a payment intent, which the client confirms itself, or on a page of the
+//! provider (a checkout session), never by both.
+//!
+//! The provider's idempotency key is derived from the hold, so concurrent or repeated calls usually
+//! get the same payment. If not, buyers get the one that was stored first. The amount comes from
+//! the hold, never from the client. Free tickets are sold at once, without the provider.
+
+use super::context::PaymentContext;
+use super::service::{OPENING_MAX, PaymentService, PaymentsConfig};
+use super::sql::{
+    self, AttachOutcome, OpenedPayment, PayableLookup, PayableReservation, PaymentToAttach, settle,
+};
+use crate::provider::{NewPayment, NewPaymentPage, ProviderError, ReturnUrls};
+use common::http::Refusal;
+use deadpool_postgres::{PoolError, TimeoutType};
+use region_api::Code;
+use region_api::payment_provider::INSTALLATION_KEY;
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+use store::db::batcher::DbBatcher;
+use store::db::{Db, DbError};
+use time::OffsetDateTime;
+
+/// How long a request waits for its turn to open a payment before it fails. Below the ten seconds
+/// that other regions wait for a forwarded request.
+const TURN_WAIT_MAX: Duration = Duration::from_secs(8);
+
+/// A payment page stays open at the provider for at least 30 minutes. It is closed with the hold,
+/// and closes by itself if this region is lost.
+const PAGE_OPEN_AFTER_HOLD_S: i64 = 31 * 60;
+/// Longest time that a payment page can be open, less a minute for the request.
+const PAGE_OPEN_MAX_S: i64 = 24 * 3600 - 60;
+
+/// An open payment, as the API returns it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct StartedPayment {
+    /// `stripe` or `sandbox`.
+    pub provider: String,
+    /// `pi_…`, or `cs_…` for a payment page.
+    pub intent: String,
+    /// Authorises the buyer's browser at the provider. Only for the owner; never logged. Empty for
+    /// a payment page.
+    pub client_secret: String,
+    /// The provider's payment page, if the buyer pays there.
+    pub checkout_url: Option<String>,
+    /// When the hold ends.
+    pub expires_at: OffsetDateTime,
+}
+
+impl StartedPayment {
+    fn new(opened: OpenedPayment, expires_at: OffsetDateTime) -> Self {
+        let OpenedPayment { intent, provider, client_secret, checkout_url, .. } = opened;
+        Self { provider, intent, client_secret, checkout_url, expires_at }
+    }
+}
+
+/// Why no payment was opened.
+#[derive(Debug, thiserror::Error)]
+pub enum PaymentStartError {
+    /// The reservation is not held, or its hold has expired: 409 `conflict`. Nothing was stored.
+    #[error("only a held reservation can be paid")]
+    NotHeld,
+    /// So many buyers want to pay that the provider would refuse: 503 `overloaded`. Contains the
+    /// time until this one can. Nothing was stored.
+    #[error("your tickets are on hold; you can pay at `pay_opens_at`")]
+    NotOpenYet(Duration),
+    /// A payment of the other kind was begun for this hold: 409 `conflict`. Nothing was stored.
+    #[error(
+        "the payment of this hold was begun in another way: a hold has either a payment intent or \
+         a payment page"
+    )]
+    OtherKind,
+    /// The provider refused the request, because of the configuration or the price.
+    #[error("the payment provider refused: {0}")]
+    Refused(String),
+    /// The provider is unavailable: 503 `unavailable`. A retry is safe.
+    #[error("the payment provider cannot be reached: {0}")]
+    Unavailable(String),
+    /// The database is unavailable.
+    #[error(transparent)]
+    Db(#[from] DbError),
+}
+
+/// Creates the task that reads reservations. Requests that arrive together share a query.
+pub(super) fn reading_task(
+    db: Db,
+    context: Arc<dyn PaymentContext>,
+) -> DbBatcher<(i32, i64), PayableLookup> {
+    DbBatcher::spawn(OPENING_MAX, move |asked: Vec<(i32, i64)>| {
+        let (db, context) = (db.clone(), context.clone());
+        async move { sql::load_payables(&db, &asked, &*context).await }
+    })
+}
+
+/// Creates the task that stores opened payments. Those that arrive together share a transaction.
+pub(super) fn storing_task(db: Db) -> DbBatcher<PaymentToAttach, AttachOutcome> {
+    DbBatcher::spawn(OPENING_MAX, move |payments: Vec<PaymentToAttach>| {
+        let db = db.clone();
+        async move { sql::attach(&db, &payments).await }
+    })
+}
+
+impl PaymentService {
+    /// Opens a payment intent for a hold, or returns the one that is open. `signed_id` is the
+    /// reservation id in the form that the buyer has.
+    pub async fn start(
+        &self,
+        concert_id: i32,
+        entry: region_api::Entry,
+        signed_id: &str,
+    ) -> Result<StartedPayment, PaymentStartError> {
+        self.open(concert_id, entry, signed_id, None, None).await
+    }
+
+    /// Like [`Self::start`], but opens a page of the provider. From there, buyers go to one of the
+    /// `return_urls`.
+    pub async fn start_on_page(
+        &self,
+        concert_id: i32,
+        entry: region_api::Entry,
+        signed_id: &str,
+        return_urls: &ReturnUrls,
+    ) -> Result<StartedPayment, PaymentStartError> {
+        self.open(concert_id, entry, signed_id, Some(return_urls), None).await
+    }
+
+    /// Opens a page if there are `return_urls`, and otherwise a payment intent. `language` is the
+    /// tag of the page's language; by default that of the buyer's mails.
+    pub async fn open(
+        &self,
+        concert_id: i32,
+        entry: region_api::Entry,
+        signed_id: &str,
+        return_urls: Option<&ReturnUrls>,
+        language: Option<&str>,
+    ) -> Result<StartedPayment, PaymentStartError> {
+        let inner = &*self.0;
+        let turn = tokio::time::timeout(TURN_WAIT_MAX, inner.opening.acquire()).await;
+        let _turn = turn.map_err(|_| DbError::from(PoolError::Timeout(TimeoutType::Wait)))?;
+        let mut payable = self.load_payable(concert_id, entry.to_i64()).await?;
+        if payable.amount == 0 {
+            return self.sell_free(concert_id, &payable, signed_id).await;
+        }
+        if payable.opened.is_none() {
+            if let Some(wait) = payable.opens_after {
+                return Err(PaymentStartError::NotOpenYet(wait));
+            }
+            fail::fail_point!("payments.start.before_intent");
+            let opened = self.open_at_provider(&payable, return_urls, language).await?;
+            fail::fail_point!("payments.start.after_intent");
+            let signed_id = signed_id.to_owned();
+            let payment =
+                PaymentToAttach { concert_id, payable, opened: opened.clone(), signed_id };
+            let outcome = inner.openings.run(payment).await?;
+            fail::fail_point!("payments.start.after_commit");
+            if let AttachOutcome::New { hold_expires_at } = outcome {
+                return Ok(StartedPayment::new(opened, hold_expires_at));
+            }
+            // The hold has ended, or a concurrent call stored its payment first.
+            payable = self.load_payable(concert_id, entry.to_i64()).await?;
+        }
+        match (payable.opened.filter(|opened| opened.open), payable.hold_expires_at) {
+            (Some(opened), _) if opened.checkout_url.is_some() != return_urls.is_some() => {
+                Err(PaymentStartError::OtherKind)
+            }
+            (Some(opened), Some(expires_at)) => Ok(StartedPayment::new(opened, expires_at)),
+            _ => Err(PaymentStartError::NotHeld),
+        }
+    }
+
+    /// Sells a free hold. Idempotent.
+    async fn sell_free(
+        &self,
+        concert_id: i32,
+        payable: &PayableReservation,
+        signed_id: &str,
+    ) -> Result<StartedPayment, PaymentStartError> {
+        let inner = &*self.0;
+        let Some(expires_at) = payable.hold_expires_at else {
+            return Err(PaymentStartError::NotHeld);
+        };
+        if !settle::sell_free(&inner.db, concert_id, payable.entry, signed_id, &*inner.context)
+            .await?
+        {
+            return Err(PaymentStartError::NotHeld);
+        }
+        Ok(StartedPayment {
+            provider: inner.provider.name().to_owned(),
+            intent: region_api::wire::PaymentAnswer::FREE.to_owned(),
+            client_secret: String::new(),
+            checkout_url: None,
+            expires_at,
+        })
+    }
+
+    /// Reads the reservation and checks that it can be paid.
+    async fn load_payable(
+        &self,
+        concert_id: i32,
+        entry: i64,
+    ) -> Result<PayableReservation, PaymentStartError> {
+        let payable = self.0.payables.run((concert_id, entry)).await??;
+        let can_be_paid =
+            |payable: &PayableReservation| payable.held || payable.sold && payable.amount == 0;
+        payable.filter(can_be_paid).ok_or(PaymentStartError::NotHeld)
+    }
+
+    /// Opens the payment at the provider: on a page if there are `return_urls`.
+    async fn open_at_provider(
+        &self,
+        payable: &PayableReservation,
+        return_urls: Option<&ReturnUrls>,
+        language: Option<&str>,
+    ) -> Result<OpenedPayment, PaymentStartError> {
+        let inner = &*self.0;
+        let mut new = new_payment(&inner.config, payable, return_urls, language);
+        new.metadata.extend(inner.config.installation.clone().map(|id| (INSTALLATION_KEY, id)));
+        let payment = inner.provider.open_payment(&new).await.map_err(|error| match error {
+            ProviderError::Refused { .. } => PaymentStartError::Refused(error.to_string()),
+            ProviderError::Unreachable(_) | ProviderError::Unknown(_) => {
+                PaymentStartError::Unavailable(error.to_string())
+            }
+        })?;
+        Ok(OpenedPayment {
+            intent: payment.id,
+            provider: inner.provider.name().to_owned(),
+            client_secret: payment.client_secret,
+            checkout_url: payment.checkout_url,
+            open: true,
+        })
+    }
+}
+
+fn seconds(at: Option<OffsetDateTime>) -> i64 {
+    at.map_or(0, OffsetDateTime::unix_timestamp)
+}
+
+/// The request that opens a hold's payment. Repeated calls for the same hold make equal requests.
+fn new_payment(
+    config: &PaymentsConfig,
+    payable: &PayableReservation,
+    return_urls: Option<&ReturnUrls>,
+    language: Option<&str>,
+) -> NewPayment {
+    let region = config.region.as_str();
+    let held_us = payable.held_at.map_or(0, |at| at.unix_timestamp_nanos() / 1000);
+    let user = payable.user_hash.simple();
+    let idempotency_key =
+        format!("boxoffice-{region}-{}-{}-{user}-{held_us}", payable.concert, payable.entry);
+    let mut metadata = BTreeMap::from([
+        ("region", region.to_owned()),
+        ("concert", payable.concert.clone()),
+        ("entry", payable.entry.to_string()),
+        ("held_at", seconds(payable.held_at).to_string()),
+    ]);
+    let page = return_urls.map(|return_urls| {
+        let closes_s = (seconds(payable.hold_expires_at) + PAGE_OPEN_AFTER_HOLD_S)
+            .min(payable.read_minute.unix_timestamp() + PAGE_OPEN_MAX_S);
+        metadata.insert("checkout", "true".to_owned());
+        NewPaymentPage {
+            return_urls: return_urls.clone(),
+            description: payable.description.clone(),
+            closes_s,
+            language: language.or(payable.language.as_deref()).map(str::to_owned),
+            email: payable.email.clone(),
+        }
+    });
+    NewPayment {
+        idempotency_key,
+        amount: payable.amount,
+        currency: payable.currency.clone(),
+        metadata,
+        methods: config.methods.get(&payable.currency).cloned().unwrap_or_default(),
+        page,
+    }
+}
+
+impl From<PaymentStartError> for Refusal {
+    fn from(error: PaymentStartError) -> Self {
+        match error {
+            PaymentStartError::NotHeld | PaymentStartError::OtherKind => {
+                Self::new(Code::Conflict, error.to_string())
+            }
+            PaymentStartError::NotOpenYet(wait) => Self::overloaded(error.to_string()).retry(wait),
+            PaymentStartError::Refused(_) => Self::internal(error),
+            PaymentStartError::Unavailable(_) => {
+                Self::unavailable("the payment provider cannot be reached", error)
+            }
+            PaymentStartError::Db(error) => error.into(),
+        }
+    }
+}

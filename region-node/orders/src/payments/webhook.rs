@@ -1,0 +1,293 @@
+//! Webhooks: verified, stored and acknowledged; applied afterwards, with retries.
+//!
+//! Thousands arrive within seconds when a sale opens. Webhooks that arrive together are stored in
+//! one transaction, and their sales are made in one transaction. Duplicates are acknowledged like
+//! the first delivery. The order of delivery does not matter, because each effect depends only on
+//! the current state of the database.
+
+use super::apply_report::SettleError;
+use super::follow_ups::count_webhook_call;
+use super::service::{PaymentService, pause};
+use super::sql::sell::sell_paid;
+use super::sql::settle::PaymentReport;
+use super::sql::{self, last_payment};
+use crate::provider::ProviderError;
+use crate::provider::provider_event::{self, ProviderEvent, ProviderEventKind, SoldTicketChange};
+use crate::provider::stripe::{events, signature};
+use crate::settlement::archive::{self, LateEventRecord};
+use futures::StreamExt;
+use region_api::RegionName;
+use std::collections::BTreeSet;
+use std::time::Duration;
+use store::db::batcher::DbBatcher;
+use store::db::{Db, DbError};
+use tokio_util::sync::CancellationToken;
+
+/// Webhooks stored in one transaction.
+const STORE_MAX: usize = 256;
+/// Webhooks claimed per round, and sales per transaction: about ten milliseconds of database time.
+const CLAIM: usize = 256;
+/// Pause after sales, so that the next ones share a transaction. Short, because buyers poll once a
+/// second.
+const SELL_PAUSE: Duration = Duration::from_millis(50);
+/// Events applied concurrently, if each needs its own transaction.
+const AT_ONCE: usize = 8;
+
+/// Why a webhook was rejected. Nothing was stored.
+#[derive(Debug, thiserror::Error)]
+pub enum WebhookError {
+    /// The signature is invalid: 400.
+    #[error(transparent)]
+    Signature(#[from] signature::SignatureError),
+    /// The signature is valid, but the body is not: 400.
+    #[error(transparent)]
+    Malformed(#[from] provider_event::MalformedEvent),
+    /// The payment belongs to this other region. Forward the body to it.
+    #[error("this webhook belongs to region {0}")]
+    Foreign(String),
+    /// Money has moved for tickets that a region sold before its write-off. Only its backup region
+    /// has them: forward the webhook to it, or call [`PaymentService::reconcile_payment`] there.
+    #[error("this webhook is about tickets of region {region} from before its write-off")]
+    CopiedTickets {
+        /// The region that was written off.
+        region: RegionName,
+        /// `pi_…`
+        intent: String,
+        /// The effect on the tickets.
+        change: SoldTicketChange,
+        /// Kind of the event.
+        kind: ProviderEventKind,
+    },
+    /// A dispute or a forwarded event cannot be read: 503. The provider sends the webhook again.
+    #[error(transparent)]
+    Provider(ProviderError),
+    /// The database is unavailable: 503. The provider sends the webhook again.
+    #[error(transparent)]
+    Db(#[from] DbError),
+}
+
+/// Creates the task that stores webhooks. Those that arrive together share a transaction.
+pub(super) fn storing_task(db: Db) -> DbBatcher<ProviderEvent, ()> {
+    DbBatcher::spawn(STORE_MAX, move |events: Vec<ProviderEvent>| {
+        let db = db.clone();
+        async move {
+            let new = sql::store_events(&db, &events).await?;
+            metrics::counter!("boxoffice_webhooks_total", "repeat" => "no").increment(new);
+            metrics::counter!("boxoffice_webhooks_total", "repeat" => "yes")
+                .increment(events.len() as u64 - new);
+            Ok(vec![(); events.len()])
+        }
+    })
+}
+
+impl PaymentService {
+    /// Receives a webhook. On success the event is committed, or it is irrelevant here. `header` is
+    /// the value of `Stripe-Signature`. `now_ms` is the database's clock, because a wrong clock of
+    /// this machine must not reject payments.
+    pub async fn receive_webhook(
+        &self,
+        body: &[u8],
+        header: &str,
+        now_ms: u64,
+    ) -> Result<(), WebhookError> {
+        let inner = &*self.0;
+        let now_s = i64::try_from(now_ms / 1_000).unwrap_or(i64::MAX);
+        signature::verify(&inner.config.webhook_secrets.load(), header, body, now_s)?;
+        self.store_event(body).await
+    }
+
+    /// Receives a webhook that another region has forwarded. The signature is for that region, so
+    /// only the event's id is used, and the event is read from the provider.
+    pub async fn receive_forwarded_webhook(&self, body: &[u8]) -> Result<(), WebhookError> {
+        let Some(claimed) = events::parse(body)? else { return Ok(()) };
+        // A provider may send every event to every region.
+        if sql::is_event_stored(&self.0.db, &claimed.event_id).await? {
+            return Ok(());
+        }
+        count_webhook_call(&self.0.db).await;
+        let event = self.0.provider.retrieve_event(&claimed.event_id).await;
+        self.store_event(event.map_err(WebhookError::Provider)?.to_string().as_bytes()).await
+    }
+
+    /// Stores an event that is known to come from the provider.
+    async fn store_event(&self, body: &[u8]) -> Result<(), WebhookError> {
+        let inner = &*self.0;
+        let Some(event) = events::parse(body)? else { return Ok(()) };
+        let event = self.add_refund_metadata(event).await?;
+        let Some(event) = self.refresh_dispute(event).await? else { return Ok(()) };
+        if self.is_of_other_installation(event.metadata.as_ref()) {
+            return Ok(());
+        }
+        if let Some(region) = self.written_off_region(&event) {
+            let Some(change) = event.kind.sold_ticket_change() else { return Ok(()) };
+            let ProviderEvent { intent, kind, .. } = event;
+            return Err(WebhookError::CopiedTickets { region, intent, change, kind });
+        }
+        let foreign = event
+            .metadata
+            .as_ref()
+            .filter(|metadata| metadata.region != inner.config.region.as_str());
+        if let Some(metadata) = foreign {
+            return Err(WebhookError::Foreign(metadata.region.clone()));
+        }
+        fail::fail_point!("payments.webhook.before_store");
+        let task = event.kind.sold_ticket_change().map_or(&inner.arrived, |_| &inner.reversed);
+        inner.webhooks.run(event).await?;
+        fail::fail_point!("payments.webhook.after_store");
+        task.notify_one();
+        Ok(())
+    }
+
+    /// The region that made the hold, if it was written off afterwards. It may be this one, on a
+    /// new database. Its backup region searches for payments without a ticket.
+    fn written_off_region(&self, event: &ProviderEvent) -> Option<RegionName> {
+        self.written_off_seller(event.metadata.as_ref()?)
+    }
+
+    /// Reads whose payment it is, because the event of a single refund names no region.
+    async fn add_refund_metadata(
+        &self,
+        mut event: ProviderEvent,
+    ) -> Result<ProviderEvent, WebhookError> {
+        use ProviderEventKind::{RefundChanged, RefundFailed};
+        if event.metadata.is_none() && matches!(event.kind, RefundChanged | RefundFailed) {
+            count_webhook_call(&self.0.db).await;
+            let payment = self.0.provider.retrieve_payment(&event.intent).await;
+            event.metadata = payment.map_err(WebhookError::Provider)?.metadata;
+        }
+        Ok(event)
+    }
+
+    /// Reads the current state of a dispute, because its event names no region, and may arrive
+    /// after later ones. Returns `None` if no money has moved. Other events are returned unchanged.
+    async fn refresh_dispute(
+        &self,
+        mut event: ProviderEvent,
+    ) -> Result<Option<ProviderEvent>, WebhookError> {
+        let Some(dispute) = &event.dispute else { return Ok(Some(event)) };
+        count_webhook_call(&self.0.db).await;
+        match self.0.provider.retrieve_dispute(dispute).await {
+            Ok(current) => {
+                let Some(kind) = current.kind else { return Ok(None) };
+                (event.kind, event.metadata) = (kind, current.metadata);
+                Ok(Some(event))
+            }
+            // The API key may be restricted.
+            Err(error @ ProviderError::Refused { .. }) => {
+                tracing::warn!(%error, payment.dispute = dispute, "payments.dispute_unreadable");
+                Ok(Some(event))
+            }
+            Err(error) => Err(WebhookError::Provider(error)),
+        }
+    }
+
+    /// Applies events: first all ordinary sales in one transaction, then the others one by one.
+    async fn apply_events(&self, events: Vec<ProviderEvent>) {
+        // Events may have been stored before this database knew of the write-off.
+        let (lost, events): (Vec<_>, Vec<_>) =
+            events.into_iter().partition(|event| self.written_off_region(event).is_some());
+        let (paid, others): (Vec<_>, Vec<_>) =
+            events.into_iter().partition(|event| event.kind == ProviderEventKind::Succeeded);
+        let sold = self.sell_batch(&paid).await;
+        let unsold =
+            paid.into_iter().enumerate().filter(|(n, _)| !sold.contains(n)).map(|(_, event)| event);
+        // After a cancelled payment the hold continues, and the buyer may pay again.
+        let has_effect = |event: &ProviderEvent| event.kind != ProviderEventKind::Cancelled;
+        let (others, without_effect): (Vec<_>, Vec<_>) = others.into_iter().partition(has_effect);
+        let settling =
+            unsold.chain(others).collect::<Vec<_>>().into_iter().map(|event| async move {
+                if let Err(error) = self.apply_event(&event).await {
+                    let event = event.event_id;
+                    tracing::warn!(%error, payment.event = event, "payments.webhook_postponed");
+                }
+            });
+        futures::stream::iter(settling).buffer_unordered(AT_ONCE).for_each(async |()| {}).await;
+        let without_effect: Vec<&str> =
+            without_effect.iter().chain(&lost).map(|event| event.event_id.as_str()).collect();
+        if let Err(error) = sql::mark_processed(&self.0.db, &without_effect).await {
+            tracing::warn!(%error, "payments.webhooks_not_marked");
+        }
+    }
+
+    /// Applies one event in a transaction of its own.
+    async fn apply_event(&self, event: &ProviderEvent) -> Result<(), SettleError> {
+        let db = &self.0.db;
+        // Money for a payment that was cancelled goes back, like any money without a reservation.
+        if let LateEventRecord::Recorded { was_cancelled } =
+            archive::record_late_event(db, &event.intent, &event.kind.name()).await?
+            && !(was_cancelled && event.kind == ProviderEventKind::Succeeded)
+        {
+            return Ok(sql::mark_processed(db, &[&event.event_id]).await?);
+        }
+        match event.kind {
+            ProviderEventKind::Failed => last_payment::note(db, event, "refused").await?,
+            ProviderEventKind::Processing => last_payment::note(db, event, "processing").await?,
+            _ => {
+                self.settle(to_report(event)).await?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Sells the holds that these payments cover. Returns the indexes of the payments that are
+    /// done.
+    async fn sell_batch(&self, paid: &[ProviderEvent]) -> BTreeSet<usize> {
+        if paid.is_empty() {
+            return BTreeSet::new();
+        }
+        let inner = &*self.0;
+        let reports: Vec<PaymentReport<'_>> = paid.iter().map(to_report).collect();
+        match sell_paid(&inner.db, &reports, &*inner.context).await {
+            Ok(sold) => {
+                fail::fail_point!("payments.settle.after_commit", |_| BTreeSet::new());
+                metrics::counter!("boxoffice_payment_actions_total", "action" => "sell")
+                    .increment(sold.len() as u64);
+                tracing::info!(payments = sold.len(), "payments.sold");
+                sold
+            }
+            Err(error) => {
+                tracing::warn!(%error, payments = paid.len(), "payments.batch_sale_failed");
+                BTreeSet::new()
+            }
+        }
+    }
+}
+
+fn to_report(event: &ProviderEvent) -> PaymentReport<'_> {
+    PaymentReport {
+        intent: &event.intent,
+        amount: event.amount,
+        currency: &event.currency,
+        undone: false,
+        metadata: event.metadata.as_ref(),
+        event_id: Some(&event.event_id),
+    }
+}
+
+/// Applies stored webhooks until `shutdown`.
+pub(super) async fn run(payments: &PaymentService, shutdown: &CancellationToken) {
+    let inner = &*payments.0;
+    loop {
+        // An unregistered database would refund payments whose tickets another one has sold.
+        let claimed = if inner.context.is_registered() {
+            sql::claim_events(&inner.db, CLAIM as i64, inner.config.retry).await
+        } else {
+            Ok(Vec::new())
+        };
+        let claimed = claimed.unwrap_or_else(|error| {
+            tracing::warn!(%error, "payments.webhooks_unreadable");
+            Vec::new()
+        });
+        let claimed_count = claimed.len();
+        fail::fail_point!("payments.webhook.after_claim");
+        payments.apply_events(claimed).await;
+        let continues = match claimed_count {
+            0 => pause(shutdown, Some(&inner.arrived), inner.config.poll).await,
+            CLAIM => !shutdown.is_cancelled(),
+            _ => pause(shutdown, None, SELL_PAUSE).await,
+        };
+        if !continues {
+            return;
+        }
+    }
+}

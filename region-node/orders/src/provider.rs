@@ -1,0 +1,159 @@
+//! Requests to the payment provider, its answers and its errors, without Stripe's codes. Amounts
+//! are in the minor units of ISO 4217.
+
+pub mod provider_event;
+pub mod provider_watch;
+pub mod stripe;
+
+use provider_event::{PaymentMetadata, ProviderEventKind};
+use region_api::payment_provider::AmountUnit;
+use std::collections::BTreeMap;
+
+/// Request to open a payment.
+#[derive(Debug, Clone)]
+pub struct NewPayment {
+    /// An equal request with the same key returns the same payment, unless the first one failed.
+    pub idempotency_key: String,
+    /// Minor units; at least 1.
+    pub amount: i64,
+    /// ISO 4217.
+    pub currency: String,
+    /// Attached to the payment and to every webhook about it.
+    pub metadata: BTreeMap<&'static str, String>,
+    /// The provider's names of the payment methods to offer. Empty: cards.
+    pub methods: Vec<String>,
+    /// Pay on a page of the provider. `None`: the client confirms a payment intent itself.
+    pub page: Option<NewPaymentPage>,
+}
+
+/// Where the provider's page sends the buyer. Neither address proves anything.
+#[derive(Debug, Clone)]
+pub struct ReturnUrls {
+    /// After paying.
+    pub paid: String,
+    /// Instead of paying.
+    pub unpaid: String,
+}
+
+/// The provider's page for a payment.
+#[derive(Debug, Clone)]
+pub struct NewPaymentPage {
+    /// Where the buyer goes from there.
+    pub return_urls: ReturnUrls,
+    /// Number of tickets, tier and concert, as shown to the buyer.
+    pub description: String,
+    /// When the provider closes the page by itself, in seconds since 1970.
+    pub closes_s: i64,
+    /// Tag of the buyer's language in the shop.
+    pub language: Option<String>,
+    /// The address that the buyer gave, so that the page does not ask again.
+    pub email: Option<String>,
+}
+
+/// Request for a refund.
+#[derive(Debug, Clone)]
+pub struct RefundRequest {
+    /// Repeating a request with the same key returns the same refund, for a day. The key is also
+    /// attached to the refund, so that it can be looked up later.
+    pub idempotency_key: String,
+    /// The payment to refund.
+    pub intent: String,
+    /// Minor units. `None`: all that is left of the payment.
+    pub amount: Option<i64>,
+}
+
+/// Result of a request for a refund.
+#[derive(Debug)]
+pub(crate) enum RefundAnswer {
+    /// The refund, as it was when it was made.
+    Made(region_api::wire::reversal::PaymentReversal),
+    /// The provider has stored an error or another request under the idempotency key. A new key
+    /// is safe after another reading of the payment.
+    KeySpent,
+}
+
+/// Why a request to the provider failed.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum ProviderError {
+    /// The provider refused the request. A retry would be refused too.
+    #[error("the payment provider refused ({code}): {message}")]
+    Refused {
+        /// The provider's error code, or the HTTP status.
+        code: String,
+        /// The provider's message.
+        message: String,
+    },
+    /// The provider did not process the request.
+    #[error("the payment provider cannot be reached: {0}")]
+    Unreachable(String),
+    /// The outcome is unknown. Retry with the same idempotency key.
+    #[error("the payment provider may have processed the request: {0}")]
+    Unknown(String),
+}
+
+/// The refusals that callers act on. See [`ProviderError::is_refusal`].
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum ProviderRefusal {
+    /// The provider does not know the object.
+    NotFound,
+    /// Nothing is left of the payment.
+    AlreadyRefunded,
+    /// The payment cannot be refunded because of a dispute.
+    Disputed,
+}
+
+/// Status of a payment at the provider.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum ProviderStatus {
+    /// Not paid yet; the buyer may still pay.
+    Open,
+    /// The bank is processing the payment. It cannot be cancelled and may still fail.
+    Processing,
+    /// Paid.
+    Succeeded,
+    /// Cancelled. A bank may still deliver the money; the status then becomes `Succeeded`.
+    Cancelled,
+}
+
+/// A payment intent or a checkout session, as the provider reports it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ProviderPayment {
+    /// `pi_…` or, as long as nobody has paid on its page, `cs_…`.
+    pub id: String,
+    /// Current status.
+    pub status: ProviderStatus,
+    /// Received amount in minor units.
+    pub received: i64,
+    /// The part of it that is refunded. 0 unless the request expanded the charge.
+    pub returned: i64,
+    /// The unit in which the provider counts this payment, its refunds and its disputes.
+    pub unit: AmountUnit,
+    /// ISO 4217, upper case.
+    pub currency: String,
+    /// Authorises the buyer's browser at the provider. Empty for checkout sessions.
+    pub client_secret: String,
+    /// The page of a checkout session.
+    pub checkout_url: Option<String>,
+    /// The payment was fully refunded or disputed.
+    pub undone: bool,
+    /// The reservation that it is for.
+    pub metadata: Option<PaymentMetadata>,
+}
+
+/// A dispute, as the provider reports it now.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ProviderDispute {
+    /// Current state of the dispute. `None` for inquiries, which move no money.
+    pub kind: Option<ProviderEventKind>,
+    /// The reservation that the disputed payment was for.
+    pub metadata: Option<PaymentMetadata>,
+}
+
+/// A page of a list of payment intents.
+#[derive(Debug)]
+pub struct PaymentPage {
+    /// The newest first.
+    pub payments: Vec<ProviderPayment>,
+    /// Whether there are older ones.
+    pub more: bool,
+}

@@ -1,0 +1,18 @@
+//! Stripe's routes, forms, event names, error codes and signatures. The rest of the node uses the
+//! types of [`super`] and [`super::provider_event`].
+//!
+//! What audits and definitions need too is in [`region_api::payment_provider`].
+
+mod client;
+mod errors;
+pub mod events;
+mod methods;
+mod objects;
+mod opening;
+mod payments;
+mod refunds;
+pub mod signature;
+
+pub use client::{StripeClient, StripeClientError};
+pub use methods::check_methods;
+pub use opening::CHECKOUT_ORIGIN;

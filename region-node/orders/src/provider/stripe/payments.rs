@@ -1,0 +1,65 @@
+//! Calls that read, list and cancel payments.
+
+use super::client::StripeClient;
+use super::objects::{IntentResponse, SessionResponse};
+use crate::provider::{PaymentPage, ProviderError, ProviderPayment};
+use region_api::payment_provider::is_payment_page;
+use serde::Deserialize;
+use std::ops::RangeInclusive;
+
+/// Payments on a page of a list. Each has about 5 KB with its charge.
+const PAYMENTS_PER_PAGE: &str = "40";
+
+#[derive(Deserialize)]
+struct IntentListResponse {
+    data: Vec<IntentResponse>,
+    has_more: bool,
+}
+
+impl StripeClient {
+    /// Reads a payment. The id is that of its intent or checkout session.
+    pub async fn retrieve_payment(&self, id: &str) -> Result<ProviderPayment, ProviderError> {
+        if is_payment_page(id) {
+            let request = self.client.get(self.url(&["checkout", "sessions", id])?);
+            let request = request.query(&[("expand[]", "payment_intent.latest_charge")]);
+            return self.send::<SessionResponse>(request).await?.try_into();
+        }
+        let request = self.client.get(self.url(&["payment_intents", id])?);
+        let request = request.query(&[("expand[]", "latest_charge")]);
+        self.send::<IntentResponse>(request).await?.try_into()
+    }
+
+    /// Lists payment intents that were opened in this time (seconds since 1970), the newest first.
+    /// `after` is the id of the last one on the page before.
+    pub async fn list_payments(
+        &self,
+        opened_s: RangeInclusive<i64>,
+        after: Option<&str>,
+    ) -> Result<PaymentPage, ProviderError> {
+        let (from, until) = (opened_s.start().to_string(), opened_s.end().to_string());
+        let mut query = vec![
+            ("created[gte]", from.as_str()),
+            ("created[lte]", until.as_str()),
+            ("limit", PAYMENTS_PER_PAGE),
+            ("expand[]", "data.latest_charge"),
+        ];
+        query.extend(after.map(|id| ("starting_after", id)));
+        let request = self.client.get(self.url(&["payment_intents"])?).query(&query);
+        let IntentListResponse { data, has_more } = self.send(request).await?;
+        let payments = data.into_iter().map(ProviderPayment::try_from);
+        Ok(PaymentPage { payments: payments.collect::<Result<_, _>>()?, more: has_more })
+    }
+
+    /// Cancels a payment: cancels its intent or expires its checkout session. Refused if it is
+    /// paid, processing or already cancelled.
+    pub async fn cancel_payment(&self, id: &str) -> Result<ProviderPayment, ProviderError> {
+        if is_payment_page(id) {
+            let url = self.url(&["checkout", "sessions", id, "expire"])?;
+            let request = self.client.post(url).form(&[("expand[]", "payment_intent")]);
+            return self.send::<SessionResponse>(request).await?.try_into();
+        }
+        let request = self.client.post(self.url(&["payment_intents", id, "cancel"])?);
+        let request = request.form(&[("cancellation_reason", "abandoned")]);
+        self.send::<IntentResponse>(request).await?.try_into()
+    }
+}

@@ -1,0 +1,5 @@
+//! The end of a concert: its archive, and personal data.
+
+pub mod archive;
+pub mod archive_cleanup;
+pub mod people;

@@ -1,0 +1,102 @@
+//! Personal data: exports and deletes that of one person, and keeps the salts under which people
+//! are in archives.
+//!
+//! Operators do this rarely, so it reads the whole key of `contact` and asks every concert for the
+//! user, instead of an index that a sale would pay for.
+
+use region_api::EmailAddress;
+use region_api::wire::people::{PersonForgotten, PersonRequest, PersonSalts, PersonalData};
+use serde_json::json;
+use store::concerts::concert_lock::record_operator_action;
+use store::db::statements::statements;
+use store::db::{Db, DbError, execute, query_one};
+use uuid::Uuid;
+
+statements! {
+    /// Leaves out what grants access: signed ids, ticket codes and the secrets of payments.
+    EXPORT finds [
+        "contact_email(lower(email))", "contact_pkey(user_hash)",
+        "reservation_request(concert_id, user_hash)", "ticket_copy_user(user_hash)",
+        "ticket_concert_id_entry_number_key(concert_id, entry)",
+        "payment_reservation(concert_id, entry)",
+    ] = "
+SELECT json_build_object(
+    'contacts', ARRAY(
+        SELECT json_build_object(
+            'concert', (SELECT concert FROM concert c WHERE c.concert_id = n.concert_id),
+            'entry', entry, 'user_hash', user_hash, 'name', name, 'email', email,
+            'language', language)
+        FROM contact n WHERE user_hash = ANY ($1) OR lower(email) = lower($2)),
+    'reservations', ARRAY(
+        SELECT to_jsonb(r) - 'signed_id' - 'concert_id' || jsonb_build_object(
+            'concert', c.concert,
+            'tickets', ARRAY(
+                SELECT to_jsonb(t) - 'concert_id' - 'changed_in' FROM ticket t
+                WHERE t.concert_id = r.concert_id AND t.entry = r.entry ORDER BY t.number),
+            'payments', ARRAY(
+                SELECT json_build_object('intent', intent, 'amount', amount, 'currency', currency,
+                    'status', status, 'created_at', created_at)
+                FROM payment p WHERE p.concert_id = r.concert_id AND p.entry = r.entry))
+        FROM concert c CROSS JOIN unnest($1::uuid[]) u (user_hash)
+        CROSS JOIN LATERAL (
+            SELECT * FROM reservation r
+            WHERE r.concert_id = c.concert_id AND r.user_hash = u.user_hash AND r.state <> 'alias'
+            ORDER BY r.request_id
+        ) r WHERE c.deleted_at IS NULL),
+    'ticket_copies', ARRAY(
+        SELECT to_jsonb(t) - 'code' - 'reservation' - 'changed_in'
+        FROM ticket_copy t WHERE user_hash = ANY ($1)),
+    'salts', (
+        SELECT coalesce(json_object_agg(user_hash, salt), '{}') FROM person_salt
+        WHERE user_hash = ANY ($1))
+)::text";
+
+    DELETE_CONTACTS finds ["contact_email(lower(email))", "contact_pkey(user_hash)"] = "
+DELETE FROM contact WHERE user_hash = ANY ($1) OR lower(email) = lower($2)";
+}
+
+/// Loads all that the region stores about a person. The audit log gets the operator's name, but not
+/// the person's.
+pub async fn export(
+    db: &Db,
+    person: &PersonRequest,
+    operator: &str,
+) -> Result<PersonalData, DbError> {
+    let mut client = db.client().await?;
+    let tx = client.transaction().await?;
+    let email = person.email.as_deref().map(EmailAddress::search_text);
+    let row = query_one(&tx, EXPORT.sql, &[&person.users, &email]).await?;
+    record_operator_action(&tx, operator, "export person", &json!({})).await?;
+    tx.commit().await?;
+    serde_json::from_str(row.get(0)).map_err(|error| DbError::Corrupt(error.to_string()))
+}
+
+/// Deletes a person's contacts and salts. Idempotent.
+pub async fn forget(
+    db: &Db,
+    person: &PersonRequest,
+    operator: &str,
+) -> Result<PersonForgotten, DbError> {
+    let mut client = db.client().await?;
+    let tx = client.transaction().await?;
+    let email = person.email.as_deref().map(EmailAddress::search_text);
+    let contacts = execute(&tx, DELETE_CONTACTS.sql, &[&person.users, &email]).await?;
+    let delete = "DELETE FROM person_salt WHERE user_hash = ANY ($1)";
+    let salts = execute(&tx, delete, &[&person.users]).await?;
+    let forgotten = PersonForgotten { contacts, salts };
+    record_operator_action(&tx, operator, "forget person", &json!(forgotten)).await?;
+    tx.commit().await?;
+    Ok(forgotten)
+}
+
+/// Stores the proposed salts of those users who have none. Returns the salts of all of them.
+pub async fn store_salts(db: &Db, proposed: &PersonSalts) -> Result<PersonSalts, DbError> {
+    let (users, salts): (Vec<Uuid>, Vec<Uuid>) = proposed.salts.iter().unzip();
+    let insert = "INSERT INTO person_salt SELECT * FROM unnest($1::uuid[], $2::uuid[])
+                  ON CONFLICT (user_hash) DO UPDATE SET salt = person_salt.salt
+                  RETURNING user_hash, salt";
+    let rows = db.query(insert, &[&users, &salts]).await?;
+    Ok(PersonSalts {
+        salts: rows.iter().map(|row| (row.get("user_hash"), row.get("salt"))).collect(),
+    })
+}

@@ -1,0 +1,48 @@
+//! The list of this crate's declared statements, for the test of their plans.
+
+use store::db::statements::SaleStatement;
+
+/// The statements of each module.
+pub const BY_MODULE: &[(&str, &[SaleStatement])] = &[
+    ("archive", crate::settlement::archive::STATEMENTS),
+    ("buyer_overview", crate::history::buyer_overview::STATEMENTS),
+    ("console", crate::history::console::STATEMENTS),
+    ("door_events", crate::tickets::sql::door_events::STATEMENTS),
+    ("inherited_tickets", crate::tickets::sql::inherited_tickets::STATEMENTS),
+    ("notifications::contact", crate::notifications::sql::contact::STATEMENTS),
+    ("notifications::delivery", crate::notifications::sql::delivery::STATEMENTS),
+    ("notifications::order", crate::notifications::sql::order::STATEMENTS),
+    ("notifications::moved_concerts", crate::notifications::sql::moved_concerts::STATEMENTS),
+    ("notifications::order_links", crate::notifications::sql::order_links::STATEMENTS),
+    ("notifications::webhook_messages", crate::notifications::sql::webhook_messages::STATEMENTS),
+    ("order_history", crate::history::order_history::STATEMENTS),
+    ("payments::cancellation", crate::payments::refunds::sql::cancellation::STATEMENTS),
+    ("payments::checkout", crate::payments::sql::checkout::STATEMENTS),
+    ("payments::disputes", crate::payments::refunds::sql::disputes::STATEMENTS),
+    ("payments::due", crate::payments::sql::due::STATEMENTS),
+    ("payments::expire", crate::payments::sql::expire::STATEMENTS),
+    ("payments::last_payment", crate::payments::sql::last_payment::STATEMENTS),
+    ("payments::open", crate::payments::sql::open::STATEMENTS),
+    ("payments::open_refunds", crate::payments::refunds::sql::open_refunds::STATEMENTS),
+    ("payments::reconcile", crate::payments::refunds::sql::reconcile::STATEMENTS),
+    ("payments::refunds", crate::payments::refunds::sql::refunds::STATEMENTS),
+    ("payments::restore_search", crate::payments::sql::restore_search::STATEMENTS),
+    ("payments::reversed_order", crate::payments::refunds::sql::reversed_order::STATEMENTS),
+    ("payments::sell", crate::payments::sql::sell::STATEMENTS),
+    ("payments::settle", crate::payments::sql::settle::STATEMENTS),
+    ("payments::ticket_refunds", crate::payments::refunds::sql::ticket_refunds::STATEMENTS),
+    ("payments::webhooks", crate::payments::sql::webhooks::STATEMENTS),
+    ("payments::written_off", crate::payments::refunds::sql::written_off::STATEMENTS),
+    ("people", crate::settlement::people::STATEMENTS),
+    ("ticket_copies", crate::tickets::sql::ticket_copies::STATEMENTS),
+    ("tickets", crate::tickets::sql::tickets::STATEMENTS),
+];
+
+/// Returns all statements of a node with the names of their modules.
+pub fn all() -> Vec<(&'static str, SaleStatement)> {
+    [store::statement_list::BY_MODULE, inventory::statement_list::BY_MODULE, BY_MODULE]
+        .concat()
+        .iter()
+        .flat_map(|(module, statements)| statements.iter().map(|statement| (*module, *statement)))
+        .collect()
+}

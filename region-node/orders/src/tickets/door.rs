@@ -1,0 +1,94 @@
+//! What doors do besides checking: they take check-ins back, and report whom they admitted without
+//! a connection.
+
+use super::sql::door_events::{self, WrongAdmission};
+use super::{TicketService, refusal};
+use region_api::TicketCode;
+use region_api::wire::ticket::{TicketCheckAnswer, TicketRefusal, TicketStatus};
+use region_api::wire::undo_check::{UndoCause, UndoCheckAnswer};
+use store::db::DbError;
+use uuid::Uuid;
+
+impl TicketService {
+    /// Makes a used ticket of this region, or of a lost one, valid again.
+    pub async fn undo_check(
+        &self,
+        code: TicketCode,
+        cause: UndoCause,
+    ) -> Result<UndoCheckAnswer, DbError> {
+        let sold = self.load(code.ticket).await?.filter(|sold| sold.region == code.region);
+        let reason = match sold.map(|sold| sold.status) {
+            None => Some(TicketRefusal::Unknown),
+            Some(TicketStatus::Void) => Some(TicketRefusal::Void),
+            Some(TicketStatus::Valid | TicketStatus::Used) => None,
+        };
+
+        let undone = match reason {
+            Some(_) => false,
+            None if self.has_copy(&code).await? => {
+                door_events::undo_copy(&self.db, &code, cause).await?
+            }
+            None => door_events::undo(&self.db, &code, cause).await?,
+        };
+        if undone {
+            let cause = cause.as_str();
+            tracing::info!(ticket = %code.ticket, cause, "tickets.check_in_undone");
+            metrics::counter!("boxoffice_check_ins_undone_total", "cause" => cause).increment(1);
+        }
+        Ok(UndoCheckAnswer { undone, reason, ticket: Some(code.ticket) })
+    }
+
+    /// Records that a door has admitted a ticket on its own. Has no effect if the scan is known:
+    /// the door may have missed only the answer, and the guest may have left since.
+    pub async fn record_admission(
+        &self,
+        code: TicketCode,
+        scan: Uuid,
+    ) -> Result<TicketCheckAnswer, DbError> {
+        if door_events::is_scan_known(&self.db, code.ticket, scan).await? {
+            let sold = self.load(code.ticket).await?;
+            return Ok(match sold {
+                None => refusal(Some(TicketRefusal::Unknown), Some(code)),
+                Some(sold) if sold.status == TicketStatus::Void => {
+                    refusal(Some(TicketRefusal::Void), Some(code))
+                }
+                Some(sold) => TicketCheckAnswer {
+                    valid: true,
+                    first_used_at: sold.used_at,
+                    ..refusal(None, Some(code))
+                },
+            });
+        }
+
+        let answer = self.check_scan(code.clone(), None, Some(scan)).await?;
+        let wrong = match answer.reason {
+            Some(TicketRefusal::Void) => WrongAdmission::Void,
+            None if !answer.first_use => WrongAdmission::Twice,
+            _ => return Ok(answer),
+        };
+        if door_events::record_wrong_admission(&self.db, &code, wrong, scan).await? {
+            report_wrong_admission(code.ticket, wrong);
+        }
+        Ok(answer)
+    }
+}
+
+/// Logs and counts it, for the alarm.
+pub(super) fn report_wrong_admission(ticket: Uuid, wrong: WrongAdmission) {
+    match wrong {
+        WrongAdmission::Twice => {
+            metrics::counter!("boxoffice_tickets_admitted_twice_total").increment(1);
+            tracing::error!(%ticket, "tickets.admitted_twice");
+        }
+        WrongAdmission::Void => {
+            metrics::counter!("boxoffice_tickets_admitted_void_total").increment(1);
+            tracing::error!(%ticket, "tickets.admitted_void");
+        }
+    }
+}
+
+/// Prometheus sees no increase in a counter that begins with 1.
+pub(super) fn register_counters() {
+    metrics::counter!("boxoffice_tickets_admitted_twice_total").increment(0);
+    metrics::counter!("boxoffice_tickets_admitted_void_total").increment(0);
+}

@@ -1,0 +1,204 @@
+//! Copies of tickets around a write-off: their count and import before it, and afterwards their
+//! way from the heir to its backup region, and their refund by an operator.
+//!
+//! Changes are numbered as in [`super::ticket_copies`].
+
+use super::ticket_copies::{self, ChangeWindow};
+use super::tickets::note_unreadable;
+use region_api::wire::ticket_copies::{CopiedSales, CopiedTierSales};
+use region_api::wire::{CopyPosition, SoldTicket, TicketChangesAnswer};
+use region_api::{ConcertName, RegionName, TierName, Timestamp};
+use serde_json::json;
+use store::concerts::concert_lock::record_operator_action;
+use store::db::statements::statements;
+use store::db::{Db, DbError, ReadColumns as _, execute, query, to_i64};
+use tokio_postgres::Row;
+
+/// A cancellation that voids copies waits for this lock, and so misses none.
+const LOCK_COPIES: &str = "LOCK copied_region IN EXCLUSIVE MODE";
+
+statements! {
+    CHANGED_COPIES finds ["ticket_copy_changed(region, changed_in)"] = "
+SELECT ticket_id, changed_in, to_json(c)::text AS ticket FROM ticket_copy c
+WHERE region = $1 AND changed_in > $2 AND changed_in > 0
+ORDER BY changed_in FETCH FIRST ($3) ROWS WITH TIES";
+
+    /// A database that began after the write-off at `$2` has the unrefunded tickets as its first
+    /// sales, and knows nothing of the refunded ones.
+    COUNT_COPIES finds ["ticket_copy_changed(region)"] = "
+SELECT concert, tier, count(*) FILTER (WHERE issued_at > $2 OR refund_id IS NULL) AS sold,
+       count(*) FILTER (WHERE issued_at > $2 AND refunded) AS refunded
+FROM ticket_copy WHERE region = $1 AND changed_in > 0 GROUP BY concert, tier";
+
+    /// Either side may be newer, so a ticket only goes from valid to used to void.
+    MERGE_COPIES finds [] = "
+INSERT INTO ticket_copy AS known
+SELECT DISTINCT ON (ticket_id) * FROM json_populate_recordset(NULL::ticket_copy, $1::json) copied
+WHERE (SELECT archived_at FROM concert c WHERE c.concert = copied.concert) IS NULL
+ON CONFLICT (ticket_id) DO UPDATE SET status = excluded.status,
+    used_at = coalesce(known.used_at, excluded.used_at), refunded = excluded.refunded,
+    refund_id = excluded.refund_id
+WHERE NOT known.refunded AND (excluded.refunded OR (known.status, excluded.status)
+    IN (('valid', 'used'), ('valid', 'void'), ('used', 'void')))";
+
+    /// The heir then sends the money, as for a refund that the lost region had not sent.
+    REFUND_COPY finds ["ticket_copy_pkey(ticket_id)"] = "
+UPDATE ticket_copy t SET status = 'void', refunded = true, refund_id = gen_random_uuid()
+WHERE ticket_id = $1 AND status <> 'void'
+    AND (SELECT settling_since FROM concert c WHERE c.concert = t.concert) IS NULL";
+}
+
+/// How far the tickets of a written-off region are copied from its heir.
+#[derive(Debug)]
+pub struct InheritedPosition {
+    /// The last copied change.
+    pub position: CopyPosition,
+    /// Whether no change was left at the last message.
+    pub is_complete: bool,
+}
+
+/// Loads about `most` copies that changed after `copied`, of what a region sold until its
+/// write-off.
+pub async fn changes(
+    db: &Db,
+    sold_by: &RegionName,
+    written_off_at: Timestamp,
+    copied: Option<&CopyPosition>,
+    most: usize,
+) -> Result<TicketChangesAnswer, DbError> {
+    let client = db.client().await?;
+    // A further write-off adds tickets without changing them, so the copying begins again.
+    let window = ChangeWindow::open(&client, copied, &format!("@{}", written_off_at.ms())).await?;
+    let (region, limit) = (sold_by.as_str(), to_i64(most as u64));
+    let rows = query(&client, CHANGED_COPIES.sql, &[&region, &window.after, &limit]).await?;
+
+    let read = |row: &Row| {
+        ticket_copies::read(row).inspect_err(|it| note_unreadable(row.get("ticket_id"), it)).ok()
+    };
+    let tickets = rows.iter().filter_map(read).filter(|it| it.issued_at <= written_off_at);
+    Ok(TicketChangesAnswer { tickets: tickets.collect(), ..window.close(&rows, most) })
+}
+
+/// Loads how far the tickets of a written-off region are copied from its heir.
+pub async fn position(db: &Db, sold_by: &RegionName) -> Result<Option<InheritedPosition>, DbError> {
+    let select = "SELECT database, change, is_complete FROM inherited_region WHERE region = $1";
+    Ok(db.query_opt(select, &[&sold_by.as_str()]).await?.map(|row| InheritedPosition {
+        position: CopyPosition { database: row.get("database"), change: row.number("change") },
+        is_complete: row.get("is_complete"),
+    }))
+}
+
+/// Stores an heir's answer to a request that was made at `before`. Without effect if another node
+/// has stored an answer since.
+pub async fn store(
+    db: &Db,
+    sold_by: &RegionName,
+    before: Option<&CopyPosition>,
+    answer: &TicketChangesAnswer,
+) -> Result<(), DbError> {
+    let advance = "
+        INSERT INTO inherited_region AS known VALUES ($1, $2, $3, $4)
+        ON CONFLICT (region) DO UPDATE SET database = $2, change = $3, is_complete = $4
+        WHERE known.database = $5 AND known.change = $6";
+    let (database, change) = (&answer.position.database, to_i64(answer.position.change));
+    let (region, is_complete) = (sold_by.as_str(), !answer.more && !answer.is_blocked);
+    let (old_database, old_change) =
+        before.map(|at| (at.database.as_str(), to_i64(at.change))).unzip();
+    let tickets = serde_json::to_string(&answer.tickets).map_err(corrupt)?;
+
+    let mut client = db.client().await?;
+    let tx = client.transaction().await?;
+    tx.batch_execute(LOCK_COPIES).await?;
+    let advanced = execute(
+        &tx,
+        advance,
+        &[&region, database, &change, &is_complete, &old_database, &old_change],
+    )
+    .await?;
+    if advanced > 0 {
+        execute(&tx, ticket_copies::STORE.sql, &[&tickets]).await?;
+    }
+    Ok(tx.commit().await?)
+}
+
+/// Whether this region has copied a region before its write-off, or from others since.
+pub async fn has_copied(
+    db: &Db,
+    sold_by: &RegionName,
+    written_off_at: Timestamp,
+) -> Result<bool, DbError> {
+    let select = "
+        SELECT FROM copied_region WHERE region = $1 AND copied_since <= $2 AND NOT is_replaced
+        UNION ALL SELECT FROM inherited_region WHERE region = $1";
+    Ok(!db.query(select, &[&sold_by.as_str(), &written_off_at.to_datetime()]).await?.is_empty())
+}
+
+/// Records that no other region has further copies of a written-off region.
+pub async fn mark_collected(db: &Db, sold_by: &RegionName) -> Result<(), DbError> {
+    let insert = "INSERT INTO inherited_region VALUES ($1, '', 0, true) ON CONFLICT DO NOTHING";
+    db.execute(insert, &[&sold_by.as_str()]).await.map(drop)
+}
+
+/// Adds missing copies, admissions and refunds. Returns the number of changed copies. The changes
+/// of an `operator` go into the audit log.
+pub async fn merge(
+    db: &Db,
+    tickets: &[SoldTicket],
+    operator: Option<&str>,
+) -> Result<u64, DbError> {
+    let mut client = db.client().await?;
+    let tx = client.transaction().await?;
+    tx.batch_execute(LOCK_COPIES).await?;
+    let changed = execute(&tx, MERGE_COPIES.sql, &[&json!(tickets)]).await?;
+    if let Some(operator) = operator.filter(|_| changed > 0) {
+        let details = json!({ "tickets": changed });
+        record_operator_action(&tx, operator, "import ticket copies", &details).await?;
+    }
+    tx.commit().await?;
+    Ok(changed)
+}
+
+/// Counts the copies of a region's tickets. `written_off_at`: its former write-off.
+pub async fn count(
+    db: &Db,
+    region: &RegionName,
+    written_off_at: Option<Timestamp>,
+) -> Result<CopiedSales, DbError> {
+    let since = written_off_at.unwrap_or(Timestamp::from_ms(0)).to_datetime();
+    let mut copied = CopiedSales::default();
+    for row in db.query(COUNT_COPIES.sql, &[&region.as_str(), &since]).await? {
+        copied.tiers.push(CopiedTierSales {
+            concert: ConcertName::new(row.get("concert")).map_err(corrupt)?,
+            tier: TierName::new(row.get("tier")).map_err(corrupt)?,
+            sold: row.number("sold"),
+            refunded: row.number("refunded"),
+        });
+    }
+    for row in db.query("SELECT region FROM inherited_region WHERE is_complete", &[]).await? {
+        copied.inherited.push(RegionName::new(row.get("region")).map_err(corrupt)?);
+    }
+    Ok(copied)
+}
+
+/// Voids an inherited ticket for good. Returns `false` if it is void already, or if the settlement
+/// of its concert has begun.
+pub async fn refund(
+    db: &Db,
+    ticket: &SoldTicket,
+    operator: &str,
+    reason: &str,
+) -> Result<bool, DbError> {
+    let mut client = db.client().await?;
+    let tx = client.transaction().await?;
+    if execute(&tx, REFUND_COPY.sql, &[&ticket.ticket_id]).await? == 0 {
+        return Ok(false);
+    }
+    let details = json!({"concert": ticket.concert, "ticket": ticket.ticket_id, "reason": reason});
+    record_operator_action(&tx, operator, "refund ticket copy", &details).await?;
+    tx.commit().await?;
+    Ok(true)
+}
+
+fn corrupt(error: impl std::fmt::Display) -> DbError {
+    DbError::Corrupt(format!("the copy of a ticket: {error}"))
+}

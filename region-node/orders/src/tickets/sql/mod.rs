@@ -1,0 +1,6 @@
+//! Tickets, their check-ins and their copies in the database.
+
+pub mod door_events;
+pub mod inherited_tickets;
+pub mod ticket_copies;
+pub mod tickets;

@@ -1,0 +1,227 @@
+//! Reads tickets, and checks each one in exactly once.
+//!
+//! [`crate::payments::sql`] issues tickets and voids them; [`super::ticket_copies`] records uses
+//! that the backup region reports.
+
+use region_api::wire::ticket::TicketStatus;
+use region_api::{Entry, IdentityHash, Timestamp, UserHash};
+use store::db::statements::statements;
+use store::db::{Db, DbError, ReadColumns as _};
+use time::OffsetDateTime;
+use tokio_postgres::Row;
+use uuid::Uuid;
+
+statements! {
+    READ finds ["ticket_pkey(ticket_id)", "reservation_pkey(concert_id, entry)"] = "
+SELECT asked.n, t.* FROM unnest($1::uuid[]) WITH ORDINALITY asked (ticket_id, n)
+CROSS JOIN LATERAL (SELECT * FROM sold_ticket t WHERE t.ticket_id = asked.ticket_id LIMIT 1) t";
+
+    /// `$2` is the id of the message to the seller's system, or NULL if the region sends none.
+    /// `$3` is the id of the scan, or NULL.
+    CHECK_IN finds ["ticket_pkey(ticket_id)"] = "
+WITH used AS (
+    UPDATE ticket SET status = 'used', used_at = now() WHERE ticket_id = $1 AND status = 'valid'
+    RETURNING ticket_id, concert_id, entry, used_at
+), message AS (
+    INSERT INTO notification (notification_id, channel, event, concert_id, entry, ticket_id)
+    SELECT $2::uuid, 'webhook', 'ticket.checked_in', concert_id, entry, ticket_id FROM used
+    WHERE $2::uuid IS NOT NULL
+), scan AS (
+    INSERT INTO door_event (ticket_id, kind, admitted_at, concert, scan_id)
+    SELECT ticket_id, 'admitted', date_trunc('milliseconds', used_at),
+           (SELECT concert FROM concert c WHERE c.concert_id = used.concert_id), $3::uuid
+    FROM used WHERE $3::uuid IS NOT NULL ON CONFLICT DO NOTHING
+)
+SELECT used_at FROM used";
+
+    USED finds ["ticket_pkey(ticket_id)"] = "
+SELECT status, used_at FROM ticket WHERE ticket_id = $1";
+
+    ENDED finds ["ticket_ended(concert_id)"] = "
+SELECT ticket_id, status FROM ticket WHERE concert_id = $1 AND status <> 'valid'";
+}
+
+/// A ticket with the data for its code and its reservation id.
+#[derive(Debug, Clone)]
+pub struct TicketRow {
+    /// Id of the ticket.
+    pub ticket: Uuid,
+    /// Name of the concert.
+    pub concert: String,
+    /// Name of the tier.
+    pub tier: String,
+    /// Number of the tier.
+    pub tier_no: i16,
+    /// Position of the ticket in the reservation, from 1.
+    pub number: u16,
+    /// Whether the ticket is valid, used or void.
+    pub status: TicketStatus,
+    /// Its refund, if it was refunded.
+    pub refund_id: Option<Uuid>,
+    /// Time of the sale.
+    pub issued_at: Timestamp,
+    /// Time of the first check at the entrance.
+    pub used_at: Option<Timestamp>,
+    /// Queue entry of the reservation.
+    pub entry: Entry,
+    /// Arrival time of the reservation, milliseconds since 1970.
+    pub arrival_ms: u64,
+    /// The buyer.
+    pub user: UserHash,
+    /// Number of tickets in the reservation.
+    pub quantity: u16,
+    /// The buyer's identity, if the concert requires one.
+    pub identity: Option<IdentityHash>,
+    /// The reservation id as the buyer received it; `None` if the sale did not come from a buyer's
+    /// request.
+    pub signed_id: Option<String>,
+    /// Price of all tickets of the reservation, minor units.
+    pub amount: i64,
+    /// Currency of the price.
+    pub currency: String,
+    /// Payment intent at the provider; `None` for free tickets.
+    pub intent: Option<String>,
+}
+
+impl TicketRow {
+    /// Logs a row that cannot be read.
+    pub(crate) fn read(row: &Row) -> Result<Self, DbError> {
+        Self::read_columns(row).inspect_err(|error| note_unreadable(row.get("ticket_id"), error))
+    }
+
+    fn read_columns(row: &Row) -> Result<Self, DbError> {
+        let amount: Option<i64> = row.get("amount");
+        let corrupt = |error: tokio_postgres::Error| DbError::Corrupt(error.to_string());
+        let used_at: Option<OffsetDateTime> = row.try_get("used_at").map_err(corrupt)?;
+        Ok(Self {
+            ticket: row.get("ticket_id"),
+            concert: row.get("concert"),
+            tier: row.get("tier"),
+            tier_no: row.get("tier_no"),
+            number: row.small("number"),
+            status: status(row)?,
+            refund_id: row.get("refund_id"),
+            issued_at: Timestamp::from_datetime(row.try_get("issued_at").map_err(corrupt)?),
+            used_at: used_at.map(Timestamp::from_datetime),
+            entry: row.entry()?,
+            arrival_ms: row.number("arrival_ms"),
+            user: row.user(),
+            quantity: row.small("quantity"),
+            identity: row.identity(),
+            signed_id: row.get("signed_id"),
+            amount: amount.ok_or_else(|| DbError::Corrupt("a ticket without a price".into()))?,
+            currency: row.get("price_currency"),
+            intent: row.get("intent"),
+        })
+    }
+}
+
+/// Logs and counts a damaged ticket.
+pub(crate) fn note_unreadable(ticket: Uuid, error: &DbError) {
+    metrics::counter!("boxoffice_tickets_unreadable_total").increment(1);
+    tracing::error!(%ticket, %error, "tickets.unreadable");
+}
+
+/// Loads a ticket.
+pub async fn load(db: &Db, ticket: Uuid) -> Result<Option<TicketRow>, DbError> {
+    Ok(load_many(db, &[ticket]).await?.pop().flatten())
+}
+
+/// Loads tickets with one query, in the same order.
+pub async fn load_many(db: &Db, tickets: &[Uuid]) -> Result<Vec<Option<TicketRow>>, DbError> {
+    load_each(db, tickets).await?.into_iter().collect()
+}
+
+/// The result for one of several tickets.
+pub type TicketLookup = Result<Option<TicketRow>, DbError>;
+
+/// Like [`load_many`], but a damaged ticket is an error only for itself.
+pub async fn load_each(db: &Db, tickets: &[Uuid]) -> Result<Vec<TicketLookup>, DbError> {
+    let mut found: Vec<TicketLookup> = tickets.iter().map(|_| Ok(None)).collect();
+    for row in db.query(READ.sql, &[&tickets]).await? {
+        found[row.number("n") as usize - 1] = TicketRow::read(&row).map(Some);
+    }
+    Ok(found)
+}
+
+fn status(row: &Row) -> Result<TicketStatus, DbError> {
+    match row.get::<_, &str>("status") {
+        "valid" => Ok(TicketStatus::Valid),
+        "void" => Ok(TicketStatus::Void),
+        "used" => Ok(TicketStatus::Used),
+        other => Err(DbError::Corrupt(format!("a ticket's status {other:?}"))),
+    }
+}
+
+/// Result of a check-in, for the door staff.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum CheckInResult {
+    /// Valid; used from now on.
+    Admitted(OffsetDateTime),
+    /// Already used, at this time.
+    AlreadyUsed(OffsetDateTime),
+    /// Void: no admission.
+    Void,
+    /// This region has no such ticket.
+    Unknown,
+}
+
+/// Marks a ticket as used. Of several concurrent calls only one gets `Admitted`.
+pub async fn check_in(db: &Db, ticket: Uuid) -> Result<CheckInResult, DbError> {
+    check_in_scan(db, ticket, None).await
+}
+
+/// Like [`check_in`], and records which scan admitted the ticket.
+pub async fn check_in_scan(
+    db: &Db,
+    ticket: Uuid,
+    scan: Option<Uuid>,
+) -> Result<CheckInResult, DbError> {
+    let message = db.enabled_channels().webhook.then(Uuid::now_v7);
+    if let Some(row) = db.query_opt(CHECK_IN.sql, &[&ticket, &message, &scan]).await? {
+        return Ok(CheckInResult::Admitted(row.get("used_at")));
+    }
+    match db.query_opt(USED.sql, &[&ticket]).await? {
+        Some(row) => used_before(&row),
+        None => Ok(CheckInResult::Unknown),
+    }
+}
+
+/// The result for a ticket that was not valid. Reads the columns `status` and `used_at`.
+pub(super) fn used_before(row: &Row) -> Result<CheckInResult, DbError> {
+    match (status(row)?, row.get::<_, Option<OffsetDateTime>>("used_at")) {
+        (TicketStatus::Used, Some(at)) => Ok(CheckInResult::AlreadyUsed(at)),
+        (TicketStatus::Void, _) => Ok(CheckInResult::Void),
+        // Staff have just taken the check-in back, or a dispute was won.
+        (TicketStatus::Valid, _) => Err(DbError::ConcurrentWrite),
+        _ => Err(DbError::Corrupt("a ticket that is neither valid, used nor void".into())),
+    }
+}
+
+/// Tickets of a concert that admit nobody any more.
+#[derive(Debug, Default)]
+pub struct EndedTickets {
+    /// Refunded or disputed tickets.
+    pub void: Vec<Uuid>,
+    /// Tickets that were used at a door.
+    pub used: Vec<Uuid>,
+}
+
+impl EndedTickets {
+    /// Reads the columns `ticket_id` and `status`.
+    pub(crate) fn read(rows: &[Row]) -> Result<Self, DbError> {
+        let mut ended = Self::default();
+        for row in rows {
+            // A damaged ticket admits nobody, and must not keep the list from the doors.
+            let is_used = matches!(status(row), Ok(TicketStatus::Used));
+            let list = if is_used { &mut ended.used } else { &mut ended.void };
+            list.push(row.get("ticket_id"));
+        }
+        Ok(ended)
+    }
+}
+
+/// Lists the tickets of a concert that are void or used.
+pub async fn list_ended(db: &Db, concert_id: i32) -> Result<EndedTickets, DbError> {
+    EndedTickets::read(&db.query(ENDED.sql, &[&concert_id]).await?)
+}

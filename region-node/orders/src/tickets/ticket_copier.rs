@@ -1,0 +1,141 @@
+//! Copies the tickets of another region about once a second, while this one is its backup region.
+//! Reports which of them this region admitted while the other one was lost.
+//!
+//! This region asks, so the other one keeps no state and waits for nothing. A region that was away
+//! continues where it stopped, and an empty one begins at the first ticket; either way in messages
+//! of limited size. Several nodes may copy at once, see [`ticket_copies::store`].
+
+use inventory::peers::backup_regions::BackupRegions;
+use inventory::peers::peer_tls::PeerClient;
+use region_api::wire::{TicketChangesAnswer, TicketChangesRequest};
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+use store::db::Db;
+use tokio_util::sync::CancellationToken;
+
+use super::inherited_tickets;
+use super::sql::ticket_copies;
+use crate::limits;
+
+/// The state of copies after a message. The greatest of several counts.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum CopyProgress {
+    /// The copies have all changes from before the request.
+    Complete,
+    /// Further changes wait for the end of an old transaction.
+    Blocked,
+    /// Further changes can be copied at once.
+    More,
+}
+
+impl CopyProgress {
+    pub(super) fn after(answer: &TicketChangesAnswer) -> Self {
+        match (answer.more, answer.is_blocked) {
+            (true, _) => Self::More,
+            (false, true) => Self::Blocked,
+            (false, false) => Self::Complete,
+        }
+    }
+}
+
+/// Copies the tickets of `copied`.
+pub struct TicketCopier {
+    /// The region's database.
+    pub db: Db,
+    /// The region whose tickets are copied.
+    pub copied: PeerClient,
+    /// Which region answers for which.
+    pub backups: Arc<BackupRegions>,
+}
+
+impl TicketCopier {
+    /// Runs until shutdown.
+    pub async fn run(self, shutdown: CancellationToken) {
+        let work = async {
+            loop {
+                self.copy_while_assigned().await;
+                tokio::time::sleep(limits::TICKET_COPY_INTERVAL).await;
+            }
+        };
+        shutdown.run_until_cancelled(work).await;
+    }
+
+    async fn copy_while_assigned(&self) {
+        let region = &self.copied.region;
+        let (mut is_first, mut is_failing) = (true, false);
+        while self.backups.must_copy(region) {
+            let began = Instant::now();
+            let progress = self.copy_next_pages().await;
+
+            if matches!(progress, Ok(CopyProgress::Complete)) {
+                self.backups.set_copy_age(region, Some(began.elapsed()));
+            } else if is_first {
+                // A restart must not make old copies look new.
+                let age = ticket_copies::time_since_change(&self.db, region).await;
+                self.backups.set_copy_age(region, Some(age.unwrap_or(Duration::ZERO)));
+            }
+            if let (Err(error), false) = (&progress, is_failing) {
+                let error = format!("{error:#}");
+                tracing::warn!(%region, error, "tickets.not_copied");
+            }
+            (is_first, is_failing) = (false, progress.is_err());
+
+            // No longer after a failure: until this region has reported its admissions, a region
+            // that returns admits nobody.
+            if !matches!(progress, Ok(CopyProgress::More)) {
+                tokio::time::sleep(limits::TICKET_COPY_INTERVAL).await;
+            }
+        }
+        self.backups.set_copy_age(region, None);
+    }
+
+    /// Copies the next changes of the region's own tickets, and of those that it has inherited.
+    async fn copy_next_pages(&self) -> anyhow::Result<CopyProgress> {
+        let mut progress = self.copy_page().await?;
+        for (sold_by, until) in self.backups.inherited_by(&self.copied.region) {
+            if common::fail_points::is_switched_off("peers.inherited_tickets") {
+                break;
+            }
+            let inherited = inherited_tickets::copy_page(&self.db, &self.copied, &sold_by, until);
+            progress = progress.max(inherited.await?);
+        }
+        anyhow::ensure!(
+            progress != CopyProgress::Blocked,
+            "an old transaction is open in its database"
+        );
+        Ok(progress)
+    }
+
+    /// Copies the next changes of the region's own tickets.
+    async fn copy_page(&self) -> anyhow::Result<CopyProgress> {
+        let PeerClient { region, address, .. } = &self.copied;
+        let copied = ticket_copies::position(&self.db, region).await?;
+        let most = region_api::limits::TICKET_USES_PER_MESSAGE_MAX;
+        // Read before the admissions, so that none is added after the last report.
+        let still_admits = self.backups.is_lost(region);
+        let used = ticket_copies::uses_to_report(&self.db, region, most).await?;
+        super::undone_check_ins::report(&self.db, &self.copied).await?;
+        let more_used = still_admits || used.len() == most;
+        let message = TicketChangesRequest { copied, used, more_used };
+        let request = self
+            .copied
+            .http()
+            .post(address.join("/v1/tickets/changes")?)
+            .timeout(inventory::limits::FORWARD_TIMEOUT)
+            .json(&message);
+        let answer = async { request.send().await?.error_for_status()?.json().await };
+        let mut answer: TicketChangesAnswer = answer.await.map_err(reqwest::Error::without_url)?;
+        // The old database of a region that was written off may return. Payments for tickets that
+        // were not copied before are refunded.
+        let is_final = |at| self.backups.is_written_off(region, at);
+        answer.tickets.retain(|ticket| ticket.region == *region && !is_final(ticket.issued_at));
+        let TicketChangesRequest { copied, used, .. } = message;
+        if copied.as_ref() == Some(&answer.position) && used.is_empty() && answer.tickets.is_empty()
+        {
+            return Ok(CopyProgress::after(&answer));
+        }
+        ticket_copies::store(&self.db, region, copied.as_ref(), &used, &answer).await?;
+        metrics::counter!("boxoffice_tickets_copied_total").increment(answer.tickets.len() as u64);
+        Ok(if used.len() == most { CopyProgress::More } else { CopyProgress::after(&answer) })
+    }
+}

@@ -1,0 +1,74 @@
+//! Bounds of the queue, each with its reason.
+
+use std::time::Duration;
+
+/// Most items of one shard in one call. Lua can pass about 7,900 values to a command, and storing
+/// an item takes two.
+pub(crate) const GROUP_ITEMS_MAX: usize = 2_000;
+
+/// After a batch of this size the next one waits for more joins. A lower value delays clients that
+/// send their next join after the answer: with 32, 250 such clients reached 32,000 joins/s instead
+/// of 65,000.
+pub(crate) const BUSY_ITEMS: usize = 500;
+
+/// Most tiers of an item: its stored form then fits Redis's 48-byte allocation class.
+pub(crate) const TIERS_MAX: usize = 8;
+
+/// Most shards whose entries one call reads. Joins wait while it runs, so it must stay short.
+pub(crate) const READ_SHARDS_MAX: usize = 16;
+
+/// Longest wait for replicas. Shorter than any `redis.response_timeout_ms`, so that Redis answers
+/// how many confirmed.
+pub(crate) const WAIT_MAX: Duration = Duration::from_millis(700);
+
+/// Longest wait for a new connection.
+pub(crate) const CONNECT_MAX: Duration = Duration::from_millis(1_000);
+
+/// First pause between two attempts to connect. Doubles up to [`RECONNECT_PAUSE_MAX`].
+pub(crate) const RECONNECT_PAUSE_MIN: Duration = Duration::from_millis(20);
+
+/// Longest pause between two attempts to connect: a restarted server is used within half a second.
+pub(crate) const RECONNECT_PAUSE_MAX: Duration = Duration::from_millis(500);
+
+/// Pause between two pings of an idle server: a hung one is noticed before the next join needs it.
+pub(crate) const PING_PAUSE: Duration = Duration::from_secs(1);
+
+/// How long a call follows a slot that moves to another server.
+pub(crate) const REDIRECT_MAX: Duration = Duration::from_millis(1_000);
+
+/// Pause between two attempts while a slot moves.
+pub(crate) const REDIRECT_PAUSE: Duration = Duration::from_millis(10);
+
+/// How often the slots of a cluster are read again without a reason.
+pub(crate) const SLOTS_REFRESH: Duration = Duration::from_secs(5);
+
+/// How often a node marks a concert while buyers join it. The allocator reads the queue often only
+/// while its mark is fresh. Each mark costs Redis an fsync.
+pub(crate) const ACTIVE_MARK_INTERVAL: Duration = Duration::from_millis(500);
+
+/// How long a mark is repeated while Redis fails: longer than its restart takes.
+pub(crate) const MARK_RETRY_MAX: Duration = Duration::from_secs(10);
+
+/// Most entries that are marked as final in one call: two values each, see [`GROUP_ITEMS_MAX`].
+pub(crate) const FINAL_ENTRIES_MAX: usize = 2_000;
+
+/// The unpaid hold after which the user must wait: one is forgiven.
+pub const LAPSES_MAX: u32 = 2;
+
+/// Wait after unpaid holds: long enough to slow down hoarding, short enough after an honest
+/// mistake.
+pub const LAPSE_COOL_DOWN: Duration = Duration::from_secs(300);
+
+/// Wait after a reservation that was voided because of too many polls, and after many that ended
+/// without a hold.
+pub const VOID_COOL_DOWN: Duration = Duration::from_secs(60);
+
+/// Default for the longest wait for an answer of Redis. Covers an fsync on a busy disk.
+pub const REDIS_RESPONSE_TIMEOUT_MS: u64 = 1_000;
+
+/// Time that a PostgreSQL or Redis server has to say whether it is the primary. A dead machine
+/// delays each search by this.
+pub const PRIMARY_SEARCH_TIMEOUT: Duration = Duration::from_secs(2);
+/// Time that the other servers still have when one has answered with a new promotion. One of them
+/// may have been promoted even later.
+pub const PRIMARY_SEARCH_AFTER_PROMOTION: Duration = Duration::from_millis(300);

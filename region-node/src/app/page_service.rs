@@ -1,0 +1,70 @@
+//! Settings of all pages, and the cache of public ones.
+
+use super::find_limits::FindRequestLimits;
+use crate::config::{Config, ProviderKind};
+use bytes::Bytes;
+use http::HeaderValue;
+use jiff::tz::TimeZone;
+use orders::provider::stripe::CHECKOUT_ORIGIN;
+use parking_lot::Mutex;
+use std::collections::HashMap;
+use std::sync::Arc;
+use std::time::Instant;
+
+/// Settings of all pages, and the public pages of the last second.
+pub struct PageService {
+    policy: HeaderValue,
+    time_zone: TimeZone,
+    pub(crate) find_limits: FindRequestLimits,
+    pub(crate) pages: Mutex<HashMap<PublicPageKey, Arc<PublicPage>>>,
+}
+
+/// A public page: its address and the tag of its language.
+type PublicPageKey = (String, &'static str);
+
+pub(crate) struct PublicPage {
+    pub(crate) rendered_at: Instant,
+    pub(crate) etag: HeaderValue,
+    pub(crate) plain: Bytes,
+    pub(crate) compressed: Bytes,
+}
+
+impl PageService {
+    /// Reads the settings that pages need.
+    pub fn new(config: &Config) -> Self {
+        Self {
+            policy: content_policy(config),
+            time_zone: config.public.time_zone.clone(),
+            find_limits: FindRequestLimits::default(),
+            pages: Mutex::default(),
+        }
+    }
+
+    /// Content security policy of all pages.
+    pub(crate) fn policy(&self) -> HeaderValue {
+        self.policy.clone()
+    }
+
+    /// Zone of the times on the pages.
+    pub(crate) fn time_zone(&self) -> &TimeZone {
+        &self.time_zone
+    }
+}
+
+/// Browsers apply `form-action` also to the redirect that follows a form, so it has to name the
+/// payment provider.
+fn content_policy(config: &Config) -> HeaderValue {
+    let mut provider = match config.payments.provider {
+        ProviderKind::Stripe => CHECKOUT_ORIGIN.to_owned(),
+        ProviderKind::Sandbox => config.payments.api_url.origin().ascii_serialization(),
+    };
+    if let Some(custom) = &config.payments.checkout_origin {
+        provider = format!("{provider} {}", custom.origin().ascii_serialization());
+    }
+    let policy = format!(
+        "default-src 'none'; style-src 'self'; script-src 'self'; img-src 'self'; \
+         connect-src 'self'; form-action 'self' {provider}; base-uri 'none'; \
+         frame-ancestors 'none'"
+    );
+    HeaderValue::from_str(&policy).expect("an origin is ASCII")
+}

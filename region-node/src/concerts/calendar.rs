@@ -1,0 +1,129 @@
+//! The calendar entry of a concert (RFC 5545).
+
+use axum::extract::State;
+use axum::response::{IntoResponse, Response};
+use common::http::Refusal;
+use http::HeaderValue;
+use http::header::{CACHE_CONTROL, CONTENT_TYPE};
+use region_api::Timestamp;
+use region_api::wire::{Concert, ConcertState};
+use sha2::{Digest as _, Sha256};
+use std::sync::Arc;
+use uuid::Uuid;
+
+use super::lookup;
+use crate::app::AppState;
+use crate::requests::handler_helpers::PathParam;
+
+/// Longest line, bytes without the line break.
+const LINE_MAX_BYTES: usize = 75;
+/// Length of a concert without an end: an evening.
+const LENGTH_DEFAULT_MS: u64 = 3 * 3_600_000;
+/// `SEQUENCE` counts the seconds from 2020 to the last change, which fit its 31 bits until 2088. A
+/// count of changes would differ between regions, because a region can skip some.
+const SEQUENCE_START_S: u64 = 1_577_836_800;
+
+/// `GET /concerts/{concert}/calendar.ics`
+pub(crate) async fn get_calendar_entry(
+    State(app): State<Arc<AppState>>,
+    PathParam(name): PathParam,
+) -> Result<Response, Refusal> {
+    let view = lookup::find_concert(&app, &name).await?;
+    let concert = view.concert(app.catalog.now_ms());
+    let starts_at = concert.starts_at.ok_or_else(|| Refusal::not_found("date"))?;
+    let headers = [
+        (CONTENT_TYPE, HeaderValue::from_static("text/calendar; charset=utf-8")),
+        (CACHE_CONTROL, HeaderValue::from_static("public, max-age=60")),
+    ];
+    // Regions can have addresses of their own, but share the installation.
+    let shop = app.keys.load().installation_id().unwrap_or_else(|| app.public_url.clone());
+    let id = entry_id(&shop, concert.concert.as_str());
+    let revised_at = view.parts().concert.revised_at;
+    let entry = calendar_entry(&concert, id, starts_at, revised_at, &app.public_url);
+    Ok((headers, entry).into_response())
+}
+
+/// Must be unique worldwide, or one shop's entry replaces another's (RFC 5545, 3.8.4.7).
+fn entry_id(shop: &str, concert: &str) -> Uuid {
+    let digest = Sha256::digest(format!("{shop} {concert}"));
+    uuid::Builder::from_custom_bytes(std::array::from_fn(|index| digest[index])).into_uuid()
+}
+
+fn calendar_entry(
+    concert: &Concert,
+    id: Uuid,
+    starts_at: Timestamp,
+    revised_at: Timestamp,
+    site: &str,
+) -> String {
+    let compact = |at: Timestamp| {
+        let digits: String = at.to_string().chars().filter(|c| !"-:".contains(*c)).collect();
+        format!("{}Z", digits.split('.').next().unwrap_or_default())
+    };
+    let (name, title, venue) = (&concert.concert, escape(&concert.title), escape(&concert.venue));
+    let ends_at = concert.ends_at.unwrap_or(starts_at.plus_ms(LENGTH_DEFAULT_MS));
+    let status = if concert.state == ConcertState::Cancelled { "CANCELLED" } else { "CONFIRMED" };
+    [
+        "BEGIN:VCALENDAR",
+        "VERSION:2.0",
+        "PRODID:-//Boxoffice//EN",
+        "BEGIN:VEVENT",
+        &format!("UID:{id}"),
+        &format!("DTSTAMP:{}", compact(revised_at)),
+        &format!("LAST-MODIFIED:{}", compact(revised_at)),
+        &format!("SEQUENCE:{}", (revised_at.ms() / 1000).saturating_sub(SEQUENCE_START_S)),
+        &format!("STATUS:{status}"),
+        &format!("DTSTART:{}", compact(starts_at)),
+        &format!("DTEND:{}", compact(ends_at)),
+        &format!("SUMMARY:{title}"),
+        &format!("LOCATION:{venue}"),
+        &format!("URL:{site}/concerts/{name}"),
+        "END:VEVENT",
+        "END:VCALENDAR",
+    ]
+    .into_iter()
+    .map(fold)
+    .collect()
+}
+
+fn escape(text: &str) -> String {
+    let text = text.replace('\\', "\\\\").replace(';', "\\;").replace(',', "\\,");
+    text.replace("\r\n", "\\n").replace('\n', "\\n")
+}
+
+/// Ends a line. A long one continues on lines that begin with a space.
+fn fold(line: &str) -> String {
+    let mut folded = String::with_capacity(line.len() + 8);
+    let mut length = 0;
+    for letter in line.chars() {
+        if length + letter.len_utf8() > LINE_MAX_BYTES {
+            folded.push_str("\r\n ");
+            length = 1;
+        }
+        folded.push(letter);
+        length += letter.len_utf8();
+    }
+    folded.push_str("\r\n");
+    folded
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_concert_of_each_shop_has_its_own_id() {
+        assert_ne!(entry_id("one", "summer"), entry_id("other", "summer"));
+        assert_ne!(entry_id("one", "summer"), entry_id("one", "winter"));
+    }
+
+    #[test]
+    fn long_lines_are_folded_between_letters() {
+        let line = format!("SUMMARY:{}", "演出".repeat(30));
+        let folded = fold(&line);
+        assert!(folded.lines().count() == 3, "{folded}");
+        assert!(folded.lines().all(|line| line.len() <= LINE_MAX_BYTES), "{folded}");
+        assert_eq!(folded.replace("\r\n ", "").trim_end(), line);
+        assert_eq!(escape("Hall 2, left; \\ \n"), "Hall 2\\, left\\; \\\\ \\n");
+    }
+}

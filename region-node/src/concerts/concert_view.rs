@@ -1,0 +1,417 @@
+//! Content of the concerts' pages: rows of a list, the form, and concerts that are not on sale.
+//!
+//! Pure: the time and everything else are arguments.
+
+use askama::Template;
+use common::http::Refusal;
+use documents::texts::{HtmlText, PageLanguage};
+use region_api::Timestamp;
+use region_api::wire::{Concert, ConcertState, ConcertTier, TierAvailability};
+
+use crate::pages::frame::{PageFrame, PageRequest, render};
+
+/// Refresh interval of a concert on sale.
+const OPEN_POLL_MS: u64 = 10_000;
+/// Longest refresh interval before the sale opens.
+const ANNOUNCED_POLL_MAX_MS: u64 = 30_000;
+/// Quantities up to this one have their own buttons and their total price on the page.
+const QUANTITY_BUTTONS_MAX: u16 = 6;
+/// Preselected quantity: most people go to a concert with somebody.
+const QUANTITY_DEFAULT: u16 = 2;
+
+/// A concert at the top of a page.
+pub(crate) struct ConcertFacts {
+    pub(crate) title: String,
+    pub(crate) path: String,
+    pub(crate) link: String,
+    pub(crate) when_and_where: HtmlText,
+    /// Date and place for a preview of the link.
+    summary: HtmlText,
+    /// Address of the calendar entry, if the date is known.
+    pub(crate) calendar: Option<String>,
+    /// The seller's message to everybody who waits.
+    pub(crate) notice: Option<String>,
+}
+
+impl ConcertFacts {
+    pub(crate) fn new(request: &PageRequest<'_>, concert: &Concert) -> Self {
+        let path = format!("/concerts/{}", concert.concert);
+        let day = request.venue_clock(concert).schedule(concert);
+        let venue = (!concert.venue.is_empty()).then(|| HtmlText::escape(&concert.venue));
+        let joined = |separator| match (&day, &venue) {
+            (Some(day), Some(venue)) => HtmlText::joined(day, separator, venue),
+            (Some(text), None) | (None, Some(text)) => text.clone(),
+            (None, None) => HtmlText::escape(""),
+        };
+        Self {
+            title: concert.title.clone(),
+            link: request.link(&path),
+            when_and_where: joined("<br>"),
+            summary: joined(", "),
+            calendar: day.is_some().then(|| format!("{path}/calendar.ics")),
+            notice: concert.notice.clone(),
+            path,
+        }
+    }
+}
+
+/// A small ticket in a list that leads to a concert or a reservation.
+pub(crate) struct ListRow {
+    pub(crate) state: &'static str,
+    pub(crate) date: Option<RowDate>,
+    /// `None` if the page behind it cannot be shown now.
+    pub(crate) link: Option<String>,
+    pub(crate) title: HtmlText,
+    pub(crate) venue: HtmlText,
+    pub(crate) status: HtmlText,
+}
+
+/// Day, month and year of a row.
+pub(crate) struct RowDate {
+    pub(crate) at: Timestamp,
+    pub(crate) text: HtmlText,
+}
+
+impl RowDate {
+    pub(crate) fn of(request: &PageRequest<'_>, concert: &Concert) -> Option<Self> {
+        let at = concert.starts_at?;
+        let text = request.language().moment("day-of-row", &request.venue_time(concert, at));
+        Some(Self { at, text })
+    }
+}
+
+/// Whether people can buy on this page: it has no sign-in, no field for an identity document, and
+/// no challenge.
+pub(crate) fn is_sold_here(concert: &Concert) -> bool {
+    concert.guests && !concert.challenge && concert.max_per_identity.is_none()
+}
+
+/// Whether no ticket is left in any region.
+pub(crate) fn is_sold_out(concert: &Concert) -> bool {
+    tiers_on_sale(concert).next().is_none()
+}
+
+/// Tiers that are not sold out in all regions.
+fn tiers_on_sale(concert: &Concert) -> impl Iterator<Item = &ConcertTier> {
+    concert.tiers.iter().filter(|tier| tier.availability != TierAvailability::SoldOut)
+}
+
+/// The row of a concert in the list.
+pub(crate) fn concert_row(request: &PageRequest<'_>, concert: &Concert) -> ListRow {
+    let language = request.language();
+    let cheapest = tiers_on_sale(concert).min_by_key(|tier| tier.price.amount);
+    let price = cheapest.map(|tier| language.money(tier.price));
+    let (state, status) = match (concert.state, price) {
+        (ConcertState::Cancelled, _) => ("closed", language.say("row-cancelled")),
+        (ConcertState::Closed, _) => ("closed", language.say("row-closed")),
+        (_, None) => ("closed", language.say("row-sold-out")),
+        (ConcertState::Open, Some(_)) if concert.paused => ("open", language.say("row-paused")),
+        (ConcertState::Open, Some(_)) if cheapest.is_some_and(|tier| tier.price.amount == 0) => {
+            ("open", language.say("row-free"))
+        }
+        (ConcertState::Open, Some(price)) => {
+            ("open", language.fill("row-open", [("price", price.into())]))
+        }
+        (ConcertState::Announced, Some(price)) => {
+            let opens = request.venue_clock(concert).sale_moment("opening", concert.sale_opens_at);
+            let values = [("opens", opens.into()), ("price", price.into())];
+            ("announced", language.fill("row-announced", values))
+        }
+    };
+    ListRow {
+        state,
+        date: RowDate::of(request, concert),
+        link: Some(request.link(&format!("/concerts/{}", concert.concert))),
+        title: HtmlText::escape(&concert.title),
+        venue: HtmlText::escape(&concert.venue),
+        status,
+    }
+}
+
+/// The text for what is left of a tier.
+pub(crate) fn tickets_left(language: &PageLanguage, availability: TierAvailability) -> HtmlText {
+    language.say(match availability {
+        TierAvailability::Plenty => "left-plenty",
+        TierAvailability::Few => "left-few",
+        TierAvailability::NoneHere => "left-none-here",
+        TierAvailability::SoldOut => "left-sold-out",
+    })
+}
+
+/// The list of concerts.
+#[derive(Template)]
+#[template(path = "concerts.html")]
+pub(super) struct ConcertListPage<'a> {
+    pub(crate) page: PageFrame<'a>,
+    pub(super) is_searchable: bool,
+    pub(super) search: String,
+    pub(super) nothing_found: Option<HtmlText>,
+    pub(super) rows: Vec<ListRow>,
+    /// Address of the next page of the list.
+    pub(crate) next: Option<String>,
+}
+
+/// A buyer's choices in the form of a concert.
+#[derive(Debug, Clone, Default, PartialEq, Eq, serde::Deserialize)]
+#[serde(default)]
+pub(crate) struct JoinForm {
+    /// Preferred tier.
+    pub(crate) first: String,
+    /// Number of tickets.
+    pub(crate) quantity: Option<u16>,
+    /// Tier to take if the first one sells out. May be empty.
+    pub(crate) second: String,
+    /// Whether fewer tickets are fine too.
+    pub(crate) any_quantity: bool,
+    /// Reservation that the buyer gives up for these tickets. May be empty.
+    pub(crate) instead_of: String,
+}
+
+impl JoinForm {
+    /// Fields of a form that asks for the same.
+    pub(crate) fn fields(&self) -> Vec<(&'static str, String)> {
+        vec![
+            ("first", self.first.clone()),
+            ("quantity", self.quantity.unwrap_or(1).to_string()),
+            ("second", self.second.clone()),
+            ("any_quantity", self.any_quantity.to_string()),
+            ("instead_of", self.instead_of.clone()),
+        ]
+    }
+}
+
+/// Error messages of a form, by question.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct JoinFormProblems {
+    pub(crate) first: Option<HtmlText>,
+    pub(crate) quantity: Option<HtmlText>,
+}
+
+struct FormError {
+    field: String,
+    text: HtmlText,
+}
+
+struct QuantityChoice {
+    number: u16,
+    is_chosen: bool,
+}
+
+struct TierChoice {
+    name: String,
+    title: String,
+    price: HtmlText,
+    left: HtmlText,
+    is_sold_out: bool,
+    is_chosen: bool,
+    is_second: bool,
+    /// Total price for 1, 2, … tickets.
+    totals: Vec<HtmlText>,
+}
+
+#[derive(Template)]
+#[template(path = "concert.html")]
+struct ConcertFormPage<'a> {
+    page: PageFrame<'a>,
+    concert: ConcertFacts,
+    join_address: String,
+    errors: Vec<FormError>,
+    first_error: Option<HtmlText>,
+    quantity_error: Option<HtmlText>,
+    tiers: Vec<TierChoice>,
+    has_second_choice: bool,
+    quantities: Vec<QuantityChoice>,
+    has_quantity_buttons: bool,
+    any_quantity: bool,
+    wait: HtmlText,
+}
+
+/// The time left until a moment.
+pub(crate) struct Countdown {
+    pub(crate) at: Timestamp,
+    /// A rough text, which the script replaces by an exact one.
+    pub(crate) text: HtmlText,
+}
+
+impl Countdown {
+    pub(crate) fn new(language: &PageLanguage, at: Timestamp, now: Timestamp) -> Self {
+        let minutes = at.ms().saturating_sub(now.ms()).div_ceil(60_000);
+        let text = match minutes {
+            0..120 => language.fill("left-minutes", [("minutes", minutes.into())]),
+            120..2_880 => language.fill("left-hours", [("hours", (minutes / 60).into())]),
+            _ => language.fill("left-days", [("days", (minutes / 1_440).into())]),
+        };
+        Self { at, text }
+    }
+}
+
+struct TierPrice {
+    title: String,
+    price: HtmlText,
+}
+
+#[derive(Template)]
+#[template(path = "concert-not-on-sale.html")]
+struct ConcertNoticePage<'a> {
+    page: PageFrame<'a>,
+    concert: ConcertFacts,
+    opens: Option<Countdown>,
+    why: Option<HtmlText>,
+    tiers: Vec<TierPrice>,
+    limit: HtmlText,
+}
+
+/// Renders the page of a concert. `now` is the database's clock.
+pub(crate) fn render_concert(
+    request: &PageRequest<'_>,
+    concert: &Concert,
+    form: &JoinForm,
+    problems: JoinFormProblems,
+    now: Timestamp,
+) -> Result<String, Refusal> {
+    let notice = match concert.state {
+        ConcertState::Announced => return render_announced(request, concert, now),
+        ConcertState::Closed => ("concert-closed", "concert-closed-why"),
+        ConcertState::Cancelled => ("concert-cancelled", "concert-cancelled-why"),
+        ConcertState::Open if is_sold_out(concert) => ("concert-sold-out", "concert-sold-out-why"),
+        ConcertState::Open if !is_sold_here(concert) => {
+            ("concert-no-guests", "concert-no-guests-why")
+        }
+        ConcertState::Open => return render_form(request, concert, form, problems, now),
+    };
+    let language = request.language();
+    let heading = language.say(notice.0);
+    let page = PageFrame::new(request, heading, &concert.title, "closed", now);
+    let page = page.refreshing(ANNOUNCED_POLL_MAX_MS, false);
+    render_notice(request, concert, page, None, Some(language.say(notice.1)))
+}
+
+fn render_announced(
+    request: &PageRequest<'_>,
+    concert: &Concert,
+    now: Timestamp,
+) -> Result<String, Refusal> {
+    let (language, opens_at) = (request.language(), concert.sale_opens_at);
+    let clock = request.venue_clock(concert);
+    let heading = if clock.local(opens_at).date() == clock.local(now).date() {
+        clock.sale_moment("concert-opens-today", opens_at)
+    } else {
+        let opens = clock.sale_moment("opening", opens_at);
+        language.fill("concert-opens", [("opens", opens.into())])
+    };
+    let left_ms = opens_at.ms().saturating_sub(now.ms());
+    let page = PageFrame::new(request, heading, &concert.title, "announced", now);
+    let page = page.refreshing(left_ms.clamp(1_000, ANNOUNCED_POLL_MAX_MS), false);
+    let timer = Countdown::new(language, opens_at, now);
+    render_notice(request, concert, page, Some(timer), None)
+}
+
+fn render_notice(
+    request: &PageRequest<'_>,
+    concert: &Concert,
+    page: PageFrame<'_>,
+    opens: Option<Countdown>,
+    why: Option<HtmlText>,
+) -> Result<String, Refusal> {
+    let language = request.language();
+    let price = |tier: &ConcertTier| TierPrice {
+        title: tier.title.clone(),
+        price: language.money(tier.price),
+    };
+    render(&ConcertNoticePage {
+        page,
+        concert: ConcertFacts::new(request, concert),
+        opens,
+        why,
+        tiers: concert.tiers.iter().map(price).collect(),
+        limit: language.fill("opens-limit", [("max", concert.max_per_person.into())]),
+    })
+}
+
+fn render_form(
+    request: &PageRequest<'_>,
+    concert: &Concert,
+    form: &JoinForm,
+    problems: JoinFormProblems,
+    now: Timestamp,
+) -> Result<String, Refusal> {
+    let language = request.language();
+    let quantity_max = concert.max_per_order.min(concert.max_per_person).max(1);
+    let chosen_quantity = form.quantity.unwrap_or(QUANTITY_DEFAULT).clamp(1, quantity_max);
+    let choices = tiers_on_sale(concert).count();
+    let choice = |tier: &ConcertTier| {
+        let is_sold_out = tier.availability == TierAvailability::SoldOut;
+        TierChoice {
+            name: tier.tier.to_string(),
+            title: tier.title.clone(),
+            price: language.money(tier.price),
+            left: tickets_left(language, tier.availability),
+            is_sold_out,
+            is_chosen: !is_sold_out && (choices == 1 || form.first == tier.tier.as_str()),
+            is_second: form.second == tier.tier.as_str(),
+            totals: totals(language, tier, quantity_max),
+        }
+    };
+    let title = match concert.starts_at {
+        Some(at) => {
+            let date = language.moment("date", &request.venue_time(concert, at));
+            HtmlText::joined(&HtmlText::escape(&concert.title), ", ", &date)
+        }
+        None => HtmlText::escape(&concert.title),
+    };
+    let mut page = PageFrame::new(request, title, "Boxoffice", "open", now);
+    let errors = form_errors(concert, &problems);
+    if errors.is_empty() {
+        page = page.refreshing(OPEN_POLL_MS, false);
+    } else {
+        page.title = language.fill("error-title", [("title", page.title.into())]);
+    }
+    let concert_facts = ConcertFacts::new(request, concert);
+    let wait = match concert.queue.estimated_wait_ms {
+        _ if concert.paused => language.say("wait-paused"),
+        Some(wait_ms) if concert.queue.waiting > 0 => {
+            language.fill("wait-now", [("wait", language.wait(wait_ms).into())])
+        }
+        _ => language.say("wait-unknown"),
+    };
+    render(&ConcertFormPage {
+        page,
+        join_address: request.link(&format!("{}/join", concert_facts.path)),
+        concert: concert_facts,
+        errors,
+        first_error: problems.first,
+        quantity_error: problems.quantity,
+        tiers: concert.tiers.iter().map(choice).collect(),
+        has_second_choice: choices > 1,
+        quantities: (1..=quantity_max)
+            .map(|number| QuantityChoice { number, is_chosen: number == chosen_quantity })
+            .collect(),
+        has_quantity_buttons: quantity_max <= QUANTITY_BUTTONS_MAX,
+        any_quantity: form.any_quantity,
+        wait,
+    })
+}
+
+/// Total price for each quantity that has a button. The style sheet shows the chosen one.
+fn totals(language: &PageLanguage, tier: &ConcertTier, quantity_max: u16) -> Vec<HtmlText> {
+    if quantity_max > QUANTITY_BUTTONS_MAX {
+        return Vec::new();
+    }
+    let total = |quantity: u16| {
+        let price = tier.price.times(quantity)?;
+        let values = [
+            ("quantity", quantity.into()),
+            ("tier", tier.title.as_str().into()),
+            ("price", language.money(price).into()),
+        ];
+        Some(language.fill("total", values))
+    };
+    (1..=quantity_max).filter_map(total).collect()
+}
+
+fn form_errors(concert: &Concert, problems: &JoinFormProblems) -> Vec<FormError> {
+    let first = tiers_on_sale(concert).next().map(|tier| format!("first-{}", tier.tier));
+    let first = problems.first.clone().zip(first);
+    let quantity = problems.quantity.clone().map(|text| (text, "quantity-1".to_owned()));
+    first.into_iter().chain(quantity).map(|(text, field)| FormError { field, text }).collect()
+}

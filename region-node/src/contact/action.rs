@@ -1,0 +1,61 @@
+//! Stores the contact of a reservation.
+
+use crate::app::AppState;
+use crate::reservation::home::OwnedReservation;
+use common::http::Refusal;
+use inventory::catalog::concert_view::ConcertView;
+use orders::notifications::sql::contact::{self, GivenContact};
+use region_api::wire::Contact;
+use region_api::{Code, ReservationId};
+
+/// Stores a checked contact for a reservation. Mails are in `language`. A region that sends no
+/// mails does not store it.
+pub(crate) async fn give_contact(
+    app: &AppState,
+    OwnedReservation { id, view }: &OwnedReservation,
+    text: &str,
+    contact: &Contact,
+    language: &str,
+) -> Result<(), Refusal> {
+    if app.mailer.is_none() {
+        return Ok(());
+    }
+    let email = contact.address()?.as_str().to_owned();
+    let contact = &Contact { name: contact.name.clone(), email };
+    let given = GivenContact {
+        concert_id: view.concert_id(),
+        entry: id.entry,
+        user: id.user,
+        signed_id: text,
+        contact,
+        language,
+    };
+    if contact::give(&app.db, &given).await? {
+        app.status_reader.invalidate(view.concert_id(), id.entry);
+        return Ok(());
+    }
+    Err(Refusal::new(Code::Conflict, "name and address were changed too often"))
+}
+
+/// Keeps the contact of a buyer who has given up the place `former` for the reservation `new`.
+/// Returns whether there is one. Without it, the new page asks again, so a failure is only logged.
+pub(crate) async fn keep_contact(
+    app: &AppState,
+    view: &ConcertView,
+    former: &str,
+    new: &str,
+) -> bool {
+    let parse = |text: &str| ReservationId::parse(text, &app.keys.load()).ok();
+    let Some(former_id) = parse(former) else { return false };
+    let Some(new_id) = parse(new) else { return false };
+    if app.mailer.is_none() || former_id.concert != new_id.concert {
+        return false;
+    }
+    match contact::copy(&app.db, view.concert_id(), &former_id, &new_id, new).await {
+        Ok(is_copied) => is_copied,
+        Err(error) => {
+            tracing::warn!(%error, "contact.not_copied");
+            false
+        }
+    }
+}

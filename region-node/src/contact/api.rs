@@ -1,0 +1,41 @@
+//! `PUT /v1/reservations/{id}/contact`: name and e-mail address of the buyer.
+
+use axum::extract::State;
+use axum::response::{IntoResponse as _, Response};
+use bytes::Bytes;
+use common::http::Refusal;
+use documents::texts::accepted_language;
+use http::StatusCode;
+use http::request::Parts;
+use region_api::wire::Contact;
+use std::sync::Arc;
+
+use super::action::give_contact;
+use crate::app::AppState;
+use crate::requests::handler_helpers::PathParam;
+use crate::reservation::home::{self, FoundReservation};
+
+/// Sets where the buyer gets mails.
+#[utoipa::path(
+    put, path = "/v1/reservations/{id}/contact",
+    request_body = Contact,
+    security(("session" = []), ("cookie" = [])),
+    responses(
+        (status = 204, description = "Stored"),
+        (status = 409, description = "conflict"),
+    ),
+)]
+pub(crate) async fn put_contact(
+    State(app): State<Arc<AppState>>,
+    PathParam(text): PathParam,
+    parts: Parts,
+    body: Bytes,
+) -> Result<Response, Refusal> {
+    let owned = match home::find_to_change(&app, &text, &parts, body.clone()).await? {
+        FoundReservation::Here(owned) => owned,
+        FoundReservation::Answered(answer) => return Ok(answer),
+    };
+    let contact: Contact = region_api::body::parse(&body)?;
+    give_contact(&app, &owned, &text, &contact, accepted_language(&parts.headers)).await?;
+    Ok(StatusCode::NO_CONTENT.into_response())
+}

@@ -1,0 +1,5 @@
+//! Name and e-mail address of a buyer.
+
+pub(crate) mod action;
+pub(crate) mod api;
+pub(crate) mod page;

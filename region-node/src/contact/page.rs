@@ -1,0 +1,41 @@
+//! The form that asks a buyer for an address.
+
+use super::action;
+use crate::app::AppState;
+use crate::pages::contact_form::ContactDraft;
+use crate::pages::frame::{PageRequest, redirect};
+use crate::requests::handler_helpers::PathParam;
+use crate::reservation::home::{self, FoundReservation};
+use crate::reservation::page::show_draft;
+use crate::sessions::visitor::{PageVisitor, check_same_site};
+use axum::extract::State;
+use axum::response::Response;
+use bytes::Bytes;
+use common::http::Refusal;
+use http::request::Parts;
+use std::sync::Arc;
+
+/// `POST /r/{reservation}/contact`. The address of the page then says that the answer was
+/// accepted, but never contains it.
+pub(crate) async fn give_contact(
+    State(app): State<Arc<AppState>>,
+    PathParam(text): PathParam,
+    parts: Parts,
+    body: Bytes,
+) -> Result<Response, Refusal> {
+    check_same_site(&app, &parts.headers)?;
+    let visitor = PageVisitor::known(&app, &parts.headers)?;
+    let (session, token) = (&visitor.session, &visitor.token);
+    let found = home::find_or_forward(&app, session, token, &text, &parts, body.clone());
+    let owned = match found.await? {
+        FoundReservation::Here(owned) => owned,
+        FoundReservation::Answered(answer) => return Ok(visitor.remember(answer)),
+    };
+    let page = PageRequest::of(&app, &parts);
+    let contact = match ContactDraft::read(&body)?.check() {
+        Ok(contact) => contact,
+        Err(draft) => return show_draft(&app, &parts, &visitor, &owned, text, draft).await,
+    };
+    action::give_contact(&app, &owned, &text, &contact, &page.language().tag).await?;
+    Ok(visitor.remember(redirect(&page.link_with(&format!("/r/{text}"), "contact=given"))?))
+}

@@ -1,0 +1,202 @@
+//! Routes for door staff: the check-in, taking it back, and the list of void tickets.
+
+use axum::extract::rejection::QueryRejection;
+use axum::extract::{Query, State};
+use axum::response::{IntoResponse, Response};
+use bytes::Bytes;
+use common::http::Refusal;
+use http::StatusCode;
+use http::header::{CACHE_CONTROL, CONTENT_TYPE};
+use http::request::Parts;
+use orders::tickets::refusal;
+use region_api::wire::ticket::TicketRefusal;
+use region_api::wire::undo_check::{UndoCheckAnswer, UndoCheckRequest};
+use region_api::wire::{TicketCheckAnswer, TicketCheckRequest};
+use region_api::{ConcertName, ScannedCode, TicketCode, Timestamp};
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+use std::sync::Arc;
+use uuid::Uuid;
+
+use super::action::{decide_where_sold, read_door_list};
+use crate::app::AppState;
+use crate::concerts::lookup;
+use crate::requests::caller;
+use crate::requests::credentials::TokenRole;
+use crate::requests::handler_helpers::json_response;
+
+/// An answer about a ticket's code.
+pub(super) trait DoorAnswer: Serialize + DeserializeOwned {
+    fn refused(reason: TicketRefusal, code: Option<TicketCode>) -> Self;
+    /// Whether the region that answered does not have the ticket.
+    fn is_unknown(&self) -> bool;
+}
+
+impl DoorAnswer for TicketCheckAnswer {
+    fn refused(reason: TicketRefusal, code: Option<TicketCode>) -> Self {
+        refusal(Some(reason), code)
+    }
+
+    fn is_unknown(&self) -> bool {
+        self.reason == Some(TicketRefusal::Unknown)
+    }
+}
+
+impl DoorAnswer for UndoCheckAnswer {
+    fn refused(reason: TicketRefusal, code: Option<TicketCode>) -> Self {
+        Self { undone: false, reason: Some(reason), ticket: code.map(|code| code.ticket) }
+    }
+
+    fn is_unknown(&self) -> bool {
+        self.reason == Some(TicketRefusal::Unknown)
+    }
+}
+
+/// Verifies a code, and that it is for the door's concert. The error is the answer to the door.
+fn read_code<A: DoorAnswer>(
+    app: &AppState,
+    text: &str,
+    concert: Option<ConcertName>,
+) -> Result<TicketCode, A> {
+    let code = app.tickets.verify_code(text);
+    let code = code.ok_or_else(|| A::refused(TicketRefusal::Forged, None))?;
+    if concert.is_some_and(|concert| concert != code.concert) {
+        return Err(A::refused(TicketRefusal::OtherConcert, Some(code)));
+    }
+    Ok(code)
+}
+
+/// For doors that also decide without a connection. These are no fields of the body, because nodes
+/// of 76d8c98 would refuse the check.
+#[derive(Deserialize, utoipa::IntoParams)]
+#[into_params(parameter_in = Query)]
+pub(crate) struct ScanQuery {
+    /// A new id for each scan.
+    scan: Option<Uuid>,
+    /// The door has already admitted the guest, without an answer to this scan.
+    admitted: Option<bool>,
+}
+
+/// Checks a ticket at the entrance.
+#[utoipa::path(
+    post, path = "/v1/tickets/check",
+    params(ScanQuery),
+    request_body = TicketCheckRequest,
+    security(("door" = [])),
+    responses(
+        (status = 200, description = "Whether the ticket admits", body = TicketCheckAnswer),
+    ),
+)]
+pub(crate) async fn check_ticket(
+    State(app): State<Arc<AppState>>,
+    query: Result<Query<ScanQuery>, QueryRejection>,
+    parts: Parts,
+    body: Bytes,
+) -> Result<Response, Refusal> {
+    authorize_door(&app, &parts).await?;
+    let Query(query) = query.map_err(|error| Refusal::invalid("query", error.body_text()))?;
+    let mut check: TicketCheckRequest = region_api::body::parse(&body)?;
+    let code = match read_code::<TicketCheckAnswer>(&app, &check.code, check.concert.take()) {
+        Ok(code) => code,
+        Err(answer) => return Ok(json_response(StatusCode::OK, &answer)),
+    };
+
+    // Other regions get the check in the form that every release reads.
+    check.code = ScannedCode::new(&check.code).as_str().to_owned();
+    let body = serde_json::to_vec(&check).map_err(Refusal::internal)?.into();
+    let here = async {
+        if query.admitted == Some(true) {
+            let scan = query.scan.unwrap_or_else(Uuid::new_v4);
+            return app.tickets.record_admission(code.clone(), scan).await;
+        }
+        app.tickets.check_scan(code.clone(), check.identity.as_deref(), query.scan).await
+    };
+    decide_where_sold(&app, &parts, body, code.clone(), here).await
+}
+
+/// Takes a check-in back, so that the ticket admits once more.
+#[utoipa::path(
+    post, path = "/v1/tickets/undo-check",
+    request_body = UndoCheckRequest,
+    security(("door" = [])),
+    responses(
+        (status = 200, description = "Whether a check-in was taken back", body = UndoCheckAnswer),
+    ),
+)]
+pub(crate) async fn undo_check(
+    State(app): State<Arc<AppState>>,
+    parts: Parts,
+    body: Bytes,
+) -> Result<Response, Refusal> {
+    authorize_door(&app, &parts).await?;
+    let UndoCheckRequest { code, cause, concert } = region_api::body::parse(&body)?;
+    let code = match read_code::<UndoCheckAnswer>(&app, &code, concert) {
+        Ok(code) => code,
+        Err(answer) => return Ok(json_response(StatusCode::OK, &answer)),
+    };
+
+    let here = app.tickets.undo_check(code.clone(), cause);
+    decide_where_sold(&app, &parts, body, code, here).await
+}
+
+/// Refuses everybody but door staff and other regions. Returns whether another region asks.
+pub(super) async fn authorize_door(app: &AppState, parts: &Parts) -> Result<bool, Refusal> {
+    let is_from_peer = caller::is_from_peer(parts);
+    if !is_from_peer && app.credentials.token_role(&parts.headers) != Some(&TokenRole::Door) {
+        return Err(app.credentials.refuse(parts).await);
+    }
+    Ok(is_from_peer)
+}
+
+/// Query parameters of the list for doors.
+#[derive(Deserialize, utoipa::IntoParams)]
+#[into_params(parameter_in = Query)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct DoorListQuery {
+    concert: String,
+}
+
+/// Lists the void and used tickets of all regions, for doors without a connection.
+///
+/// The answer is a JSON Web Signature of a `DoorTicketList`. The backup region of a lost one adds
+/// what it has copied.
+#[utoipa::path(
+    get, path = "/v1/tickets/void",
+    params(DoorListQuery),
+    security(("door" = [])),
+    responses(
+        (status = 200, description = "The list", body = String, content_type = "application/jose"),
+        (status = 404, description = "not_found"),
+    ),
+)]
+pub(crate) async fn get_door_list(
+    State(app): State<Arc<AppState>>,
+    query: Result<Query<DoorListQuery>, QueryRejection>,
+    parts: Parts,
+) -> Result<Response, Refusal> {
+    let is_from_peer = authorize_door(&app, &parts).await?;
+    let Query(query) = query.map_err(|error| Refusal::invalid("query", error.body_text()))?;
+    let view = lookup::find_concert(&app, &query.concert).await?;
+    let (concert, now) = (view.parts().concert.concert.clone(), app.catalog.now_ms());
+    let as_of = Timestamp::from_ms(now);
+    let mut list = app.tickets.list_ended(view.concert_id(), concert, as_of).await?;
+    if !is_from_peer {
+        for (region, answer) in app.peers.forward_to_all(&parts, None, &Bytes::new()).await {
+            // The other region does not sell this concert.
+            if answer.as_ref().is_ok_and(|answer| answer.status() == StatusCode::NOT_FOUND) {
+                continue;
+            }
+            match read_door_list(&app, &region, answer).await {
+                Some(other) => {
+                    list.void.extend(other.void);
+                    list.used.extend(other.used);
+                }
+                None if app.backups.is_gone(&region) => {}
+                None => list.unreachable.push(region),
+            }
+        }
+    }
+    let signed = app.tickets.sign_list(&list).map_err(Refusal::internal)?;
+    let headers = [(CONTENT_TYPE, "application/jose"), (CACHE_CONTROL, "no-store")];
+    Ok((headers, signed).into_response())
+}

@@ -1,0 +1,46 @@
+//! The routes of all pages.
+
+use crate::app::AppState;
+use crate::concerts::{self, calendar};
+use crate::overview::{find_tickets, mine};
+use crate::pages::assets;
+use crate::{contact, door, join, more_time, payment, refunds, reservation, tickets};
+use axum::Router;
+use axum::routing::{get, post};
+use std::sync::Arc;
+
+/// Routes of all pages.
+pub(crate) fn router() -> Router<Arc<AppState>> {
+    Router::new()
+        .route("/", get(concerts::page::list_concerts))
+        .route("/concerts/{concert}", get(concerts::page::show_concert))
+        .route(
+            "/concerts/{concert}/join",
+            post(join::page::join_queue).get(join::page::back_to_concert),
+        )
+        .route("/concerts/{concert}/calendar.ics", get(calendar::get_calendar_entry))
+        .route("/r/{reservation}", get(reservation::page::show_reservation))
+        .route("/r/{reservation}/", get(reservation::page::show_reservation))
+        .route("/r/{reservation}/pay", post(payment::page::pay).get(reservation::page::back))
+        .route(
+            "/r/{reservation}/contact",
+            post(contact::page::give_contact).get(reservation::page::back),
+        )
+        .route(
+            "/r/{reservation}/more-time",
+            post(more_time::page::more_time).get(reservation::page::back),
+        )
+        .route(
+            "/r/{reservation}/cancel",
+            post(reservation::page::cancel).get(reservation::page::back),
+        )
+        .route("/r/{reservation}/refund", get(refunds::page::show_form).post(refunds::page::refund))
+        .route("/r/{reservation}/receipt", get(reservation::page::show_receipt))
+        .route("/tickets/{ticket}", get(tickets::page::show_ticket))
+        .route("/find", get(find_tickets::show_form).post(find_tickets::send_links))
+        .route("/me", get(mine::show_mine))
+        .route("/door", get(door::page::show_door))
+        .route("/door-worker.js", get(door::page::get_worker))
+        .route("/assets/{file}", get(assets::get_asset))
+        .route("/favicon.ico", get(assets::get_favicon))
+}

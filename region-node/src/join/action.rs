@@ -1,0 +1,374 @@
+//! `POST /v1/concerts/{concert}/reservations`: adds the buyer to the queue. The entry is on disk
+//! before the response is sent.
+//!
+//! Checks run in a fixed order: session, home region (`takeover`), body, concert, sale window,
+//! guests, challenge, tiers, limits, identity, earlier purchases, and finally the queue's own
+//! checks. Nothing is stored before all of them have passed.
+
+use common::http::Refusal;
+use http::StatusCode;
+use http::request::Parts;
+use inventory::catalog::buyer_reservations;
+use inventory::catalog::concert_view::ConcertView;
+use inventory::fencing::generations;
+use queue::{AcceptedJoin, FinalEntry, FinalOutcome, JoinError, JoinOutcome, QueueItem};
+use region_api::wire::{ConcertState, JoinAnswer, JoinRequest, ReservationStatus};
+use region_api::{
+    Code, ConcertHasher, KeyRing, ReservationId, Session, TierPreferences, UserHash, UserId,
+};
+
+use crate::app::AppState;
+use crate::concerts::lookup;
+use crate::config::NodeRole;
+use crate::reservation::reservation_lookup::{self, ReservationLookup};
+
+/// Adds the owner of a session to this region's queue. The status is `202` for a new entry, and
+/// `200` for the reservation that the buyer already has.
+pub(crate) async fn join_as(
+    app: &AppState,
+    parts: &Parts,
+    session: &Session,
+    concert: &str,
+    request: JoinRequest,
+) -> Result<(StatusCode, JoinAnswer), Refusal> {
+    let view = lookup::find_concert(app, concert).await?;
+    let user = buyer_hash(app, &view, &session.user)?;
+    if let Err(refusal) = check_sale_open(app, &view) {
+        return existing_or_refuse(app, &view, user, &request, refusal).await;
+    }
+    let definition = &view.parts().concert.definition;
+    if !definition.guests && session.user.is_guest() {
+        return Err(Refusal::new(Code::Forbidden, "this concert is not open to guests; sign in"));
+    }
+    if definition.challenge && !session.challenge_solved {
+        return Err(Refusal::new(
+            Code::ChallengeRequired,
+            "solve a challenge first: GET /v1/challenge",
+        ));
+    }
+    let queue_item = queue_item(app, &view, user, &request)?;
+    for guest in &session.former_guests {
+        if let Some(joined) = find_place_of_guest(app, &view, *guest, &queue_item).await {
+            return respond_joined(app, &view, joined).await;
+        }
+    }
+    check_limit_per_person(app, &view, session, &request).await?;
+    let need = if request.any_quantity { 1 } else { u64::from(request.quantity) };
+    if view.is_sold_out_for(&queue_item.tiers, need) {
+        let refusal =
+            Refusal::new(Code::SoldOut, "all requested tiers are sold out in all regions");
+        return existing_or_refuse(app, &view, user, &request, refusal).await;
+    }
+    if app.catalog.waiting() >= app.config.intake.queue_max {
+        let refusal = Refusal::overloaded("the region's queue is full");
+        return existing_or_refuse(app, &view, user, &request, refusal).await;
+    }
+    let joined = enqueue(app, &view, &queue_item).await?;
+    let joined = match replace_ended(app, &view, &joined, &queue_item).await? {
+        true => enqueue(app, &view, &queue_item).await?,
+        false => joined,
+    };
+    let (status, answer) = respond_joined(app, &view, joined).await?;
+    if let (Some(tracer), StatusCode::ACCEPTED) = (&app.tracer, status) {
+        tracer.follow(parts, &answer.reservation);
+    }
+    Ok((status, answer))
+}
+
+/// The hash of a user in this concert.
+pub(crate) fn buyer_hash(
+    app: &AppState,
+    view: &ConcertView,
+    user: &UserId,
+) -> Result<UserHash, Refusal> {
+    Ok(hasher_of(&app.keys.load(), view)?.user(user))
+}
+
+/// Refuses joins while the node lacks the concert's key: with another key, a buyer would get the
+/// ticket limit a second time.
+fn hasher_of<'a>(ring: &'a KeyRing, view: &ConcertView) -> Result<ConcertHasher<'a>, Refusal> {
+    ConcertHasher::new(ring, view.parts().concert.hash_key).map_err(|_| {
+        Refusal::overloaded(
+            "this node lacks the key of this concert, and needs the latest key ring",
+        )
+    })
+}
+
+/// Frees the buyer for this join if Redis does not know yet that the former entry has ended:
+/// because it was sold or cancelled a moment ago, or rejected as part of a range that the queue has
+/// not reached. Returns whether the buyer can join again.
+async fn replace_ended(
+    app: &AppState,
+    view: &ConcertView,
+    joined: &AcceptedJoin,
+    queue_item: &QueueItem,
+) -> Result<bool, Refusal> {
+    let is_other_request =
+        joined.outcome == JoinOutcome::Repeat && joined.item.request_id != queue_item.request_id;
+    if !is_other_request {
+        return Ok(false);
+    }
+    let id = joined.clone().into_id(&app.config.region, &view.parts().concert.concert);
+    let lookup = look_up_existing(app, view, &id).await?;
+    // The same outcome that the outbox will send: the queue decides whether the buyer has to wait.
+    let outcome = match lookup.status() {
+        ReservationStatus::Sold | ReservationStatus::Refunded => FinalOutcome::Done,
+        ReservationStatus::Cancelled if lookup.had_hold() => FinalOutcome::Lapsed,
+        ReservationStatus::Cancelled | ReservationStatus::Rejected => FinalOutcome::Unserved,
+        _ => return Ok(false),
+    };
+    let former = FinalEntry { user: id.user, entry: joined.entry, outcome };
+    app.queue.mark_final(view.queue(), &[former]).await?;
+    Ok(true)
+}
+
+/// The undecided or held place that a signed-in user took as a guest.
+async fn find_place_of_guest(
+    app: &AppState,
+    view: &ConcertView,
+    guest: [u8; 16],
+    queue_item: &QueueItem,
+) -> Option<AcceptedJoin> {
+    let user = buyer_hash(app, view, &UserId::Guest(guest)).ok()?;
+    let found = app.queue.find_entry(view.queue(), QueueItem { user, ..queue_item.clone() }).await;
+    found.ok().flatten().filter(|joined| joined.outcome == JoinOutcome::Repeat)
+}
+
+/// Refuses all joins on a node without role intake, while it or its region drains, and while a
+/// setting of the database is unsafe. The queue itself refuses them for a setting of Redis.
+pub(super) fn check_accepts_joins(app: &AppState) -> Result<(), Refusal> {
+    if !app.config.has_role(NodeRole::Intake) {
+        return Err(Refusal::overloaded(
+            "this node accepts no reservations (role intake is off); use another node",
+        ));
+    }
+    if app.is_draining() || app.services.database_findings.stops_sales() {
+        return Err(Refusal::overloaded("this node accepts no new reservations at the moment"));
+    }
+    Ok(())
+}
+
+/// Refuses joins outside the sale window, by the database's clock, and on nodes that accept none.
+fn check_sale_open(app: &AppState, view: &ConcertView) -> Result<(), Refusal> {
+    check_accepts_joins(app)?;
+    match view.state(app.catalog.now_ms()) {
+        ConcertState::Open => Ok(()),
+        ConcertState::Announced => {
+            let opens_at = view.parts().concert.definition.sale_opens_at;
+            Err(Refusal::new(Code::SaleNotOpen, format!("the sale opens at {opens_at}")))
+        }
+        ConcertState::Closed => Err(Refusal::new(Code::SaleClosed, "the sale is over")),
+        ConcertState::Cancelled => Err(Refusal::new(Code::SaleClosed, "the concert is cancelled")),
+    }
+}
+
+/// Checks the limit per person over all orders, for users who have bought before. A retry of an
+/// earlier join passes. The allocator makes the final decision for everybody.
+async fn check_limit_per_person(
+    app: &AppState,
+    view: &ConcertView,
+    session: &Session,
+    request: &JoinRequest,
+) -> Result<(), Refusal> {
+    let mut left = u64::from(view.parts().concert.definition.max_per_person);
+    let mut known = false;
+    for user in session.users() {
+        let user = buyer_hash(app, view, &user)?;
+        if !app.catalog.buyers.may_have_bought(view.concert_id(), user) {
+            continue;
+        }
+        let request_id = request.request_id;
+        let earlier =
+            buyer_reservations::find_earlier(&app.db, view.concert_id(), user, request_id);
+        if earlier.await?.is_some() {
+            return Ok(());
+        }
+        let owned = buyer_reservations::count_tickets(&app.db, view.concert_id(), user).await?;
+        left = left.saturating_sub(owned);
+        known = true;
+    }
+    if !known {
+        return Ok(());
+    }
+    let need = if request.any_quantity { 1 } else { u64::from(request.quantity) };
+    if need <= left {
+        return Ok(());
+    }
+    let detail = format!(
+        "quantity: {} is over the limit per person over all orders; {left} are left to you",
+        request.quantity
+    );
+    Err(Refusal::new(Code::LimitExceeded, detail))
+}
+
+/// Idempotent retry: returns the caller's existing reservation, even while new joins are refused.
+/// Few database lookups run at once, so that a refused crowd cannot slow down buyers who are being
+/// served. Beyond that limit the client is told to retry, unless Redis can rule out a retry.
+async fn existing_or_refuse(
+    app: &AppState,
+    view: &ConcertView,
+    user: UserHash,
+    request: &JoinRequest,
+    refusal: Refusal,
+) -> Result<(StatusCode, JoinAnswer), Refusal> {
+    if matches!(refusal.code(), Code::SaleNotOpen) {
+        return Err(refusal);
+    }
+    let mut is_new_request = false;
+    // Redis also knows undecided entries. While it is unavailable, only the database is asked.
+    if let Ok(queue_item) = queue_item(app, view, user, request) {
+        match app.queue.find_entry(view.queue(), queue_item).await {
+            Ok(Some(joined)) => return respond_joined(app, view, joined).await,
+            Err(error @ JoinError::Conflict) => return Err(error.into()),
+            Ok(None) => is_new_request = !view.has_lost_entries(),
+            Err(_) => {}
+        }
+    }
+    let Ok(_permit) = app.retry_lookups.try_acquire() else {
+        let is_overload = refusal.code() == Code::Overloaded;
+        let may_have_bought = app.catalog.buyers.may_have_bought(view.concert_id(), user);
+        return Err(if is_overload || (is_new_request && !may_have_bought) {
+            refusal
+        } else {
+            Refusal::overloaded("too many refused joins are being checked at once")
+        });
+    };
+    match buyer_reservations::find_earlier(&app.db, view.concert_id(), user, request.request_id)
+        .await?
+    {
+        Some(found) => {
+            let id = found.id(app.config.region.clone(), view.parts().concert.concert.clone());
+            let lookup = reservation_lookup::look_up(app, view, &id).await?;
+            let text = found.signed_id.unwrap_or_else(|| id.sign(&app.keys.load()));
+            Ok(join_response(app, view, &id, text, &lookup, StatusCode::OK))
+        }
+        None => Err(refusal),
+    }
+}
+
+/// Validates the request and builds the queue entry.
+pub(super) fn queue_item(
+    app: &AppState,
+    view: &ConcertView,
+    user: UserHash,
+    request: &JoinRequest,
+) -> Result<QueueItem, Refusal> {
+    let concert = &view.parts().concert;
+    let definition = &concert.definition;
+    let mut tiers = TierPreferences::new();
+    for (index, tier) in request.tiers.iter().enumerate() {
+        let no = view.tier_no(tier);
+        tiers.push(no.ok_or_else(|| {
+            Refusal::invalid(&format!("tiers[{index}]"), format!("this concert has no tier {tier}"))
+        })?);
+    }
+    let over = |limit: &str, most: u16| {
+        let detail = format!(
+            "quantity: {} is over the limit {limit}; {most} are left to you",
+            request.quantity
+        );
+        Err(Refusal::new(Code::LimitExceeded, detail))
+    };
+    if request.quantity > definition.max_per_order {
+        return over("per order", definition.max_per_order.min(definition.max_per_person));
+    }
+    if request.quantity > definition.max_per_person {
+        return over("per person", definition.max_per_person);
+    }
+    let identity = match (&request.identity, definition.max_per_identity) {
+        (_, None) => None,
+        (None, Some(_)) => {
+            return Err(Refusal::invalid("identity", "is required for this concert"));
+        }
+        (Some(_), Some(most)) if request.quantity > most => return over("per identity", most),
+        (Some(identity), Some(_)) => {
+            Some(hasher_of(&app.keys.load(), view)?.identity(&concert.concert, identity))
+        }
+    };
+    let quantity =
+        u8::try_from(request.quantity).map_err(|_| Refusal::invalid("quantity", "is too large"))?;
+    Ok(QueueItem {
+        user,
+        request_id: request.request_id,
+        quantity,
+        tiers,
+        any_quantity: request.any_quantity,
+        identity,
+    })
+}
+
+/// Adds the entry to the queue. Creates the queue generation and retries if the shard had none.
+async fn enqueue(
+    app: &AppState,
+    view: &ConcertView,
+    queue_item: &QueueItem,
+) -> Result<AcceptedJoin, Refusal> {
+    match app.queue.join(view.queue(), queue_item.clone()).await {
+        Err(JoinError::NoGeneration { .. }) => {
+            generations::ensure(&app.services, &view.parts().concert).await?;
+            Ok(app.queue.join(view.queue(), queue_item.clone()).await?)
+        }
+        joined => Ok(joined?),
+    }
+}
+
+async fn respond_joined(
+    app: &AppState,
+    view: &ConcertView,
+    joined: AcceptedJoin,
+) -> Result<(StatusCode, JoinAnswer), Refusal> {
+    let outcome = joined.outcome;
+    let id = joined.into_id(&app.config.region, &view.parts().concert.concert);
+    if outcome == JoinOutcome::Fresh {
+        app.catalog.note_joined();
+        return Ok(join_response(
+            app,
+            view,
+            &id,
+            id.sign(&app.keys.load()),
+            &ReservationLookup::Queued,
+            StatusCode::ACCEPTED,
+        ));
+    }
+    let lookup = look_up_existing(app, view, &id).await?;
+    Ok(join_response(app, view, &id, id.sign(&app.keys.load()), &lookup, StatusCode::OK))
+}
+
+/// Looks up an entry that Redis has returned, in the concert's latest view. After a refresh during
+/// that call, neither `view` nor the catalog's list would contain a recent cancellation.
+async fn look_up_existing(
+    app: &AppState,
+    view: &ConcertView,
+    id: &ReservationId,
+) -> Result<ReservationLookup, Refusal> {
+    let latest = app.catalog.view(id.concert.as_str());
+    reservation_lookup::look_up(app, latest.as_deref().unwrap_or(view), id).await
+}
+
+fn join_response(
+    app: &AppState,
+    view: &ConcertView,
+    id: &ReservationId,
+    reservation: String,
+    lookup: &ReservationLookup,
+    status: StatusCode,
+) -> (StatusCode, JoinAnswer) {
+    let queued = matches!(lookup, ReservationLookup::Queued);
+    let ahead = queued.then(|| view.entries_ahead(id));
+    let mut url = String::with_capacity(app.public_url.len() + reservation.len() + 17);
+    url.push_str(&app.public_url);
+    url.push_str("/v1/reservations/");
+    url.push_str(&reservation);
+    let now = lookup.status();
+    let answer = JoinAnswer {
+        reservation,
+        status: now,
+        position: ahead.map(|ahead| ahead + 1),
+        estimated_wait_ms: ahead.and_then(|ahead| view.wait_ms(ahead)),
+        poll_after_ms: reservation_lookup::poll_after_ms(view, now, ahead),
+        region: app.config.region.clone(),
+        url,
+    };
+    debug_assert!(status != StatusCode::ACCEPTED || answer.status == ReservationStatus::Queued);
+    (status, answer)
+}

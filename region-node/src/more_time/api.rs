@@ -1,0 +1,35 @@
+//! `POST /v1/reservations/{id}/more-time`
+
+use super::action::extend_owned;
+use crate::app::AppState;
+use crate::requests::handler_helpers::{PathParam, json_response};
+use crate::reservation::home::{self, FoundReservation};
+use axum::extract::State;
+use axum::response::Response;
+use bytes::Bytes;
+use common::http::Refusal;
+use http::StatusCode;
+use http::request::Parts;
+use region_api::wire::Reservation;
+use std::sync::Arc;
+
+/// Extends a hold, once.
+#[utoipa::path(
+    post, path = "/v1/reservations/{id}/more-time",
+    security(("session" = []), ("cookie" = [])),
+    responses(
+        (status = 200, description = "The reservation", body = Reservation),
+        (status = 409, description = "conflict"),
+    ),
+)]
+pub(crate) async fn extend_hold(
+    State(app): State<Arc<AppState>>,
+    PathParam(text): PathParam,
+    parts: Parts,
+) -> Result<Response, Refusal> {
+    let owned = match home::find_to_change(&app, &text, &parts, Bytes::new()).await? {
+        FoundReservation::Here(owned) => owned,
+        FoundReservation::Answered(answer) => return Ok(answer),
+    };
+    Ok(json_response(StatusCode::OK, &extend_owned(&app, &owned, text).await?))
+}

@@ -1,0 +1,8 @@
+//! The operators' routes: status, books, changes of a sale, and settlement.
+
+pub(crate) mod admin;
+mod ledger_snapshot;
+pub(crate) mod order_history;
+pub(crate) mod sale_changes;
+pub(crate) mod settlement;
+pub(crate) mod webhook_messages;

@@ -1,0 +1,168 @@
+//! Operators of a standalone region create a concert, and change its sale and its message.
+
+use axum::Extension;
+use axum::extract::State;
+use axum::response::Response;
+use bytes::Bytes;
+use common::http::Refusal;
+use http::StatusCode;
+use inventory::fencing::generations;
+use region_api::wire::settlement::SettlementStage;
+use region_api::wire::{Concert, ConcertDefinition, NoticeRequest, ReopenRequest};
+use region_api::{Code, ConcertName, Timestamp};
+use std::sync::Arc;
+use store::concerts::{self, settlement};
+
+use super::settlement::{require_changeable, require_stage_before};
+use crate::app::AppState;
+use crate::concerts::lookup::parse_concert_name;
+use crate::requests::credentials::OperatorName;
+use crate::requests::handler_helpers::{PathParam, json_response};
+
+/// `POST /v1/concerts/{concert}/reopen`
+pub(crate) async fn reopen_sale(
+    State(app): State<Arc<AppState>>,
+    Extension(OperatorName(operator)): Extension<OperatorName>,
+    PathParam(concert): PathParam,
+    body: Bytes,
+) -> Result<Response, Refusal> {
+    let concert = parse_concert_name(&concert)?;
+    require_stage_before(&app, &concert, SettlementStage::Settled).await?;
+    let ReopenRequest { sale_closes_at } = ReopenRequest::parse(&body)?;
+    let row = concerts::load(&app.db, &concert).await?;
+    let row = row.ok_or_else(|| Refusal::not_found("concert"))?;
+    if row.cancelled_at_ms.is_some() {
+        let detail = format!("{concert} is cancelled; create a new concert instead");
+        return Err(Refusal::new(Code::Conflict, detail));
+    }
+    let (definition, now) = (&row.definition, Timestamp::from_ms(app.catalog.now_ms()));
+    // Closing a sale overwrites its closing time, so the default is the start of the concert.
+    // `now` is an estimate of the database's clock, and may be a little behind.
+    let running_until = definition.sale_closes_at.filter(|at| *at > now.plus_ms(1_000));
+    let closes_at = sale_closes_at.or(running_until).or(definition.starts_at);
+    ReopenRequest::check_closing_time(closes_at, definition.sale_opens_at, now)?;
+    settlement::abandon(&app.db, &concert).await?;
+    concerts::reopen(&app.db, &concert, closes_at, &operator).await?;
+    app.catalog.refresh_now().await;
+    respond_with_concert(&app, &concert).await
+}
+
+/// `POST /v1/concerts/{concert}/cancel`
+pub(crate) async fn cancel_concert(
+    State(app): State<Arc<AppState>>,
+    Extension(OperatorName(operator)): Extension<OperatorName>,
+    PathParam(concert): PathParam,
+) -> Result<Response, Refusal> {
+    let concert = parse_concert_name(&concert)?;
+    require_changeable(&app, &concert).await?;
+    concerts::cancel(&app.db, &concert, &operator).await?;
+    app.catalog.refresh_now().await;
+    respond_with_concert(&app, &concert).await
+}
+
+/// `PUT /v1/concerts/{concert}/notice`
+pub(crate) async fn set_notice(
+    State(app): State<Arc<AppState>>,
+    Extension(OperatorName(operator)): Extension<OperatorName>,
+    PathParam(concert): PathParam,
+    body: Bytes,
+) -> Result<Response, Refusal> {
+    let concert = parse_concert_name(&concert)?;
+    require_changeable(&app, &concert).await?;
+    let NoticeRequest { notice } = region_api::body::parse(&body)?;
+    concerts::set_notice(&app.db, &concert, notice.as_deref(), &operator).await?;
+    app.catalog.refresh_now().await;
+    respond_with_concert(&app, &concert).await
+}
+
+/// Refuses to define concerts in a region that is managed by arbiters.
+pub(super) fn require_standalone(app: &AppState) -> Result<(), Refusal> {
+    let Some(arbiter) = &app.config.arbiter else { return Ok(()) };
+    let urls: Vec<&str> = arbiter.urls.iter().map(url::Url::as_str).collect();
+    let detail = format!(
+        "concerts of this region are defined at its arbiters: use one of {}",
+        urls.join(", ")
+    );
+    Err(Refusal::new(Code::Conflict, detail))
+}
+
+/// Operators' `PUT /v1/concerts/{concert}`
+pub(crate) async fn put_concert(
+    State(app): State<Arc<AppState>>,
+    Extension(OperatorName(operator)): Extension<OperatorName>,
+    PathParam(concert): PathParam,
+    body: Bytes,
+) -> Result<Response, Refusal> {
+    let concert = ConcertName::new(&concert).map_err(|error| Refusal::invalid("concert", error))?;
+    require_standalone(&app)?;
+    let mut definition: ConcertDefinition = region_api::body::parse(&body)?;
+    definition.check_name(&concert)?;
+    if definition.weights.is_some() {
+        return Err(Refusal::invalid("weights", "are not allowed in a standalone region"));
+    }
+    definition.concert = Some(concert.clone());
+    let (shards, services) = (app.config.intake.shards, &app.services);
+    let key = app.keys.load().current(region_api::KeyPurpose::User);
+    let row =
+        concerts::put(&app.db, &concert, &definition, shards, key, &operator, &**services).await?;
+    services.note_commit_seq(row.concert_id, row.commit_seq);
+    generations::prepare_if_due(services, &row).await;
+    app.catalog.refresh_now().await;
+    respond_with_concert(&app, &concert).await
+}
+
+pub(super) async fn respond_with_concert(
+    app: &AppState,
+    concert: &ConcertName,
+) -> Result<Response, Refusal> {
+    let view = app.catalog.find(concert.as_str()).await.ok().flatten();
+    let view = view.ok_or_else(|| {
+        Refusal::unavailable("the change was stored, but cannot be read back yet", "catalog")
+    })?;
+    let concert: Concert = view.concert(app.catalog.now_ms());
+    Ok(json_response(StatusCode::OK, &concert))
+}
+
+/// Operators' `POST /v1/concerts/{concert}/pause`
+pub(crate) async fn pause_sale(
+    State(app): State<Arc<AppState>>,
+    Extension(OperatorName(operator)): Extension<OperatorName>,
+    PathParam(concert): PathParam,
+) -> Result<Response, Refusal> {
+    set_sale_paused(&app, &concert, true, &operator).await
+}
+
+/// Operators' `POST /v1/concerts/{concert}/resume`
+pub(crate) async fn resume_sale(
+    State(app): State<Arc<AppState>>,
+    Extension(OperatorName(operator)): Extension<OperatorName>,
+    PathParam(concert): PathParam,
+) -> Result<Response, Refusal> {
+    set_sale_paused(&app, &concert, false, &operator).await
+}
+
+async fn set_sale_paused(
+    app: &AppState,
+    concert: &str,
+    paused: bool,
+    operator: &str,
+) -> Result<Response, Refusal> {
+    let concert = parse_concert_name(concert)?;
+    require_standalone(app)?;
+    concerts::set_sale_paused(&app.db, &concert, paused, operator).await?;
+    app.catalog.refresh_now().await;
+    respond_with_concert(app, &concert).await
+}
+
+/// Operators' `POST /v1/concerts/{concert}/close`
+pub(crate) async fn close_concert(
+    State(app): State<Arc<AppState>>,
+    Extension(OperatorName(operator)): Extension<OperatorName>,
+    PathParam(concert): PathParam,
+) -> Result<Response, Refusal> {
+    let concert = parse_concert_name(&concert)?;
+    require_standalone(&app)?;
+    concerts::close(&app.db, &concert, &operator).await?;
+    app.catalog.refresh_now().await;
+    respond_with_concert(&app, &concert).await
+}

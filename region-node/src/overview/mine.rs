@@ -1,0 +1,103 @@
+//! `/me`: what a person has in all regions, and which regions cannot be asked.
+
+use axum::extract::State;
+use axum::response::Response;
+use common::http::Refusal;
+use documents::texts::HtmlText;
+use http::StatusCode;
+use http::request::Parts;
+use region_api::wire::{BuyerOverview, Reservation, ReservationStatus};
+use region_api::{RegionName, Timestamp};
+use std::sync::Arc;
+use std::time::Duration;
+
+use super::action;
+use crate::app::AppState;
+use crate::concerts::concert_view::ListRow;
+use crate::pages::frame::{PageFrame, PageRequest, private_page, render};
+use crate::reservation::reservation_view::reservation_row;
+use crate::sessions::visitor::PageVisitor;
+
+/// Refresh interval while something can change by itself. Each refresh asks all regions.
+const POLL_MS: u64 = 30_000;
+
+#[derive(askama::Template)]
+#[template(path = "mine.html")]
+struct MyTicketsPage<'a> {
+    page: PageFrame<'a>,
+    rows: Vec<ListRow>,
+}
+
+/// `GET /me`
+pub(crate) async fn show_mine(
+    State(app): State<Arc<AppState>>,
+    parts: Parts,
+) -> Result<Response, Refusal> {
+    let page = PageRequest::of(&app, &parts);
+    let Some(visitor) = PageVisitor::of(&app, &parts.headers) else {
+        let nothing = render_mine(&app, &page, BuyerOverview::default()).await?;
+        return Ok(private_page(&app, StatusCode::OK, nothing));
+    };
+    let (session, token) = (&visitor.session, &visitor.token);
+    let overview = action::read_everywhere(&app, session, token, &parts.headers).await?;
+    let answer = private_page(&app, StatusCode::OK, render_mine(&app, &page, overview).await?);
+    Ok(visitor.remember(answer))
+}
+
+async fn render_mine(
+    app: &AppState,
+    request: &PageRequest<'_>,
+    overview: BuyerOverview,
+) -> Result<String, Refusal> {
+    let now_ms = app.catalog.now_ms();
+    let concert_of = |reservation: Reservation| async move {
+        let view = app.catalog.find(reservation.concert.as_str()).await.ok().flatten();
+        (view.map(|view| view.concert(now_ms)), reservation)
+    };
+    let mut found =
+        futures::future::join_all(overview.reservations.into_iter().map(concert_of)).await;
+    found.sort_by_key(|(concert, reservation)| {
+        let starts_at = concert.as_ref().and_then(|concert| concert.starts_at);
+        (urgency(reservation.status), starts_at, reservation.concert.clone())
+    });
+    let is_changing = !overview.unreachable.is_empty()
+        || found.iter().any(|(_, reservation)| !reservation.status.is_final());
+    let reservations =
+        found.iter().map(|(concert, place)| reservation_row(request, concert.as_ref(), place));
+    let away = overview
+        .unreachable
+        .iter()
+        .map(|region| away_row(request, region, app.peer_watch.lost_since(region, Duration::ZERO)));
+    let rows: Vec<ListRow> = reservations.chain(away).collect();
+    let heading = request.language().say(if rows.is_empty() { "mine-none" } else { "my-tickets" });
+    let page = PageFrame::new(request, heading, "Boxoffice", "open", Timestamp::from_ms(now_ms));
+    let page = if is_changing { page.refreshing(POLL_MS, false) } else { page };
+    render(&MyTicketsPage { page, rows })
+}
+
+/// Order of the rows: first what has to be paid now.
+fn urgency(status: ReservationStatus) -> u8 {
+    match status {
+        ReservationStatus::Held => 0,
+        ReservationStatus::Queued => 1,
+        ReservationStatus::Sold => 2,
+        _ => 3,
+    }
+}
+
+/// The row of a region that cannot be asked: what the person has there is not gone.
+fn away_row(request: &PageRequest<'_>, region: &RegionName, since: Option<Timestamp>) -> ListRow {
+    let language = request.language();
+    let why = match since {
+        Some(since) => language.fill("mine-away-since", [("time", (&request.clock(since)).into())]),
+        None => language.say("mine-away-why"),
+    };
+    ListRow {
+        state: "ended",
+        date: None,
+        link: None,
+        title: language.fill("mine-away", [("region", region.as_str().into())]),
+        venue: why,
+        status: HtmlText::escape(""),
+    }
+}

@@ -1,0 +1,91 @@
+//! The form that leads to the provider's payment page.
+
+use super::action;
+use crate::app::AppState;
+use crate::contact;
+use crate::pages::contact_form::ContactDraft;
+use crate::pages::frame::{PageRequest, redirect};
+use crate::requests::handler_helpers::PathParam;
+use crate::requests::peer_regions::SITE;
+use crate::reservation::home::{FoundReservation, OwnedReservation};
+use crate::reservation::page::{find_to_change, show_draft};
+use crate::sessions::visitor::{PageVisitor, check_same_site};
+use axum::extract::State;
+use axum::response::Response;
+use bytes::Bytes;
+use common::http::Refusal;
+use http::header::HOST;
+use http::request::Parts;
+use orders::provider::ReturnUrls;
+use region_api::Code;
+use region_api::wire::PaymentAnswer;
+use std::sync::Arc;
+use url::Url;
+
+/// `POST /r/{reservation}/pay`: stores the address, if any, and leads to the payment page.
+pub(crate) async fn pay(
+    State(app): State<Arc<AppState>>,
+    PathParam(text): PathParam,
+    parts: Parts,
+    body: Bytes,
+) -> Result<Response, Refusal> {
+    check_same_site(&app, &parts.headers)?;
+    let visitor = PageVisitor::known(&app, &parts.headers)?;
+    let owned = match find_to_change(&app, &parts, &visitor, &text, body.clone()).await? {
+        FoundReservation::Here(owned) => owned,
+        FoundReservation::Answered(answer) => return Ok(visitor.remember(answer)),
+    };
+    let page = PageRequest::of(&app, &parts);
+    let draft = ContactDraft::read(&body)?;
+    if !draft.is_empty() {
+        let contact = match draft.check() {
+            Ok(contact) => contact,
+            Err(draft) => return show_draft(&app, &parts, &visitor, &owned, text, draft).await,
+        };
+        contact::action::give_contact(&app, &owned, &text, &contact, &page.language().tag).await?;
+    }
+
+    let path = format!("/r/{text}");
+    let own_page = page.link(&path);
+    let return_urls = ReturnUrls {
+        paid: return_url(&app, &parts, &page.link_with(&path, "from=payment"))?.into(),
+        unpaid: return_url(&app, &parts, &own_page)?.into(),
+    };
+    let target =
+        match open_payment_page(&app, &owned, &text, &return_urls, &page.language().tag).await {
+            Ok(address) => address.unwrap_or(own_page),
+            // Paid or ended in the meantime, or not open yet: the reservation's page says which.
+            Err(refusal) if matches!(refusal.code(), Code::Conflict | Code::Overloaded) => own_page,
+            Err(refusal) => return Err(refusal),
+        };
+    Ok(visitor.renewed(&app).remember(redirect(&target)?))
+}
+
+/// Complete address of a link, for the way back from the payment page. It has the same name of this
+/// site as before, which all regions share: the cookies belong to that name.
+fn return_url(app: &AppState, parts: &Parts, link: &str) -> Result<Url, Refusal> {
+    let site = parts.headers.get(SITE).or_else(|| parts.headers.get(HOST));
+    let site = site.and_then(|site| site.to_str().ok()).unwrap_or_default();
+    let scheme = if app.config.uses_https() { "https" } else { "http" };
+    Url::parse(&format!("{scheme}://{site}{link}")).map_err(|error| Refusal::invalid("host", error))
+}
+
+/// Opens the payment and returns the address where the buyer pays. `None` if the tickets are free:
+/// they are then sold.
+async fn open_payment_page(
+    app: &Arc<AppState>,
+    owned: &OwnedReservation,
+    text: &str,
+    return_urls: &ReturnUrls,
+    language: &str,
+) -> Result<Option<String>, Refusal> {
+    let payment = action::open_payment(app, owned, text, Some(return_urls), Some(language)).await?;
+    match payment.checkout_url {
+        Some(address) => Ok(Some(address)),
+        None if payment.intent == PaymentAnswer::FREE => Ok(None),
+        None => Err(Refusal::unavailable(
+            "the payment provider has no payment page",
+            "no checkout_url in the provider's answer",
+        )),
+    }
+}

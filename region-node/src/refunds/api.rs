@@ -1,0 +1,110 @@
+//! Routes that refund tickets, and the account of a cancelled concert.
+
+use super::action::{refund, refund_owned};
+use crate::app::AppState;
+use crate::concerts::lookup::parse_concert_name;
+use crate::requests::credentials::OperatorName;
+use crate::requests::handler_helpers::{PathParam, json_response};
+use crate::reservation::home::{self, FoundReservation};
+use axum::Extension;
+use axum::extract::State;
+use axum::response::Response;
+use bytes::Bytes;
+use common::http::Refusal;
+use http::StatusCode;
+use http::request::Parts;
+use orders::payments::refunds::sql::cancellation;
+use orders::payments::refunds::sql::manual_refund::RefundRequester;
+use orders::tickets::sql::{inherited_tickets, ticket_copies};
+use region_api::wire::ticket_copies::{CopyRefundAnswer, CopyRefundRequest};
+use region_api::wire::{RefundOrderAnswer, RefundOrderRequest, RefundRequest, Reservation};
+use region_api::{Code, Entry, Money};
+use std::sync::Arc;
+use store::concerts::{self, ConcertRow};
+
+/// Returns tickets, if the concert is `refundable` and its doors have not opened. They are void at
+/// once, and the money follows.
+#[utoipa::path(
+    post, path = "/v1/reservations/{id}/refund",
+    request_body = RefundRequest,
+    security(("session" = []), ("cookie" = [])),
+    responses(
+        (status = 202, description = "The reservation", body = Reservation),
+        (status = 409, description = "conflict"),
+    ),
+)]
+pub(crate) async fn refund_reservation(
+    State(app): State<Arc<AppState>>,
+    PathParam(text): PathParam,
+    parts: Parts,
+    body: Bytes,
+) -> Result<Response, Refusal> {
+    let owned = match home::find_to_change(&app, &text, &parts, body.clone()).await? {
+        FoundReservation::Here(owned) => owned,
+        FoundReservation::Answered(answer) => return Ok(answer),
+    };
+    let RefundRequest { tickets } = region_api::body::parse(&body)?;
+    Ok(json_response(StatusCode::ACCEPTED, &refund_owned(&app, &owned, text, &tickets).await?))
+}
+
+async fn load_concert(app: &AppState, concert: &str) -> Result<ConcertRow, Refusal> {
+    let row = concerts::load(&app.db, &parse_concert_name(concert)?).await?;
+    row.ok_or_else(|| Refusal::not_found("concert"))
+}
+
+/// Operators' `POST /v1/concerts/{concert}/refund-order`
+pub(crate) async fn refund_order(
+    State(app): State<Arc<AppState>>,
+    Extension(OperatorName(operator)): Extension<OperatorName>,
+    PathParam(concert): PathParam,
+    body: Bytes,
+) -> Result<Response, Refusal> {
+    let RefundOrderRequest { entry, ticket_numbers, reason } = region_api::body::parse(&body)?;
+    let concert_id = load_concert(&app, &concert).await?.concert_id;
+    let entry = Entry::from_i64(entry).ok_or_else(|| Refusal::invalid("entry", "is no entry"))?;
+    let numbers = ticket_numbers.as_deref();
+    let requester = RefundRequester::Operator { name: &operator, why: &reason, numbers };
+    let refund = refund(&app, concert_id, entry, requester).await?;
+    let answer = RefundOrderAnswer {
+        refunded: refund.is_some(),
+        tickets: refund.map_or(0, |refund| refund.tickets),
+        amount: refund.map(|refund| refund.amount),
+    };
+    Ok(json_response(StatusCode::OK, &answer))
+}
+
+/// Operators' `GET /v1/concerts/{concert}/cancellation`
+pub(crate) async fn get_cancellation(
+    State(app): State<Arc<AppState>>,
+    PathParam(concert): PathParam,
+) -> Result<Response, Refusal> {
+    let concert = load_concert(&app, &concert).await?;
+    let (region, written_off) = (app.config.region.clone(), app.backups.written_off());
+    let account = cancellation::load_account(&app.db, region, &concert, &written_off).await?;
+    Ok(json_response(StatusCode::OK, &account))
+}
+
+/// Operators' `POST /v1/ticket-copies/{ticket}/refund`
+pub(crate) async fn refund_copy(
+    State(app): State<Arc<AppState>>,
+    Extension(OperatorName(operator)): Extension<OperatorName>,
+    PathParam(ticket): PathParam,
+    body: Bytes,
+) -> Result<Response, Refusal> {
+    let CopyRefundRequest { reason } = region_api::body::parse(&body)?;
+    let not_found = || Refusal::not_found("ticket of a written-off region");
+    let ticket = ticket.parse().map_err(|_| not_found())?;
+    let copy = ticket_copies::load(&app.db, ticket).await?.filter(|copy| {
+        app.backups.is_written_off(&copy.region, copy.issued_at)
+            && app.backups.is_heir_of(&copy.region)
+    });
+    let copy = copy.ok_or_else(not_found)?;
+
+    if !copy.refunded && !inherited_tickets::refund(&app.db, &copy, &operator, &reason).await? {
+        let detail = "the ticket's payment is disputed, or its concert is cancelled or settled";
+        return Err(Refusal::new(Code::Conflict, detail));
+    }
+    let amount = copy.amount / i64::from(copy.quantity.max(1));
+    let price = Money { amount, currency: copy.currency };
+    Ok(json_response(StatusCode::OK, &CopyRefundAnswer { changed: !copy.refunded, price }))
+}

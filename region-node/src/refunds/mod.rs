@@ -1,0 +1,6 @@
+//! Refunds by buyers and operators. The transactions are in [`orders::payments::refunds`].
+
+mod action;
+pub(crate) mod api;
+pub(crate) mod open_refunds;
+pub(crate) mod page;

@@ -1,0 +1,58 @@
+//! `POST /v1/tickets/changes`: gives the changed tickets of this region to its backup region, and
+//! records which of them that one admitted while this region was lost.
+
+use axum::extract::State;
+use axum::response::Response;
+use bytes::Bytes;
+use common::http::Refusal;
+use http::StatusCode;
+use http::request::Parts;
+use orders::tickets::sql::door_events;
+use region_api::Code;
+use region_api::wire::TicketChangesRequest;
+use region_api::wire::undo_check::UndoneCheckIns;
+use std::sync::Arc;
+
+use crate::app::AppState;
+use crate::requests::caller;
+use crate::requests::handler_helpers::json_response;
+
+/// Lists changed tickets for the backup region.
+pub(crate) async fn get_ticket_changes(
+    State(app): State<Arc<AppState>>,
+    parts: Parts,
+    body: Bytes,
+) -> Result<Response, Refusal> {
+    authorize_backup(&app, &parts)?;
+    let asked: TicketChangesRequest = region_api::body::parse(&body)?;
+    if !asked.used.is_empty() {
+        app.tickets.record_uses(&asked.used).await?;
+    }
+    app.outage_watch.note_report(asked.more_used);
+    let changes = app.tickets.changes(asked.copied.as_ref()).await?;
+    Ok(json_response(StatusCode::OK, &changes))
+}
+
+/// `POST /v1/tickets/undone`: records the check-ins that the backup region took back.
+pub(crate) async fn record_undone_check_ins(
+    State(app): State<Arc<AppState>>,
+    parts: Parts,
+    body: Bytes,
+) -> Result<StatusCode, Refusal> {
+    authorize_backup(&app, &parts)?;
+    let UndoneCheckIns { undone } = region_api::body::parse(&body)?;
+    for undone in &undone {
+        door_events::record_undone(&app.db, undone).await?;
+    }
+    // The admissions follow.
+    app.outage_watch.note_report(true);
+    Ok(StatusCode::NO_CONTENT)
+}
+
+fn authorize_backup(app: &AppState, parts: &Parts) -> Result<(), Refusal> {
+    let sender = caller::calling_region(parts);
+    if sender.is_none() || sender != app.backups.backup_of(&app.config.region) {
+        return Err(Refusal::new(Code::Unauthenticated, "only the backup region may ask this"));
+    }
+    Ok(())
+}

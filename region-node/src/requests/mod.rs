@@ -1,0 +1,10 @@
+//! Parts that all requests share: admission, credentials, headers and forwarding.
+
+pub(crate) mod admission;
+pub(crate) mod caller;
+pub(crate) mod credentials;
+pub(crate) mod handler_helpers;
+pub(crate) mod headers;
+pub(crate) mod identity_provider;
+pub(crate) mod peer_regions;
+pub(crate) mod request_admission;

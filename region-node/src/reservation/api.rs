@@ -1,0 +1,106 @@
+//! Routes of one reservation: status polls (the most frequent request), cancellation and reclaim.
+//!
+//! Only the owner has access: other users get `403`, an id with an invalid signature `404`.
+//! Requests for reservations of other regions are forwarded. A reservation that is polled far too
+//! often is voided.
+
+use axum::extract::State;
+use axum::response::{IntoResponse, Response};
+use bytes::Bytes;
+use common::http::Refusal;
+use http::StatusCode;
+use http::request::Parts;
+use region_api::Timestamp;
+use region_api::wire::Reservation;
+use std::sync::Arc;
+
+use super::action::{cancel_owned, count_poll, look_up_or_reclaim};
+use super::home::{FoundReservation, ReadableReservation, find_to_change, find_to_read};
+use super::reservation_lookup;
+use crate::app::AppState;
+use crate::requests::handler_helpers::{PathParam, json_response};
+use crate::sessions::authentication;
+
+/// Shows the status of a reservation.
+// Only for `HEAD` and unusual spellings of the path: `PublicService` calls `handle_poll` itself.
+#[utoipa::path(
+    get, path = "/v1/reservations/{id}",
+    security(("session" = []), ("cookie" = [])),
+    responses(
+        (status = 200, description = "The reservation", body = Reservation),
+        (status = 429, description = "rate_limited"),
+    ),
+)]
+pub(crate) async fn handle_poll_routed(
+    State(app): State<Arc<AppState>>,
+    PathParam(id): PathParam,
+    parts: Parts,
+) -> Response {
+    handle_poll(&app, &id, &parts).await
+}
+
+/// `GET /v1/reservations/{id}`, called without the router.
+pub(crate) async fn handle_poll(app: &AppState, text: &str, parts: &Parts) -> Response {
+    poll(app, text, parts).await.unwrap_or_else(Refusal::into_response)
+}
+
+async fn poll(app: &AppState, text: &str, parts: &Parts) -> Result<Response, Refusal> {
+    let caller = authentication::authenticate(app, &parts.headers)?;
+    let (session, token) = (&caller.session, caller.token);
+    let owned = match find_to_read(app, session, token, text, parts).await? {
+        ReadableReservation::Here(owned) => owned,
+        ReadableReservation::Copied(copied) => {
+            let now = Timestamp::from_ms(app.catalog.now_ms());
+            return Ok(json_response(StatusCode::OK, &copied.show(now)));
+        }
+        ReadableReservation::Answered(answer) => return Ok(answer),
+    };
+    count_poll(app, &owned.view, &owned.id).await?;
+    let lookup = look_up_or_reclaim(app, &owned).await?;
+    let shown = reservation_lookup::show(&owned.view, &owned.id, text.to_owned(), &lookup);
+    Ok(json_response(StatusCode::OK, &shown))
+}
+
+/// Cancels a reservation.
+#[utoipa::path(
+    delete, path = "/v1/reservations/{id}",
+    security(("session" = []), ("cookie" = [])),
+    responses(
+        (status = 200, description = "The reservation", body = Reservation),
+        (status = 409, description = "conflict"),
+    ),
+)]
+pub(crate) async fn cancel_reservation(
+    State(app): State<Arc<AppState>>,
+    PathParam(text): PathParam,
+    parts: Parts,
+) -> Result<Response, Refusal> {
+    let owned = match find_to_change(&app, &text, &parts, Bytes::new()).await? {
+        FoundReservation::Here(owned) => owned,
+        FoundReservation::Answered(answer) => return Ok(answer),
+    };
+    Ok(json_response(StatusCode::OK, &cancel_owned(&app, &owned, text).await?))
+}
+
+/// Restores a reservation that was lost with the queue.
+#[utoipa::path(
+    post, path = "/v1/reservations/{id}/reclaim",
+    security(("session" = []), ("cookie" = [])),
+    responses(
+        (status = 200, description = "The reservation", body = Reservation),
+        (status = 409, description = "conflict"),
+    ),
+)]
+pub(crate) async fn reclaim_reservation(
+    State(app): State<Arc<AppState>>,
+    PathParam(text): PathParam,
+    parts: Parts,
+) -> Result<Response, Refusal> {
+    let owned = match find_to_change(&app, &text, &parts, Bytes::new()).await? {
+        FoundReservation::Here(owned) => owned,
+        FoundReservation::Answered(answer) => return Ok(answer),
+    };
+    let lookup = look_up_or_reclaim(&app, &owned).await?;
+    let shown = reservation_lookup::show(&owned.view, &owned.id, text, &lookup);
+    Ok(json_response(StatusCode::OK, &shown))
+}

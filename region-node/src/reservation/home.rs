@@ -1,0 +1,162 @@
+//! Finds the caller's reservation, or forwards the request to its home region.
+
+use super::copied_reservations::CopiedReservation;
+use crate::app::AppState;
+use crate::concerts::lookup;
+use crate::sessions::authentication;
+use axum::response::Response;
+use bytes::Bytes;
+use common::http::Refusal;
+use http::request::Parts;
+use inventory::catalog::concert_view::ConcertView;
+use region_api::{Code, RegionName, ReservationId, Session, Timestamp};
+use std::sync::Arc;
+
+/// A reservation of this region that belongs to the caller.
+pub(crate) struct OwnedReservation {
+    /// Content of the signed id.
+    pub(crate) id: ReservationId,
+    /// The reservation's concert.
+    pub(crate) view: Arc<ConcertView>,
+}
+
+/// Home region of a reservation.
+pub(crate) enum ReservationHome {
+    /// This region.
+    ThisRegion(OwnedReservation),
+    /// Another region, which alone can verify the id.
+    OtherRegion(ReservationId),
+    /// A region, maybe this one, that was written off since it accepted the reservation.
+    WrittenOff(ReservationId),
+}
+
+/// Checks that a reservation belongs to the caller. Only ids of this region are verified.
+pub(crate) async fn find_reservation(
+    app: &AppState,
+    caller: &Session,
+    text: &str,
+) -> Result<ReservationHome, Refusal> {
+    let id = ReservationId::parse_for_routing(text, &app.keys.load())?;
+    if !caller.owns(&app.keys.load(), id.user) {
+        return Err(Refusal::new(Code::Forbidden, "this reservation belongs to another user"));
+    }
+    if is_written_off(app, &id) {
+        return Ok(ReservationHome::WrittenOff(id));
+    }
+    if id.region != app.config.region {
+        return Ok(ReservationHome::OtherRegion(id));
+    }
+    let view = lookup::find_concert(app, id.concert.as_str()).await?;
+    Ok(ReservationHome::ThisRegion(OwnedReservation { id, view }))
+}
+
+/// Whether a reservation's region, which may be this one, was written off since.
+pub(crate) fn is_written_off(app: &AppState, id: &ReservationId) -> bool {
+    app.backups.is_written_off(&id.region, Timestamp::from_ms(id.arrival_ms))
+}
+
+/// The refusal of a change to a reservation that was lost with its region.
+pub(super) fn region_lost(region: &RegionName) -> Refusal {
+    let detail = format!("the region {region} was lost for good, and the reservation has ended");
+    Refusal::new(Code::Conflict, detail)
+}
+
+/// The caller's reservation, or the answer of its home region.
+pub(crate) enum FoundReservation {
+    /// A reservation of this region.
+    Here(OwnedReservation),
+    /// The answer of another region, to which the request was forwarded.
+    Answered(Response),
+}
+
+/// The caller's reservation for a request that only reads it.
+pub(crate) enum ReadableReservation {
+    /// A reservation of this region, or one that was lost with its region. The id of a lost one may
+    /// be made up: use it only through [`count_poll`] and [`look_up_or_reclaim`].
+    Here(OwnedReservation),
+    /// A sold reservation of a lost region.
+    Copied(CopiedReservation),
+    /// The answer of another region, to which the request was forwarded.
+    Answered(Response),
+}
+
+/// Like [`find_or_forward`]. While the home region is lost, its backup region answers for sold
+/// reservations.
+pub(crate) async fn find_to_read(
+    app: &AppState,
+    session: &Session,
+    token: &str,
+    text: &str,
+    parts: &Parts,
+) -> Result<ReadableReservation, Refusal> {
+    let id = match find_reservation(app, session, text).await? {
+        ReservationHome::ThisRegion(owned) => return Ok(ReadableReservation::Here(owned)),
+        ReservationHome::WrittenOff(id) => return find_written_off(app, id, token, parts).await,
+        ReservationHome::OtherRegion(id) => id,
+    };
+    if let Some(copied) = CopiedReservation::find(app, &id).await? {
+        return Ok(ReadableReservation::Copied(copied));
+    }
+    let forward = |region| app.peers.forward(region, parts, Some(token), Bytes::new());
+    let answer = forward(&id.region).await;
+    let is_away = matches!(&answer, Err(refusal) if refusal.code() == Code::Unavailable);
+    if is_away
+        && let Some(backup) = app.backups.backup_of(&id.region)
+        && let Ok(copied) = forward(backup).await
+        && copied.status().is_success()
+    {
+        return Ok(ReadableReservation::Answered(copied));
+    }
+    Ok(ReadableReservation::Answered(answer?))
+}
+
+/// Finds what became of a reservation whose region was written off. Its heir knows it.
+async fn find_written_off(
+    app: &AppState,
+    id: ReservationId,
+    token: &str,
+    parts: &Parts,
+) -> Result<ReadableReservation, Refusal> {
+    if let Some(heir) = app.backups.heir_of(&id.region)
+        && heir != app.config.region
+    {
+        let answer = app.peers.forward(&heir, parts, Some(token), Bytes::new()).await?;
+        return Ok(ReadableReservation::Answered(answer));
+    }
+    if let Some(copied) = CopiedReservation::find(app, &id).await? {
+        return Ok(ReadableReservation::Copied(copied));
+    }
+    let view = lookup::find_concert(app, id.concert.as_str()).await?;
+    Ok(ReadableReservation::Here(OwnedReservation { id, view }))
+}
+
+/// Finds the caller's reservation, or forwards the request to the reservation's home region.
+/// `token` is the token of `session`.
+pub(crate) async fn find_or_forward(
+    app: &AppState,
+    session: &Session,
+    token: &str,
+    text: &str,
+    parts: &Parts,
+    body: Bytes,
+) -> Result<FoundReservation, Refusal> {
+    match find_reservation(app, session, text).await? {
+        ReservationHome::ThisRegion(owned) => Ok(FoundReservation::Here(owned)),
+        ReservationHome::WrittenOff(id) => Err(region_lost(&id.region)),
+        ReservationHome::OtherRegion(id) => {
+            let answer = app.peers.forward(&id.region, parts, Some(token), body).await?;
+            Ok(FoundReservation::Answered(answer))
+        }
+    }
+}
+
+/// Like [`find_or_forward`], for a request that changes something.
+pub(crate) async fn find_to_change(
+    app: &AppState,
+    text: &str,
+    parts: &Parts,
+    body: Bytes,
+) -> Result<FoundReservation, Refusal> {
+    let caller = authentication::authenticate_change(app, &parts.headers)?;
+    find_or_forward(app, &caller.session, caller.token, text, parts, body).await
+}

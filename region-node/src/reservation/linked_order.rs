@@ -1,0 +1,121 @@
+//! `/r/{reservation}?key=…` on another device than the buyer's: shows one order and its tickets.
+//!
+//! The key begins no session, and no other route reads it. Opening a link changes nothing, so mail
+//! programs may load it in advance.
+
+use super::reservation_view::reservation_row;
+use axum::response::Response;
+use bytes::Bytes;
+use common::http::Refusal;
+use futures::future::try_join_all;
+use http::StatusCode;
+use http::request::Parts;
+use orders::notifications::sql::order_links;
+use region_api::order_link::{OrderKey, find_reservation_id};
+use region_api::wire::{Reservation, ReservationStatus};
+use region_api::{Code, ReservationId, Timestamp};
+
+use super::{home, reservation_lookup};
+use crate::app::AppState;
+use crate::concerts::concert_view::ListRow;
+use crate::concerts::lookup;
+use crate::pages::frame::{
+    PageFrame, PageRequest, key_in, private_page, query_value, redirect, render,
+};
+use crate::sessions::visitor::PageVisitor;
+use crate::tickets::page::{render_order, ticket_file};
+
+/// An order without tickets to show.
+#[derive(askama::Template)]
+#[template(path = "linked-order.html")]
+struct LinkedOrderPage<'a> {
+    page: PageFrame<'a>,
+    rows: [ListRow; 1],
+    is_held: bool,
+}
+
+/// Answers a damaged link, and a link with a key unless the order is the visitor's own. `None` for
+/// all other requests. `text` is the part of the path with the id.
+pub(super) async fn answer_link(
+    app: &AppState,
+    parts: &Parts,
+    text: &str,
+) -> Result<Option<Response>, Refusal> {
+    let (signed_id, key) = (find_reservation_id(text), key_in(&parts.uri));
+    let is_damaged = signed_id != text || parts.uri.path().ends_with('/');
+    if key.is_none() && !is_damaged {
+        return Ok(None);
+    }
+    let id = ReservationId::parse_for_routing(&signed_id, &app.keys.load())?;
+    let Some(key) = key.filter(|_| !is_damaged) else {
+        let (page, path) = (PageRequest::of(app, parts), format!("/r/{signed_id}"));
+        let link = key.map(|key| page.link_with(&path, &key.to_parameter()));
+        return redirect(&link.unwrap_or_else(|| page.link(&path))).map(Some);
+    };
+
+    let visitor = PageVisitor::of(app, &parts.headers);
+    if visitor.is_some_and(|visitor| visitor.session.owns(&app.keys.load(), id.user)) {
+        return Ok(None);
+    }
+    // The backup region has the tickets, but not the address that the key depends on.
+    if home::is_written_off(app, &id) {
+        return Err(wrong_key());
+    }
+    if id.region != app.config.region {
+        return app.peers.forward(&id.region, parts, None, Bytes::new()).await.map(Some);
+    }
+    show_order(app, parts, &id, signed_id, key).await.map(Some)
+}
+
+fn wrong_key() -> Refusal {
+    Refusal::new(Code::Forbidden, "this link does not open the order, or not any more")
+}
+
+async fn show_order(
+    app: &AppState,
+    parts: &Parts,
+    id: &ReservationId,
+    signed_id: String,
+    key: OrderKey,
+) -> Result<Response, Refusal> {
+    let view = lookup::find_concert(app, id.concert.as_str()).await?;
+    let address = order_links::load_address(&app.db, view.concert_id(), id).await?;
+    let expected = address.and_then(|email| OrderKey::new(&app.keys.load(), &signed_id, &email));
+    if !expected.is_some_and(|expected| expected.matches(key)) {
+        return Err(wrong_key());
+    }
+
+    // The mail may be newer than the cached status.
+    let lookup = reservation_lookup::look_up_uncached(app, &view, id).await?;
+    let order = reservation_lookup::show(&view, id, signed_id, &lookup);
+    let request = PageRequest::of(app, parts).for_order_link();
+    if order.status == ReservationStatus::Sold {
+        return show_tickets(app, parts, &request, &order).await;
+    }
+    let now = Timestamp::from_ms(app.catalog.now_ms());
+    let (concert, heading) = (view.concert(now.ms()), request.language().say("link-order"));
+    let html = render(&LinkedOrderPage {
+        page: PageFrame::new(&request, heading, &concert.title, "open", now),
+        is_held: order.status == ReservationStatus::Held,
+        rows: [ListRow { link: None, ..reservation_row(&request, Some(&concert), &order) }],
+    })?;
+    Ok(private_page(app, StatusCode::OK, html))
+}
+
+/// Shows all tickets, or the one in the parameter `ticket`: its number, perhaps with `.pdf`.
+async fn show_tickets(
+    app: &AppState,
+    parts: &Parts,
+    request: &PageRequest<'_>,
+    order: &Reservation,
+) -> Result<Response, Refusal> {
+    let tickets = order.tickets.iter().map(|ticket| app.tickets.find(*ticket, |_| true));
+    let mut tickets = try_join_all(tickets).await?;
+    if let Some(name) = query_value(parts, "ticket") {
+        tickets.retain(|ticket| name.trim_end_matches(".pdf").parse() == Ok(ticket.number));
+        if let Some(ticket) = tickets.first().filter(|_| name.ends_with(".pdf")) {
+            return ticket_file(app, request, ticket).await;
+        }
+    }
+    Ok(private_page(app, StatusCode::OK, render_order(app, request, &tickets).await?))
+}

@@ -1,0 +1,250 @@
+//! `/r/{reservation}`: one address from the first click to the tickets, so that reload, back button
+//! and second tab always show the current state.
+//!
+//! Page loads do not count as polls: somebody who reloads impatiently keeps the place.
+
+use axum::extract::State;
+use axum::response::Response;
+use bytes::Bytes;
+use common::http::Refusal;
+use http::StatusCode;
+use http::request::Parts;
+use region_api::wire::{Concert, Reservation, ReservationStatus, Ticket};
+use region_api::{Code, ReservationId, Timestamp};
+use std::sync::Arc;
+
+use super::copied_reservations::CopiedReservation;
+use super::home::{self, FoundReservation, OwnedReservation, ReadableReservation};
+use super::receipt_view::{PaidOrder, order_number, render_receipt};
+use super::reservation_view::{ReservationFacts, WishedTier, render_reservation};
+use super::{action, linked_order, reservation_lookup};
+use crate::app::AppState;
+use crate::concerts::page::offers;
+use crate::pages::contact_form::ContactDraft;
+use crate::pages::frame::{PageRequest, private_page, query_value, redirect};
+use crate::requests::caller;
+use crate::requests::handler_helpers::PathParam;
+use crate::sessions::visitor::{PageVisitor, check_same_site};
+use crate::tickets::page::render_sold_tickets;
+use crate::tickets::ticket_view::{TicketOrder, render_tickets};
+
+pub(crate) async fn find_to_change(
+    app: &AppState,
+    parts: &Parts,
+    visitor: &PageVisitor,
+    text: &str,
+    body: Bytes,
+) -> Result<FoundReservation, Refusal> {
+    let (session, token) = (&visitor.session, &visitor.token);
+    let found = home::find_or_forward(app, session, token, text, parts, body);
+    match found.await {
+        // The reservation was lost with its region. Its page says so.
+        Err(refusal) if refusal.code() == Code::Conflict => {
+            let own_page = PageRequest::of(app, parts).link(&format!("/r/{text}"));
+            Ok(FoundReservation::Answered(redirect(&own_page)?))
+        }
+        found => found,
+    }
+}
+
+/// `GET /r/{reservation}`
+pub(crate) async fn show_reservation(
+    State(app): State<Arc<AppState>>,
+    PathParam(text): PathParam,
+    parts: Parts,
+) -> Result<Response, Refusal> {
+    if let Some(answer) = linked_order::answer_link(&app, &parts, &text).await? {
+        return Ok(answer);
+    }
+    let visitor = PageVisitor::known(&app, &parts.headers)?;
+    let (session, token) = (&visitor.session, &visitor.token);
+    let answer = match home::find_to_read(&app, session, token, &text, &parts).await? {
+        ReadableReservation::Here(owned) => show(&app, &parts, &visitor, &owned, text).await?,
+        ReadableReservation::Copied(CopiedReservation(tickets)) => {
+            private_page(&app, StatusCode::OK, render_sold_tickets(&app, &parts, &tickets).await?)
+        }
+        ReadableReservation::Answered(answer) => answer,
+    };
+    Ok(visitor.remember(answer))
+}
+
+async fn show(
+    app: &Arc<AppState>,
+    parts: &Parts,
+    visitor: &PageVisitor,
+    owned: &OwnedReservation,
+    text: String,
+) -> Result<Response, Refusal> {
+    let OwnedReservation { id, view } = owned;
+    if caller::is_from_peer(parts) {
+        // The form before this page may have been forwarded to another node.
+        app.status_reader.invalidate(view.concert_id(), id.entry);
+    }
+    let lookup = action::look_up_or_reclaim(app, owned).await?;
+    let page = PageRequest::of(app, parts).with_known_contact(lookup.has_contact());
+    let reservation = reservation_lookup::show(view, id, text, &lookup);
+    let now_ms = app.catalog.now_ms();
+    let (now, concert) = (Timestamp::from_ms(now_ms), view.concert(now_ms));
+    let html = if reservation.status != ReservationStatus::Sold {
+        let wished = |&no: &u8| {
+            let tier = concert.tiers.get(usize::from(no))?;
+            Some(WishedTier { tier, served_until: view.last_served_arrival(no) })
+        };
+        let facts = ReservationFacts {
+            wished: id.tiers.iter().filter_map(wished).collect(),
+            any_quantity: id.any_quantity,
+            order_number: order_number(id),
+            joined_at: Timestamp::from_ms(id.arrival_ms),
+            is_back_from_payment: query_value(parts, "from").is_some_and(|page| page == "payment"),
+            other_concerts: match reservation.status.is_final() {
+                true => offers(app, &page, &concert).await,
+                false => Vec::new(),
+            },
+            concert: &concert,
+            reservation: &reservation,
+            now,
+        };
+        render_reservation(&page, facts)?
+    } else {
+        let order = TicketOrder {
+            concert: &concert,
+            reservation: &reservation.reservation,
+            tickets: load_tickets(app, visitor, &reservation.tickets).await?,
+            refunded: reservation.refunded_tickets.clone(),
+            first_number: 1,
+            quantity: reservation.quantity,
+            amount: reservation.amount,
+            sold_at: lookup.changed_at().unwrap_or(now),
+        };
+        render_tickets(&page, &order, now)?
+    };
+    Ok(private_page(app, StatusCode::OK, html))
+}
+
+/// A visitor's reservation in this region, for the pages below its own.
+pub(crate) struct VisitedReservation {
+    id: ReservationId,
+    pub(crate) concert: Concert,
+    pub(crate) reservation: Reservation,
+    changed_at: Option<Timestamp>,
+    pub(crate) now: Timestamp,
+}
+
+/// Renders a reservation's subpage. Redirects to the reservation if `render` returns `None`.
+pub(crate) async fn show_subpage(
+    app: &Arc<AppState>,
+    parts: &Parts,
+    text: String,
+    render: impl AsyncFnOnce(&PageVisitor, VisitedReservation) -> Result<Option<String>, Refusal>,
+) -> Result<Response, Refusal> {
+    let visitor = PageVisitor::known(app, &parts.headers)?;
+    let OwnedReservation { id, view } =
+        match find_to_change(app, parts, &visitor, &text, Bytes::new()).await? {
+            FoundReservation::Here(owned) => owned,
+            FoundReservation::Answered(answer) => return Ok(visitor.remember(answer)),
+        };
+    let own_page = PageRequest::of(app, parts).link(&format!("/r/{text}"));
+    let lookup = reservation_lookup::look_up(app, &view, &id).await?;
+    let now_ms = app.catalog.now_ms();
+    let visited = VisitedReservation {
+        concert: view.concert(now_ms),
+        reservation: reservation_lookup::show(&view, &id, text, &lookup),
+        changed_at: lookup.changed_at(),
+        now: Timestamp::from_ms(now_ms),
+        id,
+    };
+    match render(&visitor, visited).await? {
+        Some(html) => Ok(visitor.remember(private_page(app, StatusCode::OK, html))),
+        None => redirect(&own_page),
+    }
+}
+
+/// `GET /r/{reservation}/receipt`
+pub(crate) async fn show_receipt(
+    State(app): State<Arc<AppState>>,
+    PathParam(text): PathParam,
+    parts: Parts,
+) -> Result<Response, Refusal> {
+    show_subpage(&app, &parts, text, async |_, visited| {
+        let VisitedReservation { id, concert, reservation, changed_at, now } = &visited;
+        if !matches!(reservation.status, ReservationStatus::Sold | ReservationStatus::Refunded) {
+            return Ok(None);
+        }
+        let order = PaidOrder { id, concert, reservation, changed_at: changed_at.unwrap_or(*now) };
+        render_receipt(&PageRequest::of(&app, &parts), &order, *now).map(Some)
+    })
+    .await
+}
+
+pub(crate) async fn load_tickets(
+    app: &AppState,
+    visitor: &PageVisitor,
+    ids: &[uuid::Uuid],
+) -> Result<Vec<Ticket>, Refusal> {
+    let is_owner = |hash| visitor.session.owns(&app.keys.load(), hash);
+    let tickets = ids.iter().map(|ticket| app.tickets.get(*ticket, is_owner));
+    Ok(futures::future::try_join_all(tickets).await?)
+}
+
+/// `POST /r/{reservation}/cancel`: leaves the queue, or gives held tickets back.
+pub(crate) async fn cancel(
+    State(app): State<Arc<AppState>>,
+    PathParam(text): PathParam,
+    parts: Parts,
+) -> Result<Response, Refusal> {
+    change(&app, &parts, text, action::cancel_owned, Bytes::new()).await
+}
+
+/// Changes the visitor's reservation, then shows its page.
+pub(crate) async fn change(
+    app: &Arc<AppState>,
+    parts: &Parts,
+    text: String,
+    action: impl AsyncFnOnce(&AppState, &OwnedReservation, String) -> Result<Reservation, Refusal>,
+    body: Bytes,
+) -> Result<Response, Refusal> {
+    check_same_site(app, &parts.headers)?;
+    let visitor = PageVisitor::known(app, &parts.headers)?;
+    let owned = match find_to_change(app, parts, &visitor, &text, body.clone()).await? {
+        FoundReservation::Here(owned) => owned,
+        FoundReservation::Answered(answer) => return Ok(visitor.remember(answer)),
+    };
+    let own_page = PageRequest::of(app, parts).link(&format!("/r/{text}"));
+    let draft = ContactDraft::read(&body)?;
+    match action(app, &owned, text.clone()).await {
+        Ok(_) => {}
+        // It has ended or was paid in the meantime: the reservation's page says so.
+        Err(refusal) if refusal.code() == Code::Conflict => {}
+        Err(refusal) => return Err(refusal),
+    }
+    if !draft.is_empty() {
+        return show_draft(app, parts, &visitor, &owned, text, draft).await;
+    }
+    Ok(visitor.remember(redirect(&own_page)?))
+}
+
+/// Answers a form with the reservation's page, whose fields keep what was typed.
+pub(crate) async fn show_draft(
+    app: &Arc<AppState>,
+    parts: &Parts,
+    visitor: &PageVisitor,
+    owned: &OwnedReservation,
+    text: String,
+    draft: ContactDraft,
+) -> Result<Response, Refusal> {
+    let own_page = PageRequest::of(app, parts).link(&format!("/r/{text}"));
+    let mut parts = parts.clone();
+    parts.uri = own_page.parse().map_err(Refusal::internal)?;
+    parts.extensions.insert(draft);
+    Ok(visitor.remember(show(app, &parts, visitor, owned, text).await?))
+}
+
+/// `GET …/pay` and the like, after a reload of an error page.
+pub(crate) async fn back(
+    State(app): State<Arc<AppState>>,
+    PathParam(text): PathParam,
+    parts: Parts,
+) -> Result<Response, Refusal> {
+    let text: String = url::form_urlencoded::byte_serialize(text.as_bytes()).collect();
+    redirect(&PageRequest::of(&app, &parts).link(&format!("/r/{text}")))
+}

@@ -1,0 +1,241 @@
+//! Current status of a reservation: from memory if possible, otherwise from its database row.
+//!
+//! In order of precedence: the reservation's row, the waitlist, a rejected range, the queue.
+
+use common::http::Refusal;
+use inventory::catalog::concert_view::{CachedStatus, ConcertView};
+use inventory::catalog::status::{ReservationRow, StoredReservation};
+use region_api::wire::{LastPayment, Reservation, ReservationReason, ReservationStatus};
+use region_api::{Entry, Money, ReservationId, Timestamp};
+use sale::reservation_state::ReservationState;
+use sale::waiting;
+use std::sync::Arc;
+
+use crate::app::AppState;
+
+/// Where a reservation was found.
+#[derive(Debug, Clone)]
+pub(crate) enum ReservationLookup {
+    /// In the queue or on the waitlist.
+    Queued,
+    /// In a rejected range, without a row of its own.
+    Rejected(ReservationReason),
+    /// Read from the database.
+    Row(Arc<StoredReservation>),
+    /// Lost with Redis and not restored yet.
+    Lost,
+}
+
+impl ReservationLookup {
+    /// Status in the API.
+    pub(crate) fn status(&self) -> ReservationStatus {
+        match self {
+            Self::Queued | Self::Lost => ReservationStatus::Queued,
+            Self::Rejected(_) => ReservationStatus::Rejected,
+            Self::Row(found) => match &**found {
+                StoredReservation::Decided(row) => status(row.state),
+                _ => ReservationStatus::Queued,
+            },
+        }
+    }
+
+    /// Whether the buyer of a hold or of tickets has given an address for mails.
+    pub(crate) fn has_contact(&self) -> bool {
+        match self {
+            Self::Row(found) => {
+                matches!(&**found, StoredReservation::Decided(row) if row.has_contact)
+            }
+            _ => false,
+        }
+    }
+
+    /// The entry of the reservation's row, if it has one. For an alias, that of the reservation.
+    pub(crate) fn entry(&self) -> Option<Entry> {
+        let Self::Row(found) = self else { return None };
+        let StoredReservation::Decided(row) = &**found else { return None };
+        Some(row.entry)
+    }
+
+    /// Whether tickets were ever on hold for this reservation.
+    pub(crate) fn had_hold(&self) -> bool {
+        matches!(self, Self::Row(found)
+            if matches!(&**found, StoredReservation::Decided(row) if row.tier.is_some()))
+    }
+
+    /// Time of the last change, if the reservation has a row.
+    pub(crate) fn changed_at(&self) -> Option<Timestamp> {
+        match self {
+            Self::Row(found) => match &**found {
+                StoredReservation::Decided(row) => Some(Timestamp::from_ms(row.changed_at_ms)),
+                _ => None,
+            },
+            _ => None,
+        }
+    }
+}
+
+fn status(state: ReservationState) -> ReservationStatus {
+    match state {
+        ReservationState::Queued => ReservationStatus::Queued,
+        ReservationState::Held | ReservationState::Expiring => ReservationStatus::Held,
+        ReservationState::Sold => ReservationStatus::Sold,
+        ReservationState::Rejected => ReservationStatus::Rejected,
+        ReservationState::Expired => ReservationStatus::Expired,
+        ReservationState::Cancelled => ReservationStatus::Cancelled,
+        ReservationState::Voided => ReservationStatus::Voided,
+        ReservationState::Refunded => ReservationStatus::Refunded,
+    }
+}
+
+/// Looks up a reservation of this region. Rows may be cached for about a second.
+pub(crate) async fn look_up(
+    app: &AppState,
+    view: &ConcertView,
+    id: &ReservationId,
+) -> Result<ReservationLookup, Refusal> {
+    let cached = match view.cached_status(id) {
+        CachedStatus::Queued if app.catalog.is_cancelled(view.concert_id(), id.entry) => {
+            CachedStatus::ReadRow
+        }
+        cached => cached,
+    };
+    match cached {
+        CachedStatus::Queued => Ok(ReservationLookup::Queued),
+        CachedStatus::Rejected(reason) => Ok(ReservationLookup::Rejected(reason)),
+        CachedStatus::ReadRow => Ok(lookup_from_row(
+            view,
+            id,
+            app.status_reader.read(view.concert_id(), id.entry).await?,
+        )),
+    }
+}
+
+/// Like [`look_up`], but always reads the row from the database.
+pub(crate) async fn look_up_uncached(
+    app: &AppState,
+    view: &ConcertView,
+    id: &ReservationId,
+) -> Result<ReservationLookup, Refusal> {
+    Ok(lookup_from_row(view, id, app.status_reader.read_now(view.concert_id(), id.entry).await?))
+}
+
+/// Whether the reservation has a row, and it is that of its buyer. An entry that was lost may have
+/// been assigned to somebody else.
+pub(crate) async fn has_own_row(
+    app: &AppState,
+    view: &ConcertView,
+    id: &ReservationId,
+) -> Result<bool, Refusal> {
+    // A row never changes its buyer, so the one that the last poll has cached is enough.
+    Ok(look_up(app, view, id).await?.entry().is_some()
+        || look_up_uncached(app, view, id).await?.entry().is_some())
+}
+
+fn lookup_from_row(
+    view: &ConcertView,
+    id: &ReservationId,
+    found: Arc<StoredReservation>,
+) -> ReservationLookup {
+    match &*found {
+        StoredReservation::Decided(row) if row.user == id.user => {
+            return ReservationLookup::Row(found);
+        }
+        StoredReservation::Waitlisted { user, .. } if *user == id.user => {
+            return ReservationLookup::Queued;
+        }
+        // The row is another buyer's: Redis lost the entry, and assigned its number again before
+        // the loss was noticed. The place cannot be restored.
+        StoredReservation::Decided(_) | StoredReservation::Waitlisted { .. } => {
+            return ReservationLookup::Rejected(ReservationReason::RegionLost);
+        }
+        _ => {}
+    }
+    match view.range_rejection(id) {
+        Some(reason) => ReservationLookup::Rejected(reason),
+        None if view.is_lost(id.entry) => ReservationLookup::Lost,
+        None => ReservationLookup::Queued,
+    }
+}
+
+/// When the client should poll again. `None` in a final state.
+pub(crate) fn poll_after_ms(
+    view: &ConcertView,
+    status: ReservationStatus,
+    ahead: Option<u64>,
+) -> Option<u64> {
+    match status {
+        ReservationStatus::Queued => Some(waiting::poll_after_ms(ahead, view.hold_ms())),
+        ReservationStatus::Held => Some(waiting::poll_after_ms(Some(0), view.hold_ms())),
+        _ => None,
+    }
+}
+
+/// Builds the API response. `text` is the id as the client sent it.
+pub(crate) fn show(
+    view: &ConcertView,
+    id: &ReservationId,
+    text: String,
+    lookup: &ReservationLookup,
+) -> Reservation {
+    let now = lookup.status();
+    let ahead = (now == ReservationStatus::Queued).then(|| view.entries_ahead(id));
+    let mut shown = Reservation {
+        reservation: text,
+        concert: id.concert.clone(),
+        status: now,
+        reason: None,
+        position: ahead.map(|ahead| ahead + 1),
+        estimated_wait_ms: ahead.and_then(|ahead| view.wait_ms(ahead)),
+        chance: ahead.map(|ahead| view.chance(id, ahead)),
+        poll_after_ms: poll_after_ms(view, now, ahead),
+        tier: None,
+        quantity: u16::from(id.quantity),
+        amount: None,
+        pay_opens_at: None,
+        hold_expires_at: None,
+        more_time_available: false,
+        last_payment: None,
+        tickets: Vec::new(),
+        refunded_tickets: Vec::new(),
+        notice: ahead.and_then(|_| view.parts().concert.notice.clone()),
+        region: id.region.clone(),
+        as_of: view.as_of(),
+    };
+    match lookup {
+        ReservationLookup::Rejected(reason) => shown.reason = Some(*reason),
+        ReservationLookup::Row(found) => {
+            if let StoredReservation::Decided(row) = &**found {
+                show_row(view, row, &mut shown);
+            }
+        }
+        ReservationLookup::Queued | ReservationLookup::Lost => {}
+    }
+    shown
+}
+
+fn show_row(view: &ConcertView, row: &ReservationRow, shown: &mut Reservation) {
+    shown.reason = row.reason.as_deref().and_then(|reason| reason.parse().ok());
+    shown.quantity = row.quantity;
+    if let Some((name, price)) = row.tier.and_then(|tier| view.tier(tier)) {
+        shown.tier = Some(name.clone());
+        let amount = row.amount.and_then(|amount| i64::try_from(amount).ok());
+        shown.amount = amount.map(|amount| Money { amount, currency: price.currency });
+    }
+    if shown.status == ReservationStatus::Held {
+        shown.pay_opens_at = row.pay_opens_at_ms.map(Timestamp::from_ms);
+        // The buyer's time to pay has not begun before.
+        if shown.pay_opens_at.is_none() {
+            shown.hold_expires_at = row.hold_expires_at_ms.map(Timestamp::from_ms);
+            shown.more_time_available = row.more_time_available;
+        }
+        shown.last_payment = match row.last_payment.as_deref() {
+            Some("refused") => Some(LastPayment::Refused),
+            Some("processing") => Some(LastPayment::Processing),
+            _ => None,
+        };
+    }
+    shown.tickets.clone_from(&row.tickets);
+    shown.refunded_tickets.clone_from(&row.refunded_tickets);
+    // The row may be newer than the cached concert view.
+    shown.as_of = shown.as_of.max(Timestamp::from_ms(row.changed_at_ms));
+}

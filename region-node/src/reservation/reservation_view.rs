@@ -1,0 +1,364 @@
+//! Content of `/r/{reservation}` in each state, from the queue to the end.
+//!
+//! Pure. The heading names the state; the next sentence says what happens next, and whether money
+//! was taken.
+
+use askama::Template;
+use common::http::Refusal;
+use documents::texts::{HtmlText, round_people};
+use region_api::Timestamp;
+use region_api::wire::{
+    Chance, Concert, ConcertState, ConcertTier, Reservation, ReservationReason, ReservationStatus,
+    TierAvailability,
+};
+
+use super::held_view::render_held;
+use crate::concerts::concert_view::{ConcertFacts, ListRow, RowDate, is_sold_out, tickets_left};
+use crate::pages::frame::{ContactForm, PageFrame, PageRequest, render};
+
+/// Positions from the head of the queue that are usually decided within a second.
+const HEAD_OF_QUEUE: u64 = 100;
+/// Refresh interval at the head of the queue, and while a payment is being confirmed. Few people
+/// are there at a time.
+pub(super) const URGENT_POLL_MS: u64 = 1_500;
+/// Times that differ by less than this are shown with milliseconds.
+const CLOSE_TIMES_MS: u64 = 2_000;
+
+/// A reservation that has no tickets yet, or never will.
+pub(crate) struct ReservationFacts<'a> {
+    pub(crate) concert: &'a Concert,
+    pub(crate) reservation: &'a Reservation,
+    /// Tiers that the buyer asked for, in order of preference.
+    pub(crate) wished: Vec<WishedTier<'a>>,
+    /// The buyer also takes fewer tickets.
+    pub(crate) any_quantity: bool,
+    /// Number by which support finds the reservation.
+    pub(crate) order_number: String,
+    /// Time of the join.
+    pub(crate) joined_at: Timestamp,
+    /// The buyer comes from the payment page, probably after paying.
+    pub(crate) is_back_from_payment: bool,
+    /// Other concerts on sale, for reservations that ended without tickets.
+    pub(crate) other_concerts: Vec<ListRow>,
+    /// The database's clock.
+    pub(crate) now: Timestamp,
+}
+
+/// A tier that a buyer asked for.
+pub(crate) struct WishedTier<'a> {
+    pub(crate) tier: &'a ConcertTier,
+    /// When the last of the buyers who got such tickets joined.
+    pub(crate) served_until: Option<Timestamp>,
+}
+
+/// Another tier, which the buyer can have with one tap.
+struct OtherTier {
+    name: String,
+    button: HtmlText,
+    left: HtmlText,
+}
+
+/// Shows to somebody without tickets that the others joined earlier.
+struct TicketReach {
+    times: Vec<ReachTime>,
+    why: HtmlText,
+}
+
+struct ReachTime {
+    label: HtmlText,
+    time: HtmlText,
+}
+
+struct RequestedTierRow {
+    title: HtmlText,
+    price: HtmlText,
+    left: HtmlText,
+}
+
+#[derive(Template)]
+#[template(path = "queued.html")]
+struct QueuedPage<'a> {
+    page: PageFrame<'a>,
+    concert: ConcertFacts,
+    place: Vec<HtmlText>,
+    asked_for: HtmlText,
+    requested_tiers: Vec<RequestedTierRow>,
+    prices_are_for: HtmlText,
+    hold_promise: HtmlText,
+    /// Offered to those who will probably get nothing.
+    other_tiers: Vec<OtherTier>,
+    join_address: String,
+    reservation: String,
+    quantity: u16,
+    any_quantity: bool,
+}
+
+#[derive(Template)]
+#[template(path = "ended.html")]
+struct EndedPage<'a> {
+    page: PageFrame<'a>,
+    concert: ConcertFacts,
+    explanation: Vec<HtmlText>,
+    asked_for: HtmlText,
+    requested_tiers: Vec<RequestedTierRow>,
+    reach: Option<TicketReach>,
+    has_receipt: bool,
+    can_join_again: bool,
+    rows: Vec<ListRow>,
+}
+
+/// Renders a reservation. Sold ones have a page of their own.
+pub(crate) fn render_reservation(
+    request: &PageRequest<'_>,
+    facts: ReservationFacts<'_>,
+) -> Result<String, Refusal> {
+    match facts.reservation.status {
+        ReservationStatus::Queued => render_queued(request, &facts),
+        ReservationStatus::Held => render_held(request, &facts),
+        _ => render_ended(request, facts),
+    }
+}
+
+fn render_queued(
+    request: &PageRequest<'_>,
+    facts: &ReservationFacts<'_>,
+) -> Result<String, Refusal> {
+    let (language, reservation) = (request.language(), facts.reservation);
+    let ahead = reservation.position.unwrap_or(1).saturating_sub(1);
+    let people = language.number(round_people(ahead));
+    let place_id = if round_people(ahead) == ahead { "ahead" } else { "ahead-about" };
+    let place = language.fill(place_id, [("ahead", ahead.into()), ("people", (&people).into())]);
+    let turn = match reservation.estimated_wait_ms {
+        Some(wait_ms) => language.fill("turn-in", [("wait", language.wait(wait_ms).into())]),
+        None => language.say("turn-unknown"),
+    };
+    let concert = ConcertFacts::new(request, facts.concert);
+    let is_unlikely = matches!(reservation.chance, Some(Chance::Unlikely | Chance::Slight));
+    let is_paused = facts.concert.paused;
+    let (heading, place) = if is_paused {
+        (language.say("paused"), vec![language.say("paused-why"), place.without_tags()])
+    } else if is_unlikely {
+        let stay = language.say("chance-unlikely-why");
+        (language.say("chance-unlikely"), vec![stay, place.without_tags()])
+    } else {
+        (place, vec![turn, language.say("chance-likely")])
+    };
+    let join_address = request.link(&format!("{}/join", concert.path));
+    let is_urgent = ahead < HEAD_OF_QUEUE && !is_paused;
+    let poll_ms = if is_urgent { URGENT_POLL_MS } else { poll_ms(reservation) };
+    let quantity = reservation.quantity;
+    let hold_minutes = (facts.concert.hold_ms / 60_000).max(1);
+    let page = PageFrame::new(request, heading, &concert.title, "queued", facts.now);
+    render(&QueuedPage {
+        // People who wait for unpaid tickets may be at the head for minutes.
+        page: page.refreshing(poll_ms, is_urgent && !is_unlikely),
+        concert,
+        place,
+        asked_for: language.fill("asked-for", [("quantity", quantity.into())]),
+        requested_tiers: requested_tiers(request, facts),
+        prices_are_for: language.fill("price-of-all", [("quantity", quantity.into())]),
+        hold_promise: language
+            .fill("next-step-2", [("quantity", quantity.into()), ("minutes", hold_minutes.into())]),
+        other_tiers: if is_unlikely { other_tiers(request, facts) } else { Vec::new() },
+        join_address,
+        reservation: reservation.reservation.clone(),
+        quantity,
+        any_quantity: facts.any_quantity,
+    })
+}
+
+/// Tiers with tickets that the buyer has not asked for.
+fn other_tiers(request: &PageRequest<'_>, facts: &ReservationFacts<'_>) -> Vec<OtherTier> {
+    let (language, quantity) = (request.language(), facts.reservation.quantity);
+    let is_other = |tier: &&ConcertTier| {
+        matches!(tier.availability, TierAvailability::Plenty | TierAvailability::Few)
+            && facts.wished.iter().all(|wished| wished.tier.tier != tier.tier)
+    };
+    let offer = |tier: &ConcertTier| {
+        let price = tier.price.times(quantity).unwrap_or(tier.price);
+        let values = [
+            ("quantity", quantity.into()),
+            ("tier", tier.title.as_str().into()),
+            ("price", language.money(price).into()),
+        ];
+        OtherTier {
+            name: tier.tier.to_string(),
+            button: language.fill("other-tier", values),
+            left: tickets_left(language, tier.availability),
+        }
+    };
+    facts.concert.tiers.iter().filter(is_other).map(offer).collect()
+}
+
+pub(super) fn poll_ms(reservation: &Reservation) -> u64 {
+    reservation.poll_after_ms.unwrap_or(URGENT_POLL_MS)
+}
+
+fn requested_tiers(
+    request: &PageRequest<'_>,
+    facts: &ReservationFacts<'_>,
+) -> Vec<RequestedTierRow> {
+    let language = request.language();
+    let row = |(index, &WishedTier { tier, .. }): (usize, &WishedTier<'_>)| {
+        let title = match index {
+            0 => HtmlText::escape(&tier.title),
+            _ => language.fill("or-tier", [("tier", tier.title.as_str().into())]),
+        };
+        let price = tier.price.times(facts.reservation.quantity).unwrap_or(tier.price);
+        let left = match facts.concert.state {
+            ConcertState::Cancelled => HtmlText::escape(""),
+            _ => tickets_left(language, tier.availability),
+        };
+        RequestedTierRow { title, price: language.money(price), left }
+    };
+    facts.wished.iter().enumerate().map(row).collect()
+}
+
+fn render_ended(request: &PageRequest<'_>, facts: ReservationFacts<'_>) -> Result<String, Refusal> {
+    let (language, reservation) = (request.language(), facts.reservation);
+    let concert = ConcertFacts::new(request, facts.concert);
+    let (heading, explanation) = explain_end(request, &facts, &concert.link);
+    let quantity = reservation.quantity;
+    let is_on_sale = facts.concert.state == ConcertState::Open && !is_sold_out(facts.concert);
+    let state =
+        if reservation.status == ReservationStatus::Refunded { "refunded" } else { "ended" };
+    render(&EndedPage {
+        page: PageFrame::new(request, heading, &concert.title, state, facts.now),
+        concert,
+        explanation,
+        asked_for: language.fill("asked-for", [("quantity", quantity.into())]),
+        requested_tiers: requested_tiers(request, &facts),
+        reach: (reservation.reason == Some(ReservationReason::SoldOut))
+            .then(|| ticket_reach(request, &facts))
+            .flatten(),
+        has_receipt: reservation.status == ReservationStatus::Refunded,
+        can_join_again: is_on_sale,
+        rows: if is_on_sale { Vec::new() } else { facts.other_concerts },
+    })
+}
+
+/// Compares the buyer's time with those of the last buyers who got tickets. `None` if nobody got
+/// any in this region.
+fn ticket_reach(request: &PageRequest<'_>, facts: &ReservationFacts<'_>) -> Option<TicketReach> {
+    let (language, joined_at) = (request.language(), facts.joined_at);
+    let wished = facts.wished.iter();
+    let served: Vec<(&ConcertTier, Timestamp)> =
+        wished.filter_map(|wished| Some((wished.tier, wished.served_until?))).collect();
+    let last = served.iter().map(|(_, until)| *until).max()?;
+    let is_close = last.ms().abs_diff(joined_at.ms()) < CLOSE_TIMES_MS;
+    let time = |at: Timestamp| {
+        let local = request.venue_time(facts.concert, at);
+        if local.date() != request.venue_time(facts.concert, joined_at).date() {
+            return language.day_and_time(&local);
+        }
+        let format = if is_close { "%H:%M:%S%.3f" } else { "%H:%M:%S" };
+        HtmlText::escape(&local.strftime(format).to_string())
+    };
+    let of_tier = |&(tier, until): &(&ConcertTier, Timestamp)| ReachTime {
+        label: language.fill("reach-tier", [("tier", tier.title.as_str().into())]),
+        time: time(until),
+    };
+    let own = ReachTime { label: language.say("reach-you"), time: time(joined_at) };
+    // Later buyers can only have got tickets because they asked for fewer.
+    let why = if last > joined_at { "reach-fewer" } else { "reach-order" };
+    Some(TicketReach {
+        times: served.iter().map(of_tier).chain([own]).collect(),
+        why: language.say(why),
+    })
+}
+
+/// Heading and explanation of an ended reservation.
+fn explain_end(
+    request: &PageRequest<'_>,
+    facts: &ReservationFacts<'_>,
+    concert_link: &str,
+) -> (HtmlText, Vec<HtmlText>) {
+    let (language, reservation) = (request.language(), facts.reservation);
+    let say = |id: &str| language.say(id);
+    let amount = reservation.amount.map(|amount| language.money(amount));
+    let money_back = |id: &str| {
+        let amount = amount.clone().unwrap_or_else(|| HtmlText::escape(""));
+        let number = HtmlText::escape(&facts.order_number);
+        let number = HtmlText::joined(&say("receipt-number"), " ", &number);
+        (language.fill(id, [("price", amount.into())]), vec![say("refund-when"), number])
+    };
+    let free = |id: &str, why: HtmlText| (say(id), vec![say("not-charged"), why]);
+    let is_cancelled = facts.concert.state == ConcertState::Cancelled
+        || reservation.reason == Some(ReservationReason::ConcertCancelled);
+    let has_price = reservation.amount.is_some_and(|price| price.amount > 0);
+    match (reservation.status, reservation.reason) {
+        (ReservationStatus::Refunded, _) | (_, Some(ReservationReason::LatePayment))
+            if is_cancelled && has_price =>
+        {
+            money_back("ended-cancelled")
+        }
+        (_, Some(ReservationReason::ConcertCancelled | ReservationReason::SaleClosed))
+            if is_cancelled =>
+        {
+            free("concert-cancelled", say("ended-cancelled-why"))
+        }
+        (_, Some(ReservationReason::LatePayment)) => money_back("ended-late"),
+        (ReservationStatus::Refunded, _) => money_back("ended-refunded"),
+        (_, Some(ReservationReason::SoldOut)) => {
+            let link = [("concert", concert_link.into())];
+            free("ended-sold-out", language.fill("ended-sold-out-why", link))
+        }
+        (_, Some(ReservationReason::Limit)) => {
+            let most = [("max", facts.concert.max_per_person.into())];
+            free("ended-limit", language.fill("ended-limit-why", most))
+        }
+        (_, Some(ReservationReason::HeldElsewhere)) => {
+            (say("ended-elsewhere"), vec![say("ended-elsewhere-why")])
+        }
+        (_, Some(ReservationReason::RegionLost)) => {
+            (say("ended-region-lost"), vec![say("ended-region-lost-why")])
+        }
+        (_, Some(ReservationReason::SaleClosed)) => free("ended-closed", say("ended-closed-why")),
+        (ReservationStatus::Voided, _) => free("ended-voided", say("ended-voided-why")),
+        (ReservationStatus::Expired, _) => free("ended-expired", say("ended-expired-why")),
+        _ if amount.is_some() => (say("ended-given-back"), vec![say("not-charged")]),
+        _ => (say("ended-left"), vec![say("not-charged")]),
+    }
+}
+
+pub(crate) fn reservation_row(
+    request: &PageRequest<'_>,
+    concert: Option<&Concert>,
+    reservation: &Reservation,
+) -> ListRow {
+    let language = request.language();
+    let kept = usize::from(reservation.quantity).saturating_sub(reservation.refunded_tickets.len());
+    let tickets = || [("quantity", kept.into())];
+    let (state, status) = match reservation.status {
+        ReservationStatus::Queued => ("queued", language.fill("mine-queued", tickets())),
+        ReservationStatus::Held if reservation.pay_opens_at.is_some() => {
+            ("held", language.say("mine-pay-opens"))
+        }
+        ReservationStatus::Held => {
+            let until = reservation.hold_expires_at.map(|at| match concert {
+                Some(concert) => request.venue_clock(concert).sale_clock(at),
+                None => request.clock(at),
+            });
+            let until = until.unwrap_or_default();
+            ("held", language.fill("mine-held", [("time", (&until).into())]))
+        }
+        ReservationStatus::Sold => ("sold", language.fill("mine-sold", tickets())),
+        ReservationStatus::Refunded
+            if reservation.reason == Some(ReservationReason::ConcertCancelled) =>
+        {
+            ("ended", language.say("mine-cancelled"))
+        }
+        ReservationStatus::Refunded => ("ended", language.say("mine-refunded")),
+        _ => ("ended", language.say("mine-ended")),
+    };
+    ListRow {
+        state,
+        date: concert.and_then(|concert| RowDate::of(request, concert)),
+        link: Some(request.link(&format!("/r/{}", reservation.reservation))),
+        title: HtmlText::escape(
+            concert.map_or(reservation.concert.as_str(), |concert| &concert.title),
+        ),
+        venue: HtmlText::escape(concert.map_or("", |concert| &concert.venue)),
+        status,
+    }
+}

@@ -1,0 +1,351 @@
+//! Sessions: creation, renewal, sign-out and revocation.
+//!
+//! A session lasts half an hour. A request with an older session or a guest's recovery cookie
+//! continues as the same user with the same home region. A guest who signs in keeps reservations
+//! and tickets. Only ending a session uses the database; the nonce of a solved challenge is marked
+//! as used in Redis.
+
+use axum::extract::State;
+use axum::response::{IntoResponse, Response};
+use axum::{Extension, Json};
+use bytes::Bytes;
+use common::http::{Refusal, bearer_token};
+use http::header::{CACHE_CONTROL, SET_COOKIE};
+use http::{HeaderMap, HeaderValue, StatusCode};
+use inventory::catalog::revocations;
+use region_api::challenge::Challenge;
+use region_api::guest_links::GuestLinks;
+use region_api::session::VerifiedSession;
+use region_api::wire::session::ChallengeAlgorithm;
+use region_api::wire::{
+    ChallengeAnswer, ChallengeSolution, RevocationMessage, RevokeSessions, SessionAnswer,
+    SessionRequest, SessionsRevoked,
+};
+use region_api::{Code, Recovery, RegionName, Revocation, Session, SignIns, Timestamp, UserId};
+use std::sync::Arc;
+use std::time::Duration;
+use store::clock;
+
+use super::authentication::{self, Cookies};
+use crate::app::AppState;
+use crate::limits;
+use crate::requests::credentials::OperatorName;
+use crate::requests::handler_helpers::json_response;
+
+/// Begins or renews a session.
+#[utoipa::path(
+    post, path = "/v1/session",
+    request_body = Option<SessionRequest>,
+    responses(
+        (status = 201, description = "The session, also as cookie", body = SessionAnswer),
+        (status = 401, description = "unauthenticated"),
+        (status = 403, description = "forbidden"),
+    ),
+)]
+pub(crate) async fn create_session(
+    State(app): State<Arc<AppState>>,
+    headers: HeaderMap,
+    body: Bytes,
+) -> Result<Response, Refusal> {
+    // The body is optional: guests may send none.
+    let request: SessionRequest =
+        if body.is_empty() { SessionRequest::default() } else { region_api::body::parse(&body)? };
+    let now_ms = clock::now_ms();
+    let earlier = match renewable_session(&app, &headers, now_ms)? {
+        Some(session) => Some(session),
+        None => remembered_guest(&app, &headers, now_ms)?.map(|guest| guest.session(now_ms)),
+    };
+    let user = match &request.id_token {
+        Some(token) => Some(verify_identity_token(&app, token).await?),
+        None => None,
+    };
+    let solved = match &request.challenge {
+        Some(solution) => check_challenge(&app, solution, now_ms).await.map(|()| true)?,
+        None => false,
+    };
+    let mut session = match (user, earlier) {
+        (Some(user), Some(earlier)) if user == earlier.user => earlier.renewed(now_ms),
+        (Some(user), earlier) => {
+            Session::sign_in(user, earlier.as_ref(), app.config.region.clone(), now_ms)
+        }
+        (None, Some(earlier)) => earlier.renewed(now_ms),
+        (None, None) => Session::begin(new_guest(&app), false, app.config.region.clone(), now_ms),
+    };
+    session.challenge_solved |= solved;
+    let links = request.id_token.and_then(|_| link_guests(&app, &headers, &mut session));
+    let mut response = session_response(&app, &session, now_ms);
+    if let Some(cookie) = links {
+        response.headers_mut().append(SET_COOKIE, cookie);
+    }
+    Ok(response)
+}
+
+/// Adds the guests of the user's earlier sign-ins in this browser to a session. Returns the cookie
+/// that keeps them for the next sign-in, if there are any.
+fn link_guests(app: &AppState, headers: &HeaderMap, session: &mut Session) -> Option<HeaderValue> {
+    let cookies = Cookies::of(app.config.uses_https());
+    let mut links = authentication::cookie(headers, cookies.guest_links)
+        .and_then(|cookie| GuestLinks::verify(cookie, &app.keys.load()).ok())
+        .unwrap_or_default();
+    for guest in session.former_guests.iter().rev() {
+        links.add(&app.keys.load(), &session.user, *guest);
+    }
+    session.former_guests = links.guests_of(&app.keys.load(), &session.user);
+    // No sign-in has the time 0, so only an operator's revocation matches, and no sign-out.
+    let revocations = &app.catalog.revocations;
+    session
+        .former_guests
+        .retain(|guest| !revocations.contains(&app.keys.load(), &UserId::Guest(*guest), 0));
+    if session.former_guests.is_empty() {
+        return None;
+    }
+    cookies.set(
+        cookies.guest_links,
+        &links.sign(&app.keys.load()),
+        region_api::limits::RECOVERY_MS / 1000,
+    )
+}
+
+/// A new guest. This region is the guest's registrar, so no other region that is away can delay the
+/// guest's tickets.
+pub(crate) fn new_guest(app: &AppState) -> UserId {
+    match app.services.buyer_limits.get() {
+        Some(buyer_limits) => buyer_limits.new_guest(),
+        None => UserId::Guest(rand::random()),
+    }
+}
+
+/// Returns the user of an identity token. Refuses tokens that were issued before all sessions of
+/// this user were revoked.
+async fn verify_identity_token(app: &AppState, token: &str) -> Result<UserId, Refusal> {
+    let jwks = app
+        .jwks
+        .as_ref()
+        .ok_or_else(|| Refusal::invalid("id_token", "no identity provider is configured"))?;
+    let identity = jwks.identity(token).await?;
+    let user = UserId::Subject(identity.subject);
+    match identity.issued_until_ms {
+        Some(issued_ms) if app.catalog.revocations.contains(&app.keys.load(), &user, issued_ms) => {
+            Err(Refusal::new(
+                Code::Unauthenticated,
+                "id_token: all sessions of this user were ended; sign in again",
+            ))
+        }
+        _ => Ok(user),
+    }
+}
+
+/// The session of a request, if it can still be renewed. An invalid bearer token is an error; an
+/// invalid cookie is ignored, because browsers keep sending old ones.
+fn renewable_session(
+    app: &AppState,
+    headers: &HeaderMap,
+    now_ms: u64,
+) -> Result<Option<Session>, Refusal> {
+    let Some((token, by_cookie)) =
+        authentication::session_token(headers, Cookies::of(app.config.uses_https()))
+    else {
+        return Ok(None);
+    };
+    match Session::verify(token, &app.keys.load(), now_ms) {
+        // Pages of other origins may neither renew, end nor read a session.
+        Ok(_)
+            if by_cookie
+                && !authentication::is_same_origin(headers, &app.config.public.base_url) =>
+        {
+            Err(authentication::foreign_page())
+        }
+        Ok(VerifiedSession::Fresh(session) | VerifiedSession::Renewable(session))
+            if !authentication::is_revoked(app, &session) =>
+        {
+            Ok(Some(session))
+        }
+        Ok(_) | Err(_) if by_cookie => Ok(None),
+        Ok(_) => Err(authentication::session_ended()),
+        Err(_) => {
+            Err(Refusal::new(Code::Unauthenticated, "the session is not valid or expired long ago"))
+        }
+    }
+}
+
+/// The guest of the recovery cookie, if any.
+fn remembered_guest(
+    app: &AppState,
+    headers: &HeaderMap,
+    now_ms: u64,
+) -> Result<Option<Recovery>, Refusal> {
+    let cookie = authentication::cookie(headers, Cookies::of(app.config.uses_https()).recovery);
+    let recovery =
+        cookie.and_then(|cookie| Recovery::verify(cookie, &app.keys.load(), now_ms).ok());
+    let ended = |recovery: &Recovery| {
+        let (revocations, guest) = (&app.catalog.revocations, UserId::Guest(recovery.guest));
+        revocations.contains(&app.keys.load(), &guest, recovery.signed_in_at_ms)
+    };
+    let recovery = recovery.filter(|recovery| !ended(recovery));
+    if recovery.is_some() && !authentication::is_same_origin(headers, &app.config.public.base_url) {
+        return Err(authentication::foreign_page());
+    }
+    Ok(recovery)
+}
+
+/// Signs out.
+///
+/// Revokes all sessions that stem from the same sign-in, and the guest of the recovery cookie. The
+/// guest links stay in the browser.
+#[utoipa::path(
+    delete, path = "/v1/session",
+    security(("session" = []), ("cookie" = [])),
+    responses(
+        (status = 204, description = "Signed out; other regions follow"),
+        (status = 403, description = "forbidden"),
+    ),
+)]
+pub(crate) async fn delete_session(
+    State(app): State<Arc<AppState>>,
+    headers: HeaderMap,
+) -> Result<Response, Refusal> {
+    let now_ms = clock::now_ms();
+    let session = renewable_session(&app, &headers, now_ms)?;
+    let guest = match remembered_guest(&app, &headers, now_ms) {
+        // A request with a bearer token may come from any origin; its cookies are then ignored.
+        Err(_) if bearer_token(&headers).is_some() => None,
+        guest => guest?,
+    };
+    let session = session.map(|session| (session.user, session.signed_in_at_ms));
+    let guest = guest.map(|recovery| (UserId::Guest(recovery.guest), recovery.signed_in_at_ms));
+    let revoke =
+        |(user, at_ms)| Revocation::new(&app.keys.load(), &user, SignIns::At(at_ms), now_ms);
+    let ended: Vec<Revocation> = session.into_iter().chain(guest).map(revoke).collect();
+    if !ended.is_empty() {
+        revocations::sql::store(&app.db, &ended, &other_regions(&app)).await?;
+        app.catalog.revocations.note(&ended);
+    }
+    let cookies = Cookies::of(app.config.uses_https());
+    let deleted =
+        [cookies.session, cookies.recovery].into_iter().filter_map(|name| cookies.set(name, "", 0));
+    let mut response = StatusCode::NO_CONTENT.into_response();
+    response.headers_mut().insert(CACHE_CONTROL, HeaderValue::from_static("no-store"));
+    for cookie in deleted {
+        response.headers_mut().append(SET_COOKIE, cookie);
+    }
+    Ok(response)
+}
+
+fn other_regions(app: &AppState) -> Vec<&RegionName> {
+    app.config.peers.keys().collect()
+}
+
+/// Stores sign-ins that were revoked in another region.
+pub(crate) async fn store_peer_revocations(
+    State(app): State<Arc<AppState>>,
+    body: Bytes,
+) -> Result<StatusCode, Refusal> {
+    let message: RevocationMessage = region_api::body::parse(&body)?;
+    let verify = |(index, text): (usize, &String)| {
+        Revocation::verify(text, &app.keys.load())
+            .map(|revocation| revocation.limited_to(clock::now_ms()))
+            .map_err(|error| Refusal::invalid(&format!("revocations[{index}]"), error))
+    };
+    let ended: Vec<Revocation> =
+        message.revocations.iter().enumerate().map(verify).collect::<Result<_, _>>()?;
+    revocations::sql::store(&app.db, &ended, &[]).await?;
+    app.catalog.revocations.note(&ended);
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// Operators' `POST /v1/sessions/revoke`: ends all sessions of a user.
+pub(crate) async fn revoke_user_sessions(
+    State(app): State<Arc<AppState>>,
+    Extension(OperatorName(operator)): Extension<OperatorName>,
+    body: Bytes,
+) -> Result<Response, Refusal> {
+    let request: RevokeSessions = region_api::body::parse(&body)?;
+    let user: UserId =
+        request.user_id.parse().map_err(|error| Refusal::invalid("user_id", error))?;
+    let now_ms = clock::now_ms();
+    let revocation = Revocation::new(&app.keys.load(), &user, SignIns::Until(now_ms), now_ms);
+    revocations::sql::store_by_operator(&app.db, revocation, &other_regions(&app), &operator)
+        .await?;
+    app.catalog.revocations.note(&[revocation]);
+    let signed_in_until = Timestamp::from_ms(now_ms);
+    Ok(json_response(
+        StatusCode::OK,
+        &SessionsRevoked { user_id: user.to_string(), signed_in_until },
+    ))
+}
+
+async fn check_challenge(
+    app: &AppState,
+    solution: &ChallengeSolution,
+    now_ms: u64,
+) -> Result<(), Refusal> {
+    let challenge =
+        Challenge::check(&solution.nonce, &solution.solution, &app.keys.load(), now_ms)?;
+    // The nonce is random and signed, so its random part identifies it.
+    let key = format!("challenge:{}", uuid::Uuid::from_bytes(challenge.random).simple());
+    let ttl = Duration::from_millis(challenge.expires_at_ms.saturating_sub(now_ms))
+        + Duration::from_secs(60);
+    if app.queue.claim_once(&key, ttl).await? {
+        Ok(())
+    } else {
+        Err(Refusal::invalid("challenge.nonce", "was used before; fetch another"))
+    }
+}
+
+/// `Set-Cookie` headers for a session and, if it is a guest's, for its recovery.
+pub(crate) fn session_cookies(
+    app: &AppState,
+    session: &Session,
+    token: &str,
+    now_ms: u64,
+) -> HeaderMap {
+    let cookies = Cookies::of(app.config.uses_https());
+    let lifetime_s = session.expires_at_ms.saturating_sub(now_ms) / 1000
+        + region_api::limits::SESSION_RENEW_MS / 1000;
+    let mut headers = HeaderMap::new();
+    // The cookie remains valid for as long as the session can be renewed.
+    headers
+        .extend(cookies.set(cookies.session, token, lifetime_s).map(|value| (SET_COOKIE, value)));
+    if let Some(recovery) = Recovery::of(session) {
+        let age_s = region_api::limits::RECOVERY_MS / 1000;
+        if let Some(value) = cookies.set(cookies.recovery, &recovery.sign(&app.keys.load()), age_s)
+        {
+            headers.append(SET_COOKIE, value);
+        }
+    }
+    headers
+}
+
+fn session_response(app: &AppState, session: &Session, now_ms: u64) -> Response {
+    let token = session.sign(&app.keys.load());
+    let mut headers = session_cookies(app, session, &token, now_ms);
+    headers.insert(CACHE_CONTROL, HeaderValue::from_static("no-store"));
+    let answer = SessionAnswer {
+        session: token,
+        user_id: session.user.to_string(),
+        expires_at: Timestamp::from_ms(session.expires_at_ms),
+        home_region: session.home.clone(),
+    };
+    (StatusCode::CREATED, headers, Json(answer)).into_response()
+}
+
+/// Issues a challenge to solve.
+#[utoipa::path(
+    get, path = "/v1/challenge",
+    responses((status = 200, description = "The challenge", body = ChallengeAnswer)),
+)]
+pub(crate) async fn issue_challenge(State(app): State<Arc<AppState>>) -> Response {
+    let expires_at_ms = clock::now_ms() + limits::CHALLENGE_LIFE.as_millis() as u64;
+    let challenge = Challenge {
+        random: rand::random(),
+        difficulty_bits: limits::CHALLENGE_BITS,
+        expires_at_ms,
+    };
+    let answer = ChallengeAnswer {
+        nonce: challenge.sign(&app.keys.load()),
+        difficulty_bits: challenge.difficulty_bits,
+        algorithm: ChallengeAlgorithm::Sha256,
+        expires_at: Timestamp::from_ms(expires_at_ms),
+    };
+    ([(CACHE_CONTROL, "no-store")], Json(answer)).into_response()
+}

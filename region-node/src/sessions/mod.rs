@@ -1,0 +1,5 @@
+//! Sessions of buyers, by bearer token or cookie.
+
+pub(crate) mod api;
+pub(crate) mod authentication;
+pub(crate) mod visitor;

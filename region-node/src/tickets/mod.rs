@@ -1,0 +1,6 @@
+//! Tickets for their owners: as JSON, as a page and as a PDF file.
+
+pub(crate) mod action;
+pub(crate) mod api;
+pub(crate) mod page;
+pub(crate) mod ticket_view;

@@ -1,0 +1,116 @@
+//! `/tickets/{ticket}`: one ticket of an order.
+
+use axum::extract::State;
+use axum::response::{IntoResponse, Response};
+use common::http::Refusal;
+use documents::ticket_pdf::TicketPdf;
+use http::header::{CACHE_CONTROL, CONTENT_DISPOSITION, CONTENT_TYPE};
+use http::request::Parts;
+use region_api::wire::SoldTicket;
+use region_api::{Money, Session, Timestamp};
+use std::sync::Arc;
+use uuid::Uuid;
+
+use super::action;
+use super::ticket_view::{TicketOrder, render_tickets};
+use crate::app::AppState;
+use crate::concerts::lookup;
+use crate::pages::frame::{PageRequest, page_headers};
+use crate::requests::handler_helpers::PathParam;
+use crate::sessions::visitor::PageVisitor;
+
+/// A browser keeps a ticket for a day, so that it can be shown at a door without reception.
+const TICKET_CACHING: &str = "private, max-age=86400";
+
+/// `GET /tickets/{ticket}`; with the suffix `.pdf`, as a file.
+pub(crate) async fn show_ticket(
+    State(app): State<Arc<AppState>>,
+    PathParam(name): PathParam,
+    parts: Parts,
+) -> Result<Response, Refusal> {
+    let visitor = PageVisitor::known(&app, &parts.headers)?;
+    let (number, as_file) = match name.strip_suffix(".pdf") {
+        Some(number) => (number, true),
+        None => (name.as_str(), false),
+    };
+    let number: Uuid = number.parse().map_err(|_| Refusal::not_found("ticket"))?;
+    let here = show_own_ticket(&app, &parts, &visitor.session, number, as_file).await;
+    let answer = action::or_elsewhere(&app, &parts, &visitor.token, here).await?;
+    Ok(visitor.remember(answer))
+}
+
+/// Shows a ticket of this region, or the copy of one of a lost region.
+async fn show_own_ticket(
+    app: &AppState,
+    parts: &Parts,
+    session: &Session,
+    number: Uuid,
+    as_file: bool,
+) -> Result<Response, Refusal> {
+    let is_owner = |hash| session.owns(&app.keys.load(), hash);
+    let sold = [app.tickets.find(number, is_owner).await?];
+    if as_file {
+        return ticket_file(app, &PageRequest::of(app, parts), &sold[0]).await;
+    }
+    let html = render_sold_tickets(app, parts, &sold).await?;
+    Ok((page_headers(app, TICKET_CACHING), html).into_response())
+}
+
+/// Renders tickets of one reservation: all of them, or only one.
+pub(crate) async fn render_sold_tickets(
+    app: &AppState,
+    parts: &Parts,
+    sold: &[SoldTicket],
+) -> Result<String, Refusal> {
+    // The region of a copied reservation is lost, and could not take an address.
+    render_order(app, &PageRequest::of(app, parts).without_contact_form(), sold).await
+}
+
+/// Like [`render_sold_tickets`], for a request that was read already.
+pub(crate) async fn render_order(
+    app: &AppState,
+    page: &PageRequest<'_>,
+    sold: &[SoldTicket],
+) -> Result<String, Refusal> {
+    let first = sold.first().ok_or_else(|| Refusal::not_found("ticket"))?;
+    let concert = lookup::find_concert(app, first.concert.as_str()).await?;
+    let concert = concert.concert(app.catalog.now_ms());
+    let order = TicketOrder {
+        concert: &concert,
+        reservation: &first.reservation,
+        tickets: sold.iter().map(|ticket| ticket.show()).collect(),
+        refunded: sold.iter().filter(|sold| sold.refunded).map(|sold| sold.ticket_id).collect(),
+        first_number: first.number.into(),
+        quantity: first.quantity,
+        amount: Some(Money { amount: first.amount, currency: first.currency }),
+        sold_at: first.issued_at,
+    };
+    render_tickets(page, &order, Timestamp::from_ms(app.catalog.now_ms()))
+}
+
+/// Answers with a ticket as a PDF file.
+pub(crate) async fn ticket_file(
+    app: &AppState,
+    page: &PageRequest<'_>,
+    sold: &SoldTicket,
+) -> Result<Response, Refusal> {
+    let view = lookup::find_concert(app, sold.concert.as_str()).await?;
+    let pdf = TicketPdf {
+        language: page.language().tag.clone(),
+        time_zone: app.pages.time_zone().clone(),
+        concert: view.concert(app.catalog.now_ms()),
+        buyer: None,
+        tickets: vec![sold.show()],
+        first_number: sold.number.into(),
+        quantity: sold.quantity,
+        amount: Money { amount: sold.amount, currency: sold.currency },
+    };
+    let (name, number) = (&sold.concert, sold.number);
+    let disposition = format!("inline; filename=\"{name}-{number}.pdf\"");
+    let headers = [
+        (CONTENT_TYPE, "application/pdf"),
+        (CONTENT_DISPOSITION, disposition.as_str()),
+        (CACHE_CONTROL, TICKET_CACHING),
+    ];
+    Ok((headers, pdf.render().await.map_err(Refusal::internal)?).into_response())
+}

@@ -1,0 +1,219 @@
+//! Content of the tickets' pages: QR codes, and how to use them.
+//!
+//! Pure.
+
+use askama::Template;
+use common::http::Refusal;
+use documents::texts::HtmlText;
+use documents::ticket_pdf::ticket_price;
+use orders::payments::refunds::returns::has_returnable;
+use qrcode::{Color, QrCode};
+use region_api::wire::ticket::TicketStatus;
+use region_api::wire::{Concert, ConcertState, Ticket};
+use region_api::{Money, Timestamp};
+use std::fmt::Write as _;
+use uuid::Uuid;
+
+use crate::concerts::concert_view::ConcertFacts;
+use crate::pages::frame::{ContactForm, PageFrame, PageRequest, render};
+
+/// White border around a QR code, in modules: scanners need it.
+const QUIET_ZONE: usize = 4;
+
+/// Tickets of one order.
+pub(crate) struct TicketOrder<'a> {
+    pub(crate) concert: &'a Concert,
+    /// Signed id of the reservation.
+    pub(crate) reservation: &'a str,
+    /// All tickets of the order, or only the one to show.
+    pub(crate) tickets: Vec<Ticket>,
+    /// The refunded tickets.
+    pub(crate) refunded: Vec<Uuid>,
+    /// Position of the first of `tickets` within the order, from 1.
+    pub(crate) first_number: usize,
+    /// Number of tickets in the order.
+    pub(crate) quantity: u16,
+    /// Price of the whole order.
+    pub(crate) amount: Option<Money>,
+    /// Time of the sale.
+    pub(crate) sold_at: Timestamp,
+}
+
+/// A QR code as one SVG path.
+struct TicketCodeImage {
+    view_size: usize,
+    path: String,
+}
+
+struct TicketView {
+    code: Option<TicketCodeImage>,
+    code_label: HtmlText,
+    invalid: HtmlText,
+    number: HtmlText,
+    tier: String,
+    price: HtmlText,
+    other_page: String,
+    other_page_text: HtmlText,
+    file: String,
+}
+
+#[derive(Template)]
+#[template(path = "tickets.html")]
+struct TicketsPage<'a> {
+    page: PageFrame<'a>,
+    concert: ConcertFacts,
+    how_to_use: HtmlText,
+    tickets: Vec<TicketView>,
+    paid: HtmlText,
+    /// Receipt and return need the buyer's session.
+    is_buyer: bool,
+    receipt_link: String,
+    /// The amount refunded for some of the tickets.
+    refunded: Option<HtmlText>,
+    refund_link: Option<String>,
+}
+
+/// Renders the tickets of an order, or one of them.
+pub(crate) fn render_tickets(
+    request: &PageRequest<'_>,
+    order: &TicketOrder<'_>,
+    now: Timestamp,
+) -> Result<String, Refusal> {
+    let language = request.language();
+    let is_whole_order = order.tickets.len() == usize::from(order.quantity);
+    let is_cancelled = order.concert.state == ConcertState::Cancelled;
+    let kept = order.tickets.len().saturating_sub(order.refunded.len());
+    let heading = if is_cancelled {
+        language.say("concert-cancelled")
+    } else if is_whole_order && kept > 0 {
+        language.fill("sold", [("quantity", kept.into())])
+    } else {
+        ticket_number(request, order, order.first_number)
+    };
+    let sold_at = request.venue_clock(order.concert).sale_moment("day-and-time", order.sold_at);
+    let paid = match order.amount.filter(|amount| amount.amount > 0) {
+        Some(amount) => {
+            let values = [("price", language.money(amount).into()), ("time", sold_at.into())];
+            language.fill("paid", values)
+        }
+        None => language.say("order-free"),
+    };
+    let tickets = order.tickets.iter().enumerate();
+    render(&TicketsPage {
+        page: PageFrame::new(request, heading, &order.concert.title, "sold", now),
+        concert: ConcertFacts::new(request, order.concert),
+        how_to_use: match is_cancelled {
+            true => language.say("concert-cancelled-why"),
+            false if kept == 0 => language.say("ticket-void"),
+            false => language.fill("sold-how", [("quantity", kept.into())]),
+        },
+        tickets: tickets
+            .map(|(index, ticket)| {
+                view(request, order, ticket, order.first_number + index, is_whole_order)
+            })
+            .collect(),
+        paid,
+        is_buyer: request.order_link().is_none(),
+        receipt_link: request.link(&format!("/r/{}/receipt", order.reservation)),
+        refunded: explain_refunds(request, order.amount, order.quantity, order.refunded.len()),
+        refund_link: has_returnable(order.concert, &order.tickets, now)
+            .then(|| request.link(&format!("/r/{}/refund", order.reservation))),
+    })
+}
+
+/// Says what was sent back for `refunded` tickets of an order with this price and quantity. `None`
+/// if nothing was.
+pub(crate) fn explain_refunds(
+    request: &PageRequest<'_>,
+    price: Option<Money>,
+    quantity: u16,
+    refunded: usize,
+) -> Option<HtmlText> {
+    let price = price.filter(|price| price.amount > 0 && refunded > 0)?;
+    let amount = price.amount / i64::from(quantity.max(1)) * refunded as i64;
+    let money = request.language().money(Money { amount, ..price });
+    let values = [("price", money.into()), ("quantity", refunded.into())];
+    Some(request.language().fill("refunded-some", values))
+}
+
+fn ticket_number(request: &PageRequest<'_>, order: &TicketOrder<'_>, number: usize) -> HtmlText {
+    let values = [("number", number.into()), ("quantity", order.quantity.into())];
+    request.language().fill("ticket-of", values)
+}
+
+fn view(
+    request: &PageRequest<'_>,
+    order: &TicketOrder<'_>,
+    ticket: &Ticket,
+    number: usize,
+    is_whole_order: bool,
+) -> TicketView {
+    let language = request.language();
+    let tier = order.concert.tiers.iter().find(|tier| tier.tier == ticket.tier);
+    let [all, one, file] = match request.order_link() {
+        Some(all) => {
+            let one = format!("{all}&ticket={number}");
+            let file = format!("{one}.pdf");
+            [all, one, file]
+        }
+        None => {
+            let one = format!("/tickets/{}", ticket.ticket);
+            let file = format!("{one}.pdf");
+            [format!("/r/{}", ticket.reservation), one, file].map(|path| request.link(&path))
+        }
+    };
+    let (other_page, other_page_text) = match is_whole_order {
+        true => (one, language.say("one-ticket")),
+        false => (all, language.say("all-tickets")),
+    };
+    let price = order.amount.map(|amount| ticket_price(amount, order.quantity));
+    let code = (ticket.status == TicketStatus::Valid).then(|| draw_code(&ticket.code));
+    TicketView {
+        code: code.flatten(),
+        code_label: language.fill("ticket-qr", [("number", number.into())]),
+        invalid: language.say(match ticket.status {
+            _ if order.refunded.contains(&ticket.ticket) => "ticket-refunded",
+            TicketStatus::Used => "ticket-used",
+            TicketStatus::Valid | TicketStatus::Void => "ticket-void",
+        }),
+        number: ticket_number(request, order, number),
+        tier: tier.map_or_else(|| ticket.tier.to_string(), |tier| tier.title.clone()),
+        price: price.map_or_else(|| HtmlText::escape(""), |price| language.money(price)),
+        other_page,
+        other_page_text,
+        file,
+    }
+}
+
+/// Draws each row of dark modules as horizontal strokes, with relative distances: a tenth of the
+/// size of separate squares, and half of it when compressed.
+fn draw_code(code: &str) -> Option<TicketCodeImage> {
+    let code = QrCode::new(code).ok()?;
+    let width = code.width();
+    let colors = code.into_colors();
+    let mut path = String::with_capacity(8_192);
+    // Writing into a string cannot fail.
+    for (row, modules) in colors.chunks(width).enumerate() {
+        let _ = write!(path, "M0 {row}.5");
+        for run in modules.chunk_by(|left, right| left == right) {
+            let _ = match run[0] {
+                Color::Dark => write!(path, "h{}", run.len()),
+                Color::Light => write!(path, "m{} 0", run.len()),
+            };
+        }
+    }
+    Some(TicketCodeImage { view_size: width + 2 * QUIET_ZONE, path })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_code_is_drawn_row_by_row() {
+        let image = draw_code("A").unwrap();
+        // The finder pattern in the corner is 7 modules wide.
+        assert!(image.path.starts_with("M0 0.5h7m") && image.view_size == 21 + 8);
+        assert!(draw_code(&"A".repeat(region_api::TicketCode::TEXT_MAX)).is_some());
+    }
+}

@@ -1,0 +1,579 @@
+//! Reads, creates, changes, pauses, closes, reopens and cancels concerts.
+//!
+//! In a standalone region, `granted - returned` of a tier follows the total in the definition, and
+//! every change of it gets a ledger row. Under arbiters the quota is what they grant (see
+//! `holder`).
+//!
+//! Invariants: held or sold tickets are never taken back, a tier's number is never reused, and the
+//! number of shards never changes.
+
+pub mod concert_activity;
+pub(crate) mod concert_columns;
+pub mod concert_list;
+pub mod concert_lock;
+pub mod settlement;
+pub mod snapshot;
+
+use crate::db::{Db, DbError, ReadColumns as _, to_i64, to_u64};
+use common::http::Refusal;
+use concert_columns::{DETAIL_COLUMNS, SALE_COLUMNS, of_table};
+use concert_lock::FencingSource;
+use queue::ConcertQueue;
+use region_api::body::Checked as _;
+use region_api::keys::KeyId;
+use region_api::wire::{ConcertDefinition, TierDefinition};
+use region_api::{
+    Code, ConcertName, Currency, InvalidField, Money, TierName, Timestamp, VenueZone,
+};
+use serde_json::json;
+use tokio_postgres::types::ToSql;
+use tokio_postgres::{Row, Transaction};
+
+/// A concert as stored in the database.
+#[derive(Debug, Clone, PartialEq)]
+pub struct ConcertRow {
+    /// The concert's number in this database.
+    pub concert_id: i32,
+    /// The concert's name.
+    pub concert: ConcertName,
+    /// Number of queue shards; never changes.
+    pub shards: u16,
+    /// Number of the keys that hash its buyers; never changes.
+    pub hash_key: KeyId,
+    /// The complete definition: `tiers[n]` is tier number n.
+    pub definition: ConcertDefinition,
+    /// Increases with every change of the definition or the state.
+    pub version: u64,
+    /// When title, venue, start or end last changed, or the concert was cancelled.
+    pub revised_at: Timestamp,
+    /// When the sale closed and every request had its answer, milliseconds since 1970.
+    pub closed_at_ms: Option<u64>,
+    /// When the concert was cancelled, milliseconds since 1970.
+    pub cancelled_at_ms: Option<u64>,
+    /// Whether an operator has paused the sale: nobody gets tickets on hold, everybody keeps their
+    /// place.
+    pub sale_paused: bool,
+    /// Message to everybody who waits.
+    pub notice: Option<String>,
+    /// Commit sequence.
+    pub commit_seq: u64,
+    /// Why nothing may be held, if the concert is halted.
+    pub halted: Option<String>,
+}
+
+impl ConcertRow {
+    /// The concert's queue.
+    pub fn queue(&self) -> ConcertQueue {
+        ConcertQueue { concert_id: self.concert_id, shards: self.shards }
+    }
+}
+
+/// Why a definition was refused.
+#[derive(Debug, thiserror::Error)]
+pub enum PutConcertError {
+    /// Tickets that are held or sold cannot be taken back.
+    #[error("tier {tier}: {in_use} tickets are held or sold, the total cannot become {wanted}")]
+    TotalTooLow {
+        /// The tier.
+        tier: TierName,
+        /// The requested total.
+        wanted: u64,
+        /// The lowest possible total.
+        in_use: u64,
+    },
+    /// The definition, or the change, is not allowed.
+    #[error("{0}")]
+    Invalid(#[from] InvalidField),
+    /// The concert was closed or cancelled.
+    #[error("the concert's sale is over; unless the concert is cancelled, reopen it first")]
+    Over,
+    /// Its settlement has begun.
+    #[error(
+        "the concert is being settled, is settled or is archived: it cannot be changed, and its \
+         name stays taken"
+    )]
+    Final,
+    /// See [`DbError`].
+    #[error(transparent)]
+    Db(#[from] DbError),
+}
+
+impl From<tokio_postgres::Error> for PutConcertError {
+    fn from(error: tokio_postgres::Error) -> Self {
+        Self::Db(error.into())
+    }
+}
+
+pub(crate) const SELECT: &str = concat!(
+    "
+SELECT c.concert_id, c.concert, c.title, c.venue, c.time_zone, c.revised_at,
+       (extract(epoch FROM c.ends_at) * 1000)::bigint AS ends_at,
+       (extract(epoch FROM c.doors_open_at) * 1000)::bigint AS doors_open_at,
+       (extract(epoch FROM c.starts_at) * 1000)::bigint AS starts_at,
+       (extract(epoch FROM c.sale_opens_at) * 1000)::bigint AS sale_opens_at,
+       (extract(epoch FROM c.sale_closes_at) * 1000)::bigint AS sale_closes_at,
+       (extract(epoch FROM c.closed_at) * 1000)::bigint AS closed_at,
+       (extract(epoch FROM c.cancelled_at) * 1000)::bigint AS cancelled_at,
+       c.hold_ms, c.max_per_order, c.max_per_person, c.max_per_identity, c.guests, c.challenge,
+       c.waitlist_factor, c.shards, c.version, c.sale_paused, l.commit_seq,
+       c.notice, c.refundable, c.hash_key,
+       t.names, t.titles, t.amounts, t.currencies, t.totals, ",
+    concert_lock::halt_reason!(),
+    " AS halt_reason
+FROM concert c JOIN concert_lock l USING (concert_id)
+JOIN LATERAL (
+    SELECT array_agg(t.name ORDER BY t.tier) AS names, array_agg(t.title ORDER BY t.tier) AS titles,
+           array_agg(t.price_amount ORDER BY t.tier) AS amounts,
+           array_agg(t.price_currency ORDER BY t.tier) AS currencies,
+           array_agg(q.granted - q.returned ORDER BY t.tier) AS totals
+    FROM tier t JOIN quota q USING (concert_id, tier) WHERE t.concert_id = c.concert_id
+) t ON true"
+);
+
+/// Loads all concerts, oldest first. For tools and tests: a node has too many for that.
+pub async fn load_all(db: &Db) -> Result<Vec<ConcertRow>, DbError> {
+    let select = format!("{SELECT} ORDER BY c.concert_id");
+    db.query(&select, &[]).await?.iter().map(concert_row).collect()
+}
+
+/// Loads the concerts with these ids, oldest first.
+pub async fn load_these(db: &Db, concert_ids: &[i32]) -> Result<Vec<ConcertRow>, DbError> {
+    if concert_ids.is_empty() {
+        return Ok(Vec::new());
+    }
+    // `OFFSET 0` keeps PostgreSQL from merging whole indexes to find a few concerts.
+    let select = format!(
+        "SELECT found.* FROM (SELECT DISTINCT unnest($1::integer[]) AS id ORDER BY 1) asked
+         CROSS JOIN LATERAL ({SELECT} WHERE c.concert_id = asked.id OFFSET 0) found"
+    );
+    db.query(&select, &[&concert_ids]).await?.iter().map(concert_row).collect()
+}
+
+/// Loads a concert by name.
+pub async fn load(db: &Db, concert: &ConcertName) -> Result<Option<ConcertRow>, DbError> {
+    let select = format!("{SELECT} WHERE c.concert = $1");
+    db.query_opt(&select, &[&concert.as_str()]).await?.as_ref().map(concert_row).transpose()
+}
+
+pub(crate) fn concert_row(row: &Row) -> Result<ConcertRow, DbError> {
+    let at = |column: &str| row.number_or_null(column).map(Timestamp::from_ms);
+    let concert = ConcertName::new(row.get("concert")).map_err(corrupt)?;
+    let shards = row.small("shards");
+    let definition = ConcertDefinition {
+        concert: Some(concert.clone()),
+        title: row.get("title"),
+        venue: row.get("venue"),
+        starts_at: at("starts_at"),
+        ends_at: at("ends_at"),
+        doors_open_at: at("doors_open_at"),
+        time_zone: row.get::<_, Option<_>>("time_zone").map(VenueZone::from_stored),
+        sale_opens_at: Timestamp::from_ms(row.number("sale_opens_at")),
+        sale_closes_at: at("sale_closes_at"),
+        hold_ms: row.number("hold_ms"),
+        max_per_order: row.small("max_per_order"),
+        max_per_person: row.small("max_per_person"),
+        max_per_identity: row.get::<_, Option<i16>>("max_per_identity").map(i16::unsigned_abs),
+        guests: row.get("guests"),
+        challenge: row.get("challenge"),
+        refundable: row.get("refundable"),
+        waitlist_factor: row.get("waitlist_factor"),
+        shards: Some(shards),
+        tiers: tier_definitions(row)?,
+        weights: None,
+    };
+    Ok(ConcertRow {
+        concert_id: row.get("concert_id"),
+        concert,
+        shards,
+        hash_key: row.small("hash_key").try_into().map_err(corrupt)?,
+        definition,
+        version: row.number("version"),
+        revised_at: Timestamp::from_datetime(row.get("revised_at")),
+        closed_at_ms: row.number_or_null("closed_at"),
+        cancelled_at_ms: row.number_or_null("cancelled_at"),
+        sale_paused: row.get("sale_paused"),
+        notice: row.get("notice"),
+        commit_seq: row.number("commit_seq"),
+        halted: row.get("halt_reason"),
+    })
+}
+
+fn tier_definitions(row: &Row) -> Result<Vec<TierDefinition>, DbError> {
+    let (names, titles): (Vec<&str>, Vec<String>) = (row.get("names"), row.get("titles"));
+    let (amounts, currencies): (Vec<i64>, Vec<&str>) = (row.get("amounts"), row.get("currencies"));
+    let totals: Vec<i64> = row.get("totals");
+    let mut tiers = Vec::with_capacity(names.len());
+    for (index, title) in titles.into_iter().enumerate() {
+        let currency = Currency::new(currencies[index]).map_err(corrupt)?;
+        tiers.push(TierDefinition {
+            tier: TierName::new(names[index]).map_err(corrupt)?,
+            title,
+            price: Money { amount: amounts[index], currency },
+            total: to_u64(totals[index]),
+        });
+    }
+    Ok(tiers)
+}
+
+fn corrupt(error: impl std::fmt::Display) -> DbError {
+    DbError::Corrupt(format!("concert: {error}"))
+}
+
+/// Creates or changes a concert in a standalone region. Idempotent. `shards` applies to a new
+/// concert whose definition does not contain a number, and `hash_key` to every new concert.
+pub async fn put(
+    db: &Db,
+    concert: &ConcertName,
+    definition: &ConcertDefinition,
+    shards: u16,
+    hash_key: KeyId,
+    operator: &str,
+    fencing: &impl FencingSource,
+) -> Result<ConcertRow, PutConcertError> {
+    write(db, concert, definition, shards, hash_key, operator, Some(fencing)).await
+}
+
+/// Creates or changes a concert in a region under arbiters. Totals do not change the quota here,
+/// because the arbiters grant it.
+pub async fn define(
+    db: &Db,
+    concert: &ConcertName,
+    definition: &ConcertDefinition,
+    shards: u16,
+    hash_key: KeyId,
+    operator: &str,
+) -> Result<ConcertRow, PutConcertError> {
+    write(db, concert, definition, shards, hash_key, operator, None::<&concert_lock::NoFencing>)
+        .await
+}
+
+/// With `fencing`, the totals in the definition become quota.
+async fn write(
+    db: &Db,
+    concert: &ConcertName,
+    definition: &ConcertDefinition,
+    shards: u16,
+    hash_key: KeyId,
+    operator: &str,
+    fencing: Option<&impl FencingSource>,
+) -> Result<ConcertRow, PutConcertError> {
+    definition.check_name(concert)?;
+    definition.check()?;
+    let before = load(db, concert).await?.map(|row| row.definition);
+    // Otherwise the arbiters have accepted the prices, perhaps under earlier rules.
+    if fencing.is_some() {
+        definition.check_prices(before.as_ref())?;
+    }
+    if let Some(before) = before {
+        definition.check_change(&before.with_corrected_currencies(definition).unwrap_or(before))?;
+    }
+    let mut client = db.client().await?;
+    let tx = client.transaction().await?;
+    if fencing.is_some() && settlement::has_begun(&tx, concert).await? {
+        return Err(PutConcertError::Final);
+    }
+    let (concert_id, mut changed) = upsert(&tx, concert, definition, shards, hash_key).await?;
+    let existing_tiers = tiers_of(&tx, concert_id).await?;
+    let mut moves = Vec::new();
+    for (index, tier) in definition.tiers.iter().enumerate() {
+        // Checked again under the row's lock, because another change may have come in between.
+        let total = match existing_tiers.get(index) {
+            Some((name, _)) if *name != tier.tier => {
+                return Err(PutConcertError::Db(DbError::ConcurrentWrite));
+            }
+            Some((_, total)) => *total,
+            None => 0,
+        };
+        let number =
+            i16::try_from(index).map_err(|_| DbError::Corrupt("more than 64 tiers".into()))?;
+        changed |= upsert_tier(&tx, concert_id, number, tier).await?;
+        let change = to_i64(tier.total) - total;
+        if change != 0 {
+            moves.push((number, change, tier));
+        }
+    }
+    if existing_tiers.len() > definition.tiers.len() {
+        return Err(PutConcertError::Db(DbError::ConcurrentWrite));
+    }
+    if let Some(fencing) = fencing.filter(|_| !moves.is_empty()) {
+        changed = true;
+        let locked = concert_lock::lock(&tx, concert_id, fencing.fencing_token(concert_id)).await?;
+        for (number, change, tier) in moves {
+            move_total(&tx, concert_id, locked.commit_seq, number, change, tier).await?;
+        }
+    }
+    if changed {
+        note_new_definition(&tx, concert_id, concert, operator).await?;
+    }
+    tx.commit().await?;
+    drop(client);
+    Ok(load(db, concert).await?.ok_or(DbError::NoConcert)?)
+}
+
+/// Raises a concert's version, and records who has changed its definition.
+async fn note_new_definition(
+    tx: &deadpool_postgres::Transaction<'_>,
+    concert_id: i32,
+    concert: &ConcertName,
+    operator: &str,
+) -> Result<(), DbError> {
+    let update = "UPDATE concert SET version = version + 1 WHERE concert_id = $1";
+    tx.execute(update, &[&concert_id]).await?;
+    let details = json!({ "concert": concert });
+    concert_lock::record_operator_action(tx, operator, "put concert", &details).await
+}
+
+/// Inserts or updates the concert's row and locks it. Returns its id and whether it changed.
+async fn upsert(
+    tx: &Transaction<'_>,
+    concert: &ConcertName,
+    definition: &ConcertDefinition,
+    shards: u16,
+    hash_key: KeyId,
+) -> Result<(i32, bool), PutConcertError> {
+    let columns = format!("{DETAIL_COLUMNS}, {SALE_COLUMNS}");
+    let (old, new) = (of_table("c", &columns), of_table("excluded", &columns));
+    let upsert = format!(
+        "INSERT INTO concert AS c (concert, shards, hash_key, search_text, {columns})
+         SELECT concert, shards, hash_key, search_text, {columns}
+         FROM jsonb_populate_record(NULL::concert, $1)
+         ON CONFLICT (concert) DO UPDATE
+         SET (search_text, {columns}) = (excluded.search_text, {new})
+         WHERE ({old}) IS DISTINCT FROM ({new})
+         RETURNING concert_id, closed_at IS NOT NULL OR cancelled_at IS NOT NULL AS is_over"
+    );
+    let values = concert_columns::new_values(concert.as_str(), definition, shards, hash_key);
+    let row = tx.query_opt(&upsert, &[&values]).await?;
+    let Some(row) = row else {
+        // Nothing changed: only the id is needed, and the lock against other changes.
+        let find = "SELECT concert_id FROM concert WHERE concert = $1 FOR NO KEY UPDATE";
+        return Ok((tx.query_one(find, &[&concert.as_str()]).await?.get(0), false));
+    };
+    if row.get("is_over") {
+        return Err(PutConcertError::Over);
+    }
+    let concert_id: i32 = row.get("concert_id");
+    // A new concert takes the region's registration. The shared lock keeps the region from being
+    // registered in between.
+    tx.execute("SELECT FROM region FOR SHARE", &[]).await?;
+    tx.execute(
+        "INSERT INTO concert_lock (concert_id, epoch, registered_identity, halted_identity)
+         SELECT $1, epoch, registered_identity, halted_identity FROM region ON CONFLICT DO NOTHING",
+        &[&concert_id],
+    )
+    .await?;
+    Ok((concert_id, true))
+}
+
+/// Returns name and total of each tier, by tier number.
+async fn tiers_of(
+    tx: &Transaction<'_>,
+    concert_id: i32,
+) -> Result<Vec<(TierName, i64)>, PutConcertError> {
+    let select =
+        "SELECT name, granted - returned AS total FROM tier JOIN quota USING (concert_id, tier)
+                  WHERE concert_id = $1 ORDER BY tier";
+    let rows = tx.query(select, &[&concert_id]).await?;
+    let tier = |row: &Row| Ok((TierName::new(row.get("name")).map_err(corrupt)?, row.get("total")));
+    rows.iter().map(tier).collect()
+}
+
+/// Inserts or updates a tier and its quota row. Returns whether the tier changed.
+async fn upsert_tier(
+    tx: &Transaction<'_>,
+    concert_id: i32,
+    number: i16,
+    tier: &TierDefinition,
+) -> Result<bool, PutConcertError> {
+    let changed = tx
+        .execute(
+            "INSERT INTO tier AS t (concert_id, tier, name, title, price_amount, price_currency)
+             VALUES ($1, $2, $3, $4, $5, $6)
+             ON CONFLICT (concert_id, tier) DO UPDATE SET title = excluded.title,
+                 price_amount = excluded.price_amount, price_currency = excluded.price_currency
+             WHERE (t.title, t.price_amount, t.price_currency)
+                 IS DISTINCT FROM (excluded.title, excluded.price_amount, excluded.price_currency)",
+            &[
+                &concert_id,
+                &number,
+                &tier.tier.as_str(),
+                &tier.title(),
+                &tier.price.amount,
+                &tier.price.currency.as_str(),
+            ],
+        )
+        .await?;
+    let insert = "INSERT INTO quota (concert_id, tier) VALUES ($1, $2) ON CONFLICT DO NOTHING";
+    tx.execute(insert, &[&concert_id, &number]).await?;
+    Ok(changed > 0)
+}
+
+/// Changes a tier's total and writes the ledger row. Requires the concert lock.
+async fn move_total(
+    tx: &Transaction<'_>,
+    concert_id: i32,
+    commit_seq: i64,
+    number: i16,
+    change: i64,
+    tier: &TierDefinition,
+) -> Result<(), PutConcertError> {
+    let select = "SELECT granted - returned AS total,
+                         granted - returned - held_in + released + refunded AS available
+                  FROM quota WHERE concert_id = $1 AND tier = $2 FOR NO KEY UPDATE";
+    let row = tx.query_one(select, &[&concert_id, &number]).await?;
+    let (total, available): (i64, i64) = (row.get("total"), row.get("available"));
+    if available + change < 0 {
+        let in_use = to_u64(total - available);
+        return Err(PutConcertError::TotalTooLow {
+            tier: tier.tier.clone(),
+            wanted: tier.total,
+            in_use,
+        });
+    }
+    let (column, kind) = if change > 0 { ("granted", "grant") } else { ("returned", "return") };
+    let update =
+        format!("UPDATE quota SET {column} = {column} + $3 WHERE concert_id = $1 AND tier = $2");
+    tx.execute(&update, &[&concert_id, &number, &change.abs()]).await?;
+    let tickets =
+        i32::try_from(change.abs()).map_err(|_| DbError::Corrupt("a total beyond 2^31".into()))?;
+    let insert = "INSERT INTO ledger (concert_id, commit_seq, kind, tier, tickets)
+                  VALUES ($1, $2, $3::text::ledger_kind, $4, $5)";
+    tx.execute(insert, &[&concert_id, &commit_seq, &kind, &number, &tickets]).await?;
+    Ok(())
+}
+
+/// Closes the sale now. The allocator then rejects everybody who is still queued. Idempotent.
+pub async fn close(db: &Db, concert: &ConcertName, operator: &str) -> Result<ConcertRow, DbError> {
+    let only_if = "sale_closes_at IS NULL OR sale_closes_at > now()";
+    change_sale(db, concert, operator, "close", only_if, "sale_closes_at = now()", &[]).await
+}
+
+/// Opens the sale again until `closes_at`. Without effect if that time has passed, or the concert
+/// is cancelled. Idempotent.
+pub async fn reopen(
+    db: &Db,
+    concert: &ConcertName,
+    closes_at: Option<Timestamp>,
+    operator: &str,
+) -> Result<ConcertRow, DbError> {
+    let only_if = "cancelled_at IS NULL AND coalesce($2::timestamptz > now(), true)
+                   AND (closed_at IS NOT NULL OR sale_closes_at IS DISTINCT FROM $2)";
+    let set = "closed_at = NULL, sale_closes_at = $2::timestamptz";
+    let closes_at = closes_at.map(Timestamp::to_datetime);
+    change_sale(db, concert, operator, "reopen", only_if, set, &[&closes_at]).await
+}
+
+/// Cancels the concert and closes its sale. A background task then ends its holds and refunds its
+/// orders. Idempotent.
+pub async fn cancel(db: &Db, concert: &ConcertName, operator: &str) -> Result<ConcertRow, DbError> {
+    let set = "cancelled_at = now(), voiding_due_at = now(),
+               sale_closes_at = least(sale_closes_at, now())";
+    change_sale(db, concert, operator, "cancel concert", "cancelled_at IS NULL", set, &[]).await
+}
+
+/// Takes from a definition what still matters after the sale: title, venue, dates, and whether
+/// tickets can be returned. Idempotent.
+pub async fn set_details(
+    db: &Db,
+    concert: &ConcertName,
+    definition: &ConcertDefinition,
+    operator: &str,
+) -> Result<ConcertRow, DbError> {
+    let given = "jsonb_populate_record(NULL::concert, $2) AS given";
+    let (old, new) = (of_table("concert", DETAIL_COLUMNS), of_table("given", DETAIL_COLUMNS));
+    let only_if = format!("SELECT ({old}) IS DISTINCT FROM ({new}) FROM {given}");
+    let set = format!("(search_text, {DETAIL_COLUMNS}) = (SELECT search_text, {new} FROM {given})");
+    let values = concert_columns::changing_values(definition);
+    change_sale(db, concert, operator, "put concert", &only_if, &set, &[&values]).await
+}
+
+/// Appends the tiers that a concert lacks, also after its sale. The arbiters may have granted
+/// tickets of them, and the settlement waits until the region has returned those. Without effect if
+/// the definition does not begin with the stored tiers. Idempotent.
+pub async fn add_missing_tiers(
+    db: &Db,
+    concert: &ConcertName,
+    definition: &ConcertDefinition,
+    operator: &str,
+) -> Result<(), PutConcertError> {
+    let mut client = db.client().await?;
+    let tx = client.transaction().await?;
+    let lock = "SELECT concert_id FROM concert WHERE concert = $1 FOR NO KEY UPDATE";
+    let concert_id: i32 = tx.query_one(lock, &[&concert.as_str()]).await?.get(0);
+    let stored = tiers_of(&tx, concert_id).await?;
+    let names_agree = stored.iter().zip(&definition.tiers).all(|(old, new)| old.0 == new.tier);
+    if names_agree && stored.len() < definition.tiers.len() {
+        for (number, tier) in (0_i16..).zip(&definition.tiers).skip(stored.len()) {
+            upsert_tier(&tx, concert_id, number, tier).await?;
+        }
+        note_new_definition(&tx, concert_id, concert, operator).await?;
+    }
+    tx.commit().await?;
+    Ok(())
+}
+
+/// Sets or removes the message to everybody who waits. Idempotent.
+pub async fn set_notice(
+    db: &Db,
+    concert: &ConcertName,
+    notice: Option<&str>,
+    operator: &str,
+) -> Result<ConcertRow, DbError> {
+    let only_if = "notice IS DISTINCT FROM $2::text";
+    change_sale(db, concert, operator, "set notice", only_if, "notice = $2::text", &[&notice]).await
+}
+
+/// Pauses or resumes the sale. Idempotent.
+pub async fn set_sale_paused(
+    db: &Db,
+    concert: &ConcertName,
+    paused: bool,
+    operator: &str,
+) -> Result<ConcertRow, DbError> {
+    if paused {
+        let set = "sale_paused = true";
+        change_sale(db, concert, operator, "pause sale", "NOT sale_paused", set, &[]).await
+    } else {
+        let set = "sale_paused = false";
+        change_sale(db, concert, operator, "resume sale", "sale_paused", set, &[]).await
+    }
+}
+
+/// Changes a concert's row where `only_if` holds, and records the operator's action. `values` are
+/// the parameters from `$2` on. Without effect once its settlement has begun.
+async fn change_sale(
+    db: &Db,
+    concert: &ConcertName,
+    operator: &str,
+    action: &str,
+    only_if: &str,
+    set: &str,
+    values: &[&(dyn ToSql + Sync)],
+) -> Result<ConcertRow, DbError> {
+    let mut client = db.client().await?;
+    let tx = client.transaction().await?;
+    let update = format!(
+        "UPDATE concert SET {set}, version = version + 1
+         WHERE concert = $1 AND settling_since IS NULL AND ({only_if})"
+    );
+    let name: [&(dyn ToSql + Sync); 1] = [&concert.as_str()];
+    if tx.execute(&update, &[&name, values].concat()).await? > 0 {
+        let details = json!({ "concert": concert });
+        concert_lock::record_operator_action(&tx, operator, action, &details).await?;
+    }
+    tx.commit().await?;
+    drop(client);
+    load(db, concert).await?.ok_or(DbError::NoConcert)
+}
+
+impl From<PutConcertError> for Refusal {
+    fn from(error: PutConcertError) -> Self {
+        match error {
+            PutConcertError::Invalid(field) => field.into(),
+            PutConcertError::TotalTooLow { .. }
+            | PutConcertError::Over
+            | PutConcertError::Final => Self::new(Code::Conflict, error.to_string()),
+            PutConcertError::Db(error) => error.into(),
+        }
+    }
+}

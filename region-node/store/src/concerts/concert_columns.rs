@@ -1,0 +1,42 @@
+//! The row of the table `concert` that a definition leads to, for `jsonb_populate_record`.
+
+use super::concert_list::search_text;
+use region_api::keys::KeyId;
+use region_api::wire::ConcertDefinition;
+use serde_json::{Value, json};
+
+/// Columns that still change after the sale.
+pub(super) const DETAIL_COLUMNS: &str =
+    "title, venue, time_zone, starts_at, ends_at, doors_open_at, refundable";
+/// Columns that change until the sale is over.
+pub(super) const SALE_COLUMNS: &str = "sale_opens_at, sale_closes_at, hold_ms, max_per_order, \
+     max_per_person, max_per_identity, guests, challenge, waitlist_factor";
+
+/// A list of columns, each with the name of its table.
+pub(super) fn of_table(table: &str, columns: &str) -> String {
+    format!("{table}.{}", columns.replace(", ", &format!(", {table}.")))
+}
+
+/// Values of the columns that can change. They are named like the fields of a definition.
+pub(super) fn changing_values(definition: &ConcertDefinition) -> Value {
+    let mut values = json!(definition);
+    values["sale_closes_at"] = json!(definition.sale_ends_at());
+    values["refundable"] = json!(definition.refundable);
+    values["search_text"] = json!(search_text(&definition.title, &definition.venue));
+    values["tiers"] = Value::Null;
+    values
+}
+
+/// Values of a new row. `shards` applies if the definition contains no number.
+pub(crate) fn new_values(
+    concert: &str,
+    definition: &ConcertDefinition,
+    shards: u16,
+    hash_key: KeyId,
+) -> Value {
+    let mut values = changing_values(definition);
+    values["concert"] = json!(concert);
+    values["shards"] = json!(definition.shards.unwrap_or(shards));
+    values["hash_key"] = json!(hash_key);
+    values
+}

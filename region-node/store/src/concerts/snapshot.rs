@@ -1,0 +1,462 @@
+//! Loads everything that a node shows about concerts, in one round trip. Only the catalog's
+//! and the allocator's tasks call it, never a request.
+
+use super::concert_lock;
+use crate::db::statements::statements;
+use crate::db::{Db, DbError, ReadColumns as _, query_each_concert, to_i64, to_u64};
+use foldhash::HashMap;
+use futures::try_join;
+use queue::ShardState;
+use region_api::{Entry, TierNo, UserHash};
+use std::str::FromStr;
+use tokio_postgres::Row;
+use tokio_postgres::types::ToSql;
+
+statements! {
+    READ_STOCK finds ["sale_to_roll_up_pkey(concert_id)"] = "
+SELECT q.tier, q.granted, q.returned, q.held_in, q.released, q.sold, q.refunded,
+       q.last_served_arrival_ms,
+       coalesce(s.tickets, 0)::bigint AS sales_to_roll_up,
+       (SELECT mode = 'arbiters' FROM region) AS has_arbiters,
+       CASE WHEN (SELECT stock_confirmed_at FROM region) > now() - interval '10 seconds'
+           THEN g.unsold_at_most END AS unsold_at_most, g.sold_out
+FROM quota q LEFT JOIN (SELECT tier, sum(tickets) AS tickets FROM sale_to_roll_up
+                        WHERE concert_id = $1 GROUP BY tier) s
+    USING (tier)
+LEFT JOIN global_stock g ON g.concert_id = q.concert_id AND g.tier = q.tier
+WHERE q.concert_id = $1 ORDER BY q.tier";
+
+    /// One row per waitlist entry (that of its first tier), by arrival.
+    SAMPLE_WAITLIST finds ["waitlist_arrival(concert_id)"] = "
+WITH entries AS MATERIALIZED (
+    SELECT arrival_ms, row_number() OVER (ORDER BY arrival_ms) - 1 AS place
+    FROM waitlist WHERE concert_id = $1 AND tier = tiers[1]
+), total AS (SELECT count(*) AS entries, greatest(1, count(*) / 256) AS step FROM entries)
+SELECT total.entries, total.step,
+       coalesce((SELECT array_agg(e.arrival_ms ORDER BY e.place) FROM entries e
+                 WHERE e.place % total.step = 0), '{}')
+           AS arrivals_ms
+FROM total";
+
+    DEPARTURES finds ["reservation_departure(concert_id, changed_at)"] = "
+SELECT asked.concert_id, d.entry, (extract(epoch FROM d.changed_at) * 1000)::bigint AS at_ms
+FROM unnest($1::integer[], $2::bigint[]) asked (concert_id, since_ms)
+CROSS JOIN LATERAL (
+    SELECT entry, changed_at FROM reservation
+    WHERE concert_id = asked.concert_id AND state IN ('cancelled', 'voided') AND commit_seq IS NULL
+        AND changed_at >= 'epoch'::timestamptz + asked.since_ms * interval '1 ms'
+    ORDER BY changed_at LIMIT $3
+) d";
+
+    PURCHASES finds ["ticket_issued(issued_at)", "reservation_pkey(concert_id, entry)"] = "
+SELECT t.concert_id, r.user_hash, (extract(epoch FROM t.issued_at) * 1000)::bigint AS at_ms
+FROM (
+    SELECT * FROM ticket WHERE issued_at >= 'epoch'::timestamptz + $1::bigint * interval '1 ms'
+    ORDER BY issued_at LIMIT $2
+) t
+CROSS JOIN LATERAL (
+    SELECT user_hash FROM reservation r
+    WHERE r.concert_id = t.concert_id AND r.entry = t.entry LIMIT 1
+) r
+ORDER BY t.issued_at";
+}
+
+/// The data from which positions, chances, availability and early rejections are calculated.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct ConcertSnapshot {
+    /// The database's clock, milliseconds since 1970.
+    pub now_ms: u64,
+    /// Commit sequence.
+    pub commit_seq: u64,
+    /// Why nothing may be held, if the concert is halted.
+    pub halted: Option<String>,
+    /// Version of the concert; changes with its definition or state.
+    pub version: u64,
+    /// Stock by tier number.
+    pub stock: Vec<TierStock>,
+    /// Queue generations with their cursors, including lost ones.
+    pub generations: Vec<QueueGeneration>,
+    /// Ranges of rejected entries.
+    pub rejected_ranges: Vec<RejectedRange>,
+    /// Entries on the waitlist.
+    pub waitlist: WaitlistSample,
+}
+
+/// The region's quota of one tier, and its sales that are not rolled up yet. All counters only
+/// increase.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+pub struct TierStock {
+    /// Tier number.
+    pub tier: TierNo,
+    /// Tickets granted to this region.
+    pub granted: u64,
+    /// Tickets returned to the arbiters.
+    pub returned: u64,
+    /// Tickets put on hold.
+    pub held_in: u64,
+    /// Tickets of holds that ended without a sale.
+    pub released: u64,
+    /// Tickets sold and rolled up.
+    pub sold: u64,
+    /// Tickets refunded.
+    pub refunded: u64,
+    /// Tickets sold and not yet rolled up.
+    pub sales_to_roll_up: u64,
+    /// When the last of the buyers who got tickets joined, milliseconds since 1970; 0 if nobody
+    /// got any.
+    pub last_served_arrival_ms: u64,
+    /// Stock of all regions together.
+    pub global: GlobalStock,
+}
+
+/// A tier's unsold tickets in all regions together, as far as known.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+pub enum GlobalStock {
+    /// A standalone region: there are no others.
+    #[default]
+    Standalone,
+    /// The arbiters sent no report in the last 10 seconds.
+    Unknown,
+    /// From a recent report.
+    Reported {
+        /// Upper bound of the unsold tickets in all regions, this one and unpaid holds included.
+        unsold_at_most: u64,
+        /// No region and no arbiter has unsold tickets.
+        sold_out: bool,
+    },
+}
+
+impl TierStock {
+    /// Reads one row of its query.
+    pub fn read(row: &Row) -> Self {
+        Self {
+            tier: TierNo::try_from(row.small("tier")).unwrap_or(TierNo::MAX),
+            granted: row.number("granted"),
+            returned: row.number("returned"),
+            held_in: row.number("held_in"),
+            released: row.number("released"),
+            sold: row.number("sold"),
+            refunded: row.number("refunded"),
+            sales_to_roll_up: row.number("sales_to_roll_up"),
+            last_served_arrival_ms: row.number("last_served_arrival_ms"),
+            global: match row.number_or_null("unsold_at_most") {
+                _ if !row.get::<_, bool>("has_arbiters") => GlobalStock::Standalone,
+                Some(unsold_at_most) => {
+                    GlobalStock::Reported { unsold_at_most, sold_out: row.get("sold_out") }
+                }
+                None => GlobalStock::Unknown,
+            },
+        }
+    }
+
+    /// Tickets that can be put on hold now.
+    pub fn available(&self) -> u64 {
+        (self.granted + self.released + self.refunded).saturating_sub(self.returned + self.held_in)
+    }
+    /// Tickets on hold now.
+    pub fn held(&self) -> u64 {
+        self.held_in.saturating_sub(self.released + self.sold + self.sales_to_roll_up)
+    }
+    /// Unsold tickets in all regions, or `None` if unknown. An upper bound, unless another region
+    /// refunds sales later.
+    pub fn unsold_anywhere(&self) -> Option<u64> {
+        match self.global {
+            GlobalStock::Standalone => Some(self.unsold()),
+            GlobalStock::Unknown => None,
+            GlobalStock::Reported { unsold_at_most, .. } => Some(unsold_at_most.max(self.unsold())),
+        }
+    }
+    /// Whether it is certain that no tickets remain in any region.
+    pub fn is_sold_out(&self) -> bool {
+        self.unsold() == 0
+            && matches!(
+                self.global,
+                GlobalStock::Standalone | GlobalStock::Reported { sold_out: true, .. }
+            )
+    }
+    /// Unsold tickets of this region, on hold or not.
+    pub fn unsold(&self) -> u64 {
+        (self.granted + self.refunded)
+            .saturating_sub(self.returned + self.sold + self.sales_to_roll_up)
+    }
+}
+
+/// How far the queue of one shard and generation is decided.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct QueueGeneration {
+    /// Queue shard.
+    pub shard: u16,
+    /// Generation number.
+    pub generation: u16,
+    /// The last sequence number that is decided.
+    pub cursor_seq: u64,
+    /// The highest sequence number known to be assigned.
+    pub tail_seq: u64,
+    /// For a lost generation: the last sequence number that was still in Redis.
+    pub survived_seq: Option<u64>,
+}
+
+impl QueueGeneration {
+    /// Reads one row of its query.
+    pub fn read(row: &Row) -> Self {
+        Self {
+            shard: row.small("shard"),
+            generation: row.small("generation"),
+            cursor_seq: row.number("cursor_seq"),
+            tail_seq: row.number("tail_seq"),
+            survived_seq: row.number_or_null("survived_seq"),
+        }
+    }
+
+    /// Adopts the tail from the states of the shards in Redis, if it is newer than the database's.
+    pub fn with_tail_in(self, tails: &[ShardState]) -> Self {
+        let is_same =
+            |state: &&ShardState| (state.shard, state.generation) == (self.shard, self.generation);
+        let tail_seq = tails.iter().find(is_same).map_or(0, |state| state.tail_seq);
+        Self { tail_seq: self.tail_seq.max(tail_seq), ..self }
+    }
+
+    /// Number of entries that are left to decide.
+    pub fn undecided(self) -> u64 {
+        self.survived_seq.unwrap_or(self.tail_seq).saturating_sub(self.cursor_seq)
+    }
+}
+
+/// Why a range was rejected.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+pub enum RangeReason {
+    /// No matching tickets can become available any more.
+    SoldOut,
+    /// The sale closed.
+    SaleClosed,
+}
+
+impl RangeReason {
+    /// Spelling in the database and in the HTTP API.
+    pub fn as_str(self) -> &'static str {
+        match self {
+            Self::SoldOut => "sold_out",
+            Self::SaleClosed => "sale_closed",
+        }
+    }
+}
+
+impl FromStr for RangeReason {
+    type Err = DbError;
+    fn from_str(text: &str) -> Result<Self, DbError> {
+        match text {
+            "sold_out" => Ok(Self::SoldOut),
+            "sale_closed" => Ok(Self::SaleClosed),
+            _ => Err(DbError::Corrupt(format!("range reason {text:?}"))),
+        }
+    }
+}
+
+/// A range of rejected entries in one shard.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct RejectedRange {
+    /// Queue shard.
+    pub shard: u16,
+    /// Queue generation.
+    pub generation: u16,
+    /// First sequence number.
+    pub from_seq: u64,
+    /// Last sequence number.
+    pub to_seq: u64,
+    /// Reason.
+    pub reason: RangeReason,
+    /// Unsold tickets by tier when the range was rejected: only requests that they cannot serve are
+    /// rejected. `None`: all requests.
+    pub unsold: Option<Vec<u16>>,
+}
+
+impl RejectedRange {
+    /// Reads one row of its query.
+    pub fn read(row: &Row) -> Result<Self, DbError> {
+        let unsold: Option<Vec<i16>> = row.get("unsold");
+        Ok(Self {
+            shard: row.small("shard"),
+            generation: row.small("generation"),
+            from_seq: row.number("from_seq"),
+            to_seq: row.number("to_seq"),
+            reason: row.get::<_, &str>("reason").parse()?,
+            unsold: unsold.map(|unsold| unsold.into_iter().map(i16::unsigned_abs).collect()),
+        })
+    }
+
+    /// Whether this range rejects an entry without a reservation. `need` is the smallest number of
+    /// tickets that it accepts.
+    pub fn rejects(&self, entry: Entry, need: u16, tiers: &[TierNo]) -> bool {
+        let covered = entry.shard() == self.shard
+            && entry.generation() == self.generation
+            && (self.from_seq..=self.to_seq).contains(&entry.sequence());
+        covered && self.unsold.as_ref().is_none_or(|unsold| is_unservable(unsold, need, tiers))
+    }
+}
+
+/// Whether none of `tiers` has `need` unsold tickets. A tier beyond the end of `unsold` was added
+/// later and counts as available.
+pub fn is_unservable(unsold: &[u16], need: u16, tiers: &[TierNo]) -> bool {
+    tiers.iter().all(|&tier| unsold.get(usize::from(tier)).is_some_and(|&left| left < need))
+}
+
+/// Size of the waitlist, with a sample of arrival times.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct WaitlistSample {
+    /// Number of entries.
+    pub count: u64,
+    /// Every `step`-th arrival time is in the sample.
+    pub step: u64,
+    /// The sampled arrival times in ascending order, milliseconds since 1970.
+    pub arrivals_ms: Vec<u64>,
+}
+
+impl WaitlistSample {
+    fn read(row: &Row) -> Self {
+        let arrivals_ms = row.get::<_, Vec<i64>>("arrivals_ms").into_iter().map(to_u64).collect();
+        Self { count: row.number("entries"), step: row.number("step"), arrivals_ms }
+    }
+}
+
+const CONCERT: &str = concat!(
+    "SELECT (extract(epoch FROM clock_timestamp()) * 1000)::bigint AS now_ms, l.commit_seq, ",
+    concert_lock::halt_reason!(),
+    " AS halt_reason, c.version FROM concert_lock l JOIN concert c USING (concert_id)
+         WHERE concert_id = $1"
+);
+/// Query for a concert's [`TierStock`].
+pub const STOCK: &str = READ_STOCK.sql;
+/// Query for its [`QueueGeneration`]s.
+pub const GENERATIONS: &str = "
+SELECT shard, generation, cursor_seq, tail_seq, survived_seq FROM queue_generation
+WHERE concert_id = $1 ORDER BY shard, generation";
+/// Query for its [`RejectedRange`]s.
+pub const REJECTED_RANGES: &str = "
+SELECT shard, generation, from_seq, to_seq, reason, unsold FROM rejected_range
+WHERE concert_id = $1 ORDER BY shard, generation, from_seq, commit_seq";
+
+/// Loads the snapshot of one concert.
+pub async fn load_snapshot(db: &Db, concert_id: i32) -> Result<ConcertSnapshot, DbError> {
+    load_snapshots(db, &[concert_id]).await?.remove(&concert_id).ok_or(DbError::NoConcert)
+}
+
+/// Loads the snapshots of those of these concerts that exist. The statements are pipelined; each is
+/// consistent in itself.
+pub async fn load_snapshots(
+    db: &Db,
+    concert_ids: &[i32],
+) -> Result<HashMap<i32, ConcertSnapshot>, DbError> {
+    let client = db.client().await?;
+    let ids: [&(dyn ToSql + Sync); 1] = [&concert_ids];
+    let (concerts, stock, generations, rejected_ranges, waitlists) = try_join!(
+        query_each_concert(&client, CONCERT, &ids),
+        query_each_concert(&client, STOCK, &ids),
+        query_each_concert(&client, GENERATIONS, &ids),
+        query_each_concert(&client, REJECTED_RANGES, &ids),
+        query_each_concert(&client, SAMPLE_WAITLIST.sql, &ids),
+    )?;
+    let mut snapshots = HashMap::default();
+    for (id, concert) in concerts.iter().filter_map(|(id, rows)| Some((id, rows.first()?))) {
+        let [stock, generations, rejected_ranges, mut waitlist] =
+            [&stock, &generations, &rejected_ranges, &waitlists]
+                .map(|rows| rows.get(id).into_iter().flatten());
+        let snapshot = ConcertSnapshot {
+            now_ms: concert.number("now_ms"),
+            commit_seq: concert.number("commit_seq"),
+            halted: concert.get("halt_reason"),
+            version: concert.number("version"),
+            stock: stock.map(TierStock::read).collect(),
+            generations: generations.map(QueueGeneration::read).collect(),
+            rejected_ranges: rejected_ranges.map(RejectedRange::read).collect::<Result<_, _>>()?,
+            waitlist: waitlist.next().map(WaitlistSample::read).unwrap_or_default(),
+        };
+        snapshots.insert(*id, snapshot);
+    }
+    Ok(snapshots)
+}
+
+/// Loads only the stock of these concerts, in the same order.
+pub async fn load_stocks(db: &Db, concert_ids: &[i32]) -> Result<Vec<Vec<TierStock>>, DbError> {
+    let stock = query_each_concert(&db.client().await?, STOCK, &[&concert_ids]).await?;
+    let of_concert = |id| stock.get(id).into_iter().flatten().map(TierStock::read).collect();
+    Ok(concert_ids.iter().map(of_concert).collect())
+}
+
+/// An entry that left the queue before a decision.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct QueueDeparture {
+    /// Queue entry.
+    pub entry: Entry,
+    /// Time by the database's clock, milliseconds since 1970.
+    pub at_ms: u64,
+}
+
+/// Loads the departures of concerts, each since its own time (milliseconds since 1970): oldest
+/// first, at most `most` for each. A transaction can become visible some seconds after its time:
+/// overlap successive calls by 30 s.
+pub async fn departures_since(
+    db: &Db,
+    since_ms: &[(i32, u64)],
+    most: u32,
+) -> Result<HashMap<i32, Vec<QueueDeparture>>, DbError> {
+    let (ids, since_ms): (Vec<i32>, Vec<i64>) =
+        since_ms.iter().map(|(id, since_ms)| (*id, to_i64(*since_ms))).unzip();
+    let mut departures: HashMap<i32, Vec<QueueDeparture>> = HashMap::default();
+    for row in db.query(DEPARTURES.sql, &[&ids, &since_ms, &i64::from(most)]).await? {
+        let departure = QueueDeparture { entry: row.entry()?, at_ms: row.number("at_ms") };
+        departures.entry(row.get("concert_id")).or_default().push(departure);
+    }
+    Ok(departures)
+}
+
+/// A sold ticket.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct TicketPurchase {
+    /// Concert id.
+    pub concert_id: i32,
+    /// The buyer.
+    pub user: UserHash,
+    /// Time of the sale by the database's clock, milliseconds since 1970.
+    pub at_ms: u64,
+}
+
+/// Loads the tickets issued since `since_ms` (milliseconds since 1970), oldest first, at most
+/// `most`. Overlap successive calls by 30 s, as for [`departures_since`].
+pub async fn purchases_since(
+    db: &Db,
+    since_ms: u64,
+    most: u32,
+) -> Result<Vec<TicketPurchase>, DbError> {
+    let rows = db.query(PURCHASES.sql, &[&to_i64(since_ms), &i64::from(most)]).await?;
+    let read = |row: &Row| TicketPurchase {
+        concert_id: row.get("concert_id"),
+        user: row.user(),
+        at_ms: row.number("at_ms"),
+    };
+    Ok(rows.iter().map(read).collect())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_range_rejects_only_requests_that_no_accepted_tier_can_serve() {
+        let range = RejectedRange {
+            shard: 2,
+            generation: 1,
+            from_seq: 5,
+            to_seq: 9,
+            reason: RangeReason::SoldOut,
+            unsold: Some(vec![1, 3]),
+        };
+        let at = |sequence| Entry::new(2, 1, sequence).unwrap();
+        assert!(range.rejects(at(5), 2, &[0]));
+        assert!(range.rejects(at(9), 4, &[0, 1]));
+        assert!(!range.rejects(at(9), 2, &[0, 1]), "tier 1 may still serve two");
+        assert!(!range.rejects(at(10), 4, &[0, 1]) && !range.rejects(at(4), 4, &[0]));
+        assert!(!range.rejects(Entry::new(2, 2, 6).unwrap(), 4, &[0]), "another generation");
+        assert!(!range.rejects(at(6), 4, &[0, 2]), "tier 2 was added later");
+        assert!(RejectedRange { unsold: None, ..range }.rejects(at(6), 1, &[1]));
+    }
+}

@@ -1,0 +1,362 @@
+//! The connection pool, a few reserved connections, and single connections outside both.
+//!
+//! Connections lead to the primary. When none can be had, the node looks for a promoted standby.
+
+use super::DbError;
+use super::server_settings::SESSION_SETTINGS;
+use super::statements::for_each_concert;
+use deadpool::managed::QueueMode;
+use deadpool_postgres::{
+    GenericClient, Hook, Manager, ManagerConfig, Pool, RecyclingMethod, Runtime,
+};
+use foldhash::HashMap;
+use queue::primary_choice::PrimaryChoice;
+use rustls::RootCertStore;
+use std::fmt;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::Duration;
+use tokio::sync::Notify;
+use tokio_postgres::config::{SslMode, TargetSessionAttrs};
+use tokio_postgres::types::ToSql;
+use tokio_postgres::{AsyncMessage, Row};
+use tokio_postgres_rustls::MakeRustlsConnect;
+use tokio_util::sync::CancellationToken;
+use zeroize::Zeroizing;
+
+/// Maximum time to wait for a pooled connection. After that the request is refused.
+const POOL_WAIT_MAX: Duration = Duration::from_secs(3);
+/// Connections of [`Db::reserved`]: one for the sync task, one for checks and failovers.
+const RESERVED_CONNECTIONS: usize = 2;
+/// A pooled connection is closed if nobody has used it for this long. Each takes about 10 MB in the
+/// server, and a burst opens all of them.
+const IDLE_CONNECTION_LIFE: Duration = Duration::from_secs(20);
+/// Opening a connection takes milliseconds; after this time the server counts as unavailable.
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
+/// Time limit of TCP's handshake, enough for one repeated packet. Even a busy machine answers at
+/// once; a dead one is silent, and each wait for it delays the change to a new primary.
+const TCP_CONNECT_TIMEOUT: Duration = Duration::from_millis(1_500);
+/// With these TCP settings the server notices within about 20 s that a client machine is gone. A
+/// local socket ignores them.
+const SERVER_KEEPALIVE: &str = "-c tcp_keepalives_idle=10 -c tcp_keepalives_interval=5 \
+                                -c tcp_keepalives_count=2 -c tcp_user_timeout=20000";
+
+/// Address and credentials of the database.
+#[derive(Clone)]
+pub struct DbConfig {
+    /// Host name, IP address, or folder of the Unix socket.
+    pub host: String,
+    /// Hosts of standbys that may be promoted.
+    pub standby_hosts: Vec<String>,
+    /// Port.
+    pub port: u16,
+    /// Role.
+    pub user: String,
+    /// Database name.
+    pub database: String,
+    /// The role's password, if it needs one.
+    pub password: Option<Zeroizing<String>>,
+    /// Authority of the servers' certificates. With it, connections without TLS are refused.
+    pub authority: Option<RootCertStore>,
+    /// Maximum number of pooled connections. Reserved and dedicated ones come in addition.
+    pub pool_size: usize,
+}
+
+impl fmt::Debug for DbConfig {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}@{}:{}/{}", self.user, self.host, self.port, self.database)
+    }
+}
+
+impl DbConfig {
+    fn tls(&self) -> MakeRustlsConnect {
+        let authority = self.authority.clone().unwrap_or_else(RootCertStore::empty);
+        MakeRustlsConnect::new(common::tls::client_config(authority))
+    }
+
+    fn to_postgres(&self, host: &str, application: &str) -> tokio_postgres::Config {
+        let mut config = tokio_postgres::Config::new();
+        config.host(host).port(self.port).user(&self.user).dbname(&self.database);
+        if let Some(password) = &self.password {
+            config.password(password.as_bytes());
+        }
+        config.application_name(application).target_session_attrs(TargetSessionAttrs::ReadWrite);
+        config.ssl_mode(if self.authority.is_some() { SslMode::Require } else { SslMode::Disable });
+        config.connect_timeout(TCP_CONNECT_TIMEOUT);
+        config.keepalives_idle(Duration::from_secs(10)).tcp_user_timeout(Duration::from_secs(20));
+        let options = SESSION_SETTINGS
+            .map(|(name, value)| format!("-c {name}={} ", value.replace(' ', "\\ ")));
+        config.options(options.concat() + SERVER_KEEPALIVE);
+        config
+    }
+}
+
+/// Parameters of a statement.
+pub(crate) type Values<'a> = &'a [&'a (dyn ToSql + Sync)];
+
+/// Runs a query on a connection or in a transaction. The connection keeps the statement prepared.
+pub async fn query(
+    client: &impl GenericClient,
+    sql: &str,
+    values: Values<'_>,
+) -> Result<Vec<Row>, DbError> {
+    Ok(client.query(&client.prepare_cached(sql).await?, values).await?)
+}
+
+/// Like [`query`], for at most one row.
+pub async fn query_opt(
+    client: &impl GenericClient,
+    sql: &str,
+    values: Values<'_>,
+) -> Result<Option<Row>, DbError> {
+    Ok(client.query_opt(&client.prepare_cached(sql).await?, values).await?)
+}
+
+/// Like [`query`], for exactly one row.
+pub async fn query_one(
+    client: &impl GenericClient,
+    sql: &str,
+    values: Values<'_>,
+) -> Result<Row, DbError> {
+    Ok(client.query_one(&client.prepare_cached(sql).await?, values).await?)
+}
+
+/// Like [`query`], for a change. Returns the number of changed rows.
+pub async fn execute(
+    client: &impl GenericClient,
+    sql: &str,
+    values: Values<'_>,
+) -> Result<u64, DbError> {
+    Ok(client.execute(&client.prepare_cached(sql).await?, values).await?)
+}
+
+/// Runs a query about the concert `$1` for several concerts, see [`for_each_concert`]. `values`
+/// begins with their ids. Concerts without rows are missing in the result.
+pub async fn query_each_concert(
+    client: &impl GenericClient,
+    sql: &str,
+    values: Values<'_>,
+) -> Result<HashMap<i32, Vec<Row>>, DbError> {
+    Ok(by_concert(query(client, &for_each_concert(sql), values).await?))
+}
+
+/// Groups rows by their last column, the id of their concert.
+pub fn by_concert(rows: Vec<Row>) -> HashMap<i32, Vec<Row>> {
+    let mut by_concert: HashMap<i32, Vec<Row>> = HashMap::default();
+    for row in rows {
+        by_concert.entry(row.get(row.len() - 1)).or_default().push(row);
+    }
+    by_concert
+}
+
+/// The primary or a standby.
+struct DbServer {
+    host: String,
+    shared: Pool,
+    reserved: Pool,
+}
+
+impl DbServer {
+    /// Prepares the pools without connecting. `connects` counts their connections.
+    fn new(config: &DbConfig, host: &str, connects: &Arc<AtomicU64>) -> Result<Self, DbError> {
+        let pool = |size| Self::build_pool(config, host, size, connects.clone());
+        let (shared, reserved) = (pool(config.pool_size)?, pool(RESERVED_CONNECTIONS)?);
+        Ok(Self { host: host.to_owned(), shared, reserved })
+    }
+
+    fn build_pool(
+        config: &DbConfig,
+        host: &str,
+        size: usize,
+        connects: Arc<AtomicU64>,
+    ) -> Result<Pool, DbError> {
+        let manager = Manager::from_config(
+            config.to_postgres(host, "region-node"),
+            config.tls(),
+            ManagerConfig { recycling_method: RecyclingMethod::Fast },
+        );
+        Pool::builder(manager)
+            .max_size(size)
+            // The latest connection first, so that those which are not needed become idle.
+            .queue_mode(QueueMode::Lifo)
+            .wait_timeout(Some(POOL_WAIT_MAX))
+            .create_timeout(Some(CONNECT_TIMEOUT))
+            .recycle_timeout(Some(CONNECT_TIMEOUT))
+            .runtime(Runtime::Tokio1)
+            .post_create(Hook::sync_fn(move |_, _| {
+                connects.fetch_add(1, Ordering::Relaxed);
+                Ok(())
+            }))
+            .build()
+            .map_err(|error| DbError::Build(error.to_string()))
+    }
+
+    /// The timeline, which each promotion raises. `None` if the server is no primary.
+    async fn timeline(&self) -> Option<u64> {
+        let query = "SELECT left(pg_walfile_name(pg_current_wal_lsn()), 8) AS timeline";
+        let row = self.reserved.get().await.ok()?.query_one(query, &[]).await.ok()?;
+        u64::from_str_radix(row.get("timeline"), 16).ok()
+    }
+}
+
+/// The region's database. Cheap to clone.
+#[derive(Clone)]
+pub struct Db {
+    servers: Arc<[DbServer]>,
+    primary: Arc<PrimaryChoice>,
+    config: Arc<DbConfig>,
+    connects: Arc<AtomicU64>,
+    enabled_channels: EnabledChannels,
+    is_reserved: bool,
+}
+
+impl fmt::Debug for Db {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "Db({:?})", self.config)
+    }
+}
+
+impl Db {
+    /// Creates the pool and opens one connection, so that a wrong address or password is reported
+    /// at once.
+    pub async fn connect(config: &DbConfig) -> Result<Self, DbError> {
+        let connects = Arc::new(AtomicU64::new(0));
+        let mut servers = Vec::new();
+        for host in std::iter::once(&config.host).chain(&config.standby_hosts) {
+            servers.push(DbServer::new(config, host, &connects)?);
+        }
+        let db = Self {
+            servers: servers.into(),
+            primary: Arc::default(),
+            config: Arc::new(config.clone()),
+            connects,
+            enabled_channels: EnabledChannels::default(),
+            is_reserved: false,
+        };
+        db.clone().find_primary().await;
+        drop(db.client().await?);
+        Ok(db)
+    }
+
+    async fn find_primary(self) {
+        let timelines = self.servers.iter().map(DbServer::timeline).collect();
+        if self.primary.search(timelines).await {
+            self.connects.fetch_add(1, Ordering::Relaxed);
+            tracing::warn!(host = self.primary.of(&self.servers).host, "database.primary_changed");
+        }
+    }
+
+    /// Lets transactions store notifications for these channels. By default they store none.
+    pub fn with_notifications(self, enabled_channels: EnabledChannels) -> Self {
+        Self { enabled_channels, ..self }
+    }
+
+    /// The same database through a few connections that buyers' requests never take. It is for work
+    /// on which all sales wait, and which must therefore not wait behind their buyers.
+    pub fn reserved(&self) -> Self {
+        Self { is_reserved: true, ..self.clone() }
+    }
+
+    /// Channels for which transactions store notifications.
+    pub fn enabled_channels(&self) -> EnabledChannels {
+        self.enabled_channels
+    }
+
+    /// Takes a pooled connection. If a dropped future left a transaction open, it is rolled back
+    /// before the next use.
+    pub async fn client(&self) -> Result<deadpool_postgres::Object, DbError> {
+        let client = self.primary.connect(&self.servers, |server| match self.is_reserved {
+            true => server.reserved.get(),
+            false => server.shared.get(),
+        });
+        let client = client.await;
+        if client.is_err() {
+            // A task of its own, because the caller may give up before a dead server times out.
+            tokio::spawn(self.clone().find_primary());
+        }
+        Ok(client?)
+    }
+
+    /// Closes idle connections, until shutdown.
+    pub async fn close_idle_connections(self, shutdown: CancellationToken) {
+        let pause = || tokio::time::sleep(IDLE_CONNECTION_LIFE / 2);
+        while shutdown.run_until_cancelled(pause()).await.is_some() {
+            for pool in self.servers.iter().flat_map(|server| [&server.shared, &server.reserved]) {
+                pool.retain(|_, metrics| metrics.last_used() < IDLE_CONNECTION_LIFE);
+            }
+        }
+    }
+
+    /// Runs [`query`] on a pooled connection.
+    pub async fn query(&self, sql: &str, values: Values<'_>) -> Result<Vec<Row>, DbError> {
+        query(&self.client().await?, sql, values).await
+    }
+
+    /// Runs [`query_opt`] on a pooled connection.
+    pub async fn query_opt(&self, sql: &str, values: Values<'_>) -> Result<Option<Row>, DbError> {
+        query_opt(&self.client().await?, sql, values).await
+    }
+
+    /// Runs [`query_one`] on a pooled connection.
+    pub async fn query_one(&self, sql: &str, values: Values<'_>) -> Result<Row, DbError> {
+        query_one(&self.client().await?, sql, values).await
+    }
+
+    /// Runs [`execute`] on a pooled connection.
+    pub async fn execute(&self, sql: &str, values: Values<'_>) -> Result<u64, DbError> {
+        execute(&self.client().await?, sql, values).await
+    }
+
+    /// Opens a connection outside the pool, for session locks. It closes when dropped.
+    pub async fn dedicated(&self, application: &str) -> Result<DedicatedConnection, DbError> {
+        let connected = self.primary.connect(&self.servers, |server| {
+            let config = self.config.to_postgres(&server.host, application);
+            async move { config.connect(self.config.tls()).await }
+        });
+        let (client, mut connection) = connected.await?;
+        let notified = Arc::new(Notify::new());
+        let notify = notified.clone();
+        let driver = tokio::spawn(async move {
+            while let Some(message) = std::future::poll_fn(|cx| connection.poll_message(cx)).await {
+                match message {
+                    Ok(AsyncMessage::Notification(_)) => notify.notify_one(),
+                    Ok(_) => {}
+                    Err(error) => return tracing::warn!(%error, "database.connection_lost"),
+                }
+            }
+        });
+        Ok(DedicatedConnection { client, notified, driver: driver.abort_handle() })
+    }
+
+    /// Number of connections opened so far. If it changed, the server may be another one: check the
+    /// rollback guard again.
+    pub fn connects(&self) -> u64 {
+        self.connects.load(Ordering::Relaxed)
+    }
+}
+
+/// A connection outside the pool; see [`Db::dedicated`].
+#[derive(Debug)]
+pub struct DedicatedConnection {
+    /// The connection.
+    pub client: tokio_postgres::Client,
+    /// Signals a `NOTIFY` on a channel to which the connection listens.
+    pub notified: Arc<Notify>,
+    driver: tokio::task::AbortHandle,
+}
+
+impl Drop for DedicatedConnection {
+    fn drop(&mut self) {
+        // Closes the socket even while statements are running; the server rolls back.
+        self.driver.abort();
+    }
+}
+
+/// Channels that this region is configured to use. Notifications are stored only for these.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct EnabledChannels {
+    /// Mails to buyers.
+    pub mail: bool,
+    /// Messages to the seller's own system.
+    pub webhook: bool,
+}

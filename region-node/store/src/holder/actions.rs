@@ -1,0 +1,364 @@
+//! The actions of the quota protocol as transactions: grants, returns, registration and halt. The
+//! sync task calls them. Lock order: region, concert lock, quota.
+//!
+//! Invariants:
+//!
+//! - Late or duplicate messages, and those for another database, change nothing.
+//! - A grant is raised only by an update of the newest known incarnation.
+//! - Held tickets are never returned: the available stock is checked under the concert lock.
+//! - A seed (first counters of a database after a write-off) never overwrites an existing row.
+//! - A transaction that waited for a concert lock fails if the database was registered again or
+//!   halted in the meantime.
+
+use super::stored_state::{self, RegionHolderState, read_in};
+use crate::concerts::concert_lock::{self, FencingSource, FencingToken};
+use crate::db::{Db, DbError, db_fail_point, execute, query_one, query_opt, to_i64, to_u64};
+use deadpool_postgres::{GenericClient, Transaction};
+use quota_protocol::holder::HaltReason;
+use quota_protocol::{
+    ActionEffect, ActionRefused, GrantUpdate, HolderAction, Incarnation, PoolId,
+    RegistrationAccepted, Tickets,
+};
+use region_api::wire::GrantSource;
+use std::collections::BTreeMap;
+
+/// Why an action of the protocol failed.
+#[derive(Debug, thiserror::Error)]
+pub enum HolderError {
+    /// Refused by the rules of the protocol. Nothing has changed.
+    #[error(transparent)]
+    Refused(#[from] ActionRefused),
+    /// The message contains tickets of a tier that is not in this database. Fetch its concert
+    /// first.
+    #[error("pool {0} is not in this database")]
+    UnknownPool(PoolId),
+    /// A database error.
+    #[error(transparent)]
+    Db(DbError),
+}
+
+impl From<DbError> for HolderError {
+    fn from(error: DbError) -> Self {
+        match error {
+            DbError::RegionHalted { .. } => Self::Refused(ActionRefused::Halted),
+            DbError::Unregistered => Self::Refused(ActionRefused::NotRegistered),
+            DbError::OtherEpoch => Self::Refused(ActionRefused::OtherEpoch),
+            other => Self::Db(other),
+        }
+    }
+}
+
+impl From<tokio_postgres::Error> for HolderError {
+    fn from(error: tokio_postgres::Error) -> Self {
+        Self::Db(error.into())
+    }
+}
+
+/// Result of a protocol action.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ActionResult {
+    /// Effect on the stored state.
+    pub effect: ActionEffect,
+    /// Concert id and new commit sequence of each changed concert, for the rollback guard.
+    pub commits: Vec<(i32, u64)>,
+}
+
+impl From<ActionEffect> for ActionResult {
+    fn from(effect: ActionEffect) -> Self {
+        Self { effect, commits: Vec::new() }
+    }
+}
+
+/// Applies grants. They only increase. If a counter is below its floor, the database is halted.
+/// Grants for unknown pools are skipped, and the caller tries them again later. `state` is a recent
+/// read of the update's concerts.
+pub async fn deliver(
+    db: &Db,
+    state: &RegionHolderState,
+    update: &GrantUpdate,
+    source: Option<GrantSource>,
+    fencing: &impl FencingSource,
+) -> Result<ActionResult, HolderError> {
+    let update = &without_archived(db, state, update).await?;
+    let mut holder = state.holder();
+    match holder.apply(update.epoch, &HolderAction::Deliver(update.clone()))? {
+        ActionEffect::Halted(reason) => return Ok(halt(db, &reason).await?.into()),
+        ActionEffect::Unchanged => return Ok(ActionEffect::Unchanged.into()),
+        ActionEffect::Changed => {}
+    }
+    let mut increases: BTreeMap<i32, Vec<(i16, Tickets)>> = BTreeMap::new();
+    let client = db.client().await?;
+    for (pool, row) in holder.rows() {
+        let before =
+            state.stored.rows.get(pool).map(|row| row.counters.granted).unwrap_or_default();
+        if row.counters.granted > before {
+            match find_tier(&client, pool).await? {
+                Some((concert_id, tier)) => {
+                    increases.entry(concert_id).or_default().push((tier, row.counters.granted))
+                }
+                None => tracing::debug!(%pool, "quota.granted_pool_unknown"),
+            }
+        }
+    }
+    drop(client);
+    let mut result = ActionResult::from(ActionEffect::Unchanged);
+    let mut last_error = None;
+    for (concert_id, tiers) in increases {
+        let token = fencing.fencing_token(concert_id);
+        match raise_grants(db, concert_id, &tiers, update, source, token).await {
+            Ok(Some(commit_seq)) => {
+                result.effect = ActionEffect::Changed;
+                result.commits.push((concert_id, commit_seq));
+            }
+            Ok(None) => {}
+            // The other concerts still get their grants.
+            Err(error) => last_error = Some(error),
+        }
+    }
+    match last_error {
+        Some(error) if result.commits.is_empty() => Err(error),
+        Some(error) => {
+            tracing::warn!(%error, "quota.grant_postponed");
+            Ok(result)
+        }
+        None => Ok(result),
+    }
+}
+
+/// Removes archived concerts from an update. A replaced leader may still send their floors, and
+/// their missing rows must not halt the region.
+async fn without_archived(
+    db: &Db,
+    state: &RegionHolderState,
+    update: &GrantUpdate,
+) -> Result<GrantUpdate, DbError> {
+    let without_row = update.slices.iter().filter(|it| !state.stored.rows.contains_key(&it.pool));
+    let names: Vec<&str> = without_row.map(|slice| slice.pool.concert.as_str()).collect();
+    let mut update = update.clone();
+    if !names.is_empty() {
+        let archived = crate::concerts::settlement::find_archived(db, &names).await?;
+        update.slices.retain(|it| !archived.iter().any(|name| name == it.pool.concert.as_str()));
+    }
+    Ok(update)
+}
+
+const RAISE_GRANT: &str = "
+WITH before AS (
+    SELECT granted FROM quota WHERE concert_id = $1 AND tier = $2 AND granted < $3 FOR NO KEY UPDATE
+), raised AS (
+    UPDATE quota q SET granted = $3 FROM before WHERE q.concert_id = $1 AND q.tier = $2
+)
+INSERT INTO ledger (concert_id, commit_seq, kind, tier, tickets, granted_by)
+SELECT $1, $4, 'grant', $2, ($3 - before.granted)::integer, $5 FROM before";
+
+/// Raises the grants of one concert. Returns the commit sequence, or `None` if the update is
+/// outdated or changes nothing.
+async fn raise_grants(
+    db: &Db,
+    concert_id: i32,
+    tiers: &[(i16, Tickets)],
+    update: &GrantUpdate,
+    source: Option<GrantSource>,
+    token: FencingToken,
+) -> Result<Option<u64>, HolderError> {
+    let mut client = db.client().await?;
+    let tx = client.transaction().await?;
+    // The shared lock prevents `observe` from storing a newer incarnation during this transaction.
+    let current = "SELECT incarnation = $1 AND registered_incarnation = $1 AND epoch = $2
+                   FROM region FOR SHARE";
+    let (incarnation, epoch) = (to_i64(update.incarnation.get()), to_i64(update.epoch.get()));
+    let current = query_one(&tx, current, &[&incarnation, &epoch]).await?;
+    if current.get::<_, Option<bool>>(0) != Some(true) {
+        return Ok(None);
+    }
+    let token = FencingToken { epoch: Some(update.epoch.get()), ..token };
+    let locked = concert_lock::lock(&tx, concert_id, token).await?;
+    let (mut raised, source) = (0, source.map(|source| serde_json::json!(source)));
+    for (tier, granted) in tiers {
+        let granted = to_i64(granted.get());
+        raised +=
+            execute(&tx, RAISE_GRANT, &[&concert_id, tier, &granted, &locked.commit_seq, &source])
+                .await?;
+    }
+    if raised == 0 {
+        return Ok(None);
+    }
+    db_fail_point!("quota.deliver.before_commit");
+    tx.commit().await?;
+    db_fail_point!("quota.deliver.after_commit");
+    Ok(Some(to_u64(locked.commit_seq)))
+}
+
+const AVAILABLE: &str = "
+SELECT granted, granted - returned - held_in + released + refunded AS available FROM quota
+WHERE concert_id = $1 AND tier = $2 FOR NO KEY UPDATE";
+
+const RETURN_TICKETS: &str = "
+WITH counter AS (UPDATE quota SET returned = returned + $3 WHERE concert_id = $1 AND tier = $2)
+INSERT INTO ledger (concert_id, commit_seq, kind, tier, tickets) VALUES ($1, $4, 'return', $2, $5)";
+
+/// Returns exactly `tickets` tickets of a pool, or fails.
+pub async fn return_tickets(
+    db: &Db,
+    pool: &PoolId,
+    tickets: Tickets,
+    fencing: &impl FencingSource,
+) -> Result<ActionResult, HolderError> {
+    let mut client = db.client().await?;
+    let (concert_id, tier) = find_tier(&client, pool).await?.ok_or(ActionRefused::NoRow)?;
+    let tx = client.transaction().await?;
+    let locked = concert_lock::lock(&tx, concert_id, fencing.fencing_token(concert_id)).await?;
+    let row = query_one(&tx, AVAILABLE, &[&concert_id, &tier]).await?;
+    let (granted, available): (i64, i64) = (row.get("granted"), row.get("available"));
+    let requested = to_i64(tickets.get());
+    if granted == 0 {
+        return Err(ActionRefused::NoRow.into());
+    }
+    if requested == 0 {
+        return Err(ActionRefused::NothingAsked.into());
+    }
+    if available < requested {
+        return Err(ActionRefused::TooFew(stored_state::tickets(available)?).into());
+    }
+    let ledger_tickets = i32::try_from(requested)
+        .map_err(|_| DbError::Corrupt("a return of more than 2^31 tickets".into()))?;
+    execute(
+        &tx,
+        RETURN_TICKETS,
+        &[&concert_id, &tier, &requested, &locked.commit_seq, &ledger_tickets],
+    )
+    .await?;
+    db_fail_point!("quota.return.before_commit");
+    tx.commit().await?;
+    db_fail_point!("quota.return.after_commit");
+    Ok(ActionResult {
+        effect: ActionEffect::Changed,
+        commits: vec![(concert_id, to_u64(locked.commit_seq))],
+    })
+}
+
+/// Stores the incarnation of the arbiters. Messages of earlier incarnations are ignored from now
+/// on.
+pub async fn observe(db: &Db, incarnation: Incarnation) -> Result<ActionEffect, DbError> {
+    let set = "UPDATE region SET incarnation = $1 WHERE incarnation < $1";
+    let changed = db.execute(set, &[&to_i64(incarnation.get())]).await?;
+    Ok(if changed > 0 { ActionEffect::Changed } else { ActionEffect::Unchanged })
+}
+
+/// Stores a registration. Tickets can move only after that. An empty database also stores the
+/// seeds.
+pub async fn adopt(
+    db: &Db,
+    registration: &RegistrationAccepted,
+) -> Result<ActionResult, HolderError> {
+    let mut client = db.client().await?;
+    let tx = client.transaction().await?;
+    tx.execute("SELECT FROM region FOR NO KEY UPDATE", &[]).await?;
+    let state = read_in(&tx).await?;
+    let mut holder = state.holder();
+    let effect = holder.apply(registration.epoch, &HolderAction::Adopt(registration.clone()))?;
+    if effect != ActionEffect::Changed {
+        return Ok(effect.into());
+    }
+    let (epoch, identity) = (to_i64(registration.epoch.get()), registration.identity.to_string());
+    let incarnation = to_i64(registration.incarnation.get());
+    let update = "UPDATE region SET incarnation = $1, registered_incarnation = $1, epoch = $2,
+                      registered_identity = $3";
+    tx.execute(update, &[&incarnation, &epoch, &identity]).await?;
+    lock_all_concerts(&tx).await?;
+    let update =
+        "UPDATE concert_lock SET commit_seq = commit_seq + 1, epoch = $1, registered_identity = $2
+                  RETURNING concert_id, commit_seq";
+    let locked = tx.query(update, &[&epoch, &identity]).await?;
+    let commit_seqs: BTreeMap<i32, i64> =
+        locked.iter().map(|row| (row.get("concert_id"), row.get("commit_seq"))).collect();
+    if state.stored.registration.is_none() {
+        for (pool, row) in
+            holder.rows().iter().filter(|(pool, _)| !state.stored.rows.contains_key(pool))
+        {
+            insert_seed(&tx, pool, row.counters.granted, row.seeded, &commit_seqs).await?;
+        }
+    }
+    // The rollback guard keeps a file per concert. One that never had tickets here needs none.
+    let stocked = tx.query("SELECT DISTINCT concert_id FROM quota WHERE granted > 0", &[]).await?;
+    db_fail_point!("quota.adopt.before_commit");
+    tx.commit().await?;
+    db_fail_point!("quota.adopt.after_commit");
+    Ok(ActionResult {
+        effect,
+        commits: stocked
+            .iter()
+            .filter_map(|row| commit_seqs.get_key_value(&row.get::<_, i32>(0)))
+            .map(|(concert_id, commit_seq)| (*concert_id, to_u64(*commit_seq)))
+            .collect(),
+    })
+}
+
+/// Creates the first row of a pool after a write-off: `sold` tickets were sold by lost databases,
+/// the rest was returned.
+async fn insert_seed(
+    tx: &Transaction<'_>,
+    pool: &PoolId,
+    granted: Tickets,
+    sold: Tickets,
+    commit_seqs: &BTreeMap<i32, i64>,
+) -> Result<(), HolderError> {
+    let unknown = || HolderError::UnknownPool(*pool);
+    let (concert_id, tier) = find_tier(tx, pool).await?.ok_or_else(unknown)?;
+    let commit_seq = commit_seqs.get(&concert_id).ok_or_else(unknown)?;
+    let (granted, sold) = (to_i64(granted.get()), to_i64(sold.get()));
+    tx.execute(
+        "WITH seeded AS (
+            UPDATE quota SET granted = $3, returned = $3::bigint - $4::bigint, held_in = $4,
+                sold = $4, seeded = $4
+            WHERE concert_id = $1 AND tier = $2 AND granted = 0 RETURNING tier
+        )
+        INSERT INTO ledger (concert_id, commit_seq, kind, tier, tickets)
+        SELECT $1, $5, l.kind::ledger_kind, $2, l.tickets::integer
+        FROM seeded, (VALUES ('grant', $3::bigint), ('return', $3::bigint - $4::bigint))
+            l (kind, tickets)
+        WHERE l.tickets > 0",
+        &[&concert_id, &tier, &granted, &sold, commit_seq],
+    )
+    .await?;
+    Ok(())
+}
+
+/// Halts this database permanently. An earlier reason is kept.
+pub async fn halt(db: &Db, reason: &HaltReason) -> Result<ActionEffect, DbError> {
+    if common::fail_points::is_switched_off("fencing.rollback_guard") {
+        return Ok(ActionEffect::Unchanged);
+    }
+    let mut client = db.client().await?;
+    let tx = client.transaction().await?;
+    let stored =
+        serde_json::to_value(reason).map_err(|error| DbError::Corrupt(error.to_string()))?;
+    tx.execute(
+        "UPDATE region SET halt_reason = $1, halt_text = $2, halted_identity = database_identity()
+         WHERE halted_identity IS DISTINCT FROM database_identity()",
+        &[&stored, &reason.to_string()],
+    )
+    .await?;
+    lock_all_concerts(&tx).await?;
+    let copy = "UPDATE concert_lock SET halted_identity = r.halted_identity FROM region r";
+    tx.execute(copy, &[]).await?;
+    tx.commit().await?;
+    Ok(ActionEffect::Halted(reason.clone()))
+}
+
+/// Locks all concerts, always in the same order.
+async fn lock_all_concerts(tx: &Transaction<'_>) -> Result<(), DbError> {
+    tx.execute("SELECT FROM concert_lock ORDER BY concert_id FOR NO KEY UPDATE", &[]).await?;
+    Ok(())
+}
+
+/// Returns the concert id and the tier number of a pool, if it exists here.
+async fn find_tier(
+    client: &impl GenericClient,
+    pool: &PoolId,
+) -> Result<Option<(i32, i16)>, DbError> {
+    let find = "SELECT concert_id, tier FROM tier JOIN concert USING (concert_id)
+                WHERE concert = $1 AND name = $2";
+    let row = query_opt(client, find, &[&pool.concert.as_str(), &pool.tier.as_str()]).await?;
+    Ok(row.map(|row| (row.get("concert_id"), row.get("tier"))))
+}

@@ -1,0 +1,189 @@
+//! Stores the data that a region copies from the arbiters' answers: new concerts, operators'
+//! commands for the audit log, write-offs, the stock of all regions, and whether the region drains.
+//!
+//! The sync task writes it. Existing concerts are changed one by one, see [`crate::concerts`].
+//!
+//! Invariants: nothing here moves tickets, and storing the same answer again is harmless.
+
+use super::stored_state::parse;
+use crate::concerts::concert_columns::new_values;
+use crate::db::{Db, DbError, to_i64};
+use arbiter_api::audit::OperatorAction;
+use arbiter_api::sync::{BackupAssignments, RegionWriteOff};
+use arbiter_api::{ConcertOrder, PoolStock};
+use quota_protocol::{ConcertId, Incarnation, PoolId, RegionId};
+use serde_json::{Value, json};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The changes of concerts that a database has. It is stored with them, so an older copy of the
+/// database asks for what it lacks.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct ConcertsCursor {
+    /// The arbiters that numbered the changes.
+    pub incarnation: Incarnation,
+    /// The database has all changes up to this version.
+    pub version: u64,
+}
+
+/// Stores the cursor, also a lower one: a node that has stored older definitions than another one
+/// must cause the newer ones to be sent again.
+pub async fn store_concerts_cursor(db: &Db, cursor: ConcertsCursor) -> Result<(), DbError> {
+    let store = "UPDATE region SET concerts_incarnation = $1, concerts_version = $2";
+    db.execute(store, &[&to_i64(cursor.incarnation.get()), &to_i64(cursor.version)]).await?;
+    Ok(())
+}
+
+/// The concerts among `orders` that the database has.
+pub async fn existing_concerts(
+    db: &Db,
+    orders: &[ConcertOrder],
+) -> Result<BTreeSet<ConcertId>, DbError> {
+    let names: Vec<&str> = orders.iter().map(|order| order.concert.as_str()).collect();
+    let rows = db.query("SELECT concert FROM concert WHERE concert = ANY ($1)", &[&names]).await?;
+    rows.iter().map(|row| parse(row.get("concert"))).collect()
+}
+
+/// A new concert takes the region's registration. The shared lock keeps the region from being
+/// registered in between.
+const INSERT_CONCERTS: &str = "
+WITH given AS MATERIALIZED (
+    SELECT * FROM jsonb_to_recordset($1) AS given (concert text, title text, venue text,
+        starts_at timestamptz, sale_opens_at timestamptz, sale_closes_at timestamptz,
+        hold_ms bigint, max_per_order smallint, max_per_person smallint, max_per_identity smallint,
+        guests boolean, challenge boolean, waitlist_factor double precision, shards smallint,
+        refundable boolean, hash_key smallint, time_zone text, ends_at timestamptz,
+        doors_open_at timestamptz, search_text text)
+), concerts AS (
+    INSERT INTO concert (concert, title, venue, starts_at, sale_opens_at, sale_closes_at, hold_ms,
+        max_per_order, max_per_person, max_per_identity, guests, challenge, waitlist_factor, shards,
+        refundable, hash_key, time_zone, ends_at, doors_open_at, search_text)
+    SELECT * FROM given
+    ON CONFLICT (concert) DO NOTHING RETURNING concert_id, concert
+), locks AS (
+    INSERT INTO concert_lock (concert_id, epoch, registered_identity, halted_identity)
+    SELECT concert_id, r.* FROM concerts,
+        (SELECT epoch, registered_identity, halted_identity FROM region FOR SHARE) r
+), tiers AS (
+    INSERT INTO tier (concert_id, tier, name, title, price_amount, price_currency)
+    SELECT concert_id, t.* FROM concerts, jsonb_to_recordset($2::jsonb -> concert)
+        AS t (tier smallint, name text, title text, price_amount bigint, price_currency text)
+    RETURNING concert_id, tier
+), quotas AS (
+    INSERT INTO quota (concert_id, tier) SELECT concert_id, tier FROM tiers
+)
+INSERT INTO operator_action (operator, action, details)
+SELECT $3, 'put concert', jsonb_build_object('concert', concert) FROM concerts";
+
+/// Creates concerts from their checked definitions, without tickets. Skips those that exist.
+/// `shards` applies to definitions that do not contain a number.
+pub async fn insert_concerts(
+    db: &Db,
+    orders: &[ConcertOrder],
+    shards: u16,
+    operator: &str,
+) -> Result<(), DbError> {
+    let row = |order: &ConcertOrder| {
+        new_values(order.concert.as_str(), &order.definition, shards, order.hash_key)
+    };
+    let concerts: Value = orders.iter().map(row).collect();
+    let tiers = orders.iter().map(|order| (order.concert.as_str(), tier_columns(order)));
+    db.execute(INSERT_CONCERTS, &[&concerts, &tiers.collect::<Value>(), &operator]).await?;
+    Ok(())
+}
+
+fn tier_columns(order: &ConcertOrder) -> Value {
+    let tiers = order.definition.tiers.iter().enumerate().map(|(number, tier)| {
+        json!({
+            "tier": number, "name": tier.tier, "title": tier.title(),
+            "price_amount": tier.price.amount, "price_currency": tier.price.currency,
+        })
+    });
+    tiers.collect()
+}
+
+const INSERT_ACTIONS: &str = "
+INSERT INTO operator_action (arbiter_number, at, operator, action, details)
+SELECT number, at, who, 'arbiter command',
+       jsonb_build_object('command', command, 'concerts', string_to_array(concerts, ' '))
+FROM jsonb_to_recordset($1)
+    AS given (number bigint, at timestamptz, who text, command text, concerts text)
+ON CONFLICT DO NOTHING";
+
+/// Copies the commands with which operators changed concerts at the arbiters into the audit log.
+pub async fn store_operator_actions(db: &Db, actions: &[OperatorAction]) -> Result<(), DbError> {
+    if actions.is_empty() {
+        return Ok(());
+    }
+    let rows = actions.iter().map(|OperatorAction { number, at, who, order, concerts, .. }| {
+        json!({"number": number, "at": at, "who": who, "command": order, "concerts": concerts})
+    });
+    db.execute(INSERT_ACTIONS, &[&rows.collect::<serde_json::Value>()]).await?;
+    Ok(())
+}
+
+/// The latest write-off of each region that had one.
+pub type WriteOffs = BTreeMap<RegionId, RegionWriteOff>;
+
+/// Nothing is unchecked in a region that is gone, and only an heir searches for payments.
+const STORE_WRITE_OFFS: &str = "
+WITH checked AS (
+    UPDATE unchecked_region SET ended_at = now()
+    WHERE ended_at IS NULL AND $1::text::jsonb -> region ->> 'has_restarted' = 'false'
+), searches AS (
+    DELETE FROM payment_search s
+    WHERE $1::text::jsonb -> s.region ->> 'heir' <> (SELECT r.region FROM region r)
+)
+UPDATE region SET write_offs = write_offs || $1::text::jsonb";
+
+/// Stores write-offs. Keeps those that the arbiters no longer have because they were restored from
+/// a backup.
+pub async fn store_write_offs(db: &Db, write_offs: &WriteOffs) -> Result<(), DbError> {
+    let write_offs =
+        serde_json::to_string(write_offs).map_err(|error| DbError::Corrupt(error.to_string()))?;
+    db.execute(STORE_WRITE_OFFS, &[&write_offs]).await?;
+    Ok(())
+}
+
+/// Stores the backup region of each region.
+pub async fn store_backup_regions(db: &Db, assigned: &BackupAssignments) -> Result<(), DbError> {
+    db.execute("UPDATE region SET backup_regions = $1", &[&json!(assigned)]).await?;
+    Ok(())
+}
+
+/// Stores the unsold tickets of all regions together. Unknown pools are ignored.
+pub async fn store_global_stock(
+    db: &Db,
+    stock: &BTreeMap<PoolId, PoolStock>,
+) -> Result<(), DbError> {
+    let concerts: Vec<&str> = stock.keys().map(|pool| pool.concert.as_str()).collect();
+    let tiers: Vec<&str> = stock.keys().map(|pool| pool.tier.as_str()).collect();
+    let unsold: Vec<i64> = stock.values().map(|stock| to_i64(stock.unsold_at_most.get())).collect();
+    let sold_out: Vec<bool> = stock.values().map(|stock| stock.sold_out).collect();
+    db.execute(STORE_GLOBAL_STOCK, &[&concerts, &tiers, &unsold, &sold_out]).await?;
+    Ok(())
+}
+
+const STORE_GLOBAL_STOCK: &str = "
+INSERT INTO global_stock AS g (concert_id, tier, unsold_at_most, sold_out)
+SELECT t.concert_id, t.tier, s.unsold, s.sold_out
+FROM unnest($1::text[], $2::text[], $3::bigint[], $4::boolean[]) s (concert, name, unsold, sold_out)
+CROSS JOIN LATERAL (
+    SELECT concert_id, tier FROM tier
+    WHERE concert_id = (SELECT concert_id FROM concert WHERE concert = s.concert) AND name = s.name
+    LIMIT 1
+) t
+ON CONFLICT (concert_id, tier) DO UPDATE SET unsold_at_most = excluded.unsold_at_most,
+    sold_out = excluded.sold_out
+WHERE (g.unsold_at_most, g.sold_out) <> (excluded.unsold_at_most, excluded.sold_out)";
+
+/// Records that the stored stock of all regions is up to date. It counts for some seconds.
+pub async fn confirm_global_stock(db: &Db) -> Result<(), DbError> {
+    db.execute("UPDATE region SET stock_confirmed_at = now()", &[]).await?;
+    Ok(())
+}
+
+/// Stores whether the region drains, for all its nodes. Returns whether that has changed.
+pub async fn store_draining(db: &Db, draining: bool) -> Result<bool, DbError> {
+    let set = "UPDATE region SET draining = $1 WHERE draining <> $1";
+    Ok(db.execute(set, &[&draining]).await? > 0)
+}

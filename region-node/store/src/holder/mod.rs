@@ -1,0 +1,31 @@
+//! The region's side of the quota protocol in SQL: its stored state, and the transactions that only
+//! a region with arbiters has.
+//!
+//! Holds, releases, sales and refunds are ordinary transactions of other modules;
+//! [`crate::concerts::concert_lock::lock`] makes them follow the protocol. `quota_protocol::Holder`
+//! decides what follows from a message. It runs without locks first, because most messages change
+//! nothing, and again under the locks.
+//!
+//! - `stored_state` reads the registration and the counters.
+//! - `actions` changes them: grants, returns, registration and halt.
+//! - `copied_data` stores the rest of an answer, such as new concerts and the stock of all regions.
+//!
+//! Invariants: tickets move only under the concert lock. A quota row without grants does not exist
+//! for the protocol.
+
+mod actions;
+pub mod arbiter_lease;
+mod copied_data;
+mod stored_state;
+
+pub use actions::{ActionResult, HolderError, adopt, deliver, halt, observe, return_tickets};
+pub use copied_data::{
+    ConcertsCursor, WriteOffs, confirm_global_stock, existing_concerts, insert_concerts,
+    store_backup_regions, store_concerts_cursor, store_draining, store_global_stock,
+    store_operator_actions, store_write_offs,
+};
+pub(crate) use stored_state::STATEMENTS;
+pub use stored_state::{
+    RegionHolderState, check_region_mode, last_ledger_id, moved_concerts, note_contact, pool_id,
+    read, read_concerts, read_registration,
+};

@@ -1,0 +1,308 @@
+//! Pages of a concert's tables with its current state, for auditors. Each page is one consistent
+//! snapshot; [`send_snapshot`] takes all pages from the same one.
+//!
+//! PostgreSQL returns the rows as JSON whose field names are the column names, so that nothing is
+//! added or left out in between.
+//!
+//! Invariants: never returns a payment's client secret, never takes a lock.
+
+use crate::concerts;
+use crate::db::{Db, DbError, ReadColumns as _, query_one, query_opt, to_i64, to_u64};
+use crate::limits::LEDGER_READER_SILENCE_MAX;
+use common::http::Refusal;
+use deadpool_postgres::Transaction;
+use region_api::wire::ledger::{
+    GenerationRow, LedgerCursor, LedgerCursorError, LedgerPage, LedgerRows, LedgerState,
+    LedgerTable, LedgerTableCount, QuotaRow,
+};
+use region_api::{Code, ConcertName, Timestamp};
+use serde::de::DeserializeOwned;
+use tokio::sync::mpsc;
+use tokio_postgres::IsolationLevel;
+use tokio_postgres::types::ToSql;
+
+/// Why a page cannot be returned.
+#[derive(Debug, thiserror::Error)]
+pub enum LedgerPageError {
+    /// `after` is not the `next` value of a page.
+    #[error(transparent)]
+    Cursor(#[from] LedgerCursorError),
+    /// See [`DbError`]; [`DbError::NoConcert`] if there is no such concert.
+    #[error(transparent)]
+    Db(#[from] DbError),
+}
+
+impl From<tokio_postgres::Error> for LedgerPageError {
+    fn from(error: tokio_postgres::Error) -> Self {
+        Self::Db(error.into())
+    }
+}
+
+type Parameter = Box<dyn ToSql + Sync + Send>;
+
+/// Loads at most `most` rows after `after`, with the current state of the concert.
+pub async fn load_page(
+    db: &Db,
+    concert: &ConcertName,
+    after: &LedgerCursor,
+    most: u32,
+) -> Result<LedgerPage, LedgerPageError> {
+    let (columns, key, keys) = select(after)?;
+    let mut client = db.client().await?;
+    let tx = begin_snapshot(&mut client).await?;
+    let state = load_state(&tx, concert).await?;
+    let table = after.table.as_str();
+    let condition = if keys.is_empty() {
+        String::new()
+    } else {
+        let numbers: Vec<String> = (0..keys.len()).map(|n| format!("${}", n + 3)).collect();
+        format!("AND ({key}) > ({})", numbers.join(", "))
+    };
+    let query = format!(
+        "SELECT coalesce(json_agg(row_to_json(t)), '[]')::text
+         FROM (SELECT {columns} FROM {table}
+               WHERE concert_id = $1 {condition} ORDER BY {key} LIMIT $2) t"
+    );
+    let most_rows = i64::from(most);
+    let mut values: Vec<&(dyn ToSql + Sync)> = vec![&state.concert_id, &most_rows];
+    values.extend(keys.iter().map(|key| &**key as &(dyn ToSql + Sync)));
+    let text: String = tx.query_one(&query, &values).await?.get(0);
+    tx.commit().await?;
+    let rows = parse_rows(after.table, &text)?;
+    let next = rows.next(most as usize);
+    Ok(LedgerPage { state, rows, next })
+}
+
+/// Sends all pages of a concert, with at most `most` rows each, from one snapshot. Leaves out empty
+/// tables. Ends early if the receiver is gone or takes no page for too long.
+pub async fn send_snapshot(
+    db: &Db,
+    concert: &ConcertName,
+    most: u16,
+    pages: &mpsc::Sender<LedgerPage>,
+) -> Result<(), LedgerPageError> {
+    let mut client = db.client().await?;
+    let tx = begin_snapshot(&mut client).await?;
+    let state = load_state(&tx, concert).await?;
+
+    // A page of the last table marks the end, so it is sent even without rows.
+    for count in
+        state.counts.iter().filter(|it| it.rows > 0 || LedgerTable::ALL.ends_with(&[it.kind]))
+    {
+        let (columns, key, _) = select(&LedgerCursor::first_row(count.kind))?;
+        let query = format!(
+            "SELECT row_to_json(t)::text
+             FROM (SELECT {columns} FROM {} WHERE concert_id = $1 ORDER BY {key}) t",
+            count.kind.as_str()
+        );
+        let portal = tx.bind(query.as_str(), &[&state.concert_id]).await?;
+        for _ in 0..=count.rows / u64::from(most) {
+            let found = tx.query_portal(&portal, most.into()).await?;
+            let texts: Vec<&str> = found.iter().map(|row| row.get(0)).collect();
+            let rows = parse_rows(count.kind, &format!("[{}]", texts.join(",")))?;
+            let page = LedgerPage { state: state.clone(), next: rows.next(most.into()), rows };
+            if pages.send_timeout(page, LEDGER_READER_SILENCE_MAX).await.is_err() {
+                return Ok(());
+            }
+        }
+    }
+    Ok(tx.commit().await?)
+}
+
+async fn begin_snapshot(
+    client: &mut deadpool_postgres::Object,
+) -> Result<Transaction<'_>, DbError> {
+    let builder = client.build_transaction().isolation_level(IsolationLevel::RepeatableRead);
+    let tx = builder.read_only(true).start().await?;
+    // Sorting one concert's rows is cheaper than reading those of all concerts in the key's order.
+    tx.batch_execute("SET LOCAL enable_sort = on").await?;
+    Ok(tx)
+}
+
+/// SQL expression that formats a timestamp as in the HTTP API.
+macro_rules! at {
+    ($column:literal) => {
+        concat!(
+            "to_char(",
+            $column,
+            " AT TIME ZONE 'UTC', 'YYYY-MM-DD\"T\"HH24:MI:SS.MS\"Z\"') AS ",
+            $column
+        )
+    };
+}
+
+/// The refunds and disputes of a row's payment.
+const REVERSALS: &str = "reversals_of(intent) AS reversals";
+
+/// Returns the columns and the key of a table, and the key values after which the page begins.
+fn select(after: &LedgerCursor) -> Result<(String, &'static str, Vec<Parameter>), LedgerPageError> {
+    let parameters =
+        |keys: Vec<i64>| keys.into_iter().map(|key| Box::new(key) as Parameter).collect::<Vec<_>>();
+    let number = || {
+        let key = after.numbers::<1>()?.map(Vec::from).unwrap_or_default();
+        Ok::<_, LedgerCursorError>(parameters(key))
+    };
+    let text = || match after.after.as_str() {
+        "" => vec![],
+        key => vec![Box::new(key.to_owned()) as Parameter],
+    };
+    let uuid = || match after.after.as_str() {
+        "" => Ok::<Vec<Parameter>, LedgerCursorError>(vec![]),
+        key => Ok(vec![
+            Box::new(key.parse::<uuid::Uuid>().map_err(|_| LedgerCursorError)?) as Parameter
+        ]),
+    };
+    Ok(match after.table {
+        LedgerTable::Ledger => {
+            let plain = "ledger_id, commit_seq, kind, tier, entry, tickets";
+            ([plain, at!("at")].join(", "), "ledger_id", number()?)
+        }
+        LedgerTable::SalesRollup => ("ledger_id, commit_seq".into(), "ledger_id", number()?),
+        LedgerTable::SaleToRollUp => ("ledger_id, tier, tickets".into(), "ledger_id", number()?),
+        LedgerTable::Reservation => {
+            let plain = "entry, user_hash, request_id, identity_hash, arrival_ms, state, reason,
+                         tier, quantity, refunded_tickets, amount, extended, revived, intent,
+                         alias_of, commit_seq";
+            let columns =
+                [plain, at!("held_at"), at!("hold_expires_at"), at!("changed_at")].join(", ");
+            (columns, "entry", number()?)
+        }
+        LedgerTable::Waitlist => {
+            let columns = "entry, tier, min_quantity, arrival_ms, user_hash, request_id,
+                           identity_hash, quantity, any_quantity, tiers";
+            let keys = after.numbers::<2>()?.map(Vec::from).unwrap_or_default();
+            (columns.into(), "entry, tier::bigint", parameters(keys))
+        }
+        LedgerTable::RejectedRange => {
+            let plain = "shard, generation, from_seq, to_seq, reason, unsold, commit_seq";
+            let keys = after.numbers::<4>()?.map(Vec::from).unwrap_or_default();
+            let key = "shard::bigint, generation::bigint, commit_seq, from_seq";
+            ([plain, at!("at")].join(", "), key, parameters(keys))
+        }
+        LedgerTable::Payment => {
+            let plain = "intent, provider, entry, amount, currency, status, disputed";
+            ([plain, REVERSALS, at!("created_at"), at!("changed_at")].join(", "), "intent", text())
+        }
+        LedgerTable::Refund => {
+            let plain = "refund_id, intent, entry, amount, is_last, reason, provider_refund,
+                         open_amount, pending_amount, paid_otherwise, promised_total";
+            ([plain, at!("created_at"), at!("done_at")].join(", "), "refund_id", uuid()?)
+        }
+        LedgerTable::Ticket => {
+            let plain = "ticket_id, entry, number, tier, holder_hash, status, refund_id";
+            ([plain, at!("issued_at"), at!("used_at")].join(", "), "ticket_id", uuid()?)
+        }
+        LedgerTable::WrittenOffTicket => {
+            let plain =
+                "ticket_id, region, entry, number, quantity, tier, user_hash, identity_hash,
+                         amount, currency, intent, status, refunded";
+            ([plain, REVERSALS, at!("issued_at"), at!("used_at")].join(", "), "ticket_id", uuid()?)
+        }
+    })
+}
+
+fn parse_rows(table: LedgerTable, text: &str) -> Result<LedgerRows, DbError> {
+    Ok(match table {
+        LedgerTable::Ledger => LedgerRows::Ledger(parse(text)?),
+        LedgerTable::SalesRollup => LedgerRows::SalesRollup(parse(text)?),
+        LedgerTable::SaleToRollUp => LedgerRows::SaleToRollUp(parse(text)?),
+        LedgerTable::Reservation => LedgerRows::Reservation(parse(text)?),
+        LedgerTable::Waitlist => LedgerRows::Waitlist(parse(text)?),
+        LedgerTable::RejectedRange => LedgerRows::RejectedRange(parse(text)?),
+        LedgerTable::Payment => LedgerRows::Payment(parse(text)?),
+        LedgerTable::Refund => LedgerRows::Refund(parse(text)?),
+        LedgerTable::Ticket => LedgerRows::Ticket(parse(text)?),
+        LedgerTable::WrittenOffTicket => LedgerRows::WrittenOffTicket(parse(text)?),
+    })
+}
+
+fn parse<T: DeserializeOwned>(text: &str) -> Result<T, DbError> {
+    serde_json::from_str(text)
+        .map_err(|error| DbError::Corrupt(format!("ledger rows as JSON: {error}")))
+}
+
+const CONCERT: &str = concat!(
+    "SELECT l.commit_seq, ",
+    crate::concerts::concert_lock::halt_reason!(),
+    " AS halt_reason, (extract(epoch FROM clock_timestamp()) * 1000)::bigint AS now_ms, r.region,
+     r.copy_id
+     FROM concert_lock l, region r WHERE concert_id = $1"
+);
+
+const QUOTA: &str = "
+SELECT coalesce(json_agg(row_to_json(q)), '[]')::text FROM (
+    SELECT tier, granted, returned, held_in, released, sold, refunded, coalesce(epoch, 0) AS epoch,
+           seeded
+    FROM quota JOIN concert_lock USING (concert_id) WHERE concert_id = $1 ORDER BY tier) q";
+
+const GENERATIONS: &str = concat!(
+    "SELECT coalesce(json_agg(row_to_json(g)), '[]')::text FROM (
+        SELECT shard, generation, cursor_seq, tail_seq, survived_seq, ",
+    at!("lost_at"),
+    " FROM queue_generation WHERE concert_id = $1 ORDER BY shard, generation) g"
+);
+
+const FORMER_LIMITS: &str = concat!(
+    "SELECT coalesce(json_agg(row_to_json(l)), '[]')::text FROM (
+        SELECT max_per_order, max_per_person, max_per_identity, ",
+    at!("replaced_at"),
+    " FROM former_limits WHERE concert_id = $1 ORDER BY former_limits.replaced_at) l"
+);
+
+const UNCHECKED_REGIONS: &str = concat!(
+    "SELECT coalesce(json_agg(row_to_json(u)), '[]')::text FROM (SELECT region, ",
+    at!("began_at"),
+    ", ",
+    at!("ended_at"),
+    " FROM unchecked_region ORDER BY unchecked_region.began_at) u"
+);
+
+async fn load_state(tx: &Transaction<'_>, name: &ConcertName) -> Result<LedgerState, DbError> {
+    let by_name = format!("{} WHERE c.concert = $1", concerts::SELECT);
+    let found = query_opt(tx, &by_name, &[&name.as_str()]).await?;
+    let concert = concerts::concert_row(&found.ok_or(DbError::NoConcert)?)?;
+    let id = concert.concert_id;
+    let counts = LedgerTable::ALL
+        .map(|table| format!("(SELECT count(*) FROM {} WHERE concert_id = $1)", table.as_str()));
+    let counts = format!("SELECT ARRAY[{}]", counts.join(", "));
+    let row = query_one(tx, CONCERT, &[&id]).await?;
+    let quota: Vec<QuotaRow> = parse(query_one(tx, QUOTA, &[&id]).await?.get(0))?;
+    let generations: Vec<GenerationRow> = parse(query_one(tx, GENERATIONS, &[&id]).await?.get(0))?;
+    let former_limits = parse(query_one(tx, FORMER_LIMITS, &[&id]).await?.get(0))?;
+    let unchecked_regions = parse(query_one(tx, UNCHECKED_REGIONS, &[]).await?.get(0))?;
+    let counts: Vec<i64> = query_one(tx, &counts, &[&id]).await?.get(0);
+    let region: &str = row.get("region");
+    Ok(LedgerState {
+        concert: concert.concert,
+        concert_id: id,
+        region: region.parse().map_err(|_| DbError::Corrupt(format!("region {region:?}")))?,
+        identity: row.get("copy_id"),
+        definition: concert.definition,
+        former_limits,
+        installation: None,
+        version: to_i64(concert.version),
+        closed_at: concert.closed_at_ms.map(Timestamp::from_ms),
+        cancelled_at: concert.cancelled_at_ms.map(Timestamp::from_ms),
+        paused: concert.sale_paused,
+        commit_seq: row.get("commit_seq"),
+        halted: row.get("halt_reason"),
+        quota,
+        generations,
+        unchecked_regions,
+        counts: LedgerTable::ALL
+            .into_iter()
+            .zip(counts)
+            .map(|(kind, rows)| LedgerTableCount { kind, rows: to_u64(rows) })
+            .collect(),
+        as_of: Timestamp::from_ms(row.number("now_ms")),
+    })
+}
+
+impl From<LedgerPageError> for Refusal {
+    fn from(error: LedgerPageError) -> Self {
+        match error {
+            LedgerPageError::Db(error) => error.into(),
+            LedgerPageError::Cursor(error) => Self::new(Code::InvalidRequest, error.to_string()),
+        }
+    }
+}

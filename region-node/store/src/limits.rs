@@ -1,0 +1,29 @@
+//! Limits of this crate, each with its reason.
+
+use std::time::Duration;
+
+/// Concerts in a node's cache besides the active ones, about 5 KB each. The check for changes reads
+/// three rows for each.
+pub const CACHED_CONCERTS_MAX: usize = 2_000;
+/// A concert is cached this long before its sale opens, so that its first buyers need no query.
+/// Below [`CACHED_CONCERT_LIFE`], so that it is still cached when they come.
+pub const CACHE_LEAD: Duration = Duration::from_secs(30);
+/// Time for which the reader of a ledger snapshot may take no page. The snapshot occupies a pooled
+/// connection, and PostgreSQL ends a transaction that is idle for longer.
+pub const LEDGER_READER_SILENCE_MAX: Duration = Duration::from_secs(10);
+/// Pause between two checks of PostgreSQL's settings. A node sells so long after a bad change.
+pub const SETTINGS_CHECK_INTERVAL: Duration = Duration::from_secs(2);
+/// Time limit of one such check, so that a dead primary does not delay the check of the next one.
+pub const SETTINGS_CHECK_TIMEOUT: Duration = Duration::from_secs(5);
+/// Time in which the first standby must become synchronous after it has caught up. Covers two of
+/// Patroni's rounds, which take 10 s by default.
+pub const NEW_STANDBY_GRACE: Duration = Duration::from_secs(20);
+/// A standby whose slot is at most this far behind has caught up: one file of the log.
+pub const STANDBY_CURRENT_LAG_MAX_BYTES: i64 = 16 << 20;
+/// Concerts in one answer: about 700 KiB.
+pub const CONCERTS_LISTED_MAX: usize = 1_000;
+/// Shortest wait before a payment that buyers are told of. They need that long to press the button.
+pub const PAYMENT_WAIT_MIN: Duration = Duration::from_secs(1);
+/// Calls for expired holds and refunds should be made this soon, because the next buyers wait for
+/// the tickets. Payments open slower if necessary.
+pub const FOLLOW_UPS_DONE_WITHIN: Duration = Duration::from_secs(10);

@@ -1,0 +1,120 @@
+//! Migrates the schema, one node at a time, and assigns a new database to its region.
+//!
+//! Invariants: a schema newer than this program is never changed, and an existing database never
+//! gets a new copy id here.
+
+use crate::db::{Db, DbError};
+use refinery_core::{Migration, Runner};
+use region_api::RegionName;
+use uuid::Uuid;
+
+/// Every file in `migrations/`, in order. (refinery's macro would find them by itself, but compiles
+/// a dozen crates a second time.)
+const MIGRATIONS: &[(&str, &str)] = &[
+    ("V1__region", include_str!("../../../migrations/V1__region.sql")),
+    ("V2__former_limits", include_str!("../../../migrations/V2__former_limits.sql")),
+    ("V3__reversals", include_str!("../../../migrations/V3__reversals.sql")),
+    ("V4__endpoint_limit", include_str!("../../../migrations/V4__endpoint_limit.sql")),
+    ("V5__restore_search", include_str!("../../../migrations/V5__restore_search.sql")),
+    ("V6__backup_regions", include_str!("../../../migrations/V6__backup_regions.sql")),
+    ("V7__concert_times", include_str!("../../../migrations/V7__concert_times.sql")),
+    ("V8__buyer_mails", include_str!("../../../migrations/V8__buyer_mails.sql")),
+    ("V9__door_events", include_str!("../../../migrations/V9__door_events.sql")),
+    ("V10__copy_changes", include_str!("../../../migrations/V10__copy_changes.sql")),
+];
+
+/// Key of the advisory lock that keeps nodes from migrating at the same time (an arbitrary number).
+const MIGRATION_LOCK: i64 = 0x626f_786f_6666_0001;
+
+fn runner() -> Runner {
+    let parse = |(name, sql)| Migration::unapplied(name, sql).expect("a valid migration name");
+    Runner::new(&Vec::from_iter(MIGRATIONS.iter().copied().map(parse)))
+}
+
+/// The newest schema version that this program contains.
+pub fn newest_version() -> i64 {
+    runner().get_migrations().iter().map(|m| i64::from(m.version())).max().unwrap_or(0)
+}
+
+/// Changes whenever a migration changes. Tests use it to cache migrated databases.
+pub fn fingerprint() -> u64 {
+    let runner = runner();
+    let sums = runner.get_migrations().iter().map(Migration::checksum);
+    sums.fold(0, |all, sum| all.rotate_left(7) ^ sum)
+}
+
+impl Db {
+    /// Migrates the schema under an advisory lock and returns the database's copy id. A new
+    /// database gets a random one, and is assigned to the region.
+    pub async fn migrate(&self, region: &RegionName) -> Result<Uuid, DbError> {
+        // A separate connection, because a session lock must not return to the pool.
+        let mut connection = self.dedicated("region-node migrate").await?;
+        let client = &mut connection.client;
+        // Migrations may read whole tables and take long.
+        let settings = "SET statement_timeout = 0; SET enable_seqscan = on; SET enable_sort = on";
+        client.batch_execute(settings).await?;
+        client.execute("SELECT pg_advisory_lock($1)", &[&MIGRATION_LOCK]).await?;
+        check_history(client).await?;
+        let report = runner().run_async(client).await;
+        let report = report.map_err(|error| DbError::Migration(error.to_string()))?;
+        for migration in report.applied_migrations() {
+            tracing::info!(%migration, "database.migrated");
+        }
+        crate::concerts::concert_list::fill_search_texts(client).await?;
+        assign_region(client, region).await
+        // Closing the connection releases the lock.
+    }
+}
+
+/// Checks that this program can continue with the migrations that the database has had.
+async fn check_history(client: &tokio_postgres::Client) -> Result<(), DbError> {
+    let exists = "SELECT to_regclass('refinery_schema_history') IS NOT NULL";
+    if !client.query_one(exists, &[]).await?.get::<_, bool>(0) {
+        return Ok(());
+    }
+    let history = "SELECT version, checksum FROM refinery_schema_history ORDER BY version";
+    let applied = client.query(history, &[]).await?;
+    let (Some(oldest), Some(newest)) = (applied.first(), applied.last()) else { return Ok(()) };
+    let migrations = runner();
+    let first = migrations.get_migrations().first().map(|first| first.checksum().to_string());
+    if first.as_deref() != Some(oldest.get("checksum")) {
+        return Err(DbError::UnreleasedSchema);
+    }
+    let database = i64::from(newest.get::<_, i32>("version"));
+    let program = newest_version();
+    if database > program {
+        return Err(DbError::NewerSchema { database, program });
+    }
+    Ok(())
+}
+
+/// Assigns a new database to the region. Fails if it belongs to another one.
+async fn assign_region(
+    client: &tokio_postgres::Client,
+    region: &RegionName,
+) -> Result<Uuid, DbError> {
+    let insert = "INSERT INTO region (region, copy_id) VALUES ($1, $2) ON CONFLICT DO NOTHING";
+    client.execute(insert, &[&region.as_str(), &Uuid::new_v4()]).await?;
+    let row = client.query_one("SELECT region, copy_id FROM region", &[]).await?;
+    let found: String = row.get("region");
+    if found != region.as_str() {
+        return Err(DbError::OtherRegion { found, expected: region.to_string() });
+    }
+    Ok(row.get("copy_id"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::MIGRATIONS;
+    use std::path::Path;
+
+    #[test]
+    fn every_migration_file_is_embedded() {
+        let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../migrations");
+        let files = folder.read_dir().expect("the folder of migrations");
+        let files = files.map(|file| file.expect("a file").file_name());
+        let mut files: Vec<_> = files.filter_map(|name| name.into_string().ok()).collect();
+        files.sort_by_key(|name| (name.find("__"), name.clone()));
+        assert_eq!(files, Vec::from_iter(MIGRATIONS.iter().map(|(name, _)| format!("{name}.sql"))));
+    }
+}

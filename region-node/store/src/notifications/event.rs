@@ -1,0 +1,95 @@
+//! Events that are reported, and the channels that report them.
+
+use crate::db::EnabledChannels;
+
+/// Ways in which notifications are delivered.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum NotificationChannel {
+    /// Mails to buyers who gave an address.
+    Mail,
+    /// Messages to the seller's own system.
+    Webhook,
+}
+
+impl NotificationChannel {
+    /// Name in the database, in logs and in metrics.
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Mail => "mail",
+            Self::Webhook => "webhook",
+        }
+    }
+}
+
+/// An event that is reported.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum NotificationEvent {
+    /// Tickets are on hold and have to be paid.
+    TicketsHeld,
+    /// A reservation was sold.
+    OrderPaid,
+    /// The concert has another date or venue.
+    ConcertMoved,
+    /// The buyer's address was entered in "Find my tickets".
+    LinkRequested,
+    /// The last tickets of an order were refunded.
+    OrderRefunded,
+    /// Some tickets of an order were refunded, and others are left.
+    TicketsRefunded,
+    /// Money that bought nothing goes back, for instance because it came too late.
+    PaymentReturned,
+    /// A refund did not reach the buyer, and waits for an operator.
+    RefundFailed,
+    /// A ticket was used at the entrance.
+    TicketCheckedIn,
+}
+
+impl NotificationEvent {
+    const ALL: [Self; 9] = [
+        Self::TicketsHeld,
+        Self::OrderPaid,
+        Self::ConcertMoved,
+        Self::LinkRequested,
+        Self::OrderRefunded,
+        Self::TicketsRefunded,
+        Self::PaymentReturned,
+        Self::RefundFailed,
+        Self::TicketCheckedIn,
+    ];
+
+    /// Name in the database and in logs.
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::TicketsHeld => "tickets.held",
+            Self::OrderPaid => "order.paid",
+            Self::ConcertMoved => "concert.moved",
+            Self::LinkRequested => "link.requested",
+            Self::OrderRefunded => "order.refunded",
+            Self::TicketsRefunded => "tickets.refunded",
+            Self::PaymentReturned => "payment.returned",
+            Self::RefundFailed => "refund.failed",
+            Self::TicketCheckedIn => "ticket.checked_in",
+        }
+    }
+
+    /// Reads the name that the database has.
+    pub fn parse(text: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|event| event.as_str() == text)
+    }
+
+    /// Enabled channels that report this event.
+    pub(super) fn channels(
+        self,
+        enabled: EnabledChannels,
+    ) -> impl Iterator<Item = NotificationChannel> {
+        let (by_mail, by_webhook) = match self {
+            Self::ConcertMoved | Self::LinkRequested => (true, false),
+            Self::TicketsHeld | Self::PaymentReturned | Self::RefundFailed => (true, false),
+            Self::OrderPaid | Self::OrderRefunded | Self::TicketsRefunded => (true, true),
+            Self::TicketCheckedIn => (false, true),
+        };
+        let mail = (enabled.mail && by_mail).then_some(NotificationChannel::Mail);
+        let webhook = (enabled.webhook && by_webhook).then_some(NotificationChannel::Webhook);
+        mail.into_iter().chain(webhook)
+    }
+}

@@ -1,0 +1,168 @@
+//! What the nodes of a region share to respect the payment provider's limit of calls: the limit
+//! itself, and the times from which buyers can pay. [`super`] decides about both.
+
+use crate::db::statements::statements;
+use crate::db::{Db, DbError};
+use std::time::Duration;
+use tokio_postgres::Row;
+
+statements! {
+    LOAD finds [] = "
+SELECT extract(epoch FROM opened_until - now())::double precision AS wait_s,
+       payments_per_s, follow_ups_per_s, reserved_per_s,
+       coalesce(endpoint_per_s, payments_per_s + follow_ups_per_s) AS endpoint_per_s
+FROM provider_limit";
+
+    /// Moves the next opening like those of [`SCALE_OPENING_TIMES`].
+    STORE_LIMITS finds [] = "
+INSERT INTO provider_limit AS l (payments_per_s, follow_ups_per_s, reserved_per_s, endpoint_per_s)
+VALUES ($1, $2, $3, $4)
+ON CONFLICT (only_row) DO UPDATE
+SET payments_per_s = $1, follow_ups_per_s = $2, reserved_per_s = $3, endpoint_per_s = $4,
+    opened_until = now() + (greatest(l.opened_until, now()) - now()) * (l.payments_per_s / $1)";
+
+    /// Times that nobody used are lost, because the provider counts calls per second. Does not wait
+    /// for the disk: the commit of the batch comes later in the same log.
+    RESERVE_OPENINGS finds [] = "
+UPDATE provider_limit
+SET opened_until = greatest(opened_until, now())
+    + make_interval(secs => $1::double precision / payments_per_s)
+RETURNING payments_per_s, set_config('synchronous_commit', 'off', true),
+    extract(epoch FROM opened_until - now())::double precision - $1 / payments_per_s AS wait_s";
+
+    DELETE_LIMITS finds [] = "DELETE FROM provider_limit";
+
+    /// The time to pay after the opening stays the same. Skips locked reservations, because a
+    /// transaction that locks many rows could deadlock if it waited.
+    SCALE_OPENING_TIMES finds ["reservation_pay_opens(pay_opens_at)"] = "
+WITH waiting AS MATERIALIZED (
+    SELECT ctid FROM reservation WHERE state = 'held' AND pay_opens_at > now()
+    ORDER BY pay_opens_at FOR NO KEY UPDATE SKIP LOCKED
+)
+UPDATE reservation SET pay_opens_at = now() + (pay_opens_at - now()) * $1::double precision,
+    hold_expires_at = hold_expires_at + (pay_opens_at - now()) * ($1::double precision - 1)
+WHERE ctid = ANY (ARRAY(SELECT ctid FROM waiting))";
+
+    /// An open payment needs two calls: one asks for its state, the other closes it.
+    COUNT_DUE_FOLLOW_UPS finds ["payment_open(check_after)", "refund_open(try_after)"] = "
+SELECT 2 * (SELECT count(*) FROM (
+    SELECT FROM payment
+    WHERE status = 'open' AND check_after <= now() ORDER BY check_after LIMIT 10000
+) payments) + (SELECT count(*) FROM (
+    SELECT FROM refund WHERE done_at IS NULL AND try_after <= now() ORDER BY try_after LIMIT 10000
+) refunds) AS calls";
+
+    COUNT_FOLLOW_UPS finds [] = "
+UPDATE provider_limit
+SET used_until = greatest(used_until, now()) + make_interval(secs => greatest(
+    $1::double precision / follow_ups_per_s, $2::double precision / endpoint_per_s))
+RETURNING least(follow_ups_per_s, endpoint_per_s) AS calls_per_s,
+    extract(epoch FROM used_until - now())::double precision AS pause_s";
+}
+
+/// Calls per second that the region may make to the provider.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub struct ProviderLimits {
+    /// To open payments.
+    pub payments: f64,
+    /// To close the payments of expired holds, and for refunds.
+    pub follow_ups: f64,
+    /// For everything, while the region has no contact with the arbiters.
+    pub reserved: f64,
+    /// To any one endpoint.
+    pub endpoint: f64,
+}
+
+/// Limit of the calls for expired holds and refunds.
+#[derive(Debug, Clone, Copy)]
+pub struct FollowUpLimit {
+    /// Calls per second of all nodes together, to one endpoint.
+    pub calls_per_s: f64,
+    /// Time until the next calls may be made.
+    pub pause: Duration,
+}
+
+/// Opening times that one batch has reserved for its payments.
+#[derive(Debug, Clone, Copy)]
+pub struct PaymentOpenings {
+    /// Time until the first.
+    pub first_after: Duration,
+    /// Time between two.
+    pub interval: Duration,
+}
+
+impl PaymentOpenings {
+    /// Reads a row of [`RESERVE_OPENINGS`].
+    pub fn read(row: &Row) -> Self {
+        let interval = Duration::from_secs_f64(1.0 / row.get::<_, f64>("payments_per_s"));
+        Self { first_after: read_wait(row), interval }
+    }
+}
+
+/// The pace of all allocators together.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct StoredPace {
+    /// Time until the next payment can open.
+    pub wait: Duration,
+    /// `None` without a limit.
+    pub limits: Option<ProviderLimits>,
+}
+
+fn read_wait(row: &Row) -> Duration {
+    Duration::from_secs_f64(row.get::<_, f64>("wait_s").max(0.0))
+}
+
+/// Reads the limits and the next opening time.
+pub async fn load(db: &Db) -> Result<StoredPace, DbError> {
+    let Some(row) = db.query_opt(LOAD.sql, &[]).await? else { return Ok(StoredPace::default()) };
+    let limits = ProviderLimits {
+        payments: row.get("payments_per_s"),
+        follow_ups: row.get("follow_ups_per_s"),
+        reserved: row.get("reserved_per_s"),
+        endpoint: row.get("endpoint_per_s"),
+    };
+    Ok(StoredPace { wait: read_wait(&row), limits: Some(limits) })
+}
+
+/// Stores the limits for all nodes of the region. `None` removes them.
+pub async fn store_limits(db: &Db, limits: Option<ProviderLimits>) -> Result<(), DbError> {
+    match limits {
+        Some(ProviderLimits { payments, follow_ups, reserved, endpoint }) => {
+            db.execute(STORE_LIMITS.sql, &[&payments, &follow_ups, &reserved, &endpoint]).await?
+        }
+        None => db.execute(DELETE_LIMITS.sql, &[]).await?,
+    };
+    Ok(())
+}
+
+/// Multiplies the time that buyers still have to wait before they can pay.
+pub async fn scale_opening_times(db: &Db, factor: f64) -> Result<(), DbError> {
+    db.execute(SCALE_OPENING_TIMES.sql, &[&factor]).await?;
+    Ok(())
+}
+
+/// Returns how many calls are due for expired holds and refunds.
+pub async fn count_due_follow_ups(db: &Db) -> Result<u64, DbError> {
+    let calls: i64 = db.query_one(COUNT_DUE_FOLLOW_UPS.sql, &[]).await?.get("calls");
+    Ok(calls.unsigned_abs())
+}
+
+/// Counts calls for expired holds and refunds that are about to be made. Returns `None` without a
+/// limit.
+pub async fn count_follow_ups(db: &Db, calls: usize) -> Result<Option<FollowUpLimit>, DbError> {
+    count_spread_calls(db, calls, calls).await
+}
+
+/// Like [`count_follow_ups`], for calls of which at most `per_endpoint` go to the same endpoint.
+pub async fn count_spread_calls(
+    db: &Db,
+    calls: usize,
+    per_endpoint: usize,
+) -> Result<Option<FollowUpLimit>, DbError> {
+    let (calls, per_endpoint) = (calls as f64, per_endpoint as f64);
+    let row = db.query_opt(COUNT_FOLLOW_UPS.sql, &[&calls, &per_endpoint]).await?;
+    Ok(row.map(|row| FollowUpLimit {
+        calls_per_s: row.get("calls_per_s"),
+        pause: Duration::from_secs_f64(row.get::<_, f64>("pause_s").max(0.0)),
+    }))
+}

@@ -1,0 +1,13 @@
+//! The list of this crate's declared statements, for the test of their plans.
+
+use crate::db::statements::SaleStatement;
+
+/// The statements of each module.
+pub const BY_MODULE: &[(&str, &[SaleStatement])] = &[
+    ("buyer_limits", crate::leases::buyer_limits::STATEMENTS),
+    ("holder", crate::holder::STATEMENTS),
+    ("notifications::store", crate::notifications::store::STATEMENTS),
+    ("payments::pace", crate::payment_pace::sql::STATEMENTS),
+    ("settlement", crate::concerts::settlement::STATEMENTS),
+    ("snapshot", crate::concerts::snapshot::STATEMENTS),
+];
