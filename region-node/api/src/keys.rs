@@ -6,14 +6,17 @@
 //! limits compare hashes, so a concert keeps the keys for `user` and `identity` that it was created
 //! with: see [`ConcertHasher`].
 
+pub(crate) mod region_keys;
+pub(crate) mod seal_error;
+
 use crate::key_pairs::{PrivateKey, PublicKey};
 use crate::limits;
 use crate::names::{ConcertName, IdentityHash, RegionName, UserHash};
-use crate::region_keys::{RegionKeys, RegionPublicKeys};
-use crate::session::UserId;
+use crate::user_id::UserId;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use hmac::{Hmac, KeyInit as _, Mac as _};
+use region_keys::{RegionKeys, RegionPublicKeys};
 use serde::{Deserialize, Serialize};
 use sha2::Sha256;
 use std::collections::BTreeMap;

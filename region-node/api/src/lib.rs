@@ -19,8 +19,8 @@ pub mod order_link;
 mod order_number;
 pub mod payment_provider;
 pub mod postgres_replication;
+mod provider_amounts;
 pub mod redis_replication;
-mod region_keys;
 pub mod reservation_id;
 pub mod revocation;
 mod scanned_code;
@@ -28,6 +28,7 @@ mod seal;
 pub mod session;
 pub mod signed_json;
 pub mod ticket_code;
+mod user_id;
 pub mod wire;
 
 pub use common_api::{SearchText, TitleText, TypedTime, VenueZone};

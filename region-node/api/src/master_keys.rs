@@ -5,9 +5,9 @@
 //! of one region reveal neither those of another one nor the master keys.
 
 use crate::key_pairs::{PrivateKey, PublicKey};
+use crate::keys::region_keys::RegionKeys;
 use crate::keys::{KeyId, KeyPurpose, KeyRing, KeyRingError, KeyRingFile};
 use crate::names::RegionName;
-use crate::region_keys::RegionKeys;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use zeroize::Zeroizing;

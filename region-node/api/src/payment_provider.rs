@@ -1,10 +1,9 @@
 //! Parts of the payment provider's interface that nodes, audits and the sandbox provider share.
 
-mod amounts;
 pub mod reversals;
 
+pub use crate::provider_amounts::{AmountUnit, Unchargeable, check_chargeable};
 use crate::wire::reversal::PaymentReversal;
-pub use amounts::{AmountUnit, Unchargeable, check_chargeable};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 

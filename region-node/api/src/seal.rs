@@ -9,6 +9,7 @@
 //! join makes one; other regions forward calls about them.
 
 use crate::codec::Writer;
+pub use crate::keys::seal_error::SealError;
 use crate::keys::{KeyPurpose, KeyRing};
 use crate::names::RegionName;
 use base64::Engine as _;
@@ -51,23 +52,6 @@ impl SealKind {
             | SealKind::GuestLinks => KeyPurpose::Session,
         }
     }
-}
-
-/// Why a sealed text was refused. Clients get the same answer for all reasons.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-pub enum SealError {
-    /// The text is not base64url, too long or too short.
-    #[error("malformed")]
-    Malformed,
-    /// The text is of another kind, or of a version that this program does not know.
-    #[error("of another kind or version")]
-    UnknownVersion,
-    /// The ring has no key of this number, or no longer.
-    #[error("signed with an unknown key")]
-    UnknownKey,
-    /// The signature is wrong.
-    #[error("forged")]
-    Forged,
 }
 
 /// Writes the head. The caller appends the body.

@@ -3,7 +3,7 @@
 //! A buyer is rejected before their turn only if it is certain that they cannot get tickets.
 //! Tickets on unpaid holds count as unsold, in every region, because each of these holds may end.
 
-use crate::allocate::TicketsByTier;
+use crate::tickets_by_tier::TicketsByTier;
 
 /// The fewest tickets that a buyer accepts.
 pub fn min_quantity(quantity: u16, any_quantity: bool) -> u16 {

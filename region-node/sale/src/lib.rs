@@ -8,5 +8,6 @@ pub mod early_rejection;
 pub mod limits;
 pub mod payment;
 pub mod reservation_state;
+mod tickets_by_tier;
 pub mod tickets_elsewhere;
 pub mod waiting;

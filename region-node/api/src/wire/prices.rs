@@ -4,7 +4,7 @@
 use super::ConcertDefinition;
 use crate::body::InvalidField;
 use crate::limits::{LOW_VALUE_CURRENCIES, LOW_VALUE_PRICE_MINOR_MAX, PRICE_MINOR_MAX};
-use crate::payment_provider::{Unchargeable, check_chargeable};
+use crate::provider_amounts::{Unchargeable, check_chargeable};
 use crate::units::{Currency, Money};
 
 /// The highest price of a ticket.

@@ -3,11 +3,11 @@
 //! Checking an Ed25519 signature costs as much as a whole join, so correct ones are remembered. All
 //! threads share that set, and lock it only for one lookup or insertion.
 
+use super::KeyId;
+use super::seal_error::SealError;
 use crate::key_pairs::PublicKey;
-use crate::keys::KeyId;
 use crate::limits;
 use crate::names::RegionName;
-use crate::seal::SealError;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 use std::collections::{BTreeMap, HashSet};
