@@ -3,6 +3,8 @@
 //!
 //! Checks that need several keys or other files are in `AnswerSnapshot::build`.
 
+pub(crate) mod haproxy;
+
 use std::collections::BTreeMap;
 use std::net::{IpAddr, SocketAddr};
 use std::path::{Path, PathBuf};
@@ -64,7 +66,7 @@ pub struct EdgeSettings {
     pub regions: Vec<RegionConfig>,
     /// HAProxy in front of each region's nodes.
     #[serde(default)]
-    pub haproxy: crate::haproxy::HaproxyConfig,
+    pub haproxy: haproxy::HaproxyConfig,
     /// Logs.
     #[serde(default)]
     pub log: LogConfig,

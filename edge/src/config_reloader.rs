@@ -13,10 +13,10 @@ use tokio_util::sync::CancellationToken;
 
 use crate::config::EdgeSettings;
 use crate::dns::ResponseRateLimiter;
+use crate::dns::snapshot::{AnswerSnapshot, SnapshotError};
 use crate::limits::{ADMIN_TOKEN_MIN_BYTES, NAME_CHECK_INTERVAL, RATE_SLOTS};
 use crate::name_lookup::{NameLookupError, ResolvedNames};
 use crate::regions::{RegionTableError, RegionTableHandle};
-use crate::snapshot::{AnswerSnapshot, SnapshotError};
 
 /// The reload changed nothing.
 #[derive(Debug, thiserror::Error)]

@@ -9,7 +9,7 @@
 //! | `routing` | the region for a client network, and the reasons | yes |
 //! | `dns` | the answer to a query; cookies; rate limits | yes |
 //! | `regions` | health, load, drains, spillover | except `table_task`, `drains` |
-//! | `snapshot` | everything that answers are made from | yes, once read |
+//! | `dns::snapshot` | everything that answers are made from | yes, once read |
 //! | `config`, `config_reloader` | configuration and secrets | no |
 //! | `name_lookup` | addresses of names in the configuration | no |
 //! | `haproxy` | HAProxy's file, and keeping HAProxy in step | no |
@@ -31,6 +31,7 @@ pub mod net;
 pub mod regions;
 pub mod routing;
 pub mod server;
-pub mod snapshot;
 pub mod wire;
 pub mod zone;
+
+pub use dns::snapshot;

@@ -17,6 +17,7 @@ use tokio_util::sync::CancellationToken;
 use crate::admin::{AdminState, router};
 use crate::config::EdgeSettings;
 use crate::config_reloader::{ConfigReloader, rate_limiter, read_secrets};
+use crate::dns::snapshot::{AnswerSnapshot, SnapshotError};
 use crate::haproxy::HaproxySync;
 use crate::name_lookup::{NameLookupError, ResolvedNames};
 use crate::net::{DnsTcpService, DnsUdpService, SharedDnsState};
@@ -24,7 +25,6 @@ use crate::regions::{
     DrainFileError, Drains, RegionTable, RegionTableError, RegionTableHandle, spawn_table_task,
 };
 use crate::routing::{RegionIndex, RoutingPolicy, RoutingPolicyError};
-use crate::snapshot::{AnswerSnapshot, SnapshotError};
 
 /// The edge cannot start.
 #[derive(Debug, thiserror::Error)]

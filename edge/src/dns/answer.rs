@@ -8,9 +8,9 @@ use std::net::IpAddr;
 
 use super::opt_record::{AnswerOptRecord, QuerySender};
 use super::region_records;
+use super::snapshot::AnswerSnapshot;
 use crate::limits::{CNAME_DEPTH_MAX, TCP_ANSWER_MAX_BYTES, UDP_ANSWER_PLAIN_BYTES};
 use crate::routing::{ClientNetwork, private_network_scope};
-use crate::snapshot::AnswerSnapshot;
 use crate::wire::{
     AnswerSection, AnswerWriter, DnsQuery, MalformedQuery, ResponseCode, class, read_query, rtype,
 };

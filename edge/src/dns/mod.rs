@@ -8,6 +8,7 @@ mod cookie;
 mod opt_record;
 mod region_records;
 mod response_rate;
+pub mod snapshot;
 
 pub use answer::{AnswerKind, AnswerMode, AnswerOutcome, DnsTransport, QueryContext, answer};
 pub use cookie::{CookieSecrets, CookieSecretsError};

@@ -5,7 +5,7 @@ use std::net::IpAddr;
 use smallvec::SmallVec;
 
 use super::answer::{DnsTransport, QueryContext};
-use crate::snapshot::AnswerSnapshot;
+use super::snapshot::AnswerSnapshot;
 use crate::wire::{EdnsRequest, ResponseCode, rtype};
 
 /// The OPT record in wire format. It is built before the other records, because it needs room; the

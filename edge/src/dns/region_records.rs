@@ -1,8 +1,8 @@
 //! Records of the sale's names, which depend on the chosen region.
 
+use super::snapshot::AnswerSnapshot;
 use crate::config::HttpsRecordConfig;
 use crate::routing::{ClientNetwork, RegionProfile, RoutingDecision, choose_region, rank_regions};
-use crate::snapshot::AnswerSnapshot;
 use crate::wire::{AnswerSection, AnswerWriter, rtype};
 
 /// Whether records of this type come from the chosen region.

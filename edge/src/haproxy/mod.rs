@@ -1,5 +1,4 @@
-//! HAProxy in front of a region's nodes: settings, configuration file, sockets, and keeping it in
-//! step.
+//! HAProxy in front of a region's nodes: configuration file, sockets, and keeping it in step.
 //!
 //! HAProxy never leads to a node's admin port and passes on no path of the admin interface.
 //! `check_with_haproxy` checks each file before a running HAProxy reads it.
@@ -8,33 +7,15 @@ use std::path::Path;
 use std::process::Command;
 
 mod file;
-mod settings;
 mod socket;
 mod sync;
 
-pub use settings::HaproxyConfig;
+pub use crate::config::haproxy::{HaproxyConfig, HaproxyError};
 pub use socket::{
     HaproxyServer, ServerMode, reload, restricted_servers, server_statuses, servers, set_node_mode,
     set_server_mode,
 };
 pub use sync::HaproxySync;
-
-/// HAProxy's configuration cannot be written, or HAProxy refused something.
-#[derive(Debug, thiserror::Error)]
-pub enum HaproxyError {
-    /// A setting has a bad value.
-    #[error("{0}")]
-    Value(String),
-    /// The region is unknown or has no nodes.
-    #[error("region {0:?} has no nodes configured")]
-    NoNodes(String),
-    /// HAProxy cannot be started, or its socket cannot be reached.
-    #[error("{0}: {1}")]
-    Io(String, std::io::Error),
-    /// HAProxy's own message.
-    #[error("haproxy refused: {0}")]
-    Refused(String),
-}
 
 /// Checks a configuration file with `haproxy -c`.
 ///

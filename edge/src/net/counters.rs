@@ -6,8 +6,8 @@ use std::time::{Instant, SystemTime, UNIX_EPOCH};
 
 use arc_swap::ArcSwap;
 
+use crate::dns::snapshot::AnswerSnapshot;
 use crate::dns::{AnswerKind, DnsTransport, ResponseRateLimiter};
-use crate::snapshot::AnswerSnapshot;
 
 const KINDS: [(AnswerKind, &str); 4] = [
     (AnswerKind::Silent, "silent"),

@@ -15,8 +15,8 @@ use super::region_check::{RegionCheck, http_client};
 use super::{DrainFileError, Drains, LoadReport, RegionTable, RegionView};
 use crate::config::EdgeSettings;
 use crate::dns::ResponseRateLimiter;
+use crate::dns::snapshot::AnswerSnapshot;
 use crate::net::SharedDnsState;
-use crate::snapshot::AnswerSnapshot;
 
 /// Interval at which due steps of spillover are made.
 const TICK: Duration = Duration::from_millis(100);

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
+use super::{AnswerRules, CookieSecrets, CookieSecretsError, https_content};
 use crate::config::EdgeSettings;
-use crate::dns::{AnswerRules, CookieSecrets, CookieSecretsError, https_content};
 use crate::geo::{GeoDatabases, GeoError};
 use crate::routing::{
     ClientNetwork, RegionAvailability, RoutingExplanation, RoutingPolicy, RoutingPolicyError,
@@ -28,7 +28,7 @@ pub enum SnapshotError {
     Cookies(#[from] CookieSecretsError),
     /// HAProxy.
     #[error("haproxy: {0}")]
-    Haproxy(#[from] crate::haproxy::HaproxyError),
+    Haproxy(#[from] crate::config::haproxy::HaproxyError),
 }
 
 /// Everything that answers are made from.

@@ -12,8 +12,24 @@ use std::path::{Path, PathBuf};
 use ipnet::IpNet;
 use serde::{Deserialize, Serialize};
 
-use super::HaproxyError;
-use crate::config::RegionConfig;
+use super::RegionConfig;
+
+/// HAProxy's configuration cannot be written, or HAProxy refused something.
+#[derive(Debug, thiserror::Error)]
+pub enum HaproxyError {
+    /// A setting has a bad value.
+    #[error("{0}")]
+    Value(String),
+    /// The region is unknown or has no nodes.
+    #[error("region {0:?} has no nodes configured")]
+    NoNodes(String),
+    /// HAProxy cannot be started, or its socket cannot be reached.
+    #[error("{0}: {1}")]
+    Io(String, std::io::Error),
+    /// HAProxy's own message.
+    #[error("haproxy refused: {0}")]
+    Refused(String),
+}
 
 /// HAProxy settings.
 #[derive(Clone, Debug, Deserialize, Serialize)]
@@ -94,7 +110,7 @@ impl Default for HaproxyConfig {
 
 impl HaproxyConfig {
     /// Port that redirects to https.
-    pub(super) fn redirect_port(&self) -> Option<u16> {
+    pub(crate) fn redirect_port(&self) -> Option<u16> {
         self.certificate.as_ref().and(self.redirect_port.or((self.port == 443).then_some(80)))
     }
 
