@@ -11,7 +11,7 @@
 #[macro_use]
 mod mutant;
 
-pub mod command;
+mod broken_invariant;
 #[cfg(any(test, feature = "conformance"))]
 pub mod conformance;
 pub mod counters;
@@ -30,11 +30,13 @@ pub mod wire;
 #[cfg(test)]
 mod model;
 
-pub use command::{CommandOutcome, QuotaCommand};
 pub use counters::SliceCounters;
 pub use holder::{ActionEffect, ActionRefused, Holder, HolderAction};
 pub use ids::{ConcertId, DatabaseIdentity, Epoch, Incarnation, OrderId, PoolId, RegionId, TierId};
-pub use issuer::Issuer;
+pub use issuer::{
+    Issuer,
+    command::{self, CommandOutcome, QuotaCommand},
+};
 pub use message::{
     ArbitersBehind, DatabaseRegistration, GrantUpdate, RegionReport, RegistrationAccepted,
 };

@@ -5,26 +5,18 @@
 //! crash, disks are slow, databases fail over, are lost or restored, arbiters are replaced or all
 //! restored from a backup. Accounts join in several regions, which apply one limit together. At the
 //! end of a run everything is healed, every ticket must be accounted for, and everybody must have a
-//! final answer. The [`auditor`] and the [`people_auditor`] judge a run without knowing why
+//! final answer. The [`auditor`] and the `people_auditor` judge a run without knowing why
 //! anything was done.
 //!
 //! The crate also measures what the protocol costs ([`commits_per_s`], [`heartbeat_cost`],
 //! [`log_sizes`]) and how fair a sale is ([`run_skewed_sale`]).
 
 mod arbiter;
-mod at_rest;
 mod auditor;
-mod buyers;
-mod faults;
-mod limit_checks;
 mod log_sizes;
 mod messages;
 mod network;
-mod operator;
-mod people;
-mod people_auditor;
 mod random;
-mod region;
 mod simulation;
 mod skewed_sale;
 mod throughput;

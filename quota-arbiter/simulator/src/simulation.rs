@@ -2,6 +2,15 @@
 //! one thread. Nothing depends on the machine, on real time or on the order of a hash map, so the
 //! same seed always gives the same run.
 
+mod at_rest;
+mod buyers;
+mod faults;
+mod limit_checks;
+mod operator;
+mod people;
+mod people_auditor;
+pub(crate) mod region;
+
 use std::{
     cmp::Reverse,
     collections::{BTreeMap, BinaryHeap},
@@ -14,17 +23,19 @@ use quota_arbiter::{
 };
 use quota_protocol::{Holder, HolderAction, PoolId, Tickets, policy::RebalancingPolicy};
 
+use self::{
+    limit_checks::{LimitAnswer, LimitQuestion},
+    operator::Operator,
+    people_auditor::PeopleAuditor,
+    region::{QueuedBuyer, SimulatedRegion},
+};
 use crate::{
     SimulationSettings,
     arbiter::{ArbiterInput, ArbiterOutput, SimulatedArbiter},
     auditor::Auditor,
-    limit_checks::{LimitAnswer, LimitQuestion},
     messages::{ArbiterReply, RegionRequest},
     network::{Network, NetworkNode},
-    operator::Operator,
-    people_auditor::PeopleAuditor,
     random::{SeededRandom, mix},
-    region::{QueuedBuyer, SimulatedRegion},
 };
 
 const TICK_MS: u64 = 100;

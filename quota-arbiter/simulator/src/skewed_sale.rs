@@ -7,8 +7,7 @@ use quota_protocol::{OrderId, PoolId, Tickets};
 use crate::{
     SimulationSettings,
     random::SeededRandom,
-    region::QueuedBuyer,
-    simulation::{Event, Simulation},
+    simulation::{Event, Simulation, region::QueuedBuyer},
 };
 
 /// Opening of the sale, when all regions are registered and have their first tickets.

@@ -1,8 +1,10 @@
 //! Applies commands, and implements the operators' simple commands on pools and regions.
 
-use super::{Issuer, Pool, RegionRecord, RegionState};
-use crate::{
+use super::{
+    Issuer, Pool, RegionRecord, RegionState,
     command::{CommandOutcome, CommandRefused, QuotaCommand},
+};
+use crate::{
     ids::{PoolId, RegionId},
     tickets::Tickets,
 };

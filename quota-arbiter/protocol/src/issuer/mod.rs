@@ -6,6 +6,7 @@
 //! the region returned them or was written off, however long it has been silent.
 
 mod apply;
+pub mod command;
 mod recovery;
 mod registration;
 mod registration_pages;

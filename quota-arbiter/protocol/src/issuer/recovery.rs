@@ -5,9 +5,8 @@
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
-use super::{Issuer, RegionState, apply::CommandResult};
+use super::{Issuer, RegionState, apply::CommandResult, command::CommandOutcome};
 use crate::{
-    command::CommandOutcome,
     ids::{Incarnation, PoolId, RegionId},
     tickets::Tickets,
 };

@@ -7,12 +7,15 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
-use super::{Issuer, RegionRecord, RegionState, apply::CommandResult};
-use crate::{
+use super::{
+    Issuer, RegionRecord, RegionState,
+    apply::CommandResult,
     command::{CommandIgnored, CommandOutcome},
+};
+use crate::{
+    broken_invariant::invariant_row,
     counters::{CounterColumn, CounterDecrease, SliceCounters},
     ids::{DatabaseIdentity, Epoch, PoolId, RegionId},
-    invariant::invariant_row,
     message::{DatabaseRegistration, DatabaseState, RegistrationAccepted},
     tickets::Tickets,
 };

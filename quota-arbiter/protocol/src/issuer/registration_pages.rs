@@ -7,9 +7,12 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Issuer, apply::CommandResult};
-use crate::{
+use super::{
+    Issuer,
+    apply::CommandResult,
     command::{CommandIgnored, CommandOutcome},
+};
+use crate::{
     counters::SliceCounters,
     ids::PoolId,
     message::{DatabaseRegistration, PagePosition},

@@ -6,11 +6,8 @@
 
 use std::collections::BTreeSet;
 
-use super::{Issuer, RegionState, Slice};
-use crate::{
-    command::CommandOutcome,
-    ids::{ConcertId, RegionId},
-};
+use super::{Issuer, RegionState, Slice, command::CommandOutcome};
+use crate::ids::{ConcertId, RegionId};
 
 impl Slice {
     /// Whether the region has reported, after its last grant and return, that it has nothing

@@ -1,8 +1,11 @@
 //! Moves tickets between the pool and the regions, and records what regions report.
 
-use super::{ForgottenGrant, Issuer, RegionRecord, RegionState, Slice, apply::CommandResult};
-use crate::{
+use super::{
+    ForgottenGrant, Issuer, RegionRecord, RegionState, Slice,
+    apply::CommandResult,
     command::{CommandIgnored, CommandOutcome, CommandRefused, FloorUpdate, QuotaCommand},
+};
+use crate::{
     ids::{Epoch, PoolId, RegionId},
     message::{PoolReport, RegionReport},
     tickets::Tickets,

@@ -9,9 +9,12 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
-use super::{Issuer, RegionState, apply::CommandResult};
-use crate::{
+use super::{
+    Issuer, RegionState,
+    apply::CommandResult,
     command::{CommandOutcome, CommandRefused, CountedSales},
+};
+use crate::{
     counters::{CounterColumn, SliceCounters},
     ids::{PoolId, RegionId},
     limits::FENCE_NOTE_SIZE_MAX_BYTES,

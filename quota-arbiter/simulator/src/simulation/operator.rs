@@ -15,11 +15,11 @@ use quota_protocol::{
     issuer::{RecoveryRefused, RegionState, WriteOffRefused},
 };
 
+use super::Simulation;
 use crate::{
     arbiter::{ArbiterInput, ArbiterProcess},
     messages::RequestResult,
     random::mix,
-    simulation::Simulation,
 };
 
 #[derive(Debug, Default)]

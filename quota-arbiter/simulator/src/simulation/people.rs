@@ -6,11 +6,8 @@ use std::fmt;
 use quota_protocol::{OrderId, Tickets};
 use sale::allocate::TicketLimits;
 
-use crate::{
-    random::mix,
-    region::QueuedBuyer,
-    simulation::{Event, Simulation},
-};
+use super::{Event, Simulation, region::QueuedBuyer};
+use crate::random::mix;
 
 /// Limits of the concert. Buyers ask for up to four tickets at once.
 pub(crate) const LIMITS: TicketLimits =

@@ -3,7 +3,7 @@
 
 use quota_protocol::{Tickets, holder::OrderState};
 
-use crate::simulation::Simulation;
+use super::Simulation;
 
 /// Longer than all holds, cooldowns, elections and recoveries together.
 const REST_MAX_MS: u64 = 240_000;

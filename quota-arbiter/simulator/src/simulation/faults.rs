@@ -7,12 +7,11 @@ use quota_protocol::{
     issuer::RegionState,
 };
 
-use crate::{
-    arbiter::ArbiterInput,
-    network::NetworkNode,
+use super::{
+    Event, Simulation,
     operator::{OperatorGoal, ReplacementStage},
-    simulation::{Event, Simulation},
 };
+use crate::{arbiter::ArbiterInput, network::NetworkNode};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Fault {

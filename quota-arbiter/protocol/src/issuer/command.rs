@@ -4,10 +4,10 @@
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
+use super::{RecoveryRefused, RegistrationRefused, WriteOffRefused};
 use crate::{
     counters::SliceCounters,
     ids::{ConcertId, Epoch, Incarnation, PoolId, RegionId},
-    issuer::{RecoveryRefused, RegistrationRefused, WriteOffRefused},
     message::{DatabaseRegistration, PagePosition, RegistrationAccepted},
     tickets::Tickets,
 };

@@ -13,13 +13,12 @@ use sale::{
     tickets_elsewhere::{BuyerStatus, PeerContact, RegionAnswers, TicketsElsewhere, registrar},
 };
 
-use crate::{
-    LimitDefect,
-    network::NetworkNode,
+use super::{
+    Event, Simulation,
     people::{LIMITS, LimitedBuyer, account_of, buyers_of, document_of, orders_of},
     region::{QueuedBuyer, SimulatedRegion},
-    simulation::{Event, Simulation},
 };
+use crate::{LimitDefect, network::NetworkNode};
 
 /// A region's database tables for the limits.
 #[derive(Debug, Default)]

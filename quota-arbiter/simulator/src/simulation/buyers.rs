@@ -6,11 +6,8 @@ use quota_protocol::{
     holder::{BuyerOrder, OrderState},
 };
 
-use crate::{
-    random::{SeededRandom, mix},
-    region::QueuedBuyer,
-    simulation::{Event, Simulation},
-};
+use super::{Event, Simulation, region::QueuedBuyer};
+use crate::random::{SeededRandom, mix};
 
 /// Shortest time between two reports that do not wait for the heartbeat.
 const URGENT_REPORT_GAP_MS: u64 = 100;

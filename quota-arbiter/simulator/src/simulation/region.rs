@@ -13,10 +13,8 @@ use quota_protocol::{
     wire::{RegisterResponse, SyncResponse},
 };
 
-use crate::{
-    limit_checks::{LimitMemory, LimitTables},
-    messages::{ArbiterReply, RegionRequest},
-};
+use super::limit_checks::{LimitMemory, LimitTables};
+use crate::messages::{ArbiterReply, RegionRequest};
 
 /// A buyer in a region's queue.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use quota_protocol::OrderId;
 use sale::tickets_elsewhere::registrar;
 
-use crate::{
+use super::{
     people::{LIMITS, LimitedBuyer, orders_of},
     region::SimulatedRegion,
 };
