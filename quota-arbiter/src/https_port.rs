@@ -34,27 +34,13 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio_rustls::{TlsAcceptor, server::TlsStream};
 use tokio_util::sync::CancellationToken;
 
+pub use crate::http::connection::{ApiPort, ClientConnection};
 use crate::{
     connections::{LogRateLimit, PortConnections},
     http::{ApiContext, Refusal, identify_requests, router},
     limits::{DRAIN_TIMEOUT, HANDSHAKE_TIMEOUT, HEADER_SIZE_MAX_BYTES, HEADER_TIMEOUT},
     tls::{self, TlsIdentity},
 };
-
-/// The client of a connection, as a request extension.
-#[derive(Clone, Debug)]
-pub struct ClientConnection {
-    /// The role in its certificate, or why there is none; `None` where no certificate is asked for.
-    pub role: Option<Result<CertificateRole, String>>,
-    permit: Arc<ConnectionPermit>,
-}
-
-impl ClientConnection {
-    /// Protects the connection from eviction until it ends, because its client is known.
-    pub(crate) fn protect(&self) {
-        self.permit.set_busy();
-    }
-}
 
 /// The limits of a connection's lifetime.
 #[derive(Clone)]
@@ -63,15 +49,6 @@ struct ConnectionLifetime {
     /// The arbiter's certificates at the time of the handshake.
     identity: Arc<TlsIdentity>,
     client: Option<ClientCertificate>,
-}
-
-/// The two ports of an arbiter.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum ApiPort {
-    /// For other arbiters, regions and operators with a client certificate.
-    Peers,
-    /// For operators with a token.
-    Operators,
 }
 
 impl ApiPort {

@@ -12,8 +12,7 @@ use axum::{
 use common::http::bearer_token;
 use common_api::Code;
 
-use super::{ApiContext, Refusal};
-use crate::https_port::ClientConnection;
+use super::{ApiContext, Refusal, connection::ClientConnection};
 
 /// The client's role, as a request extension.
 #[derive(Clone, Debug)]

@@ -9,8 +9,7 @@ use axum::{
 };
 use http::{HeaderValue, StatusCode, Uri, header::LOCATION};
 
-use super::{ApiContext, problem::LeaderHint};
-use crate::https_port::ApiPort;
+use super::{ApiContext, connection::ApiPort, problem::LeaderHint};
 
 /// Turns a refusal with a [`LeaderHint`] into a redirect to the same port of the leader.
 pub(super) async fn redirect_to_leader(

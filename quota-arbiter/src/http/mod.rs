@@ -6,6 +6,7 @@ mod auth;
 mod body;
 mod command_request;
 mod concerts;
+pub(crate) mod connection;
 mod console;
 mod leader_redirect;
 mod log;

@@ -17,13 +17,12 @@ use region_api::{
 };
 
 use super::{
-    ConsoleInbox, ConsoleSessions, Refusal, auth, concerts, console,
+    ConsoleInbox, ConsoleSessions, Refusal, auth, concerts, connection::ApiPort, console,
     leader_redirect::redirect_to_leader, log, members, operator_actions, operator_commands, raft,
     region, revoked_keys, settlement, views,
 };
 use crate::{
-    https_port::ApiPort, node::NodeHandle, operator_tokens::OperatorTokens, store::LogHistory,
-    tls::TlsIdentity,
+    node::NodeHandle, operator_tokens::OperatorTokens, store::LogHistory, tls::TlsIdentity,
 };
 
 /// Shared by all handlers.

@@ -24,8 +24,7 @@ use uuid::Uuid;
 
 use super::layout::page;
 use crate::{
-    http::{ApiContext, Refusal, body},
-    https_port::ClientConnection,
+    http::{ApiContext, Refusal, body, connection::ClientConnection},
     limits::{CONSOLE_SESSION_TIME, CONSOLE_SESSIONS_MAX},
 };
 
