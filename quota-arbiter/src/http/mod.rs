@@ -21,6 +21,7 @@ mod router;
 mod settlement;
 mod views;
 
+pub use crate::console::ConsoleInbox;
 pub(crate) use common::http::{Refusal, identify_requests};
-pub use console::{ConsoleInbox, ConsoleSessions};
+pub use console::ConsoleSessions;
 pub use router::{ApiContext, router};

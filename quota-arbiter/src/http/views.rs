@@ -13,7 +13,7 @@ use axum::{
 };
 use quota_protocol::{
     ConcertId, PoolId, RegionId, Tickets,
-    issuer::{Pool, RegionRecord, RegionState, Slice},
+    issuer::{Pool, RegionRecord, RegionState},
     sold_out,
 };
 use region_api::{Code, ConcertName};
@@ -23,7 +23,7 @@ use super::{ApiContext, Refusal, body::PathSegments};
 use crate::{
     backup::StateBackup,
     log_entry::MemberAddress,
-    node::{KnownLeader, NodeView, ReadConsistency},
+    node::{KnownLeader, NodeView, ReadConsistency, unsold},
 };
 
 /// The query of all reads.
@@ -74,11 +74,6 @@ fn quota_view(view: &NodeView<'_>, concert: &ConcertId) -> Option<QuotaView> {
         tiers: tiers.collect(),
         moves: moves.collect(),
     })
-}
-
-/// Tickets granted to a region that are not known to be sold or returned.
-pub(super) fn unsold(slice: &Slice) -> Tickets {
-    slice.granted.saturating_sub(slice.accepted).saturating_sub(slice.floor.sold_net())
 }
 
 fn tier_quota(view: &NodeView<'_>, id: &PoolId, pool: &Pool) -> TierQuota {

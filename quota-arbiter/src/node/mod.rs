@@ -20,4 +20,5 @@ pub use handle::{
 };
 pub use member_disks::PeerMessages;
 pub use request::{HeartbeatReply, RegionHeartbeat, RegionKnowledge};
+pub(crate) use view::unsold;
 pub use view::{ArbiterNodeStatus, NodeView};

@@ -3,7 +3,7 @@
 use std::{collections::BTreeMap, time::Instant};
 
 use arbiter_api::{KeyFingerprint, ReplyMeta};
-use quota_protocol::RegionId;
+use quota_protocol::{RegionId, Tickets, issuer::Slice};
 use region_api::Timestamp;
 
 use super::KnownLeader;
@@ -126,4 +126,9 @@ pub(super) fn now_ms(started: Instant) -> u64 {
 pub(super) fn wall_ms() -> u64 {
     let since = std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH);
     since.map(|since| since.as_millis() as u64).unwrap_or_default()
+}
+
+/// Tickets granted to a region that are not known to be sold or returned.
+pub(crate) fn unsold(slice: &Slice) -> Tickets {
+    slice.granted.saturating_sub(slice.accepted).saturating_sub(slice.floor.sold_net())
 }

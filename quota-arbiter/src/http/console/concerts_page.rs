@@ -8,13 +8,12 @@ use http::{StatusCode, Uri};
 use quota_protocol::ConcertId;
 use region_api::{Timestamp, search_text::fold};
 
-use super::{
-    controls::ConcertControls,
-    layout::page,
-    sale_facts::{concerts_with_pools, is_on_sale},
-    sessions::ConsoleOperator,
-};
+use super::{controls::ConcertControls, sessions::ConsoleOperator};
 use crate::{
+    console::{
+        layout::page,
+        sale_facts::{concerts_with_pools, is_on_sale},
+    },
     http::{ApiContext, Refusal},
     node::{NodeView, ReadConsistency},
 };

@@ -4,16 +4,12 @@
 //! Only the leader has the regions' reports, so other arbiters send browsers there. Each arbiter
 //! has its own sessions.
 
-mod alarms;
-mod charts;
+mod checks;
 mod concerts_page;
 mod controls;
-mod font_check;
-mod layout;
-mod node_reports;
 mod order_search;
+mod overview;
 mod overview_page;
-mod readiness;
 mod readiness_page;
 #[cfg(test)]
 mod readiness_tests;
@@ -21,14 +17,12 @@ mod region_page;
 #[cfg(test)]
 mod render_tests;
 mod report_page;
-mod reported_checks;
-mod sale_facts;
-mod sales_overview;
 #[cfg(test)]
 mod scale_tests;
 mod sessions;
+mod vitals;
 
-use std::{sync::Arc, time::Instant};
+use std::sync::Arc;
 
 use axum::{
     Router,
@@ -42,23 +36,13 @@ use http::{
     header::{CACHE_CONTROL, CONTENT_TYPE},
 };
 
-pub(super) use node_reports::receive_vitals;
-pub(super) use reported_checks::receive_check;
-pub(super) use sales_overview::get_overview;
+pub(super) use checks::receive_check;
+pub(super) use overview::get_overview;
 pub use sessions::ConsoleSessions;
+pub(super) use vitals::receive_vitals;
 
 use super::{ApiContext, Refusal};
 use crate::node::NodeUnavailable;
-
-/// Everything that reaches the console beside the log and the heartbeats. Only in memory.
-#[derive(Default)]
-pub struct ConsoleInbox {
-    nodes: node_reports::NodeReports,
-    searches: order_search::OrderSearches,
-    checks: reported_checks::ReportedChecks,
-    /// The latest facts about all concerts on sale, and when they were read.
-    whole_sale: tokio::sync::Mutex<Option<(Instant, Arc<sale_facts::SaleFacts>)>>,
-}
 
 /// The routes of the console.
 pub(super) fn routes(context: Arc<ApiContext>) -> Router<Arc<ApiContext>> {

@@ -17,14 +17,13 @@ use axum::{
 use http::{StatusCode, Uri};
 use quota_protocol::{ConcertId, RegionId};
 
-use super::{
-    charts::{BarPart, SalesChart, stock_bar},
-    controls::ConcertControls,
-    layout::{MessagePage, clock_text, duration_text, grouped, list_text, page, rate_text},
-    sales_overview::{describe, read_facts},
-    sessions::ConsoleOperator,
-};
+use super::{controls::ConcertControls, overview::read_facts, sessions::ConsoleOperator};
 use crate::{
+    console::{
+        charts::{BarPart, SalesChart, stock_bar},
+        layout::{MessagePage, clock_text, duration_text, grouped, list_text, page, rate_text},
+        sales_overview::describe,
+    },
     http::{ApiContext, Refusal, body::PathSegments},
     node::NodeUnavailable,
 };

@@ -7,13 +7,12 @@ use http::{StatusCode, Uri};
 use quota_protocol::ConcertId;
 use region_api::Timestamp;
 
-use super::{
-    layout::{clock_text, duration_text, page},
-    readiness::{CheckOutcome, ReadinessFacts, ReadinessFix},
-    sales_overview::read_facts,
-    sessions::ConsoleOperator,
-};
+use super::{overview::read_facts, sessions::ConsoleOperator};
 use crate::{
+    console::{
+        layout::{clock_text, duration_text, page},
+        readiness::{CheckOutcome, ReadinessFacts, ReadinessFix},
+    },
     http::{ApiContext, Refusal, body::PathSegments},
     node::ReadConsistency,
 };

@@ -13,9 +13,9 @@ use arbiter_api::{
 use region_api::Timestamp;
 use serde_json::json;
 
-use super::{
+use super::render_tests::selling;
+use crate::console::{
     readiness::{CheckOutcome, ReadinessFacts},
-    render_tests::selling,
     sale_facts::SaleFacts,
 };
 

@@ -15,21 +15,20 @@ use quota_protocol::{
 };
 use region_api::Code;
 
-use super::{
-    charts::SalesChart,
-    layout::{MessagePage, clock_text, duration_text, grouped, page},
-    sessions::{ConsoleForm, ConsoleOperator},
-};
+use super::sessions::{ConsoleForm, ConsoleOperator};
 use crate::{
+    console::{
+        charts::SalesChart,
+        layout::{MessagePage, clock_text, duration_text, grouped, page},
+    },
     http::{
         ApiContext, Refusal,
         body::PathSegments,
         command_request::{execute, new_id, parse_id},
         operator_commands::write_off_command,
-        views::unsold,
     },
     log_entry::OperatorCommand,
-    node::{NodeView, ReadConsistency},
+    node::{NodeView, ReadConsistency, unsold},
 };
 
 /// Beginning of the names of the fields for sold tickets; the pool follows.

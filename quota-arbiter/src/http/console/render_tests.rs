@@ -8,9 +8,9 @@ use arbiter_api::{
 use askama::Template as _;
 use quota_protocol::issuer::RegionState;
 
-use super::{
+use super::overview_page::OverviewPage;
+use crate::console::{
     node_reports::RegionVitals,
-    overview_page::OverviewPage,
     sale_facts::{RegionFacts, SaleFacts},
     sales_overview::describe,
 };

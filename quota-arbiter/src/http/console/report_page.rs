@@ -12,13 +12,13 @@ use quota_protocol::{
 };
 use region_api::{Money, Timestamp, venue_zone::venue_second_text};
 
-use super::{
-    charts::SalesChart,
-    layout::{duration_text, grouped, list_text, page},
-    sale_facts::pools_of,
-    sessions::ConsoleOperator,
-};
+use super::sessions::ConsoleOperator;
 use crate::{
+    console::{
+        charts::SalesChart,
+        layout::{duration_text, grouped, list_text, page},
+        sale_facts::pools_of,
+    },
     http::{ApiContext, Refusal, body::PathSegments},
     node::{NodeView, ReadConsistency},
 };

@@ -13,11 +13,9 @@ use quota_protocol::{
     policy::RebalancingPolicy,
 };
 
-use super::{
-    node_reports::RegionVitals, overview_page::OverviewPage, readiness_tests::order,
-    sale_facts::SaleFacts, sales_overview::describe,
-};
+use super::{overview_page::OverviewPage, readiness_tests::order};
 use crate::{
+    console::{node_reports::RegionVitals, sale_facts::SaleFacts, sales_overview::describe},
     leader::QuotaLeader,
     node::NodeView,
     raft::{RaftDriver, RaftSettings},

@@ -22,8 +22,8 @@ use region_api::Code;
 use sha2::{Digest as _, Sha256};
 use uuid::Uuid;
 
-use super::layout::page;
 use crate::{
+    console::layout::page,
     http::{ApiContext, Refusal, body, connection::ClientConnection},
     limits::{CONSOLE_SESSION_TIME, CONSOLE_SESSIONS_MAX},
 };

@@ -19,7 +19,7 @@ const RESTORE_COMMAND: &str = "quota-arbiter --config FILE restore --from BACKUP
 const OWN_ALARMS_MAX: usize = 3;
 
 /// All alarms of the moment, urgent ones first.
-pub(super) fn alarms(facts: &SaleFacts) -> Vec<ConsoleAlarm> {
+pub(crate) fn alarms(facts: &SaleFacts) -> Vec<ConsoleAlarm> {
     let mut alarms = Vec::new();
     alarms.extend(stalled_sales(facts));
     alarms.extend(recovery(facts));
@@ -60,7 +60,7 @@ fn name_or_placeholder(names: &BTreeSet<impl Ord + ToString>) -> Option<String> 
 }
 
 /// A fault in a few words.
-pub(super) fn fault_text(fault: RegionFault) -> &'static str {
+pub(crate) fn fault_text(fault: RegionFault) -> &'static str {
     match fault {
         RegionFault::Postgres => "PostgreSQL is away",
         RegionFault::Redis => "Redis is away",

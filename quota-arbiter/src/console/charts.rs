@@ -8,24 +8,24 @@ use super::layout::{duration_text, rate_text};
 const CHART_STEP: usize = 5;
 
 /// Sales over time as an SVG path.
-pub(super) struct SalesChart {
-    pub(super) width: usize,
-    pub(super) path: String,
+pub(crate) struct SalesChart {
+    pub(crate) width: usize,
+    pub(crate) path: String,
     /// The time that it covers.
-    pub(super) span: String,
-    pub(super) most_per_s: String,
+    pub(crate) span: String,
+    pub(crate) most_per_s: String,
 }
 
 /// A part of a bar, in percent of its length.
-pub(super) struct BarPart {
-    pub(super) class: &'static str,
-    pub(super) start: String,
-    pub(super) width: String,
+pub(crate) struct BarPart {
+    pub(crate) class: &'static str,
+    pub(crate) start: String,
+    pub(crate) width: String,
 }
 
 impl SalesChart {
     /// `None` if there were no sales.
-    pub(super) fn new(curve: &SalesCurve) -> Option<Self> {
+    pub(crate) fn new(curve: &SalesCurve) -> Option<Self> {
         let most = curve.sold.iter().copied().max().filter(|most| *most > 0)?;
         let width = (curve.sold.len() - 1) * CHART_STEP;
         // Begins and ends outside the picture, so that only the upper line is visible.
@@ -44,7 +44,7 @@ impl SalesChart {
 }
 
 /// All tickets by state.
-pub(super) fn stock_bar(stock: &StockFigures) -> Vec<BarPart> {
+pub(crate) fn stock_bar(stock: &StockFigures) -> Vec<BarPart> {
     let StockFigures { total, sold, held, free, not_known } = *stock;
     let percent = |tickets: u64| format!("{:.2}%", tickets as f64 * 100.0 / total.max(1) as f64);
     let mut before = 0;

@@ -1,6 +1,7 @@
 //! Common parts of the console's pages: headers, messages, and how numbers and times are written.
 
 use axum::response::{IntoResponse as _, Response};
+use common::http::Refusal;
 use http::{
     StatusCode,
     header::{
@@ -9,8 +10,6 @@ use http::{
     },
 };
 use region_api::Timestamp;
-
-use crate::http::Refusal;
 
 /// Nothing from other sites, and no scripts inside a page.
 const POLICY: &str = "default-src 'none'; script-src 'self'; connect-src 'self'; style-src 'self'; \
@@ -22,15 +21,15 @@ const LISTED_NAMES_MAX: usize = 10;
 /// A page with a result or a problem.
 #[derive(askama::Template)]
 #[template(path = "message.html")]
-pub(super) struct MessagePage {
-    pub(super) heading: String,
-    pub(super) text: String,
+pub(crate) struct MessagePage {
+    pub(crate) heading: String,
+    pub(crate) text: String,
     /// Seconds until the page loads the console.
-    pub(super) reload_s: Option<u64>,
+    pub(crate) reload_s: Option<u64>,
 }
 
 /// Renders a page. It is never stored, so that the back button shows the current state.
-pub(super) fn page(status: StatusCode, template: &impl askama::Template) -> Response {
+pub(crate) fn page(status: StatusCode, template: &impl askama::Template) -> Response {
     let html = match template.render() {
         Ok(html) => html,
         Err(error) => return Refusal::internal(error).into_response(),
@@ -47,7 +46,7 @@ pub(super) fn page(status: StatusCode, template: &impl askama::Template) -> Resp
 }
 
 /// A number with commas between thousands.
-pub(super) fn grouped(number: u64) -> String {
+pub(crate) fn grouped(number: u64) -> String {
     let digits = number.to_string();
     let mut text = String::new();
     for (index, digit) in digits.chars().enumerate() {
@@ -60,7 +59,7 @@ pub(super) fn grouped(number: u64) -> String {
 }
 
 /// A time span in its largest unit.
-pub(super) fn duration_text(ms: u64) -> String {
+pub(crate) fn duration_text(ms: u64) -> String {
     let seconds = ms.div_ceil(1_000);
     if seconds < 120 {
         format!("{seconds} s")
@@ -74,7 +73,7 @@ pub(super) fn duration_text(ms: u64) -> String {
 }
 
 /// Events per second, with a decimal if there are few.
-pub(super) fn rate_text(per_s: f64) -> String {
+pub(crate) fn rate_text(per_s: f64) -> String {
     if per_s < 0.05 {
         "0".to_owned()
     } else if per_s < 9.95 {
@@ -85,7 +84,7 @@ pub(super) fn rate_text(per_s: f64) -> String {
 }
 
 /// The first names, with commas between them.
-pub(super) fn list_text(names: impl IntoIterator<Item: ToString>) -> String {
+pub(crate) fn list_text(names: impl IntoIterator<Item: ToString>) -> String {
     let mut names = names.into_iter();
     let listed = names.by_ref().take(LISTED_NAMES_MAX).map(|name| name.to_string());
     let text = listed.collect::<Vec<_>>().join(", ");
@@ -96,18 +95,18 @@ pub(super) fn list_text(names: impl IntoIterator<Item: ToString>) -> String {
 }
 
 /// Date and time of day, with seconds.
-pub(super) fn second_text(at: Timestamp) -> String {
+pub(crate) fn second_text(at: Timestamp) -> String {
     format!("{} {}", at.to_datetime().date(), clock_text(at))
 }
 
 /// Time of day.
-pub(super) fn clock_text(at: Timestamp) -> String {
+pub(crate) fn clock_text(at: Timestamp) -> String {
     let at = at.to_datetime();
     format!("{:02}:{:02}:{:02} UTC", at.hour(), at.minute(), at.second())
 }
 
 /// Date and time of day.
-pub(super) fn date_text(at: Timestamp) -> String {
+pub(crate) fn date_text(at: Timestamp) -> String {
     let time = at.to_datetime();
     format!("{} {:02}:{:02} UTC", time.date(), time.hour(), time.minute())
 }

@@ -24,78 +24,77 @@ use region_api::Timestamp;
 
 use super::node_reports::RegionVitals;
 use crate::{
-    http::views::unsold,
     limits::{LISTED_CONCERTS_MAX, RECENT_MOVES_MS, SALES_RATE_PERIOD_S, SALES_STALLED_MS},
-    node::NodeView,
+    node::{NodeView, unsold},
     state::ReplicatedState,
 };
 
 /// The sale of the selected concerts in all regions: of one concert, or of all that are on sale.
-pub(super) struct SaleFacts {
+pub(crate) struct SaleFacts {
     /// The answering arbiter, and the present time.
-    pub(super) meta: ReplyMeta,
+    pub(crate) meta: ReplyMeta,
     /// Whether all concerts on sale are selected.
-    pub(super) is_whole_sale: bool,
+    pub(crate) is_whole_sale: bool,
     /// Number of selected concerts.
-    pub(super) selected: usize,
+    pub(crate) selected: usize,
     /// Number of those that are on sale.
-    pub(super) on_sale: usize,
+    pub(crate) on_sale: usize,
     /// The busiest of the selected concerts.
-    pub(super) busiest: Vec<ConcertFigures>,
+    pub(crate) busiest: Vec<ConcertFigures>,
     /// The selected concert, if there is only one.
-    pub(super) only: Option<ConcertOrder>,
+    pub(crate) only: Option<ConcertOrder>,
     /// How long the sale that opened or was resumed last has been going on. `None` if all sales are
     /// paused.
-    pub(super) opened_ms: Option<u64>,
-    pub(super) next_opening: Option<NextOpening>,
+    pub(crate) opened_ms: Option<u64>,
+    pub(crate) next_opening: Option<NextOpening>,
     /// All tickets.
-    pub(super) total: u64,
+    pub(crate) total: u64,
     /// Tickets that no region holds.
-    pub(super) unallocated: u64,
+    pub(crate) unallocated: u64,
     /// All regions, sorted by name.
-    pub(super) regions: Vec<RegionFacts>,
+    pub(crate) regions: Vec<RegionFacts>,
     /// Time since this arbiter became the leader.
-    pub(super) elected_age_ms: u64,
-    pub(super) last_sale_age_ms: Option<u64>,
-    pub(super) history: SalesCurve,
+    pub(crate) elected_age_ms: u64,
+    pub(crate) last_sale_age_ms: Option<u64>,
+    pub(crate) history: SalesCurve,
     /// Concerts on sale that an operator has paused.
-    pub(super) paused: BTreeSet<ConcertId>,
+    pub(crate) paused: BTreeSet<ConcertId>,
     /// Concerts whose tickets an operator has stopped from moving.
-    pub(super) frozen: BTreeSet<ConcertId>,
+    pub(crate) frozen: BTreeSet<ConcertId>,
     /// After a restore of the arbiters: the regions that have not registered again.
-    pub(super) awaited: Option<Vec<RegionId>>,
+    pub(crate) awaited: Option<Vec<RegionId>>,
     /// Evidence that the arbiters have lost grants.
-    pub(super) forgotten: Option<String>,
+    pub(crate) forgotten: Option<String>,
 }
 
 /// One region. Its figures are those of its latest report.
-pub(super) struct RegionFacts {
-    pub(super) region: RegionId,
-    pub(super) state: RegionState,
+pub(crate) struct RegionFacts {
+    pub(crate) region: RegionId,
+    pub(crate) state: RegionState,
     /// Whether it has ever started.
-    pub(super) is_registered: bool,
+    pub(crate) is_registered: bool,
     /// Whether it has not reported for too long.
-    pub(super) is_silent: bool,
+    pub(crate) is_silent: bool,
     /// `None` if it has not reported to this leader.
-    pub(super) report_age_ms: Option<u64>,
+    pub(crate) report_age_ms: Option<u64>,
     /// Set if the region ignores the arbiters: the reason, and what to do.
-    pub(super) behind: Option<String>,
-    pub(super) held: u64,
-    pub(super) sold: u64,
+    pub(crate) behind: Option<String>,
+    pub(crate) held: u64,
+    pub(crate) sold: u64,
     /// Tickets that are free or on hold. The region can sell them without the arbiters.
-    pub(super) unsold: u64,
+    pub(crate) unsold: u64,
     /// Buyers without a decision.
-    pub(super) waiting: Option<u64>,
+    pub(crate) waiting: Option<u64>,
     /// The longest queues of the selected concerts.
-    pub(super) queues: Vec<QueueVitals>,
+    pub(crate) queues: Vec<QueueVitals>,
     /// How long the first buyer has waited.
-    pub(super) longest_wait_ms: u64,
-    pub(super) sold_per_s: f64,
+    pub(crate) longest_wait_ms: u64,
+    pub(crate) sold_per_s: f64,
     /// Tickets that the region received lately.
-    pub(super) received: u64,
+    pub(crate) received: u64,
     /// Tickets that it returned lately.
-    pub(super) returned: u64,
-    pub(super) vitals: RegionVitals,
+    pub(crate) returned: u64,
+    pub(crate) vitals: RegionVitals,
 }
 
 /// A concert with its sums over all tiers and regions.
@@ -112,7 +111,7 @@ type ConcertTallies<'a> = BTreeMap<ConcertId, ConcertTally<'a>>;
 
 impl SaleFacts {
     /// Reads the figures of this moment. `None` if `concert` does not exist.
-    pub(super) fn of(
+    pub(crate) fn of(
         view: &NodeView<'_>,
         concert: Option<ConcertId>,
         mut vitals: BTreeMap<RegionId, RegionVitals>,
@@ -216,49 +215,49 @@ impl SaleFacts {
     }
 
     /// Regions that report. Only their figures are recent.
-    pub(super) fn reporting(&self) -> impl Iterator<Item = &RegionFacts> + Clone {
+    pub(crate) fn reporting(&self) -> impl Iterator<Item = &RegionFacts> + Clone {
         self.regions.iter().filter(|region| region.is_reporting())
     }
 
     /// Regions that may be selling without the arbiters' knowledge.
-    pub(super) fn cut_off(&self) -> impl Iterator<Item = &RegionFacts> {
+    pub(crate) fn cut_off(&self) -> impl Iterator<Item = &RegionFacts> {
         self.regions.iter().filter(|region| region.is_cut_off())
     }
 
     /// Buyers who wait, as far as regions report them.
-    pub(super) fn waiting(&self) -> u64 {
+    pub(crate) fn waiting(&self) -> u64 {
         self.reporting().filter_map(|region| region.waiting).sum()
     }
 
     /// The same without the buyers of paused concerts.
-    pub(super) fn waiting_for_active_sales(&self) -> u64 {
+    pub(crate) fn waiting_for_active_sales(&self) -> u64 {
         let queues = self.reporting().flat_map(|region| &region.queues);
         let paused = queues.filter(|queue| self.paused.contains(&queue.concert));
         self.waiting().saturating_sub(paused.map(|queue| u64::from(queue.waiting)).sum())
     }
 
     /// Tickets that nobody has on hold.
-    pub(super) fn free(&self) -> u64 {
+    pub(crate) fn free(&self) -> u64 {
         self.unallocated + self.reporting().map(|region| region.unsold - region.held).sum::<u64>()
     }
 
     /// Tickets that buyers are paying for.
-    pub(super) fn held(&self) -> u64 {
+    pub(crate) fn held(&self) -> u64 {
         self.reporting().map(|region| region.held).sum()
     }
 
     /// Tickets sold in all regions, also in those that do not report.
-    pub(super) fn sold(&self) -> u64 {
+    pub(crate) fn sold(&self) -> u64 {
         self.regions.iter().map(|region| region.sold).sum()
     }
 
     /// Tickets sold in all regions per second.
-    pub(super) fn sold_per_s(&self) -> f64 {
+    pub(crate) fn sold_per_s(&self) -> f64 {
         self.reporting().fold(0.0, |sum, region| sum + region.sold_per_s)
     }
 
     /// How long nothing has been sold, if buyers wait for tickets that are left and it is too long.
-    pub(super) fn stalled_ms(&self) -> Option<u64> {
+    pub(crate) fn stalled_ms(&self) -> Option<u64> {
         let since_sale_ms = self.last_sale_age_ms.unwrap_or(self.elected_age_ms);
         let stalled_ms = since_sale_ms.min(self.opened_ms?);
         let is_sale_due = self.waiting_for_active_sales() > 0 && self.free() + self.held() > 0;
@@ -266,7 +265,7 @@ impl SaleFacts {
     }
 
     /// Whether every ticket is sold.
-    pub(super) fn is_sold_out(&self) -> bool {
+    pub(crate) fn is_sold_out(&self) -> bool {
         self.total > 0 && self.sold() >= self.total
     }
 }
@@ -328,23 +327,23 @@ impl RegionFacts {
     }
 
     /// Whether its figures are recent.
-    pub(super) fn is_reporting(&self) -> bool {
+    pub(crate) fn is_reporting(&self) -> bool {
         !self.is_silent && self.state != RegionState::WrittenOff
     }
 
     /// Whether the region has a database that may be selling, but does not report.
-    pub(super) fn is_cut_off(&self) -> bool {
+    pub(crate) fn is_cut_off(&self) -> bool {
         self.is_silent && self.is_registered && self.state != RegionState::WrittenOff
     }
 }
 
 /// Whether buyers can join the queue. A paused sale counts, too.
-pub(super) fn is_on_sale(order: &ConcertOrder, now: Timestamp) -> bool {
+pub(crate) fn is_on_sale(order: &ConcertOrder, now: Timestamp) -> bool {
     !order.has_ended(now) && order.definition.sale_opens_at <= now
 }
 
 /// The concerts that are on sale, will be soon, or are not settled yet.
-pub(super) fn concerts_with_pools<'a>(
+pub(crate) fn concerts_with_pools<'a>(
     view: &'a NodeView<'_>,
 ) -> impl Iterator<Item = &'a ConcertOrder> {
     let (state, mut previous) = (view.state(), None);
@@ -354,7 +353,7 @@ pub(super) fn concerts_with_pools<'a>(
 }
 
 /// The pools of a concert in the order of its tiers, also if it is only announced.
-pub(super) fn pools_of<'a>(
+pub(crate) fn pools_of<'a>(
     state: &'a ReplicatedState,
     order: &'a ConcertOrder,
 ) -> impl Iterator<Item = (PoolId, Cow<'a, Pool>)> {

@@ -23,47 +23,47 @@ use crate::limits::{
 };
 
 /// Everything that the checks look at.
-pub(super) struct ReadinessFacts<'a> {
-    pub(super) order: &'a ConcertOrder,
-    pub(super) sale: &'a SaleFacts,
-    pub(super) provider_calls_per_s: Option<u32>,
+pub(crate) struct ReadinessFacts<'a> {
+    pub(crate) order: &'a ConcertOrder,
+    pub(crate) sale: &'a SaleFacts,
+    pub(crate) provider_calls_per_s: Option<u32>,
     /// The voters, and whether each answers the leader.
-    pub(super) arbiters: BTreeMap<u64, bool>,
+    pub(crate) arbiters: BTreeMap<u64, bool>,
     /// When the leader's certificate expires.
-    pub(super) certificate_expires_at: Option<Timestamp>,
+    pub(crate) certificate_expires_at: Option<Timestamp>,
     /// Results of `ops`, with their ages.
-    pub(super) reported: BTreeMap<OperatorCheck, (Duration, CheckReport)>,
+    pub(crate) reported: BTreeMap<OperatorCheck, (Duration, CheckReport)>,
 }
 
 /// The result of one check.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) enum CheckOutcome {
+pub(crate) enum CheckOutcome {
     Passed(String),
     Open(ReadinessFix),
 }
 
 /// A check that failed, or whose result is not known.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) struct ReadinessFix {
-    pub(super) is_known: bool,
-    pub(super) finding: String,
-    pub(super) fix: &'static str,
-    pub(super) command: Option<String>,
+pub(crate) struct ReadinessFix {
+    pub(crate) is_known: bool,
+    pub(crate) finding: String,
+    pub(crate) fix: &'static str,
+    pub(crate) command: Option<String>,
 }
 
-pub(super) fn failed(finding: String, fix: &'static str, command: Option<&str>) -> CheckOutcome {
+pub(crate) fn failed(finding: String, fix: &'static str, command: Option<&str>) -> CheckOutcome {
     let command = command.map(str::to_owned);
     CheckOutcome::Open(ReadinessFix { is_known: true, finding, fix, command })
 }
 
-pub(super) fn not_known(finding: String, fix: &'static str, command: Option<&str>) -> CheckOutcome {
+pub(crate) fn not_known(finding: String, fix: &'static str, command: Option<&str>) -> CheckOutcome {
     let command = command.map(str::to_owned);
     CheckOutcome::Open(ReadinessFix { is_known: false, finding, fix, command })
 }
 
 impl ReadinessFacts<'_> {
     /// All checks with their names.
-    pub(super) fn checks(&self) -> Vec<(&'static str, CheckOutcome)> {
+    pub(crate) fn checks(&self) -> Vec<(&'static str, CheckOutcome)> {
         vec![
             ("Times", self.times()),
             ("Tickets", self.tickets()),
@@ -86,13 +86,13 @@ impl ReadinessFacts<'_> {
         self.sale.regions.iter().filter(|region| region.state != RegionState::WrittenOff)
     }
 
-    pub(super) fn nodes(&self) -> impl Iterator<Item = (RegionId, &NodeVitals)> {
+    pub(crate) fn nodes(&self) -> impl Iterator<Item = (RegionId, &NodeVitals)> {
         let regions = self.selling_regions();
         regions.flat_map(|region| region.vitals.0.iter().map(|node| (region.region, node)))
     }
 
     /// An open check if a region has no node for which `knows` is true.
-    pub(super) fn lacking(
+    pub(crate) fn lacking(
         &self,
         subject: &str,
         knows: fn(&NodeVitals) -> bool,

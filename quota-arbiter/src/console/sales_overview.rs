@@ -1,6 +1,6 @@
-//! Turns the leader's facts into the [`SalesOverview`] that page and terminal show, and serves it.
+//! Turns the leader's facts into the [`SalesOverview`] that page and terminal show.
 
-use std::{cmp::Reverse, sync::Arc, time::Instant};
+use std::cmp::Reverse;
 
 use arbiter_api::{
     SalesOverview, TicketPlace,
@@ -11,65 +11,17 @@ use arbiter_api::{
     },
     vitals::NodeVitals,
 };
-use axum::{
-    Json,
-    extract::{Query, State, rejection::QueryRejection},
-};
-use quota_protocol::{ConcertId, issuer::RegionState};
-use serde::Deserialize;
+use quota_protocol::issuer::RegionState;
 
 use super::{
     alarms::{alarms, fault_text},
     layout::{duration_text, grouped},
     sale_facts::{RegionFacts, SaleFacts},
 };
-use crate::{
-    http::{ApiContext, Refusal},
-    limits::{LISTED_FLOWS_MAX, OVERVIEW_SHARED_TIME, SALES_RATE_PERIOD_S},
-    node::{NodeUnavailable, NodeView, ReadConsistency},
-};
-
-/// The query of `GET /v1/overview`.
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
-pub(in crate::http) struct OverviewQuery {
-    concert: Option<ConcertId>,
-}
-
-/// `GET /v1/overview`
-pub(in crate::http) async fn get_overview(
-    State(context): State<Arc<ApiContext>>,
-    query: Result<Query<OverviewQuery>, QueryRejection>,
-) -> Result<Json<SalesOverview>, Refusal> {
-    let Query(query) = query.map_err(|error| Refusal::invalid("query", error.body_text()))?;
-    let facts = read_facts(&context, query.concert).await?;
-    let facts = facts.ok_or_else(|| Refusal::not_found("concert"))?;
-    Ok(Json(describe(&facts, context.provider_calls_per_s)))
-}
-
-/// The facts about one concert, or about all that are on sale. `None` if it does not exist.
-pub(super) async fn read_facts(
-    context: &ApiContext,
-    concert: Option<ConcertId>,
-) -> Result<Option<Arc<SaleFacts>>, NodeUnavailable> {
-    let read = async || {
-        let vitals = context.console.nodes.recent();
-        let read = move |view: &NodeView<'_>| SaleFacts::of(view, concert, vitals).map(Arc::new);
-        context.node.read(ReadConsistency::Leader, read).await
-    };
-    if concert.is_some() {
-        return read().await;
-    }
-    // All viewers share one pass over the pools, because it blocks the node's thread.
-    let mut shared = context.console.whole_sale.lock().await;
-    if shared.as_ref().is_none_or(|(at, _)| at.elapsed() > OVERVIEW_SHARED_TIME) {
-        *shared = read().await?.map(|facts| (Instant::now(), facts));
-    }
-    Ok(shared.as_ref().map(|(_, facts)| facts.clone()))
-}
+use crate::limits::{LISTED_FLOWS_MAX, SALES_RATE_PERIOD_S};
 
 /// Sums the facts up and puts them into words.
-pub(super) fn describe(facts: &SaleFacts, provider_calls_per_s: Option<u32>) -> SalesOverview {
+pub(crate) fn describe(facts: &SaleFacts, provider_calls_per_s: Option<u32>) -> SalesOverview {
     let (activity, headline) = activity(facts);
     let nodes = || facts.regions.iter().flat_map(|region| &region.vitals.0);
     let sum = |of: fn(&NodeVitals) -> f32| nodes().fold(0.0, |sum, node| sum + f64::from(of(node)));
@@ -195,7 +147,7 @@ fn region_figures(region: &RegionFacts) -> RegionFigures {
 }
 
 /// Whether a region works, and how it is in words.
-pub(super) fn health(region: &RegionFacts) -> (RegionCondition, String) {
+pub(crate) fn health(region: &RegionFacts) -> (RegionCondition, String) {
     use RegionCondition::{Draining, Healthy, Impaired, NotStarted, Silent, WrittenOff};
     let age = duration_text(region.report_age_ms.unwrap_or_default());
     match (region.state, region.vitals.faults().first()) {

@@ -17,15 +17,15 @@ use crate::limits::{READINESS_WATCH_TIME, WATCHED_CHARACTERS_MAX};
 
 /// The characters to ask nodes about, each with the time at which a list last needed it.
 #[derive(Default)]
-pub(super) struct WatchedCharacters(Mutex<BTreeMap<char, Instant>>);
+pub(crate) struct WatchedCharacters(Mutex<BTreeMap<char, Instant>>);
 
 impl WatchedCharacters {
-    pub(super) fn watch(&self, order: &ConcertOrder) {
+    pub(crate) fn watch(&self, order: &ConcertOrder) {
         let now = Instant::now();
         self.0.lock().extend(printed_characters(order).into_iter().map(|letter| (letter, now)));
     }
 
-    pub(super) fn recent(&self) -> String {
+    pub(crate) fn recent(&self) -> String {
         let mut watched = self.0.lock();
         watched.retain(|_, at| at.elapsed() < READINESS_WATCH_TIME);
         watched.keys().take(WATCHED_CHARACTERS_MAX).collect()
@@ -41,7 +41,7 @@ fn printed_characters(order: &ConcertOrder) -> BTreeSet<char> {
 }
 
 impl ReadinessFacts<'_> {
-    pub(super) fn fonts(&self) -> CheckOutcome {
+    pub(crate) fn fonts(&self) -> CheckOutcome {
         let printed = printed_characters(self.order);
         for (region, node) in self.nodes() {
             let missing = node.fonts.missing.chars().filter(|letter| printed.contains(letter));

@@ -1,0 +1,16 @@
+//! The contents of the operators' console: the facts of a sale, its alarms and the checks before
+//! it, in figures and words. The routes and pages that show them are in `http/console`.
+
+mod alarms;
+pub(crate) mod charts;
+mod font_check;
+mod inbox;
+pub(crate) mod layout;
+pub(crate) mod node_reports;
+pub(crate) mod order_search;
+pub(crate) mod readiness;
+pub(crate) mod reported_checks;
+pub(crate) mod sale_facts;
+pub(crate) mod sales_overview;
+
+pub use inbox::ConsoleInbox;

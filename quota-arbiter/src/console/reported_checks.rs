@@ -1,0 +1,39 @@
+//! Results that `ops` has reported for the readiness list.
+
+use std::{
+    collections::BTreeMap,
+    time::{Duration, Instant},
+};
+
+use arbiter_api::checks::{CheckReport, OperatorCheck};
+use parking_lot::Mutex;
+
+use super::font_check::WatchedCharacters;
+use crate::limits::READINESS_WATCH_TIME;
+
+/// The latest result of each check.
+#[derive(Default)]
+pub(crate) struct ReportedChecks {
+    pub(crate) results: Mutex<BTreeMap<OperatorCheck, (Instant, CheckReport)>>,
+    /// When a readiness list was last shown.
+    shown_at: Mutex<Option<Instant>>,
+    /// The characters of the concerts whose lists were shown.
+    pub(crate) characters: WatchedCharacters,
+}
+
+impl ReportedChecks {
+    /// The results with their ages, for a readiness list.
+    pub(crate) fn show(&self) -> BTreeMap<OperatorCheck, (Duration, CheckReport)> {
+        *self.shown_at.lock() = Some(Instant::now());
+        let results = self.results.lock();
+        results
+            .iter()
+            .map(|(check, (at, report))| (*check, (at.elapsed(), report.clone())))
+            .collect()
+    }
+
+    /// Whether an operator has looked at a readiness list lately.
+    pub(crate) fn is_watched(&self) -> bool {
+        self.shown_at.lock().is_some_and(|at| at.elapsed() < READINESS_WATCH_TIME)
+    }
+}

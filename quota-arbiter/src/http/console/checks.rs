@@ -1,0 +1,18 @@
+//! The route that receives the results of `ops` for the readiness list.
+
+use std::{sync::Arc, time::Instant};
+
+use arbiter_api::{checks::CheckReport, limits::OPERATOR_BODY_MAX_BYTES};
+use axum::{Json, body::Body, extract::State};
+
+use crate::http::{ApiContext, Refusal, body};
+
+/// `POST /v1/checks`. Every arbiter accepts it, and answers with the report.
+pub(in crate::http) async fn receive_check(
+    State(context): State<Arc<ApiContext>>,
+    body: Body,
+) -> Result<Json<CheckReport>, Refusal> {
+    let report: CheckReport = body::parse(body, OPERATOR_BODY_MAX_BYTES).await?;
+    context.console.checks.results.lock().insert(report.check, (Instant::now(), report.clone()));
+    Ok(Json(report))
+}

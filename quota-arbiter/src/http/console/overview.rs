@@ -1,0 +1,57 @@
+//! Reads the leader's facts, and serves the overview as JSON.
+
+use std::{sync::Arc, time::Instant};
+
+use arbiter_api::SalesOverview;
+use axum::{
+    Json,
+    extract::{Query, State, rejection::QueryRejection},
+};
+use quota_protocol::ConcertId;
+use serde::Deserialize;
+
+use crate::{
+    console::{sale_facts::SaleFacts, sales_overview::describe},
+    http::{ApiContext, Refusal},
+    limits::OVERVIEW_SHARED_TIME,
+    node::{NodeUnavailable, NodeView, ReadConsistency},
+};
+
+/// The query of `GET /v1/overview`.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(in crate::http) struct OverviewQuery {
+    concert: Option<ConcertId>,
+}
+
+/// `GET /v1/overview`
+pub(in crate::http) async fn get_overview(
+    State(context): State<Arc<ApiContext>>,
+    query: Result<Query<OverviewQuery>, QueryRejection>,
+) -> Result<Json<SalesOverview>, Refusal> {
+    let Query(query) = query.map_err(|error| Refusal::invalid("query", error.body_text()))?;
+    let facts = read_facts(&context, query.concert).await?;
+    let facts = facts.ok_or_else(|| Refusal::not_found("concert"))?;
+    Ok(Json(describe(&facts, context.provider_calls_per_s)))
+}
+
+/// The facts about one concert, or about all that are on sale. `None` if it does not exist.
+pub(super) async fn read_facts(
+    context: &ApiContext,
+    concert: Option<ConcertId>,
+) -> Result<Option<Arc<SaleFacts>>, NodeUnavailable> {
+    let read = async || {
+        let vitals = context.console.nodes.recent();
+        let read = move |view: &NodeView<'_>| SaleFacts::of(view, concert, vitals).map(Arc::new);
+        context.node.read(ReadConsistency::Leader, read).await
+    };
+    if concert.is_some() {
+        return read().await;
+    }
+    // All viewers share one pass over the pools, because it blocks the node's thread.
+    let mut shared = context.console.whole_sale.lock().await;
+    if shared.as_ref().is_none_or(|(at, _)| at.elapsed() > OVERVIEW_SHARED_TIME) {
+        *shared = read().await?.map(|facts| (Instant::now(), facts));
+    }
+    Ok(shared.as_ref().map(|(_, facts)| facts.clone()))
+}

@@ -1,0 +1,53 @@
+//! The route that receives the vitals of region nodes.
+
+use std::{
+    sync::Arc,
+    time::{Duration, Instant, SystemTime},
+};
+
+use arbiter_api::{
+    limits::{OPERATOR_BODY_MAX_BYTES, VITALS_WAIT_MS},
+    vitals::{VitalsBody, VitalsReply},
+};
+use axum::{Extension, Json, body::Body, extract::State};
+use region_api::Timestamp;
+
+use crate::{
+    http::{
+        ApiContext, Refusal,
+        auth::AuthenticatedRole,
+        body::{self, PathSegments},
+        region::authorized_region,
+    },
+    node::NodeUnavailable,
+};
+
+/// `POST /v1/regions/{region}/vitals`
+pub(in crate::http) async fn receive_vitals(
+    State(context): State<Arc<ApiContext>>,
+    Extension(AuthenticatedRole(role)): Extension<AuthenticatedRole>,
+    path: PathSegments,
+    body: Body,
+) -> Result<Json<VitalsReply>, Refusal> {
+    let (arrived, received_at) = (Instant::now(), SystemTime::now());
+    let region = authorized_region(&role, &path)?;
+    let VitalsBody { vitals, answers } = body::parse(body, OPERATOR_BODY_MAX_BYTES).await?;
+    let status = context.node.status();
+    if !status.leads {
+        let leader = status.leader.clone().filter(|leader| leader.id != status.id);
+        return Err(NodeUnavailable::NotLeader(leader).into());
+    }
+    let console = &context.console;
+    console.nodes.note(region, vitals, arrived);
+    console.searches.note_answers(region, answers);
+    let wait = Duration::from_millis(VITALS_WAIT_MS);
+    let questions = console.searches.wait_for_questions(&region, wait).await;
+    Ok(Json(VitalsReply {
+        received_at: Timestamp::from_datetime(received_at.into()),
+        waited_ms: arrived.elapsed().as_millis() as u64,
+        check_provider: console.checks.is_watched(),
+        characters_to_print: console.checks.characters.recent(),
+        questions,
+        revoked_keys: context.node.status().revoked_keys.clone(),
+    }))
+}
