@@ -36,10 +36,8 @@ fn internal(error: impl std::fmt::Display) -> Refusal {
     Refusal::new(Code::Internal, error.to_string())
 }
 
-impl From<LogStoreError> for Refusal {
-    fn from(error: LogStoreError) -> Self {
-        Self::new(Code::Unavailable, error.to_string())
-    }
+fn unavailable(error: LogStoreError) -> Refusal {
+    Refusal::new(Code::Unavailable, error.to_string())
 }
 
 /// `GET /v1/log?after=`: a page of entries that this arbiter has applied.
@@ -53,7 +51,8 @@ pub(super) async fn page(
     let meta = context.node.read(consistency, |view| view.meta()).await?;
     let history = context.history.clone();
     let reading = move || history.page(after, meta.index, LOG_PAGE_MAX);
-    let page = tokio::task::spawn_blocking(reading).await.map_err(internal)??;
+    let page =
+        tokio::task::spawn_blocking(reading).await.map_err(internal)?.map_err(unavailable)?;
     let mut entries = Vec::new();
     for entry in page.entries {
         entries.extend(log_item(entry).map_err(internal)?);
@@ -75,7 +74,8 @@ pub(super) async fn base(
     // The state can have tens of megabytes. Parsing it must not delay raft messages.
     let reading = move || {
         let (base_index, state) = history
-            .base()?
+            .base()
+            .map_err(unavailable)?
             .ok_or_else(|| Refusal::new(Code::NotFound, "this arbiter has no state yet"))?;
         let json = snapshot_json(&state).map_err(internal)?;
         let state = serde_json::from_slice(&json).map_err(internal)?;
