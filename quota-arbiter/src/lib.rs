@@ -27,10 +27,10 @@ pub mod log_entry;
 pub mod metrics;
 pub mod node;
 pub mod operator_tokens;
-pub mod raft;
 pub mod sales_history;
 pub mod server;
 pub mod state;
-pub mod store;
 pub mod tls;
 pub mod transport;
+
+pub use arbiter_raft::{raft, store};

@@ -2,29 +2,10 @@
 
 use std::time::Duration;
 
-/// Entries in one raft message. Small, so that a heartbeat never waits long behind an append.
-pub const RAFT_MESSAGE_SIZE_MAX_BYTES: u64 = 64 * 1024;
-
-/// Proposals that are not committed yet. Further ones are refused instead of piling up while a
-/// majority is unreachable.
-pub const RAFT_UNCOMMITTED_SIZE_MAX_BYTES: u64 = 4 * 1024 * 1024;
-
-/// Unacknowledged appends to one follower.
-pub const RAFT_INFLIGHT_MAX: usize = 256;
-
-/// Log size that triggers a snapshot. A million commands are about 290 MB; this limit keeps a
-/// restart under a second.
-pub const LOG_SIZE_MAX_BYTES: u64 = 16 * 1024 * 1024;
-
-/// Entries kept in the log behind a snapshot, so that a follower slightly behind needs no snapshot.
-pub const LOG_TRAIL_ENTRIES: u64 = 1_000;
+pub use arbiter_raft::limits::*;
 
 /// Concerts in a snapshot that is not compressed: below a megabyte.
 pub const PLAIN_SNAPSHOT_CONCERTS_MAX: usize = 1_000;
-
-/// Pages of the log's file that are kept in memory. Raft reads from its own copy, so only audits
-/// use them.
-pub const DISK_CACHE_SIZE_BYTES: usize = 8 * 1024 * 1024;
 
 /// Operators' requests whose results are remembered, so that repetitions have no effect. Operators
 /// repeat a request within minutes.
@@ -187,9 +168,6 @@ pub const READ_RETRY_MS: u64 = 300;
 
 /// How long a linearizable read may take in total.
 pub const READ_WAIT_MAX_MS: u64 = 3_000;
-
-/// Default size of the committed entries kept behind the last snapshot: about 3.7 million commands.
-pub const HISTORY_SIZE_DEFAULT_BYTES: u64 = 1024 * 1024 * 1024;
 
 /// TLS handshakes under way at one port. A further one evicts about the oldest, so an attacker
 /// needs this many connections per round trip to disturb others.

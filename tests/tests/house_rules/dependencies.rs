@@ -68,7 +68,7 @@ fn metadata() -> Metadata {
 
 /// Crates of the workspace that each crate may depend on, outside its tests. A crate that is not
 /// listed may depend on none.
-const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 17] = [
+const ALLOWED_DEPENDENCIES: &[(&str, &[&str])] = &[
     ("common", &["common-api"]),
     ("edge", &["common", "common-api", "region-api"]),
     ("region-api", &["common-api"]),
@@ -109,7 +109,11 @@ const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 17] = [
             "orders",
         ],
     ),
-    ("quota-arbiter", &["common", "common-api", "quota-protocol", "region-api", "arbiter-api"]),
+    ("arbiter-raft", &["common"]),
+    (
+        "quota-arbiter",
+        &["arbiter-raft", "common", "common-api", "quota-protocol", "region-api", "arbiter-api"],
+    ),
     ("quota-simulator", &["quota-protocol", "quota-arbiter", "sale"]),
     ("harness", &["common", "region-api", "arbiter-api"]),
     ("load", &["common", "region-api", "harness"]),

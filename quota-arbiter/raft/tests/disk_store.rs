@@ -2,7 +2,7 @@
 //! all persisted data is there afterwards, or the store reports damage.
 
 use crate::disk::{Backend, Dice, Disk, open};
-use quota_arbiter::store::{DiskStore, LogStore, LogStoreError, StoredRaftState, WriteBatch};
+use arbiter_raft::store::{DiskStore, LogStore, LogStoreError, StoredRaftState, WriteBatch};
 use raft::eraftpb::{Entry, HardState, Snapshot};
 use redb::Database;
 

@@ -3,7 +3,7 @@
 //! compactions.
 
 use crate::disk::{Backend, Dice, open};
-use quota_arbiter::{
+use arbiter_raft::{
     raft::{ProposalId, ProposalOutcome, RaftDriver, RaftSettings, StateMachine},
     store::{DiskStore, LogStore, LogStoreError, StoredRaftState},
 };

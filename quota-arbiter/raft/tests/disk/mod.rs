@@ -3,8 +3,8 @@
 
 use std::{io, sync::Arc};
 
+use arbiter_raft::store::{DiskStore, LogStoreError};
 use parking_lot::Mutex;
-use quota_arbiter::store::{DiskStore, LogStoreError};
 use redb::StorageBackend;
 
 /// SplitMix64: the same faults for the same seed.
