@@ -22,6 +22,7 @@ use hyper::server::conn::http1;
 use hyper::service::service_fn;
 use hyper_util::rt::TokioIo;
 use hyper_util::server::graceful::{GracefulShutdown, Watcher};
+use rustls::pki_types::CertificateDer;
 use std::convert::Infallible;
 use std::net::{IpAddr, SocketAddr};
 use std::pin::Pin;
@@ -29,6 +30,7 @@ use std::sync::Arc;
 use std::task::{Context, Poll};
 use std::time::Duration;
 use tokio::net::{TcpListener, TcpStream};
+use tokio_rustls::server::TlsStream;
 use tokio_util::sync::CancellationToken;
 
 use crate::limits;
@@ -89,8 +91,7 @@ pub async fn serve_with_changing_tls<S>(
         tokio::spawn(run_connection(permit, async move {
             let Some(stream) = shutdown.run_until_cancelled(handshake).await else { return Ok(()) };
             let stream = stream?;
-            let shown = stream.get_ref().1.peer_certificates().and_then(<[_]>::first);
-            let holder = shown.and_then(CertificateHolder::of).map(Arc::new);
+            let holder = shown_certificate(&stream).and_then(CertificateHolder::of).map(Arc::new);
             let service = service_fn(move |mut request: Request<Incoming>| {
                 if let Some(holder) = &holder {
                     request.extensions_mut().insert(holder.clone());
@@ -132,6 +133,11 @@ pub async fn accept_connections(
     if tokio::time::timeout(drain_timeout, graceful.shutdown()).await.is_err() {
         tracing::warn!("http.drain_timed_out");
     }
+}
+
+/// The certificate that the client showed in its handshake.
+pub fn shown_certificate(stream: &TlsStream<TcpStream>) -> Option<&CertificateDer<'static>> {
+    stream.get_ref().1.peer_certificates()?.first()
 }
 
 fn protocol() -> http1::Builder {

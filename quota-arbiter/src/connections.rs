@@ -6,6 +6,7 @@
 
 use std::{
     collections::HashMap,
+    hash::Hash,
     net::IpAddr,
     sync::{
         Arc,
@@ -14,22 +15,32 @@ use std::{
     time::Instant,
 };
 
-use arbiter_api::CertificateRole;
 use common::connections::{ConnectionLimits, ConnectionPermit, ConnectionRefused, ConnectionTable};
 use parking_lot::Mutex;
 
-use crate::limits::{CONNECTIONS_PER_ROLE_MAX, CONNECTIONS_WITHOUT_ROLE_MAX, HANDSHAKES_MAX};
-
-/// The connections of one port.
-pub(crate) struct PortConnections {
-    handshakes: Arc<ConnectionTable>,
-    /// `None`: clients that have not shown a certificate with a role.
-    by_role: Mutex<HashMap<Option<CertificateRole>, Arc<ConnectionTable>>>,
+/// Limits of one [`PortConnections`].
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct RoleLimits {
+    /// TLS handshakes under way.
+    pub(crate) handshakes_max: usize,
+    /// Open connections of one role.
+    pub(crate) per_role_max: usize,
+    /// Open connections of all clients without a role.
+    pub(crate) without_role_max: usize,
 }
 
-impl PortConnections {
-    pub(crate) fn new() -> Self {
-        Self { handshakes: table(HANDSHAKES_MAX), by_role: Mutex::default() }
+/// The connections of one port.
+pub(crate) struct PortConnections<Role> {
+    limits: RoleLimits,
+    handshakes: Arc<ConnectionTable>,
+    /// `None`: clients that have not shown a certificate with a role.
+    by_role: Mutex<HashMap<Option<Role>, Arc<ConnectionTable>>>,
+}
+
+impl<Role: Eq + Hash> PortConnections<Role> {
+    /// A port without connections.
+    pub(crate) fn new(limits: RoleLimits) -> Self {
+        Self { limits, handshakes: table(limits.handshakes_max), by_role: Mutex::default() }
     }
 
     /// Registers a connection whose client is unknown. It may be evicted until the permit is
@@ -44,12 +55,12 @@ impl PortConnections {
     /// Registers a connection after its handshake. It may be evicted until its permit is set busy.
     pub(crate) fn establish(
         &self,
-        role: Option<CertificateRole>,
+        role: Option<Role>,
         address: IpAddr,
     ) -> Result<ConnectionPermit, ConnectionRefused> {
         let total_max = match role {
-            Some(_) => CONNECTIONS_PER_ROLE_MAX,
-            None => CONNECTIONS_WITHOUT_ROLE_MAX,
+            Some(_) => self.limits.per_role_max,
+            None => self.limits.without_role_max,
         };
         let table = self.by_role.lock().entry(role).or_insert_with(|| table(total_max)).clone();
         table.admit(address)
@@ -74,12 +85,14 @@ pub(crate) struct LogRateLimit {
     suppressed: AtomicU64,
 }
 
-impl LogRateLimit {
-    pub(crate) fn new() -> Self {
+impl Default for LogRateLimit {
+    fn default() -> Self {
         let (last_second, suppressed) = (AtomicU64::new(0), AtomicU64::new(0));
         Self { started: Instant::now(), last_second, suppressed }
     }
+}
 
+impl LogRateLimit {
     /// The number of lines suppressed since the last one, if another may be written now.
     pub(crate) fn allow(&self) -> Option<u64> {
         let second = self.started.elapsed().as_secs() + 1;
@@ -95,7 +108,11 @@ impl LogRateLimit {
 mod tests {
     use std::net::Ipv4Addr;
 
+    use arbiter_api::CertificateRole;
+
     use super::*;
+    use crate::https_port::ROLE_LIMITS;
+    use crate::limits::{CONNECTIONS_WITHOUT_ROLE_MAX, HANDSHAKES_MAX};
 
     fn address(number: usize) -> IpAddr {
         Ipv4Addr::from_bits(number as u32).into()
@@ -103,7 +120,7 @@ mod tests {
 
     #[test]
     fn no_number_of_other_connections_takes_an_arbiters_place() {
-        let connections = PortConnections::new();
+        let connections = PortConnections::new(ROLE_LIMITS);
         let arbiter = connections.establish(Some(CertificateRole::Arbiter(2)), address(1)).unwrap();
         arbiter.set_busy();
         let silent =
@@ -124,7 +141,7 @@ mod tests {
 
     #[test]
     fn one_log_line_passes_per_second() {
-        let limit = LogRateLimit::new();
+        let limit = LogRateLimit::default();
         let passed = (0..1000).filter_map(|_| limit.allow()).count();
         assert!((1..=2).contains(&passed), "{passed}");
     }

@@ -18,8 +18,10 @@ use axum::{
     response::{IntoResponse as _, Response},
 };
 use common::{
-    certificates, connections::ConnectionPermit, http::secure_responses,
-    http_server::accept_connections,
+    certificates,
+    connections::ConnectionPermit,
+    http::secure_responses,
+    http_server::{accept_connections, shown_certificate},
 };
 use http::{HeaderValue, header::CONNECTION};
 use hyper::server::conn::http1;
@@ -36,10 +38,19 @@ use tokio_util::sync::CancellationToken;
 
 pub use crate::http::connection::{ApiPort, ClientConnection};
 use crate::{
-    connections::{LogRateLimit, PortConnections},
+    connections::{LogRateLimit, PortConnections, RoleLimits},
     http::{ApiContext, Refusal, identify_requests, router},
-    limits::{DRAIN_TIMEOUT, HANDSHAKE_TIMEOUT, HEADER_SIZE_MAX_BYTES, HEADER_TIMEOUT},
+    limits::{
+        CONNECTIONS_PER_ROLE_MAX, CONNECTIONS_WITHOUT_ROLE_MAX, DRAIN_TIMEOUT, HANDSHAKE_TIMEOUT,
+        HANDSHAKES_MAX, HEADER_SIZE_MAX_BYTES, HEADER_TIMEOUT,
+    },
     tls::{self, TlsIdentity},
+};
+
+pub(crate) const ROLE_LIMITS: RoleLimits = RoleLimits {
+    handshakes_max: HANDSHAKES_MAX,
+    per_role_max: CONNECTIONS_PER_ROLE_MAX,
+    without_role_max: CONNECTIONS_WITHOUT_ROLE_MAX,
 };
 
 /// The limits of a connection's lifetime.
@@ -83,7 +94,7 @@ struct HttpsPort {
     context: Arc<ApiContext>,
     router: Router,
     http: http1::Builder,
-    connections: PortConnections,
+    connections: PortConnections<CertificateRole>,
     failure_log: LogRateLimit,
     shutdown: CancellationToken,
 }
@@ -102,7 +113,8 @@ impl HttpsPort {
         http.timer(TokioTimer::new())
             .header_read_timeout(HEADER_TIMEOUT)
             .max_header_size(HEADER_SIZE_MAX_BYTES);
-        let (connections, failure_log) = (PortConnections::new(), LogRateLimit::new());
+        let (connections, failure_log) =
+            (PortConnections::new(ROLE_LIMITS), LogRateLimit::default());
         let router = router(context.clone(), port);
         Self { port, context, router, http, connections, failure_log, shutdown }
     }
@@ -184,7 +196,7 @@ async fn accept_tls(
 }
 
 fn client_certificate(stream: &TlsStream<TcpStream>) -> Option<ClientCertificate> {
-    let certificate = stream.get_ref().1.peer_certificates()?.first()?;
+    let certificate = shown_certificate(stream)?;
     let expires_at = certificates::expires_at(certificate);
     let key = certificates::key_fingerprint(certificate).map(KeyFingerprint);
     Some(ClientCertificate { role: tls::role(certificate), expires_at, key })
