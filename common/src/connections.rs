@@ -12,6 +12,9 @@
 //! held for a bounded time: eviction looks at a fixed number of connections, chosen at random,
 //! instead of keeping them in order.
 
+mod by_role;
+
+pub use by_role::{PortConnections, RoleLimits};
 use ipnet::IpNet;
 use parking_lot::Mutex;
 use std::collections::HashMap;

@@ -1,10 +1,14 @@
 //! Logs: one event a line on standard error, as JSON or as text.
 
+mod rate_limit;
+
 use std::io::IsTerminal as _;
 
 use common_api::{Checked, InvalidField};
 use serde::{Deserialize, Serialize};
 use tracing_subscriber::EnvFilter;
+
+pub use rate_limit::LogRateLimit;
 
 /// `[log]`
 #[derive(Clone, Debug, Deserialize, Serialize)]

@@ -19,9 +19,10 @@ use axum::{
 };
 use common::{
     certificates,
-    connections::ConnectionPermit,
+    connections::{ConnectionPermit, PortConnections, RoleLimits},
     http::secure_responses,
     http_server::{accept_connections, shown_certificate},
+    logging::LogRateLimit,
 };
 use http::{HeaderValue, header::CONNECTION};
 use hyper::server::conn::http1;
@@ -38,7 +39,6 @@ use tokio_util::sync::CancellationToken;
 
 pub use crate::http::connection::{ApiPort, ClientConnection};
 use crate::{
-    connections::{LogRateLimit, PortConnections, RoleLimits},
     http::{ApiContext, Refusal, identify_requests, router},
     limits::{
         CONNECTIONS_PER_ROLE_MAX, CONNECTIONS_WITHOUT_ROLE_MAX, DRAIN_TIMEOUT, HANDSHAKE_TIMEOUT,
@@ -47,7 +47,7 @@ use crate::{
     tls::{self, TlsIdentity},
 };
 
-pub(crate) const ROLE_LIMITS: RoleLimits = RoleLimits {
+const ROLE_LIMITS: RoleLimits = RoleLimits {
     handshakes_max: HANDSHAKES_MAX,
     per_role_max: CONNECTIONS_PER_ROLE_MAX,
     without_role_max: CONNECTIONS_WITHOUT_ROLE_MAX,
@@ -236,4 +236,38 @@ async fn limit_lifetime(
         response.headers_mut().insert(CONNECTION, HeaderValue::from_static("close"));
     }
     response
+}
+
+#[cfg(test)]
+mod tests {
+    use std::net::{IpAddr, Ipv4Addr};
+
+    use common::connections::ConnectionRefused;
+
+    use super::*;
+
+    fn address(number: usize) -> IpAddr {
+        Ipv4Addr::from_bits(number as u32).into()
+    }
+
+    #[test]
+    fn no_number_of_other_connections_takes_an_arbiters_place() {
+        let connections = PortConnections::new(ROLE_LIMITS);
+        let arbiter = connections.establish(Some(CertificateRole::Arbiter(2)), address(1)).unwrap();
+        arbiter.set_busy();
+        let silent =
+            (0..2 * HANDSHAKES_MAX).map(|number| connections.begin_handshake(address(number)));
+        assert!(silent.collect::<Vec<_>>().iter().all(Result::is_ok), "a newcomer is refused");
+        for role in [None, Some(CertificateRole::Region("east".parse().unwrap()))] {
+            let establish = |number| {
+                let permit = connections.establish(role.clone(), address(number))?;
+                permit.set_busy();
+                Ok::<_, ConnectionRefused>(permit)
+            };
+            let busy = (0..2 * CONNECTIONS_WITHOUT_ROLE_MAX).map(establish).collect::<Vec<_>>();
+            assert!(busy.iter().any(Result::is_err), "{role:?} has no limit");
+        }
+        connections.establish(Some(CertificateRole::Arbiter(2)), address(1)).unwrap();
+        connections.establish(Some(CertificateRole::Arbiter(3)), address(2)).unwrap();
+    }
 }

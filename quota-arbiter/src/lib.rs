@@ -15,7 +15,6 @@ pub mod backup;
 pub mod backup_signature;
 pub mod cli;
 pub mod config;
-mod connections;
 mod console;
 pub mod failpoints;
 mod format_version;
