@@ -1,5 +1,6 @@
-//! The time that a snapshot takes.
+//! Arbiters as real processes, and the time that a snapshot takes.
 
 #![allow(clippy::unwrap_used, reason = "a test may panic")]
 
+mod arbiter;
 mod snapshot_pause;

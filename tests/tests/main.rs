@@ -4,7 +4,6 @@
 
 #![allow(clippy::unwrap_used, reason = "a test may panic")]
 
-mod arbiter;
 mod containers;
 mod edge;
 mod packages;

@@ -127,14 +127,13 @@ const ALLOWED_DEPENDENCIES: &[(&str, &[&str])] = &[
             "quota-protocol",
             "arbiter-api",
             "region-node",
-            "quota-arbiter",
             "edge",
             "harness",
             "load",
             "ops",
         ],
     ),
-    ("workspace-features", &["quota-simulator", "tests"]),
+    ("workspace-features", &["quota-arbiter", "quota-simulator", "tests"]),
 ];
 
 #[test]
