@@ -44,7 +44,10 @@ fn every_container_has_a_valid_configuration_and_only_its_own_secrets() {
         let error = String::from_utf8_lossy(&checked.stderr);
         assert!(checked.status.success(), "{container}: {error}");
     }
-    edge::haproxy::check_with_haproxy(&containers.join("west-haproxy/haproxy.cfg")).unwrap();
+    let file = containers.join("west-haproxy/haproxy.cfg");
+    let checked = Command::new("haproxy").args(["-c", "-f"]).arg(file).output();
+    let checked = checked.expect("the Debian package haproxy is installed");
+    assert!(checked.status.success(), "{}", String::from_utf8_lossy(&checked.stderr));
 
     let expected = |names: &[&str]| -> BTreeSet<String> {
         names.iter().map(|name| (*name).to_owned()).collect()

@@ -1,6 +1,5 @@
 //! HAProxy in front of two real nodes, kept in step by a running edge, during a sale.
 
-use edge::haproxy::{ServerMode, server_statuses, servers, set_node_mode, set_server_mode};
 use harness::local::process::{self, LaunchSpec, StartedProcess};
 use harness::local::{ProcessLifetime, TemporaryFolder, free_port, own_addresses, testing};
 use harness::{TestEdge, TestEdgeSpec, TestRegion, TestRegionSpec};
@@ -15,6 +14,9 @@ use tests::crowd::verify_books;
 use tests::wait_within;
 
 use super::edge_setup::{ZONE, edge_region};
+use super::haproxy_socket::{
+    ServerMode, server_modes, server_statuses, set_node_mode, set_server_mode,
+};
 
 struct RegionBehindHaproxy {
     test_region: TestRegion,
@@ -154,11 +156,8 @@ impl RegionBehindHaproxy {
 
     /// Modes of all servers that are not ready.
     fn modes_not_ready(&self) -> Vec<(String, ServerMode)> {
-        let servers = servers(&socket(self.folder.path())).unwrap_or_default();
-        let shown = |server: edge::haproxy::HaproxyServer| {
-            (format!("{}/{}", server.group, server.name), server.mode)
-        };
-        servers.into_iter().map(shown).filter(|(_, held)| *held != ServerMode::Ready).collect()
+        let servers = server_modes(&socket(self.folder.path())).unwrap_or_default();
+        servers.into_iter().filter(|(_, held)| *held != ServerMode::Ready).collect()
     }
 
     /// The edge's error about HAProxy.

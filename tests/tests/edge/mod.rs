@@ -4,6 +4,7 @@
 mod countries;
 mod edge_setup;
 mod haproxy;
+mod haproxy_socket;
 mod ipv6;
 mod shared_place;
 mod spillover;

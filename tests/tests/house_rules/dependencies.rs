@@ -127,13 +127,12 @@ const ALLOWED_DEPENDENCIES: &[(&str, &[&str])] = &[
             "quota-protocol",
             "arbiter-api",
             "region-node",
-            "edge",
             "harness",
             "load",
             "ops",
         ],
     ),
-    ("workspace-features", &["quota-arbiter", "quota-simulator", "tests"]),
+    ("workspace-features", &["edge", "quota-arbiter", "quota-simulator", "tests"]),
 ];
 
 #[test]
