@@ -6,10 +6,11 @@
 pub mod buyer;
 pub mod certificates;
 pub mod crowd;
-pub mod model;
 pub mod raw_http;
 pub mod region;
 pub mod unpaid_holds;
+
+pub use sale_model as model;
 
 use harness::TestCluster;
 use harness::local::own_address;

@@ -4,5 +4,6 @@
 
 mod allocate;
 mod payment;
+mod simulation;
 mod tickets_elsewhere;
 mod waiting;

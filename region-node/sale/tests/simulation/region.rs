@@ -3,14 +3,14 @@
 
 use super::provider::{PendingEvent, SimulatedIntentStatus};
 use super::*;
-use crate::model::ledger::*;
-use crate::model::lifecycle::{LifecycleEvent, transition};
 use region_api::wire::QuotaCounters;
 use region_api::wire::ledger::LedgerKind;
 use sale::allocate::{AllocationCandidate, AllocationDecision, TicketsByTier, allocate};
 use sale::early_rejection::min_quantity;
 use sale::payment::*;
 use sale::reservation_state::ReservationState;
+use sale_model::ledger::*;
+use sale_model::lifecycle::{LifecycleEvent, transition};
 use std::collections::BTreeSet;
 
 struct SimulatedLedgerRow {

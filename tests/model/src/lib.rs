@@ -5,5 +5,3 @@
 
 pub mod ledger;
 pub mod lifecycle;
-#[cfg(test)]
-mod simulation;
