@@ -48,7 +48,7 @@ struct EdgeKind {
     kind: Option<String>,
 }
 
-fn cargo_output(arguments: &[&str]) -> String {
+pub(super) fn cargo_output(arguments: &[&str]) -> String {
     let cargo = std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into());
     let output = Command::new(cargo)
         .args(arguments)

@@ -2,10 +2,12 @@
 
 mod dependencies;
 mod documents;
+mod imports;
 mod metrics;
 mod readability;
 mod scripts;
 mod sources;
+mod structure;
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
