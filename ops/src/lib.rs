@@ -2,47 +2,28 @@
 //!
 //! Depends on the pure crates and on the servers' public interfaces, never on a server's
 //! internals, so that what it verifies is verified from outside.
+//!
+//! This crate has the dispatch and the developers' commands. All other commands are in
+//! [`operator`].
 
-pub mod arbiter;
-pub mod backup;
 pub mod bench;
-mod build_profile;
-pub mod cargo;
-pub mod certificate;
 pub mod cli;
-mod clock;
-pub mod concert;
-pub mod confirmation;
-pub mod dashboard;
 pub mod docker;
-pub mod down;
 pub mod drill;
-pub mod edge;
-pub mod excess_orders;
-pub mod failover;
 pub mod full_cluster;
-pub mod keys;
-mod load_command;
-pub mod mail_viewer;
-pub mod output;
 pub mod package;
-pub mod people;
-mod provider_secrets;
-pub mod quota;
-mod readiness;
-pub mod refund;
-pub mod region;
-pub mod sandbox;
-pub mod settlement;
 pub mod simulate;
-pub mod status;
 pub mod test;
 pub mod test_sale;
-pub mod ticket;
-mod ticket_copies;
-pub mod ticket_refund;
-pub mod trace;
-pub mod up;
-pub mod verify;
-mod wal_archive;
-pub mod webhook;
+
+pub use operator::{
+    arbiter, backup, cargo, certificate, concert, confirmation, dashboard, down, edge,
+    excess_orders, failover, keys, mail_viewer, output, people, quota, refund, region, sandbox,
+    settlement, status, ticket, ticket_refund, trace, up, webhook,
+};
+
+/// The audit together with its command.
+pub mod verify {
+    pub use ::verify::*;
+    pub use operator::verify_command as command;
+}

@@ -3,11 +3,11 @@
 //! `dpkg-deb` packs a folder with the program, the files in `packages/` and, for an edge, its
 //! country database. The services, accounts and folders have the names of their packages.
 
-use crate::cli::CommandContext;
-use crate::output::{self, ProgressStep};
-use crate::up::{build, packages};
 use anyhow::{Context as _, Result, bail};
-use harness::cluster::home::source_root;
+use cluster::home::source_root;
+use operator::output::{self, ProgressStep};
+use operator::up::build;
+use operator::{CommandContext, packages};
 use std::fs::Permissions;
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};

@@ -1,10 +1,11 @@
 //! Simulated buyers and audits for the regions and clusters of tests and benches.
 
-use crate::verify::{self, AuditEvidence, AuditSources, AuditVerdict};
 use anyhow::Result;
-use harness::cluster::{ClusterFile, client};
-use harness::{TestCluster, TestRegion};
+use cluster::{ClusterFile, client};
 use load::{LoadOptions, LoadResult, LoadTarget};
+use local::{TestCluster, TestRegion};
+use operator::verify_command;
+use verify::{AuditEvidence, AuditSources, AuditVerdict};
 
 /// A sale that tests and benches run and verify.
 pub trait TestSale: Sync {
@@ -24,7 +25,7 @@ pub trait TestSale: Sync {
     /// Verifies the books against the records of all simulated buyers, of the payment provider and
     /// of the arbiters.
     fn verify(&self) -> impl Future<Output = Result<AuditVerdict>> + Send {
-        async { verify::command::audit_cluster(&self.servers(), None, Vec::new()).await }
+        async { verify_command::audit_cluster(&self.servers(), None, Vec::new()).await }
     }
 
     /// Collects the data that [`Self::verify`] checks.

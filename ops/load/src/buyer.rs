@@ -427,7 +427,7 @@ impl Buyer<'_> {
     async fn start_payment(
         &mut self,
         reservation: &str,
-    ) -> Result<Option<super::buyer_client::StartedPayment>, CallError> {
+    ) -> Result<Option<crate::buyer_client::StartedPayment>, CallError> {
         match retry!(self, self.client.start_payment(&self.session, reservation)) {
             Ok(payment) => Ok(Some(payment)),
             Err::<_, CallError>(error) if error.code() == "conflict" => Ok(None),

@@ -11,7 +11,7 @@ use crate::crowd_tally::{BuyerOutcome, CrowdReport, CrowdTally};
 use crate::dns_routing::{DnsRouting, DnsTargets};
 use crate::ticket_uses::TicketUses;
 use anyhow::{Context, Result, bail};
-use harness::cluster::ClusterFile;
+use cluster::ClusterFile;
 use indicatif::{ProgressBar, ProgressStyle};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;

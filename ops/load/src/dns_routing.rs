@@ -6,10 +6,9 @@
 
 use crate::buyer_client::CallError;
 use crate::sample_networks::{SAMPLE_NETWORKS, SampleNetwork};
-use harness::cluster::client::http_trusting;
-use harness::cluster::{ClusterFile, EdgeAccess, RegionAccess};
-use harness::dns;
-use harness::edge_client::explain_network;
+use cluster::client::http_trusting;
+use cluster::edge_client::explain_network;
+use cluster::{ClusterFile, EdgeAccess, RegionAccess, dns};
 use hickory_proto::rr::RecordType;
 use parking_lot::Mutex;
 use serde::Serialize;

@@ -4,9 +4,9 @@
 use super::BenchOptions;
 use super::processor_time::processor_time_of;
 use anyhow::{Context as _, Result, bail};
-use harness::TestRegionSpec;
-use harness::local::process::{self, LaunchSpec, StartedProcess};
-use harness::local::{PostgresPurpose, ProcessLifetime, free_port, own_address};
+use local::TestRegionSpec;
+use local::servers::process::{self, LaunchSpec, StartedProcess};
+use local::servers::{PostgresPurpose, ProcessLifetime, free_port, own_address};
 use nix::sys::signal::Signal;
 use region_api::wire::ConcertStatus;
 use region_api::{KeyRing, RegionName};
@@ -16,7 +16,7 @@ use std::time::{Duration, Instant};
 
 /// A region with one node, and an echo server.
 pub struct BenchRegion {
-    region: harness::TestRegion,
+    region: local::TestRegion,
     echo: SocketAddr,
     _echo: StartedProcess,
 }
@@ -35,7 +35,7 @@ impl BenchRegion {
     /// processors.
     pub async fn start(roles: &[&'static str], options: &BenchOptions) -> Result<BenchRegion> {
         let worker_threads = (options.processors > 0).then_some(options.processors);
-        let region = harness::TestRegion::start(TestRegionSpec {
+        let region = local::TestRegion::start(TestRegionSpec {
             nodes: vec![roles.to_vec()],
             worker_threads,
             purpose: PostgresPurpose::Region,
@@ -50,7 +50,7 @@ impl BenchRegion {
         let echo = SocketAddr::from((own_address(), free_port(own_address())?));
         let (folder, record) = (region.folder(), process::record_file(region.folder(), "echo"));
         let started = process::launch(&LaunchSpec {
-            program: &harness::program("echo")?,
+            program: &local::program("echo")?,
             args: vec![echo.to_string().into(), threads.to_string().into()],
             env: Vec::new(),
             cwd: folder,
@@ -64,7 +64,7 @@ impl BenchRegion {
             if Instant::now() > deadline {
                 bail!(
                     "the echo server does not answer: {}",
-                    harness::local::tail(&folder.join("echo.log"))
+                    local::servers::tail(&folder.join("echo.log"))
                 );
             }
             tokio::time::sleep(Duration::from_millis(10)).await;

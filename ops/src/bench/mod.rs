@@ -22,10 +22,10 @@ pub mod sale;
 pub mod scripted_region;
 pub mod telemetry;
 
-use crate::build_profile::continue_in_release_build;
-use crate::cli::CommandContext;
-use crate::up::{build, packages};
 use anyhow::{Context as _, Result};
+use operator::build_profile::continue_in_release_build;
+use operator::up::build;
+use operator::{CommandContext, packages};
 use std::time::Duration;
 
 /// Time limit for filling a queue.
@@ -133,7 +133,7 @@ pub async fn run(context: &CommandContext, options: BenchOptions) -> Result<()> 
     let names = if options.name == BenchName::All { all.to_vec() } else { vec![options.name] };
     let mut lines = Vec::new();
     for name in names {
-        crate::output::note(format_args!("{name:?}: starting"));
+        operator::output::note(format_args!("{name:?}: starting"));
         let measured = match name {
             BenchName::Intake => intake::run(&options).await,
             BenchName::Telemetry => telemetry::run(&options).await,
@@ -153,7 +153,7 @@ pub async fn run(context: &CommandContext, options: BenchOptions) -> Result<()> 
         let measured = measured.with_context(|| format!("bench {name:?}"))?;
         if context.json {
             for line in &measured {
-                crate::output::line(serde_json::to_string(line)?);
+                operator::output::line(serde_json::to_string(line)?);
             }
         }
         lines.extend(measured);
@@ -162,7 +162,7 @@ pub async fn run(context: &CommandContext, options: BenchOptions) -> Result<()> 
         for line in &mut lines {
             line.name = line.name.replace(burst::RELEASED_NAME, burst::SHOWN_NAME);
         }
-        crate::output::line(report::table(&lines));
+        operator::output::line(report::table(&lines));
     }
     Ok(())
 }
@@ -196,7 +196,7 @@ fn pin_processors(processors: usize) -> Result<()> {
 /// Prints the progress after each round.
 fn print_round(round: u32, value: f64, baseline: f64, third: f64) {
     let ratio = value / baseline;
-    crate::output::note(format_args!(
+    operator::output::note(format_args!(
         "  round {}: {value:.1}, baseline {baseline:.1}, ratio {ratio:.2}; {third:.1}",
         round + 1
     ));

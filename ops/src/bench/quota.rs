@@ -6,9 +6,10 @@
 
 use super::BenchOptions;
 use super::report::{BenchResult, run_measuring_program};
-use crate::up::{build, packages};
 use anyhow::{Result, bail};
-use harness::local::testing;
+use local::servers::testing;
+use operator::packages;
+use operator::up::build;
 
 /// Runs the bench.
 pub async fn run(options: &BenchOptions) -> Result<Vec<BenchResult>> {

@@ -9,16 +9,16 @@
 use super::report::BenchResult;
 use super::{BenchOptions, print_round};
 use crate::test_sale::TestSale as _;
-use crate::verify::AuditVerdict;
 use anyhow::{Context as _, Result, ensure};
-use harness::{TestCluster, TestClusterSpec, TestRegion, TestRegionSpec};
 use load::crowd_plan::{ArrivalCurve, CrowdSpec, PlannedBuyer};
 use load::{LoadResult, LoadTarget};
+use local::{TestCluster, TestClusterSpec, TestRegion, TestRegionSpec};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::time::{Duration, SystemTime};
 use tokio_postgres::Client;
 use uuid::Uuid;
+use verify::AuditVerdict;
 
 const CONCERT: &str = "bench";
 /// Buyers per region, in percent.

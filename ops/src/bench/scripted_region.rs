@@ -9,7 +9,7 @@ use arbiter_api::limits::{POOLS_PER_PAGE_MAX, REPORTED_QUEUES_MAX};
 use arbiter_api::order_search::OrderAnswer;
 use arbiter_api::vitals::{NodeVitals, QueueVitals, VitalsBody, VitalsReply};
 use arbiter_api::{ChangeSpan, RegisterReply, SyncBody, SyncReply};
-use harness::cluster::client::fetch_json;
+use cluster::client::fetch_json;
 use quota_protocol::message::{PoolReport, QueueDemand};
 use quota_protocol::wire::{RegisterRequest, RegisterResponse, SyncRequest};
 use quota_protocol::{

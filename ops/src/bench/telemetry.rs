@@ -10,9 +10,9 @@ use super::bench_region::{BenchRegion, RegionProcessorTimes};
 use super::report::{BenchLimit, BenchResult, median};
 use super::{BenchOptions, FILL_TIME_MAX, print_round};
 use anyhow::{Result, ensure};
-use harness::span_collector::SpanCollector;
 use load::bench_requests::{BenchUsers, JoinRequests};
 use load::generator::{GeneratorLimits, run_generator};
+use local::span_collector::SpanCollector;
 use std::sync::Arc;
 use std::time::Duration;
 

@@ -1,16 +1,16 @@
 //! The arguments and subcommands of `ops docker`. `up` returns when all containers are healthy.
 
-use super::docker_cli::{
-    ANSWER_WITHIN, compose, docker, list_containers, remove_cluster, run_visibly, run_within,
-};
 use super::images::build_images;
 use super::probe;
-use crate::cli::CommandContext;
 use crate::full_cluster::configuration;
+use crate::full_cluster::docker_cli::{
+    ANSWER_WITHIN, compose, docker, list_containers, remove_cluster, run_visibly, run_within,
+};
 use crate::full_cluster::layout::FullLayout;
-use crate::output::{self, ProgressStep};
 use anyhow::{Context as _, Result, bail};
-use harness::cluster::home::ClusterHome;
+use cluster::home::ClusterHome;
+use operator::CommandContext;
+use operator::output::{self, ProgressStep};
 use std::time::{Duration, Instant};
 
 /// Compose's name for all containers, networks and volumes of the cluster. `down` removes all that

@@ -5,12 +5,13 @@
 //! packages. Our programs are compiled on this machine, so its C library must not be newer than the
 //! one of Debian 12.
 
-use super::docker_cli::{check_service, docker, run_step};
-use crate::build_profile::continue_in_release_build;
+use crate::full_cluster::docker_cli::{check_service, docker, run_step};
 use crate::package::copy_stripped;
-use crate::up::{build, packages};
 use anyhow::{Context as _, Result};
-use harness::cluster::home::{ClusterHome, source_root};
+use cluster::home::{ClusterHome, source_root};
+use operator::build_profile::continue_in_release_build;
+use operator::packages;
+use operator::up::build;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 

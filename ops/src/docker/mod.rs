@@ -5,12 +5,10 @@
 //! run `ops` in a container of the same network.
 
 mod command;
-mod docker_cli;
 mod images;
 mod probe;
 
+pub use crate::full_cluster::docker_cli::check_service;
 pub use command::{DockerArgs, run};
-pub use docker_cli::check_service;
-pub(crate) use docker_cli::{compose, docker, remove_cluster};
 pub(crate) use images::build_images;
 pub use images::{PROGRAMS, build_images_with, ensure_debian_image};

@@ -5,19 +5,19 @@
 
 use super::drill_run::{SCARCE, STEADY, wait_for};
 use super::record::{BooksResult, RecordedSale, RegionSales};
-use crate::failover::postgres_server::PostgresServer;
-use crate::failover::{PairRole, ServerPair};
-use crate::verify::problems::AuditProblem;
-use crate::verify::{self, AuditEvidence, AuditSources, TierTickets};
 use anyhow::Result;
-use harness::cluster::{ClusterFile, RegionAccess};
+use cluster::{ClusterFile, RegionAccess};
 use load::crowd_journal::CrowdRecord;
+use operator::failover::postgres_server::PostgresServer;
+use operator::failover::{PairRole, ServerPair};
 use region_api::ReservationId;
 use region_api::wire::ledger::ReservationRowState;
 use std::collections::HashSet;
 use std::path::Path;
 use std::time::{Duration, Instant};
 use tokio_postgres::{Client, Row};
+use verify::problems::AuditProblem;
+use verify::{AuditEvidence, AuditSources, TierTickets};
 
 /// Time for the last holds to end and for refunds to be sent.
 const SETTLED_WITHIN: Duration = Duration::from_secs(90);
@@ -43,8 +43,7 @@ pub(super) async fn count_sales(region: &RegionAccess) -> Result<String> {
 pub(super) async fn audit(cluster: &ClusterFile, written_off: &[&str]) -> Result<BooksResult> {
     let mut problems = Vec::new();
     for region in cluster.regions.iter().filter(|it| !written_off.contains(&it.region.as_str())) {
-        let settled =
-            harness::wait_until_settled(&superuser_of(region).await?, SETTLED_WITHIN).await;
+        let settled = local::wait_until_settled(&superuser_of(region).await?, SETTLED_WITHIN).await;
         problems.extend(settled.err().map(|error| format!("{}: {error:#}", region.region)));
     }
     let (http, sources) = (cluster.http()?, AuditSources::of(cluster, None, Vec::new())?);
@@ -154,7 +153,7 @@ fn oversold(tier: &TierTickets) -> i64 {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::verify::RegionTickets;
+    use verify::RegionTickets;
 
     #[test]
     fn a_region_that_sells_more_than_it_has_is_oversold_while_others_have_tickets() {

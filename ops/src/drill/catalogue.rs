@@ -2,7 +2,7 @@
 
 use super::sabotage::Sabotage::{self, *};
 use super::steps::DrillStep::{self, *};
-use harness::cluster::layout::REGIONS;
+use cluster::layout::REGIONS;
 use rand::SeedableRng as _;
 use rand::rngs::SmallRng;
 use rand::seq::IndexedRandom as _;

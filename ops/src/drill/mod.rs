@@ -18,6 +18,9 @@ pub mod report;
 mod restore_payments;
 pub mod sabotage;
 #[cfg(test)]
+#[path = "../../operator/src/dashboard/sample_overview.rs"]
+mod sample_overview;
+#[cfg(test)]
 mod sample_run;
 mod shown_figures;
 mod steps;

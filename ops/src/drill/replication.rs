@@ -10,14 +10,14 @@ use super::sabotage::Sabotage;
 use super::steps::DrillStep::{Call, Kill, Operator, ProveEastStopped, Wait};
 use super::steps::EAST;
 use super::timeline::fetch_nodes;
-use crate::failover::postgres_server::PostgresServer;
-use crate::failover::redis_server::RedisServer;
-use crate::failover::{PairRole, PairedServer, ServerPair};
-use crate::up::packages;
 use anyhow::{Result, ensure};
-use harness::cluster::RegionAccess;
+use cluster::RegionAccess;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
+use operator::failover::postgres_server::PostgresServer;
+use operator::failover::redis_server::RedisServer;
+use operator::failover::{PairRole, PairedServer, ServerPair};
+use operator::packages;
 
 /// Length of the stall: many sales, but shorter than Patroni and Sentinel need to react to it.
 const STALL_S: u64 = 3;

@@ -4,7 +4,7 @@ use super::judge::DrillReport;
 use super::record::{DoorResult, RegionSales};
 use super::timeline::TimelineEvent;
 use crate::full_cluster::RunMode;
-use crate::output;
+use operator::output;
 use std::fmt::Write as _;
 
 /// Size of the picture's plot area, in pixels.

@@ -12,8 +12,8 @@ use super::sabotage::Sabotage;
 use super::steps::DrillStep::*;
 use super::steps::EAST;
 use anyhow::{Result, ensure};
+use cluster::client::fetch_json;
 use futures::future::try_join_all;
-use harness::cluster::client::fetch_json;
 use load::buyer_client::{BuyerClient, JoinParameters, RequestPlaces, StartedPayment};
 use reqwest::Method;
 use serde::{Deserialize, Serialize};
@@ -210,7 +210,7 @@ impl DrillRun<'_> {
     /// Asks the provider, not the books.
     async fn count_unrefunded(&self, buyers: impl Iterator<Item = &PayingBuyer>) -> Result<u64> {
         let request = self.control_sandbox(Method::GET, "refunds")?;
-        let refunds: Vec<harness::sandbox::ProviderRefund> = fetch_json(request).await?;
+        let refunds: Vec<sandbox::payment_provider::ProviderRefund> = fetch_json(request).await?;
         Ok(buyers.filter(|buyer| refunds.iter().all(|it| it.intent != buyer.intent)).count() as u64)
     }
 }

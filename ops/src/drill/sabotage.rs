@@ -7,13 +7,13 @@
 use super::books::superuser_of;
 use super::drill_run::{DrillRun, SCARCE, STEADY};
 use super::steps::{DrillStep, EAST};
-use crate::failover::postgres_server::PostgresServer;
-use crate::failover::redis_server::RedisServer;
-use crate::failover::{PairRole, PairedServer, ServerPair};
 use crate::full_cluster::RunMode;
 use anyhow::{Context as _, Result, ensure};
-use harness::cluster::RegionAccess;
+use cluster::RegionAccess;
 use nix::sys::signal::Signal;
+use operator::failover::postgres_server::PostgresServer;
+use operator::failover::redis_server::RedisServer;
+use operator::failover::{PairRole, PairedServer, ServerPair};
 use std::time::Duration;
 
 /// Index of the region whose data is damaged: west, whose books every drill can read.

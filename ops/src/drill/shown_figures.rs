@@ -6,13 +6,13 @@
 
 use super::drill_run::wait_for;
 use super::timeline::NodeAccess;
-use crate::verify::{self, AuditSources, RegionTickets, TierTickets};
 use anyhow::{Result, ensure};
 use arbiter_api::SalesOverview;
 use arbiter_api::overview::CountBounds;
-use harness::cluster::ClusterFile;
-use harness::cluster::arbiter_client::ArbiterClient;
+use cluster::ClusterFile;
+use cluster::arbiter_client::ArbiterClient;
 use std::collections::BTreeMap;
+use verify::{AuditSources, RegionTickets, TierTickets};
 
 /// Tickets by concert and region, of all tiers.
 type BookTotals = BTreeMap<String, BTreeMap<String, RegionTickets>>;
@@ -143,7 +143,7 @@ mod tests {
 
     #[test]
     fn an_overview_must_show_the_exact_tickets_of_each_region() {
-        let overview = crate::dashboard::tests::sample_overview();
+        let overview = crate::drill::sample_overview::sample_overview();
         let compare = |region, sold, refunded| {
             let tickets =
                 RegionTickets { sold, refunded, held: 212, available: 91, ..Default::default() };

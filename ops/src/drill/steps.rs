@@ -6,17 +6,17 @@
 use super::books::{self, superuser_of};
 use super::drill_run::{DrillRun, SCARCE, STEADY, wait_for};
 use super::timeline::{NodeAccess, decides_steady, fetch_nodes};
-use crate::keys::parse_ring_version;
 use anyhow::{Context as _, Result, ensure};
 use arbiter_api::{ClusterView, MemberRole, RegionsView};
+use cluster::arbiter_client::ArbiterClient;
+use cluster::client::fetch_json;
+use cluster::secrets::read_master_keys;
+use cluster::{ArbiterAccess, read_secret};
 use common::limits::FILE_RELOAD_INTERVAL;
 use futures::future::LocalBoxFuture;
-use harness::LinkQuality;
-use harness::cluster::arbiter_client::ArbiterClient;
-use harness::cluster::client::fetch_json;
-use harness::cluster::secrets::read_master_keys;
-use harness::cluster::{ArbiterAccess, read_secret};
+use local::LinkQuality;
 use nix::sys::signal::Signal;
+use operator::keys::parse_ring_version;
 use region_api::wire::SessionAnswer;
 use reqwest::{Method, RequestBuilder};
 use serde_json::{Value, json};
@@ -369,7 +369,9 @@ impl DrillRun<'_> {
     /// Must precede the first start: a node refuses a database that a newer one has migrated.
     pub(super) fn install_old_programs(&self) -> Result<()> {
         let Some(folder) = &self.options.old_programs else {
-            crate::output::note("without --old-programs, the servers restart with the same build");
+            operator::output::note(
+                "without --old-programs, the servers restart with the same build",
+            );
             return Ok(());
         };
         for (part, program) in

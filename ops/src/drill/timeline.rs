@@ -3,16 +3,16 @@
 //! One task for each source asks it once a second, and adds an event when the answer changes.
 
 use super::drill_run::STEADY;
-use crate::edge::EdgeRegionsReply;
-use crate::failover::postgres_server::PostgresServer;
-use crate::failover::{PairRole, ServerPair};
-use crate::output;
 use anyhow::Result;
 use arbiter_api::RegionsView;
+use cluster::arbiter_client::ArbiterClient;
+use cluster::client::fetch_json;
+use cluster::{ClusterFile, EdgeAccess, RegionAccess};
 use futures::future::join_all;
-use harness::cluster::arbiter_client::ArbiterClient;
-use harness::cluster::client::fetch_json;
-use harness::cluster::{ClusterFile, EdgeAccess, RegionAccess};
+use operator::edge::EdgeRegionsReply;
+use operator::failover::postgres_server::PostgresServer;
+use operator::failover::{PairRole, ServerPair};
+use operator::output;
 use parking_lot::Mutex;
 use region_api::wire::{NodeStatus, ReadinessAnswer};
 use reqwest::Client;
@@ -195,7 +195,7 @@ async fn report_edge(http: &Client, EdgeAccess { edge, admin, .. }: &EdgeAccess)
     let Ok(reply) = fetch_json::<EdgeRegionsReply>(request).await else {
         return vec![format!("{edge} does not answer")];
     };
-    let line = |row: &crate::edge::EdgeRegionStatus| {
+    let line = |row: &operator::edge::EdgeRegionStatus| {
         format!("name server {edge}: {} is {}", row.region, row.state)
     };
     reply.regions.iter().map(line).collect()

@@ -68,7 +68,7 @@ impl DrillRun<'_> {
         let sales = count_sales(region).await?;
         let command = format!("cargo ops region write-off {name} --fenced killed --yes {sales}");
         self.operate(&format!("{command} --tickets tickets{options}")).await?;
-        self.accept_loss(harness::cluster::layout::REGIONS[at], self.killed_ms);
+        self.accept_loss(cluster::layout::REGIONS[at], self.killed_ms);
         Ok(())
     }
 

@@ -8,19 +8,19 @@ use super::layout::{FullLayout, FullRegion, NamedServer};
 use super::server_folder::{DATA, ServerFolder};
 use anyhow::{Context as _, Result, bail};
 use arbiter_api::CertificateRole;
-use common::tls::AdminTls;
-use harness::cluster::arbiter_config::ArbiterConfig;
-use harness::cluster::certificates::{CertificateAuthority, CertificateFiles, CertificateRequest};
-use harness::cluster::edge_config::{DATABASE, EdgeConfig, EdgeRegion, read_database};
-use harness::cluster::home::ClusterHome;
-use harness::cluster::layout::{ArbiterLayout, EDGES, EdgeLayout, REGION_CAPACITY, ZONE};
-use harness::cluster::node_config::{ALL_ROLES, ArbiterSection, NodeConfig, PeerPortSection};
-use harness::cluster::secrets::{SecretFiles, server_password};
-use harness::cluster::{
+use cluster::arbiter_config::ArbiterConfig;
+use cluster::certificates::{CertificateAuthority, CertificateFiles, CertificateRequest};
+use cluster::edge_config::{DATABASE, EdgeConfig, EdgeRegion, read_database};
+use cluster::home::ClusterHome;
+use cluster::layout::{ArbiterLayout, EDGES, EdgeLayout, REGION_CAPACITY, ZONE};
+use cluster::node_config::{ALL_ROLES, ArbiterSection, NodeConfig, PeerPortSection};
+use cluster::secrets::{SecretFiles, server_password};
+use cluster::{
     ArbiterAccess, ClusterFile, EdgeAccess, PostgresAccess, RedisAccess, RegionAccess,
     SandboxAccess,
 };
-use harness::local::{PostgresPurpose, PostgresSpec, ProcessLifetime, RedisSpec, postgres, redis};
+use common::tls::AdminTls;
+use local::servers::{PostgresPurpose, PostgresSpec, ProcessLifetime, RedisSpec, postgres, redis};
 use region_api::RegionName;
 use std::collections::BTreeMap;
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
@@ -418,7 +418,7 @@ impl ConfigurationWriter<'_> {
             .with_context(|| format!("writing {}", file.display()))?;
         for region in &self.regions {
             let name = region.layout.region.as_str();
-            let mut command = Command::new(harness::program("edge")?);
+            let mut command = Command::new(local::program("edge")?);
             let written = command.arg("--config").arg(&file).args(["haproxy", name]).output();
             let written = written.context("running edge")?;
             if !written.status.success() {

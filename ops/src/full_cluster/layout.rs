@@ -4,7 +4,7 @@
 //! 172.30.0.0/24 is the wide-area network. Each region has a private network for its databases:
 //! 172.30.1.0/24 for the first one. Processes have the same addresses in a block of 127.0.0.0/8.
 
-use harness::cluster::layout::{ArbiterLayout, EdgeLayout, REGIONS, RegionLayout, SANDBOX};
+use cluster::layout::{ArbiterLayout, EdgeLayout, REGIONS, RegionLayout, SANDBOX};
 use std::net::{Ipv4Addr, SocketAddr};
 
 /// Address of the sandbox payment provider for nodes and buyers. A browser on this machine resolves

@@ -5,6 +5,7 @@
 //! same configuration.
 
 pub mod configuration;
+pub(crate) mod docker_cli;
 mod failover_managers;
 pub mod layout;
 mod running;

@@ -7,16 +7,16 @@ use super::configuration;
 use super::layout::{FullLayout, NamedServer};
 use super::server_folder::ServerFolder;
 use super::server_runner::{RunMode, ServerRunner, run_captured};
-use crate::failover::PairedServer as _;
-use crate::failover::postgres_server::PostgresServer;
-use crate::failover::redis_server::RedisServer;
 use anyhow::{Context as _, Result, bail, ensure};
-use harness::cluster::ClusterFile;
-use harness::cluster::home::ClusterHome;
-use harness::cluster::layout::REGIONS;
-use harness::local::{TemporaryFolder, testing};
-use harness::{LinkQuality, PartitionProxy};
+use cluster::ClusterFile;
+use cluster::home::ClusterHome;
+use cluster::layout::REGIONS;
+use local::servers::{TemporaryFolder, testing};
+use local::{LinkQuality, PartitionProxy};
 use nix::sys::signal::Signal;
+use operator::failover::PairedServer as _;
+use operator::failover::postgres_server::PostgresServer;
+use operator::failover::redis_server::RedisServer;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::process::Stdio;
@@ -213,7 +213,7 @@ impl FullCluster {
 
     /// Runs shell commands in which `cargo ops` operates this cluster. Returns their output.
     pub async fn run_as_operator(&self, commands: &str) -> Result<String> {
-        let shell = harness::operator_shell(self.home.path(), commands)?;
+        let shell = local::operator_shell(self.home.path(), commands)?;
         run_captured(shell).await.with_context(|| commands.to_owned())
     }
 

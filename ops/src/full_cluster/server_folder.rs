@@ -3,8 +3,8 @@
 use super::configuration::{data_folder, server_folders};
 use super::layout::FullLayout;
 use anyhow::{Context as _, Result};
-use harness::cluster::certificates::CertificateFiles;
-use harness::cluster::home::ClusterHome;
+use cluster::certificates::CertificateFiles;
+use cluster::home::ClusterHome;
 use std::fs::Permissions;
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};

@@ -4,15 +4,15 @@
 //! this one. Containers are removed when the runner is dropped, or else by the next drill.
 
 use super::configuration::{data_folder, server_folders};
+use super::docker_cli::{compose, docker, remove_cluster};
 use super::layout::FullLayout;
-use crate::docker::{compose, docker, remove_cluster};
-use crate::output;
 use anyhow::{Context as _, Result, ensure};
-use harness::cluster::home::ClusterHome;
-use harness::local::process::{self, LaunchSpec, StartedProcess};
-use harness::local::user::ServerUser;
-use harness::local::{ProcessLifetime, postgres};
+use cluster::home::ClusterHome;
+use local::servers::process::{self, LaunchSpec, StartedProcess};
+use local::servers::user::ServerUser;
+use local::servers::{ProcessLifetime, postgres};
 use nix::sys::signal::Signal;
+use operator::output;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use std::collections::BTreeMap;
@@ -160,7 +160,7 @@ impl ServerRunner {
     }
 
     fn variables(&self, server: &str) -> Result<[(&'static str, PathBuf); 3]> {
-        let programs = [harness::program("region-node")?, postgres::program("postgres")?];
+        let programs = [local::program("region-node")?, postgres::program("postgres")?];
         let inherited = std::env::var_os("PATH").unwrap_or_default();
         let folders = programs.iter().filter_map(|program| Some(program.parent()?.to_owned()));
         let folders = folders.chain(std::env::split_paths(&inherited)).chain(["/usr/sbin".into()]);

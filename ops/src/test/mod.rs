@@ -9,15 +9,13 @@ mod selection;
 
 pub use selection::TestArgs;
 
-use crate::cargo::{cargo, cargo_plugin};
-use crate::cli::{CommandContext, CommandFailure};
-use crate::output;
-use crate::up::packages;
 use anyhow::{Context as _, Result};
-use harness::local::python_program::{CARGO_DENY, CARGO_NEXTEST};
-use harness::local::test_logs::TestRunLogs;
-use harness::local::testing::stop_shared_if_unused;
+use local::servers::python_program::{CARGO_DENY, CARGO_NEXTEST};
+use local::servers::test_logs::TestRunLogs;
+use local::servers::testing::stop_shared_if_unused;
 use nextest::NextestOutcome;
+use operator::cargo::{cargo, cargo_plugin};
+use operator::{CommandContext, CommandFailure, output, packages};
 use report::TestRunReport;
 use std::time::Instant;
 

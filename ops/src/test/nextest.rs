@@ -1,9 +1,9 @@
 //! Runs the tests with cargo-nextest, shows its progress and parses its results.
 
-use crate::cargo::cargo_plugin;
-use crate::output;
 use anyhow::{Context as _, Result};
-use harness::local::test_logs::TestRunLogs;
+use local::servers::test_logs::TestRunLogs;
+use operator::cargo::cargo_plugin;
+use operator::output;
 use serde::Serialize;
 use std::io::{BufRead as _, BufReader};
 use std::path::Path;

@@ -1,10 +1,9 @@
 //! The end of `ops test`: the slowest tests, the failed ones with their logs, and the counts.
 
 use super::nextest::{FinishedTest, TestCounts};
-use crate::cli::{CommandContext, CommandFailure};
-use crate::output;
 use anyhow::Result;
-use harness::local::test_logs::TestRunLogs;
+use local::servers::test_logs::TestRunLogs;
+use operator::{CommandContext, CommandFailure, output};
 use serde::Serialize;
 use std::path::PathBuf;
 use std::time::Duration;

@@ -3,19 +3,16 @@
 //! One task per connection adds to the list of mails, which they share with the test. The mail
 //! viewer of a local cluster receives its mails with the same function, `receive_mails`.
 
-use crate::local::own_address;
 use anyhow::{Result, bail};
+use local::servers::own_address;
 use parking_lot::Mutex;
+use sandbox::smtp::receive_mails;
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::{Duration, Instant};
-use tokio::io::{AsyncBufReadExt as _, AsyncReadExt as _, AsyncWriteExt as _, BufReader};
-use tokio::net::{TcpListener, TcpStream};
+use tokio::net::TcpListener;
 use tokio_util::sync::{CancellationToken, DropGuard};
-
-/// Size of a mail. One with tickets has up to a few hundred kilobytes.
-const MAIL_SIZE_MAX_BYTES: u64 = 2 * 1024 * 1024;
 
 /// A mail that a client has sent completely.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -106,55 +103,4 @@ impl MailServerState {
         self.mails.lock().push(ReceivedMail { recipients, content, is_accepted });
         is_accepted
     }
-}
-
-/// Talks to one SMTP client. Passes the recipients and the content of each mail to `accept`, with
-/// `\n` as line breaks. If that returns `false`, the client is asked to try again later.
-pub(crate) async fn receive_mails(
-    stream: TcpStream,
-    mut accept: impl FnMut(Vec<String>, String) -> bool,
-) -> std::io::Result<()> {
-    let mut stream = BufReader::new(stream);
-    stream.write_all(b"220 ready\r\n").await?;
-    let (mut recipients, mut line) = (Vec::new(), String::new());
-    while stream.read_line(&mut line).await? > 0 {
-        let command = line.trim_end().to_owned();
-        line.clear();
-        let answer = match command.split([' ', ':']).next().unwrap_or_default() {
-            "EHLO" | "RSET" | "NOOP" => "250 ok",
-            "MAIL" => {
-                recipients.clear();
-                "250 ok"
-            }
-            "RCPT" => {
-                let address = command.split(['<', '>']).nth(1).unwrap_or_default();
-                recipients.push(address.to_owned());
-                "250 ok"
-            }
-            "DATA" => {
-                stream.write_all(b"354 go on\r\n").await?;
-                let content = read_content(&mut stream).await?;
-                let is_accepted = accept(std::mem::take(&mut recipients), content);
-                if is_accepted { "250 accepted" } else { "451 try again later" }
-            }
-            "QUIT" => return stream.write_all(b"221 bye\r\n").await,
-            _ => "502 unknown command",
-        };
-        stream.write_all(format!("{answer}\r\n").as_bytes()).await?;
-    }
-    Ok(())
-}
-
-/// Reads up to the line that has only a dot. Fails if the mail is too large or incomplete.
-async fn read_content(stream: &mut BufReader<TcpStream>) -> std::io::Result<String> {
-    let (mut content, mut line) = (String::new(), String::new());
-    let mut stream = stream.take(MAIL_SIZE_MAX_BYTES);
-    while stream.read_line(&mut line).await? > 0 {
-        if line == ".\r\n" {
-            return Ok(content.replace("\r\n", "\n"));
-        }
-        content.push_str(line.strip_prefix('.').unwrap_or(&line));
-        line.clear();
-    }
-    Err(std::io::ErrorKind::UnexpectedEof.into())
 }

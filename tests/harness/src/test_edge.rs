@@ -1,13 +1,13 @@
 //! An edge in front of test regions: the real program on free ports.
 
-use crate::cluster::EdgeAccess;
-use crate::cluster::edge_config::{DATABASE, EdgeConfig, EdgeRegion};
-use crate::cluster::home::source_root;
-use crate::cluster::secrets::SecretFiles;
-use crate::local::process::{self, LaunchSpec, StartedProcess};
-use crate::local::{self, ProcessLifetime, TemporaryFolder, free_port, own_address, testing};
 use anyhow::{Context as _, Result, bail};
+use cluster::EdgeAccess;
+use cluster::edge_config::{DATABASE, EdgeConfig, EdgeRegion};
+use cluster::home::source_root;
+use cluster::secrets::SecretFiles;
 use hickory_proto::rr::RecordType;
+use local::servers::process::{self, LaunchSpec, StartedProcess};
+use local::servers::{self, ProcessLifetime, TemporaryFolder, free_port, own_address, testing};
 use nix::sys::signal::Signal;
 use std::net::SocketAddr;
 use std::time::{Duration, Instant};
@@ -64,7 +64,7 @@ impl TestEdge {
         std::fs::copy(source_root().join("edge/data").join(DATABASE), folder.path().join(DATABASE))
             .context("copying the country database")?;
         let started = process::launch(&LaunchSpec {
-            program: &super::program("edge")?,
+            program: &local::program("edge")?,
             args: vec!["--config".into(), config.into()],
             env: Vec::new(),
             cwd: folder.path(),
@@ -90,10 +90,10 @@ impl TestEdge {
     async fn wait_until_ready(&mut self) -> Result<()> {
         let begun = Instant::now();
         while let Err(error) =
-            crate::dns::addresses(self.edge.dns, &self.edge.zone, RecordType::A, None).await
+            cluster::dns::addresses(self.edge.dns, &self.edge.zone, RecordType::A, None).await
         {
             if self.started.ended().is_some() || begun.elapsed() > READY_WITHIN {
-                let log = local::tail(&self.edge.folder.join("log"));
+                let log = servers::tail(&self.edge.folder.join("log"));
                 bail!("{} does not answer: {error}\nend of its log:\n{log}", self.edge.edge);
             }
             tokio::time::sleep(Duration::from_millis(20)).await;

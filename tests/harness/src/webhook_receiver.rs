@@ -2,7 +2,6 @@
 //!
 //! The handler adds to the list of webhooks, which it shares with the test.
 
-use crate::local::own_address;
 use anyhow::{Result, bail};
 use axum::Router;
 use axum::body::Bytes;
@@ -12,6 +11,7 @@ use axum::routing::post;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use hmac::{Hmac, KeyInit as _, Mac as _};
+use local::servers::own_address;
 use parking_lot::Mutex;
 use serde_json::Value;
 use sha2::Sha256;

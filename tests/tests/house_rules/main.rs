@@ -70,8 +70,8 @@ fn texts(ending: &str) -> Vec<(PathBuf, String)> {
         .collect()
 }
 
-/// Whether a source file contains only tests and their helpers. The harness also serves `cargo ops
-/// up`.
+/// Whether a source file contains only tests and their helpers. The harness has servers, which
+/// follow the rules of the product.
 fn is_test(file: &Path) -> bool {
     let in_folder = |name: &str| file.components().any(|part| part.as_os_str() == name);
     let harness = file.starts_with("tests/harness/src");

@@ -1,0 +1,61 @@
+//! A quota arbiter of a test cluster.
+
+use crate::managed_process::ManagedProcess;
+use crate::servers;
+use anyhow::{Result, bail};
+use cluster::ArbiterAccess;
+use std::ops::{Deref, DerefMut};
+use std::path::PathBuf;
+use std::time::{Duration, Instant};
+
+/// Time limit for a start, which includes opening the log and electing a leader.
+const READY_WITHIN: Duration = Duration::from_secs(30);
+
+/// A quota arbiter and its addresses.
+pub struct ClusterArbiter {
+    /// Its raft id and URLs, as in `cluster.json`.
+    pub member: ArbiterAccess,
+    process: ManagedProcess,
+}
+
+impl Deref for ClusterArbiter {
+    type Target = ManagedProcess;
+
+    fn deref(&self) -> &ManagedProcess {
+        &self.process
+    }
+}
+
+impl DerefMut for ClusterArbiter {
+    fn deref_mut(&mut self) -> &mut ManagedProcess {
+        &mut self.process
+    }
+}
+
+impl ClusterArbiter {
+    /// Starts an arbiter. `env` is added to the inherited environment.
+    pub fn start(member: ArbiterAccess, config: PathBuf, env: &[(&str, &str)]) -> Result<Self> {
+        let mut arbiter =
+            Self { member, process: ManagedProcess::new("quota-arbiter", "arbiter", config) };
+        arbiter.start_again(env)?;
+        Ok(arbiter)
+    }
+
+    /// Waits until the arbiter knows a leader. `http` must trust the cluster's authority.
+    pub async fn wait_until_ready(&mut self, http: &reqwest::Client) -> Result<()> {
+        let url = format!("{}/readyz", self.member.operator_url);
+        let begun = Instant::now();
+        loop {
+            let why = match http.get(&url).send().await {
+                Ok(answer) if answer.status().is_success() => return Ok(()),
+                Ok(answer) => answer.text().await.unwrap_or_default(),
+                Err(error) => format!("no answer: {error}"),
+            };
+            if self.ended() || begun.elapsed() > READY_WITHIN {
+                let log = servers::tail(&self.log());
+                bail!("arbiter {} is not ready: {why}\nend of its log:\n{log}", self.member.id);
+            }
+            tokio::time::sleep(Duration::from_millis(20)).await;
+        }
+    }
+}

@@ -1,0 +1,32 @@
+//! Servers on this machine, and temporary regions and clusters made of them.
+//!
+//! - [`servers`] starts PostgreSQL, Redis and other programs, for tests and for `cargo ops up`.
+//! - [`TestRegion`] is one standalone region, [`TestCluster`] several regions with arbiters. A test
+//!   or a bench can cut their networks and kill them.
+//! - [`span_collector`] receives traces.
+//!
+//! All servers are the real programs on loopback addresses. Those of tests end with the process
+//! that started them.
+
+pub mod servers;
+pub mod span_collector;
+
+mod cluster_arbiter;
+mod link_quality;
+mod managed_process;
+mod node_process;
+mod partition_proxy;
+mod region_servers;
+mod replaced_servers;
+mod test_cluster;
+mod test_region;
+
+pub use cluster_arbiter::ClusterArbiter;
+pub use link_quality::LinkQuality;
+pub use managed_process::{ManagedProcess, operator_shell, program};
+pub use node_process::RegionNodeProcess;
+pub use partition_proxy::PartitionProxy;
+pub use region_servers::wait_until_settled;
+pub use replaced_servers::ReplacedServers;
+pub use test_cluster::{ClusterRegion, TestCluster, TestClusterSpec};
+pub use test_region::{TestRegion, TestRegionSpec};

@@ -1,0 +1,155 @@
+//! A server process that a test starts, kills, freezes and restarts.
+
+use crate::servers::ProcessLifetime;
+use crate::servers::process::{self, LaunchSpec, StartedProcess};
+use anyhow::{Context as _, Result, bail};
+use nix::sys::signal::Signal;
+use std::ffi::OsString;
+use std::path::{Path, PathBuf};
+use std::process::{Command, ExitStatus, Stdio};
+use std::time::{Duration, Instant};
+
+/// A program with its configuration file, running or not.
+pub struct ManagedProcess {
+    program: &'static str,
+    record: &'static str,
+    config: PathBuf,
+    started: Option<StartedProcess>,
+}
+
+impl ManagedProcess {
+    /// Creates the process without starting it. `record` names the file that identifies the
+    /// process.
+    pub(crate) fn new(program: &'static str, record: &'static str, config: PathBuf) -> Self {
+        Self { program, record, config, started: None }
+    }
+
+    /// Starts the program, again with the same addresses and files if it ran before. `env` is added
+    /// to the inherited environment.
+    pub fn start_again(&mut self, env: &[(&str, &str)]) -> Result<()> {
+        if self.running() {
+            bail!("{} in {} is still running", self.program, self.folder().display());
+        }
+        let folder = self.folder().to_owned();
+        let (log, record) = (self.log(), process::record_file(&folder, self.record));
+        let env =
+            env.iter().map(|(key, value)| (OsString::from(key), OsString::from(value))).collect();
+        self.started = Some(process::launch(&LaunchSpec {
+            program: &program(self.program)?,
+            args: vec!["--config".into(), self.config.clone().into()],
+            env,
+            cwd: &folder,
+            log: &log,
+            record: &record,
+            user: None,
+            lifetime: ProcessLifetime::WithOwner(Signal::SIGKILL),
+        })?);
+        Ok(())
+    }
+
+    /// Folder of the configuration, the log and the state.
+    pub fn folder(&self) -> &Path {
+        self.config.parent().unwrap_or(Path::new("/"))
+    }
+
+    /// Log file.
+    pub fn log(&self) -> PathBuf {
+        self.folder().join("log")
+    }
+
+    /// Configuration file.
+    pub fn config(&self) -> &Path {
+        &self.config
+    }
+
+    /// Process id, unless the process was never started or was ended by [`Self::kill`] or
+    /// [`Self::stop`].
+    pub fn pid(&self) -> Option<i32> {
+        self.started.as_ref().map(|started| started.record.pid())
+    }
+
+    /// Returns whether the process is running.
+    pub fn running(&mut self) -> bool {
+        self.started.as_mut().is_some_and(|started| started.ended().is_none())
+    }
+
+    /// Kills the process with SIGKILL and waits for its end.
+    pub fn kill(&mut self) {
+        self.end(Signal::SIGKILL, Duration::from_secs(10));
+    }
+
+    /// Stops the process with SIGTERM, after 30 s with SIGKILL.
+    pub fn stop(&mut self) {
+        self.end(Signal::SIGTERM, Duration::from_secs(30));
+    }
+
+    fn end(&mut self, signal: Signal, timeout: Duration) {
+        if let Some(mut started) = self.started.take() {
+            started.stop(signal, timeout);
+        }
+    }
+
+    /// Sends a signal.
+    pub fn signal(&self, signal: Signal) {
+        if let Some(started) = &self.started {
+            started.record.signal(signal);
+        }
+    }
+
+    /// Returns whether the process exited by itself or is not started.
+    pub fn ended(&mut self) -> bool {
+        self.started.as_mut().is_none_or(|started| started.ended().is_some())
+    }
+
+    /// Waits until the process exits by itself. Returns false if it is still running after `most`.
+    pub async fn ends_within(&mut self, most: Duration) -> bool {
+        let deadline = Instant::now() + most;
+        while !self.ended() {
+            if Instant::now() > deadline {
+                return false;
+            }
+            tokio::time::sleep(Duration::from_millis(20)).await;
+        }
+        true
+    }
+
+    /// Waits until the process exits by itself and returns its status, or `None` if it is still
+    /// running after `most`.
+    pub async fn exits_within(&mut self, most: Duration) -> Option<ExitStatus> {
+        let deadline = Instant::now() + most;
+        loop {
+            let ended = self.started.as_mut().and_then(StartedProcess::ended);
+            if ended.is_some() || Instant::now() > deadline {
+                return ended;
+            }
+            tokio::time::sleep(Duration::from_millis(20)).await;
+        }
+    }
+}
+
+/// Returns a shell that runs `commands` in `home`, and stops at the first that fails. `cargo ops`
+/// is the built `ops` there, with `home` as its state folder.
+pub fn operator_shell(home: &Path, commands: &str) -> Result<Command> {
+    let mut shell = Command::new("sh");
+    shell.arg("-euc").arg(format!("cargo() {{ shift; \"$OPS\" \"$@\"; }}\n{commands}"));
+    shell.env("OPS", program("ops")?).env("BOXOFFICE_HOME", home);
+    shell.current_dir(home).stdin(Stdio::null());
+    Ok(shell)
+}
+
+/// Finds a program of this workspace: beside the running one, or in the folder above if that is a
+/// test. While a release is recorded, `BOXOFFICE_RELEASE_PROGRAMS` names the folder.
+pub fn program(name: &str) -> Result<PathBuf> {
+    if let Some(folder) = std::env::var_os("BOXOFFICE_RELEASE_PROGRAMS") {
+        return Ok(Path::new(&folder).join(name));
+    }
+    let own = std::env::current_exe().context("finding the running program")?;
+    let folders = own.ancestors().skip(1).take(2);
+    let found = folders.map(|folder| folder.join(name)).find(|path| path.is_file());
+    found.with_context(|| {
+        format!(
+            "{name} is not built: `cargo build --workspace --bins` builds it beside {}",
+            own.display()
+        )
+    })
+}

@@ -1,0 +1,131 @@
+//! The servers that a region needs beside its nodes: PostgreSQL, Redis, payment provider.
+
+use crate::servers::{
+    LocalPostgres, LocalRedis, PostgresPurpose, free_port, own_address, postgres_copies, testing,
+};
+use anyhow::{Context as _, Result, bail};
+use cluster::home::ClusterHome;
+use cluster::secrets::{SecretFiles, server_password, write_once};
+use cluster::{PostgresAccess, RedisAccess, read_secret};
+use sandbox::payment_provider::SandboxConfig;
+use std::net::SocketAddr;
+use std::path::Path;
+use std::time::{Duration, Instant};
+use tokio_util::sync::CancellationToken;
+
+/// Name of the region's database and of the role that owns it.
+const ROLE: &str = "boxoffice";
+
+/// Waits until no work is pending in one region's database.
+pub async fn wait_until_settled(sql: &tokio_postgres::Client, most: Duration) -> Result<()> {
+    const PENDING: &str = "SELECT \
+         (SELECT count(*) FROM reservation WHERE state IN ('held', 'expiring')), \
+         (SELECT count(*) FROM refund WHERE done_at IS NULL), \
+         (SELECT count(*) FROM sale_to_roll_up), \
+         (SELECT count(*) FROM webhook_event WHERE processed_at IS NULL), \
+         (SELECT count(*) FROM outbox)";
+    let deadline = Instant::now() + most;
+    loop {
+        let row = sql.query_one(PENDING, &[]).await?;
+        let pending: Vec<i64> = (0..row.len()).map(|column| row.get(column)).collect();
+        if pending.iter().all(|count| *count == 0) {
+            return Ok(());
+        }
+        if Instant::now() > deadline {
+            let holds = "SELECT coalesce(string_agg(concat_ws(' ', r.entry, r.state, r.extended, \
+                 r.hold_expires_at, p.intent, p.status, p.check_after), '; '), '') \
+                 FROM reservation r LEFT JOIN payment p ON p.intent = r.intent \
+                 WHERE r.state IN ('held', 'expiring')";
+            let holds: String = sql.query_one(holds, &[]).await?.get(0);
+            bail!(
+                "pending after {most:?}: {pending:?} holds, refunds, sales to roll up, webhooks, \
+                 outbox rows: {holds}"
+            );
+        }
+        tokio::time::sleep(Duration::from_millis(100)).await;
+    }
+}
+
+/// Returns a free port on an address that belongs to this process alone.
+pub(crate) fn free_address() -> Result<SocketAddr> {
+    let address = own_address();
+    Ok((address, free_port(address)?).into())
+}
+
+/// Starts a PostgreSQL with an empty database for one region.
+pub(crate) async fn start_postgres(
+    home: &ClusterHome,
+    name: &str,
+    purpose: PostgresPurpose,
+) -> Result<(LocalPostgres, PostgresAccess)> {
+    add_region_database(home, name, postgres_copies::start(purpose).await?).await
+}
+
+/// Creates the empty database of one region in a running server.
+pub(crate) async fn add_region_database(
+    home: &ClusterHome,
+    name: &str,
+    server: LocalPostgres,
+) -> Result<(LocalPostgres, PostgresAccess)> {
+    let (password_file, password) = server_password(home, name)?;
+    let address = server.ensure_database(ROLE, &password, ROLE).await?;
+    let (host, port, user, database) = (address.host, address.port, address.user, address.database);
+    Ok((
+        server,
+        PostgresAccess {
+            host,
+            port,
+            user,
+            database,
+            password_file,
+            standby_host: None,
+            superuser_password_file: None,
+            ca_file: None,
+        },
+    ))
+}
+
+/// Starts a Redis for one region.
+pub(crate) async fn start_redis(
+    home: &ClusterHome,
+    name: &str,
+) -> Result<(LocalRedis, RedisAccess)> {
+    let server = testing::redis().await?;
+    let password_file = home.secrets().join(format!("{name}-password"));
+    write_once(&password_file, server.password())?;
+    let url = server.url();
+    Ok((server, RedisAccess { url, replica_url: None, password_file, ca_file: None }))
+}
+
+/// Address at which a node receives webhooks.
+pub(crate) fn webhook_url(node: SocketAddr) -> String {
+    format!("http://{node}/v1/webhooks/stripe")
+}
+
+/// Runs a payment provider in this process and returns its base URL. `configure` sets who receives
+/// its webhooks.
+pub(crate) async fn start_sandbox(
+    secrets: &SecretFiles,
+    stop: CancellationToken,
+    configure: impl FnOnce(&mut SandboxConfig) -> Result<()>,
+) -> Result<String> {
+    let listener = tokio::net::TcpListener::bind(free_address()?)
+        .await
+        .context("binding the sandbox provider")?;
+    let url = format!("http://{}", listener.local_addr()?);
+    let read = |file: &Path| read_secret(file);
+    let mut config = SandboxConfig::new(
+        &url,
+        &read(&secrets.payment_key)?,
+        &read(&secrets.sandbox_control_token)?,
+    );
+    // Crowds of tests pay faster than Stripe allows.
+    config.has_rate_limits = false;
+    configure(&mut config)?;
+    tokio::spawn(async move {
+        if let Err(error) = sandbox::payment_provider::run(listener, config, stop).await {
+            tracing::error!(%error, "sandbox.ended");
+        }
+    });
+    Ok(url)
+}

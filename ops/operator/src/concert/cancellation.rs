@@ -1,0 +1,222 @@
+//! `ops concert cancel`: cancels a concert, follows its refunds in all regions, and prints the
+//! account.
+//!
+//! The regions do the work, also if this command is interrupted. For a concert that is cancelled
+//! already, it only follows and prints.
+
+use crate::confirmation::Confirmation;
+use crate::{CommandContext, CommandFailure, output};
+use anyhow::Result;
+use arbiter_api::{CommandReply, RegionsView};
+use cluster::arbiter_client::ArbiterClient;
+use cluster::client::AdminClient;
+use cluster::{ClusterFile, RegionAccess};
+use quota_protocol::issuer::RegionState;
+use region_api::wire::{CancellationAccount, RefundTotals};
+use region_api::{ConcertName, Currency, Money, RegionName};
+use serde::Serialize;
+use serde_json::{Value, json};
+use std::time::{Duration, Instant};
+
+/// Pause between two readings of the accounts.
+const POLL: Duration = Duration::from_secs(1);
+
+/// Arguments of `ops concert cancel`.
+#[derive(Debug, clap::Args)]
+pub struct CancelArgs {
+    /// Name of the concert
+    name: ConcertName,
+    /// Without arbiters, the region that sells it [default: the first]
+    #[arg(long)]
+    region: Option<RegionName>,
+    /// Print the account and end when nothing has changed for this long. The regions go on
+    #[arg(long, default_value = "1m", value_parser = humantime::parse_duration)]
+    patience: Duration,
+    #[command(flatten)]
+    confirmation: Confirmation,
+}
+
+/// The accounts of all regions.
+#[derive(Debug, Default, PartialEq, Serialize)]
+struct ClusterAccount {
+    regions: Vec<CancellationAccount>,
+    /// Regions without an account, each with the reason.
+    unreachable: Vec<(RegionName, String)>,
+}
+
+impl ClusterAccount {
+    async fn read(regions: &[&RegionAccess], name: &ConcertName) -> Self {
+        let path = format!("/v1/concerts/{name}/cancellation");
+        let read = async |region: &&RegionAccess| AdminClient::of(region)?.get(&path).await;
+        let answers: Vec<Result<_>> = futures::future::join_all(regions.iter().map(read)).await;
+        let mut all = Self::default();
+        for (region, answer) in regions.iter().zip(answers) {
+            match answer {
+                Ok(account) => all.regions.push(account),
+                Err(error) => all.unreachable.push((region.region.clone(), format!("{error:#}"))),
+            }
+        }
+        all
+    }
+
+    /// The refunds of all regions, by currency.
+    fn totals(&self) -> Vec<RefundTotals> {
+        let mut totals: Vec<RefundTotals> = Vec::new();
+        for part in self.regions.iter().flat_map(|region| &region.refunds) {
+            let Some(sum) = totals.iter_mut().find(|sum| sum.currency == part.currency) else {
+                totals.push(*part);
+                continue;
+            };
+            sum.orders += part.orders;
+            sum.other_refunds += part.other_refunds;
+            sum.refunded_amount += part.refunded_amount;
+            sum.open += part.open;
+            sum.disputed += part.disputed;
+            sum.pending += part.pending;
+            sum.failed += part.failed;
+            sum.open_amount += part.open_amount;
+        }
+        totals
+    }
+
+    /// The unfinished work, as sentences.
+    fn open_work(&self) -> Vec<String> {
+        let unreachable = self.unreachable.iter();
+        let mut open: Vec<String> =
+            unreachable.map(|(region, why)| format!("{region} gave no account: {why}")).collect();
+        for account in &self.regions {
+            let region = &account.region;
+            if account.cancelled_at.is_none() {
+                open.push(format!("{region} has not heard of the cancellation yet"));
+                continue;
+            }
+            if !account.tickets_voided {
+                open.push(format!("{region} is still voiding tickets"));
+            }
+            let count = |of: fn(&RefundTotals) -> u64| account.refunds.iter().map(of).sum::<u64>();
+            for (number, what) in [
+                (account.open_payments, "begun payments to close"),
+                (count(|it| it.open - it.disputed - it.pending - it.failed), "refunds to send"),
+                (count(|part| part.pending), "refunds that are pending at the provider"),
+                (count(|part| part.failed), "failed refunds (see `ops refund list --failed`)"),
+                (count(|part| part.disputed), "refunds that wait for the end of a dispute"),
+            ] {
+                if number > 0 {
+                    open.push(format!("{region} has {number} {what}"));
+                }
+            }
+        }
+        open
+    }
+}
+
+/// Runs the command. Fails if something is still open in the end.
+pub async fn run(context: &CommandContext, cluster: &ClusterFile, args: CancelArgs) -> Result<()> {
+    let name = &args.name;
+    let regions = selling_regions(cluster, args.region.as_ref()).await?;
+    let before = ClusterAccount::read(&regions, name).await;
+    if before.regions.iter().all(|account| account.cancelled_at.is_none()) {
+        let what = format!(
+            "{name} will be cancelled for good: its sale ends, all its tickets become void, and \
+             every buyer gets the money back. This cannot be undone."
+        );
+        args.confirmation.ask(&what, name.as_str())?;
+    }
+    let path = format!("/v1/concerts/{name}/cancel");
+    if cluster.arbiters.is_empty() {
+        let region = cluster.region(args.region.as_ref())?;
+        let _: Value = AdminClient::of(region)?.post(&path, &json!({})).await?;
+    } else {
+        let _: CommandReply = ArbiterClient::of(cluster)?.post(&path, &json!({})).await?;
+    }
+    let account = follow(&regions, name, args.patience).await;
+    let open = account.open_work();
+    if context.json {
+        output::json(&json!({
+            "concert": name, "done": open.is_empty(), "totals": account.totals(),
+            "regions": account.regions, "open": open,
+        }))?;
+    } else {
+        print_account(name, &account);
+    }
+    if open.is_empty() {
+        return Ok(());
+    }
+    let open = open.join("; ");
+    let what = format!("{open}. The regions go on; run the command again to see how far they are");
+    Err(CommandFailure::Check(what).into())
+}
+
+/// The regions that have books of the concert. The backup region answers for one that was written
+/// off.
+async fn selling_regions<'a>(
+    cluster: &'a ClusterFile,
+    chosen: Option<&RegionName>,
+) -> Result<Vec<&'a RegionAccess>> {
+    if cluster.arbiters.is_empty() {
+        return Ok(vec![cluster.region(chosen)?]);
+    }
+    let known: RegionsView = ArbiterClient::of(cluster)?.get("/v1/regions").await?;
+    let is_written_off = |region: &RegionAccess| {
+        known.regions.iter().any(|known| {
+            known.region.as_str() == region.region.as_str()
+                && known.state == RegionState::WrittenOff
+        })
+    };
+    Ok(cluster.regions.iter().filter(|region| !is_written_off(region)).collect())
+}
+
+/// Reads the accounts until all is done, or nothing has changed for the time `patience`.
+async fn follow(
+    regions: &[&RegionAccess],
+    name: &ConcertName,
+    patience: Duration,
+) -> ClusterAccount {
+    let step = output::ProgressStep::begin("refunds");
+    let (mut account, mut changed_at) = (ClusterAccount::default(), Instant::now());
+    loop {
+        let now = ClusterAccount::read(regions, name).await;
+        if now.regions != account.regions {
+            changed_at = Instant::now();
+        }
+        account = now;
+        let totals = account.totals();
+        let done: u64 = totals.iter().map(|sum| sum.orders + sum.other_refunds).sum();
+        let open: u64 = totals.iter().map(|sum| sum.open).sum();
+        let progress = format!("{done} of {} confirmed by the provider", done + open);
+        if account.open_work().is_empty() {
+            step.done(progress);
+            return account;
+        }
+        if changed_at.elapsed() >= patience {
+            step.failed();
+            return account;
+        }
+        step.show(progress);
+        tokio::time::sleep(POLL).await;
+    }
+}
+
+fn print_account(name: &ConcertName, account: &ClusterAccount) {
+    output::line(format_args!("{name} is cancelled"));
+    let mut table =
+        output::table(&["region", "orders", "other refunds", "sent back", "open", "still owed"]);
+    let of_regions = account.regions.iter().flat_map(|of_region| {
+        of_region.refunds.iter().map(|part| (of_region.region.as_str(), *part))
+    });
+    for (region, part) in of_regions.chain(account.totals().into_iter().map(|sum| ("all", sum))) {
+        let money = |amount: i64, currency: Currency| Money { amount, currency }.to_string();
+        table.add_row([
+            region.to_owned(),
+            part.orders.to_string(),
+            part.other_refunds.to_string(),
+            money(part.refunded_amount, part.currency),
+            part.open.to_string(),
+            money(part.open_amount, part.currency),
+        ]);
+    }
+    if table.is_empty() {
+        return output::line("no money to send back so far");
+    }
+    output::line(table);
+}

@@ -1,0 +1,150 @@
+//! `ops concert change`: changes single settings of a concert and keeps the others.
+
+use super::command::print;
+use super::dates::{TypedDates, usage};
+use super::save::wait_until_saved;
+use super::value_parsers::{parse_duration_ms, parse_tier, parse_time};
+use crate::clock::now;
+use crate::{CommandContext, CommandFailure, output};
+use anyhow::Result;
+use arbiter_api::{ChangeConcertRequest, CommandReply, ConcertOrder};
+use cluster::ClusterFile;
+use cluster::arbiter_client::ArbiterClient;
+use region_api::wire::{ConcertDefinition, TierDefinition};
+use region_api::{ConcertName, TitleText, TypedTime, VenueZone};
+
+/// Arguments of `ops concert change`.
+#[derive(Debug, clap::Args)]
+#[command(after_help = "\
+Until the sale has ended:
+  texts and times   at any time
+  --refundable      at any time, also for tickets that are already sold
+  prices, --hold    for new holds; existing holds and orders keep theirs
+  limits            for new holds; nobody loses tickets
+  more tickets      at any time, also in a new tier
+  fewer tickets     only those that no region has: `cargo ops quota move` takes them back
+Never: the names, order and currencies of existing tiers, and the number of shards.
+To change another setting or remove the limit per identity, repeat `cargo ops concert create` with
+all settings.
+The end and the opening of the doors move with --starts. So does the end of the sale, unless it is
+more than a day before the start.")]
+pub struct ChangeArgs {
+    /// Name of the concert
+    name: ConcertName,
+    #[command(flatten)]
+    changes: ChangedSettings,
+}
+
+#[derive(Debug, Default, clap::Args)]
+#[group(required = true)]
+struct ChangedSettings {
+    /// Total and price of an existing or a new tier, such as A=1200@120.00EUR. May be repeated
+    #[arg(long = "tier", value_parser = parse_tier)]
+    tiers: Vec<TierDefinition>,
+    /// Title
+    #[arg(long)]
+    title: Option<TitleText>,
+    /// Place of the concert
+    #[arg(long)]
+    venue: Option<TitleText>,
+    /// Start of the concert: "2031-06-12 20:00" in its time zone, or 2031-06-12T20:00-07:00
+    #[arg(long, value_parser = parse_time)]
+    starts: Option<TypedTime>,
+    /// End of the concert
+    #[arg(long, value_parser = parse_time)]
+    ends: Option<TypedTime>,
+    /// Opening of the doors, not after the start
+    #[arg(long, value_parser = parse_time)]
+    doors_open: Option<TypedTime>,
+    /// Zone of the venue, such as America/Los_Angeles. Times that you do not give keep their
+    /// instants
+    #[arg(long, allow_hyphen_values = true)]
+    time_zone: Option<VenueZone>,
+    /// Start of the sale: a time as for --starts, or now
+    #[arg(long, value_parser = parse_time)]
+    opens: Option<TypedTime>,
+    /// End of the sale
+    #[arg(long, value_parser = parse_time)]
+    closes: Option<TypedTime>,
+    /// Time that a buyer has to pay
+    #[arg(long = "hold", value_name = "DURATION", value_parser = parse_duration_ms)]
+    hold_ms: Option<u64>,
+    /// Most tickets in one order
+    #[arg(long)]
+    max_per_order: Option<u16>,
+    /// Most tickets of one buyer in all orders
+    #[arg(long)]
+    max_per_person: Option<u16>,
+    /// Most tickets for one identity document. Earlier joins without a document do not count
+    #[arg(long)]
+    max_per_identity: Option<u16>,
+    /// Let buyers return unused tickets until the doors open; --refundable=false ends that
+    #[arg(long, num_args = 0..=1, require_equals = true, default_missing_value = "true")]
+    refundable: Option<bool>,
+}
+
+impl ChangedSettings {
+    fn concern_the_sale(&self) -> bool {
+        let has_limits =
+            self.max_per_order.or(self.max_per_person).or(self.max_per_identity).is_some();
+        let has_times = self.opens.or(self.closes).is_some() || self.hold_ms.is_some();
+        has_limits || has_times || !self.tiers.is_empty()
+    }
+
+    fn apply(self, mut before: ConcertDefinition, is_sale_over: bool) -> Result<ConcertDefinition> {
+        let Self { time_zone, starts, ends, doors_open, opens, closes, .. } = self;
+        TypedDates { time_zone, starts, ends, doors_open, opens, closes }
+            .apply(&mut before, is_sale_over)
+            .map_err(usage)?;
+
+        for new in self.tiers {
+            match before.tiers.iter_mut().find(|tier| tier.tier == new.tier) {
+                Some(tier) => (tier.total, tier.price) = (new.total, new.price),
+                None => before.tiers.push(new),
+            }
+        }
+        Ok(ConcertDefinition {
+            title: self.title.map_or(before.title, String::from),
+            venue: self.venue.map_or(before.venue, String::from),
+            hold_ms: self.hold_ms.unwrap_or(before.hold_ms),
+            max_per_order: self.max_per_order.unwrap_or(before.max_per_order),
+            max_per_person: self.max_per_person.unwrap_or(before.max_per_person),
+            max_per_identity: self.max_per_identity.or(before.max_per_identity),
+            refundable: self.refundable.unwrap_or(before.refundable),
+            ..before
+        })
+    }
+}
+
+/// Runs the command.
+pub async fn run(context: &CommandContext, cluster: &ClusterFile, args: ChangeArgs) -> Result<()> {
+    if cluster.arbiters.is_empty() {
+        let why = "without arbiters, repeat `cargo ops concert create` with all settings instead";
+        return Err(CommandFailure::Usage(why.to_owned()).into());
+    }
+    let path = format!("/v1/concerts/{}", args.name);
+    let arbiters = ArbiterClient::of(cluster)?;
+    let order: ConcertOrder = arbiters.get(&path).await?;
+    if order.has_ended(now()) && args.changes.concern_the_sale() {
+        let why = format!(
+            "the sale of {0} has ended, so only --title, --venue, --starts, --ends, \
+             --doors-open, --time-zone and --refundable can change. \
+             Run `cargo ops concert reopen {0}` first",
+            args.name
+        );
+        return Err(CommandFailure::Usage(why).into());
+    }
+    let is_sale_over = order.has_ended(now());
+    let to = args.changes.apply(order.definition.clone(), is_sale_over)?;
+    let change = ChangeConcertRequest { from: order.definition, to };
+    let _: CommandReply = arbiters.post(&format!("{path}/change"), &change).await?;
+    if change.to.starts_at != change.from.starts_at
+        && order.cancelled_at.is_none()
+        && (is_sale_over || change.to.sale_ends_at().is_some_and(|at| at <= now()))
+    {
+        let name = &args.name;
+        output::note(format_args!("The sale is over. To sell on: cargo ops concert reopen {name}"));
+    }
+    let saved = wait_until_saved(cluster, cluster.region(None)?, &args.name, &change.to);
+    print(context, &saved.await?)
+}

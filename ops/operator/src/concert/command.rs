@@ -1,0 +1,371 @@
+//! The arguments of `ops concert`, and its short subcommands: create, show, pause, resume, close,
+//! reopen and notice.
+
+use super::cancellation::{self, CancelArgs};
+use super::change::{self, ChangeArgs};
+use super::dates::{TypedDates, instant_of, usage};
+use super::demo::ensure_demo;
+use super::import::{self, ImportArgs};
+use super::list::{self, ListArgs};
+use super::save::{fetch_concert, save_concert, wait_until_applied};
+use super::value_parsers::{parse_duration_ms, parse_tier, parse_time};
+use crate::excess_orders::{self, ExcessArgs};
+use crate::settlement::{archive, find_payment, settle};
+use crate::status::state_text;
+use crate::{CommandContext, output};
+use anyhow::Result;
+use arbiter_api::CommandReply;
+use clap::Subcommand;
+use cluster::ClusterFile;
+use cluster::arbiter_client::ArbiterClient;
+use cluster::client::AdminClient;
+use region_api::venue_zone::venue_time_text;
+use region_api::wire::{
+    Concert, ConcertDefinition, ConcertState, NoticeRequest, ReopenRequest, TierAvailability,
+    TierDefinition,
+};
+use region_api::{ConcertName, RegionName, Timestamp, TitleText, TypedTime, VenueZone};
+use serde_json::{Value, json};
+
+/// Arguments of `ops concert`.
+#[derive(Debug, clap::Args)]
+pub struct ConcertArgs {
+    #[command(subcommand)]
+    command: ConcertSubcommand,
+}
+
+#[derive(Debug, Subcommand)]
+enum ConcertSubcommand {
+    /// Create a concert, or replace its whole definition
+    Create(Box<CreateArgs>),
+    /// Create the concert `demo` and a few others, unless `demo` exists
+    Demo,
+    /// Change single settings of a concert, such as prices or the number of tickets
+    Change(Box<ChangeArgs>),
+    /// Create or change many concerts from a CSV, .xlsx or JSON file
+    Import(ImportArgs),
+    /// List and search concerts
+    List(ListArgs),
+    /// Show a concert as buyers see it
+    Show(ConcertSelection),
+    /// Pause the sale in all regions: nobody gets tickets on hold, and waiting buyers keep their
+    /// places
+    Pause(ConcertSelection),
+    /// Resume a paused sale
+    Resume(ConcertSelection),
+    /// End the sale and reject all waiting buyers
+    Close(ConcertSelection),
+    /// Open a closed sale again. Buyers who were rejected have to join again
+    Reopen {
+        #[command(flatten)]
+        selection: ConcertSelection,
+        /// New end of the sale. Required if the former one has passed
+        #[arg(long, value_parser = parse_time)]
+        closes: Option<TypedTime>,
+    },
+    /// Cancel the concert for good and refund all orders. Run it again to see the account
+    Cancel(CancelArgs),
+    /// Show a message to everybody who waits, on the pages and in the API
+    Notice {
+        #[command(flatten)]
+        selection: ConcertSelection,
+        /// One line of up to 300 characters. It is not translated
+        #[arg(required_unless_present = "remove")]
+        text: Option<String>,
+        /// Remove the message
+        #[arg(long, conflicts_with = "text")]
+        remove: bool,
+    },
+    /// List orders above a buyer's ticket limit, which can be sold while a region is away, and
+    /// refund them
+    Excess(ExcessArgs),
+    /// Compare the books of ended sales with the payment provider, print the account, and forbid
+    /// further changes. Tickets stay valid
+    Settle(settle::SettleArgs),
+    /// Write the books of settled concerts into signed files, then delete them in all regions
+    Archive(archive::ArchiveArgs),
+    /// Find the order of a payment for an archived concert, and later disputes
+    FindPayment(find_payment::FindPaymentArgs),
+}
+
+#[derive(Debug, clap::Args)]
+struct ConcertSelection {
+    /// Name of the concert
+    name: ConcertName,
+    /// Region to show the concert from; without arbiters, the region that sells it [default: the
+    /// first]
+    #[arg(long)]
+    region: Option<RegionName>,
+}
+
+#[derive(Debug, clap::Args)]
+struct CreateArgs {
+    #[command(flatten)]
+    selection: ConcertSelection,
+    /// Tier as NAME=TOTAL@PRICE, such as A=1000@120.00EUR. Without decimals, as in @12000EUR, the
+    /// price is in minor units. Repeat for each tier
+    #[arg(long = "tier", required = true, value_parser = parse_tier)]
+    tiers: Vec<TierDefinition>,
+    /// Start of the sale: a time as for --starts, or now
+    #[arg(long, default_value = "now", value_parser = parse_time)]
+    opens: TypedTime,
+    /// End of the sale [default: the start of the concert]
+    #[arg(long, value_parser = parse_time)]
+    closes: Option<TypedTime>,
+    /// Start of the concert: "2031-06-12 20:00" in its time zone, or 2031-06-12T20:00-07:00
+    #[arg(long, value_parser = parse_time)]
+    starts: Option<TypedTime>,
+    /// End of the concert
+    #[arg(long, value_parser = parse_time)]
+    ends: Option<TypedTime>,
+    /// Opening of the doors, not after the start
+    #[arg(long, value_parser = parse_time)]
+    doors_open: Option<TypedTime>,
+    /// Zone of the venue, such as America/Los_Angeles [default: the offset in --starts]
+    #[arg(long, allow_hyphen_values = true)]
+    time_zone: Option<VenueZone>,
+    /// Time that a buyer has to pay
+    #[arg(long = "hold", value_name = "DURATION", default_value = "10m")]
+    #[arg(value_parser = parse_duration_ms)]
+    hold_ms: u64,
+    /// Most tickets in one order
+    #[arg(long, default_value_t = 4)]
+    max_per_order: u16,
+    /// Most tickets of one buyer in all orders
+    #[arg(long, default_value_t = 4)]
+    max_per_person: u16,
+    /// Most tickets for one identity document. Buyers have to enter one
+    #[arg(long)]
+    max_per_identity: Option<u16>,
+    /// Title [default: the name]
+    #[arg(long)]
+    title: Option<TitleText>,
+    /// Place of the concert
+    #[arg(long, default_value = "")]
+    venue: TitleText,
+    /// Sell only to signed-in buyers
+    #[arg(long)]
+    no_guests: bool,
+    /// Require a solved challenge for a new session
+    #[arg(long)]
+    challenge: bool,
+    /// Let buyers return unused tickets until the doors open
+    #[arg(long)]
+    refundable: bool,
+    /// Length of the waitlist as a multiple of the unsold tickets, at least 1 [default: no limit]
+    #[arg(long)]
+    waitlist_factor: Option<f64>,
+    /// Number of queue shards. Cannot be changed later
+    #[arg(long)]
+    shards: Option<u16>,
+}
+
+/// Runs the subcommand.
+pub async fn run(context: &CommandContext, args: ConcertArgs) -> Result<()> {
+    let cluster = ClusterFile::read(&context.home)?;
+    match args.command {
+        ConcertSubcommand::Create(create) => {
+            let selection = &create.selection;
+            print(
+                context,
+                &save_concert(
+                    &cluster,
+                    selection.region.as_ref(),
+                    &selection.name,
+                    &definition_of(&create)?,
+                )
+                .await?,
+            )
+        }
+        ConcertSubcommand::Demo => ensure_demo(&cluster).await,
+        ConcertSubcommand::Change(args) => change::run(context, &cluster, *args).await,
+        ConcertSubcommand::Import(args) => import::run(context, &cluster, args).await,
+        ConcertSubcommand::List(args) => list::run(context, &cluster, args).await,
+        ConcertSubcommand::Cancel(cancel) => cancellation::run(context, &cluster, cancel).await,
+        ConcertSubcommand::Excess(excess) => excess_orders::run(context, &cluster, excess).await,
+        ConcertSubcommand::Settle(args) => settle::run(context, &cluster, args).await,
+        ConcertSubcommand::Archive(args) => archive::run(context, &cluster, args).await,
+        ConcertSubcommand::FindPayment(args) => find_payment::run(context, &cluster, args).await,
+        ConcertSubcommand::Show(selection) => print(
+            context,
+            &fetch_concert(cluster.region(selection.region.as_ref())?, &selection.name).await?,
+        ),
+        ConcertSubcommand::Pause(selection) => {
+            let concert = change_sale(&cluster, &selection, "pause", |shown| shown.paused).await?;
+            print(context, &concert)
+        }
+        ConcertSubcommand::Resume(selection) => {
+            let is_resumed = |shown: &Concert| !shown.paused;
+            print(context, &change_sale(&cluster, &selection, "resume", is_resumed).await?)
+        }
+        ConcertSubcommand::Close(selection) => {
+            let is_closed = |shown: &Concert| {
+                matches!(shown.state, ConcertState::Closed | ConcertState::Cancelled)
+            };
+            print(context, &change_sale(&cluster, &selection, "close", is_closed).await?)
+        }
+        ConcertSubcommand::Reopen { selection, closes } => {
+            let closes = closing_time(&cluster, &selection, closes).await?;
+            let body = ReopenRequest { sale_closes_at: closes };
+            let is_open = |shown: &Concert| {
+                shown.state != ConcertState::Closed
+                    && closes.is_none_or(|at| shown.sale_closes_at == Some(at))
+            };
+            print(context, &change_sale_with(&cluster, &selection, "reopen", &body, is_open).await?)
+        }
+        ConcertSubcommand::Notice { selection, text, .. } => {
+            print(context, &set_notice(&cluster, &selection, text).await?)
+        }
+    }
+}
+
+/// The new end of a sale. Only a local time needs a region, which knows the concert's zone.
+async fn closing_time(
+    cluster: &ClusterFile,
+    selection: &ConcertSelection,
+    closes: Option<TypedTime>,
+) -> Result<Option<Timestamp>> {
+    let region = cluster.region(selection.region.as_ref())?;
+    let zone = match closes {
+        Some(TypedTime::Local(_)) => fetch_concert(region, &selection.name).await?.time_zone,
+        _ => None,
+    };
+    Ok(instant_of("--closes", closes, zone.as_ref()).map_err(usage)?)
+}
+
+/// Sets or removes the message to waiting buyers, and returns the concert as buyers see it.
+async fn set_notice(
+    cluster: &ClusterFile,
+    selection: &ConcertSelection,
+    notice: Option<String>,
+) -> Result<Concert> {
+    let (path, body) =
+        (format!("/v1/concerts/{}/notice", selection.name), NoticeRequest { notice });
+    let mut region = cluster.region(selection.region.as_ref())?;
+    if cluster.arbiters.is_empty() {
+        let _: Value = AdminClient::of(region)?.put(&path, &body).await?;
+    } else {
+        let _: CommandReply = ArbiterClient::of(cluster)?.put(&path, &body).await?;
+        let is_shown = |shown: &Concert| shown.notice == body.notice;
+        region = wait_until_applied(cluster, region, &selection.name, is_shown).await?;
+    }
+    fetch_concert(region, &selection.name).await
+}
+
+/// Pauses, resumes or closes a sale and returns the concert as buyers see it.
+async fn change_sale(
+    cluster: &ClusterFile,
+    selection: &ConcertSelection,
+    action: &str,
+    is_applied: impl Fn(&Concert) -> bool,
+) -> Result<Concert> {
+    change_sale_with(cluster, selection, action, &json!({}), is_applied).await
+}
+
+/// Like [`change_sale`], for an action with a body.
+async fn change_sale_with(
+    cluster: &ClusterFile,
+    selection: &ConcertSelection,
+    action: &str,
+    body: &impl serde::Serialize,
+    is_applied: impl Fn(&Concert) -> bool,
+) -> Result<Concert> {
+    let path = format!("/v1/concerts/{}/{action}", selection.name);
+    let mut region = cluster.region(selection.region.as_ref())?;
+    if cluster.arbiters.is_empty() {
+        let _: Value = AdminClient::of(region)?.post(&path, body).await?;
+    } else {
+        let _: CommandReply = ArbiterClient::of(cluster)?.post(&path, body).await?;
+        region = wait_until_applied(cluster, region, &selection.name, is_applied).await?;
+    }
+    fetch_concert(region, &selection.name).await
+}
+
+pub(super) fn print(context: &CommandContext, concert: &Concert) -> Result<()> {
+    if context.json {
+        return output::json(concert);
+    }
+    print_table(concert);
+    Ok(())
+}
+
+fn print_table(concert: &Concert) {
+    let time_text = |at| venue_time_text(concert.time_zone.as_ref(), at);
+    output::line(format_args!(
+        "{} ({}) in {}: {}{}, {} waiting, as of {}",
+        concert.concert,
+        concert.title,
+        concert.region,
+        state_text(concert.state),
+        if concert.paused { ", paused" } else { "" },
+        concert.queue.waiting,
+        time_text(concert.as_of)
+    ));
+    let facts = [
+        ("venue", Some(concert.venue.clone()).filter(|venue| !venue.is_empty())),
+        ("time zone", concert.time_zone.as_ref().map(VenueZone::to_string)),
+        ("doors open", concert.doors_open_at.map(time_text)),
+        ("starts", concert.starts_at.map(time_text)),
+        ("ends", concert.ends_at.map(time_text)),
+        ("sale opens", Some(time_text(concert.sale_opens_at))),
+        ("sale closes", concert.sale_closes_at.map(time_text)),
+        ("notice", concert.notice.clone()),
+    ];
+    for (name, value) in facts {
+        if let Some(value) = value {
+            output::line(format_args!("{name}: {value}"));
+        }
+    }
+
+    let mut table = output::table(&["tier", "title", "price", "availability"]);
+    for tier in &concert.tiers {
+        table.add_row([
+            tier.tier.to_string(),
+            tier.title.clone(),
+            tier.price.to_string(),
+            availability_text(tier.availability).to_owned(),
+        ]);
+    }
+    output::line(table);
+}
+
+fn availability_text(availability: TierAvailability) -> &'static str {
+    match availability {
+        TierAvailability::Plenty => "plenty",
+        TierAvailability::Few => "few left",
+        TierAvailability::NoneHere => "none in this region now",
+        TierAvailability::SoldOut => "sold out",
+    }
+}
+
+fn definition_of(create: &CreateArgs) -> Result<ConcertDefinition> {
+    let mut definition = ConcertDefinition {
+        concert: None,
+        title: create.title.clone().map_or_else(|| create.selection.name.to_string(), String::from),
+        venue: create.venue.clone().into(),
+        starts_at: None,
+        ends_at: None,
+        doors_open_at: None,
+        time_zone: None,
+        sale_opens_at: crate::clock::now(),
+        sale_closes_at: None,
+        hold_ms: create.hold_ms,
+        max_per_order: create.max_per_order,
+        max_per_person: create.max_per_person,
+        max_per_identity: create.max_per_identity,
+        guests: !create.no_guests,
+        challenge: create.challenge,
+        refundable: create.refundable,
+        waitlist_factor: create.waitlist_factor,
+        shards: create.shards,
+        tiers: create.tiers.clone(),
+        weights: None,
+    };
+
+    let CreateArgs { starts, ends, doors_open, closes, .. } = *create;
+    let (time_zone, opens) = (create.time_zone.clone(), Some(create.opens));
+    TypedDates { time_zone, starts, ends, doors_open, opens, closes }
+        .apply(&mut definition, false)
+        .map_err(usage)?;
+    Ok(definition)
+}

@@ -1,0 +1,197 @@
+//! The flags for the dates of a concert, and how the other dates follow a new start.
+
+use crate::CommandFailure;
+use region_api::typed_time::TypedTimeError;
+use region_api::wire::ConcertDefinition;
+use region_api::{InvalidField, Timestamp, TypedTime, VenueZone};
+
+/// A sale that closes at most this long before the start, or after it, moves with the start. An
+/// earlier end is a deadline of its own.
+const CLOSING_FOLLOWS_MS: u64 = 24 * 3_600_000;
+
+/// The dates that an operator has typed.
+#[derive(Debug, Default)]
+pub(super) struct TypedDates {
+    pub(super) time_zone: Option<VenueZone>,
+    pub(super) starts: Option<TypedTime>,
+    pub(super) ends: Option<TypedTime>,
+    pub(super) doors_open: Option<TypedTime>,
+    pub(super) opens: Option<TypedTime>,
+    pub(super) closes: Option<TypedTime>,
+}
+
+impl TypedDates {
+    /// Sets the typed dates, and moves those that depend on the start. The end of a sale that is
+    /// over stays. The error names the flag to correct.
+    pub(super) fn apply(
+        self,
+        definition: &mut ConcertDefinition,
+        is_sale_over: bool,
+    ) -> Result<(), InvalidField> {
+        let zone = self.time_zone.as_ref().or(definition.time_zone.as_ref()).cloned();
+        let starts = instant_of("--starts", self.starts, zone.as_ref())?;
+        let is_zone_kept =
+            self.time_zone.is_some() || zone.as_ref().is_some_and(|zone| !zone.is_fixed());
+        let offset = self.starts.and_then(TypedTime::offset_zone).filter(|_| !is_zone_kept);
+        // The offset of the start need not hold on other days.
+        let for_others = zone.clone().filter(|_| offset.is_none());
+        let instant = |flag, time| instant_of(flag, time, for_others.as_ref());
+        definition.time_zone = offset.or(zone);
+
+        if let Some((old, new)) = definition.starts_at.zip(starts) {
+            follow_start(definition, old, new, !is_sale_over && self.closes.is_none())?;
+        }
+        let d = definition;
+        d.starts_at = starts.or(d.starts_at);
+        d.ends_at = instant("--ends", self.ends)?.or(d.ends_at);
+        d.doors_open_at = instant("--doors-open", self.doors_open)?.or(d.doors_open_at);
+        d.sale_opens_at = instant("--opens", self.opens)?.unwrap_or(d.sale_opens_at);
+        d.sale_closes_at = instant("--closes", self.closes)?.or(d.sale_closes_at);
+
+        d.check_dates().map_err(with_flags)?;
+        if !is_sale_over && self.ends.or(self.closes).is_some() {
+            check_sale_ends_first(d).map_err(with_flags)?;
+        }
+        Ok(())
+    }
+}
+
+/// A wrong flag as the failure of a command.
+pub(super) fn usage(error: InvalidField) -> CommandFailure {
+    CommandFailure::Usage(error.to_string())
+}
+
+/// The instant that a flag means.
+pub(super) fn instant_of(
+    flag: &str,
+    time: Option<TypedTime>,
+    zone: Option<&VenueZone>,
+) -> Result<Option<Timestamp>, InvalidField> {
+    let instant = time.map(|time| time.instant(zone)).transpose();
+    instant.map_err(|error| {
+        let hint = if error == TypedTimeError::NoZone { " (--time-zone)" } else { "" };
+        InvalidField::new(flag, format!("{error}{hint}"))
+    })
+}
+
+fn follow_start(
+    definition: &mut ConcertDefinition,
+    old: Timestamp,
+    new: Timestamp,
+    with_sale: bool,
+) -> Result<(), InvalidField> {
+    let moved = |at: Timestamp| Timestamp::from_ms((at.ms() + new.ms()).saturating_sub(old.ms()));
+    definition.ends_at = definition.ends_at.map(moved);
+    definition.doors_open_at = definition.doors_open_at.map(moved);
+
+    let Some(closes) = definition.sale_closes_at.filter(|_| with_sale) else { return Ok(()) };
+    if closes.plus_ms(CLOSING_FOLLOWS_MS) >= old {
+        definition.sale_closes_at = Some(moved(closes));
+    } else if closes > new {
+        let closes = definition.time_text(closes);
+        let message = format!("is before the end of the sale, {closes}; give --closes too");
+        return Err(InvalidField::new("--starts", message));
+    }
+    Ok(())
+}
+
+/// Refuses a sale that outlasts its concert. Servers allow one, because an operator may reopen a
+/// sale until any time.
+pub(super) fn check_sale_ends_first(definition: &ConcertDefinition) -> Result<(), InvalidField> {
+    if definition.sale_closes_at.zip(definition.ends_at).is_some_and(|(sale, show)| sale > show) {
+        return Err(InvalidField::new("sale_closes_at", "must not be after ends_at"));
+    }
+    Ok(())
+}
+
+/// Replaces the names of fields by those of their flags.
+fn with_flags(error: InvalidField) -> InvalidField {
+    let flags = [
+        ("starts_at", "--starts"),
+        ("ends_at", "--ends"),
+        ("doors_open_at", "--doors-open"),
+        ("sale_opens_at", "--opens"),
+        ("sale_closes_at", "--closes"),
+    ];
+    let rename =
+        |text: String| flags.iter().fold(text, |text, (field, flag)| text.replace(field, flag));
+    InvalidField::new(rename(error.field), rename(error.message))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::json;
+
+    fn at(text: &str) -> Option<TypedTime> {
+        Some(text.parse().unwrap())
+    }
+
+    fn starting(text: &str) -> TypedDates {
+        TypedDates { starts: at(text), ..TypedDates::default() }
+    }
+
+    fn undated() -> ConcertDefinition {
+        let fields = json!({"title": "T", "sale_opens_at": "2031-01-01T00:00:00Z", "tiers": []});
+        serde_json::from_value(fields).unwrap()
+    }
+
+    fn in_los_angeles(closes: &str) -> ConcertDefinition {
+        let dates = TypedDates {
+            time_zone: "America/Los_Angeles".parse().ok(),
+            ends: at("2031-06-12 23:00"),
+            doors_open: at("2031-06-12 19:00"),
+            closes: at(closes),
+            ..starting("2031-06-12 20:00")
+        };
+        let mut definition = undated();
+        dates.apply(&mut definition, false).unwrap();
+        definition
+    }
+
+    #[test]
+    fn the_offset_of_the_start_is_kept_unless_the_concert_has_a_named_zone() {
+        let (mut plain, mut named) = (undated(), in_los_angeles("2031-06-12 18:00"));
+        for (starts, zone) in [
+            ("2031-06-12T20:00:00Z", None),
+            ("2031-06-12T20:00:00-07:00", Some("-07:00")),
+            ("2031-12-12T20:00:00-08:00", Some("-08:00")),
+            ("2031-12-13 20:00", Some("-08:00")),
+        ] {
+            starting(starts).apply(&mut plain, false).unwrap();
+            assert_eq!(plain.time_zone.as_ref().map(VenueZone::as_str), zone);
+            starting(starts).apply(&mut named, false).unwrap();
+            assert_eq!(named.time_zone, "America/Los_Angeles".parse().ok());
+        }
+    }
+
+    #[test]
+    fn doors_end_and_a_sale_that_closes_near_the_start_move_with_it() {
+        for (closes, is_sale_over, expected) in [
+            ("2031-06-12 18:00", false, "2031-12-05 17:00 PST"),
+            ("2031-06-12 18:00", true, "2031-06-12 18:00 PDT"),
+            ("2031-05-01 12:00", false, "2031-05-01 12:00 PDT"),
+        ] {
+            let mut moved = in_los_angeles(closes);
+            starting("2031-12-05 19:00").apply(&mut moved, is_sale_over).unwrap();
+            let shown = [moved.doors_open_at, moved.ends_at, moved.sale_closes_at]
+                .map(|at| moved.time_text(at.unwrap()));
+            assert_eq!(shown, ["2031-12-05 18:00 PST", "2031-12-05 22:00 PST", expected]);
+        }
+    }
+
+    #[test]
+    fn dates_that_contradict_each_other_are_refused_with_their_flags() {
+        let none = TypedDates::default;
+        for (dates, expected) in [
+            (starting("2031-04-01 20:00"), "--starts: is before the end of the sale, 2031-05-01"),
+            (starting("2031-11-02 01:30"), "--starts: occurs twice"),
+            (TypedDates { ends: at("2031-06-12 01:00"), ..none() }, "--ends: must be after --st"),
+            (TypedDates { doors_open: at("2031-06-12 21:00"), ..none() }, "--doors-open: must not"),
+            (TypedDates { closes: at("2031-06-13 12:00"), ..none() }, "--closes: must not be"),
+        ] {
+            let said = dates.apply(&mut in_los_angeles("2031-05-01 12:00"), false).unwrap_err();
+            assert!(said.to_string().starts_with(expected), "{said}");
+        }
+    }
+}

@@ -1,0 +1,151 @@
+//! The concerts that a new local cluster sells: `demo`, and a few in other cities.
+
+use super::list;
+use super::save::save_concert;
+use crate::clock::now;
+use crate::output;
+use anyhow::Result;
+use arbiter_api::ConcertQuery;
+use cluster::ClusterFile;
+use cluster::arbiter_client::ArbiterClient;
+use cluster::client::AdminClient;
+use futures::future::try_join_all;
+use region_api::wire::{ConcertDefinition, TierDefinition};
+use region_api::{ConcertName, Currency, Money, TierName, Timestamp, TypedTime, VenueZone};
+
+const MINUTE_MS: u64 = 60_000;
+const DAY_MS: u64 = 24 * 60 * MINUTE_MS;
+
+/// An invented concert.
+struct DemoConcert {
+    name: &'static str,
+    title: &'static str,
+    venue: &'static str,
+    time_zone: &'static str,
+    days_ahead: u64,
+    /// Start on the clocks of the venue.
+    evening: &'static str,
+    currency: &'static str,
+    /// Name, title, tickets, and price in minor units.
+    tiers: [(&'static str, &'static str, u64, i64); 2],
+}
+
+/// The tutorial and `ops load` use its name and tiers.
+const DEMO: DemoConcert = DemoConcert {
+    name: "demo",
+    title: "The Demonstration",
+    venue: "Loopback Hall, Amsterdam",
+    time_zone: "Europe/Amsterdam",
+    days_ahead: 30,
+    evening: "20:00",
+    currency: "EUR",
+    tiers: [("A", "Stalls", 1000, 12_000), ("B", "Balcony", 2000, 7_500)],
+};
+
+const OTHERS: [DemoConcert; 3] = [
+    DemoConcert {
+        name: "demo-seoul",
+        title: "Moonlight Strings",
+        venue: "Riverside Theatre, Seoul",
+        time_zone: "Asia/Seoul",
+        days_ahead: 38,
+        evening: "19:30",
+        currency: "KRW",
+        tiers: [("A", "Stalls", 600, 99_000), ("B", "Circle", 400, 66_000)],
+    },
+    DemoConcert {
+        name: "demo-reykjavik",
+        title: "Songs of the North",
+        venue: "Harbour House, Reykjavík",
+        time_zone: "Atlantic/Reykjavik",
+        days_ahead: 52,
+        evening: "21:00",
+        currency: "ISK",
+        tiers: [("A", "Seated", 300, 9_900), ("B", "Standing", 500, 6_900)],
+    },
+    DemoConcert {
+        name: "demo-los-angeles",
+        title: "The Night Ferries",
+        venue: "Canyon Bowl, Los Angeles",
+        time_zone: "America/Los_Angeles",
+        days_ahead: 67,
+        evening: "20:00",
+        currency: "USD",
+        tiers: [("A", "Terrace", 1500, 8_900), ("B", "Lawn", 3000, 4_500)],
+    },
+];
+
+/// Creates the demo concerts, unless `demo` exists.
+pub async fn ensure_demo(cluster: &ClusterFile) -> Result<()> {
+    if exists(cluster, DEMO.name).await? {
+        return Ok(());
+    }
+    let step = output::ProgressStep::begin("demo concerts");
+    try_join_all([DEMO].iter().chain(&OTHERS).map(|concert| concert.create(cluster))).await?;
+    let others = OTHERS.len();
+    step.done(format_args!("demo: 1000 tickets of tier A, 2000 of tier B; {others} more concerts"));
+    Ok(())
+}
+
+async fn exists(cluster: &ClusterFile, name: &str) -> Result<bool> {
+    if cluster.arbiters.is_empty() {
+        let (node, path) =
+            (AdminClient::of(cluster.region(None)?)?, format!("/v1/status?concert={name}"));
+        let status: region_api::wire::NodeStatus = node.get(&path).await?;
+        return Ok(!status.concerts.is_empty());
+    }
+    let query = ConcertQuery { search: name.to_owned(), ..ConcertQuery::default() };
+    let found = list::fetch_orders(&ArbiterClient::of(cluster)?, query, usize::MAX).await?;
+    Ok(found.iter().any(|order| order.concert.as_str() == name))
+}
+
+impl DemoConcert {
+    /// Leaves an existing concert of this name as it is.
+    async fn create(&self, cluster: &ClusterFile) -> Result<()> {
+        if !exists(cluster, self.name).await? {
+            let name = ConcertName::new(self.name)?;
+            save_concert(cluster, None, &name, &self.definition(now())?).await?;
+        }
+        Ok(())
+    }
+
+    fn definition(&self, now: Timestamp) -> Result<ConcertDefinition> {
+        let zone: VenueZone = self.time_zone.parse()?;
+        let day = now.plus_ms(self.days_ahead * DAY_MS).to_datetime().date();
+        let start: TypedTime = format!("{day} {}", self.evening).parse()?;
+        let start = start.instant(Some(&zone))?;
+
+        let mut tiers = Vec::new();
+        for (name, title, total, amount) in self.tiers {
+            let price = Money { amount, currency: Currency::new(self.currency)? };
+            tiers.push(TierDefinition {
+                tier: TierName::new(name)?,
+                title: title.to_owned(),
+                price,
+                total,
+            });
+        }
+        Ok(ConcertDefinition {
+            concert: None,
+            title: self.title.to_owned(),
+            venue: self.venue.to_owned(),
+            starts_at: Some(start),
+            ends_at: None,
+            doors_open_at: Some(Timestamp::from_ms(start.ms() - 60 * MINUTE_MS)),
+            time_zone: Some(zone),
+            sale_opens_at: now,
+            sale_closes_at: None,
+            hold_ms: 10 * MINUTE_MS,
+            max_per_order: 4,
+            max_per_person: 4,
+            max_per_identity: None,
+            guests: true,
+            challenge: false,
+            refundable: true,
+            waitlist_factor: None,
+            shards: None,
+            tiers,
+            weights: None,
+        })
+    }
+}

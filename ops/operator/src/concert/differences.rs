@@ -1,0 +1,85 @@
+//! The settings in which two definitions of a concert differ, for people.
+
+use region_api::Timestamp;
+use region_api::wire::ConcertDefinition;
+use std::time::Duration;
+
+const NONE: &str = "none";
+
+/// One line for each setting that changes, such as `refundable: yes → no`. Tiers are never removed.
+pub(super) fn differences(old: &ConcertDefinition, new: &ConcertDefinition) -> Vec<String> {
+    // In one zone, equal instants have equal texts.
+    let time = |at: Timestamp| {
+        let text = new.time_text(at);
+        match at.ms() % 60_000 {
+            0 => text,
+            ms => format!("{text} and {} s", ms as f64 / 1000.0),
+        }
+    };
+    let before = settings(old, time);
+    let changed = settings(new, time).into_iter().filter_map(|(name, new)| {
+        let old = before.iter().find(|(known, _)| *known == name).map_or(NONE, |(_, old)| old);
+        (old != new).then(|| format!("{name}: {old} → {new}"))
+    });
+    changed.collect()
+}
+
+fn or_none(value: Option<impl ToString>) -> String {
+    value.map_or_else(|| NONE.to_owned(), |value| value.to_string())
+}
+
+/// Name and value of each setting.
+fn settings(
+    d: &ConcertDefinition,
+    time: impl Fn(Timestamp) -> String + Copy,
+) -> Vec<(String, String)> {
+    let yes_or_no = |value| if value { "yes" } else { "no" }.to_owned();
+    let of_concert = [
+        ("title", format!("\"{}\"", d.title)),
+        ("venue", format!("\"{}\"", d.venue)),
+        ("time_zone", or_none(d.time_zone.as_ref())),
+        ("starts_at", or_none(d.starts_at.map(time))),
+        ("ends_at", or_none(d.ends_at.map(time))),
+        ("doors_open_at", or_none(d.doors_open_at.map(time))),
+        ("sale_opens_at", time(d.sale_opens_at)),
+        ("sale_closes_at", or_none(d.sale_closes_at.map(time))),
+        ("hold", humantime::format_duration(Duration::from_millis(d.hold_ms)).to_string()),
+        ("max_per_order", d.max_per_order.to_string()),
+        ("max_per_person", d.max_per_person.to_string()),
+        ("max_per_identity", or_none(d.max_per_identity)),
+        ("guests", yes_or_no(d.guests)),
+        ("challenge", yes_or_no(d.challenge)),
+        ("refundable", yes_or_no(d.refundable)),
+        ("waitlist_factor", or_none(d.waitlist_factor)),
+        ("shards", or_none(d.shards)),
+        ("weights", or_none(d.weights.as_ref().map(|weights| serde_json::json!(weights)))),
+    ];
+    let of_tiers = d.tiers.iter().flat_map(|tier| {
+        let title = format!("\"{}\"", tier.title);
+        [("title", title), ("total", tier.total.to_string()), ("price", tier.price.to_string())]
+            .map(|(name, value)| (format!("{name} of tier {}", tier.tier), value))
+    });
+    of_concert.into_iter().map(|(name, value)| (name.to_owned(), value)).chain(of_tiers).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::concert::import_file;
+
+    #[test]
+    fn each_changed_setting_has_its_old_and_its_new_value() {
+        let new = &import_file::parse(include_bytes!("../../../concerts.example.csv")).unwrap()[0];
+        let mut old = ConcertDefinition { refundable: true, max_per_person: 8, ..new.clone() };
+        (old.time_zone, old.tiers[1].price.amount) = (None, 4_950);
+        old.sale_opens_at = old.sale_opens_at.plus_ms(1_500);
+        let expected = [
+            "time_zone: none → Europe/Berlin",
+            "sale_opens_at: 2031-03-07 10:00 CET and 1.5 s → 2031-03-07 10:00 CET",
+            "max_per_person: 8 → 4",
+            "refundable: yes → no",
+            "price of tier B: €49.50 → €59.00",
+        ];
+        assert_eq!(differences(&old, new), expected);
+    }
+}

@@ -1,0 +1,170 @@
+//! `ops concert list`: one line for each concert, with search, a filter and pages.
+
+use crate::status::state_text;
+use crate::{CommandContext, output};
+use anyhow::Result;
+use arbiter_api::limits::CONCERTS_LISTED_MAX;
+use arbiter_api::{ConcertOrder, ConcertPhase, ConcertQuery, ReplicatedConcerts};
+use cluster::arbiter_client::ArbiterClient;
+use cluster::{ClusterFile, RegionAccess, client};
+use quota_protocol::ConcertId;
+use region_api::venue_zone::venue_time_text;
+use region_api::wire::{ConcertList, ConcertState};
+use region_api::{RegionName, Timestamp, VenueZone};
+use serde::Serialize;
+use serde_json::json;
+
+/// Arguments of `ops concert list`.
+#[derive(Debug, clap::Args)]
+pub struct ListArgs {
+    /// Parts of the title or the venue, with arbiters also of the name. Case and accents do not
+    /// matter
+    search: Option<String>,
+    /// Only concerts in this state: announced, open, paused, closed, cancelled, settled or archived
+    #[arg(long, value_parser = parse_phase)]
+    state: Option<ConcertPhase>,
+    /// Begin after this name
+    #[arg(long, value_name = "NAME")]
+    after: Option<ConcertId>,
+    /// Most concerts to list
+    #[arg(long, default_value_t = 30, value_parser = clap::value_parser!(u32).range(1..))]
+    limit: u32,
+    /// List all concerts that match
+    #[arg(long, conflicts_with = "limit")]
+    all: bool,
+    /// Without arbiters, the region whose concerts are listed [default: the first]
+    #[arg(long)]
+    region: Option<RegionName>,
+}
+
+fn parse_phase(text: &str) -> Result<ConcertPhase, serde_json::Error> {
+    serde_json::from_value(json!(text))
+}
+
+/// One line of the list.
+#[derive(Debug, Serialize)]
+struct ListedConcert {
+    concert: String,
+    state: ConcertPhase,
+    title: String,
+    venue: String,
+    sale_opens_at: Timestamp,
+    starts_at: Option<Timestamp>,
+    time_zone: Option<VenueZone>,
+}
+
+/// Runs the command.
+pub async fn run(context: &CommandContext, cluster: &ClusterFile, args: ListArgs) -> Result<()> {
+    let limit = if args.all { usize::MAX - 1 } else { args.limit as usize };
+    let query = ConcertQuery {
+        search: args.search.unwrap_or_default(),
+        state: args.state,
+        after: args.after,
+        ..ConcertQuery::default()
+    };
+    // One more shows whether the list goes on.
+    let mut concerts = match cluster.arbiters.is_empty() {
+        true => list_standalone(cluster.region(args.region.as_ref())?, &query).await?,
+        false => list_at_arbiters(&ArbiterClient::of(cluster)?, query, limit + 1).await?,
+    };
+    let next = (concerts.len() > limit).then(|| concerts[limit - 1].concert.clone());
+    concerts.truncate(limit);
+    if context.json {
+        return output::json(&json!({"concerts": concerts, "next": next}));
+    }
+    let mut table = output::table(&["concert", "state", "sale opens", "starts", "title", "venue"]);
+    for ListedConcert { concert, state, title, venue, sale_opens_at, starts_at, time_zone } in
+        concerts
+    {
+        let to_the_minute = |at| venue_time_text(time_zone.as_ref(), at);
+        let starts = starts_at.map_or("-".to_owned(), to_the_minute);
+        table.add_row([
+            concert,
+            state_text(state),
+            to_the_minute(sale_opens_at),
+            starts,
+            title,
+            venue,
+        ]);
+    }
+    match table.is_empty() {
+        true => output::line("no concerts found"),
+        false => output::line(table),
+    }
+    if let Some(next) = next {
+        output::note(format_args!("There are more: add `--after {next}`, or `--all`."));
+    }
+    Ok(())
+}
+
+/// Reads pages of the arbiters' list until there are `count` concerts or no more.
+pub async fn fetch_orders(
+    arbiters: &ArbiterClient,
+    mut query: ConcertQuery,
+    count: usize,
+) -> Result<Vec<ConcertOrder>> {
+    let mut orders = Vec::new();
+    loop {
+        query.limit = Some(CONCERTS_LISTED_MAX.min(count - orders.len()));
+        let path = format!("/v1/concerts?{}", serde_urlencoded::to_string(&query)?);
+        let page: ReplicatedConcerts = arbiters.get(&path).await?;
+        orders.extend(page.concerts);
+        query.after = page.next;
+        if query.after.is_none() || orders.len() >= count {
+            return Ok(orders);
+        }
+    }
+}
+
+async fn list_at_arbiters(
+    arbiters: &ArbiterClient,
+    query: ConcertQuery,
+    count: usize,
+) -> Result<Vec<ListedConcert>> {
+    let now = crate::clock::now();
+    let listed = |order: ConcertOrder| ListedConcert {
+        concert: order.concert.to_string(),
+        state: order.phase(now),
+        title: order.definition.title,
+        venue: order.definition.venue,
+        sale_opens_at: order.definition.sale_opens_at,
+        starts_at: order.definition.starts_at,
+        time_zone: order.definition.time_zone,
+    };
+    Ok(fetch_orders(arbiters, query, count).await?.into_iter().map(listed).collect())
+}
+
+/// Reads the list that the buyers of a region see.
+async fn list_standalone(
+    region: &RegionAccess,
+    query: &ConcertQuery,
+) -> Result<Vec<ListedConcert>> {
+    let (http, url) = (client::http()?, format!("{}/v1/concerts", region.public));
+    let (mut all, mut after) = (Vec::new(), Some(String::new()));
+    while let Some(place) = after {
+        let request = http.get(&url).query(&[("search", &query.search), ("after", &place)]);
+        let page: ConcertList = client::fetch_json(request).await?;
+        all.extend(page.concerts.into_iter().map(|concert| ListedConcert {
+            concert: concert.concert.to_string(),
+            state: match concert.state {
+                ConcertState::Closed => ConcertPhase::Closed,
+                ConcertState::Cancelled => ConcertPhase::Cancelled,
+                ConcertState::Announced => ConcertPhase::Announced,
+                ConcertState::Open if concert.paused => ConcertPhase::Paused,
+                ConcertState::Open => ConcertPhase::Open,
+            },
+            title: concert.title,
+            venue: concert.venue,
+            sale_opens_at: concert.sale_opens_at,
+            starts_at: concert.starts_at,
+            time_zone: concert.time_zone,
+        }));
+        after = page.next;
+    }
+    all.retain(|listed| {
+        query.state.is_none_or(|state| listed.state == state)
+            && query.after.is_none_or(|after| listed.concert.as_str() > after.as_str())
+    });
+    all.sort_by(|one, other| one.concert.cmp(&other.concert));
+    Ok(all)
+}

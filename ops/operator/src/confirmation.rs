@@ -1,0 +1,60 @@
+//! Confirmation before a dangerous command.
+//!
+//! Invariant: without a terminal, only `--yes` confirms.
+
+use crate::{CommandFailure, output};
+use anyhow::{Context as _, Result};
+use std::io::{BufRead as _, IsTerminal as _, Write as _};
+
+/// The option `--yes`, for scripts.
+#[derive(Debug, Clone, Copy, clap::Args)]
+pub struct Confirmation {
+    /// Do not ask for confirmation
+    #[arg(long)]
+    yes: bool,
+}
+
+impl Confirmation {
+    /// Whether [`Self::ask`] waits for a person.
+    pub fn is_interactive(self) -> bool {
+        !self.yes
+    }
+
+    /// Prints the consequences and asks the user to type `word`. On an error nothing was done.
+    pub fn ask(self, what_will_happen: &str, word: &str) -> Result<()> {
+        output::note(what_will_happen);
+        if self.yes {
+            return Ok(());
+        }
+        let stdin = std::io::stdin();
+        if !stdin.is_terminal() {
+            let why = "nothing was done: there is no terminal to ask for confirmation; add --yes \
+                       to confirm";
+            return Err(CommandFailure::Usage(why.to_owned()).into());
+        }
+        let _ = write!(std::io::stderr(), "To confirm, type {word:?}: ");
+        let mut line = String::new();
+        stdin.lock().read_line(&mut line).context("reading the confirmation")?;
+        if line.trim() == word {
+            return Ok(());
+        }
+        Err(CommandFailure::Usage("nothing was done: not confirmed".to_owned()).into())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn without_a_terminal_and_without_yes_nothing_is_done() {
+        // Test runners usually provide no terminal; with one this test would wait for input.
+        if std::io::stdin().is_terminal() {
+            return;
+        }
+        let refused =
+            Confirmation { yes: false }.ask("east returns its tickets", "east").unwrap_err();
+        assert_eq!(CommandFailure::exit_code(&refused), 2);
+        assert!(Confirmation { yes: true }.ask("east returns its tickets", "east").is_ok());
+    }
+}

@@ -1,0 +1,45 @@
+//! The operators' commands, and `up`, `load` and `down` for a cluster on this machine.
+//!
+//! Each command is a module with its arguments and a function `run`, which takes a
+//! [`CommandContext`] and prints through [`output`]. A program above this crate selects the
+//! commands that it offers, and turns a [`CommandFailure`] into its exit code.
+
+pub mod arbiter;
+pub mod backup;
+pub mod build_profile;
+pub mod cargo;
+pub mod certificate;
+pub mod clock;
+pub mod concert;
+pub mod confirmation;
+mod context;
+pub mod dashboard;
+pub mod down;
+pub mod edge;
+pub mod excess_orders;
+pub mod failover;
+mod failure;
+pub mod keys;
+pub mod load_command;
+pub mod mail_viewer;
+pub mod output;
+pub mod packages;
+pub mod people;
+mod provider_secrets;
+pub mod quota;
+mod readiness;
+pub mod refund;
+pub mod region;
+pub mod sandbox;
+pub mod settlement;
+pub mod status;
+pub mod ticket;
+mod ticket_copies;
+pub mod ticket_refund;
+pub mod trace;
+pub mod up;
+pub mod verify_command;
+pub mod webhook;
+
+pub use context::CommandContext;
+pub use failure::CommandFailure;

@@ -1,0 +1,147 @@
+//! The subcommand `load`: simulates buyers on the running cluster, then audits the sale.
+
+use crate::build_profile::{BuildProfile, continue_in_release_build};
+use crate::{CommandContext, CommandFailure, output, verify_command};
+use anyhow::Result;
+use arbiter_api::checks::OperatorCheck;
+use cluster::ClusterFile;
+use load::crowd_tally::CrowdReport;
+use load::dns_routing::RoutingReport;
+use load::{LoadOptions, LoadTarget};
+use region_api::ConcertName;
+
+/// Runs the command. Exit code 1 if an invariant is broken or a response breaks the API.
+pub async fn run(context: &CommandContext, options: LoadOptions) -> Result<()> {
+    let cluster = ClusterFile::read(&context.home)?;
+    choose_build(context, &cluster)?;
+    let done = load::run(&LoadTarget::of(&cluster), &options, true).await?;
+    output::note("auditing the sale");
+    let concert = ConcertName::new(&options.concert)?;
+    let verdict = verify_command::audit_cluster(&cluster, Some(concert), Vec::new()).await;
+    let mut report = done.report(options.users, verdict.as_ref().is_ok_and(|verdict| verdict.ok));
+    if verdict.is_err() {
+        report.books = "not read";
+    }
+    let passed = report.errors == 0 && verdict.as_ref().is_ok_and(|verdict| verdict.ok);
+    let summary =
+        format!("{} buyers, {} errors, books {}", report.users, report.errors, report.books);
+    crate::readiness::report(&cluster, OperatorCheck::LoadTest, passed, summary).await;
+    if context.json {
+        output::json(&report)?;
+    } else {
+        print_report(&report);
+    }
+    for (code, count, first) in done.crowd.tally.problems() {
+        output::note(format_args!("{count} × {code}, such as: {first}"));
+    }
+    let verdict = verdict?;
+    for problem in &verdict.problems {
+        output::note(format_args!(
+            "✗ {} in {}: {}",
+            problem.invariant, problem.place, problem.detail
+        ));
+    }
+    output::note(format_args!("the crowd's record: {}", done.record.display()));
+    if let Some(routing) = report.via_dns.as_ref().filter(|routing| routing.misplaced > 0) {
+        let why =
+            format!("{} buyers were sent to a distant region without a reason", routing.misplaced);
+        return Err(CommandFailure::Check(why).into());
+    }
+    if report.errors > 0 {
+        return Err(CommandFailure::Check(format!(
+            "{} buyers got no valid response",
+            report.errors
+        ))
+        .into());
+    }
+    if verdict.ok {
+        Ok(())
+    } else {
+        Err(CommandFailure::Check("the books are wrong".to_owned()).into())
+    }
+}
+
+/// Changes to the release build if the servers have it, so that the buyers are not the slower part.
+/// Servers beyond loopback come from packages or images.
+fn choose_build(context: &CommandContext, cluster: &ClusterFile) -> Result<()> {
+    let servers = BuildProfile::of_cluster(&context.home);
+    let is_local = cluster.regions.iter().all(|region| region.public.contains("://127."));
+    if servers == Some(BuildProfile::Release) || !is_local {
+        continue_in_release_build(&[])?;
+    }
+
+    let buyers = BuildProfile::own();
+    output::note(match servers {
+        Some(servers) if servers == buyers => format!("servers and buyers run the {buyers}"),
+        Some(servers) => format!("the servers run the {servers}, the buyers the {buyers}"),
+        None => format!("the buyers run the {buyers}"),
+    });
+    Ok(())
+}
+
+fn print_routing(routing: &RoutingReport) {
+    let mut table = output::table(&["country", "sent to"]);
+    for (country, regions) in &routing.countries {
+        let regions: Vec<String> =
+            regions.iter().map(|(region, buyers)| format!("{region} {buyers}")).collect();
+        table.add_row([(*country).to_owned(), regions.join(", ")]);
+    }
+    output::line(table);
+    output::line(format_args!(
+        "{} buyers were sent to the nearest region, {} elsewhere with a reason, {} without one; \
+         {} changed region",
+        routing.nearest, routing.elsewhere, routing.misplaced, routing.wandered
+    ));
+    if routing.lost_places > 0 {
+        output::line(format_args!(
+            "{} buyers lost their place with a region and got another one, after {:.1} s at most",
+            routing.lost_places,
+            routing.lost_places_max_ms as f64 / 1e3
+        ));
+    }
+}
+
+fn print_report(report: &CrowdReport) {
+    if let Some(routing) = &report.via_dns {
+        print_routing(routing);
+    }
+    let mut table = output::table(&["buyers", "count"]);
+    let rows = [
+        ("came", report.users),
+        ("accepted (202)", report.accepted),
+        ("with tickets", report.sold),
+        ("rejected after waiting", report.rejected),
+        ("hold expired", report.expired),
+        ("cancelled", report.cancelled),
+        ("voided for polling too often", report.voided),
+        ("refunded", report.refunded),
+        ("still waiting", report.waiting),
+        ("refused at once", report.refused),
+        ("without a valid response", report.errors),
+    ];
+    for (what, count) in rows {
+        table.add_row([what.to_owned(), count.to_string()]);
+    }
+    output::line(table);
+    let latency = &report.latency_ms;
+    output::line(format_args!(
+        "joins took {:.1} ms (median), {:.1} ms (p99), {:.1} ms at most; {} polls, {} calls \
+         repeated; {:.1} s in all",
+        latency.p50,
+        latency.p99,
+        latency.max,
+        report.polls,
+        report.repeats,
+        report.elapsed_ms as f64 / 1e3
+    ));
+    let payment = &report.join_to_payment_ms;
+    if payment.max > 0.0 {
+        output::line(format_args!(
+            "paid {:.1} s after joining (median), {:.1} s (p99), {:.1} s at most",
+            payment.p50 / 1e3,
+            payment.p99 / 1e3,
+            payment.max / 1e3
+        ));
+    }
+    output::line(format_args!("books: {}", report.books));
+}

@@ -1,0 +1,182 @@
+//! Installs missing Debian packages.
+
+use crate::output::{self, ProgressStep};
+use anyhow::{Result, bail};
+use local::servers::{postgres, redis};
+use std::path::Path;
+use std::process::{Command, Stdio};
+
+/// A program that a command needs, and the Debian package that contains it.
+#[derive(Debug, Clone, Copy)]
+pub struct RequiredPackage {
+    package: &'static str,
+    present: fn() -> bool,
+}
+
+/// Database of the regions.
+pub const POSTGRESQL: RequiredPackage =
+    RequiredPackage { package: "postgresql-15", present: || postgres::program("postgres").is_ok() };
+/// Queue of the regions.
+pub const REDIS: RequiredPackage =
+    RequiredPackage { package: "redis-server", present: || redis::program().is_ok() };
+/// Compiles the raft messages of the arbiters.
+pub const PROTOC: RequiredPackage =
+    RequiredPackage { package: "protobuf-compiler", present: || on_path("protoc") };
+/// Builds images of Debian where none can be pulled.
+pub const MMDEBSTRAP: RequiredPackage =
+    RequiredPackage { package: "mmdebstrap", present: || on_path("mmdebstrap") };
+/// Encrypts backups.
+pub const AGE: RequiredPackage = RequiredPackage { package: "age", present: || on_path("age") };
+/// Load balancer of a region.
+pub const HAPROXY: RequiredPackage =
+    RequiredPackage { package: "haproxy", present: || on_root_path("haproxy") };
+/// Changes the clock of single programs.
+pub const FAKETIME: RequiredPackage =
+    RequiredPackage { package: "faketime", present: || on_path("faketime") };
+
+/// Fonts for tickets in the scripts that the node's own fonts lack.
+const FONTS: [RequiredPackage; 2] = [
+    RequiredPackage {
+        package: "fonts-noto-core",
+        present: || Path::new("/usr/share/fonts/truetype/noto/NotoSansThai-Bold.ttf").exists(),
+    },
+    RequiredPackage {
+        package: "fonts-noto-cjk",
+        present: || Path::new("/usr/share/fonts/opentype/noto/NotoSansCJK-Bold.ttc").exists(),
+    },
+];
+/// Names of the packages in [`FONTS`].
+pub const FONT_PACKAGES: [&str; 2] = [FONTS[0].package, FONTS[1].package];
+
+const GDNSD: RequiredPackage =
+    RequiredPackage { package: "gdnsd", present: || on_root_path("gdnsd") };
+const DNSPERF: RequiredPackage =
+    RequiredPackage { package: "dnsperf", present: || on_path("dnsperf") };
+
+const KNOT: RequiredPackage =
+    RequiredPackage { package: "knot", present: || on_root_path("knotd") };
+
+/// Patroni, the store for its elections, and its client for that store.
+pub const FOR_PATRONI: [RequiredPackage; 3] = [
+    RequiredPackage { package: "patroni", present: || on_path("patroni") },
+    RequiredPackage { package: "etcd-server", present: || on_path("etcd") },
+    RequiredPackage {
+        package: "python3-etcd",
+        present: || Path::new("/usr/lib/python3/dist-packages/etcd").is_dir(),
+    },
+];
+
+/// Name servers and tools for `bench dns`.
+pub const FOR_BENCH_DNS: [RequiredPackage; 3] = [GDNSD, DNSPERF, KNOT];
+
+/// Programs that tests need.
+pub const FOR_TESTS: [RequiredPackage; 14] = [
+    GDNSD,
+    DNSPERF,
+    KNOT,
+    RequiredPackage { package: "zonemaster-cli", present: || on_path("zonemaster-cli") },
+    RequiredPackage { package: "iproute2", present: || on_root_path("ip") },
+    HAPROXY,
+    AGE,
+    RequiredPackage { package: "keepalived", present: || on_root_path("keepalived") },
+    FAKETIME,
+    RequiredPackage { package: "prometheus", present: || on_path("promtool") },
+    RequiredPackage { package: "python3-venv", present: venv },
+    RequiredPackage { package: "chromium", present: || on_path("chromium") },
+    RequiredPackage { package: "chromium-driver", present: || on_path("chromedriver") },
+    RequiredPackage { package: "poppler-utils", present: || on_path("pdftoppm") },
+];
+
+/// The pooler behind which a test runs a node.
+pub const PGBOUNCER: RequiredPackage = RequiredPackage {
+    package: "pgbouncer",
+    present: || is_program("/usr/sbin/pgbouncer".as_ref()),
+};
+
+/// Linters and type checkers for scripts. Those for Python come from its package index.
+pub const FOR_SCRIPT_CHECKS: [RequiredPackage; 3] = [
+    RequiredPackage { package: "shellcheck", present: || on_path("shellcheck") },
+    // Not from `PATH`: the versions of other sources need other options.
+    RequiredPackage { package: "eslint", present: || is_program("/usr/bin/eslint".as_ref()) },
+    RequiredPackage { package: "node-typescript", present: || is_program("/usr/bin/tsc".as_ref()) },
+];
+
+/// Installs the missing packages with apt. If that is impossible, the error names the command to
+/// run.
+pub fn ensure(needs: &[RequiredPackage]) -> Result<()> {
+    let missing: Vec<&RequiredPackage> = needs.iter().filter(|need| !(need.present)()).collect();
+    if missing.is_empty() {
+        return Ok(());
+    }
+    let packages: Vec<&str> = missing.iter().map(|need| need.package).collect();
+    let by_hand = format!("apt-get install --no-install-recommends {}", packages.join(" "));
+    if !on_path("apt-get") {
+        bail!(
+            "missing packages: {}. Install PostgreSQL 15 or later, Redis 7 or later, protoc",
+            packages.join(", ")
+        );
+    }
+    let root = nix::unistd::geteuid().is_root();
+    if !root && !on_path("sudo") {
+        bail!("the installation needs root: run `{by_hand}` as root, then repeat this command");
+    }
+    let mut command = Command::new(if root { "sh" } else { "sudo" });
+    if !root {
+        command.arg("sh");
+    }
+    command.args(["-c", include_str!("install.sh"), "install"]).args(&packages);
+    // `sudo` asks for the password on the terminal, not through these pipes. The output of apt is
+    // only shown on errors.
+    output::note(format_args!("missing packages: {}", packages.join(", ")));
+    let step = ProgressStep::begin("installing them (without starting services)");
+    let installed = command.stdin(Stdio::inherit()).output()?;
+    if installed.status.success() && missing.iter().all(|need| (need.present)()) {
+        step.done("");
+        return Ok(());
+    }
+    step.failed();
+    output::note(
+        String::from_utf8_lossy(&[installed.stdout, installed.stderr].concat()).trim_end(),
+    );
+    bail!(
+        "the installation failed ({}): run `{by_hand}` as root, then repeat this command",
+        installed.status
+    )
+}
+
+/// Installs the fonts, or warns. A shop works without them, and other systems than Debian have
+/// theirs in other folders.
+pub fn ensure_fonts() {
+    if on_path("apt-get")
+        && let Err(error) = ensure(&FONTS)
+    {
+        output::note(format_args!("warning: PDF tickets may lack some scripts: {error:#}"));
+    }
+}
+
+/// Returns whether a program is in `PATH`.
+pub fn on_path(program: &str) -> bool {
+    let path = std::env::var_os("PATH").unwrap_or_default();
+    std::env::split_paths(&path).any(|folder| is_program(&folder.join(program)))
+}
+
+/// Returns whether a program is in `PATH` or in the folders for root's programs.
+fn on_root_path(program: &str) -> bool {
+    on_path(program)
+        || ["/usr/sbin", "/sbin"].iter().any(|folder| is_program(&Path::new(folder).join(program)))
+}
+
+/// Returns whether Python can create virtual environments.
+fn venv() -> bool {
+    let ensurepip = Command::new("python3")
+        .args(["-c", "import ensurepip, venv"])
+        .stderr(Stdio::null())
+        .status();
+    ensurepip.is_ok_and(|status| status.success())
+}
+
+fn is_program(path: &Path) -> bool {
+    use std::os::unix::fs::PermissionsExt as _;
+    std::fs::metadata(path)
+        .is_ok_and(|facts| facts.is_file() && facts.permissions().mode() & 0o111 != 0)
+}

@@ -1,0 +1,247 @@
+//! `ops people export|forget`: the data of one person, in all regions and in archives.
+//!
+//! An e-mail address stands for the users who gave it, as long as a region has their contact.
+
+use crate::confirmation::Confirmation;
+use crate::settlement::archive::EXTENSION;
+use crate::settlement::concert_archive::{ConcertArchive, archive_keys};
+use crate::settlement::stages::regions_with_books;
+use crate::{CommandContext, CommandFailure, output};
+use anyhow::{Context as _, Result};
+use cluster::ClusterFile;
+use cluster::arbiter_client::ArbiterClient;
+use cluster::client::AdminClient;
+use cluster::secrets::read_master_keys;
+use region_api::archive_file::pseudonym;
+use region_api::keys::KeyPurpose;
+use region_api::wire::people::{PersonForgotten, PersonRequest, PersonalData};
+use region_api::{PublicKey, RegionName, UserId, user_hashes};
+use serde::de::DeserializeOwned;
+use serde_json::{Value, json};
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
+use uuid::Uuid;
+
+/// Arguments of `ops people`.
+#[derive(Debug, clap::Args)]
+pub struct PeopleArgs {
+    #[command(subcommand)]
+    command: PeopleSubcommand,
+}
+
+#[derive(Debug, clap::Subcommand)]
+enum PeopleSubcommand {
+    /// Print all that is stored about a person, as JSON
+    Export {
+        #[command(flatten)]
+        person: PersonSelection,
+        /// Also search the archives in this folder
+        #[arg(long, value_name = "FOLDER")]
+        archives: Option<PathBuf>,
+        /// Public keys of the archives [default: those of the master keys]
+        #[arg(long, value_name = "FILE", requires = "archives")]
+        public_key: Option<PathBuf>,
+    },
+    /// Delete a person's names and e-mail addresses, and the salt that finds them in archives
+    Forget {
+        #[command(flatten)]
+        person: PersonSelection,
+        #[command(flatten)]
+        confirmation: Confirmation,
+    },
+}
+
+#[derive(Debug, clap::Args)]
+#[group(required = true)]
+struct PersonSelection {
+    /// User id: the subject at the identity provider, or guest:UUID
+    #[arg(long, value_name = "ID")]
+    user: Option<UserId>,
+    /// E-mail address. It finds the users who gave it, until their concerts are archived
+    #[arg(long, value_name = "ADDRESS")]
+    email: Option<String>,
+    /// Hash of a user id, as an export or `forget` has printed it; may be repeated
+    #[arg(long, value_name = "UUID")]
+    hash: Vec<Uuid>,
+}
+
+/// The answers of all regions to one request.
+struct RegionAnswers<T> {
+    answered: BTreeMap<RegionName, T>,
+    failed: BTreeSet<RegionName>,
+}
+
+/// Runs the subcommand. Exit code 1 if a region did not answer.
+pub async fn run(context: &CommandContext, args: PeopleArgs) -> Result<()> {
+    let mut cluster = ClusterFile::read(&context.home)?;
+    if !cluster.arbiters.is_empty() {
+        // A region that was written off never answers.
+        let live = regions_with_books(&cluster, &ArbiterClient::of(&cluster)?).await?;
+        cluster.regions.retain(|region| live.contains(&region.region));
+    }
+    let failed = match args.command {
+        PeopleSubcommand::Export { person, archives, public_key } => {
+            let (_, data) = find_person(&cluster, person).await?;
+            let mut archived = None;
+            if let Some(folder) = archives {
+                let keys = archive_keys(context, public_key.as_deref())?;
+                archived = Some(search_archives(&folder, &keys, &data.answered)?);
+            }
+            let regions: BTreeMap<_, _> =
+                data.answered.iter().map(|(region, data)| (region, without_salts(data))).collect();
+            let export = json!({ "regions": regions, "archived_orders": archived });
+            output::line(if context.json { export.to_string() } else { format!("{export:#}") });
+            data.failed
+        }
+        PeopleSubcommand::Forget { person, confirmation } => {
+            forget(context, &cluster, person, confirmation).await?
+        }
+    };
+    if failed.is_empty() {
+        return Ok(());
+    }
+    let regions = failed.iter().map(RegionName::as_str).collect::<Vec<_>>().join(", ");
+    let why = format!("incomplete: repeat the command when these regions answer: {regions}");
+    Err(CommandFailure::Check(why).into())
+}
+
+fn without_salts(data: &PersonalData) -> Value {
+    let PersonalData { contacts, reservations, ticket_copies, salts } = data;
+    json!({
+        "contacts": contacts, "reservations": reservations, "ticket_copies": ticket_copies,
+        "is_in_archives": !salts.is_empty(),
+    })
+}
+
+async fn ask_regions<T: DeserializeOwned>(
+    cluster: &ClusterFile,
+    path: &str,
+    person: &PersonRequest,
+) -> Result<RegionAnswers<T>> {
+    let mut answers = RegionAnswers { answered: BTreeMap::new(), failed: BTreeSet::new() };
+    for region in &cluster.regions {
+        match AdminClient::of(region)?.post(path, person).await {
+            Ok(answer) => drop(answers.answered.insert(region.region.clone(), answer)),
+            Err(error) => {
+                output::note(format_args!("region {}: {error:#}", region.region));
+                answers.failed.insert(region.region.clone());
+            }
+        }
+    }
+    Ok(answers)
+}
+
+/// Returns the person with all their user hashes, and their data.
+async fn find_person(
+    cluster: &ClusterFile,
+    PersonSelection { user, email, hash }: PersonSelection,
+) -> Result<(PersonRequest, RegionAnswers<PersonalData>)> {
+    let mut users = BTreeSet::from_iter(hash);
+    if let Some(user) = user {
+        let master = read_master_keys(&cluster.master_keys_file)?;
+        users.extend(user_hashes(&master.keys, &user).map(|hash| hash.to_uuid()));
+    } else if has_several_person_keys(cluster) {
+        output::note(
+            "warning: the key `person` was rotated, so a person has several hashes. Only --user \
+             finds all of them",
+        );
+    }
+    let mut person = PersonRequest { users: users.iter().copied().collect(), email };
+    let data: RegionAnswers<PersonalData> =
+        ask_regions(cluster, "/v1/people/export", &person).await?;
+    let contacts = data.answered.values().flat_map(|data| &data.contacts);
+    users
+        .extend(contacts.filter_map(|contact| contact["user_hash"].as_str()?.parse::<Uuid>().ok()));
+    if users.len() == person.users.len() {
+        return Ok((person, data));
+    }
+    person.users = users.into_iter().collect();
+    let mut all = ask_regions(cluster, "/v1/people/export", &person).await?;
+    all.failed.extend(data.failed);
+    Ok((person, all))
+}
+
+/// Also true if the master keys cannot be read, because then nobody knows.
+fn has_several_person_keys(cluster: &ClusterFile) -> bool {
+    let master = read_master_keys(&cluster.master_keys_file).ok();
+    master.is_none_or(|master| master.keys.key_ids(KeyPurpose::User).len() > 1)
+}
+
+/// The person's orders in all archives of a folder.
+fn search_archives(
+    folder: &Path,
+    keys: &[PublicKey],
+    data: &BTreeMap<RegionName, PersonalData>,
+) -> Result<Vec<Value>> {
+    // A region that began on an empty database may have another salt for the same user.
+    let salts: BTreeSet<(&Uuid, &Uuid)> = data.values().flat_map(|data| &data.salts).collect();
+    let files = std::fs::read_dir(folder).with_context(|| format!("listing {}", folder.display()));
+    let files = files?.map(|file| Ok(file?.path())).collect::<Result<BTreeSet<PathBuf>>>()?;
+    let mut orders = Vec::new();
+    for file in files.iter().filter(|file| file.extension().is_some_and(|end| end == EXTENSION)) {
+        let (ConcertArchive { concert, records, .. }, _) = ConcertArchive::read(file, keys)?;
+        let hashes: Vec<Uuid> =
+            salts.iter().map(|(user, salt)| pseudonym(**salt, &concert, **user)).collect();
+        for books in &records.books {
+            for order in books.reservations.iter().filter(|row| hashes.contains(&row.user_hash)) {
+                let tickets = books.tickets.iter().filter(|row| row.entry == order.entry);
+                let payments = books.payments.iter().filter(|row| row.entry == order.entry);
+                orders.push(json!({
+                    "concert": concert, "region": books.state.region, "reservation": order,
+                    "tickets": Vec::from_iter(tickets), "payments": Vec::from_iter(payments),
+                }));
+            }
+            let copies = books.written_off_tickets.iter();
+            let mut copies: Vec<_> = copies.filter(|row| hashes.contains(&row.user_hash)).collect();
+            copies.sort_by_key(|row| (&row.region, row.entry, row.number));
+            for tickets in copies.chunk_by(|a, b| (&a.region, a.entry) == (&b.region, b.entry)) {
+                let region = &tickets[0].region;
+                orders.push(json!({ "concert": concert, "region": region, "tickets": tickets }));
+            }
+        }
+    }
+    Ok(orders)
+}
+
+/// Returns the regions that did not answer.
+async fn forget(
+    context: &CommandContext,
+    cluster: &ClusterFile,
+    selection: PersonSelection,
+    confirmation: Confirmation,
+) -> Result<BTreeSet<RegionName>> {
+    let (person, data) = find_person(cluster, selection).await?;
+    if !data.failed.is_empty() {
+        output::note("nothing was deleted");
+        return Ok(data.failed);
+    }
+    let consequences = "The person's names and e-mail addresses are deleted, so they get no more \
+                        mails. Nobody can find their orders in archives any more. Their tickets \
+                        stay valid.";
+    confirmation.ask(consequences, "forget")?;
+    let forgotten: RegionAnswers<PersonForgotten> =
+        ask_regions(cluster, "/v1/people/forget", &person).await?;
+    let remaining: usize = data.answered.values().map(|data| data.reservations.len()).sum();
+    if remaining > 0 || !forgotten.failed.is_empty() {
+        // The contacts that led from an address to these hashes are gone.
+        let options: String = person.users.iter().map(|hash| format!(" --hash {hash}")).collect();
+        output::note(format_args!("to repeat this: cargo ops people forget{options}"));
+    }
+    if context.json {
+        let answer = json!({ "deleted": forgotten.answered, "reservations_remaining": remaining });
+        output::json(&answer)?;
+        return Ok(forgotten.failed);
+    }
+    let mut table = output::table(&["region", "contacts deleted", "salts deleted"]);
+    for (region, PersonForgotten { contacts, salts }) in &forgotten.answered {
+        table.add_row([region.to_string(), contacts.to_string(), salts.to_string()]);
+    }
+    output::line(table);
+    if remaining > 0 {
+        output::line(format_args!(
+            "{remaining} reservations remain under the hash of the user id, because their concerts \
+             are not archived. Repeat the command when they are."
+        ));
+    }
+    Ok(forgotten.failed)
+}

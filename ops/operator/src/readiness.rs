@@ -1,0 +1,19 @@
+//! Tells the arbiters the results of commands, for the readiness list of their console.
+
+use arbiter_api::checks::{CheckReport, OperatorCheck};
+use cluster::ClusterFile;
+use cluster::arbiter_client::ArbiterClient;
+
+/// Sends a result to every arbiter that answers at once. A failure is no error of the command: the
+/// list then says that it knows no result.
+pub(crate) async fn report(
+    cluster: &ClusterFile,
+    check: OperatorCheck,
+    passed: bool,
+    summary: impl Into<String>,
+) {
+    if let Ok(arbiters) = ArbiterClient::of(cluster) {
+        let report = CheckReport { check, passed, summary: summary.into() };
+        arbiters.post_to_all("/v1/checks", &report).await;
+    }
+}

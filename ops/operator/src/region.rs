@@ -1,0 +1,428 @@
+//! `ops region …`: shows the regions that the arbiters know, and adds, drains or writes them off.
+//!
+//! Unsold tickets of a silent region stay reserved for it, because it may be selling them. They
+//! become free only when an operator confirms that its database can never commit again.
+
+use crate::confirmation::Confirmation;
+use crate::failover::{self, FailoverCommand};
+use crate::ticket_copies::{self, MissingCopyOptions};
+use crate::{CommandContext, CommandFailure, output};
+use anyhow::{Result, anyhow};
+use arbiter_api::{CommandReply, RegionOverview, RegionsView, ReplyMeta, WriteOffRequest};
+use clap::Subcommand;
+use cluster::ClusterFile;
+use cluster::arbiter_client::ArbiterClient;
+use quota_protocol::command::CountedSales;
+use quota_protocol::issuer::RegionState;
+use quota_protocol::{PoolId, RegionId, Tickets};
+use serde::Serialize;
+use serde_json::json;
+use std::collections::BTreeMap;
+
+/// Instructions for arbiters that have lost a part of their state.
+pub(crate) const RECOVER: &str = "To recover: stop all arbiters, move their data folders away, \
+                                  and restore the newest backup with `quota-arbiter --config FILE \
+                                  restore --from BACKUP --regions ALL,REGIONS,EVER,REGISTERED` \
+                                  (add `--above N` if an incarnation N is named above)";
+
+/// Arguments of `ops region`.
+#[derive(Debug, clap::Args)]
+pub struct RegionArgs {
+    #[command(subcommand)]
+    command: RegionSubcommand,
+}
+
+#[derive(Debug, Subcommand)]
+enum RegionSubcommand {
+    #[command(flatten)]
+    Membership(MembershipCommand),
+    #[command(flatten)]
+    Failover(FailoverCommand),
+}
+
+/// Subcommands that the arbiters carry out.
+#[derive(Debug, Subcommand)]
+enum MembershipCommand {
+    /// List all regions
+    List,
+    /// Register a new region. It participates as soon as its nodes have registered
+    Add(RegionArgument),
+    /// Stop joins in a region. Its queue is still served, and its other tickets return
+    Drain(ConfirmedRegion),
+    /// Resume joins in a drained region
+    Resume(RegionArgument),
+    /// Show the unsold tickets of silent regions, which no other region can sell
+    Quarantine {
+        /// Name of the region [default: all silent regions]
+        region: Option<RegionId>,
+    },
+    /// Write off a region whose database can never commit again, and free its unsold tickets
+    WriteOff(WriteOffArgs),
+}
+
+#[derive(Debug, clap::Args)]
+struct RegionArgument {
+    /// The region
+    region: RegionId,
+}
+
+#[derive(Debug, clap::Args)]
+struct ConfirmedRegion {
+    /// The region
+    region: RegionId,
+    #[command(flatten)]
+    confirmation: Confirmation,
+}
+
+#[derive(Debug, clap::Args)]
+struct WriteOffArgs {
+    /// The region
+    region: RegionId,
+    /// How its database was prevented from ever committing again: destroyed, or storage or
+    /// credentials revoked. Being unreachable is not enough
+    #[arg(long, value_name = "TEXT")]
+    fenced: String,
+    /// Tickets that the region sold, counted after fencing over all its databases, such as
+    /// demo/A=312. Repeat for each pool that the region was granted tickets of
+    #[arg(long, value_name = "POOL=N", value_parser = parse_pool_tickets)]
+    sold: Vec<(PoolId, Tickets)>,
+    /// How many of the sold tickets were refunded. Repeat for each pool
+    #[arg(long, value_name = "POOL=N", value_parser = parse_pool_tickets)]
+    refunded: Vec<(PoolId, Tickets)>,
+    /// Tickets that the region sold of all concerts, refunded ones included. Count them in its
+    /// data; do not add up --sold. Required while restored arbiters wait for the region
+    #[arg(long, value_name = "N")]
+    sold_in_total: Option<u64>,
+    #[command(flatten)]
+    missing_copies: MissingCopyOptions,
+    #[command(flatten)]
+    confirmation: Confirmation,
+}
+
+/// Output of `region quarantine --json`.
+#[derive(Serialize)]
+struct QuarantineReport {
+    #[serde(flatten)]
+    meta: ReplyMeta,
+    regions: Vec<QuarantinedRegion>,
+}
+
+#[derive(Serialize)]
+struct QuarantinedRegion {
+    region: RegionId,
+    silent: bool,
+    last_report: Option<region_api::Timestamp>,
+    unsold: BTreeMap<PoolId, Tickets>,
+}
+
+/// Runs the subcommand.
+pub async fn run(context: &CommandContext, args: RegionArgs) -> Result<()> {
+    let command = match args.command {
+        RegionSubcommand::Membership(command) => command,
+        RegionSubcommand::Failover(command) => return failover::run(context, command).await,
+    };
+    let arbiters = ArbiterClient::of(&ClusterFile::read(&context.home)?)?;
+    match command {
+        MembershipCommand::List => list(context, &arbiters).await,
+        MembershipCommand::Add(RegionArgument { region }) => {
+            let reply: CommandReply =
+                arbiters.put(&format!("/v1/regions/{region}"), &json!({})).await?;
+            output::print_command_reply(context, &reply)
+        }
+        MembershipCommand::Drain(ConfirmedRegion { region, confirmation }) => {
+            let overview = fetch_region(&arbiters, &region).await?;
+            let unsold = overview.unsold.values().copied().sum::<Tickets>();
+            let what = format!(
+                "{region} will hand new joins over to other regions. It still serves the buyers \
+                 who are waiting there, and returns all tickets that they do not need (it has \
+                 {unsold} unsold tickets). Undo this with `cargo ops region resume {region}`."
+            );
+            confirmation.ask(&what, region.as_str())?;
+            post_command(context, &arbiters, &region, "drain").await
+        }
+        MembershipCommand::Resume(RegionArgument { region }) => {
+            post_command(context, &arbiters, &region, "resume").await
+        }
+        MembershipCommand::Quarantine { region } => quarantine(context, &arbiters, region).await,
+        MembershipCommand::WriteOff(order) => write_off(context, &arbiters, order).await,
+    }
+}
+
+async fn post_command(
+    context: &CommandContext,
+    arbiters: &ArbiterClient,
+    region: &RegionId,
+    what: &str,
+) -> Result<()> {
+    let reply: CommandReply =
+        arbiters.post(&format!("/v1/regions/{region}/{what}"), &json!({})).await?;
+    output::print_command_reply(context, &reply)
+}
+
+async fn fetch_region(arbiters: &ArbiterClient, region: &RegionId) -> Result<RegionOverview> {
+    let view: RegionsView = arbiters.get("/v1/regions").await?;
+    let names: Vec<String> =
+        view.regions.iter().map(|overview| overview.region.to_string()).collect();
+    let found = view.regions.into_iter().find(|overview| overview.region == *region);
+    found.ok_or_else(|| {
+        anyhow!(CommandFailure::Usage(format!(
+            "no region {region}; there are: {}",
+            names.join(", ")
+        )))
+    })
+}
+
+async fn list(context: &CommandContext, arbiters: &ArbiterClient) -> Result<()> {
+    let view: RegionsView = arbiters.get("/v1/regions").await?;
+    if context.json {
+        return output::json(&view);
+    }
+    output::line(output::reply_source(&view.meta));
+    let mut table = output::table(&[
+        "region",
+        "state",
+        "last report",
+        "unsold tickets",
+        "epoch",
+        "database",
+        "backup region",
+    ]);
+    for overview in &view.regions {
+        table.add_row([
+            overview.region.to_string(),
+            state(overview),
+            last_report(overview),
+            overview.unsold.values().copied().sum::<Tickets>().to_string(),
+            overview.epoch.to_string(),
+            overview.identity.map_or("none yet".to_owned(), |identity| identity.to_string()),
+            overview.backup_region.map_or("none".to_owned(), |backup| backup.to_string()),
+        ]);
+    }
+    output::line(table);
+    for overview in view.regions.iter().filter(|overview| overview.fenced.is_some()) {
+        output::line(format_args!(
+            "{}: fenced: {}",
+            overview.region,
+            overview.fenced.as_deref().unwrap_or_default()
+        ));
+    }
+    for overview in &view.regions {
+        print_remarks(overview);
+    }
+    Ok(())
+}
+
+fn state(overview: &RegionOverview) -> String {
+    let state = match overview.state {
+        RegionState::Active => "active",
+        RegionState::Draining => "draining",
+        RegionState::WrittenOff => "written off",
+    };
+    let more = [
+        (overview.silent, ", SILENT"),
+        (overview.awaited, ", awaited after a restore"),
+        (overview.behind.is_some(), ", AHEAD OF THE ARBITERS"),
+    ];
+    more.iter().filter(|(holds, _)| *holds).fold(state.to_owned(), |text, (_, more)| text + more)
+}
+
+/// Prints what an operator has to do about a region, if anything.
+fn print_remarks(overview: &RegionOverview) {
+    let region = overview.region;
+    if let Some(heir) = overview.heir {
+        output::line(format_args!("{region}: {heir} has the tickets from before its write-off"));
+    }
+    if let Some(behind) = &overview.behind {
+        output::line(format_args!("{region}: {behind}. {RECOVER}"));
+    }
+    if overview.awaited {
+        output::line(format_args!(
+            "{region}: the arbiters were restored from a backup and grant no tickets until this \
+             region has registered again: start its nodes. If its database can never commit again: \
+             `cargo ops region write-off {region} --fenced HOW --sold-in-total N --sold POOL=N …`"
+        ));
+    } else if overview.silent
+        && overview.state != RegionState::WrittenOff
+        && overview.identity.is_some()
+    {
+        output::line(format_args!(
+            "{region}: silent; it keeps its tickets. `cargo ops region quarantine {region}` lists \
+             them and the possible actions"
+        ));
+    }
+}
+
+fn last_report(overview: &RegionOverview) -> String {
+    overview.last_report.map_or("none since the current leader was elected".to_owned(), |at| {
+        format!("{} ago", output::age(at))
+    })
+}
+
+async fn quarantine(
+    context: &CommandContext,
+    arbiters: &ArbiterClient,
+    region: Option<RegionId>,
+) -> Result<()> {
+    if let Some(region) = &region {
+        fetch_region(arbiters, region).await?;
+    }
+    let view: RegionsView = arbiters.get("/v1/regions").await?;
+    let wanted = |overview: &&RegionOverview| match &region {
+        Some(region) => overview.region == *region,
+        None => overview.silent && overview.state != RegionState::WrittenOff,
+    };
+    let found: Vec<&RegionOverview> = view.regions.iter().filter(wanted).collect();
+    if context.json {
+        let row = |overview: &&RegionOverview| QuarantinedRegion {
+            region: overview.region,
+            silent: overview.silent,
+            last_report: overview.last_report,
+            unsold: overview.unsold.clone(),
+        };
+        return output::json(&QuarantineReport {
+            meta: view.meta,
+            regions: found.iter().map(row).collect(),
+        });
+    }
+    output::line(output::reply_source(&view.meta));
+    if found.is_empty() {
+        output::line("no region is silent: nothing is quarantined");
+    }
+    for overview in found {
+        print_quarantine(overview);
+    }
+    Ok(())
+}
+
+fn print_quarantine(overview: &RegionOverview) {
+    let region = overview.region;
+    if !overview.silent {
+        output::line(format_args!(
+            "{region} is not silent (last report: {}): none of its tickets are quarantined",
+            last_report(overview)
+        ));
+        return;
+    }
+    output::line(format_args!(
+        "{region} is silent (last report: {}). Its unsold tickets are reserved for it:",
+        last_report(overview)
+    ));
+    let mut table = output::table(&["concert", "tier", "tickets"]);
+    for (pool, tickets) in overview.unsold.iter().filter(|(_, tickets)| !tickets.is_zero()) {
+        table.add_row([pool.concert.to_string(), pool.tier.to_string(), tickets.to_string()]);
+    }
+    output::line(table);
+    output::line(format_args!(
+        "The region may still be selling them, however long it is silent. They are available \
+         again as soon as it reports. If its database can never commit again: `cargo ops region \
+         write-off {region} --fenced HOW --sold POOL=N …`"
+    ));
+}
+
+async fn write_off(
+    context: &CommandContext,
+    arbiters: &ArbiterClient,
+    order: WriteOffArgs,
+) -> Result<()> {
+    let WriteOffArgs {
+        region,
+        fenced,
+        sold,
+        refunded,
+        sold_in_total,
+        missing_copies,
+        confirmation,
+    } = order;
+    let sold_in_total = sold_in_total.map(Tickets::new).transpose()?;
+    let overview = fetch_region(arbiters, &region).await?;
+    let sales = counted_sales(&sold, &refunded)?;
+    let back: Vec<String> =
+        overview.unsold.iter().map(|(pool, unsold)| format!("{pool} at most {unsold}")).collect();
+    let silent = match overview.silent {
+        true => format!("Last report: {}.", last_report(&overview)),
+        false => {
+            format!(
+                "IT IS STILL RUNNING (last report: {}). Tickets that it sells from now on \
+                 will be sold twice.",
+                last_report(&overview)
+            )
+        }
+    };
+    let what = format!(
+        "{region} is written off permanently with its current database. {silent}\nYou confirm \
+         that this database can never commit again, because: {fenced}\nIf that is wrong, tickets \
+         will be sold twice. Tickets that return to the pools, minus those that you report as \
+         sold: {}.\nIts backup region refunds payments for which it has copied no ticket. The \
+         region's name can be used again with an empty database. Nodes on an older database of it \
+         will halt.",
+        if back.is_empty() { "none".to_owned() } else { back.join(", ") }
+    );
+    confirmation.ask(&what, region.as_str())?;
+    if overview.state != RegionState::WrittenOff {
+        let cluster = ClusterFile::read(&context.home)?;
+        ticket_copies::complete_and_check(&cluster, &overview, &sales, &missing_copies).await?;
+    }
+    let request_id = uuid::Uuid::new_v4().to_string();
+    let body = WriteOffRequest { fenced, sales, sold_in_total, request_id };
+    let reply: CommandReply =
+        arbiters.post(&format!("/v1/regions/{region}/write-off"), &body).await?;
+    output::print_command_reply(context, &reply)
+}
+
+fn counted_sales(
+    sold: &[(PoolId, Tickets)],
+    refunded: &[(PoolId, Tickets)],
+) -> Result<Vec<CountedSales>> {
+    let mut sales: BTreeMap<PoolId, CountedSales> = BTreeMap::new();
+    for (pool, tickets) in sold {
+        let row = CountedSales { pool: *pool, sold: *tickets, refunded: Tickets::ZERO };
+        if sales.insert(*pool, row).is_some() {
+            return Err(CommandFailure::Usage(format!("--sold contains {pool} twice")).into());
+        }
+    }
+    for (pool, tickets) in refunded {
+        match sales.get_mut(pool) {
+            Some(row) if row.refunded.is_zero() => row.refunded = *tickets,
+            Some(_) => {
+                return Err(
+                    CommandFailure::Usage(format!("--refunded contains {pool} twice")).into()
+                );
+            }
+            None => {
+                return Err(CommandFailure::Usage(format!(
+                    "--refunded contains {pool}, but --sold does not"
+                ))
+                .into());
+            }
+        }
+    }
+    Ok(sales.into_values().collect())
+}
+
+/// Parses a number of tickets such as `demo/A=312`.
+fn parse_pool_tickets(text: &str) -> Result<(PoolId, Tickets)> {
+    let shape = || anyhow!("write CONCERT/TIER=TICKETS, such as demo/A=312");
+    let (pool, tickets) = text.split_once('=').ok_or_else(shape)?;
+    let tickets = tickets.parse().map_err(|_| shape())?;
+    Ok((pool.parse().map_err(|_| shape())?, Tickets::new(tickets)?))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn sales_are_parsed_as_documented() {
+        let sold =
+            [parse_pool_tickets("demo/A=312").unwrap(), parse_pool_tickets("demo/B=0").unwrap()];
+        let read = counted_sales(&sold, &[parse_pool_tickets("demo/A=4").unwrap()]).unwrap();
+        let read: Vec<_> =
+            read.iter().map(|s| (s.pool.to_string(), s.sold.get(), s.refunded.get())).collect();
+        assert_eq!(read, [("demo/A".to_owned(), 312, 4), ("demo/B".to_owned(), 0, 0)]);
+        for wrong in ["demo=1", "demo/A", "demo/A=x", "demo/A=-1", "=1"] {
+            assert!(parse_pool_tickets(wrong).is_err(), "{wrong}");
+        }
+        assert!(counted_sales(&[sold[0], sold[0]], &[]).is_err());
+        assert!(counted_sales(&sold, &[parse_pool_tickets("demo/C=1").unwrap()]).is_err());
+    }
+}

@@ -1,0 +1,296 @@
+//! `ops status`: shows the state of regions, arbiters and edges on one screen.
+//!
+//! Concerts are only listed with `--concert NAME` or `--all`, because a seller may have thousands.
+
+use crate::arbiter::{self, ArbiterStatus};
+use crate::edge::{self, EdgeStatus};
+use crate::{CommandContext, CommandFailure, output};
+use anyhow::Result;
+use arbiter_api::checks::OperatorCheck;
+use cluster::arbiter_client::ArbiterClient;
+use cluster::client::AdminClient;
+use cluster::{ClusterFile, RegionAccess};
+use region_api::ConcertName;
+use region_api::wire::{ConcertStatus, NodeStatus};
+use serde::Serialize;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Arguments of `ops status`.
+#[derive(Debug, clap::Args)]
+pub struct StatusArgs {
+    /// Show the tickets of this concert in each region
+    #[arg(long, value_name = "NAME", conflicts_with = "all")]
+    concert: Option<ConcertName>,
+    /// List the active, the halted and the newest concerts; `concert list` has all
+    #[arg(long)]
+    all: bool,
+}
+
+#[derive(Serialize)]
+struct ClusterStatus {
+    regions: Vec<RegionSummary>,
+    arbiters: Vec<ArbiterStatus>,
+    edges: Vec<EdgeStatus>,
+}
+
+#[derive(Serialize)]
+struct RegionSummary {
+    region: String,
+    public: String,
+    admin: String,
+    /// `ready`, `draining`, `not ready: …` or `unreachable: …`.
+    state: String,
+    /// Status of the node, if it answered, with the requested concerts only.
+    node: Option<NodeStatus>,
+    /// Sum over the listed concerts and all others on sale.
+    totals: TicketTotals,
+}
+
+/// Numbers of waiting buyers and of tickets.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
+struct TicketTotals {
+    waiting: u64,
+    available: i64,
+    held: i64,
+    sold: i64,
+}
+
+impl TicketTotals {
+    fn of(concert: &ConcertStatus) -> Self {
+        let mut stock = Self { waiting: concert.queued, ..Self::default() };
+        for pool in &concert.pools {
+            stock.available += pool.available;
+            stock.held += pool.held;
+            stock.sold += pool.columns.sold + pool.sales_to_roll_up - pool.columns.refunded;
+        }
+        stock
+    }
+
+    fn add(&mut self, other: Self) {
+        self.waiting += other.waiting;
+        self.available += other.available;
+        self.held += other.held;
+        self.sold += other.sold;
+    }
+
+    fn cells(self) -> [String; 4] {
+        [
+            self.waiting.to_string(),
+            self.available.to_string(),
+            self.held.to_string(),
+            self.sold.to_string(),
+        ]
+    }
+}
+
+/// Fetches the status of every server. Exit code 3 if no region answers.
+pub async fn run(context: &CommandContext, args: StatusArgs) -> Result<()> {
+    let cluster = ClusterFile::read(&context.home)?;
+    let regions = futures::future::join_all(
+        cluster.regions.iter().map(|region| region_status(region, &args)),
+    );
+    let (mut regions, arbiters, edges): (Vec<RegionSummary>, _, _) =
+        tokio::join!(regions, arbiter_statuses(&cluster), edge::statuses(&cluster));
+    let known: BTreeSet<ConcertName> =
+        regions.iter().flat_map(concerts).map(|known| known.concert.clone()).collect();
+    if let Some(asked) = args.concert.as_ref().filter(|asked| !known.contains(*asked)) {
+        return Err(CommandFailure::Usage(format!(
+            "no concert {asked} is on sale; `concert list` lists all"
+        ))
+        .into());
+    }
+    for node in regions.iter_mut().filter_map(|region| region.node.as_mut()) {
+        node.concerts.retain(|concert| args.all || args.concert.as_ref() == Some(&concert.concert));
+    }
+    report_edges(&cluster, &edges).await;
+    let unreachable = regions.iter().all(|region| region.node.is_none());
+    let status = ClusterStatus { regions, arbiters: arbiters?, edges };
+    if context.json {
+        output::json(&status)?;
+    } else {
+        print(&status, &args, known.len());
+    }
+    if unreachable {
+        let detail = "no region answers; see the logs in `.boxoffice/`, or run `cargo ops up`";
+        return Err(CommandFailure::Unreachable(detail.into()).into());
+    }
+    Ok(())
+}
+
+/// Tells the console's readiness list whether the edges answer.
+async fn report_edges(cluster: &ClusterFile, edges: &[EdgeStatus]) {
+    let serving = edges.iter().filter(|edge| edge.as_of.is_some()).count();
+    let (passed, summary) =
+        (serving > 0 && serving == edges.len(), format!("{serving} of {} answer", edges.len()));
+    crate::readiness::report(cluster, OperatorCheck::Edges, passed, summary).await;
+}
+
+async fn arbiter_statuses(cluster: &ClusterFile) -> Result<Vec<ArbiterStatus>> {
+    if cluster.arbiters.is_empty() {
+        return Ok(Vec::new());
+    }
+    Ok(arbiter::statuses(&ArbiterClient::of(cluster)?, &cluster.arbiters).await)
+}
+
+async fn region_status(region: &RegionAccess, args: &StatusArgs) -> RegionSummary {
+    let answer = fetch_status(region, args.concert.as_ref()).await;
+    let state = match &answer {
+        Ok(node) if node.draining => "draining".to_owned(),
+        Ok(node) if node.ready => "ready".to_owned(),
+        Ok(node) => format!("not ready: {}", node.missing.join(", ")),
+        Err(error) => format!("unreachable: {error:#}"),
+    };
+    let node = answer.ok();
+    let others = node.as_ref().map(|node| node.other_concerts).unwrap_or_default();
+    let mut totals = TicketTotals {
+        waiting: 0,
+        available: others.available,
+        held: others.held,
+        sold: others.sold,
+    };
+    node.iter()
+        .flat_map(|node| &node.concerts)
+        .for_each(|concert| totals.add(TicketTotals::of(concert)));
+    let (public, admin) = (region.public.clone(), region.admin.clone());
+    RegionSummary { region: region.region.to_string(), public, admin, state, node, totals }
+}
+
+/// Fetches a node's status. It includes the concert `asked`, if that exists.
+async fn fetch_status(region: &RegionAccess, asked: Option<&ConcertName>) -> Result<NodeStatus> {
+    let admin = AdminClient::of(region)?;
+    let status: NodeStatus = admin.get("/v1/status").await?;
+    match asked.filter(|asked| status.concerts.iter().all(|listed| listed.concert != **asked)) {
+        Some(asked) if status.ready => admin.get(&format!("/v1/status?concert={asked}")).await,
+        _ => Ok(status),
+    }
+}
+
+fn concerts(region: &RegionSummary) -> impl Iterator<Item = &ConcertStatus> {
+    region.node.iter().flat_map(|node| &node.concerts)
+}
+
+fn print(status: &ClusterStatus, args: &StatusArgs, concerts_known: usize) {
+    let mut regions =
+        output::table(&["region", "address", "waiting", "available", "held", "sold", "state"]);
+    for region in &status.regions {
+        let [waiting, available, held, sold] = region.totals.cells();
+        regions.add_row([
+            &region.region,
+            &region.public,
+            &waiting,
+            &available,
+            &held,
+            &sold,
+            &region.state,
+        ]);
+    }
+    output::line(regions);
+    print_copies(&status.regions);
+    print_warnings(&status.regions);
+    if !status.arbiters.is_empty() {
+        let mut arbiters = output::table(&["arbiter", "address", "state"]);
+        for arbiter in &status.arbiters {
+            let state = arbiter.problem.as_ref().map(|problem| format!("unreachable: {problem}"));
+            let state = state.unwrap_or_else(|| arbiter.role.clone());
+            arbiters.add_row([&arbiter.id.to_string(), &arbiter.operator_url, &state]);
+        }
+        output::line(format_args!("\n{arbiters}"));
+    }
+    if !status.edges.is_empty() {
+        let mut edges = output::table(&["edge", "DNS", "state", "regions"]);
+        for edge in &status.edges {
+            let regions: Vec<String> =
+                edge.regions.iter().map(|seen| format!("{} {}", seen.region, seen.state)).collect();
+            edges.add_row([&edge.edge, &edge.dns, &edge.state, &regions.join(", ")]);
+        }
+        output::line(format_args!("\n{edges}"));
+    }
+    if args.all || args.concert.is_some() {
+        output::line(format_args!("\n{}", concert_listing(&status.regions, args.all)));
+    } else {
+        let listed = "list them with --all, or one of them with --concert NAME";
+        output::line(format_args!("\n{concerts_known} concerts; {listed}"));
+    }
+    let nodes = status.regions.iter().filter_map(|region| region.node.as_ref());
+    let others = nodes.map(|node| node.other_concerts.concerts).max().unwrap_or(0);
+    if others > 0 && args.concert.is_none() {
+        output::line(format_args!("{others} more are on sale; `concert list` lists all"));
+    }
+}
+
+/// Prints each warning once, with the regions that have it.
+fn print_warnings(regions: &[RegionSummary]) {
+    let mut warnings: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
+    for region in regions {
+        for warning in region.node.iter().flat_map(|node| &node.warnings) {
+            warnings.entry(warning).or_default().push(&region.region);
+        }
+    }
+    for (warning, names) in warnings {
+        output::line(format_args!("warning for {}: {warning}", names.join(", ")));
+    }
+}
+
+/// Prints where the tickets of each region are copied, and the age of the copies.
+fn print_copies(regions: &[RegionSummary]) {
+    let nodes = regions.iter().filter_map(|region| region.node.as_ref());
+    let copies = nodes.flat_map(|node| {
+        node.backup.copies.iter().map(move |copies| {
+            format!("{} in {} {} s", copies.region, node.region, copies.age_ms / 1_000)
+        })
+    });
+    let copies: Vec<String> = copies.collect();
+    if !copies.is_empty() {
+        output::line(format_args!("age of ticket copies: {}", copies.join(", ")));
+    }
+}
+
+/// Formats all concerts with one row each, or one concert with a row per tier and region.
+fn concert_listing(regions: &[RegionSummary], summary: bool) -> output::TextTable {
+    if summary {
+        let mut sums: BTreeMap<&ConcertName, (TicketTotals, String)> = BTreeMap::new();
+        for concert in regions.iter().flat_map(concerts) {
+            let state = concert
+                .halted
+                .as_ref()
+                .map_or_else(|| state_text(concert.state), |_| "halted".to_owned());
+            let sum = sums.entry(&concert.concert).or_insert((TicketTotals::default(), state));
+            sum.0.add(TicketTotals::of(concert));
+        }
+        let mut listing =
+            output::table(&["concert", "waiting", "available", "held", "sold", "state"]);
+        for (concert, (stock, state)) in sums {
+            let [waiting, available, held, sold] = stock.cells();
+            listing.add_row([concert.to_string(), waiting, available, held, sold, state]);
+        }
+        return listing;
+    }
+    let mut listing = output::table(&["tier", "region", "available", "held", "sold", "state"]);
+    for region in regions {
+        for concert in concerts(region) {
+            let state = concert.halted.as_ref();
+            let state = state
+                .map_or_else(|| state_text(concert.state), |reason| format!("halted: {reason}"));
+            for pool in &concert.pools {
+                let sold = pool.columns.sold + pool.sales_to_roll_up - pool.columns.refunded;
+                listing.add_row([
+                    pool.tier.to_string(),
+                    region.region.clone(),
+                    pool.available.to_string(),
+                    pool.held.to_string(),
+                    sold.to_string(),
+                    state.clone(),
+                ]);
+            }
+        }
+    }
+    listing
+}
+
+/// Returns the name of a state in the HTTP interface.
+pub(crate) fn state_text(state: impl Serialize) -> String {
+    serde_json::to_value(state)
+        .ok()
+        .and_then(|value| value.as_str().map(str::to_owned))
+        .unwrap_or_default()
+}

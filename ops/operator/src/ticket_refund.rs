@@ -1,0 +1,110 @@
+//! `ops ticket refund`: refunds an order, or some of its tickets, in the region that sold it.
+
+use crate::confirmation::Confirmation;
+use crate::{CommandContext, CommandFailure, output};
+use anyhow::Result;
+use cluster::ClusterFile;
+use cluster::client::{AdminClient, ErrorAnswer};
+use region_api::wire::{OrderHistory, OrderStep, RefundOrderAnswer, RefundOrderRequest};
+use region_api::{ConcertName, OrderNumber};
+use reqwest::StatusCode;
+
+/// Beginnings of the names of those steps in a history by which an operator recognises the order.
+const SHOWN_STEPS: [&str; 5] = ["hold.", "payment.succeeded", "ticket", "refund.", "reservation."];
+
+/// Arguments of `ops ticket refund`.
+#[derive(Debug, clap::Args)]
+pub struct RefundArgs {
+    /// Name of the concert
+    concert: ConcertName,
+    /// Order number on the buyer's receipt, such as EAST-3-1-57-KQXM
+    order: OrderNumber,
+    /// Refund only this ticket: 2 for "Ticket 2 of 4". May be repeated [default: all]
+    #[arg(long = "ticket", value_name = "NUMBER")]
+    tickets: Vec<u16>,
+    /// Reason for the refund. Stored in the region's audit log
+    #[arg(long)]
+    reason: String,
+    #[command(flatten)]
+    confirmation: Confirmation,
+}
+
+/// Runs the command. Fails if there was nothing to refund.
+pub async fn run(context: &CommandContext, args: RefundArgs) -> Result<()> {
+    let RefundArgs { concert, order, tickets, reason, confirmation } = args;
+    let cluster = ClusterFile::read(&context.home)?;
+    let region = AdminClient::of(cluster.region(Some(&order.region))?)?;
+    let entry = show_order(&region, &concert, &order).await?;
+    let which =
+        if tickets.is_empty() { "All tickets".into() } else { format!("Tickets {tickets:?}") };
+    let what = format!(
+        "{which} of this order will be refunded, also if they were used. They become void at once \
+         and are for sale again."
+    );
+    confirmation.ask(&what, concert.as_str())?;
+    let ticket_numbers = (!tickets.is_empty()).then_some(tickets);
+    let body = RefundOrderRequest { entry, ticket_numbers, reason };
+    let path = format!("/v1/concerts/{concert}/refund-order");
+    let answer: RefundOrderAnswer = region.post(&path, &body).await?;
+    if context.json {
+        output::json(&answer)?;
+    }
+    let Some(money) = answer.amount else {
+        let why = format!(
+            "nothing was refunded: {concert} has no such paid order, or these tickets were \
+             refunded before"
+        );
+        return Err(CommandFailure::Check(why).into());
+    };
+    if !context.json {
+        output::line(format_args!(
+            "✓ refunded tickets: {}; {money} goes back to the buyer",
+            answer.tickets
+        ));
+    }
+    Ok(())
+}
+
+/// Shows the order to the operator, and returns its entry in the ledger.
+async fn show_order(
+    region: &AdminClient,
+    concert: &ConcertName,
+    order: &OrderNumber,
+) -> Result<i64> {
+    if !order.has_check_letters() {
+        output::note(format_args!(
+            "warning: {order} has no check letters, so it may be the number of another buyer. \
+             Compare concert, price and time with the receipt."
+        ));
+    }
+
+    let is_missing = |error: &anyhow::Error| {
+        error.downcast_ref::<ErrorAnswer>().is_some_and(|it| it.status == StatusCode::NOT_FOUND)
+    };
+    let path = format!("/v1/concerts/{concert}/orders/{order}");
+    let OrderHistory { entry, amount, steps, .. } = match region.get(&path).await {
+        Ok(history) => history,
+        Err(error) if !is_missing(&error) => return Err(error),
+        Err(error) if order.has_check_letters() => {
+            let why = format!(
+                "nothing was refunded: {order} was not found in {concert}; compare both with the \
+                 receipt ({error})"
+            );
+            return Err(CommandFailure::Check(why).into());
+        }
+        // Nodes of the release 76d8c98 lack the route.
+        Err(error) => {
+            output::note(format_args!("warning: the order cannot be shown: {error}"));
+            return Ok(order.entry.to_i64());
+        }
+    };
+
+    let price = amount.map_or("no tickets".to_owned(), |it| it.to_string());
+    output::note(format_args!("Order {order} of {concert}: {price}"));
+    for OrderStep { at, step, text, .. } in steps {
+        if SHOWN_STEPS.iter().any(|start| step.starts_with(start)) {
+            output::note(format_args!("  {at}  {step:<20}  {text}"));
+        }
+    }
+    Ok(entry)
+}

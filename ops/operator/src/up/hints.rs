@@ -1,0 +1,59 @@
+//! Final output of `up`: the addresses of all servers and the next commands.
+
+use crate::output;
+use cluster::ClusterFile;
+use cluster::home::ClusterHome;
+
+/// Prints the addresses of the shop, its door page and its mails, then those of all servers.
+pub(super) fn print_addresses(cluster: &ClusterFile) {
+    if let Some(region) = cluster.regions.first() {
+        output::line(format_args!("Shop:  {}", region.public));
+        let code_file = region.door_token_file.display();
+        output::line(format_args!("Door:  {}/door   (access code in {code_file})", region.public));
+    }
+    if let Some(mail_viewer) = &cluster.mail_viewer {
+        output::line(format_args!("Mails: {mail_viewer}"));
+    }
+    output::line("");
+    let mut listing = output::table(&["server", "address", "for operators"]);
+    for region in &cluster.regions {
+        listing.add_row([&format!("region {}", region.region), &region.public, &region.admin]);
+    }
+    for edge in &cluster.edges {
+        let dns = format!("{} (DNS for {})", edge.dns, edge.zone);
+        listing.add_row([&edge.edge, &dns, &edge.admin]);
+    }
+    for arbiter in &cluster.arbiters {
+        listing.add_row([
+            &format!("arbiter {}", arbiter.id),
+            &arbiter.peer_url,
+            &arbiter.operator_url,
+        ]);
+    }
+    if let Some(sandbox) = &cluster.sandbox {
+        listing.add_row(["sandbox payments", &sandbox.url, "no rate limits"]);
+    }
+    output::line(listing);
+    if let (Some(arbiter), Some(token_file)) =
+        (cluster.arbiters.first(), &cluster.arbiter_token_file)
+    {
+        output::line(format_args!(
+            "\nOperators' console: {}/console   (log in with the token in {})",
+            arbiter.operator_url,
+            token_file.display()
+        ));
+    }
+}
+
+/// Prints the next commands.
+pub(super) fn print_next_steps(home: &ClusterHome, has_demo: bool) {
+    output::line("");
+    if has_demo {
+        output::line("Buy a ticket:    open the shop in a browser");
+        output::line("Simulate buyers: cargo ops load --concert demo --users 2000");
+    }
+    output::line(format_args!(
+        "Stop:            cargo ops down   (keeps data and logs in {})",
+        home.path().display()
+    ));
+}

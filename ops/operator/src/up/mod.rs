@@ -1,0 +1,206 @@
+//! `ops up`: starts a local cluster and creates a demo concert.
+//!
+//! Idempotent: running servers are kept, missing ones are started. Returns when all servers are
+//! ready and leaves them running. Secrets are never printed, and nothing listens outside
+//! 127.0.0.0/8.
+
+mod arbiters;
+mod edges;
+mod hints;
+mod mail_viewer;
+mod schema;
+mod servers;
+
+pub use crate::packages;
+
+use crate::build_profile::{BuildProfile, continue_in_release_build};
+use crate::{CommandContext, CommandFailure, concert, output};
+use anyhow::{Context as _, Result, bail};
+use arbiters::ArbiterSet;
+use cluster::certificates::CertificateAuthority;
+use cluster::home::ClusterHome;
+use cluster::layout::{EdgeLayout, RegionLayout};
+use cluster::secrets::SecretFiles;
+use cluster::{ClusterFile, client};
+use servers::ClusterSetup;
+use std::path::{Path, PathBuf};
+
+/// Arguments of `ops up`.
+#[derive(Debug, clap::Args)]
+pub struct UpArgs {
+    /// Number of regions: east, west, south [default: 3, with --standalone 1]
+    #[arg(long, value_parser = clap::value_parser!(u8).range(1..=3))]
+    regions: Option<u8>,
+    /// Start no arbiters. Each region owns the whole quota of its own concerts, and no ticket moves
+    /// between regions. The data cannot be used with arbiters later
+    #[arg(long)]
+    standalone: bool,
+    /// Do not create the demo concert
+    #[arg(long)]
+    no_demo: bool,
+    /// Run the fully optimised build, which takes longer to compile. Restarts running servers of
+    /// the everyday build. The cluster keeps this build until `down`
+    #[arg(long)]
+    release: bool,
+}
+
+/// Starts the servers that are not running and waits until all are ready.
+pub async fn run(context: &CommandContext, args: UpArgs) -> Result<()> {
+    let home = &context.home;
+    let before = ClusterFile::read(home).ok();
+    let regions = RegionLayout::first(region_count(&args, before.as_ref()));
+    schema::check(home, &regions)?;
+    check_mode(home, &regions, args.standalone)?;
+    packages::ensure(&[packages::POSTGRESQL, packages::REDIS])?;
+    packages::ensure_fonts();
+    if !args.standalone {
+        packages::ensure(&[packages::PROTOC])?;
+    }
+    let running_build = BuildProfile::of_cluster(home);
+    if args.release || running_build == Some(BuildProfile::Release) {
+        continue_in_release_build(ClusterPrograms::names(args.standalone))?;
+    }
+    let programs = ClusterPrograms::build(args.standalone)?;
+    let _lock = home.lock()?;
+    let secrets = SecretFiles::ensure(home, regions.iter().map(|layout| &layout.region))?;
+    let arbiter_set = if args.standalone { None } else { Some(ArbiterSet::prepare(home)?) };
+    let setup = ClusterSetup {
+        home,
+        secrets: &secrets,
+        regions: &regions,
+        authority: CertificateAuthority::ensure(&home.secrets().join("tls"))?,
+        arbiters: arbiter_set,
+        http: client::http()?,
+        programs,
+    };
+    let cluster = start(&setup).await?;
+    cluster.write(home)?;
+    if !args.no_demo {
+        concert::ensure_demo(&cluster).await?;
+    }
+    let was_running = before.is_some() && running_build.is_none_or(|it| it == BuildProfile::own());
+    report(context, &cluster, args.no_demo, was_running)
+}
+
+/// Returns the number of regions. Running regions are never stopped.
+fn region_count(args: &UpArgs, before: Option<&ClusterFile>) -> usize {
+    let running = before.map_or(0, |cluster| cluster.regions.len());
+    let default = if running > 0 {
+        running
+    } else if args.standalone {
+        1
+    } else {
+        3
+    };
+    args.regions.map_or(default, |asked| running.max(asked.into()))
+}
+
+/// Refuses to change between standalone regions and regions with arbiters: both would own the
+/// unsold tickets.
+fn check_mode(home: &ClusterHome, regions: &[RegionLayout], standalone: bool) -> Result<()> {
+    let modes: Vec<bool> = regions
+        .iter()
+        .filter_map(|region| arbiters::was_started_with_arbiters(home, region))
+        .collect();
+    let folder = home.path().display();
+    let why = match (standalone, modes.contains(&false), modes.contains(&true)) {
+        (false, true, _) => format!(
+            "{folder} contains a standalone region, which owns its whole quota and cannot be used \
+             with arbiters. Choose one: `cargo ops up --standalone` continues with it. `cargo ops \
+             down --wipe` REMOVES ITS DATA, then `cargo ops up` starts a new cluster. `cargo ops \
+             down`, then `cargo ops --home OTHER-FOLDER up`, keeps both"
+        ),
+        (true, _, true) => format!(
+            "{folder} contains regions that cannot sell without their arbiters: run `cargo ops \
+             up` without --standalone, or remove all data first with `cargo ops down --wipe`"
+        ),
+        _ => return Ok(()),
+    };
+    Err(CommandFailure::Usage(why).into())
+}
+
+/// Starts all servers in the order of their dependencies.
+async fn start(setup: &ClusterSetup<'_>) -> Result<ClusterFile> {
+    output::note(format_args!("starting a cluster in {}", setup.home.path().display()));
+    let sandbox = servers::start_sandbox(setup).await?;
+    let mail_viewer = mail_viewer::start(setup).await?;
+    if let Some(arbiter_set) = &setup.arbiters {
+        arbiters::start(setup, arbiter_set).await?;
+    }
+    let mut regions = Vec::new();
+    for layout in setup.regions {
+        schema::record(setup.home, layout)?;
+        regions.push(servers::start_region(setup, layout).await?);
+    }
+    let mut edges = Vec::new();
+    for layout in EdgeLayout::all() {
+        edges.push(edges::start_edge(setup, &layout).await?);
+    }
+    let records_folder = setup.home.subfolder("records");
+    std::fs::create_dir_all(&records_folder)
+        .with_context(|| format!("creating {}", records_folder.display()))?;
+    let arbiter_set = setup.arbiters.as_ref();
+    Ok(ClusterFile {
+        regions,
+        edges,
+        arbiters: arbiter_set.map(|arbiter_set| arbiter_set.members.clone()).unwrap_or_default(),
+        operator_certificate: arbiter_set.map(|arbiter_set| arbiter_set.operator.clone()),
+        arbiter_token_file: arbiter_set.map(|_| setup.secrets.arbiter_token.clone()),
+        sandbox: Some(sandbox),
+        stripe: None,
+        mail_viewer: Some(mail_viewer),
+        master_keys_file: setup.secrets.master_keys.clone(),
+        records_folder,
+    })
+}
+
+fn report(
+    context: &CommandContext,
+    cluster: &ClusterFile,
+    no_demo: bool,
+    was_running: bool,
+) -> Result<()> {
+    output::note(format_args!("the servers run the {}", BuildProfile::own()));
+    if context.json {
+        return output::json(cluster);
+    }
+    output::note(if was_running {
+        "the cluster was already running; missing parts were started"
+    } else {
+        "the cluster is running"
+    });
+    hints::print_addresses(cluster);
+    hints::print_next_steps(&context.home, !no_demo);
+    Ok(())
+}
+
+/// Paths of the programs that a cluster runs.
+struct ClusterPrograms {
+    node: PathBuf,
+    edge: PathBuf,
+    arbiter: Option<PathBuf>,
+}
+
+impl ClusterPrograms {
+    fn names(standalone: bool) -> &'static [&'static str] {
+        let names = &["region-node", "edge", "quota-arbiter"];
+        if standalone { &names[..2] } else { names }
+    }
+
+    fn build(standalone: bool) -> Result<Self> {
+        let mut built = BuildProfile::own().build(Self::names(standalone))?.into_iter();
+        match (built.next(), built.next(), built.next()) {
+            (Some(node), Some(edge), arbiter) => Ok(Self { node, edge, arbiter }),
+            _ => bail!("cargo did not build all programs"),
+        }
+    }
+
+    fn arbiter(&self) -> Result<&Path> {
+        self.arbiter.as_deref().context("the arbiter was not built")
+    }
+}
+
+/// Builds fully optimised programs of this workspace.
+pub fn build(names: &[&str]) -> Result<Vec<PathBuf>> {
+    BuildProfile::Release.build(names)
+}

@@ -1,9 +1,0 @@
-//! The time on this machine.
-
-use region_api::Timestamp;
-use time::OffsetDateTime;
-
-/// The present time.
-pub(crate) fn now() -> Timestamp {
-    Timestamp::from_datetime(OffsetDateTime::now_utc())
-}

@@ -1,0 +1,98 @@
+//! Runs all checks of an audit on its evidence. Each check is a function in [`ledger`],
+//! [`payments`] or another module beside this one.
+
+use crate::concert_books::ConcertBooks;
+use crate::evidence::AuditEvidence;
+use crate::problems::{AuditProblem, ProblemList};
+use crate::proof::{self, LostRegions};
+use crate::verdict::{AuditCoverage, AuditVerdict, summarize_tiers};
+use crate::{
+    accepted_joins, arbiter_history, buyer_limits, cross_region, ledger, payments, reservations,
+};
+
+/// Checks the invariants of one concert in one region.
+pub fn audit_books(books: &ConcertBooks, problems: &mut ProblemList) {
+    ledger::invariant_conservation(books, problems);
+    ledger::invariant_state_is_in_the_ledger(books, problems);
+    ledger::invariant_commit_order(books, problems);
+    ledger::invariant_sales_rollup(books, problems);
+    ledger::invariant_tickets(books, problems);
+    reservations::invariant_limits(books, problems);
+    reservations::invariant_one_place(books, problems);
+    reservations::invariant_cursors(books, problems);
+    reservations::invariant_closed(books, problems);
+    payments::invariant_payments(books, problems);
+}
+
+/// Checks all invariants. Pure: equal evidence gives equal results.
+pub fn audit(evidence: &AuditEvidence) -> AuditVerdict {
+    audit_with(evidence, |_| {})
+}
+
+/// Like [`audit`], but `sift` may remove suspects first.
+pub(crate) fn audit_with(
+    evidence: &AuditEvidence,
+    sift: impl FnOnce(&mut Vec<AuditProblem>),
+) -> AuditVerdict {
+    let mut problems = ProblemList::default();
+    for books in &evidence.books {
+        audit_books(books, &mut problems);
+        if evidence.arbiter_evidence.is_none() {
+            ledger::invariant_nothing_seeded(books, &mut problems);
+        }
+    }
+    let over_limits = buyer_limits::invariant_buyer_limits(&evidence.books, &mut problems);
+    let mut history = None;
+    let mut result = cross_region::CrossRegionResult::default();
+    if let Some(arbiter_evidence) = &evidence.arbiter_evidence {
+        history = arbiter_history::invariant_logs(arbiter_evidence, &mut problems);
+        if let Some(history) = &history {
+            cross_region::invariant_regions(&evidence.books, history, &mut problems);
+            result = cross_region::invariant_all_tickets(
+                &evidence.books,
+                arbiter_evidence,
+                history,
+                &mut problems,
+            );
+        }
+    }
+    let mut lost_regions = LostRegions::from_history(history.as_ref(), &evidence.books);
+    if let Some(provider) = &evidence.provider {
+        payments::invariant_provider(&evidence.books, provider, &mut lost_regions, &mut problems);
+    }
+    let accepted = accepted_joins::invariant_accepted(evidence, &mut lost_regions, &mut problems);
+    sift(&mut problems.suspects);
+    let problems = problems.into_problems();
+    let logs = evidence.arbiter_evidence.iter().flat_map(|arbiter_evidence| &arbiter_evidence.logs);
+    let (proven, mut not_proven) =
+        proof::describe_proof(evidence, history.as_ref(), &result.undecided, &lost_regions);
+    not_proven.extend(over_limits);
+    AuditVerdict {
+        ok: problems.is_empty(),
+        problems,
+        concerts: summarize_tiers(
+            &evidence.books,
+            history.map(|history| history.after).as_ref(),
+            &result.stranded,
+        ),
+        proven,
+        not_proven,
+        looked_at: AuditCoverage {
+            ledger_rows: evidence.books.iter().map(|books| books.ledger.len()).sum(),
+            reservations: evidence.books.iter().map(|books| books.reservations.len()).sum(),
+            tickets: evidence.books.iter().map(|books| books.tickets.len()).sum(),
+            payments: evidence.books.iter().map(|books| books.payments.len()).sum(),
+            provider_payments: evidence.provider.as_ref().map(Vec::len),
+            accepted,
+            arbiters: evidence
+                .arbiter_evidence
+                .as_ref()
+                .map(|arbiter_evidence| arbiter_evidence.logs.len()),
+            log_entries: logs.map(|log| log.entries.len()).max().unwrap_or(0),
+            at_rest: evidence
+                .arbiter_evidence
+                .as_ref()
+                .is_none_or(|arbiter_evidence| arbiter_evidence.at_rest),
+        },
+    }
+}

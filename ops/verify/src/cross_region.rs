@@ -1,0 +1,313 @@
+//! Invariants across regions and arbiters: I1 to I4 of the quota protocol.
+//!
+//! The arbiters' log is read both before and after the regions' ledgers. Returns accepted *before*
+//! must have left their region by then; tickets of a region must have been granted *after*. So
+//! tickets in transit cause no false alarm.
+
+use crate::arbiter_history::{ARBITERS, ArbiterEvidence, ReplayedHistory};
+use crate::concert_books::ConcertBooks;
+use crate::ledger;
+use crate::problems::ProblemList;
+use crate::replay::LogReplay;
+use quota_protocol::invariant::{
+    invariant_agreement, invariant_growth, invariant_no_oversell, invariant_nothing_stranded,
+    invariant_row,
+};
+use quota_protocol::issuer::{Issuer, RegionState, Slice};
+use quota_protocol::{PoolId, RegionId, SliceCounters, Tickets, TierId};
+use region_api::wire::QuotaCounters;
+use std::collections::BTreeMap;
+
+/// Checks I2 to I4 for every slice, recomputed from the ledger, and that the region uses the
+/// current epoch.
+pub fn invariant_regions(
+    books: &[ConcertBooks],
+    history: &ReplayedHistory,
+    problems: &mut ProblemList,
+) {
+    for books in books {
+        let place = books.label();
+        let Ok(region) = books.state.region.as_str().parse::<RegionId>() else { continue };
+        let concert = books.state.concert.as_str().parse();
+        // The arbiters keep no counters of a settled concert.
+        if concert.is_ok_and(|concert| history.after.issuer.is_removed(&concert)) {
+            continue;
+        }
+        let registered = history.after.issuer.regions().get(&region);
+        if registered.is_none() {
+            problems.add(
+                "invariant_agreement",
+                &place,
+                "the arbiters do not know this region".to_owned(),
+            );
+        }
+        if registered.is_some_and(|registered| registered.state != RegionState::WrittenOff) {
+            check_seeded_sales(books, &region, &history.after, problems);
+        }
+        let state = registered.map(|registered| registered.state);
+        let current = registered.map(|registered| registered.epoch.get() as i64);
+        for (tier, id, row) in slice_rows(books) {
+            if let Err(broken) = invariant_row(&row) {
+                problems.add("invariant_row", &place, format!("{id}: {broken}"));
+            }
+            if state == Some(RegionState::WrittenOff) {
+                check_written_off_sales(
+                    &place,
+                    &id,
+                    &row,
+                    &history.after.issuer.slice(&region, &id),
+                    problems,
+                );
+                continue;
+            }
+            let (before, after) = (
+                history.before.issuer.slice(&region, &id),
+                history.after.issuer.slice(&region, &id),
+            );
+            let slice = Slice { accepted: before.accepted, ..after };
+            if let Err(broken) = invariant_agreement(&slice, &row) {
+                problems.add("invariant_agreement", &place, format!("{id}: {broken}"));
+            }
+            if let Err(broken) = invariant_growth(&before.floor, &row) {
+                problems.add(
+                    "invariant_growth",
+                    &place,
+                    format!("{id}: below what was reported: {broken}"),
+                );
+            }
+            let epoch = books.state.quota.iter().find(|row| row.tier == tier).map(|row| row.epoch);
+            if current.is_some() && epoch.is_some_and(|epoch| epoch != 0 && Some(epoch) > current) {
+                let detail = format!("{id}: of epoch {epoch:?}, the arbiters gave out {current:?}");
+                problems.add("invariant_agreement", &place, detail);
+            }
+        }
+        check_known_pools(books, &history.after, problems);
+    }
+}
+
+/// A new database may begin with sales of an earlier one only after a write-off, and with exactly
+/// the number counted then. The number cannot be checked if no log reaches back that far, or if the
+/// arbiters were restored.
+fn check_seeded_sales(
+    books: &ConcertBooks,
+    region: &RegionId,
+    replay: &LogReplay,
+    problems: &mut ProblemList,
+) {
+    let fenced =
+        replay.issuer.regions().get(region).is_some_and(|registered| registered.fenced.is_some());
+    let never = !fenced && replay.issuer.incarnation().count() == 0;
+    let counted = replay.written_off.get(region);
+    for quota in &books.state.quota {
+        let tier = usize::try_from(quota.tier)
+            .ok()
+            .and_then(|number| books.state.definition.tiers.get(number));
+        let Some(id) = tier.and_then(|tier| pool_id(books, tier.tier.as_str())) else { continue };
+        let expected = match counted {
+            _ if never => 0,
+            Some(counted) => counted.sold.get(&id).map_or(0, |sold| sold.get()),
+            None => continue,
+        };
+        if quota.seeded.unsigned_abs() != expected {
+            let detail = format!(
+                "{id}: starts with {} earlier sales, the arbiters counted {expected}",
+                quota.seeded
+            );
+            problems.add("invariant_agreement", &books.label(), detail);
+        }
+    }
+}
+
+/// Checks a written-off database that is readable: it must not have sold more than the operator
+/// counted, because other regions sell the rest.
+fn check_written_off_sales(
+    place: &str,
+    id: &PoolId,
+    row: &SliceCounters,
+    slice: &Slice,
+    problems: &mut ProblemList,
+) {
+    let counted = slice.granted.saturating_sub(slice.accepted);
+    if row.sold_net() > counted {
+        let sold = row.sold_net();
+        let detail = format!(
+            "{id}: the written-off database sold {sold}, but {counted} were counted at the \
+             write-off"
+        );
+        problems.add("invariant_no_oversell", place, detail);
+    }
+}
+
+/// Checks that the arbiters know every pool that the region sells.
+fn check_known_pools(books: &ConcertBooks, replay: &LogReplay, problems: &mut ProblemList) {
+    for tier in &books.state.definition.tiers {
+        let Some(id) = pool_id(books, tier.tier.as_str()) else { continue };
+        if replay.pool(&id).is_none() {
+            let detail = format!("{id} is on sale in this region but unknown to the arbiters");
+            problems.add("invariant_agreement", &books.label(), detail);
+        }
+    }
+}
+
+/// Stranded tickets, and pools where they could not be determined.
+#[derive(Debug, Default)]
+pub struct CrossRegionResult {
+    /// Number of stranded tickets by pool.
+    pub stranded: BTreeMap<PoolId, u64>,
+    /// Pools that could not be checked, each with the reason.
+    pub undecided: BTreeMap<PoolId, &'static str>,
+}
+
+/// Checks over all regions that no more tickets are held or sold than exist. If nothing moves, also
+/// checks that every ticket is accounted for, and that no buyer waits for an available one.
+pub fn invariant_all_tickets(
+    books: &[ConcertBooks],
+    arbiter_evidence: &ArbiterEvidence,
+    history: &ReplayedHistory,
+    problems: &mut ProblemList,
+) -> CrossRegionResult {
+    let mut result = CrossRegionResult::default();
+    if !arbiter_evidence.at_rest {
+        return result;
+    }
+    let issuer = &history.after.issuer;
+    let mut by_pool: BTreeMap<PoolId, Vec<(RegionId, SliceCounters)>> = BTreeMap::new();
+    for books in books {
+        let Ok(region) = books.state.region.as_str().parse::<RegionId>() else { continue };
+        if is_written_off(issuer, &region) {
+            continue;
+        }
+        for (_, id, row) in slice_rows(books) {
+            by_pool.entry(id).or_default().push((region, row));
+        }
+    }
+    let silent = any_region_silent(arbiter_evidence);
+    for (id, rows) in by_pool {
+        let Some(pool) = issuer.pools().get(&id) else { continue };
+        // Sales of written-off regions, as counted at the write-off.
+        let lost_sales: Tickets = pool
+            .slices
+            .iter()
+            .filter(|(region, _)| is_written_off(issuer, region))
+            .map(|(_, slice)| slice.granted.saturating_sub(slice.accepted))
+            .sum();
+        let promised =
+            lost_sales + rows.iter().map(|(_, row)| row.held() + row.sold_net()).sum::<Tickets>();
+        if let Err(broken) = invariant_no_oversell(promised, pool.total) {
+            problems.add("invariant_no_oversell", ARBITERS, format!("{id}: {broken}"));
+        }
+        let settled = pool.slices.iter().filter(|(region, _)| !is_written_off(issuer, region)).all(
+            |(region, slice)| {
+                rows.iter().any(|(of, row)| {
+                    of == region && (row.granted, row.returned) == (slice.granted, slice.accepted)
+                })
+            },
+        );
+        if !settled || issuer.recovering().is_some() {
+            result
+                .undecided
+                .insert(id, "tickets are in transit, or the arbiters wait for a region");
+            continue;
+        }
+        let all = rows.iter().map(|(_, row)| *row);
+        if let Err(broken) =
+            invariant_nothing_stranded(pool.unallocated + lost_sales, all, pool.total)
+        {
+            problems.add("invariant_nothing_stranded", ARBITERS, format!("{id}: {broken}"));
+        }
+        let free = pool.unallocated + rows.iter().map(|(_, row)| row.available()).sum::<Tickets>();
+        if smallest_demand(books, &id).is_none_or(|least| least > free.get()) {
+            continue;
+        }
+        // Tickets stay where they are while a region drains or is isolated, or while grants are
+        // stopped.
+        let draining =
+            issuer.regions().values().any(|region| region.state == RegionState::Draining);
+        let why = match () {
+            () if draining => "a region is draining",
+            () if silent => "a region is silent",
+            () if pool.frozen || pool.forgotten.is_some() => "grants are stopped",
+            () => {
+                let detail = format!(
+                    "{id}: {free} tickets are available while a buyer waits for as many or fewer"
+                );
+                problems.add("invariant_nothing_stranded", ARBITERS, detail);
+                result.stranded.insert(id, free.get());
+                continue;
+            }
+        };
+        result.undecided.insert(id, why);
+    }
+    result
+}
+
+fn is_written_off(issuer: &Issuer, region: &RegionId) -> bool {
+    issuer
+        .regions()
+        .get(region)
+        .is_some_and(|registered| registered.state == RegionState::WrittenOff)
+}
+
+/// True if the leader has had no report from some region for too long.
+fn any_region_silent(arbiter_evidence: &ArbiterEvidence) -> bool {
+    let tiers = arbiter_evidence.quota_views.iter().flat_map(|view| &view.tiers);
+    tiers
+        .flat_map(|tier| tier.regions.values())
+        .any(|row| row.silent && row.state != RegionState::WrittenOff)
+}
+
+/// Smallest number of tickets of a pool that a waiting buyer would take, in the waitlist or queue
+/// of any region with an open sale. While a sale is paused, tickets and buyers wait on purpose.
+fn smallest_demand(books: &[ConcertBooks], id: &PoolId) -> Option<u64> {
+    let of_concert = books.iter().filter(|books| {
+        books.state.concert.as_str() == id.concert.as_str()
+            && books.state.closed_at.is_none()
+            && books.state.halted.is_none()
+            && !books.state.paused
+    });
+    let demands = of_concert.flat_map(|books| {
+        let tiers = books.state.definition.tiers.iter();
+        let number = tiers.map(|tier| tier.tier.as_str()).position(|tier| tier == id.tier.as_str());
+        let waitlist = books.waitlist.iter().filter(move |row| Some(row.tier as usize) == number);
+        let queue_demand =
+            books.queue_demand.iter().flat_map(|queue_demand| &queue_demand.by_tiers);
+        let queue_demand = queue_demand
+            .filter(move |demand| number.is_some_and(|no| demand.tiers.contains(&(no as u8))));
+        waitlist.map(|row| row.min_quantity as u64).chain(queue_demand.map(|demand| demand.least))
+    });
+    demands.min()
+}
+
+/// For every pool of a region: tier number, pool, and counters recomputed from the ledger.
+fn slice_rows(books: &ConcertBooks) -> Vec<(i16, PoolId, SliceCounters)> {
+    let sums = ledger::tier_counters(books);
+    let tiers = books.state.definition.tiers.iter().enumerate();
+    tiers
+        .filter_map(|(number, tier)| {
+            let (number, id) = (number as i16, pool_id(books, tier.tier.as_str())?);
+            let ledger = sums.get(&number).copied().unwrap_or_default();
+            Some((number, id, slice_counters(ledger)?))
+        })
+        .collect()
+}
+
+fn pool_id(books: &ConcertBooks, tier: &str) -> Option<PoolId> {
+    Some(PoolId {
+        concert: books.state.concert.as_str().parse().ok()?,
+        tier: TierId::new(tier).ok()?,
+    })
+}
+
+/// `None` if a counter is negative, which the checks of single regions report.
+fn slice_counters(columns: QuotaCounters) -> Option<SliceCounters> {
+    let tickets =
+        |number: i64| u64::try_from(number).ok().and_then(|number| Tickets::new(number).ok());
+    Some(SliceCounters {
+        granted: tickets(columns.granted)?,
+        returned: tickets(columns.returned)?,
+        held_in: tickets(columns.held_in)?,
+        released: tickets(columns.released)?,
+        sold: tickets(columns.sold)?,
+        refunded: tickets(columns.refunded)?,
+    })
+}

@@ -1,0 +1,378 @@
+//! Invariants of a region's ledger: recomputes the place of every ticket from single movements.
+
+use crate::concert_books::ConcertBooks;
+use crate::problems::ProblemList;
+use region_api::wire::QuotaCounters;
+use region_api::wire::ledger::{LedgerKind, LedgerRow, ReservationRow, ReservationRowState};
+use serde::Serialize;
+use std::collections::{BTreeMap, HashMap, HashSet};
+
+/// Tickets of one tier in one region, recomputed from its ledger.
+#[derive(Debug, Clone, Copy, Default, Serialize)]
+pub struct RegionTickets {
+    /// Tickets ever granted.
+    pub granted: i64,
+    /// Tickets ever returned.
+    pub returned: i64,
+    /// Tickets on hold.
+    pub held: i64,
+    /// Tickets ever sold.
+    pub sold: i64,
+    /// Sold tickets that were refunded.
+    pub refunded: i64,
+    /// Tickets that buyers can get now.
+    pub available: i64,
+}
+
+impl RegionTickets {
+    /// Adds the tickets of another tier.
+    pub fn add(&mut self, other: &Self) {
+        self.granted += other.granted;
+        self.returned += other.returned;
+        self.held += other.held;
+        self.sold += other.sold;
+        self.refunded += other.refunded;
+        self.available += other.available;
+    }
+}
+
+/// Sums of ledger rows by kind, for one tier or one reservation.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+struct LedgerSums {
+    grant: i64,
+    returned: i64,
+    hold: i64,
+    release: i64,
+    sell: i64,
+    refund: i64,
+}
+
+impl LedgerSums {
+    fn add(&mut self, row: &LedgerRow) {
+        let tickets = i64::from(row.tickets);
+        match row.kind {
+            LedgerKind::Grant => self.grant += tickets,
+            LedgerKind::Return => self.returned += tickets,
+            LedgerKind::Hold => self.hold += tickets,
+            LedgerKind::Release => self.release += tickets,
+            LedgerKind::Sell => self.sell += tickets,
+            LedgerKind::Refund => self.refund += tickets,
+        }
+    }
+    fn held(&self) -> i64 {
+        self.hold - self.release - self.sell
+    }
+    fn kept(&self) -> i64 {
+        self.sell - self.refund
+    }
+}
+
+/// Checks that every quota counter equals the sum of its ledger rows, that none is negative, and
+/// that no more tickets are held or sold than granted.
+pub fn invariant_conservation(books: &ConcertBooks, problems: &mut ProblemList) {
+    const INVARIANT: &str = "invariant_conservation";
+    let place = books.label();
+    let mut tiers: BTreeMap<i16, LedgerSums> = BTreeMap::new();
+    let rolled_up: HashSet<i64> = books.sales_rollup.iter().map(|sale| sale.ledger_id).collect();
+    let mut sold: BTreeMap<i16, i64> = BTreeMap::new();
+    for row in &books.ledger {
+        tiers.entry(row.tier).or_default().add(row);
+        if row.kind == LedgerKind::Sell && rolled_up.contains(&row.ledger_id) {
+            *sold.entry(row.tier).or_default() += i64::from(row.tickets);
+        }
+    }
+    for quota in &books.state.quota {
+        let sums = tiers.remove(&quota.tier).unwrap_or_default();
+        let from_ledger = QuotaCounters {
+            granted: sums.grant,
+            returned: sums.returned,
+            held_in: sums.hold + quota.seeded,
+            released: sums.release,
+            sold: sold.get(&quota.tier).copied().unwrap_or(0) + quota.seeded,
+            refunded: sums.refund,
+        };
+        if from_ledger != quota.columns {
+            let detail = format!(
+                "tier {}: the quota row has {:?}, the ledger gives {from_ledger:?}",
+                quota.tier, quota.columns
+            );
+            problems.add(INVARIANT, &place, detail);
+        }
+        let promised = sums.held() + sums.kept() + quota.seeded;
+        let slice = sums.grant - sums.returned;
+        if promised > slice {
+            problems.add(
+                INVARIANT,
+                &place,
+                format!("tier {}: oversold: {promised} held or sold of {slice}", quota.tier),
+            );
+        }
+        if sums.held() < 0 || sums.kept() < 0 {
+            problems.add(INVARIANT, &place, format!("tier {}: negative: {sums:?}", quota.tier));
+        }
+    }
+    for (tier, sums) in tiers {
+        problems.add(
+            INVARIANT,
+            &place,
+            format!("tier {tier} has ledger rows but no quota row: {sums:?}"),
+        );
+    }
+}
+
+/// Checks that no quota row starts with sales of an earlier database: that only happens after a
+/// write-off, which needs arbiters.
+pub fn invariant_nothing_seeded(books: &ConcertBooks, problems: &mut ProblemList) {
+    for quota in books.state.quota.iter().filter(|quota| quota.seeded != 0) {
+        let detail = format!(
+            "tier {}: starts with {} sales of an earlier database, but was never written off",
+            quota.tier, quota.seeded
+        );
+        problems.add("invariant_conservation", &books.label(), detail);
+    }
+}
+
+/// Checks that the ledger rows of every reservation match its state, tier and quantity.
+pub fn invariant_state_is_in_the_ledger(books: &ConcertBooks, problems: &mut ProblemList) {
+    const INVARIANT: &str = "invariant_state_is_in_the_ledger";
+    let place = books.label();
+    let mut by_entry: HashMap<(i64, i16), LedgerSums> = HashMap::new();
+    for row in &books.ledger {
+        if let Some(entry) = row.entry {
+            by_entry.entry((entry, row.tier)).or_default().add(row);
+        }
+    }
+    for row in &books.reservations {
+        let sums =
+            row.tier.and_then(|tier| by_entry.remove(&(row.entry, tier))).unwrap_or_default();
+        let quantity = i64::from(row.quantity);
+        let expected = match row.state {
+            ReservationRowState::Held | ReservationRowState::Expiring => (quantity, 0),
+            ReservationRowState::Sold => (0, quantity - i64::from(row.refunded_tickets)),
+            _ => (0, 0),
+        };
+        if (sums.held(), sums.kept()) != expected {
+            let detail = format!(
+                "entry {} is {:?} with {quantity} tickets, but its ledger rows leave {} held and \
+                 {} sold",
+                row.entry,
+                row.state,
+                sums.held(),
+                sums.kept()
+            );
+            problems.add(INVARIANT, &place, detail);
+        }
+        let moved_once_at_most = sums.hold <= quantity * if row.revived { 2 } else { 1 };
+        if !moved_once_at_most {
+            problems.add(
+                INVARIANT,
+                &place,
+                format!(
+                    "entry {} wants {quantity} tickets, but {} were held for it",
+                    row.entry, sums.hold
+                ),
+            );
+        }
+    }
+    for ((entry, tier), sums) in by_entry {
+        problems.add(
+            INVARIANT,
+            &place,
+            format!("entry {entry} has ledger rows in tier {tier} but no reservation: {sums:?}"),
+        );
+    }
+}
+
+/// Checks that commit sequences never decrease along the ledger, that none is above the current
+/// one, and that reservations and their holds have the same one.
+pub fn invariant_commit_order(books: &ConcertBooks, problems: &mut ProblemList) {
+    const INVARIANT: &str = "invariant_commit_order";
+    let place = books.label();
+    let mut last = 0;
+    let mut holds: HashMap<i64, i64> = HashMap::new();
+    for row in &books.ledger {
+        let Some(commit_seq) = row.commit_seq else { continue };
+        if commit_seq < last {
+            problems.add(
+                INVARIANT,
+                &place,
+                format!(
+                    "ledger row {} has commit sequence {commit_seq} after {last}",
+                    row.ledger_id
+                ),
+            );
+        }
+        last = last.max(commit_seq);
+        if let (LedgerKind::Hold, Some(entry)) = (row.kind, row.entry) {
+            holds.insert(entry, commit_seq);
+        }
+    }
+    let newest = books
+        .sales_rollup
+        .iter()
+        .map(|sale| sale.commit_seq)
+        .chain(books.rejected_ranges.iter().map(|range| range.commit_seq))
+        .max();
+    let newest = newest.unwrap_or(0).max(last);
+    if newest > books.state.commit_seq {
+        problems.add(
+            INVARIANT,
+            &place,
+            format!(
+                "rows have commit sequence {newest}, but the concert is at {}",
+                books.state.commit_seq
+            ),
+        );
+    }
+    for row in &books.reservations {
+        match (row.commit_seq, holds.get(&row.entry)) {
+            (Some(held), Some(hold)) if held == *hold => {}
+            (None, None) => {}
+            (held, hold) => {
+                problems.add(
+                    INVARIANT,
+                    &place,
+                    format!(
+                        "entry {}: held at commit sequence {held:?}, its ledger row has {hold:?}",
+                        row.entry
+                    ),
+                );
+            }
+        }
+    }
+}
+
+/// Checks that every sale is counted exactly once: in the quota row, or pending for the next
+/// rollup.
+pub fn invariant_sales_rollup(books: &ConcertBooks, problems: &mut ProblemList) {
+    const INVARIANT: &str = "invariant_sales_rollup";
+    let place = books.label();
+    let sales: HashMap<i64, &LedgerRow> = books
+        .ledger
+        .iter()
+        .filter(|row| row.kind == LedgerKind::Sell)
+        .map(|row| (row.ledger_id, row))
+        .collect();
+    let mut seen: HashSet<i64> = HashSet::new();
+    for id in books
+        .sales_rollup
+        .iter()
+        .map(|sale| sale.ledger_id)
+        .chain(books.sales_to_roll_up.iter().map(|row| row.ledger_id))
+    {
+        if !sales.contains_key(&id) {
+            problems.add(
+                INVARIANT,
+                &place,
+                format!("ledger row {id} is in the sales rollup, but is no sale"),
+            );
+        }
+        if !seen.insert(id) {
+            problems.add(INVARIANT, &place, format!("sale {id} counts twice"));
+        }
+    }
+    for row in &books.sales_to_roll_up {
+        if sales
+            .get(&row.ledger_id)
+            .is_some_and(|sale| (sale.tier, sale.tickets) != (row.tier, row.tickets))
+        {
+            problems.add(
+                INVARIANT,
+                &place,
+                format!("sale {} is pending with another tier or quantity", row.ledger_id),
+            );
+        }
+    }
+    for id in sales.keys().filter(|id| !seen.contains(id)) {
+        problems.add(INVARIANT, &place, format!("sale {id} is missing in the sales rollup"));
+    }
+}
+
+/// Checks that sold reservations have exactly their numbered tickets, owned by the buyer, and
+/// others have no valid tickets. Refunded tickets and those of a disputed payment are void.
+pub fn invariant_tickets(books: &ConcertBooks, problems: &mut ProblemList) {
+    use region_api::wire::TicketStatus;
+    const INVARIANT: &str = "invariant_tickets";
+    let place = books.label();
+    let reservations: HashMap<i64, &ReservationRow> =
+        books.reservations.iter().map(|row| (row.entry, row)).collect();
+    let mut good: HashMap<i64, Vec<i16>> = HashMap::new();
+    let mut refunded: HashMap<i64, Vec<i16>> = HashMap::new();
+    let disputed = books.payments.iter().filter(|payment| payment.disputed);
+    let disputed: HashSet<&String> = disputed.map(|payment| &payment.intent).collect();
+    for ticket in &books.tickets {
+        let Some(row) = reservations.get(&ticket.entry) else {
+            let detail = format!("ticket {} has no reservation", ticket.ticket_id);
+            problems.add(INVARIANT, &place, detail);
+            continue;
+        };
+        if ticket.status != TicketStatus::Void {
+            good.entry(ticket.entry).or_default().push(ticket.number);
+        }
+        if ticket.refund_id.is_some() {
+            refunded.entry(ticket.entry).or_default().push(ticket.number);
+        }
+        let holder = row.identity_hash.unwrap_or(row.user_hash);
+        if ticket.holder_hash != holder || Some(ticket.tier) != row.tier {
+            problems.add(
+                INVARIANT,
+                &place,
+                format!(
+                    "ticket {} differs from its reservation in holder or tier",
+                    ticket.ticket_id
+                ),
+            );
+        }
+    }
+    for row in &books.reservations {
+        let mut numbers = good.remove(&row.entry).unwrap_or_default();
+        numbers.sort_unstable();
+        let refunded = refunded.remove(&row.entry).unwrap_or_default();
+        let is_disputed = row.intent.as_ref().is_some_and(|intent| disputed.contains(intent));
+        let admits = row.state == ReservationRowState::Sold && !is_disputed;
+        let expected: Vec<i16> =
+            (1..=row.quantity).filter(|number| admits && !refunded.contains(number)).collect();
+        if numbers != expected || refunded.len() != row.refunded_tickets as usize {
+            let ReservationRow { entry, state, quantity, refunded_tickets, .. } = row;
+            let detail = format!(
+                "entry {entry} is {state:?} with {quantity} tickets, {refunded_tickets} of them \
+                 refunded; its valid tickets are {numbers:?}, its refunded ones {refunded:?}"
+            );
+            problems.add(INVARIANT, &place, detail);
+        }
+    }
+}
+
+/// Quota counters of each tier, computed from the ledger and from the sales that a new database
+/// started with. Includes sales that are pending for the rollup.
+pub fn tier_counters(books: &ConcertBooks) -> BTreeMap<i16, QuotaCounters> {
+    let mut tiers: BTreeMap<i16, LedgerSums> = BTreeMap::new();
+    for row in &books.ledger {
+        tiers.entry(row.tier).or_default().add(row);
+    }
+    let seeded = |tier: i16| {
+        books.state.quota.iter().find(|row| row.tier == tier).map_or(0, |row| row.seeded)
+    };
+    let columns = |tier: i16, sums: LedgerSums| QuotaCounters {
+        granted: sums.grant,
+        returned: sums.returned,
+        held_in: sums.hold + seeded(tier),
+        released: sums.release,
+        sold: sums.sell + seeded(tier),
+        refunded: sums.refund,
+    };
+    tiers.into_iter().map(|(tier, sums)| (tier, columns(tier, sums))).collect()
+}
+
+/// Where the tickets of each tier are, computed from the ledger.
+pub fn tier_tickets(books: &ConcertBooks) -> BTreeMap<i16, RegionTickets> {
+    let tier = |columns: QuotaCounters| RegionTickets {
+        granted: columns.granted,
+        returned: columns.returned,
+        held: columns.held(),
+        sold: columns.sold,
+        refunded: columns.refunded,
+        available: columns.available(),
+    };
+    tier_counters(books).into_iter().map(|(number, columns)| (number, tier(columns))).collect()
+}

@@ -1,0 +1,344 @@
+//! Rebuilds the quota state from an arbiter's log, with the rules of the quota protocol.
+
+use crate::arbiter_log::{ArbiterLog, LoggedEntry, LoggedOrder, LoggedRequest, ReplayBase};
+use arbiter_api::TicketPlace;
+use arbiter_api::concerts::{needs_pools, tier_totals};
+use quota_protocol::invariant::invariant_conservation;
+use quota_protocol::issuer::Pool;
+use quota_protocol::{CommandOutcome, ConcertId, Issuer, PoolId, QuotaCommand, RegionId, Tickets};
+use region_api::body::Checked as _;
+use region_api::wire::settlement::{SettlementRequest, SettlementStage};
+use region_api::wire::{ConcertDefinition, ReopenRequest};
+use region_api::{ConcertName, Timestamp};
+use std::borrow::Cow;
+use std::collections::{BTreeMap, BTreeSet, HashSet};
+
+/// A region that was written off.
+#[derive(Debug, Clone)]
+pub struct WrittenOffRegion {
+    /// Time of the write-off, in milliseconds since 1970.
+    pub at_ms: u64,
+    /// Tickets sold before the write-off, as the operator counted them.
+    pub sold: BTreeMap<PoolId, Tickets>,
+}
+
+/// State after replaying a log up to some entry.
+#[derive(Debug, Clone, Default)]
+pub struct LogReplay {
+    /// Quota state after the last applied entry.
+    pub issuer: Issuer,
+    /// Concert definitions.
+    pub concerts: BTreeMap<ConcertId, ConcertDefinition>,
+    /// Index of the last applied entry.
+    pub index: u64,
+    /// The latest write-off of each region.
+    pub written_off: BTreeMap<RegionId, WrittenOffRegion>,
+    founded: bool,
+    settling: HashSet<ConcertId>,
+    settled: HashSet<ConcertId>,
+    cancelled: HashSet<ConcertId>,
+    handled_requests: HashSet<String>,
+}
+
+impl LogReplay {
+    /// Starts at the base state of a log.
+    pub fn from(base: &ReplayBase) -> Self {
+        let ReplayBase {
+            index,
+            founded,
+            issuer,
+            concerts,
+            settling,
+            settled,
+            cancelled,
+            handled_requests,
+        } = base.clone();
+        Self {
+            issuer,
+            concerts,
+            index,
+            founded,
+            settling,
+            settled,
+            cancelled,
+            handled_requests,
+            written_off: BTreeMap::new(),
+        }
+    }
+
+    /// A pool, also if its concert is only announced and the arbiters have not created it yet.
+    pub fn pool(&self, id: &PoolId) -> Option<Cow<'_, Pool>> {
+        if let Some(pool) = self.issuer.pools().get(id) {
+            return Some(Cow::Borrowed(pool));
+        }
+        let defined =
+            self.concerts.get(&id.concert).filter(|_| !self.issuer.is_removed(&id.concert));
+        let (_, total) = tier_totals(id.concert, defined?).find(|(pool, _)| pool == id)?;
+        Some(Cow::Owned(Pool::new(total)))
+    }
+
+    /// Applies the entries after the current index, up to `to`. Fails if an entry is unknown or
+    /// breaks a rule.
+    pub fn advance(&mut self, log: &ArbiterLog, to: u64) -> Result<(), String> {
+        let from = self.index;
+        for item in log.entries.iter().filter(|item| item.index > from && item.index <= to) {
+            let work = LoggedEntry::parse(item)
+                .map_err(|error| format!("entry {} cannot be parsed: {error}", item.index))?;
+            let changed = changed_concerts(&work);
+            match work {
+                LoggedEntry::Quota(commands) => {
+                    commands.iter().for_each(|command| drop(self.apply(command)))
+                }
+                LoggedEntry::Request(request) => {
+                    self.apply_request(&request, item.proposed_at.ms())
+                }
+                LoggedEntry::Disks(_) | LoggedEntry::KeepBackupRegions {} => {}
+                LoggedEntry::Found(founding) => {
+                    if !std::mem::replace(&mut self.founded, true) {
+                        for region in founding.regions {
+                            self.issuer.apply(&QuotaCommand::AddRegion { region });
+                        }
+                    }
+                }
+            }
+            let pools: Vec<_> = match changed {
+                Some(concerts) => {
+                    concerts.iter().flat_map(|of| self.issuer.pools_of(*of)).collect()
+                }
+                None => self.issuer.pools().iter().collect(),
+            };
+            for (id, pool) in pools {
+                invariant_conservation(&self.issuer, pool)
+                    .map_err(|broken| format!("after entry {}: {id}: {broken}", item.index))?;
+            }
+        }
+        self.index = self.index.max(to);
+        Ok(())
+    }
+
+    /// The first command that names a pool of an announced concert creates all its pools.
+    fn apply(&mut self, command: &QuotaCommand) -> CommandOutcome {
+        for pool in command.named_pools() {
+            self.create_pools(pool.concert);
+        }
+        self.issuer.apply(command)
+    }
+
+    fn create_pools(&mut self, concert: ConcertId) {
+        let Some(definition) = self.concerts.get(&concert) else { return };
+        if self.issuer.pools_of(concert).next().is_none() {
+            for (pool, total) in tier_totals(concert, definition) {
+                self.issuer.apply(&QuotaCommand::CreatePool { pool, total });
+            }
+        }
+    }
+
+    fn apply_request(&mut self, request: &LoggedRequest, at_ms: u64) {
+        if !self.handled_requests.insert(request.id.to_string()) {
+            return;
+        }
+        match &request.order {
+            LoggedOrder::ImportConcerts { definitions, replaces } => {
+                self.import_concerts(definitions, replaces, at_ms)
+            }
+            LoggedOrder::PutConcert { concert, .. }
+            | LoggedOrder::ChangeConcert { concert, .. }
+            | LoggedOrder::CorrectCurrencies { concert, .. }
+            | LoggedOrder::CancelConcert { concert }
+            | LoggedOrder::Move { pool: PoolId { concert, .. }, .. }
+            | LoggedOrder::Quota(QuotaCommand::SetTotal { pool: PoolId { concert, .. }, .. })
+                if self.settling.contains(concert) => {}
+            LoggedOrder::AdvanceSettlement(request) => self.advance_settlement(request),
+            LoggedOrder::Quota(command) => self.apply_command(command, at_ms),
+            LoggedOrder::PutConcert { concert, definition } => {
+                self.put_concert(*concert, definition, None, at_ms)
+            }
+            LoggedOrder::ChangeConcert { concert, replaces, definition } => {
+                if self.concerts.get(concert) == Some(replaces) {
+                    self.put_concert(*concert, definition, None, at_ms);
+                }
+            }
+            LoggedOrder::CorrectCurrencies { concert, replaces, definition } => {
+                if self.concerts.get(concert) == Some(replaces) {
+                    let corrected = replaces.with_corrected_currencies(definition);
+                    self.put_concert(*concert, definition, corrected.as_ref(), at_ms);
+                }
+            }
+            LoggedOrder::ReopenConcert { concert, sale_closes_at } => {
+                self.reopen_concert(concert, *sale_closes_at, at_ms)
+            }
+            LoggedOrder::CancelConcert { concert } => {
+                self.cancelled.extend(self.concerts.contains_key(concert).then_some(*concert))
+            }
+            LoggedOrder::FreezeConcert { concert, frozen } => {
+                self.create_pools(*concert);
+                let pools: Vec<_> = self.issuer.pools_of(*concert).map(|(id, _)| *id).collect();
+                for pool in pools {
+                    self.issuer.apply(&if *frozen {
+                        QuotaCommand::Freeze { pool }
+                    } else {
+                        QuotaCommand::Thaw { pool }
+                    });
+                }
+            }
+            LoggedOrder::Move {
+                pool,
+                from: TicketPlace::Pool,
+                to: TicketPlace::Region(region),
+                tickets,
+            } => self.move_from_pool(pool, *region, *tickets),
+            // A move from a region only requests a return; the return and its grant are separate
+            // entries.
+            LoggedOrder::Move { .. }
+            | LoggedOrder::CloseConcert { .. }
+            | LoggedOrder::SetNotice { .. }
+            | LoggedOrder::PauseConcert { .. }
+            | LoggedOrder::Rebalance { .. }
+            | LoggedOrder::Transfer { .. }
+            | LoggedOrder::PutMember { .. }
+            | LoggedOrder::RevokeKey { .. }
+            | LoggedOrder::SetHashKey { .. }
+            | LoggedOrder::ForgetMember { .. } => {}
+        }
+    }
+
+    fn import_concerts(
+        &mut self,
+        definitions: &[ConcertDefinition],
+        replaces: &[ConcertDefinition],
+        at_ms: u64,
+    ) {
+        for definition in definitions {
+            let name = definition.concert.as_ref().map(|name| name.as_str().parse());
+            if let Some(Ok(concert)) = name
+                && !self.settling.contains(&concert)
+                && self.concerts.get(&concert).is_none_or(|present| replaces.contains(present))
+            {
+                self.put_concert(concert, definition, None, at_ms);
+            }
+        }
+    }
+
+    fn move_from_pool(&mut self, pool: &PoolId, region: RegionId, tickets: Tickets) {
+        let left = self.pool(pool).map_or(Tickets::ZERO, |existing| existing.unallocated);
+        if left >= tickets && !tickets.is_zero() && self.issuer.regions().contains_key(&region) {
+            let granted = self.issuer.slice(&region, pool).granted + tickets;
+            let epoch = self.issuer.current_registration(&region).epoch;
+            self.apply(&QuotaCommand::GrantUpTo { region, epoch, pool: *pool, granted });
+        }
+    }
+
+    /// A new closing time becomes part of the definition, which a later change has to match.
+    fn reopen_concert(&mut self, concert: &ConcertId, closes_at: Option<Timestamp>, at_ms: u64) {
+        let Some(definition) = self.concerts.get_mut(concert) else { return };
+        let (opens_at, now) = (definition.sale_opens_at, Timestamp::from_ms(at_ms));
+        let ends_at = closes_at.or(definition.sale_ends_at());
+        if !self.cancelled.contains(concert)
+            && !self.settled.contains(concert)
+            && ReopenRequest::check_closing_time(ends_at, opens_at, now).is_ok()
+        {
+            self.settling.remove(concert);
+            definition.sale_closes_at = closes_at.or(definition.sale_closes_at);
+        }
+    }
+
+    /// The arbiters propose only requests that are allowed, but a reopening may come first.
+    fn advance_settlement(&mut self, request: &SettlementRequest) {
+        for concert in request.concerts.iter().filter_map(|name| name.as_str().parse().ok()) {
+            if request.stage == SettlementStage::Settling {
+                self.settling.insert(concert);
+            } else if self.settling.contains(&concert) {
+                self.settled.insert(concert);
+            }
+            if request.stage == SettlementStage::Archived {
+                self.concerts.remove(&concert);
+                self.issuer.apply(&QuotaCommand::RemovePools { concert });
+            }
+        }
+    }
+
+    fn apply_command(&mut self, command: &QuotaCommand, at_ms: u64) {
+        if matches!(command, QuotaCommand::WriteOff { .. }) {
+            let now = Timestamp::from_ms(at_ms);
+            let needed = self.concerts.iter().filter(|(_, defined)| needs_pools(defined, now));
+            for concert in needed.map(|(concert, _)| *concert).collect::<Vec<_>>() {
+                self.create_pools(concert);
+            }
+        }
+        let outcome = self.apply(command);
+        if let (QuotaCommand::WriteOff { region, .. }, CommandOutcome::WrittenOff(_)) =
+            (command, &outcome)
+        {
+            let slices = self
+                .issuer
+                .pools()
+                .iter()
+                .filter_map(|(id, pool)| Some((*id, pool.slices.get(region)?)));
+            let sold = slices
+                .map(|(id, slice)| (id, slice.granted.saturating_sub(slice.accepted)))
+                .collect();
+            self.written_off.insert(*region, WrittenOffRegion { at_ms, sold });
+        }
+        if let (QuotaCommand::SetTotal { pool, to, .. }, CommandOutcome::Done) = (command, outcome)
+            && let Some(concert) = self.concerts.get_mut(&pool.concert)
+            && let Some(tier) =
+                concert.tiers.iter_mut().find(|tier| tier.tier.as_str() == pool.tier.as_str())
+        {
+            tier.total = to.get();
+        }
+    }
+
+    /// Applies the whole change or nothing, as the arbiters do. `corrected` stands for the present
+    /// definition when the change is checked.
+    fn put_concert(
+        &mut self,
+        concert: ConcertId,
+        definition: &ConcertDefinition,
+        corrected: Option<&ConcertDefinition>,
+        at_ms: u64,
+    ) {
+        let Ok(name) = ConcertName::new(concert.as_str()) else { return };
+        let before = corrected.or(self.concerts.get(&concert));
+        let allowed = !self.issuer.is_removed(&concert)
+            && definition.check_name(&name).is_ok()
+            && definition.check().is_ok()
+            && before.is_none_or(|before| definition.check_change(before).is_ok());
+        if !allowed {
+            return;
+        }
+        let has_pools = self.issuer.pools_of(concert).next().is_some()
+            || needs_pools(definition, Timestamp::from_ms(at_ms));
+        let mut commands = Vec::new();
+        for (pool, to) in tier_totals(concert, definition).filter(|_| has_pools) {
+            commands.push(match self.issuer.pools().get(&pool) {
+                None => QuotaCommand::CreatePool { pool, total: to },
+                Some(known) if self.issuer.unallocated_with_total(known, to).is_err() => return,
+                Some(known) => QuotaCommand::SetTotal { pool, from: known.total, to },
+            });
+        }
+        for command in commands {
+            self.issuer.apply(&command);
+        }
+        let named = ConcertDefinition { concert: Some(name), ..definition.clone() };
+        self.concerts.insert(concert, named);
+    }
+}
+
+/// The concerts whose pools a frequent kind of entry can change; `None` for all other entries.
+fn changed_concerts(entry: &LoggedEntry) -> Option<BTreeSet<ConcertId>> {
+    use QuotaCommand::{AcceptReturn, GrantUpTo, RaiseFloors};
+    let is_frequent = |command: &QuotaCommand| {
+        matches!(command, GrantUpTo { .. } | AcceptReturn { .. } | RaiseFloors { .. })
+    };
+    match entry {
+        LoggedEntry::Quota(commands) if commands.iter().all(is_frequent) => {
+            let pools = commands.iter().flat_map(QuotaCommand::named_pools);
+            Some(pools.map(|pool| pool.concert).collect())
+        }
+        LoggedEntry::Request(LoggedRequest {
+            order: LoggedOrder::PutConcert { concert, .. },
+            ..
+        }) => Some([*concert].into()),
+        _ => None,
+    }
+}
