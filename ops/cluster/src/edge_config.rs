@@ -1,11 +1,15 @@
 //! Writes the configuration file of an edge.
 
+use crate::EdgeAccess;
 use crate::home::source_root;
+use crate::layout::{EDGES, ZONE};
 use crate::secrets::SecretFiles;
 use anyhow::{Context as _, Result};
 use serde::Serialize;
 use std::net::{IpAddr, SocketAddr};
 use std::path::{Path, PathBuf};
+
+const NAMESERVERS: [IpAddr; EDGES.len()] = [IpAddr::V4(EDGES[0]), IpAddr::V4(EDGES[1])];
 
 /// A region in an edge's configuration.
 #[derive(Debug, Clone, PartialEq)]
@@ -112,7 +116,40 @@ pub fn read_database() -> Result<Vec<u8>> {
     std::fs::read(&file).with_context(|| format!("reading {}", file.display()))
 }
 
-impl EdgeConfig<'_> {
+impl<'s> EdgeConfig<'s> {
+    /// An edge with the zone and the name servers of a local cluster.
+    pub fn new(
+        dns: SocketAddr,
+        admin: SocketAddr,
+        secrets: &'s SecretFiles,
+        regions: &'s [EdgeRegion],
+    ) -> Self {
+        Self {
+            dns,
+            admin,
+            operator_token_file: &secrets.edge_token,
+            secrets,
+            cookies_file: &secrets.edge_cookies,
+            zone: ZONE,
+            nameservers: &NAMESERVERS,
+            regions,
+            check_every_ms: None,
+        }
+    }
+
+    /// Describes the edge as in `cluster.json`.
+    pub fn access(&self, name: &str, folder: PathBuf) -> EdgeAccess {
+        EdgeAccess {
+            edge: name.to_owned(),
+            dns: self.dns,
+            admin: format!("http://{}", self.admin),
+            zone: self.zone.to_owned(),
+            operator_token_file: self.operator_token_file.to_owned(),
+            folder,
+            admin_ca_file: None,
+        }
+    }
+
     /// Returns the file's text, which contains paths of secrets but no secrets.
     pub fn text(&self) -> Result<String> {
         let nameserver = |(address, number): (&IpAddr, usize)| NameserverSection {

@@ -1,12 +1,11 @@
 //! A quota arbiter of a test cluster.
 
 use crate::managed_process::ManagedProcess;
-use crate::servers;
-use anyhow::{Result, bail};
+use anyhow::Result;
 use cluster::ArbiterAccess;
 use std::ops::{Deref, DerefMut};
 use std::path::PathBuf;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 /// Time limit for a start, which includes opening the log and electing a leader.
 const READY_WITHIN: Duration = Duration::from_secs(30);
@@ -44,18 +43,6 @@ impl ClusterArbiter {
     /// Waits until the arbiter knows a leader. `http` must trust the cluster's authority.
     pub async fn wait_until_ready(&mut self, http: &reqwest::Client) -> Result<()> {
         let url = format!("{}/readyz", self.member.operator_url);
-        let begun = Instant::now();
-        loop {
-            let why = match http.get(&url).send().await {
-                Ok(answer) if answer.status().is_success() => return Ok(()),
-                Ok(answer) => answer.text().await.unwrap_or_default(),
-                Err(error) => format!("no answer: {error}"),
-            };
-            if self.ended() || begun.elapsed() > READY_WITHIN {
-                let log = servers::tail(&self.log());
-                bail!("arbiter {} is not ready: {why}\nend of its log:\n{log}", self.member.id);
-            }
-            tokio::time::sleep(Duration::from_millis(20)).await;
-        }
+        self.wait_for(http, &url, READY_WITHIN).await
     }
 }

@@ -1,6 +1,7 @@
 //! Servers on this machine, and temporary regions and clusters made of them.
 //!
 //! - [`servers`] starts PostgreSQL, Redis and other programs, for tests and for `cargo ops up`.
+//! - [`cluster_plan`] describes a cluster and writes its files; [`server_start`] runs its programs.
 //! - [`TestRegion`] is one standalone region, [`TestCluster`] several regions with arbiters. A test
 //!   or a bench can cut their networks and kill them.
 //! - [`span_collector`] receives traces.
@@ -8,6 +9,8 @@
 //! All servers are the real programs on loopback addresses. Those of tests end with the process
 //! that started them.
 
+pub mod cluster_plan;
+pub mod server_start;
 pub mod servers;
 pub mod span_collector;
 
@@ -26,7 +29,7 @@ pub use link_quality::LinkQuality;
 pub use managed_process::{ManagedProcess, operator_shell, program};
 pub use node_process::RegionNodeProcess;
 pub use partition_proxy::PartitionProxy;
-pub use region_servers::wait_until_settled;
+pub use region_servers::{add_region_database, free_address, wait_until_settled};
 pub use replaced_servers::ReplacedServers;
 pub use test_cluster::{ClusterRegion, TestCluster, TestClusterSpec};
 pub use test_region::{TestRegion, TestRegionSpec};

@@ -1,10 +1,10 @@
 //! A server process that a test starts, kills, freezes and restarts.
 
+use crate::server_start::{self, check_url, launch_in};
 use crate::servers::ProcessLifetime;
-use crate::servers::process::{self, LaunchSpec, StartedProcess};
+use crate::servers::process::StartedProcess;
 use anyhow::{Context as _, Result, bail};
 use nix::sys::signal::Signal;
-use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::process::{Command, ExitStatus, Stdio};
 use std::time::{Duration, Instant};
@@ -30,21 +30,22 @@ impl ManagedProcess {
         if self.running() {
             bail!("{} in {} is still running", self.program, self.folder().display());
         }
-        let folder = self.folder().to_owned();
-        let (log, record) = (self.log(), process::record_file(&folder, self.record));
-        let env =
-            env.iter().map(|(key, value)| (OsString::from(key), OsString::from(value))).collect();
-        self.started = Some(process::launch(&LaunchSpec {
-            program: &program(self.program)?,
-            args: vec!["--config".into(), self.config.clone().into()],
-            env,
-            cwd: &folder,
-            log: &log,
-            record: &record,
-            user: None,
-            lifetime: ProcessLifetime::WithOwner(Signal::SIGKILL),
-        })?);
+        let args = vec!["--config".into(), self.config.clone().into()];
+        let lifetime = ProcessLifetime::WithOwner(Signal::SIGKILL);
+        let program = program(self.program)?;
+        self.started = Some(launch_in(self.folder(), self.record, &program, args, env, lifetime)?);
         Ok(())
+    }
+
+    /// Waits until the program answers `url` with success.
+    pub(crate) async fn wait_for(
+        &mut self,
+        http: &reqwest::Client,
+        url: &str,
+        within: Duration,
+    ) -> Result<()> {
+        let (folder, check) = (self.folder().to_owned(), || check_url(http, url));
+        server_start::wait_until_ready(&folder, within, check, || self.ended()).await
     }
 
     /// Folder of the configuration, the log and the state.

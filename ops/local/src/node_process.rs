@@ -1,8 +1,9 @@
 //! A region node of a test region or cluster.
 
+use crate::cluster_plan::NodePlan;
 use crate::managed_process::ManagedProcess;
-use crate::servers;
-use anyhow::{Result, bail};
+use crate::server_start::{check_url, repeat_check};
+use anyhow::Result;
 use std::net::SocketAddr;
 use std::ops::{Deref, DerefMut};
 use std::path::PathBuf;
@@ -60,6 +61,11 @@ impl RegionNodeProcess {
         Ok(node)
     }
 
+    /// A plan with the folder and the addresses of this node.
+    pub(crate) fn plan(&self, peer: Option<SocketAddr>) -> NodePlan {
+        NodePlan::new(self.folder().to_owned(), self.public, self.admin, peer)
+    }
+
     /// Returns whether the node was started and not stopped since.
     pub fn is_started(&self) -> bool {
         self.pid().is_some()
@@ -68,18 +74,21 @@ impl RegionNodeProcess {
     /// Waits until the node accepts reservations.
     pub async fn wait_until_ready(&mut self, http: &reqwest::Client) -> Result<()> {
         let url = format!("http://{}/readyz", self.public);
-        let begun = Instant::now();
-        loop {
-            let why = match http.get(&url).send().await {
-                Ok(answer) if answer.status().is_success() => return Ok(()),
-                Ok(answer) => answer.text().await.unwrap_or_default(),
-                Err(_) => "no answer".to_owned(),
-            };
-            if self.ended() || begun.elapsed() > READY_WITHIN {
-                let log = servers::tail(&self.log());
-                bail!("node {} is not ready: {why}\nend of its log:\n{log}", self.number);
-            }
-            tokio::time::sleep(Duration::from_millis(20)).await;
-        }
+        self.wait_for(http, &url, READY_WITHIN).await
     }
+}
+
+/// Waits until the nodes with these public addresses show a concert to buyers.
+pub(crate) async fn wait_until_shown(
+    http: &reqwest::Client,
+    nodes: Vec<SocketAddr>,
+    concert: &str,
+) -> Result<()> {
+    let deadline = Instant::now() + Duration::from_secs(20);
+    for node in nodes {
+        let url = format!("http://{node}/v1/concerts/{concert}");
+        let left = deadline.saturating_duration_since(Instant::now());
+        repeat_check(left, Duration::from_millis(20), || check_url(http, &url), || false).await?;
+    }
+    Ok(())
 }

@@ -1,12 +1,14 @@
 //! The servers that a region needs beside its nodes: PostgreSQL, Redis, payment provider.
 
+use crate::cluster_plan::RegionPlan;
 use crate::servers::{
-    LocalPostgres, LocalRedis, PostgresPurpose, free_port, own_address, postgres_copies, testing,
+    LocalPostgres, LocalRedis, LocalServerError, free_port, own_address, testing,
 };
 use anyhow::{Context as _, Result, bail};
 use cluster::home::ClusterHome;
 use cluster::secrets::{SecretFiles, server_password, write_once};
 use cluster::{PostgresAccess, RedisAccess, read_secret};
+use region_api::RegionName;
 use sandbox::payment_provider::SandboxConfig;
 use std::net::SocketAddr;
 use std::path::Path;
@@ -47,54 +49,72 @@ pub async fn wait_until_settled(sql: &tokio_postgres::Client, most: Duration) ->
 }
 
 /// Returns a free port on an address that belongs to this process alone.
-pub(crate) fn free_address() -> Result<SocketAddr> {
+pub fn free_address() -> Result<SocketAddr> {
     let address = own_address();
     Ok((address, free_port(address)?).into())
 }
 
-/// Starts a PostgreSQL with an empty database for one region.
-pub(crate) async fn start_postgres(
+/// Creates the empty database of one region in a running server, unless it exists.
+pub async fn add_region_database(
     home: &ClusterHome,
     name: &str,
-    purpose: PostgresPurpose,
-) -> Result<(LocalPostgres, PostgresAccess)> {
-    add_region_database(home, name, postgres_copies::start(purpose).await?).await
-}
-
-/// Creates the empty database of one region in a running server.
-pub(crate) async fn add_region_database(
-    home: &ClusterHome,
-    name: &str,
-    server: LocalPostgres,
-) -> Result<(LocalPostgres, PostgresAccess)> {
+    server: &LocalPostgres,
+) -> Result<PostgresAccess> {
     let (password_file, password) = server_password(home, name)?;
     let address = server.ensure_database(ROLE, &password, ROLE).await?;
-    let (host, port, user, database) = (address.host, address.port, address.user, address.database);
-    Ok((
-        server,
-        PostgresAccess {
-            host,
-            port,
-            user,
-            database,
-            password_file,
-            standby_host: None,
-            superuser_password_file: None,
-            ca_file: None,
-        },
-    ))
+    Ok(PostgresAccess {
+        host: address.host,
+        port: address.port,
+        user: address.user,
+        database: address.database,
+        password_file,
+        standby_host: None,
+        superuser_password_file: None,
+        ca_file: None,
+    })
 }
 
-/// Starts a Redis for one region.
-pub(crate) async fn start_redis(
-    home: &ClusterHome,
-    name: &str,
-) -> Result<(LocalRedis, RedisAccess)> {
-    let server = testing::redis().await?;
-    let password_file = home.secrets().join(format!("{name}-password"));
-    write_once(&password_file, server.password())?;
-    let url = server.url();
-    Ok((server, RedisAccess { url, replica_url: None, password_file, ca_file: None }))
+/// PostgreSQL and Redis of a temporary region, and how its nodes connect to them.
+pub(crate) struct RegionServers {
+    pub(crate) postgres: LocalPostgres,
+    pub(crate) redis: LocalRedis,
+    pub(crate) plan: RegionPlan,
+}
+
+impl RegionServers {
+    /// Starts both servers with empty data. `names` are those of their passwords.
+    pub(crate) async fn start(
+        home: &ClusterHome,
+        region: &RegionName,
+        names: [String; 2],
+        postgres: impl Future<Output = Result<LocalPostgres, LocalServerError>>,
+    ) -> Result<Self> {
+        let (postgres, redis) = tokio::try_join!(postgres, testing::redis())?;
+        let password_file = home.secrets().join(format!("{}-password", names[1]));
+        write_once(&password_file, redis.password())?;
+        let plan = RegionPlan {
+            name: region.clone(),
+            postgres: add_region_database(home, &names[0], &postgres).await?,
+            redis: RedisAccess {
+                url: redis.url(),
+                replica_url: None,
+                password_file,
+                ca_file: None,
+            },
+        };
+        Ok(Self { postgres, redis, plan })
+    }
+}
+
+/// Connects to a region's database as the region's role.
+pub(crate) async fn connect(
+    server: &LocalPostgres,
+    access: &PostgresAccess,
+) -> Result<tokio_postgres::Client> {
+    let mut address = server.superuser(&access.database);
+    address.user.clone_from(&access.user);
+    address.password = read_secret(&access.password_file)?;
+    Ok(address.connect().await?)
 }
 
 /// Address at which a node receives webhooks.

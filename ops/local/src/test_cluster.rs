@@ -5,32 +5,28 @@
 //! addresses that it returns may be shared.
 
 use crate::cluster_arbiter::ClusterArbiter;
-use crate::node_process::RegionNodeProcess;
+use crate::cluster_plan::{
+    ArbiterPlan, ClusterPlan, RegionPlan, SharedServerSettings, arbiter_name,
+};
+use crate::node_process::{RegionNodeProcess, wait_until_shown};
 use crate::partition_proxy::PartitionProxy;
 use crate::region_servers::{
-    free_address, start_postgres, start_redis, start_sandbox, wait_until_settled, webhook_url,
+    RegionServers, connect, free_address, start_sandbox, wait_until_settled, webhook_url,
 };
 use crate::servers::{
-    LocalPostgres, LocalRedis, PostgresPurpose, TemporaryFolder, own_address, testing,
+    LocalPostgres, LocalRedis, PostgresPurpose, TemporaryFolder, postgres_copies, testing,
 };
-use anyhow::{Context as _, Result, bail};
-use arbiter_api::{CertificateRole, ClusterView, CommandReply, QuotaView};
+use anyhow::{Context as _, Result};
+use arbiter_api::{ClusterView, CommandReply, QuotaView};
 use cluster::arbiter_client::ArbiterClient;
-use cluster::arbiter_config::ArbiterConfig;
-use cluster::certificates::{CertificateAuthority, CertificateFiles};
+use cluster::certificates::CertificateFiles;
 use cluster::home::ClusterHome;
-use cluster::node_config::{
-    ALL_ROLES, ArbiterSection, NodeConfig, PeerPortSection, TEST_REDIS_TIMEOUT_MS,
-};
-use cluster::secrets::SecretFiles;
-use cluster::{
-    ArbiterAccess, ClusterFile, PostgresAccess, RedisAccess, RegionAccess, SandboxAccess, client,
-    read_secret,
-};
+use cluster::node_config::TEST_REDIS_TIMEOUT_MS;
+use cluster::{ArbiterAccess, ClusterFile, client, read_secret};
 use region_api::RegionName;
 use region_api::wire::NodeStatus;
 use serde_json::{Value, json};
-use std::net::{IpAddr, SocketAddr};
+use std::net::SocketAddr;
 use std::path::Path;
 use std::time::{Duration, Instant};
 use tokio::net::TcpListener;
@@ -89,8 +85,7 @@ pub struct ClusterRegion {
     pub redis: LocalRedis,
     /// Address of the node for other regions, behind the proxy.
     pub(crate) peer: SocketAddr,
-    pub(crate) postgres_access: PostgresAccess,
-    pub(crate) redis_access: RedisAccess,
+    pub(crate) plan: RegionPlan,
 }
 
 /// Running regions and arbiters.
@@ -103,27 +98,13 @@ pub struct TestCluster {
     pub partition_proxy: PartitionProxy,
     /// Base URL of the payment provider, which runs inside this process.
     pub sandbox_url: String,
-    pub(crate) spec: TestClusterSpec,
-    pub(crate) authority: CertificateAuthority,
-    /// Addresses at which the regions reach each other.
-    pub(crate) peers: Vec<(RegionName, SocketAddr)>,
+    pub(crate) plan: ClusterPlan,
+    arbiter_env: &'static [(&'static str, &'static str)],
     operator: CertificateFiles,
-    pub(crate) secrets: SecretFiles,
-    pub(crate) home: ClusterHome,
     http: reqwest::Client,
     sandbox_stop: CancellationToken,
     // Dropped last, because all servers write into it.
     _folder: TemporaryFolder,
-}
-
-/// A region whose node is not started yet.
-pub(crate) struct PreparedRegion {
-    pub(crate) region: RegionName,
-    public: SocketAddr,
-    admin: SocketAddr,
-    pub(crate) peer: SocketAddr,
-    postgres: (LocalPostgres, PostgresAccess),
-    redis: (LocalRedis, RedisAccess),
 }
 
 impl TestCluster {
@@ -144,124 +125,104 @@ impl TestCluster {
         spec: TestClusterSpec,
         folder: TemporaryFolder,
     ) -> Result<TestCluster> {
-        let home = ClusterHome::new(Some(folder.path().to_owned()))?;
-        home.create()?;
         let names =
             spec.regions.iter().map(|name| RegionName::new(name)).collect::<Result<Vec<_>, _>>()?;
-        let secrets = SecretFiles::ensure(&home, &names)?;
-        let authority = CertificateAuthority::ensure(&home.secrets().join("tls"))?;
-        let operator = authority.ensure_issued(
-            "operator",
-            &CertificateRole::Operator("test".to_owned()),
-            &[],
-        )?;
-        let partition_proxy = PartitionProxy::default();
-        let arbiters =
-            start_arbiters(&spec, &home, &secrets, &authority, &partition_proxy, &names).await?;
-        let prepared_regions =
-            futures::future::try_join_all(names.iter().map(|region| prepare_region(&home, region)))
-                .await?;
-        let sandbox_stop = CancellationToken::new();
-        let sandbox_url = start_sandbox(&secrets, sandbox_stop.clone(), |config| {
-            config.has_rate_limits =
-                spec.arbiter_env.iter().any(|(name, _)| name.ends_with("PAYMENTS__CALLS_PER_S"));
-            config.processing = Duration::from_secs(1);
-            for prepared in &prepared_regions {
-                let (region, url) = (&prepared.region, webhook_url(prepared.public));
-                config.add_region(&secrets.of(region), None, url)?;
-            }
-            Ok(())
-        })
-        .await?;
-        let http = client::http()?;
-        let mut peers = Vec::new();
-        for PreparedRegion { region, peer, .. } in &prepared_regions {
-            let listener = TcpListener::bind(free_address()?).await;
-            let listener = listener.context("binding the proxy's port of a region")?;
-            peers.push((region.clone(), listener.local_addr()?));
-            partition_proxy.open(region.as_str(), listener, *peer);
-        }
+        let mut plan = ClusterPlan::new(&ClusterHome::new(Some(folder.path().to_owned()))?, names)?;
+        plan.settings = SharedServerSettings {
+            worker_threads: spec.worker_threads,
+            redis_timeout_ms: spec.redis_timeout_ms,
+            autonomy_ms: spec.autonomy_ms,
+            heartbeat_ms: spec.heartbeat_ms,
+            ..Default::default()
+        };
         let mut cluster = TestCluster {
             regions: Vec::new(),
-            arbiters,
-            partition_proxy,
-            sandbox_url,
-            peers,
-            spec,
-            authority,
-            operator,
-            secrets,
-            home,
-            http,
-            sandbox_stop,
+            arbiters: Vec::new(),
+            partition_proxy: PartitionProxy::default(),
+            sandbox_url: String::new(),
+            operator: plan.add_operator("test")?,
+            plan: plan.clone(),
+            arbiter_env: spec.arbiter_env,
+            http: client::http()?,
+            sandbox_stop: CancellationToken::new(),
             _folder: folder,
         };
+
+        let mut arbiters = Vec::new();
+        for _ in 0..spec.arbiters {
+            arbiters.push(cluster.plan_arbiter(&mut plan).await?);
+        }
+        for arbiter in &arbiters {
+            cluster.start_arbiter(&plan, arbiter)?;
+        }
+
+        let preparing =
+            plan.regions.iter().enumerate().map(|(at, name)| prepare_region(&plan.home, name, at));
+        cluster.regions = futures::future::try_join_all(preparing).await?;
+        cluster.sandbox_url =
+            start_sandbox(&plan.secrets, cluster.sandbox_stop.clone(), |config| {
+                config.has_rate_limits = spec
+                    .arbiter_env
+                    .iter()
+                    .any(|(name, _)| name.ends_with("PAYMENTS__CALLS_PER_S"));
+                config.processing = Duration::from_secs(1);
+                for ClusterRegion { region, node, .. } in &cluster.regions {
+                    config.add_region(&plan.secrets.of(region), None, webhook_url(node.public))?;
+                }
+                Ok(())
+            })
+            .await?;
+        for ClusterRegion { region, peer, .. } in &cluster.regions {
+            let route = cluster.open_route(region.as_str(), *peer).await?;
+            cluster.plan.peers.push((region.clone(), route));
+        }
+
         cluster.wait_until_arbiters_ready().await?;
-        for prepared in prepared_regions {
-            let region = cluster.configure_region(prepared)?;
-            cluster.regions.push(region);
+        for region in &cluster.regions {
+            cluster.write_node(region, "state")?;
         }
         Ok(cluster)
     }
 
-    pub(crate) fn configure_region(&self, prepared: PreparedRegion) -> Result<ClusterRegion> {
-        let PreparedRegion {
-            region,
-            public,
-            admin,
-            peer,
-            postgres: (postgres, postgres_access),
-            redis: (redis, redis_access),
-        } = prepared;
-        let file = self.home.subfolder(&format!("{region}/node")).join("node.toml");
-        let text = self.node_config(
-            &region,
-            "state",
-            [public, admin, peer],
-            (&postgres_access, &redis_access),
-        )?;
-        std::fs::write(&file, text).with_context(|| format!("writing {}", file.display()))?;
-        let node = RegionNodeProcess::new(self.regions.len(), file, public, admin);
-        Ok(ClusterRegion { region, node, postgres, redis, peer, postgres_access, redis_access })
+    /// The plan with the present values of the public fields, which a test may change.
+    pub(crate) fn current_plan(&self) -> ClusterPlan {
+        let (arbiters, sandbox_url) = (self.members(), self.sandbox_url.clone());
+        ClusterPlan { arbiters, sandbox_url, ..self.plan.clone() }
     }
 
-    /// Returns a node's configuration. `state` names the node's state folder.
-    pub(crate) fn node_config(
-        &self,
-        region: &RegionName,
-        state: &str,
-        [public, admin, peer]: [SocketAddr; 3],
-        (postgres, redis): (&PostgresAccess, &RedisAccess),
-    ) -> Result<String> {
-        let state_dir = self.home.subfolder(&format!("{region}/node")).join(state);
-        std::fs::create_dir_all(&state_dir)
-            .with_context(|| format!("creating {}", state_dir.display()))?;
-        let role = CertificateRole::Region(region.as_str().parse()?);
-        let access = ArbiterSection {
-            urls: self.arbiters.iter().map(|arbiter| arbiter.member.peer_url.clone()).collect(),
-            tls: self.authority.ensure_issued(region.as_str(), &role, &[])?,
-            autonomy_ms: self.spec.autonomy_ms,
-        };
-        let peers: Vec<_> =
-            self.peers.iter().filter(|(other, _)| other != region).cloned().collect();
-        let config = NodeConfig {
-            region,
-            state_dir: &state_dir,
-            roles: &ALL_ROLES,
-            worker_threads: self.spec.worker_threads,
-            public,
-            admin,
-            postgres,
-            redis,
-            secrets: &self.secrets,
-            sandbox_url: &self.sandbox_url,
-            smtp: None,
-            peer_port: Some(&PeerPortSection { listen: peer, tls: access.tls.clone() }),
-            peers: &peers,
-            arbiter: Some(&access),
-            capacity: None,
-        };
-        config.text_with_redis_timeout(self.spec.redis_timeout_ms)
+    /// Opens a port of the proxy that leads to a server, and returns its address.
+    async fn open_route(&self, server: &str, to: SocketAddr) -> Result<SocketAddr> {
+        let route = free_address()?;
+        let listener = TcpListener::bind(route).await;
+        let listener = listener.with_context(|| format!("binding the proxy's port of {server}"))?;
+        self.partition_proxy.open(server, listener, to);
+        Ok(route)
+    }
+
+    /// Adds the next arbiter to `plan`, on free ports behind the proxy.
+    pub(crate) async fn plan_arbiter(&self, plan: &mut ClusterPlan) -> Result<ArbiterPlan> {
+        let (id, peer_listen) = (plan.arbiters.len() as u64 + 1, free_address()?);
+        let route = self.open_route(&arbiter_name(id), peer_listen).await?;
+        Ok(plan.add_arbiter(id, route, peer_listen, free_address()?))
+    }
+
+    pub(crate) fn start_arbiter(
+        &mut self,
+        plan: &ClusterPlan,
+        arbiter: &ArbiterPlan,
+    ) -> Result<()> {
+        let file = plan.write_arbiter(arbiter)?;
+        let started = ClusterArbiter::start(arbiter.member.clone(), file, self.arbiter_env)?;
+        self.register_caller(started.pid(), &arbiter.name);
+        self.arbiters.push(started);
+        Ok(())
+    }
+
+    /// Writes the configuration of a region's node. `state` names the node's state folder.
+    pub(crate) fn write_node(&self, region: &ClusterRegion, state: &str) -> Result<()> {
+        let mut node = region.node.plan(Some(region.peer));
+        node.state_dir.set_file_name(state);
+        self.current_plan().write_node(&region.plan, &node).map(drop)
     }
 
     pub(crate) fn register_caller(&self, pid: Option<i32>, name: &str) {
@@ -280,7 +241,7 @@ impl TestCluster {
     /// Restarts an arbiter after it ended.
     pub fn restart_arbiter(&mut self, id: u64) -> Result<()> {
         let arbiter = &mut self.arbiters[id as usize - 1];
-        arbiter.start_again(self.spec.arbiter_env)?;
+        arbiter.start_again(self.arbiter_env)?;
         let pid = arbiter.pid();
         self.register_caller(pid, &arbiter_name(id));
         Ok(())
@@ -360,18 +321,8 @@ impl TestCluster {
 
     /// Waits until every region shows a concert.
     pub async fn wait_until_shown(&self, concert: &str) -> Result<()> {
-        let deadline = Instant::now() + Duration::from_secs(20);
-        for region in &self.regions {
-            let url = format!("http://{}/v1/concerts/{concert}", region.node.public);
-            while !self.http.get(&url).send().await.is_ok_and(|answer| answer.status().is_success())
-            {
-                if Instant::now() > deadline {
-                    bail!("{url} does not show the new concert");
-                }
-                tokio::time::sleep(Duration::from_millis(20)).await;
-            }
-        }
-        Ok(())
+        let nodes = self.regions.iter().map(|region| region.node.public).collect();
+        wait_until_shown(&self.http, nodes, concert).await
     }
 
     /// Fetches the leader's view of a concert's tickets.
@@ -381,65 +332,38 @@ impl TestCluster {
 
     /// Keys that sign a region's ids and sessions.
     pub fn ring(&self, region: &RegionName) -> Result<region_api::KeyRing> {
-        Ok(region_api::KeyRing::from_json(&std::fs::read(self.secrets.of(region).ring)?)?)
+        Ok(region_api::KeyRing::from_json(&std::fs::read(self.plan.secrets.of(region).ring)?)?)
     }
 
     /// Fetches the status of one region's node.
     pub async fn status(&self, at: usize) -> Result<NodeStatus> {
         let url = format!("http://{}/v1/status", self.regions[at].node.admin);
-        let token = read_secret(&self.secrets.of(&self.regions[at].region).operator_token)?;
+        let token = read_secret(&self.plan.secrets.of(&self.regions[at].region).operator_token)?;
         client::fetch_json(self.http.get(url).bearer_auth(token)).await
     }
 
     /// Connects to a region's database as the region's role.
     pub async fn sql(&self, at: usize) -> Result<tokio_postgres::Client> {
-        let region = &self.regions[at];
-        let mut address = region.postgres.superuser(&region.postgres_access.database);
-        address.user.clone_from(&region.postgres_access.user);
-        address.password = read_secret(&region.postgres_access.password_file)?;
-        Ok(address.connect().await?)
+        connect(&self.regions[at].postgres, &self.regions[at].plan.postgres).await
     }
 
     /// Connects to a region's database as superuser.
     pub async fn sql_superuser(&self, at: usize) -> Result<tokio_postgres::Client> {
         let region = &self.regions[at];
-        Ok(region.postgres.superuser(&region.postgres_access.database).connect().await?)
+        Ok(region.postgres.superuser(&region.plan.postgres.database).connect().await?)
     }
 
     /// Writes `cluster.json` as `up` does, so that tests can run commands. Returns the value for
     /// `--home`.
     pub fn write_cluster_file(&self) -> Result<&Path> {
-        self.cluster_file().write(&self.home)?;
-        Ok(self.home.path())
+        self.cluster_file().write(&self.plan.home)?;
+        Ok(self.plan.home.path())
     }
 
     /// Describes the cluster as `cluster.json` does.
     pub fn cluster_file(&self) -> ClusterFile {
-        let region = |region: &ClusterRegion| RegionAccess {
-            region: region.region.clone(),
-            public: format!("http://{}", region.node.public),
-            admin: format!("http://{}", region.node.admin),
-            position: None,
-            operator_token_file: self.secrets.of(&region.region).operator_token,
-            door_token_file: self.secrets.of(&region.region).door_token,
-            ticket_public_key_file: self.secrets.ticket_public_keys.clone(),
-            postgres: region.postgres_access.clone(),
-            redis: region.redis_access.clone(),
-            node_folder: region.node.folder().to_owned(),
-            admin_ca_file: None,
-        };
-        ClusterFile {
-            regions: self.regions.iter().map(region).collect(),
-            edges: Vec::new(),
-            arbiters: self.members(),
-            operator_certificate: Some(self.operator.clone()),
-            arbiter_token_file: Some(self.secrets.arbiter_token.clone()),
-            sandbox: Some(SandboxAccess::of(self.sandbox_url.clone(), &self.secrets)),
-            stripe: None,
-            mail_viewer: None,
-            master_keys_file: self.secrets.master_keys.clone(),
-            records_folder: self.home.subfolder("records"),
-        }
+        let access = |it: &ClusterRegion| self.plan.region_access(&it.plan, &it.node.plan(None));
+        self.current_plan().cluster_file(self.regions.iter().map(access).collect())
     }
 
     /// Waits until no work is pending in any region, see [`crate::TestRegion::wait_until_settled`].
@@ -463,84 +387,17 @@ impl Drop for TestCluster {
     }
 }
 
-/// Name of an arbiter in the partition proxy, and of its folder.
-pub(crate) fn arbiter_name(id: u64) -> String {
-    format!("arbiter-{id}")
-}
-
-async fn start_arbiters(
-    spec: &TestClusterSpec,
-    home: &ClusterHome,
-    secrets: &SecretFiles,
-    authority: &CertificateAuthority,
-    partition_proxy: &PartitionProxy,
-    regions: &[RegionName],
-) -> Result<Vec<ClusterArbiter>> {
-    let (mut members, mut listen_addresses) = (Vec::new(), Vec::new());
-    for id in 1..=spec.arbiters {
-        let (peer_listen, operator_listen) = (free_address()?, free_address()?);
-        let proxy_listener = TcpListener::bind(free_address()?)
-            .await
-            .context("binding the proxy's port of an arbiter")?;
-        let data_dir = home.subfolder(&arbiter_name(id)).join("data");
-        std::fs::create_dir_all(&data_dir)
-            .with_context(|| format!("creating {}", data_dir.display()))?;
-        let (peer_url, operator_url) = (
-            format!("https://{}", proxy_listener.local_addr()?),
-            format!("https://{operator_listen}"),
-        );
-        members.push(ArbiterAccess { id, peer_url, operator_url, data_dir });
-        partition_proxy.open(&arbiter_name(id), proxy_listener, peer_listen);
-        listen_addresses.push((peer_listen, operator_listen));
-    }
-    let mut arbiters = Vec::new();
-    for (member, (peer_listen, operator_listen)) in members.iter().zip(listen_addresses) {
-        let name = arbiter_name(member.id);
-        let tls = authority.ensure_issued(
-            &name,
-            &CertificateRole::Arbiter(member.id),
-            &[IpAddr::from(own_address())],
-        )?;
-        let config = ArbiterConfig {
-            id: member.id,
-            data_dir: &member.data_dir,
-            peer_listen,
-            operator_listen,
-            tls: &tls,
-            operator_token_file: &secrets.arbiter_token,
-            reader_token_file: &secrets.arbiter_reader_token,
-            join: false,
-            members: &members,
-            regions,
-            heartbeat_ms: spec.heartbeat_ms,
-        };
-        let file = home.subfolder(&name).join("arbiter.toml");
-        std::fs::write(&file, config.text()?)
-            .with_context(|| format!("writing {}", file.display()))?;
-        let arbiter = ClusterArbiter::start(member.clone(), file, spec.arbiter_env)?;
-        if let Some(pid) = arbiter.pid() {
-            partition_proxy.register_caller(pid, &name);
-        }
-        arbiters.push(arbiter);
-    }
-    Ok(arbiters)
-}
-
 /// Starts the PostgreSQL and Redis of a region and picks the addresses of its node.
 pub(crate) async fn prepare_region(
     home: &ClusterHome,
     region: &RegionName,
-) -> Result<PreparedRegion> {
+    at: usize,
+) -> Result<ClusterRegion> {
     let names = [format!("{region}-postgres"), format!("{region}-redis")];
-    let starting =
-        (start_postgres(home, &names[0], PostgresPurpose::Tests), start_redis(home, &names[1]));
-    let (postgres, redis) = tokio::try_join!(starting.0, starting.1)?;
-    Ok(PreparedRegion {
-        region: region.clone(),
-        public: free_address()?,
-        admin: free_address()?,
-        peer: free_address()?,
-        postgres,
-        redis,
-    })
+    let postgres = postgres_copies::start(PostgresPurpose::Tests);
+    let RegionServers { postgres, redis, plan } =
+        RegionServers::start(home, region, names, postgres).await?;
+    let file = home.subfolder(&format!("{region}/node")).join("node.toml");
+    let node = RegionNodeProcess::new(at, file, free_address()?, free_address()?);
+    Ok(ClusterRegion { region: region.clone(), node, postgres, redis, peer: free_address()?, plan })
 }

@@ -2,19 +2,21 @@
 //!
 //! One task owns a [`TestRegion`]; the addresses, clients and keys that it returns may be shared.
 
-use crate::node_process::RegionNodeProcess;
+use crate::cluster_plan::{ClusterPlan, NodePlan, RegionPlan, SharedServerSettings};
+use crate::node_process::{RegionNodeProcess, wait_until_shown};
 use crate::region_servers::{
-    free_address, start_postgres, start_redis, start_sandbox, wait_until_settled, webhook_url,
+    RegionServers, connect, free_address, start_sandbox, wait_until_settled, webhook_url,
 };
-use crate::servers::{LocalPostgres, LocalRedis, PostgresPurpose, TemporaryFolder, testing};
+use crate::servers::{
+    LocalPostgres, LocalRedis, PostgresPurpose, TemporaryFolder, postgres_copies, testing,
+};
 use anyhow::{Context as _, Result, bail};
-use arbiter_api::CertificateRole;
-use cluster::certificates::{CertificateAuthority, CertificateFiles};
+use cluster::certificates::CertificateFiles;
 use cluster::client::{self, AdminAccess};
 use cluster::home::ClusterHome;
-use cluster::node_config::{ALL_ROLES, NodeConfig, PeerPortSection, TEST_REDIS_TIMEOUT_MS};
+use cluster::node_config::{ALL_ROLES, TEST_REDIS_TIMEOUT_MS};
 use cluster::secrets::{RegionSecretFiles, SecretFiles, write_once};
-use cluster::{ClusterFile, PostgresAccess, RedisAccess, RegionAccess, SandboxAccess, read_secret};
+use cluster::{ClusterFile, RegionAccess, read_secret};
 use region_api::wire::{Concert, ConcertStatus, NodeStatus};
 use region_api::{KeyRing, RegionName};
 use sandbox::payment_provider::SandboxConfig;
@@ -22,7 +24,7 @@ use sandbox::payment_provider::faults::SandboxFaults;
 use serde_json::json;
 use std::net::{IpAddr, SocketAddr};
 use std::path::{Path, PathBuf};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 use tokio_util::sync::CancellationToken;
 
 /// Configuration of a [`TestRegion`].
@@ -77,6 +79,42 @@ impl Default for TestRegionSpec {
     }
 }
 
+impl TestRegionSpec {
+    fn cluster_plan(&self, folder: &Path, region: &RegionName) -> Result<ClusterPlan> {
+        let home = ClusterHome::new(Some(folder.to_owned()))?;
+        if let Some(folder) = &self.shared_secrets_folder {
+            home.create()?;
+            copy_secrets(folder, &home)?;
+        }
+        let regions = self.peers.iter().map(|(peer, _)| peer).chain([region]);
+        Ok(ClusterPlan {
+            authority_folder: home.secrets(),
+            peers: self.peers.clone(),
+            settings: SharedServerSettings {
+                worker_threads: self.worker_threads,
+                redis_timeout_ms: self.redis_timeout_ms,
+                payment_keys: format!("{}\n", self.payment_keys),
+                extra_config: self.extra_config.clone(),
+                ..Default::default()
+            },
+            ..ClusterPlan::new(&home, regions.cloned().collect())?
+        })
+    }
+
+    fn node_plan(&self, home: &ClusterHome, number: usize) -> Result<NodePlan> {
+        let address =
+            |of_first: Option<_>| of_first.filter(|_| number == 0).map_or_else(free_address, Ok);
+        let has_peer_port = self.peer.is_some() || !self.peers.is_empty();
+        let peer = has_peer_port.then(|| address(self.peer)).transpose()?;
+        let folder = home.subfolder(&format!("node-{number}"));
+        Ok(NodePlan {
+            roles: self.nodes[number].clone(),
+            hosts: peer.iter().map(SocketAddr::ip).collect(),
+            ..NodePlan::new(folder, address(self.public)?, free_address()?, peer)
+        })
+    }
+}
+
 /// A running region with its own PostgreSQL, Redis and payment provider.
 pub struct TestRegion {
     /// The queue's server.
@@ -87,11 +125,8 @@ pub struct TestRegion {
     pub nodes: Vec<RegionNodeProcess>,
     /// Base URL of the payment provider, which runs inside this process.
     pub sandbox_url: String,
-    region: RegionName,
-    home: ClusterHome,
-    secrets: SecretFiles,
-    postgres_access: PostgresAccess,
-    redis_access: RedisAccess,
+    plan: ClusterPlan,
+    region: RegionPlan,
     http: reqwest::Client,
     sandbox_stop: CancellationToken,
     // Dropped last, because all servers write into it.
@@ -102,109 +137,62 @@ impl TestRegion {
     /// Starts all servers and waits until the nodes accept reservations.
     pub async fn start(spec: TestRegionSpec) -> Result<TestRegion> {
         let folder = testing::temporary_folder("region")?;
-        let home = ClusterHome::new(Some(folder.path().to_owned()))?;
-        home.create()?;
-        if let Some(folder) = &spec.shared_secrets_folder {
-            copy_secrets(folder, &home)?;
-        }
-        let region = RegionName::new(spec.region)?;
-        let peers = spec.peers.iter().map(|(peer, _)| peer);
-        let secrets = SecretFiles::ensure(&home, peers.chain([&region]))?;
-        let (postgres, postgres_access) = start_postgres(&home, "postgres", spec.purpose).await?;
-        let (redis, redis_access) = start_redis(&home, "redis").await?;
-        let mut addresses = Vec::new();
-        for number in 0..spec.nodes.len() {
-            let named = spec.public.filter(|_| number == 0);
-            addresses.push((named.map_or_else(free_address, Ok)?, free_address()?));
-        }
+        let name = RegionName::new(spec.region)?;
+        let mut plan = spec.cluster_plan(folder.path(), &name)?;
+        let (names, postgres) =
+            (["postgres", "redis"].map(String::from), postgres_copies::start(spec.purpose));
+        let RegionServers { postgres, redis, plan: region } =
+            RegionServers::start(&plan.home, &name, names, postgres).await?;
+        let node_plans = (0..spec.nodes.len()).map(|number| spec.node_plan(&plan.home, number));
+        let node_plans = node_plans.collect::<Result<Vec<_>>>()?;
+
         let sandbox_stop = CancellationToken::new();
-        let sandbox_url = match &spec.sandbox_url {
+        plan.sandbox_url = match &spec.sandbox_url {
             Some(url) => {
-                secrets.share_payment_key(&region)?;
+                plan.secrets.share_payment_key(&name)?;
                 url.clone()
             }
             None => {
                 let configure = |config: &mut SandboxConfig| {
                     config.processing = spec.processing;
                     // The node forwards the events of other regions that use this provider.
-                    addresses.first().map_or(Ok(()), |(public, _)| {
-                        config.add_region(&secrets.of(&region), None, webhook_url(*public))
+                    node_plans.first().map_or(Ok(()), |node| {
+                        config.add_region(&plan.secrets.of(&name), None, webhook_url(node.public))
                     })
                 };
-                start_sandbox(&secrets, sandbox_stop.clone(), configure).await?
+                start_sandbox(&plan.secrets, sandbox_stop.clone(), configure).await?
             }
         };
-        let mut test_region = TestRegion {
+
+        let mut started = TestRegion {
             redis,
             postgres,
             nodes: Vec::new(),
-            sandbox_url,
+            sandbox_url: plan.sandbox_url.clone(),
+            plan,
             region,
-            home,
-            secrets,
-            postgres_access,
-            redis_access,
             http: client::http()?,
             sandbox_stop,
             _folder: folder,
         };
-        for (number, (roles, (public, admin))) in spec.nodes.iter().zip(addresses).enumerate() {
-            let config = test_region.write_config(&spec, number, roles, (public, admin))?;
-            test_region.nodes.push(RegionNodeProcess::start(number, config, public, admin, &[])?);
+        for (number, node) in node_plans.iter().enumerate() {
+            let file = started.plan.write_node(&started.region, node)?;
+            started.nodes.push(RegionNodeProcess::start(
+                number,
+                file,
+                node.public,
+                node.admin,
+                &[],
+            )?);
         }
-        test_region.wait_until_ready().await?;
-        Ok(test_region)
-    }
-
-    fn write_config(
-        &self,
-        spec: &TestRegionSpec,
-        number: usize,
-        roles: &[&str],
-        (public, admin): (SocketAddr, SocketAddr),
-    ) -> Result<PathBuf> {
-        let folder = self.home.subfolder(&format!("node-{number}"));
-        let state_dir = folder.join("state");
-        std::fs::create_dir_all(&state_dir)
-            .with_context(|| format!("creating {}", state_dir.display()))?;
-        let peer_port = match spec.peer.is_some() || !spec.peers.is_empty() {
-            true => {
-                let listen = spec.peer.filter(|_| number == 0).map_or_else(free_address, Ok)?;
-                Some(PeerPortSection { listen, tls: self.certificate(&[listen.ip()])? })
-            }
-            false => None,
-        };
-        let config = NodeConfig {
-            region: &self.region,
-            state_dir: &state_dir,
-            roles,
-            worker_threads: spec.worker_threads,
-            public,
-            admin,
-            postgres: &self.postgres_access,
-            redis: &self.redis_access,
-            secrets: &self.secrets,
-            sandbox_url: &self.sandbox_url,
-            smtp: None,
-            peer_port: peer_port.as_ref(),
-            peers: &spec.peers,
-            arbiter: None,
-            capacity: None,
-        };
-        let file = folder.join("node.toml");
-        let text = config.text_with_redis_timeout(spec.redis_timeout_ms)?;
-        let text = text.replace("[payments]\n", &format!("[payments]\n{}\n", spec.payment_keys));
-        std::fs::write(&file, text + &spec.extra_config)
-            .with_context(|| format!("writing {}", file.display()))?;
-        Ok(file)
+        started.wait_until_ready().await?;
+        Ok(started)
     }
 
     /// The region's certificate, valid at least for these addresses. The authority is among the
     /// secrets that regions share.
     pub fn certificate(&self, addresses: &[IpAddr]) -> Result<CertificateFiles> {
-        let (name, authority) = (self.region.as_str(), &self.secrets.folder);
-        let role = CertificateRole::Region(name.parse()?);
-        CertificateAuthority::ensure(authority)?.ensure_issued(name, &role, addresses)
+        self.plan.region_certificate(&self.region.name, addresses)
     }
 
     /// Waits until every running node is ready.
@@ -222,41 +210,21 @@ impl TestRegion {
 
     /// Name of the region.
     pub fn region(&self) -> RegionName {
-        self.region.clone()
+        self.region.name.clone()
     }
 
     /// Describes the region as in `cluster.json`, with the addresses of the first node.
     pub fn cluster_file_entry(&self, position: Option<[f64; 2]>) -> RegionAccess {
-        let (node, secrets) = (&self.nodes[0], &self.secrets);
         RegionAccess {
-            region: self.region.clone(),
-            public: format!("http://{}", node.public),
-            admin: format!("http://{}", node.admin),
             position,
-            operator_token_file: self.own_secrets().operator_token,
-            door_token_file: self.own_secrets().door_token,
-            ticket_public_key_file: secrets.ticket_public_keys.clone(),
-            postgres: self.postgres_access.clone(),
-            redis: self.redis_access.clone(),
-            node_folder: node.folder().to_owned(),
-            admin_ca_file: None,
+            ..self.plan.region_access(&self.region, &self.nodes[0].plan(None))
         }
     }
 
     /// Describes the region and its payment provider as `cluster.json` does.
     pub fn cluster_file(&self) -> ClusterFile {
-        ClusterFile {
-            regions: vec![self.cluster_file_entry(None)],
-            edges: Vec::new(),
-            arbiters: Vec::new(),
-            operator_certificate: None,
-            arbiter_token_file: None,
-            sandbox: Some(SandboxAccess::of(self.sandbox_url.clone(), &self.secrets)),
-            stripe: None,
-            mail_viewer: None,
-            master_keys_file: self.secrets.master_keys.clone(),
-            records_folder: self.home.subfolder("records"),
-        }
+        let plan = ClusterPlan { sandbox_url: self.sandbox_url.clone(), ..self.plan.clone() };
+        plan.cluster_file(vec![self.cluster_file_entry(None)])
     }
 
     /// HTTP client for any request.
@@ -271,12 +239,12 @@ impl TestRegion {
 
     /// Paths of the secrets that only this region has.
     pub fn own_secrets(&self) -> RegionSecretFiles {
-        self.secrets.of(&self.region)
+        self.plan.secrets.of(&self.region.name)
     }
 
     /// Paths of the secrets that it shares with other servers.
     pub fn secrets(&self) -> &SecretFiles {
-        &self.secrets
+        &self.plan.secrets
     }
 
     /// Address and credential of the first node's port for operators.
@@ -286,15 +254,12 @@ impl TestRegion {
 
     /// Connects to the database as the region's role.
     pub async fn sql(&self) -> Result<tokio_postgres::Client> {
-        let mut address = self.postgres.superuser(&self.postgres_access.database);
-        address.user.clone_from(&self.postgres_access.user);
-        address.password = read_secret(&self.postgres_access.password_file)?;
-        Ok(address.connect().await?)
+        connect(&self.postgres, &self.region.postgres).await
     }
 
     /// Connects to the database as superuser.
     pub async fn sql_superuser(&self) -> Result<tokio_postgres::Client> {
-        Ok(self.postgres.superuser(&self.postgres_access.database).connect().await?)
+        Ok(self.postgres.superuser(&self.region.postgres.database).connect().await?)
     }
 
     /// Creates a concert. Fills in `title` and `sale_opens_at` where `body` lacks them.
@@ -314,31 +279,8 @@ impl TestRegion {
         if !answer.status().is_success() {
             bail!("creating concert {concert}: {} {}", answer.status(), answer.text().await?);
         }
-        self.wait_until_on_sale(concert).await
-    }
-
-    /// Waits until every node shows the concert to buyers.
-    async fn wait_until_on_sale(&self, concert: &str) -> Result<()> {
-        let deadline = Instant::now() + Duration::from_secs(20);
-        for node in &self.nodes {
-            loop {
-                let url = format!("http://{}/v1/concerts/{concert}", node.public);
-                let shown = self
-                    .http
-                    .get(&url)
-                    .send()
-                    .await
-                    .is_ok_and(|answer| answer.status().is_success());
-                if shown {
-                    break;
-                }
-                if Instant::now() > deadline {
-                    bail!("{url} does not show the new concert");
-                }
-                tokio::time::sleep(Duration::from_millis(20)).await;
-            }
-        }
-        Ok(())
+        let nodes = self.nodes.iter().map(|node| node.public).collect();
+        wait_until_shown(&self.http, nodes, concert).await
     }
 
     /// Fetches a concert as buyers see it.
@@ -368,7 +310,7 @@ impl TestRegion {
 
     /// Changes the faults that the payment provider simulates.
     pub async fn set_provider_faults(&self, faults: &SandboxFaults) -> Result<()> {
-        let token = read_secret(&self.secrets.sandbox_control_token)?;
+        let token = read_secret(&self.plan.secrets.sandbox_control_token)?;
         // A new connection, because the provider may just have restarted.
         let request = cluster::client::http()?
             .put(format!("{}/control/faults", self.sandbox_url))
@@ -385,7 +327,7 @@ impl TestRegion {
 
     /// Folder of all servers.
     pub fn folder(&self) -> &Path {
-        self.home.path()
+        self.plan.home.path()
     }
 }
 

@@ -10,19 +10,16 @@ use super::report::{BenchLimit, BenchResult, median};
 use super::scripted_region::ScriptedRegion;
 use anyhow::{Context as _, Result, ensure};
 use arbiter_api::overview::{RegionCondition, RegionFigures};
-use arbiter_api::{CertificateRole, QuotaView, ReplicatedConcerts, SalesOverview};
+use arbiter_api::{QuotaView, ReplicatedConcerts, SalesOverview};
 use cluster::arbiter_client::ArbiterClient;
-use cluster::arbiter_config::ArbiterConfig;
-use cluster::certificates::CertificateAuthority;
 use cluster::home::ClusterHome;
-use cluster::secrets::SecretFiles;
-use cluster::{ArbiterAccess, read_secret};
+use cluster::read_secret;
 use http::header::{COOKIE, ORIGIN, SET_COOKIE};
-use local::ClusterArbiter;
-use local::servers::{free_port, own_address, testing};
+use local::cluster_plan::ClusterPlan;
+use local::servers::testing;
+use local::{ClusterArbiter, free_address};
 use operator::{concert, output};
 use region_api::RegionName;
-use std::net::SocketAddr;
 use std::time::{Duration, Instant};
 use tokio::task::JoinSet;
 
@@ -55,15 +52,13 @@ const PAGES: [(&str, &str, &str); 8] = [
 pub async fn run(options: &BenchOptions) -> Result<Vec<BenchResult>> {
     let folder = testing::temporary_folder("bench-console")?;
     let home = ClusterHome::new(Some(folder.path().to_owned()))?;
-    home.create()?;
     let names = (0..REGIONS).map(|number| RegionName::new(&format!("region-{number}")));
     let names = names.collect::<Result<Vec<_>, _>>()?;
-    let secrets = SecretFiles::ensure(&home, &[])?;
-    let authority = CertificateAuthority::ensure(&home.secrets().join("tls"))?;
-    let role = CertificateRole::Operator("bench".to_owned());
-    let operator = authority.ensure_issued("operator", &role, &[])?;
+    // Scripted regions need no secrets.
+    let mut plan = ClusterPlan { regions: names.clone(), ..ClusterPlan::new(&home, Vec::new())? };
+    let operator = plan.add_operator("bench")?;
     let http = operator.client()?.build()?;
-    let mut arbiter = start_arbiter(&home, &secrets, &authority, &names)?;
+    let mut arbiter = start_arbiter(&mut plan)?;
     arbiter.wait_until_ready(&http).await?;
     let client = ArbiterClient::new(&operator, std::slice::from_ref(&arbiter.member))?;
     let (on_sale, announced): (Vec<_>, Vec<_>) =
@@ -77,15 +72,13 @@ pub async fn run(options: &BenchOptions) -> Result<Vec<BenchResult>> {
     let mut regions = JoinSet::new();
     for name in &names {
         let (region, arbiter_url) = (name.as_str().parse()?, arbiter.member.peer_url.clone());
-        let files =
-            authority.ensure_issued(name.as_str(), &CertificateRole::Region(region), &[])?;
-        let http = files.client()?.build()?;
+        let http = plan.region_certificate(name, &[])?.client()?.build()?;
         let scripted = ScriptedRegion { region, http, arbiter_url, concerts_version };
         regions.spawn(scripted.run(queues.clone()));
     }
     let measured = async {
         open_sales(&client, &on_sale).await?;
-        let token = read_secret(&secrets.arbiter_token)?;
+        let token = read_secret(&plan.secrets.arbiter_token)?;
         let browser = ConsoleBrowser::log_in(http, &arbiter.member.operator_url, &token).await?;
         measure_pages(&browser, options.rounds * SAMPLES).await
     };
@@ -95,38 +88,10 @@ pub async fn run(options: &BenchOptions) -> Result<Vec<BenchResult>> {
     }
 }
 
-fn start_arbiter(
-    home: &ClusterHome,
-    secrets: &SecretFiles,
-    authority: &CertificateAuthority,
-    regions: &[RegionName],
-) -> Result<ClusterArbiter> {
-    let address = || anyhow::Ok(SocketAddr::from((own_address(), free_port(own_address())?)));
-    let (peer_listen, operator_listen) = (address()?, address()?);
-    let member = ArbiterAccess {
-        id: 1,
-        peer_url: format!("https://{peer_listen}"),
-        operator_url: format!("https://{operator_listen}"),
-        data_dir: home.subfolder("arbiter").join("data"),
-    };
-    std::fs::create_dir_all(&member.data_dir)?;
-    let role = CertificateRole::Arbiter(member.id);
-    let config = ArbiterConfig {
-        id: member.id,
-        data_dir: &member.data_dir,
-        peer_listen,
-        operator_listen,
-        tls: &authority.ensure_issued("arbiter", &role, &[peer_listen.ip()])?,
-        operator_token_file: &secrets.arbiter_token,
-        reader_token_file: &secrets.arbiter_reader_token,
-        join: false,
-        members: std::slice::from_ref(&member),
-        regions,
-        heartbeat_ms: None,
-    };
-    let file = home.subfolder("arbiter").join("arbiter.toml");
-    std::fs::write(&file, config.text()?)?;
-    ClusterArbiter::start(member, file, &[])
+fn start_arbiter(plan: &mut ClusterPlan) -> Result<ClusterArbiter> {
+    let (peer, operator) = (free_address()?, free_address()?);
+    let arbiter = plan.add_arbiter(1, peer, peer, operator);
+    ClusterArbiter::start(arbiter.member.clone(), plan.write_arbiter(&arbiter)?, &[])
 }
 
 async fn import(arbiter: &ArbiterClient, numbers: &[u64]) -> Result<()> {

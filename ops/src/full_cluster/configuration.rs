@@ -7,21 +7,18 @@
 use super::layout::{FullLayout, FullRegion, NamedServer};
 use super::server_folder::{DATA, ServerFolder};
 use anyhow::{Context as _, Result, bail};
-use arbiter_api::CertificateRole;
-use cluster::arbiter_config::ArbiterConfig;
 use cluster::certificates::{CertificateAuthority, CertificateFiles, CertificateRequest};
 use cluster::edge_config::{DATABASE, EdgeConfig, EdgeRegion, read_database};
 use cluster::home::ClusterHome;
-use cluster::layout::{ArbiterLayout, EDGES, EdgeLayout, REGION_CAPACITY, ZONE};
-use cluster::node_config::{ALL_ROLES, ArbiterSection, NodeConfig, PeerPortSection};
-use cluster::secrets::{SecretFiles, server_password};
+use cluster::layout::{ArbiterLayout, EdgeLayout, REGION_CAPACITY};
+use cluster::secrets::server_password;
 use cluster::{
     ArbiterAccess, ClusterFile, EdgeAccess, PostgresAccess, RedisAccess, RegionAccess,
     SandboxAccess,
 };
 use common::tls::AdminTls;
+use local::cluster_plan::{ArbiterPlan, ClusterPlan, NodePlan, RegionPlan};
 use local::servers::{PostgresPurpose, PostgresSpec, ProcessLifetime, RedisSpec, postgres, redis};
-use region_api::RegionName;
 use std::collections::BTreeMap;
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::net::{IpAddr, Ipv4Addr};
@@ -69,29 +66,26 @@ pub(super) fn data_folder(home: &ClusterHome, server: &str) -> PathBuf {
 
 /// Writes the folders of all servers, and `cluster.json` for commands on this machine.
 pub fn write(home: &ClusterHome, layout: &FullLayout) -> Result<ClusterFile> {
-    let authority = CertificateAuthority::ensure(&home.secrets().join("tls"))?;
-    let member = |(arbiter, id): (&ArbiterLayout, u64)| ArbiterAccess {
-        id,
-        peer_url: format!("https://{}", layout.route_to_arbiter(arbiter)),
-        operator_url: format!("https://{}", arbiter.operator_address()),
-        data_dir: PathBuf::new(),
+    let regions = layout.regions();
+    let names = regions.iter().map(|region| region.layout.region.clone());
+    let mut plan = ClusterPlan::new(home, names.collect())?;
+    plan.sandbox_url = layout.sandbox_url();
+    plan.settings.capacity = Some(REGION_CAPACITY);
+    plan.add_operator("local")?;
+    let add = |(it, id): (&ArbiterLayout, u64)| {
+        plan.add_arbiter(id, layout.route_to_arbiter(it), it.peer_address(), it.operator_address())
     };
-    let cluster = ConfigurationWriter {
-        home,
-        layout,
-        secrets: SecretFiles::ensure(home, layout.regions().iter().map(|it| &it.layout.region))?,
-        authority,
-        regions: layout.regions(),
-        members: layout.arbiters().iter().zip(layout.arbiter_ids).map(member).collect(),
-    };
+    let arbiters: Vec<_> = layout.arbiters().iter().zip(layout.arbiter_ids).map(add).collect();
+
+    let cluster = ConfigurationWriter { layout, authority: plan.authority()?, plan, regions };
     for region in &cluster.regions {
         cluster.write_postgres(region)?;
         cluster.write_redis(region)?;
         cluster.write_nodes(region)?;
     }
     cluster.write_haproxies()?;
-    for (arbiter, id) in layout.arbiters().iter().zip(layout.arbiter_ids) {
-        cluster.write_arbiter(arbiter, id)?;
+    for (addresses, arbiter) in layout.arbiters().iter().zip(arbiters) {
+        cluster.write_arbiter(addresses, arbiter)?;
     }
     for edge in layout.edges() {
         cluster.write_edge(&edge)?;
@@ -143,30 +137,27 @@ fn admin_tls(files: &CertificateFiles) -> Result<toml::Value> {
     Ok(toml::Value::try_from(AdminTls::On { certificate_file, key_file })?)
 }
 
+/// The addresses in the certificate of these servers. Health checks connect to loopback.
+fn certified_hosts(servers: &[impl Into<IpAddr> + Copy]) -> Vec<IpAddr> {
+    servers.iter().copied().map(Into::into).chain([Ipv4Addr::LOCALHOST.into()]).collect()
+}
+
 /// Data that the configuration of several servers needs.
 struct ConfigurationWriter<'a> {
-    home: &'a ClusterHome,
     layout: &'a FullLayout,
-    secrets: SecretFiles,
+    plan: ClusterPlan,
     authority: CertificateAuthority,
     regions: Vec<FullRegion>,
-    members: Vec<ArbiterAccess>,
 }
 
 impl ConfigurationWriter<'_> {
     fn folder(&self, server: &str) -> Result<ServerFolder> {
-        ServerFolder::create(self.home, self.layout, server)
+        ServerFolder::create(&self.plan.home, self.layout, server)
     }
 
-    /// Returns the certificate that these servers share. Health checks connect to loopback.
-    fn certificate(
-        &self,
-        name: &str,
-        role: Option<&CertificateRole>,
-        servers: &[Ipv4Addr],
-    ) -> Result<CertificateFiles> {
-        let addresses = servers.iter().chain([&Ipv4Addr::LOCALHOST]).map(|it| IpAddr::V4(*it));
-        let request = CertificateRequest::new(role, &addresses.collect::<Vec<_>>());
+    /// Returns the certificate that these servers share.
+    fn certificate(&self, name: &str, servers: &[Ipv4Addr]) -> Result<CertificateFiles> {
+        let request = CertificateRequest::new(None, &certified_hosts(servers));
         self.authority.ensure_requested(name, &request)
     }
 
@@ -177,10 +168,11 @@ impl ConfigurationWriter<'_> {
     /// Writes the folders of PostgreSQL and its standby.
     fn write_postgres(&self, region: &FullRegion) -> Result<()> {
         let name = format!("{}-postgres", region.layout.region);
-        let (superuser_file, password) = server_password(self.home, &format!("{name}-superuser"))?;
+        let (superuser_file, password) =
+            server_password(&self.plan.home, &format!("{name}-superuser"))?;
         let (standby_file, standby_password) =
-            server_password(self.home, &format!("{name}-standby"))?;
-        let (_, role_password) = server_password(self.home, &name)?;
+            server_password(&self.plan.home, &format!("{name}-standby"))?;
+        let (_, role_password) = server_password(&self.plan.home, &name)?;
         let primary = self.folder(&name)?;
         primary.write("superuser-password", std::fs::read(&superuser_file)?)?;
         // Passwords consist of letters, digits, dashes and underscores.
@@ -194,7 +186,7 @@ impl ConfigurationWriter<'_> {
         let rules = postgres::access_rules(&["127.0.0.0/8", private_network.as_str()]);
         let rules = rules.replace("host ", "hostssl ");
         let [first, second] = region.postgres();
-        let certificate = self.certificate(&name, None, &[first.address, second.address])?;
+        let certificate = self.certificate(&name, &[first.address, second.address])?;
         for (server, partner) in [(&first, &second), (&second, &first)] {
             let folder = self.folder(&server.name)?;
             let settings = postgres::settings(&PostgresSpec {
@@ -218,8 +210,8 @@ impl ConfigurationWriter<'_> {
     /// Writes the folders of Redis and its replica.
     fn write_redis(&self, region: &FullRegion) -> Result<()> {
         let ([primary, replica], port) = (region.redis(), region.layout.redis().port());
-        let (password_file, password) = server_password(self.home, &primary.name)?;
-        let tls = self.certificate(&primary.name, None, &[primary.address, replica.address])?;
+        let (password_file, password) = server_password(&self.plan.home, &primary.name)?;
+        let tls = self.certificate(&primary.name, &[primary.address, replica.address])?;
         let replica_of = format!("replicaof {} {port}", primary.address);
         let servers = [
             (primary.clone(), replica.address, String::new()),
@@ -257,11 +249,11 @@ impl ConfigurationWriter<'_> {
     }
 
     /// Returns the access to the region's databases.
-    fn databases(&self, region: &FullRegion) -> Result<(PostgresAccess, RedisAccess)> {
+    fn databases(&self, region: &FullRegion) -> Result<RegionPlan> {
         let name = &region.layout.region;
         let [primary, standby] = region.postgres();
         let (superuser_file, _) =
-            server_password(self.home, &format!("{name}-postgres-superuser"))?;
+            server_password(&self.plan.home, &format!("{name}-postgres-superuser"))?;
         let postgres = PostgresAccess {
             host: primary.address,
             standby_host: Some(standby.address),
@@ -269,7 +261,7 @@ impl ConfigurationWriter<'_> {
             port: region.layout.postgres().port(),
             user: ROLE.to_owned(),
             database: ROLE.to_owned(),
-            password_file: server_password(self.home, &format!("{name}-postgres"))?.0,
+            password_file: server_password(&self.plan.home, &format!("{name}-postgres"))?.0,
             ca_file: Some(self.ca_file()),
         };
         let port = region.layout.redis().port();
@@ -278,85 +270,50 @@ impl ConfigurationWriter<'_> {
         let redis = RedisAccess {
             url,
             replica_url: Some(replica_url),
-            password_file: server_password(self.home, &format!("{name}-redis"))?.0,
+            password_file: server_password(&self.plan.home, &format!("{name}-redis"))?.0,
             ca_file: Some(self.ca_file()),
         };
-        Ok((postgres, redis))
+        Ok(RegionPlan { name: name.clone(), postgres, redis })
     }
 
     fn write_nodes(&self, region: &FullRegion) -> Result<()> {
-        let name = &region.layout.region;
-        let (postgres, redis) = self.databases(region)?;
-        let others = self.regions.iter().filter(|other| other.layout.region != *name);
-        let peers: Vec<_> = others
-            .map(|other| (other.layout.region.clone(), self.layout.route_to_region(region, other)))
-            .collect();
-        let role = CertificateRole::Region(name.as_str().parse()?);
-        let arbiter = ArbiterSection {
-            urls: self.members.iter().map(|member| member.peer_url.clone()).collect(),
-            tls: self.certificate(
-                name.as_str(),
-                Some(&role),
-                &region.nodes().map(|it| it.address),
-            )?,
-            autonomy_ms: None,
-        };
+        let databases = self.databases(region)?;
+        let route =
+            |to: &FullRegion| (to.layout.region.clone(), self.layout.route_to_region(region, to));
+        let plan =
+            ClusterPlan { peers: self.regions.iter().map(route).collect(), ..self.plan.clone() };
+        let hosts = certified_hosts(&region.nodes().map(|it| it.address));
+        let tls = plan.region_certificate(&databases.name, &hosts)?;
+
         for node in region.nodes() {
             let (folder, address) =
                 (self.folder(&node.name)?, self.layout.listen_address(node.address));
-            let listen = (address, region.layout.peer().port()).into();
-            let text = NodeConfig {
-                region: name,
-                state_dir: &folder.data,
-                roles: &ALL_ROLES,
-                worker_threads: None,
-                public: region.public_port(address),
-                admin: region.admin_port(address),
-                postgres: &postgres,
-                redis: &redis,
-                secrets: &self.secrets,
-                sandbox_url: &self.layout.sandbox_url(),
-                smtp: None,
-                peer_port: Some(&PeerPortSection { listen, tls: arbiter.tls.clone() }),
-                peers: &peers,
-                arbiter: Some(&arbiter),
-                capacity: Some(REGION_CAPACITY),
-            }
-            .text()?;
+            let (public, admin) = (region.public_port(address), region.admin_port(address));
+            let peer = Some((address, region.layout.peer().port()).into());
+            let mut node = NodePlan::new(folder.path.clone(), public, admin, peer);
+            (node.state_dir, node.hosts) = (folder.data.clone(), hosts.clone());
+            let text = plan.node_config(&databases, &node)?;
             let mut settings: toml::Table = text.parse()?;
             settings["public"]["base_url"] = format!("http://{}", region.shop()).into();
             let admin = settings["admin"].as_table_mut().context("`admin` is a table")?;
-            admin.insert("tls".to_owned(), admin_tls(&arbiter.tls)?);
+            admin.insert("tls".to_owned(), admin_tls(&tls)?);
             folder.write_with_secrets("node.toml", &toml::to_string(&settings)?)?;
         }
         Ok(())
     }
 
-    fn write_arbiter(&self, layout: &ArbiterLayout, id: u64) -> Result<()> {
-        let IpAddr::V4(route) = self.layout.route_to_arbiter(layout).ip() else {
-            bail!("the address of {} is not IPv4", layout.name());
-        };
-        let role = CertificateRole::Arbiter(id);
-        let tls = self.certificate(&layout.name(), Some(&role), &[layout.address, route])?;
-        let folder = self.folder(&layout.name())?;
-        let listening = ArbiterLayout { id, address: self.layout.listen_address(layout.address) };
-        let regions: Vec<RegionName> =
-            self.regions.iter().map(|region| region.layout.region.clone()).collect();
-        let text = ArbiterConfig {
-            id,
-            data_dir: &folder.data,
-            peer_listen: listening.peer_address(),
-            operator_listen: listening.operator_address(),
-            tls: &tls,
-            operator_token_file: &self.secrets.arbiter_token,
-            reader_token_file: &self.secrets.arbiter_reader_token,
-            join: id != layout.id,
-            members: &self.members,
-            regions: &regions,
-            heartbeat_ms: None,
+    fn write_arbiter(&self, layout: &ArbiterLayout, mut arbiter: ArbiterPlan) -> Result<()> {
+        // An arbiter that is replaced gets a new id and keeps its name.
+        (arbiter.name, arbiter.join) = (layout.name(), arbiter.member.id != layout.id);
+        let route = self.layout.route_to_arbiter(layout);
+        arbiter.hosts = certified_hosts(&[layout.address.into(), route.ip()]);
+        for listen in [&mut arbiter.peer_listen, &mut arbiter.operator_listen] {
+            listen.set_ip(self.layout.listen_address(layout.address).into());
         }
-        .text()?;
-        folder.write_with_secrets("arbiter.toml", &text)
+
+        let folder = self.folder(&arbiter.name)?;
+        arbiter.member.data_dir.clone_from(&folder.data);
+        folder.write_with_secrets("arbiter.toml", &self.plan.arbiter_config(&arbiter)?)
     }
 
     /// Returns an edge's configuration. Buyers get the `address` of their region.
@@ -373,20 +330,10 @@ impl ConfigurationWriter<'_> {
             admin: region.admin(),
         };
         let regions: Vec<EdgeRegion> = self.regions.iter().map(region).collect();
-        let text = EdgeConfig {
-            dns: layout.dns(),
-            admin: (self.layout.listen_address(layout.address), layout.admin().port()).into(),
-            operator_token_file: &self.secrets.edge_token,
-            secrets: &self.secrets,
-            cookies_file: &self.secrets.edge_cookies,
-            zone: ZONE,
-            nameservers: &EDGES.map(Into::into),
-            regions: &regions,
-            check_every_ms: None,
-        }
-        .text()?;
+        let admin = (self.layout.listen_address(layout.address), layout.admin().port()).into();
+        let text = EdgeConfig::new(layout.dns(), admin, &self.plan.secrets, &regions).text()?;
         let mut settings: toml::Table = text.parse()?;
-        let certificate = self.certificate(&layout.edge, None, &[layout.address])?;
+        let certificate = self.certificate(&layout.edge, &[layout.address])?;
         settings.insert("admin_tls".to_owned(), admin_tls(&certificate)?);
         let health = BTreeMap::from([("ca_file", certificate.ca_file)]);
         settings.insert("health".to_owned(), toml::Value::try_from(health)?);
@@ -413,7 +360,7 @@ impl ConfigurationWriter<'_> {
             let nodes = region.nodes().map(|node| region.public_port(node.address));
             section.insert("nodes".to_owned(), toml::Value::try_from(nodes)?);
         }
-        let file = self.home.subfolder("haproxy.toml");
+        let file = self.plan.home.subfolder("haproxy.toml");
         std::fs::write(&file, toml::to_string(&settings)?)
             .with_context(|| format!("writing {}", file.display()))?;
         for region in &self.regions {
@@ -432,10 +379,10 @@ impl ConfigurationWriter<'_> {
 
     fn write_sandbox(&self) -> Result<()> {
         let folder = self.folder("sandbox")?;
-        folder.copy_secret(&self.secrets.payment_key)?;
-        folder.copy_secret(&self.secrets.sandbox_control_token)?;
+        folder.copy_secret(&self.plan.secrets.payment_key)?;
+        folder.copy_secret(&self.plan.secrets.sandbox_control_token)?;
         for region in &self.regions {
-            let own = self.secrets.of(&region.layout.region);
+            let own = self.plan.secrets.of(&region.layout.region);
             folder.copy_secret(&own.webhook_secret)?;
             folder.copy_secret(&own.payment_key)?;
         }
@@ -444,9 +391,9 @@ impl ConfigurationWriter<'_> {
 
     fn write_prometheus(&self) -> Result<()> {
         let folder = self.folder("prometheus")?;
-        folder.copy_secret(&self.secrets.arbiter_reader_token)?;
+        folder.copy_secret(&self.plan.secrets.arbiter_reader_token)?;
         for region in &self.regions {
-            folder.copy_secret(&self.secrets.of(&region.layout.region).reader_token)?;
+            folder.copy_secret(&self.plan.secrets.of(&region.layout.region).reader_token)?;
         }
         folder.copy_secret(&self.ca_file())?;
         folder.write("alarms.yaml", include_str!("../../../monitoring/alarms.yaml"))?;
@@ -466,45 +413,27 @@ impl ConfigurationWriter<'_> {
     }
 
     fn describe(&self) -> Result<ClusterFile> {
-        let secrets = &self.secrets;
+        let secrets = &self.plan.secrets;
         let region = |region: &FullRegion| -> Result<RegionAccess> {
-            let (postgres, redis) = self.databases(region)?;
+            let node = NodePlan::new(PathBuf::new(), region.haproxy(), region.admin(), None);
             Ok(RegionAccess {
-                region: region.layout.region.clone(),
-                public: format!("http://{}", region.haproxy()),
                 admin: format!("https://{}", region.admin()),
-                position: Some(region.layout.position),
-                operator_token_file: secrets.of(&region.layout.region).operator_token,
-                door_token_file: secrets.of(&region.layout.region).door_token,
-                ticket_public_key_file: secrets.ticket_public_keys.clone(),
-                postgres,
-                redis,
-                node_folder: PathBuf::new(),
                 admin_ca_file: Some(self.ca_file()),
+                position: Some(region.layout.position),
+                ..self.plan.region_access(&self.databases(region)?, &node)
             })
         };
-        let edge = |layout: EdgeLayout| EdgeAccess {
-            dns: layout.dns(),
-            admin: format!("https://{}", layout.admin()),
-            edge: layout.edge,
-            zone: ZONE.to_owned(),
-            operator_token_file: secrets.edge_token.clone(),
-            folder: PathBuf::new(),
+        let edge = |it: EdgeLayout| EdgeAccess {
+            admin: format!("https://{}", it.admin()),
             admin_ca_file: Some(self.ca_file()),
+            ..EdgeConfig::new(it.dns(), it.admin(), secrets, &[]).access(&it.edge, PathBuf::new())
         };
-        let role = CertificateRole::Operator("local".to_owned());
-        let certificate = self.authority.ensure_issued("operator", &role, &[])?;
+        let arbiter = |it: &ArbiterAccess| ArbiterAccess { data_dir: PathBuf::new(), ..it.clone() };
         Ok(ClusterFile {
-            regions: self.regions.iter().map(region).collect::<Result<_>>()?,
             edges: self.layout.edges().into_iter().map(edge).collect(),
-            arbiters: self.members.clone(),
-            operator_certificate: Some(certificate),
-            arbiter_token_file: Some(secrets.arbiter_token.clone()),
+            arbiters: self.plan.arbiters.iter().map(arbiter).collect(),
             sandbox: Some(SandboxAccess::of(format!("http://{}", self.layout.sandbox()), secrets)),
-            stripe: None,
-            mail_viewer: None,
-            master_keys_file: secrets.master_keys.clone(),
-            records_folder: self.home.subfolder("records"),
+            ..self.plan.cluster_file(self.regions.iter().map(region).collect::<Result<_>>()?)
         })
     }
 }

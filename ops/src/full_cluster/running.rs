@@ -7,10 +7,11 @@ use super::configuration;
 use super::layout::{FullLayout, NamedServer};
 use super::server_folder::ServerFolder;
 use super::server_runner::{RunMode, ServerRunner, run_captured};
-use anyhow::{Context as _, Result, bail, ensure};
+use anyhow::{Context as _, Result, anyhow, ensure};
 use cluster::ClusterFile;
 use cluster::home::ClusterHome;
 use cluster::layout::REGIONS;
+use local::server_start::{check_url, repeat_check};
 use local::servers::{TemporaryFolder, testing};
 use local::{LinkQuality, PartitionProxy};
 use nix::sys::signal::Signal;
@@ -20,9 +21,9 @@ use operator::failover::redis_server::RedisServer;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::process::Stdio;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 use tokio::net::{TcpListener, TcpStream};
-use tokio::time::{sleep, timeout};
+use tokio::time::timeout;
 
 /// Second bytes of the loopback blocks for clusters of processes. Other tests use higher ones.
 const LOOPBACK_BLOCKS: std::ops::Range<u8> = 31..64;
@@ -150,23 +151,14 @@ impl FullCluster {
         let server = self.servers.iter().find(|server| server.name == name);
         let server = server.with_context(|| format!("there is no server {name}"))?;
         let check = async || match &server.check {
-            ReadinessCheck::Url(url) => {
-                let answer = self.http.get(url).send().await?;
-                ensure!(answer.status().is_success(), "{}", answer.text().await?);
-                Ok(())
-            }
+            ReadinessCheck::Url(url) => check_url(&self.http, url).await,
             ReadinessCheck::Port(address) => Ok(TcpStream::connect(*address).await.map(drop)?),
             ReadinessCheck::Postgres(postgres) => postgres.role().await.map(drop),
             ReadinessCheck::Redis(redis) => redis.role().await.map(drop),
         };
-        let begun = Instant::now();
-        while let Err(error) = timeout(CHECK_WITHIN, check()).await.context("no answer").flatten() {
-            if begun.elapsed() > READY_WITHIN {
-                bail!("{name} is not ready after {READY_WITHIN:?}: {error:#}");
-            }
-            sleep(Duration::from_millis(100)).await;
-        }
-        Ok(())
+        let check = || async { timeout(CHECK_WITHIN, check()).await.context("no answer")? };
+        let ready = repeat_check(READY_WITHIN, Duration::from_millis(100), check, || false).await;
+        ready.map_err(|error| anyhow!("{name} is not ready after {READY_WITHIN:?}: {error:#}"))
     }
 
     /// Ends servers with SIGKILL or SIGTERM. Fails unless they ran before and have stopped.

@@ -1,16 +1,17 @@
 //! An edge in front of test regions: the real program on free ports.
 
-use anyhow::{Context as _, Result, bail};
+use anyhow::{Context as _, Result};
 use cluster::EdgeAccess;
 use cluster::edge_config::{DATABASE, EdgeConfig, EdgeRegion};
 use cluster::home::source_root;
 use cluster::secrets::SecretFiles;
 use hickory_proto::rr::RecordType;
-use local::servers::process::{self, LaunchSpec, StartedProcess};
-use local::servers::{self, ProcessLifetime, TemporaryFolder, free_port, own_address, testing};
+use local::server_start::{self, launch_in};
+use local::servers::process::StartedProcess;
+use local::servers::{ProcessLifetime, TemporaryFolder, free_port, own_address, testing};
 use nix::sys::signal::Signal;
 use std::net::SocketAddr;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 /// Time limit for a start.
 const READY_WITHIN: Duration = Duration::from_secs(20);
@@ -47,58 +48,27 @@ impl TestEdge {
         let folder = testing::temporary_folder("edge")?;
         let at = |port| SocketAddr::from((own_address(), port));
         let (dns, admin) = (at(free_port(own_address())?), at(free_port(own_address())?));
-        let text = EdgeConfig {
-            dns,
-            admin,
-            operator_token_file: &spec.secrets.edge_token,
-            secrets: spec.secrets,
-            cookies_file: &spec.secrets.edge_cookies,
+        let settings = EdgeConfig {
             zone: spec.zone,
             nameservers: &[dns.ip()],
-            regions: spec.regions,
             check_every_ms: Some(spec.check_every_ms),
-        }
-        .text()?;
+            ..EdgeConfig::new(dns, admin, spec.secrets, spec.regions)
+        };
+        let (text, edge) = (settings.text()?, settings.access(spec.name, folder.path().to_owned()));
         let config = folder.path().join("edge.toml");
         std::fs::write(&config, format!("{text}{}", spec.extra_config))?;
         std::fs::copy(source_root().join("edge/data").join(DATABASE), folder.path().join(DATABASE))
             .context("copying the country database")?;
-        let started = process::launch(&LaunchSpec {
-            program: &local::program("edge")?,
-            args: vec!["--config".into(), config.into()],
-            env: Vec::new(),
-            cwd: folder.path(),
-            log: &folder.path().join("log"),
-            record: &process::record_file(folder.path(), "edge"),
-            user: None,
-            lifetime: ProcessLifetime::WithOwner(Signal::SIGKILL),
-        })?;
-        let edge = EdgeAccess {
-            edge: spec.name.to_owned(),
-            dns,
-            admin: format!("http://{admin}"),
-            zone: spec.zone.to_owned(),
-            operator_token_file: spec.secrets.edge_token.clone(),
-            folder: folder.path().to_owned(),
-            admin_ca_file: None,
-        };
-        let mut node = Self { edge, started, _folder: folder };
-        node.wait_until_ready().await?;
-        Ok(node)
-    }
 
-    async fn wait_until_ready(&mut self) -> Result<()> {
-        let begun = Instant::now();
-        while let Err(error) =
-            cluster::dns::addresses(self.edge.dns, &self.edge.zone, RecordType::A, None).await
-        {
-            if self.started.ended().is_some() || begun.elapsed() > READY_WITHIN {
-                let log = servers::tail(&self.edge.folder.join("log"));
-                bail!("{} does not answer: {error}\nend of its log:\n{log}", self.edge.edge);
-            }
-            tokio::time::sleep(Duration::from_millis(20)).await;
-        }
-        Ok(())
+        let (program, args) = (local::program("edge")?, vec!["--config".into(), config.into()]);
+        let lifetime = ProcessLifetime::WithOwner(Signal::SIGKILL);
+        let started = launch_in(folder.path(), "edge", &program, args, &[], lifetime)?;
+        let mut node = Self { edge, started, _folder: folder };
+        let check =
+            || async { Ok(cluster::dns::addresses(dns, spec.zone, RecordType::A, None).await?) };
+        let has_ended = || node.started.ended().is_some();
+        server_start::wait_until_ready(&node.edge.folder, READY_WITHIN, check, has_ended).await?;
+        Ok(node)
     }
 }
 

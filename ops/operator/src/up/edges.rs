@@ -4,7 +4,7 @@
 use super::servers::{ClusterSetup, WasRunning, start_program, step};
 use anyhow::{Context as _, Result, bail};
 use cluster::edge_config::{DATABASE, EdgeConfig, EdgeRegion, read_database};
-use cluster::layout::{EDGES, EdgeLayout, RegionLayout, ZONE};
+use cluster::layout::{EdgeLayout, RegionLayout, ZONE};
 use cluster::{EdgeAccess, client, dns, read_secret};
 use hickory_proto::rr::RecordType;
 use local::servers::process::{self, ProcessRecord};
@@ -15,16 +15,11 @@ pub(super) async fn start_edge(
     setup: &ClusterSetup<'_>,
     layout: &EdgeLayout,
 ) -> Result<EdgeAccess> {
-    let edge = EdgeAccess {
-        edge: layout.edge.clone(),
-        dns: layout.dns(),
-        admin: format!("http://{}", layout.admin()),
-        zone: ZONE.to_owned(),
-        operator_token_file: setup.secrets.edge_token.clone(),
-        folder: setup.home.subfolder(&layout.edge),
-        admin_ca_file: None,
-    };
-    step(layout.edge.clone(), layout.dns(), launch_edge(setup, layout, &edge)).await?;
+    let regions: Vec<EdgeRegion> = setup.regions.iter().map(edge_region).collect();
+    let config = EdgeConfig::new(layout.dns(), layout.admin(), &setup.plan.secrets, &regions);
+    let (text, edge) =
+        (config.text()?, config.access(&layout.edge, setup.plan.home.subfolder(&layout.edge)));
+    step(layout.edge.clone(), layout.dns(), launch_edge(setup, layout, &edge, &text)).await?;
     Ok(edge)
 }
 
@@ -32,22 +27,10 @@ async fn launch_edge(
     setup: &ClusterSetup<'_>,
     layout: &EdgeLayout,
     edge: &EdgeAccess,
+    text: &str,
 ) -> Result<((), WasRunning)> {
     let folder = &edge.folder;
     std::fs::create_dir_all(folder).with_context(|| format!("creating {}", folder.display()))?;
-    let regions: Vec<EdgeRegion> = setup.regions.iter().map(edge_region).collect();
-    let text = EdgeConfig {
-        dns: layout.dns(),
-        admin: layout.admin(),
-        operator_token_file: &setup.secrets.edge_token,
-        secrets: setup.secrets,
-        cookies_file: &setup.secrets.edge_cookies,
-        zone: ZONE,
-        nameservers: &EDGES.map(Into::into),
-        regions: &regions,
-        check_every_ms: None,
-    }
-    .text()?;
     let config = folder.join("edge.toml");
     let changed = write_if_changed(&config, text.as_bytes())?
         | write_if_changed(&folder.join(DATABASE), &read_database()?)?;

@@ -12,7 +12,7 @@ pub(super) async fn start(setup: &ClusterSetup<'_>) -> Result<String> {
 }
 
 async fn launch(setup: &ClusterSetup<'_>) -> Result<((), WasRunning)> {
-    let folder = setup.home.subfolder("mail-viewer");
+    let folder = setup.plan.home.subfolder("mail-viewer");
     std::fs::create_dir_all(&folder).with_context(|| format!("creating {}", folder.display()))?;
     let program = std::env::current_exe().context("finding the running program")?;
     // Both addresses are the program's defaults.

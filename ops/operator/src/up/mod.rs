@@ -16,12 +16,10 @@ pub use crate::packages;
 use crate::build_profile::{BuildProfile, continue_in_release_build};
 use crate::{CommandContext, CommandFailure, concert, output};
 use anyhow::{Context as _, Result, bail};
-use arbiters::ArbiterSet;
-use cluster::certificates::CertificateAuthority;
 use cluster::home::ClusterHome;
-use cluster::layout::{EdgeLayout, RegionLayout};
-use cluster::secrets::SecretFiles;
+use cluster::layout::{EdgeLayout, MAIL_SMTP, REGION_CAPACITY, RegionLayout, SANDBOX};
 use cluster::{ClusterFile, client};
+use local::cluster_plan::ClusterPlan;
 use servers::ClusterSetup;
 use std::path::{Path, PathBuf};
 
@@ -62,17 +60,9 @@ pub async fn run(context: &CommandContext, args: UpArgs) -> Result<()> {
     }
     let programs = ClusterPrograms::build(args.standalone)?;
     let _lock = home.lock()?;
-    let secrets = SecretFiles::ensure(home, regions.iter().map(|layout| &layout.region))?;
-    let arbiter_set = if args.standalone { None } else { Some(ArbiterSet::prepare(home)?) };
-    let setup = ClusterSetup {
-        home,
-        secrets: &secrets,
-        regions: &regions,
-        authority: CertificateAuthority::ensure(&home.secrets().join("tls"))?,
-        arbiters: arbiter_set,
-        http: client::http()?,
-        programs,
-    };
+    let mut plan = plan_regions(home, &regions)?;
+    let arbiters = if args.standalone { Vec::new() } else { arbiters::add_to(&mut plan)? };
+    let setup = ClusterSetup { plan, regions: &regions, arbiters, http: client::http()?, programs };
     let cluster = start(&setup).await?;
     cluster.write(home)?;
     if !args.no_demo {
@@ -119,39 +109,38 @@ fn check_mode(home: &ClusterHome, regions: &[RegionLayout], standalone: bool) ->
     Err(CommandFailure::Usage(why).into())
 }
 
+/// Describes a cluster of these regions, without arbiters.
+fn plan_regions(home: &ClusterHome, regions: &[RegionLayout]) -> Result<ClusterPlan> {
+    let mut plan = ClusterPlan::new(home, regions.iter().map(|it| it.region.clone()).collect())?;
+    plan.peers = regions.iter().map(|it| (it.region.clone(), it.peer())).collect();
+    plan.sandbox_url = format!("http://{SANDBOX}");
+    plan.settings.smtp = Some(MAIL_SMTP.into());
+    plan.settings.capacity = Some(REGION_CAPACITY);
+    plan.settings.payment_keys = "webhooks_to_all_regions = true\n".to_owned();
+    Ok(plan)
+}
+
 /// Starts all servers in the order of their dependencies.
 async fn start(setup: &ClusterSetup<'_>) -> Result<ClusterFile> {
-    output::note(format_args!("starting a cluster in {}", setup.home.path().display()));
-    let sandbox = servers::start_sandbox(setup).await?;
+    output::note(format_args!("starting a cluster in {}", setup.plan.home.path().display()));
+    servers::start_sandbox(setup).await?;
     let mail_viewer = mail_viewer::start(setup).await?;
-    if let Some(arbiter_set) = &setup.arbiters {
-        arbiters::start(setup, arbiter_set).await?;
+    if let Some(operator) = &setup.plan.operator {
+        arbiters::start(setup, operator).await?;
     }
     let mut regions = Vec::new();
     for layout in setup.regions {
-        schema::record(setup.home, layout)?;
+        schema::record(&setup.plan.home, layout)?;
         regions.push(servers::start_region(setup, layout).await?);
     }
     let mut edges = Vec::new();
     for layout in EdgeLayout::all() {
         edges.push(edges::start_edge(setup, &layout).await?);
     }
-    let records_folder = setup.home.subfolder("records");
-    std::fs::create_dir_all(&records_folder)
-        .with_context(|| format!("creating {}", records_folder.display()))?;
-    let arbiter_set = setup.arbiters.as_ref();
-    Ok(ClusterFile {
-        regions,
-        edges,
-        arbiters: arbiter_set.map(|arbiter_set| arbiter_set.members.clone()).unwrap_or_default(),
-        operator_certificate: arbiter_set.map(|arbiter_set| arbiter_set.operator.clone()),
-        arbiter_token_file: arbiter_set.map(|_| setup.secrets.arbiter_token.clone()),
-        sandbox: Some(sandbox),
-        stripe: None,
-        mail_viewer: Some(mail_viewer),
-        master_keys_file: setup.secrets.master_keys.clone(),
-        records_folder,
-    })
+    let cluster = setup.plan.cluster_file(regions);
+    std::fs::create_dir_all(&cluster.records_folder)
+        .with_context(|| format!("creating {}", cluster.records_folder.display()))?;
+    Ok(ClusterFile { edges, mail_viewer: Some(mail_viewer), ..cluster })
 }
 
 fn report(

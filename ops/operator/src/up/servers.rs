@@ -3,15 +3,12 @@
 use crate::build_profile::BuildProfile;
 use crate::output::ProgressStep;
 use anyhow::{Context as _, Result, bail};
-use arbiter_api::CertificateRole;
-use cluster::certificates::CertificateAuthority;
-use cluster::home::ClusterHome;
-use cluster::layout::{MAIL_SMTP, REGION_CAPACITY, RegionLayout, SANDBOX};
-use cluster::node_config::{ALL_ROLES, NodeConfig, PeerPortSection};
-use cluster::secrets::{SecretFiles, server_password};
-use cluster::{PostgresAccess, RedisAccess, RegionAccess, SandboxAccess};
-use common::errors::root_cause;
-use local::servers::process::{self, LaunchSpec, ProcessRecord};
+use cluster::layout::{RegionLayout, SANDBOX};
+use cluster::secrets::server_password;
+use cluster::{PostgresAccess, RedisAccess, RegionAccess};
+use local::cluster_plan::{ArbiterPlan, ClusterPlan, NodePlan, RegionPlan};
+use local::server_start::{self, check_url, launch_in};
+use local::servers::process::{self, ProcessRecord};
 use local::servers::{
     LocalPostgres, LocalRedis, PostgresPurpose, PostgresSpec, ProcessLifetime, RedisSpec,
 };
@@ -19,23 +16,18 @@ use nix::sys::signal::Signal;
 use std::ffi::OsString;
 use std::net::{SocketAddr, TcpListener};
 use std::path::{Path, PathBuf};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 /// Time limit for a start, which includes database migrations and opening the queue.
 const READY_WITHIN: Duration = Duration::from_secs(60);
-/// Name of a region's database and of the role that owns it.
-const ROLE: &str = "boxoffice";
 
 /// Data that all steps of `up` need.
 pub(super) struct ClusterSetup<'a> {
-    pub home: &'a ClusterHome,
-    pub secrets: &'a SecretFiles,
+    pub plan: ClusterPlan,
     pub regions: &'a [RegionLayout],
     pub http: reqwest::Client,
-    /// Signs the certificates that regions show each other.
-    pub authority: CertificateAuthority,
-    /// `None` for standalone regions.
-    pub arbiters: Option<super::arbiters::ArbiterSet>,
+    /// Empty for standalone regions.
+    pub arbiters: Vec<ArbiterPlan>,
     /// Paths of the built programs.
     pub programs: super::ClusterPrograms,
 }
@@ -54,28 +46,17 @@ pub(super) async fn start_region(
     let redis =
         step(format!("Redis of {}", layout.region), layout.redis(), start_redis(setup, layout))
             .await?;
-    let node_folder = setup.home.subfolder(layout.region.as_str()).join("node");
-    let node = start_node(setup, layout, &node_folder, &postgres, &redis);
-    step(format!("node of {}", layout.region), layout.public(), node).await?;
-    Ok(RegionAccess {
-        region: layout.region.clone(),
-        public: format!("http://{}", layout.public()),
-        admin: format!("http://{}", layout.admin()),
-        position: Some(layout.position),
-        operator_token_file: setup.secrets.of(&layout.region).operator_token,
-        door_token_file: setup.secrets.of(&layout.region).door_token,
-        ticket_public_key_file: setup.secrets.ticket_public_keys.clone(),
-        postgres,
-        redis,
-        node_folder,
-        admin_ca_file: None,
-    })
+    let region = RegionPlan { name: layout.region.clone(), postgres, redis };
+    let folder = setup.plan.home.subfolder(layout.region.as_str()).join("node");
+    let node = NodePlan::new(folder, layout.public(), layout.admin(), Some(layout.peer()));
+    step(format!("node of {}", layout.region), node.public, start_node(setup, &region, &node))
+        .await?;
+    Ok(RegionAccess { position: Some(layout.position), ..setup.plan.region_access(&region, &node) })
 }
 
 /// Starts the sandbox payment provider.
-pub(super) async fn start_sandbox(setup: &ClusterSetup<'_>) -> Result<SandboxAccess> {
-    step("sandbox payments".to_owned(), SANDBOX.into(), launch_sandbox(setup)).await?;
-    Ok(SandboxAccess::of(format!("http://{SANDBOX}"), setup.secrets))
+pub(super) async fn start_sandbox(setup: &ClusterSetup<'_>) -> Result<()> {
+    step("sandbox payments".to_owned(), SANDBOX.into(), launch_sandbox(setup)).await
 }
 
 /// Whether a server was already running.
@@ -104,11 +85,9 @@ async fn start_postgres(
     setup: &ClusterSetup<'_>,
     layout: &RegionLayout,
 ) -> Result<(PostgresAccess, WasRunning)> {
-    let folder = setup.home.subfolder(layout.region.as_str()).join("postgres");
+    let folder = setup.plan.home.subfolder(layout.region.as_str()).join("postgres");
     let (superuser_file, password) =
-        server_password(setup.home, &format!("{}-postgres-superuser", layout.region))?;
-    let (password_file, role_password) =
-        server_password(setup.home, &format!("{}-postgres", layout.region))?;
+        server_password(&setup.plan.home, &format!("{}-postgres-superuser", layout.region))?;
     ensure_address_free(layout.postgres(), &folder, "postgres")?;
     let spec = PostgresSpec {
         folder,
@@ -119,31 +98,20 @@ async fn start_postgres(
         lifetime: ProcessLifetime::Detached,
     };
     let (server, was_running) = LocalPostgres::find_or_start(spec).await?;
-    server.ensure_database(ROLE, &role_password, ROLE).await?;
+    let name = format!("{}-postgres", layout.region);
+    let mut access = local::add_region_database(&setup.plan.home, &name, &server).await?;
+    access.superuser_password_file = Some(superuser_file);
     server.leave_running();
-    let (host, port) = (layout.address, layout.postgres().port());
-    Ok((
-        PostgresAccess {
-            host,
-            port,
-            user: ROLE.into(),
-            database: ROLE.into(),
-            password_file,
-            standby_host: None,
-            superuser_password_file: Some(superuser_file),
-            ca_file: None,
-        },
-        WasRunning(was_running),
-    ))
+    Ok((access, WasRunning(was_running)))
 }
 
 async fn start_redis(
     setup: &ClusterSetup<'_>,
     layout: &RegionLayout,
 ) -> Result<(RedisAccess, WasRunning)> {
-    let folder = setup.home.subfolder(layout.region.as_str()).join("redis");
+    let folder = setup.plan.home.subfolder(layout.region.as_str()).join("redis");
     let (password_file, password) =
-        server_password(setup.home, &format!("{}-redis", layout.region))?;
+        server_password(&setup.plan.home, &format!("{}-redis", layout.region))?;
     ensure_address_free(layout.redis(), &folder, "redis")?;
     let spec = RedisSpec {
         folder,
@@ -164,64 +132,33 @@ async fn start_redis(
 
 async fn start_node(
     setup: &ClusterSetup<'_>,
-    layout: &RegionLayout,
-    folder: &Path,
-    postgres: &PostgresAccess,
-    redis: &RedisAccess,
+    region: &RegionPlan,
+    node: &NodePlan,
 ) -> Result<((), WasRunning)> {
-    let (state_dir, config) = (folder.join("state"), folder.join("node.toml"));
-    std::fs::create_dir_all(&state_dir)
-        .with_context(|| format!("creating {}", state_dir.display()))?;
-    let others = setup.regions.iter().filter(|other| other.region != layout.region);
-    let peers: Vec<_> = others.map(|other| (other.region.clone(), other.peer())).collect();
-    let role = CertificateRole::Region(layout.region.as_str().parse()?);
-    let tls = setup.authority.ensure_issued(layout.region.as_str(), &role, &[])?;
-    let access =
-        setup.arbiters.as_ref().map(|arbiters| arbiters.access(&layout.region)).transpose()?;
-    let text = NodeConfig {
-        region: &layout.region,
-        state_dir: &state_dir,
-        roles: &ALL_ROLES,
-        worker_threads: None,
-        public: layout.public(),
-        admin: layout.admin(),
-        postgres,
-        redis,
-        secrets: setup.secrets,
-        sandbox_url: &format!("http://{SANDBOX}"),
-        smtp: Some(MAIL_SMTP.into()),
-        peer_port: Some(&PeerPortSection { listen: layout.peer(), tls }),
-        peers: &peers,
-        arbiter: access.as_ref(),
-        capacity: Some(REGION_CAPACITY),
-    }
-    .text()?
-    .replace("[payments]\n", "[payments]\nwebhooks_to_all_regions = true\n");
-    let changed = std::fs::read_to_string(&config).ok().as_deref() != Some(&text);
+    let (folder, text) = (&node.folder, setup.plan.node_config(region, node)?);
+    let changed = std::fs::read_to_string(node.config_file()).ok().as_deref() != Some(&text);
     let running =
         ProcessRecord::read(&process::record_file(folder, "node")).filter(ProcessRecord::alive);
     if let Some(record) = running.as_ref().filter(|_| changed) {
         // Restarts the node, because it reads the list of regions at its start. Clients retry.
         record.stop(Signal::SIGTERM, Duration::from_secs(30));
     }
-    std::fs::write(&config, text).with_context(|| format!("writing {}", config.display()))?;
-    let args = vec!["--config".into(), config.into()];
-    let program = setup.programs.node.clone();
-    let ready = format!("http://{}/readyz", layout.public());
-    let addresses = [layout.public(), layout.admin(), layout.peer()];
-    start_program(setup, folder, "node", &program, args, &addresses, &ready).await
+    let args = vec!["--config".into(), setup.plan.write_node(region, node)?.into()];
+    let ready = format!("http://{}/readyz", node.public);
+    let addresses: Vec<_> = [node.public, node.admin].into_iter().chain(node.peer).collect();
+    start_program(setup, folder, "node", &setup.programs.node, args, &addresses, &ready).await
 }
 
 async fn launch_sandbox(setup: &ClusterSetup<'_>) -> Result<((), WasRunning)> {
-    let folder = setup.home.subfolder("sandbox");
+    let folder = setup.plan.home.subfolder("sandbox");
     std::fs::create_dir_all(&folder).with_context(|| format!("creating {}", folder.display()))?;
     let program = std::env::current_exe().context("finding the running program")?;
     let mut args: Vec<OsString> =
         vec!["sandbox".into(), "--listen".into(), SANDBOX.to_string().into()];
     let files = [
-        ("--secret-key-file", setup.secrets.payment_key.clone()),
-        ("--control-token-file", setup.secrets.sandbox_control_token.clone()),
-        ("--region-secrets-folder", setup.secrets.folder.clone()),
+        ("--secret-key-file", setup.plan.secrets.payment_key.clone()),
+        ("--control-token-file", setup.plan.secrets.sandbox_control_token.clone()),
+        ("--region-secrets-folder", setup.plan.secrets.folder.clone()),
         ("--record", folder.join("record")),
     ];
     args.extend(files.into_iter().flat_map(|(flag, file)| [flag.into(), file.into_os_string()]));
@@ -250,9 +187,9 @@ async fn launch_sandbox(setup: &ClusterSetup<'_>) -> Result<((), WasRunning)> {
 /// A program started by this or an earlier `up`.
 pub(super) struct RunningProgram {
     /// The program was already running.
-    pub was_running: bool,
+    was_running: bool,
     record: ProcessRecord,
-    log: PathBuf,
+    folder: PathBuf,
 }
 
 /// Starts a program unless it is running, and waits until the URL `ready` answers with 200.
@@ -266,8 +203,7 @@ pub(super) async fn start_program(
     ready: &str,
 ) -> Result<((), WasRunning)> {
     let launched = launch_program(folder, name, program, args, listen_addresses)?;
-    wait_until_ready(&setup.http, &launched, ready).await?;
-    Ok(((), WasRunning(launched.was_running)))
+    wait_until_ready(&setup.http, &launched, ready).await
 }
 
 /// Starts a program unless it is running. Replaces a program of the other build.
@@ -278,29 +214,18 @@ pub(super) fn launch_program(
     args: Vec<OsString>,
     listen_addresses: &[SocketAddr],
 ) -> Result<RunningProgram> {
-    let (record_file, log) = (process::record_file(folder, name), folder.join("log"));
+    let record_file = process::record_file(folder, name);
     if let Some(record) = ProcessRecord::read(&record_file).filter(ProcessRecord::alive) {
         if BuildProfile::of_process(&record).is_none_or(|build| build == BuildProfile::own()) {
-            return Ok(RunningProgram { was_running: true, record, log });
+            return Ok(RunningProgram { was_running: true, record, folder: folder.to_owned() });
         }
         record.stop(Signal::SIGTERM, Duration::from_secs(40));
     }
     for address in listen_addresses {
         ensure_address_free(*address, folder, name)?;
     }
-    let (env, lifetime) = (Vec::new(), ProcessLifetime::Detached);
-    let launch = LaunchSpec {
-        program,
-        args,
-        env,
-        cwd: folder,
-        log: &log,
-        record: &record_file,
-        user: None,
-        lifetime,
-    };
-    let record = process::launch(&launch)?.record;
-    Ok(RunningProgram { was_running: false, record, log })
+    let record = launch_in(folder, name, program, args, &[], ProcessLifetime::Detached)?.record;
+    Ok(RunningProgram { was_running: false, record, folder: folder.to_owned() })
 }
 
 /// Waits until the URL `ready` answers with 200.
@@ -308,32 +233,10 @@ pub(super) async fn wait_until_ready(
     http: &reqwest::Client,
     launched: &RunningProgram,
     ready: &str,
-) -> Result<()> {
-    let RunningProgram { record, log, .. } = launched;
-    let begun = Instant::now();
-    loop {
-        let why = match http.get(ready).send().await {
-            Ok(response) if response.status().is_success() => return Ok(()),
-            Ok(response) => {
-                format!(
-                    "{ready} answers {}: {}",
-                    response.status(),
-                    response.text().await.unwrap_or_default()
-                )
-            }
-            Err(error) => format!("{ready} does not answer: {}", root_cause(&error)),
-        };
-        let alive = record.alive();
-        if !alive || begun.elapsed() > READY_WITHIN {
-            let why = if alive { why } else { "it ended".to_owned() };
-            bail!(
-                "not ready: {why}\nend of its log {}:\n{}",
-                log.display(),
-                local::servers::tail(log)
-            );
-        }
-        tokio::time::sleep(Duration::from_millis(50)).await;
-    }
+) -> Result<((), WasRunning)> {
+    let (check, has_ended) = (|| check_url(http, ready), || !launched.record.alive());
+    server_start::wait_until_ready(&launched.folder, READY_WITHIN, check, has_ended).await?;
+    Ok(((), WasRunning(launched.was_running)))
 }
 
 /// Returns an error if another program uses the address.
