@@ -2,6 +2,7 @@
 
 #![allow(clippy::unwrap_used, reason = "a test may panic")]
 
+mod node_values;
 mod plans;
 mod queue_cluster;
 mod queue_faults;

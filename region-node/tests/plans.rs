@@ -79,7 +79,7 @@ async fn statements_use_their_index_after_many_small_sales() {
 #[test]
 fn all_statements_on_large_tables_are_declared() {
     let mut undeclared = Vec::new();
-    visit_files(Path::new(env!("CARGO_MANIFEST_DIR")), &mut |path, text| {
+    visit_node_sources(&mut |path, text| {
         let declared = text.split("\nstatements! {\n").enumerate();
         // Only the text after the end of a declaration is outside of it.
         let outside = declared
@@ -99,17 +99,33 @@ fn all_statements_on_large_tables_are_declared() {
     assert!(undeclared.is_empty(), "declare these with statements!:\n{}", undeclared.join("\n"));
 }
 
+/// Visits the files in `src` of the server and of every crate below its folder.
+fn visit_node_sources(look: &mut impl FnMut(&Path, &str)) {
+    let mut above = Path::new(env!("CARGO_MANIFEST_DIR")).ancestors();
+    let node = above.find(|folder| folder.ends_with("region-node")).unwrap();
+    let folders = std::fs::read_dir(node).unwrap().map(|entry| entry.unwrap().path());
+    let mut crates: Vec<_> = folders.filter(|folder| folder.join("Cargo.toml").exists()).collect();
+    for name in ["store", "inventory", "orders"] {
+        assert!(crates.contains(&node.join(name)), "the crate {name} was not found");
+    }
+    crates.push(node.to_owned());
+
+    for folder in crates {
+        let mut files = 0;
+        visit_files(&folder.join("src"), &mut |path, text| {
+            files += 1;
+            look(path, text);
+        });
+        assert!(files > 0, "no source file in {}", folder.display());
+    }
+}
+
 fn visit_files(folder: &Path, look: &mut impl FnMut(&Path, &str)) {
     for entry in std::fs::read_dir(folder).unwrap() {
         let path = entry.unwrap().path();
         if path.is_dir() {
             visit_files(&path, look);
-        } else if path
-            .strip_prefix(env!("CARGO_MANIFEST_DIR"))
-            .unwrap()
-            .iter()
-            .any(|it| it == "src")
-        {
+        } else {
             look(&path, &std::fs::read_to_string(&path).unwrap());
         }
     }

@@ -6,12 +6,12 @@ use harness::cluster::certificates::CertificateFiles;
 use harness::cluster::read_secret;
 use region_api::{KeyPurpose, KeyRing, ReservationId, TicketCode};
 use region_node::clock::now_ms;
-use region_node::config::{Config, PeerPortConfig};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use tests::buyer::Buyer;
+use tests::node_values::peer_port;
 use tests::raw_http::{RawAnswer, ask, call};
 
 /// A route of the peer port that every region may call.
@@ -41,9 +41,7 @@ pub(crate) struct Thief {
 
 /// Returns the certificate of the node with this folder.
 pub(crate) fn certificate_in(folder: &Path) -> CertificateFiles {
-    let port = Config::load(&folder.join("node.toml")).unwrap().peer_port.unwrap();
-    let PeerPortConfig { ca_file, certificate_file, key_file, .. } = port;
-    CertificateFiles { ca_file, certificate_file, key_file }
+    peer_port(&folder.join("node.toml")).tls
 }
 
 impl Thief {

@@ -116,3 +116,17 @@ async fn void_forged_and_unknown_tickets_are_refused() {
         0
     );
 }
+
+#[tokio::test]
+async fn a_damaged_ticket_does_not_fail_the_others_of_its_batch() {
+    let region = PaymentRegion::new(2).await;
+    buy(&region, Uuid::new_v4()).await;
+    let damage = "ALTER TABLE ticket DROP CONSTRAINT ticket_status_check;
+                  UPDATE ticket SET status = CASE number WHEN 1 THEN 'odd' ELSE 'void' END";
+    region.sql.batch_execute(damage).await.unwrap();
+
+    let select = "SELECT array_agg(ticket_id ORDER BY number) FROM ticket";
+    let tickets: Vec<Uuid> = region.sql.query_one(select, &[]).await.unwrap().get(0);
+    let found = region_node::db::tickets::load_each(&region.db, &tickets).await.unwrap();
+    assert!(matches!(found[..], [Err(_), Ok(Some(_))]), "{found:?}");
+}

@@ -1,10 +1,10 @@
 //! Tests of access: buyers cannot use what belongs to others, and invalid tokens are refused.
 
 use region_api::{RegionName, UserId};
-use region_node::limits;
 use serde_json::{Value, json};
 use std::time::{Duration, Instant};
 use tests::buyer::Buyer;
+use tests::node_values::{REFUSED_CREDENTIALS_EVERY, REFUSED_CREDENTIALS_FREE};
 use tests::raw_http::{self, assert_refused, call};
 
 use super::endpoints::{ADMIN, BodyKind, Caller, PUBLIC};
@@ -325,7 +325,7 @@ async fn failed_authentication_is_logged_and_slows_down_its_client_only() {
         call(test_region.public(), token, "POST", "/v1/tickets/check", &json!({ "code": "x" }))
             .await
     };
-    let (every, free) = (limits::REFUSED_CREDENTIALS_EVERY, limits::REFUSED_CREDENTIALS_FREE);
+    let (every, free) = (REFUSED_CREDENTIALS_EVERY, REFUSED_CREDENTIALS_FREE);
     let begun = Instant::now();
     for _ in 0..free {
         assert_refused(&check("guessed").await, 401, "unauthenticated", "a wrong token");

@@ -191,8 +191,4 @@ async fn neither_an_open_transaction_nor_a_damaged_ticket_stops_the_copying() {
     let names_it = |line: &str| line.contains(&tickets[0].to_string());
     assert!(log.lines().any(|line| line.contains("tickets.unreadable") && names_it(line)));
     assert_eq!(door_list(&east).await.void.len(), 2);
-    let database = east.cluster_file().regions.remove(0).postgres.database;
-    let db = tests::region::connect(&east.postgres.superuser(&database)).await;
-    let found = region_node::db::tickets::load_each(&db, &tickets).await.unwrap();
-    assert!(matches!(found[..], [Err(_), Ok(Some(_))]), "{found:?}");
 }

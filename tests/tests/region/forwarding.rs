@@ -5,10 +5,10 @@ use harness::cluster::read_secret;
 use harness::local::{free_port, own_address};
 use harness::{TestRegion, TestRegionSpec};
 use region_api::RegionName;
-use region_node::config::Config;
 use serde_json::{Value, json};
 use std::net::SocketAddr;
 use tests::buyer::{Buyer, change_payment, reservation};
+use tests::node_values::peer_port;
 use tests::raw_http::{self, RawAnswer, assert_refused};
 use tests::wait_until;
 use uuid::Uuid;
@@ -233,7 +233,7 @@ pub(super) async fn forward_join(
     token: &str,
     quantity: u32,
 ) -> Value {
-    let port = Config::load(to.nodes[0].config()).unwrap().peer_port.unwrap();
+    let port = peer_port(to.nodes[0].config());
     let http = from.certificate(&[]).unwrap().client().unwrap().build().unwrap();
     let body = json!({ "request_id": Uuid::new_v4(), "quantity": quantity, "tiers": ["A"] });
     let url = format!("https://{}/v1/concerts/demo/reservations", port.listen);

@@ -360,7 +360,8 @@ async fn a_crash_between_any_two_steps_repeats_nothing_and_skips_nothing() {
     let region = SaleRegion::new(&definition(&[60])).await;
     let mut joined = Vec::new();
     let mut user = 0;
-    let points = region_node::tasks::fail_points::ALL.iter().filter(|name| {
+    let all = tests::node_values::fail_points();
+    let points = all.iter().filter(|name| {
         ["allocator.", "housekeeping.", "recycler.", "sales_rollup.", "outbox."]
             .iter()
             .any(|part| name.starts_with(part))

@@ -7,10 +7,10 @@ use harness::{TestRegion, TestRegionSpec};
 use load::LoadOptions;
 use load::crowd_plan::ArrivalCurve;
 use ops::test_sale::TestSale as _;
-use region_node::tasks::fail_points;
 use std::time::Duration;
 use tests::buyer::{Buyer, pay_with};
 use tests::crowd::verify_books;
+use tests::node_values::fail_points;
 use tests::unpaid_holds::finish_crowd;
 use tests::wait_until;
 
@@ -46,7 +46,8 @@ async fn crash_at_each_fail_point(part: usize) {
     let ours = |name: &&&str| {
         !SPECIAL.contains(name) && !name.starts_with("quota.") && !name.starts_with("cancellation.")
     };
-    let points = fail_points::ALL.iter().filter(ours).skip(part).step_by(TEST_COUNT);
+    let all = fail_points();
+    let points = all.iter().filter(ours).skip(part).step_by(TEST_COUNT);
     let mut crowds = Vec::new();
     let mut never = Vec::new();
     for (number, name) in points.enumerate() {
