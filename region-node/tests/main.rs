@@ -1,10 +1,8 @@
-//! The region's queue on a real Redis, and the plans of its SQL statements.
+//! Tests that need the node's program or constants beside its libraries.
+//!
+//! Cargo builds the node for a run of all tests only because this test program exists.
 
 #![allow(clippy::unwrap_used, reason = "a test may panic")]
 
 mod node_values;
-mod plans;
-mod queue_cluster;
-mod queue_faults;
-mod queue_outcomes;
-mod queue_support;
+mod region_quota;

@@ -7,10 +7,6 @@
 mod containers;
 mod edge;
 mod packages;
-mod payments;
 mod programs;
 mod region;
-mod region_books;
-mod region_database;
-mod region_quota;
 mod sale;

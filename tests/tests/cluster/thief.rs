@@ -5,11 +5,11 @@
 use harness::cluster::certificates::CertificateFiles;
 use harness::cluster::read_secret;
 use region_api::{KeyPurpose, KeyRing, ReservationId, TicketCode};
-use region_node::clock::now_ms;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
+use store::clock::now_ms;
 use tests::buyer::Buyer;
 use tests::node_values::peer_port;
 use tests::raw_http::{RawAnswer, ask, call};

@@ -160,13 +160,17 @@ const ALLOWED_DEPENDENCIES: &[(&str, &[&str])] = &[
             "sale-model",
             "quota-protocol",
             "arbiter-api",
-            "region-node",
+            "queue",
+            "store",
             "harness",
             "load",
             "ops",
         ],
     ),
-    ("workspace-features", &["edge", "quota-arbiter", "quota-simulator", "tests"]),
+    (
+        "workspace-features",
+        &["edge", "quota-arbiter", "quota-protocol", "quota-simulator", "region-node", "tests"],
+    ),
 ];
 
 #[test]

@@ -8,8 +8,9 @@ use serde_json::json;
 use std::collections::{BTreeSet, VecDeque};
 use std::path::{Path, PathBuf};
 
-/// Folders of the servers, and of the crates that are parts of one.
-const SERVERS: [&str; 9] = [
+/// Folders of the servers, and of the crates that are parts of one. Tests may use `queue` and
+/// `store` as clients of Redis and PostgreSQL.
+const SERVERS: [&str; 7] = [
     "edge",
     "quota-arbiter",
     "quota-arbiter/raft",
@@ -17,8 +18,6 @@ const SERVERS: [&str; 9] = [
     "region-node/documents",
     "region-node/inventory",
     "region-node/orders",
-    "region-node/queue",
-    "region-node/store",
 ];
 
 /// The shortest way of at least one step from `start` to a goal, with both ends.
@@ -245,11 +244,11 @@ fn a_server_is_found_behind_other_packages_and_as_a_dev_dependency() {
     let edges = sample_edges(&[
         ("tests", "edge", Some("dev")),
         ("tests/harness", "ops", None),
-        ("ops", "region-node/store", None),
+        ("ops", "region-node/orders", None),
         ("tests/model", "region-node/api", None),
         ("region-node/api", "region-node", Some("dev")),
         ("tests/features", "edge", None),
     ]);
-    let expected = ["tests -> edge", "tests/harness -> ops -> region-node/store"];
+    let expected = ["tests -> edge", "tests/harness -> ops -> region-node/orders"];
     assert_eq!(linked_servers(&edges), expected);
 }

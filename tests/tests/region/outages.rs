@@ -290,7 +290,7 @@ async fn a_join_outlasts_a_stall_of_redis_within_the_configured_time() {
 
     test_region.redis.pause();
     let stall = async {
-        let default = Duration::from_millis(region_node::limits::REDIS_RESPONSE_TIMEOUT_MS);
+        let default = Duration::from_millis(queue::limits::REDIS_RESPONSE_TIMEOUT_MS);
         tokio::time::sleep(2 * default).await;
         test_region.redis.resume();
     };

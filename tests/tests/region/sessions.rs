@@ -2,11 +2,10 @@
 //! and of the cookies that carry them.
 
 use harness::cluster::node_config::ALL_ROLES;
-use harness::local::{free_port, own_address, testing};
+use harness::local::{free_port, own_address};
 use harness::{TestRegion, TestRegionSpec};
+use region_api::RegionName;
 use region_api::challenge::is_solution;
-use region_api::{RegionName, Revocation, SignIns, UserId};
-use region_node::db::revocations;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -349,19 +348,4 @@ async fn a_user_who_signs_in_again_still_has_the_tickets_bought_as_a_guest() {
     let sign_in = json!({ "id_token": key.token(json!({ "sub": "ann" })) });
     browser("POST", "/v1/session", &sign_in.to_string()).await;
     assert_eq!(browser("GET", "/v1/me", "").await.json()["tickets"], json!([]), "a revoked guest");
-}
-
-#[tokio::test]
-async fn sign_outs_of_guests_do_not_displace_a_revocation_by_an_operator() {
-    let database = testing::database().await.unwrap();
-    let db = tests::region::connect(database.address()).await;
-    db.migrate(&tests::region::east()).await.unwrap();
-    let keys = region_api::KeyRing::new(&rand::random()).unwrap();
-    let revoke = |ended| Revocation::new(&keys, &UserId::Guest([1; 16]), ended, now_ms());
-    let by_operator = revoke(SignIns::Until(1));
-    revocations::store_by_operator(&db, by_operator, &[], "ann").await.unwrap();
-    revocations::store(&db, &[1, 2, 3].map(SignIns::At).map(revoke), &[]).await.unwrap();
-    let loaded = revocations::since(&db, 0, 2).await.unwrap();
-    assert!(loaded.iter().any(|(revocation, _)| revocation.user == by_operator.user));
-    assert_eq!(loaded.len(), 3);
 }

@@ -1,0 +1,12 @@
+//! Tests of a region under arbiters: its database as the holder of the quota protocol, and its sync
+//! with the arbiters.
+
+mod arbiter;
+mod arbiter_sync;
+mod certificates;
+mod conformance;
+mod new_concerts;
+mod outages;
+mod region;
+mod region_mode;
+mod sql;

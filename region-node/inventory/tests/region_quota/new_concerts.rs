@@ -1,0 +1,72 @@
+//! New concerts and operators' commands that are stored in bulk.
+
+use arbiter_api::ConcertOrder;
+use arbiter_api::audit::OperatorAction;
+use region_api::wire::ConcertDefinition;
+use region_api::{ConcertName, Timestamp};
+use store::{concerts, holder};
+
+use super::sql::{RegionDatabase, definition};
+
+#[tokio::test]
+async fn a_concert_stored_in_bulk_equals_one_stored_alone() {
+    let RegionDatabase { db, .. } = &RegionDatabase::new("east").await;
+    let plain = ConcertDefinition { concert: None, shards: None, ..definition(&[5, 7]) };
+    let full = ConcertDefinition {
+        venue: "The \"Hall\"".to_owned(),
+        starts_at: Some(Timestamp::from_ms(4_000_000_000_123)),
+        ends_at: Some(Timestamp::from_ms(4_000_009_000_000)),
+        doors_open_at: Some(Timestamp::from_ms(3_999_999_000_000)),
+        time_zone: "Asia/Seoul".parse().ok(),
+        sale_closes_at: Some(Timestamp::from_ms(3_900_000_000_000)),
+        max_per_identity: Some(6),
+        guests: false,
+        challenge: true,
+        refundable: true,
+        waitlist_factor: Some(1.5),
+        shards: Some(3),
+        ..plain.clone()
+    };
+    let dated = ConcertDefinition { sale_closes_at: None, ..full.clone() };
+    let orders = [("plain", plain), ("full", full), ("dated", dated)]
+        .map(|(name, definition)| ConcertOrder::new(name.parse().unwrap(), definition))
+        .map(|order| ConcertOrder { hash_key: 2, ..order });
+    // The second call finds all concerts, and changes nothing.
+    for _ in 0..2 {
+        holder::insert_concerts(db, &orders, 4, "arbiters").await.unwrap();
+    }
+    for order in orders {
+        let name = ConcertName::new(order.concert.as_str()).unwrap();
+        let in_bulk = concerts::load(db, &name).await.unwrap().unwrap();
+        let other = ConcertName::new(&format!("{name}-alone")).unwrap();
+        let mut alone = concerts::define(db, &other, &order.definition, 4, 2, "ann").await.unwrap();
+        alone.definition.concert = Some(name.clone());
+        (alone.concert, alone.concert_id, alone.version) =
+            (name, in_bulk.concert_id, in_bulk.version);
+        alone.revised_at = in_bulk.revised_at;
+        assert_eq!(in_bulk, alone);
+    }
+}
+
+#[tokio::test]
+async fn a_command_is_recorded_once_even_if_restored_arbiters_use_its_number_again() {
+    let RegionDatabase { db, .. } = &RegionDatabase::new("east").await;
+    let action = |at_ms, who: &str| OperatorAction {
+        number: 7,
+        at: Timestamp::from_ms(at_ms),
+        who: who.to_owned(),
+        order: "{}".to_owned(),
+        refused: false,
+        said: "done".to_owned(),
+        concerts: "one two".to_owned(),
+        concerts_version: 2,
+    };
+    let actions = [action(1_000, "ann"), action(1_001, "bea")];
+    for count in [1, 2] {
+        holder::store_operator_actions(db, &actions[..count]).await.unwrap();
+    }
+    let names = "SELECT array_agg(operator ORDER BY at) FROM operator_action
+                 WHERE details -> 'concerts' ? 'two'";
+    let names = db.client().await.unwrap().query_one(names, &[]).await.unwrap();
+    assert_eq!(names.get::<_, Vec<String>>(0), ["ann", "bea"]);
+}

@@ -1,0 +1,172 @@
+//! A seeded mix of payments, returns, outside refunds, failed refunds, disputes and a cancellation,
+//! with repeated and reordered events. Runs the node's payment service, PostgreSQL, the sandbox and
+//! the audit. `BOXOFFICE_MONEY_SEEDS=100` tries more seeds.
+
+use super::paid_order::PaidOrder;
+use super::payment_region::{PRICE, PaymentRegion};
+use ops::settlement::account::ConcertRecords;
+use ops::verify::concert_books::ConcertBooks;
+use ops::verify::payments::{invariant_payments, invariant_provider};
+use ops::verify::problems::ProblemList;
+use orders::payments::refunds::sql::open_refunds::FailedRefundDecision::{PaidOtherwise, Retry};
+use rand::rngs::StdRng;
+use rand::{RngExt as _, SeedableRng as _};
+use region_api::wire::ledger::{LedgerCursor, LedgerTable};
+use region_api::wire::reversal::{PaymentReversal, ReversalSums};
+use serde_json::json;
+use store::ledger::load_page;
+
+const ROUNDS: usize = 6;
+const ORDERS_PER_ROUND: usize = 3;
+
+struct WatchedOrder<'a> {
+    order: PaidOrder<'a>,
+    quantity: u16,
+    /// The provider's state at the last check.
+    reversals: Vec<PaymentReversal>,
+}
+
+impl WatchedOrder<'_> {
+    /// The provider refuses steps that the payment's state does not allow.
+    async fn take_step(&self, random: &mut StdRng) {
+        let amount = [1, 500, PRICE, PRICE + 700][random.random_range(0..4)];
+        let action = match random.random_range(0..24) {
+            0..6 => return self.order.return_ticket(random.random_range(1..=self.quantity)).await,
+            6..9 => format!("refund?amount={amount}"),
+            9 => "refund".to_owned(),
+            10..14 => "refund-failed".to_owned(),
+            14..17 => "refund-succeeded".to_owned(),
+            17..19 => format!("dispute?amount={amount}"),
+            19 => "dispute".to_owned(),
+            20..22 => "dispute-won".to_owned(),
+            _ => "dispute-lost".to_owned(),
+        };
+        self.order.try_action(&action).await;
+    }
+
+    /// Compares the books with the provider. Returns what the seller keeps.
+    async fn check(&mut self, region: &PaymentRegion) -> i64 {
+        let now = self.order.reversals().await;
+        let before = std::mem::replace(&mut self.reversals, now.clone());
+        let select = "
+            SELECT coalesce(sum(open_amount - pending_amount)
+                       FILTER (WHERE done_at IS NULL AND promised_total IS NULL), 0)::bigint,
+                   coalesce(sum(paid_otherwise), 0)::bigint, reversals_of($1)::text,
+                   coalesce(json_agg(refund), '[]')::text
+            FROM refund WHERE intent = $1";
+        let row = region.sql.query_one(select, &[&self.order.intent]).await.unwrap();
+        let (unsent, paid_otherwise): (i64, i64) = (row.get(0), row.get(1));
+        let stored: Vec<PaymentReversal> = serde_json::from_str(row.get(2)).unwrap();
+        let story = format!("{} tickets, {now:?}, {}", self.quantity, row.get::<_, &str>(3));
+        let sums = ReversalSums::of(&now);
+        assert_eq!((stored.len(), ReversalSums::of(&stored)), (now.len(), sums), "{story}");
+
+        let tickets = self.order.count_tickets("refund_id IS NULL").await;
+        let valid = self.order.count_tickets("status = 'valid'").await;
+        assert_eq!(valid, if sums.disputed > 0 { 0 } else { tickets }, "{story}");
+
+        // The seller keeps the price of the tickets, unless support or a bank gave the buyer more.
+        let charged = PRICE * i64::from(self.quantity);
+        let (refunded, owed) = (sums.refunded + paid_otherwise, unsent + sums.pending);
+        let kept = (PRICE * tickets).min(charged - refunded - sums.lost - sums.pending);
+        assert_eq!(charged, kept + refunded + sums.lost + owed, "{story}");
+        assert!(tickets == 0 || kept > 0, "tickets without money: {story}");
+
+        // A node's new refund, with all that had gone back before, stays within the buyer's claim.
+        let is_new = |it: &PaymentReversal| before.iter().all(|old| old.id != it.id);
+        let new = ReversalSums::of(now.iter().filter(|it| it.refund_id.is_some() && is_new(it)));
+        let earlier = ReversalSums::of(now.iter().filter(|it| !is_new(it))).sent();
+        let paid_back = new.sent() + earlier + ReversalSums::of(&before).lost + paid_otherwise;
+        let promised = ReversalSums::of(now.iter().filter(|it| it.refund_id.is_none())).failed;
+        let for_tickets = charged - PRICE * tickets;
+        let claim =
+            for_tickets.max(if promised > 0 { paid_back - new.sent() } else { 0 }) + promised;
+        assert!(new.sent() == 0 || paid_back <= claim.min(charged), "paid back twice: {story}");
+        kept
+    }
+}
+
+async fn read_books(region: &PaymentRegion) -> ConcertBooks {
+    let mut books = json!({"ledger": [], "sales_rollup": [], "sales_to_roll_up": [],
+                           "waitlist": [], "rejected_ranges": [], "tickets": []});
+    for table in [LedgerTable::Reservation, LedgerTable::Payment, LedgerTable::Refund] {
+        let (concert, start) = ("demo".parse().unwrap(), LedgerCursor::first_row(table));
+        let page = json!(load_page(&region.db, &concert, &start, 1_000).await.unwrap());
+        books["state"] = page["state"].clone();
+        books[format!("{}s", table.as_str())] = page["rows"]["rows"].clone();
+    }
+    serde_json::from_value(books).unwrap()
+}
+
+/// Checks every order, and that the audit and the account agree.
+async fn check_all(region: &PaymentRegion, orders: &mut [WatchedOrder<'_>]) {
+    region.wait_until_quiet().await;
+    region.faults(json!({})).await;
+    let (mut provider, mut kept) = (region.provider_payments().await, 0);
+    for (order, payment) in orders.iter_mut().zip(&mut provider) {
+        kept += order.check(region).await;
+        payment.reversals = order.reversals.clone();
+    }
+
+    let (books, mut problems) = (vec![read_books(region).await], ProblemList::default());
+    invariant_payments(&books[0], &mut problems);
+    invariant_provider(&books, &provider, &mut Default::default(), &mut problems);
+    let problems = problems.into_problems();
+    assert!(problems.is_empty(), "{problems:?}");
+
+    let promised = "SELECT coalesce(sum(open_amount - pending_amount), 0)::bigint FROM refund
+                    WHERE promised_total IS NOT NULL";
+    let account = ConcertRecords { books, provider: Some(provider) }.account().money["EUR"];
+    assert_eq!(account.kept, kept - region.query_number(promised).await, "{account:?}");
+}
+
+async fn run_seed(seed: u64) {
+    eprintln!("seed {seed}");
+    let mut random = StdRng::seed_from_u64(seed);
+    let (region, mut orders) = (PaymentRegion::new(100).await, Vec::new());
+    for round in 1..=ROUNDS {
+        let faults = json!({"webhook_copies": 2, "webhook_jitter_ms": 150, "fail_after": 0.2,
+                            "operations": ["refund"], "refunds_pending": random.random_bool(0.5)});
+        region.faults(faults).await;
+        for refund in region.open_refunds().await {
+            if (refund.entry as usize + round).is_multiple_of(2) {
+                region.decide(refund.id, Retry).await;
+            } else if refund.entry % 3 == 0 && refund.reason != "outside" {
+                region.decide(refund.id, PaidOtherwise("transfer")).await;
+            }
+        }
+
+        for _ in 0..ORDERS_PER_ROUND {
+            let quantity: u16 = random.random_range(1..=4);
+            let order = region.pay_order(quantity as i16).await;
+            orders.push(WatchedOrder { order, quantity, reversals: Vec::new() });
+        }
+        if round == ROUNDS {
+            region.cancel_concert().await;
+        }
+        for order in orders.iter().chain(&orders) {
+            order.take_step(&mut random).await;
+        }
+        check_all(&region, &mut orders).await;
+    }
+
+    for WatchedOrder { order, .. } in &orders {
+        while order.try_action("dispute-lost").await || order.try_action("refund-succeeded").await {
+        }
+    }
+    check_all(&region, &mut orders).await;
+    for refund in region.open_refunds().await {
+        region.decide(refund.id, Retry).await;
+    }
+    check_all(&region, &mut orders).await;
+    assert_eq!(region.open_refunds().await, []);
+    assert_eq!(region.query_number("SELECT count(*) FROM ticket WHERE refund_id IS NULL").await, 0);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn every_cent_of_every_order_is_accounted_for_and_none_goes_back_twice() {
+    let seeds = std::env::var("BOXOFFICE_MONEY_SEEDS").map_or(2, |seeds| seeds.parse().unwrap());
+    for seed in 0..seeds {
+        run_seed(seed).await;
+    }
+}
