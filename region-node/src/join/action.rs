@@ -1,5 +1,4 @@
-//! `POST /v1/concerts/{concert}/reservations`: adds the buyer to the queue. The entry is on disk
-//! before the response is sent.
+//! Adds the buyer to the queue. The entry is on disk before the response is sent.
 //!
 //! Checks run in a fixed order: session, home region (`takeover`), body, concert, sale window,
 //! guests, challenge, tiers, limits, identity, earlier purchases, and finally the queue's own

@@ -26,8 +26,8 @@ use crate::contact;
 use crate::pages::frame::{PageRequest, private_page, query_value, redirect, redirect_with};
 use crate::problems::{cookies_needed, overloaded_join};
 use crate::requests::handler_helpers::PathParam;
+use crate::reservation;
 use crate::reservation::home::{self, FoundReservation};
-use crate::reservation::{self};
 use crate::sessions::visitor::{PageVisitor, check_same_site};
 
 /// `POST /concerts/{concert}/join`

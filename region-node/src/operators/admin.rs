@@ -30,6 +30,7 @@ use store::{concerts, ledger};
 
 use crate::app::AppState;
 use crate::concerts::lookup::{find_concert, parse_concert_name};
+use crate::health::readiness_response;
 use crate::limits::{QUEUE_DEMAND_PAGE, QUEUE_DEMAND_READ_MAX};
 use crate::metrics;
 use crate::requests::credentials::{OperatorName, TokenRole};
@@ -159,7 +160,7 @@ pub(crate) async fn get_metrics(State(app): State<Arc<AppState>>) -> Response {
 
 /// `GET /readyz`, with server addresses and errors, which the public route leaves out.
 pub(crate) async fn get_readiness(State(app): State<Arc<AppState>>) -> Response {
-    crate::health::readiness_response(readiness_problems(&app))
+    readiness_response(readiness_problems(&app))
 }
 
 fn readiness_problems(app: &AppState) -> Vec<String> {

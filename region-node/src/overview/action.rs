@@ -19,6 +19,7 @@ use std::sync::Arc;
 
 use crate::app::AppState;
 use crate::concerts::lookup;
+use crate::join::action::buyer_hash;
 use crate::limits;
 use crate::requests::peer_regions;
 use crate::reservation::copied_reservations::CopiedReservation;
@@ -179,8 +180,7 @@ async fn read_places(
     let mut places = Vec::new();
     for view in open {
         // A concert whose key this node lacks must not hide the others.
-        let users =
-            session.users().flat_map(|user| crate::join::action::buyer_hash(app, &view, &user));
+        let users = session.users().flat_map(|user| buyer_hash(app, &view, &user));
         places.extend(users.map(|user| (view.clone(), user)));
     }
     let places = places.into_iter().map(|(view, user)| async move {

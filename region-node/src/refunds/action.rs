@@ -12,6 +12,7 @@ use uuid::Uuid;
 use crate::app::AppState;
 use crate::reservation::home::OwnedReservation;
 use crate::reservation::reservation_lookup::{self, ReservationLookup};
+use crate::tickets::action::wait_for_backup_report;
 
 /// Refunds tickets of the caller's reservation. Succeeds also if they were refunded before.
 pub(crate) async fn refund_owned(
@@ -44,7 +45,7 @@ pub(crate) async fn refund_owned(
         });
     }
     if let Some(&ticket) = tickets.first() {
-        crate::tickets::action::wait_for_backup_report(app, ticket).await?;
+        wait_for_backup_report(app, ticket).await?;
     }
     refund(app, view.concert_id(), entry, RefundRequester::Buyer { tickets }).await?;
     Ok(show(&reservation_lookup::look_up_uncached(app, view, id).await?))

@@ -1,5 +1,5 @@
 //! Routes for the copies of other regions' tickets: operators count and complete them before a
-//! write-off and refund them afterwards, and other regions copy the inherited ones.
+//! write-off, and other regions copy the inherited ones.
 
 use axum::Extension;
 use axum::extract::State;

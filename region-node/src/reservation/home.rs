@@ -72,7 +72,7 @@ pub(crate) enum FoundReservation {
 /// The caller's reservation for a request that only reads it.
 pub(crate) enum ReadableReservation {
     /// A reservation of this region, or one that was lost with its region. The id of a lost one may
-    /// be made up: use it only through [`count_poll`] and [`look_up_or_reclaim`].
+    /// be made up: use it only through `count_poll` and `look_up_or_reclaim` of [`super::action`].
     Here(OwnedReservation),
     /// A sold reservation of a lost region.
     Copied(CopiedReservation),

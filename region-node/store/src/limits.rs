@@ -6,7 +6,7 @@ use std::time::Duration;
 /// three rows for each.
 pub const CACHED_CONCERTS_MAX: usize = 2_000;
 /// A concert is cached this long before its sale opens, so that its first buyers need no query.
-/// Below [`CACHED_CONCERT_LIFE`], so that it is still cached when they come.
+/// Below inventory's `CACHED_CONCERT_LIFE`, so that it is still cached when they come.
 pub const CACHE_LEAD: Duration = Duration::from_secs(30);
 /// Time for which the reader of a ledger snapshot may take no page. The snapshot occupies a pooled
 /// connection, and PostgreSQL ends a transaction that is idle for longer.

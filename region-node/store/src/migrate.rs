@@ -3,6 +3,7 @@
 //! Invariants: a schema newer than this program is never changed, and an existing database never
 //! gets a new copy id here.
 
+use crate::concerts::concert_list::fill_search_texts;
 use crate::db::{Db, DbError};
 use refinery_core::{Migration, Runner};
 use region_api::RegionName;
@@ -60,7 +61,7 @@ impl Db {
         for migration in report.applied_migrations() {
             tracing::info!(%migration, "database.migrated");
         }
-        crate::concerts::concert_list::fill_search_texts(client).await?;
+        fill_search_texts(client).await?;
         assign_region(client, region).await
         // Closing the connection releases the lock.
     }

@@ -5,7 +5,7 @@
 //! full queue is still ready. A region is lost while it does not answer or has no database.
 //!
 //! No vote is needed. Regions that see a peer differently each act on what they see; see
-//! `http::takeover` for what follows from that.
+//! the server's `join::takeover` for what follows from that.
 
 use http::{HeaderMap, HeaderName, HeaderValue, StatusCode};
 use parking_lot::Mutex;

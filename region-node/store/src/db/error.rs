@@ -194,6 +194,8 @@ macro_rules! db_fail_point {
 pub use db_fail_point;
 
 /// Right for reads, and for writes that did not begin. Afterwards, use [`write_error`].
+/// Right for reads, and for writes that did not begin. After a write has begun, callers use
+/// [`write_error`].
 impl From<DbError> for Refusal {
     fn from(error: DbError) -> Self {
         match &error {

@@ -12,6 +12,7 @@
 
 use super::stored_state::{self, RegionHolderState, read_in};
 use crate::concerts::concert_lock::{self, FencingSource, FencingToken};
+use crate::concerts::settlement::find_archived;
 use crate::db::{Db, DbError, db_fail_point, execute, query_one, query_opt, to_i64, to_u64};
 use deadpool_postgres::{GenericClient, Transaction};
 use quota_protocol::holder::HaltReason;
@@ -136,7 +137,7 @@ async fn without_archived(
     let names: Vec<&str> = without_row.map(|slice| slice.pool.concert.as_str()).collect();
     let mut update = update.clone();
     if !names.is_empty() {
-        let archived = crate::concerts::settlement::find_archived(db, &names).await?;
+        let archived = find_archived(db, &names).await?;
         update.slices.retain(|it| !archived.iter().any(|name| name == it.pool.concert.as_str()));
     }
     Ok(update)

@@ -2,6 +2,7 @@
 //! their refunds, and the refunds that such a region decided and may not have sent.
 
 use crate::limits;
+use crate::tickets::sql::inherited_tickets;
 use region_api::{RegionName, Timestamp};
 use sale::payment::RefundReason;
 use std::ops::RangeInclusive;
@@ -111,7 +112,7 @@ pub async fn begin_search(
     region: &RegionName,
     written_off_at: Timestamp,
 ) -> Result<(), DbError> {
-    if !crate::tickets::sql::inherited_tickets::has_copied(db, region, written_off_at).await? {
+    if !inherited_tickets::has_copied(db, region, written_off_at).await? {
         return Ok(());
     }
     // Until its last change was copied, the region itself has dealt with older payments.
