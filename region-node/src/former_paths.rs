@@ -31,7 +31,6 @@ pub mod db {
     pub use orders::settlement::archive;
     pub use orders::settlement::people;
     pub use orders::tickets::sql::door_events;
-    pub use orders::tickets::sql::inherited_tickets;
     pub use orders::tickets::sql::tickets;
     pub use orders::traces::sql as traces;
     pub use store::concerts;
@@ -47,6 +46,11 @@ pub mod db {
     pub use store::leases::buyer_limits;
     pub use store::ledger;
     pub use store::migrate;
+
+    pub mod inherited_tickets {
+        pub use orders::payments::refunds::sql::copy_refund::refund;
+        pub use orders::tickets::sql::inherited_tickets::*;
+    }
 
     pub mod notifications {
         pub use orders::notifications::sql::contact;

@@ -62,16 +62,6 @@ pub struct RefundRequest {
     pub amount: Option<i64>,
 }
 
-/// Result of a request for a refund.
-#[derive(Debug)]
-pub(crate) enum RefundAnswer {
-    /// The refund, as it was when it was made.
-    Made(region_api::wire::reversal::PaymentReversal),
-    /// The provider has stored an error or another request under the idempotency key. A new key
-    /// is safe after another reading of the payment.
-    KeySpent,
-}
-
 /// Why a request to the provider failed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ProviderError {

@@ -18,6 +18,7 @@ pub const BY_MODULE: &[(&str, &[SaleStatement])] = &[
     ("order_history", crate::history::order_history::STATEMENTS),
     ("payments::cancellation", crate::payments::refunds::sql::cancellation::STATEMENTS),
     ("payments::checkout", crate::payments::sql::checkout::STATEMENTS),
+    ("payments::copy_refund", crate::payments::refunds::sql::copy_refund::STATEMENTS),
     ("payments::disputes", crate::payments::refunds::sql::disputes::STATEMENTS),
     ("payments::due", crate::payments::sql::due::STATEMENTS),
     ("payments::expire", crate::payments::sql::expire::STATEMENTS),

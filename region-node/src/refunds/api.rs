@@ -13,9 +13,9 @@ use bytes::Bytes;
 use common::http::Refusal;
 use http::StatusCode;
 use http::request::Parts;
-use orders::payments::refunds::sql::cancellation;
 use orders::payments::refunds::sql::manual_refund::RefundRequester;
-use orders::tickets::sql::{inherited_tickets, ticket_copies};
+use orders::payments::refunds::sql::{cancellation, copy_refund};
+use orders::tickets::sql::ticket_copies;
 use region_api::wire::ticket_copies::{CopyRefundAnswer, CopyRefundRequest};
 use region_api::wire::{RefundOrderAnswer, RefundOrderRequest, RefundRequest, Reservation};
 use region_api::{Code, Entry, Money};
@@ -100,7 +100,7 @@ pub(crate) async fn refund_copy(
     });
     let copy = copy.ok_or_else(not_found)?;
 
-    if !copy.refunded && !inherited_tickets::refund(&app.db, &copy, &operator, &reason).await? {
+    if !copy.refunded && !copy_refund::refund(&app.db, &copy, &operator, &reason).await? {
         let detail = "the ticket's payment is disputed, or its concert is cancelled or settled";
         return Err(Refusal::new(Code::Conflict, detail));
     }

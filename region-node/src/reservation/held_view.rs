@@ -5,6 +5,7 @@
 use askama::Template;
 use common::http::Refusal;
 use documents::texts::HtmlText;
+use inventory::more_time::offer::{MORE_TIME_FROM_S, MoreTimeOffer};
 use region_api::wire::{LastPayment, Reservation};
 use region_api::{Money, Timestamp};
 
@@ -15,8 +16,6 @@ use crate::pages::frame::{ContactForm, PageFrame, PageRequest, render};
 
 /// Remaining time at which a screen reader warns, seconds.
 const WARNINGS_S: [(u64, u64); 3] = [(300, 120), (120, 60), (60, 0)];
-/// Remaining time from which more time is offered, seconds.
-const MORE_TIME_FROM_S: u64 = 120;
 /// Longest interval between two refreshes of a buyer who waits to pay.
 const OPENING_POLL_MAX_MS: u64 = 5_000;
 
@@ -112,12 +111,6 @@ struct GiveBackOffer {
     unpaid: Option<HtmlText>,
     button: HtmlText,
     warnings: Vec<TimeWarning>,
-}
-
-/// An offer that the script shows when little time is left.
-struct MoreTimeOffer {
-    from_s: u64,
-    is_due: bool,
 }
 
 #[derive(Template)]

@@ -1,5 +1,6 @@
 //! More time: a buyer may extend a hold once.
 
+pub mod offer;
 mod sql;
 
 pub(crate) use sql::STATEMENTS;

@@ -9,4 +9,6 @@ mod refund_plan;
 pub mod returns;
 pub(crate) mod sender;
 pub mod sql;
+mod stripe;
+mod webhook;
 pub(crate) mod written_off;

@@ -8,13 +8,13 @@
 use super::checkout::replace_session_ids;
 use super::sell::{HoldToSell, SUCCEEDED, sell};
 use super::webhooks::MARK_PROCESSED;
-use crate::payments::refunds::sql::refunds::store_refund;
+use crate::payments::refunds::sql::refunds::{refund_unknown_reservation, store_refund};
 use crate::payments::refunds::sql::ticket_refunds::{OrdersToRefund, RefundCause, refund_tickets};
 use crate::provider::provider_event::PaymentMetadata;
 use common::fail_points::is_switched_off;
 use deadpool_postgres::Transaction;
 use futures::try_join;
-use sale::payment::{PaymentAction, PaymentEvent, PaymentFacts, RefundReason, decide_payment};
+use sale::payment::{PaymentAction, PaymentEvent, PaymentFacts, decide_payment};
 use sale::reservation_state::ReservationState;
 use std::iter;
 use store::concerts::concert_lock::{self, FencingSource};
@@ -493,23 +493,4 @@ async fn apply_action(
             Err(DbError::Corrupt("a payment action needs the concert lock".into()))
         }
     }
-}
-
-/// Stores the refund of money for a reservation that this database does not have. An older copy
-/// must not do that: the newer one may have the reservation, and sell its tickets.
-async fn refund_unknown_reservation(
-    tx: &Transaction<'_>,
-    report: &PaymentReport<'_>,
-    metadata: &PaymentMetadata,
-    fencing: &(impl FencingSource + ?Sized),
-) -> Result<(), DbError> {
-    let find = "SELECT concert_id, archived_at IS NULL AS has_lock FROM concert WHERE concert = $1";
-    let found = query_opt(tx, find, &[&metadata.concert]).await?;
-    let (concert_id, has_lock) =
-        found.map_or((0, false), |row| (row.get("concert_id"), row.get("has_lock")));
-    if has_lock {
-        concert_lock::check_may_write(tx, concert_id, fencing.fencing_token(concert_id)).await?;
-    }
-    let key = ReservationKey { concert_id, entry: metadata.entry };
-    store_refund(tx, &key, report, RefundReason::UnknownReservation, Uuid::now_v7()).await
 }

@@ -30,7 +30,7 @@ pub struct StripeClient {
     name: &'static str,
     base: Url,
     key: Reloaded<SecretVersions>,
-    pub(super) client: reqwest::Client,
+    pub(crate) client: reqwest::Client,
     /// Counts the calls.
     pub watch: ProviderWatch,
 }
@@ -59,7 +59,7 @@ impl StripeClient {
         Ok(Self { name, base, key, client, watch: ProviderWatch::default() })
     }
 
-    pub(super) fn url(&self, path: &[&str]) -> Result<Url, ProviderError> {
+    pub(crate) fn url(&self, path: &[&str]) -> Result<Url, ProviderError> {
         let mut url = self.base.clone();
         let mut segments = url.path_segments_mut().map_err(|()| {
             ProviderError::Unreachable("the configured address cannot have a path".into())
@@ -69,7 +69,7 @@ impl StripeClient {
         Ok(url)
     }
 
-    pub(super) async fn send<T: serde::de::DeserializeOwned>(
+    pub(crate) async fn send<T: serde::de::DeserializeOwned>(
         &self,
         request: reqwest::RequestBuilder,
     ) -> Result<T, ProviderError> {
@@ -78,7 +78,7 @@ impl StripeClient {
 
     /// The first half of [`Self::send`], for callers that need the headers. Repeats the request for
     /// a moment while it meets a rate limit.
-    pub(super) async fn call(
+    pub(crate) async fn call(
         &self,
         request: reqwest::RequestBuilder,
     ) -> Result<reqwest::Response, ProviderError> {
@@ -114,7 +114,7 @@ impl StripeClient {
         })
     }
 
-    pub(super) async fn read<T: serde::de::DeserializeOwned>(
+    pub(crate) async fn read<T: serde::de::DeserializeOwned>(
         response: reqwest::Response,
     ) -> Result<T, ProviderError> {
         let status = response.status();

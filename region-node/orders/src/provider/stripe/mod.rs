@@ -1,5 +1,6 @@
 //! Stripe's routes, forms, event names, error codes and signatures. The rest of the node uses the
 //! types of [`super`] and [`super::provider_event`].
+//! The calls about refunds and disputes are in [`crate::payments::refunds`].
 //!
 //! What audits and definitions need too is in [`region_api::payment_provider`].
 
@@ -7,10 +8,9 @@ mod client;
 mod errors;
 pub mod events;
 mod methods;
-mod objects;
+pub(crate) mod objects;
 mod opening;
 mod payments;
-mod refunds;
 pub mod signature;
 
 pub use client::{StripeClient, StripeClientError};

@@ -48,7 +48,7 @@ enum SessionIntent {
 
 /// A dispute, with its payment intent.
 #[derive(Deserialize)]
-pub(super) struct DisputeResponse {
+pub(crate) struct DisputeResponse {
     status: String,
     payment_intent: Option<SessionIntent>,
 }

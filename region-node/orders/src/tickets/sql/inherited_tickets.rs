@@ -1,5 +1,5 @@
 //! Copies of tickets around a write-off: their count and import before it, and afterwards their
-//! way from the heir to its backup region, and their refund by an operator.
+//! way from the heir to its backup region.
 //!
 //! Changes are numbered as in [`super::ticket_copies`].
 
@@ -40,12 +40,6 @@ ON CONFLICT (ticket_id) DO UPDATE SET status = excluded.status,
     refund_id = excluded.refund_id
 WHERE NOT known.refunded AND (excluded.refunded OR (known.status, excluded.status)
     IN (('valid', 'used'), ('valid', 'void'), ('used', 'void')))";
-
-    /// The heir then sends the money, as for a refund that the lost region had not sent.
-    REFUND_COPY finds ["ticket_copy_pkey(ticket_id)"] = "
-UPDATE ticket_copy t SET status = 'void', refunded = true, refund_id = gen_random_uuid()
-WHERE ticket_id = $1 AND status <> 'void'
-    AND (SELECT settling_since FROM concert c WHERE c.concert = t.concert) IS NULL";
 }
 
 /// How far the tickets of a written-off region are copied from its heir.
@@ -178,25 +172,6 @@ pub async fn count(
         copied.inherited.push(RegionName::new(row.get("region")).map_err(corrupt)?);
     }
     Ok(copied)
-}
-
-/// Voids an inherited ticket for good. Returns `false` if it is void already, or if the settlement
-/// of its concert has begun.
-pub async fn refund(
-    db: &Db,
-    ticket: &SoldTicket,
-    operator: &str,
-    reason: &str,
-) -> Result<bool, DbError> {
-    let mut client = db.client().await?;
-    let tx = client.transaction().await?;
-    if execute(&tx, REFUND_COPY.sql, &[&ticket.ticket_id]).await? == 0 {
-        return Ok(false);
-    }
-    let details = json!({"concert": ticket.concert, "ticket": ticket.ticket_id, "reason": reason});
-    record_operator_action(&tx, operator, "refund ticket copy", &details).await?;
-    tx.commit().await?;
-    Ok(true)
 }
 
 fn corrupt(error: impl std::fmt::Display) -> DbError {

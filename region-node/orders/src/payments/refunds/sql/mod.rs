@@ -5,9 +5,10 @@
 //!   [`disputes`]: voids the tickets of a disputed payment.
 //! - [`ticket_refunds`]: takes sold tickets back, for [`manual_refund`] (by an operator or the
 //!   buyer) and [`cancellation`] (of a concert).
-//! - [`written_off`]: payments to regions that were written off.
+//! - [`written_off`]: payments to regions that were written off. [`copy_refund`]: their tickets.
 
 pub mod cancellation;
+pub mod copy_refund;
 pub mod disputes;
 pub mod manual_refund;
 pub mod open_refunds;

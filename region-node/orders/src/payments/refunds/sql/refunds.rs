@@ -3,9 +3,11 @@
 
 use crate::limits;
 use crate::payments::sql::settle::{FIND, PaymentReport, ReservationKey};
+use crate::provider::provider_event::PaymentMetadata;
 use deadpool_postgres::Transaction;
 use sale::payment::RefundReason;
 use std::time::Duration;
+use store::concerts::concert_lock::{self, FencingSource};
 use store::db::seconds;
 use store::db::statements::statements;
 use store::db::{Db, DbError, execute, query_opt};
@@ -178,4 +180,23 @@ pub(super) async fn notify_failure(
     let payment = query_opt(tx, FIND.sql, &[&intent]).await?;
     let order = payment.map(|it| NotificationSubject::order(it.get("concert_id"), it.get("entry")));
     store(tx, db.enabled_channels(), NotificationEvent::RefundFailed, order.into_iter()).await
+}
+
+/// Stores the refund of money for a reservation that this database does not have. An older copy
+/// must not do that: the newer one may have the reservation, and sell its tickets.
+pub(crate) async fn refund_unknown_reservation(
+    tx: &Transaction<'_>,
+    report: &PaymentReport<'_>,
+    metadata: &PaymentMetadata,
+    fencing: &(impl FencingSource + ?Sized),
+) -> Result<(), DbError> {
+    let find = "SELECT concert_id, archived_at IS NULL AS has_lock FROM concert WHERE concert = $1";
+    let found = query_opt(tx, find, &[&metadata.concert]).await?;
+    let (concert_id, has_lock) =
+        found.map_or((0, false), |row| (row.get("concert_id"), row.get("has_lock")));
+    if has_lock {
+        concert_lock::check_may_write(tx, concert_id, fencing.fencing_token(concert_id)).await?;
+    }
+    let key = ReservationKey { concert_id, entry: metadata.entry };
+    store_refund(tx, &key, report, RefundReason::UnknownReservation, Uuid::now_v7()).await
 }

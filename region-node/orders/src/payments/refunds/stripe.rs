@@ -1,10 +1,8 @@
-//! Calls about refunds and disputes.
+//! Calls to Stripe about refunds and disputes.
 
-use super::client::StripeClient;
-use super::objects::DisputeResponse;
-use crate::provider::{
-    ProviderDispute, ProviderError, ProviderPayment, RefundAnswer, RefundRequest,
-};
+use crate::provider::stripe::StripeClient;
+use crate::provider::stripe::objects::DisputeResponse;
+use crate::provider::{ProviderDispute, ProviderError, ProviderPayment, RefundRequest};
 use region_api::payment_provider::AmountUnit;
 use region_api::payment_provider::reversals::{StripeReversal, is_inquiry, reversal_status};
 use region_api::wire::reversal::PaymentReversal;
@@ -39,6 +37,16 @@ struct ReversalListResponse {
     has_more: bool,
 }
 
+/// Result of a request for a refund.
+#[derive(Debug)]
+pub(super) enum RefundAnswer {
+    /// The refund, as it was when it was made.
+    Made(PaymentReversal),
+    /// The provider has stored an error or another request under the idempotency key. A new key
+    /// is safe after another reading of the payment.
+    KeySpent,
+}
+
 fn read_reversal(object: StripeReversal, unit: AmountUnit) -> Option<PaymentReversal> {
     let status = object.status.as_deref().unwrap_or_default();
     if reversal_status(status).is_none() && !is_inquiry(status) {
@@ -52,7 +60,7 @@ fn read_reversal(object: StripeReversal, unit: AmountUnit) -> Option<PaymentReve
 impl StripeClient {
     /// Requests a refund. Its metadata names the region's refund and the tickets, so that a
     /// database which has lost both can find them.
-    pub(crate) async fn send_refund(
+    pub(super) async fn send_refund(
         &self,
         new: &RefundRequest,
         currency: &str,
