@@ -10,13 +10,13 @@ use documents::texts::HtmlText;
 use http::StatusCode;
 use http::header::RETRY_AFTER;
 use http::request::Parts;
-use orders::notifications::sql::order_links;
 use region_api::{EmailAddress, Timestamp};
 use std::sync::Arc;
 use std::time::Instant;
 
+use super::link_mails::{ask_everywhere, ask_here};
 use crate::app::AppState;
-use crate::limits::{FIND_DURATION_MIN, FINDS_PER_CLIENT};
+use crate::limits::FINDS_PER_CLIENT;
 use crate::pages::contact_form::{ContactDraft, address_problem};
 use crate::pages::frame::{PageFrame, PageRequest, private_page, query_value, redirect, render};
 use crate::requests::caller;
@@ -87,25 +87,4 @@ pub(crate) async fn send_links(
             show(&app, &parts, StatusCode::BAD_REQUEST)
         }
     }
-}
-
-/// Returns whether all regions have looked for the address.
-async fn ask_everywhere(
-    app: &AppState,
-    parts: &Parts,
-    form: &Bytes,
-    address: &EmailAddress,
-) -> bool {
-    let (here, elsewhere) =
-        tokio::join!(ask_here(app, address), app.peers.forward_to_all(parts, None, form));
-    here.is_ok()
-        && elsewhere.into_iter().all(|(region, answer)| {
-            answer.is_ok_and(|answer| answer.status().is_success()) || app.backups.is_gone(&region)
-        })
-}
-
-async fn ask_here(app: &AppState, address: &EmailAddress) -> Result<(), Refusal> {
-    let (stored, ()) =
-        tokio::join!(order_links::request(&app.db, address), tokio::time::sleep(FIND_DURATION_MIN));
-    Ok(stored.inspect_err(|error| tracing::warn!(%error, "order_links.not_requested"))?)
 }

@@ -3,4 +3,5 @@
 mod action;
 pub(crate) mod api;
 pub(crate) mod find_tickets;
+mod link_mails;
 pub(crate) mod mine;

@@ -9,13 +9,13 @@ use common::http::Refusal;
 use http::StatusCode;
 use http::request::Parts;
 use orders::tickets::sql::inherited_tickets;
-use region_api::wire::SoldTicket;
 use region_api::wire::ticket_copies::{
     InheritedTicketsRequest, TicketImportAnswer, TicketImportRequest,
 };
 use region_api::{Code, RegionName, Timestamp};
 use std::sync::Arc;
 
+use super::action::check_import;
 use crate::app::AppState;
 use crate::limits;
 use crate::requests::caller;
@@ -71,26 +71,4 @@ pub(crate) async fn import_copies(
     }
     let changed = inherited_tickets::merge(&app.db, &tickets, Some(&operator)).await?;
     Ok(json_response(StatusCode::OK, &TicketImportAnswer { changed }))
-}
-
-/// An heir takes no further tickets, because it may have refunded their payments.
-fn check_import(app: &AppState, ticket: &SoldTicket) -> Result<(), Refusal> {
-    let SoldTicket { ticket_id, region, .. } = ticket;
-    let code = app.tickets.verify_code(&ticket.code);
-    if !code.is_some_and(|code| code.ticket == *ticket_id && code.region == *region) {
-        return Err(Refusal::invalid("tickets", format!("{region} has not signed {ticket_id}")));
-    }
-
-    let owner = match app.backups.is_written_off(region, ticket.issued_at) {
-        true => app.backups.heir_of(region),
-        false => Some(region.clone()),
-    };
-    if !owner.is_some_and(|owner| app.backups.must_copy(&owner)) {
-        let detail = format!(
-            "ticket {ticket_id} of {region}: only the backup region imports tickets, and only \
-             before the write-off. After the write-off of another region, wait a few seconds"
-        );
-        return Err(Refusal::new(Code::Conflict, detail));
-    }
-    Ok(())
 }

@@ -18,14 +18,14 @@ use region_api::guest_links::GuestLinks;
 use region_api::session::VerifiedSession;
 use region_api::wire::session::ChallengeAlgorithm;
 use region_api::wire::{
-    ChallengeAnswer, ChallengeSolution, RevocationMessage, RevokeSessions, SessionAnswer,
-    SessionRequest, SessionsRevoked,
+    ChallengeAnswer, RevocationMessage, RevokeSessions, SessionAnswer, SessionRequest,
+    SessionsRevoked,
 };
-use region_api::{Code, Recovery, RegionName, Revocation, Session, SignIns, Timestamp, UserId};
+use region_api::{Code, Recovery, Revocation, Session, SignIns, Timestamp, UserId};
 use std::sync::Arc;
-use std::time::Duration;
 use store::clock;
 
+use super::action::{check_challenge, new_guest, other_regions, verify_identity_token};
 use super::authentication::{self, Cookies};
 use crate::app::AppState;
 use crate::limits;
@@ -104,35 +104,6 @@ fn link_guests(app: &AppState, headers: &HeaderMap, session: &mut Session) -> Op
         &links.sign(&app.keys.load()),
         region_api::limits::RECOVERY_MS / 1000,
     )
-}
-
-/// A new guest. This region is the guest's registrar, so no other region that is away can delay the
-/// guest's tickets.
-pub(crate) fn new_guest(app: &AppState) -> UserId {
-    match app.services.buyer_limits.get() {
-        Some(buyer_limits) => buyer_limits.new_guest(),
-        None => UserId::Guest(rand::random()),
-    }
-}
-
-/// Returns the user of an identity token. Refuses tokens that were issued before all sessions of
-/// this user were revoked.
-async fn verify_identity_token(app: &AppState, token: &str) -> Result<UserId, Refusal> {
-    let jwks = app
-        .jwks
-        .as_ref()
-        .ok_or_else(|| Refusal::invalid("id_token", "no identity provider is configured"))?;
-    let identity = jwks.identity(token).await?;
-    let user = UserId::Subject(identity.subject);
-    match identity.issued_until_ms {
-        Some(issued_ms) if app.catalog.revocations.contains(&app.keys.load(), &user, issued_ms) => {
-            Err(Refusal::new(
-                Code::Unauthenticated,
-                "id_token: all sessions of this user were ended; sign in again",
-            ))
-        }
-        _ => Ok(user),
-    }
 }
 
 /// The session of a request, if it can still be renewed. An invalid bearer token is an error; an
@@ -231,10 +202,6 @@ pub(crate) async fn delete_session(
     Ok(response)
 }
 
-fn other_regions(app: &AppState) -> Vec<&RegionName> {
-    app.config.peers.keys().collect()
-}
-
 /// Stores sign-ins that were revoked in another region.
 pub(crate) async fn store_peer_revocations(
     State(app): State<Arc<AppState>>,
@@ -272,24 +239,6 @@ pub(crate) async fn revoke_user_sessions(
         StatusCode::OK,
         &SessionsRevoked { user_id: user.to_string(), signed_in_until },
     ))
-}
-
-async fn check_challenge(
-    app: &AppState,
-    solution: &ChallengeSolution,
-    now_ms: u64,
-) -> Result<(), Refusal> {
-    let challenge =
-        Challenge::check(&solution.nonce, &solution.solution, &app.keys.load(), now_ms)?;
-    // The nonce is random and signed, so its random part identifies it.
-    let key = format!("challenge:{}", uuid::Uuid::from_bytes(challenge.random).simple());
-    let ttl = Duration::from_millis(challenge.expires_at_ms.saturating_sub(now_ms))
-        + Duration::from_secs(60);
-    if app.queue.claim_once(&key, ttl).await? {
-        Ok(())
-    } else {
-        Err(Refusal::invalid("challenge.nonce", "was used before; fetch another"))
-    }
 }
 
 /// `Set-Cookie` headers for a session and, if it is a guest's, for its recovery.

@@ -1,5 +1,6 @@
 //! Sessions of buyers, by bearer token or cookie.
 
+mod action;
 pub(crate) mod api;
 pub(crate) mod authentication;
 pub(crate) mod visitor;

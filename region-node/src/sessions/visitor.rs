@@ -11,8 +11,8 @@ use region_api::session::VerifiedSession;
 use region_api::{Code, Recovery, Session};
 use store::clock;
 
-use super::api;
 use super::authentication::{self, Cookies};
+use super::{action, api};
 use crate::app::AppState;
 
 /// A visitor with a valid session.
@@ -62,7 +62,7 @@ impl PageVisitor {
     /// Begins the session of a new guest.
     pub(crate) fn new_guest(app: &AppState) -> Self {
         let now_ms = clock::now_ms();
-        let guest = api::new_guest(app);
+        let guest = action::new_guest(app);
         let session = Session::begin(guest, false, app.config.region.clone(), now_ms);
         Self::begin(app, session, now_ms)
     }
