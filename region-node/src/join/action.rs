@@ -371,3 +371,19 @@ fn join_response(
     debug_assert!(status != StatusCode::ACCEPTED || answer.status == ReservationStatus::Queued);
     (status, answer)
 }
+
+/// How many more tickets the limit per person allows the buyer.
+pub(super) async fn count_tickets_left(
+    app: &AppState,
+    view: &ConcertView,
+    session: &Session,
+    max_per_person: u16,
+) -> Result<u64, Refusal> {
+    let mut left = u64::from(max_per_person);
+    for user in session.users() {
+        let user = buyer_hash(app, view, &user)?;
+        let owned = buyer_reservations::count_tickets(&app.db, view.concert_id(), user);
+        left = left.saturating_sub(owned.await?);
+    }
+    Ok(left)
+}

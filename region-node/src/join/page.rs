@@ -10,7 +10,6 @@ use bytes::Bytes;
 use common::http::Refusal;
 use http::StatusCode;
 use http::request::Parts;
-use inventory::catalog::buyer_reservations;
 use region_api::wire::{Concert, JoinRequest, TierAvailability};
 use region_api::{Code, TierName, Timestamp};
 use smallvec::SmallVec;
@@ -153,12 +152,8 @@ async fn join_with_form(
             ..JoinFormProblems::default()
         },
         Code::LimitExceeded => {
-            let mut left = u64::from(concert.max_per_person);
-            for user in session.users() {
-                let user = action::buyer_hash(app, &view, &user)?;
-                let owned = buyer_reservations::count_tickets(&app.db, view.concert_id(), user);
-                left = left.saturating_sub(owned.await?);
-            }
+            let left =
+                action::count_tickets_left(app, &view, session, concert.max_per_person).await?;
             let text = language.fill("limit-left", [("left", left.into())]);
             concert.max_per_person = u16::try_from(left.max(1)).unwrap_or(concert.max_per_person);
             JoinFormProblems { quantity: Some(text), ..JoinFormProblems::default() }

@@ -1,5 +1,6 @@
 //! The operators' routes: status, books, changes of a sale, and settlement.
 
+mod action;
 pub(crate) mod admin;
 mod ledger_snapshot;
 pub(crate) mod order_history;

@@ -6,13 +6,13 @@ use axum::response::Response;
 use bytes::Bytes;
 use common::http::Refusal;
 use http::StatusCode;
-use inventory::fencing::generations;
 use region_api::wire::settlement::SettlementStage;
 use region_api::wire::{Concert, ConcertDefinition, NoticeRequest, ReopenRequest};
-use region_api::{Code, ConcertName, Timestamp};
+use region_api::{Code, ConcertName};
 use std::sync::Arc;
-use store::concerts::{self, settlement};
+use store::concerts;
 
+use super::action;
 use super::settlement::{require_changeable, require_stage_before};
 use crate::app::AppState;
 use crate::concerts::lookup::parse_concert_name;
@@ -29,21 +29,7 @@ pub(crate) async fn reopen_sale(
     let concert = parse_concert_name(&concert)?;
     require_stage_before(&app, &concert, SettlementStage::Settled).await?;
     let ReopenRequest { sale_closes_at } = ReopenRequest::parse(&body)?;
-    let row = concerts::load(&app.db, &concert).await?;
-    let row = row.ok_or_else(|| Refusal::not_found("concert"))?;
-    if row.cancelled_at_ms.is_some() {
-        let detail = format!("{concert} is cancelled; create a new concert instead");
-        return Err(Refusal::new(Code::Conflict, detail));
-    }
-    let (definition, now) = (&row.definition, Timestamp::from_ms(app.catalog.now_ms()));
-    // Closing a sale overwrites its closing time, so the default is the start of the concert.
-    // `now` is an estimate of the database's clock, and may be a little behind.
-    let running_until = definition.sale_closes_at.filter(|at| *at > now.plus_ms(1_000));
-    let closes_at = sale_closes_at.or(running_until).or(definition.starts_at);
-    ReopenRequest::check_closing_time(closes_at, definition.sale_opens_at, now)?;
-    settlement::abandon(&app.db, &concert).await?;
-    concerts::reopen(&app.db, &concert, closes_at, &operator).await?;
-    app.catalog.refresh_now().await;
+    action::reopen_sale(&app, &concert, sale_closes_at, &operator).await?;
     respond_with_concert(&app, &concert).await
 }
 
@@ -95,19 +81,8 @@ pub(crate) async fn put_concert(
 ) -> Result<Response, Refusal> {
     let concert = ConcertName::new(&concert).map_err(|error| Refusal::invalid("concert", error))?;
     require_standalone(&app)?;
-    let mut definition: ConcertDefinition = region_api::body::parse(&body)?;
-    definition.check_name(&concert)?;
-    if definition.weights.is_some() {
-        return Err(Refusal::invalid("weights", "are not allowed in a standalone region"));
-    }
-    definition.concert = Some(concert.clone());
-    let (shards, services) = (app.config.intake.shards, &app.services);
-    let key = app.keys.load().current(region_api::KeyPurpose::User);
-    let row =
-        concerts::put(&app.db, &concert, &definition, shards, key, &operator, &**services).await?;
-    services.note_commit_seq(row.concert_id, row.commit_seq);
-    generations::prepare_if_due(services, &row).await;
-    app.catalog.refresh_now().await;
+    let definition: ConcertDefinition = region_api::body::parse(&body)?;
+    action::define_concert(&app, &concert, definition, &operator).await?;
     respond_with_concert(&app, &concert).await
 }
 

@@ -1,11 +1,16 @@
 //! Refunds of tickets, by their buyer or by an operator.
 
 use common::http::Refusal;
+use orders::payments::refunds::reconcile::ReconcileError;
 use orders::payments::refunds::returns::may_return_tickets;
+use orders::payments::refunds::sql::copy_refund;
 use orders::payments::refunds::sql::manual_refund::{self, ManualRefundError, RefundRequester};
 use orders::payments::refunds::sql::ticket_refunds::TicketRefund;
+use orders::provider::ProviderRefusal;
+use orders::tickets::sql::ticket_copies;
+use region_api::wire::ticket_copies::CopyRefundAnswer;
 use region_api::wire::{Reservation, ReservationStatus};
-use region_api::{Code, Entry, Timestamp};
+use region_api::{Code, Entry, Money, Timestamp};
 use store::db::write_error;
 use uuid::Uuid;
 
@@ -72,4 +77,52 @@ pub(super) async fn refund(
     services.note_commit_seq(concert_id, committed.commit_seq);
     services.stock_returned.notify_one();
     Ok(Some(committed.refund))
+}
+
+pub(super) fn copy_not_found() -> Refusal {
+    Refusal::not_found("ticket of a written-off region")
+}
+
+/// Refunds a ticket that this region has inherited. Succeeds also if it was refunded before.
+pub(super) async fn refund_copy(
+    app: &AppState,
+    ticket: Uuid,
+    operator: &str,
+    reason: &str,
+) -> Result<CopyRefundAnswer, Refusal> {
+    let copy = ticket_copies::load(&app.db, ticket).await?.filter(|copy| {
+        app.backups.is_written_off(&copy.region, copy.issued_at)
+            && app.backups.is_heir_of(&copy.region)
+    });
+    let copy = copy.ok_or_else(copy_not_found)?;
+
+    if !copy.refunded && !copy_refund::refund(&app.db, &copy, operator, reason).await? {
+        let detail = "the ticket's payment is disputed, or its concert is cancelled or settled";
+        return Err(Refusal::new(Code::Conflict, detail));
+    }
+    let amount = copy.amount / i64::from(copy.quantity.max(1));
+    let price = Money { amount, currency: copy.currency };
+    Ok(CopyRefundAnswer { changed: !copy.refunded, price })
+}
+
+/// Applies the provider's refunds and disputes of a payment. Returns `false` if the payment is
+/// neither this region's nor inherited by it.
+pub(super) async fn sync_payment(app: &AppState, id: &str) -> Result<bool, Refusal> {
+    let payment = match app.payments.provider().retrieve_payment(id).await {
+        Err(error) if error.is_refusal(ProviderRefusal::NotFound) => {
+            return Err(Refusal::not_found("payment"));
+        }
+        found => found.map_err(ReconcileError::from)?,
+    };
+    let applied = payment.metadata.as_ref().is_some_and(|metadata| {
+        match app.payments.written_off_seller(metadata) {
+            _ if app.payments.is_of_other_installation(Some(metadata)) => false,
+            Some(region) => app.backups.is_heir_of(&region),
+            None => metadata.region == app.config.region.as_str(),
+        }
+    });
+    if applied {
+        app.payments.reconcile_payment(&payment.id).await?;
+    }
+    Ok(applied)
 }

@@ -1,6 +1,6 @@
 //! Routes that refund tickets, and the account of a cancelled concert.
 
-use super::action::{refund, refund_owned};
+use super::action::{self, refund, refund_owned};
 use crate::app::AppState;
 use crate::concerts::lookup::parse_concert_name;
 use crate::requests::credentials::OperatorName;
@@ -13,12 +13,11 @@ use bytes::Bytes;
 use common::http::Refusal;
 use http::StatusCode;
 use http::request::Parts;
+use orders::payments::refunds::sql::cancellation;
 use orders::payments::refunds::sql::manual_refund::RefundRequester;
-use orders::payments::refunds::sql::{cancellation, copy_refund};
-use orders::tickets::sql::ticket_copies;
-use region_api::wire::ticket_copies::{CopyRefundAnswer, CopyRefundRequest};
+use region_api::Entry;
+use region_api::wire::ticket_copies::CopyRefundRequest;
 use region_api::wire::{RefundOrderAnswer, RefundOrderRequest, RefundRequest, Reservation};
-use region_api::{Code, Entry, Money};
 use std::sync::Arc;
 use store::concerts::{self, ConcertRow};
 
@@ -92,19 +91,7 @@ pub(crate) async fn refund_copy(
     body: Bytes,
 ) -> Result<Response, Refusal> {
     let CopyRefundRequest { reason } = region_api::body::parse(&body)?;
-    let not_found = || Refusal::not_found("ticket of a written-off region");
-    let ticket = ticket.parse().map_err(|_| not_found())?;
-    let copy = ticket_copies::load(&app.db, ticket).await?.filter(|copy| {
-        app.backups.is_written_off(&copy.region, copy.issued_at)
-            && app.backups.is_heir_of(&copy.region)
-    });
-    let copy = copy.ok_or_else(not_found)?;
-
-    if !copy.refunded && !copy_refund::refund(&app.db, &copy, &operator, &reason).await? {
-        let detail = "the ticket's payment is disputed, or its concert is cancelled or settled";
-        return Err(Refusal::new(Code::Conflict, detail));
-    }
-    let amount = copy.amount / i64::from(copy.quantity.max(1));
-    let price = Money { amount, currency: copy.currency };
-    Ok(json_response(StatusCode::OK, &CopyRefundAnswer { changed: !copy.refunded, price }))
+    let ticket = ticket.parse().map_err(|_| action::copy_not_found())?;
+    let answer = action::refund_copy(&app, ticket, &operator, &reason).await?;
+    Ok(json_response(StatusCode::OK, &answer))
 }

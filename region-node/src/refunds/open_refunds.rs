@@ -1,5 +1,6 @@
 //! Operators' routes for refunds that have not arrived.
 
+use super::action;
 use crate::app::AppState;
 use crate::requests::credentials::OperatorName;
 use crate::requests::handler_helpers::{PathParam, json_response};
@@ -10,9 +11,7 @@ use axum::response::Response;
 use bytes::Bytes;
 use common::http::Refusal;
 use http::StatusCode;
-use orders::payments::refunds::reconcile::ReconcileError;
 use orders::payments::refunds::sql::open_refunds::{self, FailedRefundDecision};
-use orders::provider::ProviderRefusal;
 use region_api::wire::reversal::{RefundActionAnswer, RefundPaidRequest};
 use serde::Deserialize;
 use std::sync::Arc;
@@ -78,21 +77,6 @@ pub(crate) async fn sync_payment(
     if !id.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'_') {
         return Err(Refusal::invalid("payment", "must have only letters, digits and underscores"));
     }
-    let payment = match app.payments.provider().retrieve_payment(&id).await {
-        Err(error) if error.is_refusal(ProviderRefusal::NotFound) => {
-            return Err(Refusal::not_found("payment"));
-        }
-        found => found.map_err(ReconcileError::from)?,
-    };
-    let applied = payment.metadata.as_ref().is_some_and(|metadata| {
-        match app.payments.written_off_seller(metadata) {
-            _ if app.payments.is_of_other_installation(Some(metadata)) => false,
-            Some(region) => app.backups.is_heir_of(&region),
-            None => metadata.region == app.config.region.as_str(),
-        }
-    });
-    if applied {
-        app.payments.reconcile_payment(&payment.id).await?;
-    }
+    let applied = action::sync_payment(&app, &id).await?;
     Ok(json_response(StatusCode::OK, &RefundActionAnswer { applied }))
 }

@@ -9,15 +9,12 @@ use common::http::Refusal;
 use http::StatusCode;
 use http::request::Parts;
 use orders::tickets::sql::inherited_tickets;
-use region_api::wire::ticket_copies::{
-    InheritedTicketsRequest, TicketImportAnswer, TicketImportRequest,
-};
-use region_api::{Code, RegionName, Timestamp};
+use region_api::RegionName;
+use region_api::wire::ticket_copies::{InheritedTicketsRequest, TicketImportRequest};
 use std::sync::Arc;
 
-use super::action::check_import;
+use super::action;
 use crate::app::AppState;
-use crate::limits;
 use crate::requests::caller;
 use crate::requests::credentials::OperatorName;
 use crate::requests::handler_helpers::{PathParam, json_response};
@@ -29,23 +26,8 @@ pub(crate) async fn get_inherited_tickets(
     body: Bytes,
 ) -> Result<Response, Refusal> {
     let InheritedTicketsRequest { sold_by, copied } = region_api::body::parse(&body)?;
-    let backups = &app.backups;
-    let reader = match backups.is_heir_of(&sold_by) {
-        true => backups.backup_of(&app.config.region).cloned(),
-        false => backups.heir_of(&sold_by),
-    };
-    let may_read = reader.is_some() && caller::calling_region(&parts) == reader.as_ref();
-    let Some(until) = backups.written_off_at(&sold_by).filter(|_| may_read) else {
-        let detail = "only the heir and its backup region may ask this";
-        return Err(Refusal::new(Code::Unauthenticated, detail));
-    };
-
-    // A backup region that was replaced before the write-off sends none of its outdated copies.
-    let are_current = backups.is_heir_of(&sold_by)
-        || inherited_tickets::has_copied(&app.db, &sold_by, until).await?;
-    let until = if are_current { until } else { Timestamp::from_ms(0) };
-    let most = limits::TICKET_COPIES_PER_MESSAGE;
-    let changes = inherited_tickets::changes(&app.db, &sold_by, until, copied.as_ref(), most);
+    let caller = caller::calling_region(&parts);
+    let changes = action::load_inherited(&app, caller, &sold_by, copied.as_ref());
     Ok(json_response(StatusCode::OK, &changes.await?))
 }
 
@@ -66,9 +48,5 @@ pub(crate) async fn import_copies(
     body: Bytes,
 ) -> Result<Response, Refusal> {
     let TicketImportRequest { tickets } = region_api::body::parse(&body)?;
-    for ticket in &tickets {
-        check_import(&app, ticket)?;
-    }
-    let changed = inherited_tickets::merge(&app.db, &tickets, Some(&operator)).await?;
-    Ok(json_response(StatusCode::OK, &TicketImportAnswer { changed }))
+    Ok(json_response(StatusCode::OK, &action::import_copies(&app, &tickets, &operator).await?))
 }

@@ -2,10 +2,12 @@
 
 use crate::app::AppState;
 use common::http::Refusal;
+use inventory::catalog::revocations;
 use region_api::challenge::Challenge;
-use region_api::wire::ChallengeSolution;
-use region_api::{Code, RegionName, UserId};
+use region_api::wire::{ChallengeSolution, SessionRequest};
+use region_api::{Code, Recovery, RegionName, Revocation, Session, SignIns, Timestamp, UserId};
 use std::time::Duration;
+use store::clock;
 
 /// A new guest. This region is the guest's registrar, so no other region that is away can delay the
 /// guest's tickets.
@@ -18,7 +20,7 @@ pub(super) fn new_guest(app: &AppState) -> UserId {
 
 /// Returns the user of an identity token. Refuses tokens that were issued before all sessions of
 /// this user were revoked.
-pub(super) async fn verify_identity_token(app: &AppState, token: &str) -> Result<UserId, Refusal> {
+async fn verify_identity_token(app: &AppState, token: &str) -> Result<UserId, Refusal> {
     let jwks = app
         .jwks
         .as_ref()
@@ -36,7 +38,7 @@ pub(super) async fn verify_identity_token(app: &AppState, token: &str) -> Result
     }
 }
 
-pub(super) async fn check_challenge(
+async fn check_challenge(
     app: &AppState,
     solution: &ChallengeSolution,
     now_ms: u64,
@@ -54,6 +56,72 @@ pub(super) async fn check_challenge(
     }
 }
 
-pub(super) fn other_regions(app: &AppState) -> Vec<&RegionName> {
+fn other_regions(app: &AppState) -> Vec<&RegionName> {
     app.config.peers.keys().collect()
+}
+
+/// Renews the `earlier` session, or begins one for the user who signs in or for a new guest.
+pub(super) async fn begin_or_renew(
+    app: &AppState,
+    request: &SessionRequest,
+    earlier: Option<Session>,
+    now_ms: u64,
+) -> Result<Session, Refusal> {
+    let user = match &request.id_token {
+        Some(token) => Some(verify_identity_token(app, token).await?),
+        None => None,
+    };
+    let solved = match &request.challenge {
+        Some(solution) => check_challenge(app, solution, now_ms).await.map(|()| true)?,
+        None => false,
+    };
+    let mut session = match (user, earlier) {
+        (Some(user), Some(earlier)) if user == earlier.user => earlier.renewed(now_ms),
+        (Some(user), earlier) => {
+            Session::sign_in(user, earlier.as_ref(), app.config.region.clone(), now_ms)
+        }
+        (None, Some(earlier)) => earlier.renewed(now_ms),
+        (None, None) => Session::begin(new_guest(app), false, app.config.region.clone(), now_ms),
+    };
+    session.challenge_solved |= solved;
+    Ok(session)
+}
+
+/// Revokes the sign-ins of a session and of a remembered guest.
+pub(super) async fn sign_out(
+    app: &AppState,
+    session: Option<Session>,
+    guest: Option<Recovery>,
+    now_ms: u64,
+) -> Result<(), Refusal> {
+    let session = session.map(|session| (session.user, session.signed_in_at_ms));
+    let guest = guest.map(|recovery| (UserId::Guest(recovery.guest), recovery.signed_in_at_ms));
+    let revoke =
+        |(user, at_ms)| Revocation::new(&app.keys.load(), &user, SignIns::At(at_ms), now_ms);
+    let ended: Vec<Revocation> = session.into_iter().chain(guest).map(revoke).collect();
+    if !ended.is_empty() {
+        revocations::sql::store(&app.db, &ended, &other_regions(app)).await?;
+        app.catalog.revocations.note(&ended);
+    }
+    Ok(())
+}
+
+/// Stores revocations of another region, without sending them on.
+pub(super) async fn store_from_peer(app: &AppState, ended: &[Revocation]) -> Result<(), Refusal> {
+    revocations::sql::store(&app.db, ended, &[]).await?;
+    app.catalog.revocations.note(ended);
+    Ok(())
+}
+
+/// Revokes all sign-ins of a user until now, and returns that time.
+pub(super) async fn revoke_user(
+    app: &AppState,
+    user: &UserId,
+    operator: &str,
+) -> Result<Timestamp, Refusal> {
+    let now_ms = clock::now_ms();
+    let revocation = Revocation::new(&app.keys.load(), user, SignIns::Until(now_ms), now_ms);
+    revocations::sql::store_by_operator(&app.db, revocation, &other_regions(app), operator).await?;
+    app.catalog.revocations.note(&[revocation]);
+    Ok(Timestamp::from_ms(now_ms))
 }

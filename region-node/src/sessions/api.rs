@@ -12,7 +12,6 @@ use bytes::Bytes;
 use common::http::{Refusal, bearer_token};
 use http::header::{CACHE_CONTROL, SET_COOKIE};
 use http::{HeaderMap, HeaderValue, StatusCode};
-use inventory::catalog::revocations;
 use region_api::challenge::Challenge;
 use region_api::guest_links::GuestLinks;
 use region_api::session::VerifiedSession;
@@ -21,11 +20,11 @@ use region_api::wire::{
     ChallengeAnswer, RevocationMessage, RevokeSessions, SessionAnswer, SessionRequest,
     SessionsRevoked,
 };
-use region_api::{Code, Recovery, Revocation, Session, SignIns, Timestamp, UserId};
+use region_api::{Code, Recovery, Revocation, Session, Timestamp, UserId};
 use std::sync::Arc;
 use store::clock;
 
-use super::action::{check_challenge, new_guest, other_regions, verify_identity_token};
+use super::action;
 use super::authentication::{self, Cookies};
 use crate::app::AppState;
 use crate::limits;
@@ -55,23 +54,7 @@ pub(crate) async fn create_session(
         Some(session) => Some(session),
         None => remembered_guest(&app, &headers, now_ms)?.map(|guest| guest.session(now_ms)),
     };
-    let user = match &request.id_token {
-        Some(token) => Some(verify_identity_token(&app, token).await?),
-        None => None,
-    };
-    let solved = match &request.challenge {
-        Some(solution) => check_challenge(&app, solution, now_ms).await.map(|()| true)?,
-        None => false,
-    };
-    let mut session = match (user, earlier) {
-        (Some(user), Some(earlier)) if user == earlier.user => earlier.renewed(now_ms),
-        (Some(user), earlier) => {
-            Session::sign_in(user, earlier.as_ref(), app.config.region.clone(), now_ms)
-        }
-        (None, Some(earlier)) => earlier.renewed(now_ms),
-        (None, None) => Session::begin(new_guest(&app), false, app.config.region.clone(), now_ms),
-    };
-    session.challenge_solved |= solved;
+    let mut session = action::begin_or_renew(&app, &request, earlier, now_ms).await?;
     let links = request.id_token.and_then(|_| link_guests(&app, &headers, &mut session));
     let mut response = session_response(&app, &session, now_ms);
     if let Some(cookie) = links {
@@ -182,15 +165,7 @@ pub(crate) async fn delete_session(
         Err(_) if bearer_token(&headers).is_some() => None,
         guest => guest?,
     };
-    let session = session.map(|session| (session.user, session.signed_in_at_ms));
-    let guest = guest.map(|recovery| (UserId::Guest(recovery.guest), recovery.signed_in_at_ms));
-    let revoke =
-        |(user, at_ms)| Revocation::new(&app.keys.load(), &user, SignIns::At(at_ms), now_ms);
-    let ended: Vec<Revocation> = session.into_iter().chain(guest).map(revoke).collect();
-    if !ended.is_empty() {
-        revocations::sql::store(&app.db, &ended, &other_regions(&app)).await?;
-        app.catalog.revocations.note(&ended);
-    }
+    action::sign_out(&app, session, guest, now_ms).await?;
     let cookies = Cookies::of(app.config.uses_https());
     let deleted =
         [cookies.session, cookies.recovery].into_iter().filter_map(|name| cookies.set(name, "", 0));
@@ -215,8 +190,7 @@ pub(crate) async fn store_peer_revocations(
     };
     let ended: Vec<Revocation> =
         message.revocations.iter().enumerate().map(verify).collect::<Result<_, _>>()?;
-    revocations::sql::store(&app.db, &ended, &[]).await?;
-    app.catalog.revocations.note(&ended);
+    action::store_from_peer(&app, &ended).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -229,12 +203,7 @@ pub(crate) async fn revoke_user_sessions(
     let request: RevokeSessions = region_api::body::parse(&body)?;
     let user: UserId =
         request.user_id.parse().map_err(|error| Refusal::invalid("user_id", error))?;
-    let now_ms = clock::now_ms();
-    let revocation = Revocation::new(&app.keys.load(), &user, SignIns::Until(now_ms), now_ms);
-    revocations::sql::store_by_operator(&app.db, revocation, &other_regions(&app), &operator)
-        .await?;
-    app.catalog.revocations.note(&[revocation]);
-    let signed_in_until = Timestamp::from_ms(now_ms);
+    let signed_in_until = action::revoke_user(&app, &user, &operator).await?;
     Ok(json_response(
         StatusCode::OK,
         &SessionsRevoked { user_id: user.to_string(), signed_in_until },
