@@ -13,7 +13,7 @@ use std::sync::Arc;
 use super::action::give_contact;
 use crate::app::AppState;
 use crate::requests::handler_helpers::PathParam;
-use crate::reservation::home::{self, FoundReservation};
+use crate::reservation::home::change_owned;
 
 /// Sets where the buyer gets mails.
 #[utoipa::path(
@@ -31,11 +31,10 @@ pub(crate) async fn put_contact(
     parts: Parts,
     body: Bytes,
 ) -> Result<Response, Refusal> {
-    let owned = match home::find_to_change(&app, &text, &parts, body.clone()).await? {
-        FoundReservation::Here(owned) => owned,
-        FoundReservation::Answered(answer) => return Ok(answer),
-    };
-    let contact: Contact = region_api::body::parse(&body)?;
-    give_contact(&app, &owned, &text, &contact, accepted_language(&parts.headers)).await?;
-    Ok(StatusCode::NO_CONTENT.into_response())
+    change_owned(&app, &text, &parts, body.clone(), async |owned| {
+        let contact: Contact = region_api::body::parse(&body)?;
+        give_contact(&app, &owned, &text, &contact, accepted_language(&parts.headers)).await?;
+        Ok(StatusCode::NO_CONTENT.into_response())
+    })
+    .await
 }

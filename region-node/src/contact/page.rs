@@ -5,9 +5,7 @@ use crate::app::AppState;
 use crate::pages::contact_form::ContactDraft;
 use crate::pages::frame::{PageRequest, redirect};
 use crate::requests::handler_helpers::PathParam;
-use crate::reservation::home::{self, FoundReservation};
-use crate::reservation::page::show_draft;
-use crate::sessions::visitor::{PageVisitor, check_same_site};
+use crate::reservation::page::{IfLost, answer_form, show_draft};
 use axum::extract::State;
 use axum::response::Response;
 use bytes::Bytes;
@@ -23,19 +21,16 @@ pub(crate) async fn give_contact(
     parts: Parts,
     body: Bytes,
 ) -> Result<Response, Refusal> {
-    check_same_site(&app, &parts.headers)?;
-    let visitor = PageVisitor::known(&app, &parts.headers)?;
-    let (session, token) = (&visitor.session, &visitor.token);
-    let found = home::find_or_forward(&app, session, token, &text, &parts, body.clone());
-    let owned = match found.await? {
-        FoundReservation::Here(owned) => owned,
-        FoundReservation::Answered(answer) => return Ok(visitor.remember(answer)),
-    };
-    let page = PageRequest::of(&app, &parts);
-    let contact = match ContactDraft::read(&body)?.check() {
-        Ok(contact) => contact,
-        Err(draft) => return show_draft(&app, &parts, &visitor, &owned, text, draft).await,
-    };
-    action::give_contact(&app, &owned, &text, &contact, &page.language().tag).await?;
-    Ok(visitor.remember(redirect(&page.link_with(&format!("/r/{text}"), "contact=given"))?))
+    answer_form(&app, &parts, &text, &body, IfLost::Refuse, async |visitor, owned| {
+        let page = PageRequest::of(&app, &parts);
+        let contact = match ContactDraft::read(&body)?.check() {
+            Ok(contact) => contact,
+            Err(draft) => {
+                return show_draft(&app, &parts, &visitor, &owned, text.clone(), draft).await;
+            }
+        };
+        action::give_contact(&app, &owned, &text, &contact, &page.language().tag).await?;
+        Ok(visitor.remember(redirect(&page.link_with(&format!("/r/{text}"), "contact=given"))?))
+    })
+    .await
 }

@@ -3,7 +3,7 @@
 use super::action::extend_owned;
 use crate::app::AppState;
 use crate::requests::handler_helpers::{PathParam, json_response};
-use crate::reservation::home::{self, FoundReservation};
+use crate::reservation::home::change_owned;
 use axum::extract::State;
 use axum::response::Response;
 use bytes::Bytes;
@@ -27,9 +27,8 @@ pub(crate) async fn extend_hold(
     PathParam(text): PathParam,
     parts: Parts,
 ) -> Result<Response, Refusal> {
-    let owned = match home::find_to_change(&app, &text, &parts, Bytes::new()).await? {
-        FoundReservation::Here(owned) => owned,
-        FoundReservation::Answered(answer) => return Ok(answer),
-    };
-    Ok(json_response(StatusCode::OK, &extend_owned(&app, &owned, text).await?))
+    change_owned(&app, &text, &parts, Bytes::new(), async |owned| {
+        Ok(json_response(StatusCode::OK, &extend_owned(&app, &owned, text.clone()).await?))
+    })
+    .await
 }

@@ -15,7 +15,7 @@ use url::Url;
 use super::action::open_payment;
 use crate::app::AppState;
 use crate::requests::handler_helpers::{PathParam, json_response};
-use crate::reservation::home::{self, FoundReservation};
+use crate::reservation::home::change_owned;
 
 /// Opens the payment of a hold.
 #[utoipa::path(
@@ -33,22 +33,21 @@ pub(crate) async fn start_payment(
     parts: Parts,
     body: Bytes,
 ) -> Result<Response, Refusal> {
-    let owned = match home::find_to_change(&app, &text, &parts, body.clone()).await? {
-        FoundReservation::Here(owned) => owned,
-        FoundReservation::Answered(answer) => return Ok(answer),
-    };
-    let return_urls = parse_return_url(&body)?;
-    let started = open_payment(&app, &owned, &text, return_urls.as_ref(), None).await?;
-    let provider =
-        if started.provider == "stripe" { ProviderName::Stripe } else { ProviderName::Sandbox };
-    let payment = PaymentAnswer {
-        provider,
-        intent: started.intent,
-        client_secret: started.checkout_url.is_none().then_some(started.client_secret),
-        checkout_url: started.checkout_url,
-        expires_at: Timestamp::from_datetime(started.expires_at),
-    };
-    Ok(json_response(StatusCode::OK, &payment))
+    change_owned(&app, &text, &parts, body.clone(), async |owned| {
+        let return_urls = parse_return_url(&body)?;
+        let started = open_payment(&app, &owned, &text, return_urls.as_ref(), None).await?;
+        let provider =
+            if started.provider == "stripe" { ProviderName::Stripe } else { ProviderName::Sandbox };
+        let payment = PaymentAnswer {
+            provider,
+            intent: started.intent,
+            client_secret: started.checkout_url.is_none().then_some(started.client_secret),
+            checkout_url: started.checkout_url,
+            expires_at: Timestamp::from_datetime(started.expires_at),
+        };
+        Ok(json_response(StatusCode::OK, &payment))
+    })
+    .await
 }
 
 /// Parses the body of a payment request. Returns where the provider's page sends the buyer, or

@@ -7,9 +7,8 @@ use crate::pages::contact_form::ContactDraft;
 use crate::pages::frame::{PageRequest, redirect};
 use crate::requests::handler_helpers::PathParam;
 use crate::requests::peer_regions::SITE;
-use crate::reservation::home::{FoundReservation, OwnedReservation};
-use crate::reservation::page::{find_to_change, show_draft};
-use crate::sessions::visitor::{PageVisitor, check_same_site};
+use crate::reservation::home::OwnedReservation;
+use crate::reservation::page::{IfLost, answer_form, show_draft};
 use axum::extract::State;
 use axum::response::Response;
 use bytes::Bytes;
@@ -29,36 +28,44 @@ pub(crate) async fn pay(
     parts: Parts,
     body: Bytes,
 ) -> Result<Response, Refusal> {
-    check_same_site(&app, &parts.headers)?;
-    let visitor = PageVisitor::known(&app, &parts.headers)?;
-    let owned = match find_to_change(&app, &parts, &visitor, &text, body.clone()).await? {
-        FoundReservation::Here(owned) => owned,
-        FoundReservation::Answered(answer) => return Ok(visitor.remember(answer)),
-    };
-    let page = PageRequest::of(&app, &parts);
-    let draft = ContactDraft::read(&body)?;
-    if !draft.is_empty() {
-        let contact = match draft.check() {
-            Ok(contact) => contact,
-            Err(draft) => return show_draft(&app, &parts, &visitor, &owned, text, draft).await,
-        };
-        contact::action::give_contact(&app, &owned, &text, &contact, &page.language().tag).await?;
-    }
+    answer_form(&app, &parts, &text, &body, IfLost::ShowPage, async |visitor, owned| {
+        let page = PageRequest::of(&app, &parts);
+        let draft = ContactDraft::read(&body)?;
+        if !draft.is_empty() {
+            let contact = match draft.check() {
+                Ok(contact) => contact,
+                Err(draft) => {
+                    return show_draft(&app, &parts, &visitor, &owned, text.clone(), draft).await;
+                }
+            };
+            contact::action::give_contact(&app, &owned, &text, &contact, &page.language().tag)
+                .await?;
+        }
 
-    let path = format!("/r/{text}");
-    let own_page = page.link(&path);
-    let return_urls = ReturnUrls {
-        paid: return_url(&app, &parts, &page.link_with(&path, "from=payment"))?.into(),
-        unpaid: return_url(&app, &parts, &own_page)?.into(),
-    };
-    let target =
-        match open_payment_page(&app, &owned, &text, &return_urls, &page.language().tag).await {
+        let path = format!("/r/{text}");
+        let own_page = page.link(&path);
+        let return_urls = ReturnUrls {
+            paid: return_url(&app, &parts, &page.link_with(&path, "from=payment"))?.into(),
+            unpaid: return_url(&app, &parts, &own_page)?.into(),
+        };
+        let target = match open_payment_page(
+            &app,
+            &owned,
+            &text,
+            &return_urls,
+            &page.language().tag,
+        )
+        .await
+        {
             Ok(address) => address.unwrap_or(own_page),
-            // Paid or ended in the meantime, or not open yet: the reservation's page says which.
+            // Paid or ended in the meantime, or not open yet: the reservation's page says
+            // which.
             Err(refusal) if matches!(refusal.code(), Code::Conflict | Code::Overloaded) => own_page,
             Err(refusal) => return Err(refusal),
         };
-    Ok(visitor.renewed(&app).remember(redirect(&target)?))
+        Ok(visitor.renewed(&app).remember(redirect(&target)?))
+    })
+    .await
 }
 
 /// Complete address of a link, for the way back from the payment page. It has the same name of this

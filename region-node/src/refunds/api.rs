@@ -5,7 +5,7 @@ use crate::app::AppState;
 use crate::concerts::lookup::parse_concert_name;
 use crate::requests::credentials::OperatorName;
 use crate::requests::handler_helpers::{PathParam, json_response};
-use crate::reservation::home::{self, FoundReservation};
+use crate::reservation::home::change_owned;
 use axum::Extension;
 use axum::extract::State;
 use axum::response::Response;
@@ -38,12 +38,14 @@ pub(crate) async fn refund_reservation(
     parts: Parts,
     body: Bytes,
 ) -> Result<Response, Refusal> {
-    let owned = match home::find_to_change(&app, &text, &parts, body.clone()).await? {
-        FoundReservation::Here(owned) => owned,
-        FoundReservation::Answered(answer) => return Ok(answer),
-    };
-    let RefundRequest { tickets } = region_api::body::parse(&body)?;
-    Ok(json_response(StatusCode::ACCEPTED, &refund_owned(&app, &owned, text, &tickets).await?))
+    change_owned(&app, &text, &parts, body.clone(), async |owned| {
+        let RefundRequest { tickets } = region_api::body::parse(&body)?;
+        Ok(json_response(
+            StatusCode::ACCEPTED,
+            &refund_owned(&app, &owned, text.clone(), &tickets).await?,
+        ))
+    })
+    .await
 }
 
 async fn load_concert(app: &AppState, concert: &str) -> Result<ConcertRow, Refusal> {

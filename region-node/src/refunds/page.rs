@@ -18,9 +18,9 @@ use crate::app::AppState;
 use crate::concerts::concert_view::ConcertFacts;
 use crate::pages::frame::{PageFrame, PageRequest, query_value, redirect, render};
 use crate::requests::handler_helpers::PathParam;
-use crate::reservation::home::{self, FoundReservation};
-use crate::reservation::page::{VisitedReservation, load_tickets, show_subpage};
-use crate::sessions::visitor::{PageVisitor, check_same_site};
+use crate::reservation::page::{
+    IfLost, VisitedReservation, answer_form, load_tickets, show_subpage,
+};
 
 struct TicketChoice {
     id: Uuid,
@@ -99,24 +99,20 @@ pub(crate) async fn refund(
     parts: Parts,
     body: Bytes,
 ) -> Result<Response, Refusal> {
-    check_same_site(&app, &parts.headers)?;
-    let visitor = PageVisitor::known(&app, &parts.headers)?;
-    let (session, token) = (&visitor.session, &visitor.token);
-    let found = home::find_or_forward(&app, session, token, &text, &parts, body.clone());
-    let owned = match found.await? {
-        FoundReservation::Here(owned) => owned,
-        FoundReservation::Answered(answer) => return Ok(visitor.remember(answer)),
-    };
-    let (page, path) = (PageRequest::of(&app, &parts), format!("/r/{text}"));
-    let fields = url::form_urlencoded::parse(&body).filter(|(name, _)| name == "ticket");
-    let tickets: Vec<Uuid> = fields.filter_map(|(_, id)| id.parse().ok()).collect();
-    if tickets.is_empty() {
-        let form = page.link_with(&format!("{path}/refund"), "chosen=none");
-        return Ok(visitor.remember(redirect(&form)?));
-    }
-    match action::refund_owned(&app, &owned, text, &tickets).await {
-        // A ticket was used in the meantime, or the concert has begun: the tickets' page shows it.
-        Err(refusal) if refusal.code() != Code::Conflict => Err(refusal),
-        _ => Ok(visitor.remember(redirect(&page.link(&path))?)),
-    }
+    answer_form(&app, &parts, &text, &body, IfLost::Refuse, async |visitor, owned| {
+        let (page, path) = (PageRequest::of(&app, &parts), format!("/r/{text}"));
+        let fields = url::form_urlencoded::parse(&body).filter(|(name, _)| name == "ticket");
+        let tickets: Vec<Uuid> = fields.filter_map(|(_, id)| id.parse().ok()).collect();
+        if tickets.is_empty() {
+            let form = page.link_with(&format!("{path}/refund"), "chosen=none");
+            return Ok(visitor.remember(redirect(&form)?));
+        }
+        match action::refund_owned(&app, &owned, text.clone(), &tickets).await {
+            // A ticket was used in the meantime, or the concert has begun: the tickets' page
+            // shows it.
+            Err(refusal) if refusal.code() != Code::Conflict => Err(refusal),
+            _ => Ok(visitor.remember(redirect(&page.link(&path))?)),
+        }
+    })
+    .await
 }

@@ -15,7 +15,7 @@ use region_api::wire::Reservation;
 use std::sync::Arc;
 
 use super::action::{cancel_owned, count_poll, look_up_or_reclaim};
-use super::home::{FoundReservation, ReadableReservation, find_to_change, find_to_read};
+use super::home::{ReadableReservation, change_owned, find_to_read};
 use super::reservation_lookup;
 use crate::app::AppState;
 use crate::requests::handler_helpers::{PathParam, json_response};
@@ -75,11 +75,10 @@ pub(crate) async fn cancel_reservation(
     PathParam(text): PathParam,
     parts: Parts,
 ) -> Result<Response, Refusal> {
-    let owned = match find_to_change(&app, &text, &parts, Bytes::new()).await? {
-        FoundReservation::Here(owned) => owned,
-        FoundReservation::Answered(answer) => return Ok(answer),
-    };
-    Ok(json_response(StatusCode::OK, &cancel_owned(&app, &owned, text).await?))
+    change_owned(&app, &text, &parts, Bytes::new(), async |owned| {
+        Ok(json_response(StatusCode::OK, &cancel_owned(&app, &owned, text.clone()).await?))
+    })
+    .await
 }
 
 /// Restores a reservation that was lost with the queue.
@@ -96,11 +95,10 @@ pub(crate) async fn reclaim_reservation(
     PathParam(text): PathParam,
     parts: Parts,
 ) -> Result<Response, Refusal> {
-    let owned = match find_to_change(&app, &text, &parts, Bytes::new()).await? {
-        FoundReservation::Here(owned) => owned,
-        FoundReservation::Answered(answer) => return Ok(answer),
-    };
-    let lookup = look_up_or_reclaim(&app, &owned).await?;
-    let shown = reservation_lookup::show(&owned.view, &owned.id, text, &lookup);
-    Ok(json_response(StatusCode::OK, &shown))
+    change_owned(&app, &text, &parts, Bytes::new(), async |owned| {
+        let lookup = look_up_or_reclaim(&app, &owned).await?;
+        let shown = reservation_lookup::show(&owned.view, &owned.id, text.clone(), &lookup);
+        Ok(json_response(StatusCode::OK, &shown))
+    })
+    .await
 }

@@ -150,13 +150,18 @@ pub(crate) async fn find_or_forward(
     }
 }
 
-/// Like [`find_or_forward`], for a request that changes something.
-pub(crate) async fn find_to_change(
+/// Answers an API request that changes the caller's reservation: with `change` if it is of this
+/// region, else with the answer of its home region to `body`.
+pub(crate) async fn change_owned(
     app: &AppState,
     text: &str,
     parts: &Parts,
     body: Bytes,
-) -> Result<FoundReservation, Refusal> {
+    change: impl AsyncFnOnce(OwnedReservation) -> Result<Response, Refusal>,
+) -> Result<Response, Refusal> {
     let caller = authentication::authenticate_change(app, &parts.headers)?;
-    find_or_forward(app, &caller.session, caller.token, text, parts, body).await
+    match find_or_forward(app, &caller.session, caller.token, text, parts, body).await? {
+        FoundReservation::Here(owned) => change(owned).await,
+        FoundReservation::Answered(answer) => Ok(answer),
+    }
 }

@@ -28,18 +28,45 @@ use crate::sessions::visitor::{PageVisitor, check_same_site};
 use crate::tickets::page::render_sold_tickets;
 use crate::tickets::ticket_view::{TicketOrder, render_tickets};
 
-pub(crate) async fn find_to_change(
+/// The answer to a form about a reservation that was lost with its region.
+pub(crate) enum IfLost {
+    /// A redirect to the reservation's page.
+    ShowPage,
+    /// `409`
+    Refuse,
+}
+
+/// Answers a form about the visitor's reservation: with `answer` if it is of this region, else
+/// with the answer of its home region.
+pub(crate) async fn answer_form(
+    app: &AppState,
+    parts: &Parts,
+    text: &str,
+    body: &Bytes,
+    if_lost: IfLost,
+    answer: impl AsyncFnOnce(PageVisitor, OwnedReservation) -> Result<Response, Refusal>,
+) -> Result<Response, Refusal> {
+    check_same_site(app, &parts.headers)?;
+    let visitor = PageVisitor::known(app, &parts.headers)?;
+    match find_to_change(app, parts, &visitor, text, body.clone(), if_lost).await? {
+        FoundReservation::Here(owned) => answer(visitor, owned).await,
+        FoundReservation::Answered(forwarded) => Ok(visitor.remember(forwarded)),
+    }
+}
+
+async fn find_to_change(
     app: &AppState,
     parts: &Parts,
     visitor: &PageVisitor,
     text: &str,
     body: Bytes,
+    if_lost: IfLost,
 ) -> Result<FoundReservation, Refusal> {
     let (session, token) = (&visitor.session, &visitor.token);
     let found = home::find_or_forward(app, session, token, text, parts, body);
     match found.await {
         // The reservation was lost with its region. Its page says so.
-        Err(refusal) if refusal.code() == Code::Conflict => {
+        Err(refusal) if refusal.code() == Code::Conflict && matches!(if_lost, IfLost::ShowPage) => {
             let own_page = PageRequest::of(app, parts).link(&format!("/r/{text}"));
             Ok(FoundReservation::Answered(redirect(&own_page)?))
         }
@@ -139,7 +166,7 @@ pub(crate) async fn show_subpage(
 ) -> Result<Response, Refusal> {
     let visitor = PageVisitor::known(app, &parts.headers)?;
     let OwnedReservation { id, view } =
-        match find_to_change(app, parts, &visitor, &text, Bytes::new()).await? {
+        match find_to_change(app, parts, &visitor, &text, Bytes::new(), IfLost::ShowPage).await? {
             FoundReservation::Here(owned) => owned,
             FoundReservation::Answered(answer) => return Ok(visitor.remember(answer)),
         };
@@ -203,24 +230,21 @@ pub(crate) async fn change(
     action: impl AsyncFnOnce(&AppState, &OwnedReservation, String) -> Result<Reservation, Refusal>,
     body: Bytes,
 ) -> Result<Response, Refusal> {
-    check_same_site(app, &parts.headers)?;
-    let visitor = PageVisitor::known(app, &parts.headers)?;
-    let owned = match find_to_change(app, parts, &visitor, &text, body.clone()).await? {
-        FoundReservation::Here(owned) => owned,
-        FoundReservation::Answered(answer) => return Ok(visitor.remember(answer)),
-    };
-    let own_page = PageRequest::of(app, parts).link(&format!("/r/{text}"));
-    let draft = ContactDraft::read(&body)?;
-    match action(app, &owned, text.clone()).await {
-        Ok(_) => {}
-        // It has ended or was paid in the meantime: the reservation's page says so.
-        Err(refusal) if refusal.code() == Code::Conflict => {}
-        Err(refusal) => return Err(refusal),
-    }
-    if !draft.is_empty() {
-        return show_draft(app, parts, &visitor, &owned, text, draft).await;
-    }
-    Ok(visitor.remember(redirect(&own_page)?))
+    answer_form(app, parts, &text, &body, IfLost::ShowPage, async |visitor, owned| {
+        let own_page = PageRequest::of(app, parts).link(&format!("/r/{text}"));
+        let draft = ContactDraft::read(&body)?;
+        match action(app, &owned, text.clone()).await {
+            Ok(_) => {}
+            // It has ended or was paid in the meantime: the reservation's page says so.
+            Err(refusal) if refusal.code() == Code::Conflict => {}
+            Err(refusal) => return Err(refusal),
+        }
+        if !draft.is_empty() {
+            return show_draft(app, parts, &visitor, &owned, text.clone(), draft).await;
+        }
+        Ok(visitor.remember(redirect(&own_page)?))
+    })
+    .await
 }
 
 /// Answers a form with the reservation's page, whose fields keep what was typed.
