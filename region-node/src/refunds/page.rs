@@ -6,10 +6,11 @@ use axum::response::Response;
 use bytes::Bytes;
 use common::http::Refusal;
 use documents::texts::HtmlText;
+use documents::ticket_pdf::ticket_price;
 use http::request::Parts;
 use orders::payments::refunds::returns::has_returnable;
 use region_api::wire::{Concert, Reservation, Ticket, TicketStatus};
-use region_api::{Code, Money, Timestamp};
+use region_api::{Code, Timestamp};
 use std::sync::Arc;
 use uuid::Uuid;
 
@@ -75,7 +76,7 @@ fn render_form(
     let valid = tickets.iter().zip(1..).filter(|(ticket, _)| ticket.status == TicketStatus::Valid);
     let price = match reservation.amount.filter(|total| total.amount > 0) {
         Some(total) => {
-            let each = Money { amount: total.amount / i64::from(quantity.max(1)), ..total };
+            let each = ticket_price(total, quantity);
             language.fill("refund-price", [("price", language.money(each).into())])
         }
         None => language.say("refund-free"),

@@ -5,6 +5,7 @@
 
 use common::http::Refusal;
 use documents::texts::HtmlText;
+use documents::ticket_pdf::ticket_price;
 use region_api::wire::{Concert, Reservation, ReservationStatus};
 use region_api::{Money, OrderNumber, ReservationId, Timestamp};
 
@@ -47,7 +48,7 @@ pub(super) fn price_of_each(
     quantity: u16,
 ) -> HtmlText {
     let Some(total) = amount else { return HtmlText::escape(&quantity.to_string()) };
-    let each = Money { amount: total.amount / i64::from(quantity.max(1)), ..total };
+    let each = ticket_price(total, quantity);
     let quantity = HtmlText::escape(&quantity.to_string());
     HtmlText::joined(&quantity, " × ", &request.language().money(each))
 }

@@ -40,6 +40,7 @@ pub use definition::{ConcertDefinition, TierDefinition};
 pub use ledger::{LedgerCursor, LedgerPage, LedgerRows, LedgerState, LedgerTable};
 pub use order_history::{GrantSource, OrderHistory, OrderStep};
 pub use payment::{PaymentAnswer, PaymentRequest, ProviderName};
+pub use prices::price_per_ticket;
 pub use refund::{
     CancellationAccount, RefundOrderAnswer, RefundOrderRequest, RefundRequest, RefundTotals,
 };

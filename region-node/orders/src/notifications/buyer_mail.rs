@@ -4,6 +4,7 @@ use documents::concert_times::VenueClock;
 use documents::texts::{HtmlText, PageLanguage, isolate};
 use jiff::tz::TimeZone;
 use region_api::Money;
+use region_api::wire::price_per_ticket;
 use sale::reservation_state::ReservationState;
 use store::notifications::event::NotificationEvent;
 
@@ -108,7 +109,7 @@ fn explain_refund(
     order: &ReservedOrder,
     language: &PageLanguage,
 ) -> Option<(HtmlText, HtmlText)> {
-    let each = order.amount.amount / i64::from(order.quantity.max(1));
+    let each = price_per_ticket(order.amount.amount, order.quantity);
     let money = match event {
         NotificationEvent::PaymentReturned => order.returned?,
         _ => Money { amount: each * i64::from(order.refunded_quantity), ..order.amount },

@@ -3,6 +3,7 @@
 use crate::names::RegionName;
 use crate::units::Timestamp;
 use crate::wire::admin::QuotaCounters;
+use crate::wire::price_per_ticket;
 use crate::wire::reservation::ReservationReason;
 use crate::wire::reversal::PaymentReversal;
 use crate::wire::ticket::TicketStatus;
@@ -389,6 +390,6 @@ pub struct WrittenOffTicketRow {
 impl WrittenOffTicketRow {
     /// Price of this ticket, minor units.
     pub fn price(&self) -> i64 {
-        self.amount / i64::from(self.quantity.max(1))
+        price_per_ticket(self.amount, self.quantity)
     }
 }

@@ -2,6 +2,7 @@
 //! whether its tickets are this region's or copies from a region that was written off.
 
 use super::disputes::{NOTE_DISPUTE, SET_VOID};
+use super::price::price_per_ticket;
 use super::reconcile::ProviderReading;
 use super::ticket_refunds::{OrdersToRefund, RefundCause, notify_refunds, refund_tickets};
 use crate::payments::sql::settle::{FIND, LOCK_RESERVATION, REVERSED};
@@ -18,9 +19,10 @@ statements! {
 SELECT ticket_id, number, refund_id, refund_id IS NOT NULL AS refunded, status, used_at
 FROM ticket WHERE concert_id = $1 AND entry = $2 ORDER BY number FOR NO KEY UPDATE";
 
-    LOCK_COPIES finds ["ticket_copy_intent(intent)"] = "
-SELECT ticket_id, number, refund_id, refunded, status, used_at, amount / quantity AS price
-FROM ticket_copy WHERE intent = $1 FOR NO KEY UPDATE";
+    LOCK_COPIES finds ["ticket_copy_intent(intent)"] = concat!("
+SELECT ticket_id, number, refund_id, refunded, status, used_at,
+       ", price_per_ticket!("ticket_copy"), " AS price
+FROM ticket_copy WHERE intent = $1 FOR NO KEY UPDATE");
 
     TAKE_COPIES finds ["ticket_copy_pkey(ticket_id)"] = "
 UPDATE ticket_copy SET status = 'void', refunded = true, refund_id = $2

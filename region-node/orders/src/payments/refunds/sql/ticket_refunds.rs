@@ -4,6 +4,7 @@
 //! Invariants: a ticket is refunded once; an order stays `sold` until its last ticket is refunded;
 //! the refunds of an order add up to its price.
 
+use super::price::price_per_ticket;
 use deadpool_postgres::Transaction;
 use region_api::wire::ReservationReason;
 use region_api::{Currency, Money};
@@ -29,11 +30,11 @@ SELECT t.* FROM unnest($2::bigint[]) o (entry) CROSS JOIN LATERAL (
         "reservation_pkey(concert_id, entry)", "ledger_entry(concert_id, entry)",
         "sale_to_roll_up_pkey(concert_id, ledger_id)",
         "ticket_concert_id_entry_number_key(concert_id, entry)",
-    ] = "
+    ] = concat!("
 WITH chosen AS MATERIALIZED (
     SELECT r.ctid, o.entry, o.refund_id, r.tier, r.user_hash, r.intent, n.tickets,
            n.tickets = r.quantity - r.refunded_tickets AS is_last,
-           r.amount / r.quantity * n.tickets AS amount,
+           ", price_per_ticket!("r"), " * n.tickets AS amount,
            (SELECT price_currency FROM tier t WHERE t.concert_id = $1 AND t.tier = r.tier)
                AS currency
     FROM unnest($3::bigint[], $4::uuid[]) o (entry, refund_id)
@@ -89,7 +90,7 @@ WITH chosen AS MATERIALIZED (
     WHERE $6::text IS NOT NULL AND intent IS NOT NULL AND amount > 0
     ON CONFLICT (intent) WHERE is_last DO NOTHING
 )
-SELECT entry, refund_id, tickets, is_last, amount, currency FROM chosen";
+SELECT entry, refund_id, tickets, is_last, amount, currency FROM chosen");
 }
 
 /// Why tickets are refunded.

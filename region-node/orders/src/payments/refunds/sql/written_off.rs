@@ -1,6 +1,7 @@
 //! Payments to regions that were written off: the progress of the search for them at the provider,
 //! their refunds, and the refunds that such a region decided and may not have sent.
 
+use super::price::price_per_ticket;
 use crate::limits;
 use crate::tickets::sql::inherited_tickets;
 use region_api::{RegionName, Timestamp};
@@ -48,11 +49,12 @@ UPDATE ticket_copy SET refund_checked = true WHERE ticket_id = $1";
     ///
     /// A node of the lost region may still send its refunds. So a partial refund gets the same id
     /// and amount here, and the provider pays it once. A last refund returns only what is left.
-    REFUND_UNSENT finds ["ticket_copy_intent(intent)"] = "
+    REFUND_UNSENT finds ["ticket_copy_intent(intent)"] = concat!("
 WITH checked AS (
     UPDATE ticket_copy SET refund_checked = true
     WHERE intent = $1 AND coalesce(refund_checked, NOT refunded) IS FALSE
-    RETURNING concert, entry, quantity, amount / quantity AS price, currency, refund_id
+    RETURNING concert, entry, quantity,
+       ", price_per_ticket!("ticket_copy"), " AS price, currency, refund_id
 ), decided AS (
     SELECT concert, entry, currency, is_last,
            CASE WHEN NOT is_last THEN refund_id END AS partial_id,
@@ -65,7 +67,7 @@ SELECT coalesce(partial_id, gen_random_uuid()), $1,
        coalesce((SELECT concert_id FROM concert c WHERE c.concert = decided.concert), 0),
        entry, amount, currency, is_last, 'region_lost'
 FROM decided WHERE amount > 0 AND (is_last OR partial_id::text <> ALL ($3::text[]))
-ON CONFLICT DO NOTHING";
+ON CONFLICT DO NOTHING");
 }
 
 /// A ticket that a lost region had refunded. The region may not have sent its money.
