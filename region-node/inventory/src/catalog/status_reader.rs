@@ -13,8 +13,8 @@ use std::collections::HashMap;
 use std::hash::BuildHasher;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
+use store::db::batcher::{BatchLimits, DbBatcher};
 use store::db::{Db, DbError};
-use tokio::sync::{Semaphore, mpsc, oneshot};
 
 use super::status::{self, StoredReservation};
 use crate::limits;
@@ -40,14 +40,9 @@ pub enum StatusReadError {
     Db(Arc<DbError>),
 }
 
-struct StatusRequest {
-    key: EntryKey,
-    response: oneshot::Sender<StatusResult>,
-}
-
 /// Reads reservations in batches.
 pub struct StatusReader {
-    requests: mpsc::Sender<StatusRequest>,
+    requests: DbBatcher<EntryKey, StoredReservation>,
     hasher: RandomState,
     cache: Arc<[Mutex<StatusCache>]>,
 }
@@ -55,8 +50,17 @@ pub struct StatusReader {
 impl StatusReader {
     /// Starts the collecting task, which ends when the reader is dropped.
     pub fn start(db: Db) -> Self {
-        let (requests, inbox) = mpsc::channel(limits::STATUS_QUEUE_MAX);
-        tokio::spawn(run_batches(db, inbox));
+        let batches = BatchLimits {
+            size_max: limits::STATUS_BATCH_MAX,
+            waiting_max: limits::STATUS_QUEUE_MAX,
+            at_once: QUERIES_MAX,
+            gather: limits::STATUS_GATHER,
+            pause: Duration::ZERO,
+        };
+        let requests = DbBatcher::spawn_with(batches, move |keys: Vec<EntryKey>| {
+            let db = db.clone();
+            async move { status::load_statuses(&db, &keys).await }
+        });
         let cache =
             std::iter::repeat_with(|| Mutex::new(StatusCache::default())).take(SHARDS).collect();
         Self { requests, hasher: RandomState::default(), cache }
@@ -80,11 +84,11 @@ impl StatusReader {
     /// Like [`Self::read`], but bypasses the cache.
     pub async fn read_now(&self, concert_id: i32, entry: Entry) -> StatusResult {
         let key = (concert_id, entry);
-        let (response, received) = oneshot::channel();
-        self.requests
-            .try_send(StatusRequest { key, response })
-            .map_err(|_| StatusReadError::Overloaded)?;
-        let found = received.await.map_err(|_| StatusReadError::Overloaded)??;
+        let found = match self.requests.try_run(key).await {
+            Ok(found) => Arc::new(found),
+            Err(DbError::SharedFailure(error)) => return Err(StatusReadError::Db(error)),
+            Err(_) => return Err(StatusReadError::Overloaded),
+        };
         let mut cache = self.shard(&key).lock();
         if cache.len() >= limits::STATUS_CACHE_MAX / SHARDS {
             cache.retain(|_, (at, found)| at.elapsed() < cache_lifetime(found));
@@ -107,50 +111,6 @@ fn cache_lifetime(found: &StoredReservation) -> Duration {
     match found {
         StoredReservation::Decided(row) if !row.state.is_hold() => FINAL_STATE_LIFETIME,
         _ => limits::STATUS_FRESH,
-    }
-}
-
-async fn run_batches(db: Db, mut inbox: mpsc::Receiver<StatusRequest>) {
-    let queries = Arc::new(Semaphore::new(QUERIES_MAX));
-    while let Some(first) = inbox.recv().await {
-        let mut batch = vec![first];
-        let until = tokio::time::Instant::now() + limits::STATUS_GATHER;
-        // A single request is not delayed: only a busy reader collects.
-        let busy = queries.available_permits() < QUERIES_MAX;
-        while batch.len() < limits::STATUS_BATCH_MAX {
-            match inbox.try_recv() {
-                Ok(request) => batch.push(request),
-                Err(_) if busy => match tokio::time::timeout_at(until, inbox.recv()).await {
-                    Ok(Some(request)) => batch.push(request),
-                    _ => break,
-                },
-                Err(_) => break,
-            }
-        }
-        let Ok(permit) = queries.clone().acquire_owned().await else { return };
-        let db = db.clone();
-        tokio::spawn(async move {
-            answer_batch(&db, batch).await;
-            drop(permit);
-        });
-    }
-}
-
-async fn answer_batch(db: &Db, batch: Vec<StatusRequest>) {
-    let keys: Vec<EntryKey> = batch.iter().map(|request| request.key).collect();
-    match status::load_statuses(db, &keys).await {
-        Ok(found) => {
-            for (request, found) in batch.into_iter().zip(found) {
-                // The client may have disconnected.
-                let _ = request.response.send(Ok(Arc::new(found)));
-            }
-        }
-        Err(error) => {
-            let error = Arc::new(error);
-            for request in batch {
-                let _ = request.response.send(Err(StatusReadError::Db(error.clone())));
-            }
-        }
     }
 }
 

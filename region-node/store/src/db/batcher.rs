@@ -1,20 +1,36 @@
 //! Database requests that arrive together share one statement or transaction. That saves round
 //! trips, and writes wait for the disk once.
 //!
-//! One task per kind of request runs one batch at a time. A batch begins after all its requests
+//! One task per kind of request collects the batches. A batch begins after all its requests
 //! were made, so a read sees everything that was committed before its request.
 
 use super::DbError;
 use deadpool_postgres::{PoolError, TimeoutType};
 use std::future::Future;
+use std::iter;
 use std::sync::Arc;
 use std::time::Duration;
-use tokio::sync::{mpsc, oneshot};
+use tokio::sync::{Semaphore, mpsc, oneshot};
 
 /// Pause after a batch of several requests, so that the next ones can share one.
 const GATHER_PAUSE: Duration = Duration::from_millis(5);
 /// How long a request waits for a place in one of the next batches, as for a pooled connection.
 const PLACE_WAIT_MAX: Duration = Duration::from_secs(3);
+
+/// Sizes and times of a [`DbBatcher`].
+#[derive(Debug, Clone, Copy)]
+pub struct BatchLimits {
+    /// Requests in one batch.
+    pub size_max: usize,
+    /// Requests that may wait for a batch.
+    pub waiting_max: usize,
+    /// Batches that run at the same time.
+    pub at_once: usize,
+    /// How long a batch collects requests while another one runs. An idle batcher starts at once.
+    pub gather: Duration,
+    /// Pause after a batch of several requests.
+    pub pause: Duration,
+}
 
 /// A request, and the caller that waits for its result.
 struct BatchedRequest<T, R> {
@@ -34,24 +50,61 @@ impl<T, R> Clone for DbBatcher<T, R> {
 
 impl<T: Send + 'static, R: Send + 'static> DbBatcher<T, R> {
     /// `run_batch` gets up to `size_max` requests and returns one result for each, in their order.
+    /// One batch runs at a time.
     pub fn spawn<F>(size_max: usize, run_batch: impl Fn(Vec<T>) -> F + Send + 'static) -> Self
     where
-        F: Future<Output = Result<Vec<R>, DbError>> + Send,
+        F: Future<Output = Result<Vec<R>, DbError>> + Send + 'static,
     {
-        let (sender, mut arrivals) = mpsc::channel::<BatchedRequest<T, R>>(4 * size_max);
+        let (waiting_max, gather, pause) = (4 * size_max, Duration::ZERO, GATHER_PAUSE);
+        Self::spawn_with(
+            BatchLimits { size_max, waiting_max, at_once: 1, gather, pause },
+            run_batch,
+        )
+    }
+
+    /// Like [`Self::spawn`], with other limits.
+    pub fn spawn_with<F>(
+        limits: BatchLimits,
+        run_batch: impl Fn(Vec<T>) -> F + Send + 'static,
+    ) -> Self
+    where
+        F: Future<Output = Result<Vec<R>, DbError>> + Send + 'static,
+    {
+        let BatchLimits { size_max, waiting_max, at_once, gather, pause } = limits;
+        let (sender, mut arrivals) = mpsc::channel::<BatchedRequest<T, R>>(waiting_max);
+        let places = Arc::new(Semaphore::new(at_once));
         tokio::spawn(async move {
-            let mut batch = Vec::with_capacity(size_max);
-            while arrivals.recv_many(&mut batch, size_max).await > 0 {
-                let (requests, waiting): (Vec<T>, Vec<_>) =
-                    batch.drain(..).map(|batched| (batched.request, batched.result)).unzip();
-                let gathers = waiting.len() > 1;
-                send_results(waiting, run_batch(requests).await);
-                if gathers {
-                    tokio::time::sleep(GATHER_PAUSE).await;
+            while let Some(first) = arrivals.recv().await {
+                let is_busy = places.available_permits() < at_once;
+                if is_busy && !gather.is_zero() && arrivals.len() + 1 < size_max {
+                    tokio::time::sleep(gather).await;
                 }
+                let Ok(place) = places.clone().acquire_owned().await else { return };
+
+                let batch = iter::once(first).chain(iter::from_fn(|| arrivals.try_recv().ok()));
+                let (requests, waiting): (Vec<T>, Vec<_>) =
+                    batch.take(size_max).map(|batched| (batched.request, batched.result)).unzip();
+                let results = run_batch(requests);
+                tokio::spawn(async move {
+                    let pauses = waiting.len() > 1 && !pause.is_zero();
+                    send_results(waiting, results.await);
+                    if pauses {
+                        tokio::time::sleep(pause).await;
+                    }
+                    drop(place);
+                });
             }
         });
         Self(sender)
+    }
+
+    /// Like [`Self::run`], but fails at once if too many requests wait. Only the error of a batch
+    /// is a [`DbError::SharedFailure`].
+    pub async fn try_run(&self, request: T) -> Result<R, DbError> {
+        let (result, ended) = oneshot::channel();
+        let sent = self.0.try_send(BatchedRequest { request, result });
+        sent.map_err(|_| PoolError::Timeout(TimeoutType::Wait))?;
+        ended.await.map_err(|_| DbError::ConcurrentWrite)?
     }
 
     /// Returns when the request's batch has ended.
