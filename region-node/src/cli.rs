@@ -1,11 +1,13 @@
 //! Command line of a region node.
 
 use crate::config::{Config, NodeRole};
+use crate::former_paths::with_moved_targets;
 use crate::node;
 use crate::requests::credentials::Credentials;
 use clap::Parser;
 use common::config::ServerConfig as _;
 use common::fail_points;
+use common::logging::{self, LogConfig};
 use common::server::{self, ServerOptions, environment_help};
 
 /// One node of one region: queues reservations, allocates tickets and takes payments.
@@ -25,7 +27,9 @@ struct Arguments {
 /// Runs the program with the arguments of this process.
 pub fn main() -> anyhow::Result<()> {
     let arguments = Arguments::parse();
-    let mut config: Config = arguments.server.start()?;
+    let mut config: Config = common::config::load(&arguments.server.config_file::<Config>()?)?;
+    let log = config.log();
+    logging::start(&LogConfig { filter: with_moved_targets(&log.filter), format: log.format });
     if let Some(roles) = arguments.roles {
         config.roles = roles;
     }

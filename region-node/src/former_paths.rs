@@ -173,3 +173,98 @@ pub mod tasks {
         pub use crate::fail_points::{ALL, SAFEGUARDS};
     }
 }
+
+/// Modules that log: the former path below `region_node`, and the target of their events now.
+const LOG_TARGETS: &[(&str, &str)] = &[
+    ("allocator", "region_node_inventory::allocator"),
+    ("catalog", "region_node_inventory::catalog"),
+    ("db", "region_node_store::db"),
+    ("db::allocator_lease", "region_node_store::leases::allocator_lease"),
+    ("db::archive", "region_node_orders::settlement::archive"),
+    ("db::holder::actions", "region_node_store::holder::actions"),
+    ("db::migrate", "region_node_store::migrate"),
+    ("db::payments", "region_node_orders::payments::sql"),
+    ("db::tickets", "region_node_orders::tickets::sql::tickets"),
+    ("fencing", "region_node_inventory::fencing"),
+    ("http::admin", "region_node::operators::admin"),
+    ("http::contact", "region_node::contact"),
+    ("http::credentials", "region_node::requests::credentials"),
+    ("http::ledger_snapshot", "region_node::operators::ledger_snapshot"),
+    ("node_keys", "region_node_store::node_keys"),
+    ("notifications", "region_node_orders::notifications"),
+    ("pages::find_tickets", "region_node::overview::link_mails"),
+    ("payments", "region_node_orders::payments"),
+    ("payments::cancellation", "region_node_orders::payments::refunds::cancellation"),
+    ("payments::pace", "region_node_store::payment_pace"),
+    ("payments::reconcile", "region_node_orders::payments::refunds::reconcile"),
+    ("payments::refunds", "region_node_orders::payments::refunds::sender"),
+    ("payments::stripe", "region_node_orders::provider::stripe"),
+    ("payments::stripe::refunds", "region_node_orders::payments::refunds::stripe"),
+    ("payments::tickets", "region_node_orders::tickets"),
+    ("payments::webhook", "region_node_orders::payments::refunds::webhook"),
+    ("payments::written_off", "region_node_orders::payments::refunds::written_off"),
+    ("peers", "region_node_inventory::peers"),
+    ("peers::inherited_tickets", "region_node_orders::tickets::inherited_tickets"),
+    ("peers::ticket_copier", "region_node_orders::tickets::ticket_copier"),
+    ("queue", "region_node_queue"),
+    ("quota", "region_node_inventory::quota"),
+    ("quota::arbiter_lease", "region_node_store::holder::arbiter_lease"),
+    ("storage_checks", "region_node_store::storage_checks"),
+    ("tasks::archive_cleanup", "region_node_orders::settlement::archive_cleanup"),
+    ("tasks::batch_loop", "region_node_inventory::fencing::batch_loop"),
+    ("tasks::outbox", "region_node_inventory::holds::outbox"),
+    ("tasks::server_certificates", "region_node::node::server_certificates"),
+    ("tasks::vitals", "region_node::node::vitals"),
+    ("traces", "region_node_orders::traces"),
+];
+
+/// Adds directives to a `log.filter`, so that former paths select the events of the moved modules.
+pub(crate) fn with_moved_targets(filter: &str) -> String {
+    let mut given: Vec<(&str, &str)> = filter
+        .split(',')
+        .map(str::trim)
+        .map(|it| it.split_at(it.find(['[', '=']).unwrap_or(it.len())))
+        .collect();
+    // Of two directives for one target the later wins, and that must be the more specific one.
+    given.sort_by_key(|(target, _)| target.len());
+
+    let mut directives = Vec::new();
+    for (target, rest) in given {
+        let Some(path) = target.strip_prefix("region_node::") else { continue };
+        for (former, now) in LOG_TARGETS {
+            if let Some(below) = path.strip_prefix(former) {
+                directives.push(format!("{now}{below}{rest}"));
+            } else if former.starts_with(path) {
+                directives.push(format!("{now}{rest}"));
+            }
+        }
+    }
+    directives.push(filter.to_owned());
+    directives.join(",")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::with_moved_targets;
+
+    #[test]
+    fn a_log_filter_with_a_former_path_selects_the_moved_module() {
+        let both = "region_node::payments::pace=off,region_node::payments=debug";
+        for (filter, target, level) in [
+            ("info,region_node::allocator=debug", "region_node_inventory::allocator", "debug"),
+            ("region_node::queue::marks=trace", "region_node_queue::marks", "trace"),
+            (both, "region_node_orders::payments", "debug"),
+            (both, "region_node_orders::provider::stripe", "debug"),
+            (both, "region_node_store::payment_pace", "off"),
+        ] {
+            let extended = with_moved_targets(filter);
+            let last =
+                extended.rsplit(',').find_map(|it| it.strip_prefix(target)?.strip_prefix('='));
+            assert_eq!(last, Some(level), "{target} in {extended}");
+            assert!(extended.ends_with(filter));
+        }
+        for filter in ["", "info,hyper=debug", "region_node=debug"] {
+            assert_eq!(with_moved_targets(filter), filter);
+        }
+    }
+}
