@@ -30,6 +30,7 @@ pub(crate) async fn pay(
 ) -> Result<Response, Refusal> {
     answer_form(&app, &parts, &text, &body, IfLost::ShowPage, async |visitor, owned| {
         let page = PageRequest::of(&app, &parts);
+        let language = &page.language().tag;
         let draft = ContactDraft::read(&body)?;
         if !draft.is_empty() {
             let contact = match draft.check() {
@@ -38,8 +39,7 @@ pub(crate) async fn pay(
                     return show_draft(&app, &parts, &visitor, &owned, text.clone(), draft).await;
                 }
             };
-            contact::action::give_contact(&app, &owned, &text, &contact, &page.language().tag)
-                .await?;
+            contact::action::give_contact(&app, &owned, &text, &contact, language).await?;
         }
 
         let path = format!("/r/{text}");
@@ -48,15 +48,7 @@ pub(crate) async fn pay(
             paid: return_url(&app, &parts, &page.link_with(&path, "from=payment"))?.into(),
             unpaid: return_url(&app, &parts, &own_page)?.into(),
         };
-        let target = match open_payment_page(
-            &app,
-            &owned,
-            &text,
-            &return_urls,
-            &page.language().tag,
-        )
-        .await
-        {
+        let target = match open_payment_page(&app, &owned, &text, &return_urls, language).await {
             Ok(address) => address.unwrap_or(own_page),
             // Paid or ended in the meantime, or not open yet: the reservation's page says
             // which.

@@ -26,7 +26,7 @@ pub struct KnownBuyers {
 
 /// Time of the newest sale that was read.
 #[derive(Debug, Default)]
-pub struct BuyersProgress {
+pub(super) struct BuyersProgress {
     since_ms: u64,
 }
 
@@ -42,7 +42,11 @@ impl KnownBuyers {
     }
 
     /// Adds the buyers since the last refresh, a limited number at once.
-    pub async fn refresh(&self, db: &Db, progress: &mut BuyersProgress) -> Result<(), DbError> {
+    pub(super) async fn refresh(
+        &self,
+        db: &Db,
+        progress: &mut BuyersProgress,
+    ) -> Result<(), DbError> {
         let most = limits::BUYERS_READ_MAX;
         let mut since_ms = progress.since_ms.saturating_sub(LATE_ROWS_MS);
         for _ in 0..limits::BUYERS_READS_MAX {
