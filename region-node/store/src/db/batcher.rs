@@ -134,3 +134,38 @@ fn send_results<R>(
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use futures::poll;
+
+    #[tokio::test]
+    async fn requests_share_a_batch_while_all_places_are_taken_and_too_many_are_refused() {
+        let (gather, pause) = (Duration::from_millis(2), Duration::ZERO);
+        let limits = BatchLimits { size_max: 10, waiting_max: 3, at_once: 2, gather, pause };
+        let (begun, mut batches) = mpsc::unbounded_channel();
+        let batcher = DbBatcher::spawn_with(limits, move |batch: Vec<u8>| {
+            let (end, ended) = oneshot::channel::<()>();
+            begun.send((batch.clone(), end)).unwrap();
+            async move { Ok(ended.await.map(|()| batch).unwrap()) }
+        });
+
+        let (mut requests, mut running) = (Vec::new(), Vec::new());
+        for number in 0..5 {
+            let mut request = Box::pin(batcher.try_run(number));
+            assert!(poll!(&mut request).is_pending());
+            requests.push(request);
+            if number < 2 {
+                running.push(batches.recv().await.unwrap().1);
+            }
+        }
+        assert!(batcher.try_run(5).await.is_err());
+
+        running.into_iter().for_each(|end| end.send(()).unwrap());
+        let (batch, end) = batches.recv().await.unwrap();
+        assert_eq!(batch, [2, 3, 4]);
+        end.send(()).unwrap();
+        assert_eq!(futures::future::try_join_all(requests).await.unwrap(), [0, 1, 2, 3, 4]);
+    }
+}
