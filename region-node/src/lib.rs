@@ -35,4 +35,7 @@ mod sessions;
 mod tickets;
 
 #[doc(hidden)]
-pub use former_paths::*;
+pub use former_paths::{
+    allocator, catalog, clock, db, fencing, node_keys, notifications, payments, peers, queue,
+    quota, tasks, traces,
+};

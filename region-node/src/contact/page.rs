@@ -21,9 +21,10 @@ pub(crate) async fn give_contact(
     parts: Parts,
     body: Bytes,
 ) -> Result<Response, Refusal> {
+    let draft = ContactDraft::read(&body);
     answer_form(&app, &parts, &text, &body, IfLost::Refuse, async |visitor, owned| {
         let page = PageRequest::of(&app, &parts);
-        let contact = match ContactDraft::read(&body)?.check() {
+        let contact = match draft?.check() {
             Ok(contact) => contact,
             Err(draft) => {
                 return show_draft(&app, &parts, &visitor, &owned, text.clone(), draft).await;
