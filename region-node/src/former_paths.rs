@@ -190,6 +190,7 @@ const LOG_TARGETS: &[(&str, &str)] = &[
     ("http::contact", "region_node::contact"),
     ("http::credentials", "region_node::requests::credentials"),
     ("http::ledger_snapshot", "region_node::operators::ledger_snapshot"),
+    ("http::public_service", "region_node::requests::request_admission"),
     ("node_keys", "region_node_store::node_keys"),
     ("notifications", "region_node_orders::notifications"),
     ("pages::find_tickets", "region_node::overview::link_mails"),
@@ -253,6 +254,7 @@ mod tests {
         for (filter, target, level) in [
             ("info,region_node::allocator=debug", "region_node_inventory::allocator", "debug"),
             ("region_node::queue::marks=trace", "region_node_queue::marks", "trace"),
+            ("region_node::http=warn", "region_node::requests::request_admission", "warn"),
             (both, "region_node_orders::payments", "debug"),
             (both, "region_node_orders::provider::stripe", "debug"),
             (both, "region_node_store::payment_pace", "off"),
