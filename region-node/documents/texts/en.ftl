@@ -1,5 +1,5 @@
 ### Texts of the buyers' pages. Texts may contain HTML; values are escaped.
-### A further language is a copy of this file, listed in `src/pages/texts.rs`.
+### A further language is a copy of this file, listed in `src/texts.rs`.
 
 language-tag = en
 language-name = English
