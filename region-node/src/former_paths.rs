@@ -146,13 +146,14 @@ pub mod payments {
     }
 
     pub mod stripe {
+        pub use orders::payments::refunds::RefundRequest;
         pub use orders::provider::stripe::signature;
         pub use orders::provider::stripe::{
             CHECKOUT_ORIGIN, StripeClient, StripeClientError, check_methods,
         };
         pub use orders::provider::{
             NewPayment, NewPaymentPage, PaymentPage, ProviderDispute, ProviderError,
-            ProviderPayment, ProviderStatus, RefundRequest, ReturnUrls,
+            ProviderPayment, ProviderStatus, ReturnUrls,
         };
     }
 }

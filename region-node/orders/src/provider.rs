@@ -50,18 +50,6 @@ pub struct NewPaymentPage {
     pub email: Option<String>,
 }
 
-/// Request for a refund.
-#[derive(Debug, Clone)]
-pub struct RefundRequest {
-    /// Repeating a request with the same key returns the same refund, for a day. The key is also
-    /// attached to the refund, so that it can be looked up later.
-    pub idempotency_key: String,
-    /// The payment to refund.
-    pub intent: String,
-    /// Minor units. `None`: all that is left of the payment.
-    pub amount: Option<i64>,
-}
-
 /// Why a request to the provider failed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ProviderError {

@@ -12,3 +12,5 @@ pub mod sql;
 mod stripe;
 mod webhook;
 pub(crate) mod written_off;
+
+pub use stripe::RefundRequest;

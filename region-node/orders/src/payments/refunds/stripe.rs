@@ -2,7 +2,7 @@
 
 use crate::provider::stripe::StripeClient;
 use crate::provider::stripe::objects::DisputeResponse;
-use crate::provider::{ProviderDispute, ProviderError, ProviderPayment, RefundRequest};
+use crate::provider::{ProviderDispute, ProviderError, ProviderPayment};
 use region_api::payment_provider::AmountUnit;
 use region_api::payment_provider::reversals::{StripeReversal, is_inquiry, reversal_status};
 use region_api::wire::reversal::PaymentReversal;
@@ -35,6 +35,18 @@ struct RefundListResponse {
 struct ReversalListResponse {
     data: Vec<StripeReversal>,
     has_more: bool,
+}
+
+/// Request for a refund.
+#[derive(Debug, Clone)]
+pub struct RefundRequest {
+    /// Repeating a request with the same key returns the same refund, for a day. The key is also
+    /// attached to the refund, so that it can be looked up later.
+    pub idempotency_key: String,
+    /// The payment to refund.
+    pub intent: String,
+    /// Minor units. `None`: all that is left of the payment.
+    pub amount: Option<i64>,
 }
 
 /// Result of a request for a refund.
