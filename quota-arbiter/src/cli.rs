@@ -1,5 +1,6 @@
 //! Command line of an arbiter: runs it, writes a backup, or restores a cluster from one.
 
+use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 
 use crate::{
@@ -78,7 +79,12 @@ enum ArbiterTask {
 
 /// Runs the program with the arguments of this process.
 pub fn main() -> anyhow::Result<()> {
-    let arguments = Arguments::parse();
+    main_from(std::env::args_os().collect())
+}
+
+/// Runs the program with these arguments. The first is its name in help and errors.
+pub fn main_from(args: Vec<OsString>) -> anyhow::Result<()> {
+    let arguments = Arguments::parse_from(args);
     let config: Config = arguments.server.start()?;
     if arguments.server.check {
         arbiter::check(&config)?;

@@ -9,6 +9,7 @@ use common::config::ServerConfig as _;
 use common::fail_points;
 use common::logging::{self, LogConfig};
 use common::server::{self, ServerOptions, environment_help};
+use std::ffi::OsString;
 
 /// One node of one region: queues reservations, allocates tickets and takes payments.
 #[derive(Parser)]
@@ -26,7 +27,12 @@ struct Arguments {
 
 /// Runs the program with the arguments of this process.
 pub fn main() -> anyhow::Result<()> {
-    let arguments = Arguments::parse();
+    main_from(std::env::args_os().collect())
+}
+
+/// Runs the program with these arguments. The first is its name in help and errors.
+pub fn main_from(args: Vec<OsString>) -> anyhow::Result<()> {
+    let arguments = Arguments::parse_from(args);
     let mut config: Config = common::config::load(&arguments.server.config_file::<Config>()?)?;
     let log = config.log();
     logging::start(&LogConfig { filter: with_moved_targets(&log.filter), format: log.format });
