@@ -67,7 +67,11 @@ pub fn load<C: ServerConfig>(file: &Path) -> Result<C, ConfigError> {
 
 /// Like [`load`], for the text of a file that need not exist.
 pub fn parse<C: ServerConfig>(text: &str, file: &Path) -> Result<C, ConfigError> {
-    let environment = Env::prefixed(C::ENV_PREFIX).ignore(&OTHER_VARIABLES).split("__");
+    let prefix = C::ENV_PREFIX;
+    let environment = Env::prefixed(prefix)
+        .filter(move |key| !is_service_variable(&format!("{prefix}{}", key.as_str())))
+        .ignore(&OTHER_VARIABLES)
+        .split("__");
     let table: toml::Table =
         text.parse().map_err(|error| ConfigError::in_file("(top level)", file, error))?;
     let figment = Figment::from(Serialized::defaults(table)).merge(environment);
@@ -106,6 +110,16 @@ pub fn parse<C: ServerConfig>(text: &str, file: &Path) -> Result<C, ConfigError>
         *path = folder.join(&*path);
     }
     Ok(config)
+}
+
+/// Whether Kubernetes made this variable for a Service with a name such as `boxoffice-node`. It
+/// always sets `…_SERVICE_HOST` too, which tells `…_PORT` from a key like `peer_port`.
+fn is_service_variable(name: &str) -> bool {
+    let mut ends = name.match_indices("_SERVICE_").chain(name.match_indices("_PORT"));
+    ends.any(|(at, _)| {
+        let (service, rest) = name.split_at(at);
+        !rest.contains("__") && std::env::var_os(format!("{service}_SERVICE_HOST")).is_some()
+    })
 }
 
 /// Refuses with the first rule that does not hold. A rule consists of whether it holds, its key,
@@ -245,5 +259,29 @@ mod tests {
         // Each error in two lines, to keep them short.
         let errors = [errors.join("\n"), more.join("\n")].join("\n");
         expected.assert_eq(&errors.replace("): ", "):\n  "));
+    }
+
+    #[test]
+    fn variables_of_kubernetes_services_are_ignored() {
+        let variables = [
+            ("BOXOFFICE_TEST_SERVICE_HOST", "10.0.0.1"),
+            ("BOXOFFICE_TEST_SERVICE_PORT", "8080"),
+            ("BOXOFFICE_TEST_SERVICE_PORT_PUBLIC", "8080"),
+            ("BOXOFFICE_TEST_PORT", "tcp://10.0.0.1:8080"),
+            ("BOXOFFICE_TEST_PORT_8080_TCP_PROTO", "tcp"),
+            ("BOXOFFICE_TEST_PEER_SERVICE_HOST", "10.0.0.2"),
+            ("BOXOFFICE_TEST_PEER_PORT", "tcp://10.0.0.2:7400"),
+            ("BOXOFFICE_TEST_THREADS", "5"),
+        ];
+        assert_eq!(parse_with(("", ""), &variables).unwrap().threads, 5);
+
+        for (name, key) in [
+            ("BOXOFFICE_TEST_PEER_PORT__LISTEN", "peer_port"),
+            ("BOXOFFICE_TEST_ADMIN_PORT", "admin_port"),
+        ] {
+            let mut with_key = variables.to_vec();
+            with_key.push((name, "1"));
+            assert_eq!(parse_with(("", ""), &with_key).unwrap_err().key, key);
+        }
     }
 }

@@ -102,4 +102,14 @@ mod tests {
             assert!(!secret.matches(wrong), "{wrong:?}");
         }
     }
+
+    #[test]
+    fn a_link_to_a_file_of_mode_0440_is_read_as_in_a_kubernetes_volume() {
+        let folder = tempfile::tempdir().unwrap();
+        let (file, link) = (folder.path().join("..data"), folder.path().join("token"));
+        std::fs::write(&file, "hush").unwrap();
+        std::fs::set_permissions(&file, std::fs::Permissions::from_mode(0o440)).unwrap();
+        std::os::unix::fs::symlink("..data", &link).unwrap();
+        assert_eq!(read_secret("admin.token_file", &link).unwrap().reveal(), "hush");
+    }
 }
