@@ -5,7 +5,7 @@
 //! [`ConnectionTable`], which is locked when a connection opens or closes, never for a request.
 //!
 //! A connection is busy from the last byte of a request until its response is made. The rest of the
-//! time it waits for its client: for at most [`limits::IDLE_TIMEOUT`]. A full table may close it
+//! time it waits for its client: by default for [`limits::IDLE_TIMEOUT`]. A full table may close it
 //! earlier to make room. So clients that stay silent, send half a request or read no responses
 //! cannot keep others out.
 
@@ -73,6 +73,23 @@ pub async fn serve_with_changing_tls<S>(
     S: Clone + Send + 'static,
     S::Future: Send,
 {
+    let idle_timeout = limits::IDLE_TIMEOUT;
+    serve_with_idle_timeout(listener, tls, service, connections, idle_timeout, shutdown).await;
+}
+
+/// Like [`serve_with_changing_tls`], but a connection waits for its client for `idle_timeout`.
+pub async fn serve_with_idle_timeout<S>(
+    listener: TcpListener,
+    tls: impl Fn() -> Option<TlsAcceptor>,
+    service: impl Fn(IpAddr) -> S,
+    connections: ConnectionLimits,
+    idle_timeout: Duration,
+    shutdown: CancellationToken,
+) where
+    S: tower::Service<Request<ClientBody>, Response = Response, Error = Infallible>,
+    S: Clone + Send + 'static,
+    S::Future: Send,
+{
     let connections = ConnectionTable::new(connections);
     accept_connections(listener, &shutdown, limits::DRAIN_TIMEOUT, |stream, address, watcher| {
         let permit = match connections.admit(address.ip()) {
@@ -84,11 +101,11 @@ pub async fn serve_with_changing_tls<S>(
             let service = service_fn(move |request| answer(&service, request, tracked.clone()));
             let connection =
                 watcher.watch(protocol().serve_connection(TokioIo::new(stream), service));
-            tokio::spawn(run_connection(permit, connection));
+            tokio::spawn(run_connection(permit, idle_timeout, connection));
             return;
         };
         let (handshake, shutdown) = (tls.accept(stream), shutdown.clone());
-        tokio::spawn(run_connection(permit, async move {
+        tokio::spawn(run_connection(permit, idle_timeout, async move {
             let Some(stream) = shutdown.run_until_cancelled(handshake).await else { return Ok(()) };
             let stream = stream?;
             let holder = shown_certificate(&stream).and_then(CertificateHolder::of).map(Arc::new);
@@ -150,6 +167,7 @@ fn protocol() -> http1::Builder {
 /// Runs a connection until it ends, is evicted, or has waited too long for its client.
 async fn run_connection<E: std::fmt::Display>(
     permit: Arc<ConnectionPermit>,
+    idle_timeout: Duration,
     connection: impl Future<Output = Result<(), E>>,
 ) {
     tokio::select! {
@@ -161,7 +179,7 @@ async fn run_connection<E: std::fmt::Display>(
         () = permit.evicted() => {
             ::metrics::counter!("boxoffice_http_connections_evicted_total").increment(1);
         }
-        () = permit.idle_for(limits::IDLE_TIMEOUT) => {}
+        () = permit.idle_for(idle_timeout) => {}
     }
 }
 

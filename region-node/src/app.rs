@@ -100,6 +100,8 @@ pub struct AppState {
     pub credentials: Credentials,
     /// `public.base_url` without a trailing slash.
     pub public_url: String,
+    /// Fires at the signal to stop, `public.stop_delay_ms` before `shutdown`.
+    pub stopping: CancellationToken,
     /// Fires when the node stops.
     pub shutdown: CancellationToken,
 }
@@ -160,7 +162,7 @@ impl AppState {
         let mut add = |name: &str, detail: Option<String>| {
             readiness_problems.push(ReadinessProblem { name: name.to_owned(), detail })
         };
-        if self.shutdown.is_cancelled() {
+        if self.stopping.is_cancelled() {
             add("the node is stopping", None);
         }
         if !self.config.has_role(NodeRole::Intake) {

@@ -69,11 +69,6 @@ pub fn main_from(args: Vec<OsString>) -> anyhow::Result<()> {
         common::metrics::disable();
     }
     server::run(config.certificate_files(), config.worker_threads, async |shutdown| {
-        // Before it listens: clients of a node that waits must not wait too.
-        if !node::wait_for_database(&config, &shutdown).await? {
-            return Ok(());
-        }
-        let listeners = node::listen(&config).await?;
-        node::run(listeners, config, shutdown).await
+        node::start(config, shutdown).await
     })
 }

@@ -319,7 +319,7 @@ impl Checked for Config {
         self.payments.check()?;
         self.redis.check()?;
         self.check_peers()?;
-        self.public.limits.check()?;
+        self.public.check()?;
         self.mail.as_ref().map_or(Ok(()), Checked::check)?;
         self.seller_webhook.as_ref().map_or(Ok(()), Checked::check)?;
         if let Some(ArbiterClientConfig { urls, autonomy_ms, .. }) = &self.arbiter {

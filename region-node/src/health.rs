@@ -1,4 +1,5 @@
-//! `/healthz` and `/readyz`: whether the node runs, and whether it accepts reservations.
+//! `/healthz`, `/servingz` and `/readyz`: whether the node runs, whether it serves anything, and
+//! whether it accepts reservations.
 
 use crate::app::AppState;
 use crate::requests::handler_helpers::json_response;
@@ -17,6 +18,26 @@ use std::sync::Arc;
 )]
 pub(crate) async fn get_health() -> Response {
     json_response(StatusCode::OK, &HealthAnswer { status: HealthStatus::Alive })
+}
+
+/// Tells whether a balancer should send requests. Succeeds also while joins are refused, because
+/// buyers can still pay then.
+#[utoipa::path(
+    get, path = "/servingz",
+    responses(
+        (status = 200, description = "Serving", body = ReadinessAnswer),
+        (status = 503, description = "Starting or stopping", body = ReadinessAnswer),
+    ),
+)]
+pub(crate) async fn get_serving(State(app): State<Arc<AppState>>) -> Response {
+    let missing = if app.stopping.is_cancelled() {
+        vec!["the node is stopping".to_owned()]
+    } else if app.catalog.age_ms().is_none() {
+        vec!["the node is starting".to_owned()]
+    } else {
+        Vec::new()
+    };
+    readiness_response(missing)
 }
 
 /// Tells whether reservations are accepted. Addresses and errors of servers are only for operators.

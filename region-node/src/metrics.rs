@@ -89,7 +89,7 @@ pub struct HttpMetrics {
     pub join: RouteMetrics,
     /// `GET /v1/reservations/{id}`
     pub status: RouteMetrics,
-    /// `/healthz` and `/readyz`. They fail while a node drains, and at nodes without `intake`.
+    /// Probes. `/readyz` fails while a node drains, and at nodes without `intake`.
     pub health: RouteMetrics,
     /// Every other request.
     pub other: RouteMetrics,

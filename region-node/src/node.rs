@@ -4,12 +4,14 @@
 //! When `shutdown` fires, tasks stop and requests in progress are still answered.
 
 mod server_certificates;
+mod start_and_stop;
 mod vitals;
 
 use anyhow::Context;
-use common::http_server::{admin_connections, serve};
+use common::http_server::{admin_connections, serve, serve_with_idle_timeout};
 use common::open_files::raise_open_files_limit;
 use common::server::install_crypto_provider;
+use common::tls::AdminTls;
 use inventory::catalog::status_reader::StatusReader;
 use inventory::catalog::{self, ConcertCatalog, revocations};
 use inventory::fencing::rollback_guard;
@@ -43,7 +45,7 @@ use store::storage_checks::{DatabaseChecker, refuse_shared_sessions};
 use tokio::net::{TcpListener, TcpSocket};
 use tokio::sync::Semaphore;
 use tokio::task::JoinSet;
-use tokio_util::sync::CancellationToken;
+use tokio_util::sync::{CancellationToken, DropGuard};
 use tower::Layer as _;
 use tower::util::option_layer;
 use zeroize::Zeroizing;
@@ -74,15 +76,17 @@ pub struct NodeListeners {
 
 /// Binds the configured addresses.
 pub async fn listen(config: &Config) -> anyhow::Result<NodeListeners> {
-    let bind = |key: &str, address| {
-        bind(address).with_context(|| format!("{key}: cannot listen on {address}"))
-    };
-    let peer = config.peer_port.as_ref().map(|port| bind("peer_port.listen", port.listen));
-    Ok(NodeListeners {
-        peer: peer.transpose()?,
-        public: bind("public.listen", config.public.listen)?,
-        admin: bind("admin.listen", config.admin.listen)?,
-    })
+    listen_beside(bind_key("admin.listen", config.admin.listen)?, config)
+}
+
+fn listen_beside(admin: TcpListener, config: &Config) -> anyhow::Result<NodeListeners> {
+    let peer = config.peer_port.as_ref().map(|port| bind_key("peer_port.listen", port.listen));
+    let public = bind_key("public.listen", config.public.listen)?;
+    Ok(NodeListeners { public, admin, peer: peer.transpose()? })
+}
+
+fn bind_key(key: &str, address: SocketAddr) -> anyhow::Result<TcpListener> {
+    bind(address).with_context(|| format!("{key}: cannot listen on {address}"))
 }
 
 /// Like `TcpListener::bind`, with a larger accept backlog.
@@ -93,12 +97,37 @@ fn bind(address: SocketAddr) -> std::io::Result<TcpListener> {
     socket.listen(limits::BACKLOG)
 }
 
+/// Waits for the database, then runs a node like [`run`]. Only the operators' port is open during
+/// the wait: buyers and other regions must not wait too.
+pub(crate) async fn start(config: Config, signal: CancellationToken) -> anyhow::Result<()> {
+    let admin = bind_key("admin.listen", config.admin.listen)?;
+    let tls = AdminTls::acceptor("admin.tls", config.admin.tls.as_ref())?;
+    let probes = start_and_stop::answer_probes(&admin, tls)?;
+    if !wait_for_database(&config, &signal).await? {
+        return Ok(());
+    }
+    build_and_serve(listen_beside(admin, &config)?, config, signal, Some(probes)).await
+}
+
 /// Runs a node until `shutdown` fires and requests in progress have been answered.
 pub async fn run(
     listeners: NodeListeners,
     config: Config,
     shutdown: CancellationToken,
 ) -> anyhow::Result<()> {
+    build_and_serve(listeners, config, shutdown, None).await
+}
+
+async fn build_and_serve(
+    listeners: NodeListeners,
+    config: Config,
+    signal: CancellationToken,
+    probes: Option<DropGuard>,
+) -> anyhow::Result<()> {
+    let shutdown = match config.public.stop_delay_ms {
+        0 => signal.clone(),
+        _ => CancellationToken::new(),
+    };
     let secrets = config.read_secrets()?;
     secrets.keys.load().record_use(&config.state_dir);
     let mut tasks = JoinSet::new();
@@ -107,6 +136,9 @@ pub async fn run(
     let checker = DatabaseChecker::start(app.db.reserved(), app.config.accepted_risks, findings);
     tasks.spawn(checker.await.context("postgres")?.run(shutdown.clone()));
     spawn_tasks(&mut tasks, &app);
+    tasks.spawn(start_and_stop::stop_after_delay(app.clone(), signal));
+    drop(probes);
+
     let router = router(app.clone());
     let (https, cors) = (app.config.uses_https(), cors(&app.config.public.allowed_origins));
     let public_service = |client| {
@@ -119,8 +151,14 @@ pub async fn run(
         admin = %app.config.admin.listen,
         "node.serving"
     );
-    let public = app.config.public.connections();
-    let public = serve(listeners.public, None, public_service, public, shutdown.clone());
+    let public = serve_with_idle_timeout(
+        listeners.public,
+        || None,
+        public_service,
+        app.config.public.connections(),
+        Duration::from_millis(app.config.public.idle_timeout_ms),
+        shutdown.clone(),
+    );
     let operators = admin_router(app.clone());
     let operators = |client| with_headers(with_client(operators.clone(), client), false);
     let admin =
@@ -315,6 +353,7 @@ async fn build_app(
         mailer,
         seller_webhook,
         database_identity,
+        stopping: shutdown.child_token(),
         shutdown,
         config,
     }))

@@ -33,6 +33,14 @@ pub struct PublicConfig {
     /// Zone of concerts without their own, such as `Europe/Amsterdam`. Default: the machine's.
     #[serde(default = "TimeZone::system", deserialize_with = "time_zone")]
     pub time_zone: TimeZone,
+    /// After SIGTERM, `/readyz` and `/servingz` fail and all requests are still served for this
+    /// long, so that a balancer can drop the node first.
+    #[serde(default)]
+    pub stop_delay_ms: u64,
+    /// How long a connection waits for its client. Set it above the idle time of a balancer that
+    /// connects to the node.
+    #[serde(default = "idle_timeout_ms")]
+    pub idle_timeout_ms: u64,
     /// Limits of connections and requests.
     #[serde(default)]
     pub limits: PublicLimits,
@@ -43,10 +51,28 @@ fn time_zone<'de, D: Deserializer<'de>>(deserializer: D) -> Result<TimeZone, D::
     TimeZone::get(&name).map_err(D::Error::custom)
 }
 
+fn idle_timeout_ms() -> u64 {
+    15_000
+}
+
 fn private_networks() -> Vec<IpNet> {
     let networks =
         ["127.0.0.0/8", "10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "::1/128", "fc00::/7"];
     networks.map(|network| network.parse().expect("a valid network")).into()
+}
+
+impl Checked for PublicConfig {
+    fn check(&self) -> Result<(), InvalidField> {
+        check_rules([
+            (self.stop_delay_ms <= 600_000, "public.stop_delay_ms", "must be at most 600000"),
+            (
+                (1_000..=7_200_000).contains(&self.idle_timeout_ms),
+                "public.idle_timeout_ms",
+                "must be between 1000 and 7200000",
+            ),
+        ])?;
+        self.limits.check()
+    }
 }
 
 impl PublicConfig {

@@ -203,3 +203,11 @@ fn payment_settings_that_cannot_work_are_refused() {
         assert!(error.contains(cause), "{line}: {error}");
     }
 }
+
+#[test]
+fn times_of_the_public_port_have_bounds() {
+    for (key, ms) in [("idle_timeout_ms", 15), ("stop_delay_ms", 600_001)] {
+        let text = GOOD.replace("[public]", &format!("[public]\n{key} = {ms}"));
+        assert_eq!(Config::from_toml(&text, "node.toml").unwrap_err().key, format!("public.{key}"));
+    }
+}

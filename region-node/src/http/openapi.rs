@@ -38,6 +38,7 @@ use crate::sessions::authentication::Cookies;
         crate::door::api::undo_check,
         crate::door::api::get_door_list,
         crate::health::get_health,
+        crate::health::get_serving,
         crate::health::get_readiness,
         get_description,
         show_description,

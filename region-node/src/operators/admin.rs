@@ -1,9 +1,9 @@
 //! The operators' API of one region: status, books and drain. In a standalone region it also
 //! defines concerts.
 //!
-//! Every route needs an operator's token, health and metrics included. The read-only token, which
-//! edges use, grants status, metrics and health. Changes are recorded in the database with the
-//! operator's name.
+//! Every route but two probes needs an operator's token. The read-only token, which edges use,
+//! grants status, metrics and readiness. Changes are recorded in the database with the operator's
+//! name.
 
 use axum::Extension;
 use axum::extract::rejection::QueryRejection;
@@ -39,7 +39,9 @@ use crate::requests::handler_helpers::{PathParam, json_response};
 /// Largest definition of a concert, bytes: 64 tiers with long titles.
 const DEFINITION_MAX_BYTES: usize = 128 * 1024;
 /// Routes that the read-only token grants: the state of the region, not its books.
-const READER_PATHS: [&str; 4] = ["/v1/status", "/metrics", "/healthz", "/readyz"];
+const READER_PATHS: [&str; 3] = ["/v1/status", "/metrics", "/readyz"];
+/// Routes that need no token. The public port gives the same answers.
+const PROBE_PATHS: [&str; 2] = ["/healthz", "/servingz"];
 
 /// Authenticates a request to the operators' port, then reads its body.
 pub(crate) async fn authorize_request(
@@ -47,8 +49,11 @@ pub(crate) async fn authorize_request(
     mut request: Request,
     next: Next,
 ) -> Result<Response, Refusal> {
-    let reads = matches!(*request.method(), Method::GET | Method::HEAD)
-        && READER_PATHS.contains(&request.uri().path());
+    let is_read = matches!(*request.method(), Method::GET | Method::HEAD);
+    if is_read && PROBE_PATHS.contains(&request.uri().path()) {
+        return Ok(next.run(request).await);
+    }
+    let reads = is_read && READER_PATHS.contains(&request.uri().path());
     match app.credentials.token_role(request.headers()).cloned() {
         Some(TokenRole::Operator(operator)) => {
             request.extensions_mut().insert(operator);

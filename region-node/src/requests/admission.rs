@@ -51,7 +51,7 @@ impl RequestKind {
         let reads = matches!(*method, Method::GET | Method::HEAD);
         let starts_with_any = |starts: &[&str]| starts.iter().any(|start| path.starts_with(start));
         match path {
-            "/healthz" | "/readyz" => Self::Health,
+            "/healthz" | "/servingz" | "/readyz" => Self::Health,
             "/v1/webhooks/stripe" => Self::Webhook,
             _ if starts_with_any(&["/v1/reservations/", "/r/"]) && reads => Self::Poll,
             _ if starts_with_any(&["/v1/reservations/", "/r/", "/v1/tickets/", "/tickets/"]) => {

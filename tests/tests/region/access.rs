@@ -214,7 +214,7 @@ async fn a_read_only_token_can_read_the_state_and_change_nothing() {
         (read(&test_region.own_secrets().reader_token), read(&test_region.secrets().edge_token));
     let before = settled(&test_region).await;
     let node = test_region.nodes[0].admin;
-    let open = ["/metrics", "/healthz", "/readyz", "/v1/status"];
+    let open = ["/metrics", "/readyz", "/v1/status"];
     for endpoint in ADMIN {
         let what = format!("{} {}", endpoint.method, endpoint.path);
         let answer = call(node, &reader, endpoint.method, endpoint.path, &Value::Null).await;

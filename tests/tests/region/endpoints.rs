@@ -60,13 +60,13 @@ pub(crate) const PUBLIC: &[Endpoint] = &[
     of("GET", "/openapi.json", Caller::Anybody, BodyKind::Nothing),
     of("GET", "/docs", Caller::Anybody, BodyKind::Nothing),
     of("GET", "/healthz", Caller::Anybody, BodyKind::Nothing),
+    of("GET", "/servingz", Caller::Anybody, BodyKind::Nothing),
     of("GET", "/readyz", Caller::Anybody, BodyKind::Nothing),
 ];
 
-/// Endpoints of the operator port.
+/// Endpoints of the operator port that need a token.
 pub(crate) const ADMIN: &[Endpoint] = &[
     of("GET", "/metrics", Caller::Operator, BodyKind::Nothing),
-    of("GET", "/healthz", Caller::Operator, BodyKind::Nothing),
     of("GET", "/readyz", Caller::Operator, BodyKind::Nothing),
     of("GET", "/v1/status", Caller::Operator, BodyKind::Nothing),
     of("GET", "/v1/ledger?concert=demo", Caller::Operator, BodyKind::Nothing),

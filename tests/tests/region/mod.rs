@@ -41,6 +41,7 @@ mod repeated_requests;
 mod secrets;
 mod sessions;
 mod shared_account;
+mod start_and_stop;
 mod tls;
 mod traces;
 mod unsafe_settings;
