@@ -57,7 +57,8 @@ use crate::app::poll_counter::PollCounter;
 use crate::config::{Config, NodeRole, NodeSecrets, ProviderKind};
 use crate::http::{PublicService, admin_router, peer_port, router};
 use crate::limits;
-use crate::requests::credentials::{Credentials, with_client};
+use crate::requests::client_address::{ConnectionSource, with_client, with_source};
+use crate::requests::credentials::Credentials;
 use crate::requests::headers::{cors, with_headers};
 use crate::requests::identity_provider::IdentityProviderKeys;
 use crate::requests::peer_regions::PeerRegions;
@@ -142,7 +143,8 @@ async fn build_and_serve(
     let router = router(app.clone());
     let (https, cors) = (app.config.uses_https(), cors(&app.config.public.allowed_origins));
     let public_service = |client| {
-        let service = with_client(PublicService::new(app.clone(), router.clone()), client);
+        let source = ConnectionSource::new(client, &app.config.public.trusted_proxies);
+        let service = with_source(PublicService::new(app.clone(), router.clone()), source);
         with_headers(option_layer(cors.clone()).layer(service), https)
     };
     tracing::info!(

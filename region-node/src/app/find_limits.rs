@@ -7,14 +7,15 @@ use std::collections::HashMap;
 use std::time::Instant;
 
 use crate::limits::{FINDING_CLIENTS_MAX, FINDS_PER_CLIENT, FINDS_PER_PROXY};
+use crate::requests::client_address::{client_network, connected_network};
 
 /// A sender of requests.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 enum FindingClient {
     /// All requests over connections from this network.
     Connected(Option<ClientNetwork>),
-    /// The part of them with this client in `X-Forwarded-For`, which anybody can write.
-    Named(Option<ClientNetwork>, Option<ClientNetwork>),
+    /// The requests of one client, through whichever trusted proxy.
+    Single(Option<ClientNetwork>),
 }
 
 /// For each client, the time until which its requests fill its limit.
@@ -24,10 +25,9 @@ pub(crate) struct FindRequestLimits(Mutex<HashMap<FindingClient, Instant>>);
 impl FindRequestLimits {
     /// Counts a request if it is within the limits.
     pub(crate) fn admit(&self, request: &Parts, now: Instant) -> bool {
-        let connected = request.extensions.get::<ClientNetwork>().copied();
         let limits = [
-            (FindingClient::Connected(connected), FINDS_PER_PROXY),
-            (FindingClient::Named(connected, forwarded_for(request)), FINDS_PER_CLIENT),
+            (FindingClient::Connected(connected_network(request)), FINDS_PER_PROXY),
+            (FindingClient::Single(client_network(request)), FINDS_PER_CLIENT),
         ];
         let mut used_until = self.0.lock();
         used_until.retain(|_, until| *until > now);
@@ -44,22 +44,19 @@ impl FindRequestLimits {
     }
 }
 
-/// The client that the nearest proxy names.
-fn forwarded_for(request: &Parts) -> Option<ClientNetwork> {
-    let header = request.headers.get_all("x-forwarded-for").iter().next_back()?;
-    header.to_str().ok()?.rsplit(',').next()?.trim().parse().ok().map(ClientNetwork::of)
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::requests::client_address::ConnectionSource;
 
     #[test]
     fn clients_behind_a_proxy_have_their_own_limit_and_a_common_one() {
         let (limits, now) = (FindRequestLimits::default(), Instant::now());
+        let proxy = ConnectionSource::new([10, 0, 0, 1].into(), &["10.0.0.0/8".parse().unwrap()]);
         let admit = |client: u8, at| {
             let named = format!("192.0.2.1, 198.51.100.{client}");
-            let request = http::Request::builder().header("x-forwarded-for", named);
+            let request =
+                http::Request::builder().extension(proxy).header("x-forwarded-for", named);
             limits.admit(&request.body(()).unwrap().into_parts().0, at)
         };
         assert_eq!((0..200).filter(|_| admit(0, now)).count(), 20);

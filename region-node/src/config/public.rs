@@ -22,8 +22,8 @@ pub struct PublicConfig {
     /// Address of the region for browsers. With `https` the cookies are `Secure`.
     pub base_url: Url,
     /// Networks of HAProxy and of other regions' nodes, which forward requests of many clients. The
-    /// number of their connections is not limited, here and at the peer port. Default: loopback and
-    /// private networks.
+    /// number of their connections is not limited, here and at the peer port. Only their
+    /// `X-Forwarded-For` counts. Default: loopback and private networks.
     #[serde(default = "private_networks")]
     pub trusted_proxies: Vec<IpNet>,
     /// Origins whose pages may send requests with a bearer token, such as

@@ -8,8 +8,8 @@ use arbiter_api::CertificateRole;
 use common::connections::ClientNetwork;
 use common::http::{Refusal, bearer_token};
 use common::secrets::read_secret;
+use http::HeaderMap;
 use http::request::Parts;
-use http::{HeaderMap, Request};
 use parking_lot::Mutex;
 use region_api::Code;
 use sha2::{Digest, Sha256};
@@ -21,8 +21,8 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 use subtle::ConstantTimeEq;
 use tokio::sync::Semaphore;
-use tower::util::MapRequest;
 
+use super::client_address::client_network;
 use crate::config::{AdminConfig, ConfigError};
 use crate::limits;
 
@@ -42,23 +42,6 @@ pub(crate) enum TokenRole {
     Reader,
     /// Checking tickets at the entrance.
     Door,
-}
-
-/// Adds the client network to requests, for [`Credentials::refuse`]. Joins and polls need no such
-/// token and are skipped, because the extension costs an allocation.
-pub fn with_client<S, B>(
-    service: S,
-    address: IpAddr,
-) -> MapRequest<S, impl Fn(Request<B>) -> Request<B> + Copy> {
-    let network = ClientNetwork::of(address);
-    MapRequest::new(service, move |mut request: Request<B>| {
-        let is_fast_path = request.uri().path().starts_with("/v1/reservations/")
-            || request.uri().path().ends_with("/reservations");
-        if !is_fast_path {
-            request.extensions_mut().insert(network);
-        }
-        request
-    })
 }
 
 /// Accepted tokens, and recent failed attempts by client network.
@@ -133,9 +116,8 @@ impl Credentials {
     /// Refuses a request without valid credentials. The response is delayed if the client network
     /// has had many failed attempts.
     pub(crate) async fn refuse(&self, request: &Parts) -> Refusal {
-        let network = request.extensions.get::<ClientNetwork>().copied();
-        let network =
-            network.unwrap_or_else(|| ClientNetwork::of(IpAddr::V4(Ipv4Addr::UNSPECIFIED)));
+        let network = client_network(request)
+            .unwrap_or_else(|| ClientNetwork::of(IpAddr::V4(Ipv4Addr::UNSPECIFIED)));
         let (delay, refused) = self.failed_attempts.note(network, Instant::now());
         if let Some(refused) = refused {
             let path = request.uri.path();
