@@ -4,6 +4,7 @@ use crate::config::{Config, NodeRole};
 use crate::former_paths::with_moved_targets;
 use crate::node;
 use crate::requests::credentials::Credentials;
+use anyhow::Context as _;
 use clap::Parser;
 use common::config::ServerConfig as _;
 use common::fail_points;
@@ -23,6 +24,9 @@ struct Arguments {
     /// Allow core dumps and debuggers. Both can read the region's keys.
     #[arg(long)]
     core_dumps: bool,
+    /// Migrate the region's database, then exit. Otherwise a node does that when it starts.
+    #[arg(long, conflicts_with = "check")]
+    migrate: bool,
 }
 
 /// Runs the program with the arguments of this process.
@@ -69,6 +73,10 @@ pub fn main_from(args: Vec<OsString>) -> anyhow::Result<()> {
         common::metrics::disable();
     }
     server::run(config.certificate_files(), config.worker_threads, async |shutdown| {
+        if arguments.migrate {
+            let migrated = shutdown.run_until_cancelled(node::migrate(&config)).await;
+            return migrated.context("stopped before the migration ended; run it again")?;
+        }
         node::start(config, shutdown).await
     })
 }

@@ -233,6 +233,16 @@ pub async fn wait_for_database(
     }
 }
 
+/// Migrates the database. Opens no port, and does not wait for a database that is away.
+pub(crate) async fn migrate(config: &Config) -> anyhow::Result<()> {
+    let settings = db_config(config, &config.read_secrets()?);
+    let db = Db::connect(&settings).await.context("postgres")?;
+    refuse_shared_sessions(&db).await.context("postgres")?;
+    db.migrate(&config.region).await.context("postgres")?;
+    tracing::info!("database.schema_ready");
+    Ok(())
+}
+
 fn db_config(config: &Config, secrets: &NodeSecrets) -> DbConfig {
     let password = secrets.postgres_password.as_ref();
     DbConfig {

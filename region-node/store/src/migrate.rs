@@ -24,6 +24,9 @@ const MIGRATIONS: &[(&str, &str)] = &[
     ("V10__copy_changes", include_str!("../../../migrations/V10__copy_changes.sql")),
 ];
 
+/// End of the name of a migration after which the programs from before it may still start.
+const COMPATIBLE_SUFFIX: &str = "_compatible";
+
 /// Key of the advisory lock that keeps nodes from migrating at the same time (an arbitrary number).
 const MIGRATION_LOCK: i64 = 0x626f_786f_6666_0001;
 
@@ -55,7 +58,12 @@ impl Db {
         let settings = "SET statement_timeout = 0; SET enable_seqscan = on; SET enable_sort = on";
         client.batch_execute(settings).await?;
         client.execute("SELECT pg_advisory_lock($1)", &[&MIGRATION_LOCK]).await?;
-        check_history(client).await?;
+        let version = check_history(client).await?;
+        if version > newest_version() {
+            tracing::warn!(version, "database.newer_schema_accepted");
+            return assign_region(client, region).await;
+        }
+
         let report = runner().run_async(client).await;
         let report = report.map_err(|error| DbError::Migration(error.to_string()))?;
         for migration in report.applied_migrations() {
@@ -67,15 +75,16 @@ impl Db {
     }
 }
 
-/// Checks that this program can continue with the migrations that the database has had.
-async fn check_history(client: &tokio_postgres::Client) -> Result<(), DbError> {
+/// Checks that this program can continue with the migrations that the database has had. Returns
+/// the version of its schema, 0 if it is empty.
+async fn check_history(client: &tokio_postgres::Client) -> Result<i64, DbError> {
     let exists = "SELECT to_regclass('refinery_schema_history') IS NOT NULL";
     if !client.query_one(exists, &[]).await?.get::<_, bool>(0) {
-        return Ok(());
+        return Ok(0);
     }
-    let history = "SELECT version, checksum FROM refinery_schema_history ORDER BY version";
+    let history = "SELECT version, name, checksum FROM refinery_schema_history ORDER BY version";
     let applied = client.query(history, &[]).await?;
-    let (Some(oldest), Some(newest)) = (applied.first(), applied.last()) else { return Ok(()) };
+    let (Some(oldest), Some(newest)) = (applied.first(), applied.last()) else { return Ok(0) };
     let migrations = runner();
     let first = migrations.get_migrations().first().map(|first| first.checksum().to_string());
     if first.as_deref() != Some(oldest.get("checksum")) {
@@ -83,10 +92,14 @@ async fn check_history(client: &tokio_postgres::Client) -> Result<(), DbError> {
     }
     let database = i64::from(newest.get::<_, i32>("version"));
     let program = newest_version();
-    if database > program {
+    let is_usable = |row: &tokio_postgres::Row| {
+        i64::from(row.get::<_, i32>("version")) <= program
+            || row.get::<_, &str>("name").ends_with(COMPATIBLE_SUFFIX)
+    };
+    if !applied.iter().all(is_usable) {
         return Err(DbError::NewerSchema { database, program });
     }
-    Ok(())
+    Ok(database)
 }
 
 /// Assigns a new database to the region. Fails if it belongs to another one.

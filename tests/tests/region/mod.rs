@@ -26,6 +26,7 @@ mod key_ring;
 mod lost_entries;
 mod mails;
 mod many_concerts;
+mod migrations;
 mod more_time;
 mod openapi;
 mod operators;
