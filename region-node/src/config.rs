@@ -80,7 +80,8 @@ pub struct Config {
     pub intake: IntakeConfig,
     /// Signing keys.
     pub keys: KeysConfig,
-    /// The payment provider.
+    /// The payment provider. Without it, only free concerts sell.
+    #[serde(default)]
     pub payments: PaymentProviderConfig,
     /// Mail server. Without it, no mails are sent to buyers.
     pub mail: Option<MailConfig>,
@@ -206,6 +207,9 @@ pub struct IdentityProviderConfig {
 fn all_roles() -> Vec<NodeRole> {
     vec![NodeRole::Intake, NodeRole::Allocator, NodeRole::Recycler]
 }
+fn is_http(url: &Url) -> bool {
+    matches!(url.scheme(), "http" | "https") && url.has_host()
+}
 fn is_https(url: &Url) -> bool {
     url.scheme() == "https" && url.has_host()
 }
@@ -329,12 +333,8 @@ impl Checked for Config {
                 (*autonomy_ms != Some(0), "arbiter.autonomy_ms", "must be at least 1"),
             ])?;
         }
-        let urls = [
-            ("public.base_url", &self.public.base_url),
-            ("payments.api_url", &self.payments.api_url),
-        ];
+        let urls = [("public.base_url", &self.public.base_url)];
         let jwks = self.jwt.iter().map(|jwt| ("jwt.jwks_url", &jwt.jwks_url));
-        let is_http = |url: &Url| matches!(url.scheme(), "http" | "https") && url.has_host();
         let urls = urls.into_iter().chain(jwks);
         check_rules(
             urls.map(|(key, url)| (is_http(url), key, "must be an http or https address")),
@@ -414,14 +414,10 @@ impl Config {
                 peers: self.peers.keys().cloned().collect(),
             })?,
             otlp_headers: self.telemetry.read_otlp_headers()?,
-            payment_key: SecretVersions::watch(
-                "payments.secret_key_file",
-                &payments.secret_key_file,
-            )?,
-            webhook_secrets: SecretVersions::watch(
-                "payments.webhook_secret_file",
-                &payments.webhook_secret_file,
-            )?,
+            payment_key: payments
+                .watch_secret("payments.secret_key_file", &payments.secret_key_file)?,
+            webhook_secrets: payments
+                .watch_secret("payments.webhook_secret_file", &payments.webhook_secret_file)?,
             mail_password: read_optional_secret(
                 "mail.password_file",
                 mail.as_ref().and_then(|mail| mail.password_file.as_deref()),

@@ -381,6 +381,7 @@ fn build_payments(
     let name = match config.payments.provider {
         ProviderKind::Sandbox => "sandbox",
         ProviderKind::Stripe => "stripe",
+        ProviderKind::None => StripeClient::ABSENT,
     };
     let provider = StripeClient::new(name, config.payments.api_url.clone(), key)?;
     let mut settings = PaymentsConfig::new(config.region.clone(), secrets.webhook_secrets.clone());

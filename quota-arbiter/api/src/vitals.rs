@@ -134,6 +134,8 @@ pub struct QueueVitals {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct ProviderVitals {
+    /// Whether the node has no provider, and sells only free concerts.
+    pub is_absent: bool,
     /// Whether payments move real money.
     pub is_live: bool,
     /// Calls per second lately.

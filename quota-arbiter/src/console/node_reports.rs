@@ -12,7 +12,10 @@ use parking_lot::Mutex;
 use quota_protocol::{ConcertId, RegionId};
 use region_api::Code;
 
-use crate::limits::{NODES_PER_REGION_MAX, VITALS_VALID};
+use crate::{
+    limits::{NODES_PER_REGION_MAX, VITALS_VALID},
+    log_entry::OperatorCommand,
+};
 
 /// Vitals by node, with the time of their arrival.
 type ReceivedVitals = BTreeMap<String, (Instant, NodeVitals)>;
@@ -47,6 +50,33 @@ impl NodeReports {
 }
 
 impl super::ConsoleInbox {
+    /// Refuses to define a concert with a price while a running node has no payment provider.
+    pub(crate) fn check_nodes_charge(&self, command: &OperatorCommand) -> Result<(), Refusal> {
+        let has_price = match command {
+            OperatorCommand::PutConcert { definition, .. }
+            | OperatorCommand::ChangeConcert { definition, .. } => !definition.is_free(),
+            OperatorCommand::ImportConcerts { definitions, .. } => {
+                definitions.iter().any(|definition| !definition.is_free())
+            }
+            _ => false,
+        };
+        if !has_price {
+            return Ok(());
+        }
+
+        for (region, vitals) in self.nodes.recent() {
+            if let Some(NodeVitals { node, .. }) = vitals.0.iter().find(|it| it.provider.is_absent)
+            {
+                let detail = format!(
+                    "node {node} of {region} has no payment provider: configure [payments] at all \
+                     nodes, or make all tickets free"
+                );
+                return Err(Refusal::new(Code::Conflict, detail));
+            }
+        }
+        Ok(())
+    }
+
     /// Refuses definitions of a format that a running node cannot read. That node would understand
     /// no answer to its heartbeats any more.
     pub(crate) fn check_nodes_read(&self, format: u32) -> Result<(), Refusal> {
@@ -109,6 +139,26 @@ mod tests {
             let vitals = NodeVitals { definition_format, ..NodeVitals::default() };
             inbox.nodes.note("east".parse().unwrap(), vitals, Instant::now());
             assert_eq!([None, Some("Asia/Seoul")].map(is_accepted), expected);
+        }
+    }
+
+    #[test]
+    fn a_concert_with_a_price_is_refused_until_all_nodes_have_a_provider() {
+        let inbox = super::super::ConsoleInbox::default();
+        let is_accepted = |amount: i64| {
+            let fields = serde_json::json!({
+                "title": "T", "sale_opens_at": Timestamp::MAX,
+                "tiers": [{"tier": "A", "price": {"amount": amount, "currency": "EUR"}, "total": 1}]
+            });
+            let definition = serde_json::from_value(fields).unwrap();
+            let put = OperatorCommand::PutConcert { concert: "demo".parse().unwrap(), definition };
+            inbox.check_nodes_charge(&put).is_ok()
+        };
+        for (is_absent, expected) in [(true, [true, false]), (false, [true, true])] {
+            let mut vitals = NodeVitals::default();
+            vitals.provider.is_absent = is_absent;
+            inbox.nodes.note("east".parse().unwrap(), vitals, Instant::now());
+            assert_eq!([0, 500].map(is_accepted), expected);
         }
     }
 }

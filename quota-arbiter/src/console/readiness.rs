@@ -157,6 +157,14 @@ impl ReadinessFacts<'_> {
     }
 
     fn payments(&self) -> CheckOutcome {
+        if self.order.definition.is_free() {
+            return CheckOutcome::Passed("All tickets are free".to_owned());
+        }
+        if let Some((region, node)) = self.nodes().find(|(_, node)| node.provider.is_absent) {
+            let fix = "It refuses joins for this concert. Configure [payments] at all nodes.";
+            return failed(format!("{} in {region} has no provider", node.node), fix, None);
+        }
+
         for tier in &self.order.definition.tiers {
             if let Err(error) = check_chargeable(tier.price)
                 && tier.total > 0
@@ -194,6 +202,9 @@ impl ReadinessFacts<'_> {
     fn provider_limit(&self) -> CheckOutcome {
         match self.provider_calls_per_s {
             Some(limit) => CheckOutcome::Passed(format!("{limit} calls a second")),
+            None if self.order.definition.is_free() => {
+                CheckOutcome::Passed("Free tickets need no calls".to_owned())
+            }
             None => not_known(
                 "No limit is configured".to_owned(),
                 "The provider refuses calls above its limit. Ask for it, and set \

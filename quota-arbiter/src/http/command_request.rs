@@ -127,6 +127,7 @@ pub(super) async fn execute(
     }
     let request = OperatorRequest { id, who: operator, order: command };
     context.console.check_nodes_read(request.definition_format())?;
+    context.console.check_nodes_charge(&request.order)?;
     let (at, applied) = context.node.request(request).await?;
     let (result, repeated) = match applied.outcome {
         EntryOutcome::Request(effect) => (effect.result(), false),

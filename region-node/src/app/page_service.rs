@@ -55,6 +55,7 @@ impl PageService {
 /// payment provider.
 fn content_policy(config: &Config) -> HeaderValue {
     let mut provider = match config.payments.provider {
+        ProviderKind::None => String::new(),
         ProviderKind::Stripe => CHECKOUT_ORIGIN.to_owned(),
         ProviderKind::Sandbox => config.payments.api_url.origin().ascii_serialization(),
     };

@@ -1,11 +1,15 @@
 //! `[payments]`: the payment provider, its limits and the methods that buyers may use.
 
-use common::config::check_rules;
+use super::is_http;
+use common::config::{ConfigError, check_rules};
+use common::reloaded::Reloaded;
+use common::secret_versions::SecretVersions;
 use common_api::InvalidField;
 use orders::provider::stripe::check_methods;
+use region_api::wire::ConcertDefinition;
 use serde::Deserialize;
 use std::collections::BTreeMap;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use url::Url;
 
 /// Type of the payment provider.
@@ -16,19 +20,26 @@ pub enum ProviderKind {
     Sandbox,
     /// Stripe.
     Stripe,
+    /// No provider: only free concerts sell.
+    None,
 }
 
 /// `[payments]`
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct PaymentProviderConfig {
-    /// Type of the provider.
+    /// Type of the provider. With `none`, the other keys are not used.
     pub provider: ProviderKind,
-    /// Address of the provider's API.
+    /// Address of the provider's API. No default: every provider needs it.
+    #[serde(default = "no_url")]
     pub api_url: Url,
     /// File with the API key, as `ops keys` writes it. A new file is read without a restart.
+    /// No default: every provider needs it.
+    #[serde(default = "no_file")]
     pub secret_key_file: PathBuf,
     /// File with the secrets that sign webhooks, in the same format.
+    /// No default: every provider needs it.
+    #[serde(default = "no_file")]
     pub webhook_secret_file: PathBuf,
     /// Calls per second that the provider accepts; by default without a limit. Only for a region
     /// without arbiters: the others get a part of `payments.calls_per_s` of the arbiters.
@@ -47,8 +58,73 @@ pub struct PaymentProviderConfig {
     pub webhooks_to_all_regions: bool,
 }
 
+/// A concert has a price, and the node has no provider.
+#[derive(Debug, thiserror::Error)]
+#[error("the concert has a price, but the node has no payment provider: configure [payments]")]
+pub(crate) struct NoProviderError;
+
+fn no_url() -> Url {
+    Url::parse("about:blank").expect("a valid URL")
+}
+
+fn no_file() -> PathBuf {
+    PathBuf::new()
+}
+
+impl Default for PaymentProviderConfig {
+    fn default() -> Self {
+        Self {
+            provider: ProviderKind::None,
+            api_url: no_url(),
+            secret_key_file: no_file(),
+            webhook_secret_file: no_file(),
+            calls_per_s: None,
+            endpoint_calls_per_s: None,
+            methods: BTreeMap::new(),
+            checkout_origin: None,
+            webhooks_to_all_regions: false,
+        }
+    }
+}
+
 impl PaymentProviderConfig {
+    /// Refuses a concert with a price if there is no provider.
+    pub(crate) fn check_can_sell(
+        &self,
+        concert: &ConcertDefinition,
+    ) -> Result<(), NoProviderError> {
+        let can_sell = self.provider != ProviderKind::None || concert.is_free();
+        if can_sell { Ok(()) } else { Err(NoProviderError) }
+    }
+
+    /// Follows a file of secrets. Without a provider the secret is random, so that no webhook is
+    /// accepted.
+    pub(super) fn watch_secret(
+        &self,
+        key: &'static str,
+        file: &Path,
+    ) -> Result<Reloaded<SecretVersions>, ConfigError> {
+        if self.provider == ProviderKind::None {
+            let unknown = rand::random::<u128>().to_string();
+            return Ok(Reloaded::fixed(SecretVersions::single(&unknown)));
+        }
+        SecretVersions::watch(key, file)
+    }
+
     pub(super) fn check(&self) -> Result<(), InvalidField> {
+        if self.provider != ProviderKind::None {
+            check_rules([
+                (self.api_url != no_url(), "payments.api_url", "is missing"),
+                (is_http(&self.api_url), "payments.api_url", "must be an http or https address"),
+                (self.secret_key_file != no_file(), "payments.secret_key_file", "is missing"),
+                (
+                    self.webhook_secret_file != no_file(),
+                    "payments.webhook_secret_file",
+                    "is missing",
+                ),
+            ])?;
+        }
+
         let methods = check_methods(&self.methods).err();
         check_rules([
             (self.calls_per_s != Some(0), "payments.calls_per_s", "must be at least 1"),

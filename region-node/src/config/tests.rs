@@ -211,3 +211,16 @@ fn times_of_the_public_port_have_bounds() {
         assert_eq!(Config::from_toml(&text, "node.toml").unwrap_err().key, format!("public.{key}"));
     }
 }
+
+#[test]
+fn the_payment_provider_is_absent_or_complete() {
+    let section = &GOOD[GOOD.find("[payments]").unwrap()..GOOD.find("[peer_port]").unwrap()];
+    for absent in ["", "[payments]\nprovider = 'none'\n"] {
+        let config = Config::from_toml(&GOOD.replace(section, absent), "node.toml").unwrap();
+        assert!(config.payments.provider == ProviderKind::None && !config.is_sandbox());
+    }
+    for key in ["provider", "api_url", "secret_key_file", "webhook_secret_file"] {
+        let error = Config::from_toml(&GOOD.replace(key, "#"), "node.toml").unwrap_err();
+        assert_eq!((error.key, error.problem.as_str()), (format!("payments.{key}"), "is missing"));
+    }
+}

@@ -151,7 +151,10 @@ pub(super) fn check_accepts_joins(app: &AppState) -> Result<(), Refusal> {
 fn check_sale_open(app: &AppState, view: &ConcertView) -> Result<(), Refusal> {
     check_accepts_joins(app)?;
     match view.state(app.catalog.now_ms()) {
-        ConcertState::Open => Ok(()),
+        ConcertState::Open => {
+            let checked = app.config.payments.check_can_sell(&view.parts().concert.definition);
+            checked.map_err(|error| Refusal::unavailable(error.to_string(), error))
+        }
         ConcertState::Announced => {
             let opens_at = view.parts().concert.definition.sale_opens_at;
             Err(Refusal::new(Code::SaleNotOpen, format!("the sale opens at {opens_at}")))

@@ -191,6 +191,7 @@ impl<'a> VitalsTask<'a> {
             paying,
             refused_per_s: (now.refused_joins - before.refused_joins) as f32 / seconds,
             provider: ProviderVitals {
+                is_absent: app.payments.provider().is_absent(),
                 is_live: app.payments.provider().is_live(),
                 calls_per_s: calls as f32 / seconds,
                 failed_per_s: failed as f32 / seconds,

@@ -15,6 +15,8 @@ pub(super) async fn define_concert(
     operator: &str,
 ) -> Result<(), Refusal> {
     definition.check_name(concert)?;
+    let checked = app.config.payments.check_can_sell(&definition);
+    checked.map_err(|error| Refusal::new(Code::Conflict, error.to_string()))?;
     if definition.weights.is_some() {
         return Err(Refusal::invalid("weights", "are not allowed in a standalone region"));
     }

@@ -19,6 +19,7 @@ mod failed_refunds;
 mod first_steps;
 mod fixtures;
 mod forwarding;
+mod free_concerts;
 mod headers;
 mod identity;
 mod joins;

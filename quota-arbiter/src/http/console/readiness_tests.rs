@@ -77,6 +77,7 @@ fn a_problem_of_one_node_fails_its_check() {
         assert_eq!(open, expected);
     };
     check(|_| {}, &[]);
+    check(|node| node.provider.is_absent = true, &["Payments"]);
     check(|node| node.provider.is_live = false, &["Payments"]);
     check(|node| node.provider.last_call.as_mut().unwrap().succeeded = false, &["Payments"]);
     check(|node| node.provider.last_call.as_mut().unwrap().age_ms = 600_000, &["Payments"]);

@@ -19,6 +19,11 @@ pub(super) fn highest_price(currency: Currency) -> Money {
 }
 
 impl ConcertDefinition {
+    /// Whether no tier has a price, so that the sale needs no payment provider.
+    pub fn is_free(&self) -> bool {
+        self.tiers.iter().all(|tier| tier.price.amount == 0)
+    }
+
     /// Refuses a price that nobody could pay, unless the tier has it in `before` too.
     pub fn check_prices(&self, before: Option<&Self>) -> Result<(), InvalidField> {
         for (index, tier) in self.tiers.iter().enumerate() {

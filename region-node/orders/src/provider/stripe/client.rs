@@ -41,6 +41,9 @@ pub struct StripeClient {
 pub struct StripeClientError(String);
 
 impl StripeClient {
+    /// Name of a client without a provider. It sends nothing, and lists no payments.
+    pub const ABSENT: &'static str = "none";
+
     /// Creates a client of the API at `base` (such as `https://api.stripe.com`). `name` is the
     /// provider's name in our API and database.
     pub fn new(
@@ -60,6 +63,9 @@ impl StripeClient {
     }
 
     pub(crate) fn url(&self, path: &[&str]) -> Result<Url, ProviderError> {
+        if self.is_absent() {
+            return Err(ProviderError::Unreachable("the node has no [payments]".into()));
+        }
         let mut url = self.base.clone();
         let mut segments = url.path_segments_mut().map_err(|()| {
             ProviderError::Unreachable("the configured address cannot have a path".into())
@@ -132,6 +138,11 @@ impl StripeClient {
     /// The provider's name in the API and the database.
     pub fn name(&self) -> &'static str {
         self.name
+    }
+
+    /// Whether the node has no provider.
+    pub fn is_absent(&self) -> bool {
+        self.name == Self::ABSENT
     }
 
     /// Whether payments move real money. Stripe's keys say so in their prefix.

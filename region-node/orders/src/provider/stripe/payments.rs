@@ -36,6 +36,10 @@ impl StripeClient {
         opened_s: RangeInclusive<i64>,
         after: Option<&str>,
     ) -> Result<PaymentPage, ProviderError> {
+        // Otherwise the searches after a restore or a write-off would never end.
+        if self.is_absent() {
+            return Ok(PaymentPage { payments: Vec::new(), more: false });
+        }
         let (from, until) = (opened_s.start().to_string(), opened_s.end().to_string());
         let mut query = vec![
             ("created[gte]", from.as_str()),
