@@ -120,8 +120,10 @@ pub async fn run(context: &CommandContext, args: StatusArgs) -> Result<()> {
 /// Tells the console's readiness list whether the edges answer.
 async fn report_edges(cluster: &ClusterFile, edges: &[EdgeStatus]) {
     let serving = edges.iter().filter(|edge| edge.as_of.is_some()).count();
-    let (passed, summary) =
-        (serving > 0 && serving == edges.len(), format!("{serving} of {} answer", edges.len()));
+    let (passed, summary) = match edges.len() {
+        0 => (true, "None in use".to_owned()),
+        all => (serving == all, format!("{serving} of {all} answer")),
+    };
     crate::readiness::report(cluster, OperatorCheck::Edges, passed, summary).await;
 }
 

@@ -261,6 +261,8 @@ impl ReadinessFacts<'_> {
             failed("The arbiters grant no tickets".to_owned(), "See why:", status)
         } else if !behind.is_empty() {
             failed(format!("No answer from arbiter {behind}"), "Start what is down:", status)
+        } else if count == 1 && self.selling_regions().count() == 1 {
+            CheckOutcome::Passed("One, for one region".to_owned())
         } else if count < 3 {
             let fix = "With fewer than three, tickets stop moving when one fails. Add some:";
             failed(format!("Only {count} instead of 3"), fix, Some("cargo ops arbiter --help"))

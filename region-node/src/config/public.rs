@@ -19,7 +19,8 @@ use crate::limits;
 pub struct PublicConfig {
     /// Address to listen on.
     pub listen: SocketAddr,
-    /// Address of the region for browsers. With `https` the cookies are `Secure`.
+    /// Address of the shop for browsers and in mails: the name that all regions share, which has
+    /// the cookies and outlives a region. With `https` the cookies are `Secure`.
     pub base_url: Url,
     /// Networks of HAProxy and of other regions' nodes, which forward requests of many clients. The
     /// number of their connections is not limited, here and at the peer port. Only their

@@ -135,3 +135,19 @@ fn a_check_without_recent_knowledge_never_passes() {
     check(|facts| facts.provider_calls_per_s = None, &["Provider's limit"]);
     check(|facts| facts.arbiters.extend([(3, false)]), &["Arbiters"]);
 }
+
+#[test]
+fn one_arbiter_and_one_region_without_a_provider_are_ready_for_a_free_concert() {
+    let smallest = |sale: &mut SaleFacts, order: &mut ConcertOrder| {
+        sale.regions.truncate(1);
+        sale.regions[0].vitals.0[0].provider =
+            ProviderVitals { is_absent: true, ..ProviderVitals::default() };
+        order.definition.tiers[0].price.amount = 0;
+    };
+    let one_arbiter = |facts: &mut ReadinessFacts<'_>| {
+        facts.arbiters = [(1, true)].into();
+        facts.provider_calls_per_s = None;
+    };
+    assert_eq!(open_checks(smallest, one_arbiter), [""; 0]);
+    assert_eq!(open_checks(|_, _| {}, one_arbiter), ["Provider's limit", "Arbiters"]);
+}

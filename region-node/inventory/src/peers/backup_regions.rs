@@ -185,10 +185,16 @@ impl BackupRegions {
         BackupStatus { region: self.backup_of(&self.region).cloned(), copies: copies.collect() }
     }
 
+    /// Whether neither the configuration nor the arbiters name another region.
+    fn is_only_region(&self) -> bool {
+        self.regions.len() == 1 && self.arbiter_lease.backup_regions().len() <= 1
+    }
+
     /// Reasons why the loss of a region would lose tickets, for operators.
     pub fn warnings(&self) -> Vec<String> {
         let BackupStatus { region, mut copies } = self.status();
         let own = match region {
+            None if self.is_only_region() => None,
             None => Some("no backup region: no other region copies its tickets".to_owned()),
             Some(backup) => {
                 self.is_lost(&backup).then(|| format!("its backup region {backup} does not answer"))
@@ -205,7 +211,10 @@ impl BackupRegions {
     pub fn record_metrics(&self) {
         let BackupStatus { region, copies } = self.status();
         let is_reachable = region.is_some_and(|backup| !self.is_lost(&backup));
-        metrics::gauge!("boxoffice_backup_region_reachable").set(f64::from(u8::from(is_reachable)));
+        if !self.is_only_region() {
+            metrics::gauge!("boxoffice_backup_region_reachable")
+                .set(f64::from(u8::from(is_reachable)));
+        }
         for TicketCopyAge { region, age_ms } in copies {
             metrics::gauge!("boxoffice_ticket_copies_age_seconds", "of" => region.to_string())
                 .set(age_ms as f64 / 1_000.0);
@@ -268,7 +277,13 @@ mod tests {
 
     #[test]
     fn old_copies_and_a_missing_backup_region_are_warnings() {
-        assert!(backups("east", &[]).warnings()[0].starts_with("no backup region"));
+        let without_peers = backups("east", &[]);
+        assert!(without_peers.warnings().is_empty(), "the only region");
+        let [east, west] = ["east", "west"].map(|name| name.parse::<RegionId>().unwrap());
+        without_peers
+            .arbiter_lease
+            .set_backup_regions([(east, Some(west)), (west, Some(east))].into());
+        assert!(without_peers.warnings()[0].starts_with("no backup region"));
         let here = backups("east", &["west"]);
         here.set_copy_age(&name("west"), Some(Duration::ZERO));
         assert!(here.warnings().is_empty());
