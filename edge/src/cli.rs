@@ -1,5 +1,6 @@
 //! Command line of the edge.
 
+use std::ffi::OsString;
 use std::path::Path;
 
 use crate::admin::parse_network;
@@ -47,7 +48,12 @@ fn help() -> String {
 
 /// Runs the program with the arguments of this process.
 pub fn main() -> anyhow::Result<()> {
-    let Arguments { server: options, task } = Arguments::parse();
+    main_from(std::env::args_os().collect())
+}
+
+/// Runs the program with these arguments. The first is its name in help and errors.
+pub fn main_from(args: Vec<OsString>) -> anyhow::Result<()> {
+    let Arguments { server: options, task } = Arguments::parse_from(args);
     let file = options.config_file::<EdgeSettings>()?;
     match task {
         None => serve(&options, &file),

@@ -18,6 +18,9 @@ use serde::{Deserialize, Serialize};
 
 use crate::limits::UDP_ANSWER_PLAIN_BYTES;
 
+/// Name in `geo.databases` for the country database inside the program.
+pub(crate) const BUILT_IN_DATABASE: &str = "built-in";
+
 /// Configuration of one edge.
 #[derive(Clone, Debug, Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
@@ -247,7 +250,8 @@ impl Default for DnsTcpConfig {
 #[serde(deny_unknown_fields, default)]
 pub struct GeoDatabaseConfig {
     /// Database files. Each property of a network comes from the first file that knows it (for
-    /// example: a country file, then an AS number file).
+    /// example: a country file, then an AS number file). `"built-in"` is the country database
+    /// inside the program.
     pub databases: Vec<PathBuf>,
 }
 
@@ -435,7 +439,8 @@ impl ServerConfig for EdgeSettings {
         let mut paths = vec![&mut self.state_folder, &mut haproxy.chroot];
         paths.extend(&mut self.admin_token_file);
         paths.extend(self.admin_tls.iter_mut().flat_map(AdminTls::paths));
-        paths.extend(&mut self.geo.databases);
+        let databases = self.geo.databases.iter_mut();
+        paths.extend(databases.filter(|path| path.as_os_str() != BUILT_IN_DATABASE));
         paths.extend(&mut self.health.ca_file);
         paths.extend(&mut self.answers.cookie_secret_file);
         paths.extend(self.regions.iter_mut().flat_map(|region| &mut region.status_token_file));

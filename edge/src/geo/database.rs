@@ -13,7 +13,10 @@ use maxminddb::Reader;
 use serde::Deserialize;
 
 use super::{Continent, GlobePosition, NetworkLocation, countries};
+use crate::config::BUILT_IN_DATABASE;
 use crate::limits::GEO_RECORDS_MAX;
+
+static BUILT_IN_COUNTRIES: &[u8] = include_bytes!("../../data/country.mmdb");
 
 /// The database cannot be used.
 #[derive(Debug, thiserror::Error)]
@@ -111,14 +114,19 @@ impl GeoRecord<'_> {
 }
 
 impl GeoDatabase {
-    /// Opens and checks a file.
+    /// Opens and checks a file, or the database with the name `built-in`.
     ///
     /// # Errors
     /// [`GeoError`] if the file is unreadable or damaged, or has no usable record.
     pub fn open(path: &Path) -> Result<Self, GeoError> {
         let damaged = |source| GeoError::Database { path: path.to_owned(), source };
         let useless = |why: &str| GeoError::Useless { path: path.to_owned(), why: why.to_owned() };
-        let reader = Reader::open_readfile(path).map_err(damaged)?;
+        let reader = if path.as_os_str() == BUILT_IN_DATABASE {
+            Reader::from_source(BUILT_IN_COUNTRIES.to_vec())
+        } else {
+            Reader::open_readfile(path)
+        };
+        let reader = reader.map_err(damaged)?;
         let mut records: HashMap<usize, NetworkLocation, foldhash::fast::RandomState> =
             HashMap::default();
         for found in reader.networks(maxminddb::WithinOptions::default()).map_err(damaged)? {
@@ -218,8 +226,7 @@ mod tests {
 
     #[test]
     fn the_included_country_database_is_read() {
-        let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("data/country.mmdb");
-        let set = GeoDatabases(vec![GeoDatabase::open(&path).unwrap()]);
+        let set = GeoDatabases::open(&["built-in".into()]).unwrap();
         let google = set.find("8.8.8.8".parse().unwrap());
         assert_eq!(google.country.unwrap().to_string(), "US");
         assert_eq!(google.continent, Some(Continent::NorthAmerica));
