@@ -392,13 +392,17 @@ pub struct RegionConfig {
     /// Autonomous system numbers whose customers prefer this region.
     #[serde(default)]
     pub asns: Vec<u32>,
-    /// URL of the readiness check; without it the region always counts as up.
+    /// URL of the readiness check. Without it the region is up while any of its nodes is ready,
+    /// and always if it names no nodes.
     #[serde(default)]
     pub ready_url: Option<String>,
     /// URL of the region's status, for load and stock; without it only pushed reports count.
     #[serde(default)]
     pub status_url: Option<String>,
-    /// File with the bearer token for `status_url`.
+    /// Like `status_url`, for several nodes: the next is asked when one does not answer.
+    #[serde(default)]
+    pub status_urls: Vec<String>,
+    /// File with the bearer token for the status.
     #[serde(default)]
     pub status_token_file: Option<PathBuf>,
     /// Joins per second that the region can handle, until it reports its own figure.
@@ -410,6 +414,21 @@ pub struct RegionConfig {
     /// Names with ports, as in `nodes.example:8080`, whose addresses belong to `nodes`.
     #[serde(default)]
     pub node_names: Vec<String>,
+}
+
+impl RegionConfig {
+    /// URLs of which one must answer with success for the region to be up.
+    pub(crate) fn ready_urls(&self) -> Vec<String> {
+        match &self.ready_url {
+            Some(url) => vec![url.clone()],
+            None => self.nodes.iter().map(|node| format!("http://{node}/readyz")).collect(),
+        }
+    }
+
+    /// `status_url` and `status_urls`.
+    pub(crate) fn all_status_urls(&self) -> Vec<String> {
+        self.status_url.iter().chain(&self.status_urls).cloned().collect()
+    }
 }
 
 fn yes() -> bool {

@@ -136,7 +136,7 @@ fn required_names(region: &RegionConfig) -> Result<Vec<String>, NameLookupError>
 
 /// Hosts of the checks. A new address needs new connections; without one the checks fail.
 fn checked_hosts(region: &RegionConfig) -> Vec<String> {
-    let urls = region.ready_url.iter().chain(&region.status_url);
+    let urls = region.ready_url.iter().chain(&region.status_url).chain(&region.status_urls);
     let hosts = urls.filter_map(|url| Some(Url::parse(url).ok()?.domain()?.to_owned()));
     hosts.collect()
 }

@@ -5,6 +5,7 @@ use std::time::Duration;
 use common::errors::root_cause;
 use common::secrets::read_secret;
 use common::server::install_crypto_provider;
+use futures::future::select_ok;
 use reqwest::{Client, StatusCode};
 use tokio::sync::mpsc;
 use tokio::time::{Instant, MissedTickBehavior, interval_at};
@@ -53,12 +54,13 @@ impl RegionCheck {
     /// Checks the region's readiness. Each interval without an answer is a failed check, also while
     /// a connection opens.
     pub(super) async fn watch_readiness(self) {
-        let (mut tick, mut is_connected) = (self.ticks(), false);
+        let (mut tick, urls) = (self.ticks(), self.region.ready_urls());
+        let mut connected = vec![false; urls.len()];
         let patience = self.interval.max(self.timeout);
         loop {
             tick.tick().await;
             let mut late = interval_at(Instant::now() + patience, patience);
-            let mut check = std::pin::pin!(self.check(&mut is_connected));
+            let mut check = std::pin::pin!(self.check_any(&urls, &mut connected));
             let result = loop {
                 tokio::select! {
                     biased;
@@ -79,12 +81,22 @@ impl RegionCheck {
     /// Reads the region's status for load and stock. A region that does not answer is still checked
     /// for readiness.
     pub(super) async fn watch_load(self) {
-        let Some(url) = &self.region.status_url else { return };
+        let mut urls = self.region.all_status_urls();
+        if urls.is_empty() {
+            return;
+        }
         let (mut tick, started) = (self.ticks(), Instant::now());
         let mut meter = StatusMeter::new(self.window_ms);
         loop {
             tick.tick().await;
-            let Some(body) = self.status(url).await else { continue };
+            let Some(body) = self.status(&urls[0]).await else {
+                if urls.len() > 1 {
+                    urls.rotate_left(1);
+                    // Each node has its own count of refusals.
+                    meter = StatusMeter::new(self.window_ms);
+                }
+                continue;
+            };
             let report = match meter.read(&body, started.elapsed().as_millis() as u64) {
                 Ok(Some(report)) => report,
                 Ok(None) => continue,
@@ -120,9 +132,22 @@ impl RegionCheck {
         }
     }
 
-    async fn check(&self, is_connected: &mut bool) -> Result<(), String> {
-        let Some(url) = &self.region.ready_url else { return Ok(()) };
-        let opening = if *is_connected { Duration::ZERO } else { CHECK_CONNECT_TIMEOUT };
+    /// Succeeds with the first URL that does, so that a hanging node delays nothing.
+    async fn check_any(&self, urls: &[String], connected: &mut [bool]) -> Result<(), String> {
+        if urls.is_empty() {
+            return Ok(());
+        }
+        let mut checks = Vec::new();
+        for (url, is_connected) in urls.iter().zip(connected) {
+            checks.push(Box::pin(self.check(url, is_connected)));
+        }
+        select_ok(checks).await.map(drop)
+    }
+
+    async fn check(&self, url: &str, is_connected: &mut bool) -> Result<(), String> {
+        // A check that is cancelled loses its connection.
+        let was_connected = std::mem::take(is_connected);
+        let opening = if was_connected { Duration::ZERO } else { CHECK_CONNECT_TIMEOUT };
         let asked_at = Instant::now();
         let mut status = self.get(url, opening + self.timeout).await;
         if status.is_ok() && asked_at.elapsed() > self.timeout {

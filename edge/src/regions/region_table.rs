@@ -79,7 +79,7 @@ impl RegionTable {
                 last_error: None,
             });
             entry.health.set_damping(damping);
-            entry.checked = region.ready_url.is_some();
+            entry.checked = !region.ready_urls().is_empty();
             entry.capacity_per_s = region.capacity_per_s;
             entry
         };

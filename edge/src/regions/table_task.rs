@@ -309,7 +309,7 @@ impl RegionTableTask {
         self.checks = JoinSet::new();
         self.generation += 1;
         for region in &config.regions {
-            if region.ready_url.is_none() && region.status_url.is_none() {
+            if region.ready_urls().is_empty() && region.all_status_urls().is_empty() {
                 continue;
             }
             let check = RegionCheck {
