@@ -1,6 +1,7 @@
 //! HAProxy (Debian package `haproxy`) with the edge's configuration, in front of two nodes.
 
 use std::net::{Ipv4Addr, SocketAddr};
+use std::os::unix::fs::MetadataExt as _;
 use std::process::Command;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
@@ -181,6 +182,15 @@ async fn with_a_certificate_buyers_are_redirected_to_https() {
     assert!(careful.get(&proxy.url).send().await.is_err(), "the certificate is the one configured");
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn the_configured_group_may_use_the_socket() {
+    let group = nix::unistd::Group::from_gid(nix::unistd::getegid()).unwrap().unwrap();
+    let node = FakeNode::start().await;
+    let proxy = TestHaproxy::start(&[&node], |c| c.socket_group = Some(group.name.clone())).await;
+    let socket = std::fs::metadata(proxy.socket()).unwrap();
+    assert_eq!((socket.mode() & 0o777, socket.gid()), (0o660, group.gid.as_raw()));
+}
+
 #[test]
 fn settings_that_haproxy_cannot_express_are_refused() {
     let config = HaproxyConfig::default();
@@ -192,6 +202,8 @@ fn settings_that_haproxy_cannot_express_are_refused() {
         HaproxyConfig { certificate: Some("/tmp/a b\nglobal".into()), ..config.clone() },
         HaproxyConfig { user: "root\ndaemon".to_owned(), ..config.clone() },
         HaproxyConfig { log: "/dev/log local0\ndaemon".to_owned(), ..config.clone() },
+        HaproxyConfig { socket_group: Some("a\ndaemon".to_owned()), ..config.clone() },
+        HaproxyConfig { proxy_protocol: true, ..config.clone() },
         HaproxyConfig { redirect_port: Some(80), ..config },
     ];
     for config in bad {

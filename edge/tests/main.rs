@@ -14,4 +14,5 @@ mod reload;
 mod routing;
 mod serve;
 mod spillover;
+mod trusted_proxies;
 mod zonemaster;

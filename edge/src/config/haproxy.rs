@@ -60,6 +60,14 @@ pub struct HaproxyConfig {
     pub client_requests_per_10s: u32,
     /// New and renewed sessions per client in 10 minutes; more get `429`, other requests do not.
     pub client_sessions_per_10min: u32,
+    /// Networks of CDNs and load balancers in front of HAProxy. Only these may name a client's
+    /// address.
+    pub trusted_proxies: Vec<IpNet>,
+    /// Header in which `trusted_proxies` name the client. Default: `X-Forwarded-For`, and none with
+    /// `proxy_protocol`.
+    pub client_address_header: Option<String>,
+    /// Connections from `trusted_proxies` begin with the PROXY protocol, version 1 or 2.
+    pub proxy_protocol: bool,
     /// Port for other regions on each of the region's addresses. Without it, they call a node
     /// directly.
     pub peer_port: Option<u16>,
@@ -72,6 +80,8 @@ pub struct HaproxyConfig {
     pub slow_start_ms: u32,
     /// HAProxy's stats socket, to read and set server modes.
     pub socket: Option<PathBuf>,
+    /// Group that may use `socket`, for an edge under another account than HAProxy's.
+    pub socket_group: Option<String>,
     /// Region of the HAProxy on this machine, which the running edge keeps in step.
     pub region: Option<String>,
     /// HAProxy's configuration file, which the running edge writes.
@@ -96,11 +106,15 @@ impl Default for HaproxyConfig {
             client_connections_max: 2_000,
             client_requests_per_10s: 5_000,
             client_sessions_per_10min: 1_000,
+            trusted_proxies: Vec::new(),
+            client_address_header: None,
+            proxy_protocol: false,
             peer_port: None,
             node_peer_port: 7400,
             peer_networks: Vec::new(),
             slow_start_ms: 20_000,
             socket: None,
+            socket_group: None,
             region: None,
             file: None,
             master_socket: None,
@@ -114,11 +128,35 @@ impl HaproxyConfig {
         self.certificate.as_ref().and(self.redirect_port.or((self.port == 443).then_some(80)))
     }
 
+    /// Header in which trusted proxies name the client.
+    pub(crate) fn client_address_header(&self) -> Option<&str> {
+        let needs_header = !self.trusted_proxies.is_empty() && !self.proxy_protocol;
+        self.client_address_header.as_deref().or(needs_header.then_some("x-forwarded-for"))
+    }
+
+    /// Checks the keys for other programs that work with HAProxy.
+    fn check_neighbours(&self) -> Result<(), String> {
+        for (key, name) in [
+            ("client_address_header", &self.client_address_header),
+            ("socket_group", &self.socket_group),
+        ] {
+            if let Some(name) = name.as_deref().filter(|name| !is_name(name)) {
+                return Err(format!("{key} {name:?}: letters, digits, '.', '-' and '_' only"));
+            }
+        }
+        let names_clients = self.proxy_protocol || self.client_address_header.is_some();
+        if names_clients && self.trusted_proxies.is_empty() {
+            return Err("proxy_protocol and client_address_header need trusted_proxies".to_owned());
+        }
+        Ok(())
+    }
+
     /// Checks the values.
     ///
     /// # Errors
     /// [`HaproxyError::Value`] or [`HaproxyError::NoNodes`].
     pub fn check(&self, regions: &[RegionConfig]) -> Result<(), HaproxyError> {
+        self.check_neighbours().map_err(HaproxyError::Value)?;
         let value = |text: String| Err(HaproxyError::Value(text));
         let files = [&self.certificate, &self.socket, &self.file, &self.master_socket]
             .into_iter()
@@ -171,6 +209,11 @@ impl HaproxyConfig {
         }
         Ok(())
     }
+}
+
+/// Whether the text can be the name of a header, a group or a host.
+fn is_name(text: &str) -> bool {
+    !text.is_empty() && text.chars().all(|c| c.is_ascii_alphanumeric() || ".-_".contains(c))
 }
 
 /// Whether HAProxy reads the text as one word: no spaces, quotes, escapes or comments.

@@ -110,6 +110,7 @@ impl HaproxyConfig {
         text += "\nfrontend public\n";
         text += &self.binds(region);
         text += &self.connection_rules(region, regions);
+        text.extend(self.client_address_header().map(|header| self.forwarded_rules(header)));
         text += &self.request_rules();
         text += &self.page_rules();
         text += &body_rules();
@@ -178,7 +179,11 @@ listen other_regions
             text += &format!("    log {}\n", self.log);
         }
         if let Some(socket) = &self.socket {
-            text += &format!("    stats socket {} mode 600 level admin\n", socket.display());
+            let access = match &self.socket_group {
+                Some(group) => format!("mode 660 group {group}"),
+                None => "mode 600".to_owned(),
+            };
+            text += &format!("    stats socket {} {access} level admin\n", socket.display());
         }
         text
     }
@@ -242,18 +247,51 @@ defaults
     /// Limits that apply before a client has sent anything.
     fn connection_rules(&self, region: &RegionConfig, regions: &[RegionConfig]) -> String {
         let mut text = "    # Other regions, and networks that have no limits.\n".to_owned();
-        for peer in self.peers(region, regions) {
-            text += &format!("    tcp-request connection accept if {{ src {peer} }}\n");
+        text += &source_acl("unlimited", self.peers(region, regions));
+        text += &source_acl("trusted_proxy", self.trusted_proxies.iter().copied());
+        if self.proxy_protocol {
+            text += "    tcp-request connection expect-proxy layer4 if trusted_proxy\n";
         }
+        text += &self.connection_limits("connection");
+        if self.proxy_protocol {
+            text += "    # From here on, the source is the one that the PROXY protocol names.\n";
+            text += &self.connection_limits("session");
+        }
+        text
+    }
+
+    /// Counts a connection for its source, unless an earlier stage has counted it.
+    fn connection_limits(&self, stage: &str) -> String {
         let client_max = self.client_connections_max;
         let site_max = client_max.saturating_mul(HAPROXY_SITE_FACTOR);
-        text + &format!(
-            "    # A client is one IPv4 address or one IPv6 /56.
+        format!(
+            "    tcp-request {stage} accept if unlimited || trusted_proxy
+    # A client is one IPv4 address or one IPv6 /56.
     # All clients of a /48 together get {HAPROXY_SITE_FACTOR} times as much.
-    tcp-request connection track-sc0 src,ipmask(32,56) table clients
-    tcp-request connection track-sc1 src,ipmask(32,48) table sites
-    tcp-request connection reject if {{ sc_conn_cur(0) gt {client_max} }}
-    tcp-request connection reject if {{ sc_conn_cur(1) gt {site_max} }}
+    tcp-request {stage} track-sc0 src,ipmask(32,56) table clients
+    tcp-request {stage} track-sc1 src,ipmask(32,48) table sites
+    tcp-request {stage} reject if {{ sc_conn_cur(0) gt {client_max} }}
+    tcp-request {stage} reject if {{ sc_conn_cur(1) gt {site_max} }}
+"
+        )
+    }
+
+    /// Counts each request of a trusted proxy for the client that its header names. A connection
+    /// carries requests of many clients, so open requests take the place of open connections.
+    fn forwarded_rules(&self, header: &str) -> String {
+        let client_max = self.client_connections_max;
+        let site_max = client_max.saturating_mul(HAPROXY_SITE_FACTOR);
+        format!(
+            "    http-request set-var(txn.forwarded) bool(1) if trusted_proxy
+    acl forwarded var(txn.forwarded) -m bool
+    acl names_client req.hdr_ip({header},-1) -m found
+    # The last address counts, or the one before it if the last is a trusted proxy too.
+    http-request set-src req.hdr_ip({header},-1) if trusted_proxy names_client
+    http-request set-src req.hdr_ip({header},-2) if trusted_proxy names_client
+    http-request track-sc0 src,ipmask(32,56) table clients if forwarded !unlimited
+    http-request track-sc1 src,ipmask(32,48) table sites if forwarded !unlimited
+    http-request deny deny_status 429 if forwarded {{ sc_conn_cur(0) gt {client_max} }}
+    http-request deny deny_status 429 if forwarded {{ sc_conn_cur(1) gt {site_max} }}
 "
         )
     }
@@ -351,6 +389,14 @@ backend {name}
             |(node, number): (&SocketAddr, usize)| format!("    server node{number} {node}\n");
         region.nodes.iter().zip(1..).map(server).fold(head, |text, server| text + &server)
     }
+}
+
+/// A condition that holds for sources in the networks. HAProxy limits the words of a line, so each
+/// network has its own.
+fn source_acl(name: &str, networks: impl IntoIterator<Item = IpNet>) -> String {
+    let lines = networks.into_iter().map(|network| format!("    acl {name} src {network}\n"));
+    let text: String = lines.collect();
+    if text.is_empty() { format!("    acl {name} always_false\n") } else { text }
 }
 
 /// Rules by which nodes get only complete requests: half a request would hold one of a node's

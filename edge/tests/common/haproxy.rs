@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 
 use axum::Router;
 use axum::body::{Body, Bytes};
-use axum::http::{StatusCode, Uri};
+use axum::http::{HeaderMap, StatusCode, Uri};
 use axum::routing::{get, post};
 use edge::config::RegionConfig;
 use edge::haproxy::{HaproxyConfig, check_with_haproxy, server_statuses};
@@ -57,7 +57,10 @@ impl FakeNode {
         };
         // A panic closes the connection, as the end of the process does.
         let crash = async || -> StatusCode { std::panic::resume_unwind(Box::new("the node ends")) };
+        let client =
+            |headers: HeaderMap| async move { headers["x-forwarded-for"].as_bytes().to_vec() };
         let router = Router::new()
+            .route("/client", get(client))
             .route("/v1/crash", post(crash))
             .route("/readyz", get(readyz))
             .route("/healthz", get(|| async { "alive" }))
