@@ -5,6 +5,8 @@ use std::path::Path;
 
 use crate::admin::parse_network;
 use crate::config::EdgeSettings;
+use crate::config::proxy::ProxySettings;
+use crate::haproxy::proxy;
 use crate::server::{RunningEdge, check};
 use anyhow::Context as _;
 use clap::{Parser, Subcommand};
@@ -36,6 +38,14 @@ enum EdgeTask {
         /// Name of the region.
         region: String,
     },
+    /// Run HAProxy for a region, and keep it in step with nodes and certificate. Serves no DNS.
+    Proxy {
+        /// Name of the region.
+        region: String,
+        /// Check the configuration and that HAProxy is installed, then exit.
+        #[arg(long)]
+        check: bool,
+    },
 }
 
 /// Threads for TCP, health checks and the admin port. DNS over UDP has threads of its own.
@@ -57,6 +67,17 @@ pub fn main_from(args: Vec<OsString>) -> anyhow::Result<()> {
     let file = options.config_file::<EdgeSettings>()?;
     match task {
         None => serve(&options, &file),
+        Some(EdgeTask::Proxy { region, check: only_check }) => {
+            let config: ProxySettings = options.start()?;
+            if only_check || options.check {
+                proxy::load(&file, &region)?;
+                tracing::info!(region, "config.valid");
+                return Ok(());
+            }
+            server::run(config.certificate_files(), Some(WORKER_THREADS), async |shutdown| {
+                proxy::run(&file, &region, shutdown).await
+            })
+        }
         Some(EdgeTask::Explain { network }) => {
             let (_, snapshot) = check(&file)?;
             let client = parse_network(&network)

@@ -4,6 +4,7 @@
 //! Checks that need several keys or other files are in `AnswerSnapshot::build`.
 
 pub(crate) mod haproxy;
+pub(crate) mod proxy;
 
 use std::collections::BTreeMap;
 use std::net::{IpAddr, SocketAddr};
@@ -431,6 +432,12 @@ impl RegionConfig {
     }
 }
 
+/// The parts of `host:port`.
+pub(crate) fn host_and_port(name: &str) -> Option<(&str, u16)> {
+    let (host, port) = name.rsplit_once(':')?;
+    Some((host, port.parse().ok()?))
+}
+
 fn yes() -> bool {
     true
 }
@@ -454,8 +461,8 @@ impl ServerConfig for EdgeSettings {
     const ENV_PREFIX: &'static str = "BOXOFFICE_EDGE_";
 
     fn paths(&mut self) -> Vec<&mut PathBuf> {
-        let haproxy = &mut self.haproxy;
-        let mut paths = vec![&mut self.state_folder, &mut haproxy.chroot];
+        let mut paths = self.haproxy.paths();
+        paths.push(&mut self.state_folder);
         paths.extend(&mut self.admin_token_file);
         paths.extend(self.admin_tls.iter_mut().flat_map(AdminTls::paths));
         let databases = self.geo.databases.iter_mut();
@@ -463,10 +470,6 @@ impl ServerConfig for EdgeSettings {
         paths.extend(&mut self.health.ca_file);
         paths.extend(&mut self.answers.cookie_secret_file);
         paths.extend(self.regions.iter_mut().flat_map(|region| &mut region.status_token_file));
-        paths.extend(&mut haproxy.certificate);
-        paths.extend(&mut haproxy.socket);
-        paths.extend(&mut haproxy.file);
-        paths.extend(&mut haproxy.master_socket);
         paths
     }
 

@@ -12,7 +12,7 @@
 //! | `dns::snapshot` | everything that answers are made from | yes, once read |
 //! | `config`, `config_reloader` | configuration and secrets | no |
 //! | `name_lookup` | addresses of names in the configuration | no |
-//! | `haproxy` | HAProxy's file, and keeping HAProxy in step | no |
+//! | `haproxy` | HAProxy's file, running HAProxy and keeping it in step | no |
 //! | `net`, `admin`, `server` | DNS sockets, admin port, start and stop | no |
 //!
 //! Invariant: `dns::answer` makes every answer from one `snapshot::AnswerSnapshot`, over UDP and

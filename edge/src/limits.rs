@@ -67,3 +67,11 @@ pub const UNLIMITED_AMPLIFICATION: usize = 2;
 pub const PACKET_HEADER_BYTES: usize = 28;
 /// Distinct records in a geo database: a city file has some hundred thousand.
 pub const GEO_RECORDS_MAX: usize = 4_000_000;
+
+/// Between two lookups of a proxy's names. Their time to live does not count: Docker gives ten
+/// minutes to the address of a container that may be replaced at any time.
+pub const PROXY_LOOKUP_INTERVAL: Duration = Duration::from_secs(2);
+/// Time for the requests under way when a proxy stops. Kubernetes kills a pod after 30 s.
+pub const PROXY_STOP_TIMEOUT: Duration = Duration::from_secs(20);
+/// Open files that HAProxy needs for listeners, threads and health checks.
+pub const PROXY_RESERVED_FILES: u64 = 256;

@@ -10,7 +10,9 @@ use hickory_resolver::config::{ConnectionConfig, NameServerConfig, ResolverConfi
 use hickory_resolver::net::runtime::TokioRuntimeProvider;
 use reqwest::Url;
 
-use crate::config::{EdgeSettings, RegionConfig};
+use crate::config::haproxy::HaproxyConfig;
+use crate::config::proxy::ProxySettings;
+use crate::config::{EdgeSettings, RegionConfig, host_and_port};
 use crate::limits::{NAME_LIFE_MIN, NAME_RETRY};
 
 /// A name in the configuration cannot be used.
@@ -46,15 +48,40 @@ impl ResolvedNames {
     /// # Errors
     /// [`NameLookupError`] if a region's address or node is not known.
     pub async fn look_up(config: &EdgeSettings, previous: &Self) -> Result<Self, NameLookupError> {
+        let mut wanted = Vec::new();
+        for region in &config.regions {
+            wanted.extend(required_names(region)?.into_iter().map(|name| (name, true)));
+        }
+        wanted.extend(config.regions.iter().flat_map(checked_hosts).map(|name| (name, false)));
+        wanted.extend(acme_client_name(&config.haproxy).map(|(host, _)| (host.to_owned(), false)));
+        Self::look_up_each(wanted, &config.resolvers, previous).await
+    }
+
+    /// Like [`ResolvedNames::look_up`], but no name needs an address yet: a proxy may start before
+    /// its nodes.
+    pub(crate) async fn look_up_for_proxy(
+        config: &ProxySettings,
+        previous: &Self,
+    ) -> Result<Self, NameLookupError> {
+        let mut wanted = Vec::new();
+        for region in &config.regions {
+            wanted.extend(required_names(region)?.into_iter().map(|name| (name, false)));
+        }
+        wanted.extend(acme_client_name(&config.haproxy).map(|(host, _)| (host.to_owned(), false)));
+        Self::look_up_each(wanted, &config.resolvers, previous).await
+    }
+
+    /// `wanted` has each name, and whether it must have an address.
+    async fn look_up_each(
+        wanted: Vec<(String, bool)>,
+        resolvers: &[SocketAddr],
+        previous: &Self,
+    ) -> Result<Self, NameLookupError> {
         let mut names = Self::default();
-        let required = config.regions.iter().map(required_names).collect::<Result<Vec<_>, _>>()?;
-        let required = required.into_iter().flatten().map(|name| (name, true));
-        let checked = config.regions.iter().flat_map(checked_hosts).map(|name| (name, false));
-        let mut wanted = required.chain(checked).peekable();
-        if wanted.peek().is_none() {
+        if wanted.is_empty() {
             return Ok(names);
         }
-        let resolver = resolver(&config.resolvers)?;
+        let resolver = resolver(resolvers)?;
         for (name, is_required) in wanted {
             if names.addresses.contains_key(&name) {
                 continue;
@@ -106,8 +133,14 @@ impl ResolvedNames {
     /// The configuration with the regions' addresses instead of their names.
     pub fn apply(&self, config: &EdgeSettings) -> EdgeSettings {
         let mut config = config.clone();
+        self.apply_to(&mut config.regions, &mut config.haproxy);
+        config
+    }
+
+    /// Adds the addresses of the regions' names, and replaces the name of the ACME client.
+    pub(crate) fn apply_to(&self, regions: &mut [RegionConfig], haproxy: &mut HaproxyConfig) {
         let of = |name: &str| self.addresses.get(name).into_iter().flatten().copied();
-        for region in &mut config.regions {
+        for region in regions {
             for name in &region.address_names {
                 region.addresses.extend(of(name));
             }
@@ -115,17 +148,21 @@ impl ResolvedNames {
                 region.nodes.extend(of(host).map(|address| SocketAddr::new(address, port)));
             }
         }
-        config
+        if let Some((host, port)) = acme_client_name(haproxy) {
+            let found = of(host).next().map(|address| SocketAddr::new(address, port).to_string());
+            haproxy.acme_client = found.or(haproxy.acme_client.take());
+        }
     }
 }
 
-fn host_and_port(name: &str) -> Option<(&str, u16)> {
-    let (host, port) = name.rsplit_once(':')?;
-    Some((host, port.parse().ok()?))
+/// Host and port of the ACME client, unless it is given by address.
+fn acme_client_name(haproxy: &HaproxyConfig) -> Option<(&str, u16)> {
+    let client = haproxy.acme_client.as_deref()?;
+    host_and_port(client).filter(|_| client.parse::<SocketAddr>().is_err())
 }
 
 /// Names without which a region cannot be served.
-fn required_names(region: &RegionConfig) -> Result<Vec<String>, NameLookupError> {
+pub(crate) fn required_names(region: &RegionConfig) -> Result<Vec<String>, NameLookupError> {
     let host = |name: &String| match host_and_port(name) {
         Some((host, _)) => Ok(host.to_owned()),
         None => Err(NameLookupError::NoPort(name.clone())),

@@ -204,6 +204,8 @@ fn settings_that_haproxy_cannot_express_are_refused() {
         HaproxyConfig { log: "/dev/log local0\ndaemon".to_owned(), ..config.clone() },
         HaproxyConfig { socket_group: Some("a\ndaemon".to_owned()), ..config.clone() },
         HaproxyConfig { proxy_protocol: true, ..config.clone() },
+        HaproxyConfig { acme_client: Some("a b:80".to_owned()), ..config.clone() },
+        HaproxyConfig { certificate_key: Some("key.pem".into()), ..config.clone() },
         HaproxyConfig { redirect_port: Some(80), ..config },
     ];
     for config in bad {

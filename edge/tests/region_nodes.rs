@@ -58,14 +58,13 @@ fn the_packaged_example_passes_the_check_and_configures_haproxy() {
     std::fs::create_dir(folder.path().join("tls")).unwrap();
     let made = rcgen::generate_simple_self_signed(["edge-1".to_owned()]).unwrap();
     let example = include_str!("../../packages/edge.example.toml")
-        .replace("/run/credentials/boxoffice-edge.service/", "")
-        .replace("/etc/haproxy/", "");
+        .replace("/run/credentials/boxoffice-edge.service/", "");
     for (name, text) in [
         ("config.toml", example),
         ("tls/ca.pem", made.cert.pem()),
         ("tls/edge-1.pem", made.cert.pem()),
         ("tls/edge-1-key.pem", made.signing_key.serialize_pem()),
-        ("tickets.example.pem", made.cert.pem() + &made.signing_key.serialize_pem()),
+        ("tls/tickets.example.pem", made.cert.pem() + &made.signing_key.serialize_pem()),
         ("secret_operator-token", "t".repeat(64)),
         ("secret_cookies", "c".repeat(32)),
     ] {

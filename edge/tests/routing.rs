@@ -333,6 +333,11 @@ fn the_example_configuration_is_valid_and_shows_the_defaults() {
         file.lines().map(|line| line.strip_prefix("# ").unwrap_or(line)).collect();
     let optional = [
         "admin_tls",
+        "acme_client",
+        "certificate_key",
+        "client_address_header",
+        "socket_group",
+        "trusted_proxies",
         "admin_token_file",
         "nsid",
         "chaos_version",

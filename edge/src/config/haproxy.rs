@@ -12,7 +12,7 @@ use std::path::{Path, PathBuf};
 use ipnet::IpNet;
 use serde::{Deserialize, Serialize};
 
-use super::RegionConfig;
+use super::{RegionConfig, host_and_port};
 
 /// HAProxy's configuration cannot be written, or HAProxy refused something.
 #[derive(Debug, thiserror::Error)]
@@ -26,6 +26,9 @@ pub enum HaproxyError {
     /// HAProxy cannot be started, or its socket cannot be reached.
     #[error("{0}: {1}")]
     Io(String, std::io::Error),
+    /// The program is not there.
+    #[error("HAProxy is not installed: install version 2.6 or later (apt-get install haproxy)")]
+    NotInstalled,
     /// HAProxy's own message.
     #[error("haproxy refused: {0}")]
     Refused(String),
@@ -37,8 +40,13 @@ pub enum HaproxyError {
 pub struct HaproxyConfig {
     /// Port for buyers on each of the region's addresses.
     pub port: u16,
-    /// Certificate and key in one PEM file; without it buyers use plain HTTP.
+    /// PEM file with the certificate chain, and with its key unless `certificate_key` is set.
+    /// Without it buyers use plain HTTP.
     pub certificate: Option<PathBuf>,
+    /// PEM file with the certificate's key. Needs the command `proxy`, or `region`.
+    pub certificate_key: Option<PathBuf>,
+    /// Host and port of an ACME client, which gets requests for `/.well-known/acme-challenge/`.
+    pub acme_client: Option<String>,
     /// Port for plain HTTP that redirects to https. Default with a certificate: 80 if `port` is
     /// 443, otherwise none.
     pub redirect_port: Option<u16>,
@@ -95,6 +103,8 @@ impl Default for HaproxyConfig {
         Self {
             port: 8080,
             certificate: None,
+            certificate_key: None,
+            acme_client: None,
             redirect_port: None,
             // As in Debian's package.
             user: "haproxy".to_owned(),
@@ -123,6 +133,17 @@ impl Default for HaproxyConfig {
 }
 
 impl HaproxyConfig {
+    /// All paths in it.
+    pub(super) fn paths(&mut self) -> Vec<&mut PathBuf> {
+        let mut paths = vec![&mut self.chroot];
+        paths.extend(&mut self.certificate);
+        paths.extend(&mut self.certificate_key);
+        paths.extend(&mut self.socket);
+        paths.extend(&mut self.file);
+        paths.extend(&mut self.master_socket);
+        paths
+    }
+
     /// Port that redirects to https.
     pub(crate) fn redirect_port(&self) -> Option<u16> {
         self.certificate.as_ref().and(self.redirect_port.or((self.port == 443).then_some(80)))
@@ -142,6 +163,15 @@ impl HaproxyConfig {
         ] {
             if let Some(name) = name.as_deref().filter(|name| !is_name(name)) {
                 return Err(format!("{key} {name:?}: letters, digits, '.', '-' and '_' only"));
+            }
+        }
+        if self.certificate_key.is_some() && self.certificate.is_none() {
+            return Err("certificate_key needs a certificate".to_owned());
+        }
+        if let Some(client) = &self.acme_client {
+            let is_named = host_and_port(client).is_some_and(|(host, _)| is_name(host));
+            if !is_named && client.parse::<SocketAddr>().is_err() {
+                return Err(format!("acme_client {client:?} is not of the form host:port"));
             }
         }
         let names_clients = self.proxy_protocol || self.client_address_header.is_some();

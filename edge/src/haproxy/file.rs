@@ -7,6 +7,7 @@
 
 use std::collections::BTreeSet;
 use std::net::SocketAddr;
+use std::path::Path;
 
 use common::http::SECURITY_HEADERS;
 use common_api::{Code, Problem};
@@ -93,7 +94,7 @@ impl HaproxyConfig {
     /// HAProxy's complete configuration for one region.
     ///
     /// # Errors
-    /// [`HaproxyError::NoNodes`].
+    /// [`HaproxyError::NoNodes`], or [`HaproxyError::Value`] with `certificate_key`.
     pub fn write(
         &self,
         region: &RegionConfig,
@@ -102,24 +103,47 @@ impl HaproxyConfig {
         if region.nodes.is_empty() {
             return Err(HaproxyError::NoNodes(region.name.clone()));
         }
+        if self.certificate_key.is_some() {
+            let problem = "HAProxy reads certificate and key from one file: join them and remove \
+                certificate_key, or let the command `proxy` or haproxy.region write its files";
+            return Err(HaproxyError::Value(problem.to_owned()));
+        }
+        Ok(self.text(region, regions, self.certificate.as_deref()))
+    }
+
+    /// The configuration with `pem` as the file of certificate and key. While a configured
+    /// certificate has no such file, the port for buyers stays closed.
+    pub(super) fn text(
+        &self,
+        region: &RegionConfig,
+        regions: &[RegionConfig],
+        pem: Option<&Path>,
+    ) -> String {
         let head = format!(
             "# HAProxy of region {}. Written by edge; changes by hand are lost.\n",
             region.name
         );
         let mut text = head + &self.global() + &self.defaults();
         text += "\nfrontend public\n";
-        text += &self.binds(region);
+        text += &self.binds(region, pem);
         text += &self.connection_rules(region, regions);
         text.extend(self.client_address_header().map(|header| self.forwarded_rules(header)));
+        if self.acme_client.is_some() {
+            text += "    acl acme_challenge path_beg /.well-known/acme-challenge/\n";
+        }
         text += &self.request_rules();
         text += &self.page_rules();
         text += &body_rules();
         text += &security_header_rules();
+        if self.acme_client.is_some() {
+            text += "    use_backend acme if acme_challenge\n";
+        }
         text += ROUTES;
+        text.extend(self.acme_client.as_deref().map(acme_backend));
         text += CLIENT_TABLES;
         BACKENDS.iter().for_each(|backend| text += &self.backend(backend, region));
         text.extend(self.peer_port.map(|port| self.peer_section(port, region, regions)));
-        Ok(text)
+        text
     }
 
     /// Passes the TLS connections of other regions on to the nodes, which check the certificates.
@@ -230,15 +254,19 @@ defaults
     }
 
     /// Addresses that HAProxy listens on.
-    fn binds(&self, region: &RegionConfig) -> String {
-        let tls = self.certificate.as_ref().map_or(String::new(), |file| {
+    fn binds(&self, region: &RegionConfig, pem: Option<&Path>) -> String {
+        let tls = pem.map_or(String::new(), |file| {
             format!(" ssl crt {} alpn h2,http/1.1 ssl-min-ver TLSv1.2", file.display())
         });
         let bind = |port, tls| {
             move |address| format!("    bind {}{tls}\n", SocketAddr::new(address, port))
         };
         let addresses = region.addresses.iter().copied();
-        let buyers: String = addresses.clone().map(bind(self.port, tls.as_str())).collect();
+        let buyers: String = if self.certificate.is_some() && pem.is_none() {
+            String::new()
+        } else {
+            addresses.clone().map(bind(self.port, tls.as_str())).collect()
+        };
         let redirected =
             self.redirect_port().map(|port| addresses.map(bind(port, "")).collect::<String>());
         buyers + &redirected.unwrap_or_default()
@@ -350,8 +378,19 @@ defaults
     fn https_rules(&self) -> String {
         let host = "%[req.hdr(host),host_only]";
         let port = if self.port == 443 { String::new() } else { format!(":{}", self.port) };
-        format!(
-            "    http-request redirect prefix https://{host}{port} code 301 unless {{ ssl_fc }}
+        let exempt = if self.acme_client.is_some() { " || acme_challenge" } else { "" };
+        let rule = format!("code 301 unless {{ ssl_fc }}{exempt}");
+        let mut text = String::new();
+        if self.port != 443 && self.redirect_port().is_some_and(|port| port != 80) {
+            text += &format!(
+                "    # A request for port 80 shows that ports are mapped, as for a container.
+    acl names_port req.hdr(host) -m reg :[0-9]+$
+    http-request redirect prefix https://{host} {rule} || names_port
+"
+            );
+        }
+        text + &format!(
+            "    http-request redirect prefix https://{host}{port} {rule}
     http-after-response set-header strict-transport-security max-age=31536000 if {{ ssl_fc }}
 "
         )
@@ -389,6 +428,12 @@ backend {name}
             |(node, number): (&SocketAddr, usize)| format!("    server node{number} {node}\n");
         region.nodes.iter().zip(1..).map(server).fold(head, |text, server| text + &server)
     }
+}
+
+/// The ACME client has no health check, since it listens only during a renewal. Its name may have
+/// no address yet.
+fn acme_backend(client: &str) -> String {
+    format!("\nbackend acme\n    server client {client} init-addr none maxconn 16\n")
 }
 
 /// A condition that holds for sources in the networks. HAProxy limits the words of a line, so each

@@ -3,10 +3,12 @@
 //! HAProxy never leads to a node's admin port and passes on no path of the admin interface.
 //! `check_with_haproxy` checks each file before a running HAProxy reads it.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 
+mod certificate;
 mod file;
+pub(crate) mod proxy;
 mod socket;
 mod sync;
 
@@ -20,14 +22,29 @@ pub use sync::HaproxySync;
 /// Checks a configuration file with `haproxy -c`.
 ///
 /// # Errors
-/// [`HaproxyError::Io`] if HAProxy cannot be started, [`HaproxyError::Refused`] with its message.
+/// [`HaproxyError::NotInstalled`], [`HaproxyError::Io`] if HAProxy cannot be started, or
+/// [`HaproxyError::Refused`] with its message.
 pub fn check_with_haproxy(file: &Path) -> Result<(), HaproxyError> {
-    let run = Command::new("haproxy").arg("-c").arg("-f").arg(file).output();
-    let run =
-        run.map_err(|e| HaproxyError::Io("haproxy (Debian package haproxy)".to_owned(), e))?;
+    let program = find_haproxy()?;
+    let run = Command::new(&program).arg("-c").arg("-f").arg(file).output();
+    let run = run.map_err(io_error(&program))?;
     if run.status.success() {
         Ok(())
     } else {
         Err(HaproxyError::Refused(String::from_utf8_lossy(&run.stderr).into_owned()))
     }
+}
+
+/// HAProxy's program. Debian has its folder only in the `PATH` of root.
+fn find_haproxy() -> Result<PathBuf, HaproxyError> {
+    let path = std::env::var_os("PATH").unwrap_or_default();
+    let folders = std::env::split_paths(&path).filter(|folder| folder.is_absolute());
+    let folders = folders.chain(["/usr/local/sbin", "/usr/sbin"].map(PathBuf::from));
+    let mut programs = folders.map(|folder| folder.join("haproxy"));
+    programs.find(|program| program.is_file()).ok_or(HaproxyError::NotInstalled)
+}
+
+fn io_error(path: &Path) -> impl FnOnce(std::io::Error) -> HaproxyError {
+    let path = path.display().to_string();
+    move |error| HaproxyError::Io(path, error)
 }

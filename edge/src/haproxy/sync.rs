@@ -1,5 +1,5 @@
-//! Keeps the HAProxy on this machine in step: its file with the configuration, its servers' modes
-//! with the nodes.
+//! Keeps the HAProxy on this machine in step: its file with the configuration and the
+//! certificate, its servers' modes with the nodes.
 //!
 //! One task compares the desired with the actual state in every round, so a restarted HAProxy is
 //! corrected, too. Drains that the edge itself made are remembered on disk, and only those are
@@ -17,10 +17,11 @@ use serde::Deserialize;
 use tokio_util::sync::CancellationToken;
 
 use super::{
-    HaproxyError, HaproxyServer, ServerMode, check_with_haproxy, reload, restricted_servers,
-    servers, set_server_mode,
+    HaproxyError, HaproxyServer, ServerMode, certificate, check_with_haproxy, io_error, reload,
+    restricted_servers, servers, set_server_mode,
 };
 use crate::config::EdgeSettings;
+use crate::config::proxy::ProxySettings;
 use crate::regions::{DrainFileError, Drains, RegionTableError, http_client, read_bounded};
 
 /// File in the state folder with the servers that the edge has drained.
@@ -64,6 +65,15 @@ impl HaproxySync {
         config: impl Fn() -> Arc<EdgeSettings>,
         stop: CancellationToken,
     ) {
+        self.follow(move || Arc::new(ProxySettings::of_edge(&config())), stop).await;
+    }
+
+    /// Like [`HaproxySync::run`], without the settings for DNS.
+    pub(super) async fn follow(
+        &self,
+        config: impl Fn() -> Arc<ProxySettings>,
+        stop: CancellationToken,
+    ) {
         let mut own_drains = None;
         loop {
             let current = config();
@@ -87,18 +97,17 @@ impl HaproxySync {
 
 /// Updates file and modes. A problem with the file does not keep nodes from being drained.
 async fn sync_round(
-    config: &Arc<EdgeSettings>,
+    config: &Arc<ProxySettings>,
     own_drains: &mut Option<Drains>,
 ) -> Result<(), HaproxySyncError> {
-    let name = config.haproxy.region.as_ref();
-    let Some(region) =
-        name.and_then(|name| config.regions.iter().find(|region| region.name == *name))
-    else {
-        return Ok(());
-    };
-    let text = config.haproxy.write(region, &config.regions)?;
+    let Some(region) = config.own_region() else { return Ok(()) };
     let (settings, nodes) = (config.clone(), region.nodes.clone());
-    let file_updated = tokio::task::spawn_blocking(move || update_file(&settings, &text)).await?;
+    let file_updated = tokio::task::spawn_blocking(move || {
+        // A bad certificate does not keep new nodes out of the file.
+        let copied = certificate::update_copy(&settings);
+        update_file(&settings).and(copied)
+    })
+    .await?;
     let client = http_client(&config.health)?;
     let timeout = config.health.timeout();
     let requests = nodes
@@ -156,8 +165,13 @@ fn keep_some_nodes(desired: &mut [(SocketAddr, ServerMode)]) {
 ///
 /// Between the two steps a file with the extension `unread` holds the servers' modes, which a
 /// reload resets. While it exists, later rounds, also of a restarted edge, try the reload again.
-fn update_file(config: &EdgeSettings, text: &str) -> Result<(), HaproxyError> {
+pub(super) fn update_file(config: &ProxySettings) -> Result<(), HaproxyError> {
     let Some(file) = &config.haproxy.file else { return Ok(()) };
+    let Some(region) = config.own_region() else { return Ok(()) };
+    let pem = certificate::served_file(config);
+    let mut text = config.haproxy.text(region, &config.regions, pem.as_deref());
+    text.extend(pem.as_deref().map(certificate::version_comment));
+
     // Without its sockets HAProxy is not running; it reads the file when it starts.
     let master = config.haproxy.master_socket.as_deref().filter(|master| master.exists());
     let socket = config.haproxy.socket.as_deref().filter(|socket| socket.exists());
@@ -189,11 +203,6 @@ fn update_file(config: &EdgeSettings, text: &str) -> Result<(), HaproxyError> {
         reload(master, socket, &modes)?;
     }
     std::fs::remove_file(&unread).map_err(io_error(&unread))
-}
-
-fn io_error(path: &Path) -> impl FnOnce(std::io::Error) -> HaproxyError {
-    let path = path.display().to_string();
-    move |error| HaproxyError::Io(path, error)
 }
 
 /// Drains the servers of nodes that leave, and ends drains that the edge made.
