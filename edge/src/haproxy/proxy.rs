@@ -8,7 +8,7 @@ use std::os::unix::net::UnixStream;
 use std::path::Path;
 use std::process::Stdio;
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result, anyhow, bail, ensure};
 use arc_swap::ArcSwap;
@@ -177,10 +177,13 @@ fn start(config: &ProxySettings, shutdown: &CancellationToken) -> Result<Child> 
 async fn stop(mut child: Child) -> Result<()> {
     let Some(id) = child.id() else { return Ok(()) };
     let pid = Pid::from_raw(i32::try_from(id)?);
-    kill(pid, Signal::SIGUSR1)?;
-    if tokio::time::timeout(PROXY_STOP_TIMEOUT, child.wait()).await.is_err() {
-        kill(pid, Signal::SIGTERM)?;
-        child.wait().await?;
+    let started = Instant::now();
+    // HAProxy's master ignores signals for a moment after its start and after each reload.
+    loop {
+        let is_late = started.elapsed() > PROXY_STOP_TIMEOUT;
+        kill(pid, if is_late { Signal::SIGTERM } else { Signal::SIGUSR1 })?;
+        if let Ok(ended) = tokio::time::timeout(Duration::from_secs(1), child.wait()).await {
+            return ended.map(drop).context("wait for HAProxy");
+        }
     }
-    Ok(())
 }
