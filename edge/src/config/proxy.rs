@@ -3,7 +3,7 @@
 use std::net::SocketAddr;
 use std::path::PathBuf;
 
-use common::config::ServerConfig;
+use common::config::{self, ServerConfig};
 use common::logging::LogConfig;
 use common_api::{Checked, InvalidField};
 use serde::Deserialize;
@@ -48,8 +48,9 @@ impl ProxySettings {
     }
 }
 
-impl ServerConfig for ProxySettings {
-    const ENV_PREFIX: &'static str = EdgeSettings::ENV_PREFIX;
+// Named by its path: the reference of keys is made from the one implementation with the bare name.
+impl config::ServerConfig for ProxySettings {
+    const ENV_PREFIX: &'static str = <EdgeSettings as ServerConfig>::ENV_PREFIX;
 
     fn paths(&mut self) -> Vec<&mut PathBuf> {
         let mut paths = self.haproxy.paths();
