@@ -21,6 +21,8 @@ pub struct CertificateFacts {
     pub uris: Vec<String>,
     /// IP addresses among the subject's names.
     pub addresses: Vec<IpAddr>,
+    /// DNS names among the subject's names.
+    pub names: Vec<String>,
     /// Identifies the key in revocations.
     pub key: KeyFingerprint,
     /// The key as `SubjectPublicKeyInfo`.
@@ -38,18 +40,19 @@ impl CertificateFacts {
         let (_, certificate) = X509Certificate::from_der(&der)
             .map_err(|error| anyhow!("{} is not a certificate: {error}", file.display()))?;
         let not_after = certificate.validity().not_after.to_datetime();
-        let (mut uris, mut addresses) = (Vec::new(), Vec::new());
+        let (mut uris, mut addresses, mut dns_names) = (Vec::new(), Vec::new(), Vec::new());
         let names = certificate.subject_alternative_name().ok().flatten();
         for name in names.map(|names| names.value.general_names.clone()).unwrap_or_default() {
             match name {
                 GeneralName::URI(uri) => uris.push(uri.to_owned()),
                 GeneralName::IPAddress(bytes) => addresses.extend(address(bytes)),
+                GeneralName::DNSName(name) => dns_names.push(name.to_owned()),
                 _ => {}
             }
         }
         let key = KeyFingerprint(key_fingerprint(&der).context("a certificate without a key")?);
         let public_key = certificate.public_key().raw.to_vec();
-        Ok(Self { not_after, uris, addresses, key, public_key, der })
+        Ok(Self { not_after, uris, addresses, names: dns_names, key, public_key, der })
     }
 
     /// Whether the certificate has ended or ends soon.

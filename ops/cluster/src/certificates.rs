@@ -56,6 +56,8 @@ pub struct CertificateRequest {
     pub uris: Vec<String>,
     /// IP addresses of the server.
     pub addresses: Vec<IpAddr>,
+    /// DNS names of the server.
+    pub names: Vec<String>,
     /// Start of the validity.
     pub not_before: OffsetDateTime,
     /// End of the validity.
@@ -74,9 +76,16 @@ impl CertificateRequest {
         Self {
             uris: role.iter().map(ToString::to_string).collect(),
             addresses: addresses.to_vec(),
+            names: Vec::new(),
             not_before: now - BEGINS_BEFORE_NOW,
             not_after: now + CERTIFICATE_VALIDITY,
         }
+    }
+
+    /// Sets the DNS names.
+    #[must_use]
+    pub fn with_names(self, names: &[String]) -> Self {
+        Self { names: names.to_vec(), ..self }
     }
 }
 
@@ -85,6 +94,7 @@ impl CertificateFacts {
     pub fn renewal(&self) -> CertificateRequest {
         CertificateRequest {
             uris: self.uris.clone(),
+            names: self.names.clone(),
             ..CertificateRequest::new(None, &self.addresses)
         }
     }
@@ -145,7 +155,7 @@ impl CertificateAuthority {
         self.ensure_requested(name, &CertificateRequest::of(role, addresses))
     }
 
-    /// Like [`Self::ensure_issued`], for any request.
+    /// Like [`Self::ensure_issued`], for any request. Other addresses or names keep the key.
     pub fn ensure_requested(
         &self,
         name: &str,
@@ -158,8 +168,8 @@ impl CertificateAuthority {
                 && facts.is_signed_by(&files.ca_file)
         });
         let Some(facts) = same_owner else { return self.issue(name, request) };
-        let has_addresses = request.addresses.iter().all(|it| facts.addresses.contains(it));
-        if facts.needs_renewal() || !has_addresses {
+        let same_hosts = request.addresses == facts.addresses && request.names == facts.names;
+        if facts.needs_renewal() || !same_hosts {
             self.renew(name, request, &facts)?;
         }
         Ok(files)
@@ -215,7 +225,8 @@ impl CertificateAuthority {
         Ok(())
     }
 
-    fn renew(
+    /// Signs the key of the certificate `old` again. Its private key need not be on this machine.
+    pub fn renew(
         &self,
         name: &str,
         request: &CertificateRequest,
@@ -241,6 +252,10 @@ impl CertificateAuthority {
             ));
         }
         params.subject_alt_names.extend(request.addresses.iter().copied().map(SanType::IpAddress));
+        for host in &request.names {
+            let host = host.as_str().try_into().context("a DNS name must be ASCII")?;
+            params.subject_alt_names.push(SanType::DnsName(host));
+        }
         params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
         params.extended_key_usages =
             vec![ExtendedKeyUsagePurpose::ServerAuth, ExtendedKeyUsagePurpose::ClientAuth];

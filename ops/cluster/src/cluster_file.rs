@@ -1,17 +1,20 @@
-//! Description of a local cluster in `cluster.json`: all addresses, and the paths of the operator's
-//! credentials.
+//! The operator's profile, `cluster.json`: addresses, and the paths of credentials, but no secrets.
 //!
-//! Only `up` writes the file, when all servers are ready. All other commands read it. It contains
-//! no secrets.
+//! `up`, `init` or a person writes it. An optional part that is absent has its default value, such
+//! as an empty path. Commands get such a part through a method whose error names the key.
+
+mod host_names;
+
+pub use host_names::is_dns_name;
 
 use crate::certificates::CertificateFiles;
 use crate::home::ClusterHome;
 use crate::secrets::SecretFiles;
-use anyhow::{Context as _, Result};
+use anyhow::{Context as _, Result, anyhow};
 use region_api::RegionName;
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Deserializer, Serialize, de::Error as _};
 use std::net::{Ipv4Addr, SocketAddr};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 /// Reason why a cluster cannot answer a request.
 #[derive(Debug, thiserror::Error)]
@@ -51,9 +54,10 @@ pub struct ClusterFile {
     pub mail_viewer: Option<String>,
     /// File with the keys from which the regions' rings are derived. The alias lets `down` read an
     /// older cluster.
-    #[serde(alias = "key_ring_file")]
+    #[serde(default, alias = "key_ring_file")]
     pub master_keys_file: PathBuf,
     /// Folder for the records of simulated buyers. `verify` compares the books with them.
+    #[serde(default)]
     pub records_folder: PathBuf,
 }
 
@@ -63,9 +67,17 @@ pub struct RegionAccess {
     /// Name of the region.
     pub region: RegionName,
     /// Base URL for buyers.
+    #[serde(deserialize_with = "base_url")]
     pub public: String,
     /// Base URL for operators.
+    #[serde(deserialize_with = "base_url")]
     pub admin: String,
+    /// The same for each further node.
+    #[serde(default, skip_serializing_if = "Vec::is_empty", deserialize_with = "base_urls")]
+    pub admins: Vec<String>,
+    /// Whether a provider, Patroni or Sentinel decides the failovers of PostgreSQL and Redis.
+    #[serde(default, skip_serializing_if = "is_absent")]
+    pub managed_elsewhere: bool,
     /// Authority of the certificate at `admin`, if that is not a public one.
     pub admin_ca_file: Option<PathBuf>,
     /// Location for the choice by distance: latitude and longitude in degrees.
@@ -74,24 +86,32 @@ pub struct RegionAccess {
     /// File with the operators' bearer token.
     pub operator_token_file: PathBuf,
     /// File with the door staff's bearer token.
+    #[serde(default)]
     pub door_token_file: PathBuf,
     /// File with the public keys that verify tickets offline (PEM).
+    #[serde(default)]
     pub ticket_public_key_file: PathBuf,
     /// Access to the database.
+    #[serde(default, skip_serializing_if = "is_absent")]
     pub postgres: PostgresAccess,
     /// Access to the queue.
+    #[serde(default, skip_serializing_if = "is_absent")]
     pub redis: RedisAccess,
     /// Folder of the node's configuration, log and state.
+    #[serde(default)]
     pub node_folder: PathBuf,
 }
 
 /// An edge in `cluster.json`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(from = "host_names::EdgeJson", into = "host_names::EdgeJson")]
 pub struct EdgeAccess {
     /// Name of the edge.
     pub edge: String,
     /// Address for DNS, over UDP and TCP.
     pub dns: SocketAddr,
+    /// `name:port`, which replaces `dns`.
+    pub dns_name: Option<String>,
     /// Base URL for operators.
     pub admin: String,
     /// Authority of the certificate at `admin`, if that is not a public one.
@@ -110,20 +130,24 @@ pub struct ArbiterAccess {
     /// Raft id.
     pub id: u64,
     /// Base URL for regions, other arbiters and operators with a certificate.
-    #[serde(rename = "address")]
+    #[serde(rename = "address", deserialize_with = "base_url")]
     pub peer_url: String,
     /// Base URL for operators with a token.
-    #[serde(rename = "people")]
+    #[serde(rename = "people", deserialize_with = "base_url")]
     pub operator_url: String,
     /// Folder of the log and snapshots.
+    #[serde(default)]
     pub data_dir: PathBuf,
 }
 
 /// Connection data of a region's PostgreSQL, for the region's role.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(from = "host_names::PostgresJson", into = "host_names::PostgresJson")]
 pub struct PostgresAccess {
     /// IP address.
     pub host: Ipv4Addr,
+    /// DNS name or IPv6 address, which replaces `host`.
+    pub host_name: Option<String>,
     /// Port number.
     pub port: u16,
     /// Role name.
@@ -134,19 +158,28 @@ pub struct PostgresAccess {
     pub password_file: PathBuf,
     /// Address of the second server, on the same port. After a failover it is the primary.
     pub standby_host: Option<Ipv4Addr>,
-    /// File with the password of the role `postgres`, for failovers and backups.
+    /// DNS name or IPv6 address, which replaces `standby_host`.
+    pub standby_host_name: Option<String>,
+    /// Further servers, on the same port.
+    pub other_hosts: Vec<String>,
+    /// Role for failovers and backups, if it is not `postgres`.
+    pub superuser: Option<String>,
+    /// File with the password of that role.
     pub superuser_password_file: Option<PathBuf>,
     /// Authority of the servers' certificates. With it, all connections use TLS.
     pub ca_file: Option<PathBuf>,
 }
 
 /// Connection data of a region's Redis.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RedisAccess {
     /// URL without the password.
     pub url: String,
     /// URL of the second server. After a failover it is the primary.
     pub replica_url: Option<String>,
+    /// URLs of further servers.
+    #[serde(default, skip_serializing_if = "is_absent")]
+    pub other_urls: Vec<String>,
     /// File with the password.
     pub password_file: PathBuf,
     /// Authority of the servers' certificates. With it, all connections use TLS.
@@ -173,6 +206,117 @@ pub struct SandboxAccess {
     pub control_token_file: PathBuf,
 }
 
+fn is_absent<T: Default + PartialEq>(part: &T) -> bool {
+    *part == T::default()
+}
+
+/// Returns an optional part, or an error that names its key.
+fn required<'a, T: Default + PartialEq>(part: &'a T, key: &str) -> Result<&'a T> {
+    if is_absent(part) { Err(ClusterError::missing_key(key).into()) } else { Ok(part) }
+}
+
+fn base_url<'de, D: Deserializer<'de>>(input: D) -> Result<String, D::Error> {
+    let text = String::deserialize(input)?;
+    if reqwest::Url::parse(&text).is_ok_and(|url| matches!(url.scheme(), "http" | "https")) {
+        return Ok(text.trim_end_matches('/').to_owned());
+    }
+    Err(D::Error::custom("expected a URL that begins with https:// or http://"))
+}
+
+fn base_urls<'de, D: Deserializer<'de>>(input: D) -> Result<Vec<String>, D::Error> {
+    #[derive(Deserialize)]
+    struct BaseUrl(#[serde(deserialize_with = "base_url")] String);
+    Ok(Vec::<BaseUrl>::deserialize(input)?.into_iter().map(|url| url.0).collect())
+}
+
+impl ClusterError {
+    /// The error of a command that needs an absent part of the profile.
+    pub fn missing_key(key: &str) -> Self {
+        Self::Missing(format!("this command needs {key}: add it to cluster.json"))
+    }
+}
+
+impl RegionAccess {
+    /// Base URLs of the operators' ports of all nodes.
+    pub fn admin_urls(&self) -> Vec<String> {
+        std::iter::once(&self.admin).chain(&self.admins).cloned().collect()
+    }
+
+    /// Access to the database, for a command that needs it.
+    pub fn required_postgres(&self) -> Result<&PostgresAccess> {
+        required(&self.postgres, &format!("`postgres` of the region {}", self.region))
+    }
+
+    /// Access to the queue, for a command that needs it.
+    pub fn required_redis(&self) -> Result<&RedisAccess> {
+        required(&self.redis, &format!("`redis` of the region {}", self.region))
+    }
+}
+
+impl EdgeAccess {
+    /// `host:port` for DNS, as the profile has it.
+    pub fn dns_server(&self) -> String {
+        self.dns_name.clone().unwrap_or_else(|| self.dns.to_string())
+    }
+
+    /// Resolves [`Self::dns_server`]. Prefers IPv4, which every operator's machine has.
+    pub async fn dns_address(&self) -> Result<SocketAddr> {
+        let Some(name) = &self.dns_name else { return Ok(self.dns) };
+        let found = tokio::net::lookup_host(name.as_str()).await;
+        let found = found.with_context(|| format!("resolving {name}"))?;
+        found.min_by_key(SocketAddr::is_ipv6).with_context(|| format!("{name} has no address"))
+    }
+
+    /// The file with the operators' token, for a command that needs it.
+    pub fn required_token_file(&self) -> Result<&PathBuf> {
+        required(&self.operator_token_file, &format!("`operator_token_file` of {}", self.edge))
+    }
+}
+
+/// No access.
+impl Default for PostgresAccess {
+    fn default() -> Self {
+        Self {
+            host: Ipv4Addr::UNSPECIFIED,
+            host_name: None,
+            port: host_names::POSTGRES_PORT,
+            user: String::new(),
+            database: String::new(),
+            password_file: PathBuf::new(),
+            standby_host: None,
+            standby_host_name: None,
+            other_hosts: Vec::new(),
+            superuser: None,
+            superuser_password_file: None,
+            ca_file: None,
+        }
+    }
+}
+
+impl PostgresAccess {
+    /// Names or addresses of all servers. Empty if the profile has no access.
+    pub fn hosts(&self) -> Vec<String> {
+        let first = (!is_absent(self)).then(|| self.first_host());
+        first.into_iter().chain(self.second_host()).chain(self.other_hosts.clone()).collect()
+    }
+
+    fn first_host(&self) -> String {
+        self.host_name.clone().unwrap_or_else(|| self.host.to_string())
+    }
+
+    fn second_host(&self) -> Option<String> {
+        self.standby_host_name.clone().or_else(|| self.standby_host.map(|host| host.to_string()))
+    }
+}
+
+impl RedisAccess {
+    /// URLs of all servers. Empty if the profile has no access.
+    pub fn urls(&self) -> Vec<String> {
+        let first = (!is_absent(self)).then_some(&self.url);
+        first.into_iter().chain(&self.replica_url).chain(&self.other_urls).cloned().collect()
+    }
+}
+
 impl SandboxAccess {
     /// Describes the provider at `url`, which uses these secrets.
     pub fn of(url: String, secrets: &SecretFiles) -> Self {
@@ -185,22 +329,72 @@ impl SandboxAccess {
 }
 
 impl ClusterFile {
-    /// Reads the description of the running cluster.
+    /// Reads the profile. Relative paths in it count from its folder.
     pub fn read(home: &ClusterHome) -> Result<Self> {
         let file = home.cluster_file();
         let text = match std::fs::read_to_string(&file) {
             Ok(text) => text,
             Err(error) if error.kind() == std::io::ErrorKind::NotFound => {
                 let why = format!(
-                    "no cluster is running ({} does not exist): start one with `cargo ops up`",
+                    "no cluster is running ({} does not exist): start one with `cargo ops up`, \
+                     or name the folder of your profile with --home",
                     file.display()
                 );
                 return Err(ClusterError::Unreachable(why).into());
             }
             Err(error) => return Err(error).with_context(|| format!("reading {}", file.display())),
         };
-        serde_json::from_str(&text)
-            .with_context(|| format!("{} was not written by `cargo ops up`", file.display()))
+        let mut profile =
+            Self::parse(&text).map_err(|error| anyhow!("{}: {error}", file.display()))?;
+        profile.resolve_paths(home.path());
+        Ok(profile)
+    }
+
+    fn parse(text: &str) -> Result<Self> {
+        // Some editors begin a file with a byte order mark.
+        let mut json = serde_json::Deserializer::from_str(text.trim_start_matches('\u{feff}'));
+        let profile = serde_path_to_error::deserialize(&mut json)?;
+        json.end()?;
+        Ok(profile)
+    }
+
+    fn resolve_paths(&mut self, folder: &Path) {
+        let mut paths = vec![&mut self.master_keys_file, &mut self.records_folder];
+        paths.extend(&mut self.arbiter_token_file);
+        paths.extend(self.arbiters.iter_mut().map(|arbiter| &mut arbiter.data_dir));
+        paths.extend(self.stripe.as_mut().map(|stripe| &mut stripe.key_file));
+        if let Some(files) = &mut self.operator_certificate {
+            paths.extend([&mut files.ca_file, &mut files.certificate_file, &mut files.key_file]);
+        }
+        if let Some(sandbox) = &mut self.sandbox {
+            paths.extend([&mut sandbox.secret_key_file, &mut sandbox.control_token_file]);
+        }
+        for edge in &mut self.edges {
+            paths.extend([&mut edge.operator_token_file, &mut edge.folder]);
+            paths.extend(&mut edge.admin_ca_file);
+        }
+        for region in &mut self.regions {
+            paths.extend([&mut region.operator_token_file, &mut region.door_token_file]);
+            paths.extend([&mut region.ticket_public_key_file, &mut region.node_folder]);
+            paths.extend([&mut region.postgres.password_file, &mut region.redis.password_file]);
+            paths.extend(&mut region.admin_ca_file);
+            paths.extend(&mut region.postgres.superuser_password_file);
+            paths.extend(&mut region.postgres.ca_file);
+            paths.extend(&mut region.redis.ca_file);
+        }
+        for path in paths.into_iter().filter(|path| !path.as_os_str().is_empty()) {
+            *path = folder.join(path.as_path());
+        }
+    }
+
+    /// Whether `up` runs this cluster. Only then may an error advise that command.
+    pub fn is_local(&self) -> bool {
+        self.sandbox.is_some() && self.regions.iter().any(|region| region.node_folder.is_dir())
+    }
+
+    /// The file with the master keys, for a command that needs it.
+    pub fn required_master_keys_file(&self) -> Result<&PathBuf> {
+        required(&self.master_keys_file, "`master_keys_file`")
     }
 
     /// Replaces the file atomically.

@@ -142,6 +142,7 @@ impl<'s> EdgeConfig<'s> {
         EdgeAccess {
             edge: name.to_owned(),
             dns: self.dns,
+            dns_name: None,
             admin: format!("http://{}", self.admin),
             zone: self.zone.to_owned(),
             operator_token_file: self.operator_token_file.to_owned(),

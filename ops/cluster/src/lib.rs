@@ -17,6 +17,6 @@ pub mod secrets;
 
 pub use cluster_file::{
     ArbiterAccess, ClusterError, ClusterFile, EdgeAccess, PostgresAccess, RedisAccess,
-    RegionAccess, SandboxAccess, StripeAccess,
+    RegionAccess, SandboxAccess, StripeAccess, is_dns_name,
 };
 pub use secrets::read_secret;

@@ -259,6 +259,8 @@ impl ClusterPlan {
             region: region.name.clone(),
             public: format!("http://{}", node.public),
             admin: format!("http://{}", node.admin),
+            admins: Vec::new(),
+            managed_elsewhere: false,
             position: None,
             operator_token_file: own.operator_token,
             door_token_file: own.door_token,

@@ -68,9 +68,7 @@ pub async fn add_region_database(
         user: address.user,
         database: address.database,
         password_file,
-        standby_host: None,
-        superuser_password_file: None,
-        ca_file: None,
+        ..PostgresAccess::default()
     })
 }
 
@@ -95,12 +93,7 @@ impl RegionServers {
         let plan = RegionPlan {
             name: region.clone(),
             postgres: add_region_database(home, &names[0], &postgres).await?,
-            redis: RedisAccess {
-                url: redis.url(),
-                replica_url: None,
-                password_file,
-                ca_file: None,
-            },
+            redis: RedisAccess { url: redis.url(), password_file, ..RedisAccess::default() },
         };
         Ok(Self { postgres, redis, plan })
     }

@@ -263,6 +263,7 @@ impl ConfigurationWriter<'_> {
             database: ROLE.to_owned(),
             password_file: server_password(&self.plan.home, &format!("{name}-postgres"))?.0,
             ca_file: Some(self.ca_file()),
+            ..PostgresAccess::default()
         };
         let port = region.layout.redis().port();
         let [url, replica_url] =
@@ -270,6 +271,7 @@ impl ConfigurationWriter<'_> {
         let redis = RedisAccess {
             url,
             replica_url: Some(replica_url),
+            other_urls: Vec::new(),
             password_file: server_password(&self.plan.home, &format!("{name}-redis"))?.0,
             ca_file: Some(self.ca_file()),
         };

@@ -124,10 +124,7 @@ async fn start_redis(
     let (server, was_running) = LocalRedis::find_or_start(spec).await?;
     let url = server.url();
     server.leave_running();
-    Ok((
-        RedisAccess { url, replica_url: None, password_file, ca_file: None },
-        WasRunning(was_running),
-    ))
+    Ok((RedisAccess { url, password_file, ..RedisAccess::default() }, WasRunning(was_running)))
 }
 
 async fn start_node(
