@@ -152,7 +152,15 @@ impl CertificateAuthority {
         role: &CertificateRole,
         addresses: &[IpAddr],
     ) -> Result<CertificateFiles> {
-        self.ensure_requested(name, &CertificateRequest::of(role, addresses))
+        let mut request = CertificateRequest::of(role, addresses);
+        // The servers that share a certificate may each ask for a part of its addresses.
+        if let Ok(old) = CertificateFacts::read(&self.files(name).certificate_file)
+            && old.uris == request.uris
+            && addresses.iter().all(|address| old.addresses.contains(address))
+        {
+            request = old.renewal();
+        }
+        self.ensure_requested(name, &request)
     }
 
     /// Like [`Self::ensure_issued`], for any request. Other addresses or names keep the key.
@@ -422,5 +430,21 @@ mod tests {
         files.client().unwrap().build().unwrap();
         std::fs::write(&files.key_file, "no key").unwrap();
         assert!(files.client().is_err());
+    }
+
+    #[test]
+    fn other_names_or_addresses_are_signed_with_the_same_key() {
+        let folder = tempfile::tempdir().unwrap();
+        let authority = CertificateAuthority::ensure(folder.path()).unwrap();
+        let ensure = |addresses: &[IpAddr], name: &str| {
+            let request = CertificateRequest::new(None, addresses).with_names(&[name.to_owned()]);
+            let files = authority.ensure_requested("east", &request).unwrap();
+            CertificateFacts::read(&files.certificate_file).unwrap()
+        };
+        let first = ensure(&HERE, "a.example");
+        assert_eq!(ensure(&HERE, "b.example").renewal().names, ["b.example"]);
+        let last = ensure(&[], "b.example");
+        assert!(last.addresses.is_empty());
+        assert_eq!(last.key, first.key);
     }
 }

@@ -52,6 +52,23 @@ enum CertificateSubcommand {
         /// IP addresses of the servers that show the certificate
         #[arg(long, value_delimiter = ',')]
         address: Vec<IpAddr>,
+        /// DNS names of those servers
+        #[arg(long = "name", value_name = "DNS_NAME", value_delimiter = ',')]
+        #[arg(value_parser = parse_dns_name)]
+        dns_names: Vec<String>,
+    },
+    /// Replace all addresses and DNS names of a certificate. Its key and role stay
+    Change {
+        /// Name of the certificate, as in `list`
+        #[arg(value_parser = parse_name)]
+        name: String,
+        /// All IP addresses that it has from now on
+        #[arg(long, value_delimiter = ',', required_unless_present = "dns_names")]
+        address: Vec<IpAddr>,
+        /// All DNS names that it has from now on
+        #[arg(long = "name", value_name = "DNS_NAME", value_delimiter = ',')]
+        #[arg(value_parser = parse_dns_name)]
+        dns_names: Vec<String>,
     },
     /// Renew the certificates that end within 60 days. Their keys stay. Needs no cluster
     Renew,
@@ -87,13 +104,24 @@ fn parse_name(text: &str) -> Result<String, &'static str> {
     Ok(text.to_owned())
 }
 
+fn parse_dns_name(text: &str) -> Result<String, &'static str> {
+    if !cluster::is_dns_name(text.strip_prefix("*.").unwrap_or(text)) {
+        return Err("write a DNS name such as east.example.com; IP addresses go into --address");
+    }
+    Ok(text.trim_end_matches('.').to_ascii_lowercase())
+}
+
 /// Runs the subcommand.
 pub async fn run(context: &CommandContext, args: CertificateArgs) -> Result<()> {
     let folder = args.authority.unwrap_or_else(|| context.home.secrets().join("tls"));
     match args.command {
         CertificateSubcommand::List => list(context, &CertificateAuthority::open(&folder)?).await,
-        CertificateSubcommand::Issue { name, role, address } => {
-            issue(context, &folder, &name, &CertificateRequest::new(role.as_ref(), &address))
+        CertificateSubcommand::Issue { name, role, address, dns_names } => {
+            let request = CertificateRequest::new(role.as_ref(), &address).with_names(&dns_names);
+            issue(context, &folder, &name, &request)
+        }
+        CertificateSubcommand::Change { name, address, dns_names } => {
+            print_written(context, &[change_hosts(&folder, &name, address, dns_names)?])
         }
         CertificateSubcommand::Renew => {
             let authority = CertificateAuthority::open(&folder)?;
@@ -131,12 +159,36 @@ fn issue(
     let file = authority.files(name).certificate_file;
     if file.exists() {
         bail!(CommandFailure::Usage(format!(
-            "{} exists, and is needed to revoke it: choose another name",
+            "{} exists, and is needed to revoke it: choose another name, or give it other \
+             addresses and names with `cargo ops certificate change`",
             file.display()
         )));
     }
     let files = authority.issue(name, request)?;
     print_written(context, &[files.certificate_file, files.key_file])
+}
+
+/// Signs a certificate's key for other hosts, and returns its file.
+fn change_hosts(
+    folder: &Path,
+    name: &str,
+    addresses: Vec<IpAddr>,
+    names: Vec<String>,
+) -> Result<PathBuf> {
+    let authority = CertificateAuthority::open(folder)?;
+    let Some(old) = authority.certificates()?.remove(name) else {
+        let why = format!("there is no certificate {name}: see `cargo ops certificate list`");
+        bail!(CommandFailure::Usage(why));
+    };
+    let request = CertificateRequest { addresses, names, ..old.renewal() };
+    authority.renew(name, &request, &old)?;
+
+    let dropped = old.addresses.iter().filter(|it| !request.addresses.contains(it));
+    let dropped_names = old.names.iter().filter(|it| !request.names.contains(it));
+    for host in dropped.map(ToString::to_string).chain(dropped_names.cloned()) {
+        output::note(format_args!("the new certificate is not valid for {host}"));
+    }
+    Ok(authority.files(name).certificate_file)
 }
 
 /// Revokes the key of the certificate in a file, and returns that certificate.
@@ -255,5 +307,29 @@ mod tests {
         let is_old = |name| CertificateFacts::read(&at(name)).unwrap().needs_renewal();
         assert!(!is_old("east") && at("reloaded").exists(), "{copied:?}");
         assert!(is_old("west") && !copied.status.success(), "{copied:?}");
+    }
+
+    #[test]
+    fn a_change_keeps_key_and_role_and_needs_no_private_key() {
+        let folder = tempfile::tempdir().unwrap();
+        let authority = CertificateAuthority::ensure(folder.path()).unwrap();
+        let role = "boxoffice://region/east".parse().unwrap();
+        let files = authority.ensure_issued("east", &role, &[]).unwrap();
+        std::fs::remove_file(&files.key_file).unwrap();
+        let old = CertificateFacts::read(&files.certificate_file).unwrap();
+
+        let names = vec![parse_dns_name("*.East.example.").unwrap()];
+        let file = change_hosts(folder.path(), "east", Vec::new(), names.clone()).unwrap();
+        let new = CertificateFacts::read(&file).unwrap();
+        assert_eq!(new.names, ["*.east.example"]);
+        assert_eq!((new.key, new.uris), (old.key, old.uris));
+        assert!(change_hosts(folder.path(), "west", Vec::new(), names).is_err());
+    }
+
+    #[test]
+    fn addresses_and_urls_are_no_dns_names() {
+        for wrong in ["", "*", "10.0.0.1", "::1", "https://a.example", "a.example:1", "a..b"] {
+            assert!(parse_dns_name(wrong).is_err(), "{wrong}");
+        }
     }
 }
