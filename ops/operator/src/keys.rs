@@ -291,7 +291,9 @@ async fn activate_in_cluster(
     );
     let http = cluster.http()?;
     for region in &cluster.regions {
-        wait_for_ring(&http, region, ring_version).await?;
+        for node in region.admin_urls() {
+            wait_for_ring(&http, region, &node, ring_version).await?;
+        }
     }
     if !cluster.arbiters.is_empty() {
         let path = format!("/v1/hash-keys/{key}/activate");
@@ -303,11 +305,19 @@ async fn activate_in_cluster(
 
 /// Fails if a region's node keeps an older ring: it would refuse all joins of new concerts. A
 /// region that is down must not prevent the replacement of a stolen key.
-async fn wait_for_ring(http: &reqwest::Client, region: &RegionAccess, version: u32) -> Result<()> {
-    let (name, token, begun) =
-        (&region.region, read_secret(&region.operator_token_file)?, Instant::now());
+async fn wait_for_ring(
+    http: &reqwest::Client,
+    region: &RegionAccess,
+    node: &str,
+    version: u32,
+) -> Result<()> {
+    let name = match region.admins.is_empty() {
+        true => region.region.to_string(),
+        false => format!("{} at {node}", region.region),
+    };
+    let (token, begun) = (read_secret(&region.operator_token_file)?, Instant::now());
     loop {
-        let request = http.get(format!("{}/metrics", region.admin)).bearer_auth(&token);
+        let request = http.get(format!("{node}/metrics")).bearer_auth(&token);
         let Ok(answer) = request.send().await else {
             output::note(format_args!("{name} does not answer: make sure that it has the key"));
             return Ok(());

@@ -13,6 +13,7 @@ use cluster::{ClusterFile, RegionAccess};
 use region_api::ConcertName;
 use region_api::wire::{ConcertStatus, NodeStatus};
 use serde::Serialize;
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Arguments of `ops status`.
@@ -40,10 +41,17 @@ struct RegionSummary {
     admin: String,
     /// `ready`, `draining`, `not ready: …` or `unreachable: …`.
     state: String,
+    /// The same for each node, by its URL.
+    #[serde(skip_serializing_if = "is_single")]
+    node_states: BTreeMap<String, String>,
     /// Status of the node, if it answered, with the requested concerts only.
     node: Option<NodeStatus>,
     /// Sum over the listed concerts and all others on sale.
     totals: TicketTotals,
+}
+
+fn is_single(nodes: &BTreeMap<String, String>) -> bool {
+    nodes.len() == 1
 }
 
 /// Numbers of waiting buyers and of tickets.
@@ -134,14 +142,25 @@ async fn arbiter_statuses(cluster: &ClusterFile) -> Result<Vec<ArbiterStatus>> {
     Ok(arbiter::statuses(&ArbiterClient::of(cluster)?, &cluster.arbiters).await)
 }
 
-async fn region_status(region: &RegionAccess, args: &StatusArgs) -> RegionSummary {
-    let answer = fetch_status(region, args.concert.as_ref()).await;
-    let state = match &answer {
+fn node_state(answer: &Result<NodeStatus>) -> String {
+    match answer {
         Ok(node) if node.draining => "draining".to_owned(),
         Ok(node) if node.ready => "ready".to_owned(),
         Ok(node) => format!("not ready: {}", node.missing.join(", ")),
         Err(error) => format!("unreachable: {error:#}"),
-    };
+    }
+}
+
+/// Asks all nodes. The region has the state and the figures of its best one.
+async fn region_status(region: &RegionAccess, args: &StatusArgs) -> RegionSummary {
+    let urls = region.admin_urls();
+    let asked = urls.iter().map(|url| fetch_status(region, url, args.concert.as_ref()));
+    let mut answers = futures::future::join_all(asked).await;
+    let node_states = urls.iter().cloned().zip(answers.iter().map(node_state)).collect();
+    answers.sort_by_key(|answer| Reverse(answer.as_ref().ok().map(|it| (it.ready, !it.draining))));
+    let answer = answers.swap_remove(0);
+
+    let state = node_state(&answer);
     let node = answer.ok();
     let others = node.as_ref().map(|node| node.other_concerts).unwrap_or_default();
     let mut totals = TicketTotals {
@@ -154,12 +173,25 @@ async fn region_status(region: &RegionAccess, args: &StatusArgs) -> RegionSummar
         .flat_map(|node| &node.concerts)
         .for_each(|concert| totals.add(TicketTotals::of(concert)));
     let (public, admin) = (region.public.clone(), region.admin.clone());
-    RegionSummary { region: region.region.to_string(), public, admin, state, node, totals }
+    RegionSummary {
+        region: region.region.to_string(),
+        public,
+        admin,
+        state,
+        node_states,
+        node,
+        totals,
+    }
 }
 
 /// Fetches a node's status. It includes the concert `asked`, if that exists.
-async fn fetch_status(region: &RegionAccess, asked: Option<&ConcertName>) -> Result<NodeStatus> {
-    let admin = AdminClient::of(region)?;
+async fn fetch_status(
+    region: &RegionAccess,
+    url: &str,
+    asked: Option<&ConcertName>,
+) -> Result<NodeStatus> {
+    let node = RegionAccess { admin: url.to_owned(), admins: Vec::new(), ..region.clone() };
+    let admin = AdminClient::of(&node)?;
     let status: NodeStatus = admin.get("/v1/status").await?;
     match asked.filter(|asked| status.concerts.iter().all(|listed| listed.concert != **asked)) {
         Some(asked) if status.ready => admin.get(&format!("/v1/status?concert={asked}")).await,
@@ -187,6 +219,11 @@ fn print(status: &ClusterStatus, args: &StatusArgs, concerts_known: usize) {
         ]);
     }
     output::line(regions);
+    for region in status.regions.iter().filter(|region| !is_single(&region.node_states)) {
+        for (url, state) in region.node_states.iter().filter(|(_, state)| *state != "ready") {
+            output::line(format_args!("node {url} of {}: {state}", region.region));
+        }
+    }
     print_copies(&status.regions);
     print_warnings(&status.regions);
     if !status.arbiters.is_empty() {

@@ -5,7 +5,7 @@
 //! and the last one differ in their commit sequence.
 
 use anyhow::{Context, Result, bail};
-use cluster::client::{self, AdminAccess};
+use cluster::client::AdminAccess;
 use region_api::ConcertName;
 use region_api::wire::QueueDemand;
 use region_api::wire::ledger::{
@@ -141,7 +141,8 @@ async fn read_snapshot(
     access: &AdminAccess,
     concert: &ConcertName,
 ) -> Result<Option<ConcertBooks>> {
-    let request = http.get(format!("{}/v1/ledger", access.url)).bearer_auth(&access.token);
+    let node = access.node_url(http).await;
+    let request = http.get(format!("{node}/v1/ledger")).bearer_auth(&access.token);
     let request = request.query(&[("concert", concert.as_str()), ("snapshot", "true")]);
     let mut answer = match timeout(SILENCE_MAX, request.timeout(SNAPSHOT_TIME_MAX).send()).await {
         Ok(Ok(answer)) if answer.status().is_success() => answer,
@@ -204,7 +205,8 @@ async fn read_page(
     if let Some(after) = after {
         request = request.query(&[("after", after)]);
     }
-    client::fetch_json(request)
+    access
+        .fetch_json(request)
         .await
         .with_context(|| format!("reading the books of region {}", access.region))
 }
@@ -215,7 +217,7 @@ async fn read_queue_demand(
     concert: &ConcertName,
 ) -> Result<QueueDemand> {
     let request = http.get(format!("{}/v1/queue", access.url)).bearer_auth(&access.token);
-    client::fetch_json(request.query(&[("concert", concert.as_str())])).await
+    access.fetch_json(request.query(&[("concert", concert.as_str())])).await
 }
 
 /// True if the reservation has tickets on hold or sold.

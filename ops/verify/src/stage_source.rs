@@ -2,7 +2,7 @@
 
 use anyhow::Result;
 use cluster::arbiter_client::ArbiterClient;
-use cluster::client::{self, AdminAccess};
+use cluster::client::AdminAccess;
 use region_api::ConcertName;
 use region_api::limits::SETTLEMENT_CONCERTS_MAX;
 use region_api::wire::settlement::{SettlementAnswer, SettlementQuestion, SettlementStatus};
@@ -22,9 +22,9 @@ impl StageSource<'_> {
     pub async fn post(self, path: &str, body: &impl Serialize) -> Result<SettlementAnswer> {
         match self {
             Self::Arbiters(arbiters) => arbiters.post(path, body).await,
-            Self::Region(http, AdminAccess { url, token, .. }) => {
-                let request = http.post(format!("{url}{path}")).bearer_auth(token);
-                client::fetch_json(request.json(body)).await
+            Self::Region(http, access) => {
+                let request = http.post(format!("{}{path}", access.url)).bearer_auth(&access.token);
+                access.fetch_json(request.json(body)).await
             }
         }
     }

@@ -13,7 +13,7 @@ use crate::clock::now;
 use crate::confirmation::Confirmation;
 use crate::output::{self, ProgressStep};
 use anyhow::{Context as _, Result, bail, ensure};
-use cluster::{ClusterFile, client};
+use cluster::ClusterFile;
 use common::files::replace_durably;
 use region_api::archive_file::{seal_archive, sha256_hex};
 use region_api::limits::SALTS_PER_REQUEST_MAX;
@@ -187,8 +187,7 @@ async fn store_salts(
         let mut salts = PersonSalts { salts: new.collect() };
         for (number, region) in cluster.sources.regions.iter().enumerate() {
             let request = cluster.http.put(format!("{}/v1/people/salts", region.url));
-            let stored =
-                client::fetch_json(request.bearer_auth(&region.token).json(&salts)).await?;
+            let stored = region.fetch_json(request.bearer_auth(&region.token).json(&salts)).await?;
             if number == 0 {
                 salts = stored;
             }

@@ -2,7 +2,7 @@
 
 use crate::StageSource;
 use anyhow::{Context as _, Result};
-use cluster::client::{self, AdminAccess};
+use cluster::client::AdminAccess;
 use region_api::ConcertName;
 use region_api::wire::ConcertList;
 use region_api::wire::settlement::SettlementStage;
@@ -36,5 +36,5 @@ pub(super) async fn get_from_region<T: serde::de::DeserializeOwned>(
     path: &str,
 ) -> Result<T> {
     let request = http.get(format!("{}{path}", access.url)).bearer_auth(&access.token);
-    client::fetch_json(request).await.with_context(|| format!("asking region {}", access.region))
+    access.fetch_json(request).await.with_context(|| format!("asking region {}", access.region))
 }
