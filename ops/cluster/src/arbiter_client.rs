@@ -45,14 +45,17 @@ enum AttemptResult<T> {
 impl ArbiterClient {
     /// Creates a client for the arbiters of a running cluster.
     pub fn of(cluster: &ClusterFile) -> Result<Self> {
-        let Some(files) =
-            cluster.operator_certificate.as_ref().filter(|_| !cluster.arbiters.is_empty())
-        else {
+        if cluster.arbiters.is_empty() && cluster.is_local() {
             let why = "this cluster has no arbiters: its region is standalone and holds its whole \
                        quota. To start a cluster with arbiters, run `cargo ops down --wipe`, then \
                        `cargo ops up`";
             return Err(ClusterError::Missing(why.to_owned()).into());
-        };
+        }
+        if cluster.arbiters.is_empty() {
+            return Err(ClusterError::missing_key("`arbiters`").into());
+        }
+        let files = cluster.operator_certificate.as_ref();
+        let files = files.ok_or_else(|| ClusterError::missing_key("`operator_certificate`"))?;
         Self::new(files, &cluster.arbiters)
     }
 
@@ -151,8 +154,7 @@ impl ArbiterClient {
             if begun.elapsed() > self.patience {
                 let why = format!(
                     "no arbiter can answer at the moment ({}). Regions continue to sell the \
-                     tickets that they hold. `cargo ops arbiter status` shows the arbiters, `cargo \
-                     ops up` starts those that are not running",
+                     tickets that they hold. `cargo ops arbiter status` shows the arbiters",
                     reasons.join("; ")
                 );
                 return Err(ClusterError::Unreachable(why).into());

@@ -4,6 +4,8 @@
 //! as an empty path. Commands get such a part through a method whose error names the key.
 
 mod host_names;
+#[cfg(test)]
+mod tests;
 
 pub use host_names::is_dns_name;
 
@@ -13,6 +15,7 @@ use crate::secrets::SecretFiles;
 use anyhow::{Context as _, Result, anyhow};
 use region_api::RegionName;
 use serde::{Deserialize, Deserializer, Serialize, de::Error as _};
+use serde_json::Value;
 use std::net::{Ipv4Addr, SocketAddr};
 use std::path::{Path, PathBuf};
 
@@ -344,18 +347,43 @@ impl ClusterFile {
             }
             Err(error) => return Err(error).with_context(|| format!("reading {}", file.display())),
         };
+        // Some editors begin a file with a byte order mark.
+        let text = text.trim_start_matches('\u{feff}');
         let mut profile =
-            Self::parse(&text).map_err(|error| anyhow!("{}: {error}", file.display()))?;
+            Self::parse(text).map_err(|error| anyhow!("{}: {error}", file.display()))?;
+        for unknown in profile.unknown_keys(text)? {
+            eprintln!("warning: {}: ignoring the unknown key {unknown}", file.display());
+        }
         profile.resolve_paths(home.path());
         Ok(profile)
     }
 
     fn parse(text: &str) -> Result<Self> {
-        // Some editors begin a file with a byte order mark.
-        let mut json = serde_json::Deserializer::from_str(text.trim_start_matches('\u{feff}'));
+        let mut json = serde_json::Deserializer::from_str(text);
         let profile = serde_path_to_error::deserialize(&mut json)?;
         json.end()?;
         Ok(profile)
+    }
+
+    /// The keys in `text` that had no effect. They are no error: another release may know them.
+    fn unknown_keys(&self, text: &str) -> Result<Vec<String>> {
+        let (written, known) = (serde_json::from_str::<Value>(text)?, serde_json::to_value(self)?);
+        let omitted = [Value::Null, Value::Bool(false), Value::Array(Vec::new())];
+        let (mut pending, mut unknown) = (vec![(String::new(), &written, &known)], Vec::new());
+        while let Some((path, written, known)) = pending.pop() {
+            for (at, item) in written.as_array().into_iter().flatten().enumerate() {
+                pending.push((format!("{path}[{at}]"), item, &known[at]));
+            }
+            for (key, value) in written.as_object().into_iter().flatten() {
+                let path = if path.is_empty() { key.clone() } else { format!("{path}.{key}") };
+                match known.get(key) {
+                    Some(known) => pending.push((path, value, known)),
+                    None if omitted.contains(value) || key == "key_ring_file" => {}
+                    None => unknown.push(path),
+                }
+            }
+        }
+        Ok(unknown)
     }
 
     fn resolve_paths(&mut self, folder: &Path) {
@@ -390,6 +418,14 @@ impl ClusterFile {
     /// Whether `up` runs this cluster. Only then may an error advise that command.
     pub fn is_local(&self) -> bool {
         self.sandbox.is_some() && self.regions.iter().any(|region| region.node_folder.is_dir())
+    }
+
+    /// What an error advises if servers do not answer.
+    pub fn start_advice(&self) -> &'static str {
+        match self.is_local() {
+            true => "see the servers' logs, or run `cargo ops up`",
+            false => "see the servers' logs, and their addresses in cluster.json",
+        }
     }
 
     /// The file with the master keys, for a command that needs it.

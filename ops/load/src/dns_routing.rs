@@ -192,7 +192,11 @@ impl DnsRouting {
         for number in 0..self.targets.edges.len() {
             let edge = &self.targets.edges[(first + number) % self.targets.edges.len()];
             self.report.lock().questions += 1;
-            match dns::addresses(edge.dns, &edge.zone, RecordType::A, Some(client)).await {
+            let Ok(server) = edge.dns_address().await else {
+                failed = format!("{} has no address", edge.dns_server());
+                continue;
+            };
+            match dns::addresses(server, &edge.zone, RecordType::A, Some(client)).await {
                 Ok(answer) => return self.evaluate_answer(network, edge, &answer).await,
                 Err(error) => failed = error.to_string(),
             }

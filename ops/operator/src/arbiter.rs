@@ -28,10 +28,10 @@ enum ArbiterSubcommand {
     Add {
         /// Raft id. It must never have been used
         id: u64,
-        /// Base URL for regions and arbiters, such as https://127.0.24.1:7400
+        /// Base URL for regions and arbiters, such as https://arbiter-2.example.com:7400
         #[arg(value_name = "PEER_URL")]
         peer_url: String,
-        /// Base URL for operators with a token, such as https://127.0.24.1:9080
+        /// Base URL for operators with a token, such as https://arbiter-2.example.com:9080
         #[arg(value_name = "OPERATOR_URL")]
         operator_url: String,
     },
@@ -102,10 +102,13 @@ pub async fn run(context: &CommandContext, args: ArbiterArgs) -> Result<()> {
     let cluster = ClusterFile::read(&context.home)?;
     let arbiters = ArbiterClient::of(&cluster)?;
     match args.command {
-        ArbiterSubcommand::Status => status(context, &arbiters, &cluster.arbiters).await,
+        ArbiterSubcommand::Status => status(context, &arbiters, &cluster).await,
         ArbiterSubcommand::Add { id, peer_url, operator_url } => {
             let body = AddMemberRequest { id, address: peer_url, operator_url };
             let reply: CommandReply = arbiters.post("/v1/cluster/members", &body).await?;
+            if cluster.arbiters.iter().all(|known| known.id != id) {
+                output::note("add it to `arbiters` in cluster.json, for when the others are away");
+            }
             output::print_command_reply(context, &reply)
         }
         ArbiterSubcommand::Remove { id, confirmation } => {
@@ -228,13 +231,13 @@ pub fn table(statuses: &[ArbiterStatus]) -> output::TextTable {
 async fn status(
     context: &CommandContext,
     arbiters: &ArbiterClient,
-    members: &[ArbiterAccess],
+    cluster: &ClusterFile,
 ) -> Result<()> {
     // Only the leader knows members that were added later. Without a leader, only the first members
     // are shown.
     let impatient = arbiters.clone().with_patience(std::time::Duration::ZERO);
     let view = impatient.get::<ClusterView>("/v1/cluster").await.ok();
-    let mut members = members.to_vec();
+    let mut members = cluster.arbiters.clone();
     if let Some(view) = &view {
         for known in view
             .members
@@ -266,9 +269,10 @@ async fn status(
         }
     }
     if view.is_none() {
-        return Err(CommandFailure::Unreachable(
-            "the arbiters have no leader; `cargo ops up` starts those that are not running".into(),
-        )
+        return Err(CommandFailure::Unreachable(format!(
+            "the arbiters have no leader; {}",
+            cluster.start_advice()
+        ))
         .into());
     }
     Ok(())

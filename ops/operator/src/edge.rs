@@ -118,10 +118,13 @@ pub struct EdgeStatus {
 pub async fn run(context: &CommandContext, args: EdgeArgs) -> Result<()> {
     let cluster = ClusterFile::read(&context.home)?;
     if cluster.edges.is_empty() {
-        return Err(CommandFailure::Unreachable(
-            "this cluster has no edges: start them with `cargo ops up`".into(),
-        )
-        .into());
+        let advice = match cluster.is_local() {
+            true => "start them with `cargo ops up`",
+            false => "add `edges` to cluster.json",
+        };
+        return Err(
+            CommandFailure::Unreachable(format!("this cluster has no edges: {advice}")).into()
+        );
     }
     match args.command {
         EdgeSubcommand::Explain { network, edge } => {
@@ -208,7 +211,7 @@ async fn fetch_status(edge: &EdgeAccess) -> EdgeStatus {
         .await
     }
     .await;
-    let (name, dns, admin) = (edge.edge.clone(), edge.dns.to_string(), edge.admin.clone());
+    let (name, dns, admin) = (edge.edge.clone(), edge.dns_server(), edge.admin.clone());
     match reply {
         Ok(reply) => EdgeStatus {
             edge: name,
@@ -233,9 +236,10 @@ async fn status(context: &CommandContext, cluster: &ClusterFile) -> Result<()> {
         output::line(table(&edges));
     }
     if edges.iter().all(|edge| edge.as_of.is_none()) {
-        return Err(CommandFailure::Unreachable(
-            "no edge answers; see the edges' logs, or run `cargo ops up`".into(),
-        )
+        return Err(CommandFailure::Unreachable(format!(
+            "no edge answers; {}",
+            cluster.start_advice()
+        ))
         .into());
     }
     Ok(())
@@ -335,7 +339,7 @@ async fn set_drained(
 
 async fn send_drain(edge: &EdgeAccess, region: &RegionName, drained: bool) -> Result<()> {
     let act = if drained { "drain" } else { "resume" };
-    let token = read_secret(&edge.operator_token_file).with_context(|| edge.edge.clone())?;
+    let token = read_secret(edge.required_token_file()?).with_context(|| edge.edge.clone())?;
     let request = http_trusting(&edge.admin_ca_file)?
         .post(format!("{}/v1/regions/{region}/{act}", edge.admin))
         .bearer_auth(token);

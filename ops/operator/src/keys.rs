@@ -183,7 +183,8 @@ pub async fn run(context: &CommandContext, args: KeysArgs) -> Result<()> {
         Some(file) => (file, false),
         None => {
             let cluster = ClusterFile::read(&context.home)?;
-            (cluster.master_keys_file, cluster.sandbox.is_some() && cluster.stripe.is_none())
+            let file = cluster.required_master_keys_file()?.clone();
+            (file, cluster.sandbox.is_some() && cluster.stripe.is_none())
         }
     };
     let mut master = if matches!(args.command, KeysSubcommand::Create { .. }) {
@@ -285,7 +286,7 @@ async fn activate_in_cluster(
 ) -> Result<()> {
     let cluster = ClusterFile::read(&context.home)?;
     ensure!(
-        cluster.master_keys_file.canonicalize().ok() == Some(master.canonicalize()?),
+        cluster.required_master_keys_file()?.canonicalize().ok() == Some(master.canonicalize()?),
         "{} belongs to another cluster: select that one with --home",
         master.display()
     );

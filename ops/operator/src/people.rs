@@ -138,7 +138,7 @@ async fn find_person(
 ) -> Result<(PersonRequest, RegionAnswers<PersonalData>)> {
     let mut users = BTreeSet::from_iter(hash);
     if let Some(user) = user {
-        let master = read_master_keys(&cluster.master_keys_file)?;
+        let master = read_master_keys(cluster.required_master_keys_file()?)?;
         users.extend(user_hashes(&master.keys, &user).map(|hash| hash.to_uuid()));
     } else if has_several_person_keys(cluster) {
         output::note(

@@ -119,8 +119,8 @@ pub async fn run(context: &CommandContext, args: StatusArgs) -> Result<()> {
         print(&status, &args, known.len());
     }
     if unreachable {
-        let detail = "no region answers; see the logs in `.boxoffice/`, or run `cargo ops up`";
-        return Err(CommandFailure::Unreachable(detail.into()).into());
+        let detail = format!("no region answers; {}", cluster.start_advice());
+        return Err(CommandFailure::Unreachable(detail).into());
     }
     Ok(())
 }

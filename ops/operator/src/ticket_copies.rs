@@ -81,7 +81,7 @@ pub(crate) async fn complete_and_check(
 
     if let Some(file) = &options.tickets {
         let backup = lost.backup_region.context("--tickets: there is no backup region")?;
-        let rings = read_master_keys(&cluster.master_keys_file)?.rings();
+        let rings = read_master_keys(cluster.required_master_keys_file()?)?.rings();
         let tickets = read_export(file, &rings)
             .map_err(|error| CommandFailure::Usage(format!("{}: {error:#}", file.display())))?;
         let changed = import(&admin_of(cluster, backup)?, &tickets).await?;

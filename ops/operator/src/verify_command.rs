@@ -65,8 +65,13 @@ pub async fn audit_cluster(
     concert: Option<ConcertName>,
     records: Vec<PathBuf>,
 ) -> Result<AuditVerdict> {
-    let sources = AuditSources::of(cluster, concert, records)?;
-    let (verdict, _) = verify::audit_until_settled(&cluster.http()?, &sources).await?;
+    let sources = AuditSources::for_reading(cluster, concert, records)?;
+    let (mut verdict, _) = verify::audit_until_settled(&cluster.http()?, &sources).await?;
+    if sources.provider.is_none() {
+        let skipped = "that the payment provider has the same payments: cluster.json has no \
+                       `stripe`. A shop with only free concerts needs none";
+        verdict.not_proven.push(skipped.to_owned());
+    }
     Ok(verdict)
 }
 

@@ -139,7 +139,8 @@ async fn list_standalone(
     region: &RegionAccess,
     query: &ConcertQuery,
 ) -> Result<Vec<ListedConcert>> {
-    let (http, url) = (client::http()?, format!("{}/v1/concerts", region.public));
+    let (http, url) =
+        (client::http_trusting(&region.admin_ca_file)?, format!("{}/v1/concerts", region.public));
     let (mut all, mut after) = (Vec::new(), Some(String::new()));
     while let Some(place) = after {
         let request = http.get(&url).query(&[("search", &query.search), ("after", &place)]);

@@ -119,5 +119,9 @@ pub(super) async fn wait_until_applied<'a>(
 }
 
 pub(super) async fn fetch_concert(region: &RegionAccess, name: &ConcertName) -> Result<Concert> {
-    client::fetch_json(client::http()?.get(format!("{}/v1/concerts/{name}", region.public))).await
+    client::fetch_json(
+        client::http_trusting(&region.admin_ca_file)?
+            .get(format!("{}/v1/concerts/{name}", region.public)),
+    )
+    .await
 }

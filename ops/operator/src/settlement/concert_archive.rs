@@ -100,7 +100,7 @@ pub fn archive_keys(context: &CommandContext, file: Option<&Path>) -> Result<Vec
                    with `ops keys archive-key`";
         CommandFailure::Usage(why.to_owned())
     })?;
-    Ok(read_master_keys(&cluster.master_keys_file)?.archive_public_keys())
+    Ok(read_master_keys(cluster.required_master_keys_file()?)?.archive_public_keys())
 }
 
 /// Runs `ops verify --archive`.

@@ -52,6 +52,31 @@ impl AuditSources {
         concert: Option<ConcertName>,
         records: Vec<PathBuf>,
     ) -> Result<Self> {
+        let keys = read_master_keys(cluster.required_master_keys_file()?)?;
+        Self::with_keys(cluster, concert, records, keys)
+    }
+
+    /// Like [`Self::of`], but needs the master keys only for the ids in records of `ops load`.
+    /// Without records, `keys` is random and must sign nothing.
+    pub fn for_reading(
+        cluster: &ClusterFile,
+        concert: Option<ConcertName>,
+        records: Vec<PathBuf>,
+    ) -> Result<Self> {
+        let unused = MasterKeys::new(&rand::random())?;
+        let mut sources = Self::with_keys(cluster, concert, records, unused)?;
+        if !sources.records.is_empty() {
+            sources.keys = read_master_keys(cluster.required_master_keys_file()?)?;
+        }
+        Ok(sources)
+    }
+
+    fn with_keys(
+        cluster: &ClusterFile,
+        concert: Option<ConcertName>,
+        records: Vec<PathBuf>,
+        keys: MasterKeys,
+    ) -> Result<Self> {
         let arbiters = match cluster.arbiters.is_empty() {
             true => None,
             false => Some((ArbiterClient::of(cluster)?, cluster.arbiters.clone())),
@@ -64,7 +89,7 @@ impl AuditSources {
                 true => list_crowd_records(&cluster.records_folder)?,
                 false => records,
             },
-            keys: read_master_keys(&cluster.master_keys_file)?,
+            keys,
             concerts: concert.into_iter().collect(),
         })
     }
@@ -278,4 +303,21 @@ pub async fn books_are_unchanged(
         }
     }
     Ok(true)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_records_and_signatures_need_the_master_keys() {
+        let profile: ClusterFile = serde_json::from_str(r#"{"regions": []}"#).unwrap();
+        assert!(AuditSources::for_reading(&profile, None, Vec::new()).is_ok());
+        for refused in [
+            AuditSources::for_reading(&profile, None, vec!["record.jsonl".into()]),
+            AuditSources::of(&profile, None, Vec::new()),
+        ] {
+            assert!(refused.is_err_and(|error| error.to_string().contains("`master_keys_file`")));
+        }
+    }
 }
