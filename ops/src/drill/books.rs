@@ -28,8 +28,8 @@ const REFUNDED_WITHIN: Duration = Duration::from_secs(30);
 pub(super) async fn superuser_of(region: &RegionAccess) -> Result<Client> {
     let pair = ServerPair::<PostgresServer>::read(region).await?;
     let standby = pair.find(|role| *role == PairRole::Standby);
-    let PostgresServer(address) = pair.primary().or_else(|error| standby.ok_or(error))?;
-    Ok(address.connect().await?)
+    let server = pair.primary().or_else(|error| standby.ok_or(error))?;
+    server.connect().await
 }
 
 /// Returns the sales of a region as the options of `ops region write-off`.

@@ -2,7 +2,7 @@
 //! settings of the operations guide. Only for clusters of processes.
 //!
 //! Each gets a third server, which confirms writes after a failover. The third is never promoted,
-//! because `cluster.json` names only two servers of a kind.
+//! because this cluster's `cluster.json` names only two servers of a kind.
 
 use super::FullCluster;
 use super::layout::{FullRegion, NamedServer};

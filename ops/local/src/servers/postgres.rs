@@ -77,25 +77,31 @@ pub struct DatabaseAddress {
 impl DatabaseAddress {
     /// Converts to the configuration of `tokio-postgres`.
     pub fn config(&self) -> tokio_postgres::Config {
+        self.config_for(&self.host.to_string())
+    }
+
+    fn config_for(&self, host: &str) -> tokio_postgres::Config {
         let mut config = tokio_postgres::Config::new();
-        config
-            .host(self.host.to_string())
-            .port(self.port)
-            .user(&self.user)
-            .password(&self.password);
+        config.host(host).port(self.port).user(&self.user).password(&self.password);
         config.dbname(&self.database).connect_timeout(Duration::from_secs(5));
         config
     }
 
     /// Opens a connection. Its task ends when the client is dropped.
     pub async fn connect(&self) -> Result<tokio_postgres::Client, LocalServerError> {
+        self.connect_to(&self.host.to_string()).await
+    }
+
+    /// Like [`Self::connect`], with a DNS name or an address in place of [`Self::host`].
+    pub async fn connect_to(&self, host: &str) -> Result<tokio_postgres::Client, LocalServerError> {
+        let mut config = self.config_for(host);
         let Some(ca_file) = &self.ca_file else {
-            let (client, connection) = self.config().connect(tokio_postgres::NoTls).await?;
+            let (client, connection) = config.connect(tokio_postgres::NoTls).await?;
             tokio::spawn(run_connection(connection));
             return Ok(client);
         };
         let tls = MakeRustlsConnect::new(client_config(read_authority("ca_file", ca_file)?));
-        let (client, connection) = self.config().ssl_mode(SslMode::Require).connect(tls).await?;
+        let (client, connection) = config.ssl_mode(SslMode::Require).connect(tls).await?;
         tokio::spawn(run_connection(connection));
         Ok(client)
     }

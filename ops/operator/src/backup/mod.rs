@@ -4,19 +4,19 @@
 //! machine that stores backups cannot read them, and they can be restored without this program.
 //! A file or folder gets its final name only when it is complete.
 
+mod postgres_programs;
 mod wal_archive;
 
 use crate::failover::ServerPair;
 use crate::failover::postgres_server::PostgresServer;
 use crate::failover::redis_server::RedisServer;
 use crate::output::{self, ProgressStep};
-use crate::{CommandContext, CommandFailure, packages};
+use crate::{CommandContext, CommandFailure};
 use anyhow::{Context as _, Result, bail, ensure};
 use arbiter_api::checks::OperatorCheck;
 use cluster::arbiter_client::ArbiterClient;
 use cluster::{ClusterFile, RegionAccess};
 use common::files::sync_folder_of;
-use local::servers::postgres;
 use region_api::RegionName;
 use serde_json::json;
 use std::fs::{DirBuilder, File};
@@ -69,7 +69,6 @@ enum BackupSubcommand {
 
 /// Runs the subcommand.
 pub async fn run(context: &CommandContext, args: BackupArgs) -> Result<()> {
-    packages::ensure(&[packages::AGE, packages::POSTGRESQL, packages::REDIS])?;
     let folder = match args.command {
         BackupSubcommand::Create { folder, recipients, region } => {
             let cluster = ClusterFile::read(&context.home)?;
@@ -161,7 +160,10 @@ impl BackupWriter<'_> {
         run_pipeline(copy, self.encrypt(&format!("{name}{REDIS_FILE}")))?;
 
         let pair = ServerPair::<PostgresServer>::read(region).await?;
-        let mut copy = pair.primary()?.command("pg_basebackup")?;
+        let primary = pair.primary()?;
+        let version = primary.version().await?;
+        let program = postgres_programs::find("pg_basebackup", version..=u32::MAX)?;
+        let mut copy = primary.command_at(&program);
         copy.args(["--pgdata=-", "--format=tar", "--wal-method=fetch", "--checkpoint=fast"]);
         run_pipeline(copy, self.encrypt(&format!("{name}{POSTGRES_FILE}")))?;
         step.done("");
@@ -191,7 +193,11 @@ fn restore(file: &Path, key: &Path, folder: &Path) -> Result<()> {
         let mut unpack = Command::new("tar");
         unpack.args(["--extract", "--ignore-zeros", "--no-same-owner", "--directory"]).arg(folder);
         run_pipeline(decrypt, unpack)?;
-        finish(spawn(Command::new(postgres::program("pg_verifybackup")?).arg(folder))?)?;
+        let version = std::fs::read_to_string(folder.join("PG_VERSION"));
+        let version: u32 = version.context("the copy has no PG_VERSION")?.trim().parse()?;
+        // Only the same version can read the copy's log.
+        let program = postgres_programs::find("pg_verifybackup", version..=version)?;
+        finish(spawn(Command::new(program).arg(folder))?)?;
         wal_archive::turn_off(folder)
     } else if name.ends_with(REDIS_FILE) {
         // With `appendonly yes`, Redis ignores dump.rdb and would start empty. So the copy becomes
@@ -239,7 +245,11 @@ pub(crate) fn run_pipeline(mut first: Command, mut second: Command) -> Result<()
 
 fn spawn(command: &mut Command) -> Result<Child> {
     let child = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn();
-    child.with_context(|| format!("running {}", command.get_program().display()))
+    let program = command.get_program().display();
+    if child.as_ref().is_err_and(|error| error.kind() == std::io::ErrorKind::NotFound) {
+        bail!("{program} is missing: install it, or add its folder to PATH");
+    }
+    child.with_context(|| format!("running {program}"))
 }
 
 fn finish(child: Child) -> Result<()> {

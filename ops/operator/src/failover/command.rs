@@ -112,8 +112,22 @@ pub async fn run(context: &CommandContext, command: FailoverCommand) -> Result<(
     Ok(())
 }
 
+/// Reads the servers, unless their failover is not ours to decide.
+async fn read_own_pair<S: PairedServer>(region: &RegionAccess) -> Result<ServerPair<S>> {
+    let why = if region.managed_elsewhere {
+        "has `managed_elsewhere` in cluster.json. Use the tools of its provider, Patroni or \
+         Sentinel: a second party that decides could make two primaries"
+    } else if S::all_of(region)?.len() > 2 {
+        "has more than two such servers, and this command cannot tell which standby has all \
+         writes. Use Patroni or Sentinel"
+    } else {
+        return ServerPair::read(region).await;
+    };
+    bail!(CommandFailure::Usage(format!("nothing was done: {} {why}", region.region)))
+}
+
 async fn promote<S: PairedServer>(region: &RegionAccess, args: &PromoteArgs) -> Result<()> {
-    let pair = ServerPair::<S>::read(region).await?;
+    let pair = read_own_pair::<S>(region).await?;
     let Some(standby) = pair.find(|role| *role == PairRole::Standby) else {
         bail!("nothing was done: no standby answers. {}", pair.describe());
     };
@@ -153,7 +167,7 @@ async fn promote<S: PairedServer>(region: &RegionAccess, args: &PromoteArgs) -> 
 }
 
 async fn change_standby<S: PairedServer>(region: &RegionAccess, args: &StandbyArgs) -> Result<()> {
-    let pair = ServerPair::<S>::read(region).await?;
+    let pair = read_own_pair::<S>(region).await?;
     ensure!(pair.0.len() > 1, "{} has only one {}", region.region, S::NAME);
     let primary = pair.primary()?;
     if let StandbyAction::Release = args.action {
@@ -187,4 +201,27 @@ async fn change_standby<S: PairedServer>(region: &RegionAccess, args: &StandbyAr
                 PostgreSQL that was away for long needs a new copy";
     timeout(ATTACH_WITHIN, attached).await.context(late)??;
     primary.require_standby(true).await
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::json;
+
+    #[tokio::test]
+    async fn servers_that_are_managed_elsewhere_or_more_than_two_are_left_alone() {
+        let password = tempfile::NamedTempFile::new().unwrap();
+        let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
+        let url = format!("redis://{}", listener.local_addr().unwrap());
+        for (is_managed, reason) in [(true, "managed_elsewhere"), (false, "more than two")] {
+            let region = json!({
+                "region": "east", "public": "https://a", "admin": "https://a",
+                "operator_token_file": "token", "managed_elsewhere": is_managed,
+                "redis": {"url": url, "other_urls": [url, url], "password_file": password.path()},
+            });
+            let region: RegionAccess = serde_json::from_value(region).unwrap();
+            let pair = read_own_pair::<RedisServer>(&region).await;
+            assert!(pair.is_err_and(|error| error.to_string().contains(reason)), "{reason}");
+        }
+    }
 }

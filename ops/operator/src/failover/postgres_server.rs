@@ -3,9 +3,11 @@
 
 use super::server_pair::{CATCH_UP_WITHIN, POLL_INTERVAL, PairRole, PairedServer};
 use anyhow::{Context as _, Result, bail, ensure};
-use cluster::{RegionAccess, read_secret};
+use cluster::{ClusterError, RegionAccess, read_secret};
 use local::servers::postgres::{self, DatabaseAddress};
 use region_api::postgres_replication::STANDBY_RELEASED_SETTING;
+use std::net::Ipv4Addr;
+use std::path::Path;
 use std::process::Command;
 use tokio::time::{sleep, timeout};
 use tokio_postgres::Client;
@@ -17,20 +19,36 @@ const REQUIRED_STANDBYS: &str = "synchronous_standby_names";
 /// more after it was told to become the primary.
 const RETRY_PAUSE: &str = "wal_retrieve_retry_interval";
 
-/// The superuser's access to one server.
-pub struct PostgresServer(pub DatabaseAddress);
+/// The superuser's access to one server, and the server's name or address.
+pub struct PostgresServer(pub DatabaseAddress, String);
 
 impl PostgresServer {
+    /// Opens a connection.
+    pub async fn connect(&self) -> Result<Client> {
+        Ok(self.0.connect_to(&self.1).await?)
+    }
+
+    /// The server's major version, such as 18.
+    pub(crate) async fn version(&self) -> Result<u32> {
+        let row = self.connect().await?.query_one("SHOW server_version_num", &[]).await?;
+        Ok(row.get::<_, &str>("server_version_num").parse::<u32>()? / 10_000)
+    }
+
     /// Prepares one of PostgreSQL's client programs for this server.
     pub fn command(&self, program: &str) -> Result<Command> {
-        let DatabaseAddress { host, port, user, password, database, ca_file } = &self.0;
-        let mut command = Command::new(postgres::program(program)?);
-        command.env("PGHOST", host.to_string()).env("PGPORT", port.to_string());
+        Ok(self.command_at(&postgres::program(program)?))
+    }
+
+    /// Like [`Self::command`], for the program in this file.
+    pub(crate) fn command_at(&self, program: &Path) -> Command {
+        let DatabaseAddress { port, user, password, database, ca_file, .. } = &self.0;
+        let mut command = Command::new(program);
+        command.env("PGHOST", &self.1).env("PGPORT", port.to_string());
         command.env("PGUSER", user).env("PGPASSWORD", password).env("PGDATABASE", database);
         if let Some(ca_file) = ca_file {
             command.env("PGSSLMODE", "verify-full").env("PGSSLROOTCERT", ca_file);
         }
-        Ok(command)
+        command
     }
 }
 
@@ -38,26 +56,26 @@ impl PairedServer for PostgresServer {
     const NAME: &str = "PostgreSQL";
 
     fn all_of(region: &RegionAccess) -> Result<Vec<Self>> {
-        let access = &region.postgres;
-        let password = read_secret(access.superuser_password_file.as_deref().context(
-            "cluster.json names no superuser_password_file; for containers, run the command \
-             outside them, with --home .boxoffice/docker",
-        )?)?;
-        let server = |host| {
-            Self(DatabaseAddress {
-                host,
+        let access = region.required_postgres()?;
+        let key = format!("`postgres.superuser_password_file` of the region {}", region.region);
+        let file = access.superuser_password_file.as_deref();
+        let password = read_secret(file.ok_or_else(|| ClusterError::missing_key(&key))?)?;
+        let server = |host: String| {
+            let address = DatabaseAddress {
+                host: host.parse().unwrap_or(Ipv4Addr::UNSPECIFIED),
                 port: access.port,
-                user: "postgres".to_owned(),
+                user: access.superuser.as_deref().unwrap_or("postgres").to_owned(),
                 password: password.clone(),
                 database: access.database.clone(),
                 ca_file: access.ca_file.clone(),
-            })
+            };
+            Self(address, host)
         };
-        Ok(std::iter::once(access.host).chain(access.standby_host).map(server).collect())
+        Ok(access.hosts().into_iter().map(server).collect())
     }
 
     fn address(&self) -> String {
-        format!("{}:{}", self.0.host, self.0.port)
+        format!("{}:{}", self.1, self.0.port)
     }
 
     async fn role(&self) -> Result<PairRole> {
@@ -67,7 +85,7 @@ impl PairedServer for PostgresServer {
              current_setting($2) <> '' AS requires_standby, \
              EXISTS (SELECT FROM pg_stat_replication \
                  WHERE state = 'streaming' AND replay_lsn IS NOT NULL) AS has_standby";
-        let client = self.0.connect().await?;
+        let client = self.connect().await?;
         let row = client.query_one(STATE, &[&READ_ONLY, &REQUIRED_STANDBYS]).await?;
         Ok(match row.get("timeline") {
             None => PairRole::Standby,
@@ -87,7 +105,7 @@ impl PairedServer for PostgresServer {
              WHERE backend_type = 'client backend' AND pid <> pg_backend_pid()) AS pids";
         const WRITTEN: &str = "SELECT pg_current_wal_flush_lsn()::text AS position";
         const RECEIVED: &str = "SELECT WHERE pg_last_wal_receive_lsn() >= $1::text::pg_lsn";
-        let (primary, standby) = (self.0.connect().await?, standby.0.connect().await?);
+        let (primary, standby) = (self.connect().await?, standby.connect().await?);
         let fenced = async {
             change_setting(&primary, READ_ONLY, "on").await?;
             let sessions: Vec<i32> = primary.query_one(SESSIONS, &[]).await?.get("pids");
@@ -109,7 +127,7 @@ impl PairedServer for PostgresServer {
     }
 
     async fn promote(&self) -> Result<()> {
-        let client = self.0.connect().await?;
+        let client = self.connect().await?;
         set_standby_required(&client, false).await?;
         change_setting(&client, RETRY_PAUSE, "100ms").await?;
         let promoted = client.query_one("SELECT pg_promote() AS is_done", &[]).await;
@@ -133,7 +151,7 @@ impl PairedServer for PostgresServer {
     }
 
     async fn require_standby(&self, is_required: bool) -> Result<()> {
-        set_standby_required(&self.0.connect().await?, is_required).await
+        set_standby_required(&self.connect().await?, is_required).await
     }
 }
 
@@ -161,4 +179,30 @@ async fn change_setting(client: &Client, name: &str, value: &str) -> Result<()> 
     };
     let overridden = || format!("{name} does not change: is it set on the server's command line?");
     timeout(CATCH_UP_WITHIN, in_effect).await.with_context(overridden)?
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::json;
+
+    #[tokio::test]
+    async fn another_role_than_postgres_reads_role_and_version_of_a_further_host() {
+        let database = local::servers::testing::database().await.unwrap();
+        let (own, file) = (database.address(), tempfile::NamedTempFile::new().unwrap());
+        std::fs::write(file.path(), &own.password).unwrap();
+        let region = json!({
+            "region": "east", "public": "https://a", "admin": "https://a",
+            "operator_token_file": "token",
+            "postgres": {
+                "host": "db.example", "other_hosts": [own.host], "port": own.port,
+                "database": own.database, "superuser": own.user,
+                "superuser_password_file": file.path(),
+            },
+        });
+        let servers = PostgresServer::all_of(&serde_json::from_value(region).unwrap()).unwrap();
+        assert_eq!(servers[0].address(), format!("db.example:{}", own.port));
+        assert!(matches!(servers[1].role().await.unwrap(), PairRole::Primary { .. }));
+        assert!((15..100).contains(&servers[1].version().await.unwrap()));
+    }
 }

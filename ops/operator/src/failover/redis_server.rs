@@ -2,6 +2,7 @@
 //! its configuration file.
 
 use super::server_pair::{ANSWER_WITHIN, CATCH_UP_WITHIN, POLL_INTERVAL, PairRole, PairedServer};
+use crate::packages::on_path;
 use anyhow::{Context as _, Result, ensure};
 use cluster::{RegionAccess, read_secret};
 use redis::{
@@ -23,6 +24,7 @@ pub struct RedisServer {
     password: String,
     ca_file: Option<PathBuf>,
     is_paired: bool,
+    uses_tls: bool,
 }
 
 impl RedisServer {
@@ -41,17 +43,19 @@ impl RedisServer {
 
     /// Prepares `redis-cli` for this server.
     pub fn command(&self) -> Command {
-        let mut command = Command::new("redis-cli");
+        let only_valkey = !on_path("redis-cli") && on_path("valkey-cli");
+        let mut command = Command::new(if only_valkey { "valkey-cli" } else { "redis-cli" });
         command.args(["-h", &self.host, "-p", &self.port.to_string()]);
         command.env("REDISCLI_AUTH", &self.password);
+        command.args(self.uses_tls.then_some("--tls"));
         if let Some(ca_file) = &self.ca_file {
-            command.args(["--tls", "--cacert"]).arg(ca_file);
+            command.arg("--cacert").arg(ca_file);
         }
         command
     }
 
     fn client(&self) -> Result<Client> {
-        let scheme = if self.ca_file.is_some() { "rediss" } else { "redis" };
+        let scheme = if self.uses_tls { "rediss" } else { "redis" };
         let info = format!("{scheme}://{}:{}", self.host, self.port).into_connection_info()?;
         let settings = info.redis_settings().clone().set_password(&self.password);
         let info = info.set_redis_settings(settings);
@@ -72,18 +76,20 @@ impl PairedServer for RedisServer {
     const NAME: &str = "Redis";
 
     fn all_of(region: &RegionAccess) -> Result<Vec<Self>> {
-        let access = &region.redis;
+        let access = region.required_redis()?;
+        let urls = access.urls();
         let server = |url: &String| {
-            let url = url::Url::parse(url)?;
+            let url = url::Url::parse(url).context("reading a URL of `redis` in cluster.json")?;
             Ok(Self {
                 host: url.host_str().with_context(|| format!("{url} has no host"))?.to_owned(),
                 port: url.port().unwrap_or(6379),
                 password: read_secret(&access.password_file)?,
                 ca_file: access.ca_file.clone(),
-                is_paired: access.replica_url.is_some(),
+                is_paired: urls.len() > 1,
+                uses_tls: access.ca_file.is_some() || url.scheme() == "rediss",
             })
         };
-        std::iter::once(&access.url).chain(&access.replica_url).map(server).collect()
+        urls.iter().map(server).collect()
     }
 
     fn address(&self) -> String {

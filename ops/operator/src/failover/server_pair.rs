@@ -59,7 +59,7 @@ impl std::fmt::Display for PairRole {
 pub trait PairedServer: Sized {
     /// Name of the product.
     const NAME: &str;
-    /// The region's servers: two, or one in a region without standbys.
+    /// The region's servers, in the order of `cluster.json`.
     fn all_of(region: &RegionAccess) -> Result<Vec<Self>>;
     /// `host:port`.
     fn address(&self) -> String;
