@@ -5,6 +5,7 @@ pub mod arbiter_client;
 pub mod arbiter_config;
 pub mod certificate_facts;
 pub mod certificates;
+pub mod chart;
 pub mod client;
 mod cluster_file;
 pub mod dns;
