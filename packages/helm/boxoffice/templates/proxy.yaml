@@ -3,9 +3,10 @@ ports:
   - { name: https, containerPort: 8443 }
   - { name: http, containerPort: 8080 }
 # An HTTP probe would test the nodes. Without them, a proxy still has to show its waiting page.
+# It opens the port for HTTPS when it has a certificate.
 {{ include "boxoffice.probes" (dict
   "alive" "tcpSocket: { port: http }"
-  "ready" "tcpSocket: { port: http }") }}
+  "ready" "tcpSocket: { port: https }") }}
 {{ include "boxoffice.stopDelay" . }}
 {{- end }}
 
