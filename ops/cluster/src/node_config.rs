@@ -3,11 +3,11 @@
 use crate::certificates::CertificateFiles;
 use crate::secrets::SecretFiles;
 use crate::{PostgresAccess, RedisAccess};
-use anyhow::Result;
+use anyhow::{Context as _, Result};
 use region_api::RegionName;
 use serde::Serialize;
 use std::collections::BTreeMap;
-use std::net::{Ipv4Addr, SocketAddr};
+use std::net::SocketAddr;
 use std::path::Path;
 
 /// All roles of a node.
@@ -126,7 +126,7 @@ struct AdminSection<'a> {
 #[derive(Serialize)]
 struct PostgresSection<'a> {
     host: String,
-    standby_hosts: &'a [Ipv4Addr],
+    standby_hosts: Vec<String>,
     port: u16,
     user: &'a str,
     database: &'a str,
@@ -137,7 +137,7 @@ struct PostgresSection<'a> {
 
 #[derive(Serialize)]
 struct RedisSection<'a> {
-    urls: Vec<&'a String>,
+    urls: Vec<String>,
     wait_replicas: u32,
     #[serde(skip_serializing_if = "Option::is_none")]
     response_timeout_ms: Option<u64>,
@@ -174,6 +174,7 @@ impl NodeConfig<'_> {
     /// Like [`Self::text`], with a value for `redis.response_timeout_ms`.
     pub fn text_with_redis_timeout(&self, timeout_ms: Option<u64>) -> Result<String> {
         let (own, postgres, redis) = (self.secrets.of(self.region), self.postgres, self.redis);
+        let mut hosts = postgres.hosts().into_iter();
         let file = NodeConfigFile {
             region: self.region.as_str(),
             state_dir: self.state_dir,
@@ -190,8 +191,8 @@ impl NodeConfig<'_> {
                 door_token_file: &own.door_token,
             },
             postgres: PostgresSection {
-                host: postgres.host.to_string(),
-                standby_hosts: postgres.standby_host.as_slice(),
+                host: hosts.next().context("the region has no PostgreSQL")?,
+                standby_hosts: hosts.collect(),
                 port: postgres.port,
                 user: &postgres.user,
                 database: &postgres.database,
@@ -199,8 +200,8 @@ impl NodeConfig<'_> {
                 ca_file: postgres.ca_file.as_deref(),
             },
             redis: RedisSection {
-                urls: std::iter::once(&redis.url).chain(&redis.replica_url).collect(),
-                wait_replicas: redis.replica_url.is_some().into(),
+                urls: redis.urls(),
+                wait_replicas: (redis.urls().len() > 1).into(),
                 response_timeout_ms: timeout_ms,
                 password_file: &redis.password_file,
                 ca_file: redis.ca_file.as_deref(),

@@ -1,4 +1,4 @@
-//! Secrets of a local cluster. `up` generates them once, `down --wipe` removes them.
+//! Secrets of a cluster. `up` or `init` generates them once.
 //!
 //! There are no default passwords. Secrets are readable by their owner only, and never printed or
 //! passed as arguments.
@@ -176,9 +176,9 @@ pub fn read_master_keys(file: &Path) -> Result<MasterKeys> {
 /// Writes the master keys, and beside them each region's key ring and the public keys of tickets.
 pub fn write_keys(file: &Path, master: &MasterKeys) -> Result<()> {
     let (folder, rings) = (file.parent().unwrap_or(file), master.rings());
-    write_once(file, &master.to_json())?;
+    write_if_changed(file, &master.to_json())?;
     for (region, ring) in &rings {
-        write_once(&RegionSecretFiles::at(folder, region).ring, &ring.to_json())?;
+        write_if_changed(&RegionSecretFiles::at(folder, region).ring, &ring.to_json())?;
     }
     // Each ring has the public keys of all regions.
     let public_keys = rings.values().next().map(KeyRing::ticket_keys).unwrap_or_default();
@@ -187,7 +187,7 @@ pub fn write_keys(file: &Path, master: &MasterKeys) -> Result<()> {
         pem += &format!("{REGION_LABEL}{region}\n");
         pem.extend(keys.iter().map(PublicKey::to_pem));
     }
-    write_once(&folder.join(TICKET_PUBLIC_KEYS), &pem)
+    write_if_changed(&folder.join(TICKET_PUBLIC_KEYS), &pem).map(drop)
 }
 
 /// Reads the public keys of tickets, by region, from a file that [`write_keys`] has written.
@@ -241,6 +241,14 @@ pub fn write_once(file: &Path, text: &str) -> Result<()> {
         std::fs::rename(&new, file)
     };
     write().with_context(|| format!("writing {}", file.display()))
+}
+
+/// Like [`write_once`], but leaves a file alone that has this text. Returns whether it wrote.
+pub fn write_if_changed(file: &Path, text: &str) -> Result<bool> {
+    if std::fs::read(file).is_ok_and(|present| present == text.as_bytes()) {
+        return Ok(false);
+    }
+    write_once(file, text).map(|()| true)
 }
 
 /// Reads a file that contains one secret on one line.
