@@ -401,10 +401,12 @@ mod tests {
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/edges.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/failover.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/install.md
+            -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/installation-file.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/keys.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/local-cluster.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/lost-region.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/monitoring.md
+            -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/packages.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/payments.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/personal-data.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/refunds.md

@@ -1,4 +1,4 @@
-//! Installs the Debian packages in a container, as `docs/operations/install.md` says. The checks
+//! Installs the Debian packages in a container, as `docs/operations/packages.md` says. The checks
 //! are in `install-packages.sh`. systemd does not run there, so no service is started.
 
 use harness::program;

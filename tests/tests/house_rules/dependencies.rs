@@ -119,6 +119,7 @@ const ALLOWED_DEPENDENCIES: &[(&str, &[&str])] = &[
     ("cluster", &["common", "region-api", "arbiter-api"]),
     ("sandbox", &["common", "region-api", "cluster"]),
     ("local", &["common", "region-api", "arbiter-api", "cluster", "sandbox"]),
+    ("install", &["common", "region-api", "arbiter-api", "cluster", "operator"]),
     ("load", &["common", "region-api", "cluster"]),
     ("verify", &["region-api", "quota-protocol", "arbiter-api", "cluster", "load"]),
     (

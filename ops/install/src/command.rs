@@ -1,0 +1,132 @@
+//! The command `init`: its arguments, the order of its work, and its output.
+
+use crate::credentials::Installation;
+use crate::description::{InstallationFile, PortPurpose};
+use crate::record::InstallationRecord;
+use crate::source::SourceText;
+use crate::steps::InstallationStep;
+use crate::{bundle, profile, rules, servers, steps};
+use anyhow::{Context as _, Result, ensure};
+use cluster::home::ClusterHome;
+use cluster::secrets::write_if_changed;
+use operator::{CommandContext, output};
+use serde::Serialize;
+use std::path::{Path, PathBuf};
+
+pub(crate) const EXAMPLE: &str = include_str!("../templates/example.toml");
+
+/// Keeps the steps of all runs, because each run prints only those of its own changes.
+const STEPS_FILE: &str = "steps.txt";
+
+/// Arguments of `init`.
+#[derive(Debug, clap::Args)]
+pub struct InitArgs {
+    /// TOML file that describes the sites and regions
+    #[arg(required_unless_present = "example")]
+    file: Option<PathBuf>,
+    /// Print such a file for one machine, and write nothing
+    #[arg(long, conflicts_with = "file")]
+    example: bool,
+}
+
+#[derive(Debug, Serialize)]
+pub(crate) struct InstallationReport {
+    pub(crate) steps: Vec<InstallationStep>,
+    pub(crate) consoles: Vec<String>,
+    console_token_file: PathBuf,
+    pub(crate) webhook_urls: Vec<String>,
+    /// The day on which the first certificate ends.
+    certificates_end: String,
+}
+
+/// Runs the command. A mistake in the file ends it with exit code 2.
+pub async fn run(context: &CommandContext, args: InitArgs) -> Result<()> {
+    let (Some(file), false) = (args.file, args.example) else {
+        output::line(EXAMPLE.trim_end());
+        return Ok(());
+    };
+    let report = initialize(&context.home, &file)?;
+    if context.json {
+        return output::json(&report);
+    }
+
+    let home = context.home.path().display();
+    output::line(format_args!("home: {home} (keep a copy: it has the master keys)"));
+    output::line(format_args!("console: {}", report.consoles.join(", ")));
+    output::line(format_args!("console's token: in {}", report.console_token_file.display()));
+    output::line(format_args!("webhooks for Stripe: {}", report.webhook_urls.join(", ")));
+    output::line(format_args!(
+        "certificates: valid until {}. Run this command in the 60 days before, to renew them\n",
+        report.certificates_end
+    ));
+    output::line(match report.steps.is_empty() {
+        true => format!("No bundle has changed. Earlier steps are in {home}/{STEPS_FILE}"),
+        false => "Next steps, in this order. Another machine needs a copy of its bundle:".into(),
+    });
+    for (index, step) in report.steps.iter().enumerate() {
+        output::line(format_args!("{}. {step}", index + 1));
+    }
+    Ok(())
+}
+
+/// Checks the file, then brings the home up to date.
+pub(crate) fn initialize(home: &ClusterHome, path: &Path) -> Result<InstallationReport> {
+    ensure!(home.path().to_str().is_some(), "the path of the home must be UTF-8");
+    let source = SourceText::read(path)?;
+    let file: InstallationFile = source.parse()?;
+    rules::check(&source, &file, &InstallationRecord::read(home)?)?;
+
+    // Another run may have held the lock.
+    let _lock = home.lock()?;
+    let before = InstallationRecord::read(home)?;
+    rules::check(&source, &file, &before)?;
+    let save = |record: &InstallationRecord| -> Result<bool> {
+        write_if_changed(&InstallationRecord::path(home), &serde_json::to_string_pretty(record)?)
+    };
+    // Without a record, the home of an interrupted first run would look like that of a trial.
+    save(&before)?;
+    let installation = Installation::open(home, &source, &file, &before)?;
+
+    let (sites, mut changed) = (home.subfolder("sites"), Vec::new());
+    for site in &file.sites {
+        let region = file.region_of(site).map_or("", |region| region.name().as_str());
+        let files = bundle::files(file.target(), region, &servers::of_site(&installation, site)?);
+        if bundle::write(&sites.join(site.name()), &files)? || !before.sites.contains(site.name()) {
+            changed.push(site);
+        }
+    }
+    let removed = before.sites.difference(&installation.record.sites).map(|it| sites.join(it));
+    for folder in removed.filter(|folder| folder.exists()) {
+        std::fs::remove_dir_all(&folder)
+            .with_context(|| format!("removing {}", folder.display()))?;
+    }
+    write_if_changed(&home.cluster_file(), &profile::text(&installation)?)?;
+
+    let steps = steps::plan(&installation, &before, &changed);
+    let log = home.path().join(STEPS_FILE);
+    let mut text = std::fs::read_to_string(&log).unwrap_or_default();
+    text.extend(steps.iter().enumerate().map(|(index, step)| format!("{}. {step}\n", index + 1)));
+    write_if_changed(&log, &text)?;
+    save(&installation.record)?;
+    report(&installation, steps)
+}
+
+fn report(all: &Installation<'_>, steps: Vec<InstallationStep>) -> Result<InstallationReport> {
+    let file = all.file;
+    if let Err(error) = all.authority.check_own_end() {
+        output::note(error);
+    }
+    if file.sites.iter().any(|site| site.host.get_ref().is_loopback()) {
+        output::note("`host` is on loopback, so no other machine can ever join this installation");
+    }
+    let end = all.authority.certificates()?.into_values().map(|facts| facts.not_after).min();
+    let arbiters = file.sites.iter().filter(|site| site.arbiter);
+    let shops = file.regions.iter().map(|region| region.base_url());
+    Ok(InstallationReport {
+        steps,
+        consoles: arbiters.map(|site| file.url(site, PortPurpose::Console) + "/console").collect(),
+        console_token_file: all.secrets.arbiter_token.clone(),
+        webhook_urls: shops.map(|shop| format!("{shop}/v1/webhooks/stripe")).collect(),
+        certificates_end: end.context("the authority has no certificate")?.date().to_string(),
+    })
+}

@@ -1,0 +1,239 @@
+//! The keys of the installation's file, and the addresses that follow from them.
+//!
+//! `docs/operations/installation-file.md` explains each key.
+
+use crate::host::{LOOPBACK, NetworkHost};
+use ipnet::IpNet;
+use region_api::RegionName;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use std::net::{IpAddr, Ipv4Addr};
+use std::num::NonZeroU16;
+use toml::{Spanned, Table};
+use url::Url;
+
+const ALL_ADDRESSES: IpAddr = IpAddr::V4(Ipv4Addr::UNSPECIFIED);
+
+/// The value of a `ca_file` that stands for the authorities of the server's own system.
+pub(crate) const SYSTEM_AUTHORITY: &str = "system";
+
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct InstallationFile {
+    pub(crate) target: Spanned<BundleTarget>,
+    #[serde(default)]
+    pub(crate) trusted_proxies: Vec<IpNet>,
+    pub(crate) sandbox_url: Option<Spanned<Url>>,
+    #[serde(rename = "site")]
+    pub(crate) sites: Vec<SiteDescription>,
+    #[serde(rename = "region")]
+    pub(crate) regions: Vec<RegionDescription>,
+    pub(crate) mail: Option<MailDescription>,
+    pub(crate) dns: Option<ZoneDescription>,
+    #[serde(default)]
+    pub(crate) arbiters: Table,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub(crate) enum BundleTarget {
+    Systemd,
+    Compose,
+    Helm,
+}
+
+/// A machine, or a region's Kubernetes cluster.
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct SiteDescription {
+    pub(crate) name: Spanned<String>,
+    pub(crate) host: Spanned<NetworkHost>,
+    pub(crate) listen: Option<IpAddr>,
+    pub(crate) shop_listen: Option<IpAddr>,
+    pub(crate) region: Option<Spanned<RegionName>>,
+    #[serde(default)]
+    pub(crate) arbiter: bool,
+    pub(crate) arbiter_host: Option<NetworkHost>,
+    pub(crate) edge: Option<IpAddr>,
+    #[serde(default)]
+    pub(crate) ports: BTreeMap<PortPurpose, Spanned<NonZeroU16>>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum PortPurpose {
+    Shop,
+    Redirect,
+    Acme,
+    Node,
+    NodeAdmin,
+    NodePeer,
+    Arbiter,
+    Console,
+    Dns,
+    EdgeAdmin,
+    Postgres,
+    Redis,
+}
+
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct RegionDescription {
+    pub(crate) name: Spanned<RegionName>,
+    pub(crate) url: Spanned<Url>,
+    pub(crate) host: Option<NetworkHost>,
+    pub(crate) postgres: Option<DatabaseDescription>,
+    pub(crate) redis: Option<DatabaseDescription>,
+    #[serde(default)]
+    pub(crate) managed_elsewhere: bool,
+    pub(crate) stripe: Option<StripeDescription>,
+    pub(crate) dns: Option<RegionLocation>,
+    #[serde(default)]
+    pub(crate) node: Table,
+    #[serde(default)]
+    pub(crate) haproxy: Table,
+}
+
+/// The seller's PostgreSQL or Redis.
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct DatabaseDescription {
+    pub(crate) hosts: Spanned<Vec<NetworkHost>>,
+    pub(crate) port: Option<NonZeroU16>,
+    pub(crate) user: Option<String>,
+    pub(crate) database: Option<String>,
+    pub(crate) password_file: Spanned<String>,
+    pub(crate) ca_file: Option<Spanned<String>>,
+    pub(crate) superuser: Option<String>,
+    pub(crate) superuser_password_file: Option<Spanned<String>>,
+}
+
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct StripeDescription {
+    pub(crate) key_file: Spanned<String>,
+    pub(crate) webhook_secret_file: Spanned<String>,
+}
+
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct MailDescription {
+    pub(crate) smtp_url: Spanned<Url>,
+    pub(crate) password_file: Option<Spanned<String>>,
+    pub(crate) from: String,
+}
+
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct ZoneDescription {
+    pub(crate) zone: Spanned<NetworkHost>,
+    #[serde(default)]
+    pub(crate) edge: Table,
+}
+
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct RegionLocation {
+    pub(crate) addresses: Vec<IpAddr>,
+    pub(crate) position: Spanned<[f64; 2]>,
+}
+
+impl SiteDescription {
+    pub(crate) fn name(&self) -> &str {
+        self.name.get_ref()
+    }
+
+    pub(crate) fn arbiter_host(&self) -> &NetworkHost {
+        self.arbiter_host.as_ref().unwrap_or(self.host.get_ref())
+    }
+
+    /// The address of the proxy's ports.
+    pub(crate) fn shop_address(&self) -> IpAddr {
+        let loopback = self.host.get_ref().address().filter(IpAddr::is_loopback);
+        self.shop_listen.or(loopback).unwrap_or(ALL_ADDRESSES)
+    }
+
+    fn serves(&self, region: &RegionDescription) -> bool {
+        self.region.as_ref().is_some_and(|name| name.get_ref() == region.name())
+    }
+}
+
+impl RegionDescription {
+    pub(crate) fn name(&self) -> &RegionName {
+        self.name.get_ref()
+    }
+
+    pub(crate) fn base_url(&self) -> &str {
+        self.url.get_ref().as_str().trim_end_matches('/')
+    }
+
+    pub(crate) fn uses_https(&self) -> bool {
+        self.url.get_ref().scheme() == "https"
+    }
+}
+
+impl InstallationFile {
+    pub(crate) fn target(&self) -> BundleTarget {
+        *self.target.get_ref()
+    }
+
+    pub(crate) fn is_helm(&self) -> bool {
+        self.target() == BundleTarget::Helm
+    }
+
+    pub(crate) fn region_of(&self, site: &SiteDescription) -> Option<&RegionDescription> {
+        self.regions.iter().find(|region| site.serves(region))
+    }
+
+    pub(crate) fn sites_of(&self, region: &RegionDescription) -> Vec<&SiteDescription> {
+        self.sites.iter().filter(|site| site.serves(region)).collect()
+    }
+
+    /// Whether there is one machine, whose servers reach each other on loopback. Its arbiter still
+    /// records the machine's name, which later machines need.
+    pub(crate) fn is_loopback_only(&self) -> bool {
+        let [site] = self.sites.as_slice() else { return false };
+        !self.is_helm() && site.listen.is_none() && !site.host.get_ref().is_loopback()
+    }
+
+    /// The host that servers and operators connect to in order to reach `host`.
+    pub(crate) fn route(&self, host: &NetworkHost) -> NetworkHost {
+        if self.is_loopback_only() { NetworkHost::Address(LOOPBACK) } else { host.clone() }
+    }
+
+    /// The address of the ports that are not for buyers.
+    pub(crate) fn listen_address(&self, site: &SiteDescription) -> IpAddr {
+        let own = site.listen.or(self.route(site.host.get_ref()).address());
+        own.filter(|_| !self.is_helm()).unwrap_or(ALL_ADDRESSES)
+    }
+
+    /// The URL of a port with TLS.
+    pub(crate) fn url(&self, site: &SiteDescription, purpose: PortPurpose) -> String {
+        let host = match purpose {
+            PortPurpose::Arbiter | PortPurpose::Console => site.arbiter_host(),
+            _ => site.host.get_ref(),
+        };
+        self.route(host).https(self.port(site, purpose))
+    }
+
+    pub(crate) fn port(&self, site: &SiteDescription, purpose: PortPurpose) -> u16 {
+        let shop = self.region_of(site).and_then(|it| it.url.get_ref().port_or_known_default());
+        let (on_machine, in_pod) = match purpose {
+            PortPurpose::Shop => (shop.unwrap_or(443), 8443),
+            PortPurpose::Redirect => (80, 8080),
+            PortPurpose::Acme => (8402, 8402),
+            PortPurpose::Node => (8080, 8080),
+            PortPurpose::NodeAdmin => (9080, 9080),
+            PortPurpose::NodePeer => (7400, 7400),
+            PortPurpose::Arbiter => (7401, 7400),
+            PortPurpose::Console => (9081, 9080),
+            PortPurpose::Dns => (53, 5353),
+            PortPurpose::EdgeAdmin => (9082, 9080),
+            // Debian's packages start servers of their own on the usual ports.
+            PortPurpose::Postgres => (5442, 5442),
+            PortPurpose::Redis => (6389, 6389),
+        };
+        let default = if self.is_helm() { in_pod } else { on_machine };
+        site.ports.get(&purpose).map_or(default, |port| port.get_ref().get())
+    }
+}

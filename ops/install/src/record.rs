@@ -1,0 +1,86 @@
+//! `installation.json`: what earlier runs have decided and a later one must keep.
+
+use crate::description::{BundleTarget, InstallationFile, PortPurpose, SiteDescription};
+use anyhow::{Context as _, Result, bail};
+use cluster::ArbiterAccess;
+use cluster::home::ClusterHome;
+use operator::CommandFailure;
+use region_api::RegionName;
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::PathBuf;
+
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+pub(crate) struct InstallationRecord {
+    /// `None` until the first run has ended.
+    pub(crate) target: Option<BundleTarget>,
+    pub(crate) is_loopback_only: bool,
+    pub(crate) sites: BTreeSet<String>,
+    pub(crate) regions: Vec<RegionName>,
+    /// The present arbiters by site.
+    pub(crate) arbiters: BTreeMap<String, ArbiterAccess>,
+    /// The members and regions with which the arbiters' log begins.
+    pub(crate) first_arbiters: Vec<ArbiterAccess>,
+    pub(crate) first_regions: Vec<RegionName>,
+    /// The id of a removed arbiter is never used again.
+    last_arbiter_id: u64,
+}
+
+impl InstallationRecord {
+    pub(crate) fn path(home: &ClusterHome) -> PathBuf {
+        home.path().join("installation.json")
+    }
+
+    /// Reads the record, which is empty in a new home.
+    pub(crate) fn read(home: &ClusterHome) -> Result<Self> {
+        let path = Self::path(home);
+        if path.exists() {
+            let read = || -> Result<Self> { Ok(serde_json::from_slice(&std::fs::read(&path)?)?) };
+            return read().with_context(|| format!("reading {}", path.display()));
+        }
+        if home.cluster_file().exists() || home.secrets().join("master-keys.json").exists() {
+            bail!(CommandFailure::Usage(format!(
+                "{} belongs to a local trial or another cluster: name a new folder with --home",
+                home.path().display()
+            )));
+        }
+        Ok(Self::default())
+    }
+
+    pub(crate) fn is_new(&self) -> bool {
+        self.target.is_none()
+    }
+
+    /// The record after a run with this file.
+    pub(crate) fn after(&self, file: &InstallationFile) -> Self {
+        let mut next = Self {
+            target: Some(file.target()),
+            is_loopback_only: file.is_loopback_only(),
+            sites: file.sites.iter().map(|site| site.name().to_owned()).collect(),
+            regions: file.regions.iter().map(|region| region.name().clone()).collect(),
+            arbiters: BTreeMap::new(),
+            ..self.clone()
+        };
+        for site in file.sites.iter().filter(|site| site.arbiter) {
+            let id = self.arbiters.get(site.name()).map_or(next.last_arbiter_id + 1, |it| it.id);
+            next.last_arbiter_id = next.last_arbiter_id.max(id);
+            next.arbiters.insert(site.name().to_owned(), member(file, site, id));
+        }
+        if self.is_new() {
+            next.first_arbiters = next.arbiters.values().cloned().collect();
+            next.first_regions.clone_from(&next.regions);
+        }
+        next
+    }
+}
+
+/// A site's arbiter as the arbiters' log records it.
+pub(crate) fn member(file: &InstallationFile, site: &SiteDescription, id: u64) -> ArbiterAccess {
+    let url = |purpose| site.arbiter_host().https(file.port(site, purpose));
+    ArbiterAccess {
+        id,
+        peer_url: url(PortPurpose::Arbiter),
+        operator_url: url(PortPurpose::Console),
+        data_dir: PathBuf::new(),
+    }
+}

@@ -1,0 +1,93 @@
+//! The text of the installation's file, the files that it names, and mistakes with their lines.
+
+use anyhow::{Context as _, Result, ensure};
+use encoding_rs::UTF_8;
+use operator::CommandFailure;
+use serde::de::DeserializeOwned;
+use std::fmt::Display;
+use std::io::Read as _;
+use std::path::{Path, PathBuf};
+use toml::Spanned;
+
+/// Enough for thousands of sites, and for the certificates of all public authorities.
+const FILE_SIZE_MAX_BYTES: u64 = 1 << 20;
+
+pub(crate) struct SourceText {
+    path: PathBuf,
+    text: String,
+}
+
+impl SourceText {
+    pub(crate) fn read(path: &Path) -> Result<Self> {
+        let text = read_text(path).map_err(|error| CommandFailure::Usage(format!("{error:#}")))?;
+        let source = Self { path: path.to_owned(), text };
+        match source.text.find(is_undecodable) {
+            Some(offset) => Err(source.mistake(offset, "save the file as UTF-8")),
+            None => Ok(source),
+        }
+    }
+
+    pub(crate) fn parse<T: DeserializeOwned>(&self) -> Result<T> {
+        toml::from_str(&self.text).map_err(|error| {
+            let offset = error.span().map_or(0, |span| span.start);
+            self.mistake(offset, with_suggestion(error.message()))
+        })
+    }
+
+    /// An error that names the line of the byte at `offset`.
+    pub(crate) fn mistake(&self, offset: usize, problem: impl Display) -> anyhow::Error {
+        let line = self.text.bytes().take(offset).filter(|byte| *byte == b'\n').count() + 1;
+        CommandFailure::Usage(format!("{}:{line}: {problem}", self.path.display())).into()
+    }
+
+    /// Fails with the line of a value unless a rule holds.
+    pub(crate) fn require<T>(&self, holds: bool, at: &Spanned<T>, rule: &str) -> Result<()> {
+        if holds { Ok(()) } else { Err(self.mistake(at.span().start, rule)) }
+    }
+
+    /// Reads a file that a key names.
+    pub(crate) fn named_file(&self, name: &Spanned<String>) -> Result<String> {
+        self.read_beside(name.get_ref(), name.span().start)
+    }
+
+    /// Like [`Self::named_file`], for a server's settings, which have no positions.
+    pub(crate) fn setting_file(&self, name: &str) -> Result<String> {
+        let found = ['"', '\''].iter().find_map(|it| self.text.find(&format!("{it}{name}{it}")));
+        self.read_beside(name, found.unwrap_or(0))
+    }
+
+    fn read_beside(&self, name: &str, offset: usize) -> Result<String> {
+        let path = self.path.parent().unwrap_or(Path::new("")).join(name);
+        let text = read_text(&path).map_err(|error| self.mistake(offset, format!("{error:#}")))?;
+        if text.trim().is_empty() || text.contains(is_undecodable) {
+            return Err(self.mistake(offset, format!("{} is empty or not text", path.display())));
+        }
+        Ok(text)
+    }
+}
+
+fn is_undecodable(letter: char) -> bool {
+    matches!(letter, '\0' | char::REPLACEMENT_CHARACTER)
+}
+
+/// Reads UTF-8, or the encoding that a byte-order mark names. All lines then end with LF.
+fn read_text(path: &Path) -> Result<String> {
+    let mut bytes = Vec::new();
+    std::fs::File::open(path)
+        .and_then(|file| file.take(FILE_SIZE_MAX_BYTES + 1).read_to_end(&mut bytes))
+        .with_context(|| format!("cannot read {}", path.display()))?;
+    ensure!(bytes.len() as u64 <= FILE_SIZE_MAX_BYTES, "{} is larger than 1 MiB", path.display());
+    Ok(UTF_8.decode(&bytes).0.replace("\r\n", "\n"))
+}
+
+/// Shortens serde's list of expected words to the one that resembles the unknown word, if any.
+fn with_suggestion(message: &str) -> String {
+    let mut words = message.split('`').skip(1).step_by(2);
+    let Some(unknown) = words.next().filter(|_| message.starts_with("unknown ")) else {
+        return message.to_owned();
+    };
+    match words.map(|known| (strsim::osa_distance(known, unknown), known)).min() {
+        Some((..=2, known)) => format!("`{unknown}` is unknown: did you mean `{known}`?"),
+        _ => message.replace("unknown field", "unknown key"),
+    }
+}

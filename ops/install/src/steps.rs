@@ -1,0 +1,114 @@
+//! The commands that bring the running servers to the state of the bundles, in their order.
+
+use crate::credentials::Installation;
+use crate::description::{PortPurpose, SiteDescription};
+use crate::record::InstallationRecord;
+use serde::Serialize;
+use std::fmt;
+use std::path::Path;
+
+#[derive(Debug, Serialize)]
+pub(crate) struct InstallationStep {
+    /// Where the command runs. `None` is the machine with the home.
+    pub(crate) site: Option<String>,
+    pub(crate) command: String,
+}
+
+impl fmt::Display for InstallationStep {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match &self.site {
+            Some(site) => write!(formatter, "at {site}: {}", self.command),
+            None => write!(formatter, "here: {}", self.command),
+        }
+    }
+}
+
+/// The steps after the bundles of the sites in `changed` were written.
+pub(crate) fn plan(
+    installation: &Installation<'_>,
+    before: &InstallationRecord,
+    changed: &[&SiteDescription],
+) -> Vec<InstallationStep> {
+    let Installation { home, record, .. } = installation;
+    let here = |arguments: String| InstallationStep {
+        site: None,
+        command: format!("boxoffice --home {} {arguments}", quote_path(home.path())),
+    };
+    let (known, added): (Vec<&SiteDescription>, Vec<_>) =
+        changed.iter().copied().partition(|site| before.sites.contains(site.name()));
+    let mut steps = Vec::new();
+
+    // The profile now has the arbiter's name, at which it does not listen yet.
+    if before.is_loopback_only && !record.is_loopback_only {
+        steps.extend(known.iter().map(|site| install(installation, site, " arbiter")));
+    }
+    for (_, gone) in before.arbiters.iter().filter(|it| !record.arbiters.contains_key(it.0)) {
+        steps.push(here(format!("arbiter remove {}", gone.id)));
+    }
+
+    // The arbiters must know a region before any node does, and all nodes before it starts.
+    for region in &record.regions {
+        if !before.is_new() && !before.regions.contains(region) {
+            steps.push(here(format!("region add {region}")));
+        }
+    }
+    steps.extend(known.iter().chain(&added).map(|site| install(installation, site, "")));
+
+    let mut joining: Vec<_> = record.arbiters.iter().collect();
+    joining.retain(|(site, _)| !before.is_new() && !before.arbiters.contains_key(*site));
+    joining.sort_by_key(|(_, member)| member.id);
+    for (_, member) in joining {
+        let (peer, console) = (quote(&member.peer_url), quote(&member.operator_url));
+        steps.push(here(format!("arbiter add {} {peer} {console}", member.id)));
+    }
+
+    steps.extend(added.iter().filter_map(|site| certbot(installation, site)));
+    steps.extend(before.sites.difference(&record.sites).map(|site| InstallationStep {
+        site: Some(site.clone()),
+        command: "# stop its servers, and delete /etc/boxoffice-*".to_owned(),
+    }));
+    steps
+}
+
+fn install(
+    installation: &Installation<'_>,
+    site: &SiteDescription,
+    only: &str,
+) -> InstallationStep {
+    let bundle = quote_path(&installation.home.subfolder("sites").join(site.name()));
+    let command = match installation.file.is_helm() {
+        true => format!(
+            "helm upgrade --install boxoffice {bundle}/chart --values {bundle}/values.yaml \
+             --values own.yaml --namespace boxoffice --create-namespace"
+        ),
+        false => format!("sh {bundle}/install.sh{only}"),
+    };
+    InstallationStep { site: Some(site.name().to_owned()), command }
+}
+
+fn certbot(installation: &Installation<'_>, site: &SiteDescription) -> Option<InstallationStep> {
+    let file = installation.file;
+    let region = file.region_of(site).filter(|region| region.uses_https() && !file.is_helm())?;
+    let (name, port) = (region.url.get_ref().domain()?, file.port(site, PortPurpose::Acme));
+    // A challenge over HTTP may arrive at any machine that has the name.
+    let command = match file.dns.is_none() && file.sites_of(region).len() == 1 {
+        true => format!(
+            "certbot certonly --standalone --http-01-address 127.0.0.1 --http-01-port {port} \
+             --deploy-hook /usr/local/sbin/boxoffice-deploy-certificate -d {name}"
+        ),
+        false => "# pass the shop's certificate to boxoffice-deploy-certificate".to_owned(),
+    };
+    Some(InstallationStep { site: Some(site.name().to_owned()), command })
+}
+
+fn quote_path(path: &Path) -> String {
+    quote(&path.to_string_lossy())
+}
+
+/// One word for a shell.
+fn quote(text: &str) -> String {
+    match text.chars().all(|letter| letter.is_ascii_alphanumeric() || "/:._-".contains(letter)) {
+        true => text.to_owned(),
+        false => format!("'{}'", text.replace('\'', r"'\''")),
+    }
+}

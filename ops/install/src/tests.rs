@@ -1,0 +1,310 @@
+//! Runs `init` on files in a temporary folder.
+
+use crate::command::{EXAMPLE, InstallationReport, initialize};
+use crate::description::InstallationFile;
+use crate::record::InstallationRecord;
+use crate::source::SourceText;
+use cluster::ClusterFile;
+use cluster::certificate_facts::CertificateFacts;
+use cluster::certificates::CertificateAuthority;
+use cluster::home::ClusterHome;
+use cluster::secrets::{SecretFiles, write_once};
+use operator::CommandFailure;
+use rand::rngs::SmallRng;
+use rand::{RngExt as _, SeedableRng as _};
+use serde_json::{Value, json};
+use std::collections::BTreeMap;
+use std::os::unix::fs::PermissionsExt as _;
+use std::path::PathBuf;
+
+const GUIDE: &str = include_str!("../../../docs/operations/install.md");
+
+struct SellerFolder {
+    folder: tempfile::TempDir,
+    home: ClusterHome,
+}
+
+impl SellerFolder {
+    fn new() -> Self {
+        let folder = tempfile::tempdir().unwrap();
+        let home = ClusterHome::new(Some(folder.path().join("state"))).unwrap();
+        let seller = Self { folder, home };
+        for name in ["db-password", "redis-password", "smtp-password", "stripe-webhook"] {
+            seller.put(name, format!("the-secret-in-{name}\r\n"));
+        }
+        seller.put("stripe-key", "sk_test_first");
+        seller
+    }
+
+    fn put(&self, name: &str, content: impl AsRef<[u8]>) -> PathBuf {
+        let path = self.folder.path().join(name);
+        std::fs::write(&path, content).unwrap();
+        path
+    }
+
+    fn init(&self, content: impl AsRef<[u8]>) -> InstallationReport {
+        initialize(&self.home, &self.put("shop.toml", content)).unwrap()
+    }
+
+    fn steps(&self, text: &str) -> Vec<String> {
+        let (home, steps) = (self.home.path().to_str().unwrap(), self.init(text).steps);
+        steps.iter().map(|step| step.to_string().replace(home, "H")).collect()
+    }
+
+    /// The error of a run, which must have changed nothing.
+    fn refusal(&self, content: impl AsRef<[u8]>) -> String {
+        let before = (self.home.path().exists(), self.files(""));
+        let error = initialize(&self.home, &self.put("shop.toml", content)).unwrap_err();
+        assert_eq!(CommandFailure::exit_code(&error), 2, "{error:#}");
+        assert_eq!((self.home.path().exists(), self.files("")), before);
+        error.to_string()
+    }
+
+    fn files(&self, below: &str) -> BTreeMap<String, String> {
+        let root = self.home.subfolder(below);
+        let entries = walkdir::WalkDir::new(&root).into_iter().flatten();
+        let read = |entry: walkdir::DirEntry| {
+            let name = entry.path().strip_prefix(&root).unwrap().display().to_string();
+            (name, std::fs::read_to_string(entry.path()).unwrap())
+        };
+        entries.filter(|entry| entry.file_type().is_file()).map(read).collect()
+    }
+
+    fn config(&self, server: &str) -> Value {
+        toml::from_str(&self.files("sites")[&format!("{server}/config.toml")]).unwrap()
+    }
+}
+
+fn further_region(name: &str) -> String {
+    format!(
+        "[[site]]\nname = '{name}-1'\nhost = '{name}.internal'\nregion = '{name}'\narbiter = true\n\
+         [[region]]\nname = '{name}'\nurl = 'https://{name}.example.org'\n\
+         postgres = {{ hosts = ['a.{name}', 'b.{name}', '::1'], password_file = 'db-password' }}\n\
+         redis = {{ hosts = ['a.{name}'], password_file = 'redis-password' }}\n"
+    )
+}
+
+fn three_regions() -> String {
+    [EXAMPLE, &further_region("west"), &further_region("south")].concat()
+}
+
+/// The example with all of its optional keys.
+fn full_example() -> String {
+    let is_key = |line: &&str| line.contains(" = ") || line.starts_with('[');
+    let lines = EXAMPLE.lines().map(|line| line.trim_start_matches("# ")).filter(is_key);
+    lines.collect::<Vec<_>>().join("\n")
+}
+
+#[test]
+fn one_machine_opens_only_the_shop_and_has_its_own_databases() {
+    let seller = SellerFolder::new();
+    let report = seller.init(EXAMPLE);
+    assert!(EXAMPLE.lines().count() <= 30);
+    assert_eq!(report.consoles, ["https://127.0.0.1:9081/console"]);
+    assert_eq!(report.webhook_urls, ["https://tickets.example.org/v1/webhooks/stripe"]);
+
+    let files = seller.files("sites/east-1");
+    let both = [&files["node/config.toml"], &files["arbiter/config.toml"]];
+    let listens = both.iter().flat_map(|text| text.lines()).filter(|it| it.contains("listen = "));
+    assert_eq!(listens.map(|line| line.contains("127.0.0.1:")).collect::<Vec<_>>(), [true; 5]);
+    assert_eq!(seller.config("east-1/proxy")["region"][0]["addresses"], json!(["0.0.0.0"]));
+    assert_eq!(seller.config("east-1/node")["payments"], Value::Null);
+    assert!(files["redis/redis.conf"].contains("appendfsync always"));
+    assert!(files["postgres/setup.sql"].contains(files["node/east-postgres-password"].trim()));
+    assert!(files["boxoffice-node.service"].contains("ProtectSystem=strict"));
+    assert!(ClusterFile::read(&seller.home).unwrap().regions[0].door_token_file.exists());
+}
+
+#[test]
+fn the_same_file_changes_nothing_in_any_encoding() {
+    let seller = SellerFolder::new();
+    seller.init(full_example());
+    let before = seller.files("");
+    let marked = format!("\u{feff}{}", full_example().replace('\n', "\r\n"));
+    let little: Vec<u8> = marked.encode_utf16().flat_map(u16::to_le_bytes).collect();
+    let big = marked.encode_utf16().flat_map(u16::to_be_bytes).collect();
+    for bytes in [little, big, marked.into_bytes()] {
+        assert!(seller.init(bytes).steps.is_empty());
+        assert_eq!(seller.files(""), before);
+    }
+}
+
+#[test]
+fn a_mistake_is_named_with_its_line_and_nothing_is_written() {
+    let seller = SellerFolder::new();
+    for (right, wrong, expected) in [
+        ("\"systemd\"", "\"sytemd\"", "2: `sytemd` is unknown: did you mean `systemd`?"),
+        ("\"east-1\"", "\"east-1", "6: "),
+        ("\"east-1\"", "'../$(id)'", "6: a name has"),
+        ("host = \"", "host = \"a b", "7: \"a btickets.example.org\" must be"),
+        ("region = \"east\"", "region = 'north'", "8: no [[region]]"),
+        ("arbiter =", "arbitre =", "9: `arbitre` is unknown: did you mean `arbiter`?"),
+        ("# edge", "arbiter = true #", "10: duplicate key"),
+        ("# edge", "ports.console = 8080 #", "10: \"node\" and \"console\" both have port 8080"),
+        ("# edge", "edge", "6: an edge needs [dns]"),
+        ("https://tickets", "https://$(id)", "14: must be like"),
+        ("# stripe = { key_file = \"", "stripe = { key_file = \"no-", "18: cannot read"),
+        ("# node.", "node.seller_webhook.secret_file = 'none' #", "20: cannot read"),
+        ("'west-1'", "'east-1'", "30: another site has this name"),
+        ("'west.internal'", "'localhost'", "31: other machines cannot reach"),
+        ("arbiter = true", "", "40: 2 arbiters"),
+        ("['a.south']", "['a.west']", "45: west has the same database or Redis"),
+    ] {
+        let refusal = seller.refusal(three_regions().replacen(right, wrong, 1));
+        assert!(refusal.contains(&format!("shop.toml:{expected}")), "{wrong}: {refusal}");
+    }
+    assert!(seller.refusal(b"\n# caf\xe9\n").contains(":2: save the file as UTF-8"));
+    assert!(seller.refusal("#".repeat(2 << 20)).contains("larger than 1 MiB"));
+}
+
+#[test]
+fn a_damaged_file_is_accepted_or_refused_with_one_of_its_lines() {
+    let (seller, mut random, mut refused) = (SellerFolder::new(), SmallRng::seed_from_u64(7), 0);
+    for _ in 0..500 {
+        let mut bytes = full_example().into_bytes();
+        let at = random.random_range(0..bytes.len() - 40);
+        match random.random_range(0..3) {
+            0 => bytes[at] = random.random(),
+            1 => bytes.truncate(at),
+            _ => drop(bytes.drain(at..at + random.random_range(1..40_usize))),
+        }
+        let checked = SourceText::read(&seller.put("shop.toml", &bytes)).and_then(|source| {
+            let file: InstallationFile = source.parse()?;
+            crate::rules::check(&source, &file, &InstallationRecord::default())
+        });
+        let Err(error) = checked else { continue };
+        let line: usize = error.to_string().split(':').nth(1).unwrap().parse().unwrap();
+        assert!((1..=bytes.split(|byte| *byte == b'\n').count()).contains(&line), "{error}");
+        refused += 1;
+    }
+    assert!((100..500).contains(&refused), "{refused}");
+}
+
+#[test]
+fn growth_keeps_secrets_and_ids_and_names_its_steps_in_order() {
+    let seller = SellerFolder::new();
+    seller.init(EXAMPLE);
+    let before = seller.files("secrets");
+    let mut steps = seller.steps(&three_regions());
+    steps.retain(|step| !step.contains("certbot"));
+    let add = |id: u64, host: &str| {
+        format!("here: boxoffice --home H arbiter add {id} https://{host}:7401 https://{host}:9081")
+    };
+    let expected = [
+        "at east-1: sh H/sites/east-1/install.sh arbiter",
+        "here: boxoffice --home H region add west",
+        "here: boxoffice --home H region add south",
+        "at east-1: sh H/sites/east-1/install.sh",
+        "at west-1: sh H/sites/west-1/install.sh",
+        "at south-1: sh H/sites/south-1/install.sh",
+        &add(2, "west.internal"),
+        &add(3, "south.internal"),
+    ];
+    assert_eq!(steps, expected);
+
+    let after = seller.files("secrets");
+    let extended: Vec<_> = before.keys().filter(|name| before[*name] != after[*name]).collect();
+    assert_eq!(extended, ["east-key-ring.json", "master-keys.json", "ticket-public-keys.pem"]);
+    assert_eq!(seller.config("east-1/arbiter")["cluster"]["join"], false);
+    assert_eq!(seller.config("west-1/arbiter")["cluster"]["join"], true);
+    assert_eq!(seller.config("west-1/node")["postgres"]["standby_hosts"], json!(["b.west", "::1"]));
+
+    let node = "[[site]]\nname = 'west-2'\nhost = '10.0.2.2'\nregion = 'west'\n";
+    let steps = seller.steps(&(three_regions() + node));
+    assert!(steps.iter().all(|step| step.starts_with("at west-")), "{steps:?}");
+    assert_eq!(seller.files("secrets")["tls/west-key.pem"], after["tls/west-key.pem"]);
+    assert_eq!(seller.config("west-1/proxy")["region"][0]["nodes"], json!(["10.0.2.2:8080"]));
+
+    let steps = seller.steps(&three_regions().replace("west-1", "west-3"));
+    assert_eq!(steps[0], "here: boxoffice --home H arbiter remove 2");
+    assert_eq!(seller.config("south-1/arbiter")["id"], 3);
+    assert_eq!(seller.config("west-3/arbiter")["id"], 4);
+    assert!(seller.files("sites/west-1").is_empty());
+}
+
+#[test]
+fn changes_that_lose_data_and_the_home_of_a_trial_are_refused() {
+    let (seller, text) = (SellerFolder::new(), three_regions());
+    seller.init(&text);
+    assert!(seller.refusal(EXAMPLE).contains(":13: region west is missing"));
+    assert!(seller.refusal(text.replace("west.internal", "w")).contains(":31: this arbiter must"));
+    assert!(seller.refusal(text.replace("-1'", "-2'")).contains("keep most of the arbiters"));
+    assert!(seller.refusal(text.replace("systemd", "compose")).contains("target is \"systemd\""));
+
+    let trial = SellerFolder::new();
+    trial.home.create().unwrap();
+    SecretFiles::ensure(&trial.home, []).unwrap();
+    assert!(trial.refusal(EXAMPLE).contains("local trial"));
+}
+
+#[test]
+fn a_bundle_is_private_and_has_only_the_secrets_of_its_site() {
+    let seller = SellerFolder::new();
+    seller.init(three_regions());
+    let (bundle, mut secrets) = (seller.files("sites/east-1"), seller.files("secrets"));
+    secrets.retain(|_, secret| bundle.values().any(|text| text.contains(secret.trim())));
+    secrets.retain(|name, _| !name.contains("east") && !name.contains("arbiter-1"));
+    let shared: Vec<_> = secrets.into_keys().collect();
+    assert_eq!(shared, ["arbiter-reader-token", "operator-token", "tls/ca.pem"]);
+    for entry in walkdir::WalkDir::new(seller.home.subfolder("sites")) {
+        assert_eq!(entry.unwrap().metadata().unwrap().permissions().mode() & 0o077, 0);
+    }
+}
+
+#[test]
+fn rotated_secrets_and_renewed_certificates_reach_the_bundle() {
+    let seller = SellerFolder::new();
+    seller.init(full_example());
+    let authority = CertificateAuthority::open(&seller.home.secrets().join("tls")).unwrap();
+    let bundled = seller.home.subfolder("sites/east-1/node/east.pem");
+    let mut ending = CertificateFacts::read(&bundled).unwrap().renewal();
+    ending.not_after = ending.not_before + std::time::Duration::from_secs(86_400);
+    let issued = authority.issue("east", &ending).unwrap();
+    let key = CertificateFacts::read(&issued.certificate_file).unwrap().key;
+    write_once(&seller.home.secrets().join("east-payment-key"), "sk_test_rotated").unwrap();
+
+    assert_eq!(seller.steps(&full_example()), ["at east-1: sh H/sites/east-1/install.sh"]);
+    let renewed = CertificateFacts::read(&bundled).unwrap();
+    assert!(renewed.key == key && !renewed.needs_renewal());
+    assert_eq!(seller.files("sites")["east-1/node/east-payment-key"], "sk_test_rotated");
+
+    seller.put("stripe-key", "sk_test_second\n");
+    seller.init(full_example());
+    assert_eq!(seller.files("sites")["east-1/node/east-payment-key"], "sk_test_second");
+}
+
+#[test]
+fn the_seller_s_text_stays_text() {
+    let text = "\"$(id)\" `id` %n ${HOME}\n- {{ .Values }}";
+    for target in ["systemd", "compose", "helm"] {
+        let mut seller = SellerFolder::new();
+        seller.home = ClusterHome::new(Some(seller.folder.path().join("it's $x"))).unwrap();
+        let file = full_example()
+            .replace("systemd", target)
+            .replace("\"east-1\"", "'east'\narbiter_host = 'arbiter.example.org'")
+            .replace("\"Tickets <tickets@example.org>\"", &json!(text).to_string());
+        assert!(seller.init(file).steps[0].command.contains(r"it'\''s $x/sites/east'/"));
+
+        let mut files = seller.files("sites/east");
+        let config = files.remove("node/config.toml").unwrap_or_else(|| {
+            let values: Value = files.remove("values.yaml").unwrap().parse().unwrap();
+            values["node"]["files"]["config.toml"].as_str().unwrap().to_owned()
+        });
+        assert_eq!(toml::from_str::<Value>(&config).unwrap()["mail"]["from"], text);
+        assert!(files.values().all(|other| !other.contains("$(id)")));
+    }
+}
+
+#[test]
+fn the_guide_sells_a_ticket_after_ten_commands_and_one_edited_file() {
+    let (first, _) = GUIDE.split_once("## The console").unwrap();
+    let blocks = first.split("```sh\n").skip(1).map(|rest| rest.split_once("```").unwrap().0);
+    let commands = blocks.collect::<String>().replace("\\\n    ", "");
+    assert!(commands.lines().count() <= 10 && !commands.contains([';', '&', '|']), "{commands}");
+    assert_eq!(commands.matches("editor ").count(), 1);
+    assert!(commands.contains("boxoffice concert create"));
+    for step in SellerFolder::new().steps(EXAMPLE) {
+        let command = step.replace("at east-1: ", "").replace("H/", "~/.local/share/boxoffice/");
+        assert!(commands.contains(&command), "{command}");
+    }
+}

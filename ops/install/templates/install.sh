@@ -1,0 +1,177 @@
+#!/bin/sh
+# Installs the servers of this bundle, or only those in the arguments. Run it as root, again after
+# each `boxoffice init` and each upgrade. It restarts only what has changed, and deletes no data.
+# With Compose, DESTDIR may name a folder that takes the place of /.
+set -eu
+cd -P "$(dirname "$0")"
+umask 022
+root=${DESTDIR:-}
+units=/etc/systemd/system
+
+fail() { echo "install.sh: $*" >&2; exit 1; }
+has_containers() { [ -f compose.yaml ]; }
+need() { command -v "$1" >/dev/null || fail "$1 is missing: install the package $2"; }
+
+compose() {
+    if docker compose version >/dev/null 2>&1; then
+        docker compose -p "${COMPOSE_PROJECT_NAME:-boxoffice}" -f compose.yaml "$@"
+    else
+        docker-compose -p "${COMPOSE_PROJECT_NAME:-boxoffice}" -f compose.yaml "$@"
+    fi
+}
+
+# Checks the bundle's configuration before it replaces one that works.
+check() {
+    # A copy may have lost its modes.
+    chmod -R go-rwx "$server"
+    case $server in
+        postgres) has_containers || need pg_createcluster postgresql; return ;;
+        redis) has_containers || need redis-server redis-server; return ;;
+        proxy)
+            has_containers || need haproxy haproxy
+            region=$(sed -n 's/^region = "\(.*\)"$/\1/p' node/config.toml | head -n 1)
+            set -- edge --config proxy/config.toml --check proxy "$region" ;;
+        *) set -- "$server" --config "$server/config.toml" --check ;;
+    esac
+    [ ! -e "/usr/bin/boxoffice-$server" ] || fail "remove the package boxoffice-$server first"
+    if has_containers; then
+        docker run --rm --user 0 --network host --volume "$PWD:/bundle:ro" --workdir /bundle \
+            "${BOXOFFICE_IMAGE:-boxoffice}" boxoffice serve "$@" >/dev/null
+    else
+        need boxoffice boxoffice
+        boxoffice serve "$@" >/dev/null
+    fi
+}
+
+# Copies the server's files, readable by root and the group $1.
+copy_files() {
+    install -d -m 0750 -g "$1" "$config"
+    for file in "$server"/*; do
+        if ! cmp -s "$file" "$config/${file##*/}"; then
+            install -m 0640 -g "$1" "$file" "$config/.new"
+            sync "$config/.new"
+            mv "$config/.new" "$config/${file##*/}"
+        fi
+    done
+    for file in "$config"/*; do
+        [ -e "$server/${file##*/}" ] || [ "${file##*/}" = public.pem ] || rm "$file"
+    done
+}
+
+# Prints a hash of everything that the server reads only at its start.
+start_hash() {
+    {
+        for file in "$server"/*; do
+            case $file in
+                *.pem | *-key-ring.json | *-payment-key | *-webhook-secret) ;;
+                *) cat "$file" ;;
+            esac
+        done
+        if ! has_containers; then
+            cat "$name.service"
+            [ "$server" = redis ] || cat "$(command -v boxoffice)"
+        fi
+    } | sha256sum
+}
+
+has_changed() { [ "$(start_hash)" != "$(cat "$config/.started" 2>/dev/null)" ]; }
+record_start() { start_hash >"$config/.started"; echo "$name: started"; }
+
+install_container() {
+    copy_files 10001
+    install -d -m 0700 -o 10001 -g 10001 "$root/var/lib/$name"
+    if has_changed; then
+        compose up -d --force-recreate "$server"
+        record_start
+    else
+        compose up -d "$server"
+    fi
+}
+
+install_unit() {
+    id "$name" >/dev/null 2>&1 ||
+        useradd --system --user-group --home-dir /nonexistent --shell /usr/sbin/nologin "$name"
+    copy_files "$name"
+    install -m 0644 "$name.service" "$units"
+    systemctl enable --quiet "$name"
+    if has_changed || ! systemctl is-active --quiet "$name"; then
+        systemctl restart "$name"
+        # A port that is taken ends the server just after its start.
+        sleep 1
+        systemctl is-active --quiet "$name" || fail "$name has ended: see journalctl -u $name"
+        record_start
+    fi
+}
+
+# A cluster of Debian's PostgreSQL, which by default is durable and listens on loopback.
+install_postgres() {
+    port=$(cat postgres/port)
+    version=$(pg_lsclusters -h | awk '$2 == "boxoffice" { found = $1 } END { print found }')
+    if [ -z "$version" ]; then
+        newest=$(printf '%s\n' /usr/lib/postgresql/*/bin/initdb | sort -V | tail -n 1)
+        version=$(echo "$newest" | cut -d/ -f5)
+        (cd / && pg_createcluster --port "$port" --locale C.UTF-8 "$version" boxoffice \
+            -- --data-checksums >/dev/null)
+    elif [ "$(pg_conftool -s "$version" boxoffice show port)" != "$port" ]; then
+        systemctl stop "postgresql@$version-boxoffice"
+        pg_conftool "$version" boxoffice set port "$port"
+    fi
+    systemctl start "postgresql@$version-boxoffice"
+    (cd / && runuser -u postgres -- psql -qX -v ON_ERROR_STOP=1 -p "$port") <postgres/setup.sql
+}
+
+# Stops a server that an earlier bundle had. Databases keep running: the file may now name them.
+retire() {
+    case $server in postgres | redis) return ;; esac
+    [ -f "$config/.started" ] || return 0
+    if has_containers; then
+        docker ps -aq --filter "label=com.docker.compose.service=$server" \
+            --filter "label=com.docker.compose.project=${COMPOSE_PROJECT_NAME:-boxoffice}" |
+            xargs -r docker stop | xargs -r docker rm
+    else
+        systemctl disable --now "$name"
+        rm "$units/$name.service"
+    fi
+    rm -r "$config"
+    echo "$name: removed; its data stays in /var/lib/$name"
+}
+
+# Only the machine with the authority can renew certificates, and root runs only its own files.
+install_renewal() {
+    if [ -z "$root" ] && [ -d /run/systemd/system ] &&
+        [ "$(stat -c %u ../../installation.json 2>/dev/null)" = 0 ]; then
+        ln -sfn "$(cd ../.. && pwd)" /etc/boxoffice.home
+        install -m 0755 boxoffice-renew /usr/local/sbin
+        install -m 0644 boxoffice-renew.service boxoffice-renew.timer "$units"
+        systemctl enable --quiet --now boxoffice-renew.timer
+        # The bundle may be older than the last renewal.
+        systemctl start boxoffice-renew.service
+    else
+        echo "This machine cannot renew its certificates: install a new bundle before the day" \
+            "that boxoffice init has printed." >&2
+    fi
+}
+
+[ "$(id -u)" = 0 ] || fail "run this as root"
+has_containers || [ -z "$root" ] || fail "DESTDIR works only with Compose"
+
+[ $# -gt 0 ] || set -- postgres redis arbiter node proxy edge
+for server; do
+    case $server in
+        postgres | redis | arbiter | node | proxy | edge) ;;
+        *) fail "usage: install.sh [postgres|redis|arbiter|node|proxy|edge]..." ;;
+    esac
+    if [ -d "$server" ]; then check; fi
+done
+
+for server; do
+    name=boxoffice-$server
+    config=$root/etc/$name
+    if [ ! -d "$server" ]; then retire
+    elif has_containers; then install_container
+    elif [ "$server" = postgres ]; then install_postgres
+    else install_unit
+    fi
+done
+install -D -m 0755 -t "$root/usr/local/sbin" boxoffice-deploy-certificate
+install_renewal
