@@ -18,6 +18,7 @@ mod docker;
 mod drill;
 mod growth;
 mod import;
+mod installation;
 mod long_holds;
 mod lost_region;
 mod many_pools;

@@ -1,0 +1,294 @@
+//! Installations made with the program `boxoffice` and the bundles of `init` alone.
+
+use harness::cluster::{client, read_secret};
+use harness::local::process::{self, LaunchSpec, StartedProcess};
+use harness::local::{
+    LocalPostgres, LocalRedis, PostgresPurpose, PostgresSpec, ProcessLifetime, RedisSpec,
+    free_port, own_addresses, tail, testing,
+};
+use harness::program;
+use nix::sys::signal::Signal;
+use serde_json::{Value, json};
+use std::collections::BTreeMap;
+use std::fs;
+use std::net::{Ipv4Addr, SocketAddr};
+use std::os::unix::fs::PermissionsExt as _;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+use std::time::Duration;
+use tests::buyer::{Buyer, pay, reservation};
+use tests::raw_http::call;
+use tests::wait_until;
+use uuid::Uuid;
+
+const REGIONS: [&str; 3] = ["east", "west", "south"];
+const PASSWORD: &str = "the-password-of-this-test";
+const SHOP_PORT: u16 = 8000;
+
+/// The seller's home, and a folder for each machine.
+struct SellerMachines {
+    folder: tempfile::TempDir,
+    running: BTreeMap<String, StartedProcess>,
+}
+
+impl SellerMachines {
+    fn new() -> Self {
+        let machines = Self { folder: tempfile::tempdir().unwrap(), running: BTreeMap::new() };
+        write_private(&machines.path("password"), PASSWORD);
+        machines
+    }
+
+    fn path(&self, name: &str) -> PathBuf {
+        self.folder.path().join(name)
+    }
+
+    /// Runs a command line that begins with `boxoffice`, and returns its output.
+    fn run(&self, line: &str) -> String {
+        let mut command = Command::new(program("boxoffice").unwrap());
+        command.args(line.split(' ').skip(1)).current_dir(self.folder.path());
+        let output = command.env("BOXOFFICE_HOME", self.path("state")).output().unwrap();
+        assert!(output.status.success(), "{line}: {output:?}");
+        String::from_utf8(output.stdout).unwrap()
+    }
+
+    fn json(&self, arguments: &str) -> Value {
+        self.run(&format!("boxoffice --json {arguments}")).parse().unwrap()
+    }
+
+    fn init(&self, text: &str) -> Value {
+        fs::write(self.path("shop.toml"), text).unwrap();
+        self.json("init shop.toml")
+    }
+
+    /// Starts a server, after it has stopped the earlier one of that name.
+    fn start(&mut self, name: &str, line: &str) {
+        if let Some(mut earlier) = self.running.remove(name) {
+            earlier.stop(Signal::SIGTERM, Duration::from_secs(30));
+        }
+        let started = process::launch(&LaunchSpec {
+            program: &program("boxoffice").unwrap(),
+            args: line.split(' ').skip(1).map(Into::into).collect(),
+            env: Vec::new(),
+            cwd: self.folder.path(),
+            log: &self.path(&format!("{name}.log")),
+            record: &process::record_file(self.folder.path(), name),
+            user: None,
+            lifetime: ProcessLifetime::WithOwner(Signal::SIGTERM),
+        });
+        self.running.insert(name.to_owned(), started.unwrap());
+    }
+
+    /// The files of a server in a bundle of any target.
+    fn bundled(&self, site: &str, server: &str) -> BTreeMap<String, String> {
+        let bundle = self.path("state/sites").join(site);
+        if let Ok(values) = fs::read_to_string(bundle.join("values.yaml")) {
+            let values: Value = values.parse().unwrap();
+            return serde_json::from_value(values[server]["files"].clone()).unwrap();
+        }
+        let read = |file: fs::DirEntry| {
+            (file.file_name().into_string().unwrap(), fs::read_to_string(file.path()).unwrap())
+        };
+        fs::read_dir(bundle.join(server)).unwrap().flatten().map(read).collect()
+    }
+
+    /// Copies a server's files to its machine. Returns whether its configuration is a new one.
+    fn copy(&self, site: &str, server: &str) -> bool {
+        let folder = self.path(&format!("{site}/boxoffice-{server}"));
+        let data = self.path(&format!("{site}/data"));
+        fs::create_dir_all(data.with_file_name(format!("data-{server}"))).unwrap();
+        let before = fs::read(folder.join("config.toml")).ok();
+        for (name, text) in self.bundled(site, server) {
+            let text = text.replace("/var/lib/boxoffice", data.to_str().unwrap());
+            write_private(&folder.join(name), &text);
+        }
+        before != fs::read(folder.join("config.toml")).ok()
+    }
+
+    fn count_arbiters(&self, role: &str) -> usize {
+        let status = self.json("arbiter status");
+        status["arbiters"].as_array().unwrap().iter().filter(|it| it["role"] == role).count()
+    }
+
+    /// Follows the steps of `init`, and takes the place of `install.sh` and systemd.
+    async fn follow(&mut self, report: &Value) {
+        let mut followers = 0;
+        for step in report["steps"].as_array().unwrap() {
+            let command = step["command"].as_str().unwrap();
+            let Some(site) = step["site"].as_str() else {
+                self.run(command);
+                // The arbiters accept one change of members at a time.
+                if command.contains("arbiter add") {
+                    followers += 1;
+                    wait_until(command, async || self.count_arbiters("follower") == followers)
+                        .await;
+                }
+                continue;
+            };
+            let bundle = command.strip_prefix("sh ").unwrap().strip_suffix("/install.sh").unwrap();
+            for server in ["arbiter", "node", "proxy"] {
+                let unit = fs::read_to_string(format!("{bundle}/boxoffice-{server}.service"));
+                let unit = unit.unwrap().replace("/etc", self.path(site).to_str().unwrap());
+                let line = |key: &str| unit.lines().find_map(|it| it.strip_prefix(key)).unwrap();
+                if self.copy(site, server) {
+                    self.run(line("ExecStartPre="));
+                    self.start(&format!("{site}-{server}"), line("ExecStart="));
+                }
+            }
+        }
+    }
+}
+
+impl Drop for SellerMachines {
+    fn drop(&mut self) {
+        for (name, mut server) in std::mem::take(&mut self.running) {
+            if std::thread::panicking() {
+                eprintln!("{name}:\n{}", tail(&self.path(&format!("{name}.log"))));
+            }
+            // A proxy has to end its HAProxy.
+            let signal = if name.ends_with("proxy") { Signal::SIGTERM } else { Signal::SIGKILL };
+            server.stop(signal, Duration::from_secs(30));
+        }
+    }
+}
+
+fn write_private(file: &Path, text: &str) {
+    fs::create_dir_all(file.parent().unwrap()).unwrap();
+    fs::write(file, text).unwrap();
+    fs::set_permissions(file, fs::Permissions::from_mode(0o600)).unwrap();
+}
+
+/// Starts the seller's servers on `localhost`: a database and a Redis for each region.
+async fn start_databases(folder: &Path) -> (LocalPostgres, Vec<LocalRedis>) {
+    let address = Ipv4Addr::LOCALHOST;
+    let postgres = LocalPostgres::start(PostgresSpec {
+        folder: folder.join("postgres"),
+        address,
+        port: free_port(address).unwrap(),
+        password: PASSWORD.to_owned(),
+        purpose: PostgresPurpose::Tests,
+        lifetime: ProcessLifetime::WithOwner(Signal::SIGQUIT),
+    });
+    let (postgres, mut queues) = (postgres.await.unwrap(), Vec::new());
+    for region in REGIONS {
+        postgres.ensure_database("boxoffice", PASSWORD, region).await.unwrap();
+        let redis = LocalRedis::start(RedisSpec {
+            folder: folder.join(region),
+            address,
+            port: free_port(address).unwrap(),
+            password: PASSWORD.to_owned(),
+            extra: Vec::new(),
+            lifetime: ProcessLifetime::WithOwner(Signal::SIGKILL),
+        });
+        queues.push(redis.await.unwrap());
+    }
+    (postgres, queues)
+}
+
+fn describe_region(name: &str, host: Ipv4Addr, postgres: u16, redis: u16) -> String {
+    let server = "hosts = ['localhost'], password_file = 'password'";
+    format!(
+        "[[site]]\nname = '{name}'\nhost = '{host}'\nregion = '{name}'\narbiter = true\n\
+         [[region]]\nname = '{name}'\nurl = 'http://{host}:{SHOP_PORT}'\n\
+         postgres = {{ {server}, port = {postgres}, database = '{name}' }}\n\
+         redis = {{ {server}, port = {redis} }}\nnode.redis.response_timeout_ms = 10000\n"
+    )
+}
+
+async fn wait_for_page(http: &reqwest::Client, url: &str) {
+    let is_served = async || http.get(url).send().await.is_ok_and(|it| it.status().is_success());
+    wait_until(url, is_served).await;
+}
+
+/// Buys one ticket, and returns its code.
+async fn buy(shop: SocketAddr, concert: &str, provider: Option<&str>) -> Value {
+    let http = client::http().unwrap();
+    wait_for_page(&http, &format!("http://{shop}/readyz")).await;
+    wait_for_page(&http, &format!("http://{shop}/v1/concerts/{concert}")).await;
+    let buyer = Buyer::at(shop).await;
+    let id = reservation(&buyer.ask_for(concert, "A", Uuid::new_v4(), 1).await);
+    buyer.until(&id, &["held"]).await;
+    let payment = buyer.payment(&id).await;
+    if let Some(provider) = provider {
+        pay(&http, provider, &payment).await;
+    }
+    let sold = buyer.until(&id, &["sold"]).await;
+    let path = format!("/v1/tickets/{}", sold["tickets"][0].as_str().unwrap());
+    buyer.call("GET", &path, &Value::Null).await.json()["code"].clone()
+}
+
+#[tokio::test]
+async fn one_machine_sells_a_free_ticket_and_grows_to_three_regions() {
+    let data = testing::temporary_server_folder("installation").unwrap();
+    let (postgres, queues) = start_databases(&data.path().canonicalize().unwrap()).await;
+    let (hosts, port) = (own_addresses(), postgres.superuser("postgres").port);
+    let regions =
+        [0_usize, 1, 2].map(|at| describe_region(REGIONS[at], hosts[at], port, queues[at].port()));
+    let shops = hosts.map(|host| SocketAddr::from((host, SHOP_PORT)));
+    let mut machines = SellerMachines::new();
+
+    let report = machines.init(&format!("target = 'systemd'\n{}", regions[0]));
+    machines.follow(&report).await;
+    let http = client::http_trusting([&machines.path("state/secrets/tls/ca.pem")]).unwrap();
+    wait_for_page(&http, report["consoles"][0].as_str().unwrap()).await;
+    wait_for_page(&http, &format!("http://{}/readyz", shops[0])).await;
+    machines.run("boxoffice concert create free --tier A=30@0EUR");
+    let first = buy(shops[0], "free", None).await;
+
+    let provider = format!("http://{}:8090", hosts[0]);
+    let grown = format!("target = 'systemd'\nsandbox_url = '{provider}'\n{}", regions.concat());
+    let report = machines.init(&grown);
+    let mut sandbox = format!(
+        "boxoffice sandbox --listen {}:8090 --secret-key-file state/secrets/payment-key \
+         --control-token-file state/secrets/sandbox-control-token \
+         --region-secrets-folder state/secrets",
+        hosts[0]
+    );
+    for (region, url) in REGIONS.iter().zip(report["webhook_urls"].as_array().unwrap()) {
+        sandbox += &format!(" --region-webhook-url {region}={}", url.as_str().unwrap());
+    }
+    machines.start("sandbox", &sandbox);
+    machines.follow(&report).await;
+    for shop in shops {
+        wait_for_page(&http, &format!("http://{shop}/readyz")).await;
+    }
+    assert_eq!(machines.count_arbiters("follower"), 2);
+
+    machines.run("boxoffice concert create paid --tier A=300@20.00EUR");
+    futures::future::join_all(shops.map(|shop| buy(shop, "paid", Some(&provider)))).await;
+    let door = read_secret(&machines.path("state/secrets/west-door-token")).unwrap();
+    let code = json!({ "code": first });
+    let check = call(shops[1], &door, "POST", "/v1/tickets/check", &code).await.json();
+    assert!(check["valid"] == true && check["first_use"] == true, "{check}");
+    assert_eq!(machines.json("verify")["ok"], true);
+}
+
+#[test]
+fn the_servers_accept_the_configurations_of_all_targets() {
+    let example = SellerMachines::new().run("boxoffice init --example");
+    let example = example.replace("\"east-1\"", "'east'");
+    let lines = example.lines().map(|line| line.trim_start_matches("# "));
+    let keys: Vec<_> = lines.filter(|it| it.contains(" = ") || it.starts_with('[')).collect();
+    let full = keys.join("\n").replace("[[site]]", "[[site]]\narbiter_host = 'localhost'");
+    let full = full.replace("host = \"tickets.example.org\"", "host = '127.0.0.1'");
+
+    let cases = [("systemd", &example), ("systemd", &full), ("compose", &full), ("helm", &full)];
+    for (target, text) in cases {
+        let machines = SellerMachines::new();
+        for name in ["db-password", "redis-password", "smtp-password"] {
+            write_private(&machines.path(name), PASSWORD);
+        }
+        write_private(&machines.path("stripe-key"), &format!("sk_test_{PASSWORD}"));
+        write_private(&machines.path("stripe-webhook"), &format!("whsec_{PASSWORD}"));
+        machines.init(&text.replace("systemd", target));
+
+        let edge = (*text == full).then_some("edge");
+        for server in ["node", "arbiter", "proxy"].into_iter().chain(edge) {
+            machines.copy("east", server);
+            let flags = format!("--config east/boxoffice-{server}/config.toml --check");
+            machines.run(&match server {
+                "proxy" => format!("boxoffice serve edge {flags} proxy east"),
+                _ => format!("boxoffice serve {server} {flags}"),
+            });
+        }
+    }
+}
