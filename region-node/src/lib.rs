@@ -31,6 +31,7 @@ mod regions;
 mod render_tests;
 mod requests;
 mod reservation;
+mod server_certificates;
 mod sessions;
 mod tickets;
 

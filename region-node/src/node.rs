@@ -3,7 +3,6 @@
 //!
 //! When `shutdown` fires, tasks stop and requests in progress are still answered.
 
-mod server_certificates;
 mod start_and_stop;
 mod vitals;
 
@@ -63,7 +62,7 @@ use crate::requests::headers::{cors, with_headers};
 use crate::requests::identity_provider::IdentityProviderKeys;
 use crate::requests::peer_regions::PeerRegions;
 use crate::requests::request_admission::RequestAdmission;
-use server_certificates::TlsServer;
+use crate::server_certificates::{self, TlsServer};
 
 /// The sockets of a node.
 pub struct NodeListeners {
