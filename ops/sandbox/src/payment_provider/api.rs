@@ -20,6 +20,7 @@ use axum::http::{HeaderMap, Method};
 use axum::response::{IntoResponse, Response};
 use axum::routing::{get, post};
 use common::http::bearer_token;
+use region_api::payment_provider::STRIPE_API_VERSION;
 use serde_json::{Value, json};
 use std::sync::Arc;
 use std::time::Duration;
@@ -39,6 +40,7 @@ pub(super) fn router() -> Router<Arc<SandboxState>> {
         .route("/v1/disputes", get(list_disputes))
         .route("/v1/disputes/{dispute}", get(retrieve_dispute))
         .route("/v1/events/{event}", get(retrieve_event))
+        .route("/v1/webhook_endpoints", get(list_webhook_endpoints))
         .route("/healthz", get(async || "ok\n"))
 }
 
@@ -374,4 +376,24 @@ async fn retrieve_event(
     let event = sandbox.events.lock().get(&id).cloned();
     let event = event.ok_or_else(|| ApiError::missing("event", &id))?;
     Ok(([("content-type", "application/json")], event.body.clone()).into_response())
+}
+
+/// <https://docs.stripe.com/api/webhook_endpoints>
+async fn list_webhook_endpoints(
+    SellerRequest { sandbox, mut form, .. }: SellerRequest,
+) -> ApiResult {
+    let position = ListPosition::take(&mut form)?;
+    form.finish(&[])?;
+    let endpoints = sandbox.config.webhooks.iter().enumerate().map(|(number, endpoint)| {
+        let id = format!("we_{number}");
+        let object = json!({
+            "id": id, "object": "webhook_endpoint", "url": endpoint.url, "status": "enabled",
+            "enabled_events": ["*"], "api_version": STRIPE_API_VERSION, "livemode": false,
+        });
+        (id, object)
+    });
+    let all: indexmap::IndexMap<String, Value> = endpoints.collect();
+    let (page, has_more) = position.page(&all, |_| true)?;
+    let data = page.into_iter().cloned().collect();
+    Ok(Json(stripe_format::list("/v1/webhook_endpoints", data, has_more)).into_response())
 }
