@@ -215,7 +215,7 @@ const LOG_TARGETS: &[(&str, &str)] = &[
     ("tasks::archive_cleanup", "region_node_orders::settlement::archive_cleanup"),
     ("tasks::batch_loop", "region_node_inventory::fencing::batch_loop"),
     ("tasks::outbox", "region_node_inventory::holds::outbox"),
-    ("tasks::server_certificates", "region_node::node::server_certificates"),
+    ("tasks::server_certificates", "region_node::server_certificates"),
     ("tasks::vitals", "region_node::node::vitals"),
     ("traces", "region_node_orders::traces"),
 ];

@@ -129,6 +129,8 @@ pub const VITALS_GAP_MIN: Duration = Duration::from_millis(100);
 pub const VITALS_RETRY_PAUSE: Duration = Duration::from_secs(1);
 /// Time limit of a query for the console. Vitals must arrive also while the database hangs.
 pub const VITALS_QUERY_TIMEOUT: Duration = Duration::from_secs(2);
+/// Time for each attempt of a diagnosis. The longest makes five calls to the payment provider.
+pub const DIAGNOSIS_PROBE_TIMEOUT: Duration = Duration::from_secs(8);
 /// Period over which the rates in vitals are averaged, as the arbiters do for sales.
 pub const VITALS_RATE_PERIOD: Duration = Duration::from_secs(10);
 /// Interval for reading the certificate files for vitals.

@@ -56,13 +56,13 @@ impl TlsServer {
         servers
     }
 
-    fn name(&self) -> String {
+    pub(crate) fn name(&self) -> String {
         let product = if self.is_postgres { "postgres" } else { "redis" };
         format!("{product}://{}:{}", self.host, self.port)
     }
 
     /// The earliest end among the certificates that the server shows now.
-    async fn certificate_end(&self) -> anyhow::Result<SystemTime> {
+    pub(crate) async fn certificate_end(&self) -> anyhow::Result<SystemTime> {
         let mut stream = TcpStream::connect((self.host.as_str(), self.port)).await?;
         if self.is_postgres {
             stream.write_all(&POSTGRES_TLS_REQUEST).await?;

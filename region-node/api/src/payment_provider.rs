@@ -10,6 +10,21 @@ use std::collections::BTreeMap;
 /// The version of Stripe's API that all requests name and all response types follow.
 pub const STRIPE_API_VERSION: &str = "2024-06-20";
 
+/// The events that a webhook endpoint must select.
+pub const WEBHOOK_EVENTS: [&str; 11] = [
+    "payment_intent.succeeded",
+    "payment_intent.payment_failed",
+    "payment_intent.processing",
+    "payment_intent.canceled",
+    "charge.refunded",
+    "refund.updated",
+    "refund.failed",
+    "charge.refund.updated",
+    "charge.dispute.created",
+    "charge.dispute.updated",
+    "charge.dispute.closed",
+];
+
 /// Calls per second that one endpoint accepts unless the operator says otherwise: Stripe allows 25,
 /// of 100 in total (<https://docs.stripe.com/rate-limits>). A higher total keeps that ratio.
 pub fn default_endpoint_calls_per_s(calls_per_s: u32) -> u32 {

@@ -3,7 +3,9 @@
 
 use super::openapi;
 use crate::app::AppState;
-use crate::operators::{admin, order_history, sale_changes, settlement, webhook_messages};
+use crate::operators::{
+    admin, diagnosis, order_history, sale_changes, settlement, webhook_messages,
+};
 use crate::payment::{self, webhook};
 use crate::refunds::{self, open_refunds};
 use crate::regions::{buyer_limits, ticket_changes, ticket_copies};
@@ -99,6 +101,7 @@ pub fn admin_router(app: Arc<AppState>) -> Router {
         .route("/v1/ticket-copies/{ticket}/refund", post(refunds::api::refund_copy))
         .route("/v1/mails", get(webhook_messages::list_mails))
         .route("/v1/mails/replay", post(webhook_messages::replay_mails))
+        .route("/v1/diagnosis", get(diagnosis::get_diagnosis).post(diagnosis::pay_test_order))
         .route("/v1/drain", post(admin::start_draining))
         .route("/v1/resume", post(admin::stop_draining))
         .route("/metrics", get(admin::get_metrics))

@@ -2,6 +2,7 @@
 
 mod action;
 pub(crate) mod admin;
+pub(crate) mod diagnosis;
 mod ledger_snapshot;
 pub(crate) mod order_history;
 pub(crate) mod sale_changes;

@@ -7,6 +7,7 @@ pub mod buyer_tickets;
 pub mod concert;
 pub mod contact;
 pub mod definition;
+pub mod diagnosis;
 pub mod ledger;
 pub mod order_history;
 pub mod payment;

@@ -103,6 +103,13 @@ impl ArbiterClient {
         }
     }
 
+    /// Checks that this arbiter answers, and that each side trusts the other's certificate.
+    pub async fn check_connection(&self, arbiter: &Url) -> Result<(), reqwest::Error> {
+        let mut url = arbiter.clone();
+        url.set_path("/healthz");
+        self.client.get(url).send().await?.error_for_status().map(drop)
+    }
+
     /// Sends a report.
     pub(super) async fn sync(&mut self, body: &SyncBody) -> Result<SyncReply, ArbiterClientError> {
         self.post("sync", body, Duration::from_millis(body.wait_ms) + limits::RESPONSE_TIMEOUT)

@@ -68,6 +68,11 @@ impl BuyerMailer {
         })
     }
 
+    /// Logs in at the mail server, and sends no mail. `false` if the server then hangs up.
+    pub async fn check_login(&self) -> Result<bool, SmtpError> {
+        self.smtp.check_login().await
+    }
+
     /// Makes the links in mails open their order on any device.
     #[must_use]
     pub fn with_order_links(self, keys: Reloaded<NodeKeys>) -> Self {

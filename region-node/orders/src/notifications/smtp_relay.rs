@@ -31,6 +31,11 @@ impl SmtpRelay {
         Ok(Self(smtp.timeout(Some(limits::DELIVERY_TIMEOUT)).build()))
     }
 
+    /// Connects and logs in, and sends no mail.
+    pub(super) async fn check_login(&self) -> Result<bool, SmtpError> {
+        self.0.test_connection().await
+    }
+
     /// Makes one attempt.
     pub(super) async fn send(&self, message: Message) -> DeliveryResult {
         match tokio::time::timeout(limits::DELIVERY_TIMEOUT, self.0.send(message)).await {

@@ -29,7 +29,7 @@ const RATE_LIMIT_PAUSES_MS: [u64; 3] = [150, 300, 600];
 pub struct StripeClient {
     name: &'static str,
     base: Url,
-    key: Reloaded<SecretVersions>,
+    pub(super) key: Reloaded<SecretVersions>,
     pub(crate) client: reqwest::Client,
     /// Counts the calls.
     pub watch: ProviderWatch,

@@ -5,6 +5,7 @@
 //! What audits and definitions need too is in [`region_api::payment_provider`].
 
 mod client;
+mod diagnosis;
 mod errors;
 pub mod events;
 mod methods;

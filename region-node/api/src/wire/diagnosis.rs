@@ -1,0 +1,117 @@
+//! `/v1/diagnosis`: a node tries the servers in its configuration and reports facts. The command
+//! `doctor` judges them.
+
+use crate::body::{Checked, InvalidField};
+use crate::names::RegionName;
+use crate::units::Timestamp;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+
+/// Beginning of the names of the concerts of test purchases.
+pub const TEST_CONCERT_PREFIX: &str = "doctor-";
+
+/// The result of one attempt, or its error in words.
+pub type ProbeResult<T = ()> = Result<T, String>;
+
+/// Answer to `GET /v1/diagnosis`.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct NodeDiagnosis {
+    /// Region of the node.
+    pub region: RegionName,
+    /// `public.base_url`, without a trailing slash.
+    pub base_url: String,
+    /// When the request arrived, on the node's clock.
+    pub received_at: Timestamp,
+    /// Time from then until the answer.
+    pub took_ms: u64,
+    /// Reasons why the node is not ready. The status has them too, but needs the database.
+    pub missing: Vec<String>,
+    /// Risks with which the node still sells.
+    pub warnings: Vec<String>,
+    /// A new login at PostgreSQL, and its clock compared with the node's.
+    pub postgres: ProbeResult<ClockDifference>,
+    /// Connections to the arbiters, by URL.
+    pub arbiters: BTreeMap<String, ProbeResult>,
+    /// Connections to the other regions that are not written off.
+    pub peers: BTreeMap<RegionName, ProbeResult>,
+    /// Ends of the certificates in the node's files and of its databases, by path or URL.
+    pub certificates: BTreeMap<String, ProbeResult<Timestamp>>,
+    /// A login at the mail server; null if there is none.
+    pub mail: Option<ProbeResult>,
+    /// The payment provider; null if there is none.
+    pub provider: Option<ProviderDiagnosis>,
+}
+
+/// The difference between two clocks.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ClockDifference {
+    /// Positive if the other clock is ahead.
+    pub ahead_ms: i64,
+    /// Greatest error of the measurement.
+    pub error_ms: u64,
+}
+
+impl ClockDifference {
+    /// Compares `other_ms`, which was read at some moment of a round trip that began at `asked_ms`.
+    pub fn measure(asked_ms: u64, round_trip_ms: u64, other_ms: u64) -> Self {
+        let half_ms = round_trip_ms / 2;
+        Self { ahead_ms: other_ms as i64 - (asked_ms + half_ms) as i64, error_ms: half_ms + 1 }
+    }
+}
+
+/// The results of reading calls to the payment provider.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ProviderDiagnosis {
+    /// Mode of the API key.
+    pub mode: ProviderKeyMode,
+    /// If the key is accepted: the kinds of objects that a node needs and the key may not read.
+    pub forbidden: ProbeResult<Vec<String>>,
+    /// The account's webhook endpoints.
+    pub endpoints: ProbeResult<Vec<ProviderEndpoint>>,
+    /// `payments.webhooks_to_all_regions`
+    pub needs_own_endpoint: bool,
+}
+
+/// Whether an API key moves real money.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum ProviderKeyMode {
+    /// Stripe's test mode, or the sandbox.
+    Test,
+    /// Real money.
+    Live,
+    /// An unknown kind of key, to be treated as a live one.
+    #[serde(other)]
+    Unclear,
+}
+
+/// A webhook endpoint, with the fields of <https://docs.stripe.com/api/webhook_endpoints>.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ProviderEndpoint {
+    /// Its address, without credentials and query.
+    pub url: String,
+    /// `enabled` or `disabled`.
+    pub status: String,
+    /// Names of events, or `*`.
+    pub enabled_events: Vec<String>,
+    /// Null for the account's default version.
+    pub api_version: Option<String>,
+}
+
+/// Body of `POST /v1/diagnosis`.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct TestPaymentRequest {
+    /// The payment intent to confirm with the test card.
+    pub intent: String,
+}
+
+impl Checked for TestPaymentRequest {
+    fn check(&self) -> Result<(), InvalidField> {
+        let is_allowed = |byte: u8| byte.is_ascii_alphanumeric() || byte == b'_';
+        if self.intent.starts_with("pi_") && self.intent.bytes().all(is_allowed) {
+            return Ok(());
+        }
+        Err(InvalidField::new("intent", "must be the id of a payment intent"))
+    }
+}

@@ -1,0 +1,106 @@
+//! Calls that check an installation. Only [`StripeClient::pay_with_test_card`] writes.
+
+use super::StripeClient;
+use crate::provider::ProviderError;
+use region_api::wire::diagnosis::{ProviderEndpoint, ProviderKeyMode, TEST_CONCERT_PREFIX};
+use serde::Deserialize;
+use serde::de::IgnoredAny;
+use url::{Position, Url};
+
+/// The objects that a node uses besides payment intents.
+const USED_OBJECTS: [&str; 4] = ["checkout/sessions", "refunds", "disputes", "events"];
+
+#[derive(Deserialize)]
+struct EndpointListResponse {
+    data: Vec<ProviderEndpoint>,
+}
+
+impl StripeClient {
+    /// The mode of the active key.
+    pub fn key_mode(&self) -> ProviderKeyMode {
+        mode_of(self.name(), self.key.load().active().reveal())
+    }
+
+    /// Checks the key. Returns the kinds of objects that a node needs and the key may not read.
+    pub async fn find_forbidden_objects(&self) -> Result<Vec<String>, ProviderError> {
+        let mut forbidden = Vec::new();
+        for objects in USED_OBJECTS {
+            let path: Vec<&str> = objects.split('/').collect();
+            let request = self.client.get(self.url(&path)?).query(&[("limit", "1")]);
+            if self.call(request).await?.status() == reqwest::StatusCode::FORBIDDEN {
+                forbidden.push(objects.to_owned());
+            }
+        }
+        self.list_payments(0..=1, None).await?;
+        Ok(forbidden)
+    }
+
+    /// Lists the account's webhook endpoints. Stripe allows fewer than fit on one page.
+    pub async fn list_webhook_endpoints(&self) -> Result<Vec<ProviderEndpoint>, ProviderError> {
+        let request = self.client.get(self.url(&["webhook_endpoints"])?).query(&[("limit", "100")]);
+        let EndpointListResponse { mut data } = self.send(request).await?;
+        for endpoint in &mut data {
+            // The endpoints of other programs may have credentials in their addresses.
+            let Ok(url) = Url::parse(&endpoint.url) else { continue };
+            let place = &url[Position::BeforeHost..Position::AfterPath];
+            endpoint.url = format!("{}://{place}", url.scheme());
+        }
+        Ok(data)
+    }
+
+    /// Pays an order of a test concert. Refuses without a call unless the key is a test key.
+    pub async fn pay_with_test_card(
+        &self,
+        intent: &str,
+        return_url: &str,
+    ) -> Result<(), ProviderError> {
+        let refusal = |message: &str| ProviderError::Refused {
+            code: "not_a_test".to_owned(),
+            message: message.to_owned(),
+        };
+        if self.key_mode() != ProviderKeyMode::Test {
+            return Err(refusal("the API key is not a test key"));
+        }
+        let metadata = self.retrieve_payment(intent).await?.metadata;
+        if !metadata.is_some_and(|order| order.concert.starts_with(TEST_CONCERT_PREFIX)) {
+            return Err(refusal("the payment is not for a test concert"));
+        }
+
+        let url = self.url(&["payment_intents", intent, "confirm"])?;
+        let form = [("payment_method", "pm_card_visa"), ("return_url", return_url)];
+        let _: IgnoredAny = self.send(self.client.post(url).form(&form)).await?;
+        Ok(())
+    }
+}
+
+/// The provider's name alone proves nothing: `payments.api_url` of a "sandbox" may be Stripe's.
+fn mode_of(provider: &str, key: &str) -> ProviderKeyMode {
+    match key.get(..8) {
+        Some("sk_live_" | "rk_live_") => ProviderKeyMode::Live,
+        Some("sk_test_" | "rk_test_") => ProviderKeyMode::Test,
+        _ if provider == "sandbox" && key.starts_with("sk_sandbox_") => ProviderKeyMode::Test,
+        _ => ProviderKeyMode::Unclear,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use ProviderKeyMode::{Live, Test, Unclear};
+
+    #[test]
+    fn only_known_prefixes_make_a_test_key() {
+        for (provider, key, mode) in [
+            ("stripe", "sk_test_1", Test),
+            ("stripe", "rk_test_1", Test),
+            ("sandbox", "sk_sandbox_1", Test),
+            ("stripe", "rk_live_sk_test_1", Live),
+            ("sandbox", "sk_live_1", Live),
+            ("stripe", "sk_sandbox_1", Unclear),
+            ("stripe", "sk_org_1", Unclear),
+            ("sandbox", "sk", Unclear),
+        ] {
+            assert_eq!(mode_of(provider, key), mode, "{provider} {key}");
+        }
+    }
+}
