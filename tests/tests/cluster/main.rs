@@ -15,6 +15,7 @@ mod certificates;
 mod commands;
 mod dashboard;
 mod docker;
+mod doctor;
 mod drill;
 mod growth;
 mod import;

@@ -151,6 +151,7 @@ const ALLOWED_DEPENDENCIES: &[(&str, &[&str])] = &[
             "operator",
         ],
     ),
+    ("doctor", &["common", "region-api", "arbiter-api", "cluster", "operator"]),
     ("harness", &["cluster", "sandbox", "local"]),
     (
         "tests",

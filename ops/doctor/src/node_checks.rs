@@ -1,0 +1,191 @@
+//! Judges a node's diagnosis and status, apart from clocks and payments.
+
+use crate::certificates::INTERNAL;
+use crate::check::{CheckLine, NamedCheck};
+use crate::limits::ARBITER_SILENCE_MAX_MS;
+use region_api::RegionName;
+use region_api::wire::NodeStatus;
+use region_api::wire::diagnosis::{NodeDiagnosis, ProbeResult};
+
+/// `regions` are all that answer.
+pub(crate) fn judge(name: &str, node: &NodeDiagnosis, regions: &[&RegionName]) -> Vec<CheckLine> {
+    let mut lines = vec![match &node.postgres {
+        Ok(_) => NamedCheck("postgres", name).ok("accepts a new login"),
+        Err(error) => postgres_failure(name, error),
+    }];
+    if !node.missing.iter().any(|problem| problem.to_lowercase().contains("redis")) {
+        lines.push(NamedCheck("redis", name).ok("takes joins"));
+    }
+    let is_new = |problem: &&String| node.postgres.is_ok() || !problem.starts_with("postgres");
+    lines.extend(node.missing.iter().filter(is_new).map(|problem| judge_problem(name, problem)));
+    for warning in &node.warnings {
+        let fix = "change this before a real sale, unless you accept the risk";
+        lines.push(NamedCheck("settings", name).warning(warning, fix));
+    }
+    lines.extend(judge_links(name, node, regions));
+    lines.extend(judge_certificates(name, node));
+    lines.push(judge_mail(name, node.mail.as_ref()));
+    lines
+}
+
+pub(crate) fn judge_status(name: &str, status: &anyhow::Result<NodeStatus>) -> CheckLine {
+    let check = NamedCheck("node", name);
+    let status = match status {
+        Ok(status) => status,
+        Err(error) => {
+            return check.failed(format!("no status: {error:#}"), "mend its databases first");
+        }
+    };
+    if let Some(arbiter) = &status.arbiter {
+        let recent = arbiter.last_contact.map(|at| at.plus_ms(ARBITER_SILENCE_MAX_MS));
+        if !arbiter.registered || recent.is_none_or(|until| until < status.as_of) {
+            let fix = format!(
+                "mend its links to the arbiters; if the region is new, run `cargo ops region add \
+                 {}`. The node's log has the arbiters' answer",
+                status.region
+            );
+            return check.failed("the arbiters have accepted no report lately", &fix);
+        }
+    }
+    match status.concerts.iter().find_map(|it| Some((&it.concert, it.halted.as_ref()?))) {
+        Some((concert, why)) => {
+            check.failed(format!("{concert} is halted: {why}"), "follow `cargo ops status`")
+        }
+        None => check.ok(format!("runs version {}", status.version)),
+    }
+}
+
+pub(crate) fn postgres_failure(name: &str, error: &str) -> CheckLine {
+    let check = NamedCheck("postgres", name);
+    let fixes = [
+        ("password", "write the role's password into postgres.password_file, and restart the node"),
+        ("pg_hba", "allow the node's address and role in pg_hba.conf, and reload PostgreSQL"),
+        ("does not exist", "create it, or correct postgres.user and postgres.database"),
+        ("too many", "raise max_connections, or lower postgres.pool_size"),
+        ("connection slots", "raise max_connections, or lower postgres.pool_size"),
+    ];
+    match fixes.iter().find(|(words, _)| error.contains(words)) {
+        Some((_, fix)) => check.failed(error, fix),
+        None => check.unreachable(error, "postgres.host"),
+    }
+}
+
+/// Judges a reason why a node is not ready.
+fn judge_problem(name: &str, problem: &str) -> CheckLine {
+    let (node, redis) = (NamedCheck("node", name), NamedCheck("redis", name));
+    let (kind, detail) = problem.split_once(": ").unwrap_or((problem, problem));
+    if let Some(setting) = kind.strip_prefix("unsafe setting ") {
+        let fix = format!("change {setting} at that server and in its configuration file");
+        return NamedCheck("settings", name).failed(detail, &fix);
+    }
+    let says = |word: &str| detail.to_lowercase().contains(word);
+    match kind {
+        "redis" if says("authentic") || says("password") => redis
+            .failed(detail, "correct redis.password_file or redis.username, and restart the node"),
+        "redis" if says("replica is missing") => {
+            redis.failed(detail, "start the replica, or lower redis.wait_replicas")
+        }
+        "redis" => redis.unreachable(detail, "redis.urls"),
+        "postgres" => postgres_failure(name, detail),
+        "role intake" => node.skipped(problem),
+        _ if kind.contains("draining") => node.warning(
+            problem,
+            "end it with `cargo ops region resume`, or `POST /v1/resume` at a single node",
+        ),
+        _ => node.failed(problem, "follow `cargo ops status` and the node's log"),
+    }
+}
+
+fn judge_links(name: &str, node: &NodeDiagnosis, regions: &[&RegionName]) -> Vec<CheckLine> {
+    let link = |check: &'static str, to: &str, key: &str, result: &ProbeResult| {
+        let subject = format!("{name} to {to}");
+        let check = NamedCheck(check, &subject);
+        match result {
+            Ok(()) => check.ok("connects, with trusted certificates"),
+            Err(error) => check.unreachable(error, key),
+        }
+    };
+    let mut lines = Vec::new();
+    for (url, result) in &node.arbiters {
+        lines.push(link("arbiter", url, "arbiter.urls", result));
+    }
+    for (peer, result) in &node.peers {
+        lines.push(link("peer", peer.as_str(), &format!("peers.{peer}"), result));
+    }
+
+    let check = NamedCheck("peer", name);
+    for &region in regions {
+        if *region != node.region && !node.arbiters.is_empty() && !node.peers.contains_key(region) {
+            let fix = format!("set peers.{region}, and restart the node");
+            lines.push(check.failed(format!("has no address of {region}"), &fix));
+        }
+    }
+    if !lines.iter().any(|line| line.check == "peer") {
+        lines.push(check.skipped("[peers] is not configured"));
+    }
+    lines
+}
+
+/// One line for each certificate with a problem, or else for the first to end.
+fn judge_certificates(name: &str, node: &NodeDiagnosis) -> Vec<CheckLine> {
+    let check = NamedCheck("certificate", name);
+    let mut ends: Vec<_> = node.certificates.iter().collect();
+    ends.sort_by_key(|(_, end)| end.as_ref().ok().copied());
+    let lines = ends.into_iter().map(|(place, end)| match end {
+        Ok(end) => INTERNAL.judge(name, place, *end),
+        Err(error) if place.contains("://") => {
+            check.unreachable(format!("{place}: {error}"), "its address at the node")
+        }
+        Err(error) => check.failed(format!("{place}: {error}"), "copy the file to the node again"),
+    });
+    let (problems, sound): (Vec<_>, Vec<_>) = lines.partition(|line| line.fix.is_some());
+    if !problems.is_empty() {
+        return problems;
+    }
+    vec![sound.into_iter().next().unwrap_or_else(|| check.skipped("none is configured"))]
+}
+
+fn judge_mail(name: &str, login: Option<&ProbeResult>) -> CheckLine {
+    let check = NamedCheck("mail", name);
+    match login {
+        None => check.skipped("[mail] is not configured, so buyers get no mails"),
+        Some(Ok(())) => check.ok("the server accepts the node; no mail was sent"),
+        // SMTP's codes 530 to 538 are about the login.
+        Some(Err(error)) if error.contains("(53") || error.contains("authentication") => {
+            let fix = "correct mail.password_file or the user in mail.smtp_url; restart the node";
+            check.failed(error, fix)
+        }
+        Some(Err(error)) => check.unreachable(error, "mail.smtp_url"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::check::CheckVerdict::{Failed, Skipped, Warning};
+
+    #[test]
+    fn each_reason_for_not_being_ready_has_its_own_fix() {
+        for (problem, result, fix) in [
+            ("redis: a:1 (Password authentication failed)", Failed, "redis.password_file"),
+            ("redis: a:1 (a replica is missing)", Failed, "redis.wait_replicas"),
+            ("redis: a:1 (Connection refused)", Failed, "redis.urls"),
+            ("postgres: not read for 9 s", Failed, "postgres.host"),
+            ("unsafe setting fsync: fsync is off", Failed, "change fsync"),
+            ("draining, as requested by an operator", Warning, "resume"),
+            ("role intake: this node accepts no reservations", Skipped, ""),
+            ("a reason of a later release", Failed, "status"),
+        ] {
+            let line = judge_problem("east", problem);
+            assert_eq!(line.result, result, "{line}");
+            assert!(line.fix.unwrap_or_default().contains(fix), "{problem}");
+        }
+    }
+
+    #[test]
+    fn a_refused_mail_login_names_the_password() {
+        let refused = Err("permanent error (535): 5.7.8 Bad credentials".to_owned());
+        assert!(judge_mail("east", Some(&refused)).to_string().contains("mail.password_file"));
+        assert_eq!(judge_mail("east", None).result, Skipped);
+    }
+}

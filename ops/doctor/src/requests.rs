@@ -1,0 +1,48 @@
+//! HTTP with time limits, whose errors keep the status and the cause and give no advice.
+
+use crate::limits::{CONNECT_TIMEOUT, REQUEST_TIMEOUT};
+use anyhow::{Context as _, Result, anyhow};
+use common::errors::root_cause;
+use region_api::Problem;
+use reqwest::{Client, ClientBuilder, RequestBuilder, Response, StatusCode};
+use serde::de::DeserializeOwned;
+use std::path::Path;
+
+/// A client that trusts the system's authorities and those in `ca_file`, which `key` names.
+pub(crate) fn client_trusting(key: &str, ca_file: Option<&Path>) -> Result<Client> {
+    common::server::install_crypto_provider();
+    let mut authorities = Vec::new();
+    if let Some(file) = ca_file {
+        for certificate in common::tls::read_certificates(key, file)? {
+            authorities.push(reqwest::Certificate::from_der(&certificate)?);
+        }
+    }
+    build_client(Client::builder().tls_certs_merge(authorities))
+}
+
+/// Follows no redirects, like the provider when it sends webhooks.
+pub(crate) fn build_client(builder: ClientBuilder) -> Result<Client> {
+    let builder = builder.tls_info(true).redirect(reqwest::redirect::Policy::none());
+    Ok(builder.connect_timeout(CONNECT_TIMEOUT).timeout(REQUEST_TIMEOUT).build()?)
+}
+
+pub(crate) async fn send(request: RequestBuilder) -> Result<Response> {
+    request.send().await.map_err(|error| anyhow!(root_cause(&error)))
+}
+
+/// Reads a successful answer. The error of any other answer has its [`status_of`].
+pub(crate) async fn fetch<T: DeserializeOwned>(request: RequestBuilder) -> Result<T> {
+    let response = send(request).await?;
+    let status = response.status();
+    if status.is_success() {
+        return response.json().await.context("unexpected answer");
+    }
+    Err(match response.json::<Problem>().await {
+        Ok(problem) => anyhow::Error::msg(problem.detail).context(status),
+        Err(_) => anyhow::Error::msg(status),
+    })
+}
+
+pub(crate) fn status_of(error: &anyhow::Error) -> Option<u16> {
+    error.downcast_ref::<StatusCode>().map(StatusCode::as_u16)
+}
