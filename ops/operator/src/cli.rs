@@ -1,0 +1,84 @@
+//! The part of the command line that `boxoffice` and `cargo ops` share.
+
+use crate::CommandContext;
+use clap::Subcommand;
+
+/// The commands of this crate. A program flattens them into its own.
+#[derive(Debug, Subcommand)]
+#[command(about = None, long_about = None)]
+pub enum OperatorCommand {
+    /// Start a local cluster, or the parts of it that are not running
+    Up(crate::up::UpArgs),
+    /// Stop the local cluster
+    Down(crate::down::DownArgs),
+    /// Show the state of all servers, and the tickets sold and available
+    Status(crate::status::StatusArgs),
+    /// Watch the sale on one screen, as in the console
+    Dashboard(crate::dashboard::DashboardArgs),
+    /// Manage concerts: create, import, list, change, pause, cancel, settle, archive
+    Concert(crate::concert::ConcertArgs),
+    /// Export or delete a person's data
+    People(crate::people::PeopleArgs),
+    /// Show where a concert's tickets are, and move them between regions
+    Quota(crate::quota::QuotaArgs),
+    /// Show, add, drain or write off regions, and promote their standby servers
+    Region(crate::region::RegionArgs),
+    /// Show the arbiters, add or remove them, and back up their state
+    Arbiter(crate::arbiter::ArbiterArgs),
+    /// Make encrypted backups of regions and arbiters, and restore them
+    Backup(crate::backup::BackupArgs),
+    /// Create, rotate and revoke the keys that sign sessions, reservation ids and tickets
+    Keys(crate::keys::KeysArgs),
+    /// Issue, renew and revoke the certificates of regions, arbiters and operators
+    Certificate(crate::certificate::CertificateArgs),
+    /// Send simulated buyers, then verify the books
+    Load(load::LoadOptions),
+    /// Verify the books of all regions against the ledgers and the arbiters' logs
+    Verify(crate::verify_command::VerifyArgs),
+    /// Show which region buyers are sent to, and drain regions
+    Edge(crate::edge::EdgeArgs),
+    /// Run a payment provider that moves no money
+    Sandbox(crate::sandbox::SandboxArgs),
+    /// Run a mail server that delivers nothing and shows its mails in a browser
+    MailViewer(crate::mail_viewer::MailViewerArgs),
+    /// Show one buyer's way from the click to the ticket, with times
+    Trace(crate::trace::TraceArgs),
+    /// Check whether tickets are genuine, and refund them
+    Ticket(crate::ticket::TicketArgs),
+    /// Show refunds that have not arrived, and resolve those that failed
+    Refund(crate::refund::OpenRefundArgs),
+    /// Show the messages to the seller's own system, and send them again
+    Webhook(crate::webhook::WebhookArgs),
+    /// Show the mails to buyers, and send them again
+    Mail(crate::webhook::WebhookArgs),
+}
+
+impl OperatorCommand {
+    /// Runs the command.
+    pub async fn run(self, context: &CommandContext) -> anyhow::Result<()> {
+        match self {
+            Self::Up(args) => crate::up::run(context, args).await,
+            Self::Down(args) => crate::down::run(context, args).await,
+            Self::Status(args) => crate::status::run(context, args).await,
+            Self::Dashboard(args) => crate::dashboard::run(context, args).await,
+            Self::Concert(args) => crate::concert::run(context, args).await,
+            Self::People(args) => crate::people::run(context, args).await,
+            Self::Quota(args) => crate::quota::run(context, args).await,
+            Self::Region(args) => crate::region::run(context, args).await,
+            Self::Arbiter(args) => crate::arbiter::run(context, args).await,
+            Self::Backup(args) => crate::backup::run(context, args).await,
+            Self::Keys(args) => crate::keys::run(context, args).await,
+            Self::Certificate(args) => crate::certificate::run(context, args).await,
+            Self::Load(options) => crate::load_command::run(context, options).await,
+            Self::Verify(args) => crate::verify_command::run(context, args).await,
+            Self::Edge(args) => crate::edge::run(context, args).await,
+            Self::Sandbox(args) => crate::sandbox::run(context, args).await,
+            Self::MailViewer(args) => crate::mail_viewer::run(context, args).await,
+            Self::Refund(args) => crate::refund::run(context, args).await,
+            Self::Ticket(args) => crate::ticket::run(context, args).await,
+            Self::Trace(args) => crate::trace::run(context, args).await,
+            Self::Mail(args) => crate::webhook::run_for_mails(context, args).await,
+            Self::Webhook(args) => crate::webhook::run(context, args).await,
+        }
+    }
+}
