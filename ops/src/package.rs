@@ -152,11 +152,11 @@ impl TargetSystem {
             [] => String::new(),
             _ => format!("Recommends: {}\n", recommended.join(", ")),
         };
-        // systemd 250 is the first that makes copies of all secrets in a folder.
+        // systemd 252 is the first that gives the secrets to `ExecStartPre`.
         format!(
             "Package: {name}\nVersion: {version}\nArchitecture: {architecture}\n\
              Maintainer: Boxoffice\nSection: net\nPriority: optional\n\
-             Depends: ca-certificates, libc6 (>= {c_library}), libgcc-s1, systemd (>= 250), \
+             Depends: ca-certificates, libc6 (>= {c_library}), libgcc-s1, systemd (>= 252), \
              tzdata\n\
              {recommends}Description: {summary}\n"
         )

@@ -27,6 +27,7 @@ check() {
     install -m 0644 "/usr/share/$name/config.example.toml" "$etc/config.toml"
     install -m 0640 tls/ca.pem "tls/$2.pem" "tls/$2-key.pem" "$etc/tls/"
     start=$(sed -n 's/^ExecStart=//p' "/usr/lib/systemd/system/$name.service")
+    grep -Fx "ExecStartPre=$start --check" "/usr/lib/systemd/system/$name.service"
     fails as "$name" $start --check
     for secret in $(sed -n 's|.*\.service/secret_\(.*\)".*|\1|p' "$etc/config.toml"); do
         (umask 077; head -c 32 /dev/urandom | md5sum | cut -c-32 > "$etc/secrets/$secret")
