@@ -16,6 +16,7 @@ pub mod logging;
 mod metric_names;
 pub mod metrics;
 pub mod open_files;
+pub mod program_name;
 pub mod reloaded;
 pub mod secret_versions;
 pub mod secrets;

@@ -23,7 +23,7 @@ use std::path::{Path, PathBuf};
 #[derive(Debug, thiserror::Error)]
 pub enum ClusterError {
     /// No cluster is running, or it does not answer.
-    #[error("{0}")]
+    #[error("{}", common::program_name::in_message(.0))]
     Unreachable(String),
     /// The cluster has no such server.
     #[error("{0}")]

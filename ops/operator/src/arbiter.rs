@@ -297,7 +297,7 @@ fn print_cluster(view: &ClusterView) {
         .cloned()
         .chain(view.behind.iter().map(|(region, why)| format!("{region}: {why}")))
     {
-        output::line(format_args!("! {problem}. {RECOVER}"));
+        output::advice(format_args!("! {problem}. {RECOVER}"));
     }
 }
 

@@ -4,6 +4,7 @@
 use crate::CommandContext;
 use arbiter_api::{CommandReply, ReplyMeta};
 use comfy_table::{Cell, CellAlignment, ContentArrangement, Row, Table, presets};
+use common::program_name;
 use indicatif::{ProgressBar, ProgressStyle};
 use region_api::Timestamp;
 use serde::Serialize;
@@ -22,9 +23,14 @@ pub fn json(value: &impl Serialize) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Prints a message for the user on standard error.
+/// Prints a line of the result that advises a command, see [`program_name::in_message`].
+pub fn advice(text: impl std::fmt::Display) {
+    line(program_name::in_message(text));
+}
+
+/// Prints a message for the user on standard error. Its commands name the running program.
 pub fn note(text: impl std::fmt::Display) {
-    let _ = writeln!(std::io::stderr(), "{text}");
+    let _ = writeln!(std::io::stderr(), "{}", program_name::in_message(text));
 }
 
 /// Creates a table with these headings.

@@ -225,7 +225,8 @@ async fn forget(
     if remaining > 0 || !forgotten.failed.is_empty() {
         // The contacts that led from an address to these hashes are gone.
         let options: String = person.users.iter().map(|hash| format!(" --hash {hash}")).collect();
-        output::note(format_args!("to repeat this: cargo ops people forget{options}"));
+        let program = common::program_name::name();
+        output::note(format_args!("to repeat this: {program} people forget{options}"));
     }
     if context.json {
         let answer = json!({ "deleted": forgotten.answered, "reservations_remaining": remaining });

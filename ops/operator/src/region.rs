@@ -233,10 +233,10 @@ fn print_remarks(overview: &RegionOverview) {
         output::line(format_args!("{region}: {heir} has the tickets from before its write-off"));
     }
     if let Some(behind) = &overview.behind {
-        output::line(format_args!("{region}: {behind}. {RECOVER}"));
+        output::advice(format_args!("{region}: {behind}. {RECOVER}"));
     }
     if overview.awaited {
-        output::line(format_args!(
+        output::advice(format_args!(
             "{region}: the arbiters were restored from a backup and grant no tickets until this \
              region has registered again: start its nodes. If its database can never commit again: \
              `cargo ops region write-off {region} --fenced HOW --sold-in-total N --sold POOL=N …`"
@@ -245,7 +245,7 @@ fn print_remarks(overview: &RegionOverview) {
         && overview.state != RegionState::WrittenOff
         && overview.identity.is_some()
     {
-        output::line(format_args!(
+        output::advice(format_args!(
             "{region}: silent; it keeps its tickets. `cargo ops region quarantine {region}` lists \
              them and the possible actions"
         ));
@@ -312,7 +312,7 @@ fn print_quarantine(overview: &RegionOverview) {
         table.add_row([pool.concert.to_string(), pool.tier.to_string(), tickets.to_string()]);
     }
     output::line(table);
-    output::line(format_args!(
+    output::advice(format_args!(
         "The region may still be selling them, however long it is silent. They are available \
          again as soon as it reports. If its database can never commit again: `cargo ops region \
          write-off {region} --fenced HOW --sold POOL=N …`"

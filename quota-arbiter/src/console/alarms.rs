@@ -50,6 +50,9 @@ pub(crate) fn alarms(facts: &SaleFacts) -> Vec<ConsoleAlarm> {
         next_step: "When the reason is gone, allow grants again:".to_owned(),
         command: Some(format!("cargo ops quota thaw {name}")),
     }));
+    for command in alarms.iter_mut().filter_map(|alarm| alarm.command.as_mut()) {
+        *command = common::program_name::in_command(command);
+    }
     alarms.sort_by_key(|alarm| !alarm.is_urgent);
     alarms
 }

@@ -52,12 +52,12 @@ pub(crate) struct ReadinessFix {
 }
 
 pub(crate) fn failed(finding: String, fix: &'static str, command: Option<&str>) -> CheckOutcome {
-    let command = command.map(str::to_owned);
+    let command = command.map(common::program_name::in_command);
     CheckOutcome::Open(ReadinessFix { is_known: true, finding, fix, command })
 }
 
 pub(crate) fn not_known(finding: String, fix: &'static str, command: Option<&str>) -> CheckOutcome {
-    let command = command.map(str::to_owned);
+    let command = command.map(common::program_name::in_command);
     CheckOutcome::Open(ReadinessFix { is_known: false, finding, fix, command })
 }
 

@@ -187,7 +187,8 @@ pub(super) async fn write_off_command(
         let detail = format!(
             "sold_in_total: the arbiters were restored and do not know which concerts {region} has \
              sold. Count its sold tickets of all concerts (count-sales.sql does), and add \
-             --sold-in-total to `cargo ops region write-off`"
+             --sold-in-total to `{} region write-off`",
+            common::program_name::name()
         );
         return Err(Refusal::new(Code::Conflict, detail));
     }

@@ -143,7 +143,7 @@ impl KeyRingFile {
         let text = read_secret(CONFIGURATION_KEY, &self.path)?;
         let ring = KeyRing::from_json(text.reveal().as_bytes()).map_err(|error| error.to_string());
         let ring = ring.and_then(|ring| self.check(ring, in_use)).map_err(|problem| {
-            let problem = format!("{problem}; see `cargo ops keys --help`");
+            let problem = format!("{problem}; see `{} keys --help`", common::program_name::name());
             ConfigError::in_file(CONFIGURATION_KEY, &self.path, problem)
         })?;
         let keys = NodeKeys::new(ring);

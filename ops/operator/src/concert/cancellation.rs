@@ -102,6 +102,7 @@ impl ClusterAccount {
                 (count(|part| part.disputed), "refunds that wait for the end of a dispute"),
             ] {
                 if number > 0 {
+                    let what = common::program_name::in_message(what);
                     open.push(format!("{region} has {number} {what}"));
                 }
             }

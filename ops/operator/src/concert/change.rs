@@ -142,8 +142,8 @@ pub async fn run(context: &CommandContext, cluster: &ClusterFile, args: ChangeAr
         && order.cancelled_at.is_none()
         && (is_sale_over || change.to.sale_ends_at().is_some_and(|at| at <= now()))
     {
-        let name = &args.name;
-        output::note(format_args!("The sale is over. To sell on: cargo ops concert reopen {name}"));
+        let (program, name) = (common::program_name::name(), &args.name);
+        output::note(format_args!("The sale is over. To sell on: {program} concert reopen {name}"));
     }
     let saved = wait_until_saved(cluster, cluster.region(None)?, &args.name, &change.to);
     print(context, &saved.await?)

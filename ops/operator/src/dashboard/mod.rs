@@ -17,6 +17,7 @@ use anyhow::Result;
 use arbiter_api::SalesOverview;
 use cluster::ClusterFile;
 use cluster::arbiter_client::ArbiterClient;
+use common::program_name::in_message;
 use region_api::ConcertName;
 use screen::{DashboardState, ScreenSize};
 use std::io::IsTerminal as _;
@@ -85,7 +86,7 @@ async fn show(
                     (state.overview, state.problem) = (overview, None);
                     answered_at = Instant::now();
                 }
-                Err(error) => state.problem = Some(format!("{error:#}")),
+                Err(error) => state.problem = Some(in_message(format!("{error:#}"))),
             },
         }
     }

@@ -121,7 +121,8 @@ fn alarms(alarms: &[ConsoleAlarm], columns: usize, rows: usize) -> Vec<TextLine>
             if number < with_step {
                 lines.extend(wrap(TextTone::Plain, &alarm.next_step, columns));
                 let command = alarm.command.as_deref().unwrap_or_default();
-                lines.extend(wrap(TextTone::Strong, command, columns));
+                let command = common::program_name::in_command(command);
+                lines.extend(wrap(TextTone::Strong, &command, columns));
             }
         }
         lines

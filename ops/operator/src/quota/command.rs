@@ -186,7 +186,7 @@ async fn show_all(
         };
     }
     if views.is_empty() {
-        output::line("no concerts; create one with `cargo ops concert create`");
+        output::advice("no concerts; create one with `cargo ops concert create`");
     }
     for view in &views {
         show::print(view);

@@ -25,7 +25,7 @@ pub fn text(view: &QuotaView) -> String {
     }
     lines.push(table.to_string());
     for tier in &view.tiers {
-        lines.extend(remarks(tier));
+        lines.extend(remarks(tier).into_iter().map(common::program_name::in_message));
     }
     lines.join("\n")
 }

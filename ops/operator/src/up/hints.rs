@@ -47,13 +47,14 @@ pub(super) fn print_addresses(cluster: &ClusterFile) {
 
 /// Prints the next commands.
 pub(super) fn print_next_steps(home: &ClusterHome, has_demo: bool) {
+    let program = common::program_name::name();
     output::line("");
     if has_demo {
         output::line("Buy a ticket:    open the shop in a browser");
-        output::line("Simulate buyers: cargo ops load --concert demo --users 2000");
+        output::line(format_args!("Simulate buyers: {program} load --concert demo --users 2000"));
     }
     output::line(format_args!(
-        "Stop:            cargo ops down   (keeps data and logs in {})",
+        "Stop:            {program} down   (keeps data and logs in {})",
         home.path().display()
     ));
 }

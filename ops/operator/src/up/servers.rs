@@ -246,7 +246,7 @@ fn ensure_address_free(address: SocketAddr, folder: &Path, name: &str) -> Result
         Ok(_) => Ok(()),
         Err(error) if error.kind() == std::io::ErrorKind::AddrInUse => bail!(
             "another program listens on {address}: find it with `ss -ltnp` and stop it. A cluster \
-             of another source tree is stopped by `cargo ops down` there"
+             in another folder is stopped by `cargo ops --home FOLDER down`"
         ),
         Err(error) => Err(error).with_context(|| format!("binding {address}")),
     }

@@ -130,9 +130,9 @@ fn unavailable_page(error: &NodeUnavailable) -> MessagePage {
     };
     let text = "Regions sell the tickets that they have, but no tickets move between them. This \
                 page tries again by itself. If this lasts longer than a minute, start the arbiters \
-                that are down: more than half of them must run and reach each other (cargo ops \
-                arbiter status).";
-    MessagePage { heading, text: text.to_owned(), reload_s: Some(RELOAD_S) }
+                that are down: more than half of them must run and reach each other";
+    let text = format!("{text} ({} arbiter status).", common::program_name::name());
+    MessagePage { heading, text, reload_s: Some(RELOAD_S) }
 }
 
 impl<'a> OverviewPage<'a> {
