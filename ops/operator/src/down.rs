@@ -1,7 +1,7 @@
 //! `ops down`: stops a local cluster. With `--wipe` it also removes the data.
 
-use crate::CommandContext;
 use crate::output::{self, ProgressStep};
+use crate::{CommandContext, CommandFailure};
 use anyhow::{Context as _, Result};
 use cluster::home::ClusterHome;
 use cluster::layout::{ArbiterLayout, EdgeLayout, REGIONS};
@@ -37,6 +37,7 @@ struct ClusterProcess {
 /// Stops all servers. Nodes are stopped before the databases that they use.
 pub async fn run(context: &CommandContext, args: DownArgs) -> Result<()> {
     let home = &context.home;
+    refuse_installation(home)?;
     if !home.path().exists() {
         output::note(format_args!("nothing to stop: {} does not exist", home.path().display()));
         return report(context, StopResult { stopped: Vec::new(), wiped: false });
@@ -58,6 +59,20 @@ pub async fn run(context: &CommandContext, args: DownArgs) -> Result<()> {
         wipe(home)?;
     }
     report(context, StopResult { stopped, wiped: args.wipe })
+}
+
+/// Refuses a folder that `init` wrote. `up` would replace its `cluster.json`, `down` would remove
+/// that file, and `down --wipe` the master keys.
+pub(crate) fn refuse_installation(home: &ClusterHome) -> Result<()> {
+    if !home.subfolder("sites").exists() {
+        return Ok(());
+    }
+    let why = format!(
+        "{} contains the keys of an installation (`init` wrote sites/), so nothing was changed. \
+         `up` and `down` are for a local trial: name another folder with --home",
+        home.path().display()
+    );
+    Err(CommandFailure::Usage(why).into())
 }
 
 fn report(context: &CommandContext, result: StopResult) -> Result<()> {

@@ -45,6 +45,7 @@ pub struct UpArgs {
 /// Starts the servers that are not running and waits until all are ready.
 pub async fn run(context: &CommandContext, args: UpArgs) -> Result<()> {
     let home = &context.home;
+    crate::down::refuse_installation(home)?;
     let before = ClusterFile::read(home).ok();
     let regions = RegionLayout::first(region_count(&args, before.as_ref()));
     schema::check(home, &regions)?;
