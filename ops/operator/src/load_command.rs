@@ -13,7 +13,9 @@ use region_api::ConcertName;
 /// Runs the command. Exit code 1 if an invariant is broken or a response breaks the API.
 pub async fn run(context: &CommandContext, options: LoadOptions) -> Result<()> {
     let cluster = ClusterFile::read(&context.home)?;
-    choose_build(context, &cluster)?;
+    if !common::program_name::is_installed() {
+        choose_build(context, &cluster)?;
+    }
     let done = load::run(&LoadTarget::of(&cluster), &options, true).await?;
     output::note("auditing the sale");
     let concert = ConcertName::new(&options.concert)?;

@@ -112,7 +112,8 @@ pub fn ensure(needs: &[RequiredPackage]) -> Result<()> {
     let by_hand = format!("apt-get install --no-install-recommends {}", packages.join(" "));
     if !on_path("apt-get") {
         bail!(
-            "missing packages: {}. Install PostgreSQL 15 or later, Redis 7 or later, protoc",
+            "missing packages: {}. Install what they contain with this system's package manager \
+             (PostgreSQL 15 or later, Redis 7 or later)",
             packages.join(", ")
         );
     }

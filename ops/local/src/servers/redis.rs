@@ -235,13 +235,13 @@ pub fn settings(spec: &RedisSpec, folder: &std::path::Path) -> String {
     text
 }
 
-/// Finds `redis-server` in `PATH`.
+/// Finds `redis-server` in `PATH`, or without that variable in the usual folders.
 pub fn program() -> Result<PathBuf, LocalServerError> {
     let missing = LocalServerError::Missing {
         program: "Redis 7 or later",
         install: "apt-get install redis-server",
     };
-    let path = std::env::var_os("PATH").unwrap_or_default();
+    let path = std::env::var_os("PATH").unwrap_or_else(|| "/usr/local/bin:/usr/bin".into());
     std::env::split_paths(&path)
         .map(|folder| folder.join("redis-server"))
         .find(|path| path.exists())

@@ -1,5 +1,6 @@
 //! Starts the arbiters of a local cluster and registers its regions with them.
 
+use super::programs::ARBITER;
 use super::servers::{self, ClusterSetup, step};
 use anyhow::{Context as _, Result};
 use arbiter_api::{CommandReply, RegionsView};
@@ -42,9 +43,9 @@ pub(super) async fn start(setup: &ClusterSetup<'_>, operator: &CertificateFiles)
 
 fn launch(setup: &ClusterSetup<'_>, arbiter: &ArbiterPlan) -> Result<servers::RunningProgram> {
     let folder = setup.plan.home.subfolder(&arbiter.name);
-    let args = vec!["--config".into(), setup.plan.write_arbiter(arbiter)?.into()];
+    let (program, args) = ARBITER.command(setup.plan.write_arbiter(arbiter)?)?;
     let addresses = [arbiter.peer_listen, arbiter.operator_listen];
-    servers::launch_program(&folder, "arbiter", setup.programs.arbiter()?, args, &addresses)
+    servers::launch_program(&folder, "arbiter", &program, args, &addresses)
 }
 
 /// Registers regions that were added after the first start of the arbiters.

@@ -1,9 +1,10 @@
 //! Starts the edges of a local cluster. Running edges reload their configuration when regions were
 //! added.
 
+use super::programs::EDGE;
 use super::servers::{ClusterSetup, WasRunning, start_program, step};
 use anyhow::{Context as _, Result, bail};
-use cluster::edge_config::{DATABASE, EdgeConfig, EdgeRegion, read_database};
+use cluster::edge_config::{DATABASE, EdgeConfig, EdgeRegion};
 use cluster::layout::{EdgeLayout, RegionLayout, ZONE};
 use cluster::{EdgeAccess, client, dns, read_secret};
 use hickory_proto::rr::RecordType;
@@ -17,8 +18,9 @@ pub(super) async fn start_edge(
 ) -> Result<EdgeAccess> {
     let regions: Vec<EdgeRegion> = setup.regions.iter().map(edge_region).collect();
     let config = EdgeConfig::new(layout.dns(), layout.admin(), &setup.plan.secrets, &regions);
-    let (text, edge) =
-        (config.text()?, config.access(&layout.edge, setup.plan.home.subfolder(&layout.edge)));
+    // The file of the country database exists only in a source tree.
+    let text = config.text()?.replace(&format!("{DATABASE:?}"), r#""built-in""#);
+    let edge = config.access(&layout.edge, setup.plan.home.subfolder(&layout.edge));
     step(layout.edge.clone(), layout.dns(), launch_edge(setup, layout, &edge, &text)).await?;
     Ok(edge)
 }
@@ -32,8 +34,7 @@ async fn launch_edge(
     let folder = &edge.folder;
     std::fs::create_dir_all(folder).with_context(|| format!("creating {}", folder.display()))?;
     let config = folder.join("edge.toml");
-    let changed = write_if_changed(&config, text.as_bytes())?
-        | write_if_changed(&folder.join(DATABASE), &read_database()?)?;
+    let changed = write_if_changed(&config, text.as_bytes())?;
     let running = ProcessRecord::read(&process::record_file(folder, "edge"))
         .is_some_and(|record| record.alive());
     if running && changed {
@@ -43,11 +44,11 @@ async fn launch_edge(
             .await
             .context("reloading the edge's configuration")?;
     }
-    let args = vec!["--config".into(), config.into()];
+    let (program, args) = EDGE.command(config)?;
     let listens = [layout.dns(), layout.admin()];
     let ready = format!("{}/readyz", edge.admin);
     let was_running =
-        start_program(setup, folder, "edge", &setup.programs.edge, args, &listens, &ready).await?;
+        start_program(setup, folder, "edge", &program, args, &listens, &ready).await?;
     // `/readyz` only proves that the program is running, so a DNS query checks the answers.
     let answer = dns::addresses(layout.dns(), ZONE, RecordType::A, None).await?;
     if answer.addresses.is_empty() {

@@ -8,20 +8,21 @@ mod arbiters;
 mod edges;
 mod hints;
 mod mail_viewer;
+mod programs;
 mod schema;
 mod servers;
 
 pub use crate::packages;
 
-use crate::build_profile::{BuildProfile, continue_in_release_build};
+use crate::build_profile::BuildProfile;
 use crate::{CommandContext, CommandFailure, concert, output};
-use anyhow::{Context as _, Result, bail};
+use anyhow::{Context as _, Result};
 use cluster::home::ClusterHome;
 use cluster::layout::{EdgeLayout, MAIL_SMTP, REGION_CAPACITY, RegionLayout, SANDBOX};
 use cluster::{ClusterFile, client};
 use local::cluster_plan::ClusterPlan;
 use servers::ClusterSetup;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 /// Arguments of `ops up`.
 #[derive(Debug, clap::Args)]
@@ -52,18 +53,13 @@ pub async fn run(context: &CommandContext, args: UpArgs) -> Result<()> {
     check_mode(home, &regions, args.standalone)?;
     packages::ensure(&[packages::POSTGRESQL, packages::REDIS])?;
     packages::ensure_fonts();
-    if !args.standalone {
-        packages::ensure(&[packages::PROTOC])?;
-    }
     let running_build = BuildProfile::of_cluster(home);
-    if args.release || running_build == Some(BuildProfile::Release) {
-        continue_in_release_build(ClusterPrograms::names(args.standalone))?;
-    }
-    let programs = ClusterPrograms::build(args.standalone)?;
+    let release = args.release || running_build == Some(BuildProfile::Release);
+    programs::build_servers(args.standalone, release)?;
     let _lock = home.lock()?;
     let mut plan = plan_regions(home, &regions)?;
     let arbiters = if args.standalone { Vec::new() } else { arbiters::add_to(&mut plan)? };
-    let setup = ClusterSetup { plan, regions: &regions, arbiters, http: client::http()?, programs };
+    let setup = ClusterSetup { plan, regions: &regions, arbiters, http: client::http()? };
     let cluster = start(&setup).await?;
     cluster.write(home)?;
     if !args.no_demo {
@@ -150,7 +146,9 @@ fn report(
     no_demo: bool,
     was_running: bool,
 ) -> Result<()> {
-    output::note(format_args!("the servers run the {}", BuildProfile::own()));
+    if !common::program_name::is_installed() {
+        output::note(format_args!("the servers run the {}", BuildProfile::own()));
+    }
     if context.json {
         return output::json(cluster);
     }
@@ -162,32 +160,6 @@ fn report(
     hints::print_addresses(cluster);
     hints::print_next_steps(&context.home, !no_demo);
     Ok(())
-}
-
-/// Paths of the programs that a cluster runs.
-struct ClusterPrograms {
-    node: PathBuf,
-    edge: PathBuf,
-    arbiter: Option<PathBuf>,
-}
-
-impl ClusterPrograms {
-    fn names(standalone: bool) -> &'static [&'static str] {
-        let names = &["region-node", "edge", "quota-arbiter"];
-        if standalone { &names[..2] } else { names }
-    }
-
-    fn build(standalone: bool) -> Result<Self> {
-        let mut built = BuildProfile::own().build(Self::names(standalone))?.into_iter();
-        match (built.next(), built.next(), built.next()) {
-            (Some(node), Some(edge), arbiter) => Ok(Self { node, edge, arbiter }),
-            _ => bail!("cargo did not build all programs"),
-        }
-    }
-
-    fn arbiter(&self) -> Result<&Path> {
-        self.arbiter.as_deref().context("the arbiter was not built")
-    }
 }
 
 /// Builds fully optimised programs of this workspace.

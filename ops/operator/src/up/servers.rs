@@ -1,5 +1,6 @@
 //! Starts the servers of a region and the payment provider, and finds those that are running.
 
+use super::programs::NODE;
 use crate::build_profile::BuildProfile;
 use crate::output::ProgressStep;
 use anyhow::{Context as _, Result, bail};
@@ -28,8 +29,6 @@ pub(super) struct ClusterSetup<'a> {
     pub http: reqwest::Client,
     /// Empty for standalone regions.
     pub arbiters: Vec<ArbiterPlan>,
-    /// Paths of the built programs.
-    pub programs: super::ClusterPrograms,
 }
 
 /// Starts PostgreSQL, Redis and node of a region.
@@ -140,10 +139,10 @@ async fn start_node(
         // Restarts the node, because it reads the list of regions at its start. Clients retry.
         record.stop(Signal::SIGTERM, Duration::from_secs(30));
     }
-    let args = vec!["--config".into(), setup.plan.write_node(region, node)?.into()];
+    let (program, args) = NODE.command(setup.plan.write_node(region, node)?)?;
     let ready = format!("http://{}/readyz", node.public);
     let addresses: Vec<_> = [node.public, node.admin].into_iter().chain(node.peer).collect();
-    start_program(setup, folder, "node", &setup.programs.node, args, &addresses, &ready).await
+    start_program(setup, folder, "node", &program, args, &addresses, &ready).await
 }
 
 async fn launch_sandbox(setup: &ClusterSetup<'_>) -> Result<((), WasRunning)> {
