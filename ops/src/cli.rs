@@ -1,15 +1,10 @@
-//! The command line: all subcommands and their exit codes.
-//!
-//! Exit codes: 0 done, 1 a check or anything else failed, 2 wrong usage, 3 the cluster cannot be
-//! reached. Each subcommand is a module with its arguments and a function `run`. Results go to
-//! standard output, see [`operator::output`].
+//! The command line of `cargo ops`: the commands of [`operator::cli`], and those for developers.
 
 pub use operator::{CommandContext, CommandFailure};
 
 use clap::{Parser, Subcommand};
 use cluster::home::ClusterHome;
-use common::server::install_crypto_provider;
-use operator::cli::OperatorCommand;
+use operator::cli::{OperatorCommand, block_on, finish};
 use std::path::PathBuf;
 use std::process::ExitCode;
 
@@ -55,21 +50,12 @@ pub fn commands() -> Vec<String> {
 
 /// Runs the command line and returns its exit code.
 pub fn main() -> ExitCode {
-    let cli = CommandLine::parse();
-    match run(cli) {
-        Ok(()) => ExitCode::SUCCESS,
-        Err(error) => {
-            operator::output::note(format_args!("error: {error:#}"));
-            ExitCode::from(CommandFailure::exit_code(&error))
-        }
-    }
+    finish(run(CommandLine::parse()))
 }
 
 fn run(cli: CommandLine) -> anyhow::Result<()> {
-    install_crypto_provider();
     let context = CommandContext { json: cli.json, home: ClusterHome::new(cli.home)? };
-    let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build()?;
-    runtime.block_on(dispatch(&context, cli.command))
+    block_on(dispatch(&context, cli.command))
 }
 
 async fn dispatch(context: &CommandContext, command: OpsCommand) -> anyhow::Result<()> {

@@ -10,3 +10,4 @@ mod packages;
 mod programs;
 mod region;
 mod sale;
+mod trial;

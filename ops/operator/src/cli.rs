@@ -1,7 +1,13 @@
 //! The part of the command line that `boxoffice` and `cargo ops` share.
+//!
+//! Exit codes: 0 done, 1 a check or anything else failed, 2 wrong usage, 3 the cluster cannot be
+//! reached.
 
-use crate::CommandContext;
+use crate::{CommandContext, CommandFailure, output};
 use clap::Subcommand;
+use common::server::install_crypto_provider;
+use futures::future::LocalBoxFuture;
+use std::process::ExitCode;
 
 /// The commands of this crate. A program flattens them into its own.
 #[derive(Debug, Subcommand)]
@@ -54,8 +60,13 @@ pub enum OperatorCommand {
 }
 
 impl OperatorCommand {
-    /// Runs the command.
-    pub async fn run(self, context: &CommandContext) -> anyhow::Result<()> {
+    /// Runs the command. Without the box, each program would compile all commands again.
+    #[inline(never)]
+    pub fn run(self, context: &CommandContext) -> LocalBoxFuture<'_, anyhow::Result<()>> {
+        Box::pin(self.dispatch(context))
+    }
+
+    async fn dispatch(self, context: &CommandContext) -> anyhow::Result<()> {
         match self {
             Self::Up(args) => crate::up::run(context, args).await,
             Self::Down(args) => crate::down::run(context, args).await,
@@ -79,6 +90,23 @@ impl OperatorCommand {
             Self::Trace(args) => crate::trace::run(context, args).await,
             Self::Mail(args) => crate::webhook::run_for_mails(context, args).await,
             Self::Webhook(args) => crate::webhook::run(context, args).await,
+        }
+    }
+}
+
+/// Runs a command to its end.
+pub fn block_on(command: impl Future<Output = anyhow::Result<()>>) -> anyhow::Result<()> {
+    install_crypto_provider();
+    tokio::runtime::Builder::new_multi_thread().enable_all().build()?.block_on(command)
+}
+
+/// Prints the error of a command, if any, and returns the exit code.
+pub fn finish(result: anyhow::Result<()>) -> ExitCode {
+    match result {
+        Ok(()) => ExitCode::SUCCESS,
+        Err(error) => {
+            output::note(format_args!("error: {error:#}"));
+            ExitCode::from(CommandFailure::exit_code(&error))
         }
     }
 }

@@ -16,7 +16,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 /// Our programs in the image `boxoffice`.
-pub const PROGRAMS: [&str; 4] = ["edge", "ops", "quota-arbiter", "region-node"];
+pub const PROGRAMS: [&str; 5] = ["boxoffice", "edge", "ops", "quota-arbiter", "region-node"];
 /// Image with our programs.
 const PROGRAMS_IMAGE: &str = "boxoffice";
 /// Debian with the fonts for tickets, on which [`PROGRAMS_IMAGE`] is built.

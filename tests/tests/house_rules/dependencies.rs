@@ -152,6 +152,7 @@ const ALLOWED_DEPENDENCIES: &[(&str, &[&str])] = &[
         ],
     ),
     ("doctor", &["common", "region-api", "arbiter-api", "cluster", "operator"]),
+    ("boxoffice", &["common", "cluster", "operator", "edge", "quota-arbiter", "region-node"]),
     ("harness", &["cluster", "sandbox", "local"]),
     (
         "tests",
@@ -171,7 +172,15 @@ const ALLOWED_DEPENDENCIES: &[(&str, &[&str])] = &[
     ),
     (
         "workspace-features",
-        &["edge", "quota-arbiter", "quota-protocol", "quota-simulator", "region-node", "tests"],
+        &[
+            "boxoffice",
+            "edge",
+            "quota-arbiter",
+            "quota-protocol",
+            "quota-simulator",
+            "region-node",
+            "tests",
+        ],
     ),
 ];
 

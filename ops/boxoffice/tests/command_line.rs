@@ -1,0 +1,105 @@
+//! The command line of `boxoffice`, with an empty environment and no server.
+
+#![allow(clippy::unwrap_used, reason = "a test may panic")]
+
+use std::process::Command;
+
+fn boxoffice(line: &str) -> Command {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_boxoffice"));
+    command.args(line.split_whitespace()).env_clear();
+    command
+}
+
+/// Checks the exit code, and returns all output.
+fn run(command: &mut Command, code: i32) -> String {
+    let output = command.output().unwrap();
+    let text = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
+    assert_eq!(output.status.code(), Some(code), "{command:?}: {text}");
+    text
+}
+
+#[test]
+fn the_help_of_every_command_names_the_program_and_never_cargo() {
+    let (mut open, mut seen) = (vec![String::new()], Vec::new());
+    while let Some(line) = open.pop() {
+        let help = run(boxoffice(&line).arg("--help"), 0);
+        assert!(help.contains("Usage: boxoffice "), "{help}");
+        assert!(!help.contains("cargo") && !help.contains("`ops "), "{help}");
+
+        let list = help.lines().skip_while(|it| *it != "Commands:").take_while(|it| !it.is_empty());
+        let names = list.filter_map(|it| it.strip_prefix("  ")?.split(' ').next());
+        open.extend(names.filter(|it| !["", "help"].contains(it)).map(|it| format!("{line} {it}")));
+        seen.push(line);
+    }
+    for line in [" concert change", " serve arbiter restore"] {
+        assert!(seen.iter().any(|it| it == line), "{seen:?}");
+    }
+}
+
+#[test]
+fn errors_name_the_program_and_leave_the_user_s_text_alone() {
+    let error = run(boxoffice("status --home").arg("/nonexistent/cargo ops live"), 3);
+    assert!(error.contains("`boxoffice up`") && error.contains("/cargo ops live/"), "{error}");
+    assert_eq!(error.matches("cargo").count(), error.matches("cargo ops live").count(), "{error}");
+}
+
+#[test]
+fn the_home_is_in_the_user_s_data_folder_unless_another_is_named() {
+    let usual = "/nonexistent/.local/share/boxoffice";
+    for (line, variable, value, home) in [
+        ("status", "LANG", "C", usual),
+        ("status", "XDG_DATA_HOME", "", usual),
+        ("status", "XDG_DATA_HOME", "relative", usual),
+        ("status", "XDG_DATA_HOME", "/nonexistent/data", "/nonexistent/data/boxoffice"),
+        ("status", "BOXOFFICE_HOME", "/nonexistent/a", "/nonexistent/a"),
+        ("status --home /nonexistent/b", "BOXOFFICE_HOME", "/nonexistent/a", "/nonexistent/b"),
+    ] {
+        let error = run(boxoffice(line).env("HOME", "/nonexistent").env(variable, value), 3);
+        assert!(error.contains(&format!("{home}/cluster.json")), "{error}");
+    }
+}
+
+#[test]
+fn shells_get_completions() {
+    for shell in ["zsh", "fish"] {
+        let script = run(boxoffice("completions").arg(shell), 0);
+        assert!(script.contains("write-off") && !script.contains("cargo"), "{shell}");
+    }
+    assert!(run(&mut boxoffice("completions cmd"), 2).contains("bash"));
+
+    let complete = r#"eval "$("$0" completions bash)"
+        COMP_WORDS=(boxoffice serve ar) COMP_CWORD=2
+        _boxoffice boxoffice ar serve
+        echo "${COMPREPLY[@]}""#;
+    let mut bash = Command::new("bash");
+    bash.args(["-c", complete, env!("CARGO_BIN_EXE_boxoffice")]).env_clear();
+    assert_eq!(run(&mut bash, 0), "arbiter\n");
+}
+
+#[test]
+fn each_server_checks_its_own_configuration() {
+    let empty = tempfile::NamedTempFile::new().unwrap();
+    for server in ["node", "arbiter", "edge"] {
+        let variable = format!("BOXOFFICE_{}_NOTHING", server.to_uppercase());
+        let mut check = boxoffice(&format!("serve {server} --check --config"));
+        let error = run(check.arg(empty.path()).env(&variable, "1"), 1);
+        assert!(error.contains(&format!("({variable}): is unknown")), "{error}");
+
+        let error = run(&mut boxoffice(&format!("serve {server} --nothing")), 2);
+        assert!(error.contains(&format!("Usage: boxoffice serve {server}")), "{error}");
+    }
+}
+
+#[test]
+fn up_and_down_leave_the_folder_of_an_installation_alone() {
+    let home = tempfile::tempdir().unwrap();
+    for folder in ["sites", "secrets"] {
+        std::fs::create_dir(home.path().join(folder)).unwrap();
+    }
+    std::fs::write(home.path().join("cluster.json"), "{}").unwrap();
+    for line in ["down", "down --wipe", "up"] {
+        let error = run(boxoffice(line).arg("--home").arg(home.path()), 2);
+        assert!(error.contains("keys of an installation"), "{error}");
+        assert_eq!(std::fs::read_dir(home.path()).unwrap().count(), 3, "{line}");
+    }
+}
