@@ -28,7 +28,7 @@ enum OpsCommand {
     Operator(Box<OperatorCommand>),
     /// Run three regions in containers
     Docker(crate::docker::DockerArgs),
-    /// Build Debian packages of the servers, for machines with systemd
+    /// Build Debian packages of `boxoffice` and of each server
     Package(crate::package::PackageArgs),
     /// Check formatting, lints and dependencies, and run all tests
     Test(crate::test::TestArgs),

@@ -1,4 +1,4 @@
-//! `ops package`: builds a Debian package of each server and of `ops`, for machines with systemd.
+//! `ops package`: builds Debian packages of `boxoffice`, of each server and of `ops`.
 //!
 //! `dpkg-deb` packs a folder with the program, the files in `packages/` and, for an edge, its
 //! country database. The services, accounts and folders have the names of their packages.
@@ -66,13 +66,22 @@ const SERVERS: [ServerPackage; 3] = [
 
 /// Name of the package that renews certificates, and of the program `ops` in it.
 const OPS_PACKAGE: &str = "boxoffice-ops";
+/// Name of the package with the program that contains all others.
+const PROGRAM_PACKAGE: &str = "boxoffice";
+/// Shells, and the folder and file in which Debian's build of each looks for completions.
+const COMPLETIONS: [(&str, &str, &str); 3] = [
+    ("bash", "usr/share/bash-completion/completions", "boxoffice"),
+    ("fish", "usr/share/fish/vendor_completions.d", "boxoffice.fish"),
+    ("zsh", "usr/share/zsh/vendor-completions", "_boxoffice"),
+];
 /// Folder of systemd's units in a package.
 const UNITS: &str = "usr/lib/systemd/system";
 
 /// Builds the programs and their packages, and prints the packages' files.
 pub fn run(context: &CommandContext, args: PackageArgs) -> Result<()> {
-    let names: Vec<&str> = SERVERS.iter().map(|server| server.program).chain(["ops"]).collect();
-    let programs = match &args.programs {
+    let names: Vec<&str> =
+        SERVERS.iter().map(|server| server.program).chain(["ops", PROGRAM_PACKAGE]).collect();
+    let programs: Vec<PathBuf> = match &args.programs {
         Some(folder) => names.iter().map(|name| folder.join(name)).collect(),
         None => packages::ensure(&[packages::PROTOC]).and_then(|()| build(&names))?,
     };
@@ -87,6 +96,15 @@ pub fn run(context: &CommandContext, args: PackageArgs) -> Result<()> {
     let step = ProgressStep::begin(format!("package {OPS_PACKAGE}"));
     files.push(pack_ops(&programs[SERVERS.len()], &folder, &target)?);
     step.done("");
+    let program = &programs[SERVERS.len() + 1];
+    if program.exists() {
+        let step = ProgressStep::begin(format!("package {PROGRAM_PACKAGE}"));
+        files.push(pack_program(program, &folder, &target)?);
+        step.done("");
+    } else {
+        output::note(format_args!("warning: {} is missing and was not packed", program.display()));
+    }
+
     if context.json {
         return output::json(&files);
     }
@@ -94,6 +112,21 @@ pub fn run(context: &CommandContext, args: PackageArgs) -> Result<()> {
         output::line(file.display());
     }
     Ok(())
+}
+
+/// Builds the package `boxoffice`, and returns its file. It has no units, because `init` writes
+/// them.
+fn pack_program(program: &Path, folder: &Path, target: &TargetSystem) -> Result<PathBuf> {
+    let tree = PackageTree::begin(folder, PROGRAM_PACKAGE, program)?;
+    let summary = "sells concert tickets: all servers, and the commands for operators";
+    let recommended: Vec<&str> = ["haproxy"].into_iter().chain(packages::FONT_PACKAGES).collect();
+    tree.write("DEBIAN", "control", target.control(PROGRAM_PACKAGE, summary, &recommended))?;
+    // The program contains the country database.
+    tree.copy("edge/data/NRO_LICENSE", "usr/share/doc/boxoffice", "NRO_LICENSE")?;
+    for (shell, folder, file) in COMPLETIONS {
+        tree.write(folder, file, output_of(Command::new(program).args(["completions", shell]))?)?;
+    }
+    tree.pack()
 }
 
 /// Builds the package for the machine of the certificate authority, and returns its file.
@@ -153,11 +186,11 @@ impl TargetSystem {
             _ => format!("Recommends: {}\n", recommended.join(", ")),
         };
         // systemd 252 is the first that gives the secrets to `ExecStartPre`.
+        let systemd = if name == PROGRAM_PACKAGE { "" } else { "systemd (>= 252), " };
         format!(
             "Package: {name}\nVersion: {version}\nArchitecture: {architecture}\n\
              Maintainer: Boxoffice\nSection: net\nPriority: optional\n\
-             Depends: ca-certificates, libc6 (>= {c_library}), libgcc-s1, systemd (>= 252), \
-             tzdata\n\
+             Depends: ca-certificates, libc6 (>= {c_library}), libgcc-s1, {systemd}tzdata\n\
              {recommends}Description: {summary}\n"
         )
     }
@@ -417,6 +450,19 @@ mod tests {
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/upgrades.md
         "#]]
         .assert_eq(&contents(&folder.path().join("boxoffice-quota-arbiter.deb")));
+    }
+
+    #[test]
+    fn the_package_of_the_program_has_completions_and_needs_no_systemd() {
+        let folder = tempfile::tempdir().unwrap();
+        let target = TargetSystem::like_this_machine().unwrap();
+        let package = pack_program(Path::new("/bin/echo"), folder.path(), &target).unwrap();
+        let files = contents(&package);
+        assert!(files.contains("-rwxr-xr-x ./usr/bin/boxoffice\n"), "{files}");
+        assert!(files.contains("./usr/share/bash-completion/completions/boxoffice\n"), "{files}");
+        let fields = output_of(Command::new("dpkg-deb").arg("--field").arg(&package)).unwrap();
+        assert!(fields.contains("Recommends: haproxy, fonts-noto-core"), "{fields}");
+        assert!(!fields.contains("systemd"), "{fields}");
     }
 
     #[test]

@@ -1,6 +1,6 @@
 //! The arguments and subcommands of `ops docker`. `up` returns when all containers are healthy.
 
-use super::images::build_images;
+use super::images::{build_images, build_own_image};
 use super::probe;
 use crate::full_cluster::configuration;
 use crate::full_cluster::docker_cli::{
@@ -11,6 +11,7 @@ use anyhow::{Context as _, Result, bail};
 use cluster::home::ClusterHome;
 use operator::CommandContext;
 use operator::output::{self, ProgressStep};
+use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 /// Compose's name for all containers, networks and volumes of the cluster. `down` removes all that
@@ -56,6 +57,12 @@ enum DockerSubcommand {
         #[arg(long, default_value_t = 100)]
         tail: u32,
     },
+    /// Build only the image `boxoffice`, for installations with Compose or Helm
+    Image {
+        /// Use the programs in this folder instead of building them
+        #[arg(long, value_name = "FOLDER")]
+        programs: Option<PathBuf>,
+    },
     /// Check that a URL is answered with 200. This is the health check inside the containers
     Probe(probe::ProbeArgs),
 }
@@ -85,6 +92,10 @@ pub async fn run(context: &CommandContext, args: DockerArgs) -> Result<()> {
                 logs.arg("--follow");
             }
             run_visibly(logs.args(services))
+        }
+        DockerSubcommand::Image { programs } => {
+            let _lock = home.lock()?;
+            build_own_image(&home, programs.as_deref())
         }
         DockerSubcommand::Probe(args) => probe::run(args).await,
     }

@@ -19,8 +19,8 @@ use std::process::Command;
 pub const PROGRAMS: [&str; 5] = ["boxoffice", "edge", "ops", "quota-arbiter", "region-node"];
 /// Image with our programs.
 const PROGRAMS_IMAGE: &str = "boxoffice";
-/// Debian with the fonts for tickets, on which [`PROGRAMS_IMAGE`] is built.
-const BASE_IMAGE: &str = "boxoffice-base";
+/// Debian with HAProxy and the fonts for tickets, on which [`PROGRAMS_IMAGE`] is built.
+const BASE_IMAGE: &str = "boxoffice-runtime";
 /// Image with the servers that our programs use.
 const SERVERS_IMAGE: &str = "boxoffice-servers";
 /// Debian packages in [`SERVERS_IMAGE`].
@@ -32,22 +32,25 @@ const AUTHORITIES: &str = "/etc/ssl/certs/ca-certificates.crt";
 
 /// Builds our programs and all images, in a subfolder of `home`.
 pub(crate) fn build_images(home: &ClusterHome) -> Result<()> {
+    build_own_image(home, None)?;
+    ensure_debian_image(SERVERS_IMAGE, SERVER_PACKAGES)
+}
+
+/// Builds only the image `boxoffice`, with the programs in `folder` or with newly built ones.
+pub(super) fn build_own_image(home: &ClusterHome, folder: Option<&Path>) -> Result<()> {
     check_service()?;
+    if let Some(folder) = folder {
+        return build_programs(home, &PROGRAMS.map(|name| folder.join(name)));
+    }
     packages::ensure(&[packages::PROTOC])?;
     continue_in_release_build(&PROGRAMS)?;
-    build_images_with(home, &build(&PROGRAMS)?)
+    build_programs(home, &build(&PROGRAMS)?)
 }
 
 /// Builds all images with these files of [`PROGRAMS`], in a subfolder of `home`.
 pub fn build_images_with(home: &ClusterHome, programs: &[PathBuf]) -> Result<()> {
-    ensure_servers()?;
+    ensure_debian_image(SERVERS_IMAGE, SERVER_PACKAGES)?;
     build_programs(home, programs)
-}
-
-/// Builds the images that do not contain our programs, if they are missing.
-fn ensure_servers() -> Result<()> {
-    ensure_debian_image(BASE_IMAGE, &packages::FONT_PACKAGES.join(","))?;
-    ensure_debian_image(SERVERS_IMAGE, SERVER_PACKAGES)
 }
 
 /// Builds an image of Debian with these packages, separated by commas, if it is missing.
@@ -83,6 +86,7 @@ fn build_programs(home: &ClusterHome, programs: &[PathBuf]) -> Result<()> {
         std::fs::copy(file, folder.join(file.file_name().unwrap_or_default()))
             .with_context(|| format!("copying {}", file.display()))?;
     }
+    ensure_debian_image(BASE_IMAGE, &format!("haproxy,{}", packages::FONT_PACKAGES.join(",")))?;
     let mut build = docker(["build", "--tag", PROGRAMS_IMAGE]);
     run_step(&format!("image {PROGRAMS_IMAGE}"), build.arg(folder))
 }
