@@ -24,6 +24,10 @@ struct CommandLine {
 
 #[derive(Debug, Subcommand)]
 enum OpsCommand {
+    /// Write the keys, the operator's profile and each site's files for an installation
+    Init(install::InitArgs),
+    /// Check an installation, and name the fix for each failure
+    Doctor(doctor::DoctorArgs),
     #[command(flatten)]
     Operator(Box<OperatorCommand>),
     /// Run three regions in containers
@@ -60,6 +64,8 @@ fn run(cli: CommandLine) -> anyhow::Result<()> {
 
 async fn dispatch(context: &CommandContext, command: OpsCommand) -> anyhow::Result<()> {
     match command {
+        OpsCommand::Init(args) => install::run(context, args).await,
+        OpsCommand::Doctor(args) => doctor::run(context, args).await,
         OpsCommand::Operator(command) => command.run(context).await,
         OpsCommand::Docker(args) => crate::docker::run(context, args).await,
         OpsCommand::Package(args) => crate::package::run(context, args),

@@ -32,6 +32,10 @@ struct CommandLine {
 
 #[derive(Debug, Subcommand)]
 enum BoxofficeCommand {
+    /// Write the keys, the operator's profile and each site's files for an installation
+    Init(install::InitArgs),
+    /// Check an installation, and name the fix for each failure
+    Doctor(doctor::DoctorArgs),
     /// Run a node, an arbiter or an edge
     Serve {
         #[command(subcommand)]
@@ -60,6 +64,8 @@ fn run(CommandLine { json, home, command }: CommandLine) -> Result<()> {
         Ok(CommandContext { json, home: ClusterHome::new(Some(home))? })
     };
     match command {
+        BoxofficeCommand::Init(args) => block_on(install::run(&context()?, args)),
+        BoxofficeCommand::Doctor(args) => block_on(doctor::run(&context()?, args)),
         BoxofficeCommand::Serve { server } => server.run(),
         BoxofficeCommand::Operator(command) => block_on(command.run(&context()?)),
         BoxofficeCommand::Completions { shell } => {
