@@ -60,4 +60,3 @@ edge:
   resources:
     requests: { cpu: 250m, memory: 256Mi }
   service: { type: LoadBalancer }       # boxoffice-dns: for resolvers
-  operatorService: { type: ClusterIP }  # boxoffice-edge: for operators

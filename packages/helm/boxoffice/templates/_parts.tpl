@@ -37,14 +37,15 @@ data:
 {{- end }}
 
 {{/*
-Checksum of the files that a server reads only at its start. Authorities are among them, because
-the clients of the databases do not reload theirs.
+Checksum of the files that a server reads only at its start. The authority is among them, because
+not every client reloads it. The names are those of `boxoffice init`.
 */}}
 {{- define "boxoffice.checksum" -}}
-{{- $reloaded := `\.pem$|^(key-ring\.json|payment-key|webhook-secret)$` }}
+{{- $reloaded := printf `\.pem$|^%s-(key-ring\.json|payment-key|webhook-secret)$`
+  .root.Values.region }}
 {{- $readOnce := dict }}
 {{- range $name, $text := .values.files }}
-{{- if or (regexMatch `(^|-)ca\.pem$` $name) (not (regexMatch $reloaded $name)) }}
+{{- if or (eq $name "ca.pem") (not (regexMatch $reloaded $name)) }}
 {{- $_ := set $readOnce $name $text }}
 {{- end }}
 {{- end }}
@@ -137,7 +138,7 @@ spec:
     {{- end }}
 {{- end }}
 
-{{/* Takes the actions `alive` and `ready`. A busy server has a minute before it counts as dead. */}}
+{{/* Takes the actions `alive` and `ready`. A busy server has a minute before its restart. */}}
 {{- define "boxoffice.probes" -}}
 startupProbe: { {{ .alive }}, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 150 }
 livenessProbe: { {{ .alive }}, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 }

@@ -23,7 +23,7 @@ ports:
     - { name: dns-tcp, port: 53, targetPort: dns-tcp, protocol: TCP }
 ---
 {{ include "boxoffice.service" (dict
-  "root" . "name" "edge" "service" .Values.edge.operatorService "values" .Values.edge) }}
+  "root" . "name" "edge" "service" (dict "type" "ClusterIP") "values" .Values.edge) }}
   ports:
     - { name: operators, port: 9080, targetPort: operators }
 {{- end }}
