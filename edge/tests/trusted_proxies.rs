@@ -80,6 +80,7 @@ async fn a_node_gets_only_an_address_that_a_trusted_proxy_wrote() {
         (TRUSTED, "192.0.2.1, 192.0.2.2", "192.0.2.2"),
         (TRUSTED, "192.0.2.1, 127.77.0.2", "192.0.2.1"),
         (TRUSTED, "192.0.2.1, unknown", "127.77.0.1"),
+        (TRUSTED, "\"192.0.2.1, 192.0.2.2", "192.0.2.2"),
         (UNTRUSTED, "192.0.2.1, 127.77.0.2", "127.66.0.1"),
     ] {
         let request = client_at(from.into()).get(format!("{}/client", proxy.url));

@@ -312,6 +312,8 @@ defaults
         format!(
             "    http-request set-var(txn.forwarded) bool(1) if trusted_proxy
     acl forwarded var(txn.forwarded) -m bool
+    # After an open quote of the client, HAProxy would not see the address that the proxy adds.
+    http-request replace-header {header} '^.*\"(.*)$' 'unknown\\1' if trusted_proxy
     acl names_client req.hdr_ip({header},-1) -m found
     # The last address counts, or the one before it if the last is a trusted proxy too.
     http-request set-src req.hdr_ip({header},-1) if trusted_proxy names_client
