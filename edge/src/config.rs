@@ -393,10 +393,12 @@ pub struct RegionConfig {
     /// Autonomous system numbers whose customers prefer this region.
     #[serde(default)]
     pub asns: Vec<u32>,
-    /// URL of the readiness check. Without it the region is up while any of its nodes is ready,
-    /// and always if it names no nodes.
+    /// URL of the readiness check. Without it and `check_nodes`, the region always counts as up.
     #[serde(default)]
     pub ready_url: Option<String>,
+    /// The region is up while any of `nodes` and `node_names` is ready, or `ready_url` succeeds.
+    #[serde(default)]
+    pub check_nodes: bool,
     /// URL of the region's status, for load and stock; without it only pushed reports count.
     #[serde(default)]
     pub status_url: Option<String>,
@@ -420,10 +422,8 @@ pub struct RegionConfig {
 impl RegionConfig {
     /// URLs of which one must answer with success for the region to be up.
     pub(crate) fn ready_urls(&self) -> Vec<String> {
-        match &self.ready_url {
-            Some(url) => vec![url.clone()],
-            None => self.nodes.iter().map(|node| format!("http://{node}/readyz")).collect(),
-        }
+        let nodes = self.nodes.iter().filter(|_| self.check_nodes);
+        nodes.map(|node| format!("http://{node}/readyz")).chain(self.ready_url.clone()).collect()
     }
 
     /// `status_url` and `status_urls`.
@@ -534,5 +534,20 @@ impl EdgeSettings {
     /// [`ConfigError`] with the key.
     pub fn load(path: &Path) -> Result<Self, ConfigError> {
         config::load(path)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn nodes_that_are_listed_only_for_haproxy_are_not_checked() {
+        let keys = serde_json::json!({ "name": "east", "nodes": ["127.0.0.1:8080"] });
+        let mut region: RegionConfig = serde_json::from_value(keys).unwrap();
+        assert!(region.ready_urls().is_empty());
+
+        region.check_nodes = true;
+        assert_eq!(region.ready_urls(), ["http://127.0.0.1:8080/readyz"]);
     }
 }

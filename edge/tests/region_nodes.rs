@@ -28,7 +28,7 @@ async fn a_region_stays_in_dns_until_its_last_node_stops() {
     let hanging = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
     let node = FakeRegion::start().await;
     let east = format!(
-        "name = 'east'\nnodes = ['{0}', '{1}', '{2}']\n\
+        "name = 'east'\ncheck_nodes = true\nnodes = ['{0}', '{1}', '{2}']\n\
          status_urls = ['http://{0}/v1/status', 'http://{2}/v1/status']",
         stopped.local_addr().unwrap(),
         hanging.local_addr().unwrap(),

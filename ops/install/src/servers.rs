@@ -246,6 +246,7 @@ impl SiteConfigurator<'_> {
             let mut entry = self.region_with_nodes(region);
             entry["addresses"] = json!(location.addresses);
             entry["position"] = json!(location.position.get_ref());
+            entry["check_nodes"] = json!(true);
             entry["status_urls"] = json!(urls);
             entry["status_token_file"] = json!(all.secrets.of(region.name()).reader_token);
             regions.push(entry);
