@@ -53,8 +53,11 @@ impl super::ConsoleInbox {
     /// Refuses to define a concert with a price while a running node has no payment provider.
     pub(crate) fn check_nodes_charge(&self, command: &OperatorCommand) -> Result<(), Refusal> {
         let has_price = match command {
-            OperatorCommand::PutConcert { definition, .. }
-            | OperatorCommand::ChangeConcert { definition, .. } => !definition.is_free(),
+            OperatorCommand::PutConcert { definition, .. } => !definition.is_free(),
+            // An operator must be able to postpone a sale that has a price already.
+            OperatorCommand::ChangeConcert { replaces, definition, .. } => {
+                replaces.is_free() && !definition.is_free()
+            }
             OperatorCommand::ImportConcerts { definitions, .. } => {
                 definitions.iter().any(|definition| !definition.is_free())
             }
@@ -145,20 +148,29 @@ mod tests {
     #[test]
     fn a_concert_with_a_price_is_refused_until_all_nodes_have_a_provider() {
         let inbox = super::super::ConsoleInbox::default();
-        let is_accepted = |amount: i64| {
+        let concert: ConcertId = "demo".parse().unwrap();
+        let priced = |amount: i64| -> Box<region_api::wire::ConcertDefinition> {
             let fields = serde_json::json!({
                 "title": "T", "sale_opens_at": Timestamp::MAX,
                 "tiers": [{"tier": "A", "price": {"amount": amount, "currency": "EUR"}, "total": 1}]
             });
-            let definition = serde_json::from_value(fields).unwrap();
-            let put = OperatorCommand::PutConcert { concert: "demo".parse().unwrap(), definition };
+            serde_json::from_value(fields).unwrap()
+        };
+        let is_accepted = |amount: i64| {
+            let put = OperatorCommand::PutConcert { concert, definition: priced(amount) };
             inbox.check_nodes_charge(&put).is_ok()
+        };
+        let may_change_from = |amount: i64| {
+            let (replaces, definition) = (priced(amount), priced(500));
+            let change = OperatorCommand::ChangeConcert { concert, replaces, definition };
+            inbox.check_nodes_charge(&change).is_ok()
         };
         for (is_absent, expected) in [(true, [true, false]), (false, [true, true])] {
             let mut vitals = NodeVitals::default();
             vitals.provider.is_absent = is_absent;
             inbox.nodes.note("east".parse().unwrap(), vitals, Instant::now());
             assert_eq!([0, 500].map(is_accepted), expected);
+            assert_eq!([500, 0].map(may_change_from), expected);
         }
     }
 }
