@@ -41,7 +41,7 @@ async fn a_node_with_an_empty_state_folder_follows_its_idle_time_and_its_stop_de
     let settings = [
         ("BOXOFFICE_NODE_STATE_DIR", "empty-state"),
         ("BOXOFFICE_NODE_PUBLIC__IDLE_TIMEOUT_MS", "1000"),
-        ("BOXOFFICE_NODE_PUBLIC__STOP_DELAY_MS", "5000"),
+        ("BOXOFFICE_NODE_PUBLIC__STOP_DELAY_MS", "600000"),
     ];
     region.nodes[0].kill();
     region.nodes[0].start_again(&settings).unwrap();
@@ -56,5 +56,10 @@ async fn a_node_with_an_empty_state_folder_follows_its_idle_time_and_its_stop_de
     wait_until("the node is stopping", async || probe(public, "/servingz").await == 503).await;
     assert_eq!(probe(public, "/readyz").await, 503);
     buyer.hold(1).await;
+
+    region.nodes[0].kill();
+    region.nodes[0].start_again(&[("BOXOFFICE_NODE_PUBLIC__STOP_DELAY_MS", "100")]).unwrap();
+    region.wait_until_ready().await.unwrap();
+    region.nodes[0].signal(Signal::SIGTERM);
     assert!(region.nodes[0].exits_within(Duration::from_secs(30)).await.unwrap().success());
 }
