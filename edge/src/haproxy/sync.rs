@@ -174,6 +174,13 @@ pub(super) fn update_file(config: &ProxySettings) -> Result<(), HaproxyError> {
 
     // Without its sockets HAProxy is not running; it reads the file when it starts.
     let master = config.haproxy.master_socket.as_deref().filter(|master| master.exists());
+    let lacks_pair = config.haproxy.certificate.is_some() && pem.is_none();
+    let serves_tls = || std::fs::read_to_string(file).is_ok_and(|it| it.contains(" ssl crt "));
+    if lacks_pair && master.is_some() && serves_tls() {
+        // The new text would close the buyers' port. `update_copy` reports the reason.
+        return Ok(());
+    }
+
     let socket = config.haproxy.socket.as_deref().filter(|socket| socket.exists());
     let current_modes = || socket.map_or_else(|| Ok(Vec::new()), restricted_servers);
     let unread = file.with_extension("unread");
@@ -275,6 +282,28 @@ mod tests {
             keep_some_nodes(&mut desired);
             assert_eq!(desired.iter().map(|(_, mode)| *mode).collect::<Vec<_>>(), expected);
         }
+    }
+
+    #[test]
+    fn a_wrong_certificate_key_does_not_close_the_port_of_a_running_haproxy() {
+        let folder = tempfile::tempdir().unwrap();
+        let path = |name: &str| folder.path().join(name);
+        let keys = serde_json::json!({
+            "state_folder": folder.path(),
+            "region": [{ "name": "east", "addresses": ["127.0.0.1"], "nodes": ["127.0.0.1:1"] }],
+            "haproxy": {
+                "region": "east", "file": path("haproxy.cfg"), "master_socket": path("master"),
+                "certificate": path("sale.pem"),
+            },
+        });
+        let mut config: ProxySettings = serde_json::from_value(keys).unwrap();
+        let served = config.haproxy.write(&config.regions[0], &config.regions).unwrap();
+        std::fs::write(path("haproxy.cfg"), &served).unwrap();
+        std::fs::write(path("master"), "").unwrap();
+
+        config.haproxy.certificate_key = Some(path("missing.pem"));
+        update_file(&config).unwrap();
+        assert_eq!(std::fs::read_to_string(path("haproxy.cfg")).unwrap(), served);
     }
 
     #[test]
