@@ -12,7 +12,8 @@ use x509_parser::extensions::GeneralName;
 use x509_parser::prelude::{FromDer as _, X509Certificate};
 
 use crate::limits::{
-    CERTIFICATE_CHECK_INTERVAL, CERTIFICATE_WARNING_INTERVAL, CERTIFICATE_WARNING_S,
+    CERTIFICATE_CHAIN_MAX, CERTIFICATE_CHECK_INTERVAL, CERTIFICATE_WARNING_INTERVAL,
+    CERTIFICATE_WARNING_S,
 };
 
 /// When a certificate expires.
@@ -77,9 +78,13 @@ impl CertificateHolder {
 }
 
 /// When the first certificate in a PEM file expires. `None` if the file has no certificate.
+///
+/// A longer file than a chain is a collection of authorities, such as the system's. It always has
+/// expired ones, so its last end counts.
 pub fn first_end(file: &Path) -> Option<SystemTime> {
     let certificates = CertificateDer::pem_file_iter(file).ok()?.filter_map(Result::ok);
-    certificates.filter_map(|certificate| expires_at(&certificate)).min()
+    let ends: Vec<_> = certificates.filter_map(|certificate| expires_at(&certificate)).collect();
+    if ends.len() > CERTIFICATE_CHAIN_MAX { ends.into_iter().max() } else { ends.into_iter().min() }
 }
 
 /// Seconds from `now` until `end`; negative afterwards.
@@ -171,5 +176,15 @@ mod tests {
         assert_eq!([end - minute, end + minute].map(|now| remaining_s(end, now)), [60, -60]);
         std::fs::write(&file, "no certificate").unwrap();
         assert_eq!(first_end(&file), None);
+    }
+
+    #[test]
+    fn an_expired_authority_does_not_end_a_collection() {
+        let file = tempfile::NamedTempFile::new().unwrap();
+        let [past, end] =
+            [1_600_000_000, 2_208_988_800].map(|s| SystemTime::UNIX_EPOCH + Duration::from_secs(s));
+        let others = pem_ending_at(end).repeat(CERTIFICATE_CHAIN_MAX);
+        std::fs::write(file.path(), pem_ending_at(past) + &others).unwrap();
+        assert_eq!(first_end(file.path()), Some(end));
     }
 }

@@ -10,6 +10,8 @@ pub const REQUEST_ID_SIZE_MAX_BYTES: usize = 64;
 pub const RETRY_AFTER: Duration = Duration::from_secs(2);
 /// Between two clean-ups of the metrics recorder, which buffers every histogram sample until then.
 pub const METRICS_UPKEEP_INTERVAL: Duration = Duration::from_secs(5);
+/// Certificates in a file that all count: an old and a new chain of four each.
+pub const CERTIFICATE_CHAIN_MAX: usize = 8;
 /// Between two looks at the certificates. They last for months.
 pub const CERTIFICATE_CHECK_INTERVAL: Duration = Duration::from_secs(60);
 /// Certificates that expire sooner cause warnings. A month is enough to renew them by hand.
