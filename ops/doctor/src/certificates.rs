@@ -17,7 +17,8 @@ pub(crate) struct RenewalRule {
 pub(crate) const INTERNAL: RenewalRule = RenewalRule {
     failure_days: limits::INTERNAL_FAILURE_DAYS,
     warning_days: limits::INTERNAL_WARNING_DAYS,
-    fix: "run `cargo ops certificate renew`, or ask its issuer, and copy the new file there",
+    fix: "run `cargo ops init FILE` and its steps; in other installations, run \
+          `cargo ops certificate renew` or ask its issuer, and copy the new file there",
 };
 
 pub(crate) const PUBLIC: RenewalRule = RenewalRule {

@@ -1,5 +1,6 @@
 //! The result of a check: one line of the output. A failure cannot be made without its fix.
 
+use common::program_name::in_message;
 use serde::Serialize;
 use std::fmt::{self, Display};
 
@@ -50,8 +51,8 @@ impl NamedCheck<'_> {
 
     fn line(self, result: CheckVerdict, finding: impl Display, fix: Option<&str>) -> CheckLine {
         // Errors quote other servers, whose texts may have line breaks and escape sequences.
-        let finding = format!("{finding:#}").replace(char::is_control, " ");
-        let fix = fix.map(str::to_owned);
+        let finding = in_message(format!("{finding:#}")).replace(char::is_control, " ");
+        let fix = fix.map(in_message);
         CheckLine { check: self.0, subject: self.1.to_owned(), result, finding, fix }
     }
 }
@@ -114,5 +115,12 @@ mod tests {
     fn a_failure_and_its_fix_take_one_line() {
         let line = NamedCheck("mail", "east").failed("535\nno", "log in");
         assert_eq!(line.to_string(), "FAILED   mail         east: 535 no. Fix: log in");
+    }
+
+    #[test]
+    fn a_fix_names_the_running_program() {
+        common::program_name::set_installed();
+        let line = NamedCheck("node", "east").failed("halted", "follow `cargo ops status`");
+        assert_eq!(line.fix.as_deref(), Some("follow `boxoffice status`"));
     }
 }
