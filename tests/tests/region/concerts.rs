@@ -122,3 +122,17 @@ async fn a_bounded_waitlist_keeps_the_first_entries_and_rejects_the_rest() {
     assert_eq!(seen[0]["status"], "held");
     assert_healthy(&mut test_region).await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_shop_does_not_list_the_concert_of_a_test_purchase() {
+    let test_region = region(10).await;
+    for concert in ["boxoffice-doctor-1", "doctor-who"] {
+        test_region.create_concert(concert, definition(10, json!({}))).await.unwrap();
+    }
+    tests::wait_until("the real concert is listed", async || {
+        let page = raw_http::ask(test_region.public(), "GET", "/", &[], b"").await.text();
+        assert!(!page.contains("boxoffice-doctor-1"), "{page}");
+        page.contains("doctor-who")
+    })
+    .await;
+}

@@ -7,8 +7,8 @@ use crate::units::Timestamp;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// Beginning of the names of the concerts of test purchases.
-pub const TEST_CONCERT_PREFIX: &str = "doctor-";
+/// Beginning of the names of the concerts of test purchases. No real concert may have it.
+pub const TEST_CONCERT_PREFIX: &str = "boxoffice-doctor-";
 
 /// The result of one attempt, or its error in words.
 pub type ProbeResult<T = ()> = Result<T, String>;

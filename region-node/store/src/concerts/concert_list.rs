@@ -3,6 +3,7 @@
 use crate::db::{Db, DbError, to_i64};
 use region_api::SearchText;
 use region_api::wire::ConcertState;
+use region_api::wire::diagnosis::TEST_CONCERT_PREFIX;
 use std::fmt;
 use std::str::FromStr;
 use tokio_postgres::Row;
@@ -12,7 +13,7 @@ use tokio_postgres::Row;
 pub enum ListOrder {
     /// All concerts, by the opening of their sale.
     Opening,
-    /// Concerts that are not over, by date. Those without one are last.
+    /// Concerts that are not over, by date. Those without one are last. Omits test concerts.
     Coming,
 }
 
@@ -119,9 +120,10 @@ pub(crate) async fn fill_search_texts(client: &tokio_postgres::Client) -> Result
 /// Finds the concerts of a page.
 pub async fn find(db: &Db, query: &ListQuery) -> Result<ListPage, DbError> {
     let (time, earliest, is_listed) = match query.order {
-        ListOrder::Opening => ("sale_opens_at", "'epoch'", "true"),
+        ListOrder::Opening => ("sale_opens_at", "'epoch'", "true".to_owned()),
         ListOrder::Coming => {
-            ("coalesce(starts_at, '9999-01-01 00:00+00')", EARLIEST_COMING, IS_COMING)
+            let is_listed = format!("{IS_COMING} AND concert NOT LIKE '{TEST_CONCERT_PREFIX}%'");
+            ("coalesce(starts_at, '9999-01-01 00:00+00')", EARLIEST_COMING, is_listed)
         }
     };
     let select = format!(
