@@ -5,6 +5,7 @@ use super::methods::{CARD, method_fields};
 use super::objects::{IntentResponse, SessionResponse};
 use crate::provider::{NewPayment, NewPaymentPage, ProviderError, ProviderPayment};
 use region_api::payment_provider::{AmountUnit, STRIPE_API_VERSION};
+use region_api::wire::diagnosis::{ProviderKeyMode, TEST_CONCERT_PREFIX};
 use sha2::{Digest, Sha256};
 use uuid::Uuid;
 
@@ -17,6 +18,14 @@ impl StripeClient {
     /// Opens a payment. If Stripe refuses the buyer's address, or a method that the account or the
     /// amount does not allow, the buyer can still pay by card.
     pub async fn open_payment(&self, new: &NewPayment) -> Result<ProviderPayment, ProviderError> {
+        // `doctor` does not see every node behind a balancer, and keys may change during its sale.
+        let is_test =
+            new.metadata.get("concert").is_some_and(|name| name.starts_with(TEST_CONCERT_PREFIX));
+        if is_test && self.key_mode() != ProviderKeyMode::Test {
+            let message = "a test concert needs a test key".to_owned();
+            return Err(ProviderError::Refused { code: "not_a_test".to_owned(), message });
+        }
+
         // Only a price from before the check of prices can have a fraction of Stripe's unit.
         let unit = AmountUnit::of_currency(&new.currency);
         if unit.to_minor(unit.to_provider(new.amount)) != new.amount {
@@ -160,5 +169,33 @@ mod tests {
 
         assert!(client.create_payment(&new).await.is_err_and(|error| error.is("email_invalid")));
         assert_eq!(client.open_payment(&new).await.unwrap().id, "cs_1");
+    }
+
+    #[tokio::test]
+    async fn a_live_key_opens_no_payment_for_a_test_concert() {
+        let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let url = format!("http://{}", listener.local_addr().unwrap());
+        let provider: axum::Router = axum::Router::new();
+        tokio::spawn(axum::serve(listener, provider).into_future());
+
+        for (key, concert, calls) in [
+            ("sk_live_1", "boxoffice-doctor-1", 0),
+            ("unknown", "boxoffice-doctor-1", 0),
+            ("sk_test_1", "boxoffice-doctor-1", 1),
+            ("sk_live_1", "doctor-who", 1),
+        ] {
+            let versions = Reloaded::fixed(SecretVersions::single(key));
+            let client = StripeClient::new("stripe", url.parse().unwrap(), versions).unwrap();
+            let new = NewPayment {
+                idempotency_key: "hold".to_owned(),
+                amount: 500,
+                currency: "EUR".to_owned(),
+                metadata: BTreeMap::from([("concert", concert.to_owned())]),
+                methods: Vec::new(),
+                page: None,
+            };
+            assert!(client.open_payment(&new).await.is_err());
+            assert_eq!(client.watch.counts().calls, calls, "{key} {concert}");
+        }
     }
 }
