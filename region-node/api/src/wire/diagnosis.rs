@@ -66,7 +66,7 @@ pub struct ProviderDiagnosis {
     pub mode: ProviderKeyMode,
     /// If the key is accepted: the kinds of objects that a node needs and the key may not read.
     pub forbidden: ProbeResult<Vec<String>>,
-    /// The account's webhook endpoints.
+    /// The account's webhook endpoints that have the nodes' path.
     pub endpoints: ProbeResult<Vec<ProviderEndpoint>>,
     /// `payments.webhooks_to_all_regions`
     pub needs_own_endpoint: bool,

@@ -35,17 +35,13 @@ impl StripeClient {
         Ok(forbidden)
     }
 
-    /// Lists the account's webhook endpoints. Stripe allows fewer than fit on one page.
+    /// Lists the webhook endpoints for nodes. Stripe allows fewer than fit on one page.
     pub async fn list_webhook_endpoints(&self) -> Result<Vec<ProviderEndpoint>, ProviderError> {
         let request = self.client.get(self.url(&["webhook_endpoints"])?).query(&[("limit", "100")]);
-        let EndpointListResponse { mut data } = self.send(request).await?;
-        for endpoint in &mut data {
-            // The endpoints of other programs may have credentials in their addresses.
-            let Ok(url) = Url::parse(&endpoint.url) else { continue };
-            let place = &url[Position::BeforeHost..Position::AfterPath];
-            endpoint.url = format!("{}://{place}", url.scheme());
-        }
-        Ok(data)
+        let EndpointListResponse { data } = self.send(request).await?;
+        let shown =
+            |it: ProviderEndpoint| Some(ProviderEndpoint { url: shown_url(&it.url)?, ..it });
+        Ok(data.into_iter().filter_map(shown).collect())
     }
 
     /// Pays an order of a test concert. Refuses without a call unless the key is a test key.
@@ -71,6 +67,13 @@ impl StripeClient {
         let _: IgnoredAny = self.send(self.client.post(url).form(&form)).await?;
         Ok(())
     }
+}
+
+/// An endpoint's address without credentials and query. `None` for the endpoints of other programs,
+/// whose secret is often their path.
+fn shown_url(url: &str) -> Option<String> {
+    let url = Url::parse(url).ok().filter(|url| url.path().ends_with("/v1/webhooks/stripe"))?;
+    Some(format!("{}://{}", url.scheme(), &url[Position::BeforeHost..Position::AfterPath]))
 }
 
 /// The provider's name alone proves nothing: `payments.api_url` of a "sandbox" may be Stripe's.
@@ -102,5 +105,12 @@ mod tests {
         ] {
             assert_eq!(mode_of(provider, key), mode, "{provider} {key}");
         }
+    }
+
+    #[test]
+    fn the_addresses_of_endpoints_are_shown_without_secrets() {
+        let own = shown_url("https://kim:hush@tickets.example/v1/webhooks/stripe?key=hush");
+        assert_eq!(own.as_deref(), Some("https://tickets.example/v1/webhooks/stripe"));
+        assert_eq!(shown_url("https://hooks.example/catch/hush"), None);
     }
 }
