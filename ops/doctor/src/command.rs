@@ -88,7 +88,7 @@ async fn examine(
         join_all(visits),
         arbiters::check(profile),
         join_all(profile.edges.iter().map(shop::check_edge)),
-        join_all(shops.iter().map(|url| shop::check(http, url))),
+        join_all(shops.iter().map(|url| shop::check(http, profile, url))),
     );
 
     let (mut nodes, mut lines) = (Vec::new(), Vec::new());
@@ -111,7 +111,7 @@ async fn examine(
     // Links in mails and the return from the provider use the nodes' own idea of the address.
     let linked: BTreeSet<String> = nodes.iter().map(|it| it.diagnosis.base_url.clone()).collect();
     let others = linked.iter().filter(|url| !shops.contains(url.as_str()));
-    lines.extend(join_all(others.map(|url| shop::check(http, url))).await.concat());
+    lines.extend(join_all(others.map(|url| shop::check(http, profile, url))).await.concat());
     (nodes, lines)
 }
 
@@ -136,6 +136,9 @@ fn judge_nodes(profile: &ClusterFile, nodes: &[VisitedNode]) -> Vec<CheckLine> {
             }
         }
         lines.push(provider::judge_endpoints(name, account, &urls));
+        let others = shops.iter().filter(|(region, _)| **region != diagnosis.region);
+        let others: Vec<_> = others.map(|(_, url)| url.as_str()).collect();
+        lines.extend(provider::judge_sharing(name, account, &urls, &others));
     }
     lines.extend(provider::judge_modes(&key_modes(nodes)));
     lines

@@ -91,6 +91,21 @@ pub(crate) fn judge_endpoints(
     check.ok(format!("{} has all events and the right version", first.url))
 }
 
+/// A webhook to an address of several regions reaches one of them, which must then forward it.
+pub(crate) fn judge_sharing(
+    name: &str,
+    provider: &ProviderDiagnosis,
+    shops: &[&str],
+    of_others: &[&str],
+) -> Option<CheckLine> {
+    let finding = "shares its address with another region, and drops that region's webhooks";
+    let fix = "give each region its own address and endpoint, or set \
+               payments.webhooks_to_all_regions = false";
+    let is_shared = shops.iter().all(|shop| of_others.contains(shop));
+    (provider.needs_own_endpoint && is_shared)
+        .then(|| NamedCheck("endpoint", name).warning(finding, fix))
+}
+
 fn leads_to(endpoint: &str, shop: &str) -> bool {
     Url::parse(endpoint).is_ok_and(|url| Url::parse(&format!("{shop}{WEBHOOK_PATH}")) == Ok(url))
 }
@@ -144,5 +159,14 @@ mod tests {
             assert!(judge_modes(&[Some(Test), other]).is_some());
             assert!(judge_modes(&[other, other]).is_none());
         }
+    }
+
+    #[test]
+    fn regions_with_one_address_must_forward_webhooks() {
+        let mut account = live_account(|_| ());
+        assert!(judge_sharing("east", &account, &["all"], &["all"]).is_none());
+        account.needs_own_endpoint = true;
+        assert!(judge_sharing("east", &account, &["all"], &["all"]).is_some());
+        assert!(judge_sharing("east", &account, &["all", "east"], &["all"]).is_none());
     }
 }

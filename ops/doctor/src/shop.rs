@@ -5,7 +5,7 @@ use crate::check::{CheckLine, NamedCheck};
 use crate::limits::{CONNECT_TIMEOUT, REQUEST_TIMEOUT};
 use crate::requests::send;
 use anyhow::{Context as _, Result, bail};
-use cluster::EdgeAccess;
+use cluster::{ClusterFile, EdgeAccess};
 use hickory_proto::rr::RecordType;
 use region_api::wire::ConcertList;
 use std::net::IpAddr;
@@ -14,7 +14,11 @@ use url::Url;
 
 const KEY: &str = "public.base_url of the nodes and `public` in cluster.json";
 
-pub(crate) async fn check(http: &reqwest::Client, url: &str) -> Vec<CheckLine> {
+pub(crate) async fn check(
+    http: &reqwest::Client,
+    profile: &ClusterFile,
+    url: &str,
+) -> Vec<CheckLine> {
     let dns = NamedCheck("dns", url);
     let name = Url::parse(url).ok().and_then(|url| url.domain().map(str::to_owned));
     let mut lines = match name {
@@ -42,13 +46,26 @@ pub(crate) async fn check(http: &reqwest::Client, url: &str) -> Vec<CheckLine> {
 
     let status = response.status();
     lines.push(match response.json::<ConcertList>().await {
-        Ok(_) => shop.ok("lists its concerts"),
+        Ok(list) => judge_list(profile, url, &list),
         Err(_) => shop.failed(
             format!("answers {status} without a list of concerts"),
             &format!("see that the proxy there reaches a ready node, or correct {KEY}"),
         ),
     });
     lines
+}
+
+/// Only a warning, because another region answers by design while the own one is down.
+fn judge_list(profile: &ClusterFile, url: &str, list: &ConcertList) -> CheckLine {
+    let check = NamedCheck("shop", url);
+    let owners: Vec<_> = profile.regions.iter().filter(|it| it.public == url).collect();
+    match (owners.as_slice(), list.concerts.first()) {
+        ([owner], Some(concert)) if concert.region != owner.region => check.warning(
+            format!("leads to {}", concert.region),
+            &format!("point it at the proxy of {}, or correct {KEY}", owner.region),
+        ),
+        _ => check.ok("lists its concerts"),
+    }
 }
 
 async fn resolve(name: &str) -> Result<Vec<IpAddr>> {

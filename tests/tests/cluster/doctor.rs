@@ -133,6 +133,10 @@ async fn start_other_site(authority: &CertificateAuthority, certified: IpAddr) -
 
 async fn find_mistakes_on_the_way_in(profile: &ClusterFile) {
     let (mut profile, folder) = (profile.clone(), tempfile::tempdir().unwrap());
+    let [east, west] = &mut profile.regions[..] else { panic!("two regions") };
+    std::mem::swap(&mut east.public, &mut west.public);
+    expect(&profile, READ_ONLY, &[("warning shop", "the proxy of west")]).await;
+
     let authority = CertificateAuthority::ensure(folder.path()).unwrap();
     profile.regions[0].public = start_other_site(&authority, own_address().into()).await;
     profile.regions[1].public = start_other_site(&authority, [192, 0, 2, 1].into()).await;
