@@ -220,7 +220,9 @@ fn required<'a, T: Default + PartialEq>(part: &'a T, key: &str) -> Result<&'a T>
 
 fn base_url<'de, D: Deserializer<'de>>(input: D) -> Result<String, D::Error> {
     let text = String::deserialize(input)?;
-    if reqwest::Url::parse(&text).is_ok_and(|url| matches!(url.scheme(), "http" | "https")) {
+    let is_http = |url: reqwest::Url| matches!(url.scheme(), "http" | "https");
+    // An address that an operator does not use may be empty.
+    if text.is_empty() || reqwest::Url::parse(&text).is_ok_and(is_http) {
         return Ok(text.trim_end_matches('/').to_owned());
     }
     Err(D::Error::custom("expected a URL that begins with https:// or http://"))
@@ -354,7 +356,7 @@ impl ClusterFile {
         for unknown in profile.unknown_keys(text)? {
             eprintln!("warning: {}: ignoring the unknown key {unknown}", file.display());
         }
-        profile.resolve_paths(home.path());
+        profile.resolve_paths(home.path(), &std::env::current_dir().unwrap_or_default());
         Ok(profile)
     }
 
@@ -386,7 +388,9 @@ impl ClusterFile {
         Ok(unknown)
     }
 
-    fn resolve_paths(&mut self, folder: &Path) {
+    /// Earlier releases counted from the working folder. One choice holds for all paths, so that a
+    /// single missing file is never replaced by that of another cluster.
+    fn resolve_paths(&mut self, folder: &Path, working_folder: &Path) {
         let mut paths = vec![&mut self.master_keys_file, &mut self.records_folder];
         paths.extend(&mut self.arbiter_token_file);
         paths.extend(self.arbiters.iter_mut().map(|arbiter| &mut arbiter.data_dir));
@@ -410,8 +414,13 @@ impl ClusterFile {
             paths.extend(&mut region.postgres.ca_file);
             paths.extend(&mut region.redis.ca_file);
         }
-        for path in paths.into_iter().filter(|path| !path.as_os_str().is_empty()) {
-            *path = folder.join(path.as_path());
+
+        paths.retain(|path| path.is_relative() && !path.as_os_str().is_empty());
+        let has_any = |base: &Path| paths.iter().any(|path| base.join(path.as_path()).exists());
+        let base =
+            if !has_any(folder) && has_any(working_folder) { working_folder } else { folder };
+        for path in paths {
+            *path = base.join(path.as_path());
         }
     }
 

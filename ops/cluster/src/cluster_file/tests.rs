@@ -37,6 +37,28 @@ fn the_guide_s_profile_is_read_and_absent_parts_name_their_keys() {
 }
 
 #[test]
+fn paths_count_from_the_working_folder_only_if_none_is_beside_the_profile() {
+    let (home, working) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
+    let records = || {
+        let text = r#"{"regions": [], "master_keys_file": "keys", "records_folder": "records"}"#;
+        let mut profile = ClusterFile::parse(text).unwrap();
+        profile.resolve_paths(home.path(), working.path());
+        profile.records_folder
+    };
+    assert_eq!(records(), home.path().join("records"));
+    std::fs::create_dir(working.path().join("records")).unwrap();
+    assert_eq!(records(), working.path().join("records"));
+    std::fs::write(home.path().join("keys"), "").unwrap();
+    assert_eq!(records(), home.path().join("records"));
+}
+
+#[test]
+fn an_unused_address_may_be_empty() {
+    let arbiter = json!({"id": 1, "address": "https://a", "people": "", "data_dir": ""});
+    assert_eq!(ArbiterAccess::deserialize(&arbiter).unwrap().operator_url, "");
+}
+
+#[test]
 fn a_mistake_is_reported_with_its_key_and_line() {
     for (key, value, expected) in [
         ("postgres", json!({"host": "db:5432"}), "regions[0].postgres.host: "),
