@@ -103,3 +103,14 @@ fn up_and_down_leave_the_folder_of_an_installation_alone() {
         assert_eq!(std::fs::read_dir(home.path()).unwrap().count(), 3, "{line}");
     }
 }
+
+#[test]
+fn an_installation_is_recognised_without_its_bundles() {
+    for name in ["installation.json", "cluster.json"] {
+        let home = tempfile::tempdir().unwrap();
+        std::fs::create_dir(home.path().join("secrets")).unwrap();
+        std::fs::write(home.path().join(name), r#"{"regions": []}"#).unwrap();
+        run(boxoffice("down --wipe --home").arg(home.path()), 2);
+        assert_eq!(std::fs::read_dir(home.path()).unwrap().count(), 2, "{name}");
+    }
+}

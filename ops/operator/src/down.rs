@@ -3,6 +3,7 @@
 use crate::output::{self, ProgressStep};
 use crate::{CommandContext, CommandFailure};
 use anyhow::{Context as _, Result};
+use cluster::ClusterFile;
 use cluster::home::ClusterHome;
 use cluster::layout::{ArbiterLayout, EdgeLayout, REGIONS};
 use local::servers::process::{ProcessRecord, record_file};
@@ -61,14 +62,19 @@ pub async fn run(context: &CommandContext, args: DownArgs) -> Result<()> {
     report(context, StopResult { stopped, wiped: args.wipe })
 }
 
-/// Refuses a folder that `init` wrote. `up` would replace its `cluster.json`, `down` would remove
-/// that file, and `down --wipe` the master keys.
+/// Refuses a folder that `init` or a person wrote. `up` would replace its `cluster.json`, `down`
+/// would remove that file, and `down --wipe` the master keys.
 pub(crate) fn refuse_installation(home: &ClusterHome) -> Result<()> {
-    if !home.subfolder("sites").exists() {
+    let is_from_init =
+        ["installation.json", "sites"].iter().any(|it| home.path().join(it).exists());
+    let is_remote = |profile: ClusterFile| {
+        profile.sandbox.is_none() && profile.regions.iter().all(|it| !it.node_folder.is_dir())
+    };
+    if !is_from_init && !ClusterFile::read(home).is_ok_and(is_remote) {
         return Ok(());
     }
     let why = format!(
-        "{} contains the keys of an installation (`init` wrote sites/), so nothing was changed. \
+        "{} contains the profile or the keys of an installation, so nothing was changed. \
          `up` and `down` are for a local trial: name another folder with --home",
         home.path().display()
     );
