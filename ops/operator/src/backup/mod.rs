@@ -11,7 +11,7 @@ use crate::failover::ServerPair;
 use crate::failover::postgres_server::PostgresServer;
 use crate::failover::redis_server::RedisServer;
 use crate::output::{self, ProgressStep};
-use crate::{CommandContext, CommandFailure};
+use crate::{CommandContext, CommandFailure, packages};
 use anyhow::{Context as _, Result, bail, ensure};
 use arbiter_api::checks::OperatorCheck;
 use cluster::arbiter_client::ArbiterClient;
@@ -69,6 +69,9 @@ enum BackupSubcommand {
 
 /// Runs the subcommand.
 pub async fn run(context: &CommandContext, args: BackupArgs) -> Result<()> {
+    if !common::program_name::is_installed() {
+        install_missing_programs(&args.command)?;
+    }
     let folder = match args.command {
         BackupSubcommand::Create { folder, recipients, region } => {
             let cluster = ClusterFile::read(&context.home)?;
@@ -102,6 +105,23 @@ pub async fn run(context: &CommandContext, args: BackupArgs) -> Result<()> {
     }
     output::line(format_args!("✓ {}", folder.display()));
     Ok(())
+}
+
+/// Scripts of `ops` rely on this on a new machine. One that has the clients gets no server.
+fn install_missing_programs(command: &BackupSubcommand) -> Result<()> {
+    let postgres_program = match command {
+        BackupSubcommand::Create { .. } => "pg_basebackup",
+        // `pg_verifybackup` runs it, and Debian's package of clients lacks it.
+        BackupSubcommand::Restore { .. } => "pg_waldump",
+    };
+    let mut needs = vec![packages::AGE];
+    if postgres_programs::find(postgres_program, 0..=u32::MAX).is_err() {
+        needs.push(packages::POSTGRESQL);
+    }
+    if !["redis-cli", "valkey-cli"].into_iter().any(packages::on_path) {
+        needs.push(packages::REDIS);
+    }
+    packages::ensure(&needs)
 }
 
 /// Creates a private folder that is either complete and on disk, or missing.
