@@ -424,24 +424,29 @@ mod tests {
             drwxr-xr-x ./usr/share/doc/boxoffice-quota-arbiter/
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/README.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/backups.md
+            -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/balancers.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/certificates.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/concerts.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/console.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/containers.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/copyright
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/databases.md
+            -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/doctor.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/drills.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/edges.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/failover.md
+            -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/growing.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/install.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/installation-file.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/keys.md
+            -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/kubernetes.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/local-cluster.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/lost-region.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/monitoring.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/packages.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/payments.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/personal-data.md
+            -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/public-certificate.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/refunds.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/sale-day.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/settings.md
