@@ -10,7 +10,7 @@ use crate::haproxy::proxy;
 use crate::server::{RunningEdge, check};
 use anyhow::Context as _;
 use clap::{Parser, Subcommand};
-use common::config::ServerConfig as _;
+use common::config::{ConfigError, ServerConfig as _};
 use common::metrics;
 use common::server::{self, ServerOptions, environment_help};
 use tokio::signal::unix::{SignalKind, signal};
@@ -95,6 +95,14 @@ pub fn main_from(args: Vec<OsString>) -> anyhow::Result<()> {
             print(&config.haproxy.write(found, &config.regions)?)
         }
     }
+}
+
+/// Checks a configuration of the command `proxy`, without its files and without HAProxy.
+pub fn check_proxy_config(text: &str, file: &Path) -> Result<(), ConfigError> {
+    let ProxySettings { mut haproxy, regions, .. } = common::config::parse(text, file)?;
+    // The command takes the region from its arguments.
+    haproxy.region = None;
+    haproxy.check(&regions).map_err(|error| ConfigError::in_file("haproxy", file, error))
 }
 
 fn print(text: &str) -> anyhow::Result<()> {

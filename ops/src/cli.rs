@@ -64,7 +64,7 @@ fn run(cli: CommandLine) -> anyhow::Result<()> {
 
 async fn dispatch(context: &CommandContext, command: OpsCommand) -> anyhow::Result<()> {
     match command {
-        OpsCommand::Init(args) => install::run(context, args).await,
+        OpsCommand::Init(args) => install::run(context, args, None).await,
         OpsCommand::Doctor(args) => doctor::run(context, args).await,
         OpsCommand::Operator(command) => command.run(context).await,
         OpsCommand::Docker(args) => crate::docker::run(context, args).await,

@@ -64,7 +64,9 @@ fn run(CommandLine { json, home, command }: CommandLine) -> Result<()> {
         Ok(CommandContext { json, home: ClusterHome::new(Some(home))? })
     };
     match command {
-        BoxofficeCommand::Init(args) => block_on(install::run(&context()?, args)),
+        BoxofficeCommand::Init(args) => {
+            block_on(install::run(&context()?, args, Some(serve::check_config)))
+        }
         BoxofficeCommand::Doctor(args) => block_on(doctor::run(&context()?, args)),
         BoxofficeCommand::Serve { server } => server.run(),
         BoxofficeCommand::Operator(command) => block_on(command.run(&context()?)),

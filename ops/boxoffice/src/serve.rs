@@ -1,6 +1,8 @@
 //! `boxoffice serve`: runs a server, which parses its own arguments and prints its own help.
 
+use common::config::{ConfigError, parse};
 use std::ffi::OsString;
+use std::path::Path;
 
 #[derive(Debug, clap::Subcommand)]
 pub(crate) enum ServerCommand {
@@ -34,5 +36,16 @@ impl ServerArguments {
     fn after_name(mut self, server: &str) -> Vec<OsString> {
         self.arguments.insert(0, format!("boxoffice serve {server}").into());
         self.arguments
+    }
+}
+
+/// The [`install::ConfigChecker`] of the servers in this program.
+pub(crate) fn check_config(server: &str, text: &str) -> Result<(), ConfigError> {
+    let file = Path::new("config.toml");
+    match server {
+        "node" => parse::<region_node::config::Config>(text, file).map(drop),
+        "arbiter" => parse::<quota_arbiter::config::Config>(text, file).map(drop),
+        "proxy" => edge::cli::check_proxy_config(text, file),
+        _ => parse::<edge::config::EdgeSettings>(text, file).map(drop),
     }
 }

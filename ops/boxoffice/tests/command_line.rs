@@ -91,6 +91,27 @@ fn each_server_checks_its_own_configuration() {
 }
 
 #[test]
+fn init_names_the_line_of_a_key_that_a_server_refuses_and_writes_nothing() {
+    let folder = tempfile::tempdir().unwrap();
+    let example = run(&mut boxoffice("init --example"), 0);
+    // The mistake is in the second line of each.
+    for (added, key) in [
+        ("node.intake.shards = 4\nnode.intake.shrads = 4", "intake.shrads"),
+        ("[region.node.postgres]\npool_size = 1", "postgres.pool_size"),
+        ("[mail]\nfrom = 'nobody'\nsmtp_url = 'smtp://localhost'", "mail.from"),
+        ("\n[mail]\nfrom = 'a@example.org'\nsmtp_url = 'smtps://a@b'", "mail.password_file"),
+        ("haproxy.queue_ms = 9\nhaproxy.proxy_protocol = true", "haproxy"),
+        ("[arbiters]\ntick_ms = 'fast'", "tick_ms"),
+    ] {
+        std::fs::write(folder.path().join("shop.toml"), format!("{example}{added}")).unwrap();
+        let error = run(boxoffice("init shop.toml --home state").current_dir(folder.path()), 2);
+        let place = format!("shop.toml:{}: ", example.lines().count() + 2);
+        assert!(error.contains(&place) && error.contains(&format!("`{key}`")), "{error}");
+        assert!(!folder.path().join("state").exists());
+    }
+}
+
+#[test]
 fn up_and_down_leave_the_folder_of_an_installation_alone() {
     let home = tempfile::tempdir().unwrap();
     for folder in ["sites", "secrets"] {

@@ -3,6 +3,7 @@
 use crate::credentials::Installation;
 use crate::description::{InstallationFile, PortPurpose};
 use crate::record::InstallationRecord;
+use crate::rehearsal::{self, ConfigChecker};
 use crate::source::SourceText;
 use crate::steps::InstallationStep;
 use crate::{bundle, profile, rules, servers, steps};
@@ -40,12 +41,16 @@ pub(crate) struct InstallationReport {
 }
 
 /// Runs the command. A mistake in the file ends it with exit code 2.
-pub async fn run(context: &CommandContext, args: InitArgs) -> Result<()> {
+pub async fn run(
+    context: &CommandContext,
+    args: InitArgs,
+    checker: Option<ConfigChecker>,
+) -> Result<()> {
     let (Some(file), false) = (args.file, args.example) else {
         output::line(EXAMPLE.trim_end());
         return Ok(());
     };
-    let report = initialize(&context.home, &file)?;
+    let report = initialize(&context.home, &file, checker)?;
     if context.json {
         return output::json(&report);
     }
@@ -70,11 +75,19 @@ pub async fn run(context: &CommandContext, args: InitArgs) -> Result<()> {
 }
 
 /// Checks the file, then brings the home up to date.
-pub(crate) fn initialize(home: &ClusterHome, path: &Path) -> Result<InstallationReport> {
+pub(crate) fn initialize(
+    home: &ClusterHome,
+    path: &Path,
+    checker: Option<ConfigChecker>,
+) -> Result<InstallationReport> {
     ensure!(home.path().to_str().is_some(), "the path of the home must be UTF-8");
     let source = SourceText::read(path)?;
     let file: InstallationFile = source.parse()?;
     rules::check(&source, &file, &InstallationRecord::read(home)?)?;
+    match checker {
+        Some(checker) => rehearsal::check(&source, &file, checker)?,
+        None => output::note("only the program `boxoffice` also checks the servers' own keys"),
+    }
 
     // Another run may have held the lock.
     let _lock = home.lock()?;

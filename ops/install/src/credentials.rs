@@ -30,6 +30,8 @@ pub(crate) struct Installation<'a> {
     pub(crate) record: InstallationRecord,
     pub(crate) secrets: SecretFiles,
     pub(crate) authority: CertificateAuthority,
+    /// The home is a temporary folder, which must not get the seller's secrets.
+    is_rehearsal: bool,
 }
 
 impl<'a> Installation<'a> {
@@ -59,7 +61,19 @@ impl<'a> Installation<'a> {
             import_issued(&source.named_file(&stripe.key_file)?, &own.payment_key)?;
             import_issued(&source.named_file(&stripe.webhook_secret_file)?, &own.webhook_secret)?;
         }
-        Ok(Self { home, source, file, record, secrets, authority })
+        Ok(Self { home, source, file, record, secrets, authority, is_rehearsal: false })
+    }
+
+    /// Like a first run in an empty home, with placeholders for the seller's secrets.
+    pub(crate) fn for_rehearsal(
+        home: &'a ClusterHome,
+        source: &'a SourceText,
+        file: &'a InstallationFile,
+    ) -> Result<Self> {
+        let authority = CertificateAuthority::ensure(&home.secrets().join("tls"))?;
+        let record = InstallationRecord::default().after(file);
+        let secrets = SecretFiles::ensure(home, &record.regions)?;
+        Ok(Self { home, source, file, record, secrets, authority, is_rehearsal: true })
     }
 
     /// A certificate for these hosts. An existing one keeps its key.
@@ -159,7 +173,8 @@ impl<'a> Installation<'a> {
     /// Copies a file of the seller into the home, under a name that no generated secret has.
     fn copy(&self, from: &Spanned<String>, name: &str) -> Result<PathBuf> {
         let path = self.home.secrets().join(format!("given_{name}"));
-        write_if_changed(&path, &self.source.named_file(from)?)?;
+        let text = self.source.named_file(from)?;
+        write_if_changed(&path, if self.is_rehearsal { "placeholder" } else { text.as_str() })?;
         Ok(path)
     }
 }

@@ -153,7 +153,7 @@ impl SiteDescription {
         self.shop_listen.or(loopback).unwrap_or(ALL_ADDRESSES)
     }
 
-    fn serves(&self, region: &RegionDescription) -> bool {
+    pub(crate) fn serves(&self, region: &RegionDescription) -> bool {
         self.region.as_ref().is_some_and(|name| name.get_ref() == region.name())
     }
 }

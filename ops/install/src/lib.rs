@@ -1,8 +1,9 @@
 //! `init`: derives secrets, the operator's profile and one bundle per site from one file.
 //!
 //! `source` reads the file into a `description`, and `rules` checks it, also against the `record`
-//! of earlier runs. Nothing is written before that. Then `credentials` creates the missing secrets,
-//! `servers` configures each server, `bundle` packs them, and `steps` says what to do with them.
+//! of earlier runs. In a `rehearsal`, the servers check their own keys. Only then `credentials`
+//! creates the missing secrets, `servers` configures each server, `bundle` packs them, and `steps`
+//! says what to do with them.
 
 mod bundle;
 mod command;
@@ -11,6 +12,7 @@ mod description;
 mod host;
 mod profile;
 mod record;
+mod rehearsal;
 mod rules;
 mod servers;
 mod settings;
@@ -18,6 +20,7 @@ mod source;
 mod steps;
 
 pub use command::{InitArgs, run};
+pub use rehearsal::ConfigChecker;
 
 #[cfg(test)]
 mod tests;

@@ -8,6 +8,7 @@ use std::fmt::Display;
 use std::io::Read as _;
 use std::path::{Path, PathBuf};
 use toml::Spanned;
+use toml::de::{DeTable, DeValue};
 
 /// Enough for thousands of sites, and for the certificates of all public authorities.
 const FILE_SIZE_MAX_BYTES: u64 = 1 << 20;
@@ -38,6 +39,23 @@ impl SourceText {
     pub(crate) fn mistake(&self, offset: usize, problem: impl Display) -> anyhow::Error {
         let line = self.text.bytes().take(offset).filter(|byte| *byte == b'\n').count() + 1;
         CommandFailure::Usage(format!("{}:{line}: {problem}", self.path.display())).into()
+    }
+
+    /// The offset of the most complete of these paths, such as `region.0.node`. A missing key has
+    /// the offset of its table.
+    pub(crate) fn locate(&self, paths: &[String]) -> usize {
+        let Ok(table) = DeTable::parse(&self.text) else { return 0 };
+        let root = DeValue::Table(table.into_inner());
+        let follow = |path: &String| {
+            let (mut value, mut missing, mut offset) = (&root, path.split('.').count(), 0);
+            for key in path.split('.') {
+                let item = key.parse::<usize>().ok().and_then(|index| value.get(index));
+                let Some(child) = item.or(value.get(key)) else { break };
+                (value, missing, offset) = (child.get_ref(), missing - 1, child.span().start);
+            }
+            (missing, offset)
+        };
+        paths.iter().map(follow).min_by_key(|(missing, _)| *missing).map_or(0, |(_, offset)| offset)
     }
 
     /// Fails with the line of a value unless a rule holds.

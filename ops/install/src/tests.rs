@@ -43,7 +43,7 @@ impl SellerFolder {
     }
 
     fn init(&self, content: impl AsRef<[u8]>) -> InstallationReport {
-        initialize(&self.home, &self.put("shop.toml", content)).unwrap()
+        initialize(&self.home, &self.put("shop.toml", content), None).unwrap()
     }
 
     fn steps(&self, text: &str) -> Vec<String> {
@@ -54,7 +54,7 @@ impl SellerFolder {
     /// The error of a run, which must have changed nothing.
     fn refusal(&self, content: impl AsRef<[u8]>) -> String {
         let before = (self.home.path().exists(), self.files(""));
-        let error = initialize(&self.home, &self.put("shop.toml", content)).unwrap_err();
+        let error = initialize(&self.home, &self.put("shop.toml", content), None).unwrap_err();
         assert_eq!(CommandFailure::exit_code(&error), 2, "{error:#}");
         assert_eq!((self.home.path().exists(), self.files("")), before);
         error.to_string()
