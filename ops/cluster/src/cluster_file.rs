@@ -183,6 +183,9 @@ pub struct RedisAccess {
     /// URLs of further servers.
     #[serde(default, skip_serializing_if = "is_absent")]
     pub other_urls: Vec<String>,
+    /// Name of the user, unless it is the default one.
+    #[serde(default, skip_serializing_if = "is_absent")]
+    pub user: Option<String>,
     /// File with the password.
     pub password_file: PathBuf,
     /// Authority of the servers' certificates. With it, all connections use TLS.

@@ -138,6 +138,8 @@ struct PostgresSection<'a> {
 #[derive(Serialize)]
 struct RedisSection<'a> {
     urls: Vec<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    username: Option<&'a str>,
     wait_replicas: u32,
     #[serde(skip_serializing_if = "Option::is_none")]
     response_timeout_ms: Option<u64>,
@@ -201,6 +203,7 @@ impl NodeConfig<'_> {
             },
             redis: RedisSection {
                 urls: redis.urls(),
+                username: redis.user.as_deref(),
                 wait_replicas: (redis.urls().len() > 1).into(),
                 response_timeout_ms: timeout_ms,
                 password_file: &redis.password_file,

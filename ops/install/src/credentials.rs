@@ -141,6 +141,7 @@ impl<'a> Installation<'a> {
                     "url": urls.first(),
                     "replica_url": urls.get(1),
                     "other_urls": urls.get(2..).unwrap_or_default(),
+                    "user": server.user,
                     "password_file": self.copy(&server.password_file, &format!("{name}-password"))?,
                     "ca_file": self.database_authority(server, &name)?,
                 })

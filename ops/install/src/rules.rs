@@ -139,10 +139,13 @@ fn check_databases(
     }
     if let Some(redis) = &region.redis {
         let is_plain = redis.database.is_none()
-            && redis.user.is_none()
             && redis.superuser.is_none()
             && redis.superuser_password_file.is_none();
-        source.require(is_plain, &redis.hosts, "only `postgres` has users and a `database`")?;
+        source.require(
+            is_plain,
+            &redis.hosts,
+            "only `postgres` has a superuser and a `database`",
+        )?;
     }
 
     let identity = |region: &RegionDescription| {

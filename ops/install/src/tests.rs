@@ -308,3 +308,12 @@ fn the_guide_sells_a_ticket_after_ten_commands_and_one_edited_file() {
         assert!(commands.contains(&command), "{command}");
     }
 }
+
+#[test]
+fn a_redis_user_reaches_the_node_and_the_profile() {
+    let seller = SellerFolder::new();
+    seller.init(full_example().replace("redis = {", "redis = { user = 'shop',"));
+    assert_eq!(seller.config("east-1/node")["redis"]["username"], "shop");
+    let profile = ClusterFile::read(&seller.home).unwrap();
+    assert_eq!(profile.regions[0].redis.user.as_deref(), Some("shop"));
+}

@@ -272,6 +272,7 @@ impl ConfigurationWriter<'_> {
             url,
             replica_url: Some(replica_url),
             other_urls: Vec::new(),
+            user: None,
             password_file: server_password(&self.plan.home, &format!("{name}-redis"))?.0,
             ca_file: Some(self.ca_file()),
         };

@@ -21,6 +21,7 @@ const NODES_NOTICE_WITHIN: Duration = Duration::from_secs(2);
 pub struct RedisServer {
     host: String,
     port: u16,
+    user: Option<String>,
     password: String,
     ca_file: Option<PathBuf>,
     is_paired: bool,
@@ -46,6 +47,7 @@ impl RedisServer {
         let only_valkey = !on_path("redis-cli") && on_path("valkey-cli");
         let mut command = Command::new(if only_valkey { "valkey-cli" } else { "redis-cli" });
         command.args(["-h", &self.host, "-p", &self.port.to_string()]);
+        command.args(self.user.iter().flat_map(|user| ["--user", user.as_str()]));
         command.env("REDISCLI_AUTH", &self.password);
         command.args(self.uses_tls.then_some("--tls"));
         if let Some(ca_file) = &self.ca_file {
@@ -57,7 +59,10 @@ impl RedisServer {
     fn client(&self) -> Result<Client> {
         let scheme = if self.uses_tls { "rediss" } else { "redis" };
         let info = format!("{scheme}://{}:{}", self.host, self.port).into_connection_info()?;
-        let settings = info.redis_settings().clone().set_password(&self.password);
+        let mut settings = info.redis_settings().clone().set_password(&self.password);
+        if let Some(user) = &self.user {
+            settings = settings.set_username(user);
+        }
         let info = info.set_redis_settings(settings);
         let Some(file) = &self.ca_file else { return Ok(Client::open(info)?) };
         let pem = std::fs::read(file).with_context(|| format!("reading {}", file.display()))?;
@@ -83,6 +88,7 @@ impl PairedServer for RedisServer {
             Ok(Self {
                 host: url.host_str().with_context(|| format!("{url} has no host"))?.to_owned(),
                 port: url.port().unwrap_or(6379),
+                user: access.user.clone(),
                 password: read_secret(&access.password_file)?,
                 ca_file: access.ca_file.clone(),
                 is_paired: urls.len() > 1,
