@@ -184,13 +184,17 @@ impl ArbiterClient {
                 Ok(response) => response,
                 Err(error) => return Ok(AttemptResult::NotNow(root_cause(&error))),
             };
+            let may_repeat = response.headers().contains_key(header::RETRY_AFTER);
             match response.status() {
                 status if status.is_success() => return Ok(AttemptResult::Answered(response)),
                 StatusCode::TEMPORARY_REDIRECT => match response.headers().get(header::LOCATION) {
                     Some(there) => url = response.url().join(there.to_str()?)?.to_string(),
                     None => bail!("{method} {url}: redirect without a location"),
                 },
-                StatusCode::SERVICE_UNAVAILABLE => {
+                status
+                    if status == StatusCode::SERVICE_UNAVAILABLE
+                        || status == StatusCode::CONFLICT && may_repeat =>
+                {
                     return Ok(AttemptResult::NotNow(client::error_detail(
                         &response.bytes().await.unwrap_or_default(),
                     )));

@@ -12,13 +12,18 @@ use super::{
 use crate::{
     log_entry::{MemberAddress, OperatorCommand},
     node::{ChangeMembersError, NodeView, ReadConsistency},
-    raft::MembershipChange,
+    raft::{MembershipChange, MembershipRefused},
 };
 
 impl From<ChangeMembersError> for Refusal {
     fn from(error: ChangeMembersError) -> Self {
         match error {
             ChangeMembersError::Unavailable(error) => error.into(),
+            // Ends by itself, such as a learner's promotion, so clients repeat the request.
+            ChangeMembersError::Refused(reason @ MembershipRefused::AnotherUnderWay) => {
+                Self::new(Code::Conflict, reason.to_string())
+                    .retry(std::time::Duration::from_secs(1))
+            }
             ChangeMembersError::Refused(reason) => Self::new(Code::Conflict, reason.to_string()),
         }
     }
@@ -85,4 +90,22 @@ pub(super) async fn transfer_leadership(mut request: CommandRequest) -> CommandR
     let target = node.transfer(to).await?.ok_or_else(no_voter)?;
     let said = format!("arbiter {target} takes over if it can; look at the cluster in a second");
     Ok(Json(CommandReply { meta, changed: true, said }))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use axum::response::IntoResponse as _;
+
+    #[test]
+    fn a_change_of_members_during_another_may_be_repeated() {
+        for (reason, may_repeat) in
+            [(MembershipRefused::AnotherUnderWay, true), (MembershipRefused::LastVoter, false)]
+        {
+            let refusal = Refusal::from(ChangeMembersError::Refused(reason));
+            let response = refusal.into_response();
+            assert_eq!(response.status().as_u16(), 409);
+            assert_eq!(response.headers().contains_key("retry-after"), may_repeat);
+        }
+    }
 }

@@ -110,18 +110,11 @@ impl SellerMachines {
     }
 
     /// Follows the steps of `init`, and takes the place of `install.sh` and systemd.
-    async fn follow(&mut self, report: &Value) {
-        let mut followers = 0;
+    fn follow(&mut self, report: &Value) {
         for step in report["steps"].as_array().unwrap() {
             let command = step["command"].as_str().unwrap();
             let Some(site) = step["site"].as_str() else {
                 self.run(command);
-                // The arbiters accept one change of members at a time.
-                if command.contains("arbiter add") {
-                    followers += 1;
-                    wait_until(command, async || self.count_arbiters("follower") == followers)
-                        .await;
-                }
                 continue;
             };
             let bundle = command.strip_prefix("sh ").unwrap().strip_suffix("/install.sh").unwrap();
@@ -227,7 +220,7 @@ async fn one_machine_sells_a_free_ticket_and_grows_to_three_regions() {
     let mut machines = SellerMachines::new();
 
     let report = machines.init(&format!("target = 'systemd'\n{}", regions[0]));
-    machines.follow(&report).await;
+    machines.follow(&report);
     let http = client::http_trusting([&machines.path("state/secrets/tls/ca.pem")]).unwrap();
     wait_for_page(&http, report["consoles"][0].as_str().unwrap()).await;
     wait_for_page(&http, &format!("http://{}/readyz", shops[0])).await;
@@ -247,11 +240,11 @@ async fn one_machine_sells_a_free_ticket_and_grows_to_three_regions() {
         sandbox += &format!(" --region-webhook-url {region}={}", url.as_str().unwrap());
     }
     machines.start("sandbox", &sandbox);
-    machines.follow(&report).await;
+    machines.follow(&report);
     for shop in shops {
         wait_for_page(&http, &format!("http://{shop}/readyz")).await;
     }
-    assert_eq!(machines.count_arbiters("follower"), 2);
+    wait_until("two followers", async || machines.count_arbiters("follower") == 2).await;
 
     machines.run("boxoffice concert create paid --tier A=300@20.00EUR");
     futures::future::join_all(shops.map(|shop| buy(shop, "paid", Some(&provider)))).await;
