@@ -97,14 +97,15 @@ pub(crate) fn initialize(
         write_if_changed(&InstallationRecord::path(home), &serde_json::to_string_pretty(record)?)
     };
     // Without a record, the home of an interrupted first run would look like that of a trial.
-    save(&before)?;
+    save(&InstallationRecord { is_interrupted: true, ..before.clone() })?;
     let installation = Installation::open(home, &source, &file, &before)?;
 
     let (sites, mut changed) = (home.subfolder("sites"), Vec::new());
     for site in &file.sites {
         let region = file.region_of(site).map_or("", |region| region.name().as_str());
         let files = bundle::files(file.target(), region, &servers::of_site(&installation, site)?);
-        if bundle::write(&sites.join(site.name()), &files)? || !before.sites.contains(site.name()) {
+        let has_changed = bundle::write(&sites.join(site.name()), &files)?;
+        if has_changed || before.is_interrupted || !before.sites.contains(site.name()) {
             changed.push(site);
         }
     }

@@ -14,6 +14,8 @@ use std::path::PathBuf;
 pub(crate) struct InstallationRecord {
     /// `None` until the first run has ended.
     pub(crate) target: Option<BundleTarget>,
+    /// A run has begun and not ended, so it may have changed bundles without printing their steps.
+    pub(crate) is_interrupted: bool,
     pub(crate) is_loopback_only: bool,
     pub(crate) sites: BTreeSet<String>,
     pub(crate) regions: Vec<RegionName>,
@@ -23,7 +25,7 @@ pub(crate) struct InstallationRecord {
     pub(crate) first_arbiters: Vec<ArbiterAccess>,
     pub(crate) first_regions: Vec<RegionName>,
     /// The id of a removed arbiter is never used again.
-    last_arbiter_id: u64,
+    pub(crate) last_arbiter_id: u64,
 }
 
 impl InstallationRecord {
@@ -55,6 +57,7 @@ impl InstallationRecord {
     pub(crate) fn after(&self, file: &InstallationFile) -> Self {
         let mut next = Self {
             target: Some(file.target()),
+            is_interrupted: false,
             is_loopback_only: file.is_loopback_only(),
             sites: file.sites.iter().map(|site| site.name().to_owned()).collect(),
             regions: file.regions.iter().map(|region| region.name().clone()).collect(),

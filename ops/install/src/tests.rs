@@ -317,3 +317,19 @@ fn a_redis_user_reaches_the_node_and_the_profile() {
     let profile = ClusterFile::read(&seller.home).unwrap();
     assert_eq!(profile.regions[0].redis.user.as_deref(), Some("shop"));
 }
+
+#[test]
+fn the_run_after_an_interrupted_one_prints_its_steps() {
+    let (seller, undisturbed) = (SellerFolder::new(), SellerFolder::new());
+    for text in [EXAMPLE.to_owned(), three_regions()] {
+        // The profile cannot be written, which happens after all bundles.
+        let obstacle = seller.home.cluster_file().with_extension("new");
+        std::fs::create_dir_all(&obstacle).unwrap();
+        initialize(&seller.home, &seller.put("shop.toml", &text), None).unwrap_err();
+        std::fs::remove_dir(obstacle).unwrap();
+        let bundles = seller.files("sites");
+
+        assert_eq!(seller.steps(&text), undisturbed.steps(&text));
+        assert_eq!(seller.files("sites"), bundles);
+    }
+}
