@@ -13,6 +13,7 @@ use cluster::certificates::{CertificateAuthority, CertificateFiles, CertificateR
 use cluster::home::ClusterHome;
 use cluster::secrets::{SecretFiles, server_password, write_if_changed};
 use cluster::{PostgresAccess, RedisAccess, read_secret};
+use common::secret_versions::SecretVersions;
 use serde_json::json;
 use std::num::NonZeroU16;
 use std::path::{Path, PathBuf};
@@ -180,16 +181,18 @@ impl<'a> Installation<'a> {
     }
 }
 
-/// The file with the secret that was last imported into a file of versions.
-pub(crate) fn issued_copy(versions: &Path) -> PathBuf {
-    versions.with_extension("issued")
+/// Copies the active one of a secret's versions into a file of its own, for operators' commands.
+pub(crate) fn copy_active(versions: &Path) -> Result<PathBuf> {
+    let copy = versions.with_extension("active");
+    write_if_changed(&copy, SecretVersions::read("stripe", versions)?.active().reveal())?;
+    Ok(copy)
 }
 
 /// Imports a secret from Stripe once, so that a later run does not undo a rotation by `keys`.
 fn import_issued(secret: &str, versions: &Path) -> Result<()> {
-    let (secret, copy) = (secret.trim(), issued_copy(versions));
+    let (secret, copy) = (secret.trim(), versions.with_extension("issued"));
     let is_imported = read_secret(&copy).is_ok_and(|last| last == secret);
-    if !is_imported && !read_secret(versions)?.contains(secret) {
+    if !is_imported && !read_secret(versions)?.split_whitespace().any(|it| it == secret) {
         write_if_changed(versions, secret)?;
     }
     write_if_changed(&copy, secret).map(drop)

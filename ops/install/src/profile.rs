@@ -1,6 +1,6 @@
 //! The operator's profile, `cluster.json`.
 
-use crate::credentials::{Installation, STRIPE_URL, issued_copy};
+use crate::credentials::{Installation, STRIPE_URL, copy_active};
 use crate::description::{PortPurpose, RegionDescription};
 use crate::settings::file_keys;
 use anyhow::Result;
@@ -41,10 +41,9 @@ pub(crate) fn text(installation: &Installation<'_>) -> Result<String> {
     let regions = file.regions.iter().map(|it| region_access(installation, it, &operator.ca_file));
     let regions = regions.collect::<Result<Vec<_>>>()?;
     let sandbox = file.sandbox_url.as_ref().map(|url| url.get_ref().origin().ascii_serialization());
-    let stripe = file.regions.iter().find(|region| region.stripe.is_some()).map(|region| {
-        let key_file = issued_copy(&secrets.of(region.name()).payment_key);
-        json!({ "url": STRIPE_URL, "key_file": key_file })
-    });
+    let paid = file.regions.iter().find(|region| region.stripe.is_some());
+    let key_file = paid.map(|it| copy_active(&secrets.of(it.name()).payment_key)).transpose()?;
+    let stripe = key_file.map(|key_file| json!({ "url": STRIPE_URL, "key_file": key_file }));
     let mut profile = json!({
         "regions": regions,
         "arbiters": arbiters,

@@ -8,7 +8,7 @@ use cluster::ClusterFile;
 use cluster::certificate_facts::CertificateFacts;
 use cluster::certificates::CertificateAuthority;
 use cluster::home::ClusterHome;
-use cluster::secrets::{SecretFiles, write_once};
+use cluster::secrets::{SecretFiles, read_master_keys, write_keys, write_once};
 use operator::CommandFailure;
 use rand::rngs::SmallRng;
 use rand::{RngExt as _, SeedableRng as _};
@@ -267,6 +267,8 @@ fn rotated_secrets_and_renewed_certificates_reach_the_bundle() {
     let renewed = CertificateFacts::read(&bundled).unwrap();
     assert!(renewed.key == key && !renewed.needs_renewal());
     assert_eq!(seller.files("sites")["east-1/node/east-payment-key"], "sk_test_rotated");
+    let stripe = ClusterFile::read(&seller.home).unwrap().stripe.unwrap();
+    assert_eq!(cluster::read_secret(&stripe.key_file).unwrap(), "sk_test_rotated");
 
     seller.put("stripe-key", "sk_test_second\n");
     seller.init(full_example());
@@ -332,4 +334,21 @@ fn the_run_after_an_interrupted_one_prints_its_steps() {
         assert_eq!(seller.steps(&text), undisturbed.steps(&text));
         assert_eq!(seller.files("sites"), bundles);
     }
+}
+
+#[test]
+fn revoked_keys_and_a_changed_password_reach_the_bundle() {
+    let seller = SellerFolder::new();
+    seller.init(full_example());
+    let file = seller.home.secrets().join("master-keys.json");
+    let mut master = read_master_keys(&file).unwrap();
+    master.revoke(&region_api::RegionName::new("east").unwrap()).unwrap();
+    write_keys(&file, &master).unwrap();
+    let revoked = seller.files("secrets");
+    seller.put("db-password", "another");
+
+    assert_eq!(seller.steps(&full_example()), ["at east-1: sh H/sites/east-1/install.sh"]);
+    let node = seller.files("sites/east-1/node");
+    assert_eq!(node["east-key-ring.json"], revoked["east-key-ring.json"]);
+    assert_eq!(node["given_east-postgres-password"], "another");
 }
