@@ -61,6 +61,10 @@ fn check_site(source: &SourceText, file: &InstallationFile, site: &SiteDescripti
     let is_local = |site: &SiteDescription| site.host.get_ref().is_loopback();
     let is_reachable = !is_local(site) || file.sites.iter().all(is_local);
     source.require(is_reachable, &site.host, "other machines cannot reach this host")?;
+    let hosts = [site.host.get_ref(), site.arbiter_host()];
+    let is_own = file.dns.as_ref().is_none_or(|dns| !hosts.contains(&dns.zone.get_ref()));
+    let rule = "the edges answer this name with any region: a site needs a name of its own";
+    source.require(is_own, &site.host, rule)?;
 
     if file.is_helm() {
         let region = file.region_of(site).map(|region| region.name().as_str());

@@ -136,7 +136,7 @@ fn a_mistake_is_named_with_its_line_and_nothing_is_written() {
         ("\"systemd\"", "\"sytemd\"", "2: `sytemd` is unknown: did you mean `systemd`?"),
         ("\"east-1\"", "\"east-1", "6: "),
         ("\"east-1\"", "'../$(id)'", "6: a name has"),
-        ("host = \"", "host = \"a b", "7: \"a btickets.example.org\" must be"),
+        ("host = \"", "host = \"a b", "7: \"a beast-1.example.org\" must be"),
         ("region = \"east\"", "region = 'north'", "8: no [[region]]"),
         ("arbiter =", "arbitre =", "9: `arbitre` is unknown: did you mean `arbiter`?"),
         ("# edge", "arbiter = true #", "10: duplicate key"),
@@ -145,6 +145,7 @@ fn a_mistake_is_named_with_its_line_and_nothing_is_written() {
         ("https://tickets", "https://$(id)", "14: must be like"),
         ("# stripe = { key_file = \"", "stripe = { key_file = \"no-", "18: cannot read"),
         ("# node.", "node.seller_webhook.secret_file = 'none' #", "20: cannot read"),
+        ("# [dns]", "[dns]\nzone = 'west.internal' #", "32: the edges answer"),
         ("'west-1'", "'east-1'", "30: another site has this name"),
         ("'west.internal'", "'localhost'", "31: other machines cannot reach"),
         ("arbiter = true", "", "40: 2 arbiters"),
@@ -351,4 +352,21 @@ fn revoked_keys_and_a_changed_password_reach_the_bundle() {
     let node = seller.files("sites/east-1/node");
     assert_eq!(node["east-key-ring.json"], revoked["east-key-ring.json"]);
     assert_eq!(node["given_east-postgres-password"], "another");
+}
+
+#[test]
+fn the_first_arbiter_has_its_later_name_from_the_start() {
+    let seller = SellerFolder::new();
+    for (text, listen) in
+        [(EXAMPLE.to_owned(), "127.0.0.1:7401"), (three_regions(), "0.0.0.0:7401")]
+    {
+        seller.init(text);
+        let config = seller.config("east-1/arbiter");
+        assert_eq!(config["peer_listen"], listen);
+        assert_eq!(config["cluster"]["members"][0]["peer_url"], "https://east-1.example.org:7401");
+        let file = seller.home.subfolder("sites/east-1/arbiter/arbiter-1.pem");
+        let facts = CertificateFacts::read(&file).unwrap();
+        assert_eq!(facts.names, ["east-1.example.org"]);
+        assert_eq!(facts.addresses, [crate::host::LOOPBACK]);
+    }
 }
