@@ -19,6 +19,8 @@ pub(crate) struct InstallationRecord {
     pub(crate) is_loopback_only: bool,
     pub(crate) sites: BTreeSet<String>,
     pub(crate) regions: Vec<RegionName>,
+    /// The URL that each site's proxy serves.
+    pub(crate) shops: BTreeMap<String, String>,
     /// The present arbiters by site.
     pub(crate) arbiters: BTreeMap<String, ArbiterAccess>,
     /// The members and regions with which the arbiters' log begins.
@@ -55,12 +57,16 @@ impl InstallationRecord {
 
     /// The record after a run with this file.
     pub(crate) fn after(&self, file: &InstallationFile) -> Self {
+        let shop = |site: &SiteDescription| {
+            Some((site.name().to_owned(), file.region_of(site)?.base_url().to_owned()))
+        };
         let mut next = Self {
             target: Some(file.target()),
             is_interrupted: false,
             is_loopback_only: file.is_loopback_only(),
             sites: file.sites.iter().map(|site| site.name().to_owned()).collect(),
             regions: file.regions.iter().map(|region| region.name().clone()).collect(),
+            shops: file.sites.iter().filter_map(shop).collect(),
             arbiters: BTreeMap::new(),
             ..self.clone()
         };

@@ -62,7 +62,11 @@ pub(crate) fn plan(
         steps.push(here(format!("arbiter add {} {peer} {console}", member.id)));
     }
 
-    steps.extend(added.iter().filter_map(|site| certbot(installation, site)));
+    for site in changed {
+        if before.shops.get(site.name()) != record.shops.get(site.name()) {
+            steps.extend(certbot(installation, site));
+        }
+    }
     steps.extend(before.sites.difference(&record.sites).map(|site| InstallationStep {
         site: Some(site.clone()),
         command: "# stop its servers, and delete /etc/boxoffice-*".to_owned(),

@@ -370,3 +370,11 @@ fn the_first_arbiter_has_its_later_name_from_the_start() {
         assert_eq!(facts.addresses, [crate::host::LOOPBACK]);
     }
 }
+
+#[test]
+fn a_shop_with_a_new_name_gets_a_new_certificate() {
+    let seller = SellerFolder::new();
+    seller.init(EXAMPLE);
+    let steps = seller.steps(&EXAMPLE.replace("https://tickets", "https://seats"));
+    assert!(steps.len() == 2 && steps[1].ends_with("-d seats.example.org"), "{steps:?}");
+}
