@@ -305,7 +305,7 @@ fn the_guide_sells_a_ticket_after_ten_commands_and_one_edited_file() {
     let commands = blocks.collect::<String>().replace("\\\n    ", "");
     assert!(commands.lines().count() <= 10 && !commands.contains([';', '&', '|']), "{commands}");
     assert_eq!(commands.matches("editor ").count(), 1);
-    assert!(commands.contains("boxoffice concert create"));
+    assert!(commands.contains("boxoffice concert create") && commands.ends_with(" status\n"));
     for step in SellerFolder::new().steps(EXAMPLE) {
         let command = step.replace("at east-1: ", "").replace("H/", "~/.local/share/boxoffice/");
         assert!(commands.contains(&command), "{command}");
