@@ -19,7 +19,7 @@ use cluster::edge_config::EdgeConfig;
 use cluster::node_config::{ALL_ROLES, ArbiterSection, NodeConfig, PeerPortSection};
 use cluster::read_secret;
 use serde_json::{Value, json};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::net::{IpAddr, SocketAddr};
 use std::path::{Path, PathBuf};
 
@@ -130,11 +130,13 @@ impl SiteConfigurator<'_> {
         }
         .text()?;
 
+        // A webhook to an address that regions share reaches only one of them, which forwards it.
+        let shops: BTreeSet<_> = file.regions.iter().map(RegionDescription::base_url).collect();
         let payments = match region.stripe {
             Some(_) => Some(json!({
                 "provider": "stripe",
                 "api_url": STRIPE_URL,
-                "webhooks_to_all_regions": true,
+                "webhooks_to_all_regions": shops.len() == file.regions.len(),
             })),
             None => sandbox.map(|_| json!({})),
         };
