@@ -96,6 +96,9 @@ pub struct Config {
     /// Addresses of the peer ports of the other regions.
     #[serde(default)]
     pub peers: BTreeMap<RegionName, Url>,
+    /// Further peer ports of the regions in `peers`. A new connection takes any that answers.
+    #[serde(default)]
+    pub peer_nodes: BTreeMap<RegionName, Vec<Url>>,
     /// Metrics and traces.
     #[serde(default)]
     pub telemetry: TelemetryConfig,
@@ -394,7 +397,8 @@ impl Config {
         let authority =
             |key, file: Option<&Path>| file.map(|it| read_authority(key, it)).transpose();
         authority("redis.ca_file", redis.ca_file.as_deref())?;
-        let peer_tls = |port| PeerTls::watch(&self.region, port, &self.peers, &self.state_dir);
+        let Self { region, peers, peer_nodes, state_dir, .. } = self;
+        let peer_tls = |port| PeerTls::watch_with_nodes(region, port, peers, peer_nodes, state_dir);
         Ok(NodeSecrets {
             peer_tls: self.peer_port.as_ref().map(peer_tls).transpose()?,
             admin_tls: AdminTls::acceptor("admin.tls", self.admin.tls.as_ref())?,
@@ -430,10 +434,14 @@ impl Config {
     }
 
     fn check_peers(&self) -> Result<(), InvalidField> {
+        let are_peers = self.peer_nodes.keys().all(|region| self.peers.contains_key(region));
+        let are_https = self.peer_nodes.values().flatten().all(is_https);
         let has_port = self.peers.is_empty() || self.peer_port.is_some();
         check_rules([
             (!self.peers.contains_key(&self.region), "peers", "names this region itself"),
             (self.peers.values().all(is_https), "peers", "must be https addresses"),
+            (are_peers, "peer_nodes", "names a region not in `peers`"),
+            (are_https, "peer_nodes", "must be https addresses"),
             (has_port, "peer_port", "is needed with `peers`"),
         ])
     }

@@ -13,6 +13,8 @@ pub const TAKEOVER_AFTER: Duration = Duration::from_secs(5);
 pub const DATABASE_LOST_AFTER: Duration = Duration::from_secs(5);
 /// Time for opening a connection to another region: two round trips around the world.
 pub const PEER_CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
+/// Time before the next node of a region is tried too. Their round trips differ by less.
+pub const PEER_NODE_HEAD_START: Duration = Duration::from_millis(25);
 /// Life of an unused connection to another region: shorter than at the server, which could
 /// otherwise close it while a request is on its way.
 pub const PEER_IDLE_TIMEOUT: Duration = Duration::from_secs(10);

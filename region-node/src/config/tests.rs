@@ -159,6 +159,18 @@ fn variables_of_other_programs_are_ignored() {
 }
 
 #[test]
+fn further_nodes_belong_to_a_peer_and_use_https() {
+    check(
+        |t| t.replace("[peers]", "[peer_nodes]\nwset = ['https://b']\n[peers]"),
+        expect!["configuration key `peer_nodes` (node.toml): names a region not in `peers`"],
+    );
+    check(
+        |t| t.replace("[peers]", "[peer_nodes]\nwest = ['http://b']\n[peers]"),
+        expect!["configuration key `peer_nodes` (node.toml): must be https addresses"],
+    );
+}
+
+#[test]
 fn other_regions_are_called_only_with_a_certificate() {
     check(
         |t| t.replace("https://127.0.12.1", "http://127.0.12.1"),

@@ -125,10 +125,12 @@ async fn try_peers(app: &AppState) -> BTreeMap<RegionName, ProbeResult> {
 
 async fn try_peer(peer: &PeerClient) -> anyhow::Result<()> {
     let url = peer.address.join("/readyz")?;
-    let answer = peer.http().get(url).send().await?;
+    let addresses = peer.describe_addresses();
+    let answer = peer.http().get(url).send().await.map_err(reqwest::Error::without_url);
+    let answer = answer.with_context(|| addresses.clone())?;
     // A peer that is not ready has still accepted this node, and reports its own problems.
     let is_accepted = answer.status().is_success() || answer.headers().contains_key(JOINS);
-    ensure!(is_accepted, "{} answers {}", peer.address, answer.status());
+    ensure!(is_accepted, "{addresses} answers {}", answer.status());
     Ok(())
 }
 

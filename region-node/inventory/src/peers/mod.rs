@@ -6,5 +6,6 @@ pub mod buyer_limits;
 mod buyer_messages;
 pub mod copied_regions;
 pub mod outage_watch;
+mod peer_nodes;
 pub mod peer_tls;
 pub mod peer_watch;

@@ -31,6 +31,7 @@ use std::sync::Arc;
 use std::time::SystemTime;
 use url::Url;
 
+use super::peer_nodes::PeerNodes;
 use crate::limits;
 
 /// File in the state folder with the revoked keys.
@@ -48,7 +49,7 @@ pub struct PeerTls {
 pub struct PeerClient {
     /// The other region.
     pub region: RegionName,
-    /// Address of its peer port.
+    /// Address of its peer port. For several ports, a name that only [`Self::http`] resolves.
     pub address: Url,
     identity: Reloaded<PeerIdentity>,
     /// Position in [`PeerIdentity::clients`].
@@ -65,6 +66,7 @@ struct PeerIdentity {
 struct ConnectionPool {
     region: RegionName,
     address: Url,
+    nodes: PeerNodes,
     tls: ClientConfig,
     http: ArcSwap<reqwest::Client>,
 }
@@ -83,10 +85,26 @@ impl PeerTls {
         peers: &BTreeMap<RegionName, Url>,
         state_dir: &Path,
     ) -> Result<Self, ConfigError> {
+        Self::watch_with_nodes(region, files, peers, &BTreeMap::new(), state_dir)
+    }
+
+    /// Like [`Self::watch`], with further addresses of the regions in `peers`.
+    pub fn watch_with_nodes(
+        region: &RegionName,
+        files: &PeerPortConfig,
+        peers: &BTreeMap<RegionName, Url>,
+        peer_nodes: &BTreeMap<RegionName, Vec<Url>>,
+        state_dir: &Path,
+    ) -> Result<Self, ConfigError> {
         install_crypto_provider();
         let revoked = Arc::new(RevokedPeerKeys::read(state_dir)?);
         let paths = [&files.ca_file, &files.certificate_file, &files.key_file].map(Clone::clone);
-        let (region, files, peers) = (region.clone(), files.clone(), peers.clone());
+        let with_nodes = |(peer, first): (&RegionName, &Url)| {
+            let further = peer_nodes.get(peer).cloned().unwrap_or_default();
+            (peer.clone(), PeerNodes { first: first.clone(), further })
+        };
+        let peers: BTreeMap<_, _> = peers.iter().map(with_nodes).collect();
+        let (region, files) = (region.clone(), files.clone());
         let refused = revoked.clone();
         let read = move |_: Option<&_>| PeerIdentity::read(&region, &files, &peers, &refused);
         Ok(Self {
@@ -123,7 +141,7 @@ impl PeerTls {
         }
         // An open connection may lead to the thief.
         for pool in &self.identity.load().clients {
-            match http_client(&pool.tls) {
+            match http_client(&pool.tls, &pool.nodes) {
                 Ok(http) => pool.http.store(Arc::new(http)),
                 Err(error) => tracing::error!(%error, "peers.connections_not_replaced"),
             }
@@ -136,11 +154,16 @@ impl PeerClient {
     pub fn http(&self) -> Arc<reqwest::Client> {
         self.identity.load().clients[self.number].http.load_full()
     }
+
+    /// The configured addresses of the region, for messages.
+    pub fn describe_addresses(&self) -> String {
+        self.identity.load().clients[self.number].nodes.addresses().join(" or ")
+    }
 }
 
 impl fmt::Debug for PeerClient {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} at {}", self.region, self.address)
+        write!(f, "{} at {}", self.region, self.describe_addresses())
     }
 }
 
@@ -148,7 +171,7 @@ impl PeerIdentity {
     fn read(
         region: &RegionName,
         files: &PeerPortConfig,
-        peers: &BTreeMap<RegionName, Url>,
+        peers: &BTreeMap<RegionName, PeerNodes>,
         revoked: &Arc<RevokedPeerKeys>,
     ) -> Result<Self, ConfigError> {
         const CERTIFICATE: &str = "peer_port.certificate_file";
@@ -169,7 +192,7 @@ impl PeerIdentity {
         server.session_storage = Arc::new(NoServerSessionStorage {});
         server.send_tls13_tickets = 0;
         let mut clients = Vec::new();
-        for (region, address) in peers {
+        for (region, nodes) in peers {
             let verifier = RegionVerifier {
                 region: region.clone(),
                 roots: roots.clone(),
@@ -182,16 +205,22 @@ impl PeerIdentity {
                 .with_client_auth_cert(chain.clone(), key.clone_key())
                 .map_err(|error| unusable(&error))?;
             tls.resumption = Resumption::disabled();
-            let http = ArcSwap::from_pointee(http_client(&tls).map_err(|error| unusable(&error))?);
-            let (region, address) = (region.clone(), address.clone());
-            clients.push(ConnectionPool { region, address, tls, http });
+            let http = http_client(&tls, nodes).map_err(|error| unusable(&error))?;
+            let http = ArcSwap::from_pointee(http);
+            let address = nodes.base_url().map_err(|error| unusable(&error))?;
+            let (region, nodes) = (region.clone(), nodes.clone());
+            clients.push(ConnectionPool { region, address, nodes, tls, http });
         }
         Ok(Self { acceptor: Arc::new(server).into(), clients })
     }
 }
 
-fn http_client(tls: &ClientConfig) -> reqwest::Result<reqwest::Client> {
-    reqwest::Client::builder()
+fn http_client(tls: &ClientConfig, nodes: &PeerNodes) -> reqwest::Result<reqwest::Client> {
+    let mut builder = reqwest::Client::builder();
+    if !nodes.further.is_empty() {
+        builder = builder.dns_resolver(nodes.clone());
+    }
+    builder
         .tls_backend_preconfigured(tls.clone())
         .https_only(true)
         .no_proxy()
@@ -322,10 +351,21 @@ mod tests {
     use common::http_server::{admin_connections, serve};
     use harness::cluster::certificate_facts::CertificateFacts;
     use harness::cluster::certificates::{CertificateAuthority, CertificateFiles};
+    use std::time::Duration;
+    use tokio::net::{TcpSocket, TcpStream};
     use tokio_util::sync::CancellationToken;
 
     /// Starts the TLS of `region`, whose only peer is west at `west`.
     fn start(authority: &CertificateAuthority, region: &str, west: &Url) -> PeerTls {
+        start_with_nodes(authority, region, west, Vec::new())
+    }
+
+    fn start_with_nodes(
+        authority: &CertificateAuthority,
+        region: &str,
+        west: &Url,
+        further: Vec<Url>,
+    ) -> PeerTls {
         let role = CertificateRole::Region(region.parse().unwrap());
         let CertificateFiles { ca_file, certificate_file, key_file } =
             authority.ensure_issued(region, &role, &[]).unwrap();
@@ -333,7 +373,9 @@ mod tests {
         let listen = "127.0.0.1:0".parse().unwrap();
         let files = PeerPortConfig { listen, ca_file, certificate_file, key_file };
         let peers = BTreeMap::from([("west".parse().unwrap(), west.clone())]);
-        PeerTls::watch(&region.parse().unwrap(), &files, &peers, &state_dir).unwrap()
+        let nodes = BTreeMap::from([("west".parse().unwrap(), further)]);
+        let region = region.parse().unwrap();
+        PeerTls::watch_with_nodes(&region, &files, &peers, &nodes, &state_dir).unwrap()
     }
 
     /// Starts a server with the certificate of `region`.
@@ -350,6 +392,46 @@ mod tests {
         let west = tls.clients().remove(0);
         let answer = west.http().get(west.address).send().await;
         answer.map(drop).map_err(|error| error_chain(&error))
+    }
+
+    /// A port that refuses connections until it listens.
+    fn reserve_port() -> (TcpSocket, Url) {
+        let socket = TcpSocket::new_v4().unwrap();
+        socket.bind("127.0.0.1:0".parse().unwrap()).unwrap();
+        let url = format!("https://{}", socket.local_addr().unwrap()).parse().unwrap();
+        (socket, url)
+    }
+
+    #[tokio::test]
+    async fn a_region_is_reached_while_any_of_its_nodes_answers() {
+        let folder = tempfile::tempdir().unwrap();
+        let ours = CertificateAuthority::ensure(&folder.path().join("ours")).unwrap();
+        let ((_reserved, refusing), (socket, silent)) = (reserve_port(), reserve_port());
+        // A listener with a full backlog drops packets, like a machine without power.
+        let (listener, mut backlog) = (socket.listen(1).unwrap(), Vec::new());
+        let connect = || TcpStream::connect(listener.local_addr().unwrap());
+        while let Ok(stream) = tokio::time::timeout(Duration::from_millis(100), connect()).await {
+            backlog.push(stream.unwrap());
+        }
+        assert!(!backlog.is_empty());
+
+        let mut living = serve_as(&ours, "west").await;
+        for host in ["127.0.0.1", "localhost"] {
+            living.set_host(Some(host)).unwrap();
+            let mut nodes = [silent.clone(), refusing.clone(), living.clone()];
+            for _ in 0..3 {
+                let east = start_with_nodes(&ours, "east", &nodes[0], nodes[1..].to_vec());
+                call_west(&east).await.unwrap();
+                nodes.rotate_left(1);
+            }
+        }
+
+        let south = serve_as(&ours, "south").await;
+        for (further, problem) in [(south, "is the region south"), (refusing.clone(), "refused")] {
+            let east = start_with_nodes(&ours, "east", &refusing, vec![further]);
+            let error = call_west(&east).await.unwrap_err();
+            assert!(error.contains(problem) && !error.contains("dns"), "{error}");
+        }
     }
 
     #[tokio::test]
