@@ -148,12 +148,14 @@ impl SiteConfigurator<'_> {
                 "shop_url": file.dns.as_ref().map(|dns| format!("https://{}", dns.zone.get_ref())),
             })
         });
+        let peer_nodes = Some(self.peer_nodes(region)).filter(|nodes| !nodes.is_empty());
         let changes = json!({
             "public": { "base_url": region.base_url() },
             "admin": { "tls": server_tls(&tls) },
             "payments": payments,
             "mail": mail,
             "peers": self.peers(region),
+            "peer_nodes": peer_nodes,
         });
         changed(&text, changes)
     }
@@ -166,6 +168,20 @@ impl SiteConfigurator<'_> {
             (region.name() != own.name()).then(|| (region.name().to_string(), url))
         };
         self.file.regions.iter().filter_map(peer).collect()
+    }
+
+    /// The sites after the first, of each other region that has no `host` for all its nodes.
+    fn peer_nodes(&self, own: &RegionDescription) -> BTreeMap<String, Vec<String>> {
+        let file = self.file;
+        let url = |site: &SiteDescription| {
+            site.host.get_ref().https(file.port(site, PortPurpose::NodePeer))
+        };
+        let further = |region: &RegionDescription| {
+            let urls: Vec<_> = file.sites_of(region).into_iter().skip(1).map(url).collect();
+            let is_needed = region.name() != own.name() && region.host.is_none();
+            (is_needed && !urls.is_empty()).then(|| (region.name().to_string(), urls))
+        };
+        file.regions.iter().filter_map(further).collect()
     }
 
     fn arbiter(&self, id: u64) -> Result<Value> {

@@ -212,7 +212,8 @@ fn growth_keeps_secrets_and_ids_and_names_its_steps_in_order() {
 
     let node = "[[site]]\nname = 'west-2'\nhost = '10.0.2.2'\nregion = 'west'\n";
     let steps = seller.steps(&(three_regions() + node));
-    assert!(steps.iter().all(|step| step.starts_with("at west-")), "{steps:?}");
+    let sites = ["east-1", "west-1", "south-1", "west-2"];
+    assert_eq!(steps[..4], sites.map(|site| format!("at {site}: sh H/sites/{site}/install.sh")));
     assert_eq!(seller.files("secrets")["tls/west-key.pem"], after["tls/west-key.pem"]);
     assert_eq!(seller.config("west-1/proxy")["region"][0]["nodes"], json!(["10.0.2.2:8080"]));
 
@@ -221,6 +222,36 @@ fn growth_keeps_secrets_and_ids_and_names_its_steps_in_order() {
     assert_eq!(seller.config("south-1/arbiter")["id"], 3);
     assert_eq!(seller.config("west-3/arbiter")["id"], 4);
     assert!(seller.files("sites/west-1").is_empty());
+}
+
+#[test]
+fn other_regions_call_all_sites_of_a_region_without_a_host() {
+    let seller = SellerFolder::new();
+    let node = "[[site]]\nname = 'west-2'\nhost = '10.0.2.2'\nregion = 'west'\n";
+    let text = three_regions() + node + "ports.node_peer = 7500\n";
+    seller.init(&text);
+    let east = seller.config("east-1/node");
+    assert_eq!(east["peers"]["west"], "https://west.internal:7400");
+    assert_eq!(east["peer_nodes"], json!({ "west": ["https://10.0.2.2:7500"] }));
+    assert_eq!(seller.config("west-1/node")["peer_nodes"], Value::Null);
+
+    seller.init(text.replace("name = 'west'", "name = 'west'\nhost = 'all.west'"));
+    let east = seller.config("east-1/node");
+    assert_eq!(east["peers"]["west"], "https://all.west:7400");
+    assert_eq!(east["peer_nodes"], Value::Null);
+}
+
+#[test]
+fn regions_that_share_a_url_forward_webhooks() {
+    let stripe = "stripe = { key_file = 'stripe-key', webhook_secret_file = 'stripe-webhook' }";
+    let text = three_regions().replace("\nurl =", &format!("\n{stripe}\nurl ="));
+    for (west_url, expected) in [("https://west.", true), ("https://tickets.", false)] {
+        let seller = SellerFolder::new();
+        seller.init(text.replace("https://west.", west_url));
+        for node in ["east-1/node", "west-1/node", "south-1/node"] {
+            assert_eq!(seller.config(node)["payments"]["webhooks_to_all_regions"], expected);
+        }
+    }
 }
 
 #[test]
