@@ -215,18 +215,21 @@ async fn read_initial_state(
     let written_off = written_off.map(|region| region.region.to_string()).collect();
     let mut bases = Vec::new();
     for member in cluster.members {
-        let data_dir = cluster_file_members
-            .iter()
-            .find(|known| known.id == member.id)
-            .map(|known| known.data_dir.clone());
+        let known = cluster_file_members.iter().find(|known| known.id == member.id);
         let arbiter_api::ClusterMember { id, address, operator_url, .. } = member;
-        let arbiter = ArbiterAccess {
+        let mut arbiter = ArbiterAccess {
             id,
             peer_url: address,
             operator_url,
-            data_dir: data_dir.unwrap_or_default(),
+            data_dir: known.map(|known| known.data_dir.clone()).unwrap_or_default(),
         };
-        let base = ReplayBase::fetch(arbiters, &arbiter.peer_url).await;
+        let mut base = ReplayBase::fetch(arbiters, &arbiter.peer_url).await;
+        // The operator may reach an arbiter at another address than the members do: on loopback,
+        // or through a tunnel.
+        if let Some(known) = known.filter(|it| base.is_err() && it.peer_url != arbiter.peer_url) {
+            arbiter = known.clone();
+            base = ReplayBase::fetch(arbiters, &arbiter.peer_url).await;
+        }
         bases.push((arbiter, base));
     }
     // Read after the states, so that no state is newer than this index.
