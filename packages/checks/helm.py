@@ -418,6 +418,7 @@ def check_pods() -> None:
     run("./boxoffice --home home concert create free --tier A=100@0EUR")
     buy_ticket(shop)
     buy_ticket(f"http://{intake.address}:{intake.port('public')}")
+    run("./boxoffice --home home verify")
     check_migration()
 
     def serve_while_stopping() -> None:

@@ -49,6 +49,5 @@ wait_for_boot
 inside 'sh free-ticket.sh tickets.example.org
     systemctl is-active boxoffice-renew.timer
     boxoffice verify'
-# For reading only: the container has no public DNS.
-inside 'boxoffice doctor || true'
+inside 'boxoffice doctor'
 echo "systemd: passed"

@@ -255,6 +255,29 @@ async fn one_machine_sells_a_free_ticket_and_grows_to_three_regions() {
     assert_eq!(machines.json("verify")["ok"], true);
 }
 
+#[tokio::test]
+async fn commands_work_before_the_machine_has_its_name_and_the_shop_its_certificate() {
+    let data = testing::temporary_server_folder("installation").unwrap();
+    let (postgres, queues) = start_databases(&data.path().canonicalize().unwrap()).await;
+    let ([shop, ..], port) = (own_addresses(), postgres.superuser("postgres").port);
+    let ports = ["node", "node_peer", "node_admin", "arbiter", "console", "redirect"]
+        .map(|name| format!("ports.{name} = {}\n", free_port(Ipv4Addr::LOCALHOST).unwrap()));
+    let site = format!("host = 'east.invalid'\nshop_listen = '{shop}'\n{}", ports.concat());
+    let region = describe_region("east", shop, port, queues[0].port());
+    let region = region.replace(&format!("host = '{shop}'"), &site).replace("http:", "https:");
+
+    let mut machines = SellerMachines::new();
+    let report = machines.init(&format!("target = 'systemd'\n{region}"));
+    machines.follow(&json!({ "steps": [report["steps"][0]] }));
+    let is_registered =
+        async || machines.json("region list")["regions"][0]["last_report"].is_string();
+    wait_until("the region has reported", is_registered).await;
+
+    let created = machines.run("boxoffice concert create free --tier A=30@0EUR");
+    assert!(created.contains("in east: open"), "{created}");
+    assert_eq!(machines.json("verify")["ok"], true);
+}
+
 #[test]
 fn the_servers_accept_the_configurations_of_all_targets() {
     let example = SellerMachines::new().run("boxoffice init --example");

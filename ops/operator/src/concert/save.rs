@@ -6,7 +6,7 @@ use anyhow::Result;
 use arbiter_api::CommandReply;
 use cluster::arbiter_client::ArbiterClient;
 use cluster::client::{self, AdminClient};
-use cluster::{ClusterFile, RegionAccess};
+use cluster::{ClusterError, ClusterFile, RegionAccess};
 use region_api::wire::{
     Concert, ConcertDefinition, ConcertState, TierAvailability, TierDefinition,
 };
@@ -118,10 +118,12 @@ pub(super) async fn wait_until_applied<'a>(
     Ok(showing.unwrap_or(preferred))
 }
 
+/// Asks the shop, or else a node: a new shop may still lack its DNS name or its certificate.
 pub(super) async fn fetch_concert(region: &RegionAccess, name: &ConcertName) -> Result<Concert> {
-    client::fetch_json(
-        client::http_trusting(&region.admin_ca_file)?
-            .get(format!("{}/v1/concerts/{name}", region.public)),
-    )
-    .await
+    let path = format!("/v1/concerts/{name}");
+    let http = client::http_trusting(&region.admin_ca_file)?;
+    match client::fetch_json(http.get(format!("{}{path}", region.public))).await {
+        Err(error) if error.is::<ClusterError>() => AdminClient::of(region)?.get(&path).await,
+        answer => answer,
+    }
 }
