@@ -274,6 +274,8 @@ impl SiteConfigurator<'_> {
             "admin_tls": server_tls(&tls),
             "answers": { "rate": null },
             "geo": { "databases": ["built-in"] },
+            // An edge refuses a node at its HAProxy's address, whose default port is the nodes'.
+            "haproxy": { "port": 443 },
             "health": { "ca_file": tls.ca_file },
             "region": regions,
         });

@@ -286,6 +286,8 @@ fn the_servers_accept_the_configurations_of_all_targets() {
     let keys: Vec<_> = lines.filter(|it| it.contains(" = ") || it.starts_with('[')).collect();
     let full = keys.join("\n").replace("[[site]]", "[[site]]\narbiter_host = 'localhost'");
     let full = full.replace("host = \"east-1.example.org\"", "host = '127.0.0.1'");
+    // The shop and the node are on one machine.
+    let full = full.replace("192.0.2.80", "127.0.0.1");
 
     let cases = [("systemd", &example), ("systemd", &full), ("compose", &full), ("helm", &full)];
     for (target, text) in cases {
