@@ -21,6 +21,8 @@ pub(crate) struct InstallationRecord {
     pub(crate) regions: Vec<RegionName>,
     /// The URL that each site's proxy serves.
     pub(crate) shops: BTreeMap<String, String>,
+    /// The name that the edges answer.
+    pub(crate) zone: Option<String>,
     /// The present arbiters by site.
     pub(crate) arbiters: BTreeMap<String, ArbiterAccess>,
     /// The members and regions with which the arbiters' log begins.
@@ -67,6 +69,7 @@ impl InstallationRecord {
             sites: file.sites.iter().map(|site| site.name().to_owned()).collect(),
             regions: file.regions.iter().map(|region| region.name().clone()).collect(),
             shops: file.sites.iter().filter_map(shop).collect(),
+            zone: file.dns.as_ref().map(|dns| dns.zone.get_ref().to_string()),
             arbiters: BTreeMap::new(),
             ..self.clone()
         };

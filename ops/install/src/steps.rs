@@ -62,8 +62,10 @@ pub(crate) fn plan(
         steps.push(here(format!("arbiter add {} {peer} {console}", member.id)));
     }
 
-    for site in changed {
-        if before.shops.get(site.name()) != record.shops.get(site.name()) {
+    let new_zone = record.zone.as_ref().filter(|_| record.zone != before.zone);
+    steps.extend(new_zone.map(|zone| delegation(installation, zone)));
+    for site in &installation.file.sites {
+        if new_zone.is_some() || before.shops.get(site.name()) != record.shops.get(site.name()) {
             steps.extend(certbot(installation, site));
         }
     }
@@ -90,6 +92,13 @@ fn install(
     InstallationStep { site: Some(site.name().to_owned()), command }
 }
 
+fn delegation(installation: &Installation<'_>, zone: &str) -> InstallationStep {
+    let edges = installation.file.sites.iter().filter_map(|site| site.edge).zip(1..);
+    let edges: Vec<_> = edges.map(|(at, number)| format!("ns{number}.{zone} ({at})")).collect();
+    let command = format!("# at your DNS provider, delegate {zone} to {}", edges.join(", "));
+    InstallationStep { site: None, command }
+}
+
 fn certbot(installation: &Installation<'_>, site: &SiteDescription) -> Option<InstallationStep> {
     let file = installation.file;
     let region = file.region_of(site).filter(|region| region.uses_https() && !file.is_helm())?;
@@ -100,7 +109,11 @@ fn certbot(installation: &Installation<'_>, site: &SiteDescription) -> Option<In
             "certbot certonly --standalone --http-01-address 127.0.0.1 --http-01-port {port} \
              --deploy-hook /usr/local/sbin/boxoffice-deploy-certificate -d {name}"
         ),
-        false => "# pass the shop's certificate to boxoffice-deploy-certificate".to_owned(),
+        false => {
+            let zone = installation.record.zone.as_deref().filter(|zone| *zone != name);
+            let names = zone.map_or(name.to_owned(), |zone| format!("{name} and {zone}"));
+            format!("# pass a certificate for {names} to boxoffice-deploy-certificate")
+        }
     };
     Some(InstallationStep { site: Some(site.name().to_owned()), command })
 }

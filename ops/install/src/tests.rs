@@ -403,6 +403,15 @@ fn the_first_arbiter_has_its_later_name_from_the_start() {
 }
 
 #[test]
+fn a_new_zone_gets_its_delegation_and_a_certificate() {
+    let seller = SellerFolder::new();
+    seller.init(full_example());
+    let steps = seller.steps(&full_example().replace("shop.example.org", "buy.example.org"));
+    assert!(steps[1].ends_with("to ns1.buy.example.org (192.0.2.53)"), "{steps:?}");
+    assert!(steps[2].contains("for tickets.example.org and buy.example.org"), "{steps:?}");
+}
+
+#[test]
 fn a_shop_with_a_new_name_gets_a_new_certificate() {
     let seller = SellerFolder::new();
     seller.init(EXAMPLE);
