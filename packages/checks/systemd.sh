@@ -50,4 +50,8 @@ inside 'sh free-ticket.sh tickets.example.org
     systemctl is-active boxoffice-renew.timer
     boxoffice verify'
 inside 'boxoffice doctor'
+
+# An edge on the same machine.
+inside "sed -Ei 's/^# (edge|dns|.dns|zone)/\\1/; s/192.0.2.[0-9]+/127.0.0.1/' boxoffice.toml; $install"
+inside 'boxoffice edge status'
 echo "systemd: passed"
