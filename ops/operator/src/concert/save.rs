@@ -123,7 +123,10 @@ pub(super) async fn fetch_concert(region: &RegionAccess, name: &ConcertName) -> 
     let path = format!("/v1/concerts/{name}");
     let http = client::http_trusting(&region.admin_ca_file)?;
     match client::fetch_json(http.get(format!("{}{path}", region.public))).await {
-        Err(error) if error.is::<ClusterError>() => AdminClient::of(region)?.get(&path).await,
+        Err(error) if error.is::<ClusterError>() => {
+            // Older nodes lack this route, so the error stays that of the shop.
+            AdminClient::of(region)?.get(&format!("{path}/details")).await.or(Err(error))
+        }
         answer => answer,
     }
 }
