@@ -132,11 +132,15 @@ pub mod payments {
         PaymentContext, PaymentService, PaymentStartError, PaymentsConfig, RevivalPermit,
         StartedPayment, WebhookError,
     };
-    pub use orders::provider;
     pub use orders::provider::provider_watch;
     pub use orders::provider::stripe::signature;
     pub use orders::tickets;
     pub use store::payment_pace as pace;
+
+    pub mod provider {
+        pub use orders::payments::refunds::RefundRequest;
+        pub use orders::provider::*;
+    }
 
     pub mod provider_event {
         pub use orders::provider::provider_event::{
