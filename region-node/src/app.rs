@@ -4,6 +4,7 @@
 //! caches.
 
 mod find_limits;
+mod guest_stock;
 pub(crate) mod open_streams;
 pub(crate) mod page_service;
 pub(crate) mod poll_counter;
@@ -36,6 +37,7 @@ use crate::requests::credentials::Credentials;
 use crate::requests::identity_provider::IdentityProviderKeys;
 use crate::requests::peer_regions::PeerRegions;
 use crate::requests::request_admission::RequestAdmission;
+use guest_stock::GuestStock;
 use open_streams::EventStreams;
 use page_service::PageService;
 use poll_counter::PollCounter;
@@ -46,6 +48,8 @@ pub struct AppState {
     pub config: Config,
     /// Keys that sign and verify ids and tokens. They follow their file.
     pub keys: Reloaded<NodeKeys>,
+    /// Signed sessions for the next new guests.
+    pub(crate) guest_stock: GuestStock<NodeKeys>,
     /// The region's database.
     pub db: Db,
     /// The region's queue.

@@ -76,6 +76,11 @@ pub(crate) const FINDS_PER_PROXY: BurstAndRate =
 pub(crate) const FINDING_CLIENTS_MAX: usize = 10_000;
 /// Shortest time of such a request. Storing mails takes less, so it does not reveal a buyer.
 pub(crate) const FIND_DURATION_MIN: Duration = Duration::from_millis(300);
+/// How long sessions that were signed ahead are given to new guests, who lose that much of their
+/// half hour.
+pub(crate) const GUEST_STOCK_LIFE_MS: u64 = 1_000;
+/// New guests in that time whose tokens are signed alone. A batch costs as much as these.
+pub(crate) const GUESTS_BEFORE_STOCK: usize = 4;
 /// Time to solve a challenge. Its nonce is remembered as used for as long.
 pub const CHALLENGE_LIFE: Duration = Duration::from_secs(300);
 /// Difficulty of a challenge, leading zero bits: about a quarter of a million hashes, a second on a

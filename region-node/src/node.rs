@@ -348,6 +348,7 @@ async fn build_app(
         public_url: config.public.base_url.as_str().trim_end_matches('/').to_owned(),
         pages: PageService::new(&config),
         status_reader: StatusReader::start(db.clone()),
+        guest_stock: Default::default(),
         poll_counter: PollCounter::default(),
         admission: RequestAdmission::new(public.requests_max),
         event_streams: EventStreams::new(public.event_streams_max),

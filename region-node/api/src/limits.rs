@@ -114,3 +114,6 @@ pub const KEYS_PER_PURPOSE_MAX: usize = 16;
 /// Signatures of other regions that a node remembers as correct: the buyers of a lost region, in
 /// 35 MB. Beyond that, all are checked once more.
 pub const VERIFIED_SIGNATURES_MAX: usize = 900_000;
+/// Sessions that share one signature. Twice as many would save less than a microsecond each, and
+/// make both cookies of every request 27 characters longer.
+pub const SESSIONS_PER_SIGNATURE_MAX: usize = 16;

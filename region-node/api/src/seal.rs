@@ -7,8 +7,14 @@
 //! Only the region that sealed a text can check its HMAC. For other regions, it appends its name
 //! and an Ed25519 signature: `SEALED.REGION.SIGNATURE`. Reservation ids have none, because every
 //! join makes one; other regions forward calls about them.
+//!
+//! Several texts can share a signature, that of the root of their [`HashTree`]. `SIGNATURE` is then
+//! longer than 64 bytes: the byte [`SHARED_FORMAT`], the signature, and the text's path in the tree.
 
 use crate::codec::Writer;
+use crate::hash_tree::{self, HASH_BYTES, HashTree, TreeHash};
+use crate::key_pairs::SIGNATURE_BYTES;
+use crate::keys::region_keys::RegionKeys;
 pub use crate::keys::seal_error::SealError;
 use crate::keys::{KeyPurpose, KeyRing};
 use crate::names::RegionName;
@@ -21,6 +27,10 @@ const VERSION: u8 = 1;
 pub(crate) const TAG_BYTES: usize = 16;
 /// Length of the head.
 pub(crate) const HEAD_BYTES: usize = 2;
+/// First byte of a shared signature. A signature of one text is format 1, and has no such byte.
+const SHARED_FORMAT: u8 = 2;
+/// Longest shared signature that is read: that of a tree of 256 texts.
+const SHARED_MAX_BYTES: usize = 1 + SIGNATURE_BYTES + 8 * HASH_BYTES;
 
 /// Kind of a sealed text: the lower half of the first byte.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -62,7 +72,17 @@ pub(crate) fn begin<const N: usize>(kind: SealKind, ring: &KeyRing) -> Writer<N>
 }
 
 /// Signs head and body and encodes the whole text.
-pub(crate) fn finish<const N: usize>(
+pub(crate) fn finish<const N: usize>(kind: SealKind, ring: &KeyRing, writer: Writer<N>) -> String {
+    let mut text = finish_for_own_region(kind, ring, writer);
+    if let Some(region) = signing_region(ring).filter(|_| kind != SealKind::Reservation) {
+        let signature = ring.private_key(kind.purpose()).sign_bytes(text.as_bytes());
+        append_signature(&mut text, region, &signature);
+    }
+    text
+}
+
+/// Like [`finish`], without the signature for other regions.
+pub(crate) fn finish_for_own_region<const N: usize>(
     kind: SealKind,
     ring: &KeyRing,
     mut writer: Writer<N>,
@@ -73,15 +93,39 @@ pub(crate) fn finish<const N: usize>(
     writer.put(&tag[..TAG_BYTES]);
     let mut text = String::with_capacity(writer.bytes().len() * 4 / 3 + 1);
     URL_SAFE_NO_PAD.encode_string(writer.bytes(), &mut text);
-    if let Some(region) = &ring.region
-        && kind != SealKind::Reservation
-        && !region.others.is_empty()
-    {
-        let signature = ring.private_key(purpose).sign_bytes(text.as_bytes());
-        text.extend([".", region.name.as_str(), "."]);
-        URL_SAFE_NO_PAD.encode_string(signature, &mut text);
-    }
     text
+}
+
+/// Appends one shared signature for other regions to tokens that have none yet.
+pub(crate) fn sign_together(ring: &KeyRing, tokens: &mut [&mut String]) {
+    let Some(region) = signing_region(ring) else { return };
+    let Some(tree) = HashTree::new(tokens) else { return };
+    let signature = ring.private_key(KeyPurpose::Session).sign_bytes(&root_message(tree.root()));
+
+    for (index, token) in tokens.iter_mut().enumerate() {
+        let mut shared = Writer::<SHARED_MAX_BYTES>::new();
+        shared.u8(SHARED_FORMAT).put(&signature);
+        for sibling in tree.path(index) {
+            shared.put(sibling);
+        }
+        append_signature(token, region, shared.bytes());
+    }
+}
+
+/// The ring's region, if there are others that need its signatures.
+fn signing_region(ring: &KeyRing) -> Option<&RegionName> {
+    ring.region.as_ref().filter(|region| !region.others.is_empty()).map(|region| &region.name)
+}
+
+fn append_signature(text: &mut String, region: &RegionName, signature: &[u8]) {
+    text.reserve_exact(2 + RegionName::LEN_MAX + signature.len().div_ceil(3) * 4);
+    text.extend([".", region.as_str(), "."]);
+    URL_SAFE_NO_PAD.encode_string(signature, text);
+}
+
+/// The signed form of a root. No sealed text contains a space, so none can pass for it.
+fn root_message(root: TreeHash) -> Vec<u8> {
+    [b"root of tokens ".as_slice(), &root].concat()
 }
 
 /// A decoded text whose HMAC was not checked yet.
@@ -124,6 +168,22 @@ impl<'a> SignedText<'a> {
         let (signer, signature) = rest.split_once('.')?;
         Some(Self { sealed, signer, signature })
     }
+
+    /// Checks the signature with the signer's session key of this number.
+    fn verify(&self, region: &RegionKeys, key: u8) -> Result<(), SealError> {
+        let signer = RegionName::new(self.signer).map_err(|_| SealError::Malformed)?;
+        let mut buffer = [0; SHARED_MAX_BYTES];
+        let len = URL_SAFE_NO_PAD.decode_slice(self.signature, &mut buffer);
+        let bytes = &buffer[..len.map_err(|_| SealError::Malformed)?];
+        if let Ok(signature) = bytes.try_into() {
+            return region.verify(&signer, key, self.sealed.as_bytes(), signature);
+        }
+
+        let [SHARED_FORMAT, shared @ ..] = bytes else { return Err(SealError::Malformed) };
+        let (signature, path) = shared.split_first_chunk().ok_or(SealError::Malformed)?;
+        let (path, []) = path.as_chunks() else { return Err(SealError::Malformed) };
+        region.verify(&signer, key, &root_message(hash_tree::root_of(self.sealed, path)), signature)
+    }
 }
 
 /// Decodes a text into `buffer` and returns the body. Checks the kind, and the HMAC of this region
@@ -140,12 +200,7 @@ pub(crate) fn open<'a>(
     if let (Some(signed), Some(region)) = (signed, &ring.region)
         && signed.signer != region.name.as_str()
     {
-        let signer = RegionName::new(signed.signer).map_err(|_| SealError::Malformed)?;
-        let mut signature = [0; 64];
-        if URL_SAFE_NO_PAD.decode_slice(signed.signature, &mut signature) != Ok(64) {
-            return Err(SealError::Malformed);
-        }
-        return region.verify(&signer, key, sealed, &signature).map(|()| body);
+        return signed.verify(region, key).map(|()| body);
     }
     match ring.verify(kind.purpose(), key, message, tag) {
         None => Err(SealError::UnknownKey),

@@ -59,6 +59,16 @@ pub struct Recovery {
     pub expires_at_ms: u64,
 }
 
+/// A session with the tokens that its user gets.
+pub struct SignedSession {
+    /// Contents of `token`.
+    pub session: Session,
+    /// The session token.
+    pub token: String,
+    /// The recovery token, if the user is a guest.
+    pub recovery: Option<String>,
+}
+
 /// Why a token was not believed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum TokenError {
@@ -146,7 +156,11 @@ impl Session {
 
     /// Signs with the ring's current key. Times past 48 bits are cut to it.
     pub fn sign(&self, ring: &KeyRing) -> String {
-        let mut writer = seal::begin::<SESSION_MAX_BYTES>(SealKind::Session, ring);
+        seal::finish(SealKind::Session, ring, self.write(ring))
+    }
+
+    fn write(&self, ring: &KeyRing) -> Writer<SESSION_MAX_BYTES> {
+        let mut writer = seal::begin(SealKind::Session, ring);
         let guest = if self.user.is_guest() { GUEST } else { 0 };
         let challenge_solved = if self.challenge_solved { CHALLENGE_SOLVED } else { 0 };
         let former_guest = if self.former_guests.is_empty() { 0 } else { FORMER_GUEST };
@@ -160,7 +174,7 @@ impl Session {
         for guest in self.former_guests.iter().take(limits::FORMER_GUESTS_MAX) {
             writer.put(guest);
         }
-        seal::finish(SealKind::Session, ring, writer)
+        writer
     }
 
     /// Checks the signature, in constant time, then reads, then compares with the time.
@@ -226,10 +240,14 @@ impl Recovery {
 
     /// Signs with the ring's current key. Times past 48 bits are cut to it.
     pub fn sign(&self, ring: &KeyRing) -> String {
-        let mut writer = seal::begin::<RECOVERY_MAX_BYTES>(SealKind::Recovery, ring);
+        seal::finish(SealKind::Recovery, ring, self.write(ring))
+    }
+
+    fn write(&self, ring: &KeyRing) -> Writer<RECOVERY_MAX_BYTES> {
+        let mut writer = seal::begin(SealKind::Recovery, ring);
         put_times(&mut writer, [self.signed_in_at_ms, self.issued_at_ms, self.expires_at_ms]);
         writer.short(self.home.as_str()).put(&self.guest);
-        seal::finish(SealKind::Recovery, ring, writer)
+        writer
     }
 
     /// Checks the signature, in constant time, then reads, then compares with the time.
@@ -247,6 +265,29 @@ impl Recovery {
         let guest = reader.array()?;
         reader.end()?;
         Some(Recovery { guest, home, signed_in_at_ms, issued_at_ms, expires_at_ms })
+    }
+}
+
+impl SignedSession {
+    /// Signs each token alone.
+    pub fn new(session: Session, ring: &KeyRing) -> Self {
+        let recovery = Recovery::of(&session).map(|recovery| recovery.sign(ring));
+        Self { token: session.sign(ring), recovery, session }
+    }
+
+    /// Gives all tokens one shared signature for other regions. Their contents must not be a
+    /// client's choice. Nodes of release 76d8c98 accept such a token only from their own region.
+    pub fn batch<const N: usize>(sessions: [Session; N], ring: &KeyRing) -> [Self; N] {
+        const { assert!(N <= limits::SESSIONS_PER_SIGNATURE_MAX) };
+        let mut batch = sessions.map(|session| Self {
+            token: seal::finish_for_own_region(SealKind::Session, ring, session.write(ring)),
+            recovery: Recovery::of(&session)
+                .map(|it| seal::finish_for_own_region(SealKind::Recovery, ring, it.write(ring))),
+            session,
+        });
+        let tokens = batch.iter_mut().flat_map(|it| it.recovery.iter_mut().chain([&mut it.token]));
+        seal::sign_together(ring, &mut tokens.collect::<Vec<_>>());
+        batch
     }
 }
 

@@ -59,6 +59,59 @@ fn a_session_is_valid_in_every_region_unless_it_was_changed() {
     assert!(is_refused(&text.replace(".east.", ".south.")));
 }
 
+fn guests<const N: usize>() -> [Session; N] {
+    std::array::from_fn(|n| Session { user: UserId::Guest([n as u8; 16]), ..session() })
+}
+
+#[test]
+fn tokens_with_a_shared_signature_are_valid_in_every_region() {
+    let rings = rings(&master());
+    let mut signed = Vec::from(SignedSession::batch(guests::<16>(), &rings[0]));
+    signed.extend(SignedSession::batch(guests::<5>(), &rings[0]));
+    signed.extend(SignedSession::batch(guests::<1>(), &rings[0]));
+    for SignedSession { session, token, recovery } in signed {
+        let recovery = recovery.unwrap();
+        for ring in &rings {
+            let fresh = VerifiedSession::Fresh(session.clone());
+            assert_eq!(Session::verify(&token, ring, NOW_MS), Ok(fresh));
+            assert_eq!(Recovery::verify(&recovery, ring, NOW_MS).ok(), Recovery::of(&session));
+            assert!(Session::verify(&recovery, ring, NOW_MS).is_err());
+        }
+    }
+}
+
+#[test]
+fn a_shared_signature_covers_no_other_token_and_ends_with_a_revocation() {
+    let mut master = master();
+    let [east, west, south] = rings(&master);
+    let is_refused = |text: &str| Session::verify(text, &west, NOW_MS).is_err();
+    let [first, second] = SignedSession::batch(guests(), &east).map(|signed| signed.token);
+    // From here on, west remembers the signature as correct.
+    assert!(!is_refused(&first));
+
+    assert_mutations_are_refused(&first, is_refused);
+    let signature = first.split_once('.').unwrap().1;
+    for other in [second, session().sign(&east), session().sign(&south)] {
+        assert!(is_refused(&format!("{}.{signature}", other.split_once('.').unwrap().0)));
+    }
+
+    let [forged] = SignedSession::batch(guests(), &south);
+    for ring in [&east, &west] {
+        assert!(Session::verify(&forged.token.replace(".south.", ".east."), ring, NOW_MS).is_err());
+    }
+
+    master.revoke(&name("east")).unwrap();
+    assert!(rings(&master).iter().all(|ring| Session::verify(&first, ring, NOW_MS).is_err()));
+}
+
+#[test]
+fn golden_shared_signature() {
+    let [east, ..] = rings(&master());
+    let [first, _] = SignedSession::batch(guests(), &east);
+    let lines: Vec<_> = first.token.as_bytes().chunks(80).map(String::from_utf8_lossy).collect();
+    expect_test::expect![[""]].assert_eq(&lines.join("\n"));
+}
+
 #[test]
 fn other_regions_can_route_a_reservation_id_but_not_make_one() {
     let [east, west, _] = rings(&master());

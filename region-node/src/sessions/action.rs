@@ -5,17 +5,26 @@ use common::http::Refusal;
 use inventory::catalog::revocations;
 use region_api::challenge::Challenge;
 use region_api::wire::{ChallengeSolution, SessionRequest};
-use region_api::{Code, Recovery, RegionName, Revocation, Session, SignIns, Timestamp, UserId};
+use region_api::{
+    Code, Recovery, RegionName, Revocation, Session, SignIns, SignedSession, Timestamp, UserId,
+};
 use std::time::Duration;
 use store::clock;
 
 /// A new guest. This region is the guest's registrar, so no other region that is away can delay the
 /// guest's tickets.
-pub(super) fn new_guest(app: &AppState) -> UserId {
+fn new_guest(app: &AppState) -> UserId {
     match app.services.buyer_limits.get() {
         Some(buyer_limits) => buyer_limits.new_guest(),
         None => UserId::Guest(rand::random()),
     }
+}
+
+/// Begins the session of a new guest who has solved no challenge.
+pub(super) fn begin_guest(app: &AppState, now_ms: u64) -> SignedSession {
+    let may_share = || app.peer_watch.all_read_shared_signatures();
+    let begin = || Session::begin(new_guest(app), false, app.config.region.clone(), now_ms);
+    app.guest_stock.take(&app.keys.load(), now_ms, may_share, begin)
 }
 
 /// Returns the user of an identity token. Refuses tokens that were issued before all sessions of

@@ -20,7 +20,7 @@ use region_api::wire::{
     ChallengeAnswer, RevocationMessage, RevokeSessions, SessionAnswer, SessionRequest,
     SessionsRevoked,
 };
-use region_api::{Code, Recovery, Revocation, Session, Timestamp, UserId};
+use region_api::{Code, Recovery, Revocation, Session, SignedSession, Timestamp, UserId};
 use std::sync::Arc;
 use store::clock;
 
@@ -54,9 +54,13 @@ pub(crate) async fn create_session(
         Some(session) => Some(session),
         None => remembered_guest(&app, &headers, now_ms)?.map(|guest| guest.session(now_ms)),
     };
+    if earlier.is_none() && request.id_token.is_none() && request.challenge.is_none() {
+        return Ok(session_response(&app, action::begin_guest(&app, now_ms)));
+    }
+
     let mut session = action::begin_or_renew(&app, &request, earlier, now_ms).await?;
     let links = request.id_token.and_then(|_| link_guests(&app, &headers, &mut session));
-    let mut response = session_response(&app, &session, now_ms);
+    let mut response = session_response(&app, SignedSession::new(session, &app.keys.load()));
     if let Some(cookie) = links {
         response.headers_mut().append(SET_COOKIE, cookie);
     }
@@ -211,40 +215,31 @@ pub(crate) async fn revoke_user_sessions(
 }
 
 /// `Set-Cookie` headers for a session and, if it is a guest's, for its recovery.
-pub(crate) fn session_cookies(
-    app: &AppState,
-    session: &Session,
-    token: &str,
-    now_ms: u64,
-) -> HeaderMap {
+pub(super) fn session_cookies(app: &AppState, signed: &SignedSession) -> [Option<HeaderValue>; 2] {
+    use region_api::limits::{RECOVERY_MS, SESSION_MS, SESSION_RENEW_MS};
     let cookies = Cookies::of(app.config.uses_https());
-    let lifetime_s = session.expires_at_ms.saturating_sub(now_ms) / 1000
-        + region_api::limits::SESSION_RENEW_MS / 1000;
-    let mut headers = HeaderMap::new();
-    // The cookie remains valid for as long as the session can be renewed.
-    headers
-        .extend(cookies.set(cookies.session, token, lifetime_s).map(|value| (SET_COOKIE, value)));
-    if let Some(recovery) = Recovery::of(session) {
-        let age_s = region_api::limits::RECOVERY_MS / 1000;
-        if let Some(value) = cookies.set(cookies.recovery, &recovery.sign(&app.keys.load()), age_s)
-        {
-            headers.append(SET_COOKIE, value);
-        }
-    }
-    headers
+    let recovery = signed.recovery.as_ref();
+    [
+        // The cookie remains valid for as long as the session can be renewed.
+        cookies.set(cookies.session, &signed.token, (SESSION_MS + SESSION_RENEW_MS) / 1000),
+        recovery.and_then(|token| cookies.set(cookies.recovery, token, RECOVERY_MS / 1000)),
+    ]
 }
 
-fn session_response(app: &AppState, session: &Session, now_ms: u64) -> Response {
-    let token = session.sign(&app.keys.load());
-    let mut headers = session_cookies(app, session, &token, now_ms);
-    headers.insert(CACHE_CONTROL, HeaderValue::from_static("no-store"));
+fn session_response(app: &AppState, signed: SignedSession) -> Response {
+    let cookies = session_cookies(app, &signed);
+    let SignedSession { session, token, .. } = signed;
     let answer = SessionAnswer {
         session: token,
         user_id: session.user.to_string(),
         expires_at: Timestamp::from_ms(session.expires_at_ms),
-        home_region: session.home.clone(),
+        home_region: session.home,
     };
-    (StatusCode::CREATED, headers, Json(answer)).into_response()
+    let mut response = json_response(StatusCode::CREATED, &answer);
+    for cookie in cookies.into_iter().flatten() {
+        response.headers_mut().append(SET_COOKIE, cookie);
+    }
+    response
 }
 
 /// Issues a challenge to solve.

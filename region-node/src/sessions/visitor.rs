@@ -5,10 +5,10 @@
 
 use axum::response::Response;
 use common::http::{Refusal, bearer_token};
-use http::HeaderMap;
 use http::header::SET_COOKIE;
+use http::{HeaderMap, HeaderValue};
 use region_api::session::VerifiedSession;
-use region_api::{Code, Recovery, Session};
+use region_api::{Code, Recovery, Session, SignedSession};
 use store::clock;
 
 use super::authentication::{self, Cookies};
@@ -21,7 +21,7 @@ pub(crate) struct PageVisitor {
     /// The session token, for forwarding to another region.
     pub(crate) token: String,
     /// Cookies of a renewed session.
-    new_cookies: HeaderMap,
+    new_cookies: [Option<HeaderValue>; 2],
 }
 
 impl PageVisitor {
@@ -38,17 +38,16 @@ impl PageVisitor {
         match (session, token) {
             (Some(VerifiedSession::Fresh(session)), Some(token)) => {
                 let token = token.to_owned();
-                Some(Self { session, token, new_cookies: HeaderMap::new() })
+                Some(Self { session, token, new_cookies: [None, None] })
             }
             (Some(VerifiedSession::Renewable(session)), _) => {
-                Some(Self::begin(app, session.renewed(now_ms), now_ms))
+                Some(Self::begin(app, session.renewed(now_ms)))
             }
             _ => {
                 let cookie = authentication::cookie(headers, cookies.recovery)?;
                 let recovery = Recovery::verify(cookie, &app.keys.load(), now_ms).ok()?;
                 let session = recovery.session(now_ms);
-                (!authentication::is_revoked(app, &session))
-                    .then(|| Self::begin(app, session, now_ms))
+                (!authentication::is_revoked(app, &session)).then(|| Self::begin(app, session))
             }
         }
     }
@@ -61,16 +60,16 @@ impl PageVisitor {
 
     /// Begins the session of a new guest.
     pub(crate) fn new_guest(app: &AppState) -> Self {
-        let now_ms = clock::now_ms();
-        let guest = action::new_guest(app);
-        let session = Session::begin(guest, false, app.config.region.clone(), now_ms);
-        Self::begin(app, session, now_ms)
+        Self::with_cookies(app, action::begin_guest(app, clock::now_ms()))
     }
 
-    fn begin(app: &AppState, session: Session, now_ms: u64) -> Self {
-        let token = session.sign(&app.keys.load());
-        let new_cookies = api::session_cookies(app, &session, &token, now_ms);
-        Self { session, token, new_cookies }
+    fn begin(app: &AppState, session: Session) -> Self {
+        Self::with_cookies(app, SignedSession::new(session, &app.keys.load()))
+    }
+
+    fn with_cookies(app: &AppState, signed: SignedSession) -> Self {
+        let new_cookies = api::session_cookies(app, &signed);
+        Self { session: signed.session, token: signed.token, new_cookies }
     }
 
     /// Renews the session before the buyer leaves for the payment page. Chromium keeps the
@@ -78,13 +77,12 @@ impl PageVisitor {
     /// changed.
     #[must_use]
     pub(crate) fn renewed(self, app: &AppState) -> Self {
-        let now_ms = clock::now_ms();
-        Self::begin(app, self.session.renewed(now_ms), now_ms)
+        Self::begin(app, self.session.renewed(clock::now_ms()))
     }
 
     /// Sets the cookies of a renewed session.
     pub(crate) fn remember(&self, mut response: Response) -> Response {
-        for cookie in self.new_cookies.get_all(SET_COOKIE) {
+        for cookie in self.new_cookies.iter().flatten() {
             response.headers_mut().append(SET_COOKIE, cookie.clone());
         }
         response

@@ -54,7 +54,7 @@ impl RegionKeys {
         &self,
         signer: &RegionName,
         key: KeyId,
-        text: &str,
+        text: &[u8],
         signature: &[u8; 64],
     ) -> Result<(), SealError> {
         let key = self.others.get(signer).and_then(|keys| keys.session.get(&key));
@@ -65,7 +65,7 @@ impl RegionKeys {
         if lock().contains(&digest) {
             return Ok(());
         }
-        if !key.has_signed(text.as_bytes(), signature) {
+        if !key.has_signed(text, signature) {
             return Err(SealError::Forged);
         }
         let mut verified = lock();
