@@ -8,6 +8,7 @@ use http::HeaderMap;
 use http::header::ACCEPT_LANGUAGE;
 use jiff::ZonedDateTime;
 use region_api::Money;
+use std::collections::{BTreeSet, HashMap};
 use std::fmt;
 use std::sync::LazyLock;
 
@@ -143,6 +144,8 @@ pub struct PageLanguage {
     /// Its name in the language itself.
     pub name: String,
     bundle: FluentBundle<FluentResource>,
+    /// The result of [`Self::say`] for each text of the file.
+    fixed_texts: HashMap<&'static str, HtmlText>,
 }
 
 impl PageLanguage {
@@ -157,7 +160,9 @@ impl PageLanguage {
         // Isolation marks around values are for lines that mix directions of writing.
         bundle.set_use_isolating(false);
         bundle.add_resource(resource).expect("every text is defined once");
-        let mut language = Self { tag, name: String::new(), bundle };
+        let mut language = Self { tag, name: String::new(), bundle, fixed_texts: HashMap::new() };
+        language.fixed_texts =
+            names(file).into_iter().map(|id| (id, language.fill(id, []))).collect();
         language.name = language.say("language-name").0;
         language
     }
@@ -193,7 +198,7 @@ impl PageLanguage {
 
     /// A text without values.
     pub fn say(&self, id: &str) -> HtmlText {
-        self.fill(id, [])
+        self.fixed_texts.get(id).cloned().unwrap_or_else(|| self.fill(id, []))
     }
 
     /// A text with values.
@@ -296,6 +301,12 @@ pub fn clock_time(at: &ZonedDateTime) -> String {
     format!("{:02}:{:02}{suffix}", at.hour(), at.minute())
 }
 
+/// Names of the texts of a language file.
+fn names(file: &str) -> BTreeSet<&str> {
+    let lines = file.lines().filter(|line| !line.starts_with([' ', '#']));
+    lines.filter_map(|line| Some(line.split_once(" = ")?.0)).collect()
+}
+
 fn primary_tag(tag: &str) -> &str {
     tag.split('-').next().unwrap_or(tag)
 }
@@ -317,19 +328,12 @@ mod tests {
     use super::*;
     use jiff::civil::date;
     use region_api::Currency;
-    use std::collections::BTreeSet;
 
     fn english() -> &'static PageLanguage {
         PageLanguage::by_tag("en").unwrap()
     }
     fn chinese() -> &'static PageLanguage {
         PageLanguage::by_tag("zh-Hans").unwrap()
-    }
-
-    /// Names of the texts of a language file.
-    fn names(file: &str) -> BTreeSet<&str> {
-        let lines = file.lines().filter(|line| !line.starts_with([' ', '#']));
-        lines.filter_map(|line| Some(line.split_once(" = ")?.0)).collect()
     }
 
     #[test]
@@ -345,6 +349,16 @@ mod tests {
             let unknown: Vec<_> =
                 names(other).into_iter().filter(|name| !names(first).contains(name)).collect();
             assert_eq!((missing, unknown), (vec![], vec![]));
+        }
+    }
+
+    #[test]
+    fn fixed_texts_equal_formatted_ones() {
+        for language in PageLanguage::all() {
+            assert!(language.fixed_texts.contains_key("my-tickets"));
+            for id in names(LANGUAGE_FILES[0]).into_iter().chain(["unknown"]) {
+                assert_eq!(language.say(id), language.fill(id, []));
+            }
         }
     }
 
