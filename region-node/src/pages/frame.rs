@@ -2,7 +2,8 @@
 
 pub(super) use region_api::venue_zone::venue_time;
 
-use axum::response::{IntoResponse, Response};
+use axum::body::Body;
+use axum::response::Response;
 use common::http::Refusal;
 use documents::concert_times::VenueClock;
 use documents::texts::{HtmlText, PageLanguage, clock_time};
@@ -26,6 +27,8 @@ use crate::app::AppState;
 /// Shortest reload interval without scripts, while nothing urgent happens. A reload takes away the
 /// reader's place on the page.
 const RELOAD_MIN_S: u64 = 20;
+/// Room for the headers of a page or redirect, with the cookies and those of every response.
+const HEADERS_PER_PAGE: usize = 16;
 
 /// The form for name and e-mail address on a reservation's page.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -328,18 +331,28 @@ pub(crate) fn render(template: &impl askama::Template) -> Result<String, Refusal
 
 /// Headers of every page.
 pub(crate) fn page_headers(app: &AppState, caching: &'static str) -> HeaderMap {
-    HeaderMap::from_iter([
+    let mut headers = HeaderMap::with_capacity(HEADERS_PER_PAGE);
+    headers.extend([
         (CONTENT_TYPE, HeaderValue::from_static("text/html; charset=utf-8")),
         (CACHE_CONTROL, HeaderValue::from_static(caching)),
         (CONTENT_SECURITY_POLICY, app.pages.policy()),
         // With `no-referrer`, browsers send forms with the origin `null`, which is refused.
         (REFERRER_POLICY, HeaderValue::from_static("same-origin")),
-    ])
+    ]);
+    headers
+}
+
+/// Unlike `into_response`, uses the map of headers as it is instead of copying it into another.
+pub(super) fn build_response(status: StatusCode, headers: HeaderMap, body: Body) -> Response {
+    let mut response = Response::new(body);
+    *response.status_mut() = status;
+    *response.headers_mut() = headers;
+    response
 }
 
 /// A page for one visitor. It is never stored, so that the back button shows the current state.
 pub(crate) fn private_page(app: &AppState, status: StatusCode, html: String) -> Response {
-    (status, page_headers(app, "no-store"), html).into_response()
+    build_response(status, page_headers(app, "no-store"), html.into())
 }
 
 /// Redirects with `303`: the browser gets the new address, whatever method this request has.
@@ -350,8 +363,10 @@ pub(crate) fn redirect(address: &str) -> Result<Response, Refusal> {
 /// Redirects with the given status.
 pub(crate) fn redirect_with(status: StatusCode, address: &str) -> Result<Response, Refusal> {
     let location = HeaderValue::from_str(address).map_err(Refusal::internal)?;
-    let headers = [(LOCATION, location), (CACHE_CONTROL, HeaderValue::from_static("no-store"))];
-    Ok((status, headers).into_response())
+    let mut headers = HeaderMap::with_capacity(HEADERS_PER_PAGE);
+    headers.insert(LOCATION, location);
+    headers.insert(CACHE_CONTROL, HeaderValue::from_static("no-store"));
+    Ok(build_response(status, headers, Body::empty()))
 }
 
 /// The key in a request's address. Redirectors may have encoded the `?` and `=` before it.

@@ -1,7 +1,8 @@
 //! Pages that are the same for everybody: rendered and compressed once a second, whatever the
 //! number of visitors.
 
-use axum::response::{IntoResponse, Response};
+use axum::body::Body;
+use axum::response::Response;
 use common::http::Refusal;
 use flate2::Compression;
 use foldhash::fast::FixedState;
@@ -12,7 +13,7 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use super::assets;
-use super::frame::{PageRequest, page_headers};
+use super::frame::{PageRequest, build_response, page_headers};
 use crate::app::AppState;
 use crate::app::page_service::PublicPage;
 use crate::limits;
@@ -63,12 +64,12 @@ impl PublicPage {
         answer.insert(ETAG, self.etag.clone());
         answer.insert(VARY, HeaderValue::from_static("accept-language, accept-encoding"));
         if headers.get(IF_NONE_MATCH) == Some(&self.etag) {
-            return (StatusCode::NOT_MODIFIED, answer).into_response();
+            return build_response(StatusCode::NOT_MODIFIED, answer, Body::empty());
         }
         if assets::accepts_gzip(headers) {
             answer.insert(CONTENT_ENCODING, HeaderValue::from_static("gzip"));
-            return (answer, self.compressed.clone()).into_response();
+            return build_response(StatusCode::OK, answer, self.compressed.clone().into());
         }
-        (answer, self.plain.clone()).into_response()
+        build_response(StatusCode::OK, answer, self.plain.clone().into())
     }
 }
