@@ -95,6 +95,9 @@ pub const SEARCH_LENGTH_MAX: usize = 200;
 /// Public pages kept for a second each: a few languages of all concerts that people look at, 10 KB
 /// each.
 pub const PUBLIC_PAGES_MAX: usize = 1_000;
+/// Prepared page parts of one kind per thread: enough for the rounded places of a long queue. The
+/// largest kind has a few kilobytes for a usual concert.
+pub const PREPARED_PARTS_MAX: usize = 1_000;
 /// Default for undecided reservations of a region: 200 bytes of Redis memory each, two gigabytes in
 /// total.
 pub const QUEUE_MAX: u64 = 10_000_000;

@@ -200,6 +200,58 @@ fn the_heading_of_a_reservation_names_its_state() {
 }
 
 #[test]
+fn a_queue_page_from_prepared_parts_equals_one_without_them() {
+    struct QueueVisit {
+        concert: Concert,
+        reservation: Reservation,
+        tiers: Vec<usize>,
+        tag: &'static str,
+        zone: TimeZone,
+        now: Timestamp,
+    }
+    let render = |visit: &QueueVisit| {
+        let facts = ReservationFacts {
+            wished: visit.tiers.iter().map(|&no| wished(&visit.concert.tiers[no])).collect(),
+            now: visit.now,
+            ..new_facts(&visit.concert, &visit.reservation)
+        };
+        let path = format!("/r/{}", visit.reservation.reservation);
+        render_reservation(&PageRequest::for_tests(visit.tag, &path, &visit.zone), facts).unwrap()
+    };
+    let changes: [fn(&mut QueueVisit); 15] = [
+        |visit| visit.reservation.position = Some(4_201),
+        |visit| visit.reservation.position = Some(4_101),
+        |visit| visit.reservation.estimated_wait_ms = Some(599_999),
+        |visit| visit.reservation.poll_after_ms = Some(90_000),
+        |visit| visit.reservation.quantity = 3,
+        |visit| visit.reservation.chance = Some(Chance::Slight),
+        |visit| visit.reservation.reservation = "another-buyer".into(),
+        |visit| visit.tiers.reverse(),
+        |visit| visit.concert.tiers[1].availability = TierAvailability::SoldOut,
+        |visit| visit.concert.tiers[0].price = euros(1),
+        |visit| visit.concert.notice = Some("<b>{{ reservation }} { $time }".into()),
+        |visit| visit.concert.paused = true,
+        |visit| visit.now = visit.now.plus_ms(1_000),
+        |visit| visit.zone = TimeZone::get("Asia/Tokyo").unwrap(),
+        |visit| visit.tag = "zh-Hans",
+    ];
+    let (concert, reservation) = (concert(), reservation(ReservationStatus::Queued));
+    let (tiers, zone) = (vec![0, 2], TimeZone::UTC);
+    let mut visit = QueueVisit { concert, reservation, tiers, tag: "en", zone, now: now() };
+
+    for change in changes {
+        let before = render(&visit);
+        change(&mut visit);
+        // A new thread has no prepared parts.
+        let direct = std::thread::scope(|scope| scope.spawn(|| render(&visit)).join().unwrap());
+        assert_ne!(direct, before);
+        assert_eq!(render(&visit), direct);
+    }
+    let html = render(&visit);
+    assert!(html.contains(";{{ reservation }} { $time }") && !html.contains("/r/abc"), "{html}");
+}
+
+#[test]
 fn while_a_sale_is_paused_pages_say_so_and_that_places_are_kept() {
     let concert = Concert { paused: true, ..concert() };
     let reservation = reservation(ReservationStatus::Queued);

@@ -22,6 +22,7 @@ use region_api::wire::Concert;
 
 use super::assets;
 use super::contact_form::ContactDraft;
+use super::prepared_parts::PreparedParts;
 use crate::app::AppState;
 
 /// Shortest reload interval without scripts, while nothing urgent happens. A reload takes away the
@@ -174,7 +175,7 @@ impl<'a> PageRequest<'a> {
     }
 
     /// Tag of the language, if the address names it.
-    pub(super) fn chosen_language(&self) -> Option<&'static str> {
+    pub(crate) fn chosen_language(&self) -> Option<&'static str> {
         self.has_chosen_language.then_some(self.language.tag.as_str())
     }
 
@@ -205,6 +206,20 @@ pub(crate) fn query_value(parts: &Parts, name: &str) -> Option<String> {
     let query = parts.uri.query()?.as_bytes();
     let mut pairs = url::form_urlencoded::parse(query);
     pairs.find(|(key, _)| key == name).map(|(_, value)| value.into_owned())
+}
+
+thread_local! {
+    /// By language, id of the text, and state.
+    static CONTACT_TEXTS: PreparedParts<[&'static str; 3], HtmlText> = PreparedParts::new();
+    /// By language.
+    static UPDATE_TEXTS: PreparedParts<&'static str, UpdateText> = PreparedParts::new();
+}
+
+/// The text about the last update, for all pages of one second.
+struct UpdateText {
+    now_s: u64,
+    zone: TimeZone,
+    text: HtmlText,
 }
 
 /// The frame around the content of a page, for `base.html`.
@@ -305,10 +320,14 @@ impl<'a> PageFrame<'a> {
         self.request.draft.cloned().unwrap_or_default()
     }
     /// A text about mails, which differs before and after the sale.
-    pub(crate) fn about_contact(&self, id: &str) -> HtmlText {
+    pub(crate) fn about_contact(&self, id: &'static str) -> HtmlText {
         // Stages of a hold have names such as `held-refused`.
         let state = self.state.split('-').next().unwrap_or_default();
-        self.request.language.fill(id, [("state", state.into())])
+        let language = self.language();
+        let prepare = || language.fill(id, [("state", state.into())]);
+        let text =
+            CONTACT_TEXTS.with(|texts| texts.get([language.tag.as_str(), id, state], prepare));
+        HtmlText::clone(&text)
     }
     pub(crate) fn is_updating(&self) -> bool {
         self.request.is_updating
@@ -318,6 +337,13 @@ impl<'a> PageFrame<'a> {
     }
     /// Time of the last update. Names its zone, because the concert on the page may have another.
     pub(crate) fn updated(&self) -> HtmlText {
+        let (now_s, zone) = (self.now.ms() / 1_000, self.request.time_zone);
+        let is_current = |text: &UpdateText| text.now_s == now_s && text.zone == *zone;
+        let prepare = || UpdateText { now_s, zone: zone.clone(), text: self.format_updated() };
+        let tag = self.language().tag.as_str();
+        UPDATE_TEXTS.with(|texts| texts.get_current(tag, is_current, prepare)).text.clone()
+    }
+    fn format_updated(&self) -> HtmlText {
         let now = self.request.local_time(self.now);
         let time = format!("{} {}", now.strftime("%H:%M:%S"), zone_label(&now));
         self.request.language.fill("updated", [("time", (&time).into())])

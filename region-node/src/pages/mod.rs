@@ -7,6 +7,7 @@
 pub(crate) mod assets;
 pub(crate) mod contact_form;
 pub(crate) mod frame;
+pub(crate) mod prepared_parts;
 pub(crate) mod public_pages;
 mod title_style;
 pub(crate) mod typed_links;

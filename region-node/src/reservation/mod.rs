@@ -8,6 +8,7 @@ mod held_view;
 pub(crate) mod home;
 mod linked_order;
 pub(crate) mod page;
+mod queued_view;
 pub(crate) mod receipt_view;
 pub(crate) mod reservation_lookup;
 pub(crate) mod reservation_view;

@@ -5,19 +5,17 @@
 
 use askama::Template;
 use common::http::Refusal;
-use documents::texts::{HtmlText, round_people};
+use documents::texts::HtmlText;
 use region_api::Timestamp;
 use region_api::wire::{
-    Chance, Concert, ConcertState, ConcertTier, Reservation, ReservationReason, ReservationStatus,
-    TierAvailability,
+    Concert, ConcertState, ConcertTier, Reservation, ReservationReason, ReservationStatus,
 };
 
 use super::held_view::render_held;
+use super::queued_view::render_queued;
 use crate::concerts::concert_view::{ConcertFacts, ListRow, RowDate, is_sold_out, tickets_left};
-use crate::pages::frame::{ContactForm, PageFrame, PageRequest, render};
+use crate::pages::frame::{PageFrame, PageRequest, render};
 
-/// Positions from the head of the queue that are usually decided within a second.
-const HEAD_OF_QUEUE: u64 = 100;
 /// Refresh interval at the head of the queue, and while a payment is being confirmed. Few people
 /// are there at a time.
 pub(super) const URGENT_POLL_MS: u64 = 1_500;
@@ -51,13 +49,6 @@ pub(crate) struct WishedTier<'a> {
     pub(crate) served_until: Option<Timestamp>,
 }
 
-/// Another tier, which the buyer can have with one tap.
-struct OtherTier {
-    name: String,
-    button: HtmlText,
-    left: HtmlText,
-}
-
 /// Shows to somebody without tickets that the others joined earlier.
 struct TicketReach {
     times: Vec<ReachTime>,
@@ -69,28 +60,10 @@ struct ReachTime {
     time: HtmlText,
 }
 
-struct RequestedTierRow {
-    title: HtmlText,
-    price: HtmlText,
-    left: HtmlText,
-}
-
-#[derive(Template)]
-#[template(path = "queued.html")]
-struct QueuedPage<'a> {
-    page: PageFrame<'a>,
-    concert: ConcertFacts,
-    place: Vec<HtmlText>,
-    asked_for: HtmlText,
-    requested_tiers: Vec<RequestedTierRow>,
-    prices_are_for: HtmlText,
-    hold_promise: HtmlText,
-    /// Offered to those who will probably get nothing.
-    other_tiers: Vec<OtherTier>,
-    join_address: String,
-    reservation: String,
-    quantity: u16,
-    any_quantity: bool,
+pub(super) struct RequestedTierRow {
+    pub(super) title: HtmlText,
+    pub(super) price: HtmlText,
+    pub(super) left: HtmlText,
 }
 
 #[derive(Template)]
@@ -119,82 +92,11 @@ pub(crate) fn render_reservation(
     }
 }
 
-fn render_queued(
-    request: &PageRequest<'_>,
-    facts: &ReservationFacts<'_>,
-) -> Result<String, Refusal> {
-    let (language, reservation) = (request.language(), facts.reservation);
-    let ahead = reservation.position.unwrap_or(1).saturating_sub(1);
-    let people = language.number(round_people(ahead));
-    let place_id = if round_people(ahead) == ahead { "ahead" } else { "ahead-about" };
-    let place = language.fill(place_id, [("ahead", ahead.into()), ("people", (&people).into())]);
-    let turn = match reservation.estimated_wait_ms {
-        Some(wait_ms) => language.fill("turn-in", [("wait", language.wait(wait_ms).into())]),
-        None => language.say("turn-unknown"),
-    };
-    let concert = ConcertFacts::new(request, facts.concert);
-    let is_unlikely = matches!(reservation.chance, Some(Chance::Unlikely | Chance::Slight));
-    let is_paused = facts.concert.paused;
-    let (heading, place) = if is_paused {
-        (language.say("paused"), vec![language.say("paused-why"), place.without_tags()])
-    } else if is_unlikely {
-        let stay = language.say("chance-unlikely-why");
-        (language.say("chance-unlikely"), vec![stay, place.without_tags()])
-    } else {
-        (place, vec![turn, language.say("chance-likely")])
-    };
-    let join_address = request.link(&format!("{}/join", concert.path));
-    let is_urgent = ahead < HEAD_OF_QUEUE && !is_paused;
-    let poll_ms = if is_urgent { URGENT_POLL_MS } else { poll_ms(reservation) };
-    let quantity = reservation.quantity;
-    let hold_minutes = (facts.concert.hold_ms / 60_000).max(1);
-    let page = PageFrame::new(request, heading, &concert.title, "queued", facts.now);
-    render(&QueuedPage {
-        // People who wait for unpaid tickets may be at the head for minutes.
-        page: page.refreshing(poll_ms, is_urgent && !is_unlikely),
-        concert,
-        place,
-        asked_for: language.fill("asked-for", [("quantity", quantity.into())]),
-        requested_tiers: requested_tiers(request, facts),
-        prices_are_for: language.fill("price-of-all", [("quantity", quantity.into())]),
-        hold_promise: language
-            .fill("next-step-2", [("quantity", quantity.into()), ("minutes", hold_minutes.into())]),
-        other_tiers: if is_unlikely { other_tiers(request, facts) } else { Vec::new() },
-        join_address,
-        reservation: reservation.reservation.clone(),
-        quantity,
-        any_quantity: facts.any_quantity,
-    })
-}
-
-/// Tiers with tickets that the buyer has not asked for.
-fn other_tiers(request: &PageRequest<'_>, facts: &ReservationFacts<'_>) -> Vec<OtherTier> {
-    let (language, quantity) = (request.language(), facts.reservation.quantity);
-    let is_other = |tier: &&ConcertTier| {
-        matches!(tier.availability, TierAvailability::Plenty | TierAvailability::Few)
-            && facts.wished.iter().all(|wished| wished.tier.tier != tier.tier)
-    };
-    let offer = |tier: &ConcertTier| {
-        let price = tier.price.times(quantity).unwrap_or(tier.price);
-        let values = [
-            ("quantity", quantity.into()),
-            ("tier", tier.title.as_str().into()),
-            ("price", language.money(price).into()),
-        ];
-        OtherTier {
-            name: tier.tier.to_string(),
-            button: language.fill("other-tier", values),
-            left: tickets_left(language, tier.availability),
-        }
-    };
-    facts.concert.tiers.iter().filter(is_other).map(offer).collect()
-}
-
 pub(super) fn poll_ms(reservation: &Reservation) -> u64 {
     reservation.poll_after_ms.unwrap_or(URGENT_POLL_MS)
 }
 
-fn requested_tiers(
+pub(super) fn requested_tiers(
     request: &PageRequest<'_>,
     facts: &ReservationFacts<'_>,
 ) -> Vec<RequestedTierRow> {

@@ -1,0 +1,214 @@
+//! Content of `/r/{reservation}` while the buyer waits.
+//!
+//! A whole crowd loads this page repeatedly, so its texts are prepared: once for all buyers at
+//! about the same place, and once for all who ask for the same tickets. The template adds the
+//! buyer's own values for each request.
+
+use askama::Template;
+use common::http::Refusal;
+use documents::texts::{HtmlText, PageLanguage, round_people};
+use jiff::tz::TimeZone;
+use region_api::wire::{Chance, Concert, ConcertTier, TierAvailability};
+use region_api::{ConcertName, TierName};
+use std::rc::Rc;
+
+use super::reservation_view::{
+    RequestedTierRow, ReservationFacts, URGENT_POLL_MS, poll_ms, requested_tiers,
+};
+use crate::concerts::concert_view::{ConcertFacts, tickets_left};
+use crate::pages::frame::{ContactForm, PageFrame, PageRequest, render};
+use crate::pages::prepared_parts::PreparedParts;
+
+/// Positions from the head of the queue that are usually decided within a second.
+const HEAD_OF_QUEUE: u64 = 100;
+
+thread_local! {
+    /// By language and place.
+    static PLACES: PreparedParts<(&'static str, ShownPlace), PlaceTexts> = PreparedParts::new();
+    static WISHES: PreparedParts<WishKey, WishTexts> = PreparedParts::new();
+}
+
+#[derive(Template)]
+#[template(path = "queued.html")]
+struct QueuedPage<'a> {
+    page: PageFrame<'a>,
+    concert: &'a ConcertFacts,
+    place: &'a PlaceTexts,
+    wish: &'a WishTexts,
+    reservation: &'a str,
+    quantity: u16,
+    any_quantity: bool,
+}
+
+pub(super) fn render_queued(
+    request: &PageRequest<'_>,
+    facts: &ReservationFacts<'_>,
+) -> Result<String, Refusal> {
+    let (language, reservation) = (request.language(), facts.reservation);
+    let ahead = reservation.position.unwrap_or(1).saturating_sub(1);
+    let is_unlikely = matches!(reservation.chance, Some(Chance::Unlikely | Chance::Slight));
+    let outlook = if facts.concert.paused {
+        PlaceOutlook::Paused
+    } else if is_unlikely {
+        PlaceOutlook::Unlikely
+    } else {
+        PlaceOutlook::Likely { wait_minutes: reservation.estimated_wait_ms.map(|ms| ms / 60_000) }
+    };
+    let people = round_people(ahead);
+    let shown = ShownPlace { people, is_exact: people == ahead, outlook };
+    let place = PLACES
+        .with(|places| places.get((language.tag.as_str(), shown), || shown.describe(language)));
+    let wish = WishTexts::prepared(request, facts, is_unlikely);
+
+    let is_urgent = ahead < HEAD_OF_QUEUE && !facts.concert.paused;
+    let poll_ms = if is_urgent { URGENT_POLL_MS } else { poll_ms(reservation) };
+    let page =
+        PageFrame::new(request, place.heading.clone(), &facts.concert.title, "queued", facts.now);
+    render(&QueuedPage {
+        // People who wait for unpaid tickets may be at the head for minutes.
+        page: page.refreshing(poll_ms, is_urgent && !is_unlikely),
+        concert: &wish.concert,
+        place: &place,
+        wish: &wish,
+        reservation: &reservation.reservation,
+        quantity: reservation.quantity,
+        any_quantity: facts.any_quantity,
+    })
+}
+
+/// A place in the queue, as precisely as the page shows it.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+struct ShownPlace {
+    people: u64,
+    is_exact: bool,
+    outlook: PlaceOutlook,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+enum PlaceOutlook {
+    Paused,
+    Unlikely,
+    Likely { wait_minutes: Option<u64> },
+}
+
+struct PlaceTexts {
+    heading: HtmlText,
+    paragraphs: Vec<HtmlText>,
+}
+
+impl ShownPlace {
+    fn describe(self, language: &PageLanguage) -> PlaceTexts {
+        let id = if self.is_exact { "ahead" } else { "ahead-about" };
+        let people = language.number(self.people);
+        let place =
+            language.fill(id, [("ahead", self.people.into()), ("people", (&people).into())]);
+        let warn = |heading: &str, why: &str| PlaceTexts {
+            heading: language.say(heading),
+            paragraphs: vec![language.say(why), place.without_tags()],
+        };
+        let turn = match self.outlook {
+            PlaceOutlook::Paused => return warn("paused", "paused-why"),
+            PlaceOutlook::Unlikely => return warn("chance-unlikely", "chance-unlikely-why"),
+            PlaceOutlook::Likely { wait_minutes: None } => language.say("turn-unknown"),
+            PlaceOutlook::Likely { wait_minutes: Some(minutes) } => {
+                language.fill("turn-in", [("wait", language.wait(minutes * 60_000).into())])
+            }
+        };
+        PlaceTexts { heading: place, paragraphs: vec![turn, language.say("chance-likely")] }
+    }
+}
+
+/// The values of a request and its reservation that [`WishTexts`] may depend on.
+#[derive(PartialEq, Eq, Hash)]
+struct WishKey {
+    concert: ConcertName,
+    language: &'static str,
+    has_chosen_language: bool,
+    tiers: Vec<TierName>,
+    quantity: u16,
+    is_unlikely: bool,
+}
+
+/// Texts about the concert and the requested tickets.
+struct WishTexts {
+    /// The texts are valid while the concert equals this one.
+    source: Concert,
+    shop_zone: TimeZone,
+    concert: ConcertFacts,
+    asked_for: HtmlText,
+    requested_tiers: Vec<RequestedTierRow>,
+    prices_are_for: HtmlText,
+    hold_promise: HtmlText,
+    /// Offered to those who will probably get nothing.
+    other_tiers: Vec<OtherTier>,
+    join_address: String,
+}
+
+impl WishTexts {
+    fn prepared(
+        request: &PageRequest<'_>,
+        facts: &ReservationFacts<'_>,
+        is_unlikely: bool,
+    ) -> Rc<Self> {
+        let key = WishKey {
+            concert: facts.concert.concert.clone(),
+            language: request.language().tag.as_str(),
+            has_chosen_language: request.chosen_language().is_some(),
+            tiers: facts.wished.iter().map(|wished| wished.tier.tier.clone()).collect(),
+            quantity: facts.reservation.quantity,
+            is_unlikely,
+        };
+        let zone = request.venue_clock(facts.concert).shop_zone;
+        let is_current = |texts: &Self| texts.source == *facts.concert && texts.shop_zone == *zone;
+        let prepare = || Self::new(request, facts, is_unlikely);
+        WISHES.with(|wishes| wishes.get_current(key, is_current, prepare))
+    }
+
+    fn new(request: &PageRequest<'_>, facts: &ReservationFacts<'_>, is_unlikely: bool) -> Self {
+        let (language, quantity) = (request.language(), facts.reservation.quantity);
+        let concert = ConcertFacts::new(request, facts.concert);
+        let hold_minutes = (facts.concert.hold_ms / 60_000).max(1);
+        let hold = [("quantity", quantity.into()), ("minutes", hold_minutes.into())];
+        Self {
+            source: facts.concert.clone(),
+            shop_zone: request.venue_clock(facts.concert).shop_zone.clone(),
+            asked_for: language.fill("asked-for", [("quantity", quantity.into())]),
+            requested_tiers: requested_tiers(request, facts),
+            prices_are_for: language.fill("price-of-all", [("quantity", quantity.into())]),
+            hold_promise: language.fill("next-step-2", hold),
+            other_tiers: if is_unlikely { other_tiers(request, facts) } else { Vec::new() },
+            join_address: request.link(&format!("{}/join", concert.path)),
+            concert,
+        }
+    }
+}
+
+/// Another tier, which the buyer can have with one tap.
+struct OtherTier {
+    name: String,
+    button: HtmlText,
+    left: HtmlText,
+}
+
+/// Tiers with tickets that the buyer has not asked for.
+fn other_tiers(request: &PageRequest<'_>, facts: &ReservationFacts<'_>) -> Vec<OtherTier> {
+    let (language, quantity) = (request.language(), facts.reservation.quantity);
+    let is_other = |tier: &&ConcertTier| {
+        matches!(tier.availability, TierAvailability::Plenty | TierAvailability::Few)
+            && facts.wished.iter().all(|wished| wished.tier.tier != tier.tier)
+    };
+    let offer = |tier: &ConcertTier| {
+        let price = tier.price.times(quantity).unwrap_or(tier.price);
+        let values = [
+            ("quantity", quantity.into()),
+            ("tier", tier.title.as_str().into()),
+            ("price", language.money(price).into()),
+        ];
+        OtherTier {
+            name: tier.tier.to_string(),
+            button: language.fill("other-tier", values),
+            left: tickets_left(language, tier.availability),
+        }
+    };
+    facts.concert.tiers.iter().filter(is_other).map(offer).collect()
+}
