@@ -14,7 +14,6 @@ use region_api::wire::{Concert, JoinRequest, TierAvailability};
 use region_api::{Code, TierName, Timestamp};
 use smallvec::SmallVec;
 use std::sync::Arc;
-use uuid::Uuid;
 
 use super::action;
 use super::takeover::{self, ReceivedJoin};
@@ -182,7 +181,7 @@ fn to_join_request(concert: &Concert, form: &JoinForm) -> Result<JoinRequest, Mi
     let second = on_sale(&form.second).filter(|second| *second != first);
     Ok(JoinRequest {
         // Buyers who wait or hold tickets keep their reservation, whatever the id is.
-        request_id: Uuid::new_v4(),
+        request_id: uuid::Builder::from_random_bytes(rand::random()).into_uuid(),
         quantity,
         tiers: SmallVec::from_iter(std::iter::once(first).chain(second)),
         any_quantity: form.any_quantity,
