@@ -17,6 +17,8 @@ pub mod crowd_plan;
 pub mod crowd_tally;
 pub mod dns_routing;
 pub mod generator;
+pub mod http_connection;
+mod limits;
 pub mod sample_networks;
 pub mod shared_connections;
 pub mod sql_batches;
