@@ -3,8 +3,11 @@
 //! Has its own response types, written after the API documentation, in order to detect responses
 //! that break it.
 
+use crate::buyer_request::BuyerRequest;
+use crate::connection_pool::ConnectionPool;
+use crate::limits::BUYER_REQUEST_TIMEOUT;
 use common::errors::root_cause;
-use reqwest::{Client, Method, RequestBuilder, StatusCode};
+use reqwest::{Client, Method, StatusCode};
 use serde::Deserialize;
 use serde_json::json;
 use std::sync::Arc;
@@ -178,6 +181,7 @@ impl RequestPlaces {
 #[derive(Clone)]
 pub struct BuyerClient {
     http: Client,
+    pools: Arc<[ConnectionPool]>,
     places: RequestPlaces,
     region_url: String,
     sandbox_url: Option<String>,
@@ -198,20 +202,26 @@ impl BuyerClient {
         region_url: String,
         sandbox_url: Option<String>,
     ) -> Self {
-        Self { http, places, region_url, sandbox_url }
+        Self { http, pools: Arc::from(Vec::new()), places, region_url, sandbox_url }
+    }
+
+    /// Uses `pools` for their servers, which takes less processor time than `reqwest`.
+    pub(crate) fn with_pools(self, pools: Arc<[ConnectionPool]>) -> Self {
+        Self { pools, ..self }
     }
 
     /// Starts a guest session.
     pub async fn begin_session(&self) -> Result<SessionResponse, CallError> {
-        let request = self.http.post(format!("{}/v1/session", self.region_url)).json(&json!({}));
-        let (status, body) = self.call(&self.places.arrivals, request).await?;
+        let request = BuyerRequest::post(format!("{}/v1/session", self.region_url)).json(json!({}));
+        let (status, body) = self.call(&self.places.arrivals, &request).await?;
         parse_expected(status, &[StatusCode::CREATED], &body)
     }
 
     /// Whether the region says that it accepts reservations.
     pub async fn is_ready(&self) -> bool {
         let url = format!("{}/readyz", self.region_url);
-        self.http.get(url).send().await.is_ok_and(|answer| answer.status().is_success())
+        let request = BuyerRequest::get(url);
+        Box::pin(self.exchange(&request)).await.is_ok_and(|(status, _)| status.is_success())
     }
 
     /// Joins the queue. The flag is true for a new reservation (`202`).
@@ -226,8 +236,8 @@ impl BuyerClient {
             "tiers": parameters.tiers,
             "any_quantity": parameters.any_quantity,
         });
-        let request = self.http.post(url).bearer_auth(session).json(&body);
-        let (status, body) = self.call(&self.places.arrivals, request).await?;
+        let request = BuyerRequest::post(url).bearer_auth(session).json(body);
+        let (status, body) = self.call(&self.places.arrivals, &request).await?;
         let joined = parse_expected(status, &[StatusCode::ACCEPTED, StatusCode::OK], &body)?;
         Ok((joined, status == StatusCode::ACCEPTED))
     }
@@ -258,7 +268,7 @@ impl BuyerClient {
     ) -> Result<PolledReservation, CallError> {
         let url = format!("{}/v1/reservations/{reservation}", self.region_url);
         let (status, body) = self
-            .call(&self.places.admitted, self.http.request(method, url).bearer_auth(session))
+            .call(&self.places.admitted, &BuyerRequest::new(method, url).bearer_auth(session))
             .await?;
         parse_expected(status, &[StatusCode::OK], &body)
     }
@@ -271,7 +281,7 @@ impl BuyerClient {
     ) -> Result<StartedPayment, CallError> {
         let url = format!("{}/v1/reservations/{reservation}/payment", self.region_url);
         let (status, body) =
-            self.call(&self.places.admitted, self.http.post(url).bearer_auth(session)).await?;
+            self.call(&self.places.admitted, &BuyerRequest::post(url).bearer_auth(session)).await?;
         parse_expected(status, &[StatusCode::OK], &body)
     }
 
@@ -285,8 +295,9 @@ impl BuyerClient {
         struct TicketResponse {
             code: String,
         }
-        let request = self.http.get(format!("{}/v1/tickets/{ticket}", self.region_url));
-        let (status, body) = self.call(&self.places.admitted, request.bearer_auth(session)).await?;
+        let request = BuyerRequest::get(format!("{}/v1/tickets/{ticket}", self.region_url));
+        let (status, body) =
+            self.call(&self.places.admitted, &request.bearer_auth(session)).await?;
         Ok(parse_expected::<TicketResponse>(status, &[StatusCode::OK], &body)?.code)
     }
 
@@ -298,16 +309,17 @@ impl BuyerClient {
         ticket: &str,
     ) -> Result<PolledReservation, CallError> {
         let url = format!("{}/v1/reservations/{reservation}/refund", self.region_url);
-        let request = self.http.post(url).bearer_auth(session).json(&json!({"tickets": [ticket]}));
-        let (status, body) = self.call(&self.places.admitted, request).await?;
+        let request =
+            BuyerRequest::post(url).bearer_auth(session).json(json!({"tickets": [ticket]}));
+        let (status, body) = self.call(&self.places.admitted, &request).await?;
         parse_expected(status, &[StatusCode::ACCEPTED], &body)
     }
 
     /// Checks a ticket's code as the door staff does.
     pub async fn scan(&self, door_token: &str, code: &str) -> Result<DoorResponse, CallError> {
         let url = format!("{}/v1/tickets/check", self.region_url);
-        let request = self.http.post(url).bearer_auth(door_token).json(&json!({"code": code}));
-        let (status, body) = self.call(&self.places.admitted, request).await?;
+        let request = BuyerRequest::post(url).bearer_auth(door_token).json(json!({"code": code}));
+        let (status, body) = self.call(&self.places.admitted, &request).await?;
         parse_expected(status, &[StatusCode::OK], &body)
     }
 
@@ -318,7 +330,7 @@ impl BuyerClient {
         };
         let url = format!("{sandbox}/v1/payment_intents/{}/confirm", payment.intent);
         let form = [("client_secret", payment.client_secret.as_str()), ("payment_method", method)];
-        match self.send(&self.places.admitted, self.http.post(url).form(&form)).await?.0 {
+        match self.send(&self.places.admitted, &BuyerRequest::post(url).form(&form)).await?.0 {
             StatusCode::OK => Ok(true),
             StatusCode::PAYMENT_REQUIRED => Ok(false),
             // The intent is closed: cancelled, or paid by a request whose response was lost.
@@ -334,8 +346,9 @@ impl BuyerClient {
             status: String,
         }
         let url = format!("{sandbox}/v1/payment_intents/{}", payment.intent);
-        let request = self.http.get(url).query(&[("client_secret", &payment.client_secret)]);
-        let (status, body) = self.send(&self.places.admitted, request).await?;
+        let request =
+            BuyerRequest::get(url).query(&[("client_secret", payment.client_secret.as_str())]);
+        let (status, body) = self.send(&self.places.admitted, &request).await?;
         if !status.is_success() {
             return Err(CallError::NoAnswer(format!("the payment provider answered {status}")));
         }
@@ -351,11 +364,30 @@ impl BuyerClient {
     async fn send(
         &self,
         places: &Semaphore,
-        request: RequestBuilder,
+        request: &BuyerRequest<'_>,
     ) -> Result<(StatusCode, Vec<u8>), CallError> {
         // Cannot fail: the semaphore is never closed.
         let _place = places.acquire().await;
-        let answer = request.send().await.map_err(no_answer)?;
+        // Boxed, so that only requests in flight take this memory, and not every buyer's task.
+        Box::pin(self.exchange(request)).await
+    }
+
+    async fn exchange(
+        &self,
+        request: &BuyerRequest<'_>,
+    ) -> Result<(StatusCode, Vec<u8>), CallError> {
+        for pool in self.pools.iter() {
+            let Some(text) = request.encode_for(pool.host()) else { continue };
+            match pool.send(text.as_bytes(), BUYER_REQUEST_TIMEOUT).await {
+                // Only a proxy redirects, without passing the request on. `reqwest` follows it.
+                Ok((status, _)) if status.is_redirection() => break,
+                answered => {
+                    return answered.map_err(|error| CallError::NoAnswer(error.to_string()));
+                }
+            }
+        }
+
+        let answer = request.to_reqwest(&self.http).send().await.map_err(no_answer)?;
         let status = answer.status();
         Ok((status, answer.bytes().await.map_err(no_answer)?.to_vec()))
     }
@@ -363,7 +395,7 @@ impl BuyerClient {
     async fn call(
         &self,
         places: &Semaphore,
-        request: RequestBuilder,
+        request: &BuyerRequest<'_>,
     ) -> Result<(StatusCode, Vec<u8>), CallError> {
         let (status, body) = self.send(places, request).await?;
         if status.is_success() {

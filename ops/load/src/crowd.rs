@@ -5,10 +5,12 @@
 
 use crate::buyer::{self, CrowdState};
 use crate::buyer_client::{BuyerClient, RequestPlaces};
+use crate::connection_pool::ConnectionPool;
 use crate::crowd_journal::CrowdJournal;
 use crate::crowd_plan::{ArrivalCurve, CrowdSpec, PlannedBuyer};
 use crate::crowd_tally::{BuyerOutcome, CrowdReport, CrowdTally};
 use crate::dns_routing::{DnsRouting, DnsTargets};
+use crate::limits::{BUYER_REQUEST_TIMEOUT, POOL_IDLE_TIMEOUT};
 use crate::ticket_uses::TicketUses;
 use anyhow::{Context, Result, bail};
 use cluster::ClusterFile;
@@ -173,7 +175,9 @@ async fn run_crowd(
         }
     };
     let files = raise_open_files_limit();
-    let http = build_http_client(files / 4 / (target.regions.len() + 1))?;
+    let idle_max = files / 4 / (target.regions.len() + 1);
+    let http = build_http_client(idle_max)?;
+    let pools = build_pools(target, idle_max);
     let places = RequestPlaces::new(files / 4);
     let spread = parse_spread(target, options.spread.as_deref())?;
     let concert = fetch_concert(&http, target, &spread, &options.concert).await?;
@@ -181,6 +185,7 @@ async fn run_crowd(
     let record = new_record_path(&target.records, &options.concert)?;
     let client = |url: &String| {
         BuyerClient::new(http.clone(), places.clone(), url.clone(), target.sandbox.clone())
+            .with_pools(Arc::clone(&pools))
     };
     let clients = target.regions.iter().map(|(_, url)| client(url)).collect();
     let started = Instant::now();
@@ -268,11 +273,16 @@ fn raise_open_files_limit() -> usize {
     usize::try_from(files.min(OPEN_FILES_MAX)).unwrap_or(OPEN_FILES_MIN).max(OPEN_FILES_MIN)
 }
 
+fn build_pools(target: &LoadTarget, idle_max: usize) -> Arc<[ConnectionPool]> {
+    let urls = target.regions.iter().map(|(_, url)| url).chain(&target.sandbox);
+    urls.filter_map(|url| ConnectionPool::for_url(url, idle_max)).collect()
+}
+
 fn build_http_client(idle_max: usize) -> Result<reqwest::Client> {
     reqwest::Client::builder()
-        .timeout(Duration::from_secs(20))
+        .timeout(BUYER_REQUEST_TIMEOUT)
         .pool_max_idle_per_host(idle_max)
-        .pool_idle_timeout(Duration::from_secs(20))
+        .pool_idle_timeout(POOL_IDLE_TIMEOUT)
         .no_proxy()
         .build()
         .context("building the HTTP client")

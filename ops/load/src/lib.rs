@@ -11,6 +11,8 @@
 pub mod bench_requests;
 pub mod buyer;
 pub mod buyer_client;
+mod buyer_request;
+mod connection_pool;
 mod crowd;
 pub mod crowd_journal;
 pub mod crowd_plan;
