@@ -1,7 +1,8 @@
 //! Simulates one buyer, from arrival to the final state of the reservation.
 //!
 //! Each buyer runs in a task of its own. Requests are repeated only where the API allows it, and
-//! always with the same request id.
+//! always with the same request id. A task is as large as its largest step, so steps that few
+//! buyers take are boxed.
 //!
 //! Buyers who find their region by DNS look it up again when a request fails. If nobody can answer
 //! for their place in the queue any more, they join again in another region, unless they have paid.
@@ -343,10 +344,8 @@ impl Buyer<'_> {
         // Only a first join has one right answer. Of two copies of a later one, the first may get
         // an earlier place, and the second a new one because that place has ended meanwhile.
         let joined = if self.user.doubles && self.earlier_request_ids.is_empty() {
-            require_same_place(tokio::join!(
-                self.client.join(&self.session, parameters),
-                self.client.join(&self.session, parameters)
-            ))?
+            let join = || Box::pin(self.client.join(&self.session, parameters));
+            require_same_place(tokio::join!(join(), join()))?
         } else {
             self.client.join(&self.session, parameters).await?.0
         };
@@ -393,7 +392,7 @@ impl Buyer<'_> {
             let mut seen = self.poll(&joined.reservation).await?;
             if seen.status == "held" && !acted {
                 acted = true;
-                if let Some(after) = self.act_on_hold(&joined.reservation).await? {
+                if let Some(after) = Box::pin(self.act_on_hold(&joined.reservation)).await? {
                     seen = after;
                 }
             }

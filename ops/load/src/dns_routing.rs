@@ -152,7 +152,8 @@ impl DnsRouting {
         let mut cached = self.cache[at].lock().await;
         let route = match *cached {
             Some(cached) if cached.until > Instant::now() => cached,
-            _ => *cached.insert(self.query_edges(network, draw).await?),
+            // Boxed, so that the query's state is not part of every buyer's task.
+            _ => *cached.insert(Box::pin(self.query_edges(network, draw)).await?),
         };
         Ok((network, route))
     }
