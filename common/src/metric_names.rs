@@ -10,6 +10,7 @@ const COUNTERS: &[(&str, &str)] = &[
     // Region nodes: buyers and tickets
     ("boxoffice_http_requests_total", "Requests by route and class of their status."),
     ("boxoffice_http_refused_total", "Requests refused because too many were in progress."),
+    ("boxoffice_http_turns_total", "Requests that waited for a turn during overload."),
     ("boxoffice_http_bodies_refused_total", "Requests refused while their body was read."),
     ("boxoffice_http_connections_refused_total", "Connections refused at a limit."),
     ("boxoffice_http_connections_evicted_total", "Connections closed in favour of new ones."),
@@ -59,6 +60,7 @@ const GAUGES: &[(&str, &str)] = &[
         "Time until the first certificate of a file, of a PostgreSQL or of a Redis expires.",
     ),
     // Region nodes
+    ("boxoffice_overload_level", "1 if requests recently waited 250 ms for a turn, 2 if 1 s."),
     ("boxoffice_http_requests_in_progress", "Requests in progress."),
     ("boxoffice_unsafe_setting", "1 for each unsafe setting of PostgreSQL or Redis, by effect."),
     ("boxoffice_queue_waiting_reservations", "Undecided reservations, waitlist included."),

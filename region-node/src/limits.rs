@@ -44,6 +44,15 @@ pub const PAYMENT_SLOTS_PERCENT: usize = 10;
 pub const WEBHOOK_SLOTS_PERCENT: usize = 5;
 /// Share for sessions and concerts, which are answered from memory.
 pub const OTHER_SLOTS_PERCENT: usize = 10;
+/// Tasks in tokio's shared run queue above which joins and polls wait for a turn. Fewer take some
+/// tens of milliseconds, which does not justify scheduling each request twice.
+pub(crate) const RUNNABLE_TASKS_MAX: usize = 1_024;
+/// Turns in the run queue per worker thread: a payment waits a few milliseconds behind them.
+pub(crate) const TURNS_PER_WORKER_MAX: usize = 32;
+/// The same while other tasks fill the run queue, so that they cannot stop joins and polls.
+pub(crate) const TURNS_PER_WORKER_MIN: usize = 8;
+/// Turns of joins for each turn of an earlier poll. Polls need a share, because they report holds.
+pub(crate) const JOIN_TURNS_PER_POLL: u64 = 3;
 /// Default for event streams of a node: each needs a task and a timer while it is open.
 pub const EVENT_STREAMS_MAX: usize = 10_000;
 /// Event streams of one reservation: a phone and a computer. A further one replaces the oldest,

@@ -6,6 +6,7 @@
 pub mod allocate;
 pub mod early_rejection;
 pub mod limits;
+pub mod overload;
 pub mod payment;
 pub mod reservation_state;
 mod tickets_by_tier;

@@ -15,6 +15,16 @@ pub const POLL_PAUSE_MAX_MS: u64 = 30_000;
 /// buyer's turn is 10 s away.
 pub const POLL_FAR_POSITION: u64 = 50_000;
 
+/// Wait for a turn from which overload is high: the goal for the latency of a join.
+pub const OVERLOAD_HIGH_WAIT_MS: u64 = 250;
+/// Wait for a turn from which overload is severe: buyers notice it at every page.
+pub const OVERLOAD_SEVERE_WAIT_MS: u64 = 1_000;
+/// Time after which the overload level falls by a step. A longer pause reduces the load only after
+/// the normal one has passed, so this exceeds [`POLL_PAUSE_MIN_MS`].
+pub const OVERLOAD_STEP_MS: u64 = 10_000;
+/// Longest pause between polls during overload: that of a page in a hidden tab.
+pub const OVERLOAD_POLL_PAUSE_MAX_MS: u64 = 60_000;
+
 /// Half-life of the average rate of decisions: it bridges the pause between two batches and follows
 /// a change of speed within seconds.
 pub const DECISION_RATE_HALF_LIFE_MS: u64 = 10_000;

@@ -362,12 +362,13 @@ fn join_response(
     url.push_str("/v1/reservations/");
     url.push_str(&reservation);
     let now = lookup.status();
+    let overload = app.admission.overload_level();
     let answer = JoinAnswer {
         reservation,
         status: now,
         position: ahead.map(|ahead| ahead + 1),
         estimated_wait_ms: ahead.and_then(|ahead| view.wait_ms(ahead)),
-        poll_after_ms: reservation_lookup::poll_after_ms(view, now, ahead),
+        poll_after_ms: reservation_lookup::poll_after_ms(view, now, ahead, overload),
         region: app.config.region.clone(),
         url,
     };

@@ -151,6 +151,8 @@ fn set_draining(app: &AppState, draining: bool) -> Response {
 /// `GET /metrics`
 pub(crate) async fn get_metrics(State(app): State<Arc<AppState>>) -> Response {
     app.admission.metrics.inflight.set(app.admission.inflight() as f64);
+    let overload = app.admission.overload_level() as u8;
+    ::metrics::gauge!("boxoffice_overload_level").set(f64::from(overload));
     let concerts = metrics::render_once(|| {
         app.services.setting_findings().into_iter().for_each(metrics::record_finding);
         app.backups.record_metrics();

@@ -36,13 +36,16 @@ pub(crate) enum RequestKind {
     Payment,
     /// Webhooks of the payment provider.
     Webhook,
-    /// Sessions, concerts, documentation.
+    /// Documentation, assets, and questions of other regions.
     Other,
     /// Health checks. Never limited, because they decide whether the node counts as alive.
     Health,
+    /// Sessions and concerts. They use the slots of `Other`, but wait for a turn like joins.
+    BeforeJoin,
 }
 
 impl RequestKind {
+    /// The kinds that have slots of their own.
     const ALL: [Self; 6] =
         [Self::Join, Self::Poll, Self::Payment, Self::Webhook, Self::Other, Self::Health];
 
@@ -60,6 +63,8 @@ impl RequestKind {
             _ if (path.ends_with("/reservations") || path.ends_with("/join")) && !reads => {
                 Self::Join
             }
+            "/" | "/v1/session" | "/v1/challenge" => Self::BeforeJoin,
+            _ if starts_with_any(&["/v1/concerts", "/concerts/"]) && reads => Self::BeforeJoin,
             _ => Self::Other,
         }
     }
@@ -71,7 +76,7 @@ impl RequestKind {
             Self::Poll => "poll",
             Self::Payment => "payment",
             Self::Webhook => "webhook",
-            Self::Other => "other",
+            Self::Other | Self::BeforeJoin => "other",
             Self::Health => "health",
         }
     }
@@ -90,7 +95,7 @@ impl RequestKind {
             Self::Poll => Some(limits::POLL_SLOTS_PERCENT),
             Self::Payment => Some(limits::PAYMENT_SLOTS_PERCENT),
             Self::Webhook => Some(limits::WEBHOOK_SLOTS_PERCENT),
-            Self::Other => Some(limits::OTHER_SLOTS_PERCENT),
+            Self::Other | Self::BeforeJoin => Some(limits::OTHER_SLOTS_PERCENT),
             Self::Health => None,
         }
     }
@@ -118,6 +123,7 @@ impl RequestSlots {
 
     /// Takes a slot. `None` if all slots of this kind are in use.
     pub(crate) fn take(&self, kind: RequestKind) -> Option<RequestSlot<'_>> {
+        let kind = if kind == RequestKind::BeforeJoin { RequestKind::Other } else { kind };
         let KindSlots { used, max } = &self.0[kind as usize];
         let before = used.fetch_add(1, Ordering::Relaxed);
         let slot = RequestSlot(used);
@@ -397,8 +403,10 @@ mod tests {
             (Method::POST, "/v1/reservations/abc/payment", RequestKind::Payment),
             (Method::GET, "/v1/tickets/abc.svg", RequestKind::Payment),
             (Method::POST, "/v1/webhooks/stripe", RequestKind::Webhook),
-            (Method::POST, "/v1/session", RequestKind::Other),
-            (Method::GET, "/v1/concerts/demo", RequestKind::Other),
+            (Method::POST, "/v1/session", RequestKind::BeforeJoin),
+            (Method::GET, "/v1/concerts/demo", RequestKind::BeforeJoin),
+            (Method::GET, "/concerts/demo", RequestKind::BeforeJoin),
+            (Method::GET, "/assets/live.js", RequestKind::Other),
             (Method::GET, "/readyz", RequestKind::Health),
             (Method::POST, "/concerts/demo/join", RequestKind::Join),
             (Method::GET, "/r/abc", RequestKind::Poll),

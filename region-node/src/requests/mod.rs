@@ -9,3 +9,4 @@ pub(crate) mod headers;
 pub(crate) mod identity_provider;
 pub(crate) mod peer_regions;
 pub(crate) mod request_admission;
+mod turns;

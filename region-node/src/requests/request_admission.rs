@@ -1,6 +1,7 @@
 //! Admits a public request, gives it an id, and logs its failure.
 
 use super::admission::{BodyMemory, RequestKind, RequestSlot, RequestSlots};
+use super::turns::RequestTurns;
 use crate::limits;
 use crate::metrics::HttpMetrics;
 use axum::body::HttpBody;
@@ -8,12 +9,15 @@ use axum::response::Response;
 use bytes::Bytes;
 use common::http::{Cause, Refusal, client_request_id};
 use http::{HeaderMap, HeaderValue};
+use sale::overload::OverloadLevel;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use store::clock;
 
 /// Admits requests, and counts and logs their results.
 pub struct RequestAdmission {
     slots: RequestSlots,
+    turns: Arc<RequestTurns>,
     pub(crate) bodies: BodyMemory,
     id_prefix: u32,
     id_next: AtomicU64,
@@ -27,6 +31,7 @@ impl RequestAdmission {
     pub fn new(requests_max: usize) -> Self {
         Self {
             slots: RequestSlots::new(requests_max),
+            turns: Arc::new(RequestTurns::new()),
             bodies: BodyMemory::new(limits::BODY_MEMORY_MAX_BYTES),
             id_prefix: rand::random(),
             id_next: AtomicU64::new(1),
@@ -36,6 +41,7 @@ impl RequestAdmission {
     }
 
     /// Reads the body, then takes a slot: in this order, so that no slow client holds one.
+    /// During overload, joins and polls then wait for a turn.
     pub(crate) async fn admit<B>(
         &self,
         kind: RequestKind,
@@ -48,11 +54,25 @@ impl RequestAdmission {
         let body = self.bodies.read_body(body, kind.body_max_bytes()).await.inspect_err(|_| {
             ::metrics::counter!("boxoffice_http_bodies_refused_total").increment(1);
         })?;
-        let slot = self.slots.take(kind).ok_or_else(|| {
+
+        let must_wait = self.turns.must_wait(kind);
+        // A waiting crowd would fill the few slots that questions of other regions need too.
+        let waits_as_join = must_wait && kind == RequestKind::BeforeJoin;
+        let slot_kind = if waits_as_join { RequestKind::Join } else { kind };
+        let slot = self.slots.take(slot_kind).ok_or_else(|| {
             ::metrics::counter!("boxoffice_http_refused_total", "kind" => kind.name()).increment(1);
             Refusal::overloaded("too many requests of this kind are in progress")
         })?;
+
+        if must_wait {
+            self.turns.wait(kind).await;
+        }
         Ok((slot, body))
+    }
+
+    /// How overloaded the node is.
+    pub(crate) fn overload_level(&self) -> OverloadLevel {
+        self.turns.level()
     }
 
     /// Requests in progress.
@@ -102,7 +122,50 @@ impl RequestAdmission {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use axum::body::Body;
     use common::http::REQUEST_ID;
+    use parking_lot::Mutex;
+
+    /// Makes all requests runnable at once. Returns their indexes in the order of admission.
+    fn admit_together(kinds: &[RequestKind]) -> Vec<usize> {
+        let runtime = tokio::runtime::Builder::new_current_thread().build().unwrap();
+        let admission = Arc::new(RequestAdmission::new(limits::REQUESTS_MAX));
+        let order = Arc::new(Mutex::new(Vec::new()));
+        let mut tasks = Vec::new();
+        for (index, &kind) in kinds.iter().enumerate() {
+            let (admission, order) = (admission.clone(), order.clone());
+            tasks.push(runtime.spawn(async move {
+                assert!(admission.admit(kind, Body::empty()).await.is_ok(), "{index} is refused");
+                order.lock().push(index);
+            }));
+        }
+        runtime.block_on(futures::future::try_join_all(tasks)).unwrap();
+        assert_eq!(admission.inflight(), 0);
+        Arc::into_inner(order).unwrap().into_inner()
+    }
+
+    #[test]
+    fn payments_overtake_a_crowd_and_its_joins_overtake_polls() {
+        use RequestKind::{BeforeJoin, Health, Join, Other, Payment, Poll, Webhook};
+        let mut kinds = vec![Poll; 3_000];
+        kinds.extend([BeforeJoin, Join].repeat(5_000));
+        kinds.extend([Payment, Webhook, Health, Other]);
+
+        let order = admit_together(&kinds);
+        let place = |index: usize| order.iter().position(|&other| other == index).unwrap();
+        let (last_poll, middle_join, last_join) = (place(2_999), place(8_000), place(12_999));
+        assert!((13_000..kinds.len()).all(|urgent| place(urgent) < middle_join));
+        assert!(middle_join < last_poll, "joins overtake polls");
+        assert!(last_poll < last_join, "polls do not starve");
+        let joins = order.iter().filter(|&&index| matches!(kinds[index], BeforeJoin | Join));
+        assert!(joins.is_sorted());
+    }
+
+    #[test]
+    fn a_short_run_queue_keeps_the_order_of_arrival() {
+        let kinds = [RequestKind::Poll, RequestKind::Join, RequestKind::Payment];
+        assert!(admit_together(&kinds.repeat(limits::RUNNABLE_TASKS_MAX / 3)).is_sorted());
+    }
 
     #[test]
     fn a_valid_request_id_is_kept_and_an_invalid_one_replaced() {

@@ -57,7 +57,8 @@ async fn poll(app: &AppState, text: &str, parts: &Parts) -> Result<Response, Ref
     };
     count_poll(app, &owned.view, &owned.id).await?;
     let lookup = look_up_or_reclaim(app, &owned).await?;
-    let shown = reservation_lookup::show(&owned.view, &owned.id, text.to_owned(), &lookup);
+    let (text, overload) = (text.to_owned(), app.admission.overload_level());
+    let shown = reservation_lookup::show_at_level(&owned.view, &owned.id, text, &lookup, overload);
     Ok(json_response(StatusCode::OK, &shown))
 }
 

@@ -13,7 +13,7 @@ use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
 use common::http::Refusal;
 use http::request::Parts;
-use region_api::wire::Reservation;
+use region_api::wire::{Reservation, ReservationStatus};
 use region_api::{ReservationId, Session};
 use std::convert::Infallible;
 use std::sync::Arc;
@@ -102,9 +102,13 @@ impl ReservationWatch {
             {
                 return None;
             }
-            if self.last.is_some() {
+            if let Some(last) = &self.last {
+                let factor = match last.status {
+                    ReservationStatus::Queued => self.app.admission.overload_level().pause_factor(),
+                    _ => 1,
+                };
                 tokio::select! {
-                    () = tokio::time::sleep(limits::EVENTS_CADENCE) => {}
+                    () = tokio::time::sleep(limits::EVENTS_CADENCE * factor) => {}
                     () = self.app.shutdown.cancelled() => return None,
                 }
             }

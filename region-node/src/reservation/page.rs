@@ -109,7 +109,8 @@ async fn show(
     }
     let lookup = action::look_up_or_reclaim(app, owned).await?;
     let page = PageRequest::of(app, parts).with_known_contact(lookup.has_contact());
-    let reservation = reservation_lookup::show(view, id, text, &lookup);
+    let overload = app.admission.overload_level();
+    let reservation = reservation_lookup::show_at_level(view, id, text, &lookup, overload);
     let now_ms = app.catalog.now_ms();
     let (now, concert) = (Timestamp::from_ms(now_ms), view.concert(now_ms));
     let html = if reservation.status != ReservationStatus::Sold {

@@ -7,6 +7,7 @@ use inventory::catalog::concert_view::{CachedStatus, ConcertView};
 use inventory::catalog::status::{ReservationRow, StoredReservation};
 use region_api::wire::{LastPayment, Reservation, ReservationReason, ReservationStatus};
 use region_api::{Entry, Money, ReservationId, Timestamp};
+use sale::overload::OverloadLevel;
 use sale::reservation_state::ReservationState;
 use sale::waiting;
 use std::sync::Arc;
@@ -162,9 +163,10 @@ pub(crate) fn poll_after_ms(
     view: &ConcertView,
     status: ReservationStatus,
     ahead: Option<u64>,
+    overload: OverloadLevel,
 ) -> Option<u64> {
     match status {
-        ReservationStatus::Queued => Some(waiting::poll_after_ms(ahead, view.hold_ms())),
+        ReservationStatus::Queued => Some(overload.poll_after_ms(ahead, view.hold_ms())),
         ReservationStatus::Held => Some(waiting::poll_after_ms(Some(0), view.hold_ms())),
         _ => None,
     }
@@ -177,6 +179,17 @@ pub(crate) fn show(
     text: String,
     lookup: &ReservationLookup,
 ) -> Reservation {
+    show_at_level(view, id, text, lookup, OverloadLevel::Normal)
+}
+
+/// Like [`show`], for the answer to a poll: overload extends the pause of a queued buyer.
+pub(crate) fn show_at_level(
+    view: &ConcertView,
+    id: &ReservationId,
+    text: String,
+    lookup: &ReservationLookup,
+    overload: OverloadLevel,
+) -> Reservation {
     let now = lookup.status();
     let ahead = (now == ReservationStatus::Queued).then(|| view.entries_ahead(id));
     let mut shown = Reservation {
@@ -187,7 +200,7 @@ pub(crate) fn show(
         position: ahead.map(|ahead| ahead + 1),
         estimated_wait_ms: ahead.and_then(|ahead| view.wait_ms(ahead)),
         chance: ahead.map(|ahead| view.chance(id, ahead)),
-        poll_after_ms: poll_after_ms(view, now, ahead),
+        poll_after_ms: poll_after_ms(view, now, ahead, overload),
         tier: None,
         quantity: u16::from(id.quantity),
         amount: None,
