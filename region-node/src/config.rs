@@ -165,9 +165,9 @@ pub struct PostgresConfig {
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct IntakeConfig {
-    /// A batch is sent to Redis when it has this many joins …
+    /// A batch for Redis takes no further queue shard when it has this many joins.
     pub batch_items_max: usize,
-    /// … or after this time, whichever comes first.
+    /// Longest wait of a crowd's joins for a common batch. A single join is sent at once.
     pub batch_wait_max_ms: u64,
     /// Joins of this node that may wait for Redis at the same time. Further ones are refused.
     pub inflight_max: usize,
@@ -227,7 +227,7 @@ impl Default for IntakeConfig {
     fn default() -> Self {
         Self {
             batch_items_max: 512,
-            batch_wait_max_ms: 2,
+            batch_wait_max_ms: 20,
             inflight_max: 20_000,
             shards: 8,
             queue_max: limits::QUEUE_MAX,

@@ -2,7 +2,7 @@
 
 use crate::committer::Committer;
 use crate::join_group::{AddedJoin, ShardIntake};
-use crate::limits::{GROUP_ITEMS_MAX, TIERS_MAX};
+use crate::limits::{GATHER_CHECK_ITEMS, GROUP_ITEMS_MAX, TIERS_MAX};
 use crate::mark_timer::MarkTimer;
 use crate::redis_server::RedisServer;
 use crate::slot_router::SlotRouter;
@@ -134,6 +134,10 @@ impl Queue {
                 AddedJoin::Added { mut pending, index, is_first } => {
                     if is_first {
                         self.notify_committer(&intake);
+                    } else if index.is_multiple_of(GATHER_CHECK_ITEMS)
+                        && let Ok(server) = self.shared.router.server_of(intake.keys.slot)
+                    {
+                        server.committer_wakeup.notify_one();
                     }
                     (&mut pending).await;
                     // A slow join may be stored when the allocator has stopped looking for it.

@@ -1,11 +1,12 @@
 //! Sends joins to Redis in batches, one committer task per server.
 //!
 //! While Redis processes a batch, the next joins gather in their groups. A single join is sent at
-//! once. Groups of a slot that has moved to another server are sent by a task of their own, so that
-//! the other groups do not wait for them.
+//! once; those of a crowd wait for each other, see [`crate::batch_pace`]. Groups of a slot that has
+//! moved to another server are sent by a task of their own, so that no other group waits for them.
 
+use crate::batch_pace::BatchPace;
 use crate::join_group::{GroupResult, JoinGroup};
-use crate::limits::{BUSY_ITEMS, WAIT_MAX};
+use crate::limits::{BUSY_ITEMS, BUSY_PAUSE, GATHER_ITEMS, WAIT_MAX};
 use crate::redis_names::JOIN;
 use crate::redis_server::{RedisCallError, RedisServer};
 use crate::slot_router::SlotRouter;
@@ -13,7 +14,8 @@ use crate::types::{JoinError, QueueConfig, QueueError};
 use crate::wire_format::{GroupAnswer, read_group_answer};
 use redis::{Cmd, Pipeline, Value};
 use std::sync::Arc;
-use std::sync::atomic::AtomicUsize;
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::time::{Duration, Instant, UNIX_EPOCH};
 
 pub(crate) struct Committer {
     pub(crate) config: QueueConfig,
@@ -26,6 +28,7 @@ impl Committer {
     /// The committer task of `server`. Ends when the server leaves the cluster or the queue is
     /// dropped.
     pub(crate) async fn run(self: Arc<Self>, server: Arc<RedisServer>) {
+        let mut pace = BatchPace::new(self.config.batch_wait_max, Instant::now());
         loop {
             tokio::select! {
                 () = server.stop.cancelled() => {
@@ -39,7 +42,7 @@ impl Committer {
             loop {
                 if is_busy && server.waiting_items() < self.config.batch_items_max {
                     // A larger batch costs less per join than this pause.
-                    tokio::time::sleep(self.config.batch_wait_max).await;
+                    tokio::time::sleep(self.config.batch_wait_max.min(BUSY_PAUSE)).await;
                 } else {
                     // Lets requests that are ready to run add their joins first.
                     tokio::task::yield_now().await;
@@ -50,9 +53,45 @@ impl Committer {
                 }
                 let items: usize = groups.iter().map(|group| group.items as usize).sum();
                 is_busy = items >= BUSY_ITEMS;
-                self.commit(&server, groups).await;
+
+                let wall_clock = UNIX_EPOCH.elapsed().unwrap_or(Duration::ZERO);
+                let sent = Instant::now();
+                let overlapping = items + self.commit(&server, groups).await;
+                if !is_busy && let Some(deadline) = pace.deadline(sent, wall_clock, overlapping) {
+                    self.gather(&server, &mut pace, deadline).await;
+                }
             }
         }
+    }
+
+    /// Waits for the joins of the window that ends at `deadline`, and notes whether that helped.
+    async fn gather(&self, server: &RedisServer, pace: &mut BatchPace, deadline: Instant) {
+        let middle = deadline - self.config.batch_wait_max / 2;
+        let Some(early) = self.count_joins_at(server, middle).await else { return };
+        // After a slow answer or a late timer, too little of the window is left to judge it.
+        let sees_second_half = Instant::now() < middle + self.config.batch_wait_max / 4;
+        let Some(all) = self.count_joins_at(server, deadline).await else { return };
+        if sees_second_half {
+            pace.note_late_joins(all.saturating_sub(early), Instant::now());
+        }
+    }
+
+    /// Returns how many joins wait at `time`, or `None` as soon as they are enough for a batch.
+    async fn count_joins_at(&self, server: &RedisServer, time: Instant) -> Option<usize> {
+        if time <= Instant::now() {
+            return Some(server.waiting_items());
+        }
+        let config = &self.config;
+        let enough = GATHER_ITEMS.min(config.batch_items_max);
+        // Waiting must not make the node refuse joins as overloaded.
+        let has_room = || self.in_flight.load(Ordering::Relaxed) < config.inflight_max / 4;
+        let filled = async {
+            while server.waiting_items() < enough && has_room() {
+                server.committer_wakeup.notified().await;
+            }
+        };
+        let is_filled = tokio::time::timeout_at(time.into(), filled).await.is_ok();
+        (!is_filled).then(|| server.waiting_items())
     }
 
     /// Takes whole groups until they have `items_max` items or more.
@@ -73,7 +112,8 @@ impl Committer {
         groups
     }
 
-    async fn commit(self: &Arc<Self>, server: &Arc<RedisServer>, groups: Vec<JoinGroup>) {
+    /// Sends and completes the groups. Returns how many other joins waited when Redis answered.
+    async fn commit(self: &Arc<Self>, server: &Arc<RedisServer>, groups: Vec<JoinGroup>) -> usize {
         // A call may only use keys of one slot. A server without cluster accepts all groups in one.
         let groups_per_call = if self.config.cluster { 1 } else { groups.len() };
         let mut pipeline = Pipeline::with_capacity(groups.len() / groups_per_call + 1);
@@ -86,9 +126,12 @@ impl Committer {
             Ok(answers) => answers.into_iter(),
             Err(error) => {
                 self.router.request_refresh();
-                return fail_all(&groups, &error.into());
+                fail_all(&groups, &error.into());
+                return 0;
             }
         };
+        // Counted before any client has its answer and can send its next join.
+        let waiting = server.waiting_items();
         let replicated = check_replicas(replicas, answers.as_slice().last());
         let mut groups = groups.into_iter();
         while groups.len() > 0 {
@@ -107,6 +150,7 @@ impl Committer {
                 Err(error) => fail_all(&groups, &error.into()),
             }
         }
+        waiting
     }
 
     /// Sends the groups of one call again, to the server that holds their slot now.

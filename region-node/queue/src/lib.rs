@@ -8,6 +8,7 @@
 //! Joins that arrive while Redis is busy are gathered and sent together: see [`join_group`] and
 //! [`committer`].
 
+mod batch_pace;
 mod client;
 mod committer;
 mod join_group;

@@ -11,6 +11,20 @@ pub(crate) const GROUP_ITEMS_MAX: usize = 2_000;
 /// of 65,000.
 pub(crate) const BUSY_ITEMS: usize = 500;
 
+/// The wait after a batch of [`BUSY_ITEMS`]. Short, because the node is at full load.
+pub(crate) const BUSY_PAUSE: Duration = Duration::from_millis(2);
+
+/// A batch of this size does not wait for the end of its window. Its write to disk is a small part
+/// of its cost, and most connections of a proxy's pool stay free for other requests.
+pub(crate) const GATHER_ITEMS: usize = 128;
+
+/// A waiting committer counts its joins whenever a group has grown by this many, not at each join.
+pub(crate) const GATHER_CHECK_ITEMS: u32 = 8;
+
+/// Longest time without waiting after useless waits. Clients that send their next join after the
+/// answer lose less than two windows in it, and a new crowd is noticed after it.
+pub(crate) const GATHER_PAUSE_MAX: Duration = Duration::from_secs(1);
+
 /// Most tiers of an item: its stored form then fits Redis's 48-byte allocation class.
 pub(crate) const TIERS_MAX: usize = 8;
 

@@ -40,7 +40,8 @@ pub(crate) struct RedisServer {
     connection_lost: Notify,
     /// Queue shards with joins for the committer.
     pub(crate) waiting_intakes: Mutex<VecDeque<Arc<ShardIntake>>>,
-    /// Notified when `waiting_intakes` gets an element, and when the connections are lost.
+    /// Notified when `waiting_intakes` gets an element or a group grows, and when the connections
+    /// are lost.
     pub(crate) committer_wakeup: Notify,
     /// Ends the tasks of this server.
     pub(crate) stop: CancellationToken,
