@@ -217,6 +217,7 @@ impl Queue {
             by_shard.entry(entry.entry.shard()).or_default().push(entry);
         }
         let ms = |duration: Duration| duration.as_millis() as u64;
+        let mut calls = Vec::with_capacity(by_shard.len());
         for (shard, entries) in by_shard {
             let intake = self.intake(concert, shard);
             for entries in entries.chunks(FINAL_ENTRIES_MAX) {
@@ -224,9 +225,11 @@ impl Queue {
                 entries.iter().for_each(|entry| wire_format::write_final_entry(&mut packed, entry));
                 let mut call = function_call(MARK_FINAL, &[&intake.keys.users]);
                 call.arg(packed).arg(LAPSES_MAX).arg(ms(LAPSE_COOL_DOWN)).arg(ms(VOID_COOL_DOWN));
-                self.call(intake.keys.slot, call).await?;
+                calls.push(self.call(intake.keys.slot, call));
             }
         }
+        // Calls that reach a server together share one write to disk.
+        try_join_all(calls).await?;
         Ok(())
     }
 
