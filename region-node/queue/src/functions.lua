@@ -285,18 +285,19 @@ end
 local function read_shard(keys, generation, after_seq, items_max)
   local stream, tail_seq = stream_of(keys, generation)
   if tail_seq and tail_seq <= after_seq then return {} end
-  local next_seq, found, items = after_seq + 1, {}, 0
+  local next_seq, found, values, items = after_seq + 1, {}, 0, 0
   while items < items_max do
     local records = call('XRANGE', stream, record_id(next_seq), '+', 'COUNT', RECORDS_PER_READ)
-    for _, record in ipairs(records) do
-      local last_seq, value, count = parse_record(record)
-      found[#found + 1] = string.match(record[1], '^%d+')
-      found[#found + 1] = value
-      items = items + count
-      next_seq = last_seq + 1
+    for i = 1, #records do
+      -- The id without its `-0`, and the number of items: cheaper than `parse_record`.
+      local last_seq, value = sub(records[i][1], 1, -3), records[i][2][2]
+      local high, low = byte(value, 7, 8)
+      found[values + 1], found[values + 2] = last_seq, value
+      values, items = values + 2, items + high * 256 + low
       if items >= items_max then break end
     end
     if #records < RECORDS_PER_READ then break end
+    next_seq = tonumber(found[values - 1]) + 1
   end
   return found
 end
