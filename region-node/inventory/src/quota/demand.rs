@@ -5,7 +5,7 @@
 //! task owns the [`DemandMeter`], which only reads.
 //!
 //! Sources are the waitlist in SQL and the queue in Redis. The first entries of each shard are read
-//! individually and the rest is extrapolated. While a queue does not advance, each report reads
+//! individually and the rest is extrapolated. While a queue is longer than that, each report reads
 //! further entries to find the smallest quantity: near the end of a sale, a single ticket must
 //! reach the buyer who wants just one. An entry counts for its first tier that still has unsold
 //! tickets anywhere.
@@ -16,8 +16,8 @@ use queue::{ConcertQueue, QueueEntry, QueueError, ReadPosition, ShardState};
 use quota_protocol::limits::HEAD_QUANTITIES_MAX;
 use quota_protocol::message::QueueDemand;
 use quota_protocol::{PoolId, Tickets};
-use region_api::TierNo;
 use region_api::wire::ConcertState;
+use region_api::{TierNo, TierPreferences};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -50,11 +50,40 @@ pub(super) struct DemandMeter {
     measured_at: Option<Instant>,
 }
 
-/// Progress of the search for small quantities in a shard that does not advance.
+/// Progress of the search for small quantities in a long shard. It reads each entry once.
+#[derive(Default)]
 struct QueueScan {
     cursor_seq: u64,
     read_seq: u64,
-    smallest: HashMap<Vec<TierNo>, u64>,
+    /// The last undecided entry that was read, by its tiers and its smallest quantity.
+    last_seqs: HashMap<(TierPreferences, u64), u64>,
+}
+
+impl QueueScan {
+    /// Drops what is decided, and skips the head, which ends at `head_seq`.
+    fn move_to(&mut self, cursor_seq: u64, head_seq: u64) {
+        // A restored database may have an earlier cursor.
+        if cursor_seq < self.cursor_seq {
+            *self = Self::default();
+        }
+        self.cursor_seq = cursor_seq;
+        self.read_seq = self.read_seq.max(head_seq);
+        self.last_seqs.retain(|_, last_seq| *last_seq > cursor_seq);
+    }
+
+    fn add(&mut self, sequence: u64, tiers: &[TierNo], quantity: u64) {
+        self.last_seqs.insert((TierPreferences::from_slice(tiers), quantity), sequence);
+        self.read_seq = sequence;
+    }
+
+    fn smallest(&self) -> HashMap<Vec<TierNo>, u64> {
+        let mut by_tiers: HashMap<Vec<TierNo>, u64> = HashMap::default();
+        for (tiers, quantity) in self.last_seqs.keys() {
+            let smallest = by_tiers.entry(tiers.to_vec()).or_insert(*quantity);
+            *smallest = u64::min(*smallest, *quantity);
+        }
+        by_tiers
+    }
 }
 
 struct DemandRate {
@@ -311,23 +340,16 @@ impl DemandMeter {
             self.scans.remove(&key);
             return Ok(HashMap::default());
         };
-        let read_seq = last.entry.sequence();
-        let new_scan = || QueueScan { cursor_seq, read_seq, smallest: HashMap::default() };
-        let scan = self.scans.entry(key).or_insert_with(new_scan);
-        if scan.cursor_seq != cursor_seq {
-            *scan = new_scan();
-        }
+        let scan = self.scans.entry(key).or_default();
+        scan.move_to(cursor_seq, last.entry.sequence());
         let more = services
             .queue
             .read_entries(queue, shard, number, scan.read_seq, SCAN_ENTRIES_MAX)
             .await?;
         for entry in &more {
-            let quantity = min_quantity(entry);
-            let smallest = scan.smallest.entry(entry.item.tiers.to_vec()).or_insert(quantity);
-            *smallest = quantity.min(*smallest);
-            scan.read_seq = entry.entry.sequence();
+            scan.add(entry.entry.sequence(), &entry.item.tiers, min_quantity(entry));
         }
-        Ok(scan.smallest.clone())
+        Ok(scan.smallest())
     }
 }
 
@@ -380,6 +402,20 @@ fn to_tickets(count: u64) -> Tickets {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_scan_continues_when_the_cursor_advances_and_drops_decided_entries() {
+        let mut scan = QueueScan::default();
+        for (sequence, quantity) in [(201, 1), (300, 2), (400, 1), (900, 3)] {
+            scan.add(sequence, &[0], quantity);
+        }
+        for (cursor_seq, read_seq, smallest) in
+            [(399, 900, Some(1)), (400, 900, Some(3)), (900, 1_100, None), (10, 210, None)]
+        {
+            scan.move_to(cursor_seq, cursor_seq + 200);
+            assert_eq!((scan.read_seq, scan.smallest().into_values().min()), (read_seq, smallest));
+        }
+    }
 
     #[test]
     fn a_queue_is_read_unless_a_refresh_long_after_the_last_join_found_it_empty() {

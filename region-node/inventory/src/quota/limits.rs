@@ -38,7 +38,7 @@ pub(super) const BACKOFF_MIN: Duration = Duration::from_millis(100);
 pub(super) const BACKOFF_MAX: Duration = Duration::from_secs(1);
 /// Entries at the head of each queue shard that are read for every report.
 pub(super) const HEAD_ENTRIES_MAX: usize = 200;
-/// Further entries of a shard that are read with each report while the queue does not advance.
+/// Further entries of a long shard that are read with each report.
 pub(super) const SCAN_ENTRIES_MAX: usize = 1_000;
 /// A refresh of the catalog that ends this long after a mark has seen the joins of that mark. They
 /// arrive within three seconds; the rest is for a slow refresh.
