@@ -83,6 +83,9 @@ pub const NODES_PER_REGION_MAX: usize = 128;
 /// How long an operator waits for the regions' answers about an order: several of their vitals.
 pub const ORDER_SEARCH_TIMEOUT: Duration = Duration::from_secs(10);
 
+/// Plans that an arbiter keeps, each of a few kilobytes at most. A further one replaces the oldest.
+pub const PLANS_KEPT_MAX: usize = 1_000;
+
 /// How long regions go on calling the payment provider after a readiness list was shown.
 pub const READINESS_WATCH_TIME: Duration = Duration::from_secs(20);
 /// Different characters that nodes look up in their fonts: more than everyday Chinese has, and few

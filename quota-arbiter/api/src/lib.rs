@@ -14,6 +14,7 @@ pub mod limits;
 pub mod meta;
 pub mod order_search;
 pub mod overview;
+pub mod plans;
 pub mod quota;
 pub mod regions;
 pub mod revoked_keys;

@@ -33,6 +33,9 @@ pub const VITALS_WAIT_MS: u64 = 2_000;
 /// Queues in a node's vitals. The console shows only the busiest concerts.
 pub const REPORTED_QUEUES_MAX: usize = 50;
 
+/// Regions in the plan of an opening: as many as an edge serves.
+pub const PLANNED_REGIONS_MAX: usize = 64;
+
 /// Holds that a region counts for the console: a few milliseconds of its database.
 pub const PAYING_COUNTED_MAX: u32 = 10_000;
 

@@ -50,6 +50,21 @@ pub struct NodeVitals {
     pub fonts: FontCoverage,
     /// When the first of this node's certificates expires.
     pub certificate_expires_at: Option<Timestamp>,
+    /// `None` from a node of release 76d8c98.
+    pub capacity: Option<NodeCapacity>,
+}
+
+/// The resources of a node, for the comparison with a [plan](crate::plans).
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct NodeCapacity {
+    /// Whether the node has the role `intake`.
+    pub takes_joins: bool,
+    /// Processors that the node may use, and at most its worker threads.
+    pub processors: u32,
+    /// Primaries of Redis that the node is connected to.
+    pub redis_shards: u32,
+    /// Queue shards of a concert whose definition names none.
+    pub queue_shards: u16,
 }
 
 /// A part of a region that does not work.

@@ -8,6 +8,7 @@ mod inbox;
 pub(crate) mod layout;
 pub(crate) mod node_reports;
 pub(crate) mod order_search;
+pub(crate) mod plan_check;
 pub(crate) mod readiness;
 pub(crate) mod reported_checks;
 pub(crate) mod sale_facts;

@@ -7,6 +7,7 @@ use arbiter_api::{
     ConcertOrder,
     checks::{CheckReport, OperatorCheck},
     overview::RegionCondition,
+    plans::PlanReport,
     vitals::{FindingEffect, NodeVitals},
 };
 use quota_protocol::{RegionId, issuer::RegionState};
@@ -14,6 +15,7 @@ use region_api::{Timestamp, payment_provider::check_chargeable};
 
 use super::{
     layout::{date_text, duration_text, grouped, list_text},
+    plan_check,
     sale_facts::{RegionFacts, SaleFacts},
     sales_overview::health,
 };
@@ -33,6 +35,8 @@ pub(crate) struct ReadinessFacts<'a> {
     pub(crate) certificate_expires_at: Option<Timestamp>,
     /// Results of `ops`, with their ages.
     pub(crate) reported: BTreeMap<OperatorCheck, (Duration, CheckReport)>,
+    /// Without a plan, the list has no check of the capacity.
+    pub(crate) plan: Option<PlanReport>,
 }
 
 /// The result of one check.
@@ -64,7 +68,7 @@ pub(crate) fn not_known(finding: String, fix: &'static str, command: Option<&str
 impl ReadinessFacts<'_> {
     /// All checks with their names.
     pub(crate) fn checks(&self) -> Vec<(&'static str, CheckOutcome)> {
-        vec![
+        let mut checks = vec![
             ("Times", self.times()),
             ("Tickets", self.tickets()),
             ("Fonts", self.fonts()),
@@ -79,7 +83,9 @@ impl ReadinessFacts<'_> {
             ("Backup", self.reported(OperatorCheck::Backup)),
             ("Load test", self.reported(OperatorCheck::LoadTest)),
             ("Books", self.reported(OperatorCheck::Books)),
-        ]
+        ];
+        checks.extend(self.plan.iter().map(|it| ("Capacity", plan_check::check(it, self.sale))));
+        checks
     }
 
     fn selling_regions(&self) -> impl Iterator<Item = &RegionFacts> + Clone {

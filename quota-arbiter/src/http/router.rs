@@ -106,6 +106,7 @@ fn command_routes() -> Router<Arc<ApiContext>> {
         .route("/v1/cluster/members/{id}", delete(members::remove_member))
         .route("/v1/cluster/transfer", post(members::transfer_leadership))
         .route("/v1/checks", post(console::receive_check))
+        .route("/v1/plans", post(console::receive_plan))
         .route_layer(middleware::from_fn(auth::require_operator))
 }
 
@@ -116,6 +117,7 @@ fn read_routes() -> Router<Arc<ApiContext>> {
         .route("/v1/quota/{concert}", get(views::quota))
         .route("/v1/regions", get(views::regions))
         .route("/v1/overview", get(console::get_overview))
+        .route("/v1/plans/{concert}", get(console::compare_plan))
         .route("/v1/cluster", get(views::cluster))
         .route("/v1/revoked-keys", get(revoked_keys::list))
         .route("/v1/log", get(log::page))

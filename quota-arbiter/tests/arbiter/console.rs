@@ -86,6 +86,14 @@ async fn operators_log_in_to_see_the_regions_and_to_drain_one() {
     let concerts = browser.open("/console/concerts").await.text().await.unwrap();
     assert!(concerts.contains("cargo ops concert resume demo"), "{concerts}");
 
+    let needs = json!({"nodes": 2, "node_processors": 4, "redis_shards": 1, "databases": 1});
+    let plan = json!({"concert": "demo", "buyers": 9000, "regions": {"east": needs, "far": needs}});
+    let sent = browser.http.post(arbiter.operator_url("/v1/plans")).bearer_auth(token).json(&plan);
+    assert_eq!(sent.send().await.unwrap().status(), 200);
+    assert_eq!(cluster.get("/v1/plans/demo").await["unknown_regions"], json!(["east"]));
+    let list = browser.open("/console/concerts/demo/readiness").await.text().await.unwrap();
+    assert!(list.contains("For 9,000 buyers, far is not an active region"), "{list}");
+
     let drain = "/console/regions/east/drain";
     assert_eq!(browser.send("https://evil.example", drain, &[]).await.status(), 403);
     assert_eq!(cluster.get("/v1/regions").await["regions"][0]["state"], "active");

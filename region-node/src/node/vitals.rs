@@ -6,6 +6,7 @@
 //! The task goes on while the database or Redis is away. Searches are never logged.
 
 use crate::app::AppState;
+use crate::config::NodeRole;
 use crate::limits::{
     PROVIDER_CHECK_INTERVAL, PROVIDER_FAILURES_MIN, VITALS_GAP_MIN, VITALS_QUERY_TIMEOUT,
     VITALS_RATE_PERIOD, VITALS_RETRY_PAUSE, VITALS_SLOW_INTERVAL,
@@ -13,8 +14,8 @@ use crate::limits::{
 use arbiter_api::limits::{PAYING_COUNTED_MAX, REPORTED_QUEUES_MAX};
 use arbiter_api::order_search::{OrderAnswer, OrderQuestion};
 use arbiter_api::vitals::{
-    ClockOffset, FontCoverage, NodeVitals, ProviderCallResult, ProviderVitals, QueueVitals,
-    RegionFault, VitalsBody, VitalsReply,
+    ClockOffset, FontCoverage, NodeCapacity, NodeVitals, ProviderCallResult, ProviderVitals,
+    QueueVitals, RegionFault, VitalsBody, VitalsReply,
 };
 use common::config::ServerConfig as _;
 use documents::pdf_fonts::missing_characters;
@@ -205,6 +206,7 @@ impl<'a> VitalsTask<'a> {
             fonts: self.fonts.clone(),
             clock,
             certificate_expires_at: self.certificate_end(),
+            capacity: Some(capacity(app)),
         }
     }
 
@@ -260,6 +262,18 @@ fn node_name(app: &AppState) -> String {
     match std::fs::read_to_string("/proc/sys/kernel/hostname") {
         Ok(host) if address.ip().is_unspecified() => format!("{}:{}", host.trim(), address.port()),
         _ => address.to_string(),
+    }
+}
+
+fn capacity(app: &AppState) -> NodeCapacity {
+    let available = std::thread::available_parallelism().map_or(1, usize::from);
+    let processors = app.config.worker_threads.unwrap_or(available).min(available);
+    let redis_shards = app.queue.health().servers.iter().filter(|server| server.up).count();
+    NodeCapacity {
+        takes_joins: app.config.has_role(NodeRole::Intake),
+        processors: to_u32(processors as u64),
+        redis_shards: to_u32(redis_shards as u64),
+        queue_shards: app.config.intake.shards,
     }
 }
 

@@ -10,6 +10,7 @@ mod controls;
 mod order_search;
 mod overview;
 mod overview_page;
+mod plans;
 mod readiness_page;
 #[cfg(test)]
 mod readiness_tests;
@@ -38,6 +39,7 @@ use http::{
 
 pub(super) use checks::receive_check;
 pub(super) use overview::get_overview;
+pub(super) use plans::{compare_plan, receive_plan};
 pub use sessions::ConsoleSessions;
 pub(super) use vitals::receive_vitals;
 

@@ -56,6 +56,7 @@ pub(super) async fn show_readiness(
         arbiters: arbiters.await?,
         certificate_expires_at: expires_at.map(|at| Timestamp::from_datetime(at.into())),
         reported: context.console.checks.show(),
+        plan: context.console.plans.get(order.concert),
     };
     let (mut open, mut passed) = (Vec::new(), Vec::new());
     for (name, outcome) in facts.checks() {

@@ -5,9 +5,10 @@ use std::time::Duration;
 use arbiter_api::{
     ConcertOrder,
     checks::{CheckReport, OperatorCheck},
+    plans::{PlanReport, RegionNeeds},
     vitals::{
-        ClockOffset, FindingEffect, NodeVitals, ProviderCallResult, ProviderVitals, RegionFault,
-        SettingFinding,
+        ClockOffset, FindingEffect, NodeCapacity, NodeVitals, ProviderCallResult, ProviderVitals,
+        RegionFault, SettingFinding,
     },
 };
 use region_api::Timestamp;
@@ -64,6 +65,7 @@ fn open_checks(
         arbiters: [(1, true), (2, true), (3, true)].into(),
         certificate_expires_at: time("2028-01-01T00:00:00Z"),
         reported: reported.into(),
+        plan: None,
     };
     change_facts(&mut facts);
     let checks = facts.checks().into_iter();
@@ -87,6 +89,32 @@ fn a_problem_of_one_node_fails_its_check() {
     check(|node| node.settings = fsync_off(FindingEffect::Accepted), &[]);
     check(|node| node.clock = Some(ClockOffset { ahead_ms: -340, error_ms: 5 }), &["Clocks"]);
     check(|node| node.certificate_expires_at = time("2027-01-20T00:00:00Z"), &["Certificates"]);
+}
+
+#[test]
+fn a_plan_passes_only_if_its_regions_report_enough_servers() {
+    let open = |region: &str, processors: Option<u32>| {
+        let capacity = processors.map(|processors| NodeCapacity {
+            takes_joins: true,
+            processors,
+            redis_shards: 1,
+            queue_shards: 8,
+        });
+        let needs = RegionNeeds { nodes: 1, node_processors: 4, redis_shards: 1, databases: 1 };
+        let plan = PlanReport {
+            concert: "ferries".parse().unwrap(),
+            buyers: 9_000,
+            regions: [(region.parse().unwrap(), needs)].into(),
+        };
+        open_checks(
+            |sale, _| sale.regions[0].vitals.0[0].capacity = capacity,
+            |facts| facts.plan = Some(plan.clone()),
+        )
+    };
+    assert_eq!(open("east", Some(4)), [""; 0]);
+    assert_eq!(open("east", Some(3)), ["Capacity"]);
+    assert_eq!(open("east", None), ["Capacity"], "a node of an older release");
+    assert_eq!(open("nowhere", Some(4)), ["Capacity"]);
 }
 
 #[test]

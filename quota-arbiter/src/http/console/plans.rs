@@ -1,0 +1,41 @@
+//! The routes that receive the plan of an opening and compare it with the running servers.
+
+use std::sync::Arc;
+
+use arbiter_api::{
+    limits::OPERATOR_BODY_MAX_BYTES,
+    plans::{PlanComparison, PlanReport},
+};
+use axum::{Json, body::Body, extract::State};
+use quota_protocol::ConcertId;
+
+use super::overview::read_facts;
+use crate::{
+    console::plan_check,
+    http::{
+        ApiContext, Refusal,
+        body::{self, PathSegments},
+    },
+};
+
+/// `POST /v1/plans`. Every arbiter accepts it, and answers with the plan.
+pub(in crate::http) async fn receive_plan(
+    State(context): State<Arc<ApiContext>>,
+    body: Body,
+) -> Result<Json<PlanReport>, Refusal> {
+    let plan: PlanReport = body::parse(body, OPERATOR_BODY_MAX_BYTES).await?;
+    context.console.plans.note(plan.clone());
+    Ok(Json(plan))
+}
+
+/// `GET /v1/plans/{concert}`
+pub(in crate::http) async fn compare_plan(
+    State(context): State<Arc<ApiContext>>,
+    path: PathSegments,
+) -> Result<Json<PlanComparison>, Refusal> {
+    let concert: ConcertId = path.get(0, "concert")?;
+    let sale = read_facts(&context, Some(concert)).await?;
+    let sale = sale.ok_or_else(|| Refusal::not_found("concert"))?;
+    let plan = context.console.plans.get(concert).ok_or_else(|| Refusal::not_found("plan"))?;
+    Ok(Json(plan_check::compare(plan, &sale)))
+}
