@@ -37,6 +37,8 @@ pub enum OperatorCommand {
     Keys(crate::keys::KeysArgs),
     /// Issue, renew and revoke the certificates of regions, arbiters and operators
     Certificate(crate::certificate::CertificateArgs),
+    /// Compute the servers that an opening needs, and how long its sale takes
+    Plan(crate::plan::PlanArgs),
     /// Send simulated buyers, then verify the books
     Load(load::LoadOptions),
     /// Verify the books of all regions against the ledgers and the arbiters' logs
@@ -80,6 +82,7 @@ impl OperatorCommand {
             Self::Backup(args) => crate::backup::run(context, args).await,
             Self::Keys(args) => crate::keys::run(context, args).await,
             Self::Certificate(args) => crate::certificate::run(context, args).await,
+            Self::Plan(args) => crate::plan::run(context, args).await,
             Self::Load(options) => crate::load_command::run(context, options).await,
             Self::Verify(args) => crate::verify_command::run(context, args).await,
             Self::Edge(args) => crate::edge::run(context, args).await,

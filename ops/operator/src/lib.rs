@@ -26,6 +26,7 @@ pub mod mail_viewer;
 pub mod output;
 pub mod packages;
 pub mod people;
+pub mod plan;
 mod provider_secrets;
 pub mod quota;
 mod readiness;

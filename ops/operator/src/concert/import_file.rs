@@ -16,6 +16,7 @@ use region_api::wire::ConcertDefinition;
 use region_api::{ConcertName, InvalidField, TitleText};
 use std::collections::HashMap;
 use table::ConcertLines;
+pub(crate) use text::decode as decode_text;
 
 /// Definitions that the arbiters have.
 pub(super) type StoredDefinitions = HashMap<ConcertName, ConcertDefinition>;

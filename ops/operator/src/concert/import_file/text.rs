@@ -8,7 +8,7 @@ use encoding_rs::{Encoding, UTF_8};
 use std::io::Read as _;
 
 /// Decodes UTF-8, or the encoding that a byte-order mark names. All lines then end with LF.
-pub(super) fn decode(bytes: &[u8]) -> Result<String, FileMistake> {
+pub(crate) fn decode(bytes: &[u8]) -> Result<String, FileMistake> {
     let (text, is_damaged) = match bytes {
         [0xff, 0xfe, 0, 0, rest @ ..] => (decode_utf_32(rest, u32::from_le_bytes).into(), false),
         [0, 0, 0xfe, 0xff, rest @ ..] => (decode_utf_32(rest, u32::from_be_bytes).into(), false),

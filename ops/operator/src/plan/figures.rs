@@ -1,0 +1,93 @@
+//! The costs of a buyer, a poll and a purchase, from the output of `bench crowd --json`.
+
+use super::limits::{FIGURE_MAX, FIGURES_MAX_BYTES};
+use crate::concert::import_file::decode_text;
+use anyhow::{Context as _, Result, ensure};
+use serde::Deserialize;
+use std::io::Read as _;
+use std::path::Path;
+
+/// Processor time of one kind of server, in seconds.
+#[derive(Debug, Clone, Copy, Default, PartialEq)]
+pub(super) struct ServerCosts {
+    pub(super) buyer_s: f64,
+    pub(super) poll_s: f64,
+    pub(super) purchase_s: f64,
+}
+
+/// The measurements that a plan uses.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub(super) struct CrowdFigures {
+    pub(super) nodes: ServerCosts,
+    pub(super) redis: ServerCosts,
+    pub(super) postgres: ServerCosts,
+    pub(super) arbiters: ServerCosts,
+    /// `None` if the bench ran without `--tls`.
+    pub(super) proxies: Option<ServerCosts>,
+    pub(super) redis_per_buyer_bytes: f64,
+}
+
+#[derive(Deserialize)]
+struct BenchLine {
+    bench: String,
+    name: String,
+    /// `None` if the bench divided by zero.
+    value: Option<f64>,
+    unit: String,
+}
+
+impl CrowdFigures {
+    /// The figures of the machine in `docs/performance.md`.
+    pub(super) fn built_in() -> Result<Self> {
+        Self::parse(include_bytes!("figures.jsonl")).context("reading the built-in figures")
+    }
+
+    pub(super) fn read(path: &Path) -> Result<Self> {
+        let mut bytes = Vec::new();
+        std::fs::File::open(path)?.take(FIGURES_MAX_BYTES + 1).read_to_end(&mut bytes)?;
+        Self::parse(&bytes)
+    }
+
+    /// Ignores other benches and names. Of several runs in one file, the last counts.
+    pub(super) fn parse(bytes: &[u8]) -> Result<Self> {
+        ensure!(bytes.len() as u64 <= FIGURES_MAX_BYTES, "larger than {FIGURES_MAX_BYTES} bytes");
+        let text = decode_text(bytes).ok().context("not text in UTF-8 or UTF-16")?;
+        let lines: Result<Vec<BenchLine>, _> = match text.trim_start().starts_with('[') {
+            true => serde_json::from_str(&text),
+            false => serde_json::Deserializer::from_str(&text).into_iter::<BenchLine>().collect(),
+        };
+        let mut lines = lines.context("not the JSON of a bench")?;
+        lines.retain(|line| line.bench == "crowd");
+
+        let costs = |part: &str| -> Result<ServerCosts> {
+            let seconds =
+                |per: &str| find(&lines, &format!("{part} per {per}"), "µs").map(|us| us / 1e6);
+            Ok(ServerCosts {
+                buyer_s: seconds("buyer")?,
+                poll_s: seconds("poll")?,
+                purchase_s: seconds("purchase")?,
+            })
+        };
+        let has_proxies = lines.iter().any(|line| line.name == "proxies per buyer");
+        let figures = Self {
+            nodes: costs("nodes")?,
+            redis: costs("Redis")?,
+            postgres: costs("PostgreSQL")?,
+            arbiters: costs("arbiters")?,
+            proxies: has_proxies.then(|| costs("proxies")).transpose()?,
+            redis_per_buyer_bytes: find(&lines, "Redis memory per buyer", "bytes")?,
+        };
+        ensure!(figures.nodes.buyer_s > 0.0, "\"nodes per buyer\" must be above 0");
+        Ok(figures)
+    }
+}
+
+fn find(lines: &[BenchLine], name: &str, unit: &str) -> Result<f64> {
+    let line = lines.iter().rfind(|line| line.name == name);
+    let line = line.with_context(|| format!("{name:?} is missing"))?;
+    // A redirection in PowerShell turns µ into two other letters of the console's code page.
+    let ascii = |text: &str| (text.is_ascii(), text.replace(|it: char| !it.is_ascii(), ""));
+    ensure!(ascii(&line.unit) == ascii(unit), "{name:?} must have the unit {unit}");
+    let value = line.value.filter(|value| (0.0..=FIGURE_MAX).contains(value));
+    value.with_context(|| format!("{name:?} must be 0 to {FIGURE_MAX}"))
+}

@@ -1,0 +1,48 @@
+//! Limits and assumptions of a plan, each with its reason. A test compares those that repeat a
+//! server's value with their source, because this crate uses no server's code.
+
+/// A file of figures: far more than all benches print together.
+pub(super) const FIGURES_MAX_BYTES: u64 = 1024 * 1024;
+/// One cost, in µs or bytes. A larger one is a mistake, and could overflow the counts.
+pub(super) const FIGURE_MAX: f64 = 1e7;
+/// Buyers or tickets: more than there are people.
+pub(super) const COUNT_MAX: u64 = 10_000_000_000;
+/// Planned load in percent. Above it, the edges send buyers away (`spill.high_water`).
+pub(super) const UTILISATION_MAX: u64 = 90;
+
+/// Pause between polls at the head of the queue, as in `sale::waiting`.
+pub(super) const POLL_PAUSE_MIN_MS: f64 = 5_000.0;
+/// Pause between polls far back.
+pub(super) const POLL_PAUSE_MAX_MS: f64 = 30_000.0;
+/// Position from which the pause is the longest.
+pub(super) const POLL_FAR_POSITION: f64 = 50_000.0;
+
+/// Part of the provider's calls that open payments, as in `store::payment_pace`.
+pub(super) const PAYMENTS_PART_MAX: f64 = 0.5;
+/// Stripe's limit for live accounts, as an example where no limit is given.
+pub(super) const STRIPE_CALLS_PER_S: u32 = 100;
+/// Assumed time over which buyers pay who got their holds at once: they have to enter a card.
+pub(super) const PAYING_TIME_S: f64 = 60.0;
+
+/// Further nodes, and further proxies, of a region: one may fail during the opening.
+pub(super) const SPARE_SERVERS: u64 = 1;
+/// Nodes with all roles. The second one takes over from the first.
+pub(super) const ALLOCATOR_NODES: u64 = 2;
+/// Default of `haproxy.connections_max`.
+pub(super) const PROXY_CONNECTIONS_MAX: u64 = 100_000;
+/// Default of `intake.queue_max`. A plan never lowers it, because all concerts share it.
+pub(super) const QUEUE_MAX_DEFAULT: u64 = 10_000_000;
+
+/// Primaries of the smallest Redis Cluster that has a majority after the loss of one.
+pub(super) const REDIS_CLUSTER_SHARDS_MIN: u64 = 3;
+/// A hash places the queue shards, so each Redis shard needs several for a similar load.
+pub(super) const QUEUE_SHARDS_PER_REDIS_SHARD: u64 = 8;
+/// Redis needs up to twice its memory while it is copied.
+pub(super) const REDIS_COPY_FACTOR: f64 = 2.0;
+
+/// A node's connections to PostgreSQL: the default of `postgres.pool_size`, and 4 outside the pool.
+pub(super) const NODE_CONNECTIONS: u64 = 20;
+/// Further connections of a node with the role `allocator`.
+pub(super) const ALLOCATOR_CONNECTIONS: u64 = 16;
+/// Connections for migrations, backups and superusers.
+pub(super) const OPERATOR_CONNECTIONS: u64 = 10;

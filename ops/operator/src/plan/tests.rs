@@ -1,0 +1,246 @@
+//! Plans from command lines and round figures, without a cluster.
+
+use super::PlanArgs;
+use super::figures::CrowdFigures;
+use super::helm_values::{helm_values, yaml_lines};
+use super::limits;
+use super::model::{OpeningPlan, polls_per_s};
+use super::summary::describe_plan;
+use crate::CommandContext;
+use clap::Parser;
+use cluster::home::{ClusterHome, source_root};
+use serde_json::{Value, json};
+
+const RUSH: &str = "--buyers 1000000 --over 10s --tickets 60000";
+
+#[derive(Parser)]
+struct PlanCommandLine {
+    #[command(flatten)]
+    args: PlanArgs,
+}
+
+fn bench_output() -> String {
+    let line = |name: &str, value: u32, unit: &str| {
+        json!({"bench": "crowd", "name": name, "value": value, "unit": unit, "ratio": null})
+            .to_string()
+    };
+    let mut lines = vec![line("Redis memory per buyer", 150, "bytes")];
+    for (part, costs) in [
+        ("nodes", [200, 50, 1_000]),
+        ("Redis", [20, 0, 0]),
+        ("PostgreSQL", [10, 0, 2_000]),
+        ("arbiters", [1, 0, 0]),
+        ("proxies", [300, 0, 0]),
+    ] {
+        for (per, cost) in ["buyer", "poll", "purchase"].into_iter().zip(costs) {
+            lines.push(line(&format!("{part} per {per}"), cost, "µs"));
+        }
+    }
+    lines.join("\n")
+}
+
+fn plan(arguments: &str) -> anyhow::Result<OpeningPlan> {
+    let folder = tempfile::tempdir()?;
+    let home = ClusterHome::new(Some(folder.path().to_owned()))?;
+    let line = PlanCommandLine::try_parse_from(format!("plan {arguments}").split_whitespace())?;
+    let assumptions = line.args.assumptions(&CommandContext { json: false, home })?;
+    Ok(assumptions.plan(&CrowdFigures::parse(bench_output().as_bytes())?))
+}
+
+fn rush(options: &str) -> OpeningPlan {
+    plan(&format!("{RUSH} {options}")).unwrap()
+}
+
+fn source(path: &str) -> String {
+    std::fs::read_to_string(source_root().join(path)).unwrap()
+}
+
+#[test]
+fn servers_follow_the_crowd_and_the_machines() {
+    let of = |arguments: &str| plan(arguments).unwrap();
+    // Nodes, proxies, Redis shards, databases, queue shards.
+    for (plan, expected) in [
+        (of("--buyers 1 --over 1h --tickets 1"), [2, 2, 1, 1, 8]),
+        // Nodes: 20 processors for joins, 1.8 for polls and 0.5 for purchases.
+        (rush(""), [13, 21, 4, 1, 32]),
+        (rush("--calls-per-s 100"), [12, 21, 4, 1, 32]),
+        (rush("--processors 16"), [4, 11, 4, 1, 32]),
+        (rush("--utilisation 25"), [24, 41, 8, 1, 64]),
+        (rush("--database-processors 2"), [13, 21, 4, 2, 32]),
+        // Two Redis shards would do, but are no cluster.
+        (of("--buyers 40000 --over 1s --tickets 2"), [6, 7, 3, 1, 24]),
+        // Polls and connections decide.
+        (of("--buyers 3000000 --over 10h --tickets 2"), [4, 31, 1, 1, 8]),
+    ] {
+        let it = &plan.regions[0];
+        let counts = [it.nodes, it.proxies, it.redis_shards, it.databases, plan.queue_shards];
+        assert_eq!(counts, expected, "{plan:?}");
+        assert!(it.capacity_per_s >= 2 * it.joins_per_s, "{plan:?}");
+    }
+
+    let usual = rush("").regions.remove(0);
+    assert_eq!((usual.redis_memory_bytes, usual.max_connections), (300_000_000, 382));
+    let most = of("--buyers 10000000000 --over 1s --tickets 1");
+    assert_eq!((most.queue_shards, most.regions[0].queue_max), (1_024, 20_000_000_000));
+}
+
+#[test]
+fn room_for_a_lost_region_adds_buyers_but_no_expected_time() {
+    for (options, expected) in [
+        ("--spread a=60,b=25,c=15", [600_000, 250_000, 150_000]),
+        ("--spread a=60,b=25,c=15 --region-loss", [725_000, 550_000, 450_000]),
+        ("--spread a=1,b=0,c=0 --region-loss", [1_000_000, 500_000, 500_000]),
+    ] {
+        let plan = rush(options);
+        assert_eq!(plan.regions.iter().map(|it| it.buyers).collect::<Vec<u64>>(), expected);
+        assert_eq!(plan.processor_time.arrival_s.round(), 231.0);
+    }
+}
+
+#[test]
+fn the_provider_s_limit_decides_the_length_of_the_sale() {
+    for (options, expected) in [
+        ("", None),
+        ("--calls-per-s 100", Some(1_200.0)),
+        ("--calls-per-s 25", Some(2_400.0)),
+        ("--calls-per-s 100 --endpoint-calls-per-s 80", Some(600.0)),
+        ("--calls-per-s 100 --tickets-per-order 2.5", Some(960.0)),
+    ] {
+        assert_eq!(rush(options).payments_s, expected, "{options}");
+    }
+    assert_eq!(plan("--buyers 7 --over 1s --tickets 100").unwrap().orders, 7);
+}
+
+#[test]
+fn polls_are_the_sum_over_all_positions() {
+    for waiting in [0, 100, 50_000, 200_000_u32] {
+        let pause_s = |position: u32| (5.0 + f64::from(position) / 2_000.0).min(30.0);
+        let sum: f64 = (0..waiting).map(|position| 1.0 / pause_s(position)).sum();
+        assert!((polls_per_s(f64::from(waiting)) - sum).abs() < 0.1, "{waiting}");
+    }
+}
+
+#[test]
+fn the_summary_states_the_assumptions_and_the_next_steps() {
+    let text = describe_plan(&rush("--database-processors 2"));
+    for part in ["50 % busy", "--shards 32", "main into 2 regions", "at least 20m.", "231.0 s"] {
+        assert!(text.contains(part), "{part}\n{text}");
+    }
+}
+
+#[test]
+fn wrong_arguments_are_explained() {
+    for (options, expected) in [
+        ("--over 0s", "at least 1s"),
+        ("--over 1s --spread east", "REGION=WEIGHT"),
+        ("--over 1s --spread east=NaN", "REGION=WEIGHT"),
+        ("--over 1s --spread east=inf", "finite"),
+        ("--over 1s --spread east=0", "above 0"),
+        ("--over 1s --spread east=1,east=2", "east twice"),
+        ("--over 1s --region-loss", "two regions"),
+        ("--over 1s --tickets-per-order 0", "at least 1"),
+    ] {
+        let error = plan(&format!("--buyers 1 --tickets 1 {options}")).unwrap_err().to_string();
+        assert!(error.contains(expected), "{error}");
+    }
+}
+
+#[test]
+fn figures_are_read_however_they_were_saved() {
+    let text = bench_output();
+    let windows = format!("\u{feff}{}\r\n\r\n", text.replace('\n', "\r\n"));
+    let files: [Vec<u8>; 5] = [
+        windows.replace('µ', "┬╡").encode_utf16().flat_map(u16::to_le_bytes).collect(),
+        windows.encode_utf16().flat_map(u16::to_be_bytes).collect(),
+        windows.into_bytes(),
+        format!("[{}]", text.replace('\n', ",")).into_bytes(),
+        format!("{}\n{text}", text.replace("150", "9")).into_bytes(),
+    ];
+    let expected = CrowdFigures::parse(text.as_bytes()).unwrap();
+    for file in files {
+        assert_eq!(CrowdFigures::parse(&file).unwrap(), expected);
+    }
+    let without_tls = CrowdFigures::parse(text.replace("proxies", "other").as_bytes());
+    assert_eq!(without_tls.unwrap().proxies, None);
+}
+
+#[test]
+fn wrong_figures_are_explained() {
+    let text = bench_output();
+    for (file, expected) in [
+        (String::new(), "\"nodes per buyer\" is missing"),
+        (text.replace("crowd", "intake"), "is missing"),
+        (format!("{text}\nBENCH  VALUE"), "line 17"),
+        (text.replace("150", "-1"), "\"Redis memory per buyer\" must be 0 to"),
+        (text.replace("150", "null"), "must be 0 to"),
+        (text.replace("µs", "s"), "the unit µs"),
+        ("\0".to_owned(), "not text"),
+        (" ".repeat(2 << 20), "larger than"),
+    ] {
+        let error = format!("{:#}", CrowdFigures::parse(file.as_bytes()).unwrap_err());
+        assert!(error.contains(expected), "{error}");
+    }
+}
+
+#[test]
+fn the_built_in_figures_include_the_proxies() {
+    assert!(CrowdFigures::built_in().unwrap().proxies.is_some(), "measure them with --tls");
+}
+
+#[test]
+fn helm_values_exist_in_the_chart_and_in_the_node_s_configuration() {
+    let values = helm_values(&rush("").regions[0], 4);
+    let schema = source("packages/helm/boxoffice/values.schema.json");
+    let schema: Value = serde_json::from_str(&schema).unwrap();
+    for (server, keys) in values.as_object().unwrap() {
+        for key in keys.as_object().unwrap().keys() {
+            assert!(schema["properties"][server]["properties"][key].is_object(), "{server}.{key}");
+        }
+    }
+    let reference = source("docs/configuration.md");
+    for variable in values["node"]["env"].as_object().unwrap().keys() {
+        let key = variable.strip_prefix("BOXOFFICE_NODE_").unwrap().replace("__", ".");
+        assert!(reference.contains(&format!("| `{}` |", key.to_lowercase())), "{variable}");
+    }
+
+    expect_test::expect![[r#"
+        intake:
+          enabled: true
+          maxReplicas: 11
+          minReplicas: 11
+          resources: {"requests":{"cpu":"4"}}
+        node:
+          env:
+            BOXOFFICE_NODE_INTAKE__CAPACITY_PER_S: "200000"
+            BOXOFFICE_NODE_INTAKE__QUEUE_MAX: "10000000"
+            BOXOFFICE_NODE_WORKER_THREADS: "4"
+          replicas: 2
+          resources: {"requests":{"cpu":"4"}}
+        proxy:
+          replicas: 21
+          resources: {"requests":{"cpu":"4"}}"#]]
+    .assert_eq(&yaml_lines(&values).join("\n"));
+}
+
+#[test]
+fn the_model_has_the_servers_own_values() {
+    let code = ["region-node/sale/src/limits.rs", "region-node/store/src/payment_pace.rs"];
+    let code = code.map(source).concat().replace('_', "");
+    for (constant, value) in [
+        ("POLL_PAUSE_MIN_MS: u64", limits::POLL_PAUSE_MIN_MS),
+        ("POLL_PAUSE_MAX_MS: u64", limits::POLL_PAUSE_MAX_MS),
+        ("POLL_FAR_POSITION: u64", limits::POLL_FAR_POSITION),
+        ("PAYMENTS_PART_MAX: f64", limits::PAYMENTS_PART_MAX),
+    ] {
+        assert!(code.contains(&format!(" {constant} = {value};").replace('_', "")), "{constant}");
+    }
+
+    let reference = source("docs/configuration.md");
+    for (key, default) in [
+        ("haproxy.connections_max", limits::PROXY_CONNECTIONS_MAX),
+        ("intake.queue_max", limits::QUEUE_MAX_DEFAULT),
+        ("postgres.pool_size", limits::NODE_CONNECTIONS - 4),
+    ] {
+        assert!(reference.contains(&format!("| `{key}` | integer | `{default}` |")), "{key}");
+    }
+}
