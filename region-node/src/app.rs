@@ -14,6 +14,7 @@ use inventory::allocator::AllocatorState;
 use inventory::catalog::ConcertCatalog;
 use inventory::catalog::status_reader::StatusReader;
 use inventory::fencing::services::RegionServices;
+use inventory::holds::canceller::Canceller;
 use inventory::peers::backup_regions::BackupRegions;
 use inventory::peers::outage_watch::OutageWatch;
 use inventory::peers::peer_tls::PeerTls;
@@ -60,6 +61,8 @@ pub struct AppState {
     pub catalog: Arc<ConcertCatalog>,
     /// Reads reservations for polls, in batches.
     pub status_reader: StatusReader,
+    /// Cancels reservations, in batches.
+    pub canceller: Canceller,
     /// Settings and cache of the pages.
     pub pages: PageService,
     /// Payment provider and open payments.

@@ -15,6 +15,7 @@ use inventory::catalog::status_reader::StatusReader;
 use inventory::catalog::{self, ConcertCatalog, revocations};
 use inventory::fencing::rollback_guard;
 use inventory::fencing::services::RegionServices;
+use inventory::holds::canceller::Canceller;
 use inventory::peers::backup_regions::BackupRegions;
 use inventory::peers::buyer_limits::BuyerLimits;
 use inventory::peers::outage_watch::{self, OutageWatch};
@@ -349,6 +350,7 @@ async fn build_app(
         pages: PageService::new(&config),
         status_reader: StatusReader::start(db.clone()),
         guest_stock: Default::default(),
+        canceller: Canceller::new(services.clone()),
         poll_counter: PollCounter::default(),
         admission: RequestAdmission::new(public.requests_max),
         event_streams: EventStreams::new(public.event_streams_max),

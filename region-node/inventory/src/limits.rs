@@ -84,6 +84,12 @@ pub const SHARED_BATCHES_MAX: usize = 64;
 /// Longest wait of a shared transaction for a lock, so that one concert does not delay the others.
 /// It also ends a deadlock before PostgreSQL looks for one and may cancel the other transaction.
 pub const SHARED_LOCK_WAIT_MAX: Duration = Duration::from_millis(100);
+/// Cancellations in one transaction: some tens of milliseconds of the database.
+pub const CANCEL_BATCH_MAX: usize = 1_000;
+/// Pause after each batch of a concert's cancellations. At 200 a second, ten share a transaction.
+pub const CANCEL_PAUSE: Duration = Duration::from_millis(50);
+/// Concerts that keep their two tasks for cancellations while these are idle, some kilobytes each.
+pub const CANCEL_CONCERTS_KEPT: usize = 256;
 /// Age of the catalog at which `/readyz` reports the database as unavailable. Joins are still
 /// accepted.
 pub const CATALOG_STALE: Duration = Duration::from_secs(10);

@@ -6,10 +6,12 @@ use crate::app::AppState;
 use common::http::Refusal;
 use inventory::allocator::allocate::QueuedRequest;
 use inventory::catalog::concert_view::ConcertView;
-use inventory::holds::cancel::{self, CancelReason, CancelResult};
+use inventory::catalog::status::StoredReservation;
+use inventory::holds::cancel::CancelReason;
 use inventory::holds::reclaim;
 use region_api::wire::{Reservation, ReservationReason, ReservationStatus};
 use region_api::{Code, ReservationId};
+use std::sync::Arc;
 use std::time::Duration;
 use store::db::write_error;
 
@@ -67,8 +69,7 @@ pub(crate) async fn cancel_owned(
     if let ReservationLookup::Rejected(_) = reservation_lookup::look_up(app, view, id).await? {
         return Err(Refusal::new(Code::Conflict, "a rejected reservation cannot be cancelled"));
     }
-    end_reservation(app, view, id, CancelReason::BuyerRequest).await?;
-    let lookup = reservation_lookup::look_up_uncached(app, view, id).await?;
+    let lookup = end_reservation(app, view, id, CancelReason::BuyerRequest).await?;
     let shown = reservation_lookup::show(view, id, text, &lookup);
     if shown.status == ReservationStatus::Cancelled {
         return Ok(shown);
@@ -89,8 +90,7 @@ pub(crate) async fn leave_queue(
     if let ReservationLookup::Rejected(_) = reservation_lookup::look_up(app, view, id).await? {
         return Ok(true);
     }
-    end_reservation(app, view, id, CancelReason::OtherTickets).await?;
-    let status = reservation_lookup::look_up_uncached(app, view, id).await?.status();
+    let status = end_reservation(app, view, id, CancelReason::OtherTickets).await?.status();
     Ok(!matches!(status, ReservationStatus::Held | ReservationStatus::Sold))
 }
 
@@ -107,24 +107,19 @@ fn queued_request(id: &ReservationId) -> QueuedRequest {
     }
 }
 
-/// Cancels or voids a reservation. The outcome is read back from the reservation's status.
+/// Cancels or voids a reservation, and returns its status afterwards.
 async fn end_reservation(
     app: &AppState,
     view: &ConcertView,
     id: &ReservationId,
     reason: CancelReason,
-) -> Result<(), Refusal> {
-    let (concert_id, request) = (view.concert_id(), queued_request(id));
-    let result =
-        cancel::cancel_reservation(&app.db, concert_id, &request, reason, &*app.services).await;
+) -> Result<ReservationLookup, Refusal> {
+    let concert_id = view.concert_id();
+    let outcome = app.canceller.cancel(concert_id, queued_request(id), reason).await;
     app.status_reader.invalidate(concert_id, id.entry);
-    match result.map_err(write_error)? {
-        CancelResult::LeftQueue => app.catalog.note_cancelled(concert_id, id.entry),
-        CancelResult::HoldReleased { commit_seq, .. } => {
-            app.services.note_commit_seq(concert_id, commit_seq);
-            app.services.stock_returned.notify_waiters();
-        }
-        CancelResult::Unchanged(_) | CancelResult::OtherBuyer => {}
-    }
-    Ok(())
+    let Some(row) = outcome.map_err(write_error)?.departure else {
+        return reservation_lookup::look_up_uncached(app, view, id).await;
+    };
+    app.catalog.note_cancelled(concert_id, id.entry);
+    Ok(ReservationLookup::Row(Arc::new(StoredReservation::Decided(row))))
 }

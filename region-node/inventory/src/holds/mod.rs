@@ -1,6 +1,7 @@
 //! Ends holds and places in the queue, and records the result in the stock and in Redis.
 
 pub mod cancel;
+pub mod canceller;
 pub mod outbox;
 pub mod reclaim;
 pub mod recycler;

@@ -1,14 +1,12 @@
-//! Releases tickets on hold: expired holds in batches, and single holds that were cancelled.
+//! Releases tickets on hold in batches: those of expired holds, and of cancelled ones.
 //!
 //! Expired holds with a payment intent are not handled here, because the payment provider has to be
 //! asked first. Every statement checks the state again under the row's lock, so that no hold is
 //! released that was sold, cancelled or given an intent in the meantime.
 
-use deadpool_postgres::Transaction;
-use region_api::Entry;
 use store::concerts::concert_lock::{self, CommittedBatch, FencingSource};
 use store::db::statements::statements;
-use store::db::{Db, DbError, db_fail_point, query_one, query_opt, to_u64};
+use store::db::{Db, DbError, db_fail_point, query_one, to_u64};
 
 /// Continues a `WITH` whose query `released` has ended holds: writes their ledger rows, counters
 /// and outbox rows. `$1` is the concert and `$2` the commit sequence.
@@ -56,16 +54,29 @@ WITH due AS MATERIALIZED (
 )", record_release!("expired"), "
 SELECT count(*) FROM released");
 
-    /// For Redis the hold has expired, or buyers could keep tickets for free by cancelling in time.
-    RELEASE_HOLD finds ["reservation_pkey(concert_id, entry)"] = concat!("
-WITH hold AS MATERIALIZED (
-    SELECT state FROM reservation WHERE concert_id = $1 AND entry = $3 FOR NO KEY UPDATE
+    LOCK_RESERVATIONS finds ["reservation_pkey(concert_id, entry)"] = "
+SELECT asked.entry, r.state::text FROM unnest($2::bigint[]) asked (entry)
+CROSS JOIN LATERAL (
+    SELECT state FROM reservation r
+    WHERE r.concert_id = $1 AND r.entry = asked.entry LIMIT 1 FOR NO KEY UPDATE
+) r";
+
+    /// Follows `LOCK_RESERVATIONS`. For Redis the holds have expired, or buyers could keep tickets
+    /// for free by cancelling in time.
+    RELEASE_HOLDS finds ["reservation_pkey(concert_id, entry)"] = concat!("
+WITH holds AS MATERIALIZED (
+    SELECT r.ctid FROM unnest($3::bigint[]) asked (entry)
+    CROSS JOIN LATERAL (
+        SELECT ctid, state FROM reservation r
+        WHERE r.concert_id = $1 AND r.entry = asked.entry LIMIT 1
+    ) r
+    WHERE r.state IN ('held', 'expiring')
 ), released AS (
-    UPDATE reservation SET state = $4::text::reservation_state, changed_at = now()
-    WHERE concert_id = $1 AND entry = $3 AND (SELECT state IN ('held', 'expiring') FROM hold)
+    UPDATE reservation SET state = 'cancelled', changed_at = now()
+    WHERE ctid = ANY (ARRAY(SELECT ctid FROM holds))
     RETURNING entry, user_hash, tier, quantity, intent
 )", record_release!("expired"), "
-SELECT intent FROM released");
+SELECT entry, intent FROM released");
 }
 
 /// Returns the concerts with expired holds that have no payment intent.
@@ -94,24 +105,4 @@ pub async fn expire_holds(
         db_fail_point!("recycler.after_commit");
     }
     Ok(batch)
-}
-
-/// A hold that was released.
-pub(crate) struct ReleasedHold {
-    /// Its payment intent, if a payment was begun.
-    pub(crate) intent: Option<String>,
-}
-
-/// Releases a held or expiring reservation and gives it another final state. Requires the concert
-/// lock. Returns `None` if it is not held.
-pub(crate) async fn release_hold(
-    tx: &Transaction<'_>,
-    concert_id: i32,
-    commit_seq: i64,
-    entry: Entry,
-    state: &str,
-) -> Result<Option<ReleasedHold>, DbError> {
-    let row = query_opt(tx, RELEASE_HOLD.sql, &[&concert_id, &commit_seq, &entry.to_i64(), &state])
-        .await?;
-    Ok(row.map(|row| ReleasedHold { intent: row.get("intent") }))
 }

@@ -1,6 +1,7 @@
 //! Tests of a region's sale with a real PostgreSQL and Redis: the order of holds, waitlists, early
 //! rejections, races, crashes, lost queues and older databases.
 
+mod cancel_batches;
 mod former_limits;
 mod hold_intents;
 mod interleave;

@@ -70,6 +70,32 @@ impl<T: Send + 'static, R: Send + 'static> DbBatcher<T, R> {
     where
         F: Future<Output = Result<Vec<R>, DbError>> + Send + 'static,
     {
+        Self::start(limits, 2, run_batch)
+    }
+
+    /// Like [`Self::spawn`], with a pause after every batch, even one of a single request. So
+    /// requests share batches although each would end before the next one arrives.
+    pub fn spawn_paced<F>(
+        size_max: usize,
+        pause: Duration,
+        run_batch: impl Fn(Vec<T>) -> F + Send + 'static,
+    ) -> Self
+    where
+        F: Future<Output = Result<Vec<R>, DbError>> + Send + 'static,
+    {
+        let (waiting_max, gather) = (4 * size_max, Duration::ZERO);
+        Self::start(BatchLimits { size_max, waiting_max, at_once: 1, gather, pause }, 1, run_batch)
+    }
+
+    /// Pauses after batches of at least `pausing_size_min` requests.
+    fn start<F>(
+        limits: BatchLimits,
+        pausing_size_min: usize,
+        run_batch: impl Fn(Vec<T>) -> F + Send + 'static,
+    ) -> Self
+    where
+        F: Future<Output = Result<Vec<R>, DbError>> + Send + 'static,
+    {
         let BatchLimits { size_max, waiting_max, at_once, gather, pause } = limits;
         let (sender, mut arrivals) = mpsc::channel::<BatchedRequest<T, R>>(waiting_max);
         let places = Arc::new(Semaphore::new(at_once));
@@ -86,7 +112,7 @@ impl<T: Send + 'static, R: Send + 'static> DbBatcher<T, R> {
                     batch.take(size_max).map(|batched| (batched.request, batched.result)).unzip();
                 let results = run_batch(requests);
                 tokio::spawn(async move {
-                    let pauses = waiting.len() > 1 && !pause.is_zero();
+                    let pauses = waiting.len() >= pausing_size_min && !pause.is_zero();
                     send_results(waiting, results.await);
                     if pauses {
                         tokio::time::sleep(pause).await;

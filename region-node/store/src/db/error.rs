@@ -107,6 +107,14 @@ pub enum DbError {
 }
 
 impl DbError {
+    /// The error of the batch for a [`Self::SharedFailure`], otherwise this one.
+    pub fn unshared(&self) -> &Self {
+        match self {
+            Self::SharedFailure(error) => error.unshared(),
+            error => error,
+        }
+    }
+
     /// Whether the server does not run, or is still starting. False for a wrong password or
     /// database name.
     pub fn is_server_unreachable(&self) -> bool {
@@ -193,12 +201,11 @@ macro_rules! db_fail_point {
 }
 pub use db_fail_point;
 
-/// Right for reads, and for writes that did not begin. Afterwards, use [`write_error`].
 /// Right for reads, and for writes that did not begin. After a write has begun, callers use
 /// [`write_error`].
 impl From<DbError> for Refusal {
     fn from(error: DbError) -> Self {
-        match &error {
+        match error.unshared() {
             DbError::NoConcert => Self::not_found("concert"),
             DbError::Halted { .. }
             | DbError::RegionHalted { .. }
@@ -214,7 +221,7 @@ impl From<DbError> for Refusal {
 
 /// Maps a failed write. After a lost connection it is unknown whether the write was committed.
 pub fn write_error(error: DbError) -> Refusal {
-    let unknown = matches!(error, DbError::Postgres(_)) && error.is_transient();
+    let unknown = matches!(error.unshared(), DbError::Postgres(_)) && error.is_transient();
     let refusal = Refusal::from(error);
     if unknown { refusal.unknown() } else { refusal }
 }
