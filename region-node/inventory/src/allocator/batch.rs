@@ -243,8 +243,12 @@ impl BatchDecider {
         let meanwhile = async {
             writing.notified().await;
             let next = async {
-                if !full && merged_queue.is_empty() {
-                    return Ok(None);
+                // Tickets or buyers have run out, so a prefetch would be outdated before its use.
+                if !full {
+                    if !merged_queue.is_empty() {
+                        merged_queue.refill(&services.queue).await?;
+                    }
+                    return Ok::<_, RegionServicesError>(None);
                 }
                 PreparedBatch::read(services, &connection, concert.concert_id, merged_queue).await
             };
