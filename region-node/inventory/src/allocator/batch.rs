@@ -84,27 +84,29 @@ impl BatchDecider {
         if state.is_idle() {
             state.merged_queue.refill(&services.queue).await?;
         }
-        let (stock, waitlist) = if state.no_stock || state.is_idle() {
+        let (available, waitlist) = if state.no_stock || state.is_idle() {
             self.check_stock_and_waitlist(state.concert.concert_id).await?
         } else {
-            (true, true)
+            (BATCH_MAX, true)
         };
-        if !stock {
+        if available == 0 {
             state.no_stock = true;
             trim_all(services, state).await?;
             self.notify_arbiters(state, waitlist || !state.is_idle());
             return Ok(BatchProgress::none(NextBatch::AfterChange));
         }
-        let mut batch = state
-            .next
-            .take()
-            .unwrap_or_else(|| PreparedBatch::of(state.merged_queue.take(BATCH_MAX)));
+        // A few returned tickets need only the head of a long queue. The surplus is for requests
+        // that take none.
+        let size = if state.no_stock { available + limits::HOT_BATCH_MIN } else { BATCH_MAX };
+        let size = size.min(BATCH_MAX);
+        let mut batch =
+            state.next.take().unwrap_or_else(|| PreparedBatch::of(state.merged_queue.take(size)));
         if batch.taken.len() < limits::HOT_BATCH_MIN && !state.is_idle() {
             // If the shards were read in several calls, as in a Redis Cluster, their newest entries
             // can be merged only after another read. That costs less than a second transaction.
             state.merged_queue.put_back(batch.taken);
             state.merged_queue.refill(&services.queue).await?;
-            batch = PreparedBatch::of(state.merged_queue.take(BATCH_MAX));
+            batch = PreparedBatch::of(state.merged_queue.take(size));
         }
         if batch.taken.is_empty() && !waitlist {
             if std::mem::take(&mut state.no_stock) {
@@ -276,15 +278,15 @@ impl BatchDecider {
         state.notified_arbiters = buyers_wait;
     }
 
-    /// Returns whether tickets are available and whether the waitlist has entries.
+    /// Returns the number of available tickets, and whether the waitlist has entries.
     async fn check_stock_and_waitlist(
         &self,
         concert_id: i32,
-    ) -> Result<(bool, bool), RegionServicesError> {
+    ) -> Result<(usize, bool), RegionServicesError> {
         let connection = self.connections.take().await?;
         let (available, has_waitlist) = connection.preview(concert_id).await?;
         self.connections.put_back(connection);
-        Ok((available.iter().any(|tickets| *tickets > 0), has_waitlist))
+        Ok((available.iter().sum::<u64>() as usize, has_waitlist))
     }
 }
 
