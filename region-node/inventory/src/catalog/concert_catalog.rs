@@ -46,7 +46,7 @@ pub struct ConcertCatalog {
     /// until the first refresh.
     clock_base_ms: AtomicU64,
     /// Entries cancelled through this node since their concert was last refreshed.
-    pub(super) cancelled: Mutex<Vec<(i32, Entry)>>,
+    pub(super) cancelled: Mutex<HashSet<(i32, Entry), RandomState>>,
     /// Whether `cancelled` has entries: checked by every poll, so that few need the lock.
     any_cancelled: AtomicBool,
     /// Users who have bought tickets.
@@ -175,7 +175,7 @@ impl ConcertCatalog {
     /// Remembers a cancelled queue entry until the next refresh reads it.
     pub fn note_cancelled(&self, concert_id: i32, entry: Entry) {
         let mut cancelled = self.cancelled.lock();
-        cancelled.push((concert_id, entry));
+        cancelled.insert((concert_id, entry));
         self.any_cancelled.store(true, Ordering::Release);
     }
     /// Whether this entry was cancelled through this node since the last refresh.
@@ -184,10 +184,12 @@ impl ConcertCatalog {
             && self.cancelled.lock().contains(&(concert_id, entry))
     }
 
-    /// Forgets the oldest `noted` entries, because their concerts have been read.
-    pub(super) fn forget_cancelled(&self, noted: usize) {
+    /// Forgets these entries, because their concerts have been read.
+    pub(super) fn forget_cancelled(&self, noted: &[(i32, Entry)]) {
         let mut cancelled = self.cancelled.lock();
-        cancelled.drain(..noted);
+        for key in noted {
+            cancelled.remove(key);
+        }
         self.any_cancelled.store(!cancelled.is_empty(), Ordering::Release);
     }
 

@@ -95,7 +95,8 @@ impl CatalogRefresher {
         catalog.correct_clock(notable.now_ms, asked_at);
         // Without Redis nobody can join.
         let marks = builder.queue.marks(None).await.ok();
-        let cancelled: Vec<i32> = catalog.cancelled.lock().iter().map(|(id, _)| *id).collect();
+        let noted: Vec<_> = catalog.cancelled.lock().iter().copied().collect();
+        let cancelled: Vec<i32> = noted.iter().map(|(id, _)| *id).collect();
         let joined = catalog.joined.load(Ordering::Relaxed);
         let pinned = notable.ids.into_iter().chain(marks.iter().flat_map(|m| m.keys().copied()));
         let no_marks = MarkAges::default();
@@ -115,7 +116,7 @@ impl CatalogRefresher {
         let halted = views.values().filter(|view| view.parts().snapshot.halted.is_some());
         gauge!("boxoffice_halted_concerts").set(halted.count() as f64);
         // These entries had been written to the database before it was read.
-        catalog.forget_cancelled(cancelled.len());
+        catalog.forget_cancelled(&noted);
         catalog.refreshed_at_ms.store(catalog.uptime_ms(Instant::now()).max(1), Ordering::Relaxed);
         catalog.buyers.refresh(db, &mut self.buyers).await
     }
