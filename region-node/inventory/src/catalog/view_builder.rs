@@ -17,7 +17,7 @@ use super::concert_view::{ConcertView, ConcertViewParts, ShardProgress};
 /// How long after its own timestamp a row may become visible (the timestamp is the start of its
 /// transaction), milliseconds.
 const LATE_ROWS_MS: u64 = 30_000;
-/// Cancelled queue entries remembered per concert. The polls of further ones read the database.
+/// Cancelled queue entries of a concert that are read for one view. The next view continues.
 const CANCELLED_MAX: u32 = 200_000;
 /// Concerts whose rows are read together: some milliseconds of the database.
 const VIEWS_AT_ONCE: usize = 100;
@@ -30,6 +30,7 @@ struct RefreshMemory {
     /// Shards whose stored arrival samples have been read.
     loaded: HashSet<u16>,
     cancelled: HashSet<Entry>,
+    /// Where the next read of departures begins.
     cancelled_since_ms: u64,
 }
 
@@ -68,7 +69,7 @@ impl ViewBuilder {
         for &ConcertRow { concert_id, .. } in &rows {
             let memory = self.memory.lock().entry(concert_id).or_default().clone();
             let memory = memory.lock_owned().await;
-            since_ms.push((concert_id, memory.cancelled_since_ms.saturating_sub(LATE_ROWS_MS)));
+            since_ms.push((concert_id, memory.cancelled_since_ms));
             memories.push(memory);
         }
         let ids: Vec<i32> = rows.iter().map(|row| row.concert_id).collect();
@@ -91,8 +92,7 @@ impl ViewBuilder {
         cancelled: Vec<snapshot::QueueDeparture>,
         memory: &mut RefreshMemory,
     ) -> ConcertView {
-        memory.cancelled_since_ms =
-            cancelled.last().map_or(memory.cancelled_since_ms, |last| last.at_ms);
+        memory.cancelled_since_ms = next_departures_since_ms(&cancelled, snapshot.now_ms);
         memory.cancelled.extend(cancelled.iter().map(|row| row.entry));
         let shards = load_shard_progress(&self.queue, &concert, &snapshot, memory).await;
         // Entries behind the cursor have a database row anyway.
@@ -113,6 +113,15 @@ impl ViewBuilder {
             cancelled: memory.cancelled.clone(),
             decided_per_s: memory.rate.per_s(),
         })
+    }
+}
+
+/// Continues a read that reached its limit. Otherwise repeats the time in which rows may be late.
+fn next_departures_since_ms(read: &[snapshot::QueueDeparture], now_ms: u64) -> u64 {
+    match read.get(CANCELLED_MAX as usize - 1) {
+        // The time may be rounded up.
+        Some(last) => last.at_ms.saturating_sub(1),
+        None => now_ms.saturating_sub(LATE_ROWS_MS),
     }
 }
 
@@ -179,4 +188,17 @@ fn has_lost_entries(recorded: &[ShardProgress], states: &[ShardState]) -> bool {
         })
     };
     states.iter().filter(is_complete).count() < recorded.len()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn old_departures_are_not_read_again_and_a_full_read_is_continued() {
+        let old = snapshot::QueueDeparture { entry: Entry::new(0, 1, 1).unwrap(), at_ms: 50_000 };
+        let full = vec![old; CANCELLED_MAX as usize];
+        assert_eq!(next_departures_since_ms(&full[1..], 100_000), 70_000);
+        assert_eq!(next_departures_since_ms(&full, 100_000), 49_999);
+    }
 }
