@@ -259,7 +259,7 @@ impl DemandMeter {
             tier_queue.note_arrival(waitlist.first_ms);
             tier_queue.head.extend(waitlist.head);
         }
-        let shards = match self.read_shards(services, view.queue(), generations, tails).await {
+        let shards = match self.read_shards(services, view, generations, tails).await {
             Ok(shards) => shards,
             // Without Redis, the waitlist is still reported.
             Err(error) => {
@@ -300,11 +300,11 @@ impl DemandMeter {
     async fn read_shards(
         &mut self,
         services: &RegionServices,
-        queue: ConcertQueue,
+        view: &ConcertView,
         generations: Vec<QueueGeneration>,
         tails: Result<Vec<ShardState>, QueueError>,
     ) -> Result<Vec<ShardDemand>, QueueError> {
-        let tails = tails?;
+        let (queue, tails) = (view.queue(), tails?);
         let (mut cursors, mut undecided) = (Vec::new(), Vec::new());
         for known in generations {
             let QueueGeneration { shard, generation, cursor_seq, .. } = known;
@@ -317,9 +317,18 @@ impl DemandMeter {
             }
         }
         let heads = services.queue.read_shards(queue, &cursors, HEAD_ENTRIES_MAX).await?;
+        // If each tier has a buyer who accepts one ticket, no scan can find a smaller quantity.
+        let single_tiers: BTreeSet<TierNo> = (heads.iter().flatten())
+            .filter(|entry| min_quantity(entry) == 1)
+            .filter_map(|entry| entry.item.tiers.first().copied())
+            .collect();
+        let needs_scan = empty_tier_queues(view).keys().any(|tier| !single_tiers.contains(tier));
         let mut shards = Vec::with_capacity(heads.len());
         for ((cursor, undecided), entries) in cursors.into_iter().zip(undecided).zip(heads) {
-            let smallest = self.scan_shard(services, queue, cursor, &entries).await?;
+            let smallest = match needs_scan {
+                true => self.scan_shard(services, queue, cursor, &entries).await?,
+                false => HashMap::default(),
+            };
             shards.push(ShardDemand { undecided, entries, smallest });
         }
         Ok(shards)
