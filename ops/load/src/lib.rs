@@ -3,6 +3,7 @@
 //! - [`run`] sends a crowd. [`crowd_plan`] plans its buyers, [`buyer`] is one of them,
 //!   [`crowd_tally`] counts their outcomes, and [`crowd_journal`] records them for `ops verify`.
 //! - [`generator`] sends [`bench_requests`] as fast as a server answers them.
+//! - [`opening`] sends new guests on connections of their own, who return in [`opening_visits`].
 //!
 //! This code competes with the servers for processor time, so it is a crate of its own and fully
 //! optimised, unlike `ops`. An `async fn` is optimised with the crate that awaits it. Plain
@@ -21,6 +22,9 @@ pub mod dns_routing;
 pub mod generator;
 pub mod http_connection;
 mod limits;
+pub mod opening;
+mod opening_client;
+pub mod opening_visits;
 pub mod sample_networks;
 pub mod shared_connections;
 pub mod sql_batches;

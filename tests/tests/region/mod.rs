@@ -30,6 +30,7 @@ mod many_concerts;
 mod migrations;
 mod more_time;
 mod openapi;
+mod opening;
 mod operators;
 mod order_links;
 mod order_numbers;
