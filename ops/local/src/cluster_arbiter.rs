@@ -32,10 +32,14 @@ impl DerefMut for ClusterArbiter {
 }
 
 impl ClusterArbiter {
+    /// Creates the arbiter without starting it.
+    pub(crate) fn new(member: ArbiterAccess, config: PathBuf) -> Self {
+        Self { member, process: ManagedProcess::new("quota-arbiter", "arbiter", config) }
+    }
+
     /// Starts an arbiter. `env` is added to the inherited environment.
     pub fn start(member: ArbiterAccess, config: PathBuf, env: &[(&str, &str)]) -> Result<Self> {
-        let mut arbiter =
-            Self { member, process: ManagedProcess::new("quota-arbiter", "arbiter", config) };
+        let mut arbiter = Self::new(member, config);
         arbiter.start_again(env)?;
         Ok(arbiter)
     }

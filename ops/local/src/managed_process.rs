@@ -15,13 +15,15 @@ pub struct ManagedProcess {
     record: &'static str,
     config: PathBuf,
     started: Option<StartedProcess>,
+    /// Folder of the program, if it is of another build.
+    pub(crate) programs: Option<PathBuf>,
 }
 
 impl ManagedProcess {
     /// Creates the process without starting it. `record` names the file that identifies the
     /// process.
     pub(crate) fn new(program: &'static str, record: &'static str, config: PathBuf) -> Self {
-        Self { program, record, config, started: None }
+        Self { program, record, config, started: None, programs: None }
     }
 
     /// Starts the program, again with the same addresses and files if it ran before. `env` is added
@@ -32,7 +34,10 @@ impl ManagedProcess {
         }
         let args = vec!["--config".into(), self.config.clone().into()];
         let lifetime = ProcessLifetime::WithOwner(Signal::SIGKILL);
-        let program = program(self.program)?;
+        let program = match &self.programs {
+            Some(folder) => folder.join(self.program),
+            None => program(self.program)?,
+        };
         self.started = Some(launch_in(self.folder(), self.record, &program, args, env, lifetime)?);
         Ok(())
     }

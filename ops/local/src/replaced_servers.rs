@@ -6,7 +6,7 @@ use crate::node_process::RegionNodeProcess;
 use crate::program;
 use crate::region_servers::{RegionServers, free_address};
 use crate::servers::testing;
-use crate::test_cluster::{TestCluster, prepare_region};
+use crate::test_cluster::TestCluster;
 use anyhow::{Context as _, Result, ensure};
 use cluster::ArbiterAccess;
 use cluster::secrets::SecretFiles;
@@ -80,7 +80,7 @@ impl TestCluster {
     /// an operator has to register it with the arbiters.
     pub async fn add_region(&mut self, name: &'static str) -> Result<()> {
         let at = self.regions.len();
-        let region = prepare_region(&self.plan.home, &RegionName::new(name)?, at).await?;
+        let region = self.prepare_region(&RegionName::new(name)?, at).await?;
         self.plan.peers.push((region.region.clone(), region.peer));
         self.write_node(&region, "state")?;
         self.regions.push(region);

@@ -27,7 +27,7 @@ use region_api::RegionName;
 use region_api::wire::NodeStatus;
 use serde_json::{Value, json};
 use std::net::SocketAddr;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 use tokio::net::TcpListener;
 use tokio_util::sync::CancellationToken;
@@ -100,6 +100,9 @@ pub struct TestCluster {
     pub sandbox_url: String,
     pub(crate) plan: ClusterPlan,
     arbiter_env: &'static [(&'static str, &'static str)],
+    purpose: PostgresPurpose,
+    /// Folder of the programs, if they are of another build.
+    programs: Option<PathBuf>,
     operator: CertificateFiles,
     http: reqwest::Client,
     sandbox_stop: CancellationToken,
@@ -111,12 +114,23 @@ impl TestCluster {
     /// Starts all servers and waits until they are ready.
     pub async fn start(spec: TestClusterSpec) -> Result<TestCluster> {
         let folder = testing::temporary_folder("cluster")?;
-        let mut cluster = Self::start_without_nodes(spec, folder).await?;
-        for at in 0..cluster.regions.len() {
-            cluster.restart_node(at)?;
+        Self::start_without_nodes(spec, folder).await?.with_started_nodes().await
+    }
+
+    /// Like [`Self::start`], with databases configured as by `ops up`. `programs` is the absolute
+    /// path of a folder with `region-node` and `quota-arbiter` of another build.
+    pub async fn start_durable(spec: TestClusterSpec, programs: Option<&Path>) -> Result<Self> {
+        let folder = testing::temporary_folder("cluster")?;
+        let cluster = Self::start_servers(spec, folder, PostgresPurpose::Region, programs).await?;
+        cluster.with_started_nodes().await
+    }
+
+    async fn with_started_nodes(mut self) -> Result<Self> {
+        for at in 0..self.regions.len() {
+            self.restart_node(at)?;
         }
-        cluster.wait_until_ready().await?;
-        Ok(cluster)
+        self.wait_until_ready().await?;
+        Ok(self)
     }
 
     /// Starts all servers but the region nodes, which [`Self::restart_node`] starts. `folder`
@@ -124,6 +138,15 @@ impl TestCluster {
     pub async fn start_without_nodes(
         spec: TestClusterSpec,
         folder: TemporaryFolder,
+    ) -> Result<TestCluster> {
+        Self::start_servers(spec, folder, PostgresPurpose::Tests, None).await
+    }
+
+    async fn start_servers(
+        spec: TestClusterSpec,
+        folder: TemporaryFolder,
+        purpose: PostgresPurpose,
+        programs: Option<&Path>,
     ) -> Result<TestCluster> {
         let names =
             spec.regions.iter().map(|name| RegionName::new(name)).collect::<Result<Vec<_>, _>>()?;
@@ -143,6 +166,8 @@ impl TestCluster {
             operator: plan.add_operator("test")?,
             plan: plan.clone(),
             arbiter_env: spec.arbiter_env,
+            purpose,
+            programs: programs.map(Path::to_path_buf),
             http: client::http()?,
             sandbox_stop: CancellationToken::new(),
             _folder: folder,
@@ -157,8 +182,9 @@ impl TestCluster {
         }
 
         let preparing =
-            plan.regions.iter().enumerate().map(|(at, name)| prepare_region(&plan.home, name, at));
-        cluster.regions = futures::future::try_join_all(preparing).await?;
+            plan.regions.iter().enumerate().map(|(at, name)| cluster.prepare_region(name, at));
+        let regions = futures::future::try_join_all(preparing).await?;
+        cluster.regions = regions;
         cluster.sandbox_url =
             start_sandbox(&plan.secrets, cluster.sandbox_stop.clone(), |config| {
                 config.has_rate_limits = spec
@@ -182,6 +208,30 @@ impl TestCluster {
             cluster.write_node(region, "state")?;
         }
         Ok(cluster)
+    }
+
+    /// Starts the PostgreSQL and Redis of a region and picks the addresses of its node.
+    pub(crate) async fn prepare_region(
+        &self,
+        region: &RegionName,
+        at: usize,
+    ) -> Result<ClusterRegion> {
+        let home = &self.plan.home;
+        let names = [format!("{region}-postgres"), format!("{region}-redis")];
+        let postgres = postgres_copies::start(self.purpose);
+        let RegionServers { postgres, redis, plan } =
+            RegionServers::start(home, region, names, postgres).await?;
+        let file = home.subfolder(&format!("{region}/node")).join("node.toml");
+        let mut node = RegionNodeProcess::new(at, file, free_address()?, free_address()?);
+        node.programs.clone_from(&self.programs);
+        Ok(ClusterRegion {
+            region: region.clone(),
+            node,
+            postgres,
+            redis,
+            peer: free_address()?,
+            plan,
+        })
     }
 
     /// The plan with the present values of the public fields, which a test may change.
@@ -212,7 +262,9 @@ impl TestCluster {
         arbiter: &ArbiterPlan,
     ) -> Result<()> {
         let file = plan.write_arbiter(arbiter)?;
-        let started = ClusterArbiter::start(arbiter.member.clone(), file, self.arbiter_env)?;
+        let mut started = ClusterArbiter::new(arbiter.member.clone(), file);
+        started.programs.clone_from(&self.programs);
+        started.start_again(self.arbiter_env)?;
         self.register_caller(started.pid(), &arbiter.name);
         self.arbiters.push(started);
         Ok(())
@@ -385,19 +437,4 @@ impl Drop for TestCluster {
         self.sandbox_stop.cancel();
         self.partition_proxy.close();
     }
-}
-
-/// Starts the PostgreSQL and Redis of a region and picks the addresses of its node.
-pub(crate) async fn prepare_region(
-    home: &ClusterHome,
-    region: &RegionName,
-    at: usize,
-) -> Result<ClusterRegion> {
-    let names = [format!("{region}-postgres"), format!("{region}-redis")];
-    let postgres = postgres_copies::start(PostgresPurpose::Tests);
-    let RegionServers { postgres, redis, plan } =
-        RegionServers::start(home, region, names, postgres).await?;
-    let file = home.subfolder(&format!("{region}/node")).join("node.toml");
-    let node = RegionNodeProcess::new(at, file, free_address()?, free_address()?);
-    Ok(ClusterRegion { region: region.clone(), node, postgres, redis, peer: free_address()?, plan })
 }
