@@ -30,6 +30,13 @@ pub struct RegionProcessorTimes {
     pub all: Duration,
 }
 
+/// A Redis server's `used_memory` in bytes.
+pub(super) async fn read_memory_of(redis: &mut MultiplexedConnection) -> Result<u64> {
+    let info: String = redis::cmd("INFO").arg("memory").query_async(redis).await?;
+    let line = info.lines().find_map(|line| line.strip_prefix("used_memory:"));
+    line.context("INFO without used_memory")?.trim().parse().context("reading used_memory")
+}
+
 impl BenchRegion {
     /// Starts a node with these roles. Node and echo server get as many threads as the bench has
     /// processors.
@@ -162,10 +169,7 @@ impl BenchRegion {
 
     /// Redis's `used_memory` in bytes.
     pub async fn read_redis_memory(&self) -> Result<u64> {
-        let mut redis = self.region.redis.connect().await?;
-        let info: String = redis::cmd("INFO").arg("memory").query_async(&mut redis).await?;
-        let line = info.lines().find_map(|line| line.strip_prefix("used_memory:"));
-        line.context("INFO without used_memory")?.trim().parse().context("reading used_memory")
+        read_memory_of(&mut self.region.redis.connect().await?).await
     }
 
     /// Waits until the node has read its queues again, which it does about once a second.

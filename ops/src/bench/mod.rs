@@ -8,17 +8,21 @@ pub mod allocate;
 pub mod bench_region;
 pub mod burst;
 pub mod console;
+pub mod crowd;
+mod crowd_servers;
 pub mod dns;
 pub mod fleet;
 pub mod intake;
 pub mod memory;
 pub mod page;
 pub mod poll;
+pub mod processor_quota;
 pub mod processor_time;
 pub mod purchase;
 pub mod quota;
 pub mod report;
 pub mod sale;
+pub mod scale;
 pub mod scripted_region;
 pub mod telemetry;
 
@@ -26,6 +30,7 @@ use anyhow::{Context as _, Result};
 use operator::build_profile::continue_in_release_build;
 use operator::up::build;
 use operator::{CommandContext, packages};
+use std::path::PathBuf;
 use std::time::Duration;
 
 /// Time limit for filling a queue.
@@ -64,6 +69,11 @@ pub enum BenchName {
     Openings,
     /// Time and size of the console's pages, with 30 regions and very many concerts
     Console,
+    /// Processor time per buyer of a whole opening in three regions, compared with a bare axum
+    /// server
+    Crowd,
+    /// Joins with 1, 2 and 4 nodes and Redis shards, each under the same processor quota
+    Scale,
     /// All benches
     All,
 }
@@ -88,10 +98,23 @@ pub struct BenchOptions {
     #[arg(long, default_value_t = 500_000,
         value_parser = clap::value_parser!(u64).range(10_000..=20_000_000))]
     pub requests: u64,
-    /// Tickets of `sale`, and of each round of `purchase`
+    /// Tickets of `sale`, and of each round of `purchase` and `crowd`
     #[arg(long, default_value_t = 10_000,
         value_parser = clap::value_parser!(u64).range(200..=100_000))]
     pub tickets: u64,
+    /// Buyers of each round of `crowd`
+    #[arg(long, default_value_t = 100_000,
+        value_parser = clap::value_parser!(u64).range(100..=10_000_000))]
+    pub buyers: u64,
+    /// Time over which the buyers of `crowd` arrive; by default as fast as they are served
+    #[arg(long, value_name = "TIME", value_parser = humantime::parse_duration)]
+    pub over: Option<Duration>,
+    /// Put HAProxy with TLS before each region of `crowd`
+    #[arg(long)]
+    pub tls: bool,
+    /// Compare `crowd` with the region-node and quota-arbiter in this folder, in alternating rounds
+    #[arg(long, value_name = "FOLDER", value_parser = crowd::parse_programs)]
+    pub programs: Option<PathBuf>,
     /// Concerts of `fleet` and `console`; one in fifty is on sale
     #[arg(long, default_value_t = 100_000,
         value_parser = clap::value_parser!(u64).range(1..=1_000_000))]
@@ -113,9 +136,10 @@ fn connections(text: &str) -> Result<usize, String> {
 
 /// Runs the selected benches and prints their results.
 pub async fn run(context: &CommandContext, options: BenchOptions) -> Result<()> {
-    build_servers()?;
+    build_servers(&options)?;
     pin_processors(options.processors)?;
     let all = [
+        BenchName::Crowd,
         BenchName::Intake,
         BenchName::Telemetry,
         BenchName::Poll,
@@ -129,6 +153,7 @@ pub async fn run(context: &CommandContext, options: BenchOptions) -> Result<()> 
         BenchName::Sale,
         BenchName::Fleet,
         BenchName::Console,
+        BenchName::Scale,
     ];
     let names = if options.name == BenchName::All { all.to_vec() } else { vec![options.name] };
     let mut lines = Vec::new();
@@ -148,6 +173,8 @@ pub async fn run(context: &CommandContext, options: BenchOptions) -> Result<()> 
             BenchName::Fleet => fleet::run(&options).await,
             BenchName::Openings => fleet::run_openings(&options).await,
             BenchName::Console => console::run(&options).await,
+            BenchName::Crowd => crowd::run(&options).await,
+            BenchName::Scale => scale::run(&options).await,
             BenchName::Burst | BenchName::All => burst::run(&options).await,
         };
         let measured = measured.with_context(|| format!("bench {name:?}"))?;
@@ -168,9 +195,13 @@ pub async fn run(context: &CommandContext, options: BenchOptions) -> Result<()> 
 }
 
 /// Installs and builds the servers that benches start. Takes a second if nothing changed.
-fn build_servers() -> Result<()> {
+fn build_servers(options: &BenchOptions) -> Result<()> {
     packages::ensure(&[packages::POSTGRESQL, packages::REDIS, packages::PROTOC])?;
-    let servers = ["region-node", "quota-arbiter", "echo"];
+    let mut servers = vec!["region-node", "quota-arbiter", "echo"];
+    if options.tls {
+        packages::ensure(&[packages::HAPROXY])?;
+        servers.push("edge");
+    }
     continue_in_release_build(&servers)?;
     build(&servers).map(drop)
 }
