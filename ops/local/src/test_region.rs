@@ -7,6 +7,7 @@ use crate::node_process::{RegionNodeProcess, wait_until_shown};
 use crate::region_servers::{
     RegionServers, connect, free_address, start_sandbox, wait_until_settled, webhook_url,
 };
+use crate::servers::redis_cluster::RedisCluster;
 use crate::servers::{
     LocalPostgres, LocalRedis, PostgresPurpose, TemporaryFolder, postgres_copies, testing,
 };
@@ -187,6 +188,27 @@ impl TestRegion {
         }
         started.wait_until_ready().await?;
         Ok(started)
+    }
+
+    /// Restarts the nodes on a new Redis Cluster instead of [`Self::redis`], until their next
+    /// restart. Call before creating a concert.
+    pub async fn restart_on_redis_cluster(&mut self, primaries: usize) -> Result<RedisCluster> {
+        for node in &mut self.nodes {
+            node.stop();
+        }
+        let cluster = RedisCluster::start_nodes(primaries, self.redis.password()).await?;
+
+        let urls: Vec<String> = cluster.nodes.iter().map(LocalRedis::url).collect();
+        let urls = serde_json::to_string(&urls)?;
+        let env = [
+            ("BOXOFFICE_NODE_REDIS__CLUSTER", "true"),
+            ("BOXOFFICE_NODE_REDIS__URLS", urls.as_str()),
+        ];
+        for node in &mut self.nodes {
+            node.start_again(&env)?;
+        }
+        self.wait_until_ready().await?;
+        Ok(cluster)
     }
 
     /// The region's certificate, valid at least for these addresses. The authority is among the

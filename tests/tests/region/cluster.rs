@@ -15,15 +15,7 @@ use tests::unpaid_holds::{LONG_HOLD_MS, finish_crowd};
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_region_on_a_redis_cluster_sells_while_a_slot_moves() {
     let mut test_region = harness::TestRegion::start(TestRegionSpec::default()).await.unwrap();
-    test_region.nodes[0].stop();
-    let mut cluster = RedisCluster::start_with(test_region.redis.password()).await.unwrap();
-    let urls: Vec<String> =
-        cluster.nodes.iter().map(|node| format!("\"{}\"", node.url())).collect();
-    let urls = format!("[{}]", urls.join(","));
-    let env =
-        [("BOXOFFICE_NODE_REDIS__CLUSTER", "true"), ("BOXOFFICE_NODE_REDIS__URLS", urls.as_str())];
-    test_region.nodes[0].start_again(&env).unwrap();
-    test_region.wait_until_ready().await.unwrap();
+    let mut cluster = test_region.restart_on_redis_cluster(3).await.unwrap();
     test_region
         .create_concert("demo", definition(300, json!({ "hold_ms": LONG_HOLD_MS })))
         .await

@@ -1,4 +1,4 @@
-//! A private Redis Cluster of three nodes for tests, whose slots can be moved.
+//! A private Redis Cluster for tests and benches, whose slots can be moved.
 //!
 //! Dropping the value stops the nodes and removes their folders.
 
@@ -9,10 +9,13 @@ use super::{
 use cluster::secrets::new_password;
 use nix::sys::signal::Signal;
 use redis::aio::MultiplexedConnection;
+use std::ops::Range;
 use std::time::{Duration, Instant};
 
-/// First and last slot of each node after the start.
-const SLOTS: [(u16, u16); 3] = [(0, 5_460), (5_461, 10_922), (10_923, 16_383)];
+/// Slots of every Redis Cluster.
+const SLOTS: usize = 16_384;
+/// Nodes of a cluster that is started without a size.
+const DEFAULT_NODES: usize = 3;
 /// Time limit for forming the cluster. It takes one or two seconds on an idle machine.
 const FORMED_WITHIN: Duration = Duration::from_secs(30);
 /// A node that does not answer for this time counts as failed.
@@ -20,7 +23,7 @@ const NODE_TIMEOUT_MS: u64 = 5_000;
 
 /// A private Redis Cluster.
 pub struct RedisCluster {
-    /// The nodes, in the order of [`SLOTS`].
+    /// The nodes, in the order of their slots after the start.
     pub nodes: Vec<LocalRedis>,
     /// One connection per node.
     pub connections: Vec<MultiplexedConnection>,
@@ -50,6 +53,12 @@ pub async fn ask<T: redis::FromRedisValue>(
     Ok(redis::cmd(name).arg(arguments).query_async(connection).await?)
 }
 
+/// Slots of a node after the start: equal ranges, as `redis-cli --cluster create` assigns them.
+fn first_slots(node: usize, nodes: usize) -> Range<usize> {
+    let start = |node: usize| (SLOTS * node + nodes / 2) / nodes;
+    start(node)..start(node + 1)
+}
+
 impl RedisCluster {
     /// Starts three nodes and waits until they form a cluster.
     pub async fn start() -> Result<Self, LocalServerError> {
@@ -58,6 +67,11 @@ impl RedisCluster {
 
     /// Like [`Self::start`], with a given password.
     pub async fn start_with(password: &str) -> Result<Self, LocalServerError> {
+        Self::start_nodes(DEFAULT_NODES, password).await
+    }
+
+    /// Like [`Self::start_with`], with a given number of nodes. All are primaries.
+    pub async fn start_nodes(nodes: usize, password: &str) -> Result<Self, LocalServerError> {
         let mut cluster = Self {
             nodes: Vec::new(),
             connections: Vec::new(),
@@ -65,11 +79,12 @@ impl RedisCluster {
             password: password.to_owned(),
             folder: testing::temporary_folder("cluster")?,
         };
-        for (number, (first, last)) in SLOTS.into_iter().enumerate() {
+        for number in 0..nodes {
             let bus = cluster.add_node(number).await?;
             let mut connection = cluster.connections[number].clone();
             cluster.ids.push(ask(&mut connection, &["CLUSTER", "MYID"]).await?);
-            let (first, last) = (first.to_string(), last.to_string());
+            let slots = first_slots(number, nodes);
+            let (first, last) = (slots.start.to_string(), (slots.end - 1).to_string());
             let _: () = ask(&mut connection, &["CLUSTER", "ADDSLOTSRANGE", &first, &last]).await?;
             let _: () =
                 ask(&mut connection, &["CLUSTER", "SET-CONFIG-EPOCH", &(number + 1).to_string()])
@@ -89,10 +104,11 @@ impl RedisCluster {
 
     async fn formed(&mut self) -> Result<(), LocalServerError> {
         let begun = Instant::now();
+        let all_known = format!("cluster_known_nodes:{}\r", self.nodes.len());
         for (node, connection) in self.nodes.iter().zip(&mut self.connections) {
             loop {
                 let info: String = ask(connection, &["CLUSTER", "INFO"]).await?;
-                if info.contains("cluster_state:ok") && info.contains("cluster_known_nodes:3") {
+                if info.contains("cluster_state:ok") && info.contains(&all_known) {
                     break;
                 }
                 if begun.elapsed() > FORMED_WITHIN {
@@ -139,9 +155,12 @@ impl RedisCluster {
         ask(&mut self.connections[0], &["CLUSTER", "KEYSLOT", key]).await
     }
 
-    /// Returns the index of the node that had this slot after the start.
+    /// Returns the index of the node that had this slot after the start of three nodes.
     pub fn first_holder(slot: u16) -> usize {
-        SLOTS.iter().position(|(first, last)| (*first..=*last).contains(&slot)).unwrap_or(0)
+        let slot = usize::from(slot);
+        (0..DEFAULT_NODES)
+            .find(|node| first_slots(*node, DEFAULT_NODES).contains(&slot))
+            .unwrap_or(0)
     }
 
     /// Moves a slot key by key. After each key it waits for `pause`, so that clients see a slot
@@ -174,7 +193,8 @@ impl RedisCluster {
             keys += 1;
             tokio::time::sleep(pause).await;
         }
-        for node in [to, from, 3 - to - from] {
+        let others = (0..self.nodes.len()).filter(|node| ![to, from].contains(node));
+        for node in [to, from].into_iter().chain(others) {
             let _: () =
                 ask(&mut self.connections[node], &["CLUSTER", "SETSLOT", &slot, "NODE", &target])
                     .await?;
@@ -187,5 +207,17 @@ impl Drop for RedisCluster {
     fn drop(&mut self) {
         // Stops the nodes before their folder is removed.
         self.nodes.clear();
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_nodes_share_all_slots_equally() {
+        assert_eq!(first_slots(0, 1), 0..16_384);
+        let ranges = [0, 1, 2].map(|node| first_slots(node, 3));
+        assert_eq!(ranges, [0..5_461, 5_461..10_923, 10_923..16_384]);
     }
 }
