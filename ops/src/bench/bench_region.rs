@@ -8,6 +8,7 @@ use local::TestRegionSpec;
 use local::servers::process::{self, LaunchSpec, StartedProcess};
 use local::servers::{PostgresPurpose, ProcessLifetime, free_port, own_address};
 use nix::sys::signal::Signal;
+use redis::aio::MultiplexedConnection;
 use region_api::wire::ConcertStatus;
 use region_api::{KeyRing, RegionName};
 use serde_json::json;
@@ -143,12 +144,7 @@ impl BenchRegion {
     /// Number of queued reservations, counted in Redis. Equals the number of deduplication entries,
     /// because every buyer of a bench joins once.
     pub async fn count_queued(&self) -> Result<u64> {
-        let mut redis = self.region.redis.connect().await?;
-        let mut queued = 0;
-        for key in redis::cmd("KEYS").arg("bq{*}u").query_async::<Vec<String>>(&mut redis).await? {
-            queued += redis::cmd("HLEN").arg(&key).query_async::<u64>(&mut redis).await?;
-        }
-        Ok(queued)
+        count_queued_in(&mut self.region.redis.connect().await?).await
     }
 
     /// Reads the processor time of the servers.
@@ -197,4 +193,13 @@ impl BenchRegion {
         std::fs::write(node.config(), toml::to_string(&config)?)?;
         node.start_again(&[])
     }
+}
+
+/// Like [`BenchRegion::count_queued`], for any Redis server.
+pub(super) async fn count_queued_in(redis: &mut MultiplexedConnection) -> Result<u64> {
+    let mut queued = 0;
+    for key in redis::cmd("KEYS").arg("bq{*}u").query_async::<Vec<String>>(redis).await? {
+        queued += redis::cmd("HLEN").arg(&key).query_async::<u64>(redis).await?;
+    }
+    Ok(queued)
 }
