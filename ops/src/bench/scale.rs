@@ -8,7 +8,7 @@
 use super::BenchOptions;
 use super::bench_region::count_queued_in;
 use super::processor_quota::ProcessorQuota;
-use super::processor_time::processor_time_of;
+use super::processor_time::usage_of;
 use super::report::{BenchLimit, BenchResult};
 use anyhow::{Context as _, Result, ensure};
 use cluster::node_config::ALL_ROLES;
@@ -178,7 +178,6 @@ impl LimitedRegion {
             let mut opening = Opening::new(CONCERT, TIER, vec![(node.public, 1)], BUYERS_MAX);
             opening.open_max = open_per_node;
             opening.time_max = time;
-            opening.over = Duration::ZERO;
             run_opening(opening)
         });
         let joined: u64 = try_join_all(openings).await?.iter().map(|result| result.joined).sum();
@@ -187,7 +186,7 @@ impl LimitedRegion {
         ensure!(joined > 0, "no join was accepted in {time:?}");
 
         self.accepted += joined;
-        let by_shard = self.count_reservations().await?;
+        let by_shard = try_join_all(self.redis.connections.iter_mut().map(count_queued_in)).await?;
         let (accepted, stored) = (self.accepted, by_shard.iter().sum::<u64>());
         ensure!(stored == accepted, "{accepted} joins were accepted, but Redis holds {stored}");
 
@@ -195,11 +194,6 @@ impl LimitedRegion {
         let fullest_shard_percent = 100.0 * fullest as f64 / stored as f64;
         let nodes = self.region.nodes.len();
         Ok(ScaleRound { nodes, joined, elapsed, used, fullest_shard_percent })
-    }
-
-    /// Reservations in each Redis shard.
-    async fn count_reservations(&mut self) -> Result<Vec<u64>> {
-        try_join_all(self.redis.connections.iter_mut().map(count_queued_in)).await
     }
 
     fn node_pids(&self) -> impl Iterator<Item = Option<i32>> {
@@ -211,13 +205,18 @@ impl LimitedRegion {
     }
 
     fn processor_times(&self) -> Result<TimesByServer> {
-        let time_of = |pid: Option<i32>| processor_time_of(require_running(pid)?);
+        let postgres = self.region.postgres.record().map(|process| process.pid());
         Ok(TimesByServer {
-            nodes: self.node_pids().map(time_of).sum::<Result<Duration>>()?,
-            redis: self.redis_pids().map(time_of).sum::<Result<Duration>>()?,
-            postgres: time_of(self.region.postgres.record().map(|process| process.pid()))?,
+            nodes: time_of(self.node_pids())?,
+            redis: time_of(self.redis_pids())?,
+            postgres: time_of([postgres])?,
         })
     }
+}
+
+fn time_of(pids: impl IntoIterator<Item = Option<i32>>) -> Result<Duration> {
+    let pids = pids.into_iter().map(require_running).collect::<Result<Vec<_>>>()?;
+    Ok(usage_of(&pids)?.time)
 }
 
 fn require_running(pid: Option<i32>) -> Result<u32> {
