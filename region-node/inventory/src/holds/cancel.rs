@@ -4,8 +4,8 @@
 //! the allocator, decides. A held one is released under the concert lock.
 //!
 //! Both steps take a batch of one concert. The allocator and the payments lock the same rows in
-//! other orders, so a batch of several fails instead of waiting long for a row; see
-//! [`super::canceller`]. A single cancellation waits, and locks `waitlist` before `reservation`.
+//! other orders, so a shared batch fails instead of waiting long for a row; see
+//! [`super::canceller`]. A cancellation alone waits, and locks `waitlist` before `reservation`.
 
 use super::release::{LOCK_RESERVATIONS, RELEASE_HOLDS};
 use crate::allocator::allocate::QueuedRequest;
@@ -127,7 +127,7 @@ pub async fn cancel_reservation(
     fencing: &impl FencingSource,
 ) -> Result<CancelResult, DbError> {
     let alone = [CancelRequest { request: request.clone(), reason: ending }];
-    Ok(match leave_queue(db, concert_id, &alone, fencing).await?.remove(0) {
+    Ok(match leave_queue(db, concert_id, &alone, false, fencing).await?.remove(0) {
         LeaveResult::Left(_) => CancelResult::LeftQueue,
         LeaveResult::Held(entry) => {
             release_holds(db, concert_id, &[entry], fencing).await?.remove(0)
@@ -137,18 +137,20 @@ pub async fn cancel_reservation(
 }
 
 /// Ends the entries that are still queued, without the concert lock. Returns one result for each
-/// request. Of several requests for one entry, the first decides.
+/// request. Of several requests for one entry, the first decides. `others_wait`: further
+/// cancellations are in this batch or may wait behind it.
 pub(super) async fn leave_queue(
     db: &Db,
     concert_id: i32,
     batch: &[CancelRequest],
+    others_wait: bool,
     fencing: &impl FencingSource,
 ) -> Result<Vec<LeaveResult>, DbError> {
     let mut client = db.client().await?;
     let tx = client.transaction().await?;
     db_fail_point!("cancel.before_insert");
     let ((), inserted) =
-        try_join!(limit_lock_waits(&tx, batch.len()), insert_departures(&tx, concert_id, batch))?;
+        try_join!(limit_lock_waits(&tx, others_wait), insert_departures(&tx, concert_id, batch))?;
     let departures = inserted.len();
 
     let mut decided = Vec::new();
@@ -249,7 +251,7 @@ pub(super) async fn release_holds(
     let to_release: [&(dyn ToSql + Sync); 3] = [&concert_id, &locked.commit_seq, &entries];
     // Sent in this order, because the statements are prepared.
     let ((), before, released) = try_join!(
-        limit_lock_waits(&tx, entries.len()),
+        limit_lock_waits(&tx, entries.len() > 1),
         async { Ok::<_, DbError>(tx.query(&lock_rows, &to_lock).await?) },
         async { Ok::<_, DbError>(tx.query(&release, &to_release).await?) },
     )?;
@@ -278,8 +280,8 @@ pub(super) async fn release_holds(
     Ok(results)
 }
 
-async fn limit_lock_waits(tx: &Transaction<'_>, batch_size: usize) -> Result<(), DbError> {
-    if batch_size > 1 {
+async fn limit_lock_waits(tx: &Transaction<'_>, others_wait: bool) -> Result<(), DbError> {
+    if others_wait {
         let wait_ms = limits::SHARED_LOCK_WAIT_MAX.as_millis();
         let set = format!("SET LOCAL lock_timeout = {wait_ms}");
         tx.batch_execute(&set).await?;

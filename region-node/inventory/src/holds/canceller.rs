@@ -56,7 +56,9 @@ impl Canceller {
         let asked = CancelRequest { request, reason };
         let left = match batchers.departures.run(asked.clone()).await {
             Err(error) if is_caused_by_one_row(&error) => {
-                cancel::leave_queue(&services.db, concert_id, &[asked], services).await?.remove(0)
+                cancel::leave_queue(&services.db, concert_id, &[asked], false, services)
+                    .await?
+                    .remove(0)
             }
             left => left?,
         };
@@ -89,7 +91,7 @@ impl CancelBatchers {
         let (for_departures, for_releases) = (services.clone(), services.clone());
         let leave_batch = move |batch: Vec<CancelRequest>| {
             let services = for_departures.clone();
-            async move { cancel::leave_queue(&services.db, concert_id, &batch, &*services).await }
+            async move { cancel::leave_queue(&services.db, concert_id, &batch, true, &*services).await }
         };
         let release_batch = move |entries: Vec<Entry>| {
             let services = for_releases.clone();
