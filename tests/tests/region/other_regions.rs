@@ -1,15 +1,18 @@
 //! Tests with two regions: every region answers for every ticket, joins go on while a region is
 //! away or drains, and limits apply to both together.
 
+use futures::future::join_all;
 use harness::cluster::read_secret;
 use harness::cluster::secrets::read_ticket_keys;
 use harness::{TestRegion, TestRegionSpec};
 use region_api::verify_json;
 use region_api::wire::DoorTicketList;
 use serde_json::{Value, json};
+use std::collections::HashSet;
 use std::time::{Duration, Instant};
 use tests::buyer::{Buyer, reservation};
 use tests::raw_http::{self, RawAnswer, assert_refused, call};
+use tests::wait_until;
 use uuid::Uuid;
 
 use super::fixtures::*;
@@ -104,10 +107,24 @@ async fn every_region_answers_for_every_ticket() {
     assert_eq!(overview(&buyer).await["unreachable"], json!(["east"]));
 }
 
+/// A new guest whose token has the same signature as that of another guest.
+async fn guest_with_shared_signature(region: &TestRegion) -> Buyer {
+    // The rest of the token has the path in the hash tree, which differs for each guest.
+    let signature = |guest: &Buyer| guest.token.rsplit_once('.').unwrap().1[..80].to_owned();
+    let (mut seen, mut found) = (HashSet::new(), None);
+    wait_until("two new guests share a signature", async || {
+        let crowd = join_all((0..16).map(|_| Buyer::new(region))).await;
+        found = crowd.into_iter().find(|guest| !seen.insert(signature(guest)));
+        found.is_some()
+    })
+    .await;
+    found.unwrap()
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_buyer_of_a_lost_region_joins_in_another_one_with_the_same_session() {
     let (mut east, west) = east_and_west_with("", json!({})).await;
-    let at_east = Buyer::new(&east).await;
+    let at_east = guest_with_shared_signature(&east).await;
     let there = at_east.join(1).await;
     let buyer = Buyer { address: west.public(), ..at_east };
     let (begun, request) = (Instant::now(), Uuid::new_v4());
@@ -213,7 +230,7 @@ async fn buyers_with_places_in_two_regions_get_tickets_in_one() {
             (&json!("cancelled"), &json!("held_elsewhere"), &json!("held")),
         );
     });
-    futures::future::join_all(buyers).await;
+    join_all(buyers).await;
     let forged = raw_http::ask(east.public(), "POST", "/v1/limits/tickets", &[], b"{}").await;
     assert_refused(&forged, 404, "not_found", "only regions may ask what a buyer has");
 }
