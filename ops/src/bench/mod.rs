@@ -74,7 +74,7 @@ pub enum BenchName {
     Crowd,
     /// Joins with 1, 2 and 4 nodes and Redis shards, each under the same processor quota
     Scale,
-    /// All benches
+    /// All benches; `scale` only if this user may create cgroups
     All,
 }
 
@@ -158,6 +158,12 @@ pub async fn run(context: &CommandContext, options: BenchOptions) -> Result<()> 
     let names = if options.name == BenchName::All { all.to_vec() } else { vec![options.name] };
     let mut lines = Vec::new();
     for name in names {
+        if (options.name, name) == (BenchName::All, BenchName::Scale)
+            && let Err(error) = scale::check_quotas_allowed()
+        {
+            operator::output::note(format_args!("{name:?}: skipped: {error:#}"));
+            continue;
+        }
         operator::output::note(format_args!("{name:?}: starting"));
         let measured = match name {
             BenchName::Intake => intake::run(&options).await,

@@ -74,6 +74,11 @@ pub async fn run(options: &BenchOptions) -> Result<Vec<BenchResult>> {
     Ok(results)
 }
 
+/// Fails if this user may not create processor quotas.
+pub(super) fn check_quotas_allowed() -> Result<()> {
+    ProcessorQuota::create(QUOTA_PERCENT).map(drop)
+}
+
 /// The results of the region with `nodes` nodes.
 fn compare(nodes: usize, rounds: &[ScaleRound], baseline: &[ScaleRound]) -> [BenchResult; 7] {
     let result = |name: &str, unit: &'static str, figure: fn(&ScaleRound) -> f64| {
