@@ -253,7 +253,7 @@ impl GuestClient {
 
     async fn exchange(&mut self, style: RequestStyle, request: &str) -> io::Result<GuestAnswer> {
         let identity = &mut self.identity;
-        let connection = match self.connection.take() {
+        let connection = match self.connection.take().filter(HttpConnection::is_reusable) {
             Some(connection) => connection,
             None => HttpConnection::new(identity.target.connect(identity.source).await?),
         };
