@@ -13,3 +13,14 @@ pub(crate) const READ_MIN_BYTES: usize = 8 << 10;
 pub(crate) const BUYER_REQUEST_TIMEOUT: Duration = Duration::from_secs(20);
 /// Time after which an idle connection is not used again: a firewall may have dropped it silently.
 pub(crate) const POOL_IDLE_TIMEOUT: Duration = Duration::from_secs(20);
+
+/// Connections of an opening. HAProxy needs two files for each, which usual limits allow.
+pub(crate) const OPEN_MAX: usize = 5_000;
+/// Time limit for one visit, so that a server that hangs ends the run.
+pub(crate) const VISIT_TIME_MAX: Duration = Duration::from_secs(300);
+/// Attempts at one request. A server that refuses it for a minute or more is broken, not busy.
+pub(crate) const ATTEMPTS_MAX: usize = 60;
+/// Pause before another attempt, if the server names none.
+pub(crate) const RETRY_PAUSE: Duration = Duration::from_secs(1);
+/// More redirects in a row are a loop.
+pub(crate) const REDIRECTS_MAX: usize = 5;

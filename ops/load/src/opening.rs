@@ -4,6 +4,7 @@
 //! Half of them use the API. The others use the pages as a browser does, without styles and
 //! scripts. A guest is derived from its number, so millions need no memory.
 
+use crate::limits::{OPEN_MAX, VISIT_TIME_MAX};
 use crate::opening_client::{GuestClient, GuestIdentity, GuestTarget};
 use anyhow::{Context as _, Result, ensure};
 use futures::future::BoxFuture;
@@ -21,10 +22,6 @@ use tokio::time::{Instant, sleep_until, timeout};
 
 /// Tickets that each guest asks for.
 pub const TICKETS_PER_GUEST: u64 = 2;
-/// Open connections. HAProxy needs two files for each, which usual limits allow.
-pub(crate) const OPEN_MAX: usize = 5_000;
-/// Time limit for one visit, so that a server that hangs ends the run.
-pub(crate) const VISIT_TIME_MAX: Duration = Duration::from_secs(300);
 /// One guest in this many leaves the queue at once, as in `ops load`.
 const LEAVES_ONE_IN: u64 = 40;
 

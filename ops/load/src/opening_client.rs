@@ -1,6 +1,7 @@
 //! The HTTP client of one guest of an opening: its connection, headers, cookies and retries.
 
 use crate::http_connection::HttpConnection;
+use crate::limits::{ATTEMPTS_MAX, REDIRECTS_MAX, RETRY_PAUSE};
 use anyhow::{Context as _, Result, anyhow, bail, ensure};
 use common::tls::{TlsConnector, client_config, read_authority};
 use nix::sys::socket::{setsockopt, sockopt};
@@ -14,13 +15,6 @@ use std::sync::Arc;
 use std::time::Duration;
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::TcpSocket;
-
-/// Attempts at one request. A server that refuses it for a minute or more is broken, not busy.
-const ATTEMPTS_MAX: usize = 60;
-/// Pause before another attempt, if the server names none.
-const RETRY_PAUSE: Duration = Duration::from_secs(1);
-/// More redirects in a row are a loop.
-const REDIRECTS_MAX: usize = 5;
 
 const API_HEADERS: &str = "User-Agent: boxoffice-load\r\nAccept: application/json\r\n";
 const BROWSER_HEADERS: &str = "Connection: keep-alive\r\n\

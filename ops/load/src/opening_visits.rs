@@ -2,7 +2,8 @@
 //! and purchases.
 
 use crate::buyer_client::{PolledReservation, StartedPayment};
-use crate::opening::{JoinedGuest, OPEN_MAX, VISIT_TIME_MAX};
+use crate::limits::{OPEN_MAX, VISIT_TIME_MAX};
+use crate::opening::JoinedGuest;
 use crate::opening_client::GuestClient;
 use crate::shared_connections::{ReadAnswer as _, SharedConnections};
 use anyhow::{Context as _, Result, ensure};
