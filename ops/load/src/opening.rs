@@ -7,6 +7,7 @@
 use crate::limits::{OPEN_MAX, VISIT_TIME_MAX};
 use crate::opening_client::{GuestClient, GuestIdentity, GuestTarget};
 use anyhow::{Context as _, Result, ensure};
+use common::open_files::raise_open_files_limit;
 use futures::future::BoxFuture;
 use hdrhistogram::Histogram;
 use parking_lot::Mutex;
@@ -36,7 +37,7 @@ pub struct Opening {
     pub targets: Vec<(SocketAddr, u32)>,
     /// Number of guests.
     pub buyers: u64,
-    /// Largest number of open connections.
+    /// Largest number of open connections, if the limit on open files allows it.
     pub open_max: usize,
     /// No guest begins later.
     pub time_max: Duration,
@@ -117,11 +118,11 @@ pub struct JoinedGuest {
 pub fn run_opening(opening: Opening) -> BoxFuture<'static, Result<OpeningResult>> {
     Box::pin(async move {
         ensure!(!opening.targets.is_empty(), "an opening needs a server");
-        common::open_files::raise_open_files_limit().context("raising the limit on open files")?;
+        let open_max = fit_to_open_files(opening.open_max)?;
         let running = Arc::new(RunningOpening::new(opening)?);
 
         let mut senders = JoinSet::new();
-        for _ in 0..running.opening.buyers.min(running.opening.open_max as u64) {
+        for _ in 0..running.opening.buyers.min(open_max as u64) {
             senders.spawn(running.clone().send_guests());
         }
         while let Some(ended) = senders.join_next().await {
@@ -132,6 +133,12 @@ pub fn run_opening(opening: Opening) -> BoxFuture<'static, Result<OpeningResult>
         let result = running.result.lock().clone();
         Ok(OpeningResult { elapsed, ..result })
     })
+}
+
+/// Lowers a number of connections to half of the limit on open files, which it raises first.
+pub(crate) fn fit_to_open_files(connections: usize) -> Result<usize> {
+    let files = raise_open_files_limit().context("raising the limit on open files")?;
+    Ok(connections.min(usize::try_from(files / 2).unwrap_or(usize::MAX)))
 }
 
 struct RunningOpening {

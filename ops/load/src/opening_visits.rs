@@ -3,7 +3,7 @@
 
 use crate::buyer_client::{PolledReservation, StartedPayment};
 use crate::limits::{OPEN_MAX, VISIT_TIME_MAX};
-use crate::opening::JoinedGuest;
+use crate::opening::{JoinedGuest, fit_to_open_files};
 use crate::opening_client::GuestClient;
 use crate::shared_connections::{ReadAnswer as _, SharedConnections};
 use anyhow::{Context as _, Result, ensure};
@@ -50,9 +50,10 @@ async fn visit_all<T: Send + 'static, F: Future<Output = Result<T>> + Send + 'st
     mut guests: Vec<JoinedGuest>,
     visit: impl Fn(JoinedGuest) -> F,
 ) -> Result<Vec<T>> {
+    let open_max = fit_to_open_files(OPEN_MAX)?;
     let (mut visits, mut results) = (JoinSet::new(), Vec::new());
     loop {
-        while visits.len() < OPEN_MAX {
+        while visits.len() < open_max {
             let Some(guest) = guests.pop() else { break };
             visits.spawn(timeout(VISIT_TIME_MAX, visit(guest)));
         }
