@@ -23,14 +23,14 @@ async fn guests_join_by_pages_and_by_api_then_leave_poll_and_pay() {
 
     let guests = [crowd.first_guests, crowd.last_guests].concat();
     assert_eq!(run_polls(guests.clone()).await.unwrap(), 78);
-    let holders = loop {
-        let holders = find_holders(guests.clone()).await.unwrap();
-        if holders.len() == 39 {
-            break holders;
-        }
-        // The node shows holds a moment later. Faster polls would void them.
+    let mut holders = Vec::new();
+    wait_until("the node shows all holds", async || {
+        // Faster polls would void the reservations.
         tokio::time::sleep(std::time::Duration::from_secs(1)).await;
-    };
+        holders = find_holders(guests.clone()).await.unwrap();
+        holders.len() == 39
+    })
+    .await;
 
     let provider = test_region.sandbox_url.trim_start_matches("http://").parse().unwrap();
     assert_eq!(run_purchases(holders[..2].to_vec(), provider).await.unwrap(), 2);
