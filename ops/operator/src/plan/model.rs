@@ -212,8 +212,10 @@ fn far_polls_per_s(waiting: f64) -> f64 {
     1e3 * (waiting - POLL_FAR_POSITION).max(0.0) / POLL_PAUSE_MAX_MS
 }
 
-/// A rolling update in Kubernetes runs a quarter more nodes.
+/// The Helm values have at least one node beside the allocators, and a rolling update runs a
+/// quarter more nodes.
 fn max_connections(nodes: u64) -> u64 {
+    let nodes = nodes.max(ALLOCATOR_NODES + 1);
     let others = ALLOCATOR_NODES * ALLOCATOR_CONNECTIONS + OPERATOR_CONNECTIONS;
     (nodes + nodes.div_ceil(4)) * NODE_CONNECTIONS + others
 }

@@ -80,6 +80,7 @@ fn servers_follow_the_crowd_and_the_machines() {
 
     let usual = rush("").regions.remove(0);
     assert_eq!((usual.redis_memory_bytes, usual.max_connections), (300_000_000, 382));
+    assert_eq!(of("--buyers 200 --over 1h --tickets 100").regions[0].max_connections, 122);
     let most = of("--buyers 10000000000 --over 1s --tickets 1");
     assert_eq!((most.queue_shards, most.regions[0].queue_max), (1_024, 20_000_000_000));
 }
