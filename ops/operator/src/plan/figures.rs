@@ -25,6 +25,8 @@ pub(super) struct CrowdFigures {
     /// `None` if the bench ran without `--tls`.
     pub(super) proxies: Option<ServerCosts>,
     pub(super) redis_per_buyer_bytes: f64,
+    /// Part of the bench's buyers who got a hold. Above 0.
+    pub(super) hold_share: f64,
 }
 
 #[derive(Deserialize)]
@@ -76,8 +78,10 @@ impl CrowdFigures {
             arbiters: costs("arbiters")?,
             proxies: has_proxies.then(|| costs("proxies")).transpose()?,
             redis_per_buyer_bytes: find(&lines, "Redis memory per buyer", "bytes")?,
+            hold_share: find(&lines, "holds", "count")? / find(&lines, "buyers", "count")?,
         };
         ensure!(figures.nodes.buyer_s > 0.0, "\"nodes per buyer\" must be above 0");
+        ensure!(figures.hold_share.is_normal(), "\"holds\" and \"buyers\" must be above 0");
         Ok(figures)
     }
 }

@@ -107,6 +107,7 @@ impl PeakLoad {
 
 impl PlanAssumptions {
     pub(super) fn plan(self, figures: &CrowdFigures) -> OpeningPlan {
+        let figures = &self.adjust_to_holds(*figures);
         let sized = self.shares.iter().map(|(region, share)| {
             self.size_region(*region, share + self.share_of_lost_region(*region), figures)
         });
@@ -120,6 +121,14 @@ impl PlanAssumptions {
             processor_time: self.processor_time(figures),
             assumptions: self,
         }
+    }
+
+    /// PostgreSQL's time in an opening follows the holds, because buyers wait in Redis. The queue
+    /// lets it spread them over the whole arrival.
+    fn adjust_to_holds(&self, mut figures: CrowdFigures) -> CrowdFigures {
+        let hold_share = self.orders() as f64 / self.buyers as f64;
+        figures.postgres.buyer_s *= hold_share / figures.hold_share;
+        figures
     }
 
     fn orders(&self) -> u64 {

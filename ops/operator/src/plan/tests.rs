@@ -24,7 +24,11 @@ fn bench_output() -> String {
         json!({"bench": "crowd", "name": name, "value": value, "unit": unit, "ratio": null})
             .to_string()
     };
-    let mut lines = vec![line("Redis memory per buyer", 150, "bytes")];
+    let mut lines = vec![
+        line("Redis memory per buyer", 150, "bytes"),
+        line("buyers", 100_000, "count"),
+        line("holds", 3_000, "count"),
+    ];
     for (part, costs) in [
         ("nodes", [200, 50, 1_000]),
         ("Redis", [20, 0, 0]),
@@ -83,6 +87,14 @@ fn servers_follow_the_crowd_and_the_machines() {
     assert_eq!(of("--buyers 200 --over 1h --tickets 100").regions[0].max_connections, 122);
     let most = of("--buyers 10000000000 --over 1s --tickets 1");
     assert_eq!((most.queue_shards, most.regions[0].queue_max), (1_024, 20_000_000_000));
+}
+
+#[test]
+fn databases_follow_the_holds_and_not_the_buyers() {
+    for (buyers, tickets, expected) in [(50_000_000, 60_000, 1), (500_000, 1_000_000, 3)] {
+        let options = format!("--buyers {buyers} --tickets {tickets} --over 10s --calls-per-s 100");
+        assert_eq!(plan(&options).unwrap().regions[0].databases, expected, "{options}");
+    }
 }
 
 #[test]
@@ -171,7 +183,8 @@ fn wrong_figures_are_explained() {
     for (file, expected) in [
         (String::new(), "\"nodes per buyer\" is missing"),
         (text.replace("crowd", "intake"), "is missing"),
-        (format!("{text}\nBENCH  VALUE"), "line 17"),
+        (format!("{text}\nBENCH  VALUE"), "line 19"),
+        (text.replace("3000", "0"), "must be above 0"),
         (text.replace("150", "-1"), "\"Redis memory per buyer\" must be 0 to"),
         (text.replace("150", "null"), "must be 0 to"),
         (text.replace("µs", "s"), "the unit µs"),
