@@ -33,10 +33,22 @@ pub(super) const PROXY_CONNECTIONS_MAX: u64 = 100_000;
 /// Default of `intake.queue_max`. A plan never lowers it, because all concerts share it.
 pub(super) const QUEUE_MAX_DEFAULT: u64 = 10_000_000;
 
-/// Primaries of the smallest Redis Cluster that has a majority after the loss of one.
-pub(super) const REDIS_CLUSTER_SHARDS_MIN: u64 = 3;
-/// A hash places the queue shards, so each Redis shard needs several for a similar load.
-pub(super) const QUEUE_SHARDS_PER_REDIS_SHARD: u64 = 8;
+/// A size of Redis that suits a concert's queue.
+pub(super) struct RedisLayout {
+    pub(super) redis_shards: u64,
+    pub(super) queue_shards: u64,
+    /// Processors that the queue uses when its fullest Redis shard uses one.
+    pub(super) processors: u64,
+}
+
+/// The CRC16 of a cluster puts the similar names of queue shards close together, so other sizes
+/// gain little. The worst of concerts 1 to 300, with equal ranges of slots.
+pub(super) const REDIS_LAYOUTS: [RedisLayout; 4] = [
+    RedisLayout { redis_shards: 1, queue_shards: 8, processors: 1 },
+    RedisLayout { redis_shards: 4, queue_shards: 8, processors: 4 },
+    RedisLayout { redis_shards: 8, queue_shards: 80, processors: 6 },
+    RedisLayout { redis_shards: 16, queue_shards: 80, processors: 10 },
+];
 /// Redis needs up to twice its memory while it is copied.
 pub(super) const REDIS_COPY_FACTOR: f64 = 2.0;
 

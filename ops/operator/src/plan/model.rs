@@ -7,11 +7,10 @@ use super::figures::{CrowdFigures, ServerCosts};
 use super::limits::{
     ALLOCATOR_CONNECTIONS, ALLOCATOR_NODES, NODE_CONNECTIONS, OPERATOR_CONNECTIONS, PAYING_TIME_S,
     PAYMENTS_PART_MAX, POLL_FAR_POSITION, POLL_PAUSE_MAX_MS, POLL_PAUSE_MIN_MS,
-    PROXY_CONNECTIONS_MAX, QUEUE_MAX_DEFAULT, QUEUE_SHARDS_PER_REDIS_SHARD,
-    REDIS_CLUSTER_SHARDS_MIN, REDIS_COPY_FACTOR, SPARE_SERVERS,
+    PROXY_CONNECTIONS_MAX, QUEUE_MAX_DEFAULT, REDIS_COPY_FACTOR, REDIS_LAYOUTS, RedisLayout,
+    SPARE_SERVERS,
 };
 use quota_protocol::RegionId;
-use region_api::limits::SHARDS_MAX;
 use region_api::payment_provider::default_endpoint_calls_per_s;
 use serde::Serialize;
 use std::collections::BTreeMap;
@@ -115,7 +114,7 @@ impl PlanAssumptions {
         let redis_shards = regions.iter().map(|region| region.redis_shards).max().unwrap_or(1);
         OpeningPlan {
             regions,
-            queue_shards: (redis_shards * QUEUE_SHARDS_PER_REDIS_SHARD).min(u64::from(SHARDS_MAX)),
+            queue_shards: smallest_layout(|it| it.redis_shards >= redis_shards).queue_shards,
             orders: self.orders(),
             payments_s: self.payments_per_s.map(|per_s| self.orders() as f64 / per_s),
             processor_time: self.processor_time(figures),
@@ -163,13 +162,13 @@ impl PlanAssumptions {
         proxy.background += far_polls_per_s(buyers) * proxy.buyer_s;
 
         let servers = |load: PeakLoad| load.servers(joins, self.utilisation);
-        let (nodes, databases) = (servers(node), servers(database));
+        let layout = smallest_layout(|it| it.processors >= servers(redis));
+        // A region has one Redis Cluster and one database.
+        let clusters = servers(redis).div_ceil(layout.processors);
+        let (nodes, databases) = (servers(node), servers(database).max(clusters));
         let proxies = servers(proxy).max(round_up(buyers).div_ceil(PROXY_CONNECTIONS_MAX));
-        let redis_shards = match servers(redis) {
-            1 => 1,
-            several => several.max(REDIS_CLUSTER_SHARDS_MIN),
-        };
-        let parts = [(node, nodes), (redis, redis_shards), (database, databases), (proxy, proxies)];
+        let redis = (redis, clusters * layout.processors);
+        let parts = [(node, nodes), redis, (database, databases), (proxy, proxies)];
         let capacity = parts.iter().map(|(load, servers)| load.joins_per_s_max(*servers)).min();
 
         let queue_bytes = buyers * figures.redis_per_buyer_bytes;
@@ -180,7 +179,7 @@ impl PlanAssumptions {
             polls_per_s: round_up(polls),
             nodes: nodes + SPARE_SERVERS,
             proxies: proxies + SPARE_SERVERS,
-            redis_shards,
+            redis_shards: clusters * layout.redis_shards,
             redis_memory_bytes: round_up(queue_bytes * REDIS_COPY_FACTOR),
             databases,
             max_connections: max_connections(nodes + SPARE_SERVERS),
@@ -201,6 +200,12 @@ impl PlanAssumptions {
             waiting_minute_s: 60.0 * polls * sum(|costs| costs.poll_s),
         }
     }
+}
+
+/// The largest one, if none is enough.
+fn smallest_layout(is_enough: impl Fn(&RedisLayout) -> bool) -> RedisLayout {
+    let [smaller @ .., largest] = REDIS_LAYOUTS;
+    smaller.into_iter().find(is_enough).unwrap_or(largest)
 }
 
 /// Payments that open each second under the provider's limits, while no refunds are due.

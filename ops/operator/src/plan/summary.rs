@@ -28,8 +28,8 @@ pub(super) fn describe_plan(plan: &OpeningPlan) -> String {
     for RegionSizing { region, databases, .. } in plan.regions.iter().filter(|it| it.databases > 1)
     {
         lines.push(format!(
-            "Databases: a region has one. Divide {region} into {databases} regions in --spread, or \
-             raise --database-processors."
+            "A region has one database and one Redis Cluster: divide {region} into {databases} \
+             regions in --spread."
         ));
     }
 

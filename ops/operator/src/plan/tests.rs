@@ -66,13 +66,13 @@ fn servers_follow_the_crowd_and_the_machines() {
     for (plan, expected) in [
         (of("--buyers 1 --over 1h --tickets 1"), [2, 2, 1, 1, 8]),
         // Nodes: 20 processors for joins, 1.8 for polls and 0.5 for purchases.
-        (rush(""), [13, 21, 4, 1, 32]),
-        (rush("--calls-per-s 100"), [12, 21, 4, 1, 32]),
-        (rush("--processors 16"), [4, 11, 4, 1, 32]),
-        (rush("--utilisation 25"), [24, 41, 8, 1, 64]),
-        (rush("--database-processors 2"), [13, 21, 4, 2, 32]),
+        (rush(""), [13, 21, 4, 1, 8]),
+        (rush("--calls-per-s 100"), [12, 21, 4, 1, 8]),
+        (rush("--processors 16"), [4, 11, 4, 1, 8]),
+        (rush("--utilisation 25"), [24, 41, 16, 1, 80]),
+        (rush("--database-processors 2"), [13, 21, 4, 2, 8]),
         // Two Redis shards would do, but are no cluster.
-        (of("--buyers 40000 --over 1s --tickets 2"), [6, 7, 3, 1, 24]),
+        (of("--buyers 40000 --over 1s --tickets 2"), [6, 7, 4, 1, 8]),
         // Polls and connections decide.
         (of("--buyers 3000000 --over 10h --tickets 2"), [4, 31, 1, 1, 8]),
     ] {
@@ -86,15 +86,21 @@ fn servers_follow_the_crowd_and_the_machines() {
     assert_eq!((usual.redis_memory_bytes, usual.max_connections), (300_000_000, 382));
     assert_eq!(of("--buyers 200 --over 1h --tickets 100").regions[0].max_connections, 122);
     let most = of("--buyers 10000000000 --over 1s --tickets 1");
-    assert_eq!((most.queue_shards, most.regions[0].queue_max), (1_024, 20_000_000_000));
+    assert_eq!((most.queue_shards, most.regions[0].queue_max), (80, 20_000_000_000));
 }
 
 #[test]
 fn databases_follow_the_holds_and_not_the_buyers() {
-    for (buyers, tickets, expected) in [(50_000_000, 60_000, 1), (500_000, 1_000_000, 3)] {
+    for (buyers, tickets, expected) in [(2_500_000, 60_000, 1), (500_000, 1_000_000, 3)] {
         let options = format!("--buyers {buyers} --tickets {tickets} --over 10s --calls-per-s 100");
         assert_eq!(plan(&options).unwrap().regions[0].databases, expected, "{options}");
     }
+}
+
+#[test]
+fn a_queue_beyond_the_largest_redis_cluster_needs_more_regions() {
+    let region = plan("--buyers 3000000 --tickets 2 --over 10s").unwrap().regions.remove(0);
+    assert_eq!((region.redis_shards, region.databases), (32, 2));
 }
 
 #[test]
@@ -136,7 +142,7 @@ fn polls_are_the_sum_over_all_positions() {
 #[test]
 fn the_summary_states_the_assumptions_and_the_next_steps() {
     let text = describe_plan(&rush("--database-processors 2"));
-    for part in ["50 % busy", "--shards 32", "main into 2 regions", "at least 20m.", "231.0 s"] {
+    for part in ["50 % busy", "--shards 8.", "main into 2 regions", "at least 20m.", "231.0 s"] {
         assert!(text.contains(part), "{part}\n{text}");
     }
 }
