@@ -9,7 +9,7 @@
 //! join makes one; other regions forward calls about them.
 //!
 //! Several texts can share a signature, that of the root of their [`HashTree`]. `SIGNATURE` is then
-//! longer than 64 bytes: the byte [`SHARED_FORMAT`], the signature, and the text's path in the tree.
+//! longer than 64 bytes: the byte [`SHARED_FORMAT`], the signature, and the path to the root.
 
 use crate::codec::Writer;
 use crate::hash_tree::{self, HASH_BYTES, HashTree, TreeHash};
