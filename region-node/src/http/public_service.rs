@@ -1,9 +1,9 @@
 //! The outer service of the public port: reads the body, takes a request slot, assigns the
-//! `x-request-id`, answers joins and polls without the router, turns panics into `500`, and logs
-//! failures.
+//! `x-request-id`, answers the requests of a crowd without the router, turns panics into `500`, and
+//! logs failures.
 //!
 //! This is one service instead of a stack of layers, because joins and polls must cost only a few
-//! microseconds.
+//! microseconds. Their futures are copied for each request, so their rare branches are boxed.
 //!
 //! Concurrency: here, a request waits only for its own client and holds nothing that others need.
 //! Then it holds a slot (see `admission`) until its response is complete. Writing the response
@@ -11,6 +11,7 @@
 
 use axum::Router;
 use axum::body::{Body, HttpBody};
+use axum::extract::State;
 use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
 use common::http::{REQUEST_ID, Refusal};
@@ -30,14 +31,15 @@ use crate::join::takeover::is_handed_over;
 use crate::metrics::{HttpMetrics, RouteMetrics};
 use crate::problems::ProblemReader;
 use crate::requests::admission::RequestKind;
-use crate::{join, reservation};
+use crate::requests::handler_helpers::PathParam;
+use crate::{concerts, join, reservation, sessions};
 
 /// The public API as the service of one connection.
 #[derive(Clone)]
 pub struct PublicService(Arc<(Arc<AppState>, Router)>);
 
 impl PublicService {
-    /// `router` handles everything but joins and polls.
+    /// `router` handles everything but the requests of a crowd.
     pub fn new(app: Arc<AppState>, router: Router) -> Self {
         Self(Arc::new((app, router)))
     }
@@ -50,17 +52,47 @@ enum FastPath<'a> {
 }
 
 fn match_fast_path<'a>(method: &Method, path: &'a str) -> Option<FastPath<'a>> {
-    let plain =
-        |segment: &str| !segment.is_empty() && !segment.bytes().any(|b| b == b'/' || b == b'%');
     if *method == Method::GET {
         let id = path.strip_prefix("/v1/reservations/")?;
-        return plain(id).then_some(FastPath::Status(id));
+        return is_plain(id).then_some(FastPath::Status(id));
     }
     if *method == Method::POST {
         let concert = path.strip_prefix("/v1/concerts/")?.strip_suffix("/reservations")?;
-        return plain(concert).then_some(FastPath::Join(concert));
+        return is_plain(concert).then_some(FastPath::Join(concert));
     }
     None
+}
+
+/// Whether this is one segment of a path, and needs no decoding.
+fn is_plain(segment: &str) -> bool {
+    !segment.is_empty() && !segment.contains('/') && !segment.contains('%')
+}
+
+/// Calls the handlers that every new guest needs, and the router for the others. The router would
+/// copy all headers for a handler, and allocate about ten times.
+fn call_handler(
+    app: &Arc<AppState>,
+    router: &Router,
+    parts: Parts,
+    body: Bytes,
+) -> BoxFuture<'static, Result<Response, Refusal>> {
+    let (path, app) = (parts.uri.path(), State(app.clone()));
+    let between = |method: Method, prefix: &str, suffix: &str| {
+        let segment = path.strip_prefix(prefix)?.strip_suffix(suffix)?;
+        (parts.method == method && is_plain(segment)).then(|| PathParam(segment.to_owned()))
+    };
+    if parts.method == Method::POST && path == "/v1/session" {
+        sessions::api::create_session(app, parts.headers, body).boxed()
+    } else if let Some(concert) = between(Method::GET, "/concerts/", "") {
+        concerts::page::show_concert(app, concert, parts).boxed()
+    } else if let Some(concert) = between(Method::POST, "/concerts/", "/join") {
+        join::page::join_queue(app, concert, parts, body).boxed()
+    } else if let Some(reservation) = between(Method::GET, "/r/", "") {
+        reservation::page::show_reservation(app, reservation, parts).boxed()
+    } else {
+        let request = Request::from_parts(parts, Body::from(body));
+        tower::Service::call(&mut router.clone(), request).map(|Ok(response)| Ok(response)).boxed()
+    }
 }
 
 impl<B> tower::Service<Request<B>> for PublicService
@@ -85,7 +117,7 @@ where
     }
 }
 
-async fn handle_request<B>(app: &AppState, router: &Router, request: Request<B>) -> Response
+async fn handle_request<B>(app: &Arc<AppState>, router: &Router, request: Request<B>) -> Response
 where
     B: HttpBody<Data = Bytes> + Unpin,
     B::Error: Into<axum::BoxError>,
@@ -121,7 +153,7 @@ fn routed_metrics(metrics: &HttpMetrics, kind: RequestKind) -> &RouteMetrics {
 }
 
 async fn handle_admitted(
-    app: &AppState,
+    app: &Arc<AppState>,
     router: &Router,
     kind: RequestKind,
     mut parts: Parts,
@@ -144,9 +176,8 @@ async fn handle_admitted(
             }
             None => {
                 let uri = parts.uri.clone();
-                let request = Request::from_parts(parts, Body::from(body));
                 let answer =
-                    tower::Service::call(&mut router.clone(), request).map(|Ok(response)| response);
+                    call_handler(app, router, parts, body).map(IntoResponse::into_response);
                 let route = routed_metrics(metrics, kind);
                 (route, AssertUnwindSafe(answer).catch_unwind().await, uri)
             }

@@ -33,15 +33,18 @@ pub fn with_client<S, B>(
     with_source(service, ConnectionSource::new(address, &[]))
 }
 
-/// Adds the source to requests. Joins and polls have no limit by address and are skipped, because
-/// the extension costs an allocation.
+/// Adds the source to requests. Those of a crowd have no limit by address and are skipped, because
+/// the extension costs three allocations.
 pub(crate) fn with_source<S, B>(
     service: S,
     source: ConnectionSource,
 ) -> MapRequest<S, impl Fn(Request<B>) -> Request<B> + Copy> {
     MapRequest::new(service, move |mut request: Request<B>| {
-        let is_fast_path = request.uri().path().starts_with("/v1/reservations/")
-            || request.uri().path().ends_with("/reservations");
+        let path = request.uri().path();
+        let starts = ["/v1/reservations/", "/concerts/", "/r/"];
+        let is_fast_path = starts.iter().any(|start| path.starts_with(start))
+            || path == "/v1/session"
+            || path.ends_with("/reservations");
         if !is_fast_path {
             request.extensions_mut().insert(source);
         }
