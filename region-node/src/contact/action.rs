@@ -51,7 +51,7 @@ pub(crate) async fn keep_contact(
     if app.mailer.is_none() || former_id.concert != new_id.concert {
         return false;
     }
-    match contact::copy(&app.db, view.concert_id(), &former_id, &new_id, new).await {
+    match Box::pin(contact::copy(&app.db, view.concert_id(), &former_id, &new_id, new)).await {
         Ok(is_copied) => is_copied,
         Err(error) => {
             tracing::warn!(%error, "contact.not_copied");

@@ -136,8 +136,8 @@ where
             refusal.into_response()
         }
     };
-    if let Some(reader) = page_reader {
-        response = reader.explain(app, response).await;
+    if let Some(reader) = page_reader.filter(|_| response.status().as_u16() >= 400) {
+        response = Box::pin(reader.explain(app, response)).await;
     }
     response.headers_mut().insert(REQUEST_ID, request_id);
     response

@@ -33,7 +33,7 @@ pub(crate) async fn join_as(
     let view = lookup::find_concert(app, concert).await?;
     let user = buyer_hash(app, &view, &session.user)?;
     if let Err(refusal) = check_sale_open(app, &view) {
-        return existing_or_refuse(app, &view, user, &request, refusal).await;
+        return Box::pin(existing_or_refuse(app, &view, user, &request, refusal)).await;
     }
     let definition = &view.parts().concert.definition;
     if !definition.guests && session.user.is_guest() {
@@ -47,7 +47,7 @@ pub(crate) async fn join_as(
     }
     let queue_item = queue_item(app, &view, user, &request)?;
     for guest in &session.former_guests {
-        if let Some(joined) = find_place_of_guest(app, &view, *guest, &queue_item).await {
+        if let Some(joined) = Box::pin(find_place_of_guest(app, &view, *guest, &queue_item)).await {
             return respond_joined(app, &view, joined).await;
         }
     }
@@ -56,11 +56,11 @@ pub(crate) async fn join_as(
     if view.is_sold_out_for(&queue_item.tiers, need) {
         let refusal =
             Refusal::new(Code::SoldOut, "all requested tiers are sold out in all regions");
-        return existing_or_refuse(app, &view, user, &request, refusal).await;
+        return Box::pin(existing_or_refuse(app, &view, user, &request, refusal)).await;
     }
     if app.catalog.waiting() >= app.config.intake.queue_max {
         let refusal = Refusal::overloaded("the region's queue is full");
-        return existing_or_refuse(app, &view, user, &request, refusal).await;
+        return Box::pin(existing_or_refuse(app, &view, user, &request, refusal)).await;
     }
     let joined = enqueue(app, &view, &queue_item).await?;
     let joined = match replace_ended(app, &view, &joined, &queue_item).await? {
@@ -108,7 +108,7 @@ async fn replace_ended(
         return Ok(false);
     }
     let id = joined.clone().into_id(&app.config.region, &view.parts().concert.concert);
-    let lookup = look_up_existing(app, view, &id).await?;
+    let lookup = Box::pin(look_up_existing(app, view, &id)).await?;
     // The same outcome that the outbox will send: the queue decides whether the buyer has to wait.
     let outcome = match lookup.status() {
         ReservationStatus::Sold | ReservationStatus::Refunded => FinalOutcome::Done,
@@ -117,7 +117,7 @@ async fn replace_ended(
         _ => return Ok(false),
     };
     let former = FinalEntry { user: id.user, entry: joined.entry, outcome };
-    app.queue.mark_final(view.queue(), &[former]).await?;
+    Box::pin(app.queue.mark_final(view.queue(), &[former])).await?;
     Ok(true)
 }
 
@@ -182,10 +182,11 @@ async fn check_limit_per_person(
         let request_id = request.request_id;
         let earlier =
             buyer_reservations::find_earlier(&app.db, view.concert_id(), user, request_id);
-        if earlier.await?.is_some() {
+        if Box::pin(earlier).await?.is_some() {
             return Ok(());
         }
-        let owned = buyer_reservations::count_tickets(&app.db, view.concert_id(), user).await?;
+        let owned =
+            Box::pin(buyer_reservations::count_tickets(&app.db, view.concert_id(), user)).await?;
         left = left.saturating_sub(owned);
         known = true;
     }
@@ -307,7 +308,7 @@ async fn enqueue(
 ) -> Result<AcceptedJoin, Refusal> {
     match app.queue.join(view.queue(), queue_item.clone()).await {
         Err(JoinError::NoGeneration { .. }) => {
-            generations::ensure(&app.services, &view.parts().concert).await?;
+            Box::pin(generations::ensure(&app.services, &view.parts().concert)).await?;
             Ok(app.queue.join(view.queue(), queue_item.clone()).await?)
         }
         joined => Ok(joined?),
@@ -332,7 +333,7 @@ async fn respond_joined(
             StatusCode::ACCEPTED,
         ));
     }
-    let lookup = look_up_existing(app, view, &id).await?;
+    let lookup = Box::pin(look_up_existing(app, view, &id)).await?;
     Ok(join_response(app, view, &id, id.sign(&app.keys.load()), &lookup, StatusCode::OK))
 }
 

@@ -69,7 +69,7 @@ async fn try_join(
     match join_as(app, parts, join.session, concert, request).await {
         Ok((status, answer)) => Ok(json_response(status, &answer)),
         Err(refusal) if refusal.code() == Code::Overloaded && app.is_draining() => {
-            takeover::hand_over(app, &join, refusal.into_response()).await
+            Box::pin(takeover::hand_over(app, &join, refusal.into_response())).await
         }
         Err(refusal) => Err(refusal),
     }

@@ -45,7 +45,7 @@ pub(crate) async fn join_queue(
     let answer = if form.instead_of.is_empty() {
         takeover::forward_to_home(&app, &join).await?
     } else {
-        leave_former_place(&app, &join, &form).await?
+        Box::pin(leave_former_place(&app, &join, &form)).await?
     };
     if let Some(answer) = answer {
         return Ok(visitor.remember(answer));
@@ -53,7 +53,7 @@ pub(crate) async fn join_queue(
     let page = PageRequest::of(&app, &parts);
     let mut answer = join_with_form(&app, &page, &join, &form).await?;
     if answer.status() == StatusCode::SERVICE_UNAVAILABLE && app.is_draining() {
-        answer = takeover::hand_over(&app, &join, answer).await?;
+        answer = Box::pin(takeover::hand_over(&app, &join, answer)).await?;
     }
     Ok(visitor.remember(answer))
 }
@@ -152,7 +152,8 @@ async fn join_with_form(
         },
         Code::LimitExceeded => {
             let left =
-                action::count_tickets_left(app, &view, session, concert.max_per_person).await?;
+                Box::pin(action::count_tickets_left(app, &view, session, concert.max_per_person))
+                    .await?;
             let text = language.fill("limit-left", [("left", left.into())]);
             concert.max_per_person = u16::try_from(left.max(1)).unwrap_or(concert.max_per_person);
             JoinFormProblems { quantity: Some(text), ..JoinFormProblems::default() }

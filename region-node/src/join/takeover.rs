@@ -61,8 +61,18 @@ pub(crate) async fn forward_to_home(
     app: &AppState,
     join: &ReceivedJoin<'_>,
 ) -> Result<Option<Response>, Refusal> {
+    if join.session.home == app.config.region || join.is_forwarded() {
+        return Ok(None);
+    }
+    Box::pin(forward_or_take_over(app, join)).await
+}
+
+async fn forward_or_take_over(
+    app: &AppState,
+    join: &ReceivedJoin<'_>,
+) -> Result<Option<Response>, Refusal> {
     let home = &join.session.home;
-    if *home == app.config.region || join.is_forwarded() || has_place_here(app, join).await {
+    if has_place_here(app, join).await {
         return Ok(None);
     }
     let is_draining = app.peer_watch.hands_joins_over(home);

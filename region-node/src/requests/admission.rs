@@ -253,7 +253,7 @@ impl BodyMemory {
     {
         let mut body = PartialBody::new(body, max_bytes)?;
         if !body.receive_arrived()? {
-            in_time(limits::BODY_TIMEOUT, self.receive_rest(&mut body)).await?;
+            Box::pin(in_time(limits::BODY_TIMEOUT, self.receive_rest(&mut body))).await?;
         }
         Ok(body.into_bytes())
     }
@@ -356,7 +356,8 @@ mod tests {
     async fn a_body_that_never_ends_is_given_up() {
         let mut body = PartialBody::new(pieces(1, 1, false), 30).unwrap();
         let memory = BodyMemory::new(100);
-        let late = in_time(Duration::from_millis(20), memory.receive_rest(&mut body)).await;
+        let late =
+            Box::pin(in_time(Duration::from_millis(20), memory.receive_rest(&mut body))).await;
         assert_eq!((late.unwrap_err().code(), body.len()), (Code::InvalidRequest, 1));
     }
 

@@ -29,7 +29,8 @@ pub(crate) async fn look_up_or_reclaim(
         return Ok(lookup);
     }
     let reclaimed =
-        reclaim::reclaim(&app.db, view.concert_id(), &queued_request(id), &*app.services).await;
+        Box::pin(reclaim::reclaim(&app.db, view.concert_id(), &queued_request(id), &*app.services))
+            .await;
     app.status_reader.invalidate(view.concert_id(), id.entry);
     reclaimed.map_err(write_error)?;
     reservation_lookup::look_up_uncached(app, view, id).await
@@ -48,7 +49,7 @@ pub(super) async fn count_poll(
     }
     let lookup = reservation_lookup::look_up(app, view, id).await?;
     let detail = if matches!(lookup, ReservationLookup::Queued | ReservationLookup::Lost) {
-        end_reservation(app, view, id, CancelReason::TooManyPolls).await?;
+        Box::pin(end_reservation(app, view, id, CancelReason::TooManyPolls)).await?;
         app.admission.metrics.voided.increment(1);
         "polled far too often (see poll_after_ms); the reservation was voided"
     } else {

@@ -7,6 +7,7 @@ use crate::sessions::authentication;
 use axum::response::Response;
 use bytes::Bytes;
 use common::http::Refusal;
+use futures::FutureExt as _;
 use http::request::Parts;
 use inventory::catalog::concert_view::ConcertView;
 use region_api::{Code, RegionName, ReservationId, Session, Timestamp};
@@ -89,11 +90,20 @@ pub(crate) async fn find_to_read(
     text: &str,
     parts: &Parts,
 ) -> Result<ReadableReservation, Refusal> {
-    let id = match find_reservation(app, session, text).await? {
+    let elsewhere = match find_reservation(app, session, text).await? {
         ReservationHome::ThisRegion(owned) => return Ok(ReadableReservation::Here(owned)),
-        ReservationHome::WrittenOff(id) => return find_written_off(app, id, token, parts).await,
-        ReservationHome::OtherRegion(id) => id,
+        ReservationHome::WrittenOff(id) => find_written_off(app, id, token, parts).boxed(),
+        ReservationHome::OtherRegion(id) => find_in_other_region(app, id, token, parts).boxed(),
     };
+    elsewhere.await
+}
+
+async fn find_in_other_region(
+    app: &AppState,
+    id: ReservationId,
+    token: &str,
+    parts: &Parts,
+) -> Result<ReadableReservation, Refusal> {
     if let Some(copied) = CopiedReservation::find(app, &id).await? {
         return Ok(ReadableReservation::Copied(copied));
     }

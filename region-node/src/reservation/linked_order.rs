@@ -62,9 +62,9 @@ pub(super) async fn answer_link(
         return Err(wrong_key());
     }
     if id.region != app.config.region {
-        return app.peers.forward(&id.region, parts, None, Bytes::new()).await.map(Some);
+        return Box::pin(app.peers.forward(&id.region, parts, None, Bytes::new())).await.map(Some);
     }
-    show_order(app, parts, &id, signed_id, key).await.map(Some)
+    Box::pin(show_order(app, parts, &id, signed_id, key)).await.map(Some)
 }
 
 fn wrong_key() -> Refusal {

@@ -87,9 +87,11 @@ pub(crate) async fn show_reservation(
     let (session, token) = (&visitor.session, &visitor.token);
     let answer = match home::find_to_read(&app, session, token, &text, &parts).await? {
         ReadableReservation::Here(owned) => show(&app, &parts, &visitor, &owned, text).await?,
-        ReadableReservation::Copied(CopiedReservation(tickets)) => {
-            private_page(&app, StatusCode::OK, render_sold_tickets(&app, &parts, &tickets).await?)
-        }
+        ReadableReservation::Copied(CopiedReservation(tickets)) => private_page(
+            &app,
+            StatusCode::OK,
+            Box::pin(render_sold_tickets(&app, &parts, &tickets)).await?,
+        ),
         ReadableReservation::Answered(answer) => answer,
     };
     Ok(visitor.remember(answer))
@@ -125,7 +127,7 @@ async fn show(
             joined_at: Timestamp::from_ms(id.arrival_ms),
             is_back_from_payment: query_value(parts, "from").is_some_and(|page| page == "payment"),
             other_concerts: match reservation.status.is_final() {
-                true => offers(app, &page, &concert).await,
+                true => Box::pin(offers(app, &page, &concert)).await,
                 false => Vec::new(),
             },
             concert: &concert,
@@ -137,7 +139,7 @@ async fn show(
         let order = TicketOrder {
             concert: &concert,
             reservation: &reservation.reservation,
-            tickets: load_tickets(app, visitor, &reservation.tickets).await?,
+            tickets: Box::pin(load_tickets(app, visitor, &reservation.tickets)).await?,
             refunded: reservation.refunded_tickets.clone(),
             first_number: 1,
             quantity: reservation.quantity,

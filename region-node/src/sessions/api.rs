@@ -58,7 +58,7 @@ pub(crate) async fn create_session(
         return Ok(session_response(&app, action::begin_guest(&app, now_ms)));
     }
 
-    let mut session = action::begin_or_renew(&app, &request, earlier, now_ms).await?;
+    let mut session = Box::pin(action::begin_or_renew(&app, &request, earlier, now_ms)).await?;
     let links = request.id_token.and_then(|_| link_guests(&app, &headers, &mut session));
     let mut response = session_response(&app, SignedSession::new(session, &app.keys.load()));
     if let Some(cookie) = links {
