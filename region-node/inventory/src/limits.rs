@@ -86,15 +86,17 @@ pub const SHARED_BATCHES_MAX: usize = 64;
 pub const SHARED_LOCK_WAIT_MAX: Duration = Duration::from_millis(100);
 /// Cancellations in one transaction: some tens of milliseconds of the database.
 pub const CANCEL_BATCH_MAX: usize = 1_000;
-/// Pause after each batch of a concert's cancellations. At 200 a second, ten share a transaction.
+/// Pause after a single cancellation of a concert; longer after a batch. From 20 a second, they
+/// share transactions.
 pub const CANCEL_PAUSE: Duration = Duration::from_millis(50);
 /// Concerts that keep their two tasks for cancellations while these are idle, some kilobytes each.
 pub const CANCEL_CONCERTS_KEPT: usize = 256;
 /// Age of the catalog at which `/readyz` reports the database as unavailable. Joins are still
 /// accepted.
 pub const CATALOG_STALE: Duration = Duration::from_secs(10);
-/// Time during which status requests are collected for one query.
-pub const STATUS_GATHER: Duration = Duration::from_millis(2);
+/// Time during which status requests are collected for one query, once they overlap. Starting the
+/// query costs more than reading a few rows.
+pub const STATUS_GATHER: Duration = Duration::from_millis(20);
 /// Status requests in one query.
 pub const STATUS_BATCH_MAX: usize = 1_000;
 /// Status requests that may wait. Further ones are refused.

@@ -1,4 +1,4 @@
-//! Reads reservations for polls: requests are collected for two milliseconds and answered by one
+//! Reads reservations for polls: overlapping requests are collected briefly and answered by one
 //! query, and results are cached for about a second.
 //!
 //! One task collects requests, and each batch runs in its own task. Final states are cached longer,
@@ -55,7 +55,7 @@ impl StatusReader {
             waiting_max: limits::STATUS_QUEUE_MAX,
             at_once: QUERIES_MAX,
             gather: limits::STATUS_GATHER,
-            pause: Duration::ZERO,
+            pause: limits::STATUS_GATHER,
         };
         let requests = DbBatcher::spawn_with(batches, move |keys: Vec<EntryKey>| {
             let db = db.clone();

@@ -91,7 +91,10 @@ impl CancelBatchers {
         let (for_departures, for_releases) = (services.clone(), services.clone());
         let leave_batch = move |batch: Vec<CancelRequest>| {
             let services = for_departures.clone();
-            async move { cancel::leave_queue(&services.db, concert_id, &batch, true, &*services).await }
+            async move {
+                let db = &services.db;
+                cancel::leave_queue(db, concert_id, &batch, true, &*services).await
+            }
         };
         let release_batch = move |entries: Vec<Entry>| {
             let services = for_releases.clone();

@@ -14,6 +14,8 @@ use tokio::sync::{Semaphore, mpsc, oneshot};
 
 /// Pause after a batch of several requests, so that the next ones can share one.
 const GATHER_PAUSE: Duration = Duration::from_millis(5);
+/// Pauses after one batch of [`DbBatcher::spawn_paced`], so that a buyer hardly notices the wait.
+const PACED_PAUSES_MAX: usize = 5;
 /// How long a request waits for a place in one of the next batches, as for a pooled connection.
 const PLACE_WAIT_MAX: Duration = Duration::from_secs(3);
 
@@ -70,10 +72,10 @@ impl<T: Send + 'static, R: Send + 'static> DbBatcher<T, R> {
     where
         F: Future<Output = Result<Vec<R>, DbError>> + Send + 'static,
     {
-        Self::start(limits, 2, run_batch)
+        Self::start(limits, |size| u32::from(size > 1), run_batch)
     }
 
-    /// Like [`Self::spawn`], with a pause after every batch, even one of a single request. So
+    /// Like [`Self::spawn`], with `pause` for each of the first few requests after every batch. So
     /// requests share batches although each would end before the next one arrives.
     pub fn spawn_paced<F>(
         size_max: usize,
@@ -84,13 +86,14 @@ impl<T: Send + 'static, R: Send + 'static> DbBatcher<T, R> {
         F: Future<Output = Result<Vec<R>, DbError>> + Send + 'static,
     {
         let (waiting_max, gather) = (4 * size_max, Duration::ZERO);
-        Self::start(BatchLimits { size_max, waiting_max, at_once: 1, gather, pause }, 1, run_batch)
+        let limits = BatchLimits { size_max, waiting_max, at_once: 1, gather, pause };
+        Self::start(limits, |size| size.min(PACED_PAUSES_MAX) as u32, run_batch)
     }
 
-    /// Pauses after batches of at least `pausing_size_min` requests.
+    /// `count_pauses` gets the size of a batch.
     fn start<F>(
         limits: BatchLimits,
-        pausing_size_min: usize,
+        count_pauses: fn(usize) -> u32,
         run_batch: impl Fn(Vec<T>) -> F + Send + 'static,
     ) -> Self
     where
@@ -112,9 +115,9 @@ impl<T: Send + 'static, R: Send + 'static> DbBatcher<T, R> {
                     batch.take(size_max).map(|batched| (batched.request, batched.result)).unzip();
                 let results = run_batch(requests);
                 tokio::spawn(async move {
-                    let pauses = waiting.len() >= pausing_size_min && !pause.is_zero();
+                    let pause = pause * count_pauses(waiting.len());
                     send_results(waiting, results.await);
-                    if pauses {
+                    if !pause.is_zero() {
                         tokio::time::sleep(pause).await;
                     }
                     drop(place);
