@@ -22,6 +22,15 @@ async fn connect(from: impl Into<IpAddr>, to: SocketAddr) -> std::io::Result<Tcp
     socket.connect(to).await
 }
 
+/// Sends a command to HAProxy's socket, and returns the answer.
+fn command(proxy: &TestHaproxy, line: &str) -> String {
+    let mut stream = UnixStream::connect(proxy.socket()).unwrap();
+    stream.write_all(format!("{line}\n").as_bytes()).unwrap();
+    let mut shown = String::new();
+    stream.read_to_string(&mut shown).unwrap();
+    shown
+}
+
 /// Share of buyers who get a session and a poll in time. Every buyer has an own address.
 async fn share_of_buyers_served(proxy: &TestHaproxy) -> f64 {
     const BUYERS: u8 = 60;
@@ -119,6 +128,31 @@ async fn event_streams_do_not_block_polls() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_payment_overtakes_a_waiting_poll() {
+    let node = FakeNode::start().await;
+    let proxy = TestHaproxy::start(&[&node], |config| {
+        (config.node_requests_max, config.queue_ms) = (1, 30_000)
+    })
+    .await;
+    let url = format!("{}/v1/reservations/endless", proxy.url);
+    let until_waiting = async |requests: u8| {
+        let line = format!("reservations,node1,{requests},");
+        let stats = || async { command(&proxy, "show stat") };
+        proxy.until(&line, stats, |stats| stats.contains(&line)).await;
+    };
+
+    let _served = proxy.client.get(&url).send().await.unwrap();
+    let _waiting = tokio::spawn(proxy.client.get(&url).send());
+    until_waiting(1).await;
+    let payment = tokio::spawn(proxy.client.post(format!("{url}/payment")).send());
+    until_waiting(2).await;
+
+    // The poll would keep this place for ever.
+    command(&proxy, "set maxconn server reservations/node1 2");
+    assert_eq!(payment.await.unwrap().unwrap().status(), 200);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn half_sent_large_webhooks_do_not_block_event_streams() {
     let node = FakeNode::start().await;
     let proxy = TestHaproxy::start(&[&node], |config| {
@@ -204,15 +238,8 @@ async fn a_household_is_one_client_over_ipv6() {
     let proxy = TestHaproxy::start_with(&[&node], "'127.0.0.1', '::1'", &[], |_| {}, []).await;
     let url = format!("http://[::1]:{}/", proxy.address.port());
     assert_eq!(proxy.client.get(url).send().await.unwrap().status().as_u16(), 200);
-    let table = |name: &str| {
-        let mut stream = UnixStream::connect(proxy.socket()).unwrap();
-        stream.write_all(format!("show table {name}\n").as_bytes()).unwrap();
-        let mut shown = String::new();
-        stream.read_to_string(&mut shown).unwrap();
-        shown
-    };
     for name in ["clients", "sites"] {
-        let shown = table(name);
+        let shown = command(&proxy, &format!("show table {name}"));
         assert!(
             shown.contains("key=:: ") && !shown.contains("key=::1 "),
             "counted by network: {shown}"

@@ -52,6 +52,12 @@ const BUSY_PAGE: &str = include_str!("busy.html");
 const BUSY_PAGE_POLICY: &str =
     "default-src 'none'; style-src 'unsafe-inline'; frame-ancestors 'none'";
 
+/// Lets the requests that need no turn at an overloaded node leave HAProxy's queues first.
+const PRIORITIES: &str = "    # Payments, tickets and webhooks overtake waiting joins and polls.
+    http-request set-priority-class int(-1) if !METH_GET { path_beg /v1/reservations/ /r/ }
+    http-request set-priority-class int(-1) if { path_beg /v1/webhooks/ /v1/tickets/ /tickets/ }
+";
+
 /// Selects the backend of a request.
 const ROUTES: &str = "    # The rest of a large webhook may never arrive.
     use_backend large_bodies if large_body
@@ -134,6 +140,7 @@ impl HaproxyConfig {
         text += &self.request_rules();
         text += &self.page_rules();
         text += &body_rules();
+        text += PRIORITIES;
         text += &security_header_rules();
         if self.acme_client.is_some() {
             text += "    use_backend acme if acme_challenge\n";

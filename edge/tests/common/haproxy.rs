@@ -64,6 +64,7 @@ impl FakeNode {
             .route("/v1/crash", post(crash))
             .route("/readyz", get(readyz))
             .route("/healthz", get(|| async { "alive" }))
+            .route("/v1/reservations/endless", get(events.clone()))
             .route("/v1/reservations/{id}/events", get(events))
             .fallback(serve);
         let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
