@@ -83,17 +83,23 @@ impl<K: Deref<Target = KeyRing>> GuestStock<K> {
 mod tests {
     use super::*;
     use region_api::{MasterKeys, UserId};
+    use std::borrow::Cow;
     use std::collections::HashSet;
 
-    type Stock = GuestStock<&'static KeyRing>;
+    type Stock = GuestStock<Cow<'static, KeyRing>>;
 
-    fn keys(first_byte: u8) -> Arc<&'static KeyRing> {
+    fn keys(first_byte: u8) -> Arc<Cow<'static, KeyRing>> {
         let mut master = MasterKeys::new(&[0, 1, 2, 3, 4].map(|n| [first_byte + n; 32])).unwrap();
         ["east", "west"].iter().for_each(|region| master.add_region(&region.parse().unwrap()));
-        Arc::new(Box::leak(Box::new(master.rings().into_values().next().unwrap())))
+        Arc::new(Cow::Owned(master.rings().into_values().next().unwrap()))
     }
 
-    fn take(stock: &Stock, keys: &Arc<&'static KeyRing>, at_ms: u64, share: bool) -> SignedSession {
+    fn take(
+        stock: &Stock,
+        keys: &Arc<Cow<'static, KeyRing>>,
+        at_ms: u64,
+        share: bool,
+    ) -> SignedSession {
         let home = || "east".parse().unwrap();
         let begin = || Session::begin(UserId::Guest(rand::random()), false, home(), at_ms);
         stock.take(keys, at_ms, || share, begin)
