@@ -51,7 +51,7 @@ pub(crate) async fn join_as(
             return respond_joined(app, &view, joined).await;
         }
     }
-    check_limit_per_person(app, &view, session, &request).await?;
+    check_limit_per_person(app, &view, user, &session.former_guests, &request).await?;
     let need = if request.any_quantity { 1 } else { u64::from(request.quantity) };
     if view.is_sold_out_for(&queue_item.tiers, need) {
         let refusal =
@@ -169,13 +169,18 @@ fn check_sale_open(app: &AppState, view: &ConcertView) -> Result<(), Refusal> {
 async fn check_limit_per_person(
     app: &AppState,
     view: &ConcertView,
-    session: &Session,
+    user: UserHash,
+    former_guests: &[[u8; 16]],
     request: &JoinRequest,
 ) -> Result<(), Refusal> {
+    let mut former_users = Vec::new();
+    for guest in former_guests {
+        former_users.push(buyer_hash(app, view, &UserId::Guest(*guest))?);
+    }
+
     let mut left = u64::from(view.parts().concert.definition.max_per_person);
     let mut known = false;
-    for user in session.users() {
-        let user = buyer_hash(app, view, &user)?;
+    for user in std::iter::once(user).chain(former_users) {
         if !app.catalog.buyers.may_have_bought(view.concert_id(), user) {
             continue;
         }

@@ -49,9 +49,10 @@ impl Cookies {
     /// cookie. `None` if the value is not allowed in a header.
     pub(crate) fn set(&self, name: &str, value: &str, max_age_s: u64) -> Option<HeaderValue> {
         let secure = if self.secure { "; Secure" } else { "" };
-        let text =
-            format!("{name}={value}; Path=/; Max-Age={max_age_s}; HttpOnly; SameSite=Lax{secure}");
-        let mut header = HeaderValue::from_str(&text).ok()?;
+        let (age, flags) = (max_age_s.to_string(), "; HttpOnly; SameSite=Lax");
+        // Allocates once, and the header keeps that memory.
+        let text = [name, "=", value, "; Path=/; Max-Age=", &age, flags, secure].concat();
+        let mut header = HeaderValue::try_from(text).ok()?;
         header.set_sensitive(true);
         Some(header)
     }
