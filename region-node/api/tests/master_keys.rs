@@ -109,7 +109,11 @@ fn golden_shared_signature() {
     let [east, ..] = rings(&master());
     let [first, _] = SignedSession::batch(guests(), &east);
     let lines: Vec<_> = first.token.as_bytes().chunks(80).map(String::from_utf8_lossy).collect();
-    expect_test::expect![[""]].assert_eq(&lines.join("\n"));
+    let expected = expect_test::expect![[r#"
+        EgEBAYvP5WgAAYvP5WgAAYvQAN9ABGVhc3QAAAAAAAAAAAAAAAAAAAAAn5o531ELxeblMfHHUT-xiw.e
+        ast.AtiGkHRLNQnqaF-bILqHJU7UL0U5jBZhku5W0bqOdoZwfh6nNEDQEuSkqTcegnuCcN1mglb4TFSt
+        1HBu6EHybwnvwp45l3M7CuKsqSEFvdqeUXotbBiJ59D7AfxLehmD1WwL5vKgfuSE"#]];
+    expected.assert_eq(&lines.join("\n"));
 }
 
 #[test]
