@@ -33,6 +33,9 @@ pub struct RegionNeeds {
     pub node_processors: u64,
     /// Primaries of Redis.
     pub redis_shards: u64,
+    /// Queue shards of the concert that spread its joins over these primaries.
+    #[serde(default)]
+    pub queue_shards: u64,
     /// Primaries of PostgreSQL. A region has one, so more need more regions.
     pub databases: u64,
 }

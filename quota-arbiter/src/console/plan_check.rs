@@ -70,8 +70,7 @@ fn unmet_needs(needs: &RegionNeeds, nodes: &[NodeCapacity], shards: Option<u16>)
         ("nodes", processors().count() as u64, needed_nodes),
         ("processors", processors().sum(), needed_nodes.saturating_mul(needs.node_processors)),
         ("Redis shards", redis_shards.into(), needs.redis_shards),
-        // A Redis shard without a queue shard of the concert takes none of its joins.
-        ("queue shards", queue_shards.into(), needs.redis_shards),
+        ("queue shards", queue_shards.into(), needs.queue_shards),
         ("databases", 1, needs.databases),
     ];
     let unmet = counts.into_iter().filter(|(_, running, needed)| running < needed);
@@ -113,7 +112,13 @@ mod tests {
 
     #[test]
     fn each_unmet_need_is_named() {
-        let needs = RegionNeeds { nodes: 2, node_processors: 4, redis_shards: 3, databases: 1 };
+        let needs = RegionNeeds {
+            nodes: 2,
+            node_processors: 4,
+            redis_shards: 3,
+            queue_shards: 8,
+            databases: 1,
+        };
         let node =
             NodeCapacity { takes_joins: true, processors: 4, redis_shards: 3, queue_shards: 8 };
         let allocator = NodeCapacity { takes_joins: false, ..node };
@@ -122,7 +127,7 @@ mod tests {
             (needs, allocator, None, "1 of 2 nodes, 4 of 8 processors"),
             (needs, NodeCapacity { processors: 1, ..node }, None, "5 of 8 processors"),
             (needs, NodeCapacity { redis_shards: 1, ..node }, None, "1 of 3 Redis shards"),
-            (needs, node, Some(2), "2 of 3 queue shards"),
+            (needs, node, Some(4), "4 of 8 queue shards"),
             (RegionNeeds { databases: 2, ..needs }, node, None, "1 of 2 databases"),
         ] {
             assert_eq!(unmet_needs(&needs, &[node, second], shards).join(", "), expected);

@@ -181,6 +181,7 @@ async fn report_plan(
             nodes: region.nodes,
             node_processors: plan.assumptions.processors,
             redis_shards: region.redis_shards,
+            queue_shards: if region.redis_shards > 1 { plan.queue_shards } else { 1 },
             databases: region.databases,
         };
         (region.region, needs)

@@ -100,7 +100,13 @@ fn a_plan_passes_only_if_its_regions_report_enough_servers() {
             redis_shards: 1,
             queue_shards: 8,
         });
-        let needs = RegionNeeds { nodes: 1, node_processors: 4, redis_shards: 1, databases: 1 };
+        let needs = RegionNeeds {
+            nodes: 1,
+            node_processors: 4,
+            redis_shards: 1,
+            queue_shards: 1,
+            databases: 1,
+        };
         let plan = PlanReport {
             concert: "ferries".parse().unwrap(),
             buyers: 9_000,
