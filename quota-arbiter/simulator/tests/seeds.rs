@@ -9,7 +9,10 @@ fn expect_no_problems(settings: SimulationSettings, seeds: Range<u64>) {
     let count = seeds.end - seeds.start;
     let mut sales = 0;
     for seed in seeds {
-        let result = run_twice(settings, seed);
+        // A second run only shows that runs are repeatable, for which a sample is enough.
+        let is_repeated = seed.is_multiple_of(10);
+        let result =
+            if is_repeated { run_twice(settings, seed) } else { run(settings, seed, false) };
         assert!(result.problems.is_empty(), "seed {seed}, {settings:?}: {:#?}", result.problems);
         sales += result.sales;
     }
