@@ -62,7 +62,7 @@ pub struct PlanArgs {
     #[arg(long, value_name = "N", requires = "calls_per_s")]
     #[arg(value_parser = value_parser!(u32).range(1..))]
     endpoint_calls_per_s: Option<u32>,
-    /// Output of `bench crowd --tls --json` on your machines, instead of the built-in figures
+    /// Output of `bench crowd --json` on your machines, instead of the built-in figures
     #[arg(long, value_name = "FILE")]
     figures: Option<PathBuf>,
     /// Print only the Helm values of this region
@@ -144,7 +144,7 @@ fn load_figures(file: Option<&Path>) -> Result<CrowdFigures> {
     };
 
     let own = CrowdFigures::read(file).map_err(|error| {
-        let fix = "--figures takes the standard output of `bench crowd --tls --json`";
+        let fix = "--figures takes the standard output of `bench crowd --json`";
         CommandFailure::Usage(format!("{}: {error:#}; {fix}", file.display()))
     })?;
     if own.proxies.is_none() {

@@ -184,6 +184,14 @@ fn figures_are_read_however_they_were_saved() {
 }
 
 #[test]
+fn a_later_run_without_tls_replaces_all_figures_but_those_of_the_proxies() {
+    let with_tls = bench_output();
+    let without_tls = with_tls.replace("proxies", "other").replace(":200", ":100");
+    let figures = CrowdFigures::parse(format!("{with_tls}\n{without_tls}").as_bytes()).unwrap();
+    assert_eq!((figures.nodes.buyer_s, figures.proxies.unwrap().buyer_s), (100e-6, 300e-6));
+}
+
+#[test]
 fn wrong_figures_are_explained() {
     let text = bench_output();
     for (file, expected) in [
