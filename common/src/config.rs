@@ -8,11 +8,12 @@
 use std::path::{Path, PathBuf};
 
 use common_api::{Checked, InvalidField};
+use figment::Metadata;
 use figment::error::Kind;
-use figment::providers::{Env, Serialized};
-use figment::{Figment, Metadata};
+use figment::providers::Env;
 use serde::de::DeserializeOwned;
 
+use crate::legacy::{self, LegacySettings};
 use crate::logging::LogConfig;
 
 /// Variables with a program's prefix that are not configuration keys: the file itself, and the fail
@@ -48,6 +49,9 @@ pub trait ServerConfig: DeserializeOwned + Checked {
     /// prefix.
     const ENV_PREFIX: &'static str;
 
+    /// The program's keys and variables in release afaddab.
+    const LEGACY: LegacySettings = LegacySettings::NONE;
+
     /// All paths in it.
     fn paths(&mut self) -> Vec<&mut PathBuf>;
 
@@ -74,7 +78,7 @@ pub fn parse<C: ServerConfig>(text: &str, file: &Path) -> Result<C, ConfigError>
         .split("__");
     let table: toml::Table =
         text.parse().map_err(|error| ConfigError::in_file("(top level)", file, error))?;
-    let figment = Figment::from(Serialized::defaults(table)).merge(environment);
+    let figment = C::LEGACY.merge(&table, environment, prefix);
     let refuse = |key: String, metadata: Option<&Metadata>, problem: String| {
         let variable = metadata.is_some_and(|metadata| metadata.name.contains("environment"));
         let origin = match variable {
@@ -83,7 +87,7 @@ pub fn parse<C: ServerConfig>(text: &str, file: &Path) -> Result<C, ConfigError>
         };
         ConfigError {
             key: if key.is_empty() { "(top level)".to_owned() } else { key },
-            origin,
+            origin: metadata.and_then(legacy::old_variable_of).unwrap_or(origin),
             problem,
         }
     };
@@ -107,7 +111,7 @@ pub fn parse<C: ServerConfig>(text: &str, file: &Path) -> Result<C, ConfigError>
     })?;
     let folder = file.parent().unwrap_or(Path::new(""));
     for path in config.paths() {
-        *path = folder.join(&*path);
+        *path = C::LEGACY.resolve(&table, folder, path);
     }
     Ok(config)
 }

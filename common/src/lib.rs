@@ -11,6 +11,7 @@ pub mod fail_points;
 pub mod files;
 pub mod http;
 pub mod http_server;
+pub mod legacy;
 pub mod limits;
 pub mod logging;
 mod metric_names;

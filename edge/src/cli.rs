@@ -7,6 +7,7 @@ use crate::admin::parse_network;
 use crate::config::EdgeSettings;
 use crate::config::proxy::ProxySettings;
 use crate::haproxy::proxy;
+use crate::legacy::LegacyEdgeTask;
 use crate::server::{RunningEdge, check};
 use anyhow::Context as _;
 use clap::{Parser, Subcommand};
@@ -46,6 +47,8 @@ enum EdgeTask {
         #[arg(long)]
         check: bool,
     },
+    #[command(flatten)]
+    Legacy(LegacyEdgeTask),
 }
 
 /// Threads for TCP, health checks and the admin port. DNS over UDP has threads of its own.
@@ -67,6 +70,7 @@ pub fn main_from(args: Vec<OsString>) -> anyhow::Result<()> {
     let file = options.config_file::<EdgeSettings>()?;
     match task {
         None => serve(&options, &file),
+        Some(EdgeTask::Legacy(task)) => task.run(&file, || serve(&options, &file)),
         Some(EdgeTask::Proxy { region, check: only_check }) => {
             let config: ProxySettings = options.start()?;
             if only_check || options.check {

@@ -25,6 +25,7 @@ pub mod config_reloader;
 pub mod dns;
 pub mod geo;
 pub mod haproxy;
+mod legacy;
 pub mod limits;
 pub mod name_lookup;
 pub mod net;

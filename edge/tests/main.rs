@@ -9,6 +9,7 @@ mod fuzz;
 mod gdnsd;
 mod haproxy;
 mod haproxy_abuse;
+mod legacy;
 mod proxy;
 mod region_nodes;
 mod reload;

@@ -10,6 +10,7 @@ use std::{
 
 use common::{
     config::{self, ServerConfig, check_rules},
+    legacy::LegacySettings,
     logging::LogConfig,
 };
 use common_api::{Checked, InvalidField};
@@ -182,6 +183,7 @@ fn history_size_max_bytes() -> u64 {
 
 impl ServerConfig for Config {
     const ENV_PREFIX: &'static str = "BOXOFFICE_ARBITER_";
+    const LEGACY: LegacySettings = LegacySettings::ARBITER;
 
     fn paths(&mut self) -> Vec<&mut PathBuf> {
         let TlsFiles { ca_file, certificate_file, key_file } = &mut self.tls;

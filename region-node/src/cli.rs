@@ -36,7 +36,10 @@ pub fn main() -> anyhow::Result<()> {
 
 /// Runs the program with these arguments. The first is its name in help and errors.
 pub fn main_from(args: Vec<OsString>) -> anyhow::Result<()> {
-    let arguments = Arguments::parse_from(args);
+    run(Arguments::parse_from(args)).map_err(common::legacy::advise_upgrade)
+}
+
+fn run(arguments: Arguments) -> anyhow::Result<()> {
     let mut config: Config = common::config::load(&arguments.server.config_file::<Config>()?)?;
     let log = config.log();
     logging::start(&LogConfig { filter: with_moved_targets(&log.filter), format: log.format });

@@ -22,6 +22,7 @@ pub use redis::RedisConfig;
 pub use telemetry::TelemetryConfig;
 
 use common::config::{self, ServerConfig, check_rules};
+use common::legacy::LegacySettings;
 use common::logging::LogConfig;
 use common::reloaded::Reloaded;
 use common::secret_versions::SecretVersions;
@@ -238,6 +239,7 @@ impl Default for IntakeConfig {
 
 impl ServerConfig for Config {
     const ENV_PREFIX: &'static str = "BOXOFFICE_NODE_";
+    const LEGACY: LegacySettings = LegacySettings::NODE;
 
     fn paths(&mut self) -> Vec<&mut PathBuf> {
         let Self { state_dir, admin, postgres, redis, keys, payments, mail, arbiter, .. } = self;

@@ -123,6 +123,9 @@ impl Default for HttpMetrics {
     fn default() -> Self {
         // Installs the recorder before the handles below are registered.
         let is_enabled = recorder().is_some();
+        // Exported from the start, so that a rate includes the first events.
+        counter!("boxoffice_http_forwarded_total").increment(0);
+        counter!("boxoffice_http_refused_total", "kind" => "join").increment(0);
         Self {
             is_enabled,
             join: RouteMetrics::new("join"),

@@ -6,6 +6,7 @@
 
 mod containers;
 mod edge;
+mod legacy_settings;
 mod packages;
 mod programs;
 mod region;

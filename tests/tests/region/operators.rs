@@ -31,6 +31,9 @@ async fn operators_can_read_the_status_the_ledger_and_the_metrics() {
     let metrics = get("/metrics").await.text();
     for line in [
         "# HELP boxoffice_http_requests_total ",
+        "\nboxoffice_http_inflight ",
+        "\nboxoffice_http_passed_on_total 0\n",
+        "\nboxoffice_http_refused_total{",
         "boxoffice_queue_estimated_wait_seconds{concert=\"demo\"} 0\n",
         "boxoffice_tickets_held_total{concert=\"demo\"} 0\n",
     ] {
