@@ -13,6 +13,7 @@ pub mod guest_links;
 mod hash_tree;
 pub mod key_pairs;
 pub mod keys;
+pub mod legacy;
 pub mod limits;
 mod master_keys;
 pub mod names;

@@ -7,6 +7,7 @@ mod common;
 mod formats;
 mod keys;
 mod ledger_pages;
+mod legacy_tickets;
 mod master_keys;
 mod money;
 mod order_numbers;
