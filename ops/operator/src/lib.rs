@@ -21,6 +21,7 @@ pub mod excess_orders;
 pub mod failover;
 mod failure;
 pub mod keys;
+pub mod legacy;
 pub mod load_command;
 pub mod mail_viewer;
 pub mod output;

@@ -3,6 +3,7 @@
 //! Only the ticket's region knows whether the ticket is void or was already used.
 //! [`ticket_refund`] has `ops ticket refund`.
 
+use crate::legacy::ticket_check::LegacyTicketCheck;
 use crate::ticket_copies::{self, RefundCopyArgs};
 use crate::ticket_refund::{self, RefundArgs};
 use crate::{CommandContext, CommandFailure, output};
@@ -37,6 +38,10 @@ struct CheckArgs {
     /// File with the public keys of all regions: `ticket-public-keys.pem` beside the master keys
     #[arg(long = "key", value_name = "PEM")]
     keys_file: PathBuf,
+    /// List of the codes of release afaddab [default: `legacy-tickets.json` beside the keys, or in
+    /// the home's `secrets`]
+    #[arg(long, value_name = "FILE")]
+    legacy_tickets: Option<PathBuf>,
 }
 
 /// Runs the subcommand.
@@ -50,9 +55,17 @@ pub async fn run(context: &CommandContext, args: TicketArgs) -> Result<()> {
 
 /// Prints the result. A ticket that is not genuine is a failed check.
 fn check_code(context: &CommandContext, args: &CheckArgs) -> Result<()> {
-    let keys = read_ticket_keys(&args.keys_file)
-        .map_err(|error| CommandFailure::Usage(format!("{error:#}")))?;
-    let checked = TicketCode::verify_issuer(ScannedCode::new(&read(&args.code)?).as_str(), &keys);
+    let scanned = ScannedCode::new(&read(&args.code)?);
+    let (text, list_file) = (scanned.as_str(), args.legacy_tickets.as_deref());
+    let checked = match LegacyTicketCheck::open(&context.home, &args.keys_file, list_file, text)? {
+        Some(legacy) => legacy.verify(text),
+        None => {
+            let keys = read_ticket_keys(&args.keys_file)
+                .map_err(|error| CommandFailure::Usage(format!("{error:#}")))?;
+            TicketCode::verify_issuer(text, &keys)
+        }
+    };
+
     if context.json {
         output::json(&match &checked {
             Ok(code) => {
@@ -109,7 +122,11 @@ mod tests {
             holder: [1; 16],
         };
         let check = |code: &str, key: &Path| {
-            let args = CheckArgs { code: code.to_owned(), keys_file: key.to_owned() };
+            let args = CheckArgs {
+                code: code.to_owned(),
+                keys_file: key.to_owned(),
+                legacy_tickets: None,
+            };
             let ended = check_code(&CommandContext { json: false, home: home.clone() }, &args);
             ended.map_err(|error| (CommandFailure::exit_code(&error), error.to_string()))
         };

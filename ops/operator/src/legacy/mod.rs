@@ -1,0 +1,3 @@
+//! Data of release afaddab: `ops upgrade`, and the parts of other commands that read such data.
+
+pub(crate) mod ticket_check;
