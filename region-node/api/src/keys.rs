@@ -19,8 +19,11 @@ use hmac::{Hmac, KeyInit as _, Mac as _};
 use region_keys::{RegionKeys, RegionPublicKeys};
 use serde::{Deserialize, Serialize};
 use sha2::Sha256;
+use std::any::Any;
 use std::collections::BTreeMap;
 use std::fmt;
+use std::panic::RefUnwindSafe;
+use std::sync::Arc;
 use subtle::ConstantTimeEq as _;
 use zeroize::{Zeroize as _, Zeroizing};
 
@@ -141,7 +144,7 @@ struct SigningKey {
 }
 
 #[derive(Clone)]
-struct PurposeKeys {
+pub(crate) struct PurposeKeys {
     /// Number of the key that signs.
     current: KeyId,
     keys: Vec<SigningKey>,
@@ -154,12 +157,20 @@ pub struct KeyRing {
     purposes: [PurposeKeys; 5],
     /// `None` in the master keys.
     pub(crate) region: Option<RegionKeys>,
+    pub(crate) earlier_release: Option<Arc<dyn EarlierRelease>>,
+}
+
+/// The data that [`crate::legacy`] attaches to a ring. A trait, because that module builds on this
+/// one.
+pub(crate) trait EarlierRelease: Any + Send + Sync + RefUnwindSafe {
+    /// Whether the text is an old id of a converted reservation in the ring's region.
+    fn has_issued_id(&self, text: &str, ring: &KeyRing) -> bool;
 }
 
 /// A secret as base64.
 #[derive(Serialize, Deserialize)]
 #[serde(transparent)]
-struct SecretText(String);
+pub(crate) struct SecretText(pub(crate) String);
 
 impl Drop for SecretText {
     fn drop(&mut self) {
@@ -169,18 +180,18 @@ impl Drop for SecretText {
 
 #[derive(Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-struct PurposeKeysFile {
-    current: KeyId,
-    keys: BTreeMap<KeyId, SecretText>,
+pub(crate) struct PurposeKeysFile {
+    pub(crate) current: KeyId,
+    pub(crate) keys: BTreeMap<KeyId, SecretText>,
 }
 
 #[derive(Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct KeyRingFile {
-    reservation: PurposeKeysFile,
-    session: PurposeKeysFile,
-    user: PurposeKeysFile,
-    identity: PurposeKeysFile,
+    pub(crate) reservation: PurposeKeysFile,
+    pub(crate) session: PurposeKeysFile,
+    pub(crate) user: PurposeKeysFile,
+    pub(crate) identity: PurposeKeysFile,
     ticket: PurposeKeysFile,
     #[serde(skip_serializing_if = "Option::is_none")]
     region: Option<RegionKeys>,
@@ -198,7 +209,8 @@ impl KeyRing {
             })
         };
         let [a, b, c, d, e] = KeyPurpose::ALL.map(keys);
-        KeyRing { purposes: [a?, b?, c?, d?, e?], region: None }.check_distinct()
+        KeyRing { purposes: [a?, b?, c?, d?, e?], region: None, earlier_release: None }
+            .check_distinct()
     }
 
     /// Reads the key ring's file.
@@ -214,7 +226,7 @@ impl KeyRing {
             PurposeKeys::from_file(KeyPurpose::Identity, &file.identity)?,
             PurposeKeys::from_file(KeyPurpose::Ticket, &file.ticket)?,
         ];
-        KeyRing { purposes, region: file.region }.check_distinct()
+        KeyRing { purposes, region: file.region, earlier_release: None }.check_distinct()
     }
 
     /// Writes the key ring's file. It must be readable by its owner only.
@@ -387,7 +399,7 @@ impl KeyRing {
     }
 
     fn keyed_hmac(&self, purpose: KeyPurpose, key: KeyId) -> Option<Hmac<Sha256>> {
-        self.purposes[purpose as usize].find(key).map(|key| key.keyed_hmac.clone())
+        self.purposes[purpose as usize].keyed_hmac(key)
     }
 
     /// Refuses a ring in which two keys have the same secret.
@@ -417,7 +429,10 @@ impl fmt::Debug for KeyRing {
 }
 
 impl PurposeKeys {
-    fn from_file(purpose: KeyPurpose, file: &PurposeKeysFile) -> Result<Self, KeyRingError> {
+    pub(crate) fn from_file(
+        purpose: KeyPurpose,
+        file: &PurposeKeysFile,
+    ) -> Result<Self, KeyRingError> {
         let key = |(&id, text): (&KeyId, &SecretText)| {
             let secret = STANDARD.decode(&text.0);
             let secret = secret.map_err(|_| KeyRingError::BadSecret { purpose, key: id })?;
@@ -432,6 +447,10 @@ impl PurposeKeys {
             return Err(KeyRingError::Full { purpose });
         }
         Ok(keys)
+    }
+
+    pub(crate) fn keyed_hmac(&self, id: KeyId) -> Option<Hmac<Sha256>> {
+        self.find(id).map(|key| key.keyed_hmac.clone())
     }
 
     fn find(&self, id: KeyId) -> Option<&SigningKey> {

@@ -108,10 +108,16 @@ impl ReservationId {
         seal::finish(SealKind::Reservation, ring, writer)
     }
 
-    /// Checks the signature with any key of the ring, then reads the fields.
+    /// Checks the signature with any key of the ring, then reads the fields. Also accepts the old
+    /// ids of a ring with [converted data](crate::legacy).
     pub fn parse(text: &str, ring: &KeyRing) -> Result<ReservationId, ReservationIdError> {
         let mut buffer = [0; MAX_BYTES];
-        let body = seal::open(SealKind::Reservation, text, ring, &mut buffer)?;
+        let is_old =
+            || ring.earlier_release.as_ref().is_some_and(|it| it.has_issued_id(text, ring));
+        let body = match seal::open(SealKind::Reservation, text, ring, &mut buffer) {
+            Err(_) if is_old() => return Self::parse_unverified(text),
+            opened => opened?,
+        };
         let id = Self::read(body).ok_or(ReservationIdError::Contents)?;
         if id.is_in_bounds() { Ok(id) } else { Err(ReservationIdError::Contents) }
     }

@@ -131,8 +131,8 @@ fn root_message(root: TreeHash) -> Vec<u8> {
 /// A decoded text whose HMAC was not checked yet.
 pub(crate) struct UncheckedText<'a> {
     /// Head and body.
-    message: &'a [u8],
-    tag: &'a [u8; TAG_BYTES],
+    pub(crate) message: &'a [u8],
+    pub(crate) tag: &'a [u8; TAG_BYTES],
     pub(crate) key: u8,
     pub(crate) body: &'a [u8],
 }

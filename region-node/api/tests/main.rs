@@ -8,6 +8,7 @@ mod formats;
 mod keys;
 mod ledger_pages;
 mod legacy_tickets;
+mod legacy_keys;
 mod master_keys;
 mod money;
 mod order_numbers;
