@@ -9,6 +9,7 @@ mod telemetry;
 #[cfg(test)]
 mod tests;
 
+pub use crate::legacy::key_files::LegacyConfig;
 pub use common::config::ConfigError;
 pub use common::secrets::Secret;
 pub use inventory::peers::peer_tls::PeerPortConfig;
@@ -81,6 +82,10 @@ pub struct Config {
     pub intake: IntakeConfig,
     /// Signing keys.
     pub keys: KeysConfig,
+    /// The files that `cargo ops upgrade` writes for an installation of release afaddab. A node
+    /// reads them when it starts.
+    #[serde(default)]
+    pub legacy: LegacyConfig,
     /// The payment provider. Without it, only free concerts sell.
     #[serde(default)]
     pub payments: PaymentProviderConfig,
@@ -257,6 +262,7 @@ impl ServerConfig for Config {
         paths.extend([&mut postgres.ca_file, &mut redis.ca_file].into_iter().flatten());
         paths.extend(admin.tls.iter_mut().flat_map(AdminTls::paths));
         paths.extend(mail.as_mut().and_then(|mail| mail.password_file.as_mut()));
+        paths.extend(self.legacy.paths());
         paths.extend(self.telemetry.otlp_headers_file.as_mut());
         paths.extend(self.seller_webhook.as_mut().map(|webhook| &mut webhook.secret_file));
         if let Some(ArbiterClientConfig { ca_file, certificate_file, key_file, .. }) = arbiter {
@@ -401,6 +407,12 @@ impl Config {
         authority("redis.ca_file", redis.ca_file.as_deref())?;
         let Self { region, peers, peer_nodes, state_dir, .. } = self;
         let peer_tls = |port| PeerTls::watch_with_nodes(region, port, peers, peer_nodes, state_dir);
+        let ring_file = KeyRingFile {
+            path: self.keys.ring_file.clone(),
+            state_dir: state_dir.clone(),
+            region: region.clone(),
+            peers: peers.keys().cloned().collect(),
+        };
         Ok(NodeSecrets {
             peer_tls: self.peer_port.as_ref().map(peer_tls).transpose()?,
             admin_tls: AdminTls::acceptor("admin.tls", self.admin.tls.as_ref())?,
@@ -413,12 +425,7 @@ impl Config {
                 "redis.password_file",
                 redis.password_file.as_deref(),
             )?,
-            keys: NodeKeys::watch(KeyRingFile {
-                path: self.keys.ring_file.clone(),
-                state_dir: self.state_dir.clone(),
-                region: self.region.clone(),
-                peers: self.peers.keys().cloned().collect(),
-            })?,
+            keys: NodeKeys::watch_with_converted(ring_file, self.legacy.read()?)?,
             otlp_headers: self.telemetry.read_otlp_headers()?,
             payment_key: payments
                 .watch_secret("payments.secret_key_file", &payments.secret_key_file)?,

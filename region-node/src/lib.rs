@@ -16,6 +16,7 @@ mod former_paths;
 mod health;
 pub mod http;
 mod join;
+mod legacy;
 pub mod limits;
 pub mod metrics;
 mod more_time;

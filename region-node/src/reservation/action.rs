@@ -3,6 +3,7 @@
 use super::home::{OwnedReservation, is_written_off};
 use super::reservation_lookup::{self, ReservationLookup};
 use crate::app::AppState;
+use crate::legacy::guests;
 use common::http::Refusal;
 use inventory::allocator::allocate::QueuedRequest;
 use inventory::catalog::concert_view::ConcertView;
@@ -27,6 +28,9 @@ pub(crate) async fn look_up_or_reclaim(
     let lookup = reservation_lookup::look_up(app, view, id).await?;
     if !matches!(lookup, ReservationLookup::Lost) {
         return Ok(lookup);
+    }
+    if !guests::may_reclaim(&app.keys.load(), id) {
+        return Ok(ReservationLookup::Rejected(ReservationReason::RegionLost));
     }
     let reclaimed =
         Box::pin(reclaim::reclaim(&app.db, view.concert_id(), &queued_request(id), &*app.services))

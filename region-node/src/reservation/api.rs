@@ -45,7 +45,7 @@ pub(crate) async fn handle_poll(app: &AppState, text: &str, parts: &Parts) -> Re
 }
 
 async fn poll(app: &AppState, text: &str, parts: &Parts) -> Result<Response, Refusal> {
-    let caller = authentication::authenticate(app, &parts.headers)?;
+    let caller = authentication::authenticate_for_reservation(app, &parts.headers, text)?;
     let (session, token) = (&caller.session, caller.token);
     let owned = match find_to_read(app, session, token, text, parts).await? {
         ReadableReservation::Here(owned) => owned,

@@ -40,7 +40,7 @@ pub(crate) async fn stream_events(
     PathParam(text): PathParam,
     parts: Parts,
 ) -> Result<Response, Refusal> {
-    let caller = authentication::authenticate(&app, &parts.headers)?;
+    let caller = authentication::authenticate_for_reservation(&app, &parts.headers, &text)?;
     let too_many_streams = || Refusal::overloaded("too many event streams; poll instead");
     let OwnedReservation { id, view } =
         match home::find_reservation(&app, &caller.session, &text).await? {

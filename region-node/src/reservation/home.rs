@@ -3,6 +3,7 @@
 use super::copied_reservations::CopiedReservation;
 use crate::app::AppState;
 use crate::concerts::lookup;
+use crate::legacy::guests;
 use crate::sessions::authentication;
 use axum::response::Response;
 use bytes::Bytes;
@@ -48,6 +49,7 @@ pub(crate) async fn find_reservation(
         return Ok(ReservationHome::OtherRegion(id));
     }
     let view = lookup::find_concert(app, id.concert.as_str()).await?;
+    guests::check_rejection(&app.keys.load(), &id, || view.range_rejection(&id).is_some())?;
     Ok(ReservationHome::ThisRegion(OwnedReservation { id, view }))
 }
 
@@ -169,7 +171,8 @@ pub(crate) async fn change_owned(
     body: Bytes,
     change: impl AsyncFnOnce(OwnedReservation) -> Result<Response, Refusal>,
 ) -> Result<Response, Refusal> {
-    let caller = authentication::authenticate_change(app, &parts.headers)?;
+    let caller = authentication::authenticate_for_reservation(app, &parts.headers, text)?;
+    caller.check_origin(app, &parts.headers)?;
     match find_or_forward(app, &caller.session, caller.token, text, parts, body).await? {
         FoundReservation::Here(owned) => change(owned).await,
         FoundReservation::Answered(answer) => Ok(answer),

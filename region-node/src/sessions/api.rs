@@ -25,7 +25,7 @@ use std::sync::Arc;
 use store::clock;
 
 use super::action;
-use super::authentication::{self, Cookies};
+use super::authentication::{self, Cookies, SentSession};
 use crate::app::AppState;
 use crate::limits;
 use crate::requests::credentials::OperatorName;
@@ -100,27 +100,27 @@ fn renewable_session(
     headers: &HeaderMap,
     now_ms: u64,
 ) -> Result<Option<Session>, Refusal> {
-    let Some((token, by_cookie)) =
-        authentication::session_token(headers, Cookies::of(app.config.uses_https()))
+    let Some(SentSession { verified, by_cookie, .. }) =
+        authentication::sent_session(app, headers, now_ms)
     else {
         return Ok(None);
     };
-    match Session::verify(token, &app.keys.load(), now_ms) {
+    match verified {
         // Pages of other origins may neither renew, end nor read a session.
-        Ok(_)
+        Some(_)
             if by_cookie
                 && !authentication::is_same_origin(headers, &app.config.public.base_url) =>
         {
             Err(authentication::foreign_page())
         }
-        Ok(VerifiedSession::Fresh(session) | VerifiedSession::Renewable(session))
+        Some(VerifiedSession::Fresh(session) | VerifiedSession::Renewable(session))
             if !authentication::is_revoked(app, &session) =>
         {
             Ok(Some(session))
         }
-        Ok(_) | Err(_) if by_cookie => Ok(None),
-        Ok(_) => Err(authentication::session_ended()),
-        Err(_) => {
+        _ if by_cookie => Ok(None),
+        Some(_) => Err(authentication::session_ended()),
+        None => {
             Err(Refusal::new(Code::Unauthenticated, "the session is not valid or expired long ago"))
         }
     }
@@ -132,9 +132,7 @@ fn remembered_guest(
     headers: &HeaderMap,
     now_ms: u64,
 ) -> Result<Option<Recovery>, Refusal> {
-    let cookie = authentication::cookie(headers, Cookies::of(app.config.uses_https()).recovery);
-    let recovery =
-        cookie.and_then(|cookie| Recovery::verify(cookie, &app.keys.load(), now_ms).ok());
+    let recovery = authentication::sent_recovery(app, headers, now_ms);
     let ended = |recovery: &Recovery| {
         let (revocations, guest) = (&app.catalog.revocations, UserId::Guest(recovery.guest));
         revocations.contains(&app.keys.load(), &guest, recovery.signed_in_at_ms)

@@ -8,11 +8,12 @@ use common::http::{Refusal, bearer_token};
 use http::header::{COOKIE, HOST, ORIGIN};
 use http::{HeaderMap, HeaderName, HeaderValue};
 use region_api::session::VerifiedSession;
-use region_api::{Code, Session};
+use region_api::{Code, Recovery, ReservationId, Session};
 use store::clock;
 use url::Url;
 
 use crate::app::AppState;
+use crate::legacy::guests::{self, OldSession};
 
 /// Names and attributes of this site's cookies.
 pub(crate) struct Cookies {
@@ -66,7 +67,27 @@ pub(crate) struct AuthenticatedCaller<'a> {
     pub(crate) session: Session,
     /// The session token, for forwarding to another region.
     pub(crate) token: &'a str,
+    /// The session is of release afaddab, and counts only for converted concerts.
+    pub(crate) is_old: bool,
     by_cookie: bool,
+}
+
+impl AuthenticatedCaller<'_> {
+    /// Refuses a change with a cookie from a page of another site.
+    pub(crate) fn check_origin(&self, app: &AppState, headers: &HeaderMap) -> Result<(), Refusal> {
+        if self.by_cookie && !is_same_origin(headers, &app.config.public.base_url) {
+            return Err(foreign_page());
+        }
+        Ok(())
+    }
+}
+
+/// The session token of a request that may renew it.
+pub(super) struct SentSession<'a> {
+    pub(super) token: &'a str,
+    pub(super) by_cookie: bool,
+    /// `None` if the token is invalid. Revocations are not checked.
+    pub(super) verified: Option<VerifiedSession>,
 }
 
 /// Authenticates a request that changes nothing.
@@ -79,11 +100,12 @@ pub(crate) fn authenticate<'a>(
     match Session::verify(token, &app.keys.load(), clock::now_ms()) {
         Ok(VerifiedSession::Fresh(session)) if is_revoked(app, &session) => Err(session_ended()),
         Ok(VerifiedSession::Fresh(session)) => {
-            Ok(AuthenticatedCaller { session, token, by_cookie })
+            Ok(AuthenticatedCaller { session, token, is_old: false, by_cookie })
         }
         Ok(VerifiedSession::Renewable(_)) => {
             Err(unauthenticated("the session has expired: POST /v1/session renews it"))
         }
+        Err(_) if old_session(app, headers).is_some() => Err(guests::renewal_needed()),
         Err(_) => Err(unauthenticated("the session is not valid")),
     }
 }
@@ -94,10 +116,67 @@ pub(crate) fn authenticate_change<'a>(
     headers: &'a HeaderMap,
 ) -> Result<AuthenticatedCaller<'a>, Refusal> {
     let caller = authenticate(app, headers)?;
-    if caller.by_cookie && !is_same_origin(headers, &app.config.public.base_url) {
-        return Err(foreign_page());
+    caller.check_origin(app, headers)?;
+    Ok(caller)
+}
+
+/// Like [`authenticate`], and accepts an unexpired old session. The caller must check its concert.
+pub(crate) fn authenticate_also_old<'a>(
+    app: &AppState,
+    headers: &'a HeaderMap,
+) -> Result<AuthenticatedCaller<'a>, Refusal> {
+    authenticate(app, headers).or_else(|refusal| match old_session(app, headers) {
+        Some(old) if is_revoked(app, &old.session) => Err(session_ended()),
+        Some(OldSession { session, token, by_cookie })
+            if clock::now_ms() < session.expires_at_ms =>
+        {
+            Ok(AuthenticatedCaller { session, token, is_old: true, by_cookie })
+        }
+        _ => Err(refusal),
+    })
+}
+
+/// Like [`authenticate`], for a request about the reservation with this id.
+pub(crate) fn authenticate_for_reservation<'a>(
+    app: &AppState,
+    headers: &'a HeaderMap,
+    id: &str,
+) -> Result<AuthenticatedCaller<'a>, Refusal> {
+    let caller = authenticate_also_old(app, headers)?;
+    if caller.is_old {
+        guests::check_concert(&app.keys.load(), &ReservationId::parse_unverified(id)?.concert)?;
     }
     Ok(caller)
+}
+
+/// Finds and verifies the session token of a request. An old session always needs a renewal.
+pub(super) fn sent_session<'a>(
+    app: &AppState,
+    headers: &'a HeaderMap,
+    now_ms: u64,
+) -> Option<SentSession<'a>> {
+    let sent = session_token(headers, Cookies::of(app.config.uses_https()));
+    let verified =
+        sent.and_then(|(token, _)| Session::verify(token, &app.keys.load(), now_ms).ok());
+    if verified.is_none()
+        && let Some(OldSession { session, token, by_cookie }) = old_session(app, headers)
+    {
+        let verified = Some(VerifiedSession::Renewable(session));
+        return Some(SentSession { token, by_cookie, verified });
+    }
+    sent.map(|(token, by_cookie)| SentSession { token, by_cookie, verified })
+}
+
+/// Finds and verifies the recovery cookie of a request. Revocations are not checked.
+pub(super) fn sent_recovery(app: &AppState, headers: &HeaderMap, now_ms: u64) -> Option<Recovery> {
+    cookie(headers, Cookies::of(app.config.uses_https()).recovery)
+        .and_then(|token| Recovery::verify(token, &app.keys.load(), now_ms).ok())
+        .or_else(|| guests::find_recovery(&app.keys.load(), |name| cookie(headers, name), now_ms))
+}
+
+fn old_session<'a>(app: &AppState, headers: &'a HeaderMap) -> Option<OldSession<'a>> {
+    let (bearer, now_ms) = (bearer_token(headers), clock::now_ms());
+    guests::find_session(&app.keys.load(), bearer, |name| cookie(headers, name), now_ms)
 }
 
 pub(super) fn foreign_page() -> Refusal {

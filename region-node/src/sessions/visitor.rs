@@ -8,11 +8,10 @@ use common::http::{Refusal, bearer_token};
 use http::header::SET_COOKIE;
 use http::{HeaderMap, HeaderValue};
 use region_api::session::VerifiedSession;
-use region_api::{Code, Recovery, Session, SignedSession};
+use region_api::{Code, Session, SignedSession};
 use store::clock;
 
-use super::authentication::{self, Cookies};
-use super::{action, api};
+use super::{action, api, authentication};
 use crate::app::AppState;
 
 /// A visitor with a valid session.
@@ -28,10 +27,9 @@ impl PageVisitor {
     /// Finds the session of a request; renews an old one. `None` for somebody new.
     pub(crate) fn of(app: &AppState, headers: &HeaderMap) -> Option<Self> {
         let now_ms = clock::now_ms();
-        let cookies = Cookies::of(app.config.uses_https());
-        let token = authentication::session_token(headers, cookies).map(|(token, _)| token);
-        let session = token.and_then(|token| Session::verify(token, &app.keys.load(), now_ms).ok());
-        let session = session.filter(|session| {
+        let sent = authentication::sent_session(app, headers, now_ms);
+        let token = sent.as_ref().map(|sent| sent.token);
+        let session = sent.and_then(|sent| sent.verified).filter(|session| {
             let (VerifiedSession::Fresh(session) | VerifiedSession::Renewable(session)) = session;
             !authentication::is_revoked(app, session)
         });
@@ -44,8 +42,7 @@ impl PageVisitor {
                 Some(Self::begin(app, session.renewed(now_ms)))
             }
             _ => {
-                let cookie = authentication::cookie(headers, cookies.recovery)?;
-                let recovery = Recovery::verify(cookie, &app.keys.load(), now_ms).ok()?;
+                let recovery = authentication::sent_recovery(app, headers, now_ms)?;
                 let session = recovery.session(now_ms);
                 (!authentication::is_revoked(app, &session)).then(|| Self::begin(app, session))
             }

@@ -31,12 +31,12 @@ pub(crate) async fn get_ticket(
     PathParam(name): PathParam,
     parts: Parts,
 ) -> Result<Response, Refusal> {
-    let caller = authentication::authenticate(&app, &parts.headers)?;
+    let caller = authentication::authenticate_also_old(&app, &parts.headers)?;
     let (number, as_picture) = match name.strip_suffix(".svg") {
         Some(number) => (number, true),
         None => (name.as_str(), false),
     };
     let number: Uuid = number.parse().map_err(|_| Refusal::not_found("ticket"))?;
-    let here = show_ticket(&app, &caller.session, number, as_picture).await;
+    let here = show_ticket(&app, &caller, number, as_picture).await;
     or_elsewhere(&app, &parts, caller.token, here).await
 }

@@ -1,0 +1,4 @@
+//! Requests and settings of release afaddab.
+
+pub(crate) mod guests;
+pub(crate) mod key_files;
