@@ -13,6 +13,7 @@ pub mod edge_client;
 pub mod edge_config;
 pub mod home;
 pub mod layout;
+pub mod legacy;
 pub mod node_config;
 pub mod secrets;
 

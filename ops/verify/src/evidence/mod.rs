@@ -16,7 +16,7 @@ use anyhow::{Context, Result, bail};
 use arbiter_api::{ClusterView, RegionsView};
 use cluster::arbiter_client::ArbiterClient;
 use cluster::client::AdminAccess;
-use cluster::secrets::read_master_keys;
+use cluster::legacy::old_ids::read_all_keys;
 use cluster::{ArbiterAccess, ClusterFile};
 use futures::{StreamExt as _, TryStreamExt as _};
 use load::crowd_journal::{self, CrowdRecord};
@@ -52,7 +52,7 @@ impl AuditSources {
         concert: Option<ConcertName>,
         records: Vec<PathBuf>,
     ) -> Result<Self> {
-        let keys = read_master_keys(cluster.required_master_keys_file()?)?;
+        let keys = read_all_keys(cluster.required_master_keys_file()?)?;
         Self::with_keys(cluster, concert, records, keys)
     }
 
@@ -66,7 +66,7 @@ impl AuditSources {
         let unused = MasterKeys::new(&rand::random())?;
         let mut sources = Self::with_keys(cluster, concert, records, unused)?;
         if !sources.records.is_empty() {
-            sources.keys = read_master_keys(cluster.required_master_keys_file()?)?;
+            sources.keys = read_all_keys(cluster.required_master_keys_file()?)?;
         }
         Ok(sources)
     }
