@@ -12,6 +12,8 @@ const ANSWER_KEPT_MS = 2000;
 const PICTURE_MAX_PIXELS = 800;
 // First byte of ticket codes.
 const TICKET_VERSION = 0x18;
+// The same in release afaddab, and the length of the digests of its codes.
+const LEGACY_VERSION = 0x15, LEGACY_DIGEST_BYTES = 16;
 
 const find = id => document.getElementById(id);
 const load = (name, absent) => JSON.parse(localStorage.getItem(name)) ?? absent;
@@ -37,7 +39,19 @@ async function isSigned(message, signature, signers) {
   return checks.includes(true);
 }
 
+/**
+ * @param {string} code of release afaddab (region-node/api/src/legacy/tickets.rs)
+ * @returns {Promise<boolean>} whether it was issued for the concert of the list
+ */
+async function isListed(code) {
+  // Drops only the characters that `atob` ignores, so that the digest covers all that was decoded.
+  const hash = await crypto.subtle.digest('SHA-256', new TextEncoder().encode(code.replace(/[\s=]/g, '')));
+  const digest = btoa(String.fromCharCode(...new Uint8Array(hash, 0, LEGACY_DIGEST_BYTES)));
+  return !!list.legacy_digests?.includes(digest.replace(/\+/g, '-').replace(/\//g, '_').replace(/=/g, ''));
+}
+
 // Reads a ticket code (region-node/api/src/ticket_code.rs). Returns nothing unless the region that it names signed it.
+// A code of release afaddab names no region. If the list lacks it, it is unproven: only a region can accept it.
 async function readTicket(code) {
   let bytes;
   try { bytes = fromBase64(code) } catch { return }
@@ -45,12 +59,14 @@ async function readTicket(code) {
   const tierAt = 34 + message[33], regionAt = tierAt + 1 + message[tierAt];
   const region = toText(message.subarray(regionAt + 1));
   const signers = keys.filter(signer => signer.region === region);
-  if (message[0] !== TICKET_VERSION || !await isSigned(message, bytes.subarray(-64), signers)) return;
+  const isLegacy = message[0] === LEGACY_VERSION && regionAt === message.length;
+  if (!isLegacy && (message[0] !== TICKET_VERSION || !await isSigned(message, bytes.subarray(-64), signers))) return;
   const digits = Array.from(message.subarray(1, 17), byte => byte.toString(16).padStart(2, '0')).join('');
   return {
     id: digits.replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-'),
     concert: toText(message.subarray(34, tierAt)),
     tier: toText(message.subarray(tierAt + 1, regionAt)),
+    isUnproven: isLegacy && !await isListed(code),
   };
 }
 
@@ -62,7 +78,7 @@ function ask(path, options, timeoutMs = ANSWER_MAX_MS) {
 /**
  * Returns the region's answer, or nothing if there is none.
  * @param {string} route below /v1/tickets/
- * @param {{ code: string, cause?: string }} body
+ * @param {{ code: string, cause?: string, concert?: string }} body
  */
 async function askRegion(route, body) {
   try {
@@ -80,7 +96,9 @@ async function report(ticket) {
   const admission = admitted[ticket];
   if (!admission?.code) return true;
   admission.scan ??= crypto.randomUUID();
-  if (!await askRegion(`check?scan=${admission.scan}&admitted=true`, { code: admission.code })) return false;
+  const answer = await askRegion(`check?scan=${admission.scan}&admitted=true`, { code: admission.code });
+  // A node without `legacy.tickets_file` has not recorded the admission.
+  if (!answer || answer.reason === 'forged' && fromBase64(admission.code ?? '')[0] === LEGACY_VERSION) return false;
   delete admission.code;
   store('door-admitted', admitted);
   return true;
@@ -120,8 +138,11 @@ function remember(ticket, admission) {
 async function check(code) {
   const ticket = await readTicket(code);
   if (!ticket) return { answer: 'forged' };
-  // The region would mark it as used.
-  if (ticket.concert !== settings.concert) return { answer: 'other-concert' };
+  if (ticket.concert !== settings.concert) {
+    // Without `concert`, the region would mark it as used.
+    const refusal = ticket.isUnproven && await askRegion('check', { code, concert: settings.concert });
+    return { answer: refusal?.reason === 'forged' ? 'forged' : 'other-concert' };
+  }
   if (settings.task !== 'admit') return undo(ticket.id, code, settings.task);
   // Also for a ticket that this phone has admitted: another door may have let the guest out.
   const scan = crypto.randomUUID();
@@ -129,6 +150,7 @@ async function check(code) {
   showConnection(!!online);
   if (online && !online.valid) return { answer: online.reason };
   if (online && !online.first_use) return { answer: 'used', at: online.first_used_at };
+  if (!online && ticket.isUnproven) return { answer: 'forged' };
   if (!online && admitted[ticket.id]) return { answer: 'used', at: admitted[ticket.id].at };
   if (!online && list.void.includes(ticket.id)) return { answer: 'void' };
   if (!online && list.used.includes(ticket.id)) return { answer: 'used' };

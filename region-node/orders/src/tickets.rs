@@ -8,6 +8,7 @@
 
 mod door;
 pub mod inherited_tickets;
+mod legacy;
 pub mod sql;
 pub mod ticket_copier;
 mod undone_check_ins;
@@ -218,7 +219,8 @@ impl TicketService {
                 used.extend(copied.used);
             }
         }
-        Ok(DoorTicketList { concert, as_of, void, used, unreachable: Vec::new() })
+        let (unreachable, legacy_digests) = (Vec::new(), Vec::new());
+        Ok(DoorTicketList { concert, as_of, void, used, unreachable, legacy_digests })
     }
 
     /// Signs a list for doors without a connection.
@@ -238,10 +240,12 @@ impl TicketService {
         )
     }
 
-    /// Verifies a code. `None` if the region that it names has not signed it.
+    /// Verifies a code. `None` if the region that it names has not signed it, and it is no
+    /// listed code of release afaddab.
     pub fn verify_code(&self, code: &str) -> Option<TicketCode> {
-        TicketCode::verify_issuer(ScannedCode::new(code).as_str(), &self.keys.load().ticket_keys)
-            .ok()
+        let (code, keys) = (ScannedCode::new(code), self.keys.load());
+        let current = TicketCode::verify_issuer(code.as_str(), &keys.ticket_keys).ok();
+        current.or_else(|| legacy::find_ticket(&keys, code.as_str()))
     }
 
     /// Checks a ticket of this region, or of a lost one, at the entrance: whether it is valid, and

@@ -181,6 +181,7 @@ pub(crate) async fn get_door_list(
     let as_of = Timestamp::from_ms(now);
     let mut list = app.tickets.list_ended(view.concert_id(), concert, as_of).await?;
     if !is_from_peer {
+        list.legacy_digests = app.tickets.legacy_digests(&list.concert);
         for (region, answer) in app.peers.forward_to_all(&parts, None, &Bytes::new()).await {
             // The other region does not sell this concert.
             if answer.as_ref().is_ok_and(|answer| answer.status() == StatusCode::NOT_FOUND) {

@@ -2,6 +2,7 @@
 
 use harness::cluster::read_secret;
 use qrcode::{Color, QrCode};
+use region_api::legacy::{LegacyCode, LegacyTickets};
 use region_api::{KeyPurpose, PrivateKey, TicketCode};
 use serde_json::{Value, json};
 use std::fs::File;
@@ -171,6 +172,38 @@ async fn door_staff_check_tickets_with_and_without_a_connection() {
         sql.query_one(used, &[]).await.unwrap().get::<_, i64>(0) == 2
     })
     .await;
+    phone.find("#answer", "This is not one of our tickets").await;
+    scan_legacy_codes(&mut shop, &phone, &camera, [&codes[0], &codes[2]]).await;
+}
+
+/// Scans the codes that release afaddab would have issued for a used and a void ticket.
+async fn scan_legacy_codes(shop: &mut TestShop, phone: &WebPhone, camera: &Path, codes: [&str; 2]) {
+    let keys = shop.region.ring().unwrap().ticket_keys();
+    let [used, void] = codes.map(|code| TicketCode::verify_issuer(code, &keys).unwrap());
+    let (old_key, mut tickets) = (PrivateKey::from_seed(&[5; 32]), LegacyTickets::default());
+    tickets.add(&used, &old_key);
+    tickets.add(&void, &old_key);
+    let file = camera.with_file_name(LegacyTickets::FILE_NAME);
+    std::fs::write(&file, tickets.to_json()).unwrap();
+    let setting = ("BOXOFFICE_NODE_LEGACY__TICKETS_FILE", file.to_str().unwrap());
+    shop.region.nodes[0].kill();
+    shop.region.nodes[0].start_again(&[setting]).unwrap();
+    shop.region.wait_until_ready().await.unwrap();
+
+    reload_with_code(phone, &LegacyCode::sign(&used, &old_key), camera).await;
+    phone.find("#answer h1", "Already used").await;
+    scan_for(phone, "exit").await;
+    phone.find("#answer h1", "Checked out").await;
+    scan_for(phone, "admit").await;
+    phone.find("#answer h1", "Valid").await;
+
+    shop.region.nodes[0].kill();
+    let forged = TicketCode { ticket: Uuid::new_v4(), ..used };
+    for (ticket, answer) in [(void, "The ticket was refunded"), (forged, "not one of our tickets")]
+    {
+        reload_with_code(phone, &LegacyCode::sign(&ticket, &old_key), camera).await;
+        phone.find("#answer", answer).await;
+    }
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

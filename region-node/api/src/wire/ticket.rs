@@ -136,6 +136,10 @@ pub struct DoorTicketList {
     pub used: Vec<Uuid>,
     /// Regions that did not answer. Of their tickets, the list has those that were copied.
     pub unreachable: Vec<RegionName>,
+    /// For each code that release afaddab issued for the concert, the first 16 bytes of the SHA-256
+    /// of its text, in base64url. Absent if there are none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub legacy_digests: Vec<String>,
 }
 
 /// Why a ticket is not valid.
