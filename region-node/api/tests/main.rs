@@ -9,6 +9,7 @@ mod keys;
 mod ledger_pages;
 mod legacy_tickets;
 mod legacy_keys;
+mod legacy_fields;
 mod master_keys;
 mod money;
 mod order_numbers;

@@ -7,10 +7,10 @@ use store::concerts::concert_list::{ListOrder, ListPlace, ListQuery};
 
 use crate::limits;
 
-/// Parameters of a list of concerts.
+/// Parameters of a list of concerts. Others are ignored, because clients add some to bypass caches.
 #[derive(Debug, Clone, Default, Deserialize, utoipa::IntoParams)]
 #[into_params(parameter_in = Query)]
-#[serde(default, deny_unknown_fields)]
+#[serde(default)]
 pub(crate) struct ConcertSearch {
     /// Parts of the title or the venue; case and accents do not matter. Empty: all concerts.
     pub(crate) search: String,

@@ -16,6 +16,7 @@ use http::header::{CACHE_CONTROL, CONTENT_TYPE};
 use http::{Method, StatusCode};
 use inventory::catalog::concert_view::ConcertView;
 use queue::QueueError;
+use region_api::legacy::fields::{LedgerTableNames, status_json, with_book};
 use region_api::wire::{
     AcceptBooksRequest, ArbiterContactStatus, ConcertStatus, IntakeStatus, LedgerCursor,
     NodeStatus, PoolStatus, QueueDemand, QuotaCounters, ShardStatus, TierDemand,
@@ -92,7 +93,7 @@ pub(crate) async fn accept_books(
     app.catalog.refresh_now().await;
     Ok(json_response(
         StatusCode::OK,
-        &serde_json::json!({ "concert": concert, "commit_seq": commit_seq }),
+        &with_book(serde_json::json!({ "concert": concert, "commit_seq": commit_seq })),
     ))
 }
 
@@ -104,31 +105,38 @@ pub(crate) struct LedgerQuery {
     after: Option<String>,
     #[serde(default)]
     snapshot: bool,
+    #[serde(default)]
+    kinds: LedgerTableNames,
 }
 
-/// `GET /v1/ledger?concert=&after=&snapshot=`
+/// `GET /v1/ledger?concert=&after=&snapshot=&kinds=`
 pub(crate) async fn get_ledger(
     State(app): State<Arc<AppState>>,
     page: Result<Query<LedgerQuery>, QueryRejection>,
 ) -> Result<Response, Refusal> {
     let Query(page) = page.map_err(|error| Refusal::invalid("query", error.body_text()))?;
     let concert = parse_concert_name(&page.concert)?;
+    let mut kinds = page.kinds;
     if page.snapshot {
         if page.after.is_some() {
             return Err(Refusal::invalid("after", "cannot be combined with `snapshot`"));
+        }
+        if kinds != LedgerTableNames::Current {
+            return Err(Refusal::invalid("kinds", "cannot be combined with `snapshot`"));
         }
         return super::ledger_snapshot::stream_pages(&app, concert).await;
     }
     let after = match page.after.as_deref() {
         None | Some("") => LedgerCursor::start(),
-        Some(text) => {
-            text.parse().map_err(|error| Refusal::new(Code::InvalidRequest, format!("{error}")))?
-        }
+        Some(text) => kinds
+            .parse_cursor(text, common::legacy::warn_renamed)
+            .map_err(|error| Refusal::new(Code::InvalidRequest, format!("{error}")))?,
     };
     let most = region_api::limits::LEDGER_PAGE_ROWS_MAX as u32;
     let mut page = ledger::load_page(&app.db, &concert, &after, most).await?;
     page.state.installation = app.keys.load().installation_id();
-    Ok(json_response(StatusCode::OK, &page))
+    let answer = kinds.page_json(&page);
+    Ok(json_response(StatusCode::OK, &answer))
 }
 
 /// `POST /v1/drain`
@@ -197,7 +205,7 @@ pub(crate) async fn get_status(
     let roles = app.config.roles.iter().map(|role| format!("{role:?}").to_lowercase()).collect();
     Ok(json_response(
         StatusCode::OK,
-        &NodeStatus {
+        &status_json(&NodeStatus {
             region: app.config.region.clone(),
             node: format!("{} pid {}", app.config.public.listen, std::process::id()),
             version: env!("CARGO_PKG_VERSION").to_owned(),
@@ -218,7 +226,7 @@ pub(crate) async fn get_status(
             concerts,
             other_concerts: app.catalog.tickets_on_sale_except(&views),
             as_of: Timestamp::from_ms(app.catalog.now_ms()),
-        },
+        }),
     ))
 }
 

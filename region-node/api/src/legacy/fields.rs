@@ -1,0 +1,170 @@
+//! The JSON fields of release afaddab, beside today's, in the answers of the operators' port.
+//!
+//! The wire types do not have these fields, because archives store and hash those types. They must
+//! not get them as aliases either: serde refuses an answer that has both names.
+
+use crate::limits::LEGACY_STATUS_POOLS_MAX;
+use crate::wire::ledger::{LedgerCursorError, WaitlistRow};
+use crate::wire::{LedgerCursor, LedgerPage, LedgerRows, LedgerTable, NodeStatus};
+use serde::{Deserialize, Serialize, Serializer};
+use serde_json::{Value, json};
+
+const RENAMED_TABLES: [(LedgerTable, &str); 3] = [
+    (LedgerTable::SalesRollup, "fold"),
+    (LedgerTable::SaleToRollUp, "unfolded"),
+    (LedgerTable::Waitlist, "waiting"),
+];
+
+fn items(list: &mut Value) -> impl Iterator<Item = &mut Value> {
+    list.as_array_mut().into_iter().flatten()
+}
+
+/// Adds `book` to an object that has `commit_seq`.
+pub fn with_book(mut object: Value) -> Value {
+    object["book"] = object["commit_seq"].clone();
+    object
+}
+
+/// A node's status with both names. All pools have the registration of the region's database.
+pub fn status_json(status: &NodeStatus) -> Value {
+    let epoch = status.arbiter.as_ref().map_or(0, |arbiter| arbiter.epoch);
+    let pools: usize = status.concerts.iter().map(|concert| concert.pools.len()).sum();
+
+    let mut answer = json!(status);
+    for concert in items(&mut answer["concerts"]) {
+        concert["book"] = concert["commit_seq"].clone();
+        concert["waiting"] = concert["waitlist"].clone();
+        if pools <= LEGACY_STATUS_POOLS_MAX {
+            for pool in items(&mut concert["pools"]) {
+                pool["unfolded"] = pool["sales_to_roll_up"].clone();
+                pool["epoch"] = json!(epoch);
+                pool["registered_as"] = json!(status.identity);
+            }
+        }
+    }
+    answer
+}
+
+/// [`status_json`] for serde's `serialize_with`.
+pub fn serialize_status<S: Serializer>(
+    status: &Option<NodeStatus>,
+    serializer: S,
+) -> Result<S::Ok, S::Error> {
+    status.as_ref().map(status_json).serialize(serializer)
+}
+
+/// Parameter `kinds` of `GET /v1/ledger`: the names of the tables. A page's `kind` has room for
+/// only one name.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum LedgerTableNames {
+    /// All tables, under today's names.
+    #[default]
+    Current,
+    /// The tables of release afaddab, under its names.
+    Afaddab,
+}
+
+impl LedgerTableNames {
+    /// Parses a cursor with either name. An old name selects the old names for the answer, and is
+    /// passed to `warn` with the new one.
+    pub fn parse_cursor(
+        &mut self,
+        text: &str,
+        warn: impl FnOnce(&str, &str),
+    ) -> Result<LedgerCursor, LedgerCursorError> {
+        let (name, key) = text.split_once(':').ok_or(LedgerCursorError)?;
+        let Some((table, _)) = RENAMED_TABLES.iter().find(|(_, old)| *old == name) else {
+            return text.parse();
+        };
+        let new = table.as_str();
+        warn(&format!("/v1/ledger?after={name}"), &format!("/v1/ledger?after={new}"));
+        *self = Self::Afaddab;
+        format!("{new}:{key}").parse()
+    }
+
+    /// A page with these names of tables, and with both names of each field.
+    pub fn page_json(self, page: &LedgerPage) -> impl Serialize + '_ {
+        let mut state = with_book(json!(page.state));
+        for quota in items(&mut state["quota"]) {
+            quota["registered_as"] = json!(page.state.identity);
+        }
+        let counts = page.state.counts.iter().filter(|count| self.includes(count.kind));
+        state["counts"] = counts
+            .map(|count| json!({"kind": self.name_of(count.kind), "rows": count.rows}))
+            .collect();
+
+        let next = page.next.as_ref().filter(|next| self.includes(next.table));
+        LegacyLedgerPage {
+            state,
+            rows: LegacyLedgerRows { kind: self.name_of(page.rows.table()), rows: &page.rows },
+            next: next.map(|next| format!("{}:{}", self.name_of(next.table), next.after)),
+        }
+    }
+
+    /// The tables of release afaddab end with the tickets.
+    fn includes(self, table: LedgerTable) -> bool {
+        self == Self::Current || table <= LedgerTable::Ticket
+    }
+
+    fn name_of(self, table: LedgerTable) -> &'static str {
+        match RENAMED_TABLES.into_iter().find(|(renamed, _)| *renamed == table) {
+            Some((_, old)) if self == Self::Afaddab => old,
+            _ => table.as_str(),
+        }
+    }
+}
+
+#[derive(Serialize)]
+struct LegacyLedgerPage<'a> {
+    state: Value,
+    rows: LegacyLedgerRows<'a>,
+    next: Option<String>,
+}
+
+#[derive(Serialize)]
+struct LegacyLedgerRows<'a> {
+    kind: &'static str,
+    #[serde(serialize_with = "serialize_rows")]
+    rows: &'a LedgerRows,
+}
+
+#[derive(Serialize)]
+struct RowWithBook<'a, Row> {
+    #[serde(flatten)]
+    row: &'a Row,
+    book: Option<i64>,
+}
+
+#[derive(Serialize)]
+struct RowWithNeed<'a> {
+    #[serde(flatten)]
+    row: &'a WaitlistRow,
+    need: i16,
+}
+
+/// Writes the rows without copying them, so a large page costs only one more number per row.
+fn serialize_rows<S: Serializer>(rows: &LedgerRows, out: S) -> Result<S::Ok, S::Error> {
+    match rows {
+        LedgerRows::Ledger(rows) => {
+            out.collect_seq(rows.iter().map(|row| RowWithBook { row, book: row.commit_seq }))
+        }
+        LedgerRows::SalesRollup(rows) => {
+            out.collect_seq(rows.iter().map(|row| RowWithBook { row, book: Some(row.commit_seq) }))
+        }
+        LedgerRows::Reservation(rows) => {
+            out.collect_seq(rows.iter().map(|row| RowWithBook { row, book: row.commit_seq }))
+        }
+        LedgerRows::RejectedRange(rows) => {
+            out.collect_seq(rows.iter().map(|row| RowWithBook { row, book: Some(row.commit_seq) }))
+        }
+        LedgerRows::Waitlist(rows) => {
+            out.collect_seq(rows.iter().map(|row| RowWithNeed { row, need: row.min_quantity }))
+        }
+        LedgerRows::SaleToRollUp(rows) => rows.serialize(out),
+        LedgerRows::Payment(rows) => rows.serialize(out),
+        LedgerRows::Refund(rows) => rows.serialize(out),
+        LedgerRows::Ticket(rows) => rows.serialize(out),
+        LedgerRows::WrittenOffTicket(rows) => rows.serialize(out),
+    }
+}
