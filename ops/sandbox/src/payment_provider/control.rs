@@ -5,6 +5,7 @@ use super::account::{AccountUpdate, NewRefundRequest};
 use super::api::require_token;
 use super::errors::ApiError;
 use super::faults::SandboxFaults;
+use super::legacy::LegacyPaymentsPage;
 use super::limits;
 use super::objects::{AccountChange, DisputeStatus, PaymentRefund};
 use super::state::{SandboxState, new_payment_ids, now_s, random_id};
@@ -69,7 +70,7 @@ async fn payments(
     State(sandbox): State<Arc<SandboxState>>,
     Query(paging): Query<PageQuery>,
     headers: HeaderMap,
-) -> Result<Json<ProviderPaymentsPage>, ApiError> {
+) -> Result<Json<LegacyPaymentsPage>, ApiError> {
     require_operator(&sandbox, &headers)?;
     let most = paging.limit.unwrap_or(limits::PAGE_MAX).clamp(1, limits::PAGE_MAX);
     Ok(Json(sandbox.read(|account| {
@@ -92,7 +93,7 @@ async fn payments(
             })
             .collect();
         let next = (payments.len() == most).then_some(paging.after + most);
-        ProviderPaymentsPage { payments, next }
+        LegacyPaymentsPage::new(account, ProviderPaymentsPage { payments, next })
     })))
 }
 

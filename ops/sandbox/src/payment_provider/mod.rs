@@ -15,6 +15,7 @@ mod checkout_session;
 mod control;
 mod errors;
 pub mod faults;
+mod legacy;
 mod limits;
 mod objects;
 pub(crate) mod page;
@@ -153,6 +154,7 @@ pub async fn run(
         .merge(control::router())
         .merge(checkout_page::router())
         .merge(bank_page::router())
+        .merge(legacy::router())
         .layer(axum::middleware::from_fn_with_state(sandbox.clone(), seller_calls::handle))
         .with_state(sandbox);
     let app = app
