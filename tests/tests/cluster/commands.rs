@@ -104,6 +104,9 @@ async fn totals_change_and_a_sale_is_closed(test_cluster: &TestCluster) {
     assert_eq!(states, [["shown", "open"]], "one line for all regions: {listed}");
     let screen = run_ops_text(test_cluster, &["concert", "list"]).await;
     assert!(screen.contains("shown     open"), "{screen}");
+    let full = run_ops_json(test_cluster, &["concert", "list", "--per-region"]).await;
+    assert_eq!(full["concerts"][1]["region"], "west", "{full}");
+    assert_eq!(full["concerts"][1]["tiers"][1]["tier"], "B", "{full}");
     test_cluster.create_concert("over", concert_definition(10)).await.unwrap();
     for (action, paused) in [("pause", true), ("resume", false)] {
         let shown = run_ops_json(test_cluster, &["concert", action, "over"]).await;

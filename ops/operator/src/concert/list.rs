@@ -9,7 +9,7 @@ use cluster::arbiter_client::ArbiterClient;
 use cluster::{ClusterFile, RegionAccess, client};
 use quota_protocol::ConcertId;
 use region_api::venue_zone::venue_time_text;
-use region_api::wire::{ConcertList, ConcertState};
+use region_api::wire::{Concert, ConcertList, ConcertState};
 use region_api::{RegionName, Timestamp, VenueZone};
 use serde::Serialize;
 use serde_json::json;
@@ -35,6 +35,9 @@ pub struct ListArgs {
     /// Without arbiters, the region whose concerts are listed [default: the first]
     #[arg(long)]
     region: Option<RegionName>,
+    /// List all concerts with their tiers, once for each region
+    #[arg(long, conflicts_with_all = ["search", "state", "after", "limit", "region"])]
+    per_region: bool,
 }
 
 fn parse_phase(text: &str) -> Result<ConcertPhase, serde_json::Error> {
@@ -55,6 +58,10 @@ struct ListedConcert {
 
 /// Runs the command.
 pub async fn run(context: &CommandContext, cluster: &ClusterFile, args: ListArgs) -> Result<()> {
+    if args.per_region {
+        return print_per_region(context, cluster).await;
+    }
+
     let limit = if args.all { usize::MAX - 1 } else { args.limit as usize };
     let query = ConcertQuery {
         search: args.search.unwrap_or_default(),
@@ -134,34 +141,56 @@ async fn list_at_arbiters(
     Ok(fetch_orders(arbiters, query, count).await?.into_iter().map(listed).collect())
 }
 
+/// Prints all concerts of each region in full.
+async fn print_per_region(context: &CommandContext, cluster: &ClusterFile) -> Result<()> {
+    let mut concerts = Vec::new();
+    for region in &cluster.regions {
+        concerts.extend(fetch_of_region(region, "").await?);
+    }
+    if context.json {
+        return output::json(&json!({ "concerts": concerts }));
+    }
+    if concerts.is_empty() {
+        output::line("no concerts found");
+    }
+    concerts.iter().try_for_each(|concert| super::command::print(context, concert))
+}
+
 /// Reads the list that the buyers of a region see.
-async fn list_standalone(
-    region: &RegionAccess,
-    query: &ConcertQuery,
-) -> Result<Vec<ListedConcert>> {
+async fn fetch_of_region(region: &RegionAccess, search: &str) -> Result<Vec<Concert>> {
     let (http, url) =
         (client::http_trusting(&region.admin_ca_file)?, format!("{}/v1/concerts", region.public));
     let (mut all, mut after) = (Vec::new(), Some(String::new()));
     while let Some(place) = after {
-        let request = http.get(&url).query(&[("search", &query.search), ("after", &place)]);
+        let request = http.get(&url).query(&[("search", search), ("after", place.as_str())]);
         let page: ConcertList = client::fetch_json(request).await?;
-        all.extend(page.concerts.into_iter().map(|concert| ListedConcert {
-            concert: concert.concert.to_string(),
-            state: match concert.state {
-                ConcertState::Closed => ConcertPhase::Closed,
-                ConcertState::Cancelled => ConcertPhase::Cancelled,
-                ConcertState::Announced => ConcertPhase::Announced,
-                ConcertState::Open if concert.paused => ConcertPhase::Paused,
-                ConcertState::Open => ConcertPhase::Open,
-            },
-            title: concert.title,
-            venue: concert.venue,
-            sale_opens_at: concert.sale_opens_at,
-            starts_at: concert.starts_at,
-            time_zone: concert.time_zone,
-        }));
+        all.extend(page.concerts);
         after = page.next;
     }
+    Ok(all)
+}
+
+async fn list_standalone(
+    region: &RegionAccess,
+    query: &ConcertQuery,
+) -> Result<Vec<ListedConcert>> {
+    let listed = |concert: Concert| ListedConcert {
+        concert: concert.concert.to_string(),
+        state: match concert.state {
+            ConcertState::Closed => ConcertPhase::Closed,
+            ConcertState::Cancelled => ConcertPhase::Cancelled,
+            ConcertState::Announced => ConcertPhase::Announced,
+            ConcertState::Open if concert.paused => ConcertPhase::Paused,
+            ConcertState::Open => ConcertPhase::Open,
+        },
+        title: concert.title,
+        venue: concert.venue,
+        sale_opens_at: concert.sale_opens_at,
+        starts_at: concert.starts_at,
+        time_zone: concert.time_zone,
+    };
+    let concerts = fetch_of_region(region, &query.search).await?;
+    let mut all: Vec<ListedConcert> = concerts.into_iter().map(listed).collect();
     all.retain(|listed| {
         query.state.is_none_or(|state| listed.state == state)
             && query.after.is_none_or(|after| listed.concert.as_str() > after.as_str())
