@@ -33,6 +33,14 @@ pub fn note(text: impl std::fmt::Display) {
     let _ = writeln!(std::io::stderr(), "{}", program_name::in_message(text));
 }
 
+/// Returns the name of a state in the HTTP interface.
+pub(crate) fn state_text(state: impl Serialize) -> String {
+    serde_json::to_value(state)
+        .ok()
+        .and_then(|value| value.as_str().map(str::to_owned))
+        .unwrap_or_default()
+}
+
 /// Creates a table with these headings.
 pub fn table(headings: &[&str]) -> TextTable {
     let mut table = Table::new();

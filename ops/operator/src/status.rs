@@ -4,6 +4,7 @@
 
 use crate::arbiter::{self, ArbiterStatus};
 use crate::edge::{self, EdgeStatus};
+use crate::output::state_text;
 use crate::{CommandContext, CommandFailure, output};
 use anyhow::Result;
 use arbiter_api::checks::OperatorCheck;
@@ -325,12 +326,4 @@ fn concert_listing(regions: &[RegionSummary], summary: bool) -> output::TextTabl
         }
     }
     listing
-}
-
-/// Returns the name of a state in the HTTP interface.
-pub(crate) fn state_text(state: impl Serialize) -> String {
-    serde_json::to_value(state)
-        .ok()
-        .and_then(|value| value.as_str().map(str::to_owned))
-        .unwrap_or_default()
 }

@@ -1,6 +1,6 @@
 //! `ops concert list`: one line for each concert, with search, a filter and pages.
 
-use crate::status::state_text;
+use crate::output::state_text;
 use crate::{CommandContext, output};
 use anyhow::Result;
 use arbiter_api::limits::CONCERTS_LISTED_MAX;
