@@ -1,4 +1,4 @@
-//! Command line of an arbiter: runs it, writes a backup, or restores a cluster from one.
+//! Command line of an arbiter: runs it, writes or restores a backup, or converts an old log.
 
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
@@ -9,6 +9,7 @@ use crate::{
     failpoints,
     limits::PEER_SNAPSHOT_TIMEOUT,
     server as arbiter,
+    state::legacy::LogUpgradeArgs,
     store::{DiskStore, LogStore as _},
     tls::TlsIdentity,
 };
@@ -75,6 +76,11 @@ enum ArbiterTask {
         #[arg(long)]
         accept_unverified: bool,
     },
+    /// Convert this arbiter's log of release afaddab, and keep the old file.
+    ///
+    /// Stop all arbiters, convert each, then start all of them: the first election needs every
+    /// vote. The command can be repeated.
+    Upgrade(LogUpgradeArgs),
 }
 
 /// Runs the program with the arguments of this process.
@@ -113,6 +119,7 @@ pub fn main_from(args: Vec<OsString>) -> anyhow::Result<()> {
             let backup = backup.with_context(|| from.display().to_string())?;
             restore(&config, &backup, above, &regions)
         }
+        Some(ArbiterTask::Upgrade(upgrade)) => upgrade.run(&config.log_file()),
     }
 }
 

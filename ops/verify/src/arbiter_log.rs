@@ -137,6 +137,7 @@ pub enum LoggedEntry {
     /// Founding of the cluster.
     Found(ClusterFounding),
     /// The members' disks; changes no quota.
+    #[serde(alias = "seen")]
     Disks(Value),
     /// The backup regions are stored; changes no quota.
     KeepBackupRegions {},

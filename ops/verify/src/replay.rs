@@ -1,5 +1,7 @@
 //! Rebuilds the quota state from an arbiter's log, with the rules of the quota protocol.
 
+mod legacy;
+
 use crate::arbiter_log::{ArbiterLog, LoggedEntry, LoggedOrder, LoggedRequest, ReplayBase};
 use arbiter_api::TicketPlace;
 use arbiter_api::concerts::{needs_pools, tier_totals};
@@ -86,6 +88,7 @@ impl LogReplay {
                 .map_err(|error| format!("entry {} cannot be parsed: {error}", item.index))?;
             let changed = changed_concerts(&work);
             match work {
+                _ if item.converted && legacy::apply_entry(self, &work) => {}
                 LoggedEntry::Quota(commands) => {
                     commands.iter().for_each(|command| drop(self.apply(command)))
                 }
@@ -303,13 +306,23 @@ impl LogReplay {
             && definition.check_name(&name).is_ok()
             && definition.check().is_ok()
             && before.is_none_or(|before| definition.check_change(before).is_ok());
-        if !allowed {
-            return;
+        if allowed {
+            let named = ConcertDefinition { concert: Some(name), ..definition.clone() };
+            self.store_definition(concert, named, Timestamp::from_ms(at_ms));
         }
-        let has_pools = self.issuer.pools_of(concert).next().is_some()
-            || needs_pools(definition, Timestamp::from_ms(at_ms));
+    }
+
+    /// Stores a checked definition with its totals, unless a pool refuses its total.
+    fn store_definition(
+        &mut self,
+        concert: ConcertId,
+        definition: ConcertDefinition,
+        now: Timestamp,
+    ) {
+        let has_pools =
+            self.issuer.pools_of(concert).next().is_some() || needs_pools(&definition, now);
         let mut commands = Vec::new();
-        for (pool, to) in tier_totals(concert, definition).filter(|_| has_pools) {
+        for (pool, to) in tier_totals(concert, &definition).filter(|_| has_pools) {
             commands.push(match self.issuer.pools().get(&pool) {
                 None => QuotaCommand::CreatePool { pool, total: to },
                 Some(known) if self.issuer.unallocated_with_total(known, to).is_err() => return,
@@ -319,8 +332,7 @@ impl LogReplay {
         for command in commands {
             self.issuer.apply(&command);
         }
-        let named = ConcertDefinition { concert: Some(name), ..definition.clone() };
-        self.concerts.insert(concert, named);
+        self.concerts.insert(concert, definition);
     }
 }
 

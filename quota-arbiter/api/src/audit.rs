@@ -49,6 +49,9 @@ pub struct CommittedLogItem {
     pub who: Option<String>,
     /// The content, in the format of the log.
     pub work: Value,
+    /// Whether release afaddab wrote it, so that its rules apply.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub converted: bool,
 }
 
 /// An operator's command, as the arbiters keep it for years.

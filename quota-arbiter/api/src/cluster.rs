@@ -50,6 +50,9 @@ pub struct ClusterMember {
     pub role: MemberRole,
     /// Index of the last entry that it is known to have. Only the leader knows it.
     pub matched: Option<u64>,
+    /// Whether the log records its disk.
+    #[serde(default)]
+    pub seen: bool,
 }
 
 /// The role of a member in raft.

@@ -1,5 +1,7 @@
 //! The concerts of all regions: `GET /v1/concerts`.
 
+pub mod legacy;
+
 use quota_protocol::{ConcertId, PoolId, Tickets};
 use region_api::keys::{FIRST_KEY, KeyId};
 use region_api::{
@@ -224,6 +226,7 @@ pub struct ReplicatedConcerts {
     /// Increases with every change of a concert.
     pub concerts_version: u64,
     /// One page of concerts, sorted by name. It may be short or empty although more follow.
+    #[serde(serialize_with = "legacy::with_closed_at")]
     pub concerts: Vec<ConcertOrder>,
     /// `after` of the request for the next page; `None` at the end of the list.
     #[serde(default)]

@@ -337,6 +337,7 @@ fn a_log_of_another_version_is_not_called_damaged_and_stays_whole() {
         let text = open(&backend).unwrap().load().unwrap_err().to_string();
         let versions = format!("format version {version}, but this program reads version 2");
         assert!(text.contains(&versions), "{text}");
+        assert_eq!(text.contains("`ops upgrade`"), version == "1", "{text}");
         assert!(!text.contains("damaged") && !text.contains("wipe"), "{text}");
     }
 

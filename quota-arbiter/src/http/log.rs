@@ -18,7 +18,7 @@ use super::{ApiContext, Refusal};
 use crate::{
     log_entry::{EntryPayload, LogEntry, UnreadableEntry},
     node::ReadConsistency,
-    state::snapshot_json,
+    state::{legacy, snapshot_json},
     store::LogStoreError,
 };
 
@@ -89,6 +89,9 @@ fn log_item(entry: Entry) -> Result<Option<CommittedLogItem>, UnreadableEntry> {
     if entry.get_entry_type() != EntryType::EntryNormal || entry.data.is_empty() {
         return Ok(None);
     }
+    if let Some(original) = legacy::original_entry(&entry.data) {
+        return legacy::log_item(&entry, original).map(Some);
+    }
     let LogEntry { proposed_at_ms, work, .. } = LogEntry::decode(&entry.data)?;
     let who = match &work {
         EntryPayload::Request(request) => Some(request.who.clone()),
@@ -99,5 +102,6 @@ fn log_item(entry: Entry) -> Result<Option<CommittedLogItem>, UnreadableEntry> {
     };
     let work = serde_json::to_value(&work)?;
     let proposed_at = Timestamp::from_ms(proposed_at_ms);
-    Ok(Some(CommittedLogItem { index: entry.index, term: entry.term, proposed_at, who, work }))
+    let Entry { index, term, .. } = entry;
+    Ok(Some(CommittedLogItem { index, term, proposed_at, who, work, converted: false }))
 }

@@ -24,6 +24,7 @@ use crate::{
     backup::StateBackup,
     log_entry::MemberAddress,
     node::{KnownLeader, NodeView, ReadConsistency, unsold},
+    state::legacy,
 };
 
 /// The query of all reads.
@@ -96,12 +97,14 @@ fn tier_quota(view: &NodeView<'_>, id: &PoolId, pool: &Pool) -> TierQuota {
             refunded: row.refunded,
             available: row.available(),
             queue: report.map(|report| report.demand.queued).unwrap_or_default(),
+            earmark: Tickets::ZERO,
             last_report: view.last_report(region),
             silent,
             state: known.state,
         };
         regions.insert(*region, quota);
     }
+    legacy::set_earmarks(view.state(), view.leader().policy(), id, &mut regions);
     TierQuota {
         tier: id.tier,
         total: pool.total,
@@ -178,7 +181,8 @@ fn cluster_view(view: &NodeView<'_>, known_leader: &Option<KnownLeader>) -> Clus
             Some(MemberAddress { peer_url, operator_url }) => (peer_url, operator_url),
             None => (String::new(), String::new()),
         };
-        ClusterMember { id, address, operator_url, role, matched: driver.matched(id) }
+        let seen = state.member_disks().contains_key(&id);
+        ClusterMember { id, address, operator_url, role, matched: driver.matched(id), seen }
     };
     let voters = members.voters.iter().map(|id| (*id, role(*id)));
     let learners = members.learners.iter().map(|id| (*id, MemberRole::Learner));

@@ -76,6 +76,11 @@ impl QuotaLeader {
         }
     }
 
+    /// The settings of the rebalancing.
+    pub(crate) fn policy(&self) -> &RebalancingPolicy {
+        &self.policy
+    }
+
     /// Forgets everything, because another node leads now.
     pub fn resign(&mut self) {
         *self = Self::new(self.policy.clone());

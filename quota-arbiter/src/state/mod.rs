@@ -7,6 +7,7 @@ mod change_set;
 mod compression;
 mod concert_import;
 mod concert_versions;
+pub(crate) mod legacy;
 mod operator_actions;
 mod operator_commands;
 mod pools;

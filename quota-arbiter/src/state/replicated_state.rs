@@ -16,7 +16,8 @@ use sha2::{Digest, Sha256};
 use thiserror::Error;
 
 use super::{
-    BackupPlan, ChangeSet, CommandEffect, OperatorActions, compression, sold_tickets::SoldBefore,
+    BackupPlan, ChangeSet, CommandEffect, OperatorActions, compression, legacy,
+    sold_tickets::SoldBefore,
 };
 use crate::{
     format_version::read_version,
@@ -69,7 +70,7 @@ pub struct ReplicatedState {
     /// The keys that hash the buyers of new concerts; `None`: the first ones.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) hash_key: Option<region_api::keys::KeyId>,
-    requests: BTreeMap<OperatorRequestId, AnsweredRequest>,
+    pub(super) requests: BTreeMap<OperatorRequestId, AnsweredRequest>,
     /// The ids in `requests`, oldest first.
     #[serde(rename = "order")]
     request_order: VecDeque<OperatorRequestId>,
@@ -341,14 +342,19 @@ impl ReplicatedState {
             AnsweredRequest { operator, proposed_at_ms, digest, result: effect.result() };
         let (at, version) = (Timestamp::from_ms(proposed_at_ms), self.concerts_version);
         self.operator_actions.record(at, request, &answered.result, &changes.concerts, version);
-        self.requests.insert(request.id, answered);
-        self.request_order.push_back(request.id);
+        self.remember(request.id, answered);
+        EntryOutcome::Request(effect)
+    }
+
+    /// Stores the result of a request, and removes the oldest one beyond the limit.
+    pub(super) fn remember(&mut self, id: OperatorRequestId, answered: AnsweredRequest) {
+        self.requests.insert(id, answered);
+        self.request_order.push_back(id);
         if self.request_order.len() > REQUESTS_REMEMBERED_MAX
             && let Some(oldest) = self.request_order.pop_front()
         {
             self.requests.remove(&oldest);
         }
-        EntryOutcome::Request(effect)
     }
 
     /// Only the first bootstrap has an effect.
@@ -363,7 +369,7 @@ impl ReplicatedState {
     }
 }
 
-fn command_digest(request: &OperatorRequest) -> u64 {
+pub(super) fn command_digest(request: &OperatorRequest) -> u64 {
     // Serialising plain data into memory cannot fail.
     let digest = Sha256::digest(serde_json::to_vec(&request.order).unwrap_or_default());
     digest.iter().take(8).fold(0, |number, byte| number << 8 | u64::from(*byte))
@@ -375,6 +381,9 @@ impl StateMachine for ReplicatedState {
     type BadSnapshot = SnapshotError;
 
     fn apply(&mut self, entry: &[u8]) -> Result<AppliedEntry, UnreadableEntry> {
+        if let Some(original) = legacy::original_entry(entry) {
+            return legacy::apply_entry(self, original);
+        }
         let entry = LogEntry::decode(entry)?;
         let mut changes = ChangeSet::default();
         let outcome = match &entry.work {

@@ -35,8 +35,8 @@ pub(super) const EXTENT: &str = "extent";
 /// Key of the extent of the history, see [`HistoryExtent`].
 pub(super) const HISTORY: &str = "history";
 /// Key of the format version. It is written first, so a store without it is damaged.
-const FORMAT: &str = "format";
-const FORMAT_VERSION: &[u8] = b"2";
+pub(super) const FORMAT: &str = "format";
+pub(super) const FORMAT_VERSION: &[u8] = b"2";
 /// Key of the [`DiskId`], written together with the format version.
 const DISK_ID: &str = "disk_id";
 /// Records in a store without a log.
@@ -228,7 +228,7 @@ impl DiskStore {
     }
 }
 
-fn put(records: &mut Records<'_>, key: &str, value: &[u8]) -> Result<(), LogStoreError> {
+pub(super) fn put(records: &mut Records<'_>, key: &str, value: &[u8]) -> Result<(), LogStoreError> {
     records.insert(key, sealed(value).as_slice()).map(|_| ()).map_err(disk)
 }
 
@@ -357,7 +357,9 @@ impl Drop for DiskStore {
 }
 
 /// Turns panics of redb about damaged pages into errors that tell the operator what to do.
-fn no_panic<T>(work: impl FnOnce() -> Result<T, LogStoreError>) -> Result<T, LogStoreError> {
+pub(super) fn no_panic<T>(
+    work: impl FnOnce() -> Result<T, LogStoreError>,
+) -> Result<T, LogStoreError> {
     std::panic::catch_unwind(AssertUnwindSafe(work)).unwrap_or_else(|_| {
         Err(LogStoreError::Damaged(
             "the database's own pages are damaged (see the message before this one)".to_owned(),
@@ -396,7 +398,7 @@ pub(super) fn decoded<T: prost::Message + Default>(
 }
 
 /// Distinguishes a failing disk from damaged data.
-fn reading(error: impl Into<redb::Error>) -> LogStoreError {
+pub(super) fn reading(error: impl Into<redb::Error>) -> LogStoreError {
     match error.into() {
         // Not a database, or a truncated one.
         redb::Error::Io(error)

@@ -74,9 +74,8 @@ pub enum LogStoreError {
     /// An earlier or a later release wrote the log.
     #[error(
         "the log has format version {found}, but this program reads version {supported}: another \
-         release of the arbiter wrote it. Its entries were not changed. Keep the folder, and start \
-         that release here. To upgrade from an earlier format, make a backup with that release and \
-         restore it with this one"
+         release of the arbiter wrote it. Its entries were not changed. Keep the folder, {advice}",
+        advice = super::legacy::format_advice(.found)
     )]
     OtherVersion {
         /// The version of the log.

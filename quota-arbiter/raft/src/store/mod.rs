@@ -7,6 +7,7 @@
 mod disk;
 mod disk_id;
 mod history;
+pub mod legacy;
 mod log_store;
 
 pub use disk::DiskStore;

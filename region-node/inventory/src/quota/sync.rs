@@ -286,6 +286,7 @@ impl<'a> SyncSession<'a> {
             concerts_incarnation: state.concerts_cursor.incarnation,
             concerts_version: state.concerts_cursor.version,
             wait_ms,
+            look: false,
             provider_calls,
             waiting_buyers,
         }
