@@ -1,6 +1,7 @@
 //! `ops arbiter …`: shows the arbiters, adds or removes them, and backs up their state.
 
 use crate::confirmation::Confirmation;
+use crate::legacy::audit::with_old_commands;
 use crate::region::RECOVER;
 use crate::{CommandContext, CommandFailure, output};
 use anyhow::{Context as _, Result};
@@ -309,15 +310,15 @@ async fn audit(
     last: usize,
     search: &str,
 ) -> Result<()> {
+    let is_wanted = |it: &OperatorAction| {
+        [&it.order, &it.who, &it.concerts].iter().any(|text| fold(text).contains(&fold(search)))
+    };
     let (mut before, mut orders) = (u64::MAX, Vec::new());
     let (meta, first_number) = loop {
         let page: OperatorActionPage =
             arbiters.get(&format!("/v1/operator-actions?before={before}")).await?;
         let oldest = page.actions.last().map(|action| action.number);
-        let actions = page.actions.into_iter();
-        orders.extend(actions.filter(|it| {
-            [&it.order, &it.who, &it.concerts].iter().any(|text| fold(text).contains(&fold(search)))
-        }));
+        orders.extend(page.actions.into_iter().filter(is_wanted));
         match oldest {
             Some(oldest) if oldest < before && orders.len() < last => before = oldest,
             _ => break (page.meta, page.first_number),
@@ -325,17 +326,22 @@ async fn audit(
     };
     orders.truncate(last);
     orders.reverse();
+    let orders = with_old_commands(arbiters, orders, last, is_wanted).await?;
     if context.json {
-        return output::json(
-            &serde_json::json!({ "orders": orders, "first_number": first_number, "meta": meta }),
-        );
+        return output::json(&serde_json::json!({
+            "orders": orders,
+            "first_number": first_number,
+            "first_index": first_number,
+            "meta": meta,
+        }));
     }
     output::line(output::reply_source(&meta));
     if first_number > 1 {
         output::line(format_args!("commands before number {first_number} are only in old backups"));
     }
     let mut table = output::table(&["number", "when", "who", "what", "result"]);
-    for OperatorAction { number, at, who, order, refused, said, .. } in orders {
+    for listed in orders {
+        let OperatorAction { number, at, who, order, refused, said, .. } = listed.action;
         let result = if refused { format!("refused: {said}") } else { said };
         table.add_row([number.to_string(), at.to_string(), who, order, result]);
     }
