@@ -12,6 +12,7 @@ mod batch_pace;
 mod client;
 mod committer;
 mod join_group;
+pub mod legacy;
 pub mod limits;
 mod mark_timer;
 mod marks;

@@ -3,6 +3,8 @@
 //! Invariants: a schema newer than this program is never changed, and an existing database never
 //! gets a new copy id here.
 
+pub mod legacy;
+
 use crate::concerts::concert_list::fill_search_texts;
 use crate::db::{Db, DbError};
 use refinery_core::{Migration, Runner};
@@ -88,7 +90,7 @@ async fn check_history(client: &tokio_postgres::Client) -> Result<i64, DbError> 
     let migrations = runner();
     let first = migrations.get_migrations().first().map(|first| first.checksum().to_string());
     if first.as_deref() != Some(oldest.get("checksum")) {
-        return Err(DbError::UnreleasedSchema);
+        return Err(legacy::refuse_history(&applied));
     }
     let database = i64::from(newest.get::<_, i32>("version"));
     let program = newest_version();

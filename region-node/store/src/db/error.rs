@@ -38,6 +38,12 @@ pub enum DbError {
          use an empty database (`cargo ops down --wipe` removes a local cluster)"
     )]
     UnreleasedSchema,
+    /// Release afaddab created the schema.
+    #[error(
+        "this database is from release afaddab and was not changed: stop all servers and convert \
+         it with `cargo ops upgrade` (see docs/operations/upgrades.md)"
+    )]
+    UnconvertedSchema,
     /// The database belongs to another region.
     #[error("the database belongs to region {found}, this node is configured for {expected}")]
     OtherRegion {
