@@ -7,8 +7,8 @@
 use super::errors::ApiError;
 use super::limits;
 use super::objects::{
-    AccountChange, AccountEvent, CheckoutSession, IntentEventKind, IntentStatus, PaymentIntent,
-    PaymentRefund, RefundProgress, TestCard, UsedIdempotencyKey,
+    AccountChange, AccountEvent, CheckoutSession, DisputeStatus, IntentEventKind, IntentStatus,
+    PaymentIntent, PaymentRefund, RefundProgress, TestCard, UsedIdempotencyKey,
 };
 use super::payment_rules::check_amount;
 use indexmap::IndexMap;
@@ -86,7 +86,9 @@ impl ProviderAccount {
     pub(crate) fn replay(&mut self, change: AccountChange) {
         match change {
             AccountChange::Intent(mut intent) => {
-                if let Some(status) = intent.dispute.take() {
+                let open =
+                    std::mem::take(&mut intent.disputed).then_some(DisputeStatus::NeedsResponse);
+                if let Some(status) = intent.dispute.take().or(open) {
                     intent.add_dispute(status, intent.amount - intent.amount_refunded);
                 }
                 self.intents.insert(intent.id.clone(), intent);
@@ -369,6 +371,7 @@ pub(super) fn unpaid_intent(
         succeeded_s: None,
         amount_refunded: 0,
         dispute: None,
+        disputed: false,
         disputes: Vec::new(),
         declined: false,
     }
@@ -377,7 +380,6 @@ pub(super) fn unpaid_intent(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::payment_provider::objects::DisputeStatus;
 
     fn key(key: &str, fingerprint: u64) -> Option<IdempotencyKey> {
         Some(IdempotencyKey { key: key.to_owned(), fingerprint })

@@ -118,6 +118,9 @@ pub(crate) struct PaymentIntent {
     /// The only dispute in a record of release 76d8c98. Moves to `disputes` when it is read.
     #[serde(default, skip_serializing)]
     pub(crate) dispute: Option<DisputeStatus>,
+    /// The same in a record of release afaddab, whose disputes never ended.
+    #[serde(default, skip_serializing)]
+    pub(crate) disputed: bool,
     /// True if the last attempt was declined.
     pub(crate) declined: bool,
 }

@@ -196,6 +196,23 @@ mod tests {
     }
 
     #[test]
+    fn a_disputed_payment_of_release_afaddab_keeps_its_one_dispute() {
+        let folder = tempfile::tempdir().unwrap();
+        let path = folder.path().join("record");
+        let line = serde_json::json!({"change": {"intent": {
+            "id": "pi_1", "client_secret": "s", "amount": 500, "currency": "eur",
+            "status": "succeeded", "created_s": 1, "metadata": {}, "charge": "ch_1",
+            "succeeded_s": 2, "amount_refunded": 0, "disputed": true, "declined": false,
+        }}});
+        std::fs::write(&path, format!("{line}\n")).unwrap();
+        for _ in 0..2 {
+            let (_, back) = RecordFile::open(Some(&path)).unwrap();
+            let intent = back.account.intent("pi_1").unwrap();
+            assert_eq!((intent.disputes.len(), intent.amount_kept()), (1, 0));
+        }
+    }
+
+    #[test]
     fn a_damaged_line_in_the_middle_is_an_error() {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("record");
