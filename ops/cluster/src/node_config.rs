@@ -1,6 +1,7 @@
 //! Writes the configuration file of a region node.
 
 use crate::certificates::CertificateFiles;
+use crate::legacy::LegacyFiles;
 use crate::secrets::SecretFiles;
 use crate::{PostgresAccess, RedisAccess};
 use anyhow::{Context as _, Result};
@@ -96,6 +97,8 @@ struct NodeConfigFile<'a> {
     postgres: PostgresSection<'a>,
     redis: RedisSection<'a>,
     keys: KeysSection<'a>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    legacy: Option<LegacyFiles>,
     payments: PaymentsSection<'a>,
     #[serde(skip_serializing_if = "Option::is_none")]
     mail: Option<MailSection>,
@@ -210,6 +213,7 @@ impl NodeConfig<'_> {
                 ca_file: redis.ca_file.as_deref(),
             },
             keys: KeysSection { ring_file: &own.ring },
+            legacy: LegacyFiles::find(&self.secrets.folder),
             payments: PaymentsSection {
                 provider: "sandbox",
                 api_url: self.sandbox_url,

@@ -44,7 +44,9 @@ impl InstallationRecord {
             let read = || -> Result<Self> { Ok(serde_json::from_slice(&std::fs::read(&path)?)?) };
             return read().with_context(|| format!("reading {}", path.display()));
         }
-        if home.cluster_file().exists() || home.secrets().join("master-keys.json").exists() {
+        let has_other_keys = home.secrets().join("master-keys.json").exists()
+            && !cluster::legacy::has_only_converted_keys(home);
+        if home.cluster_file().exists() || has_other_keys {
             bail!(CommandFailure::Usage(format!(
                 "{} belongs to a local trial or another cluster: name a new folder with --home",
                 home.path().display()

@@ -84,8 +84,13 @@ impl SiteConfigurator<'_> {
             }
             let in_home = Path::new(path.as_str()).strip_prefix(self.all.home.secrets());
             let name = in_home.ok().and_then(Path::file_name);
+            // The lists from `upgrade` exceed the size limit of the seller's files.
+            let text = match name.is_some() && key.starts_with("legacy") {
+                true => read_secret(Path::new(path.as_str()))?,
+                false => self.all.source.setting_file(path)?,
+            };
             let name = name.map_or(key, |name| name.to_string_lossy().into_owned());
-            folder.insert(name.clone(), self.all.source.setting_file(path)?);
+            folder.insert(name.clone(), text);
             *path = name;
         }
         folder.insert("config.toml".to_owned(), to_toml(config)?);

@@ -369,6 +369,25 @@ fn the_run_after_an_interrupted_one_prints_its_steps() {
 }
 
 #[test]
+fn the_keys_and_lists_of_an_upgrade_reach_the_bundle() {
+    let seller = SellerFolder::new();
+    seller.home.create().unwrap();
+    let mut master = region_api::MasterKeys::new(&rand::random()).unwrap();
+    master.add_region(&region_api::RegionName::new("east").unwrap());
+    write_keys(&seller.home.secrets().join("master-keys.json"), &master).unwrap();
+    write_once(&seller.home.secrets().join("legacy-tickets.json"), &"x".repeat(2 << 20)).unwrap();
+    let converted = seller.files("secrets");
+
+    seller.init(EXAMPLE);
+    let node = seller.files("sites/east-1/node");
+    for name in ["east-key-ring.json", "legacy-tickets.json"] {
+        assert!(node[name] == converted[name], "{name} differs");
+    }
+    let section = json!({ "tickets_file": "legacy-tickets.json" });
+    assert_eq!(seller.config("east-1/node")["legacy"], section);
+}
+
+#[test]
 fn revoked_keys_and_a_changed_password_reach_the_bundle() {
     let seller = SellerFolder::new();
     seller.init(full_example());
