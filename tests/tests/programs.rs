@@ -61,6 +61,24 @@ fn a_server_reads_its_own_variables_and_no_others() {
 }
 
 #[test]
+fn upgrade_creates_nothing_without_old_data_and_lists_all_obstacles() {
+    let folder = tempfile::tempdir().unwrap();
+    let at = |name: &str| folder.path().join(name).to_str().unwrap().to_owned();
+    let (home, east, west) = (at("state"), at("east.toml"), at("west.toml"));
+    let check = |flags: &[&str], code: i32, outcome: &str, obstacles: usize| {
+        let words = [&["--home", home.as_str(), "--json", "upgrade"][..], flags].concat();
+        let ended = run("ops", &words, &[]);
+        let report: serde_json::Value = serde_json::from_slice(&ended.stdout).unwrap();
+        assert_eq!((ended.status.code(), report["outcome"].as_str()), (Some(code), Some(outcome)));
+        assert_eq!(report["obstacles"].as_array().unwrap().len(), obstacles);
+    };
+    check(&["--yes"], 0, "not_needed", 0);
+    check(&["--finish"], 0, "not_needed", 0);
+    check(&["--dry-run", "--node-config", &east, "--node-config", &west], 1, "blocked", 2);
+    assert_eq!(std::fs::read_dir(folder.path()).unwrap().count(), 0);
+}
+
+#[test]
 fn up_refuses_a_cluster_of_an_older_schema_and_changes_nothing() {
     let home = tempfile::tempdir().unwrap();
     let data = home.path().join("east/postgres/data");
@@ -69,7 +87,7 @@ fn up_refuses_a_cluster_of_an_older_schema_and_changes_nothing() {
     let ended = run("ops", &["--home", path, "up"], &[]);
     let error = String::from_utf8(ended.stderr).unwrap();
     assert_eq!(ended.status.code(), Some(2), "{error}");
-    assert!(error.contains("cargo ops down --wipe"), "{error}");
+    assert!(error.contains("cargo ops upgrade") && !error.contains("wipe"), "{error}");
     let entries = |folder: &std::path::Path| std::fs::read_dir(folder).unwrap().count();
     assert_eq!((entries(home.path()), entries(&data)), (1, 0), "something was written");
 }

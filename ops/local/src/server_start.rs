@@ -1,10 +1,11 @@
 //! Starts a program of a cluster in its folder, and waits until it is ready.
 
-use crate::servers::process::{self, LaunchSpec, StartedProcess};
+use crate::servers::process::{self, LaunchSpec, ProcessRecord, StartedProcess};
 use crate::servers::{ProcessLifetime, tail};
-use anyhow::{Result, anyhow, bail, ensure};
+use anyhow::{Context as _, Result, anyhow, bail, ensure};
 use common::errors::root_cause;
 use std::ffi::OsString;
+use std::net::{SocketAddr, TcpListener};
 use std::path::Path;
 use std::time::{Duration, Instant};
 
@@ -65,5 +66,21 @@ pub async fn check_url(http: &reqwest::Client, url: &str) -> Result<()> {
             bail!("{url} answers {status}: {text}")
         }
         Err(error) => bail!("{url} does not answer: {}", root_cause(&error)),
+    }
+}
+
+/// Returns an error if a program other than the server `name` in `folder` uses the address.
+pub fn ensure_address_free(address: SocketAddr, folder: &Path, name: &str) -> Result<()> {
+    if ProcessRecord::read(&process::record_file(folder, name)).is_some_and(|record| record.alive())
+    {
+        return Ok(());
+    }
+    match TcpListener::bind(address) {
+        Ok(_) => Ok(()),
+        Err(error) if error.kind() == std::io::ErrorKind::AddrInUse => bail!(
+            "another program listens on {address}: find it with `ss -ltnp` and stop it. A cluster \
+             in another folder is stopped by `cargo ops --home FOLDER down`"
+        ),
+        Err(error) => Err(error).with_context(|| format!("binding {address}")),
     }
 }

@@ -37,6 +37,8 @@ pub enum OperatorCommand {
     Keys(crate::keys::KeysArgs),
     /// Issue, renew and revoke the certificates of regions, arbiters and operators
     Certificate(crate::certificate::CertificateArgs),
+    /// Convert the data and keys of a stopped installation of release afaddab
+    Upgrade(crate::legacy::UpgradeArgs),
     /// Compute the servers that an opening needs, and how long its sale takes
     Plan(crate::plan::PlanArgs),
     /// Send simulated buyers, then verify the books
@@ -82,6 +84,7 @@ impl OperatorCommand {
             Self::Backup(args) => crate::backup::run(context, args).await,
             Self::Keys(args) => crate::keys::run(context, args).await,
             Self::Certificate(args) => crate::certificate::run(context, args).await,
+            Self::Upgrade(args) => crate::legacy::run(context, args).await,
             Self::Plan(args) => crate::plan::run(context, args).await,
             Self::Load(options) => crate::load_command::run(context, options).await,
             Self::Verify(args) => crate::verify_command::run(context, args).await,

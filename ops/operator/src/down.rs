@@ -70,7 +70,8 @@ pub(crate) fn refuse_installation(home: &ClusterHome) -> Result<()> {
     let is_remote = |profile: ClusterFile| {
         profile.sandbox.is_none() && profile.regions.iter().all(|it| !it.node_folder.is_dir())
     };
-    if !is_from_init && !ClusterFile::read(home).is_ok_and(is_remote) {
+    let is_from_upgrade = cluster::legacy::has_only_converted_keys(home);
+    if !is_from_init && !is_from_upgrade && !ClusterFile::read(home).is_ok_and(is_remote) {
         return Ok(());
     }
     let why = format!(
@@ -152,7 +153,7 @@ fn wipe(home: &ClusterHome) -> Result<()> {
     Ok(())
 }
 
-fn remove_file(path: &Path) -> Result<()> {
+pub(crate) fn remove_file(path: &Path) -> Result<()> {
     match std::fs::remove_file(path) {
         Err(error) if error.kind() != std::io::ErrorKind::NotFound => {
             Err(error).with_context(|| format!("removing {}", path.display()))

@@ -134,6 +134,9 @@ const ALLOWED_DEPENDENCIES: &[(&str, &[&str])] = &[
             "local",
             "load",
             "verify",
+            // Only for `upgrade`, which writes the formats of the nodes.
+            "queue",
+            "store",
         ],
     ),
     (

@@ -1,7 +1,7 @@
 //! Starts the arbiters of a local cluster and registers its regions with them.
 
-use super::programs::ARBITER;
 use super::servers::{self, ClusterSetup, step};
+use crate::server_programs::ARBITER;
 use anyhow::{Context as _, Result};
 use arbiter_api::{CommandReply, RegionsView};
 use cluster::arbiter_client::ArbiterClient;

@@ -1,8 +1,8 @@
 //! Starts the edges of a local cluster. Running edges reload their configuration when regions were
 //! added.
 
-use super::programs::EDGE;
 use super::servers::{ClusterSetup, WasRunning, start_program, step};
+use crate::server_programs::EDGE;
 use anyhow::{Context as _, Result, bail};
 use cluster::edge_config::{DATABASE, EdgeConfig, EdgeRegion};
 use cluster::layout::{EdgeLayout, RegionLayout, ZONE};

@@ -8,14 +8,12 @@ mod arbiters;
 mod edges;
 mod hints;
 mod mail_viewer;
-mod programs;
-mod schema;
 mod servers;
 
 pub use crate::packages;
 
 use crate::build_profile::BuildProfile;
-use crate::{CommandContext, CommandFailure, concert, output};
+use crate::{CommandContext, CommandFailure, concert, local_schema, output, server_programs};
 use anyhow::{Context as _, Result};
 use cluster::home::ClusterHome;
 use cluster::layout::{EdgeLayout, MAIL_SMTP, REGION_CAPACITY, RegionLayout, SANDBOX};
@@ -49,13 +47,13 @@ pub async fn run(context: &CommandContext, args: UpArgs) -> Result<()> {
     crate::down::refuse_installation(home)?;
     let before = ClusterFile::read(home).ok();
     let regions = RegionLayout::first(region_count(&args, before.as_ref()));
-    schema::check(home, &regions)?;
+    local_schema::check(home)?;
     check_mode(home, &regions, args.standalone)?;
     packages::ensure(&[packages::POSTGRESQL, packages::REDIS])?;
     packages::ensure_fonts();
     let running_build = BuildProfile::of_cluster(home);
     let release = args.release || running_build == Some(BuildProfile::Release);
-    programs::build_servers(args.standalone, release)?;
+    server_programs::build_servers(args.standalone, release)?;
     let _lock = home.lock()?;
     let mut plan = plan_regions(home, &regions)?;
     let arbiters = if args.standalone { Vec::new() } else { arbiters::add_to(&mut plan)? };
@@ -127,7 +125,7 @@ async fn start(setup: &ClusterSetup<'_>) -> Result<ClusterFile> {
     }
     let mut regions = Vec::new();
     for layout in setup.regions {
-        schema::record(&setup.plan.home, layout)?;
+        local_schema::record(&setup.plan.home, layout)?;
         regions.push(servers::start_region(setup, layout).await?);
     }
     let mut edges = Vec::new();

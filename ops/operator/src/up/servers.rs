@@ -1,21 +1,21 @@
 //! Starts the servers of a region and the payment provider, and finds those that are running.
 
-use super::programs::NODE;
 use crate::build_profile::BuildProfile;
 use crate::output::ProgressStep;
-use anyhow::{Context as _, Result, bail};
+use crate::server_programs::NODE;
+use anyhow::{Context as _, Result};
 use cluster::layout::{RegionLayout, SANDBOX};
 use cluster::secrets::server_password;
 use cluster::{PostgresAccess, RedisAccess, RegionAccess};
 use local::cluster_plan::{ArbiterPlan, ClusterPlan, NodePlan, RegionPlan};
-use local::server_start::{self, check_url, launch_in};
+use local::server_start::{self, check_url, ensure_address_free, launch_in};
 use local::servers::process::{self, ProcessRecord};
 use local::servers::{
     LocalPostgres, LocalRedis, PostgresPurpose, PostgresSpec, ProcessLifetime, RedisSpec,
 };
 use nix::sys::signal::Signal;
 use std::ffi::OsString;
-use std::net::{SocketAddr, TcpListener};
+use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -233,20 +233,4 @@ pub(super) async fn wait_until_ready(
     let (check, has_ended) = (|| check_url(http, ready), || !launched.record.alive());
     server_start::wait_until_ready(&launched.folder, READY_WITHIN, check, has_ended).await?;
     Ok(((), WasRunning(launched.was_running)))
-}
-
-/// Returns an error if another program uses the address.
-fn ensure_address_free(address: SocketAddr, folder: &Path, name: &str) -> Result<()> {
-    if ProcessRecord::read(&process::record_file(folder, name)).is_some_and(|record| record.alive())
-    {
-        return Ok(());
-    }
-    match TcpListener::bind(address) {
-        Ok(_) => Ok(()),
-        Err(error) if error.kind() == std::io::ErrorKind::AddrInUse => bail!(
-            "another program listens on {address}: find it with `ss -ltnp` and stop it. A cluster \
-             in another folder is stopped by `cargo ops --home FOLDER down`"
-        ),
-        Err(error) => Err(error).with_context(|| format!("binding {address}")),
-    }
 }

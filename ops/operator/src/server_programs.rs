@@ -9,21 +9,21 @@ use std::ffi::OsString;
 use std::path::PathBuf;
 
 /// The two names of a server.
-pub(super) struct ServerProgram {
+pub(crate) struct ServerProgram {
     file_name: &'static str,
     /// The word after `boxoffice serve`.
     subcommand: &'static str,
 }
 
-pub(super) const NODE: ServerProgram =
+pub(crate) const NODE: ServerProgram =
     ServerProgram { file_name: "region-node", subcommand: "node" };
-pub(super) const ARBITER: ServerProgram =
+pub(crate) const ARBITER: ServerProgram =
     ServerProgram { file_name: "quota-arbiter", subcommand: "arbiter" };
-pub(super) const EDGE: ServerProgram = ServerProgram { file_name: "edge", subcommand: "edge" };
+pub(crate) const EDGE: ServerProgram = ServerProgram { file_name: "edge", subcommand: "edge" };
 
 impl ServerProgram {
     /// Returns the program and the arguments that run this server with a configuration file.
-    pub(super) fn command(&self, config: PathBuf) -> Result<(PathBuf, Vec<OsString>)> {
+    pub(crate) fn command(&self, config: PathBuf) -> Result<(PathBuf, Vec<OsString>)> {
         let mut program = std::env::current_exe().context("finding the running program")?;
         let mut args = Vec::new();
         if is_installed() {
@@ -36,9 +36,18 @@ impl ServerProgram {
     }
 }
 
+/// Builds the arbiter unless this program contains it.
+pub(crate) fn build_arbiter() -> Result<()> {
+    if !is_installed() {
+        packages::ensure(&[packages::PROTOC])?;
+        BuildProfile::own().build(&[ARBITER.file_name])?;
+    }
+    Ok(())
+}
+
 /// Builds the servers unless this program contains them. With `release`, the command may start
 /// again in that build.
-pub(super) fn build_servers(standalone: bool, release: bool) -> Result<()> {
+pub(crate) fn build_servers(standalone: bool, release: bool) -> Result<()> {
     if is_installed() {
         return Ok(());
     }
