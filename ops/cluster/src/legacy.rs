@@ -2,6 +2,7 @@
 //! of release afaddab.
 
 pub mod old_ids;
+
 use crate::home::ClusterHome;
 use region_api::legacy::{LegacyKeys, LegacyTickets};
 use serde::Serialize;

@@ -7,6 +7,8 @@ use std::path::PathBuf;
 
 pub(crate) use harness::cluster::home::source_root as root;
 
+const FIRST_RELEASE: &str = "afaddab";
+
 /// What was recorded of one release.
 pub(crate) struct Release {
     pub name: String,
@@ -18,12 +20,17 @@ impl Release {
         Self { folder: root().join("tests/releases").join(&name), name }
     }
 
-    /// All recorded releases, by name. There is at least one.
+    /// The first release. Its data opens only after `ops upgrade`, so it has a test of its own.
+    pub(crate) fn first() -> Self {
+        Self::named(FIRST_RELEASE.to_owned())
+    }
+
+    /// All recorded releases after the first, by name. There is at least one.
     pub(crate) fn all() -> Vec<Self> {
         let entries = std::fs::read_dir(root().join("tests/releases")).expect("tests/releases");
         let names: BTreeSet<String> = entries
             .map(|entry| entry.expect("a folder can be read"))
-            .filter(|entry| entry.path().is_dir())
+            .filter(|entry| entry.path().is_dir() && entry.file_name() != FIRST_RELEASE)
             .map(|entry| entry.file_name().to_string_lossy().into_owned())
             .collect();
         assert!(!names.is_empty(), "tests/releases holds no release");

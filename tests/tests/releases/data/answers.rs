@@ -70,7 +70,7 @@ async fn observe(release: &Release) -> BTreeSet<String> {
 }
 
 /// Adds the paths of all fields below `value`. `[]` stands for any item, `*` for any key of a map.
-fn add_paths(value: &Value, path: &str, paths: &mut BTreeSet<String>) {
+pub(super) fn add_paths(value: &Value, path: &str, paths: &mut BTreeSet<String>) {
     for item in value.as_array().into_iter().flatten() {
         add_paths(item, &format!("{path}[]"), paths);
     }

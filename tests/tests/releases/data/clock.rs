@@ -5,7 +5,7 @@
 
 use crate::release::root;
 use std::fs::Permissions;
-use std::os::unix::fs::PermissionsExt as _;
+use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _};
 use std::process::{Command, Stdio};
 use tempfile::{NamedTempFile, TempPath};
 use time::OffsetDateTime;
@@ -18,10 +18,40 @@ pub(super) const OPENED_AT_S: i64 = WRITTEN_AT_S + 300;
 /// Names the one step that a child process runs.
 const STEP_VARIABLE: &str = "BOXOFFICE_TEST_STEP";
 
+/// Prepares new namespaces, then runs its arguments. The shell stays, to collect ended servers.
+const ISOLATED_STEP: &str = r#"
+    PATH=$PATH:/usr/sbin:/sbin
+    ip link set lo up
+    mount -t tmpfs -o mode=711 step "$PWD"
+    cd "$PWD"
+    "$@"
+    exit"#;
+
 /// Runs `work` with a clock that starts at `unix_s`. Only a new process can get that clock, so the
 /// calling `test` runs again in a child process, which skips all steps but this one.
-#[expect(clippy::print_stdout, reason = "the parent process reads it")]
 pub(super) fn run_at(unix_s: i64, test: &str, step: &str, work: impl Future<Output = ()>) {
+    run_in(Command::new(std::env::current_exe().unwrap()), unix_s, test, step, work);
+}
+
+/// Like [`run_at`], in an empty working folder. Namespaces give the step the fixed addresses of
+/// `ops up`, and end its servers with it. The step must not use the harness's temporary folders:
+/// it cannot see the processes of other tests, and would remove their folders as abandoned.
+pub(super) fn run_isolated_at(unix_s: i64, test: &str, step: &str, work: impl Future<Output = ()>) {
+    let folder = tempfile::tempdir().unwrap();
+    let mut child = Command::new("unshare");
+    // Root needs no user namespace, and could not change to PostgreSQL's account in one.
+    if folder.path().metadata().unwrap().uid() != 0 {
+        child.args(["--map-current-user", "--keep-caps"]);
+    }
+    child.args(["--net", "--ipc", "--pid", "--mount-proc", "--fork", "--kill-child", "--"]);
+    child.args(["sh", "-euc", ISOLATED_STEP, step]).arg(std::env::current_exe().unwrap());
+    // The programs are built already, and other tests are using them.
+    child.env("CARGO", "true").current_dir(folder.path());
+    run_in(child, unix_s, test, step, work);
+}
+
+#[expect(clippy::print_stdout, reason = "the parent process reads it")]
+fn run_in(mut child: Command, unix_s: i64, test: &str, step: &str, work: impl Future<Output = ()>) {
     let finished = format!("step {step} has finished");
     if let Ok(wanted) = std::env::var(STEP_VARIABLE) {
         if wanted == step {
@@ -32,7 +62,7 @@ pub(super) fn run_at(unix_s: i64, test: &str, step: &str, work: impl Future<Outp
     }
 
     let library = build_library(unix_s - OffsetDateTime::now_utc().unix_timestamp());
-    let output = Command::new(std::env::current_exe().unwrap())
+    let output = child
         .args([test, "--exact", "--include-ignored", "--nocapture"])
         .env(STEP_VARIABLE, step)
         // Redis gets the allocator of libc: jemalloc's threads would wait for times in the past.

@@ -2,16 +2,18 @@
 //!
 //! [`sale`] lets the programs of a release write a data set. [`upgrade`] opens it with the current
 //! programs and sells on. [`answers`] sends requests to a cluster on that data set.
+//! [`legacy`] converts the data set of release afaddab.
 
 mod answers;
 mod clock;
+mod legacy;
 mod requests;
 mod sale;
 mod stored_cluster;
 mod upgrade;
 
 use crate::release::{Recording, Release};
-use clock::{OPENED_AT_S, WRITTEN_AT_S, run_at};
+use clock::{OPENED_AT_S, WRITTEN_AT_S, run_at, run_isolated_at};
 
 #[test]
 fn the_data_of_every_release_opens_and_the_sale_goes_on() {
@@ -27,6 +29,12 @@ fn answers_keep_the_json_fields_of_every_release() {
     for release in Release::all() {
         run_at(OPENED_AT_S, test, &release.name, answers::check(&release));
     }
+}
+
+#[test]
+fn a_cluster_of_afaddab_is_converted_and_sells_out() {
+    let test = "data::a_cluster_of_afaddab_is_converted_and_sells_out";
+    run_isolated_at(OPENED_AT_S, test, "upgrade", legacy::check());
 }
 
 #[test]

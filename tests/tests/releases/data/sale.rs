@@ -9,6 +9,7 @@ use crate::release::Release;
 use harness::cluster::read_secret;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
+use std::net::SocketAddr;
 use std::time::Duration;
 use tests::buyer::{Buyer, pay, reservation};
 use tests::{raw_http, wait_until, wait_until_stocked};
@@ -126,20 +127,25 @@ impl SavedOrder {
     pub(super) async fn show_at_door(&self, cluster: &StoredCluster) -> Value {
         let region = &cluster.servers.cluster_file().regions[self.region];
         let token = read_secret(&region.door_token_file).unwrap();
-        let (address, body) = (self.buyer(cluster).address, json!({"code": self.codes[0]}));
-        let mut verdict = Value::Null;
-        // A node that has just started answers 503 until its backup region has reported its uses.
-        wait_until("the region checks tickets", async || {
-            let answer = raw_http::call(address, &token, "POST", "/v1/tickets/check", &body).await;
-            verdict = answer.json();
-            answer.status != 503
-        })
-        .await;
-        verdict
+        check_ticket(self.buyer(cluster).address, &token, &self.codes[0]).await
     }
 }
 
-fn text(value: &Value) -> String {
+/// Shows a code to a node, with the door staff's token.
+pub(super) async fn check_ticket(address: SocketAddr, token: &str, code: &str) -> Value {
+    let body = json!({"code": code});
+    let mut verdict = Value::Null;
+    // A node that has just started answers 503 until its backup region has reported its uses.
+    wait_until("the region checks tickets", async || {
+        let answer = raw_http::call(address, token, "POST", "/v1/tickets/check", &body).await;
+        verdict = answer.json();
+        answer.status != 503
+    })
+    .await;
+    verdict
+}
+
+pub(super) fn text(value: &Value) -> String {
     value.as_str().unwrap_or_else(|| panic!("{value} is no text")).to_owned()
 }
 

@@ -4,7 +4,9 @@
 
 use crate::release::Release;
 use harness::local::process::{self, LaunchSpec, StartedProcess};
-use harness::local::{ProcessLifetime, TemporaryFolder, free_port, own_address, postgres, testing};
+use harness::local::{
+    LocalRedis, ProcessLifetime, TemporaryFolder, free_port, own_address, postgres, testing,
+};
 use harness::webhook_receiver::WebhookReceiver;
 use harness::{TestCluster, TestClusterSpec, operator_shell, program};
 use nix::sys::signal::Signal;
@@ -58,12 +60,7 @@ impl StoredCluster {
             let dump = fs::read_to_string(dumps.join("postgres.sql")).unwrap();
             cluster.servers.sql(at).await.unwrap().batch_execute(&dump).await.unwrap();
 
-            // With an append-only file, Redis reads a dump only as the beginning of that file.
-            let redis = &mut cluster.servers.regions[at].redis;
-            redis.stop();
-            let base = redis.folder().join("appendonlydir/appendonly.aof.1.base.rdb");
-            fs::write(base, fs::read(dumps.join("redis.rdb")).unwrap()).unwrap();
-            redis.start_again().await.unwrap();
+            load_redis_dump(&mut cluster.servers.regions[at].redis, &dumps).await;
         }
         cluster.start_nodes().await;
         cluster
@@ -166,6 +163,15 @@ impl Drop for StoredCluster {
     }
 }
 
+/// Loads `redis.rdb` of the folder `dumps` into a new server.
+pub(super) async fn load_redis_dump(redis: &mut LocalRedis, dumps: &Path) {
+    // With an append-only file, Redis reads a dump only as the beginning of that file.
+    redis.stop();
+    let base = redis.folder().join("appendonlydir/appendonly.aof.1.base.rdb");
+    fs::write(base, fs::read(dumps.join("redis.rdb")).unwrap()).unwrap();
+    redis.start_again().await.unwrap();
+}
+
 /// The tests' time limit for Redis, except in a recording: not every release has that setting.
 pub(super) fn redis_timeout_ms() -> Option<u64> {
     let is_recording = std::env::var_os("BOXOFFICE_RELEASE_PROGRAMS").is_some();
@@ -182,7 +188,7 @@ pub(super) async fn run_shell(home: &Path, lines: &str) -> String {
     printed
 }
 
-fn quoted(path: &Path) -> String {
+pub(super) fn quoted(path: &Path) -> String {
     format!("'{}'", path.to_str().unwrap().replace('\'', r"'\''"))
 }
 
@@ -220,7 +226,7 @@ async fn start_sandbox(home: &Path, servers: &TestCluster) -> (StartedProcess, S
 }
 
 /// Returns plain SQL, which needs no `psql` to be loaded.
-fn dump_database(address: &postgres::DatabaseAddress) -> String {
+pub(super) fn dump_database(address: &postgres::DatabaseAddress) -> String {
     let output = std::process::Command::new(postgres::program("pg_dump").unwrap())
         .args(["--host", &address.host.to_string(), "--port", &address.port.to_string()])
         .args(["--username", &address.user, "--inserts", "--no-owner", &address.database])

@@ -1,0 +1,8 @@
+//! `ops upgrade` converts a local cluster that release afaddab wrote, and `ops up` sells on.
+
+mod buyers;
+mod conversion;
+mod old_home;
+mod old_names;
+
+pub(super) use conversion::check;

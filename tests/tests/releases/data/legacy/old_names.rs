@@ -1,0 +1,82 @@
+//! The JSON fields and metrics of release afaddab, listed as `TARGET REQUEST: NAME`.
+
+use super::buyers::ConvertedSale;
+use super::old_home::OldHome;
+use crate::data::answers::add_paths;
+use crate::data::sale::EAST;
+use crate::release::Release;
+use harness::cluster::{ClusterFile, read_secret};
+use serde_json::Value;
+use std::collections::BTreeSet;
+use std::time::{Duration, Instant};
+
+/// Parts of the entries that are not expected.
+const SKIPPED: [&str; 5] = [
+    // A text, as in release 76d8c98.
+    "audit: .orders[].order.",
+    // Only with `arbiter.autonomy_ms`, as in release 76d8c98.
+    "boxoffice_quota_autonomy_seconds",
+    // These appear with their first event. The lists of release 76d8c98 have them too.
+    "boxoffice_arbiter_handshakes_failed_total",
+    "boxoffice_http_refused_total",
+    "spring: .moves[]",
+];
+
+/// Some fields appear only after the first reports of the regions.
+const APPEAR_WITHIN: Duration = Duration::from_secs(20);
+
+/// Repeats the requests of a list until their answers have had all its names.
+pub(super) async fn check(home: &OldHome, sale: &ConvertedSale, list: &str) {
+    let mut missing = Release::first().list(list);
+    missing.retain(|entry| !SKIPPED.iter().any(|part| entry.contains(part)));
+
+    let begun = Instant::now();
+    tests::wait_until("the old names have appeared", async || {
+        let requests: BTreeSet<String> =
+            missing.iter().map(|entry| entry.split_once(": ").unwrap().0.to_owned()).collect();
+        for request in requests {
+            for name in names_in(&send(home, sale, &request).await) {
+                missing.remove(&format!("{request}: {name}"));
+            }
+        }
+        assert!(missing.is_empty() || begun.elapsed() < APPEAR_WITHIN, "{list}: {missing:#?}");
+        missing.is_empty()
+    })
+    .await;
+}
+
+/// The paths in a JSON answer, or the names in a page of metrics.
+fn names_in(answer: &str) -> BTreeSet<String> {
+    let metrics = answer.lines().filter_map(|line| line.strip_prefix("# TYPE ")?.split(' ').next());
+    let mut names: BTreeSet<String> = metrics.map(str::to_owned).collect();
+    add_paths(&serde_json::from_str::<Value>(answer).unwrap_or_default(), "", &mut names);
+    names
+}
+
+async fn send(home: &OldHome, sale: &ConvertedSale, request: &str) -> String {
+    let ClusterFile { regions, edges, arbiters, arbiter_token_file, .. } = &sale.cluster;
+    let sandbox = sale.cluster.sandbox.as_ref().unwrap();
+    let (target, path) = request.split_once(' ').unwrap();
+    let (url, token_file) = match target {
+        // The lists of concerts now need a flag.
+        "ops" if path == "status" => return home.ops("status --all").await.to_string(),
+        "ops" if path == "concert list" => {
+            return home.ops("concert list --per-region").await.to_string();
+        }
+        "ops" => return home.ops(path).await.to_string(),
+        "buyer" => {
+            let order = sale.order("paid");
+            let path = path.replace("{reservation}", &order.reservation);
+            let path = path.replace("{ticket}", &order.tickets[0]);
+            let buyer = sale.recover(&order).await;
+            return buyer.call("GET", &path, &Value::Null).await.text();
+        }
+        "node" => (&regions[EAST].admin, &regions[EAST].operator_token_file),
+        "arbiter" => (&arbiters[0].operator_url, arbiter_token_file.as_ref().unwrap()),
+        "edge" => (&edges[0].admin, &edges[0].operator_token_file),
+        "sandbox" => (&sandbox.url, &sandbox.control_token_file),
+        _ => panic!("{request}: unknown target"),
+    };
+    let call = sale.http.get(format!("{url}{path}")).bearer_auth(read_secret(token_file).unwrap());
+    call.send().await.unwrap().text().await.unwrap()
+}
