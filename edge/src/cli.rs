@@ -66,6 +66,7 @@ pub fn main() -> anyhow::Result<()> {
 
 /// Runs the program with these arguments. The first is its name in help and errors.
 pub fn main_from(args: Vec<OsString>) -> anyhow::Result<()> {
+    let _warnings = common::legacy::DeferredWarnings::begin();
     let Arguments { server: options, task } = Arguments::parse_from(args);
     let file = options.config_file::<EdgeSettings>()?;
     match task {

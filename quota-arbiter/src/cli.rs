@@ -90,6 +90,7 @@ pub fn main() -> anyhow::Result<()> {
 
 /// Runs the program with these arguments. The first is its name in help and errors.
 pub fn main_from(args: Vec<OsString>) -> anyhow::Result<()> {
+    let _warnings = common::legacy::DeferredWarnings::begin();
     let arguments = Arguments::parse_from(args);
     let config: Config = arguments.server.start()?;
     if arguments.server.check {

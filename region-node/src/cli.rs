@@ -36,6 +36,7 @@ pub fn main() -> anyhow::Result<()> {
 
 /// Runs the program with these arguments. The first is its name in help and errors.
 pub fn main_from(args: Vec<OsString>) -> anyhow::Result<()> {
+    let _warnings = common::legacy::DeferredWarnings::begin();
     run(Arguments::parse_from(args)).map_err(common::legacy::advise_upgrade)
 }
 

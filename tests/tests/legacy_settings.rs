@@ -77,6 +77,7 @@ fn an_arbiter_warns_once_for_each_old_name_whatever_the_log_filter() {
     let ended = run(ARBITER, "BOXOFFICE_LOG=off quota-arbiter --config old.toml --check");
     // The files are read only after all keys were accepted.
     assert!(ended.log.contains("`operators.token_file`"), "{}", ended.log);
+    assert!(!ended.log.contains("warning: "), "plain lines in a JSON log: {}", ended.log);
     ended.assert_warnings(&[
         ("BOXOFFICE_LOG", "BOXOFFICE_ARBITER_LOG__FILTER"),
         ("machines", "peer_listen"),
@@ -96,6 +97,7 @@ fn the_old_commands_of_the_edge_work() {
     // Reads the configuration twice, as a start and a reload do.
     let ended = run(EDGE, "EDGE_CONFIG=old.toml EDGE_UDP_THREADS=1 edge --check serve");
     assert!(ended.succeeded, "{}", ended.log);
+    assert!(ended.log.lines().all(|line| line.starts_with('{')), "{}", ended.log);
     let threads = ("EDGE_UDP_THREADS", "BOXOFFICE_EDGE_UDP_THREADS");
     ended.assert_warnings(&[config, threads, ("edge serve", "edge")]);
 }

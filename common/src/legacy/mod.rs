@@ -10,4 +10,5 @@ mod warnings;
 pub use self::metrics::with_old_metrics;
 pub use servers::{LegacySettings, advise_upgrade};
 pub(crate) use settings::{crash_variable, old_variable_of};
-pub use warnings::warn_renamed;
+pub(crate) use warnings::write_deferred_warnings;
+pub use warnings::{DeferredWarnings, warn_renamed};
