@@ -5,6 +5,7 @@ use crate::concert_books::ConcertBooks;
 use crate::order_money::{self, OrderMoney};
 use crate::problems::ProblemList;
 use crate::proof::{self, LostRegions};
+use crate::replay::legacy::won_in_disputes;
 use region_api::money::amount_text;
 use region_api::payment_provider::ProviderPayment;
 use region_api::wire::ledger::{PaymentStatus, RefundRow, ReservationRowState};
@@ -116,7 +117,10 @@ pub fn invariant_provider(
 
 /// Money without a ticket that the seller has, and that no region is going to send.
 fn withheld(order: &OrderMoney<'_>) -> i64 {
-    order.without_ticket() - order.paid_back() - order.owed() - order.sums().disputed
+    let is_undone_at_provider = order.refunds.is_empty()
+        && order.own.is_some_and(|(row, _)| row.status == PaymentStatus::Refunded);
+    let won = if is_undone_at_provider { won_in_disputes(order.reversals()) } else { 0 };
+    order.without_ticket() - order.paid_back() - order.owed() - order.sums().disputed - won
 }
 
 /// Returns the problem of a payment that has no order in any books.

@@ -1,6 +1,6 @@
 //! Rebuilds the quota state from an arbiter's log, with the rules of the quota protocol.
 
-mod legacy;
+pub(crate) mod legacy;
 
 use crate::arbiter_log::{ArbiterLog, LoggedEntry, LoggedOrder, LoggedRequest, ReplayBase};
 use arbiter_api::TicketPlace;

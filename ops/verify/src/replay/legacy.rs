@@ -1,5 +1,5 @@
-//! Replays the entries of release afaddab where its rules differ: a draining region got no grants,
-//! and a definition created its pools at once.
+//! The rules of release afaddab where they differ: a draining region got no grants, a definition
+//! created its pools at once, and a dispute ended its order.
 
 use super::LogReplay;
 use crate::arbiter_log::{LoggedEntry, LoggedOrder, LoggedRequest};
@@ -7,6 +7,7 @@ use arbiter_api::TicketPlace;
 use arbiter_api::concerts::legacy::{check_change, is_ignored_grant};
 use quota_protocol::ConcertId;
 use region_api::wire::ConcertDefinition;
+use region_api::wire::reversal::{PaymentReversal, ReversalStatus};
 
 /// Applies a converted entry. Returns false, and does nothing, if the present rules hold for it.
 pub(super) fn apply_entry(replay: &mut LogReplay, entry: &LoggedEntry) -> bool {
@@ -43,12 +44,33 @@ fn put_concert(replay: &mut LogReplay, concert: ConcertId, definition: &ConcertD
     }
 }
 
+/// The money that the seller keeps of an order that was undone at the provider. Release afaddab
+/// undid an order when a dispute began, whoever won it. A refund that did not arrive is still owed.
+pub(crate) fn won_in_disputes(reversals: &[PaymentReversal]) -> i64 {
+    if reversals.iter().any(|it| it.status.is_unpaid_refund()) {
+        return 0;
+    }
+    reversals.iter().filter(|it| it.status == ReversalStatus::DisputeWon).map(|it| it.amount).sum()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::arbiter_log::{ArbiterLog, ReplayBase};
     use arbiter_api::CommittedLogItem;
     use serde_json::{Value, json};
+
+    #[test]
+    fn a_won_dispute_is_the_sellers_money_unless_a_refund_failed() {
+        for (other, expected) in [("succeeded", 400), ("dispute_lost", 400), ("failed", 0)] {
+            let reversals = json!([
+                {"id": "1", "amount": 400, "status": "dispute_won"},
+                {"id": "2", "amount": 100, "status": other},
+            ]);
+            let reversals: Vec<PaymentReversal> = serde_json::from_value(reversals).unwrap();
+            assert_eq!(won_in_disputes(&reversals), expected, "{other}");
+        }
+    }
 
     #[test]
     fn the_log_of_afaddab_leads_to_the_state_in_its_backup() {
