@@ -61,9 +61,10 @@ fn assert_contains(answer: &Value, part: &Value) {
 #[test]
 fn a_status_serves_old_and_new_readers() {
     let status: NodeStatus = renamed(&recorded("status"));
-    let answer = status_json(&status);
+    let text = serde_json::to_string(&status_json(status.clone())).unwrap();
+    let answer: Value = serde_json::from_str(&text).unwrap();
     assert_contains(&answer, &recorded("status"));
-    assert_eq!(serde_json::from_value::<NodeStatus>(answer).unwrap(), status);
+    assert_eq!(serde_json::from_str::<NodeStatus>(&text).unwrap(), status);
 }
 
 #[test]
@@ -71,7 +72,7 @@ fn the_pools_of_a_very_large_status_do_not_grow() {
     let mut status: NodeStatus = renamed(&recorded("status"));
     let pool = status.concerts[0].pools[0].clone();
     status.concerts[0].pools = vec![pool.clone(); LEGACY_STATUS_POOLS_MAX + 1];
-    assert_eq!(status_json(&status)["concerts"][0]["pools"][0], json!(pool));
+    assert_eq!(json!(status_json(status))["concerts"][0]["pools"][0], json!(pool));
 }
 
 #[test]

@@ -205,7 +205,7 @@ pub(crate) async fn get_status(
     let roles = app.config.roles.iter().map(|role| format!("{role:?}").to_lowercase()).collect();
     Ok(json_response(
         StatusCode::OK,
-        &status_json(&NodeStatus {
+        &status_json(NodeStatus {
             region: app.config.region.clone(),
             node: format!("{} pid {}", app.config.public.listen, std::process::id()),
             version: env!("CARGO_PKG_VERSION").to_owned(),

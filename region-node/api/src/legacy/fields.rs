@@ -5,19 +5,20 @@
 
 use crate::limits::LEGACY_STATUS_POOLS_MAX;
 use crate::wire::ledger::{LedgerCursorError, WaitlistRow};
-use crate::wire::{LedgerCursor, LedgerPage, LedgerRows, LedgerTable, NodeStatus};
+use crate::wire::{
+    ConcertStatus, LedgerCursor, LedgerPage, LedgerRows, LedgerTable, NodeStatus, PoolStatus,
+    ShardStatus,
+};
 use serde::{Deserialize, Serialize, Serializer};
 use serde_json::{Value, json};
+use std::mem::take;
+use uuid::Uuid;
 
 const RENAMED_TABLES: [(LedgerTable, &str); 3] = [
     (LedgerTable::SalesRollup, "fold"),
     (LedgerTable::SaleToRollUp, "unfolded"),
     (LedgerTable::Waitlist, "waiting"),
 ];
-
-fn items(list: &mut Value) -> impl Iterator<Item = &mut Value> {
-    list.as_array_mut().into_iter().flatten()
-}
 
 /// Adds `book` to an object that has `commit_seq`.
 pub fn with_book(mut object: Value) -> Value {
@@ -26,23 +27,65 @@ pub fn with_book(mut object: Value) -> Value {
 }
 
 /// A node's status with both names. All pools have the registration of the region's database.
-pub fn status_json(status: &NodeStatus) -> Value {
+///
+/// Edges poll the status, so its many shards and pools are written without a [`Value`].
+pub fn status_json(mut status: NodeStatus) -> impl Serialize {
     let epoch = status.arbiter.as_ref().map_or(0, |arbiter| arbiter.epoch);
-    let pools: usize = status.concerts.iter().map(|concert| concert.pools.len()).sum();
+    let registered_as = status.identity;
+    let pool_count: usize = status.concerts.iter().map(|concert| concert.pools.len()).sum();
 
-    let mut answer = json!(status);
-    for concert in items(&mut answer["concerts"]) {
-        concert["book"] = concert["commit_seq"].clone();
-        concert["waiting"] = concert["waitlist"].clone();
-        if pools <= LEGACY_STATUS_POOLS_MAX {
-            for pool in items(&mut concert["pools"]) {
-                pool["unfolded"] = pool["sales_to_roll_up"].clone();
-                pool["epoch"] = json!(epoch);
-                pool["registered_as"] = json!(status.identity);
-            }
-        }
+    let extend_pool = |pool: PoolStatus| {
+        let old = OldPoolFields { unfolded: pool.sales_to_roll_up, epoch, registered_as };
+        LegacyPoolStatus { pool, old: (pool_count <= LEGACY_STATUS_POOLS_MAX).then_some(old) }
+    };
+    let extend_concert = |mut concert: ConcertStatus| {
+        let shards = take(&mut concert.shards);
+        let pools = take(&mut concert.pools).into_iter().map(extend_pool).collect();
+        let rest = without_fields(json!(concert), &["shards", "pools"]);
+        let (book, waiting) = (concert.commit_seq, concert.waitlist);
+        LegacyConcertStatus { rest, book, waiting, shards, pools }
+    };
+    let concerts = take(&mut status.concerts).into_iter().map(extend_concert).collect();
+    LegacyNodeStatus { rest: without_fields(json!(status), &["concerts"]), concerts }
+}
+
+fn without_fields(mut object: Value, names: &[&str]) -> Value {
+    if let Some(fields) = object.as_object_mut() {
+        fields.retain(|name, _| !names.contains(&name.as_str()));
     }
-    answer
+    object
+}
+
+#[derive(Serialize)]
+struct LegacyNodeStatus {
+    #[serde(flatten)]
+    rest: Value,
+    concerts: Vec<LegacyConcertStatus>,
+}
+
+#[derive(Serialize)]
+struct LegacyConcertStatus {
+    #[serde(flatten)]
+    rest: Value,
+    book: i64,
+    waiting: u64,
+    shards: Vec<ShardStatus>,
+    pools: Vec<LegacyPoolStatus>,
+}
+
+#[derive(Serialize)]
+struct LegacyPoolStatus {
+    #[serde(flatten)]
+    pool: PoolStatus,
+    #[serde(flatten)]
+    old: Option<OldPoolFields>,
+}
+
+#[derive(Serialize)]
+struct OldPoolFields {
+    unfolded: i64,
+    epoch: u64,
+    registered_as: Option<Uuid>,
 }
 
 /// [`status_json`] for serde's `serialize_with`.
@@ -50,7 +93,7 @@ pub fn serialize_status<S: Serializer>(
     status: &Option<NodeStatus>,
     serializer: S,
 ) -> Result<S::Ok, S::Error> {
-    status.as_ref().map(status_json).serialize(serializer)
+    status.clone().map(status_json).serialize(serializer)
 }
 
 /// Parameter `kinds` of `GET /v1/ledger`: the names of the tables. A page's `kind` has room for
@@ -86,7 +129,7 @@ impl LedgerTableNames {
     /// A page with these names of tables, and with both names of each field.
     pub fn page_json(self, page: &LedgerPage) -> impl Serialize + '_ {
         let mut state = with_book(json!(page.state));
-        for quota in items(&mut state["quota"]) {
+        for quota in state["quota"].as_array_mut().into_iter().flatten() {
             quota["registered_as"] = json!(page.state.identity);
         }
         let counts = page.state.counts.iter().filter(|count| self.includes(count.kind));
