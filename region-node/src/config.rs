@@ -407,12 +407,6 @@ impl Config {
         authority("redis.ca_file", redis.ca_file.as_deref())?;
         let Self { region, peers, peer_nodes, state_dir, .. } = self;
         let peer_tls = |port| PeerTls::watch_with_nodes(region, port, peers, peer_nodes, state_dir);
-        let ring_file = KeyRingFile {
-            path: self.keys.ring_file.clone(),
-            state_dir: state_dir.clone(),
-            region: region.clone(),
-            peers: peers.keys().cloned().collect(),
-        };
         Ok(NodeSecrets {
             peer_tls: self.peer_port.as_ref().map(peer_tls).transpose()?,
             admin_tls: AdminTls::acceptor("admin.tls", self.admin.tls.as_ref())?,
@@ -425,7 +419,12 @@ impl Config {
                 "redis.password_file",
                 redis.password_file.as_deref(),
             )?,
-            keys: NodeKeys::watch_with_converted(ring_file, self.legacy.read()?)?,
+            keys: self.legacy.watch_keys(KeyRingFile {
+                path: self.keys.ring_file.clone(),
+                state_dir: self.state_dir.clone(),
+                region: self.region.clone(),
+                peers: self.peers.keys().cloned().collect(),
+            })?,
             otlp_headers: self.telemetry.read_otlp_headers()?,
             payment_key: payments
                 .watch_secret("payments.secret_key_file", &payments.secret_key_file)?,

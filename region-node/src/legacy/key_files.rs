@@ -1,10 +1,13 @@
 //! Reads the files that `ops upgrade` writes for nodes.
 
 use common::config::ConfigError;
+use common::reloaded::Reloaded;
 use common::secrets::read_secret;
 use region_api::legacy::{ConvertedData, LegacyKeys, LegacyTickets};
 use serde::Deserialize;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use store::node_keys::{KeyRingFile, NodeKeys};
 
 /// `[legacy]`
 #[derive(Debug, Clone, Default, Deserialize)]
@@ -23,11 +26,13 @@ impl LegacyConfig {
         [&mut self.tickets_file, &mut self.keys_file].into_iter().flatten()
     }
 
-    /// Reads the files; `None` if there are none.
-    pub(crate) fn read(&self) -> Result<Option<ConvertedData>, ConfigError> {
+    /// Like [`NodeKeys::watch`]. Reads the files once, and attaches them to every version of the
+    /// ring.
+    pub(crate) fn watch_keys(&self, file: KeyRingFile) -> Result<Reloaded<NodeKeys>, ConfigError> {
         let tickets = self.tickets_file.as_deref().map(read_tickets).transpose()?;
         let keys = self.keys_file.as_deref().map(read_keys).transpose()?;
-        Ok((tickets.is_some() || keys.is_some()).then_some(ConvertedData { tickets, keys }))
+        let data = Arc::new(ConvertedData { tickets, keys });
+        NodeKeys::watch_with(file, move |ring| ring.set_converted_data(Arc::clone(&data)))
     }
 }
 
@@ -52,7 +57,6 @@ mod tests {
     use region_api::legacy::master_keys;
     use region_api::{KeyRing, RegionName};
     use std::os::unix::fs::PermissionsExt as _;
-    use store::node_keys::{KeyRingFile, NodeKeys};
 
     fn old_ring() -> String {
         let ring = KeyRing::new(&rand::random()).unwrap();
@@ -97,8 +101,7 @@ mod tests {
             keys_file: Some(write(folder, "keys", &keys, 0o600)),
         };
         let file = ring_file(folder, &master.rings()[&east()].to_json());
-        let keys =
-            NodeKeys::watch_with_converted(file, config.read().unwrap()).unwrap().load_full();
+        let keys = config.watch_keys(file).unwrap().load_full();
         assert!(keys.legacy_keys().is_some() && keys.legacy_tickets().is_some());
     }
 
@@ -110,9 +113,7 @@ mod tests {
             (r#"{"format":2}"#, 0o600, "format 2"),
             ("{}", 0o644, "make it 0600"),
         ] {
-            let keys_file = Some(write(folder.path(), "keys", text, mode));
-            let config = LegacyConfig { tickets_file: None, keys_file };
-            let refused = config.read().map(drop).unwrap_err();
+            let refused = read_keys(&write(folder.path(), "keys", text, mode)).unwrap_err();
             assert_eq!(refused.key, "legacy.keys_file");
             assert!(refused.problem.contains(problem), "{refused}");
         }

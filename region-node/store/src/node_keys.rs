@@ -12,7 +12,7 @@ use common::program_name::in_message;
 use common::reloaded::Reloaded;
 use common::secrets::read_secret;
 use region_api::keys::FIRST_KEY;
-use region_api::legacy::{ConvertedData, refuse_old_key_ring};
+use region_api::legacy::refuse_old_key_ring;
 use region_api::{ConcertHasher, KeyRing, PublicKey, RegionName, UserId};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -20,7 +20,6 @@ use std::fmt::{self, Display};
 use std::io;
 use std::ops::Deref;
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
 use uuid::Uuid;
 
 const CONFIGURATION_KEY: &str = "keys.ring_file";
@@ -42,17 +41,16 @@ impl NodeKeys {
 
     /// Reads the node's ring, and again whenever its file changes.
     pub fn watch(file: KeyRingFile) -> Result<Reloaded<Self>, ConfigError> {
-        Self::watch_with_converted(file, None)
+        Self::watch_with(file, |_| {})
     }
 
-    /// Like [`Self::watch`]. Attaches `converted` to every version of the ring.
-    pub fn watch_with_converted(
+    /// Like [`Self::watch`]. Calls `prepare` for every version of the ring, before its first use.
+    pub fn watch_with(
         file: KeyRingFile,
-        converted: Option<ConvertedData>,
+        prepare: impl Fn(&mut KeyRing) + Send + 'static,
     ) -> Result<Reloaded<Self>, ConfigError> {
         let paths = vec![file.path.clone()];
-        let converted = converted.map(Arc::new);
-        let read = move |in_use: Option<&Self>| file.read(in_use, converted.as_ref());
+        let read = move |in_use: Option<&Self>| file.read(in_use, &prepare);
         let keys = Reloaded::watch(CONFIGURATION_KEY, paths, read, log_reload)?;
         keys.load().export_version();
         Ok(keys)
@@ -154,7 +152,7 @@ impl KeyRingFile {
     fn read(
         &self,
         in_use: Option<&NodeKeys>,
-        converted: Option<&Arc<ConvertedData>>,
+        prepare: &impl Fn(&mut KeyRing),
     ) -> Result<NodeKeys, ConfigError> {
         let text = read_secret(CONFIGURATION_KEY, &self.path)?;
         refuse_old_key_ring(text.reveal().as_bytes())
@@ -164,9 +162,7 @@ impl KeyRingFile {
             let problem = format!("{problem}; see `{} keys --help`", common::program_name::name());
             ConfigError::in_file(CONFIGURATION_KEY, &self.path, problem)
         })?;
-        if let Some(converted) = converted {
-            ring.set_converted_data(Arc::clone(converted));
-        }
+        prepare(&mut ring);
         let keys = NodeKeys::new(ring);
         if in_use.is_some() {
             keys.record_use(&self.state_dir);
@@ -204,7 +200,6 @@ impl KeyRingFile {
 mod tests {
     use super::*;
     use region_api::MasterKeys;
-    use region_api::legacy::LegacyTickets;
 
     fn name(text: &str) -> RegionName {
         text.parse().unwrap()
@@ -218,19 +213,6 @@ mod tests {
 
     fn ring(master: &MasterKeys, region: &str) -> KeyRing {
         master.rings().remove(&name(region)).unwrap()
-    }
-
-    #[test]
-    fn a_reloaded_ring_keeps_the_converted_data() {
-        let folder = tempfile::tempdir().unwrap();
-        let secret = tempfile::NamedTempFile::new().unwrap();
-        let (path, state_dir) = (secret.path().to_owned(), folder.path().to_owned());
-        std::fs::write(&path, ring(&master(&["east"]), "east").to_json().as_bytes()).unwrap();
-        let file = KeyRingFile { path, state_dir, region: name("east"), peers: Vec::new() };
-        let data = Arc::new(ConvertedData { tickets: Some(LegacyTickets::default()), keys: None });
-
-        let first = file.read(None, Some(&data)).unwrap();
-        assert!(file.read(Some(&first), Some(&data)).unwrap().legacy_tickets().is_some());
     }
 
     #[test]
