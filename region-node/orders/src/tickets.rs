@@ -364,7 +364,8 @@ impl TicketService {
     }
 }
 
-fn draw_qr_code(code: &str) -> Result<String, TicketError> {
+/// Draws a ticket code as a QR code in SVG.
+pub fn draw_qr_code(code: &str) -> Result<String, TicketError> {
     let image = QrCode::new(code)?
         .render::<svg::Color<'_>>()
         .module_dimensions(MODULE_PIXELS, MODULE_PIXELS)

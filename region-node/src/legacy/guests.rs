@@ -4,7 +4,7 @@
 //! count only with an old token, and only until the browser has the new cookies.
 
 use common::http::Refusal;
-use region_api::legacy::ConvertedEntry;
+use region_api::legacy::{ConvertedEntry, LegacyKeys};
 use region_api::{Code, ConcertName, KeyRing, Recovery, ReservationId, Session, VerifiedSession};
 
 const OLD_SESSION_COOKIE: &str = "boxoffice_session";
@@ -17,6 +17,7 @@ pub(crate) struct OldSession<'a> {
     pub(crate) session: Session,
     pub(crate) token: &'a str,
     pub(crate) by_cookie: bool,
+    pub(crate) is_expired: bool,
 }
 
 /// The old session of a request. `cookie` finds a cookie by its name.
@@ -35,7 +36,7 @@ pub(crate) fn find_session<'a>(
     }
     let (VerifiedSession::Fresh(session) | VerifiedSession::Renewable(session)) =
         keys.verify_session(token, ring, now_ms)?;
-    Some(OldSession { session, token, by_cookie })
+    Some(OldSession { is_expired: session.expires_at_ms <= now_ms, session, token, by_cookie })
 }
 
 /// The old recovery token of a request. A new session cookie does not hide it: the sign-out of an
@@ -50,21 +51,39 @@ pub(crate) fn find_recovery<'a>(
     keys.verify_recovery(token, ring, now_ms)
 }
 
-/// Whether a token is a guest's old session.
-pub(crate) fn is_old_session(ring: &KeyRing, token: &str, now_ms: u64) -> bool {
-    ring.legacy_keys().is_some_and(|keys| keys.verify_session(token, ring, now_ms).is_some())
-}
-
-/// The refusal of an old session for anything but its orders of converted concerts.
-pub(crate) fn renewal_needed() -> Refusal {
-    let detail = "the session is of an earlier release: POST /v1/session renews it";
-    Refusal::new(Code::Unauthenticated, detail)
+/// Advice for the sender of an old session that was refused. `None` for other tokens.
+pub(crate) fn advice(ring: &KeyRing, token: &str, now_ms: u64) -> Option<&'static str> {
+    Some(match signer_of(ring, token)?.verify_session(token, ring, now_ms) {
+        Some(_) => "the session is of an earlier release: POST /v1/session renews it",
+        None => "the session ended with an upgrade: POST /v1/session without it begins another",
+    })
 }
 
 /// Refuses an old session for a concert that was not converted.
-pub(crate) fn check_concert(ring: &KeyRing, concert: &ConcertName) -> Result<(), Refusal> {
-    let is_converted = ring.legacy_keys().is_some_and(|keys| keys.has_concert(concert));
-    if is_converted { Ok(()) } else { Err(renewal_needed()) }
+pub(crate) fn check_concert(
+    ring: &KeyRing,
+    token: &str,
+    concert: &ConcertName,
+) -> Result<(), Refusal> {
+    if signer_of(ring, token).is_some_and(|keys| !keys.has_concert(concert)) {
+        let detail = "the session is older than this concert: POST /v1/session renews it";
+        return Err(Refusal::new(Code::Forbidden, detail));
+    }
+    Ok(())
+}
+
+/// Like [`check_concert`], for the concert of a reservation id.
+pub(crate) fn check_reservation(ring: &KeyRing, token: &str, id: &str) -> Result<(), Refusal> {
+    // Polls with a current session do not parse their id twice.
+    if signer_of(ring, token).is_none() {
+        return Ok(());
+    }
+    check_concert(ring, token, &ReservationId::parse_unverified(id)?.concert)
+}
+
+/// The old keys, if they have signed this session.
+fn signer_of<'a>(ring: &'a KeyRing, token: &str) -> Option<&'a LegacyKeys> {
+    ring.legacy_keys().filter(|keys| keys.has_signed_session(token, ring))
 }
 
 /// Refuses an id from an old rejected range if the range does not reject its quantity and tiers.
@@ -93,7 +112,7 @@ fn find_entry(ring: &KeyRing, id: &ReservationId) -> Option<ConvertedEntry> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use region_api::legacy::{ConvertedConcert, ConvertedData, LegacyKeys, master_keys};
+    use region_api::legacy::{ConvertedConcert, ConvertedData, master_keys};
     use region_api::{Entry, RegionName, SignedSession, UserId, user_hash};
     use std::sync::Arc;
 
@@ -111,8 +130,12 @@ mod tests {
         ConcertName::new("demo").unwrap()
     }
 
-    /// The guest owns entry 1 of `demo`, and the entries up to 9 are in a rejected range.
     fn ring() -> KeyRing {
+        ring_with_owner(&GUEST)
+    }
+
+    /// The user owns entry 1 of `demo`, and the entries up to 9 are in a rejected range.
+    fn ring_with_owner(user: &UserId) -> KeyRing {
         let old = KeyRing::new(&[[1; 32], [2; 32], [3; 32], [4; 32], [5; 32]]).unwrap();
         let mut old: serde_json::Value = serde_json::from_str(&old.to_json()).unwrap();
         old.as_object_mut().unwrap().remove("ticket");
@@ -121,7 +144,7 @@ mod tests {
         let mut master = master_keys(&old, &rand::random()).unwrap();
         master.add_region(&west());
         let mut keys = LegacyKeys::new(&old, NOW_MS).unwrap();
-        let (owners, rejected) = (vec![(1, user_hash(&master.keys, &GUEST))], vec![1..=4, 5..=9]);
+        let (owners, rejected) = (vec![(1, user_hash(&master.keys, user))], vec![1..=4, 5..=9]);
         keys.add_concert(ConvertedConcert { region: west(), concert: demo(), owners, rejected });
         master.keys.set_converted_data(Arc::new(ConvertedData { tickets: None, keys: Some(keys) }));
         master.rings().remove(&west()).unwrap()
@@ -174,15 +197,28 @@ mod tests {
         let recovery = new.recovery.as_deref().unwrap();
         let sent = [(OLD_SESSION_COOKIE, new.token.as_str()), (OLD_RECOVERY_COOKIE, recovery)];
         assert_eq!(found(&ring, None, &sent), [false, false]);
-        assert!(is_old_session(&ring, SESSION, NOW_MS));
-        assert!(!is_old_session(&ring, &new.token, NOW_MS));
+    }
+
+    #[test]
+    fn a_guest_who_was_only_rejected_is_advised_to_begin_another_session() {
+        let rejected = ring_with_owner(&UserId::Guest([8; 16]));
+        assert_eq!(found(&rejected, Some(SESSION), &[(OLD_RECOVERY_COOKIE, RECOVERY)]), [false; 2]);
+        assert!(advice(&rejected, SESSION, NOW_MS).unwrap().ends_with("begins another"));
+        assert!(advice(&ring(), SESSION, NOW_MS).unwrap().ends_with("renews it"));
+        assert_eq!(advice(&ring(), "other", NOW_MS), None);
     }
 
     #[test]
     fn an_old_session_must_be_renewed_for_a_new_concert() {
-        assert!(check_concert(&ring(), &demo()).is_ok());
-        let refusal = check_concert(&ring(), &ConcertName::new("new").unwrap()).unwrap_err();
-        assert_eq!(refusal.code(), Code::Unauthenticated);
+        let ring = ring();
+        let renewed = Session::begin(GUEST, false, west(), NOW_MS).sign(&ring);
+        let check = |token: &str, concert: &str| {
+            let id = ReservationId { concert: ConcertName::new(concert).unwrap(), ..id(&ring, 1) };
+            check_reservation(&ring, token, &id.sign(&ring)).map_err(|refusal| refusal.code())
+        };
+        assert_eq!(check(SESSION, "demo"), Ok(()));
+        assert_eq!(check(SESSION, "new"), Err(Code::Forbidden));
+        assert_eq!(check(&renewed, "new"), Ok(()));
     }
 
     #[test]

@@ -20,7 +20,7 @@ use region_api::wire::{
     ChallengeAnswer, RevocationMessage, RevokeSessions, SessionAnswer, SessionRequest,
     SessionsRevoked,
 };
-use region_api::{Code, Recovery, Revocation, Session, SignedSession, Timestamp, UserId};
+use region_api::{Recovery, Revocation, Session, SignedSession, Timestamp, UserId};
 use std::sync::Arc;
 use store::clock;
 
@@ -100,7 +100,7 @@ fn renewable_session(
     headers: &HeaderMap,
     now_ms: u64,
 ) -> Result<Option<Session>, Refusal> {
-    let Some(SentSession { verified, by_cookie, .. }) =
+    let Some(SentSession { token, by_cookie, verified }) =
         authentication::sent_session(app, headers, now_ms)
     else {
         return Ok(None);
@@ -121,7 +121,8 @@ fn renewable_session(
         _ if by_cookie => Ok(None),
         Some(_) => Err(authentication::session_ended()),
         None => {
-            Err(Refusal::new(Code::Unauthenticated, "the session is not valid or expired long ago"))
+            let detail = "the session is not valid or expired long ago";
+            Err(authentication::invalid_session(app, token, detail))
         }
     }
 }

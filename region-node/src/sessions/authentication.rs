@@ -8,7 +8,7 @@ use common::http::{Refusal, bearer_token};
 use http::header::{COOKIE, HOST, ORIGIN};
 use http::{HeaderMap, HeaderName, HeaderValue};
 use region_api::session::VerifiedSession;
-use region_api::{Code, Recovery, ReservationId, Session};
+use region_api::{Code, Recovery, Session};
 use store::clock;
 use url::Url;
 
@@ -67,8 +67,6 @@ pub(crate) struct AuthenticatedCaller<'a> {
     pub(crate) session: Session,
     /// The session token, for forwarding to another region.
     pub(crate) token: &'a str,
-    /// The session is of release afaddab, and counts only for converted concerts.
-    pub(crate) is_old: bool,
     by_cookie: bool,
 }
 
@@ -100,13 +98,12 @@ pub(crate) fn authenticate<'a>(
     match Session::verify(token, &app.keys.load(), clock::now_ms()) {
         Ok(VerifiedSession::Fresh(session)) if is_revoked(app, &session) => Err(session_ended()),
         Ok(VerifiedSession::Fresh(session)) => {
-            Ok(AuthenticatedCaller { session, token, is_old: false, by_cookie })
+            Ok(AuthenticatedCaller { session, token, by_cookie })
         }
         Ok(VerifiedSession::Renewable(_)) => {
             Err(unauthenticated("the session has expired: POST /v1/session renews it"))
         }
-        Err(_) if old_session(app, headers).is_some() => Err(guests::renewal_needed()),
-        Err(_) => Err(unauthenticated("the session is not valid")),
+        Err(_) => Err(invalid_session(app, token, "the session is not valid")),
     }
 }
 
@@ -120,17 +117,16 @@ pub(crate) fn authenticate_change<'a>(
     Ok(caller)
 }
 
-/// Like [`authenticate`], and accepts an unexpired old session. The caller must check its concert.
+/// Like [`authenticate`], and accepts an old session, which needs [`guests::check_concert`].
 pub(crate) fn authenticate_also_old<'a>(
     app: &AppState,
     headers: &'a HeaderMap,
 ) -> Result<AuthenticatedCaller<'a>, Refusal> {
     authenticate(app, headers).or_else(|refusal| match old_session(app, headers) {
-        Some(old) if is_revoked(app, &old.session) => Err(session_ended()),
-        Some(OldSession { session, token, by_cookie })
-            if clock::now_ms() < session.expires_at_ms =>
+        Some(OldSession { session, token, by_cookie, is_expired: false })
+            if !is_revoked(app, &session) =>
         {
-            Ok(AuthenticatedCaller { session, token, is_old: true, by_cookie })
+            Ok(AuthenticatedCaller { session, token, by_cookie })
         }
         _ => Err(refusal),
     })
@@ -143,9 +139,7 @@ pub(crate) fn authenticate_for_reservation<'a>(
     id: &str,
 ) -> Result<AuthenticatedCaller<'a>, Refusal> {
     let caller = authenticate_also_old(app, headers)?;
-    if caller.is_old {
-        guests::check_concert(&app.keys.load(), &ReservationId::parse_unverified(id)?.concert)?;
-    }
+    guests::check_reservation(&app.keys.load(), caller.token, id)?;
     Ok(caller)
 }
 
@@ -159,7 +153,7 @@ pub(super) fn sent_session<'a>(
     let verified =
         sent.and_then(|(token, _)| Session::verify(token, &app.keys.load(), now_ms).ok());
     if verified.is_none()
-        && let Some(OldSession { session, token, by_cookie }) = old_session(app, headers)
+        && let Some(OldSession { session, token, by_cookie, .. }) = old_session(app, headers)
     {
         let verified = Some(VerifiedSession::Renewable(session));
         return Some(SentSession { token, by_cookie, verified });
@@ -190,6 +184,10 @@ pub(crate) fn is_revoked(app: &AppState, session: &Session) -> bool {
 
 pub(super) fn session_ended() -> Refusal {
     unauthenticated("the session was ended: POST /v1/session without it begins another")
+}
+
+pub(super) fn invalid_session(app: &AppState, token: &str, detail: &str) -> Refusal {
+    unauthenticated(guests::advice(&app.keys.load(), token, clock::now_ms()).unwrap_or(detail))
 }
 
 fn unauthenticated(detail: &str) -> Refusal {

@@ -4,16 +4,15 @@ use crate::app::AppState;
 use crate::legacy::guests;
 use crate::requests::caller;
 use crate::requests::handler_helpers::json_response;
-use crate::sessions::authentication::AuthenticatedCaller;
 use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
 use common::http::Refusal;
 use http::StatusCode;
 use http::header::{CACHE_CONTROL, CONTENT_TYPE};
 use http::request::Parts;
+use orders::tickets::draw_qr_code;
 use orders::tickets::sql::tickets;
-use region_api::{Code, RegionName, UserHash};
-use store::clock;
+use region_api::{Code, RegionName, Session, UserHash};
 use uuid::Uuid;
 
 /// Returns `here`, this region's answer to a request for a ticket. If this region does not have the
@@ -32,12 +31,10 @@ pub(crate) async fn or_elsewhere(
         return here;
     }
     let answers = app.peers.forward_to_all(parts, Some(token), &Bytes::new()).await;
-    let is_old = || guests::is_old_session(&app.keys.load(), token, clock::now_ms());
     let mut unreachable = Vec::new();
     for (region, answer) in answers {
         match answer.map(|answer| (answer.status(), answer)) {
             Ok((StatusCode::OK | StatusCode::FORBIDDEN, answer)) => return Ok(answer),
-            Ok((StatusCode::UNAUTHORIZED, answer)) if is_old() => return Ok(answer),
             Ok((StatusCode::NOT_FOUND, _)) => {}
             Ok(_) | Err(_) if app.backups.is_gone(&region) => {}
             Ok(_) | Err(_) => unreachable.push(region),
@@ -49,21 +46,21 @@ pub(crate) async fn or_elsewhere(
 /// Shows a ticket of this region, or the copy of one of a lost region.
 pub(super) async fn show_ticket(
     app: &AppState,
-    buyer: &AuthenticatedCaller<'_>,
+    session: &Session,
+    token: &str,
     number: Uuid,
     as_picture: bool,
 ) -> Result<Response, Refusal> {
-    let owner = |hash: UserHash| buyer.session.owns(&app.keys.load(), hash);
-    if buyer.is_old {
-        let ticket = app.tickets.get(number, owner).await?;
-        guests::check_concert(&app.keys.load(), &ticket.concert)?;
-    }
+    let owner = |hash: UserHash| session.owns(&app.keys.load(), hash);
+    let ticket = app.tickets.get(number, owner).await?;
+    guests::check_concert(&app.keys.load(), token, &ticket.concert)?;
+
     if as_picture {
-        let picture = app.tickets.svg(number, owner).await?;
+        let picture = draw_qr_code(&ticket.code)?;
         let headers = [(CONTENT_TYPE, "image/svg+xml"), (CACHE_CONTROL, "private, no-store")];
         return Ok((headers, picture).into_response());
     }
-    Ok(json_response(StatusCode::OK, &app.tickets.get(number, owner).await?))
+    Ok(json_response(StatusCode::OK, &ticket))
 }
 
 /// `503`, because these regions may have the ticket.

@@ -37,6 +37,6 @@ pub(crate) async fn get_ticket(
         None => (name.as_str(), false),
     };
     let number: Uuid = number.parse().map_err(|_| Refusal::not_found("ticket"))?;
-    let here = show_ticket(&app, &caller, number, as_picture).await;
+    let here = show_ticket(&app, &caller.session, caller.token, number, as_picture).await;
     or_elsewhere(&app, &parts, caller.token, here).await
 }

@@ -9,19 +9,25 @@ use crate::keys::{KeyRing, user_hashes};
 use crate::limits;
 use crate::names::RegionName;
 use crate::seal::{HEAD_BYTES, SealKind, TAG_BYTES};
-use crate::session::{Recovery, Session, UserId, VerifiedSession};
+use crate::session::{Recovery, UserId, VerifiedSession};
 
 const GUEST: u8 = 1;
 const CHALLENGE_SOLVED: u8 = 1 << 1;
-/// Head, flags, two times, home, guest, tag.
-const TOKEN_MAX_BYTES: usize = HEAD_BYTES + 1 + 2 * 6 + 1 + RegionName::LEN_MAX + 16 + TAG_BYTES;
+/// Head, flags, two times, home, user, tag.
+const TOKEN_MAX_BYTES: usize =
+    HEAD_BYTES + 1 + 2 * 6 + 1 + RegionName::LEN_MAX + 1 + limits::SUBJECT_MAX_BYTES + TAG_BYTES;
 /// Old tokens have no time of sign-in. All get this one, so that a sign-out or a revocation ends
 /// every old token of the guest. No sign-in may have the time 0.
 const OLD_SIGN_IN_MS: u64 = 1;
 
 impl LegacyKeys {
-    /// Like [`Session::verify`], for the old session of a guest of the converted data. The session
-    /// never counts as having solved a challenge.
+    /// Whether an old key has signed this session. This alone does not make it valid.
+    pub fn has_signed_session(&self, text: &str, ring: &KeyRing) -> bool {
+        self.open(SealKind::Session, text, ring, &mut [0; TOKEN_MAX_BYTES]).is_some()
+    }
+
+    /// Verifies the old session of a guest of the converted data. The session never counts as
+    /// having solved a challenge.
     pub fn verify_session(
         &self,
         text: &str,
@@ -36,7 +42,7 @@ impl LegacyKeys {
         }
         let guest = self.read_guest(body, limits::SESSION_MS, ring)?;
         let issued_at_ms = guest.issued_at_ms;
-        let session: Session = guest.session(issued_at_ms);
+        let session = guest.session(issued_at_ms);
 
         if now_ms < session.expires_at_ms {
             return Some(VerifiedSession::Fresh(session));
