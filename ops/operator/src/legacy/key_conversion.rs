@@ -92,6 +92,7 @@ impl ConvertedKeys {
                 .with_context(|| reading(&tickets_file))?;
             keys.orders = LegacyKeys::from_json(read_secret(&keys_file)?.as_bytes())
                 .with_context(|| reading(&keys_file))?;
+            keys.orders.extend_until(crate::clock::now().ms());
         }
         Ok(keys)
     }
@@ -187,6 +188,19 @@ mod tests {
         let west = convert(folder, &old, "west", 3).unwrap();
         let list = LegacyTickets::from_json(&read(LegacyTickets::FILE_NAME)).unwrap();
         assert_eq!([outdated, east, west].map(|it| list.find(&it).is_some()), [false, true, true]);
+    }
+
+    #[test]
+    fn a_later_region_moves_the_time_of_the_conversion() {
+        let (temporary, old) = (tempfile::tempdir().unwrap(), old_keys("a"));
+        let file = LegacyFiles::at(temporary.path()).keys_file;
+        convert(temporary.path(), &old, "east", 1).unwrap();
+        let early = LegacyKeys::new(old.ring_json.as_bytes(), 1).unwrap();
+        write_if_changed(&file, &early.to_json()).unwrap();
+
+        convert(temporary.path(), &old, "west", 2).unwrap();
+        let written: Value = serde_json::from_str(&read_secret(&file).unwrap()).unwrap();
+        assert!(written["converted_at_ms"].as_u64().unwrap() > 1);
     }
 
     #[test]

@@ -117,6 +117,11 @@ impl LegacyKeys {
         }
     }
 
+    /// Moves the time of the conversion forward, for a region that sold after the others stopped.
+    pub fn extend_until(&mut self, converted_at_ms: u64) {
+        self.file.converted_at_ms = self.file.converted_at_ms.max(converted_at_ms);
+    }
+
     /// Whether any region had this concert at the conversion.
     pub fn has_concert(&self, concert: &ConcertName) -> bool {
         self.file.concerts.contains_key(concert)
