@@ -5,7 +5,7 @@
 
 use super::arbiter_logs::upgrade_log;
 use super::key_conversion::{ConvertedKeys, OldNodeKeys, require_converted_keys};
-use super::local_cluster::OldLocalCluster;
+use super::local_cluster::{OldLocalCluster, TOKEN_NOTICE};
 use super::region_data::{ConversionStage, RegionData};
 use crate::confirmation::Confirmation;
 use crate::server_programs::build_arbiter;
@@ -63,7 +63,7 @@ struct UpgradeReport {
     /// One line of each arbiter.
     arbiters: Vec<String>,
     obstacles: Vec<String>,
-    /// Effects on buyers, or statements that `verify` could not prove.
+    /// Effects on buyers and scripts, or statements that `verify` could not prove.
     notices: Vec<String>,
 }
 
@@ -137,6 +137,9 @@ impl UpgradeRun<'_> {
         if regions.is_empty() && args.arbiter_config.is_empty() && self.local.is_none() {
             return Ok(UpgradeOutcome::NotNeeded);
         }
+        if self.local.is_some() {
+            self.report.add_notices(vec![TOKEN_NOTICE.to_owned()]);
+        }
         if !args.dry_run {
             let consequences = "The programs of release afaddab cannot use the data afterwards. To \
                                 go back, you need a backup from before this command.";
@@ -167,7 +170,7 @@ impl UpgradeRun<'_> {
         Ok(UpgradeOutcome::Converted)
     }
 
-    /// Inspects all servers without a change. Returns the regions that need the conversion.
+    /// Inspects all servers and changes no data. Returns the regions that need the conversion.
     async fn find_obstacles(&mut self) -> Vec<UnconvertedRegion> {
         let (args, mut regions) = (self.args, Vec::new());
         if self.local.is_some_and(OldLocalCluster::is_running) {
@@ -309,7 +312,8 @@ fn summarize(
     let finish = "`cargo ops upgrade --finish` verifies the new cluster and removes the old data";
     match (report.outcome, local) {
         (UpgradeOutcome::NotNeeded, Some(local)) if local.has_old_data() => {
-            format!("the cluster is converted and needs no upgrade. {finish}")
+            let start = local.start_command();
+            format!("the cluster is converted and needs no upgrade. `{start}` starts it. {finish}")
         }
         (UpgradeOutcome::NotNeeded, Some(_)) => format!(
             "{} needs no upgrade: it has no local cluster of release afaddab. For your own \

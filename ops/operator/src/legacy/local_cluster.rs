@@ -21,6 +21,11 @@ use std::path::{Path, PathBuf};
 const OLD_RING: &str = "key-ring.json";
 const OLD_TICKET_KEY: &str = "ticket-key.pem";
 
+/// For users whose scripts read the old files; see [`OldLocalCluster::complete`].
+pub(super) const TOKEN_NOTICE: &str = "each region gets its own tokens: for calls to nodes and at \
+    doors, use secrets/REGION-operator-token, REGION-reader-token and REGION-door-token. The old \
+    door and reader tokens stay valid only in east";
+
 /// The servers of a local cluster that have data.
 pub(super) struct OldLocalCluster<'a> {
     home: &'a ClusterHome,

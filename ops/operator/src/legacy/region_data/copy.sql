@@ -59,8 +59,8 @@ INSERT INTO sales_rollup SELECT * FROM afaddab.fold;
 INSERT INTO outbox (outbox_id, concert_id, entry, user_hash, state) OVERRIDING SYSTEM VALUE
 SELECT outbox_id, concert_id, entry, user_hash, state::text::reservation_state FROM afaddab.outbox;
 
--- All payments were payment intents. `checkout_url` named a page that the sandbox no longer has, and
--- would now mark a checkout session.
+-- All payments were payment intents. A `checkout_url` would now mark a checkout session and hide the
+-- client secret. Only the sandbox set it, from `intent` and `client_secret`.
 INSERT INTO payment (intent, provider, concert_id, entry, amount, currency, status, client_secret,
     created_at, changed_at, check_after)
 SELECT intent, provider, concert_id, entry, amount, currency, status, client_secret,
