@@ -21,10 +21,10 @@ use super::{
 use crate::{
     backup::StateBackup,
     log_entry::LogEntry,
-    raft::StateMachine as _,
+    raft::{RaftDriver, RaftSettings, StateMachine as _},
     state::ReplicatedState,
     store::{
-        DiskStore, LogStore as _,
+        DiskStore, LogStore as _, StoredRaftState,
         legacy::{ContentConverters, LogConversionError, convert_store, kept_file},
     },
 };
@@ -79,6 +79,48 @@ fn members_reach_the_state_of_afaddab_from_any_snapshot() {
             state.apply(&entry.data).unwrap();
         }
         assert_eq!(state, last_state(), "from entry {index}");
+    }
+}
+
+/// One of three members. It stopped with this many entries, and knew only of early commits.
+fn converted_member(id: u64, entry_count: usize) -> RaftDriver<ReplicatedState> {
+    let (_folder, path) = old_store();
+    let mut old = DiskStore::open(&path).unwrap();
+    let (index, base) = old.history().base().unwrap().unwrap();
+    let mut stored = StoredRaftState::first(vec![1, 2, 3], base);
+    stored.entries = old.history().page(index, u64::MAX, entry_count).unwrap().entries;
+    (stored.hard_state.term, stored.hard_state.commit) = (2, 10);
+    old.persist(&stored.as_batch()).unwrap();
+    drop(old);
+
+    assert!(CONVERT.execute(&path).unwrap().starts_with("converted"));
+    let converted = DiskStore::open(&path).unwrap().load().unwrap().unwrap();
+    assert_eq!(converted.hard_state, stored.hard_state);
+    let election_ticks_exact = Some(10 * id as usize);
+    let settings = RaftSettings { election_ticks_exact, ..RaftSettings::new(id) };
+    RaftDriver::new(settings, converted, ReplicatedState::default()).unwrap()
+}
+
+#[test]
+fn uncommitted_entries_of_a_majority_reach_a_member_that_was_behind() {
+    let entry_counts = [(1, usize::MAX), (2, usize::MAX), (3, 20)];
+    let mut members = entry_counts.map(|(id, count)| converted_member(id, count));
+    for _ in 0..100 {
+        let mut messages = Vec::new();
+        for member in &mut members {
+            member.tick();
+            while let Some(mut work) = member.ready() {
+                messages.append(&mut work.messages);
+                messages.extend(member.persisted().unwrap().messages);
+            }
+        }
+        for message in messages {
+            members[message.to as usize - 1].step(message);
+        }
+    }
+
+    for member in &members {
+        assert_eq!(*member.machine(), last_state(), "member {}", member.id());
     }
 }
 
