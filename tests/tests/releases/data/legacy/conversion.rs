@@ -1,12 +1,12 @@
 //! The operator's steps, from the refusal of the old data to its removal.
 
 use super::buyers::ConvertedSale;
-use super::old_home::OldHome;
+use super::old_home::{OldHome, PROGRAMS_WITHIN};
 use super::old_names;
 use crate::data::sale::{EAST, WEST};
 use crate::data::stored_cluster::run_shell;
 use std::collections::BTreeSet;
-use tests::wait_until;
+use tests::wait_within;
 
 /// Tables, and their columns that keep their values. `COMMIT_SEQ` was renamed.
 const KEPT_COLUMNS: [(&str, &str); 8] = [
@@ -30,24 +30,21 @@ const KEPT_COLUMNS: [(&str, &str); 8] = [
 
 const OLD_SCHEMAS: &str = "SELECT nspname::text FROM pg_namespace WHERE nspname = 'afaddab'";
 
-/// The form for a seller's own servers. Unlike the local form, it does not restart the databases.
+/// The form for a seller's own servers.
 const UPGRADE_REGIONS: &str =
     "ops upgrade --yes --node-config east/node/node.toml --node-config west/node/node.toml";
 
 pub(crate) async fn check() {
-    let home = OldHome::restore().await;
+    let mut home = OldHome::restore().await;
     let old_rows = rows(&home, "book").await;
 
     programs_refuse_the_old_data(&home).await;
     an_obstacle_and_a_dry_run_change_nothing(&home).await;
     kill_an_upgrade_between_the_regions(&home).await;
-    assert_eq!(home.ops("upgrade --yes").await["outcome"], "converted");
-    home.start_databases().await;
+    assert_eq!(home.ops_while_stopped("upgrade --yes").await["outcome"], "converted");
     assert_same(&old_rows, &rows(&home, "commit_seq").await);
 
-    home.ops("up --regions 2 --no-demo").await;
-    // As in the recording: only the leader gives all answers.
-    home.ops("arbiter transfer --to 1").await;
+    home.start_cluster().await;
     let sale = ConvertedSale::open(&home).await;
     old_names::check(&home, &sale, "answers.txt").await;
     sale.guests_reach_their_orders().await;
@@ -91,9 +88,9 @@ async fn an_obstacle_and_a_dry_run_change_nothing(home: &OldHome) {
     let old_node = home.sql(WEST).await;
     old_node.batch_execute("SET application_name = 'region-node'").await.unwrap();
     home.assert_refuses(UPGRADE_REGIONS, "stop all nodes").await;
+    old_node.batch_execute("SET application_name = 'test'").await.unwrap();
 
     assert_eq!(home.ops("upgrade --dry-run").await["outcome"], "possible");
-    home.start_databases().await;
     assert_same(&before, &home.contents().await);
 }
 
@@ -102,7 +99,7 @@ async fn kill_an_upgrade_between_the_regions(home: &OldHome) {
     let blocker = home.sql(WEST).await;
     blocker.batch_execute("BEGIN; LOCK ticket IN ACCESS SHARE MODE").await.unwrap();
     let mut upgrade = home.command(UPGRADE_REGIONS).spawn().unwrap();
-    wait_until("the upgrade waits for the lock", async || {
+    wait_within(PROGRAMS_WITHIN, "the upgrade waits for the lock", async || {
         assert_eq!(upgrade.try_wait().unwrap(), None);
         !blocker.query("SELECT 1 FROM pg_locks WHERE NOT granted", &[]).await.unwrap().is_empty()
     })
@@ -114,7 +111,7 @@ async fn kill_an_upgrade_between_the_regions(home: &OldHome) {
 }
 
 async fn only_verified_books_lose_their_old_data(home: &OldHome) {
-    wait_until("an audit finds the books at rest", async || {
+    wait_within(PROGRAMS_WITHIN, "an audit finds the books at rest", async || {
         home.ops("verify").await["looked_at"]["at_rest"] == true
     })
     .await;

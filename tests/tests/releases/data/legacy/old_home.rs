@@ -4,6 +4,7 @@ use crate::data::stored_cluster::{REGIONS, dump_database, load_redis_dump, quote
 use crate::release::Release;
 use harness::cluster::home::ClusterHome;
 use harness::cluster::layout::RegionLayout;
+use harness::cluster::node_config::TEST_REDIS_TIMEOUT_MS;
 use harness::cluster::secrets::server_password;
 use harness::local::postgres::DatabaseAddress;
 use harness::local::{
@@ -11,13 +12,18 @@ use harness::local::{
 };
 use serde_json::Value;
 use std::collections::BTreeSet;
+use std::time::Duration;
 use tokio::process::Command;
 use tokio_postgres::Client;
 
-/// The working folder, and the database of each region in it.
+/// Longest wait for steps that run several programs, on a busy machine.
+pub(super) const PROGRAMS_WITHIN: Duration = Duration::from_secs(120);
+
+/// The working folder, and the databases of each region in it.
 pub(super) struct OldHome {
     pub(super) folder: ClusterHome,
     databases: Vec<DatabaseAddress>,
+    servers: Vec<(LocalPostgres, LocalRedis)>,
 }
 
 impl OldHome {
@@ -31,28 +37,48 @@ impl OldHome {
         );
         run_shell(folder.path(), &copy).await;
 
-        let mut home = Self { folder, databases: Vec::new() };
+        let mut home = Self { folder, databases: Vec::new(), servers: Vec::new() };
         for (at, layout) in RegionLayout::first(REGIONS.len()).iter().enumerate() {
             let dumps = home.folder.subfolder(layout.region.as_str());
-            let database = home.start_postgres(layout).await;
-            home.databases.push(database);
+            let postgres = home.start_postgres(layout).await;
+            let password = home.password(layout, "postgres");
+            let database = postgres.ensure_database("boxoffice", &password, "boxoffice").await;
+            home.databases.push(database.unwrap());
             let dump = std::fs::read_to_string(dumps.join("postgres.sql")).unwrap();
             home.sql(at).await.batch_execute(&dump).await.unwrap();
 
-            load_redis_dump(&mut home.start_redis(layout).await, &dumps).await;
+            let mut redis = home.start_redis(layout).await;
+            load_redis_dump(&mut redis, &dumps).await;
+            home.servers.push((postgres, redis));
         }
         home
     }
 
-    /// Starts PostgreSQL and Redis after a command has stopped them.
-    pub(super) async fn start_databases(&self) {
-        for layout in RegionLayout::first(REGIONS.len()) {
-            self.start_postgres(&layout).await;
-            self.start_redis(&layout).await;
+    /// Like [`Self::ops`], but stops the databases before it and starts them afterwards.
+    pub(super) async fn ops_while_stopped(&mut self, arguments: &str) -> Value {
+        for (postgres, redis) in &mut self.servers {
+            postgres.stop();
+            redis.stop();
         }
+        let printed = self.ops(arguments).await;
+
+        for (postgres, redis) in &mut self.servers {
+            postgres.start_again().await.unwrap();
+            redis.start_again().await.unwrap();
+        }
+        printed
     }
 
-    async fn start_postgres(&self, layout: &RegionLayout) -> DatabaseAddress {
+    /// Runs `ops up`, with the tests' time limit for Redis.
+    pub(super) async fn start_cluster(&self) {
+        let up = format!(
+            "export BOXOFFICE_NODE_REDIS__RESPONSE_TIMEOUT_MS={TEST_REDIS_TIMEOUT_MS}
+             cargo ops up --regions 2 --no-demo"
+        );
+        run_shell(self.folder.path(), &up).await;
+    }
+
+    async fn start_postgres(&self, layout: &RegionLayout) -> LocalPostgres {
         let spec = PostgresSpec {
             folder: self.folder.subfolder(layout.region.as_str()).join("postgres"),
             address: layout.address,
@@ -61,9 +87,7 @@ impl OldHome {
             purpose: PostgresPurpose::Tests,
             lifetime: ProcessLifetime::Detached,
         };
-        let server = LocalPostgres::start(spec).await.unwrap();
-        let password = self.password(layout, "postgres");
-        server.ensure_database("boxoffice", &password, "boxoffice").await.unwrap()
+        LocalPostgres::start(spec).await.unwrap()
     }
 
     async fn start_redis(&self, layout: &RegionLayout) -> LocalRedis {

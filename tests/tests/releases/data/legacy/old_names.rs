@@ -1,37 +1,35 @@
 //! The JSON fields and metrics of release afaddab, listed as `TARGET REQUEST: NAME`.
 
 use super::buyers::ConvertedSale;
-use super::old_home::OldHome;
+use super::old_home::{OldHome, PROGRAMS_WITHIN};
 use crate::data::answers::add_paths;
 use crate::data::sale::EAST;
 use crate::release::Release;
+use harness::cluster::arbiter_client::ArbiterClient;
 use harness::cluster::{ClusterFile, read_secret};
 use serde_json::Value;
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
 /// Parts of the entries that are not expected.
-const SKIPPED: [&str; 5] = [
+const SKIPPED: [&str; 4] = [
     // A text, as in release 76d8c98.
     "audit: .orders[].order.",
     // Only with `arbiter.autonomy_ms`, as in release 76d8c98.
     "boxoffice_quota_autonomy_seconds",
     // These appear with their first event. The lists of release 76d8c98 have them too.
     "boxoffice_arbiter_handshakes_failed_total",
-    "boxoffice_http_refused_total",
     "spring: .moves[]",
 ];
 
-/// Some fields appear only after the first reports of the regions.
-const APPEAR_WITHIN: Duration = Duration::from_secs(20);
-
-/// Repeats the requests of a list until their answers have had all its names.
+/// Repeats the requests of a list until their answers have had all its names. Some appear only
+/// after the first reports of the regions.
 pub(super) async fn check(home: &OldHome, sale: &ConvertedSale, list: &str) {
     let mut missing = Release::first().list(list);
     missing.retain(|entry| !SKIPPED.iter().any(|part| entry.contains(part)));
 
     let begun = Instant::now();
-    tests::wait_until("the old names have appeared", async || {
+    tests::wait_within(Duration::MAX, "the old names have appeared", async || {
         let requests: BTreeSet<String> =
             missing.iter().map(|entry| entry.split_once(": ").unwrap().0.to_owned()).collect();
         for request in requests {
@@ -39,7 +37,7 @@ pub(super) async fn check(home: &OldHome, sale: &ConvertedSale, list: &str) {
                 missing.remove(&format!("{request}: {name}"));
             }
         }
-        assert!(missing.is_empty() || begun.elapsed() < APPEAR_WITHIN, "{list}: {missing:#?}");
+        assert!(missing.is_empty() || begun.elapsed() < PROGRAMS_WITHIN, "{list}: {missing:#?}");
         missing.is_empty()
     })
     .await;
@@ -58,12 +56,23 @@ async fn send(home: &OldHome, sale: &ConvertedSale, request: &str) -> String {
     let sandbox = sale.cluster.sandbox.as_ref().unwrap();
     let (target, path) = request.split_once(' ').unwrap();
     let (url, token_file) = match target {
-        // The lists of concerts now need a flag.
-        "ops" if path == "status" => return home.ops("status --all").await.to_string(),
-        "ops" if path == "concert list" => {
-            return home.ops("concert list --per-region").await.to_string();
+        "ops" => {
+            // The lists of concerts now need a flag.
+            let arguments = match path {
+                "status" => "status --all",
+                "concert list" => "concert list --per-region",
+                other => other,
+            };
+            // A status fails while a server is slow, and is then asked for again.
+            let mut ops = home.command(&format!("ops --json {arguments}"));
+            let output = ops.output().await.unwrap();
+            eprint!("{}", String::from_utf8_lossy(&output.stderr));
+            return String::from_utf8(output.stdout).unwrap();
         }
-        "ops" => return home.ops(path).await.to_string(),
+        "arbiter" if path.starts_with("/v1/") => {
+            let leader = ArbiterClient::of(&sale.cluster).unwrap();
+            return leader.get::<Value>(path).await.unwrap_or_default().to_string();
+        }
         "buyer" => {
             let order = sale.order("paid");
             let path = path.replace("{reservation}", &order.reservation);
