@@ -15,7 +15,7 @@ pub(crate) struct LogUpgradeArgs {
     /// Only check that the log can be converted.
     #[arg(long, conflicts_with = "finish")]
     pub(super) dry_run: bool,
-    /// Remove the old file, after `ops verify` has passed. The arbiter may be running.
+    /// Remove the old file, after `verify` has passed. The arbiter may be running.
     #[arg(long)]
     pub(super) finish: bool,
 }
