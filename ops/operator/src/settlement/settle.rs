@@ -49,6 +49,12 @@ pub async fn run(context: &CommandContext, cluster: &ClusterFile, args: SettleAr
     step.done(format_args!("are correct: {} payments", verdict.looked_at.payments));
 
     cluster.advance(&unsettled, SettlementStage::Settled, &no_archives).await?;
+    // `archive` may follow at once, and needs this stage in every region.
+    let open = cluster.wait_for(&unsettled, SettlementStage::Settled).await;
+    if !open.is_empty() {
+        output::note(format_args!("{}\nRegions do the rest by themselves.", list(&open)));
+    }
+
     let records = ConcertRecords::split(evidence).into_iter();
     let accounts: BTreeMap<_, _> = records.map(|(name, of)| (name, of.account())).collect();
     if context.json {
