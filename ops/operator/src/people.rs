@@ -106,9 +106,11 @@ pub async fn run(context: &CommandContext, args: PeopleArgs) -> Result<()> {
 }
 
 fn without_salts(data: &PersonalData) -> Value {
-    let PersonalData { contacts, reservations, ticket_copies, salts } = data;
+    let PersonalData { contacts, reservations, ticket_copies, draw_entries, saved_cards, salts } =
+        data;
     json!({
         "contacts": contacts, "reservations": reservations, "ticket_copies": ticket_copies,
+        "draw_entries": draw_entries, "saved_cards": saved_cards,
         "is_in_archives": !salts.is_empty(),
     })
 }

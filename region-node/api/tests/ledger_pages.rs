@@ -19,6 +19,8 @@ fn page(cursor: &LedgerCursor, sales: &[SalesRollupRow], rows_max: usize) -> Led
         LedgerTable::Refund => LedgerRows::Refund(vec![]),
         LedgerTable::Ticket => LedgerRows::Ticket(vec![]),
         LedgerTable::WrittenOffTicket => LedgerRows::WrittenOffTicket(vec![]),
+        LedgerTable::DrawEntry => LedgerRows::DrawEntry(vec![]),
+        LedgerTable::DrawPlace => LedgerRows::DrawPlace(vec![]),
     }
 }
 
@@ -58,7 +60,7 @@ fn a_malformed_cursor_is_refused() {
 
 #[test]
 fn tables_are_spelled_alike_in_cursors_and_json() {
-    for table in LedgerTable::ALL {
+    for table in LedgerTable::ALL.into_iter().chain(LedgerTable::OF_DRAW) {
         let json = serde_json::to_string(&table).unwrap();
         assert_eq!(json, format!("\"{}\"", table.as_str()));
     }

@@ -6,13 +6,13 @@
 //!
 //! Invariants: never returns a payment's client secret, never takes a lock.
 
-use crate::concerts;
+use crate::concerts::{self, ConcertRow};
 use crate::db::{Db, DbError, ReadColumns as _, query_one, query_opt, to_i64, to_u64};
 use crate::limits::LEDGER_READER_SILENCE_MAX;
 use common::http::Refusal;
 use deadpool_postgres::Transaction;
 use region_api::wire::ledger::{
-    GenerationRow, LedgerCursor, LedgerCursorError, LedgerPage, LedgerRows, LedgerState,
+    DrawRow, GenerationRow, LedgerCursor, LedgerCursorError, LedgerPage, LedgerRows, LedgerState,
     LedgerTable, LedgerTableCount, QuotaRow,
 };
 use region_api::{Code, ConcertName, Timestamp};
@@ -69,7 +69,7 @@ pub async fn load_page(
     let text: String = tx.query_one(&query, &values).await?.get(0);
     tx.commit().await?;
     let rows = parse_rows(after.table, &text)?;
-    let next = rows.next(most as usize);
+    let next = state.next_after(&rows, most as usize);
     Ok(LedgerPage { state, rows, next })
 }
 
@@ -86,9 +86,7 @@ pub async fn send_snapshot(
     let state = load_state(&tx, concert).await?;
 
     // A page of the last table marks the end, so it is sent even without rows.
-    for count in
-        state.counts.iter().filter(|it| it.rows > 0 || LedgerTable::ALL.ends_with(&[it.kind]))
-    {
+    for count in state.counts.iter().filter(|it| it.rows > 0 || state.counts.ends_with(&[**it])) {
         let (columns, key, _) = select(&LedgerCursor::first_row(count.kind))?;
         let query = format!(
             "SELECT row_to_json(t)::text
@@ -100,7 +98,8 @@ pub async fn send_snapshot(
             let found = tx.query_portal(&portal, most.into()).await?;
             let texts: Vec<&str> = found.iter().map(|row| row.get(0)).collect();
             let rows = parse_rows(count.kind, &format!("[{}]", texts.join(",")))?;
-            let page = LedgerPage { state: state.clone(), next: rows.next(most.into()), rows };
+            let next = state.next_after(&rows, most.into());
+            let page = LedgerPage { state: state.clone(), next, rows };
             if pages.send_timeout(page, LEDGER_READER_SILENCE_MAX).await.is_err() {
                 return Ok(());
             }
@@ -133,6 +132,10 @@ macro_rules! at {
 
 /// The refunds and disputes of a row's payment.
 const REVERSALS: &str = "reversals_of(intent) AS reversals";
+
+const DRAW_ENTRY_COLUMNS: &str =
+    "entry, user_hash, request_id, identity_hash, arrival_ms, quantity, any_quantity, tiers";
+const DRAW_PLACE_COLUMNS: &str = "place, region, entry, tier, tickets";
 
 /// Returns the columns and the key of a table, and the key values after which the page begins.
 fn select(after: &LedgerCursor) -> Result<(String, &'static str, Vec<Parameter>), LedgerPageError> {
@@ -168,8 +171,9 @@ fn select(after: &LedgerCursor) -> Result<(String, &'static str, Vec<Parameter>)
             (columns, "entry", number()?)
         }
         LedgerTable::Waitlist => {
-            let columns = "entry, tier, min_quantity, arrival_ms, user_hash, request_id,
-                           identity_hash, quantity, any_quantity, tiers";
+            let columns =
+                "entry, tier, min_quantity, coalesce(joined_ms, arrival_ms) AS arrival_ms,
+                           user_hash, request_id, identity_hash, quantity, any_quantity, tiers";
             let keys = after.numbers::<2>()?.map(Vec::from).unwrap_or_default();
             (columns.into(), "entry, tier::bigint", parameters(keys))
         }
@@ -198,6 +202,8 @@ fn select(after: &LedgerCursor) -> Result<(String, &'static str, Vec<Parameter>)
                          amount, currency, intent, status, refunded";
             ([plain, REVERSALS, at!("issued_at"), at!("used_at")].join(", "), "ticket_id", uuid()?)
         }
+        LedgerTable::DrawEntry => (DRAW_ENTRY_COLUMNS.into(), "entry", number()?),
+        LedgerTable::DrawPlace => (DRAW_PLACE_COLUMNS.into(), "place::bigint", number()?),
     })
 }
 
@@ -213,6 +219,8 @@ fn parse_rows(table: LedgerTable, text: &str) -> Result<LedgerRows, DbError> {
         LedgerTable::Refund => LedgerRows::Refund(parse(text)?),
         LedgerTable::Ticket => LedgerRows::Ticket(parse(text)?),
         LedgerTable::WrittenOffTicket => LedgerRows::WrittenOffTicket(parse(text)?),
+        LedgerTable::DrawEntry => LedgerRows::DrawEntry(parse(text)?),
+        LedgerTable::DrawPlace => LedgerRows::DrawPlace(parse(text)?),
     })
 }
 
@@ -257,14 +265,33 @@ const UNCHECKED_REGIONS: &str = concat!(
     " FROM unchecked_region ORDER BY unchecked_region.began_at) u"
 );
 
+const DRAW: &str = concat!(
+    "SELECT row_to_json(t)::text FROM (
+        SELECT draw, state, terms, beacon, missing, winners, winners_root, ",
+    at!("changed_at"),
+    ", ARRAY(SELECT row_to_json(l) FROM (SELECT region, entries, root, ",
+    at!("sealed_at"),
+    " FROM draw_list WHERE draw = $1 ORDER BY region) l) AS lists FROM draw WHERE draw = $1) t"
+);
+
+async fn load_draw(tx: &Transaction<'_>, concert: &ConcertRow) -> Result<Option<DrawRow>, DbError> {
+    let Some(draw) = &concert.draw else { return Ok(None) };
+    let row = query_opt(tx, DRAW, &[&draw.settings.name.as_str()]).await?;
+    row.map(|row| parse(row.get(0))).transpose()
+}
+
 async fn load_state(tx: &Transaction<'_>, name: &ConcertName) -> Result<LedgerState, DbError> {
     let by_name = format!("{} WHERE c.concert = $1", concerts::SELECT);
     let found = query_opt(tx, &by_name, &[&name.as_str()]).await?;
     let concert = concerts::concert_row(&found.ok_or(DbError::NoConcert)?)?;
     let id = concert.concert_id;
-    let counts = LedgerTable::ALL
+    let draw = load_draw(tx, &concert).await?;
+    let of_draw = draw.iter().flat_map(|_| LedgerTable::OF_DRAW);
+    let tables: Vec<LedgerTable> = LedgerTable::ALL.into_iter().chain(of_draw).collect();
+    let counts = tables
+        .iter()
         .map(|table| format!("(SELECT count(*) FROM {} WHERE concert_id = $1)", table.as_str()));
-    let counts = format!("SELECT ARRAY[{}]", counts.join(", "));
+    let counts = format!("SELECT ARRAY[{}]", Vec::from_iter(counts).join(", "));
     let row = query_one(tx, CONCERT, &[&id]).await?;
     let quota: Vec<QuotaRow> = parse(query_one(tx, QUOTA, &[&id]).await?.get(0))?;
     let generations: Vec<GenerationRow> = parse(query_one(tx, GENERATIONS, &[&id]).await?.get(0))?;
@@ -289,7 +316,8 @@ async fn load_state(tx: &Transaction<'_>, name: &ConcertName) -> Result<LedgerSt
         quota,
         generations,
         unchecked_regions,
-        counts: LedgerTable::ALL
+        draw,
+        counts: tables
             .into_iter()
             .zip(counts)
             .map(|(kind, rows)| LedgerTableCount { kind, rows: to_u64(rows) })

@@ -209,5 +209,7 @@ fn serialize_rows<S: Serializer>(rows: &LedgerRows, out: S) -> Result<S::Ok, S::
         LedgerRows::Refund(rows) => rows.serialize(out),
         LedgerRows::Ticket(rows) => rows.serialize(out),
         LedgerRows::WrittenOffTicket(rows) => rows.serialize(out),
+        LedgerRows::DrawEntry(rows) => rows.serialize(out),
+        LedgerRows::DrawPlace(rows) => rows.serialize(out),
     }
 }

@@ -38,6 +38,12 @@ pub struct PersonalData {
     pub reservations: Vec<Value>,
     /// Copies of tickets that another region sold.
     pub ticket_copies: Vec<Value>,
+    /// Entries in draws, each with its ranks.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub draw_entries: Vec<Value>,
+    /// Cards that were saved for draws. Their numbers are only at the payment provider.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub saved_cards: Vec<Value>,
     /// The salt of each user who is in an archive.
     pub salts: BTreeMap<Uuid, Uuid>,
 }

@@ -6,6 +6,7 @@
 //! first and the last page are equal, nothing has changed in between, and all pages are one
 //! consistent view.
 
+use super::draw_rows::*;
 use super::rows::*;
 use crate::names::{ConcertName, RegionName};
 use crate::units::Timestamp;
@@ -67,10 +68,21 @@ pub struct LedgerState {
     /// When tickets were held without asking another region.
     #[serde(default)]
     pub unchecked_regions: Vec<UncheckedPeriod>,
+    /// The concert's draw, once its entry has opened.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub draw: Option<DrawRow>,
     /// Number of rows in each table.
     pub counts: Vec<LedgerTableCount>,
     /// Time of the database.
     pub as_of: Timestamp,
+}
+
+impl LedgerState {
+    /// Like [`LedgerRows::next`], but goes on to the tables of a draw if the concert has them.
+    pub fn next_after(&self, rows: &LedgerRows, rows_max: usize) -> Option<LedgerCursor> {
+        let following = || self.counts.iter().find(|count| count.kind > rows.table());
+        rows.next(rows_max).or_else(|| Some(LedgerCursor::first_row(following()?.kind)))
+    }
 }
 
 /// Number of rows in a table.
@@ -108,12 +120,16 @@ pub enum LedgerTable {
     Ticket,
     /// Copies of tickets that other regions sold before their write-off.
     WrittenOffTicket,
+    /// Entries of a draw.
+    DrawEntry,
+    /// Winners and reserves of a draw.
+    DrawPlace,
 }
 
 impl LedgerTable {
-    /// All tables, in the order of the pages. The ledger comes first: a change that appears on a
-    /// later page then has its ledger row on an earlier page, or it incremented the commit
-    /// sequence.
+    /// The tables of every concert, in the order of the pages. The ledger comes first: a change
+    /// that appears on a later page then has its ledger row on an earlier page, or it incremented
+    /// the commit sequence.
     pub const ALL: [LedgerTable; 10] = [
         LedgerTable::Ledger,
         LedgerTable::SalesRollup,
@@ -126,6 +142,9 @@ impl LedgerTable {
         LedgerTable::Ticket,
         LedgerTable::WrittenOffTicket,
     ];
+
+    /// The tables that follow these if the concert has a draw whose entry has opened.
+    pub const OF_DRAW: [LedgerTable; 2] = [LedgerTable::DrawEntry, LedgerTable::DrawPlace];
 
     /// Name of the table.
     pub fn as_str(self) -> &'static str {
@@ -140,6 +159,8 @@ impl LedgerTable {
             LedgerTable::Refund => "refund",
             LedgerTable::Ticket => "ticket",
             LedgerTable::WrittenOffTicket => "written_off_ticket",
+            LedgerTable::DrawEntry => "draw_entry",
+            LedgerTable::DrawPlace => "draw_place",
         }
     }
 
@@ -173,6 +194,10 @@ pub enum LedgerRows {
     Ticket(Vec<TicketRow>),
     /// Key: `ticket_id`.
     WrittenOffTicket(Vec<WrittenOffTicketRow>),
+    /// Key: `entry`.
+    DrawEntry(Vec<DrawEntryRow>),
+    /// Key: `place`.
+    DrawPlace(Vec<DrawPlaceRow>),
 }
 
 impl LedgerRows {
@@ -187,7 +212,7 @@ impl LedgerRows {
     }
 
     /// Where the next page begins, if this page could contain `rows_max` rows: after its last row
-    /// or with the next table. `None` after the last table.
+    /// or with the next table. `None` after the last of [`LedgerTable::ALL`].
     pub fn next(&self, rows_max: usize) -> Option<LedgerCursor> {
         let LedgerRowsSummary { table, rows, last_key } = self.summary();
         match last_key {
@@ -234,6 +259,12 @@ impl LedgerRows {
             }
             LedgerRows::WrittenOffTicket(rows) => {
                 summary(LedgerTable::WrittenOffTicket, rows, |row| row.ticket_id.to_string())
+            }
+            LedgerRows::DrawEntry(rows) => {
+                summary(LedgerTable::DrawEntry, rows, |row| row.entry.to_string())
+            }
+            LedgerRows::DrawPlace(rows) => {
+                summary(LedgerTable::DrawPlace, rows, |row| row.place.to_string())
             }
         }
     }
@@ -295,8 +326,8 @@ impl FromStr for LedgerCursor {
     type Err = LedgerCursorError;
     fn from_str(text: &str) -> Result<Self, LedgerCursorError> {
         let (table, after) = text.split_once(':').ok_or(LedgerCursorError)?;
-        let table = LedgerTable::ALL.into_iter().find(|known| known.as_str() == table);
-        let table = table.ok_or(LedgerCursorError)?;
+        let mut tables = LedgerTable::ALL.into_iter().chain(LedgerTable::OF_DRAW);
+        let table = tables.find(|known| known.as_str() == table).ok_or(LedgerCursorError)?;
         if after.len() > Self::KEY_MAX_BYTES || !after.bytes().all(|byte| byte.is_ascii_graphic()) {
             return Err(LedgerCursorError);
         }
