@@ -67,6 +67,7 @@ pub fn definition(totals: &[u64], shards: u16) -> ConcertDefinition {
         waitlist_factor: None,
         shards: Some(shards),
         tiers: totals.iter().enumerate().map(tier).collect(),
+        draw: None,
         weights: None,
     }
 }

@@ -8,6 +8,7 @@
 pub mod archive_file;
 pub mod challenge;
 mod codec;
+pub mod draw;
 mod email_address;
 pub mod guest_links;
 mod hash_tree;
@@ -28,6 +29,7 @@ pub mod revocation;
 mod scanned_code;
 mod seal;
 pub mod session;
+pub mod sign_in_attempt;
 pub mod signed_json;
 pub mod ticket_code;
 mod user_id;

@@ -120,3 +120,19 @@ pub const VERIFIED_SIGNATURES_MAX: usize = 900_000;
 /// Sessions that share one signature. Twice as many would save less than a microsecond each, and
 /// make both cookies of every request 27 characters longer.
 pub const SESSIONS_PER_SIGNATURE_MAX: usize = 16;
+/// Concerts that share one draw: their wishes must fit into [`WISH_RANK_MAX`] ranks.
+pub const DRAW_CONCERTS_MAX: usize = 50;
+/// Highest rank of a wish, as the public file of a draw defines it.
+pub const WISH_RANK_MAX: u8 = 99;
+/// Leaves of a list that are stored together. A power of two, so that their root is a tree node.
+pub const DRAW_BLOCK_LINES: usize = 1_024;
+/// From the opening of the sale to the close of the entry, by default: punctual buyers are in.
+pub const DRAW_CLOSE_MS_DEFAULT: u64 = 15_000;
+/// From the close to the draw, by default: twice the time allowed for sealing a million entries.
+pub const DRAW_SEAL_MS_DEFAULT: u64 = 120_000;
+/// Shortest wait for lists and winners: regions ask each other about once a second.
+pub const DRAW_WAIT_MS_MIN: u64 = 1_000;
+/// Longest such wait: a day, like the longest hold.
+pub const DRAW_WAIT_MS_MAX: u64 = 86_400_000;
+/// That wait when the definition names none: enough for a failover.
+pub const DRAW_WAIT_MS_DEFAULT: u64 = 120_000;

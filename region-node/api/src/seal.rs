@@ -42,6 +42,7 @@ pub(crate) enum SealKind {
     // 8 is a ticket code.
     Revocation = 6,
     GuestLinks = 9,
+    SignInAttempt = 10,
 }
 
 /// First byte of a ticket code. Ticket codes are signed with Ed25519 and have a format of their
@@ -59,7 +60,8 @@ impl SealKind {
             | SealKind::Recovery
             | SealKind::Challenge
             | SealKind::Revocation
-            | SealKind::GuestLinks => KeyPurpose::Session,
+            | SealKind::GuestLinks
+            | SealKind::SignInAttempt => KeyPurpose::Session,
         }
     }
 }

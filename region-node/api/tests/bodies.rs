@@ -53,6 +53,8 @@ fn golden_concert() {
         max_per_identity: None,
         guests: true,
         challenge: false,
+        draw: None,
+        draw_state: None,
         tiers: vec![tier],
         queue: QueueSummary { waiting: 1_234, estimated_wait_ms: Some(8_000) },
         as_of: at(5),

@@ -40,6 +40,8 @@ pub(crate) fn concert() -> Concert {
         max_per_identity: None,
         guests: true,
         challenge: false,
+        draw: None,
+        draw_state: None,
         tiers: vec![
             tier("front", "Front seats", 12_000, TierAvailability::Few),
             tier("standing", "Standing", 6_800, TierAvailability::Plenty),

@@ -11,6 +11,7 @@ pub mod concert_activity;
 pub(crate) mod concert_columns;
 pub mod concert_list;
 pub mod concert_lock;
+pub mod draws;
 pub mod settlement;
 pub mod snapshot;
 
@@ -18,10 +19,11 @@ use crate::db::{Db, DbError, ReadColumns as _, to_i64, to_u64};
 use common::http::Refusal;
 use concert_columns::{DETAIL_COLUMNS, SALE_COLUMNS, of_table};
 use concert_lock::FencingSource;
+use draws::ConcertDraw;
 use queue::ConcertQueue;
 use region_api::body::Checked as _;
 use region_api::keys::KeyId;
-use region_api::wire::{ConcertDefinition, TierDefinition};
+use region_api::wire::{ConcertDefinition, DrawMember, DrawState, TierDefinition};
 use region_api::{
     Code, ConcertName, Currency, InvalidField, Money, TierName, Timestamp, VenueZone,
 };
@@ -59,12 +61,20 @@ pub struct ConcertRow {
     pub commit_seq: u64,
     /// Why nothing may be held, if the concert is halted.
     pub halted: Option<String>,
+    /// The concert's draw, if it has one.
+    pub draw: Option<Box<ConcertDraw>>,
 }
 
 impl ConcertRow {
     /// The concert's queue.
     pub fn queue(&self) -> ConcertQueue {
         ConcertQueue { concert_id: self.concert_id, shards: self.shards }
+    }
+
+    /// Whether the concert has a draw that is not done. Until then nobody in the queue is served or
+    /// rejected.
+    pub fn awaits_draw(&self) -> bool {
+        self.draw.as_ref().is_some_and(|draw| draw.stored_state != Some(DrawState::Done))
     }
 }
 
@@ -116,7 +126,9 @@ SELECT c.concert_id, c.concert, c.title, c.venue, c.time_zone, c.revised_at,
        (extract(epoch FROM c.cancelled_at) * 1000)::bigint AS cancelled_at,
        c.hold_ms, c.max_per_order, c.max_per_person, c.max_per_identity, c.guests, c.challenge,
        c.waitlist_factor, c.shards, c.version, c.sale_paused, l.commit_seq,
-       c.notice, c.refundable, c.hash_key,
+       c.notice, c.refundable, c.hash_key, c.draw, c.draw_totals,
+       CASE WHEN c.draw_name IS NOT NULL
+           THEN (SELECT state FROM draw d WHERE d.draw = c.draw_name) END AS draw_state,
        t.names, t.titles, t.amounts, t.currencies, t.totals, ",
     concert_lock::halt_reason!(),
     " AS halt_reason
@@ -178,11 +190,13 @@ pub(crate) fn concert_row(row: &Row) -> Result<ConcertRow, DbError> {
         refundable: row.get("refundable"),
         waitlist_factor: row.get("waitlist_factor"),
         shards: Some(shards),
+        draw: draws::read_definition(row)?,
         tiers: tier_definitions(row)?,
         weights: None,
     };
     Ok(ConcertRow {
         concert_id: row.get("concert_id"),
+        draw: ConcertDraw::read(row, &concert, &definition).map(Box::new),
         concert,
         shards,
         hash_key: row.small("hash_key").try_into().map_err(corrupt)?,
@@ -259,12 +273,14 @@ async fn write(
 ) -> Result<ConcertRow, PutConcertError> {
     definition.check_name(concert)?;
     definition.check()?;
-    let before = load(db, concert).await?.map(|row| row.definition);
-    // Otherwise the arbiters have accepted the prices, perhaps under earlier rules.
+    let before = load(db, concert).await?;
+    // Otherwise the arbiters have accepted the definition, earlier and perhaps under other rules.
     if fencing.is_some() {
-        definition.check_prices(before.as_ref())?;
+        definition.check_prices(before.as_ref().map(|row| &row.definition))?;
+        draws::check_change(db, DrawMember { concert, definition, hash_key }, before.as_ref())
+            .await?;
     }
-    if let Some(before) = before {
+    if let Some(before) = before.map(|row| row.definition) {
         definition.check_change(&before.with_corrected_currencies(definition).unwrap_or(before))?;
     }
     let mut client = db.client().await?;

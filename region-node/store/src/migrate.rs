@@ -24,6 +24,8 @@ const MIGRATIONS: &[(&str, &str)] = &[
     ("V8__buyer_mails", include_str!("../../../migrations/V8__buyer_mails.sql")),
     ("V9__door_events", include_str!("../../../migrations/V9__door_events.sql")),
     ("V10__copy_changes", include_str!("../../../migrations/V10__copy_changes.sql")),
+    ("V11__draws", include_str!("../../../migrations/V11__draws.sql")),
+    ("V12__saved_cards", include_str!("../../../migrations/V12__saved_cards.sql")),
 ];
 
 /// End of the name of a migration after which the programs from before it may still start.

@@ -1,5 +1,6 @@
 //! `GET /v1/concerts` and `GET /v1/concerts/{concert}`.
 
+use super::{DrawSettings, DrawState};
 use crate::VenueZone;
 use crate::names::{ConcertName, RegionName, TierName};
 use crate::units::{Money, Timestamp};
@@ -65,6 +66,12 @@ pub struct Concert {
     pub guests: bool,
     /// Whether a session needs a solved challenge to join.
     pub challenge: bool,
+    /// The concert's draw; missing if it has none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub draw: Option<DrawSettings>,
+    /// The step of that draw in this region. While `open`, buyers can join an `announced` sale.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub draw_state: Option<DrawState>,
     /// Tiers in the order of the definition.
     pub tiers: Vec<ConcertTier>,
     /// The queue of this region.

@@ -4,6 +4,7 @@
 //! The position of a tier is its number in ids and databases, so tiers are never removed or
 //! reordered. The number of queue shards never changes either.
 
+use super::DrawDefinition;
 use crate::body::{Checked, InvalidField, object, objects};
 use crate::limits;
 use crate::names::{ConcertName, RegionName, TierName};
@@ -76,6 +77,9 @@ pub struct ConcertDefinition {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(minimum = 1, maximum = 1024)]
     pub shards: Option<u16>,
+    /// With a draw, the first tickets go to buyers in a random order instead of by arrival.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub draw: Option<DrawDefinition>,
     /// 1 to 64 tiers.
     #[serde(deserialize_with = "objects")]
     #[schema(min_items = 1, max_items = 64)]
@@ -146,6 +150,7 @@ impl Checked for ConcertDefinition {
             check_range("shards", shards.into(), 1, limits::SHARDS_MAX.into())?;
         }
         self.check_tiers()?;
+        self.check_draw()?;
         self.check_size_of_texts()?;
         self.check_weights()
     }
@@ -158,11 +163,15 @@ impl ConcertDefinition {
     }
 
     /// The latest format that this program reads.
-    pub const FORMAT_VERSION: u32 = 2;
+    pub const FORMAT_VERSION: u32 = 3;
 
     /// The earliest format that holds this definition. Format 1 has no zone, end or opening of the
     /// doors, texts of at most 200 bytes, and prices of at most [`limits::PRICE_MINOR_MAX`].
+    /// Format 2 has no draw.
     pub fn format_version(&self) -> u32 {
+        if self.draw.is_some() {
+            return 3;
+        }
         let mut texts = self.tiers.iter().map(|tier| &tier.title).chain([&self.title, &self.venue]);
         let has_times = self.time_zone.is_some() || self.ends_at.or(self.doors_open_at).is_some();
         let has_high_price = self.tiers.iter().any(|it| it.price.amount > limits::PRICE_MINOR_MAX);
@@ -298,7 +307,12 @@ fn check_line(field: &str, text: &str) -> Result<(), InvalidField> {
     TitleText::check(text).map_err(|error| InvalidField::new(field, error.to_string()))
 }
 
-fn check_range(field: &str, value: u64, least: u64, most: u64) -> Result<(), InvalidField> {
+pub(super) fn check_range(
+    field: &str,
+    value: u64,
+    least: u64,
+    most: u64,
+) -> Result<(), InvalidField> {
     if (least..=most).contains(&value) {
         return Ok(());
     }

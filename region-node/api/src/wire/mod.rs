@@ -8,6 +8,8 @@ pub mod concert;
 pub mod contact;
 pub mod definition;
 pub mod diagnosis;
+pub mod draw;
+mod draw_definition;
 pub mod ledger;
 pub mod order_history;
 pub mod payment;
@@ -38,6 +40,12 @@ pub use concert::{
 };
 pub use contact::Contact;
 pub use definition::{ConcertDefinition, TierDefinition};
+pub use draw::{
+    BeaconRequest, CardAnswer, CardRequest, DrawDemand, DrawReceipt, DrawResult, DrawState,
+    DrawStatus, EntryWish, RegionSeal, ReservationWish, SealStatement, WinnersSummary, WishDemand,
+    WishesRequest, WonTickets,
+};
+pub use draw_definition::{DrawDefinition, DrawMember, DrawPer, DrawSettings};
 pub use ledger::{LedgerCursor, LedgerPage, LedgerRows, LedgerState, LedgerTable};
 pub use order_history::{GrantSource, OrderHistory, OrderStep};
 pub use payment::{PaymentAnswer, PaymentRequest, ProviderName};

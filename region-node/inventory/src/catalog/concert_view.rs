@@ -249,8 +249,9 @@ impl ConcertView {
         let mut generations = self.parts.snapshot.generations.iter();
         let found =
             generations.find(|g| g.shard == entry.shard() && g.generation == entry.generation());
+        // The entries of a draw are safe up to the cursor, although they have no reservation.
         found
-            .and_then(|generation| generation.survived_seq)
+            .and_then(|generation| Some(generation.survived_seq?.max(generation.cursor_seq)))
             .is_some_and(|survived| entry.sequence() > survived)
     }
 
@@ -306,6 +307,7 @@ impl ConcertView {
             availability: availability(self.stock[no]),
         };
         let state = self.state(now_ms);
+        let draw = self.parts.concert.draw.as_deref();
         let is_over = matches!(state, ConcertState::Closed | ConcertState::Cancelled);
         Concert {
             concert: self.parts.concert.concert.clone(),
@@ -327,6 +329,8 @@ impl ConcertView {
             max_per_identity: definition.max_per_identity,
             guests: definition.guests,
             challenge: definition.challenge,
+            draw: draw.map(|draw| draw.settings.clone()),
+            draw_state: draw.map(|draw| draw.state(Timestamp::from_ms(now_ms))),
             tiers: self.tiers.iter().enumerate().map(tier).collect(),
             queue: QueueSummary {
                 waiting: self.waiting,

@@ -10,7 +10,8 @@ pub(super) const DETAIL_COLUMNS: &str =
     "title, venue, time_zone, starts_at, ends_at, doors_open_at, refundable";
 /// Columns that change until the sale is over.
 pub(super) const SALE_COLUMNS: &str = "sale_opens_at, sale_closes_at, hold_ms, max_per_order, \
-     max_per_person, max_per_identity, guests, challenge, waitlist_factor";
+     max_per_person, max_per_identity, guests, challenge, waitlist_factor, draw, draw_name, \
+     draw_totals";
 
 /// A list of columns, each with the name of its table.
 pub(super) fn of_table(table: &str, columns: &str) -> String {
@@ -38,5 +39,9 @@ pub(crate) fn new_values(
     values["concert"] = json!(concert);
     values["shards"] = json!(definition.shards.unwrap_or(shards));
     values["hash_key"] = json!(hash_key);
+    if let Some(draw) = &definition.draw {
+        values["draw_name"] = json!(draw.name.as_ref().map_or(concert, |name| name.as_str()));
+        values["draw_totals"] = definition.tiers.iter().map(|tier| tier.total).collect();
+    }
     values
 }

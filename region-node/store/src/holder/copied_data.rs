@@ -52,11 +52,13 @@ WITH given AS MATERIALIZED (
         hold_ms bigint, max_per_order smallint, max_per_person smallint, max_per_identity smallint,
         guests boolean, challenge boolean, waitlist_factor double precision, shards smallint,
         refundable boolean, hash_key smallint, time_zone text, ends_at timestamptz,
-        doors_open_at timestamptz, search_text text)
+        doors_open_at timestamptz, search_text text, draw jsonb, draw_name text,
+        draw_totals bigint[])
 ), concerts AS (
     INSERT INTO concert (concert, title, venue, starts_at, sale_opens_at, sale_closes_at, hold_ms,
         max_per_order, max_per_person, max_per_identity, guests, challenge, waitlist_factor, shards,
-        refundable, hash_key, time_zone, ends_at, doors_open_at, search_text)
+        refundable, hash_key, time_zone, ends_at, doors_open_at, search_text, draw, draw_name,
+        draw_totals)
     SELECT * FROM given
     ON CONFLICT (concert) DO NOTHING RETURNING concert_id, concert
 ), locks AS (

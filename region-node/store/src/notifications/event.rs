@@ -42,10 +42,16 @@ pub enum NotificationEvent {
     RefundFailed,
     /// A ticket was used at the entrance.
     TicketCheckedIn,
+    /// An entry of a draw has not won. The entry has no reservation.
+    DrawLost,
+    /// An entry of a draw is a reserve, and waits for tickets that come back.
+    DrawReserve,
+    /// The saved card of a winner was refused, so the buyer has to pay.
+    CardRefused,
 }
 
 impl NotificationEvent {
-    const ALL: [Self; 9] = [
+    const ALL: [Self; 12] = [
         Self::TicketsHeld,
         Self::OrderPaid,
         Self::ConcertMoved,
@@ -55,6 +61,9 @@ impl NotificationEvent {
         Self::PaymentReturned,
         Self::RefundFailed,
         Self::TicketCheckedIn,
+        Self::DrawLost,
+        Self::DrawReserve,
+        Self::CardRefused,
     ];
 
     /// Name in the database and in logs.
@@ -69,6 +78,9 @@ impl NotificationEvent {
             Self::PaymentReturned => "payment.returned",
             Self::RefundFailed => "refund.failed",
             Self::TicketCheckedIn => "ticket.checked_in",
+            Self::DrawLost => "draw.lost",
+            Self::DrawReserve => "draw.reserve",
+            Self::CardRefused => "card.refused",
         }
     }
 
@@ -85,6 +97,7 @@ impl NotificationEvent {
         let (by_mail, by_webhook) = match self {
             Self::ConcertMoved | Self::LinkRequested => (true, false),
             Self::TicketsHeld | Self::PaymentReturned | Self::RefundFailed => (true, false),
+            Self::DrawLost | Self::DrawReserve | Self::CardRefused => (true, false),
             Self::OrderPaid | Self::OrderRefunded | Self::TicketsRefunded => (true, true),
             Self::TicketCheckedIn => (false, true),
         };
