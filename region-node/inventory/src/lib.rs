@@ -3,6 +3,7 @@
 
 pub mod allocator;
 pub mod catalog;
+pub mod draws;
 pub mod fencing;
 pub mod holds;
 pub mod limits;

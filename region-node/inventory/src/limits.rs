@@ -127,3 +127,42 @@ pub const REVOCATIONS_SEARCH: Duration = Duration::from_secs(5);
 /// Extension of a hold at the buyer's request, once: enough to look for another card. The next
 /// buyer waits as long.
 pub const MORE_TIME: Duration = Duration::from_secs(180);
+
+/// How often the coordinator looks for draws whose entry has opened.
+pub(crate) const DRAW_SEARCH_INTERVAL: Duration = Duration::from_secs(1);
+/// Pause of a draw that waits for entries, lists, the beacon or winners.
+pub(crate) const DRAW_STEP_INTERVAL: Duration = Duration::from_millis(500);
+/// The queue is read once more so long after the close, in milliseconds, because arrivals have the
+/// clock of Redis and the close that of PostgreSQL.
+pub(crate) const DRAW_CLOSE_MARGIN_MS: u64 = 1_000;
+/// Entries of a draw that one statement writes or reads: a fraction of a second.
+pub(crate) const DRAW_ENTRIES_AT_ONCE: usize = 10_000;
+/// Blocks of a list that one statement reads: some megabytes.
+pub(crate) const DRAW_BLOCKS_AT_ONCE: i64 = 64;
+/// Entries of one buyer that are listed: several ballots with all their concerts.
+pub(crate) const DRAW_ENTRIES_OF_USER_MAX: i64 = 200;
+/// Entries of another region's list. Ten million take about two gigabytes while they are drawn.
+pub(crate) const DRAW_LIST_ENTRIES_MAX: u64 = 10_000_000;
+/// Longest line of a list: person, concert, entry, two quantities and eight wishes.
+pub(crate) const DRAW_LINE_MAX_BYTES: usize = 256;
+/// Another region's status of a draw: the longest terms, and a copy of them in each of 64 seals.
+pub(crate) const DRAW_STATUS_MAX_BYTES: usize = 20 << 20;
+/// A round of the beacon has about 250 bytes.
+pub(crate) const BEACON_ANSWER_MAX_BYTES: usize = 4_096;
+/// Wait for the answer of a region or a relay: two periods of the beacon.
+pub(crate) const DRAW_ANSWER_TIMEOUT: Duration = Duration::from_secs(6);
+/// Further wait for each entry of a list: a link of 5 Mbit/s is enough.
+pub(crate) const DRAW_ENTRY_TRANSFER_MAX: Duration = Duration::from_micros(100);
+/// Pause before a refused list is fetched again, and between log lines about one source.
+pub(crate) const DRAW_FAILURE_PAUSE: Duration = Duration::from_secs(3);
+/// A new coordinator asks for missing lists at least this long, however late it is.
+pub(crate) const DRAW_ATTEMPTS_MIN: Duration = Duration::from_secs(15);
+/// Tickets that reserves may ask for, as a multiple of a tier's total, without `waitlist_factor`.
+/// Enough if three of four holds end unpaid.
+pub(crate) const RESERVE_FACTOR_DEFAULT: f64 = 3.0;
+/// Numbers that are kept to tell buyers their place: 8 KiB, and exact to a thousandth.
+pub(crate) const DRAW_NUMBER_SAMPLES: usize = 1_024;
+/// Mails to losers that are stored at once, and only while fewer than this many are due.
+pub(crate) const DRAW_MAILS_AT_ONCE: i64 = 100;
+/// Draws in a node's report to the arbiters. Each costs a few queries.
+pub const DRAWS_REPORTED_MAX: i64 = 32;

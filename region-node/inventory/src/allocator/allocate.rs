@@ -8,10 +8,10 @@
 //! All checks run before the commit is sent: a confirmed commit is complete. After an unconfirmed
 //! one, the allocator reads the cursors again.
 //!
-//! Invariants: no cursor passes an entry that has neither a reservation, a waitlist row nor a
-//! rejected range. No more tickets are held than `quota` has. Nothing is held for an entry that was
-//! cancelled or voided first. A batch commits only together with the withdrawal of its hold intent,
-//! so other regions see either the intent or the holds.
+//! Invariants: no cursor passes an entry that has neither a reservation, a waitlist row, a
+//! rejected range nor a row in `draw_entry`. No more tickets are held than `quota` has. Nothing is
+//! held for an entry that was cancelled or voided first. A batch commits only together with the
+//! withdrawal of its hold intent, so other regions see either the intent or the holds.
 
 mod batch;
 mod copy_rows;

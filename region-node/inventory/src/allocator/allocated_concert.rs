@@ -27,8 +27,9 @@ pub(super) struct AllocatedConcert {
 }
 
 impl AllocatedConcert {
-    /// Starts at the cursors of these generations.
+    /// Starts at the cursors of these generations. Reads none of them until a draw is done.
     pub(super) fn new(concert: ConcertRow, generations: &[QueueGeneration]) -> Self {
+        let generations = if concert.awaits_draw() { &[] } else { generations };
         Self {
             merged_queue: MergedQueue::new(concert.queue(), generations),
             concert,

@@ -45,7 +45,7 @@ pub(crate) async fn run(
     let (stock, waitlist) = (&now.stock, now.waitlist.count);
     let unchanged = HousekeepingResult { waitlist, now_ms: now.now_ms, ..Default::default() };
     let sale_ended = has_sale_ended(concert, now.now_ms);
-    if concert.sale_paused && !sale_ended {
+    if (concert.sale_paused || concert.awaits_draw()) && !sale_ended {
         return Ok(unchanged);
     }
     let overflow = waitlist_overflow(services, concert, &now.generations, stock, waitlist).await?;

@@ -21,6 +21,8 @@
 //! compares, so at most the one that is running then still writes its batch. The scheduler sees the
 //! end of the pause within a second.
 //!
+//! Until a concert's draw is done, only its waitlist is decided, and nobody is rejected early.
+//!
 //! A region with others first asks them about the buyers of a batch, see [`buyer_check`]. Small
 //! batches of different concerts ask together, see [`announcer`], and are written together, see
 //! [`shared_transactions`].

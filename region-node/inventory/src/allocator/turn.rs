@@ -248,8 +248,10 @@ impl ScheduledConcert {
         if done.cursors_advanced {
             generations = generations::sql::load(&services.db, self.concert_id).await?;
         }
-        let kept = earlier
-            .filter(|state| !done.cursors_advanced && state.merged_queue.covers(&generations));
+        let kept = earlier.filter(|state| match concert.awaits_draw() {
+            true => state.concert.awaits_draw(),
+            false => !done.cursors_advanced && state.merged_queue.covers(&generations),
+        });
         let state = kept.unwrap_or_else(|| AllocatedConcert::new(concert.clone(), &generations));
         self.has_work = housekeeping::has_undecided_entries(&generations, &tails)
             || done.waitlist > 0

@@ -259,6 +259,10 @@ impl DemandMeter {
             tier_queue.note_arrival(waitlist.first_ms);
             tier_queue.head.extend(waitlist.head);
         }
+        // Spare tickets must reach the winners in other regions, not those who came later here.
+        if view.parts().concert.awaits_draw() {
+            return tier_queues;
+        }
         let shards = match self.read_shards(services, view, generations, tails).await {
             Ok(shards) => shards,
             // Without Redis, the waitlist is still reported.

@@ -37,8 +37,8 @@ impl QueuedRequest {
         sale::early_rejection::min_quantity(self.quantity, self.any_quantity)
     }
 
-    /// Reads a waitlist row.
-    pub(super) fn read(row: &Row) -> Result<Self, DbError> {
+    /// Reads a row of the waitlist, or an entry of a draw.
+    pub(crate) fn read(row: &Row) -> Result<Self, DbError> {
         Ok(Self {
             entry: row.entry()?,
             arrival_ms: row.number("arrival_ms"),

@@ -77,14 +77,14 @@ CROSS JOIN LATERAL (
 GROUP BY i.concert_id, i.identity_hash";
 
     /// For each tier with stock, and for each number of tickets that the stock can serve, the first
-    /// waitlist entries by arrival.
+    /// waitlist entries by arrival, or by their places in a draw.
     SERVABLE_WAITLIST finds [
         "waitlist_pkey(concert_id)",
         "waitlist_order(concert_id, tier, min_quantity)",
     ] = "
 SELECT DISTINCT ON (w.arrival_ms, w.entry)
-       w.entry, w.arrival_ms, w.user_hash, w.request_id, w.identity_hash, w.quantity,
-       w.any_quantity, w.tiers
+       w.entry, coalesce(w.joined_ms, w.arrival_ms) AS arrival_ms, w.user_hash, w.request_id,
+       w.identity_hash, w.quantity, w.any_quantity, w.tiers
 FROM quota q
 CROSS JOIN LATERAL generate_series(1,
     least(q.granted - q.returned - q.held_in + q.released + q.refunded, 100)) n

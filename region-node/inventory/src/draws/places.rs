@@ -1,0 +1,276 @@
+//! Computes the winners and reserves of a draw, puts them on the waitlist, and rejects the rest.
+//!
+//! On the waitlist, a place is a time just before the close: one millisecond for each place, the
+//! same in all regions. So winners and reserves stand before all later buyers, and the waiting
+//! times that the arbiters compare follow the order of the draw.
+
+use super::entries::is_in_rejected_range;
+use super::lists;
+use super::stored_draw::{StoredDraw, compute};
+use super::transition::{self, LockedConcert};
+use crate::allocator::rejected_ranges::{self, ShardRange};
+use crate::fencing::services::RegionServices;
+use crate::limits;
+use deadpool_postgres::Transaction;
+use region_api::draw::{
+    BeaconSignature, DrawOrder, DrawOutcome, DrawReserve, DrawSeed, DrawTerms, SealedList,
+};
+use region_api::wire::DrawState;
+use region_api::{Entry, RegionName};
+use store::concerts::snapshot::{self, QueueGeneration, RangeReason};
+use store::db::statements::statements;
+use store::db::{DbError, execute, query, query_one, to_i16, to_i64};
+use tokio_postgres::types::ToSql;
+use uuid::Uuid;
+
+statements! {
+    /// `$3` is the time of place 0. `$4` chooses the winners, otherwise the reserves.
+    ADD_TO_WAITLIST finds ["reservation_pkey(concert_id, entry)"] = concat!("
+INSERT INTO waitlist (concert_id, entry, tier, min_quantity, arrival_ms, joined_ms, user_hash,
+    request_id, identity_hash, quantity, any_quantity, tiers)
+SELECT $1, e.entry, t.tier, coalesce(p.tickets, CASE WHEN e.any_quantity THEN 1 ELSE e.quantity END),
+    $3::bigint + p.place, e.arrival_ms, e.user_hash, e.request_id, e.identity_hash,
+    coalesce(p.tickets, e.quantity), e.any_quantity AND NOT $4, wished.tiers
+FROM draw_place p
+CROSS JOIN LATERAL (
+    SELECT * FROM draw_entry e WHERE e.concert_id = $1 AND e.entry = p.entry LIMIT 1
+) e
+LEFT JOIN LATERAL (
+    SELECT entry FROM reservation r WHERE r.concert_id = $1 AND r.entry = p.entry LIMIT 1
+) ended ON true
+LEFT JOIN LATERAL (
+    SELECT ranks FROM draw_wish w
+    WHERE w.concert_id = $1 AND w.entry = p.entry AND w.user_hash = e.user_hash LIMIT 1
+) w ON true
+CROSS JOIN LATERAL (
+    SELECT CASE WHEN $4 THEN ARRAY[p.tier] ELSE array_agg(u.tier ORDER BY u.rank, u.n) END AS tiers
+    FROM unnest(e.tiers, w.ranks) WITH ORDINALITY u (tier, rank, n) WHERE u.tier IS NOT NULL
+) wished
+CROSS JOIN LATERAL unnest(wished.tiers) t (tier)
+WHERE p.concert_id = $1 AND p.region = $2 AND (p.tier IS NOT NULL) = $4 AND ended.entry IS NULL
+    AND NOT ", is_in_rejected_range!(), "
+ON CONFLICT DO NOTHING");
+
+    /// Entries that were restored from their signed ids lie beyond the cursor of their generation,
+    /// so no range covers them.
+    REJECT_RESTORED finds ["waitlist_pkey(concert_id, entry)"] = "
+INSERT INTO reservation
+    (concert_id, entry, user_hash, identity_hash, arrival_ms, state, reason, quantity)
+SELECT $1, e.entry, e.user_hash, e.identity_hash, e.arrival_ms, 'rejected', 'sold_out', e.quantity
+FROM draw_entry e
+LEFT JOIN LATERAL (
+    SELECT entry FROM waitlist w WHERE w.concert_id = $1 AND w.entry = e.entry LIMIT 1
+) waiting ON true
+WHERE e.concert_id = $1 AND e.entry > $2 AND e.entry <= $3 AND waiting.entry IS NULL
+ON CONFLICT DO NOTHING";
+}
+
+const INSERT_PLACES: &str = "
+INSERT INTO draw_place (draw, person, place, region, concert_id, entry, tier, tickets)
+SELECT $1, p.* FROM unnest($2::uuid[], $3::integer[], $4::text[], $5::integer[], $6::bigint[],
+    $7::smallint[], $8::smallint[]) p
+ON CONFLICT DO NOTHING";
+
+const SET_DRAWN: &str = "
+UPDATE draw SET state = 'drawn', changed_at = now(), waiting_since = clock_timestamp(),
+    missing = $2, winners = $3, winners_root = $4, persons = $5, last_number = $6,
+    number_samples = $7
+WHERE draw = $1";
+
+/// `$2`: whether mails are sent.
+const SET_DONE: &str = "
+UPDATE draw SET state = 'done', changed_at = now(),
+    mailed_to = CASE WHEN $2 THEN ARRAY[0, -1]::bigint[] END
+WHERE draw = $1";
+
+/// Everything that follows from the lists and the beacon.
+struct ComputedDraw {
+    outcome: DrawOutcome,
+    reserves: Vec<DrawReserve>,
+    persons: usize,
+    last_number: Option<String>,
+    number_samples: Vec<u8>,
+}
+
+/// A row of `draw_place`.
+struct PlaceRow<'a> {
+    person: Uuid,
+    place: i32,
+    region: &'a str,
+    concert_id: i32,
+    entry: i64,
+    /// `None` for a reserve, like `tickets`.
+    tier: Option<i16>,
+    tickets: Option<i16>,
+}
+
+/// Computes the winners from the stored lists, and ends the state `sealed`. `regions` are all
+/// regions, with a list or not.
+pub(super) async fn draw_winners(
+    services: &RegionServices,
+    draw: &StoredDraw,
+    beacon: BeaconSignature,
+    regions: &[&RegionName],
+) -> Result<(), DbError> {
+    let lists = lists::load_all(&services.db, &draw.terms).await?;
+    let is_missing = |region: &&&RegionName| lists.iter().all(|list| list.region() != **region);
+    let missing: Vec<&str> = regions.iter().filter(is_missing).map(|it| it.as_str()).collect();
+    let (terms, room, list_count) = (draw.terms.clone(), reserve_room(draw), lists.len() as i64);
+    let computed = compute(move || ComputedDraw::new(&terms, &lists, beacon, &room)).await;
+
+    let mut client = services.db.client().await?;
+    let tx = client.transaction().await?;
+    let count_lists = "SELECT count(*) FROM draw_list WHERE draw = $1";
+    if !transition::lock_in_state(&tx, draw.name(), DrawState::Sealed).await?
+        || query_one(&tx, count_lists, &[&draw.name()]).await?.get::<_, i64>(0) != list_count
+    {
+        return Ok(());
+    }
+    for places in computed.place_rows(draw).chunks(limits::DRAW_ENTRIES_AT_ONCE) {
+        insert_places(&tx, draw.name(), places).await?;
+    }
+
+    let locked = transition::lock_concerts(services, &tx, draw).await?;
+    add_to_waitlist(services, &tx, draw, &locked, true).await?;
+    let values: [&(dyn ToSql + Sync); 7] = [
+        &draw.name(),
+        &missing,
+        &(computed.outcome.winners.len() as i64),
+        &computed.outcome.root.to_string(),
+        &(computed.persons as i64),
+        &computed.last_number,
+        &computed.number_samples,
+    ];
+    execute(&tx, SET_DRAWN, &values).await?;
+    transition::commit(services, tx, &locked).await
+}
+
+/// The tickets that the reserves of each pool of the terms may ask for.
+fn reserve_room(draw: &StoredDraw) -> Vec<u64> {
+    let room = draw.terms.pools.iter().map(|pool| {
+        let concert = draw.concerts.iter().find(|row| row.concert == pool.concert);
+        let factor = concert.and_then(|row| row.definition.waitlist_factor);
+        (factor.unwrap_or(limits::RESERVE_FACTOR_DEFAULT) * pool.total as f64).ceil() as u64
+    });
+    room.collect()
+}
+
+impl ComputedDraw {
+    fn new(terms: &DrawTerms, lists: &[SealedList], beacon: BeaconSignature, room: &[u64]) -> Self {
+        let seed = DrawSeed::new(&terms.draw, &beacon);
+        let order = DrawOrder::new(terms, lists, seed);
+        let outcome = order.outcome();
+
+        let numbers: Vec<_> = order.numbers().collect();
+        let samples = numbers.len().min(limits::DRAW_NUMBER_SAMPLES);
+        let sample = |index: usize| &numbers[index * numbers.len() / samples].0[..size_of::<u64>()];
+        Self {
+            reserves: order.reserves(&outcome.winners, room, limits::WAITLIST_MAX as usize),
+            persons: numbers.len(),
+            last_number: outcome.winners.last().map(|last| seed.number(last.person).to_string()),
+            number_samples: (0..samples).flat_map(sample).copied().collect(),
+            outcome,
+        }
+    }
+
+    fn place_rows(&self, draw: &StoredDraw) -> Vec<PlaceRow<'_>> {
+        let winners = self.outcome.winners.iter().map(|it| {
+            (it.person, &it.region, &it.concert, it.entry, Some((&it.tier, to_i16(it.tickets))))
+        });
+        let reserves =
+            self.reserves.iter().map(|it| (it.person, &it.region, &it.concert, it.entry, None));
+        let mut rows = Vec::new();
+        for (place, (person, region, concert, entry, won)) in (0..).zip(winners.chain(reserves)) {
+            // A cancelled concert may have been archived since the seal.
+            let Some(row) = draw.concerts.iter().find(|row| row.concert == *concert) else {
+                continue;
+            };
+            let mut tiers = (0..).zip(&row.definition.tiers);
+            let tier = won.and_then(|(name, _)| tiers.find(|(_, tier)| tier.tier == *name));
+            rows.push(PlaceRow {
+                person: Uuid::from_bytes(person.0),
+                place,
+                region: region.as_str(),
+                concert_id: row.concert_id,
+                entry: to_i64(entry),
+                tier: tier.map(|(number, _)| number),
+                tickets: won.map(|(_, tickets)| tickets),
+            });
+        }
+        rows
+    }
+}
+
+async fn insert_places(
+    tx: &Transaction<'_>,
+    draw: &str,
+    places: &[PlaceRow<'_>],
+) -> Result<(), DbError> {
+    let values: [&(dyn ToSql + Sync); 8] = [
+        &draw,
+        &Vec::from_iter(places.iter().map(|row| row.person)),
+        &Vec::from_iter(places.iter().map(|row| row.place)),
+        &Vec::from_iter(places.iter().map(|row| row.region)),
+        &Vec::from_iter(places.iter().map(|row| row.concert_id)),
+        &Vec::from_iter(places.iter().map(|row| row.entry)),
+        &Vec::from_iter(places.iter().map(|row| row.tier)),
+        &Vec::from_iter(places.iter().map(|row| row.tickets)),
+    ];
+    execute(tx, INSERT_PLACES, &values).await.map(drop)
+}
+
+/// Adds this region's winners, or else its reserves, unless they have cancelled.
+async fn add_to_waitlist(
+    services: &RegionServices,
+    tx: &Transaction<'_>,
+    draw: &StoredDraw,
+    locked: &[LockedConcert],
+    winners: bool,
+) -> Result<(), DbError> {
+    let count = "SELECT coalesce(max(place) + 1, 0) FROM draw_place WHERE draw = $1";
+    let places: i32 = query_one(tx, count, &[&draw.name()]).await?.get(0);
+    let first_ms = to_i64(draw.settings.entry_closes_at.ms()) - i64::from(places);
+    let region = services.region.as_str();
+    for LockedConcert { concert_id, .. } in locked {
+        execute(tx, ADD_TO_WAITLIST.sql, &[concert_id, &region, &first_ms, &winners]).await?;
+    }
+    Ok(())
+}
+
+/// Puts the reserves on the waitlist, rejects all other entries, and ends the state `drawn`.
+pub(super) async fn finish(services: &RegionServices, draw: &StoredDraw) -> Result<(), DbError> {
+    let mut client = services.db.client().await?;
+    let tx = client.transaction().await?;
+    if !transition::lock_in_state(&tx, draw.name(), DrawState::Drawn).await? {
+        return Ok(());
+    }
+    let locked = transition::lock_concerts(services, &tx, draw).await?;
+    add_to_waitlist(services, &tx, draw, &locked, false).await?;
+    for concert in &locked {
+        reject_others(&tx, concert).await?;
+    }
+    execute(&tx, SET_DONE, &[&draw.name(), &services.db.enabled_channels().mail]).await?;
+    transition::commit(services, tx, &locked).await
+}
+
+/// Rejects all entries up to the cursors. A range does not apply to those on the waitlist.
+async fn reject_others(
+    tx: &Transaction<'_>,
+    &LockedConcert { concert_id, commit_seq }: &LockedConcert,
+) -> Result<(), DbError> {
+    let mut ranges = Vec::new();
+    for row in query(tx, snapshot::GENERATIONS, &[&concert_id]).await? {
+        let QueueGeneration { shard, generation, cursor_seq, survived_seq, .. } =
+            QueueGeneration::read(&row);
+        if cursor_seq > 0 {
+            ranges.push(ShardRange { shard, generation, from_seq: 1, to_seq: cursor_seq });
+        }
+        if survived_seq.is_some() {
+            let [after, last] = [cursor_seq, Entry::SEQUENCE_MAX]
+                .map(|sequence| Entry::new(shard, generation, sequence).map(Entry::to_i64));
+            execute(tx, REJECT_RESTORED.sql, &[&concert_id, &after, &last]).await?;
+        }
+    }
+    rejected_ranges::store(tx, concert_id, commit_seq, &ranges, RangeReason::SoldOut, None).await?;
+    Ok(())
+}
