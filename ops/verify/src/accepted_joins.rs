@@ -8,7 +8,7 @@ use crate::proof::LostRegions;
 use load::crowd_journal::CrowdRecord;
 use region_api::session::Subject;
 use region_api::wire::NodeStatus;
-use region_api::wire::ledger::{ReservationRow, ReservationRowState};
+use region_api::wire::ledger::{DrawEntryRow, ReservationRow, ReservationRowState};
 use region_api::{
     ConcertName, KeyRing, RegionName, ReservationId, ReservationIdError, SealError, UserId,
     user_matches_hash,
@@ -26,6 +26,8 @@ pub enum EntryLocation<'a> {
     Waiting,
     /// In a rejected range that covers its tiers and quantity.
     Rejected,
+    /// In a draw that is not done.
+    InDraw(&'a DrawEntryRow),
     /// Between cursor and tail of its queue shard, so not decided yet.
     Queued,
     /// In a queue generation that was lost; restored when its owner polls again.
@@ -38,6 +40,7 @@ pub enum EntryLocation<'a> {
 pub struct EntryLookup<'a> {
     rows: HashMap<i64, &'a ReservationRow>,
     waitlist: HashSet<i64>,
+    in_draw: HashMap<i64, &'a DrawEntryRow>,
     intents: HashSet<&'a str>,
     /// The entry of each ticket id.
     tickets: HashMap<String, i64>,
@@ -62,6 +65,7 @@ impl<'a> EntryLookup<'a> {
         Self {
             rows: books.reservations.iter().map(|row| (row.entry, row)).collect(),
             waitlist: books.waitlist.iter().map(|row| row.entry).collect(),
+            in_draw: books.entries_in_draw().iter().map(|row| (row.entry, row)).collect(),
             intents: books.payments.iter().map(|row| row.intent.as_str()).collect(),
             tickets: books
                 .tickets
@@ -85,6 +89,9 @@ impl<'a> EntryLookup<'a> {
         }
         if self.is_rejected(id) {
             return EntryLocation::Rejected;
+        }
+        if let Some(row) = self.in_draw.get(&entry) {
+            return EntryLocation::InDraw(row);
         }
         let (shard, generation, sequence) =
             (id.entry.shard(), id.entry.generation(), id.entry.sequence());
@@ -270,8 +277,18 @@ fn check_join(
                 );
             }
         }
+        EntryLocation::InDraw(row) if !is_entry_of(row, id) => {
+            let detail = format!("entry {:?}: the draw has another request for it", id.entry);
+            problems.add(INVARIANT, &place, detail);
+        }
         _ => {}
     }
+}
+
+fn is_entry_of(row: &DrawEntryRow, id: &ReservationId) -> bool {
+    (row.user_hash, row.arrival_ms) == (id.user.to_uuid(), id.arrival_ms as i64)
+        && (row.quantity, row.any_quantity) == (id.quantity.into(), id.any_quantity)
+        && row.tiers.iter().copied().eq(id.tiers.iter().map(|tier| i16::from(*tier)))
 }
 
 /// Parses the `user_id` of a session answer: `guest:<uuid>`, or a subject.

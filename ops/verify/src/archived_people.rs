@@ -37,7 +37,9 @@ impl ConcertRecords {
             let waiting = waiting.map(|row| (&mut row.user_hash, &mut row.identity_hash));
             let copied = books.written_off_tickets.iter_mut();
             let copied = copied.map(|row| (&mut row.user_hash, &mut row.identity_hash));
-            for (user, identity) in decided.chain(waiting).chain(copied) {
+            let entered = books.draw_entries.iter_mut();
+            let entered = entered.map(|row| (&mut row.user_hash, &mut row.identity_hash));
+            for (user, identity) in decided.chain(waiting).chain(copied).chain(entered) {
                 replace(user);
                 identity.iter_mut().for_each(replace);
             }

@@ -7,7 +7,8 @@ use crate::problems::{AuditProblem, ProblemList};
 use crate::proof::{self, LostRegions};
 use crate::verdict::{AuditCoverage, AuditVerdict, summarize_tiers};
 use crate::{
-    accepted_joins, arbiter_history, buyer_limits, cross_region, ledger, payments, reservations,
+    accepted_joins, arbiter_history, buyer_limits, cross_region, draws, ledger, payments,
+    reservations,
 };
 
 /// Checks the invariants of one concert in one region.
@@ -22,6 +23,7 @@ pub fn audit_books(books: &ConcertBooks, problems: &mut ProblemList) {
     reservations::invariant_cursors(books, problems);
     reservations::invariant_closed(books, problems);
     payments::invariant_payments(books, problems);
+    draws::invariant_draw(books, problems);
 }
 
 /// Checks all invariants. Pure: equal evidence gives equal results.
@@ -42,6 +44,7 @@ pub(crate) fn audit_with(
         }
     }
     let over_limits = buyer_limits::invariant_buyer_limits(&evidence.books, &mut problems);
+    let draws = draws::audit_draws(&evidence.books, &mut problems);
     let mut history = None;
     let mut result = cross_region::CrossRegionResult::default();
     if let Some(arbiter_evidence) = &evidence.arbiter_evidence {
@@ -63,10 +66,10 @@ pub(crate) fn audit_with(
     let accepted = accepted_joins::invariant_accepted(evidence, &mut lost_regions, &mut problems);
     sift(&mut problems.suspects);
     let problems = problems.into_problems();
-    let logs = evidence.arbiter_evidence.iter().flat_map(|arbiter_evidence| &arbiter_evidence.logs);
-    let (proven, mut not_proven) =
+    let (mut proven, mut not_proven) =
         proof::describe_proof(evidence, history.as_ref(), &result.undecided, &lost_regions);
-    not_proven.extend(over_limits);
+    proven.extend(draws.proven);
+    not_proven.extend(over_limits.into_iter().chain(draws.not_proven));
     AuditVerdict {
         ok: problems.is_empty(),
         problems,
@@ -77,22 +80,23 @@ pub(crate) fn audit_with(
         ),
         proven,
         not_proven,
-        looked_at: AuditCoverage {
-            ledger_rows: evidence.books.iter().map(|books| books.ledger.len()).sum(),
-            reservations: evidence.books.iter().map(|books| books.reservations.len()).sum(),
-            tickets: evidence.books.iter().map(|books| books.tickets.len()).sum(),
-            payments: evidence.books.iter().map(|books| books.payments.len()).sum(),
-            provider_payments: evidence.provider.as_ref().map(Vec::len),
-            accepted,
-            arbiters: evidence
-                .arbiter_evidence
-                .as_ref()
-                .map(|arbiter_evidence| arbiter_evidence.logs.len()),
-            log_entries: logs.map(|log| log.entries.len()).max().unwrap_or(0),
-            at_rest: evidence
-                .arbiter_evidence
-                .as_ref()
-                .is_none_or(|arbiter_evidence| arbiter_evidence.at_rest),
-        },
+        winners_without_hold: draws.unserved,
+        looked_at: measure_coverage(evidence, accepted),
+    }
+}
+
+fn measure_coverage(evidence: &AuditEvidence, accepted: u64) -> AuditCoverage {
+    let arbiters = evidence.arbiter_evidence.as_ref();
+    let logs = arbiters.iter().flat_map(|arbiters| &arbiters.logs);
+    AuditCoverage {
+        ledger_rows: evidence.books.iter().map(|books| books.ledger.len()).sum(),
+        reservations: evidence.books.iter().map(|books| books.reservations.len()).sum(),
+        tickets: evidence.books.iter().map(|books| books.tickets.len()).sum(),
+        payments: evidence.books.iter().map(|books| books.payments.len()).sum(),
+        provider_payments: evidence.provider.as_ref().map(Vec::len),
+        accepted,
+        arbiters: arbiters.map(|arbiters| arbiters.logs.len()),
+        log_entries: logs.map(|log| log.entries.len()).max().unwrap_or(0),
+        at_rest: arbiters.is_none_or(|arbiters| arbiters.at_rest),
     }
 }

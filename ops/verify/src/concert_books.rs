@@ -9,9 +9,9 @@ use cluster::client::AdminAccess;
 use region_api::ConcertName;
 use region_api::wire::QueueDemand;
 use region_api::wire::ledger::{
-    LedgerCursor, LedgerPage, LedgerRow, LedgerRows, LedgerState, PaymentRow, RefundRow,
-    RejectedRangeRow, ReservationRow, ReservationRowState, SaleToRollUpRow, SalesRollupRow,
-    TicketRow, WaitlistRow, WrittenOffTicketRow,
+    DrawEntryRow, DrawPlaceRow, LedgerCursor, LedgerPage, LedgerRow, LedgerRows, LedgerState,
+    PaymentRow, RefundRow, RejectedRangeRow, ReservationRow, ReservationRowState, SaleToRollUpRow,
+    SalesRollupRow, TicketRow, WaitlistRow, WrittenOffTicketRow,
 };
 use serde::{Deserialize, Serialize};
 use std::io::BufRead as _;
@@ -44,6 +44,12 @@ pub struct ConcertBooks {
     /// Copies of tickets that other regions sold before their write-off.
     #[serde(default)]
     pub written_off_tickets: Vec<WrittenOffTicketRow>,
+    /// Entries of the concert's draw in this region.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub draw_entries: Vec<DrawEntryRow>,
+    /// Winners and reserves of all regions, by place.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub draw_places: Vec<DrawPlaceRow>,
     /// Demand of the undecided queue entries; `None` if the queue could not be read.
     pub queue_demand: Option<QueueDemand>,
 }
@@ -115,6 +121,8 @@ fn empty_books(state: LedgerState) -> ConcertBooks {
         refunds: Vec::new(),
         tickets: Vec::new(),
         written_off_tickets: Vec::new(),
+        draw_entries: Vec::new(),
+        draw_places: Vec::new(),
         queue_demand: None,
     }
 }
@@ -131,6 +139,8 @@ fn add_rows(books: &mut ConcertBooks, rows: LedgerRows) {
         LedgerRows::Refund(rows) => books.refunds.extend(rows),
         LedgerRows::Ticket(rows) => books.tickets.extend(rows),
         LedgerRows::WrittenOffTicket(rows) => books.written_off_tickets.extend(rows),
+        LedgerRows::DrawEntry(rows) => books.draw_entries.extend(rows),
+        LedgerRows::DrawPlace(rows) => books.draw_places.extend(rows),
     }
 }
 

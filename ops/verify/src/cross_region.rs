@@ -257,7 +257,8 @@ fn any_region_silent(arbiter_evidence: &ArbiterEvidence) -> bool {
 }
 
 /// Smallest number of tickets of a pool that a waiting buyer would take, in the waitlist or queue
-/// of any region with an open sale. While a sale is paused, tickets and buyers wait on purpose.
+/// of any region with an open sale. While a sale is paused, tickets and buyers wait on purpose,
+/// and so does the queue until a draw is done.
 fn smallest_demand(books: &[ConcertBooks], id: &PoolId) -> Option<u64> {
     let of_concert = books.iter().filter(|books| {
         books.state.concert.as_str() == id.concert.as_str()
@@ -269,8 +270,8 @@ fn smallest_demand(books: &[ConcertBooks], id: &PoolId) -> Option<u64> {
         let tiers = books.state.definition.tiers.iter();
         let number = tiers.map(|tier| tier.tier.as_str()).position(|tier| tier == id.tier.as_str());
         let waitlist = books.waitlist.iter().filter(move |row| Some(row.tier as usize) == number);
-        let queue_demand =
-            books.queue_demand.iter().flat_map(|queue_demand| &queue_demand.by_tiers);
+        let queue_demand = books.queue_demand.iter().filter(|_| !books.awaits_draw());
+        let queue_demand = queue_demand.flat_map(|queue_demand| &queue_demand.by_tiers);
         let queue_demand = queue_demand
             .filter(move |demand| number.is_some_and(|no| demand.tiers.contains(&(no as u8))));
         waitlist.map(|row| row.min_quantity as u64).chain(queue_demand.map(|demand| demand.least))

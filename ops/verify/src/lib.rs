@@ -16,6 +16,7 @@ pub mod buyer_limits;
 mod checks;
 pub mod concert_books;
 pub mod cross_region;
+pub mod draws;
 mod evidence;
 pub mod ledger;
 pub mod order_money;

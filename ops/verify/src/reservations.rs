@@ -105,12 +105,13 @@ pub fn invariant_one_place(books: &ConcertBooks, problems: &mut ProblemList) {
 }
 
 /// Checks that every entry before its shard's cursor was decided, is on the waitlist or in a
-/// rejected range, and that no later entry was decided. Entries that their owner ended early are
-/// exempt.
+/// rejected range or a running draw, and that no later entry was decided. Entries that their owner
+/// ended early are exempt.
 pub fn invariant_cursors(books: &ConcertBooks, problems: &mut ProblemList) {
     const INVARIANT: &str = "invariant_cursors";
     let place = books.label();
     let mut answered: HashSet<i64> = books.waitlist.iter().map(|row| row.entry).collect();
+    answered.extend(books.entries_in_draw().iter().map(|row| row.entry));
     let mut decided_after_cursor = Vec::new();
     let cursors: HashMap<(u16, u16), i64> = books
         .state
@@ -161,24 +162,19 @@ pub fn invariant_cursors(books: &ConcertBooks, problems: &mut ProblemList) {
             }
         }
     }
-    for entry in decided_after_cursor {
-        // Reservations reclaimed from a lost generation are decided from the waitlist, beyond its
-        // cursor.
-        let lost_regions = Entry::from_i64(entry).is_some_and(|entry| {
-            books.state.generations.iter().any(|row| {
-                row.lost_at.is_some()
-                    && (row.shard as u16, row.generation as u16)
-                        == (entry.shard(), entry.generation())
-            })
-        });
-        if !lost_regions {
-            problems.add(
-                INVARIANT,
-                &place,
-                format!("entry {entry} is decided although it lies after its cursor"),
-            );
-        }
+    for entry in decided_after_cursor.into_iter().filter(|entry| !was_lost(books, *entry)) {
+        let detail = format!("entry {entry} is decided although it lies after its cursor");
+        problems.add(INVARIANT, &place, detail);
     }
+}
+
+/// Reservations reclaimed from a lost generation are decided from the waitlist, beyond its cursor.
+fn was_lost(books: &ConcertBooks, entry: i64) -> bool {
+    let Some(entry) = Entry::from_i64(entry) else { return false };
+    books.state.generations.iter().any(|row| {
+        row.lost_at.is_some()
+            && (row.shard as u16, row.generation as u16) == (entry.shard(), entry.generation())
+    })
 }
 
 /// Checks that a closed concert has no waitlist.

@@ -1,6 +1,7 @@
 //! The result of an audit, and its summary of where the tickets of each tier are. Pure.
 
 use crate::concert_books::ConcertBooks;
+use crate::draws::UnservedWinner;
 use crate::ledger::{self, RegionTickets};
 use crate::problems::AuditProblem;
 use crate::replay;
@@ -24,6 +25,9 @@ pub struct AuditVerdict {
     pub proven: Vec<String>,
     /// Statements that the audit could not prove, each with the reason.
     pub not_proven: Vec<String>,
+    /// Winners of draws who have had no hold.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub winners_without_hold: Vec<UnservedWinner>,
 }
 
 /// Tickets of one tier, over all regions.

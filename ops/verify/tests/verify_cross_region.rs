@@ -129,6 +129,8 @@ fn books(region: &str, row: [i64; 6], sold_to: &str) -> ConcertBooks {
         refunds: Vec::new(),
         tickets: Vec::new(),
         written_off_tickets: Vec::new(),
+        draw_entries: Vec::new(),
+        draw_places: Vec::new(),
         queue_demand: None,
     }
 }
