@@ -9,6 +9,7 @@ use bytes::Bytes;
 use http::{Request, StatusCode};
 use http_body_util::Full;
 use parking_lot::Mutex;
+use region_api::session::Subject;
 use region_api::{KeyRing, RegionName, Session, UserId};
 use serde::Deserialize;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
@@ -21,6 +22,7 @@ pub struct BenchUsers {
     now_ms: u64,
     /// Number of the first buyer; differs between rounds, so that buyers do too.
     first: u64,
+    have_accounts: bool,
 }
 
 impl BenchUsers {
@@ -28,7 +30,12 @@ impl BenchUsers {
     pub fn new(ring: KeyRing, region: RegionName, first: u64) -> Self {
         let since =
             std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH).unwrap_or_default();
-        Self { ring, region, now_ms: since.as_millis() as u64, first }
+        Self { ring, region, now_ms: since.as_millis() as u64, first, have_accounts: false }
+    }
+
+    /// The same number of buyers, signed in instead of guests.
+    pub fn with_accounts(self) -> Self {
+        Self { have_accounts: true, ..self }
     }
 
     /// Signed session of a buyer.
@@ -36,8 +43,10 @@ impl BenchUsers {
         let mut guest = [0; 16];
         guest[..8].copy_from_slice(&(self.first + number).to_be_bytes());
         // The number alone identifies the buyer; queue shards are chosen by hash.
-        Session::begin(UserId::Guest(guest), false, self.region.clone(), self.now_ms)
-            .sign(&self.ring)
+        let account = self.have_accounts.then(|| (self.first + number).to_string());
+        let account = account.and_then(|name| Subject::new(&name).ok());
+        let user = account.map_or(UserId::Guest(guest), UserId::Subject);
+        Session::begin(user, false, self.region.clone(), self.now_ms).sign(&self.ring)
     }
 }
 
@@ -55,6 +64,7 @@ pub struct JoinRequests {
     keep_every: Option<u64>,
     ids: Mutex<Vec<(u64, String)>>,
     accepted: AtomicU64,
+    expected: StatusCode,
 }
 
 impl JoinRequests {
@@ -68,7 +78,12 @@ impl JoinRequests {
             keep_every: None,
             ids: Mutex::default(),
             accepted: AtomicU64::new(0),
+            expected: StatusCode::ACCEPTED,
         }
+    }
+    /// Expects that every join is refused with `403`.
+    pub fn forbidden(self) -> Self {
+        Self { expected: StatusCode::FORBIDDEN, ..self }
     }
     /// Keeps one reservation id in `every`, for polls.
     pub fn keep_ids(self, every: u64) -> Self {
@@ -99,10 +114,10 @@ impl RequestSource for JoinRequests {
     }
 
     fn check_answer(&self, number: u64, status: StatusCode, body: &Bytes) -> Result<()> {
-        if status != StatusCode::ACCEPTED {
+        if status != self.expected {
             bail!("a join was answered {status}: {}", String::from_utf8_lossy(body));
         }
-        self.accepted.fetch_add(1, Relaxed);
+        self.accepted.fetch_add((status == StatusCode::ACCEPTED).into(), Relaxed);
         if self.keep_every.is_some_and(|every| number.is_multiple_of(every)) {
             let joined: AcceptedReservation = serde_json::from_slice(body)?;
             self.ids.lock().push((number, joined.reservation));

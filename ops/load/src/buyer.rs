@@ -10,6 +10,7 @@
 use crate::buyer_client::{
     BuyerClient, CallError, JoinParameters, JoinResponse, PolledReservation,
 };
+use crate::crowd_draw::CrowdDraw;
 use crate::crowd_journal::{CrowdJournal, CrowdRecord};
 use crate::crowd_plan::{BuyerBehaviour, PlannedBuyer};
 use crate::crowd_tally::{BuyerOutcome, CrowdTally};
@@ -40,6 +41,8 @@ pub struct CrowdState {
     pub ends_at: Instant,
     /// Polling interval; `None` follows the server.
     pub poll_every: Option<Duration>,
+    /// The draw that the buyers enter, if there is one.
+    pub draw: Option<CrowdDraw>,
     /// Records joins, payments and final states.
     pub journal: CrowdJournal,
     /// Counts and latencies.
@@ -263,12 +266,23 @@ impl Buyer<'_> {
             let cancelled = self.cancel(&joined.reservation).await?;
             return self.record_end(cancelled);
         }
+        if self.crowd.draw.is_some_and(|draw| draw.saves_card) {
+            Box::pin(self.save_card(&joined.reservation)).await?;
+        }
         let ended = self.poll_until_final(joined).await?;
         // Boxed, so that the tasks of crowds without ticket uses stay small.
         if let (Some(uses), "sold") = (self.uses, ended.status.as_str()) {
             Box::pin(self.use_ticket(uses, &ended)).await;
         }
         self.record_end(ended)
+    }
+
+    async fn save_card(&mut self, reservation: &str) -> Result<(), CallError> {
+        match retry!(self, self.client.save_card(&self.session, reservation, self.user.seed)) {
+            // The entry has closed meanwhile.
+            Err::<_, CallError>(error) if error.code() == "conflict" => Ok(()),
+            saved => saved,
+        }
     }
 
     /// Does the buyer's action, if any, with the first ticket of an order, and records the result.
@@ -385,6 +399,7 @@ impl Buyer<'_> {
                 .poll_every
                 .unwrap_or(Duration::from_millis(wait_ms))
                 .mul_f64(self.retries.rng.random_range(1.0..1.2));
+            let wait = wait.max(self.time_until_result(wait));
             if Instant::now() + wait > self.crowd.ends_at {
                 return self.poll(&joined.reservation).await;
             }
@@ -401,6 +416,13 @@ impl Buyer<'_> {
             }
             wait_ms = seen.poll_after_ms.unwrap_or(1_000);
         }
+    }
+
+    /// Entrants stay away until the draw, and return within one polling interval after it.
+    fn time_until_result(&mut self, interval: Duration) -> Duration {
+        let drawn_at = self.crowd.draw.map(|draw| self.crowd.started + draw.drawn_after);
+        let left = drawn_at.and_then(|at| at.checked_duration_since(Instant::now()));
+        left.map_or(Duration::ZERO, |left| left + interval.mul_f64(self.retries.rng.random()))
     }
 
     async fn act_on_hold(

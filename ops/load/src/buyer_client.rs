@@ -7,6 +7,7 @@ use crate::buyer_request::BuyerRequest;
 use crate::connection_pool::ConnectionPool;
 use crate::limits::BUYER_REQUEST_TIMEOUT;
 use common::errors::root_cause;
+use region_api::wire::CardAnswer;
 use reqwest::{Client, Method, StatusCode};
 use serde::Deserialize;
 use serde_json::json;
@@ -283,6 +284,33 @@ impl BuyerClient {
         let (status, body) =
             self.call(&self.places.admitted, &BuyerRequest::post(url).bearer_auth(session)).await?;
         parse_expected(status, &[StatusCode::OK], &body)
+    }
+
+    /// Saves a card for a draw on the sandbox's page. Each `seed` gives another card.
+    pub async fn save_card(
+        &self,
+        session: &str,
+        reservation: &str,
+        seed: u64,
+    ) -> Result<(), CallError> {
+        let url = format!("{}/v1/reservations/{reservation}/card", self.region_url);
+        let request = BuyerRequest::post(url).bearer_auth(session).json(json!({}));
+        let (status, body) = self.call(&self.places.admitted, &request).await?;
+        let answer: CardAnswer = parse_expected(status, &[StatusCode::OK], &body)?;
+        let Some(page) = answer.checkout_url else { return Ok(()) };
+        if self.sandbox_url.is_none() {
+            return Err(CallError::Broken("this cluster has no sandbox provider".into()));
+        }
+
+        let number = format!("4{:015}", seed % 10u64.pow(15));
+        let form = BuyerRequest::post(page.clone()).form(&[("card", "good"), ("number", &number)]);
+        let _place = self.places.admitted.acquire().await;
+        // Without a pool, which would send the form again after its redirect to the shop.
+        let answer = form.to_reqwest(&self.http).send().await.map_err(no_answer)?;
+        if answer.status().is_success() || answer.url().as_str() != page {
+            return Ok(());
+        }
+        Err(CallError::NoAnswer(format!("the payment provider answered {}", answer.status())))
     }
 
     /// Reads the code that a ticket shows at the door.

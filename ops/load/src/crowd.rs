@@ -5,7 +5,9 @@
 
 use crate::buyer::{self, CrowdState};
 use crate::buyer_client::{BuyerClient, RequestPlaces};
+use crate::concert_answer::{ConcertAnswer, fetch_concert};
 use crate::connection_pool::ConnectionPool;
+use crate::crowd_draw::CrowdDraw;
 use crate::crowd_journal::CrowdJournal;
 use crate::crowd_plan::{ArrivalCurve, CrowdSpec, PlannedBuyer};
 use crate::crowd_tally::{BuyerOutcome, CrowdReport, CrowdTally};
@@ -180,15 +182,16 @@ async fn run_crowd(
     let pools = build_pools(target, idle_max);
     let places = RequestPlaces::new(files / 4);
     let spread = parse_spread(target, options.spread.as_deref())?;
-    let concert = fetch_concert(&http, target, &spread, &options.concert).await?;
-    let spec = describe_crowd(options, spread, &concert);
+    let concert = fetch_concert(&http, &target.regions, &spread, &options.concert).await?;
+    let draw = concert.plan_draw(options.until)?;
+    let spec = describe_crowd(options, spread, &concert, draw);
     let record = new_record_path(&target.records, &options.concert)?;
     let client = |url: &String| {
         BuyerClient::new(http.clone(), places.clone(), url.clone(), target.sandbox.clone())
             .with_pools(Arc::clone(&pools))
     };
     let clients = target.regions.iter().map(|(_, url)| client(url)).collect();
-    let started = Instant::now();
+    let started = Instant::now() + draw.map_or(Duration::ZERO, |draw| draw.starts_after);
     let crowd = Arc::new(CrowdState {
         concert: options.concert.clone(),
         tiers: concert.tiers.into_iter().map(|tier| tier.tier).collect(),
@@ -197,6 +200,7 @@ async fn run_crowd(
         started,
         ends_at: started + options.until,
         poll_every: options.poll_every,
+        draw,
         journal: CrowdJournal::create(&record)?,
         tally: CrowdTally::default(),
     });
@@ -211,18 +215,24 @@ async fn run_crowd(
 /// The buyers that [`run`] sends with these options.
 pub async fn fetch_plan(target: &LoadTarget, options: &LoadOptions) -> Result<Vec<PlannedBuyer>> {
     let spread = parse_spread(target, options.spread.as_deref())?;
-    let concert = fetch_concert(&build_http_client(0)?, target, &spread, &options.concert).await?;
-    Ok(describe_crowd(options, spread, &concert).plan())
+    let concert =
+        fetch_concert(&build_http_client(0)?, &target.regions, &spread, &options.concert).await?;
+    Ok(describe_crowd(options, spread, &concert, concert.plan_draw(options.until)?).plan())
 }
 
-fn describe_crowd(options: &LoadOptions, spread: Vec<f64>, concert: &ConcertAnswer) -> CrowdSpec {
+fn describe_crowd(
+    options: &LoadOptions,
+    spread: Vec<f64>,
+    concert: &ConcertAnswer,
+    draw: Option<CrowdDraw>,
+) -> CrowdSpec {
     CrowdSpec {
         users: options.users,
         seed: options.seed,
         spread,
         tiers: concert.tiers.len(),
         quantity_max: concert.max_per_order.min(concert.max_per_person),
-        over: options.over,
+        over: draw.map_or(options.over, |draw| options.over.min(draw.over_max)),
         curve: options.curve,
         lapse: options.lapse,
         cancel: options.cancel,
@@ -286,62 +296,6 @@ fn build_http_client(idle_max: usize) -> Result<reqwest::Client> {
         .no_proxy()
         .build()
         .context("building the HTTP client")
-}
-
-#[derive(serde::Deserialize)]
-struct ConcertAnswer {
-    max_per_order: u8,
-    max_per_person: u8,
-    tiers: Vec<ConcertTier>,
-}
-
-#[derive(serde::Deserialize)]
-struct ConcertTier {
-    tier: String,
-}
-
-/// Reads the concert from the first region that answers. Fails if a region that buyers use does not
-/// have it. Tolerates unreachable regions, because tests stop regions on purpose.
-async fn fetch_concert(
-    http: &reqwest::Client,
-    target: &LoadTarget,
-    weights: &[f64],
-    concert: &str,
-) -> Result<ConcertAnswer> {
-    let used_regions = target.regions.iter().zip(weights).filter(|(_, weight)| **weight > 0.0);
-    let (mut answer, mut failure) = (None, None);
-    for ((region, url), _) in used_regions {
-        match fetch_concert_from(http, url, concert).await {
-            Ok(Some(concert)) => answer = answer.or(Some(concert)),
-            Ok(None) => {
-                bail!(
-                    "region {region} has no concert {concert:?}; run `cargo ops concert list` to \
-                     see all"
-                )
-            }
-            Err(error) => failure = failure.or(Some(error)),
-        }
-    }
-    match (answer, failure) {
-        (Some(answer), _) => Ok(answer),
-        (None, Some(error)) => Err(error),
-        (None, None) => bail!("this cluster has no region"),
-    }
-}
-
-async fn fetch_concert_from(
-    http: &reqwest::Client,
-    url: &str,
-    concert: &str,
-) -> Result<Option<ConcertAnswer>> {
-    let answer =
-        http.get(format!("{url}/v1/concerts/{concert}")).send().await.with_context(|| {
-            format!("{url} does not answer; check the cluster with `cargo ops status`")
-        })?;
-    if answer.status() == reqwest::StatusCode::NOT_FOUND {
-        return Ok(None);
-    }
-    answer.error_for_status()?.json().await.context("reading the concert").map(Some)
 }
 
 fn parse_spread(target: &LoadTarget, spread: Option<&str>) -> Result<Vec<f64>> {

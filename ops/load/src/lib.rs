@@ -2,6 +2,7 @@
 //!
 //! - [`run`] sends a crowd. [`crowd_plan`] plans its buyers, [`buyer`] is one of them,
 //!   [`crowd_tally`] counts their outcomes, and [`crowd_journal`] records them for `ops verify`.
+//!   For a concert with a draw, [`crowd_draw`] has their times.
 //! - [`generator`] sends [`bench_requests`] as fast as a server answers them.
 //! - [`opening`] sends new guests on connections of their own, who return in [`opening_visits`].
 //!
@@ -13,8 +14,10 @@ pub mod bench_requests;
 pub mod buyer;
 pub mod buyer_client;
 mod buyer_request;
+mod concert_answer;
 mod connection_pool;
 mod crowd;
+pub mod crowd_draw;
 pub mod crowd_journal;
 pub mod crowd_plan;
 pub mod crowd_tally;
