@@ -27,6 +27,26 @@ pub(crate) const OPEN_REFUNDS_PAGE: i64 = 500;
 /// Reservations, and copied tickets, in one transaction of a cancellation: it ends in a fraction of
 /// a second, so that buyers' payments do not wait long for their rows.
 pub(crate) const CANCELLATION_BATCH_MAX: i64 = 200;
+/// Longest wait of a call about a saved card for its turn. Two of them fit into the ten seconds that
+/// other regions wait for a forwarded request.
+pub(crate) const CARD_TURN_WAIT_MAX: Duration = Duration::from_secs(4);
+/// The same for the call that cancels a declined charge, which comes after a turn of its own.
+pub(crate) const CHARGE_CANCEL_WAIT_MAX: Duration = Duration::from_secs(8);
+/// A page for a card is open so long, from the start of the minute: Stripe's least is 30 minutes.
+pub(crate) const CARD_PAGE_OPEN_S: i64 = 32 * 60;
+/// Shortest pause between two readings of such a page, in the last seconds of the entry.
+pub(crate) const CARD_PAGE_CHECK_MIN: Duration = Duration::from_secs(2);
+/// Charges, readings and deletions that a node has in progress: 25 a second, with a slow bank.
+pub(crate) const CARD_JOBS_MAX: usize = 64;
+/// With a limit of calls, a node has no more of them than the calls of so many seconds, so that
+/// those of several nodes get their turn within [`CARD_TURN_WAIT_MAX`].
+pub(crate) const CARD_JOBS_SECONDS: f64 = 1.0;
+/// Pause between two claims while jobs are in progress, so that each claim takes several.
+pub(crate) const CARD_JOBS_PAUSE: Duration = Duration::from_millis(100);
+/// Charges that one statement postpones or ends: some tens of milliseconds of database time.
+pub(crate) const CHARGES_SCHEDULED_MAX: i64 = 2_000;
+/// Longest pause between two looks at a winner's hold: short against the time to pay.
+pub(crate) const CHARGE_CHECK_PAUSE_MAX: Duration = Duration::from_secs(15);
 /// Times that the buyer of a reservation can change name and address. Each change after the sale
 /// sends a mail, and nobody should be able to flood a stranger with them.
 pub const CONTACT_CHANGES_MAX: i16 = 10;
@@ -61,6 +81,8 @@ pub const CONTACT_DAYS: i32 = 30;
 pub const ARCHIVED_PAYMENT_MONTHS: i32 = 18;
 /// Rows of archived concerts that one transaction deletes: few enough not to delay a sale.
 pub const DELETION_BATCH_ROWS: i64 = 2_000;
+/// Blocks of a draw's lists that one transaction deletes: about 7 MB.
+pub const DELETION_DRAW_BLOCKS: i64 = 100;
 /// Archived concerts that are deleted together, so that small ones share their statements.
 pub const DELETION_CONCERTS_MAX: i64 = 100;
 /// Time between archiving and deletion: other nodes stop using the concert, so that they write no

@@ -4,7 +4,8 @@
 //! Invariant: a concert becomes archived only after its file is on disk, was read back and has
 //! passed the audit, and its salts are in every region.
 
-use super::concert_archive::{ConcertArchive, FORMAT_VERSION};
+use super::archived_draw::{ArchivedDrawFiles, DrawFileWriter};
+use super::concert_archive::{ConcertArchive, DRAW_FORMAT_VERSION, FORMAT_VERSION};
 use super::stages::{
     SettlementCluster, SettlementSelection, confirmation_word, list, names_before,
 };
@@ -44,12 +45,13 @@ pub struct ArchiveArgs {
 
 /// Runs the command. Concerts that are archived keep their files.
 pub async fn run(context: &CommandContext, cluster: &ClusterFile, args: ArchiveArgs) -> Result<()> {
+    let draws = DrawFileWriter::new(cluster, &args.into);
     let mut cluster = SettlementCluster::open(cluster, args.selection).await?;
     let before = cluster.check_order(SettlementStage::Archived).await?;
     let names = names_before(&before, SettlementStage::Archived);
     if !names.is_empty() {
         args.confirmation.ask(&consequences(&before), &confirmation_word(&names))?;
-        let digests = write_archives(&mut cluster, &names, &args.into).await?;
+        let digests = write_archives(&mut cluster, &names, &args.into, draws).await?;
         cluster.advance(&names, SettlementStage::Archived, &digests).await?;
         if cluster.sources.arbiters.is_some() {
             output::note(
@@ -109,6 +111,7 @@ async fn write_archives(
     cluster: &mut SettlementCluster,
     names: &[ConcertName],
     folder: &Path,
+    mut draws: DrawFileWriter<'_>,
 ) -> Result<BTreeMap<ConcertName, String>> {
     std::fs::create_dir_all(folder).with_context(|| format!("creating {}", folder.display()))?;
     let step = ProgressStep::begin("books");
@@ -128,7 +131,8 @@ async fn write_archives(
             bail!("not every region has shown the books of {concert}: repeat the command");
         };
         records.replace_people(concert, &salts);
-        let archive = new_archive(concert, records, &verdict);
+        let draw_files = draws.write(&records.books).await?;
+        let archive = new_archive(concert, records, draw_files, &verdict);
         let sha256 = write_checked(&archive, &path_of(folder, concert), &cluster.sources.keys)?;
         digests.insert(concert.clone(), sha256);
         written.extend(archive.records.books);
@@ -143,18 +147,21 @@ async fn write_archives(
 fn new_archive(
     concert: &ConcertName,
     records: ConcertRecords,
+    draw_files: ArchivedDrawFiles,
     verdict: &AuditVerdict,
 ) -> ConcertArchive {
     let tiers = verdict.concerts.iter().filter(|tier| tier.concert == concert.as_str());
     // Buyers above a limit are named by hashes that an archive must not have.
     let not_proven = verdict.not_proven.iter().filter(|what| !what.starts_with("limits of "));
+    let has_draw = records.books.iter().any(|books| books.state.definition.draw.is_some());
     ConcertArchive {
-        version: FORMAT_VERSION,
+        version: if has_draw { DRAW_FORMAT_VERSION } else { FORMAT_VERSION },
         concert: concert.clone(),
         written_at: now(),
         account: records.account(),
         totals: tiers.map(|tier| (tier.tier.clone(), tier.total)).collect(),
         not_proven: not_proven.cloned().collect(),
+        draw_files,
         records,
     }
 }

@@ -1,6 +1,7 @@
 //! The content of an archive, and `ops verify --archive`, which checks one without a cluster.
 
 use super::account::account_table;
+use super::archived_draw::{ArchivedDrawFiles, DrawFileCheck};
 use super::first_format;
 use crate::{CommandContext, CommandFailure, output};
 use anyhow::{Context as _, Result, ensure};
@@ -15,15 +16,17 @@ use std::path::Path;
 use verify::account::{ConcertAccount, ConcertRecords};
 use verify::problems::{AuditProblem, ProblemList};
 use verify::proof::LostRegions;
-use verify::{buyer_limits, payments};
+use verify::{buyer_limits, draws, payments};
 
 /// The version that this program writes. It also reads the earlier ones.
 pub const FORMAT_VERSION: u32 = 2;
+/// The version for a concert with a draw: also has its entries, its winners and `draw_files`.
+pub const DRAW_FORMAT_VERSION: u32 = 3;
 
 /// The books of one concert in all regions. People are in it only as pseudonyms.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct ConcertArchive {
-    /// [`FORMAT_VERSION`]
+    /// [`FORMAT_VERSION`] or [`DRAW_FORMAT_VERSION`]
     pub version: u32,
     /// Name of the concert.
     pub concert: ConcertName,
@@ -35,6 +38,9 @@ pub struct ConcertArchive {
     pub totals: BTreeMap<String, u64>,
     /// Statements that the audit before archiving could not prove.
     pub not_proven: Vec<String>,
+    /// The public files of the concert's draw, which lie beside the archive.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub draw_files: ArchivedDrawFiles,
     /// The rows.
     pub records: ConcertRecords,
 }
@@ -47,7 +53,7 @@ impl ConcertArchive {
             CommandFailure::Check(format!("{} cannot be used: {error}", path.display()))
         })?;
         let version = archive.version;
-        let is_known = (1..=FORMAT_VERSION).contains(&version);
+        let is_known = (1..=DRAW_FORMAT_VERSION).contains(&version);
         ensure!(is_known, "{}: version {version} is unknown", path.display());
         Ok((archive, sha256_hex(&file)))
     }
@@ -57,6 +63,7 @@ impl ConcertArchive {
         let (books, mut problems) = (&self.records.books, ProblemList::default());
         books.iter().for_each(|books| verify::audit_books(books, &mut problems));
         buyer_limits::invariant_buyer_limits(books, &mut problems);
+        draws::audit_draws(books, &mut problems);
         if let Some(provider) = &self.records.provider {
             let converted = (self.version == 1).then(|| first_format::payments(books, provider));
             let listed = converted.as_ref().unwrap_or(provider);
@@ -106,16 +113,24 @@ pub fn archive_keys(context: &CommandContext, file: Option<&Path>) -> Result<Vec
 /// Runs `ops verify --archive`.
 pub fn verify_file(context: &CommandContext, path: &Path, keys: Option<&Path>) -> Result<()> {
     let (archive, sha256) = ConcertArchive::read(path, &archive_keys(context, keys)?)?;
-    let problems = archive.audit();
-    let ConcertArchive { concert, written_at, account, not_proven, .. } = archive;
+    let draw_files = DrawFileCheck::of(&archive.concert, &archive.draw_files, path);
+    let problems = [archive.audit(), draw_files.problems].concat();
+    let ConcertArchive { concert, written_at, account, mut not_proven, .. } = archive;
+    not_proven.extend(draw_files.not_proven);
     if context.json {
         output::json(&json!({
             "ok": problems.is_empty(), "problems": problems, "concert": concert, "sha256": sha256,
             "written_at": written_at, "account": account, "not_proven": not_proven,
+            "draw_files": draw_files.unchanged,
         }))?;
     } else {
         output::line(account_table(&[(concert, account)].into()));
         output::line(format_args!("✓ signed and unchanged since {written_at}; SHA-256 {sha256}"));
+        for name in &draw_files.unchanged {
+            output::line(format_args!(
+                "✓ {name} is unchanged; `ops draw verify` checks its winners"
+            ));
+        }
         not_proven.iter().for_each(|what| output::line(format_args!("? not proven: {what}")));
         for AuditProblem { invariant, place, detail } in &problems {
             output::line(format_args!("✗ {invariant} in {place}: {detail}"));

@@ -6,6 +6,7 @@
 
 pub mod account;
 pub mod archive;
+pub mod archived_draw;
 pub mod concert_archive;
 pub mod find_payment;
 mod first_format;

@@ -41,6 +41,23 @@ LEFT JOIN queue_generation g ON g.concert_id = c.concert_id AND g.shard = $4 AND
 LEFT JOIN trace t ON t.concert = $1 AND t.entry = $2 AND t.arrival_ms = $6
 WHERE c.concert = $1";
 
+    /// One row for an entry of a draw.
+    IN_DRAW finds [
+        "draw_entry_pkey(concert_id, entry)", "draw_place_entry(concert_id, region, entry)",
+    ] = "
+SELECT d.draw, d.state = 'done' AS is_done, CASE
+    WHEN p.tier IS NOT NULL THEN format('has won %s of tier %s', p.tickets,
+        (SELECT name FROM tier n WHERE n.concert_id = $1 AND n.tier = p.tier))
+    WHEN p.place IS NOT NULL THEN format('is reserve %s', p.place - d.winners + 1)
+    WHEN d.winners IS NOT NULL THEN 'has not won' ELSE 'waits for the result' END AS result
+FROM (SELECT user_hash FROM draw_entry WHERE concert_id = $1 AND entry = $2 LIMIT 1) e
+JOIN draw d ON d.draw = (SELECT draw_name FROM concert WHERE concert_id = $1)
+LEFT JOIN LATERAL (
+    SELECT * FROM draw_place
+    WHERE concert_id = $1 AND region = (SELECT region FROM region) AND entry = $2 LIMIT 1
+) p ON true
+WHERE e.user_hash = $3";
+
     /// Steps of one transaction have the same time, and are ordered by `rank`.
     STEPS finds [
         "reservation_pkey(concert_id, entry)",
@@ -145,6 +162,8 @@ pub async fn load(db: &Db, id: &ReservationId) -> Result<Option<OrderHistory>, D
     let place =
         db.query_opt(PLACE.sql, &[&concert, &entry, &user, &shard, &generation, &arrival_ms]).await;
     let Some(place) = place? else { return Ok(None) };
+    let concert_id: i32 = place.get("concert_id");
+    let in_draw = db.query_opt(IN_DRAW.sql, &[&concert_id, &entry, &user]).await?;
     let traceparent: Option<&str> = place.get("traceparent");
     let mut history = OrderHistory {
         region: id.region.clone(),
@@ -155,12 +174,11 @@ pub async fn load(db: &Db, id: &ReservationId) -> Result<Option<OrderHistory>, D
         amount: parse_amount(&place),
         trace_id: traceparent.and_then(|header| header.split('-').nth(1)).map(str::to_owned),
         request_id: place.get("request_id"),
-        steps: vec![joined_step(id, &place)],
+        steps: vec![joined_step(id, &place, in_draw.as_ref())],
     };
     if let Some(state) = place.get::<_, Option<&str>>("state") {
         history.status = parse_status(state)?;
         history.reason = parse_reason(&place);
-        let concert_id: i32 = place.get("concert_id");
         let rows = db.query(STEPS.sql, &[&concert_id, &history.entry]).await?;
         history.steps.extend(rows.iter().map(read_step));
         // Only the grant can be earlier than the join; otherwise two clocks differ.
@@ -172,10 +190,10 @@ pub async fn load(db: &Db, id: &ReservationId) -> Result<Option<OrderHistory>, D
         }
         return Ok(Some(history));
     }
-    if is_waitlisted(&place) {
+    if is_waitlisted(&place) || in_draw.is_some_and(|row| !row.get::<_, bool>("is_done")) {
         return Ok(Some(history));
     }
-    if let Some(range) = find_rejected_range(db, place.get("concert_id"), id).await? {
+    if let Some(range) = find_rejected_range(db, concert_id, id).await? {
         (history.status, history.reason) = (ReservationStatus::Rejected, parse_reason(&range));
         history.steps.push(step_of(&range, "reservation.rejected", range.get("reason")));
         return Ok(Some(history));
@@ -221,9 +239,13 @@ fn is_waitlisted(place: &Row) -> bool {
     place.get::<_, Option<bool>>("waitlisted") == Some(true)
 }
 
-fn joined_step(id: &ReservationId, place: &Row) -> OrderStep {
+fn joined_step(id: &ReservationId, place: &Row, in_draw: Option<&Row>) -> OrderStep {
     let (quantity, shard, sequence) = (id.quantity, id.entry.shard(), id.entry.sequence());
     let mut text = format!("asks for {quantity}, as number {sequence} of shard {shard}");
+    if let Some(row) = in_draw {
+        let [draw, result]: [&str; 2] = ["draw", "result"].map(|column| row.get(column));
+        text += &format!("; entered the draw {draw}, and {result}");
+    }
     if place.get::<_, Option<i64>>("alias_of").is_some() {
         text.push_str("; repeats an earlier join, whose steps follow");
     } else if is_waitlisted(place) {

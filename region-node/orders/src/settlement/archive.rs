@@ -90,6 +90,10 @@ SELECT count(*) FROM batch");
         delete_batch!("buyer_question", by_name!());
     DOOR_EVENTS finds ["door_event_concert(concert)"] = delete_batch!("door_event", by_name!());
     HOLD_INTENTS finds ["hold_intent_pkey(concert_id)"] = delete_batch!("hold_intent");
+    CARD_CHARGES finds ["card_charge_pkey(concert_id)"] = delete_batch!("card_charge");
+    DRAW_ENTRIES finds ["draw_entry_pkey(concert_id)"] = delete_batch!("draw_entry");
+    DRAW_WISHES finds ["draw_wish_pkey(concert_id)"] = delete_batch!("draw_wish");
+    DRAW_PLACES finds ["draw_place_entry(concert_id)"] = delete_batch!("draw_place");
     REJECTED_RANGES finds [] = delete_batch!("rejected_range");
     GENERATIONS finds [] = delete_batch!("queue_generation");
     GLOBAL_STOCK finds [] = delete_batch!("global_stock");
@@ -131,6 +135,10 @@ const DELETIONS: &[SaleStatement] = &[
     BUYER_QUESTIONS,
     DOOR_EVENTS,
     HOLD_INTENTS,
+    CARD_CHARGES,
+    DRAW_ENTRIES,
+    DRAW_WISHES,
+    DRAW_PLACES,
     REJECTED_RANGES,
     GENERATIONS,
     GLOBAL_STOCK,

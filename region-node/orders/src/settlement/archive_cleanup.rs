@@ -4,7 +4,7 @@
 //! Runs on every node, because each has files of its own. The database says what is left to do, so
 //! any node continues after a crash.
 
-use super::archive;
+use super::{archive, archived_draws};
 use crate::limits::{DELETION_DELAY, DELETION_INTERVAL};
 use inventory::fencing::services::{RegionServices, RegionServicesError, backoff};
 use std::sync::Arc;
@@ -44,6 +44,7 @@ async fn clean_up(
         services.forget_concert(*concert_id, concert).await?;
     }
     *forgotten_until = deleted.until;
+    archived_draws::delete_all(&services.db).await?;
     while archive::delete_expired_payments(&services.db).await? > 0 {}
     Ok(())
 }

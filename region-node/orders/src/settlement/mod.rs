@@ -2,4 +2,5 @@
 
 pub mod archive;
 pub mod archive_cleanup;
+pub mod archived_draws;
 pub mod people;

@@ -51,6 +51,24 @@ SELECT json_build_object(
         WHERE user_hash = ANY ($1))
 )::text";
 
+    /// Leaves out the address of the provider's page, which grants access too.
+    EXPORT_DRAWS finds [
+        "draw_entry_user(user_hash)", "draw_wish_pkey(concert_id, entry, user_hash)",
+        "draw_card_pkey(draw, user_hash)",
+    ] = "
+SELECT to_jsonb(ARRAY(
+    SELECT to_jsonb(e) - 'concert_id' || jsonb_build_object(
+        'concert', (SELECT concert FROM concert c WHERE c.concert_id = e.concert_id),
+        'ranks', (SELECT ranks FROM draw_wish w WHERE w.concert_id = e.concert_id
+                  AND w.entry = e.entry AND w.user_hash = e.user_hash))
+    FROM draw_entry e WHERE e.user_hash = ANY ($1))) AS entries,
+to_jsonb(ARRAY(
+    SELECT to_jsonb(k) - 'session' - 'checkout_url'
+    FROM draw d CROSS JOIN unnest($1::uuid[]) u (user_hash)
+    CROSS JOIN LATERAL (
+        SELECT * FROM draw_card k WHERE k.draw = d.draw AND k.user_hash = u.user_hash LIMIT 1
+    ) k)) AS cards";
+
     DELETE_CONTACTS finds ["contact_email(lower(email))", "contact_pkey(user_hash)"] = "
 DELETE FROM contact WHERE user_hash = ANY ($1) OR lower(email) = lower($2)";
 }
@@ -66,9 +84,14 @@ pub async fn export(
     let tx = client.transaction().await?;
     let email = person.email.as_deref().map(EmailAddress::search_text);
     let row = query_one(&tx, EXPORT.sql, &[&person.users, &email]).await?;
+    let draws = query_one(&tx, EXPORT_DRAWS.sql, &[&person.users]).await?;
     record_operator_action(&tx, operator, "export person", &json!({})).await?;
     tx.commit().await?;
-    serde_json::from_str(row.get(0)).map_err(|error| DbError::Corrupt(error.to_string()))
+
+    let corrupt = |error: serde_json::Error| DbError::Corrupt(error.to_string());
+    let rows = |column| serde_json::from_value(draws.get(column)).map_err(corrupt);
+    let others = serde_json::from_str(row.get(0)).map_err(corrupt)?;
+    Ok(PersonalData { draw_entries: rows("entries")?, saved_cards: rows("cards")?, ..others })
 }
 
 /// Deletes a person's contacts and salts. Idempotent.
