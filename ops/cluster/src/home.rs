@@ -41,6 +41,11 @@ impl ClusterHome {
         self.0.join("cluster.json")
     }
 
+    /// Path of the file with the key of the sandbox's beacon, in hexadecimal.
+    pub fn beacon_public_key(&self) -> PathBuf {
+        self.0.join("beacon-public-key")
+    }
+
     /// Folder of the generated secrets, readable by their owner only.
     pub fn secrets(&self) -> PathBuf {
         self.0.join("secrets")

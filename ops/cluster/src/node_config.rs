@@ -41,6 +41,8 @@ pub struct NodeConfig<'a> {
     pub secrets: &'a SecretFiles,
     /// Base URL of the sandbox payment provider.
     pub sandbox_url: &'a str,
+    /// The beacon of draws. `None` keeps drand's quicknet.
+    pub beacon: Option<&'a BeaconSection>,
     /// Server for mails to buyers. `None` sends none.
     pub smtp: Option<SocketAddr>,
     /// The port for other regions. Needed if there are any.
@@ -60,6 +62,15 @@ pub struct RegionCapacity {
     pub capacity_per_s: f64,
     /// Largest number of undecided queue entries.
     pub queue_max: u64,
+}
+
+/// The source of the random values of draws.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct BeaconSection {
+    /// Base URLs. A round is at `/public/ROUND` below each.
+    pub urls: Vec<String>,
+    /// In hexadecimal.
+    pub public_key: String,
 }
 
 /// The port of a node for other regions.
@@ -99,6 +110,8 @@ struct NodeConfigFile<'a> {
     keys: KeysSection<'a>,
     #[serde(skip_serializing_if = "Option::is_none")]
     legacy: Option<LegacyFiles>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    beacon: Option<&'a BeaconSection>,
     payments: PaymentsSection<'a>,
     #[serde(skip_serializing_if = "Option::is_none")]
     mail: Option<MailSection>,
@@ -214,6 +227,7 @@ impl NodeConfig<'_> {
             },
             keys: KeysSection { ring_file: &own.ring },
             legacy: LegacyFiles::find(&self.secrets.folder),
+            beacon: self.beacon,
             payments: PaymentsSection {
                 provider: "sandbox",
                 api_url: self.sandbox_url,

@@ -18,6 +18,7 @@ use cluster::certificates::CertificateFiles;
 use cluster::edge_config::EdgeConfig;
 use cluster::node_config::{ALL_ROLES, ArbiterSection, NodeConfig, PeerPortSection};
 use cluster::read_secret;
+use operator::sandbox::SandboxBeacon;
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::{IpAddr, SocketAddr};
@@ -115,6 +116,8 @@ impl SiteConfigurator<'_> {
         let urls = arbiters.map(|site| file.url(site, PortPurpose::Arbiter)).collect();
         let listen = self.listen(PortPurpose::NodePeer);
         let sandbox = file.sandbox_url.as_ref().map(|url| url.get_ref().as_str());
+        let beacon =
+            sandbox.map(|url| SandboxBeacon::of(&all.secrets).map(|it| it.node_section(url)));
 
         let text = NodeConfig {
             region: name,
@@ -127,6 +130,7 @@ impl SiteConfigurator<'_> {
             redis: &all.redis(region)?,
             secrets: &all.secrets,
             sandbox_url: sandbox.unwrap_or_default(),
+            beacon: beacon.transpose()?.as_ref(),
             smtp: None,
             peer_port: Some(&PeerPortSection { listen, tls: tls.clone() }),
             peers: &[],

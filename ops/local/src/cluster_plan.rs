@@ -17,6 +17,7 @@ use cluster::{
     ArbiterAccess, ClusterFile, PostgresAccess, RedisAccess, RegionAccess, SandboxAccess,
 };
 use region_api::RegionName;
+use sandbox::beacon::SandboxBeacon;
 use std::net::{IpAddr, SocketAddr};
 use std::path::{Path, PathBuf};
 
@@ -58,9 +59,11 @@ pub struct SharedServerSettings {
     pub smtp: Option<SocketAddr>,
     /// Capacity that each region reports.
     pub capacity: Option<RegionCapacity>,
+    /// Leave out the sandbox's `[beacon]`, for programs of a build that may not know it.
+    pub omits_beacon: bool,
     /// Further lines for the nodes' section `[payments]`, each with its line break.
     pub payment_keys: String,
-    /// Further TOML sections for the nodes.
+    /// Further TOML sections for the nodes. A `[beacon]` replaces that of the sandbox.
     pub extra_config: String,
 }
 
@@ -218,6 +221,10 @@ impl ClusterPlan {
             false => Some(ArbiterSection { urls, tls: tls()?, autonomy_ms: settings.autonomy_ms }),
         };
         let others = self.peers.iter().filter(|(other, _)| *other != region.name);
+        let beacon = match settings.omits_beacon || settings.extra_config.contains("[beacon]") {
+            true => None,
+            false => Some(SandboxBeacon::of(&self.secrets)?.node_section(&self.sandbox_url)),
+        };
 
         let text = NodeConfig {
             region: &region.name,
@@ -230,6 +237,7 @@ impl ClusterPlan {
             redis: &region.redis,
             secrets: &self.secrets,
             sandbox_url: &self.sandbox_url,
+            beacon: beacon.as_ref(),
             smtp: settings.smtp,
             peer_port: peer_port.transpose()?.as_ref(),
             peers: &others.cloned().collect::<Vec<_>>(),

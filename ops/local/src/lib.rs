@@ -21,6 +21,7 @@ mod node_process;
 mod partition_proxy;
 mod region_servers;
 mod replaced_servers;
+mod sandbox_beacon;
 mod test_cluster;
 mod test_region;
 

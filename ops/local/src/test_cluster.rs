@@ -156,6 +156,7 @@ impl TestCluster {
             redis_timeout_ms: spec.redis_timeout_ms,
             autonomy_ms: spec.autonomy_ms,
             heartbeat_ms: spec.heartbeat_ms,
+            omits_beacon: programs.is_some(),
             ..Default::default()
         };
         let mut cluster = TestCluster {

@@ -1,5 +1,7 @@
 //! The subcommand `sandbox`: runs the payment provider as a program of its own.
 
+pub use sandbox::beacon::SandboxBeacon;
+
 use anyhow::{Context as _, Result};
 use cluster::read_secret;
 use cluster::secrets::RegionSecretFiles;

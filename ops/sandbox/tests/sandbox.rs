@@ -387,6 +387,28 @@ async fn stripe_s_official_library_works_with_the_sandbox() {
 }
 
 #[tokio::test]
+async fn the_beacon_publishes_past_rounds_unless_it_is_withheld() {
+    let sandbox = start_sandbox(None).await;
+    let get = async |path: &str| {
+        let answer = sandbox.client.get(format!("{}{path}", sandbox.url)).send().await.unwrap();
+        (answer.status().as_u16(), answer.json::<Value>().await.unwrap_or_default())
+    };
+    let (info, latest) = (get("/beacon/info").await.1, get("/beacon/public/latest").await.1);
+    assert_eq!((&info["genesis_time"], &info["period"]), (&json!(1_692_803_367), &json!(3)));
+    let key: region_api::draw::BeaconKey = info["public_key"].as_str().unwrap().parse().unwrap();
+    let round = latest["round"].as_u64().unwrap();
+    key.verify(round, &latest["signature"].as_str().unwrap().parse().unwrap()).unwrap();
+    let (public, control) = (format!("/beacon/public/{round}"), format!("/control/beacon/{round}"));
+    assert_eq!(get(&public).await, (200, latest.clone()));
+    assert_eq!(get(&format!("/beacon/public/{}", round + 1_000)).await.0, 404);
+    assert_eq!(get("/beacon/public/soon").await.0, 400);
+
+    sandbox.faults(json!({"beacon_withheld": true})).await;
+    assert_eq!((get(&public).await.0, get(&control).await.0), (404, 401));
+    assert_eq!(sandbox.control(reqwest::Method::GET, &control, Value::Null).await, latest);
+}
+
+#[tokio::test]
 async fn a_region_receives_only_the_events_of_its_payments() {
     let sandbox = start_sandbox_for(None, Some("east"), PROCESSING).await;
     for region in ["east", "west"] {

@@ -16,5 +16,6 @@ pub use ::local::{
     ReplacedServers, TestCluster, TestClusterSpec, TestRegion, TestRegionSpec, operator_shell,
     program, servers as local, span_collector, wait_until_settled,
 };
+pub use ::sandbox::beacon::SandboxBeacon;
 pub use ::sandbox::{mail_viewer, payment_provider as sandbox};
 pub use test_edge::{TestEdge, TestEdgeSpec};

@@ -1,8 +1,10 @@
 //! Final output of `up`: the addresses of all servers and the next commands.
 
+use crate::clock::now;
 use crate::output;
 use cluster::ClusterFile;
 use cluster::home::ClusterHome;
+use region_api::wire::DrawSettings;
 
 /// Prints the addresses of the shop, its door page and its mails, then those of all servers.
 pub(super) fn print_addresses(cluster: &ClusterFile) {
@@ -46,12 +48,23 @@ pub(super) fn print_addresses(cluster: &ClusterFile) {
 }
 
 /// Prints the next commands.
-pub(super) fn print_next_steps(home: &ClusterHome, has_demo: bool) {
+pub(super) fn print_next_steps(
+    home: &ClusterHome,
+    has_demo: bool,
+    open_draw: Option<&DrawSettings>,
+) {
     let program = common::program_name::name();
     output::line("");
     if has_demo {
         output::line("Buy a ticket:    open the shop in a browser");
         output::line(format_args!("Simulate buyers: {program} load --concert demo --users 2000"));
+    }
+    if let Some(DrawSettings { name, entry_closes_at, .. }) = open_draw {
+        let minutes = entry_closes_at.ms().saturating_sub(now().ms()).div_ceil(60_000);
+        output::line(format_args!(
+            "Enter a draw:    open /concerts/{name} in the shop within {minutes} min, and run \
+             `{program} draw watch {name}`"
+        ));
     }
     output::line(format_args!(
         "Stop:            {program} down   (keeps data and logs in {})",

@@ -64,7 +64,7 @@ pub async fn run(context: &CommandContext, args: UpArgs) -> Result<()> {
         concert::ensure_demo(&cluster).await?;
     }
     let was_running = before.is_some() && running_build.is_none_or(|it| it == BuildProfile::own());
-    report(context, &cluster, args.no_demo, was_running)
+    report(context, &cluster, args.no_demo, was_running).await
 }
 
 /// Returns the number of regions. Running regions are never stopped.
@@ -138,7 +138,7 @@ async fn start(setup: &ClusterSetup<'_>) -> Result<ClusterFile> {
     Ok(ClusterFile { edges, mail_viewer: Some(mail_viewer), ..cluster })
 }
 
-fn report(
+async fn report(
     context: &CommandContext,
     cluster: &ClusterFile,
     no_demo: bool,
@@ -156,7 +156,8 @@ fn report(
         "the cluster is running"
     });
     hints::print_addresses(cluster);
-    hints::print_next_steps(&context.home, !no_demo);
+    let open_draw = concert::fetch_open_demo_draw(cluster).await;
+    hints::print_next_steps(&context.home, !no_demo, open_draw.as_ref());
     Ok(())
 }
 

@@ -14,6 +14,7 @@ use local::servers::{
     LocalPostgres, LocalRedis, PostgresPurpose, PostgresSpec, ProcessLifetime, RedisSpec,
 };
 use nix::sys::signal::Signal;
+use sandbox::beacon::SandboxBeacon;
 use std::ffi::OsString;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
@@ -53,8 +54,12 @@ pub(super) async fn start_region(
     Ok(RegionAccess { position: Some(layout.position), ..setup.plan.region_access(&region, &node) })
 }
 
-/// Starts the sandbox payment provider.
+/// Starts the sandbox payment provider, and writes the key of its beacon for verifiers.
 pub(super) async fn start_sandbox(setup: &ClusterSetup<'_>) -> Result<()> {
+    let key = SandboxBeacon::of(&setup.plan.secrets)?.public_key();
+    let file = setup.plan.home.beacon_public_key();
+    std::fs::write(&file, format!("{key}\n"))
+        .with_context(|| format!("writing {}", file.display()))?;
     step("sandbox payments".to_owned(), SANDBOX.into(), launch_sandbox(setup)).await
 }
 
@@ -167,8 +172,8 @@ async fn launch_sandbox(setup: &ClusterSetup<'_>) -> Result<((), WasRunning)> {
     let arguments_file = folder.join("arguments");
     let text = args.iter().map(|arg| arg.to_string_lossy()).collect::<Vec<_>>().join("\n");
     let changed = std::fs::read_to_string(&arguments_file).ok().as_deref() != Some(&text);
-    if let Some(record) =
-        ProcessRecord::read(&process::record_file(&folder, "sandbox")).filter(|_| changed)
+    if let Some(record) = ProcessRecord::read(&process::record_file(&folder, "sandbox"))
+        && (changed || lacks_beacon(&setup.http).await)
     {
         // Restarts the provider, because webhooks must also reach new regions. Its payments are on
         // disk.
@@ -178,6 +183,12 @@ async fn launch_sandbox(setup: &ClusterSetup<'_>) -> Result<((), WasRunning)> {
         .with_context(|| format!("writing {}", arguments_file.display()))?;
     let ready = format!("http://{SANDBOX}/healthz");
     start_program(setup, &folder, "sandbox", &program, args, &[SANDBOX.into()], &ready).await
+}
+
+/// Whether the running provider is of a release without draws.
+async fn lacks_beacon(http: &reqwest::Client) -> bool {
+    let answer = http.get(format!("http://{SANDBOX}/beacon/info")).send().await;
+    answer.is_ok_and(|answer| answer.status().is_client_error())
 }
 
 /// A program started by this or an earlier `up`.

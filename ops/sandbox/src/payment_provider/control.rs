@@ -9,9 +9,11 @@ use super::legacy::LegacyPaymentsPage;
 use super::limits;
 use super::objects::{AccountChange, DisputeStatus, PaymentRefund};
 use super::state::{SandboxState, new_payment_ids, now_s, random_id};
+use crate::beacon::SandboxBeacon;
 use axum::body::Bytes;
 use axum::extract::{Path, Query, State};
 use axum::http::HeaderMap;
+use axum::response::Response;
 use axum::routing::{get, post};
 use axum::{Json, Router};
 use region_api::payment_provider::ProviderPayment;
@@ -29,6 +31,7 @@ pub(super) fn router() -> Router<Arc<SandboxState>> {
         .route("/control/refunds", get(refunds))
         .route("/control/idempotency-keys/expire", post(expire_keys))
         .route("/control/faults", get(faults).put(set_faults))
+        .route("/control/beacon/{round}", get(beacon_round))
         .route("/control/webhooks", get(webhooks))
         .route("/control/webhooks/release", post(release))
 }
@@ -188,6 +191,16 @@ async fn set_faults(
     faults.check().map_err(|message| ApiError::invalid("faults", message))?;
     sandbox.set_faults(faults.clone());
     Ok(Json(faults))
+}
+
+/// A round of the beacon whose time has come, also while the beacon is withheld.
+async fn beacon_round(
+    State(sandbox): State<Arc<SandboxState>>,
+    Path(round): Path<String>,
+    headers: HeaderMap,
+) -> Result<Response, ApiError> {
+    require_operator(&sandbox, &headers)?;
+    Ok(SandboxBeacon::new(&sandbox.config.control_token).answer(&round))
 }
 
 async fn webhooks(

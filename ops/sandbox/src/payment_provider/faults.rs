@@ -61,6 +61,8 @@ pub struct SandboxFaults {
     pub paid_after_cancel: PaidAfterCancel,
     /// Delay between cancellation and payment.
     pub paid_after_cancel_ms: u64,
+    /// The beacon publishes no round. `GET /control/beacon/{round}` still answers.
+    pub beacon_withheld: bool,
 }
 
 impl Default for SandboxFaults {
@@ -78,6 +80,7 @@ impl Default for SandboxFaults {
             operations: Vec::new(),
             paid_after_cancel: PaidAfterCancel::Never,
             paid_after_cancel_ms: 0,
+            beacon_withheld: false,
         }
     }
 }

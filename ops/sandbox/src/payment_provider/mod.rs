@@ -29,6 +29,7 @@ mod stripe_form;
 mod stripe_format;
 mod webhooks;
 
+use crate::beacon::SandboxBeacon;
 use cluster::secrets::RegionSecretFiles;
 use common::reloaded::Reloaded;
 use common::secret_versions::SecretVersions;
@@ -149,7 +150,9 @@ pub async fn run(
     );
     let (sandbox, jobs) = state::SandboxState::open(config)?;
     let sender = tokio::spawn(webhooks::run(sandbox.clone(), jobs, shutdown.clone()));
+    let (beacon, of_faults) = (SandboxBeacon::new(&sandbox.config.control_token), sandbox.clone());
     let app = api::router()
+        .merge(beacon.router(move || of_faults.faults().beacon_withheld))
         .merge(checkout_api::router())
         .merge(control::router())
         .merge(checkout_page::router())
