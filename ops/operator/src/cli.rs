@@ -23,6 +23,8 @@ pub enum OperatorCommand {
     Dashboard(crate::dashboard::DashboardArgs),
     /// Manage concerts: create, import, list, change, pause, cancel, settle, archive
     Concert(crate::concert::ConcertArgs),
+    /// Show, watch, export and verify draws
+    Draw(crate::draw::DrawArgs),
     /// Export or delete a person's data
     People(crate::people::PeopleArgs),
     /// Show where a concert's tickets are, and move them between regions
@@ -77,6 +79,7 @@ impl OperatorCommand {
             Self::Status(args) => crate::status::run(context, args).await,
             Self::Dashboard(args) => crate::dashboard::run(context, args).await,
             Self::Concert(args) => crate::concert::run(context, args).await,
+            Self::Draw(args) => crate::draw::run(context, args).await,
             Self::People(args) => crate::people::run(context, args).await,
             Self::Quota(args) => crate::quota::run(context, args).await,
             Self::Region(args) => crate::region::run(context, args).await,

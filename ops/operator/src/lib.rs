@@ -16,6 +16,7 @@ pub mod confirmation;
 mod context;
 pub mod dashboard;
 pub mod down;
+pub mod draw;
 pub mod edge;
 pub mod excess_orders;
 pub mod failover;

@@ -1,16 +1,17 @@
 //! `ops concert change`: changes single settings of a concert and keeps the others.
 
 use super::command::print;
-use super::dates::{TypedDates, usage};
+use super::dates::{TypedDates, check_draw, usage};
+use super::draw_flags::DrawFlags;
 use super::save::wait_until_saved;
-use super::value_parsers::{parse_duration_ms, parse_tier, parse_time};
+use super::value_parsers::{parse_draw_per, parse_duration_ms, parse_tier, parse_time};
 use crate::clock::now;
 use crate::{CommandContext, CommandFailure, output};
 use anyhow::Result;
 use arbiter_api::{ChangeConcertRequest, CommandReply, ConcertOrder};
 use cluster::ClusterFile;
 use cluster::arbiter_client::ArbiterClient;
-use region_api::wire::{ConcertDefinition, TierDefinition};
+use region_api::wire::{ConcertDefinition, DrawPer, TierDefinition};
 use region_api::{ConcertName, TitleText, TypedTime, VenueZone};
 
 /// Arguments of `ops concert change`.
@@ -23,9 +24,10 @@ Until the sale has ended:
   limits            for new holds; nobody loses tickets
   more tickets      at any time, also in a new tier
   fewer tickets     only those that no region has: `cargo ops quota move` takes them back
+  a draw            until its entry opens; tiers and limits then stay until it is done
 Never: the names, order and currencies of existing tiers, and the number of shards.
-To change another setting or remove the limit per identity, repeat `cargo ops concert create` with
-all settings.
+To change another setting, or to remove the limit per identity or a draw, repeat
+`cargo ops concert create` with all settings.
 The end and the opening of the doors move with --starts. So does the end of the sale, unless it is
 more than a day before the start.")]
 pub struct ChangeArgs {
@@ -81,19 +83,49 @@ struct ChangedSettings {
     /// Let buyers return unused tickets until the doors open; --refundable=false ends that
     #[arg(long, num_args = 0..=1, require_equals = true, default_missing_value = "true")]
     refundable: Option<bool>,
+    // Not flattened from `DrawFlags`, because clap would then leave the required group empty.
+    /// Opening of the entry. Gives a draw to a concert without one, until its sale opens
+    #[arg(long, value_parser = parse_time)]
+    entry_opens: Option<TypedTime>,
+    /// Close of the entry
+    #[arg(long, value_parser = parse_time)]
+    entry_closes: Option<TypedTime>,
+    /// Name of the draw. Concerts with the same name share one draw
+    #[arg(long, value_name = "NAME")]
+    draw: Option<ConcertName>,
+    /// Time of the draw
+    #[arg(long, value_parser = parse_time)]
+    draw_at: Option<TypedTime>,
+    /// Wait for the lists of other regions, and then for winners without tickets
+    #[arg(long = "draw-wait", value_name = "DURATION", value_parser = parse_duration_ms)]
+    draw_wait_ms: Option<u64>,
+    /// Unit that gets one number in the draw
+    #[arg(long, value_name = "user|identity|card", value_parser = parse_draw_per)]
+    draw_per: Option<DrawPer>,
+    /// Require a saved card for an entry; --save-card=false ends that
+    #[arg(long, num_args = 0..=1, require_equals = true, default_missing_value = "true")]
+    save_card: Option<bool>,
 }
 
 impl ChangedSettings {
+    fn draw_flags(&self) -> DrawFlags {
+        let Self { entry_opens, entry_closes, draw_at, draw_wait_ms, draw_per, save_card, .. } =
+            *self;
+        let draw = self.draw.clone();
+        DrawFlags { entry_opens, entry_closes, draw, draw_at, draw_wait_ms, draw_per, save_card }
+    }
+
     fn concern_the_sale(&self) -> bool {
         let has_limits =
             self.max_per_order.or(self.max_per_person).or(self.max_per_identity).is_some();
         let has_times = self.opens.or(self.closes).is_some() || self.hold_ms.is_some();
-        has_limits || has_times || !self.tiers.is_empty()
+        has_limits || has_times || !self.tiers.is_empty() || self.draw_flags().are_given()
     }
 
     fn apply(self, mut before: ConcertDefinition, is_sale_over: bool) -> Result<ConcertDefinition> {
+        let draw = self.draw_flags();
         let Self { time_zone, starts, ends, doors_open, opens, closes, .. } = self;
-        TypedDates { time_zone, starts, ends, doors_open, opens, closes }
+        TypedDates { time_zone, starts, ends, doors_open, opens, closes, draw }
             .apply(&mut before, is_sale_over)
             .map_err(usage)?;
 
@@ -136,6 +168,7 @@ pub async fn run(context: &CommandContext, cluster: &ClusterFile, args: ChangeAr
     }
     let is_sale_over = order.has_ended(now());
     let to = args.changes.apply(order.definition.clone(), is_sale_over)?;
+    check_draw(&to)?;
     let change = ChangeConcertRequest { from: order.definition, to };
     let _: CommandReply = arbiters.post(&format!("{path}/change"), &change).await?;
     if change.to.starts_at != change.from.starts_at

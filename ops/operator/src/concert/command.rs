@@ -3,8 +3,9 @@
 
 use super::cancellation::{self, CancelArgs};
 use super::change::{self, ChangeArgs};
-use super::dates::{TypedDates, instant_of, usage};
+use super::dates::{TypedDates, check_draw, instant_of, usage};
 use super::demo::ensure_demo;
+use super::draw_flags::DrawFlags;
 use super::import::{self, ImportArgs};
 use super::list::{self, ListArgs};
 use super::save::{fetch_concert, save_concert, wait_until_applied};
@@ -21,8 +22,8 @@ use cluster::arbiter_client::ArbiterClient;
 use cluster::client::AdminClient;
 use region_api::venue_zone::venue_time_text;
 use region_api::wire::{
-    Concert, ConcertDefinition, ConcertState, NoticeRequest, ReopenRequest, TierAvailability,
-    TierDefinition,
+    Concert, ConcertDefinition, ConcertState, DrawSettings, DrawState, NoticeRequest,
+    ReopenRequest, TierAvailability, TierDefinition,
 };
 use region_api::{ConcertName, RegionName, Timestamp, TitleText, TypedTime, VenueZone};
 use serde_json::{Value, json};
@@ -158,6 +159,8 @@ struct CreateArgs {
     /// Number of queue shards. Cannot be changed later
     #[arg(long)]
     shards: Option<u16>,
+    #[command(flatten)]
+    draw: DrawFlags,
 }
 
 /// Runs the subcommand.
@@ -301,6 +304,7 @@ fn print_table(concert: &Concert) {
         concert.queue.waiting,
         time_text(concert.as_of)
     ));
+    let draw = concert.draw.as_ref();
     let facts = [
         ("venue", Some(concert.venue.clone()).filter(|venue| !venue.is_empty())),
         ("time zone", concert.time_zone.as_ref().map(VenueZone::to_string)),
@@ -309,6 +313,10 @@ fn print_table(concert: &Concert) {
         ("ends", concert.ends_at.map(time_text)),
         ("sale opens", Some(time_text(concert.sale_opens_at))),
         ("sale closes", concert.sale_closes_at.map(time_text)),
+        ("draw", draw.map(|draw| draw_text(draw, concert.draw_state))),
+        ("entry opens", draw.map(|draw| time_text(draw.entry_opens_at))),
+        ("entry closes", draw.map(|draw| time_text(draw.entry_closes_at))),
+        ("drawn at", draw.map(|draw| time_text(draw.draw_at))),
         ("notice", concert.notice.clone()),
     ];
     for (name, value) in facts {
@@ -327,6 +335,12 @@ fn print_table(concert: &Concert) {
         ]);
     }
     output::line(table);
+}
+
+fn draw_text(draw: &DrawSettings, state: Option<DrawState>) -> String {
+    let step = state.map_or("announced", DrawState::as_str);
+    let card = if draw.save_card { ", with a saved card" } else { "" };
+    format!("{} ({step}), one number per {}{card}", draw.name, state_text(draw.per))
 }
 
 fn availability_text(availability: TierAvailability) -> &'static str {
@@ -359,13 +373,15 @@ fn definition_of(create: &CreateArgs) -> Result<ConcertDefinition> {
         waitlist_factor: create.waitlist_factor,
         shards: create.shards,
         tiers: create.tiers.clone(),
+        draw: None,
         weights: None,
     };
 
     let CreateArgs { starts, ends, doors_open, closes, .. } = *create;
     let (time_zone, opens) = (create.time_zone.clone(), Some(create.opens));
-    TypedDates { time_zone, starts, ends, doors_open, opens, closes }
+    TypedDates { time_zone, starts, ends, doors_open, opens, closes, draw: create.draw.clone() }
         .apply(&mut definition, false)
         .map_err(usage)?;
+    check_draw(&definition)?;
     Ok(definition)
 }

@@ -1,5 +1,6 @@
 //! The flags for the dates of a concert, and how the other dates follow a new start.
 
+use super::draw_flags::DrawFlags;
 use crate::CommandFailure;
 use region_api::typed_time::TypedTimeError;
 use region_api::wire::ConcertDefinition;
@@ -18,6 +19,7 @@ pub(super) struct TypedDates {
     pub(super) doors_open: Option<TypedTime>,
     pub(super) opens: Option<TypedTime>,
     pub(super) closes: Option<TypedTime>,
+    pub(super) draw: DrawFlags,
 }
 
 impl TypedDates {
@@ -47,6 +49,7 @@ impl TypedDates {
         d.doors_open_at = instant("--doors-open", self.doors_open)?.or(d.doors_open_at);
         d.sale_opens_at = instant("--opens", self.opens)?.unwrap_or(d.sale_opens_at);
         d.sale_closes_at = instant("--closes", self.closes)?.or(d.sale_closes_at);
+        d.draw = self.draw.apply(d.draw.clone(), instant)?;
 
         d.check_dates().map_err(with_flags)?;
         if !is_sale_over && self.ends.or(self.closes).is_some() {
@@ -54,6 +57,11 @@ impl TypedDates {
         }
         Ok(())
     }
+}
+
+/// Refuses a draw that cannot take place. The error names the flag to correct.
+pub(super) fn check_draw(definition: &ConcertDefinition) -> Result<(), CommandFailure> {
+    definition.check_draw().map_err(|error| usage(with_flags(error)))
 }
 
 /// A wrong flag as the failure of a command.
@@ -112,6 +120,14 @@ fn with_flags(error: InvalidField) -> InvalidField {
         ("doors_open_at", "--doors-open"),
         ("sale_opens_at", "--opens"),
         ("sale_closes_at", "--closes"),
+        ("draw.entry_opens_at", "--entry-opens"),
+        ("draw.draw_at", "--draw-at"),
+        ("draw.wait_ms", "--draw-wait, in milliseconds"),
+        ("wait_ms", "--draw-wait"),
+        ("draw.per", "--draw-per"),
+        ("draw.save_card", "--save-card"),
+        ("save_card", "--save-card"),
+        ("max_per_identity", "--max-per-identity"),
     ];
     let rename =
         |text: String| flags.iter().fold(text, |text, (field, flag)| text.replace(field, flag));
@@ -178,6 +194,28 @@ mod tests {
                 .map(|at| moved.time_text(at.unwrap()));
             assert_eq!(shown, ["2031-12-05 18:00 PST", "2031-12-05 22:00 PST", expected]);
         }
+    }
+
+    #[test]
+    fn a_draw_has_local_times_and_keeps_the_settings_that_are_not_typed() {
+        let mut definition = in_los_angeles("2031-06-12 18:00");
+        let mut apply = |draw| {
+            let dates = TypedDates { draw, ..TypedDates::default() };
+            dates.apply(&mut definition, false).map_err(usage)?;
+            check_draw(&definition).map(|()| json!(definition.draw))
+        };
+        let waiting = DrawFlags { draw_wait_ms: Some(5_000), ..DrawFlags::default() };
+        let said = apply(waiting.clone()).unwrap_err().to_string();
+        assert_eq!(said, "--entry-opens: is needed to give the concert a draw");
+
+        apply(DrawFlags { entry_opens: at("2030-12-01 10:00"), ..DrawFlags::default() }).unwrap();
+        let expected = json!({"entry_opens_at": at("2030-12-01T18:00Z").unwrap().instant(None).ok(),
+            "wait_ms": 5_000, "per": "user", "save_card": false});
+        assert_eq!(apply(waiting).unwrap(), expected);
+
+        let early = DrawFlags { draw_at: at("2030-12-02 10:00"), ..DrawFlags::default() };
+        let said = apply(early).unwrap_err().to_string();
+        assert_eq!(said, "--draw-at: must be after the entry closes");
     }
 
     #[test]

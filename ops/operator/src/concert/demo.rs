@@ -1,7 +1,7 @@
-//! The concerts that a new local cluster sells: `demo`, and a few in other cities.
+//! The concerts that a new local cluster sells: `demo`, a few in other cities, and a draw.
 
 use super::list;
-use super::save::save_concert;
+use super::save::{fetch_concert, save_concert};
 use crate::clock::now;
 use crate::output;
 use anyhow::Result;
@@ -10,11 +10,18 @@ use cluster::ClusterFile;
 use cluster::arbiter_client::ArbiterClient;
 use cluster::client::AdminClient;
 use futures::future::try_join_all;
-use region_api::wire::{ConcertDefinition, TierDefinition};
+use region_api::wire::{ConcertDefinition, DrawDefinition, DrawSettings, TierDefinition};
 use region_api::{ConcertName, Currency, Money, TierName, Timestamp, TypedTime, VenueZone};
+use std::time::{Duration, Instant};
 
 const MINUTE_MS: u64 = 60_000;
 const DAY_MS: u64 = 24 * 60 * MINUTE_MS;
+/// Time for entering the demo draw: enough to open two browsers.
+const DEMO_ENTRY_MS: u64 = 5 * MINUTE_MS;
+/// From its close to the draw: enough to seal a trial's lists, and to save their seals.
+const DEMO_SEAL_MS: u64 = 30_000;
+/// The arbiters refuse a draw until each region has reported that its nodes know draws.
+const DRAW_ACCEPTED_WITHIN: Duration = Duration::from_secs(15);
 
 /// An invented concert.
 struct DemoConcert {
@@ -75,6 +82,18 @@ const OTHERS: [DemoConcert; 3] = [
     },
 ];
 
+/// Tier A is so small that one of two buyers can lose.
+const WITH_DRAW: DemoConcert = DemoConcert {
+    name: "demo-draw",
+    title: "One Night Only",
+    venue: "Cellar Club, Lisbon",
+    time_zone: "Europe/Lisbon",
+    days_ahead: 75,
+    evening: "21:30",
+    currency: "EUR",
+    tiers: [("A", "Front table", 2, 9_000), ("B", "Standing", 100, 4_000)],
+};
+
 /// Creates the demo concerts, unless `demo` exists.
 pub async fn ensure_demo(cluster: &ClusterFile) -> Result<()> {
     if exists(cluster, DEMO.name).await? {
@@ -82,9 +101,43 @@ pub async fn ensure_demo(cluster: &ClusterFile) -> Result<()> {
     }
     let step = output::ProgressStep::begin("demo concerts");
     try_join_all([DEMO].iter().chain(&OTHERS).map(|concert| concert.create(cluster))).await?;
-    let others = OTHERS.len();
+    let mut others = OTHERS.len();
+    match create_draw(cluster).await {
+        Ok(()) => others += 1,
+        Err(error) => output::note(format_args!("{} was not created: {error:#}", WITH_DRAW.name)),
+    }
     step.done(format_args!("demo: 1000 tickets of tier A, 2000 of tier B; {others} more concerts"));
     Ok(())
+}
+
+/// The demo's draw, while buyers can enter it.
+pub(crate) async fn fetch_open_demo_draw(cluster: &ClusterFile) -> Option<DrawSettings> {
+    let (region, name) = (cluster.region(None).ok()?, WITH_DRAW.name.parse().ok()?);
+    fetch_concert(region, &name).await.ok()?.draw.filter(|draw| draw.takes_entries(now()))
+}
+
+async fn create_draw(cluster: &ClusterFile) -> Result<()> {
+    if exists(cluster, WITH_DRAW.name).await? {
+        return Ok(());
+    }
+    let (opens_at, closes_at) = (now(), now().plus_ms(DEMO_ENTRY_MS));
+    let draw = DrawDefinition {
+        entry_closes_at: Some(closes_at),
+        draw_at: Some(closes_at.plus_ms(DEMO_SEAL_MS)),
+        ..DrawDefinition::opening_at(opens_at)
+    };
+    let definition = ConcertDefinition { draw: Some(draw), ..WITH_DRAW.definition(closes_at)? };
+
+    let (name, deadline) =
+        (ConcertName::new(WITH_DRAW.name)?, Instant::now() + DRAW_ACCEPTED_WITHIN);
+    loop {
+        match save_concert(cluster, None, &name, &definition).await {
+            Err(_) if Instant::now() < deadline => {
+                tokio::time::sleep(Duration::from_millis(250)).await
+            }
+            saved => return saved.map(drop),
+        }
+    }
 }
 
 async fn exists(cluster: &ClusterFile, name: &str) -> Result<bool> {
@@ -145,6 +198,7 @@ impl DemoConcert {
             waitlist_factor: None,
             shards: None,
             tiers,
+            draw: None,
             weights: None,
         })
     }

@@ -1,5 +1,6 @@
 //! The settings in which two definitions of a concert differ, for people.
 
+use crate::output::state_text;
 use region_api::Timestamp;
 use region_api::wire::ConcertDefinition;
 use std::time::Duration;
@@ -34,6 +35,8 @@ fn settings(
     time: impl Fn(Timestamp) -> String + Copy,
 ) -> Vec<(String, String)> {
     let yes_or_no = |value| if value { "yes" } else { "no" }.to_owned();
+    let duration = |ms| humantime::format_duration(Duration::from_millis(ms)).to_string();
+    let draw = d.draw.as_ref();
     let of_concert = [
         ("title", format!("\"{}\"", d.title)),
         ("venue", format!("\"{}\"", d.venue)),
@@ -43,7 +46,7 @@ fn settings(
         ("doors_open_at", or_none(d.doors_open_at.map(time))),
         ("sale_opens_at", time(d.sale_opens_at)),
         ("sale_closes_at", or_none(d.sale_closes_at.map(time))),
-        ("hold", humantime::format_duration(Duration::from_millis(d.hold_ms)).to_string()),
+        ("hold", duration(d.hold_ms)),
         ("max_per_order", d.max_per_order.to_string()),
         ("max_per_person", d.max_per_person.to_string()),
         ("max_per_identity", or_none(d.max_per_identity)),
@@ -52,6 +55,13 @@ fn settings(
         ("refundable", yes_or_no(d.refundable)),
         ("waitlist_factor", or_none(d.waitlist_factor)),
         ("shards", or_none(d.shards)),
+        ("draw.name", or_none(draw.and_then(|draw| draw.name.as_ref()))),
+        ("draw.entry_opens_at", or_none(draw.map(|draw| time(draw.entry_opens_at)))),
+        ("draw.entry_closes_at", or_none(draw.and_then(|draw| draw.entry_closes_at).map(time))),
+        ("draw.draw_at", or_none(draw.and_then(|draw| draw.draw_at).map(time))),
+        ("draw.wait", or_none(draw.map(|draw| duration(draw.wait_ms)))),
+        ("draw.per", or_none(draw.map(|draw| state_text(draw.per)))),
+        ("draw.save_card", or_none(draw.map(|draw| yes_or_no(draw.save_card)))),
         ("weights", or_none(d.weights.as_ref().map(|weights| serde_json::json!(weights)))),
     ];
     let of_tiers = d.tiers.iter().flat_map(|tier| {

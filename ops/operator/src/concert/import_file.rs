@@ -14,7 +14,7 @@ use super::limits::FILE_MAX_BYTES;
 use columns::TableHeading;
 use region_api::wire::ConcertDefinition;
 use region_api::{ConcertName, InvalidField, TitleText};
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 use table::ConcertLines;
 pub(crate) use text::decode as decode_text;
 
@@ -59,6 +59,8 @@ pub(super) struct ImportedFile {
     pub(super) warnings: Vec<String>,
     /// Whether it has the column or field `time_zone`. Otherwise its zones are offsets of starts.
     has_zones: bool,
+    /// Concerts with the field `draw`, even if it is null. A table has no column for it.
+    with_draw_field: HashSet<ConcertName>,
     heading: TableHeading,
     /// In the order of `concerts`; empty for JSON.
     lines: Vec<ConcertLines>,
@@ -73,6 +75,19 @@ impl ImportedFile {
             None => FileMistake::in_line(lines.first(), reason),
         };
         mistake.to_string()
+    }
+
+    /// Takes over the stored draws that the file does not mention, and returns their number.
+    pub(super) fn keep_draws(&mut self, stored: &StoredDefinitions) -> usize {
+        let mut count = 0;
+        for new in &mut self.concerts {
+            let name = new.concert.as_ref().filter(|name| !self.with_draw_field.contains(*name));
+            if let Some(draw) = name.and_then(|name| stored.get(name)?.draw.clone()) {
+                new.draw = Some(draw);
+                count += 1;
+            }
+        }
+        count
     }
 
     /// Takes over the stored definitions that release 76d8c98 made of the same file, and returns

@@ -9,7 +9,7 @@ use cluster::arbiter_client::ArbiterClient;
 use cluster::{ClusterFile, RegionAccess, client};
 use quota_protocol::ConcertId;
 use region_api::venue_zone::venue_time_text;
-use region_api::wire::{Concert, ConcertList, ConcertState};
+use region_api::wire::{Concert, ConcertList, ConcertState, DrawSettings};
 use region_api::{RegionName, Timestamp, VenueZone};
 use serde::Serialize;
 use serde_json::json;
@@ -54,6 +54,8 @@ struct ListedConcert {
     sale_opens_at: Timestamp,
     starts_at: Option<Timestamp>,
     time_zone: Option<VenueZone>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    draw: Option<DrawSettings>,
 }
 
 /// Runs the command.
@@ -79,21 +81,7 @@ pub async fn run(context: &CommandContext, cluster: &ClusterFile, args: ListArgs
     if context.json {
         return output::json(&json!({"concerts": concerts, "next": next}));
     }
-    let mut table = output::table(&["concert", "state", "sale opens", "starts", "title", "venue"]);
-    for ListedConcert { concert, state, title, venue, sale_opens_at, starts_at, time_zone } in
-        concerts
-    {
-        let to_the_minute = |at| venue_time_text(time_zone.as_ref(), at);
-        let starts = starts_at.map_or("-".to_owned(), to_the_minute);
-        table.add_row([
-            concert,
-            state_text(state),
-            to_the_minute(sale_opens_at),
-            starts,
-            title,
-            venue,
-        ]);
-    }
+    let table = table_of(concerts);
     match table.is_empty() {
         true => output::line("no concerts found"),
         false => output::line(table),
@@ -102,6 +90,29 @@ pub async fn run(context: &CommandContext, cluster: &ClusterFile, args: ListArgs
         output::note(format_args!("There are more: add `--after {next}`, or `--all`."));
     }
     Ok(())
+}
+
+/// Has a column for draws only if a concert has one.
+fn table_of(concerts: Vec<ListedConcert>) -> output::TextTable {
+    let headings = ["concert", "state", "sale opens", "starts", "title", "venue", "draw"];
+    let has_draws = concerts.iter().any(|listed| listed.draw.is_some());
+    let columns = headings.len() - usize::from(!has_draws);
+    let mut table = output::table(&headings[..columns]);
+    for listed in concerts {
+        let to_the_minute = |at| venue_time_text(listed.time_zone.as_ref(), at);
+        let draw = listed.draw.map(|it| format!("{} at {}", it.name, to_the_minute(it.draw_at)));
+        let cells = [
+            listed.concert,
+            state_text(listed.state),
+            to_the_minute(listed.sale_opens_at),
+            listed.starts_at.map_or("-".to_owned(), to_the_minute),
+            listed.title,
+            listed.venue,
+            draw.unwrap_or("-".to_owned()),
+        ];
+        table.add_row(&cells[..columns]);
+    }
+    table
 }
 
 /// Reads pages of the arbiters' list until there are `count` concerts or no more.
@@ -132,6 +143,12 @@ async fn list_at_arbiters(
     let listed = |order: ConcertOrder| ListedConcert {
         concert: order.concert.to_string(),
         state: order.phase(now),
+        draw: order
+            .concert
+            .as_str()
+            .parse()
+            .ok()
+            .and_then(|it| order.definition.draw_settings(&it)),
         title: order.definition.title,
         venue: order.definition.venue,
         sale_opens_at: order.definition.sale_opens_at,
@@ -188,6 +205,7 @@ async fn list_standalone(
         sale_opens_at: concert.sale_opens_at,
         starts_at: concert.starts_at,
         time_zone: concert.time_zone,
+        draw: concert.draw,
     };
     let concerts = fetch_of_region(region, &query.search).await?;
     let mut all: Vec<ListedConcert> = concerts.into_iter().map(listed).collect();

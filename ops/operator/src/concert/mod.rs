@@ -11,6 +11,7 @@ mod command;
 mod dates;
 mod demo;
 mod differences;
+mod draw_flags;
 pub mod import;
 pub mod import_file;
 mod limits;
@@ -20,3 +21,4 @@ mod value_parsers;
 
 pub use command::{ConcertArgs, run};
 pub use demo::ensure_demo;
+pub(crate) use demo::fetch_open_demo_draw;

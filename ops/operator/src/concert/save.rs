@@ -84,6 +84,7 @@ fn matches_definition(shown: &Concert, definition: &ConcertDefinition) -> bool {
         && (shown.max_per_order, shown.max_per_person)
             == (definition.max_per_order, definition.max_per_person)
         && shown.max_per_identity == definition.max_per_identity
+        && shown.draw == definition.draw_settings(&shown.concert)
         && shown.tiers.len() == definition.tiers.len()
         && shown.tiers.iter().zip(&definition.tiers).all(tier)
 }

@@ -2,8 +2,9 @@
 
 use crate::clock::now;
 use anyhow::{Result, anyhow};
-use region_api::wire::TierDefinition;
-use region_api::{Money, TierName, TypedTime};
+use region_api::wire::{DrawPer, TierDefinition};
+use region_api::{Money, TierName, Timestamp, TypedTime};
+use std::sync::LazyLock;
 
 /// Parses a tier such as `A=1000@120.00EUR`, or `A=1000@12000EUR` in minor units.
 pub(super) fn parse_tier(text: &str) -> Result<TierDefinition> {
@@ -20,10 +21,17 @@ pub(super) fn parse_duration_ms(text: &str) -> Result<u64> {
     Ok(u64::try_from(humantime::parse_duration(text)?.as_millis())?)
 }
 
-/// Parses `now` or a time.
+/// Parses the unit that gets one number in a draw.
+pub(super) fn parse_draw_per(text: &str) -> Result<DrawPer> {
+    let word = text.trim().to_ascii_lowercase();
+    serde_json::from_value(word.into()).map_err(|_| anyhow!("must be user, identity or card"))
+}
+
+/// Parses `now` or a time. Every `now` of a command is the same instant.
 pub(super) fn parse_time(text: &str) -> Result<TypedTime> {
+    static NOW: LazyLock<Timestamp> = LazyLock::new(now);
     if text.trim().eq_ignore_ascii_case("now") {
-        return Ok(TypedTime::Instant(now()));
+        return Ok(TypedTime::Instant(*NOW));
     }
     Ok(text.parse()?)
 }

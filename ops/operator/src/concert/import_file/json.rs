@@ -11,6 +11,7 @@ use std::collections::HashSet;
 
 const TIME_FIELDS: [&str; 5] =
     ["starts_at", "ends_at", "doors_open_at", "sale_opens_at", "sale_closes_at"];
+const DRAW_TIME_FIELDS: [&str; 3] = ["entry_opens_at", "entry_closes_at", "draw_at"];
 
 pub(super) fn read(text: &str) -> Result<ImportedFile, Vec<FileMistake>> {
     let concerts: Vec<Value> = serde_json::from_str(text).map_err(|error| {
@@ -19,8 +20,12 @@ pub(super) fn read(text: &str) -> Result<ImportedFile, Vec<FileMistake>> {
     let (mut file, mut mistakes, mut names) = (ImportedFile::default(), Vec::new(), HashSet::new());
     for (fields, number) in concerts.into_iter().zip(1..) {
         file.has_zones |= !fields["time_zone"].is_null();
+        let has_draw_field = fields.get("draw").is_some();
         match read_concert(fields, &mut names) {
-            Ok(definition) => file.concerts.push(definition),
+            Ok(definition) => {
+                file.with_draw_field.extend(definition.concert.clone().filter(|_| has_draw_field));
+                file.concerts.push(definition);
+            }
             Err(error) => {
                 mistakes.push(FileMistake::new(format!("concert {number}"), format!("{error:#}")))
             }
@@ -71,6 +76,12 @@ fn resolve_times(fields: &mut Value) -> Result<()> {
         if field == "starts_at" && fields["time_zone"].is_null() {
             fields["time_zone"] = json!(time.offset_zone());
         }
+    }
+    for field in DRAW_TIME_FIELDS {
+        let Some(text) = fields["draw"][field].as_str() else { continue };
+        let place = || format!("draw.{field}");
+        let time = text.parse::<TypedTime>().with_context(place)?;
+        fields["draw"][field] = json!(time.instant(zone.as_ref()).with_context(place)?);
     }
     Ok(())
 }

@@ -257,6 +257,7 @@ impl ConcertReader<'_> {
                 .iter()
                 .map(|row| RowReader { heading, row }.tier())
                 .collect::<Result<_, _>>()?,
+            draw: None,
             weights: None,
         };
         let checked = definition.check().and_then(|()| check_sale_ends_first(&definition));

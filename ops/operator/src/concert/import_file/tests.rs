@@ -240,3 +240,25 @@ proptest! {
         }
     }
 }
+
+#[test]
+fn a_stored_draw_stays_unless_the_file_has_the_field() {
+    let with = |field: &str| {
+        let text = format!(
+            r#"[{{"concert": "may", "title": "May", "time_zone": "Asia/Seoul", {field}
+            "sale_opens_at": "2031-03-07 10:00", "tiers": [{{"tier": "A", "title": "", "total": 5,
+            "price": {{"amount": 900, "currency": "EUR"}}}}]}}]"#
+        );
+        read(text.as_bytes()).unwrap()
+    };
+    let old = with(r#""draw": {"entry_opens_at": "2031-03-01 09:00"},"#).concerts.remove(0);
+    let opens_at = old.draw.as_ref().unwrap().entry_opens_at;
+    assert_eq!(opens_at, "2031-03-01T00:00:00Z".parse().unwrap());
+    let stored = StoredDefinitions::from([("may".parse().unwrap(), old.clone())]);
+
+    let table = "concert,title,sale_opens_at,tier,total,currency,price\n\
+                 may,May,2031-03-07T10:00+09:00,A,5,EUR,9.00";
+    let files = [read(table.as_bytes()).unwrap(), with(""), with(r#""draw": null,"#)];
+    let draws = files.map(|mut file| (file.keep_draws(&stored), file.concerts.remove(0).draw));
+    assert_eq!(draws, [(1, old.draw.clone()), (1, old.draw), (0, None)]);
+}
