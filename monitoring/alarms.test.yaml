@@ -322,3 +322,77 @@ tests:
         exp_alerts:
           - exp_labels: { instance: a, file: east.pem, severity: warning }
             exp_annotations: { summary: A certificate of a expires within 30 days }
+
+  - name: A draw waits for a seal, the beacon or a list
+    interval: 15s
+    input_series:
+      - series: boxoffice_draw_overdue_seconds{region="east", draw="tour", part="seal"}
+        values: 0 0 5+15x8
+      - series: boxoffice_draw_overdue_seconds{region="west", draw="tour", part="beacon"}
+        values: 0 3 18+15x8
+      - series: boxoffice_draw_overdue_seconds{region="south", draw="tour", part="lists"}
+        values: 0 3 18+15x8
+    alert_rule_test:
+      - alertname: BoxofficeDrawNotSealed
+        eval_time: 15s
+      - alertname: BoxofficeDrawNotSealed
+        eval_time: 30s
+        exp_alerts:
+          - exp_labels: { region: east, draw: tour, severity: critical }
+            exp_annotations: { summary: The list of east for the draw tour is not sealed }
+      - alertname: BoxofficeDrawBeaconLate
+        eval_time: 30s
+      - alertname: BoxofficeDrawBeaconLate
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: { region: west, draw: tour, severity: critical }
+            exp_annotations: { summary: The draw tour waits for its beacon in west }
+      - alertname: BoxofficeDrawListAwaited
+        eval_time: 30s
+      - alertname: BoxofficeDrawListAwaited
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: { region: south, draw: tour, severity: critical }
+            exp_annotations: { summary: The draw tour waits for a list in south }
+
+  - name: The result of a draw is not as it should be
+    interval: 15s
+    input_series:
+      - series: boxoffice_draw_winners_fingerprint{region="east", draw="tour"}
+        values: 42304413132849+0x9
+      - series: boxoffice_draw_winners_fingerprint{region="west", draw="tour"}
+        values: 42304413132850+0x9
+      - series: boxoffice_draw_winners_fingerprint{region="east", draw="fair"}
+        values: 7+0x9
+      - series: boxoffice_draw_winners_fingerprint{region="west", draw="fair"}
+        values: 7+0x9
+      - series: boxoffice_draw_waiting_winners{region="east", draw="tour"}
+        values: 900 40 0+0x7
+      - series: boxoffice_draw_waiting_winners{region="west", draw="tour"}
+        values: 900+0x9
+      - series: boxoffice_draw_missing_lists{region="east", draw="tour"}
+        values: 0+0x9
+      - series: boxoffice_draw_sealed_late{region="east", draw="tour"}
+        values: 0+0x9
+      - series: boxoffice_draw_missing_lists{region="west", draw="tour"}
+        values: 1+0x9
+      - series: boxoffice_draw_sealed_late{region="west", draw="tour"}
+        values: 0+0x9
+    alert_rule_test:
+      - alertname: BoxofficeDrawWinnersDiffer
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: { draw: tour, severity: critical }
+            exp_annotations: { summary: Regions have different winners in the draw tour }
+      - alertname: BoxofficeDrawWinnersWait
+        eval_time: 30s
+      - alertname: BoxofficeDrawWinnersWait
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: { region: west, draw: tour, severity: critical }
+            exp_annotations: { summary: Winners of the draw tour wait for tickets in west }
+      - alertname: BoxofficeDrawUnproven
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: { region: west, draw: tour, severity: warning }
+            exp_annotations: { summary: "In west, the draw tour had a late or missing list" }

@@ -25,7 +25,7 @@ groups:
           summary: A failure in {{ $labels.region }} could lose data, see {{ $labels.setting }}
 
       # A queue entry counts until it is decided. While tickets are available, that takes seconds.
-      # A paused sale has no available tickets.
+      # A sale has no available tickets during a pause or a draw.
       - alert: BoxofficeQueueStalled
         expr: |
           count by (region) (
@@ -151,6 +151,48 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: No tickets can move to or from {{ $labels.region }}
+
+      # A draw takes only minutes, so these alarms do not wait. The seal is due after half of the
+      # time between the close of the entry and the beacon's round.
+      - alert: BoxofficeDrawNotSealed
+        expr: max by (region, draw) (boxoffice_draw_overdue_seconds{part="seal"}) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: The list of {{ $labels.region }} for the draw {{ $labels.draw }} is not sealed
+
+      - alert: BoxofficeDrawBeaconLate
+        expr: max by (region, draw) (boxoffice_draw_overdue_seconds{part="beacon"}) > 20
+        labels: { severity: critical }
+        annotations:
+          summary: The draw {{ $labels.draw }} waits for its beacon in {{ $labels.region }}
+
+      - alert: BoxofficeDrawListAwaited
+        expr: max by (region, draw) (boxoffice_draw_overdue_seconds{part="lists"}) > 20
+        labels: { severity: critical }
+        annotations:
+          summary: The draw {{ $labels.draw }} waits for a list in {{ $labels.region }}
+
+      - alert: BoxofficeDrawWinnersDiffer
+        expr: |
+          max by (draw) (boxoffice_draw_winners_fingerprint)
+          != min by (draw) (boxoffice_draw_winners_fingerprint)
+        labels: { severity: critical }
+        annotations:
+          summary: Regions have different winners in the draw {{ $labels.draw }}
+
+      - alert: BoxofficeDrawWinnersWait
+        expr: max by (region, draw) (boxoffice_draw_waiting_winners) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: Winners of the draw {{ $labels.draw }} wait for tickets in {{ $labels.region }}
+
+      - alert: BoxofficeDrawUnproven
+        expr: |
+          max by (region, draw) (boxoffice_draw_missing_lists + boxoffice_draw_sealed_late) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: In {{ $labels.region }}, the draw {{ $labels.draw }} had a late or missing list
 
       # The daily renewal begins 60 days before the end.
       - alert: BoxofficeCertificateExpires

@@ -80,6 +80,14 @@ const GAUGES: &[(&str, &str)] = &[
     ("boxoffice_quota_halted", "1 if the region's database seems to be an older copy."),
     ("boxoffice_quota_epoch", "Number of the region's registration with the arbiters."),
     ("boxoffice_quota_autonomy_seconds", "Time for which holds are made without the arbiters."),
+    // Region nodes: draws
+    ("boxoffice_draw_step", "Step of a draw: 1 open, 2 closed, 3 sealed, 4 drawn, 5 done."),
+    ("boxoffice_draw_entries", "Entries of a draw that this region has stored."),
+    ("boxoffice_draw_overdue_seconds", "Delay of a draw's seal, beacon or lists, by part."),
+    ("boxoffice_draw_sealed_late", "1 if this region sealed its list after the beacon's round."),
+    ("boxoffice_draw_missing_lists", "Lists without which this region computed the winners."),
+    ("boxoffice_draw_winners_fingerprint", "First 48 bits of the winners' root, as a number."),
+    ("boxoffice_draw_waiting_winners", "Winners without tickets on hold; 0 during a pause."),
     // Arbiters
     ("boxoffice_arbiter_is_leader", "1 at the leader."),
     ("boxoffice_arbiter_leader_known", "1 if the arbiter knows a leader."),

@@ -74,6 +74,39 @@ pub const OVERVIEW_SHARED_TIME: Duration = Duration::from_millis(500);
 /// Moves of tickets in the overview.
 pub const LISTED_FLOWS_MAX: usize = 5;
 
+/// Draws in the overview. Each has a row for every region.
+pub const LISTED_DRAWS_MAX: usize = 5;
+
+/// How long before its entry and after its time a draw is shown among all sales.
+pub const DRAW_SHOWN_MS: u64 = 86_400_000;
+
+/// Delay of a round after which the console raises an alarm: three periods of the beacon.
+pub const BEACON_LATE_MS: u64 = 10_000;
+
+/// How long winners may wait for tickets without an alarm. Moving them takes seconds.
+pub const WINNERS_WAITING_MS: u64 = 60_000;
+
+/// Shortest entry, time for the seals and wait for lists that the readiness list accepts. Sealing
+/// a million entries or a failover may take as long.
+pub const DRAW_STEP_MS_MIN: u64 = 60_000;
+
+/// After an entry of this length, few winners have their page open.
+pub const BALLOT_ENTRY_MS: u64 = 86_400_000;
+
+/// Shortest hold that the readiness list accepts for them: time to notice a mail.
+pub const BALLOT_HOLD_MS_MIN: u64 = 3_600_000;
+
+/// Time after an election until all nodes have sent vitals: one wait at the former leader, and the
+/// pause before a repetition.
+pub const NODES_FIND_LEADER_MS: u64 = arbiter_api::limits::VITALS_WAIT_MS + 1_000;
+
+/// How long the first draw waits for servers to show their support: longer than that time, and
+/// well below the timeout of `ops`.
+pub const DRAW_SUPPORT_WAIT: Duration = Duration::from_secs(4);
+
+/// Interval between two looks during that wait.
+pub const DRAW_SUPPORT_POLL: Duration = Duration::from_millis(100);
+
 /// How long a node's vitals count. Three may be lost.
 pub const VITALS_VALID: Duration = Duration::from_millis(4 * arbiter_api::limits::VITALS_WAIT_MS);
 

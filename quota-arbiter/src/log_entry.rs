@@ -24,7 +24,10 @@ use crate::limits::{COMMANDS_PER_ENTRY_MAX, ENTRY_SIZE_MAX_BYTES};
 use crate::store::DiskId;
 
 /// The latest version that this program writes and reads.
-pub const VERSION: u32 = 2;
+pub const VERSION: u32 = 3;
+
+/// The first version of entries and snapshots, and the first format of definitions, with draws.
+pub const DRAW_VERSION: u32 = 3;
 
 /// A log entry.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -81,7 +84,9 @@ impl OperatorRequest {
             OperatorCommand::ImportConcerts { definitions, replaces } => {
                 definitions.iter().chain(replaces).map(format).max().unwrap_or(1)
             }
-            OperatorCommand::CorrectCurrencies { .. } => 2,
+            OperatorCommand::CorrectCurrencies { replaces, definition, .. } => {
+                format(replaces).max(format(definition)).max(2)
+            }
             _ => 1,
         }
     }
@@ -298,8 +303,8 @@ impl LogEntry {
     /// An entry in the earliest version that can hold it, for arbiters that are not upgraded yet.
     pub fn new(proposed_at_ms: u64, work: EntryPayload) -> Self {
         let version = match &work {
-            EntryPayload::KeepBackupRegions {} => VERSION,
-            EntryPayload::Request(request) if request.definition_format() > 1 => VERSION,
+            EntryPayload::KeepBackupRegions {} => 2,
+            EntryPayload::Request(request) => request.definition_format(),
             _ => 1,
         };
         Self { version, proposed_at_ms, work }

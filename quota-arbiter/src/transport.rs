@@ -21,7 +21,7 @@ use crate::{
         PEER_BATCH_MAX_BYTES, PEER_BYTES_PER_MS, PEER_QUEUE_MAX, PEER_RETRY_PAUSE,
         PEER_SNAPSHOT_TIMEOUT, PEER_TIMEOUT,
     },
-    log_entry::MemberAddress,
+    log_entry::{self, MemberAddress},
     node::{MessageSender, NodeHandle},
     raft::Message,
     tls::TlsIdentity,
@@ -31,6 +31,8 @@ use crate::{
 pub const FROM_DISK: &str = "x-boxoffice-from-disk";
 /// Header with the [`DiskId`] of the receiver, if the sender knows one.
 pub const TO_DISK: &str = "x-boxoffice-to-disk";
+/// Header with the latest version of log entries that the sender reads. Absent before version 3.
+pub const LOG_VERSION: &str = "x-boxoffice-log-version";
 
 /// Contents of a queue.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -241,6 +243,7 @@ impl QueueSender {
         let for_size = Duration::from_millis(batch.len() as u64 / PEER_BYTES_PER_MS);
         let request =
             client.post(&self.url).timeout(self.queue.kind.timeout() + for_size).body(batch);
+        let request = request.header(LOG_VERSION, log_entry::VERSION);
         let mut request = request.header(FROM_DISK, node.disk.to_string());
         if let Some(disk) = node.member_disks.get(&self.id) {
             request = request.header(TO_DISK, disk.to_string());

@@ -1,4 +1,4 @@
-//! Metrics of HTTP requests and of concerts.
+//! Metrics of HTTP requests, concerts and draws.
 //!
 //! Joins and polls are counted without the recorder, whose histograms keep every sample with its
 //! time until the next upkeep. Here a request adds to three numbers of its own thread.
@@ -9,13 +9,15 @@ use arbiter_api::vitals::SettingFinding;
 use common::metrics::{LATENCY_BUCKETS_S, histogram_help};
 use inventory::catalog::concert_view::ConcertView;
 use metrics::{Counter, Gauge, counter, gauge};
-use region_api::ConcertName;
+use region_api::draw::time_of_round;
+use region_api::wire::{DrawState, DrawStatus};
+use region_api::{ConcertName, Timestamp};
 use std::sync::atomic::Ordering::Relaxed;
 use std::sync::atomic::{AtomicU64, AtomicUsize};
 use std::time::{Duration, Instant};
 use store::concerts::snapshot::TierStock;
 
-use crate::limits::REQUEST_COUNT_SHARDS;
+use crate::limits::{DRAW_METRICS_KEPT_MS, REQUEST_COUNT_SHARDS};
 
 const DURATION: &str = "boxoffice_http_request_duration_seconds";
 const STATUS_CLASSES: [&str; 5] = ["1xx", "2xx", "3xx", "4xx", "5xx"];
@@ -158,19 +160,93 @@ pub fn record_concert(concert: &ConcertName, view: &ConcertView) {
     gauge!("boxoffice_queue_waiting_reservations", &labels).set(waiting as f64);
     gauge!("boxoffice_queue_estimated_wait_seconds", &labels).set(wait_s);
     gauge!("boxoffice_waitlist_reservations", &labels).set(snapshot.waitlist.count as f64);
-    // While the sale is paused, nobody can get a hold.
-    let available =
-        if view.parts().concert.sale_paused { 0 } else { tickets(TierStock::available) };
+    // During a pause or a draw, nobody in the queue can get a hold.
+    let is_held_back = view.parts().concert.sale_paused || view.parts().concert.awaits_draw();
+    let available = if is_held_back { 0 } else { tickets(TierStock::available) };
     gauge!("boxoffice_tickets_available", &labels).set(available as f64);
     counter!("boxoffice_tickets_held_total", &labels).absolute(tickets(|tier| tier.held_in));
     counter!("boxoffice_tickets_sold_total", &labels)
         .absolute(tickets(|tier| tier.sold + tier.sales_to_roll_up));
 }
 
+/// Sets the metrics of a draw whose entry has opened.
+pub(crate) fn record_draw(draw: &DrawStatus) {
+    let kept_until = draw.settings.draw_at.plus_ms(DRAW_METRICS_KEPT_MS);
+    if draw.state == DrawState::Done && draw.as_of > kept_until {
+        return;
+    }
+    let labels = [("draw", draw.draw.to_string())];
+    let is_late = draw.seals.iter().any(|seal| seal.region == draw.region && seal.late);
+    let waiting = if draw.paused { 0 } else { draw.winners_waiting };
+    gauge!("boxoffice_draw_step", &labels).set(draw.state as u8);
+    gauge!("boxoffice_draw_entries", &labels).set(draw.entries as f64);
+    gauge!("boxoffice_draw_sealed_late", &labels).set(u8::from(is_late));
+    gauge!("boxoffice_draw_missing_lists", &labels).set(draw.missing.len() as f64);
+    gauge!("boxoffice_draw_waiting_winners", &labels).set(waiting as f64);
+
+    // A sample holds 48 bits exactly.
+    let digits = draw.winners.as_ref().and_then(|winners| winners.root.get(..12));
+    if let Some(fingerprint) = digits.and_then(|digits| u64::from_str_radix(digits, 16).ok()) {
+        gauge!("boxoffice_draw_winners_fingerprint", &labels).set(fingerprint as f64);
+    }
+
+    // The seal is due after half of the time between the close and the round.
+    let round_at = time_of_round(draw.round);
+    let seal_at = Timestamp::from_ms(draw.settings.entry_closes_at.ms().midpoint(round_at.ms()));
+    let (is_sealed, has_beacon) = (draw.state == DrawState::Sealed, draw.beacon.is_some());
+    for (part, is_awaited, due_at) in [
+        ("seal", draw.state < DrawState::Sealed, seal_at),
+        ("beacon", is_sealed && !has_beacon, round_at),
+        ("lists", is_sealed && has_beacon && !draw.paused, round_at),
+    ] {
+        let overdue_ms = if is_awaited { draw.as_of.ms().saturating_sub(due_at.ms()) } else { 0 };
+        gauge!("boxoffice_draw_overdue_seconds", "draw" => draw.draw.to_string(), "part" => part)
+            .set(overdue_ms as f64 / 1_000.0);
+    }
+}
+
+/// A draw in this state, some seconds after its close. Its round is published after 120 s.
+#[cfg(test)]
+pub(crate) fn sample_draw(state: &str, after_close_s: u64) -> DrawStatus {
+    let closes_at = time_of_round(1_000);
+    let settings = serde_json::json!({
+        "name": "tour", "entry_opens_at": time_of_round(1), "entry_closes_at": closes_at,
+        "draw_at": time_of_round(1_040), "wait_ms": 120_000, "per": "user", "save_card": false,
+    });
+    let draw = serde_json::json!({
+        "draw": "tour", "state": state, "settings": settings, "concerts": ["tour"], "terms": "",
+        "round": 1_040, "paused": false, "entries": 7, "seals": [], "missing": [],
+        "winners_waiting": 0, "region": "east", "as_of": closes_at.plus_ms(after_close_s * 1_000),
+    });
+    serde_json::from_value(draw).unwrap()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
     use http::StatusCode;
+
+    #[test]
+    fn only_the_part_that_a_draw_waits_for_is_overdue() {
+        let overdue = |draw: DrawStatus| {
+            let text = render_once(|| record_draw(&draw));
+            let lines = text.lines().filter(|it| it.starts_with("boxoffice_draw_overdue"));
+            let parts =
+                lines.filter(|it| !it.ends_with(" 0")).flat_map(|it| it.split_once("part="));
+            parts.map(|(_, part)| part.to_owned()).collect::<String>()
+        };
+        let with_beacon = DrawStatus { beacon: Some("b7".into()), ..sample_draw("sealed", 150) };
+        assert_eq!(overdue(sample_draw("closed", 60)), "");
+        assert_eq!(overdue(sample_draw("closed", 70)), r#""seal"} 10"#);
+        assert_eq!(overdue(sample_draw("sealed", 150)), r#""beacon"} 30"#);
+        assert_eq!(overdue(with_beacon.clone()), r#""lists"} 30"#);
+        assert_eq!(overdue(DrawStatus { paused: true, ..with_beacon }), "");
+        assert_eq!(overdue(sample_draw("drawn", 150)), "");
+
+        let step = |after_s| render_once(|| record_draw(&sample_draw("done", after_s)));
+        assert!(step(900).contains(r#"_draw_step{draw="tour"} 5"#));
+        assert!(!step(90_000).contains("tour"));
+    }
 
     #[test]
     fn requests_of_all_threads_are_rendered_as_one_cumulative_histogram() {

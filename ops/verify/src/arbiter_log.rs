@@ -19,7 +19,7 @@ use std::collections::{BTreeMap, HashSet};
 /// Index of the state that every new cluster starts with.
 pub const INITIAL_INDEX: u64 = 1;
 /// Latest supported format of snapshots.
-const SNAPSHOT_VERSION: u64 = 2;
+const SNAPSHOT_VERSION: u64 = 3;
 
 /// Log of one arbiter.
 #[derive(Debug, Clone)]

@@ -236,12 +236,14 @@ impl LogReplay {
         let Some(definition) = self.concerts.get_mut(concert) else { return };
         let (opens_at, now) = (definition.sale_opens_at, Timestamp::from_ms(at_ms));
         let ends_at = closes_at.or(definition.sale_ends_at());
+        let sale_closes_at = closes_at.or(definition.sale_closes_at);
         if !self.cancelled.contains(concert)
             && !self.settled.contains(concert)
             && ReopenRequest::check_closing_time(ends_at, opens_at, now).is_ok()
+            && (ConcertDefinition { sale_closes_at, ..definition.clone() }).check_draw().is_ok()
         {
             self.settling.remove(concert);
-            definition.sale_closes_at = closes_at.or(definition.sale_closes_at);
+            definition.sale_closes_at = sale_closes_at;
         }
     }
 

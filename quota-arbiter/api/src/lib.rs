@@ -10,6 +10,7 @@ pub mod checks;
 pub mod cluster;
 pub mod concert_import;
 pub mod concerts;
+pub mod draws;
 pub mod limits;
 pub mod meta;
 pub mod order_search;

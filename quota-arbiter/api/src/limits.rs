@@ -33,6 +33,9 @@ pub const VITALS_WAIT_MS: u64 = 2_000;
 /// Queues in a node's vitals. The console shows only the busiest concerts.
 pub const REPORTED_QUEUES_MAX: usize = 50;
 
+/// Draws in a node's vitals: about 40 kB. Those without an end come first.
+pub const REPORTED_DRAWS_MAX: usize = 100;
+
 /// Regions in the plan of an opening: as many as an edge serves.
 pub const PLANNED_REGIONS_MAX: usize = 64;
 

@@ -8,7 +8,7 @@ use quota_protocol::{ConcertId, RegionId};
 use region_api::Timestamp;
 use serde::{Deserialize, Serialize};
 
-use crate::{meta::ReplyMeta, quota::TicketPlace};
+use crate::{draws::DrawFigures, meta::ReplyMeta, quota::TicketPlace};
 
 /// The sale in all regions: of all concerts on sale, or of one concert in any state.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -48,6 +48,10 @@ pub struct SalesOverview {
     pub concerts: Vec<ConcertFigures>,
     /// The next concert to go on sale, among those whose tickets are distributed already.
     pub next_opening: Option<NextOpening>,
+    /// The draws of these concerts, and those whose entry is open before their sale. The earliest
+    /// unfinished one comes first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub draws: Vec<DrawFigures>,
 }
 
 /// The answer to "is anything moving?".

@@ -1,5 +1,6 @@
 //! `POST /v1/regions/{region}/vitals`: each node tells the leader how it is, for the console, and
-//! waits for operators' questions. Nothing here decides what may be sold.
+//! waits for operators' questions. Nothing here decides what may be sold; the leader only learns
+//! from it when a concert with a draw may change again.
 //!
 //! This is not part of the heartbeat, because only one node of a region sends that, and only while
 //! the region's database answers.
@@ -9,7 +10,8 @@ use region_api::{InvalidField, Timestamp, body::Checked};
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    limits::{REPORTED_QUEUES_MAX, TEXT_MAX_CHARS},
+    draws::{BeaconVitals, DrawVitals},
+    limits::{REPORTED_DRAWS_MAX, REPORTED_QUEUES_MAX, TEXT_MAX_CHARS},
     order_search::{OrderAnswer, OrderQuestion},
 };
 
@@ -52,6 +54,16 @@ pub struct NodeVitals {
     pub certificate_expires_at: Option<Timestamp>,
     /// `None` from a node of release 76d8c98.
     pub capacity: Option<NodeCapacity>,
+    /// The region's draws from the opening of their entry to the end of their sales, at most
+    /// [`REPORTED_DRAWS_MAX`]. Only the coordinator reports them.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub draws: Vec<DrawVitals>,
+    /// Set if that list is full: all draws with an earlier `draw_at` are done.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub draws_done_before: Option<Timestamp>,
+    /// `None` from a node that knows no draws.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub beacon: Option<BeaconVitals>,
 }
 
 /// The resources of a node, for the comparison with a [plan](crate::plans).
@@ -193,6 +205,9 @@ pub struct VitalsReply {
     /// An operator looks at a readiness list: call the provider if there was no call lately.
     #[serde(default)]
     pub check_provider: bool,
+    /// One of those lists is about a draw: ask the beacon if the node has not done so lately.
+    #[serde(default)]
+    pub check_beacon: bool,
     /// Characters of the concerts on those lists: look them up in the fonts.
     #[serde(default)]
     pub characters_to_print: String,
@@ -212,6 +227,10 @@ impl Checked for VitalsBody {
         if self.vitals.queues.len() > REPORTED_QUEUES_MAX {
             let message = format!("at most {REPORTED_QUEUES_MAX}");
             return Err(InvalidField::new("vitals.queues", message));
+        }
+        if self.vitals.draws.len() > REPORTED_DRAWS_MAX {
+            let message = format!("at most {REPORTED_DRAWS_MAX}");
+            return Err(InvalidField::new("vitals.draws", message));
         }
         Ok(())
     }

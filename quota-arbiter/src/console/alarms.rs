@@ -6,6 +6,7 @@ use arbiter_api::{overview::ConsoleAlarm, vitals::RegionFault};
 use quota_protocol::{RegionId, issuer::RegionState};
 
 use super::{
+    draw_alarms::draw_alarms,
     layout::{duration_text, grouped, list_text, rate_text},
     sale_facts::{RegionFacts, SaleFacts},
 };
@@ -34,6 +35,7 @@ pub(crate) fn alarms(facts: &SaleFacts) -> Vec<ConsoleAlarm> {
     alarms.extend(region_faults(facts));
     alarms.extend(unsafe_settings(facts));
     alarms.extend(silent_regions(facts));
+    alarms.extend(draw_alarms(facts));
     alarms.extend(refused_joins(facts));
     alarms.extend(draining_regions(facts));
     alarms.extend(name_or_placeholder(&facts.paused).map(|name| ConsoleAlarm {
@@ -162,7 +164,7 @@ fn refused_joins(facts: &SaleFacts) -> Option<ConsoleAlarm> {
 
 fn stalled_sales(facts: &SaleFacts) -> Option<ConsoleAlarm> {
     let stalled_ms = facts.stalled_ms()?;
-    let meaning = if facts.paused.is_empty() {
+    let meaning = if facts.paused.is_empty() && facts.running_draws().next().is_none() {
         format!(
             "{} buyers wait, {} tickets are free, and {} are on hold.",
             grouped(facts.waiting()),
@@ -171,7 +173,8 @@ fn stalled_sales(facts: &SaleFacts) -> Option<ConsoleAlarm> {
         )
     } else {
         let waiting = grouped(facts.waiting_for_active_sales());
-        format!("{waiting} buyers wait for concerts that are not paused.")
+        let or_drawn = facts.running_draws().next().map_or("", |_| " or in a draw");
+        format!("{waiting} buyers wait for concerts that are not paused{or_drawn}.")
     };
     Some(ConsoleAlarm {
         is_urgent: true,

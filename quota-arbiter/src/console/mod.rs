@@ -3,6 +3,9 @@
 
 mod alarms;
 pub(crate) mod charts;
+mod draw_alarms;
+mod draw_checks;
+pub(crate) mod draw_facts;
 mod font_check;
 mod inbox;
 pub(crate) mod layout;

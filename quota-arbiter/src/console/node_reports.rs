@@ -6,15 +6,21 @@ use std::{
     time::Instant,
 };
 
-use arbiter_api::vitals::{NodeVitals, QueueVitals, RegionFault, SettingFinding};
+use arbiter_api::{
+    draws::DrawVitals,
+    vitals::{NodeVitals, QueueVitals, RegionFault, SettingFinding},
+};
 use common::http::Refusal;
 use parking_lot::Mutex;
 use quota_protocol::{ConcertId, RegionId};
-use region_api::Code;
+use region_api::{
+    Code,
+    wire::{DrawSettings, DrawState},
+};
 
 use crate::{
     limits::{NODES_PER_REGION_MAX, VITALS_VALID},
-    log_entry::OperatorCommand,
+    log_entry::{DRAW_VERSION, OperatorCommand},
 };
 
 /// Vitals by node, with the time of their arrival.
@@ -86,11 +92,14 @@ impl super::ConsoleInbox {
         let is_older = |node: &&NodeVitals| node.definition_format.unwrap_or(1) < format;
         for (region, vitals) in self.nodes.recent() {
             if let Some(NodeVitals { node, .. }) = vitals.0.iter().find(is_older) {
-                let detail = format!(
-                    "node {node} of {region} knows no time zone, end, opening of the doors, long \
-                     title, price above 99,999,999 minor units or corrected currency: upgrade it \
-                     first, or leave these out and give the times in UTC"
-                );
+                let unknown = if format >= DRAW_VERSION {
+                    "draws: upgrade it first"
+                } else {
+                    "time zone, end, opening of the doors, long title, price above 99,999,999 \
+                     minor units or corrected currency: upgrade it first, or leave these out and \
+                     give the times in UTC"
+                };
+                let detail = format!("node {node} of {region} knows no {unknown}");
                 return Err(Refusal::new(Code::Conflict, detail));
             }
         }
@@ -113,6 +122,21 @@ impl RegionVitals {
     pub(crate) fn queues(&self) -> BTreeMap<ConcertId, QueueVitals> {
         let queues = self.0.iter().flat_map(|node| &node.queues);
         queues.map(|queue| (queue.concert, *queue)).collect()
+    }
+
+    /// The most advanced report of a draw. A former coordinator's may not have expired yet.
+    pub(crate) fn draw(&self, draw: &DrawSettings) -> Option<&DrawVitals> {
+        let reports = self.0.iter().flat_map(|node| &node.draws);
+        let reports = reports.filter(|report| report.draw.as_str() == draw.name.as_str());
+        reports.max_by_key(|report| (report.state, report.entries))
+    }
+
+    /// Whether the region has reported that a draw is done.
+    pub(crate) fn has_ended_draw(&self, draw: &DrawSettings) -> bool {
+        match self.draw(draw) {
+            Some(report) => report.state == DrawState::Done,
+            None => self.0.iter().any(|node| node.draws_done_before > Some(draw.draw_at)),
+        }
     }
 
     /// Buyers with tickets on hold.

@@ -84,6 +84,7 @@ impl ReadinessFacts<'_> {
             ("Load test", self.reported(OperatorCheck::LoadTest)),
             ("Books", self.reported(OperatorCheck::Books)),
         ];
+        checks.extend(self.draw_checks());
         checks.extend(self.plan.iter().map(|it| ("Capacity", plan_check::check(it, self.sale))));
         checks
     }

@@ -17,6 +17,8 @@ pub(crate) struct ReportedChecks {
     pub(crate) results: Mutex<BTreeMap<OperatorCheck, (Instant, CheckReport)>>,
     /// When a readiness list was last shown.
     shown_at: Mutex<Option<Instant>>,
+    /// When the list of a concert with a draw was last shown.
+    pub(crate) draw_shown_at: Mutex<Option<Instant>>,
     /// The characters of the concerts whose lists were shown.
     pub(crate) characters: WatchedCharacters,
 }
@@ -30,6 +32,11 @@ impl ReportedChecks {
             .iter()
             .map(|(check, (at, report))| (*check, (at.elapsed(), report.clone())))
             .collect()
+    }
+
+    /// Whether an operator has looked at the readiness list of a draw lately.
+    pub(crate) fn is_draw_watched(&self) -> bool {
+        self.draw_shown_at.lock().is_some_and(|at| at.elapsed() < READINESS_WATCH_TIME)
     }
 
     /// Whether an operator has looked at a readiness list lately.

@@ -22,9 +22,14 @@ use quota_protocol::{
 };
 use region_api::Timestamp;
 
-use super::node_reports::RegionVitals;
+use super::{
+    draw_facts::{DrawFacts, concerts_before_draw},
+    node_reports::RegionVitals,
+};
 use crate::{
-    limits::{LISTED_CONCERTS_MAX, RECENT_MOVES_MS, SALES_RATE_PERIOD_S, SALES_STALLED_MS},
+    limits::{
+        DRAW_SHOWN_MS, LISTED_CONCERTS_MAX, RECENT_MOVES_MS, SALES_RATE_PERIOD_S, SALES_STALLED_MS,
+    },
     node::{NodeView, unsold},
     state::ReplicatedState,
 };
@@ -44,7 +49,7 @@ pub(crate) struct SaleFacts {
     /// The selected concert, if there is only one.
     pub(crate) only: Option<ConcertOrder>,
     /// How long the sale that opened or was resumed last has been going on. `None` if all sales are
-    /// paused.
+    /// paused or in a draw.
     pub(crate) opened_ms: Option<u64>,
     pub(crate) next_opening: Option<NextOpening>,
     /// All tickets.
@@ -65,6 +70,8 @@ pub(crate) struct SaleFacts {
     pub(crate) awaited: Option<Vec<RegionId>>,
     /// Evidence that the arbiters have lost grants.
     pub(crate) forgotten: Option<String>,
+    /// The draws of the selected concerts, and of those that will be on sale. Unfinished ones first.
+    pub(crate) draws: Vec<DrawFacts>,
 }
 
 /// One region. Its figures are those of its latest report.
@@ -109,6 +116,14 @@ struct ConcertTally<'a> {
 
 type ConcertTallies<'a> = BTreeMap<ConcertId, ConcertTally<'a>>;
 
+/// For each concert with a draw, when that ended; `None` while it holds the queue back.
+type DrawEnds = BTreeMap<ConcertId, Option<Timestamp>>;
+
+fn draw_ends(draws: &[DrawFacts], now: Timestamp) -> DrawEnds {
+    let ends = draws.iter().map(|draw| (&draw.concerts, draw.done_at(now)));
+    ends.flat_map(|(concerts, at)| concerts.iter().map(move |concert| (*concert, at))).collect()
+}
+
 impl SaleFacts {
     /// Reads the figures of this moment. `None` if `concert` does not exist.
     pub(crate) fn of(
@@ -127,13 +142,22 @@ impl SaleFacts {
         let mut tallies: ConcertTallies =
             selected.map(|order| (order.concert, tally(order))).collect();
         let on_sale = || orders.iter().filter(|order| is_on_sale(order, now));
-        let opened_at = on_sale().filter(|order| !order.paused).map(|order| {
-            order.definition.sale_opens_at.max(order.resumed_at.unwrap_or(Timestamp::from_ms(0)))
-        });
         let series = view.sales().of_concert(concert.as_ref());
         let regions = issuer.regions().iter().map(|(region, record)| {
             RegionFacts::new(view, region, record, vitals.remove(region).unwrap_or_default())
         });
+        let regions: Vec<_> = regions.collect();
+
+        let ahead = concert.is_none().then(|| concerts_before_draw(view.state(), now));
+        let drawn = orders.iter().copied().chain(ahead.into_iter().flatten());
+        let draws = DrawFacts::of_concerts(view.state(), drawn, &regions, now);
+        let draw_ends = draw_ends(&draws, now);
+        let opened_at = on_sale().filter(|order| !order.paused).filter_map(|order| {
+            let opens_at = order.definition.sale_opens_at;
+            let served_at = draw_ends.get(&order.concert).copied().unwrap_or(Some(opens_at))?;
+            Some(opens_at.max(served_at).max(order.resumed_at.unwrap_or(opens_at)))
+        });
+
         let only = tallies.values().next().filter(|_| tallies.len() == 1);
         let mut facts = Self {
             meta,
@@ -146,7 +170,7 @@ impl SaleFacts {
             next_opening: next_opening(&orders, now),
             total: 0,
             unallocated: 0,
-            regions: regions.collect(),
+            regions,
             elected_age_ms: view.now_ms().saturating_sub(view.leader().elected_ms()),
             last_sale_age_ms: series.map(|series| now.ms().saturating_sub(series.last_sale_ms())),
             history: series.map(|series| series.curve(now.ms())).unwrap_or_default(),
@@ -154,11 +178,12 @@ impl SaleFacts {
             frozen: BTreeSet::new(),
             awaited: issuer.recovering().map(|regions| regions.iter().copied().collect()),
             forgotten: issuer.forgotten().map(ToString::to_string),
+            draws,
         };
         facts.count_tickets(view.state(), &mut tallies);
         facts.count_recent(view, &mut tallies);
         for region in &mut facts.regions {
-            region.count_buyers(view, &mut tallies, concert.is_some());
+            region.count_buyers(view, &mut tallies, &draw_ends, concert.is_some());
         }
         facts.busiest = busiest(tallies);
         Some(facts)
@@ -229,9 +254,31 @@ impl SaleFacts {
         self.reporting().filter_map(|region| region.waiting).sum()
     }
 
-    /// The same without the buyers of paused concerts.
+    /// The draws whose entry has opened and that hold their queues back.
+    pub(crate) fn running_draws(&self) -> impl Iterator<Item = &DrawFacts> {
+        let has_opened = |draw: &&DrawFacts| draw.settings.entry_opens_at <= self.meta.as_of;
+        self.draws.iter().filter(|draw| !draw.is_done()).filter(has_opened)
+    }
+
+    /// Among all sales, a finished draw is shown only for a day.
+    pub(crate) fn shown_draws(&self) -> impl Iterator<Item = &DrawFacts> {
+        self.draws.iter().filter(|draw| {
+            let is_recent = self.meta.as_of < draw.settings.draw_at.plus_ms(DRAW_SHOWN_MS);
+            !draw.is_done() || is_recent || !self.is_whole_sale
+        })
+    }
+
+    /// Buyers who wait for concerts that are neither paused nor in a draw.
     pub(crate) fn waiting_for_active_sales(&self) -> u64 {
         let queues = self.reporting().flat_map(|region| &region.queues);
+        let held_back: BTreeSet<_> = self.running_draws().flat_map(|it| &it.concerts).collect();
+        if !held_back.is_empty() {
+            // A region's sum may include entries for sales that have not opened.
+            let active = queues.filter(|queue| {
+                !held_back.contains(&queue.concert) && !self.paused.contains(&queue.concert)
+            });
+            return active.map(|queue| u64::from(queue.waiting)).sum();
+        }
         let paused = queues.filter(|queue| self.paused.contains(&queue.concert));
         self.waiting().saturating_sub(paused.map(|queue| u64::from(queue.waiting)).sum())
     }
@@ -303,6 +350,7 @@ impl RegionFacts {
         &mut self,
         view: &NodeView<'_>,
         tallies: &mut ConcertTallies<'_>,
+        draw_ends: &DrawEnds,
         is_one_concert: bool,
     ) {
         for (concert, queue) in self.vitals.queues() {
@@ -310,10 +358,19 @@ impl RegionFacts {
             if self.is_reporting() {
                 tally.waiting += u64::from(queue.waiting);
             }
+            // An entry is no wait: it counts from the end of the draw.
+            let waited_ms_max = match draw_ends.get(&concert) {
+                Some(None) => {
+                    self.queues.push(QueueVitals { typical_wait_ms: None, ..queue });
+                    continue;
+                }
+                Some(Some(at)) => view.meta().as_of.ms().saturating_sub(at.ms()),
+                None => u64::MAX,
+            };
             self.queues.push(queue);
             for (id, _) in pools_of(view.state(), tally.order) {
                 let row = view.leader().row(&self.region, &id);
-                let waited_ms = row.map_or(0, |row| row.demand.waited_ms);
+                let waited_ms = row.map_or(0, |row| row.demand.waited_ms).min(waited_ms_max);
                 self.longest_wait_ms = self.longest_wait_ms.max(waited_ms);
             }
         }

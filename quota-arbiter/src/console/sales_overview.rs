@@ -18,7 +18,7 @@ use super::{
     layout::{duration_text, grouped},
     sale_facts::{RegionFacts, SaleFacts},
 };
-use crate::limits::{LISTED_FLOWS_MAX, SALES_RATE_PERIOD_S};
+use crate::limits::{LISTED_DRAWS_MAX, LISTED_FLOWS_MAX, SALES_RATE_PERIOD_S};
 
 /// Sums the facts up and puts them into words.
 pub(crate) fn describe(facts: &SaleFacts, provider_calls_per_s: Option<u32>) -> SalesOverview {
@@ -58,6 +58,9 @@ pub(crate) fn describe(facts: &SaleFacts, provider_calls_per_s: Option<u32>) -> 
         concert_count: facts.selected as u64,
         concerts: facts.busiest.clone(),
         next_opening: facts.next_opening.clone(),
+        draws: (facts.shown_draws().take(LISTED_DRAWS_MAX))
+            .map(|draw| draw.figures(facts.meta.as_of))
+            .collect(),
     }
 }
 
@@ -76,6 +79,8 @@ fn activity(facts: &SaleFacts) -> (SalesActivity, String) {
         (SoldOut, "Sold out")
     } else if facts.last_sale_age_ms.is_some_and(|ms| ms < (SALES_RATE_PERIOD_S + 1) * 1_000) {
         (Selling, "Tickets are selling")
+    } else if let Some(draw) = facts.running_draws().next().filter(|_| facts.opened_ms.is_none()) {
+        return (Idle, draw.headline(facts.meta.as_of));
     } else if facts.selected == 0 {
         (Idle, "No concert is on sale")
     } else if facts.on_sale == 0 && facts.next_opening.is_some() {

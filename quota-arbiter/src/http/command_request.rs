@@ -18,6 +18,7 @@ use super::{
     ApiContext, Refusal,
     auth::AuthenticatedRole,
     body::{self, PathSegments},
+    draw_rules,
     region::meta,
 };
 use crate::{
@@ -128,7 +129,10 @@ pub(super) async fn execute(
     let request = OperatorRequest { id, who: operator, order: command };
     context.console.check_nodes_read(request.definition_format())?;
     context.console.check_nodes_charge(&request.order)?;
+    let draw_guard = draw_rules::check_request(context, &request).await?;
     let (at, applied) = context.node.request(request).await?;
+    drop(draw_guard);
+
     let (result, repeated) = match applied.outcome {
         EntryOutcome::Request(effect) => (effect.result(), false),
         EntryOutcome::Repeated(answered) => (answered.result, true),

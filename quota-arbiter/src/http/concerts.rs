@@ -13,7 +13,7 @@ use axum::{
 use quota_protocol::ConcertId;
 use region_api::{Code, SearchText};
 
-use super::{ApiContext, Refusal, body::PathSegments, command_request::CommandRequest};
+use super::{ApiContext, Refusal, body::PathSegments, command_request::CommandRequest, draw_rules};
 use crate::{
     limits::CONCERTS_SEARCHED_MAX,
     log_entry::OperatorCommand,
@@ -74,8 +74,10 @@ pub(super) async fn show(
 /// `POST /v1/concerts`
 pub(super) async fn import(mut request: CommandRequest) -> Result<Json<ImportSummary>, Refusal> {
     let ImportRequest { concerts, dry_run, read_version } = request.body().await?;
+    let vitals = request.context.console.nodes.recent();
     let preview = request.context.node.read(ReadConsistency::Linearizable, move |view| {
-        let summary = view.state().preview_import(&concerts, read_version, view.meta().as_of);
+        let mut summary = view.state().preview_import(&concerts, read_version, view.meta().as_of);
+        draw_rules::refuse_in_preview(view, &concerts, &vitals, &mut summary);
         (summary, view.state().replaced_definitions(&concerts), concerts)
     });
     let (summary, replaces, definitions) = preview.await?;

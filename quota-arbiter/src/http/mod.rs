@@ -8,6 +8,7 @@ mod command_request;
 mod concerts;
 pub(crate) mod connection;
 mod console;
+mod draw_rules;
 mod leader_redirect;
 mod log;
 mod members;

@@ -12,7 +12,7 @@ use prost::Message as _;
 use raft::eraftpb::MessageType;
 use region_api::Code;
 
-use super::{ApiContext, Refusal, auth::AuthenticatedRole, body};
+use super::{ApiContext, Refusal, auth::AuthenticatedRole, body, draw_rules::note_log_version};
 use crate::{
     limits::RAFT_MESSAGES_PER_REQUEST_MAX,
     node::PeerMessages,
@@ -44,6 +44,7 @@ pub(super) async fn receive_messages(
         let problem = format!("{} is not this arbiter, which is {}", message.to, id);
         return Err(Refusal::invalid("to", problem));
     }
+    note_log_version(&context.console.log_versions, sender, &headers);
     context.node.step(PeerMessages { from_disk, to_disk, messages });
     Ok(StatusCode::NO_CONTENT)
 }

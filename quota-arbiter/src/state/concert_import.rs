@@ -12,7 +12,9 @@ use crate::log_entry::OperatorCommand;
 const CHANGED_MEANWHILE: &str = "somebody else has changed it meanwhile";
 
 /// The definitions that have a name, with that name.
-fn named(all: &[ConcertDefinition]) -> impl Iterator<Item = (ConcertId, &ConcertDefinition)> {
+pub(super) fn named(
+    all: &[ConcertDefinition],
+) -> impl Iterator<Item = (ConcertId, &ConcertDefinition)> {
     all.iter().filter_map(|one| Some((one.concert.as_ref()?.as_str().parse().ok()?, one)))
 }
 

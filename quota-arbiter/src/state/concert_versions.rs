@@ -9,7 +9,7 @@ use arbiter_api::{
 };
 use quota_protocol::{ConcertId, Incarnation};
 
-use super::{ChangeSet, ReplicatedState};
+use super::{ChangeSet, ReplicatedState, draws::DrawIndex};
 use crate::limits::ACTIONS_PER_PAGE_MAX_BYTES;
 
 /// One page of the changes that a region does not have.
@@ -78,7 +78,7 @@ impl ReplicatedState {
         changes.all_regions = true;
     }
 
-    /// Builds the index of versions after a snapshot was read.
+    /// Builds the indexes of versions and of draws after a snapshot was read.
     pub(super) fn index_concerts(&mut self) {
         // In older snapshots no concert has a version. Each creation has raised the version of all
         // concerts, so these numbers are not above it.
@@ -88,5 +88,6 @@ impl ReplicatedState {
         }
         let versions = self.concerts.values().map(|order| (order.version, order.concert));
         self.concerts_by_version = versions.collect();
+        self.draws = DrawIndex::of(self.concerts.values().map(Box::as_ref));
     }
 }

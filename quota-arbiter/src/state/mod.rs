@@ -7,6 +7,9 @@ mod change_set;
 mod compression;
 mod concert_import;
 mod concert_versions;
+#[cfg(test)]
+mod draw_tests;
+mod draws;
 pub(crate) mod legacy;
 mod operator_actions;
 mod operator_commands;
@@ -23,6 +26,7 @@ pub use backup_plan::BackupPlan;
 pub use change_set::ChangeSet;
 pub use compression::snapshot_json;
 pub use concert_versions::ConcertChangesPage;
+pub(crate) use draws::{DefinitionChanges, draw_of};
 pub use operator_actions::OperatorActions;
 pub use operator_commands::{CommandEffect, OperatorCommandRefused};
 pub use replicated_state::{

@@ -284,11 +284,14 @@ impl ReplicatedState {
                     // A region without contact closes the sale at the former time.
                     order.reopened_at = Some(now);
                 }
+                self.draws.remove(order);
                 order.definition = definition;
+                self.draws.insert(order);
             }
             None => {
                 let hash_key = self.hash_key.unwrap_or(FIRST_KEY);
                 let order = ConcertOrder { hash_key, ..ConcertOrder::new(*concert, definition) };
+                self.draws.insert(&order);
                 self.concerts.insert(*concert, Box::new(order));
             }
         }

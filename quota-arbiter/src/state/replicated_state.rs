@@ -16,7 +16,7 @@ use sha2::{Digest, Sha256};
 use thiserror::Error;
 
 use super::{
-    BackupPlan, ChangeSet, CommandEffect, OperatorActions, compression, legacy,
+    BackupPlan, ChangeSet, CommandEffect, OperatorActions, compression, draws::DrawIndex, legacy,
     sold_tickets::SoldBefore,
 };
 use crate::{
@@ -31,8 +31,8 @@ use crate::{
 };
 
 /// Latest version of the snapshot format. Version 1 has no backup plan, and only concert
-/// definitions of format 1.
-const SNAPSHOT_VERSION: u32 = 2;
+/// definitions of format 1. Version 2 has no draws.
+const SNAPSHOT_VERSION: u32 = 3;
 
 /// Stands for the pool where an operator names a region. No region may have this name.
 pub const POOL: &str = "pool";
@@ -50,6 +50,8 @@ pub struct ReplicatedState {
     /// The concerts by the version of their latest change. Follows from `concerts`.
     #[serde(skip)]
     pub(super) concerts_by_version: BTreeMap<u64, ConcertId>,
+    #[serde(skip)]
+    pub(super) draws: DrawIndex,
     /// Time of each region's latest write-off.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub(super) written_off_at: BTreeMap<RegionId, Timestamp>,
@@ -166,8 +168,9 @@ impl ReplicatedState {
     /// A state with many concerts, quicker than by log entries.
     #[cfg(test)]
     pub(crate) fn with(issuer: Issuer, orders: impl Iterator<Item = ConcertOrder>) -> Self {
-        let concerts = orders.map(|order| (order.concert, Box::new(order))).collect();
-        Self { issuer, concerts, ..Self::default() }
+        let concerts: BTreeMap<_, _> = orders.map(|it| (it.concert, Box::new(it))).collect();
+        let draws = DrawIndex::of(concerts.values().map(Box::as_ref));
+        Self { issuer, concerts, draws, ..Self::default() }
     }
 
     /// The issuer.
@@ -269,10 +272,9 @@ impl ReplicatedState {
 
     /// The state in the earliest version that can hold it, for arbiters that are not upgraded yet.
     fn versioned(&self) -> VersionedSnapshot<&Self> {
-        let needs_latest = self.kept_backup_plan.is_some()
-            || self.concerts.values().any(|order| order.definition.format_version() > 1);
-        let version = if needs_latest { SNAPSHOT_VERSION } else { 1 };
-        VersionedSnapshot { version, state: self }
+        let least = if self.kept_backup_plan.is_some() { 2 } else { 1 };
+        let formats = self.concerts.values().map(|order| order.definition.format_version());
+        VersionedSnapshot { version: formats.fold(least, u32::max), state: self }
     }
 
     /// What operators have ordered.

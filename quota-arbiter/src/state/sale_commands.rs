@@ -4,9 +4,9 @@
 use arbiter_api::ConcertOrder;
 use quota_protocol::ConcertId;
 use region_api::{
-    Timestamp,
+    InvalidField, Timestamp,
     body::Checked as _,
-    wire::{NoticeRequest, ReopenRequest},
+    wire::{ConcertDefinition, NoticeRequest, ReopenRequest},
 };
 
 use super::{
@@ -37,7 +37,14 @@ impl ReplicatedState {
         let definition = &mut known.definition;
         let closes_at = sale_closes_at.or(definition.sale_ends_at());
         ReopenRequest::check_closing_time(closes_at, definition.sale_opens_at, now)?;
-        definition.sale_closes_at = sale_closes_at.or(definition.sale_closes_at);
+        let sale_closes_at = sale_closes_at.or(definition.sale_closes_at);
+        // Regions would refuse a definition whose sale ends before its draw.
+        ConcertDefinition { sale_closes_at, ..definition.clone() }.check_draw().map_err(|_| {
+            let message = "must be at least twice the draw's wait_ms after its draw_at";
+            InvalidField::new("sale_closes_at", message)
+        })?;
+
+        definition.sale_closes_at = sale_closes_at;
         (known.closed_at, known.reopened_at) = (None, Some(now));
         known.settling_since = None;
         self.note_concert_change(concert, changes);

@@ -4,6 +4,7 @@ mod access;
 mod arbiter_cluster;
 mod console;
 mod disk;
+mod draws;
 mod faults;
 mod malformed_bodies;
 mod normal_operation;

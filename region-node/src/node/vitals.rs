@@ -5,6 +5,7 @@
 //!
 //! The task goes on while the database or Redis is away. Searches are never logged.
 
+use super::draw_vitals::DrawReadings;
 use crate::app::AppState;
 use crate::config::NodeRole;
 use crate::limits::{
@@ -68,6 +69,7 @@ struct VitalsTask<'a> {
     fonts: FontCoverage,
     /// A search in the fonts that is under way.
     font_check: JoinSet<FontCoverage>,
+    draws: DrawReadings,
 }
 
 /// Runs until shutdown.
@@ -100,6 +102,7 @@ impl<'a> VitalsTask<'a> {
             provider_check: JoinSet::new(),
             fonts: FontCoverage::default(),
             font_check: JoinSet::new(),
+            draws: DrawReadings::new(&app.config.beacon),
         };
         loop {
             let exchanged = task.exchange().await;
@@ -120,6 +123,7 @@ impl<'a> VitalsTask<'a> {
             received_at,
             waited_ms,
             check_provider,
+            check_beacon,
             characters_to_print,
             questions,
             revoked_keys,
@@ -131,6 +135,9 @@ impl<'a> VitalsTask<'a> {
         }
         if check_provider {
             self.check_provider();
+        }
+        if check_beacon {
+            self.draws.check_beacon(&self.app.config.beacon);
         }
         self.check_fonts(characters_to_print);
         // Without an answer, the operator reads that this region gave none.
@@ -169,6 +176,7 @@ impl<'a> VitalsTask<'a> {
 
     async fn measure(&mut self) -> NodeVitals {
         let app = self.app;
+        self.draws.refresh(app);
         let (before, now) = self.take_sample();
         let seconds = (now.at - before.at).as_secs_f32().max(1.0);
         let calls = now.provider.calls - before.provider.calls;
@@ -207,6 +215,9 @@ impl<'a> VitalsTask<'a> {
             clock,
             certificate_expires_at: self.certificate_end(),
             capacity: Some(capacity(app)),
+            draws: self.draws.draws(),
+            draws_done_before: self.draws.done_before(),
+            beacon: Some(self.draws.beacon()),
         }
     }
 

@@ -161,7 +161,9 @@ pub(crate) async fn get_metrics(State(app): State<Arc<AppState>>) -> Response {
     app.admission.metrics.inflight.set(app.admission.inflight() as f64);
     let overload = app.admission.overload_level() as u8;
     ::metrics::gauge!("boxoffice_overload_level").set(f64::from(overload));
+    let draws = running_draws(&app).await;
     let concerts = metrics::render_once(|| {
+        draws.iter().for_each(metrics::record_draw);
         app.services.setting_findings().into_iter().for_each(metrics::record_finding);
         app.backups.record_metrics();
         for view in app.catalog.reported() {
@@ -171,6 +173,16 @@ pub(crate) async fn get_metrics(State(app): State<Arc<AppState>>) -> Response {
     let text = metrics::render() + &app.admission.metrics.render_routes() + &concerts;
     ([(CONTENT_TYPE, "text/plain; version=0.0.4"), (CACHE_CONTROL, "no-store")], text)
         .into_response()
+}
+
+/// Empty while the database is away.
+async fn running_draws(app: &AppState) -> Vec<region_api::wire::DrawStatus> {
+    if app.outage_watch.is_database_lost() {
+        return Vec::new();
+    }
+    let draws = inventory::draws::status::load_running(&app.db, &app.config.region);
+    let draws = tokio::time::timeout(crate::limits::DRAW_METRICS_TIMEOUT, draws).await;
+    draws.ok().and_then(Result::ok).unwrap_or_default()
 }
 
 /// `GET /readyz`, with server addresses and errors, which the public route leaves out.

@@ -1,7 +1,7 @@
 //! Divides the rows of the screen among its sections. Pure.
 //!
-//! Alarms and regions get room first, then moves, the curve and the concerts. A section that is cut
-//! says so. Invariant: figures that are not recent are never shown as the present state.
+//! Alarms and regions get room first, then draws, moves, the curve and the concerts. A section
+//! that is cut says so. Invariant: figures that are not recent are never shown as current.
 
 use super::sections;
 use super::text_line::{TextLine, TextTone, duration_text, to_width, wrap};
@@ -48,11 +48,12 @@ pub(super) fn compose(state: &DashboardState, size: ScreenSize) -> Vec<TextLine>
     };
     let alarms = take(1 + REGION_ROWS_MIN, &|rows| alarms(&overview.alarms, columns, rows));
     let regions = take(0, &|rows| sections::regions(overview, columns, rows));
+    let draws = take(0, &|rows| fit(sections::draws(overview), rows.min(4), "lines"));
     let moves = take(0, &|rows| fit(sections::moves(overview, columns), rows.min(3), "lines"));
     let curve_rows = (rows / 8).min(CURVE_ROWS_MAX) + 1;
     let curve = take(0, &|rows| sections::curve(&overview.history, columns, rows.min(curve_rows)));
     let concerts = take(0, &|rows| sections::concerts(overview, columns, rows));
-    let mut lower = [curve, figures, regions, moves, concerts];
+    let mut lower = [curve, figures, regions, draws, moves, concerts];
     if is_stale {
         let parts = lower.iter_mut().flatten().flat_map(|line| &mut line.0);
         parts.for_each(|(tone, _)| *tone = TextTone::Faint);
@@ -75,6 +76,7 @@ fn outdated(state: &DashboardState) -> SalesOverview {
         command: Some("cargo ops arbiter status".to_owned()),
     }];
     overview.moves.clear();
+    overview.draws.clear();
     for region in &mut overview.regions {
         (region.health, region.health_text) = (RegionCondition::Silent, "not known".to_owned());
         region.sold_per_s = None;

@@ -5,6 +5,7 @@ use super::text_line::TextTone::{Faint, Good, Plain, Strong, Urgent, Warning};
 use super::text_line::{TextLine, count_text, duration_text, rate_text, to_width, wrap};
 use arbiter_api::SalesOverview;
 use arbiter_api::overview::{CountBounds, RegionCondition, RegionFigures, SalesCurve};
+use region_api::wire::DrawState;
 
 /// A cell of the curve, filled to none to eight eighths.
 const EIGHTHS: [char; 9] = [' ', '▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'];
@@ -137,6 +138,27 @@ pub(super) fn regions(overview: &SalesOverview, columns: usize, rows: usize) -> 
     };
     let lines = regions.iter().zip(&numbers[1..]).map(row);
     fit([TextLine::new(Faint, heading)].into_iter().chain(lines).collect(), rows, "regions")
+}
+
+/// A line for each draw, and one for the steps of its regions once the entry has opened.
+pub(super) fn draws(overview: &SalesOverview) -> Vec<TextLine> {
+    let mut lines = Vec::new();
+    for draw in &overview.draws {
+        let text = format!("  {}, {} entries", draw.headline, count_text(draw.entries));
+        lines.push(TextLine::new(Strong, format!("Draw {}", draw.draw)).and(Plain, text));
+        if draw.state == DrawState::Announced {
+            continue;
+        }
+        let steps = draw.regions.iter().map(|it| match &it.reported {
+            Some(report) if report.winners_waiting > 0 => {
+                format!("{} drawn ({} wait)", it.region, count_text(report.winners_waiting))
+            }
+            Some(report) => format!("{} {}", it.region, report.state.as_str()),
+            None => format!("{} ?", it.region),
+        });
+        lines.push(TextLine::new(Plain, format!("  {}", steps.collect::<Vec<_>>().join(", "))));
+    }
+    lines
 }
 
 /// Tickets that moved between regions.

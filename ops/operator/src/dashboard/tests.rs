@@ -89,3 +89,19 @@ fn no_size_lets_text_overflow_or_control_the_terminal() {
         }
     }
 }
+
+#[test]
+fn a_draw_shows_the_step_of_each_region() {
+    let east = serde_json::json!({ "draw": "tour", "state": "drawn", "state_age_ms": 900,
+        "entries": 18_400, "lists": 2, "missing": [], "has_beacon": true, "winners_waiting": 70 });
+    let at = "2027-03-01T10:00:00Z";
+    let draw = serde_json::json!({ "draw": "tour", "concerts": ["tour"], "title": "Tour",
+        "state": "drawn", "headline": "The winners get their tickets", "entry_opens_at": at,
+        "entry_closes_at": at, "draw_at": at, "round": 7, "entries": 18_400,
+        "regions": [{ "region": "east", "reported": east }, { "region": "south" }] });
+    let mut state = sale();
+    state.overview.draws.push(serde_json::from_value(draw).unwrap());
+    let shown = text(&state, SMALL);
+    assert!(shown.contains("Draw tour  The winners get their tickets, 18,400 entries"), "{shown}");
+    assert!(shown.contains("east drawn (70 wait), south ?"), "{shown}");
+}

@@ -11,11 +11,13 @@ use region_api::{Timestamp, search_text::fold};
 use super::{controls::ConcertControls, sessions::ConsoleOperator};
 use crate::{
     console::{
+        draw_facts::concerts_before_draw,
         layout::page,
         sale_facts::{concerts_with_pools, is_on_sale},
     },
     http::{ApiContext, Refusal},
     node::{NodeView, ReadConsistency},
+    state::draw_of,
 };
 
 /// Concerts on the page, so that it stays short.
@@ -49,7 +51,11 @@ impl ConcertsPage {
                 let found = orders.take_while(|order| order.concert.as_str().starts_with(&search));
                 found.take(CONCERTS_MAX + 1).collect()
             }
-            Err(_) if search.is_empty() => concerts_with_pools(view).collect(),
+            Err(_) if search.is_empty() => {
+                let entered = concerts_before_draw(view.state(), now);
+                let entered = entered.filter(|order| !view.state().has_pools(&order.concert));
+                concerts_with_pools(view).chain(entered).collect()
+            }
             Err(_) => Vec::new(),
         };
         orders.sort_by_key(|order| {
@@ -64,6 +70,14 @@ impl ListedConcert {
     fn new(order: &ConcertOrder, now: Timestamp) -> Self {
         let (state, page) = if order.has_ended(now) {
             ("The sale is over".to_owned(), "/report")
+        } else if let Some(draw) = draw_of(order).filter(|it| now < it.entry_closes_at) {
+            let time = |at| order.definition.time_text(at);
+            match now < draw.entry_opens_at {
+                true => (format!("Its draw opens on {}", time(draw.entry_opens_at)), "/readiness"),
+                false => {
+                    (format!("Its draw takes entries until {}", time(draw.entry_closes_at)), "")
+                }
+            }
         } else if !is_on_sale(order, now) {
             let opens = order.definition.time_text(order.definition.sale_opens_at);
             (format!("Opens on {opens}"), "/readiness")

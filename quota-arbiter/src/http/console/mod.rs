@@ -7,6 +7,9 @@
 mod checks;
 mod concerts_page;
 mod controls;
+mod draw_table;
+#[cfg(test)]
+mod draw_tests;
 mod order_search;
 mod overview;
 mod overview_page;

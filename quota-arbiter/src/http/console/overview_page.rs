@@ -17,11 +17,17 @@ use axum::{
 use http::{StatusCode, Uri};
 use quota_protocol::{ConcertId, RegionId};
 
-use super::{controls::ConcertControls, overview::read_facts, sessions::ConsoleOperator};
+use super::{
+    controls::ConcertControls, draw_table::draw_rows, overview::read_facts,
+    sessions::ConsoleOperator,
+};
 use crate::{
     console::{
         charts::{BarPart, SalesChart, stock_bar},
-        layout::{MessagePage, clock_text, duration_text, grouped, list_text, page, rate_text},
+        layout::{
+            MessagePage, clock_text, duration_text, grouped, list_text, page, rate_text,
+            second_text,
+        },
         sales_overview::describe,
     },
     http::{ApiContext, Refusal, body::PathSegments},

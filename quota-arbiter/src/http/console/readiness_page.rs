@@ -1,6 +1,6 @@
 //! `/console/concerts/{concert}/readiness`: the list to go through before a sale.
 
-use std::sync::Arc;
+use std::{sync::Arc, time::Instant};
 
 use axum::{extract::State, response::Response};
 use http::{StatusCode, Uri};
@@ -25,8 +25,10 @@ struct ReadinessPage {
     is_updating: bool,
     clock: String,
     heading: String,
-    /// Time until the sale opens, unless it has.
+    /// Time until the entry or the sale opens, unless both have.
     countdown: Option<String>,
+    /// Which of the two opens then.
+    opening: &'static str,
     /// Failed checks first, then those without a result.
     open: Vec<(&'static str, ReadinessFix)>,
     passed: Vec<(&'static str, String)>,
@@ -49,6 +51,10 @@ pub(super) async fn show_readiness(
     let identity = context.certificates.load_full();
     let expires_at = identity.key.cert.iter().filter_map(common::certificates::expires_at).min();
     context.console.checks.characters.watch(order);
+    let entry_opens_at = order.definition.draw.as_ref().map(|draw| draw.entry_opens_at);
+    if entry_opens_at.is_some() {
+        *context.console.checks.draw_shown_at.lock() = Some(Instant::now());
+    }
     let facts = ReadinessFacts {
         order,
         sale: &sale,
@@ -67,6 +73,10 @@ pub(super) async fn show_readiness(
     }
     open.sort_by_key(|(_, fix)| !fix.is_known);
     let now = sale.meta.as_of;
+    let (opening, opens_at) = match entry_opens_at {
+        Some(at) if now < at => ("entry", at),
+        _ => ("sale", order.definition.sale_opens_at),
+    };
     let shown = ReadinessPage {
         concert: order.concert,
         title: order.definition.title.clone(),
@@ -77,7 +87,8 @@ pub(super) async fn show_readiness(
             1 => "1 thing to fix".to_owned(),
             count => format!("{count} things to fix"),
         },
-        countdown: order.definition.sale_opens_at.ms().checked_sub(now.ms()).map(duration_text),
+        countdown: opens_at.ms().checked_sub(now.ms()).map(duration_text),
+        opening,
         open,
         passed,
     };

@@ -46,7 +46,7 @@ pub(super) fn fsync_off(effect: FindingEffect) -> Vec<SettingFinding> {
 }
 
 /// The checks that do not pass after these changes to a cluster that is ready.
-fn open_checks(
+pub(super) fn open_checks(
     change_sale: impl Fn(&mut SaleFacts, &mut ConcertOrder),
     change_facts: impl Fn(&mut ReadinessFacts<'_>),
 ) -> Vec<&'static str> {

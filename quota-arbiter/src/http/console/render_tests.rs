@@ -75,10 +75,11 @@ pub(super) fn selling() -> SaleFacts {
         frozen: Default::default(),
         awaited: None,
         forgotten: None,
+        draws: Vec::new(),
     }
 }
 
-fn html(facts: &SaleFacts, is_updating: bool) -> String {
+pub(super) fn html(facts: &SaleFacts, is_updating: bool) -> String {
     OverviewPage::new(&describe(facts, Some(25)), None, "ann", is_updating).render().unwrap()
 }
 
@@ -91,7 +92,7 @@ fn text(overview: &SaleFacts) -> String {
     words.collect::<Vec<_>>().join(" ")
 }
 
-fn check(overview: &SaleFacts, expected: &[&str], absent: &[&str]) {
+pub(super) fn check(overview: &SaleFacts, expected: &[&str], absent: &[&str]) {
     let text = text(overview);
     for part in expected {
         assert!(text.contains(part), "missing: {part}\n{text}");

@@ -46,6 +46,7 @@ pub(in crate::http) async fn receive_vitals(
         received_at: Timestamp::from_datetime(received_at.into()),
         waited_ms: arrived.elapsed().as_millis() as u64,
         check_provider: console.checks.is_watched(),
+        check_beacon: console.checks.is_draw_watched(),
         characters_to_print: console.checks.characters.recent(),
         questions,
         revoked_keys: context.node.status().revoked_keys.clone(),
