@@ -3,8 +3,10 @@
 //! Created once by [`crate::node::run`]. Handlers hold it in an `Arc` and change only counters and
 //! caches.
 
+mod draw_reader;
 mod find_limits;
 mod guest_stock;
+pub(crate) mod large_documents;
 pub(crate) mod open_streams;
 pub(crate) mod page_service;
 pub(crate) mod poll_counter;
@@ -34,11 +36,14 @@ use tokio_util::sync::CancellationToken;
 
 use crate::config::{Config, NodeRole};
 use crate::limits;
+use crate::requests::code_flow::CodeFlowClient;
 use crate::requests::credentials::Credentials;
 use crate::requests::identity_provider::IdentityProviderKeys;
 use crate::requests::peer_regions::PeerRegions;
 use crate::requests::request_admission::RequestAdmission;
+use draw_reader::DrawReader;
 use guest_stock::GuestStock;
+use large_documents::LargeDocuments;
 use open_streams::EventStreams;
 use page_service::PageService;
 use poll_counter::PollCounter;
@@ -61,6 +66,10 @@ pub struct AppState {
     pub catalog: Arc<ConcertCatalog>,
     /// Reads reservations for polls, in batches.
     pub status_reader: StatusReader,
+    /// Reads the statuses and receipts of draws for buyers.
+    pub(crate) draws: DrawReader,
+    /// The lists and files of draws that are being sent.
+    pub(crate) documents: LargeDocuments,
     /// Cancels reservations, in batches.
     pub canceller: Canceller,
     /// Settings and cache of the pages.
@@ -85,6 +94,8 @@ pub struct AppState {
     pub outage_watch: Arc<OutageWatch>,
     /// Verifies identity tokens, if an identity provider is configured.
     pub jwks: Option<IdentityProviderKeys>,
+    /// Signs buyers in on the pages, if the identity provider is configured for that.
+    pub(crate) code_flow: Option<CodeFlowClient>,
     /// Detects reservations that are polled too often.
     pub poll_counter: PollCounter,
     /// Limits requests in progress.

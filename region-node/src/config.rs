@@ -1,6 +1,7 @@
 //! Configuration of a region node: a TOML file, overridden by `BOXOFFICE_NODE_…` variables (see
 //! [`common::config`]).
 
+mod identity_provider;
 mod payments;
 mod plain_http;
 pub(crate) mod public;
@@ -12,6 +13,8 @@ mod tests;
 pub use crate::legacy::key_files::LegacyConfig;
 pub use common::config::ConfigError;
 pub use common::secrets::Secret;
+pub use identity_provider::IdentityProviderConfig;
+pub use inventory::draws::BeaconConfig;
 pub use inventory::peers::peer_tls::PeerPortConfig;
 pub use inventory::quota::arbiter_client::ArbiterClientConfig;
 pub use orders::notifications::mail_config::MailConfig;
@@ -95,6 +98,9 @@ pub struct Config {
     pub seller_webhook: Option<SellerWebhookConfig>,
     /// Identity provider whose tokens are accepted, if any.
     pub jwt: Option<IdentityProviderConfig>,
+    /// Source of the random value of draws.
+    #[serde(default)]
+    pub beacon: BeaconConfig,
     /// Connection to the arbiters. Absent in a standalone region.
     pub arbiter: Option<ArbiterClientConfig>,
     /// The port for other regions. Needed if there are `peers`.
@@ -195,24 +201,6 @@ pub struct KeysConfig {
     pub ring_file: PathBuf,
 }
 
-/// `[jwt]`
-#[derive(Debug, Clone, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct IdentityProviderConfig {
-    /// Address of the identity provider's public keys.
-    pub jwks_url: Url,
-    /// Required value of `iss`.
-    pub issuer: String,
-    /// Further accepted spellings of the same issuer.
-    #[serde(default)]
-    pub other_issuers: Vec<String>,
-    /// Required value of `aud`.
-    pub audience: String,
-    /// Further accepted values of `aud`: the client ids of your other apps.
-    #[serde(default)]
-    pub other_audiences: Vec<String>,
-}
-
 fn all_roles() -> Vec<NodeRole> {
     vec![NodeRole::Intake, NodeRole::Allocator, NodeRole::Recycler]
 }
@@ -263,6 +251,7 @@ impl ServerConfig for Config {
         paths.extend(admin.tls.iter_mut().flat_map(AdminTls::paths));
         paths.extend(mail.as_mut().and_then(|mail| mail.password_file.as_mut()));
         paths.extend(self.legacy.paths());
+        paths.extend(self.jwt.as_mut().and_then(|jwt| jwt.client_secret_file.as_mut()));
         paths.extend(self.telemetry.otlp_headers_file.as_mut());
         paths.extend(self.seller_webhook.as_mut().map(|webhook| &mut webhook.secret_file));
         if let Some(ArbiterClientConfig { ca_file, certificate_file, key_file, .. }) = arbiter {
@@ -333,6 +322,7 @@ impl Checked for Config {
         ])?;
         self.payments.check()?;
         self.redis.check()?;
+        self.beacon.check()?;
         self.check_peers()?;
         self.public.check()?;
         self.mail.as_ref().map_or(Ok(()), Checked::check)?;
@@ -344,12 +334,9 @@ impl Checked for Config {
                 (*autonomy_ms != Some(0), "arbiter.autonomy_ms", "must be at least 1"),
             ])?;
         }
-        let urls = [("public.base_url", &self.public.base_url)];
-        let jwks = self.jwt.iter().map(|jwt| ("jwt.jwks_url", &jwt.jwks_url));
-        let urls = urls.into_iter().chain(jwks);
-        check_rules(
-            urls.map(|(key, url)| (is_http(url), key, "must be an http or https address")),
-        )?;
+        let has_base_url = is_http(&self.public.base_url);
+        check_rules([(has_base_url, "public.base_url", "must be an http or https address")])?;
+        self.jwt.as_ref().map_or(Ok(()), Checked::check)?;
         self.log.check()
     }
 }
@@ -384,6 +371,8 @@ pub struct NodeSecrets {
     pub mail_password: Option<Secret>,
     /// Secrets that sign messages to the seller's system, one per line.
     pub seller_webhook_secrets: Option<Secret>,
+    /// Secret of the pages at the identity provider.
+    pub client_secret: Option<Secret>,
     /// Headers for the collector of traces.
     pub otlp_headers: http::HeaderMap,
 }
@@ -433,6 +422,10 @@ impl Config {
             mail_password: read_optional_secret(
                 "mail.password_file",
                 mail.as_ref().and_then(|mail| mail.password_file.as_deref()),
+            )?,
+            client_secret: read_optional_secret(
+                "jwt.client_secret_file",
+                self.jwt.as_ref().and_then(|jwt| jwt.client_secret_file.as_deref()),
             )?,
             seller_webhook_secrets: read_optional_secret(
                 "seller_webhook.secret_file",

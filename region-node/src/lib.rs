@@ -5,11 +5,13 @@
 //! `orders`. [`http`] has the routes, and [`node`] starts everything.
 
 pub mod app;
+mod cards;
 pub mod cli;
 mod concerts;
 pub mod config;
 mod contact;
 mod door;
+mod draws;
 mod fail_points;
 #[doc(hidden)]
 mod former_paths;
@@ -34,6 +36,7 @@ mod requests;
 mod reservation;
 mod server_certificates;
 mod sessions;
+mod sign_in;
 mod tickets;
 
 #[doc(hidden)]

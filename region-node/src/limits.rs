@@ -95,6 +95,17 @@ pub const CHALLENGE_LIFE: Duration = Duration::from_secs(300);
 /// Difficulty of a challenge, leading zero bits: about a quarter of a million hashes, a second on a
 /// phone.
 pub const CHALLENGE_BITS: u8 = 18;
+/// Time for a sign-in at the identity provider: enough to open an account and wait for an SMS.
+pub(crate) const SIGN_IN_LIFE: Duration = Duration::from_secs(30 * 60);
+/// Sign-ins that wait for the identity provider at once. A slow provider then leaves most slots of
+/// their kind to the pages of concerts.
+pub(crate) const CODE_EXCHANGES_MAX: usize = 512;
+/// Longest wait for the provider's token: shorter than a buyer waits for a page.
+pub(crate) const CODE_EXCHANGE_TIMEOUT: Duration = Duration::from_secs(10);
+/// Largest answer with the provider's tokens, which may list hundreds of groups.
+pub(crate) const TOKEN_ANSWER_MAX_BYTES: usize = 256 * 1024;
+/// Characters of the name or the number on an identity document: longer than any that is printed.
+pub(crate) const DOCUMENT_TEXT_MAX_CHARS: usize = 200;
 /// Age at which the identity provider's keys are fetched again.
 pub const JWKS_FRESH: Duration = Duration::from_secs(600);
 /// Shortest interval between fetches that tokens with unknown key ids cause.
@@ -142,6 +153,16 @@ pub const REQUEST_COUNT_SHARDS: usize = 16;
 pub const DATABASE_RETRY: Duration = Duration::from_millis(500);
 /// Shortest pause between two reports of vitals, even while an operator's search keeps failing.
 pub const VITALS_GAP_MIN: Duration = Duration::from_millis(100);
+/// Time limit for reading the draws for the vitals: a hundred short queries of a busy database.
+pub const DRAW_VITALS_TIMEOUT: Duration = Duration::from_secs(10);
+/// The same for the metrics, which must also be served while the database hangs.
+pub const DRAW_METRICS_TIMEOUT: Duration = Duration::from_secs(2);
+/// How long after its time a finished draw keeps its metrics, and so its alarms: a day.
+pub const DRAW_METRICS_KEPT_MS: u64 = 86_400_000;
+/// Interval between two calls to the beacon while an operator looks at a draw's readiness list.
+pub const BEACON_CHECK_INTERVAL: Duration = Duration::from_secs(30);
+/// Age of the round that such a call asks for, so that every relay has it: three periods.
+pub const BEACON_CHECK_AGE_MS: u64 = 10_000;
 /// Pause after vitals that no arbiter took: about an election.
 pub const VITALS_RETRY_PAUSE: Duration = Duration::from_secs(1);
 /// Time limit of a query for the console. Vitals must arrive also while the database hangs.
@@ -156,3 +177,26 @@ pub const VITALS_SLOW_INTERVAL: Duration = Duration::from_secs(10);
 pub const PROVIDER_CHECK_INTERVAL: Duration = Duration::from_secs(30);
 /// Failed calls to the provider in the period of rates below which there is no alarm.
 pub const PROVIDER_FAILURES_MIN: u64 = 3;
+/// Longest pause of an entrant while a draw is far: a million open pages then make about a thousand
+/// requests a second, and still show a notice soon.
+pub const DRAW_POLL_MAX_MS: u64 = 15 * 60_000;
+/// Concurrent reads of draws' statuses for buyers, and as many of their entries. Most database
+/// connections are reserved for other work.
+pub const DRAW_READS_MAX: usize = 3;
+/// Longest wait for the turn of such a read. Beyond it, the buyer is told to try again.
+pub const DRAW_READ_WAIT: Duration = Duration::from_secs(5);
+/// Longest wait for the status of a draw, which another request may be reading.
+pub const DRAW_STATUS_TIMEOUT: Duration = Duration::from_secs(10);
+/// Statuses kept for a second each, including the names of draws that do not exist.
+pub const DRAW_STATUSES_MAX: usize = 1_000;
+/// Estimated length of an entry in a draw's list, bytes: a name of 32 letters and two wishes.
+pub const DRAW_LINE_BYTES: u64 = 100;
+/// Memory for the lists and files of draws that are being sent, bytes: the file of a million
+/// entries, and all its lists.
+pub const LARGE_DOCUMENTS_MAX_BYTES: u64 = 256 * 1024 * 1024;
+/// Interval at which such a file leaves the memory if no download uses it.
+pub const LARGE_DOCUMENT_LIFE: Duration = Duration::from_secs(60);
+/// Size of the pieces of a download, bytes. A phone reads one within the idle timeout.
+pub const DOWNLOAD_CHUNK_BYTES: usize = 256 * 1024;
+/// Public downloads at once that may take longer than the idle timeout of a connection.
+pub const LONG_DOWNLOADS_MAX: usize = 100;

@@ -3,6 +3,7 @@
 //!
 //! When `shutdown` fires, tasks stop and requests in progress are still answered.
 
+mod draw_vitals;
 mod start_and_stop;
 mod vitals;
 
@@ -58,6 +59,7 @@ use crate::config::{Config, NodeRole, NodeSecrets, ProviderKind};
 use crate::http::{PublicService, admin_router, peer_port, router};
 use crate::limits;
 use crate::requests::client_address::{ConnectionSource, with_client, with_source};
+use crate::requests::code_flow::CodeFlowClient;
 use crate::requests::credentials::Credentials;
 use crate::requests::headers::{cors, with_headers};
 use crate::requests::identity_provider::IdentityProviderKeys;
@@ -137,6 +139,7 @@ async fn build_and_serve(
     let checker = DatabaseChecker::start(app.db.reserved(), app.config.accepted_risks, findings);
     tasks.spawn(checker.await.context("postgres")?.run(shutdown.clone()));
     spawn_tasks(&mut tasks, &app);
+    tasks.spawn(inventory::draws::run(draw_context(&app)?, shutdown.clone()));
     tasks.spawn(start_and_stop::stop_after_delay(app.clone(), signal));
     drop(probes);
 
@@ -344,12 +347,17 @@ async fn build_app(
         peer_tls: secrets.peer_tls.clone(),
         peer_watch,
         outage_watch: Arc::new(OutageWatch::at_start()),
+        code_flow: config.jwt.as_ref().and_then(|jwt| {
+            CodeFlowClient::new(jwt, secrets.client_secret.clone(), client.clone())
+        }),
         jwks: config.jwt.as_ref().map(|jwt| IdentityProviderKeys::new(jwt, client)),
         credentials: Credentials::load(&config.admin)?,
         public_url: config.public.base_url.as_str().trim_end_matches('/').to_owned(),
         pages: PageService::new(&config),
         status_reader: StatusReader::start(db.clone()),
         guest_stock: Default::default(),
+        draws: Default::default(),
+        documents: Default::default(),
         canceller: Canceller::new(services.clone()),
         poll_counter: PollCounter::default(),
         admission: RequestAdmission::new(public.requests_max),
@@ -388,6 +396,7 @@ fn build_payments(
     let provider = StripeClient::new(name, config.payments.api_url.clone(), key)?;
     let mut settings = PaymentsConfig::new(config.region.clone(), secrets.webhook_secrets.clone());
     settings.installation = secrets.keys.load().installation_id();
+    settings.keys = Some(secrets.keys.clone());
     settings.methods = config.payments.methods_by_currency();
     Ok(PaymentService::new(db.clone(), provider, services.clone(), settings))
 }
@@ -420,6 +429,18 @@ fn build_seller_webhook(
     };
     let sender = SellerWebhookSender::new(webhook, keys, db.clone(), tickets.clone());
     Ok(Some(sender.context("seller_webhook")?))
+}
+
+fn draw_context(app: &AppState) -> reqwest::Result<inventory::draws::DrawContext> {
+    Ok(inventory::draws::DrawContext {
+        services: app.services.clone(),
+        allocator: app.allocator.clone(),
+        keys: app.keys.clone(),
+        peers: app.peers.clients().cloned().collect(),
+        backups: app.backups.clone(),
+        beacon: app.config.beacon.clone(),
+        http: reqwest::Client::builder().redirect(reqwest::redirect::Policy::none()).build()?,
+    })
 }
 
 /// Starts the background tasks of this node's roles.

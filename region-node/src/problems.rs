@@ -15,6 +15,7 @@ use region_api::{Code, Problem, ReservationId, Timestamp};
 
 use crate::app::AppState;
 use crate::concerts::concert_view::{JoinForm, is_sold_here, is_sold_out};
+use crate::concerts::draw_notice::state_for_joins;
 use crate::limits;
 use crate::pages::frame::{PageFrame, PageRequest, page_headers, render};
 use crate::pages::typed_links::correct_link;
@@ -179,10 +180,11 @@ impl AwayPlace {
             second: tier(1).unwrap_or_default(),
             quantity: Some(id.quantity.into()),
             any_quantity: id.any_quantity,
-            instead_of: String::new(),
+            ..JoinForm::default()
         };
-        let is_on_sale =
-            concert.state == ConcertState::Open && !is_sold_out(&concert) && is_sold_here(&concert);
+        let is_on_sale = state_for_joins(&concert, concert.as_of) == ConcertState::Open
+            && !is_sold_out(&concert)
+            && is_sold_here(&concert, app.code_flow.is_some());
         let other_place = is_on_sale.then(|| (format!("/concerts/{}/join", concert.concert), form));
         Some(Self { since, other_place })
     }

@@ -136,6 +136,42 @@ concert-cancelled-why = All tickets are void. If you bought some, we send your m
 concert-no-guests = These tickets are not sold on this page
 concert-no-guests-why = The organiser sells them only to people who sign in.
 
+## Sign-in, challenge and identity document
+
+sign-in = Sign in
+sign-in-needed = You need an account for these tickets.
+sign-in-mine = Do you have an account?
+sign-in-first = Sign in to get these tickets
+sign-in-first-why = The organiser sells them only to people with an account. You are not in the queue yet. After signing in, you come back to the tickets that you chose.
+signed-in = You are signed in.
+not-signed-in = You are not signed in
+sign-in-declined = The sign-in was cancelled or refused. Your places and tickets are as they were.
+sign-in-expired = This sign-in is too old, was used before, or began in another tab or browser. Please sign in again. Your browser has to accept our cookies.
+sign-in-unverified = Your account is not verified yet. Confirm your details, such as your phone number, in the settings of your account. Then sign in again.
+sign-in-invalid = We could not confirm the answer of the sign-in service. Please sign in again.
+sign-in-unavailable = The sign-in service does not work at the moment. Your places and tickets are safe. Please try again in a minute.
+sign-in-busy = Too many people are signing in at once. Please try again in a few seconds.
+sign-out = Sign out
+signed-out = You are signed out
+signed-out-why = Your places and tickets are kept, and you see them when you sign in again. On a shared device, sign out of the sign-in service too.
+challenge = A short check before you join
+challenge-why = Your browser solves a small calculation, which makes it costly to join thousands of times.
+challenge-ahead = These tickets need JavaScript: your browser has to solve a small calculation before you join. Turn it on for this site, or use another browser.
+challenge-needs-script = This needs JavaScript, which is not running. Turn it on for this site and reload the page, or use another browser.
+challenge-solving = This takes a few seconds. Please keep the page open.
+challenge-again = The last check took too long or was not accepted, so your browser does it again.
+challenge-continue = Continue
+identity = Identity document
+identity-why = These tickets are personal: bring this passport or identity card to the door. We keep only a fingerprint of its name and number.
+identity-name = Full name, as on the document
+identity-number = Number of the document
+ended-limit-identity = { $max ->
+    [one] One identity document is good for 1 ticket for this concert.
+   *[other] One identity document is good for { $max } tickets for this concert.
+ }
+enter-identity-name = Enter the name as it is on your document
+enter-identity-number = Enter the number of your document
+
 ## Errors in the form
 
 problem = There is a problem
@@ -190,12 +226,14 @@ offline-queued = No connection. Your place is kept, and this page keeps trying.
 ## E-mail
 
 contact = { $state ->
+    [draw] Get an e-mail with your result
     [queued] Get an e-mail when it is your turn
    *[other] Get your tickets by e-mail
  }
 contact-email = E-mail address
 contact-button = Send me an e-mail
 contact-given = { $state ->
+    [draw] We will send you an e-mail with your result.
     [queued] We will send you an e-mail when it is your turn.
     [held] We will send you your tickets by e-mail when you have paid.
    *[other] We are sending you your tickets by e-mail.
@@ -403,6 +441,162 @@ mine-away = In { $region }, not reachable now
 mine-away-why = What you have there is kept, and appears here again.
 mine-away-since = No answer since { $time }. What you have there is kept, and appears here again.
 
+## Draws: the concert
+
+row-draw-coming = <b>Draw: entry opens { $when }</b>, from { $price }
+row-draw-open = <b>Draw: enter until { $when }</b>, from { $price }
+draw-opens = Entry to the draw opens on { $opens }
+draw-until-open = until the entry opens
+draw-opens-step-1 = Come back at any time while the entry is open. There is no need to hurry.
+draw-opens-step-2 = Choose your tickets and enter the draw. Then you can close the page.
+draw-notice = These tickets are given out by a draw
+draw-any-time = <b>It does not matter when you enter.</b> Everybody who enters before the close has the same chance.
+draw-needs-card = Your entry counts only with a saved card. We charge it only if you win.
+draw-notice-closed = The entry to the draw has closed
+draw-notice-done = The draw has taken place
+draw-queue-behind = If you did not enter, you queue behind its winners and reserves.
+draw-time-opens = Entry opens
+draw-time-closes = Entry closes
+draw-time-draw = Draw
+draw-link = How the draw works, and how to check it
+draw-group = For a group, make one entry and leave this box empty: you then win all the tickets or none.
+draw-enter = Enter the draw
+draw-enter-free = Entering is free: you pay only if you win.
+
+## Draws: an entry
+
+draw-entered = You are in the draw
+draw-entered-why = You can close this page. Your chance stays the same.
+draw-closed-why = The entry has closed. You can close this page: your chance stays the same.
+draw-until = until the draw
+draw-card = Save a card to enter the draw
+draw-card-why = <b>You are not in the draw yet.</b> Your entry counts only if you save a card before the entry closes.
+draw-drawing = The draw is taking place
+draw-drawing-why = Your result appears here when the winners have their tickets. You do not have to do anything.
+draw-paused = <b>The sale is paused.</b> Nobody gets tickets until it goes on.
+draw-all-or-none = You win all these tickets or none.
+draw-any-quantity = You also take fewer tickets.
+draw-step-number = The draw puts everybody in a random order.
+draw-step-hold = If you win, we hold your tickets for { $time }, and you pay on this page.
+draw-step-charge = If you win, we charge your card. If that fails, you have { $time } to pay on this page.
+draw-step-reserves = Tickets that winners do not pay for go to the next people in that order.
+draw-minutes = { $minutes ->
+    [one] 1 minute
+   *[other] { $minutes } minutes
+ }
+draw-hours = { $hours } hours
+draw-fair = You can check the draw
+draw-fair-how = Between the close and the draw, this page saves the seals of the lists, if it is open and may run scripts. They show later that nobody changed the lists.
+draw-seals-saved = This browser saved seals before the draw.
+draw-seals-download = Download them
+draw-withdraw = Withdraw my entry
+draw-withdraw-warning = You then get no tickets with this entry. You can enter again until the entry closes.
+draw-withdrawn = You withdrew your entry
+draw-too-late = You are in the queue behind the draw
+draw-too-late-why = The entry had closed when you joined. Your turn comes after the winners and reserves, if tickets are left.
+draw-no-card = You are not in the draw
+draw-won = You have won these tickets in the draw.
+draw-reserve = You are on the reserve list
+draw-reserve-why = If winners do not pay, their tickets go to the reserves in order. You pay only if you then want them.
+draw-reserve-unlikely = There are probably not enough tickets for your place.
+draw-reserve-over = You were on the reserve list, but too few tickets came back. You have not been charged.
+draw-won-unserved = But a fault kept these tickets from reaching you. You have not been charged.
+draw-lost = Sorry, you did not win the draw
+draw-other-won = Another of your entries has won
+draw-other-reserve = You are a reserve with your first wish
+draw-other-where = You find that entry under “My tickets”. This one has ended, and costs nothing.
+draw-check-link = See your number and check the draw
+mine-entered = <b>In the draw</b> for { tickets }
+draw-wishes = Rank your wishes
+draw-wishes-how = You win at most once: the first wish for which tickets are left at your turn. The order does not change your turn.
+draw-wish = Wish
+draw-wishes-save = Save this order
+draw-wishes-saved = Your order is saved.
+draw-wishes-until = You can change the order until the entry closes.
+
+## Draws: the result and its proof
+
+draw-place = Your number put you in place { $place } of { $count ->
+    [one] 1 person
+   *[other] { $people } people
+ }.
+draw-place-about = Your number put you at about place { $place } of { $people } people.
+draw-turn-ran-out = The tickets ran out before your turn, after { $count ->
+    [one] 1 winner
+   *[other] { $people } winners
+ }.
+draw-turn-too-few = At your turn, too few of the tickets that you asked for were left.
+draw-turn-won = At your turn, tickets that you asked for were left.
+draw-turn-other = At your turn, another of your wishes got tickets, and a person wins only once.
+draw-why-entered = You get your number in the draw. It depends only on you and on a public random value, not on when or where you entered.
+draw-why-too-late = You joined after the entry had closed, so you have no number.
+draw-why-fault = A fault kept your entry out of the sealed list, so you have no number.
+draw-why-withdrawn = Your entry had ended before the close, so you have no number.
+draw-why-no-card = No card was saved before the entry closed, so your entry does not count.
+proof = Check the draw
+proof-entry = Your entry in the draw
+proof-back = Back to your entry
+proof-own = If you entered, your own number is on the page of your entry:
+proof-announced = The entry has not opened yet.
+proof-open = Entries are being collected.
+proof-closed = The entry has closed, and the lists are being sealed.
+proof-sealed = The list is sealed. The draw waits for its random value and for the lists of all regions.
+proof-drawn = The winners are drawn, and are getting their tickets.
+proof-done = The draw has taken place.
+proof-how = How the draw works
+proof-how-seal = After the close, each region publishes a seal of its list of entries. Any change to the list would change the seal.
+proof-how-number = Then a random value is published, from which everybody’s number follows.
+proof-per-user = Each account or guest has one number.
+proof-per-identity = Each identity document has one number.
+proof-per-card = Each card has one number.
+proof-how-order = The lowest number comes first. Each person gets their first wish for which enough tickets are left.
+proof-winners = Winners: { $won } of { $people }.
+proof-seals = Seals
+proof-seals-none = They appear here after the entry closes.
+proof-seals-now = Download the seals now, before the draw
+proof-seal-entries = { $count ->
+    [one] 1 entry
+   *[other] { $entries } entries
+ }
+proof-seal-late = Sealed late: the random value was already public, so this list proves nothing.
+proof-seal-missing = Missing
+proof-seal-missing-why = This list did not arrive in time. Its entries did not take part in this result.
+proof-beacon = Random value
+proof-drand = It comes from drand, a public service that this shop does not control. Compare it with the signature there:
+proof-own-beacon = <b>This shop does not use the public service drand.</b> Whoever runs its source can know the value in advance.
+proof-round = Round { $round }
+proof-unchecked = What this page does not check
+proof-unchecked-why = It does not check the signature of the random value, the other entries, your place or the winners. And it comes from the shop. This command checks the whole draw on your own computer:
+proof-file = Download the public file of the draw
+proof-file-later = The public file that it needs appears here after the draw.
+proof-without-seals = If you saved no seals before the draw, leave out <code>--seals seals.txt</code>.
+proof-limits = What a draw cannot prove
+proof-limit-people = That each entry belongs to a different, real person. Invented entries look like all others.
+proof-limit-entries = That no entry was left out before the seal. You would see that yours is missing, but could not prove it.
+proof-limit-tickets = That the winners got their tickets, or that all tickets were in the draw.
+proof-values = All values
+proof-terms = Terms: the round and the tickets
+proof-winners-root = Hash of the winners
+proof-wish = Wish { $rank }: { $tier }
+proof-line = Your line in the list
+proof-path = Path from your line to the seal
+proof-number = Your number
+checks = Checked by your browser
+checks-no-script = Nothing: that needs scripts. You can check the draw with the command below.
+check-failed = A check has failed: do not trust this draw
+check-failed-why = The values on this page contradict each other, or what this browser saved earlier. Keep this page and the saved seals, and tell the organiser.
+check-entry-passed = Your entry is what you asked for.
+check-entry-failed = Your entry is missing, or is not what you asked for.
+check-path-passed = It is in the sealed list.
+check-path-failed = It is not in the sealed list.
+check-number-passed = Your number follows from the random value.
+check-number-failed = Your number does not follow from the random value.
+check-seals-passed = The seals are those that this browser saved before the draw.
+check-seals-failed = The seals or terms are not those that this browser saved before the draw.
+check-seals-partly = This browser saved only some seals before the draw. Those are unchanged.
+check-seals-unsaved = Not checked: whether the lists were sealed before the draw. This browser saved no seals then.
+check-seals-early = Nothing is sealed yet. Have this page open between the close and the draw, and it saves the seals.
+
 ## Error pages
 
 not-found = There is nothing at this address
@@ -435,3 +629,39 @@ too-late = This is no longer possible
 try-again = Try again
 resending = This page tries again by itself.
 to-concerts = All concerts
+
+## Saved cards, and mails about a draw
+
+card = Save a card to enter
+card-why = Your entry counts only with a card. You enter it on the page of our payment provider, and come back here. Nothing is charged now.
+card-consent = By continuing, you agree that we charge this card once, with at most <b>{ $price }</b>, if you win. If you do not win, you pay nothing. We delete the card when the sale ends.
+card-button = Agree and save a card
+card-saved = Your card is saved
+card-saved-why = If you win, we charge it once, with at most <b>{ $price }</b>. If you do not win, you pay nothing.
+card-renew = Your card is saved, but a win can now cost more
+card-renew-why = You agreed to at most { $price }. You are in the draw either way: if a win costs more, we ask you to pay it yourself in time.
+card-renew-button = Agree to { $price }
+card-charging = We are charging your saved card. Your tickets are safe
+card-charging-why = You do not have to do anything. Your tickets appear here when your bank has agreed.
+card-refused = There is a problem: your saved card was refused
+card-refused-why = Your bank declined the payment, or wants you to confirm it. You have not been charged. Pay by { $time } to keep your tickets, with the same card or another one.
+card-above-consent = We do not charge your saved card, because these tickets cost more than you agreed to.
+mail-won = { $quantity ->
+    [one] You have won 1 ticket in the draw
+   *[other] You have won { $quantity } tickets in the draw
+ }
+mail-won-pay = Pay by { $time }. After that, the next person gets the tickets and you are not charged.
+mail-won-take = Confirm them by { $time }. After that, the next person gets the tickets.
+mail-won-soon = The tickets are on hold for you. The link shows when you can pay, and how long.
+mail-won-card = We are charging your saved card, and then send you the tickets. If your bank refuses, you get another e-mail and can still pay.
+mail-card-refused = Pay now: your saved card was refused
+mail-card-refused-why = You have won in the draw, but your bank declined the payment or wants you to confirm it. You can use the same card or another one.
+mail-reserve = You are a reserve in the draw
+mail-reserve-why = Your number did not win, but you still have a chance: tickets that winners do not pay for go to the reserves, in the order of the draw. We send you an e-mail if it is your turn.
+mail-reserve-card = We do not charge your saved card. If it is your turn, you decide whether to pay.
+mail-lost = Sorry, you have not won in the draw
+mail-lost-why = Everybody got a random number, and the lowest numbers chose first. No tickets were left for your entry.
+mail-lost-card = You have not been charged. We delete your saved card when the sale ends.
+mail-no-card = Your entry was not in the draw
+mail-no-card-why = It needed a saved card, and none was saved before the entry closed.
+mail-check-draw = See your entry and check that the draw was fair:

@@ -100,6 +100,39 @@ concert-cancelled-why = 所有票均已失效。已购票的款项会自动退�
 concert-no-guests = 这些票不在此页面出售
 concert-no-guests-why = 主办方只向登录用户售票。
 
+## Sign-in, challenge and identity document
+
+sign-in = 登录
+sign-in-needed = 购买这些票需要账号。
+sign-in-mine = 已有账号？
+sign-in-first = 请先登录再购票
+sign-in-first-why = 主办方只向登录用户售票。您尚未进入队列。登录后会回到您所选的票。
+signed-in = 您已登录。
+not-signed-in = 您尚未登录
+sign-in-declined = 登录已取消或被拒绝。您的排队位置和票不受影响。
+sign-in-expired = 此次登录已过期、已被使用，或是在其他标签页或浏览器中发起的。请重新登录，并允许此网站使用 Cookie。
+sign-in-unverified = 您的账号尚未通过验证。请在账号设置中验证手机号等信息，然后重新登录。
+sign-in-invalid = 我们无法确认登录服务返回的结果，请重新登录。
+sign-in-unavailable = 登录服务暂时不可用。您的排队位置和票都已保留，请一分钟后再试。
+sign-in-busy = 同时登录的人数过多，请过几秒再试。
+sign-out = 退出登录
+signed-out = 您已退出登录
+signed-out-why = 您的排队位置和票都已保留，重新登录后即可查看。如果这是公用设备，请同时退出登录服务。
+challenge = 排队前的简短验证
+challenge-why = 您的浏览器将完成一道小计算题，以提高批量抢票的成本。
+challenge-ahead = 购买这些票需要 JavaScript：排队前，浏览器要完成一道小计算题。请为此网站开启 JavaScript，或换用其他浏览器。
+challenge-needs-script = 此验证需要 JavaScript，但它没有运行。请为此网站开启 JavaScript 后刷新页面，或换用其他浏览器。
+challenge-solving = 只需几秒钟，请不要关闭页面。
+challenge-again = 上一次验证超时或未通过，浏览器将重新验证。
+challenge-continue = 继续
+identity = 身份证件
+identity-why = 本场为实名购票，入场时请携带此身份证或护照。我们只保存姓名和号码的哈希值。
+identity-name = 证件上的姓名
+identity-number = 证件号码
+ended-limit-identity = 本场每个证件限购 { $max } 张。
+enter-identity-name = 请填写证件上的姓名
+enter-identity-number = 请填写证件号码
+
 ## Errors in the form
 
 problem = 出现问题
@@ -145,12 +178,14 @@ offline-queued = 网络已断开。您的位置仍然保留，页面会继续尝
 ## E-mail
 
 contact = { $state ->
+    [draw] 用邮件接收抽签结果
     [queued] 轮到您时，发邮件通知您
    *[other] 用邮件接收您的票
  }
 contact-email = 邮箱地址
 contact-button = 发邮件给我
 contact-given = { $state ->
+    [draw] 我们会用邮件把抽签结果发给您。
     [queued] 轮到您时，我们会发邮件通知您。
     [held] 付款后，我们会用邮件把票发给您。
    *[other] 我们正在用邮件把票发给您。
@@ -342,6 +377,150 @@ mine-away = 在 { $region }，暂时无法读取
 mine-away-why = 您在那里的一切都已保留，稍后会重新显示。
 mine-away-since = 自 { $time } 起没有回应。您在那里的一切都已保留，稍后会重新显示。
 
+## Draws: the concert
+
+row-draw-coming = <b>抽签：{ $when } 开始报名</b>，{ $price } 起
+row-draw-open = <b>抽签：{ $when } 报名截止</b>，{ $price } 起
+draw-opens = { $opens } 开始抽签报名
+draw-until-open = 后开始报名
+draw-opens-step-1 = 报名期间随时回到此页面即可，无需抢先。
+draw-opens-step-2 = 选好票，报名抽签。之后可以关闭页面。
+draw-notice = 本场门票通过抽签分配
+draw-any-time = <b>报名早晚不影响结果。</b>截止前报名的人机会均等。
+draw-needs-card = 保存银行卡后报名才有效。只有中签才会扣款。
+draw-notice-closed = 抽签报名已截止
+draw-notice-done = 抽签已结束
+draw-queue-behind = 未报名的人将排在中签者和候补者之后。
+draw-time-opens = 开始报名
+draw-time-closes = 报名截止
+draw-time-draw = 抽签
+draw-link = 抽签规则与核验方法
+draw-group = 多人同行请只报名一次，且不勾选此项：这样要么全部中签，要么都不中。
+draw-enter = 报名抽签
+draw-enter-free = 报名免费：中签后才付款。
+
+## Draws: an entry
+
+draw-entered = 您已参加抽签
+draw-entered-why = 您可以关闭此页面，中签机会不变。
+draw-closed-why = 报名已截止。您可以关闭此页面，中签机会不变。
+draw-until = 后抽签
+draw-card = 保存银行卡以参加抽签
+draw-card-why = <b>您尚未参加抽签。</b>在报名截止前保存银行卡，报名才有效。
+draw-drawing = 正在抽签
+draw-drawing-why = 为中签者留出票后，您的结果会显示在这里。您无需任何操作。
+draw-paused = <b>售票暂停。</b>恢复前，所有人都不会得到票。
+draw-all-or-none = 这些票要么全部中签，要么都不中。
+draw-any-quantity = 少几张您也接受。
+draw-step-number = 抽签将所有人随机排序。
+draw-step-hold = 如果中签，我们会为您留票 { $time }，请在此页面付款。
+draw-step-charge = 如果中签，我们会从您的卡中扣款。如扣款失败，您可在 { $time }内到此页面付款。
+draw-step-reserves = 中签者未付款的票，按该顺序留给后面的人。
+draw-minutes = { $minutes } 分钟
+draw-hours = { $hours } 小时
+draw-fair = 您可以核验抽签
+draw-fair-how = 在报名截止到抽签之间，如果此页面开着且允许脚本，它会保存名单的封存值。事后可凭此确认名单未被改动。
+draw-seals-saved = 此浏览器已在抽签前保存了封存值。
+draw-seals-download = 下载封存值
+draw-withdraw = 撤回报名
+draw-withdraw-warning = 撤回后，此报名不会得到票。报名截止前可以重新报名。
+draw-withdrawn = 您已撤回报名
+draw-too-late = 您排在抽签之后
+draw-too-late-why = 您加入时报名已截止。如果还有余票，会在中签者和候补者之后轮到您。
+draw-no-card = 您未参加抽签
+draw-won = 您已通过抽签获得这些票。
+draw-reserve = 您在候补名单上
+draw-reserve-why = 中签者未付款的票会按顺序留给候补者。届时您想要才需付款。
+draw-reserve-unlikely = 按您的位置，票可能不够。
+draw-reserve-over = 您曾在候补名单上，但退回的票不够。您没有被扣款。
+draw-won-unserved = 但由于故障，这些票未能留给您。您没有被扣款。
+draw-lost = 很抱歉，您未中签
+draw-other-won = 您的另一个报名已中签
+draw-other-reserve = 您的第一志愿已进入候补
+draw-other-where = 该报名可在“我的票”中查看。此报名已结束，不产生费用。
+draw-check-link = 查看您的号码并核验抽签
+mine-entered = <b>已报名抽签</b>，{ tickets }
+draw-wishes = 排列志愿顺序
+draw-wishes-how = 您最多中签一次：轮到您时，得到仍有余票的最靠前志愿。志愿顺序不影响何时轮到您。
+draw-wish = 志愿
+draw-wishes-save = 保存此顺序
+draw-wishes-saved = 顺序已保存。
+draw-wishes-until = 报名截止前可以修改顺序。
+
+## Draws: the result and its proof
+
+draw-place = 按您的号码，您在 { $people } 人中排第 { $place } 位。
+draw-place-about = 按您的号码，您在 { $people } 人中约排第 { $place } 位。
+draw-turn-ran-out = 轮到您之前，票已分给 { $people } 位中签者。
+draw-turn-too-few = 轮到您时，您想要的票已经不够了。
+draw-turn-won = 轮到您时，您想要的票还有剩余。
+draw-turn-other = 轮到您时，您的另一个志愿得到了票，而每人只能中签一次。
+draw-why-entered = 您的号码在抽签时产生。它只取决于您本人和一个公开的随机值，与报名的时间和地点无关。
+draw-why-too-late = 您在报名截止后才加入，因此没有号码。
+draw-why-fault = 由于故障，您的报名未进入封存名单，因此没有号码。
+draw-why-withdrawn = 您的报名在截止前已结束，因此没有号码。
+draw-why-no-card = 报名截止前没有保存银行卡，因此您的报名无效。
+proof = 核验抽签
+proof-entry = 您的抽签报名
+proof-back = 返回您的报名
+proof-own = 如果您已报名，您的号码在您的报名页面上：
+proof-announced = 报名尚未开始。
+proof-open = 正在接受报名。
+proof-closed = 报名已截止，正在封存名单。
+proof-sealed = 名单已封存。正在等待随机值和所有地区的名单。
+proof-drawn = 中签者已产生，正在为他们留票。
+proof-done = 抽签已结束。
+proof-how = 抽签规则
+proof-how-seal = 报名截止后，每个地区公布其报名名单的封存值。名单有任何改动，封存值都会改变。
+proof-how-number = 随后公布一个随机值，每个人的号码都由它算出。
+proof-per-user = 每个账号或访客只有一个号码。
+proof-per-identity = 每个身份证件只有一个号码。
+proof-per-card = 每张银行卡只有一个号码。
+proof-how-order = 号码最小的人最先分票。每人得到余票足够的最靠前志愿。
+proof-winners = { $people } 人中有 { $won } 人中签。
+proof-seals = 封存值
+proof-seals-none = 报名截止后会显示在这里。
+proof-seals-now = 在抽签前下载封存值
+proof-seal-entries = { $entries } 个报名
+proof-seal-late = 封存过晚：当时随机值已经公开，因此这份名单不能作为证明。
+proof-seal-missing = 缺失
+proof-seal-missing-why = 这份名单未能按时送达，其中的报名没有计入此结果。
+proof-beacon = 随机值
+proof-drand = 它来自不受本站控制的公共服务 drand。请与那里的签名（signature）对比：
+proof-own-beacon = <b>本站没有使用公共服务 drand。</b>随机值来源的运营者可以提前得知该值。
+proof-round = 第 { $round } 轮
+proof-unchecked = 此页面没有核验的内容
+proof-unchecked-why = 它不核验随机值的签名、其他人的报名、您的名次和中签名单，而且它本身来自本站。以下命令可在您自己的电脑上核验整场抽签：
+proof-file = 下载抽签的公开文件
+proof-file-later = 所需的公开文件会在抽签后显示在这里。
+proof-without-seals = 如果抽签前没有保存封存值，请去掉 <code>--seals seals.txt</code>。
+proof-limits = 抽签无法证明的事
+proof-limit-people = 每个报名是否都来自不同的真人。虚构的报名与其他报名看不出区别。
+proof-limit-entries = 封存前是否有报名被遗漏。您能发现自己的报名不见了，但无法证明。
+proof-limit-tickets = 中签者是否真的拿到了票，以及是否所有票都参与了抽签。
+proof-values = 全部数据
+proof-terms = 条款：轮次与票数
+proof-winners-root = 中签名单的哈希值
+proof-wish = 志愿 { $rank }：{ $tier }
+proof-line = 名单中您的那一行
+proof-path = 从您那一行到封存值的路径
+proof-number = 您的号码
+checks = 由您的浏览器核验
+checks-no-script = 未核验：此功能需要脚本。您可以用下方的命令核验。
+check-failed = 核验未通过：请勿相信此次抽签
+check-failed-why = 此页面的数据互相矛盾，或与此浏览器之前保存的不符。请保留此页面和已保存的封存值，并告知主办方。
+check-entry-passed = 您的报名内容与您所选的一致。
+check-entry-failed = 您的报名缺失，或与您所选的不一致。
+check-path-passed = 它在封存的名单中。
+check-path-failed = 它不在封存的名单中。
+check-number-passed = 您的号码确实由随机值算出。
+check-number-failed = 您的号码不是由随机值算出的。
+check-seals-passed = 封存值与此浏览器在抽签前保存的一致。
+check-seals-failed = 封存值或条款与此浏览器在抽签前保存的不一致。
+check-seals-partly = 此浏览器在抽签前只保存了部分封存值，这些没有变化。
+check-seals-unsaved = 未核验：名单是否在抽签前封存。此浏览器当时没有保存封存值。
+check-seals-early = 名单尚未封存。在报名截止到抽签之间开着此页面，它就会保存封存值。
+
 ## Error pages
 
 not-found = 此地址没有内容
@@ -371,3 +550,36 @@ too-late = 此操作已无法进行
 try-again = 重试
 resending = 此页面会自动重试。
 to-concerts = 所有演出
+
+## Saved cards, and mails about a draw
+
+card = 保存银行卡以参加抽签
+card-why = 保存银行卡后，您的登记才有效。您将在支付服务商的页面填写卡片信息，然后返回此页面。现在不会扣款。
+card-consent = 继续即表示您同意：如果中签，我们将从此卡扣款一次，最多 <b>{ $price }</b>。未中签则无需付款。售票结束后我们会删除此卡。
+card-button = 同意并保存银行卡
+card-saved = 银行卡已保存
+card-saved-why = 如果中签，我们将扣款一次，最多 <b>{ $price }</b>。未中签则无需付款。
+card-renew = 银行卡已保存，但中签金额可能更高
+card-renew-why = 您同意的金额最多为 { $price }。无论是否更新，您都已参加抽签；如果中签金额更高，需要您在时限内自行付款。
+card-renew-button = 同意最多 { $price }
+card-charging = 正在从您保存的银行卡扣款，票已保留
+card-charging-why = 您无需任何操作。银行同意付款后，票会显示在这里。
+card-refused = 出现问题：您保存的银行卡扣款失败
+card-refused-why = 银行拒绝了这笔付款，或需要您本人确认。您没有被扣款。请在 { $time } 前付款以保留您的票，可使用同一张卡或其他卡。
+card-above-consent = 这些票的金额超过了您同意的上限，因此我们不会从您保存的银行卡扣款。
+mail-won = 您已中签，获得 { $quantity } 张票
+mail-won-pay = 请在 { $time } 前付款。逾期后票将留给下一位，您不会被扣款。
+mail-won-take = 请在 { $time } 前确认领取。逾期后票将留给下一位。
+mail-won-soon = 票已为您保留。何时可以付款以及付款时限，请通过链接查看。
+mail-won-card = 我们正在从您保存的银行卡扣款，随后会把票发给您。如果银行拒绝，您会收到另一封邮件，届时仍可自行付款。
+mail-card-refused = 请立即付款：您保存的银行卡扣款失败
+mail-card-refused-why = 您已中签，但银行拒绝了这笔付款，或需要您本人确认。您可以使用同一张卡或其他卡。
+mail-reserve = 您已进入抽签候补
+mail-reserve-why = 您的号码未中签，但仍有机会：中签者未付款的票将按抽签顺序留给候补者。轮到您时，我们会发邮件通知。
+mail-reserve-card = 我们不会从您保存的银行卡扣款。轮到您时，由您决定是否付款。
+mail-lost = 很遗憾，您未中签
+mail-lost-why = 每个人都获得一个随机号码，号码小的先选。轮到您时已没有符合要求的票。
+mail-lost-card = 您没有被扣款。售票结束后我们会删除您保存的银行卡。
+mail-no-card = 您的登记未参加抽签
+mail-no-card-why = 参加抽签需要保存银行卡，而您在登记截止前没有保存。
+mail-check-draw = 查看您的登记，并验证抽签是否公平：

@@ -1,4 +1,4 @@
-//! Content of the concerts' pages: rows of a list, the form, and concerts that are not on sale.
+//! Content of the concerts' pages: rows of a list, and the form.
 //!
 //! Pure: the time and everything else are arguments.
 
@@ -8,12 +8,14 @@ use documents::texts::{HtmlText, PageLanguage};
 use region_api::Timestamp;
 use region_api::wire::{Concert, ConcertState, ConcertTier, TierAvailability};
 
-use crate::pages::frame::{PageFrame, PageRequest, render};
+use super::draw_notice::{DrawNotice, EntryPhase, row_status, state_for_joins};
+use super::join_form::IdentityField;
+pub(crate) use super::join_form::{JoinForm, JoinFormProblems, largest_quantity};
+use super::notice_view::{ANNOUNCED_POLL_MAX_MS, render_announced, render_notice};
+use crate::pages::frame::{PageFrame, PageRequest, SignInState, render};
 
 /// Refresh interval of a concert on sale.
 const OPEN_POLL_MS: u64 = 10_000;
-/// Longest refresh interval before the sale opens.
-const ANNOUNCED_POLL_MAX_MS: u64 = 30_000;
 /// Quantities up to this one have their own buttons and their total price on the page.
 const QUANTITY_BUTTONS_MAX: u16 = 6;
 /// Preselected quantity: most people go to a concert with somebody.
@@ -26,11 +28,13 @@ pub(crate) struct ConcertFacts {
     pub(crate) link: String,
     pub(crate) when_and_where: HtmlText,
     /// Date and place for a preview of the link.
-    summary: HtmlText,
+    pub(super) summary: HtmlText,
     /// Address of the calendar entry, if the date is known.
     pub(crate) calendar: Option<String>,
     /// The seller's message to everybody who waits.
     pub(crate) notice: Option<String>,
+    /// Link that signs in, if the concert needs that and the visitor may not have done it.
+    pub(crate) sign_in: Option<String>,
 }
 
 impl ConcertFacts {
@@ -43,7 +47,10 @@ impl ConcertFacts {
             (Some(text), None) | (None, Some(text)) => text.clone(),
             (None, None) => HtmlText::escape(""),
         };
+        let offers_sign_in = !concert.guests && request.sign_in_state() == SignInState::Offered;
         Self {
+            sign_in: offers_sign_in
+                .then(|| request.sign_in_link(&request.link(&format!("{path}/join")))),
             title: concert.title.clone(),
             link: request.link(&path),
             when_and_where: joined("<br>"),
@@ -80,10 +87,9 @@ impl RowDate {
     }
 }
 
-/// Whether people can buy on this page: it has no sign-in, no field for an identity document, and
-/// no challenge.
-pub(crate) fn is_sold_here(concert: &Concert) -> bool {
-    concert.guests && !concert.challenge && concert.max_per_identity.is_none()
+/// Whether people can buy on the pages: a concert without guests needs their sign-in.
+pub(crate) fn is_sold_here(concert: &Concert, can_sign_in: bool) -> bool {
+    concert.guests || can_sign_in
 }
 
 /// Whether no ticket is left in any region.
@@ -101,6 +107,7 @@ pub(crate) fn concert_row(request: &PageRequest<'_>, concert: &Concert) -> ListR
     let language = request.language();
     let cheapest = tiers_on_sale(concert).min_by_key(|tier| tier.price.amount);
     let price = cheapest.map(|tier| language.money(tier.price));
+    let of_draw = price.clone().and_then(|price| row_status(request, concert, price));
     let (state, status) = match (concert.state, price) {
         (ConcertState::Cancelled, _) => ("closed", language.say("row-cancelled")),
         (ConcertState::Closed, _) => ("closed", language.say("row-closed")),
@@ -124,7 +131,7 @@ pub(crate) fn concert_row(request: &PageRequest<'_>, concert: &Concert) -> ListR
         link: Some(request.link(&format!("/concerts/{}", concert.concert))),
         title: HtmlText::escape(&concert.title),
         venue: HtmlText::escape(&concert.venue),
-        status,
+        status: of_draw.unwrap_or(status),
     }
 }
 
@@ -149,42 +156,6 @@ pub(super) struct ConcertListPage<'a> {
     pub(super) rows: Vec<ListRow>,
     /// Address of the next page of the list.
     pub(crate) next: Option<String>,
-}
-
-/// A buyer's choices in the form of a concert.
-#[derive(Debug, Clone, Default, PartialEq, Eq, serde::Deserialize)]
-#[serde(default)]
-pub(crate) struct JoinForm {
-    /// Preferred tier.
-    pub(crate) first: String,
-    /// Number of tickets.
-    pub(crate) quantity: Option<u16>,
-    /// Tier to take if the first one sells out. May be empty.
-    pub(crate) second: String,
-    /// Whether fewer tickets are fine too.
-    pub(crate) any_quantity: bool,
-    /// Reservation that the buyer gives up for these tickets. May be empty.
-    pub(crate) instead_of: String,
-}
-
-impl JoinForm {
-    /// Fields of a form that asks for the same.
-    pub(crate) fn fields(&self) -> Vec<(&'static str, String)> {
-        vec![
-            ("first", self.first.clone()),
-            ("quantity", self.quantity.unwrap_or(1).to_string()),
-            ("second", self.second.clone()),
-            ("any_quantity", self.any_quantity.to_string()),
-            ("instead_of", self.instead_of.clone()),
-        ]
-    }
-}
-
-/// Error messages of a form, by question.
-#[derive(Debug, Clone, Default)]
-pub(crate) struct JoinFormProblems {
-    pub(crate) first: Option<HtmlText>,
-    pub(crate) quantity: Option<HtmlText>,
 }
 
 struct FormError {
@@ -223,7 +194,13 @@ struct ConcertFormPage<'a> {
     quantities: Vec<QuantityChoice>,
     has_quantity_buttons: bool,
     any_quantity: bool,
+    identity_fields: Vec<IdentityField>,
+    /// The place to give up, if the buyer came from its page and lacks only the document.
+    instead_of: Option<&'a str>,
+    has_challenge: bool,
     wait: HtmlText,
+    draw: Option<DrawNotice>,
+    takes_entries: bool,
 }
 
 /// The time left until a moment.
@@ -245,22 +222,6 @@ impl Countdown {
     }
 }
 
-struct TierPrice {
-    title: String,
-    price: HtmlText,
-}
-
-#[derive(Template)]
-#[template(path = "concert-not-on-sale.html")]
-struct ConcertNoticePage<'a> {
-    page: PageFrame<'a>,
-    concert: ConcertFacts,
-    opens: Option<Countdown>,
-    why: Option<HtmlText>,
-    tiers: Vec<TierPrice>,
-    limit: HtmlText,
-}
-
 /// Renders the page of a concert. `now` is the database's clock.
 pub(crate) fn render_concert(
     request: &PageRequest<'_>,
@@ -269,12 +230,12 @@ pub(crate) fn render_concert(
     problems: JoinFormProblems,
     now: Timestamp,
 ) -> Result<String, Refusal> {
-    let notice = match concert.state {
+    let notice = match state_for_joins(concert, now) {
         ConcertState::Announced => return render_announced(request, concert, now),
         ConcertState::Closed => ("concert-closed", "concert-closed-why"),
         ConcertState::Cancelled => ("concert-cancelled", "concert-cancelled-why"),
         ConcertState::Open if is_sold_out(concert) => ("concert-sold-out", "concert-sold-out-why"),
-        ConcertState::Open if !is_sold_here(concert) => {
+        ConcertState::Open if !is_sold_here(concert, request.can_sign_in()) => {
             ("concert-no-guests", "concert-no-guests-why")
         }
         ConcertState::Open => return render_form(request, concert, form, problems, now),
@@ -286,48 +247,6 @@ pub(crate) fn render_concert(
     render_notice(request, concert, page, None, Some(language.say(notice.1)))
 }
 
-fn render_announced(
-    request: &PageRequest<'_>,
-    concert: &Concert,
-    now: Timestamp,
-) -> Result<String, Refusal> {
-    let (language, opens_at) = (request.language(), concert.sale_opens_at);
-    let clock = request.venue_clock(concert);
-    let heading = if clock.local(opens_at).date() == clock.local(now).date() {
-        clock.sale_moment("concert-opens-today", opens_at)
-    } else {
-        let opens = clock.sale_moment("opening", opens_at);
-        language.fill("concert-opens", [("opens", opens.into())])
-    };
-    let left_ms = opens_at.ms().saturating_sub(now.ms());
-    let page = PageFrame::new(request, heading, &concert.title, "announced", now);
-    let page = page.refreshing(left_ms.clamp(1_000, ANNOUNCED_POLL_MAX_MS), false);
-    let timer = Countdown::new(language, opens_at, now);
-    render_notice(request, concert, page, Some(timer), None)
-}
-
-fn render_notice(
-    request: &PageRequest<'_>,
-    concert: &Concert,
-    page: PageFrame<'_>,
-    opens: Option<Countdown>,
-    why: Option<HtmlText>,
-) -> Result<String, Refusal> {
-    let language = request.language();
-    let price = |tier: &ConcertTier| TierPrice {
-        title: tier.title.clone(),
-        price: language.money(tier.price),
-    };
-    render(&ConcertNoticePage {
-        page,
-        concert: ConcertFacts::new(request, concert),
-        opens,
-        why,
-        tiers: concert.tiers.iter().map(price).collect(),
-        limit: language.fill("opens-limit", [("max", concert.max_per_person.into())]),
-    })
-}
-
 fn render_form(
     request: &PageRequest<'_>,
     concert: &Concert,
@@ -336,7 +255,7 @@ fn render_form(
     now: Timestamp,
 ) -> Result<String, Refusal> {
     let language = request.language();
-    let quantity_max = concert.max_per_order.min(concert.max_per_person).max(1);
+    let quantity_max = largest_quantity(concert);
     let chosen_quantity = form.quantity.unwrap_or(QUANTITY_DEFAULT).clamp(1, quantity_max);
     let choices = tiers_on_sale(concert).count();
     let choice = |tier: &ConcertTier| {
@@ -359,21 +278,20 @@ fn render_form(
         }
         None => HtmlText::escape(&concert.title),
     };
-    let mut page = PageFrame::new(request, title, "Boxoffice", "open", now);
-    let errors = form_errors(concert, &problems);
+    // Another state makes the script replace the form, whose button differs.
+    let takes_entries = EntryPhase::of(concert, now) == Some(EntryPhase::Open);
+    let state = if takes_entries { "draw" } else { "open" };
+    let mut page = PageFrame::new(request, title, "Boxoffice", state, now);
+    let identity_fields = IdentityField::all(language, concert, form, &problems);
+    let errors = form_errors(concert, &problems, &identity_fields);
     if errors.is_empty() {
         page = page.refreshing(OPEN_POLL_MS, false);
+        // A reload would empty the text fields.
+        page.reload_s = page.reload_s.filter(|_| identity_fields.is_empty());
     } else {
         page.title = language.fill("error-title", [("title", page.title.into())]);
     }
     let concert_facts = ConcertFacts::new(request, concert);
-    let wait = match concert.queue.estimated_wait_ms {
-        _ if concert.paused => language.say("wait-paused"),
-        Some(wait_ms) if concert.queue.waiting > 0 => {
-            language.fill("wait-now", [("wait", language.wait(wait_ms).into())])
-        }
-        _ => language.say("wait-unknown"),
-    };
     render(&ConcertFormPage {
         page,
         join_address: request.link(&format!("{}/join", concert_facts.path)),
@@ -388,8 +306,27 @@ fn render_form(
             .collect(),
         has_quantity_buttons: quantity_max <= QUANTITY_BUTTONS_MAX,
         any_quantity: form.any_quantity,
-        wait,
+        instead_of: Some(form.instead_of.as_str())
+            .filter(|place| !place.is_empty() && !identity_fields.is_empty()),
+        identity_fields,
+        has_challenge: concert.challenge,
+        wait: describe_wait(language, concert, now),
+        draw: DrawNotice::of(request, concert, now),
+        takes_entries,
     })
+}
+
+fn describe_wait(language: &PageLanguage, concert: &Concert, now: Timestamp) -> HtmlText {
+    let phase = EntryPhase::of(concert, now);
+    match concert.queue.estimated_wait_ms {
+        _ if phase == Some(EntryPhase::Open) => language.say("draw-enter-free"),
+        _ if concert.paused => language.say("wait-paused"),
+        _ if phase == Some(EntryPhase::Closed) => language.say("wait-unknown"),
+        Some(wait_ms) if concert.queue.waiting > 0 => {
+            language.fill("wait-now", [("wait", language.wait(wait_ms).into())])
+        }
+        _ => language.say("wait-unknown"),
+    }
 }
 
 /// Total price for each quantity that has a button. The style sheet shows the chosen one.
@@ -409,9 +346,16 @@ fn totals(language: &PageLanguage, tier: &ConcertTier, quantity_max: u16) -> Vec
     (1..=quantity_max).filter_map(total).collect()
 }
 
-fn form_errors(concert: &Concert, problems: &JoinFormProblems) -> Vec<FormError> {
+fn form_errors(
+    concert: &Concert,
+    problems: &JoinFormProblems,
+    identity_fields: &[IdentityField],
+) -> Vec<FormError> {
     let first = tiers_on_sale(concert).next().map(|tier| format!("first-{}", tier.tier));
     let first = problems.first.clone().zip(first);
     let quantity = problems.quantity.clone().map(|text| (text, "quantity-1".to_owned()));
-    first.into_iter().chain(quantity).map(|(text, field)| FormError { field, text }).collect()
+    let identity =
+        identity_fields.iter().filter_map(|it| Some((it.error.clone()?, it.name.to_owned())));
+    let errors = first.into_iter().chain(quantity).chain(identity);
+    errors.map(|(text, field)| FormError { field, text }).collect()
 }

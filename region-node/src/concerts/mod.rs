@@ -4,5 +4,8 @@ pub(crate) mod api;
 pub(crate) mod calendar;
 pub(crate) mod concert_search;
 pub(crate) mod concert_view;
+pub(crate) mod draw_notice;
+mod join_form;
 pub(crate) mod lookup;
+mod notice_view;
 pub(crate) mod page;

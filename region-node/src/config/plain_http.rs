@@ -8,9 +8,13 @@ impl Config {
     pub fn plain_http_warnings(&self) -> Vec<String> {
         let Self { payments, jwt, telemetry, .. } = self;
         let otlp_url = telemetry.otlp_headers_file.as_ref().and(telemetry.otlp_url.as_ref());
+        let authorize_url = jwt.as_ref().and_then(|jwt| jwt.authorize_url.as_ref());
+        let token_url = jwt.as_ref().and_then(|jwt| jwt.token_url.as_ref());
         let addresses = [
             ("payments.api_url", Some(&payments.api_url), "read the API key"),
             ("jwt.jwks_url", jwt.as_ref().map(|jwt| &jwt.jwks_url), "sign in as any user"),
+            ("jwt.authorize_url", authorize_url, "read the buyers' passwords"),
+            ("jwt.token_url", token_url, "read the client's secret and the buyers' tokens"),
             ("telemetry.otlp_url", otlp_url, "read the credentials"),
         ];
         let warning =

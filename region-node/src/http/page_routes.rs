@@ -2,9 +2,12 @@
 
 use crate::app::AppState;
 use crate::concerts::{self, calendar};
+use crate::draws::{self, wishes_page};
 use crate::overview::{find_tickets, mine};
 use crate::pages::assets;
-use crate::{contact, door, join, more_time, payment, refunds, reservation, tickets};
+use crate::{
+    cards, contact, door, join, more_time, payment, refunds, reservation, sign_in, tickets,
+};
 use axum::Router;
 use axum::routing::{get, post};
 use std::sync::Arc;
@@ -35,10 +38,21 @@ pub(crate) fn router() -> Router<Arc<AppState>> {
             post(reservation::page::cancel).get(reservation::page::back),
         )
         .route("/r/{reservation}/refund", get(refunds::page::show_form).post(refunds::page::refund))
+        .route(
+            "/r/{reservation}/card",
+            post(cards::page::save_card).get(cards::page::return_with_card),
+        )
         .route("/r/{reservation}/receipt", get(reservation::page::show_receipt))
+        .route("/r/{reservation}/wishes", get(wishes_page::show_form).post(wishes_page::save_ranks))
+        .route("/r/{reservation}/draw", get(draws::page::show_entry_proof))
+        .route("/draws/{draw}", get(draws::page::show_draw))
+        .route("/draws/{draw}/seals", get(draws::page::get_seals))
         .route("/tickets/{ticket}", get(tickets::page::show_ticket))
         .route("/find", get(find_tickets::show_form).post(find_tickets::send_links))
         .route("/me", get(mine::show_mine))
+        .route("/sign-in", get(sign_in::page::begin_sign_in))
+        .route("/sign-in/done", get(sign_in::page::finish_sign_in))
+        .route("/sign-out", post(sign_in::page::sign_out).get(sign_in::page::show_signed_out))
         .route("/door", get(door::page::show_door))
         .route("/door-worker.js", get(door::page::get_worker))
         .route("/assets/{file}", get(assets::get_asset))

@@ -2,5 +2,8 @@
 
 pub(crate) mod action;
 pub(crate) mod api;
+mod identity_document;
 pub(crate) mod page;
+mod requirements;
+mod sale_window;
 pub(crate) mod takeover;

@@ -16,9 +16,11 @@ use smallvec::SmallVec;
 use std::sync::Arc;
 
 use super::action;
+use super::identity_document::{DocumentText, hash_document};
+use super::requirements::{self, ChallengeStep, JoinRequirements};
 use super::takeover::{self, ReceivedJoin};
 use crate::app::AppState;
-use crate::concerts::concert_view::{JoinForm, JoinFormProblems, render_concert};
+use crate::concerts::concert_view::{JoinForm, JoinFormProblems, largest_quantity, render_concert};
 use crate::concerts::lookup;
 use crate::contact;
 use crate::pages::frame::{PageRequest, private_page, query_value, redirect, redirect_with};
@@ -36,10 +38,18 @@ pub(crate) async fn join_queue(
     body: Bytes,
 ) -> Result<Response, Refusal> {
     check_same_site(&app, &parts.headers)?;
-    let Some(visitor) = PageVisitor::of(&app, &parts.headers) else {
-        return begin_session(&app, &parts);
-    };
     let form: JoinForm = serde_urlencoded::from_bytes(&body).unwrap_or_default();
+    let visitor = PageVisitor::of(&app, &parts.headers);
+    let required = JoinRequirements::of(&app, &parts, &name).await;
+    if required.needs_sign_in(&app, visitor.as_ref()) {
+        return requirements::ask_to_sign_in(&app, &parts, &form);
+    }
+    let Some(visitor) = visitor else { return begin_session(&app, &parts) };
+    let visitor = match required.pass_challenge(&app, &parts, visitor, &form).await? {
+        ChallengeStep::Passed(visitor) => visitor,
+        ChallengeStep::Asked(page) => return Ok(page),
+    };
+
     let (session, token) = (&visitor.session, &visitor.token);
     let join = ReceivedJoin { concert: &name, session, token, parts: &parts, body };
     let answer = if form.instead_of.is_empty() {
@@ -50,7 +60,7 @@ pub(crate) async fn join_queue(
     if let Some(answer) = answer {
         return Ok(visitor.remember(answer));
     }
-    let page = PageRequest::of(&app, &parts);
+    let page = PageRequest::of(&app, &parts).for_user(&session.user);
     let mut answer = join_with_form(&app, &page, &join, &form).await?;
     if answer.status() == StatusCode::SERVICE_UNAVAILABLE && app.is_draining() {
         answer = Box::pin(takeover::hand_over(&app, &join, answer)).await?;
@@ -86,15 +96,24 @@ async fn leave_former_place(
     Ok(Some(redirect(&own_page)?))
 }
 
-/// `GET …/join`, after a reload of an error page.
+/// `GET …/join`, after a sign-in or a reload of an error page. Unlike the concert's own page, this
+/// one can say that the visitor is signed in.
 pub(crate) async fn back_to_concert(
     State(app): State<Arc<AppState>>,
     PathParam(name): PathParam,
     parts: Parts,
 ) -> Result<Response, Refusal> {
     let view = lookup::find_concert(&app, &name).await?;
-    let concert = &view.parts().concert.concert;
-    redirect(&PageRequest::of(&app, &parts).link(&format!("/concerts/{concert}")))
+    let (page, now_ms) = (PageRequest::of(&app, &parts), app.catalog.now_ms());
+    let concert = view.concert(now_ms);
+    let Some(visitor) = PageVisitor::signed_in(&app, &parts.headers) else {
+        return redirect(&page.link(&format!("/concerts/{}", concert.concert)));
+    };
+
+    let (page, form) = (page.for_user(&visitor.session.user), requirements::choices_in(&parts));
+    let (problems, now) = (JoinFormProblems::default(), Timestamp::from_ms(now_ms));
+    let html = render_concert(&page, &concert, &form, problems, now)?;
+    Ok(visitor.remember(private_page(&app, StatusCode::OK, html)))
 }
 
 /// Sets the cookie, then lets the browser repeat the form with it.
@@ -123,6 +142,10 @@ async fn join_with_form(
             let problems = JoinFormProblems {
                 first: missing.tier.then(|| language.say("choose-tickets")),
                 quantity: missing.quantity.then(|| language.say("choose-quantity")),
+                identity_name: missing.identity_name.then(|| language.say("enter-identity-name")),
+                identity_number: missing
+                    .identity_number
+                    .then(|| language.say("enter-identity-number")),
             };
             return respond_with_problems(app, page, &concert, form, problems);
         }
@@ -167,6 +190,8 @@ async fn join_with_form(
 struct MissingAnswers {
     tier: bool,
     quantity: bool,
+    identity_name: bool,
+    identity_number: bool,
 }
 
 fn to_join_request(concert: &Concert, form: &JoinForm) -> Result<JoinRequest, MissingAnswers> {
@@ -175,10 +200,24 @@ fn to_join_request(concert: &Concert, form: &JoinForm) -> Result<JoinRequest, Mi
         (tier.availability != TierAvailability::SoldOut).then(|| tier.tier.clone())
     };
     let first = on_sale(&form.first);
-    let quantity = form.quantity.filter(|quantity| (1..=concert.max_per_order).contains(quantity));
-    let (Some(first), Some(quantity)) = (first.clone(), quantity) else {
-        return Err(MissingAnswers { tier: first.is_none(), quantity: quantity.is_none() });
+    let needs_identity = concert.max_per_identity.is_some();
+    let most = if needs_identity { largest_quantity(concert) } else { concert.max_per_order };
+    let quantity = form.quantity.filter(|quantity| (1..=most).contains(quantity));
+    let read = |typed: &String| DocumentText::new(typed).filter(|_| needs_identity);
+    let (name, number) = (read(&form.identity_name), read(&form.identity_number));
+    let missing = MissingAnswers {
+        tier: first.is_none(),
+        quantity: quantity.is_none(),
+        identity_name: needs_identity && name.is_none(),
+        identity_number: needs_identity && number.is_none(),
     };
+    let (Some(first), Some(quantity), false, false) =
+        (first, quantity, missing.identity_name, missing.identity_number)
+    else {
+        return Err(missing);
+    };
+
+    let hash = |(name, number)| hash_document(&concert.concert, &name, &number);
     let second = on_sale(&form.second).filter(|second| *second != first);
     Ok(JoinRequest {
         // Buyers who wait or hold tickets keep their reservation, whatever the id is.
@@ -186,7 +225,7 @@ fn to_join_request(concert: &Concert, form: &JoinForm) -> Result<JoinRequest, Mi
         quantity,
         tiers: SmallVec::from_iter(std::iter::once(first).chain(second)),
         any_quantity: form.any_quantity,
-        identity: None,
+        identity: name.zip(number).map(hash),
     })
 }
 

@@ -18,7 +18,7 @@ use crate::pages::frame::{PageFrame, PageRequest, private_page, render};
 use crate::reservation::reservation_view::reservation_row;
 use crate::sessions::visitor::PageVisitor;
 
-/// Refresh interval while something can change by itself. Each refresh asks all regions.
+/// Shortest refresh interval while something can change by itself. Each refresh asks all regions.
 const POLL_MS: u64 = 30_000;
 
 #[derive(askama::Template)]
@@ -39,6 +39,7 @@ pub(crate) async fn show_mine(
         return Ok(private_page(&app, StatusCode::OK, nothing));
     };
     let (session, token) = (&visitor.session, &visitor.token);
+    let page = page.for_user(&session.user);
     let overview = action::read_everywhere(&app, session, token, &parts.headers).await?;
     let answer = private_page(&app, StatusCode::OK, render_mine(&app, &page, overview).await?);
     Ok(visitor.remember(answer))
@@ -71,7 +72,10 @@ async fn render_mine(
     let rows: Vec<ListRow> = reservations.chain(away).collect();
     let heading = request.language().say(if rows.is_empty() { "mine-none" } else { "my-tickets" });
     let page = PageFrame::new(request, heading, "Boxoffice", "open", Timestamp::from_ms(now_ms));
-    let page = if is_changing { page.refreshing(POLL_MS, false) } else { page };
+    // Entrants of a draw may wait for days.
+    let poll_ms = found.iter().filter_map(|(_, reservation)| reservation.poll_after_ms).min();
+    let poll_ms = poll_ms.filter(|_| overview.unreachable.is_empty()).unwrap_or(0).max(POLL_MS);
+    let page = if is_changing { page.refreshing(poll_ms, false) } else { page };
     render(&MyTicketsPage { page, rows })
 }
 

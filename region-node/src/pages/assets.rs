@@ -38,7 +38,7 @@ impl PageAsset {
     }
 }
 
-static ASSETS: LazyLock<[PageAsset; 7]> = LazyLock::new(|| {
+static ASSETS: LazyLock<[PageAsset; 9]> = LazyLock::new(|| {
     const STYLE: &str = "text/css; charset=utf-8";
     const SCRIPT: &str = "text/javascript; charset=utf-8";
     let icon = PageAsset::new("icon.svg", "image/svg+xml", include_str!("../../web/icon.svg"));
@@ -50,6 +50,8 @@ static ASSETS: LazyLock<[PageAsset; 7]> = LazyLock::new(|| {
         PageAsset::new("buyer.css", STYLE, style),
         PageAsset::new("live.js", SCRIPT, include_str!("../../web/live.js")),
         icon,
+        PageAsset::new("challenge.js", SCRIPT, include_str!("../../web/challenge.js")),
+        PageAsset::new("draw.js", SCRIPT, include_str!("../../web/draw.js")),
         PageAsset::new("door.css", STYLE, include_str!("../../web/door.css")),
         PageAsset::new("door.js", SCRIPT, include_str!("../../web/door.js")),
         PageAsset::new("code-reader.wasm", "application/wasm", code_reader),

@@ -15,10 +15,10 @@ use http::{HeaderMap, HeaderValue, StatusCode, Uri};
 use jiff::ZonedDateTime;
 use jiff::tz::TimeZone;
 use percent_encoding::percent_decode_str;
-use region_api::Timestamp;
 use region_api::order_link::OrderKey;
 use region_api::venue_zone::zone_label;
 use region_api::wire::Concert;
+use region_api::{Timestamp, UserId};
 
 use super::assets;
 use super::contact_form::ContactDraft;
@@ -63,6 +63,17 @@ impl ContactForm {
     }
 }
 
+/// What a page says about signing in.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum SignInState {
+    /// The shop's pages have no sign-in.
+    Unavailable,
+    /// The visitor is a guest, or the page is the same for everybody.
+    Offered,
+    /// The visitor is signed in.
+    Done,
+}
+
 /// How a visitor asked for a page.
 #[derive(Clone)]
 pub(crate) struct PageRequest<'a> {
@@ -76,6 +87,7 @@ pub(crate) struct PageRequest<'a> {
     key: Option<OrderKey>,
     /// Whether the visitor has only that key, and not the buyer's session.
     is_order_link: bool,
+    sign_in: SignInState,
     path: &'a str,
     time_zone: &'a TimeZone,
     /// Address of this site, without a slash at the end.
@@ -94,6 +106,10 @@ impl<'a> PageRequest<'a> {
             draft: parts.extensions.get(),
             key: key_in(&parts.uri),
             is_order_link: false,
+            sign_in: match app.code_flow {
+                Some(_) => SignInState::Offered,
+                None => SignInState::Unavailable,
+            },
             path: parts.uri.path(),
             time_zone: app.pages.time_zone(),
             site: &app.public_url,
@@ -108,6 +124,27 @@ impl<'a> PageRequest<'a> {
             self.contact_form = Some(ContactForm::Given);
         }
         self
+    }
+
+    /// Lets a private page say that this user is signed in.
+    #[must_use]
+    pub(crate) fn for_user(self, user: &UserId) -> Self {
+        if user.is_guest() { self } else { Self { sign_in: SignInState::Done, ..self } }
+    }
+
+    pub(crate) fn sign_in_state(&self) -> SignInState {
+        self.sign_in
+    }
+
+    /// Whether the visitor is signed in, or can sign in on these pages.
+    pub(crate) fn can_sign_in(&self) -> bool {
+        self.sign_in != SignInState::Unavailable
+    }
+
+    /// A link that signs in, and then leads to another link on this site.
+    pub(crate) fn sign_in_link(&self, then: &str) -> String {
+        let then: String = url::form_urlencoded::byte_serialize(then.as_bytes()).collect();
+        self.link_with("/sign-in", &format!("return={then}"))
     }
 
     /// Leaves the form out.
@@ -141,6 +178,7 @@ impl<'a> PageRequest<'a> {
             draft: None,
             key: None,
             is_order_link: false,
+            sign_in: SignInState::Unavailable,
             path,
             time_zone,
             site: "https://tickets.example",
@@ -331,6 +369,12 @@ impl<'a> PageFrame<'a> {
     }
     pub(crate) fn is_updating(&self) -> bool {
         self.request.is_updating
+    }
+    pub(crate) fn can_sign_in(&self) -> bool {
+        self.request.can_sign_in()
+    }
+    pub(crate) fn is_signed_in(&self) -> bool {
+        self.request.sign_in == SignInState::Done
     }
     pub(crate) fn without_updates(&self) -> String {
         self.request.link_with("", "updates=off")

@@ -41,6 +41,9 @@ pub enum IdentityTokenError {
     /// Malformed, wrongly signed, expired, or issued for another audience.
     #[error("id_token: {0}")]
     Invalid(String),
+    /// The claim that `required_claim` names is not true.
+    #[error("id_token: the claim {0} is not true; verify the account at the identity provider")]
+    Unverified(String),
     /// No cached key fits, and the provider's keys cannot be fetched.
     #[error("the identity provider's keys cannot be fetched: {0}")]
     Unavailable(String),
@@ -52,6 +55,8 @@ pub struct VerifiedIdentity {
     pub subject: Subject,
     /// Latest time at which the token may have been issued (claim `iat`), milliseconds since 1970.
     pub issued_until_ms: Option<u64>,
+    /// Claim `nonce`: names the sign-in for which the token was issued.
+    pub nonce: Option<String>,
 }
 
 #[derive(Deserialize)]
@@ -64,9 +69,16 @@ struct TokenClaims {
     aud: serde_json::Value,
     /// The client that asked for the token.
     azp: Option<String>,
+    #[serde(flatten)]
+    others: serde_json::Map<String, serde_json::Value>,
 }
 
 impl TokenClaims {
+    /// Some providers write booleans as texts.
+    fn is_true(&self, claim: &str) -> bool {
+        self.others.get(claim).is_some_and(|value| *value == true || *value == "true")
+    }
+
     /// A token that also names a foreign audience must have been issued to one of `ours` (OpenID
     /// Connect Core 3.1.3.7). Otherwise that audience could sign in here as its users.
     fn is_issued_to(&self, ours: &[String]) -> bool {
@@ -87,6 +99,7 @@ pub struct IdentityProviderKeys {
     url: Url,
     issuers: Vec<String>,
     audiences: Vec<String>,
+    required_claim: Option<String>,
     fetched: RwLock<Option<FetchedKeys>>,
     /// Time of the last attempt. Locked while fetching, so that concurrent requests fetch only
     /// once.
@@ -102,6 +115,7 @@ impl IdentityProviderKeys {
             url: config.jwks_url.clone(),
             issuers: config.other_issuers.iter().chain([&config.issuer]).cloned().collect(),
             audiences: config.other_audiences.iter().chain([&config.audience]).cloned().collect(),
+            required_claim: config.required_claim.clone(),
             fetched: RwLock::new(None),
             attempt: tokio::sync::Mutex::new(None),
             retry: limits::JWKS_RETRY,
@@ -140,12 +154,16 @@ impl IdentityProviderKeys {
         if !claims.is_issued_to(&self.audiences) {
             return Err(invalid("has several audiences, and its azp is not this shop"));
         }
+        if let Some(claim) = self.required_claim.as_ref().filter(|claim| !claims.is_true(claim)) {
+            return Err(IdentityTokenError::Unverified(claim.clone()));
+        }
         let subject =
             Subject::new(&claims.sub).map_err(|error| invalid(&format!("sub: {error}")))?;
         // Most providers state whole seconds, so the token may have been issued at the end of that
         // second.
         let issued_until_ms = claims.iat.map(|seconds| (seconds.floor() * 1_000.0) as u64 + 999);
-        Ok(VerifiedIdentity { subject, issued_until_ms })
+        let nonce = claims.others.get("nonce").and_then(|nonce| nonce.as_str()).map(str::to_owned);
+        Ok(VerifiedIdentity { subject, issued_until_ms, nonce })
     }
 
     async fn key(&self, kid: Option<&str>) -> Result<Option<Jwk>, IdentityTokenError> {
@@ -208,6 +226,7 @@ impl From<IdentityTokenError> for Refusal {
     fn from(error: IdentityTokenError) -> Self {
         match error {
             IdentityTokenError::Invalid(_) => Self::new(Code::Unauthenticated, error.to_string()),
+            IdentityTokenError::Unverified(_) => Self::new(Code::Forbidden, error.to_string()),
             IdentityTokenError::Unavailable(cause) => {
                 Self::unavailable("the identity provider is unavailable", cause)
             }

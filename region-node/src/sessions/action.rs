@@ -1,12 +1,13 @@
 //! Begins and revokes sessions.
 
 use crate::app::AppState;
+use crate::requests::identity_provider::{IdentityProviderKeys, IdentityTokenError};
 use common::http::Refusal;
 use inventory::catalog::revocations;
 use region_api::challenge::Challenge;
 use region_api::wire::{ChallengeSolution, SessionRequest};
 use region_api::{
-    Code, Recovery, RegionName, Revocation, Session, SignIns, SignedSession, Timestamp, UserId,
+    Recovery, RegionName, Revocation, Session, SignIns, SignedSession, Timestamp, UserId,
 };
 use std::time::Duration;
 use store::clock;
@@ -28,26 +29,28 @@ pub(super) fn begin_guest(app: &AppState, now_ms: u64) -> SignedSession {
 }
 
 /// Returns the user of an identity token. Refuses tokens that were issued before all sessions of
-/// this user were revoked.
-async fn verify_identity_token(app: &AppState, token: &str) -> Result<UserId, Refusal> {
-    let jwks = app
-        .jwks
-        .as_ref()
-        .ok_or_else(|| Refusal::invalid("id_token", "no identity provider is configured"))?;
+/// this user were revoked. `nonce` is that of a sign-in on the pages.
+pub(super) async fn verify_identity_token(
+    app: &AppState,
+    jwks: &IdentityProviderKeys,
+    token: &str,
+    nonce: Option<&str>,
+) -> Result<UserId, IdentityTokenError> {
+    let invalid = |problem: &str| Err(IdentityTokenError::Invalid(problem.into()));
     let identity = jwks.identity(token).await?;
+    if nonce.is_some() && identity.nonce.as_deref() != nonce {
+        return invalid("has the nonce of another sign-in");
+    }
     let user = UserId::Subject(identity.subject);
     match identity.issued_until_ms {
         Some(issued_ms) if app.catalog.revocations.contains(&app.keys.load(), &user, issued_ms) => {
-            Err(Refusal::new(
-                Code::Unauthenticated,
-                "id_token: all sessions of this user were ended; sign in again",
-            ))
+            invalid("all sessions of this user were ended; sign in again")
         }
         _ => Ok(user),
     }
 }
 
-async fn check_challenge(
+pub(super) async fn check_challenge(
     app: &AppState,
     solution: &ChallengeSolution,
     now_ms: u64,
@@ -76,24 +79,37 @@ pub(super) async fn begin_or_renew(
     earlier: Option<Session>,
     now_ms: u64,
 ) -> Result<Session, Refusal> {
-    let user = match &request.id_token {
-        Some(token) => Some(verify_identity_token(app, token).await?),
-        None => None,
+    let user = match (&request.id_token, &app.jwks) {
+        (Some(token), Some(jwks)) => Some(verify_identity_token(app, jwks, token, None).await?),
+        (Some(_), None) => {
+            return Err(Refusal::invalid("id_token", "no identity provider is configured"));
+        }
+        (None, _) => None,
     };
     let solved = match &request.challenge {
         Some(solution) => check_challenge(app, solution, now_ms).await.map(|()| true)?,
         None => false,
     };
     let mut session = match (user, earlier) {
-        (Some(user), Some(earlier)) if user == earlier.user => earlier.renewed(now_ms),
-        (Some(user), earlier) => {
-            Session::sign_in(user, earlier.as_ref(), app.config.region.clone(), now_ms)
-        }
+        (Some(user), earlier) => sign_in(app, user, earlier, now_ms),
         (None, Some(earlier)) => earlier.renewed(now_ms),
         (None, None) => Session::begin(new_guest(app), false, app.config.region.clone(), now_ms),
     };
     session.challenge_solved |= solved;
     Ok(session)
+}
+
+/// The session of a user who signs in with a client that has the session `earlier`.
+pub(super) fn sign_in(
+    app: &AppState,
+    user: UserId,
+    earlier: Option<Session>,
+    now_ms: u64,
+) -> Session {
+    match earlier {
+        Some(earlier) if user == earlier.user => earlier.renewed(now_ms),
+        earlier => Session::sign_in(user, earlier.as_ref(), app.config.region.clone(), now_ms),
+    }
 }
 
 /// Revokes the sign-ins of a session and of a remembered guest.

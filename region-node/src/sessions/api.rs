@@ -69,7 +69,11 @@ pub(crate) async fn create_session(
 
 /// Adds the guests of the user's earlier sign-ins in this browser to a session. Returns the cookie
 /// that keeps them for the next sign-in, if there are any.
-fn link_guests(app: &AppState, headers: &HeaderMap, session: &mut Session) -> Option<HeaderValue> {
+pub(super) fn link_guests(
+    app: &AppState,
+    headers: &HeaderMap,
+    session: &mut Session,
+) -> Option<HeaderValue> {
     let cookies = Cookies::of(app.config.uses_https());
     let mut links = authentication::cookie(headers, cookies.guest_links)
         .and_then(|cookie| GuestLinks::verify(cookie, &app.keys.load()).ok())
@@ -161,23 +165,31 @@ pub(crate) async fn delete_session(
     State(app): State<Arc<AppState>>,
     headers: HeaderMap,
 ) -> Result<Response, Refusal> {
-    let now_ms = clock::now_ms();
-    let session = renewable_session(&app, &headers, now_ms)?;
-    let guest = match remembered_guest(&app, &headers, now_ms) {
-        // A request with a bearer token may come from any origin; its cookies are then ignored.
-        Err(_) if bearer_token(&headers).is_some() => None,
-        guest => guest?,
-    };
-    action::sign_out(&app, session, guest, now_ms).await?;
-    let cookies = Cookies::of(app.config.uses_https());
-    let deleted =
-        [cookies.session, cookies.recovery].into_iter().filter_map(|name| cookies.set(name, "", 0));
+    let deleted = end_session(&app, &headers).await?;
     let mut response = StatusCode::NO_CONTENT.into_response();
     response.headers_mut().insert(CACHE_CONTROL, HeaderValue::from_static("no-store"));
     for cookie in deleted {
         response.headers_mut().append(SET_COOKIE, cookie);
     }
     Ok(response)
+}
+
+/// Revokes the session and the guest of a request. Returns the headers that delete their cookies.
+pub(crate) async fn end_session(
+    app: &AppState,
+    headers: &HeaderMap,
+) -> Result<Vec<HeaderValue>, Refusal> {
+    let now_ms = clock::now_ms();
+    let session = renewable_session(app, headers, now_ms)?;
+    let guest = match remembered_guest(app, headers, now_ms) {
+        // A request with a bearer token may come from any origin; its cookies are then ignored.
+        Err(_) if bearer_token(headers).is_some() => None,
+        guest => guest?,
+    };
+    action::sign_out(app, session, guest, now_ms).await?;
+    let cookies = Cookies::of(app.config.uses_https());
+    let names = [cookies.session, cookies.recovery];
+    Ok(names.into_iter().filter_map(|name| cookies.set(name, "", 0)).collect())
 }
 
 /// Stores sign-ins that were revoked in another region.
@@ -247,17 +259,21 @@ fn session_response(app: &AppState, signed: SignedSession) -> Response {
     responses((status = 200, description = "The challenge", body = ChallengeAnswer)),
 )]
 pub(crate) async fn issue_challenge(State(app): State<Arc<AppState>>) -> Response {
+    ([(CACHE_CONTROL, "no-store")], Json(new_challenge(&app))).into_response()
+}
+
+/// Signs a new challenge.
+pub(crate) fn new_challenge(app: &AppState) -> ChallengeAnswer {
     let expires_at_ms = clock::now_ms() + limits::CHALLENGE_LIFE.as_millis() as u64;
     let challenge = Challenge {
         random: rand::random(),
         difficulty_bits: limits::CHALLENGE_BITS,
         expires_at_ms,
     };
-    let answer = ChallengeAnswer {
+    ChallengeAnswer {
         nonce: challenge.sign(&app.keys.load()),
         difficulty_bits: challenge.difficulty_bits,
         algorithm: ChallengeAlgorithm::Sha256,
         expires_at: Timestamp::from_ms(expires_at_ms),
-    };
-    ([(CACHE_CONTROL, "no-store")], Json(answer)).into_response()
+    }
 }

@@ -23,6 +23,8 @@ pub(crate) struct Cookies {
     pub(crate) recovery: &'static str,
     /// Name of the cookie with the guest links, which outlasts a sign-out.
     pub(crate) guest_links: &'static str,
+    /// Holds a sign-in while the browser is at the identity provider.
+    pub(crate) sign_in: &'static str,
     secure: bool,
 }
 
@@ -35,12 +37,14 @@ impl Cookies {
             session: "boxoffice_session",
             recovery: "boxoffice_guest",
             guest_links: "boxoffice_guest_links",
+            sign_in: "boxoffice_sign_in",
             secure: false,
         };
         const SECURE: Cookies = Cookies {
             session: "__Host-boxoffice_session",
             recovery: "__Host-boxoffice_guest",
             guest_links: "__Host-boxoffice_guest_links",
+            sign_in: "__Host-boxoffice_sign_in",
             secure: true,
         };
         if secure { &SECURE } else { &PLAIN }

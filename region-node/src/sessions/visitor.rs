@@ -8,19 +8,21 @@ use common::http::{Refusal, bearer_token};
 use http::header::SET_COOKIE;
 use http::{HeaderMap, HeaderValue};
 use region_api::session::VerifiedSession;
+use region_api::wire::ChallengeSolution;
 use region_api::{Code, Session, SignedSession};
 use store::clock;
 
 use super::{action, api, authentication};
 use crate::app::AppState;
+use crate::requests::identity_provider::IdentityTokenError;
 
 /// A visitor with a valid session.
 pub(crate) struct PageVisitor {
     pub(crate) session: Session,
     /// The session token, for forwarding to another region.
     pub(crate) token: String,
-    /// Cookies of a renewed session.
-    new_cookies: [Option<HeaderValue>; 2],
+    /// Cookies of a renewed session: its token, the guest's recovery, and the guest links.
+    new_cookies: [Option<HeaderValue>; 3],
 }
 
 impl PageVisitor {
@@ -36,7 +38,7 @@ impl PageVisitor {
         match (session, token) {
             (Some(VerifiedSession::Fresh(session)), Some(token)) => {
                 let token = token.to_owned();
-                Some(Self { session, token, new_cookies: [None, None] })
+                Some(Self { session, token, new_cookies: [None, None, None] })
             }
             (Some(VerifiedSession::Renewable(session)), _) => {
                 Some(Self::begin(app, session.renewed(now_ms)))
@@ -55,6 +57,42 @@ impl PageVisitor {
         Self::of(app, headers).ok_or_else(unknown)
     }
 
+    /// Like [`Self::of`], and `None` for a guest.
+    pub(crate) fn signed_in(app: &AppState, headers: &HeaderMap) -> Option<Self> {
+        Self::of(app, headers).filter(|visitor| !visitor.session.user.is_guest())
+    }
+
+    /// Begins the session of the user of an identity token, which must have this nonce. The guests
+    /// of this browser become the user's.
+    pub(crate) async fn sign_in(
+        app: &AppState,
+        headers: &HeaderMap,
+        id_token: &str,
+        nonce: &str,
+    ) -> Result<Self, IdentityTokenError> {
+        let unconfigured = || IdentityTokenError::Unavailable("[jwt] is missing".into());
+        let jwks = app.jwks.as_ref().ok_or_else(unconfigured)?;
+        let user = action::verify_identity_token(app, jwks, id_token, Some(nonce)).await?;
+
+        let earlier = Self::of(app, headers).map(|visitor| visitor.session);
+        let mut session = action::sign_in(app, user, earlier, clock::now_ms());
+        let links = api::link_guests(app, headers, &mut session);
+        let mut visitor = Self::begin(app, session);
+        visitor.new_cookies[2] = links;
+        Ok(visitor)
+    }
+
+    /// The same visitor with a solved challenge, if the solution is right and new.
+    pub(crate) async fn with_solution(
+        &self,
+        app: &AppState,
+        solution: &ChallengeSolution,
+    ) -> Result<Self, Refusal> {
+        let now_ms = clock::now_ms();
+        action::check_challenge(app, solution, now_ms).await?;
+        Ok(Self::begin(app, Session { challenge_solved: true, ..self.session.renewed(now_ms) }))
+    }
+
     /// Begins the session of a new guest.
     pub(crate) fn new_guest(app: &AppState) -> Self {
         Self::with_cookies(app, action::begin_guest(app, clock::now_ms()))
@@ -65,7 +103,8 @@ impl PageVisitor {
     }
 
     fn with_cookies(app: &AppState, signed: SignedSession) -> Self {
-        let new_cookies = api::session_cookies(app, &signed);
+        let [session, recovery] = api::session_cookies(app, &signed);
+        let new_cookies = [session, recovery, None];
         Self { session: signed.session, token: signed.token, new_cookies }
     }
 

@@ -1,0 +1,103 @@
+//! The answers in the form of a concert, their errors, and the fields for an identity document.
+
+use documents::texts::{HtmlText, PageLanguage};
+use region_api::wire::Concert;
+
+/// Names and ids of the fields for an identity document.
+const NAME: &str = "identity_name";
+const NUMBER: &str = "identity_number";
+
+/// A buyer's choices in the form of a concert. Not `Debug`: logs must not contain the document.
+#[derive(Clone, Default, PartialEq, Eq, serde::Deserialize)]
+#[serde(default)]
+pub(crate) struct JoinForm {
+    /// Preferred tier.
+    pub(crate) first: String,
+    /// Number of tickets.
+    pub(crate) quantity: Option<u16>,
+    /// Tier to take if the first one sells out. May be empty.
+    pub(crate) second: String,
+    /// Whether fewer tickets are fine too.
+    pub(crate) any_quantity: bool,
+    /// Reservation that the buyer gives up for these tickets. May be empty.
+    pub(crate) instead_of: String,
+    /// Name on the identity document, where the concert requires one.
+    pub(crate) identity_name: String,
+    /// Number of that document.
+    pub(crate) identity_number: String,
+    /// A challenge, from the page that solves it. May be empty.
+    pub(crate) nonce: String,
+    /// Its solution.
+    pub(crate) solution: String,
+}
+
+impl JoinForm {
+    /// Fields of a form that asks for the same.
+    pub(crate) fn fields(&self) -> Vec<(&'static str, String)> {
+        let mut fields = vec![
+            ("first", self.first.clone()),
+            ("quantity", self.quantity.unwrap_or(1).to_string()),
+            ("second", self.second.clone()),
+            ("any_quantity", self.any_quantity.to_string()),
+            ("instead_of", self.instead_of.clone()),
+        ];
+        let document = [(NAME, &self.identity_name), (NUMBER, &self.identity_number)];
+        let given = document.into_iter().filter(|(_, value)| !value.is_empty());
+        fields.extend(given.map(|(name, value)| (name, value.clone())));
+        fields
+    }
+}
+
+/// Error messages of a form, by question.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct JoinFormProblems {
+    pub(crate) first: Option<HtmlText>,
+    pub(crate) quantity: Option<HtmlText>,
+    pub(crate) identity_name: Option<HtmlText>,
+    pub(crate) identity_number: Option<HtmlText>,
+}
+
+/// Most tickets that one join can ask for.
+pub(crate) fn largest_quantity(concert: &Concert) -> u16 {
+    let per_identity = concert.max_per_identity.unwrap_or(u16::MAX);
+    concert.max_per_order.min(concert.max_per_person).min(per_identity).max(1)
+}
+
+/// A text field for the identity document.
+pub(super) struct IdentityField {
+    pub(super) name: &'static str,
+    pub(super) label: HtmlText,
+    pub(super) autocomplete: &'static str,
+    pub(super) value: String,
+    pub(super) error: Option<HtmlText>,
+}
+
+impl IdentityField {
+    /// The fields of a concert: none, unless it has a limit per identity.
+    pub(super) fn all(
+        language: &PageLanguage,
+        concert: &Concert,
+        form: &JoinForm,
+        problems: &JoinFormProblems,
+    ) -> Vec<Self> {
+        if concert.max_per_identity.is_none() {
+            return Vec::new();
+        }
+        vec![
+            Self {
+                name: NAME,
+                label: language.say("identity-name"),
+                autocomplete: "name",
+                value: form.identity_name.clone(),
+                error: problems.identity_name.clone(),
+            },
+            Self {
+                name: NUMBER,
+                label: language.say("identity-number"),
+                autocomplete: "off",
+                value: form.identity_number.clone(),
+                error: problems.identity_number.clone(),
+            },
+        ]
+    }
+}
