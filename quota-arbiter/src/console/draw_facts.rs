@@ -34,6 +34,14 @@ pub(crate) struct DrawFacts {
     pub(crate) state: DrawState,
 }
 
+/// For each concert with a draw, when that ended; `None` while it holds the queue back.
+pub(super) type DrawEnds = BTreeMap<ConcertId, Option<Timestamp>>;
+
+pub(super) fn draw_ends(draws: &[DrawFacts], now: Timestamp) -> DrawEnds {
+    let ends = draws.iter().map(|draw| (&draw.concerts, draw.done_at(now)));
+    ends.flat_map(|(concerts, at)| concerts.iter().map(move |concert| (*concert, at))).collect()
+}
+
 /// The concerts whose entry is open or opens soon, and whose draw is still ahead. Their sale may
 /// be so far away that they have no pools.
 pub(crate) fn concerts_before_draw(

@@ -13,6 +13,7 @@ pub(crate) mod node_reports;
 pub(crate) mod order_search;
 pub(crate) mod plan_check;
 pub(crate) mod readiness;
+mod region_facts;
 pub(crate) mod reported_checks;
 pub(crate) mod sale_facts;
 pub(crate) mod sales_overview;
