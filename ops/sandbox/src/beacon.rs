@@ -75,7 +75,7 @@ impl SandboxBeacon {
             .route("/beacon/public/{round}", get(round))
     }
 
-    /// Answers a request for a round. `latest` and `0` mean the newest one; a future one gets `404`.
+    /// Answers a request for a round. `latest` and `0` mean the newest; a future one gets `404`.
     pub(crate) fn answer(&self, round: &str) -> Response {
         let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
         let now = Timestamp::from_ms(u64::try_from(since.as_millis()).unwrap_or(0));

@@ -4,6 +4,7 @@
 
 mod bodies;
 mod common;
+mod draws;
 mod formats;
 mod keys;
 mod ledger_pages;

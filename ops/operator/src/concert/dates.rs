@@ -37,7 +37,7 @@ impl TypedDates {
         let offset = self.starts.and_then(TypedTime::offset_zone).filter(|_| !is_zone_kept);
         // The offset of the start need not hold on other days.
         let for_others = zone.clone().filter(|_| offset.is_none());
-        let instant = |flag, time| instant_of(flag, time, for_others.as_ref());
+        let instant = |flag: &str, time| instant_of(flag, time, for_others.as_ref());
         definition.time_zone = offset.or(zone);
 
         if let Some((old, new)) = definition.starts_at.zip(starts) {

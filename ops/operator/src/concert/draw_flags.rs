@@ -43,7 +43,7 @@ impl DrawFlags {
     pub(super) fn apply(
         self,
         before: Option<DrawDefinition>,
-        instant: impl Fn(&'static str, Option<TypedTime>) -> Result<Option<Timestamp>, InvalidField>,
+        instant: impl Fn(&str, Option<TypedTime>) -> Result<Option<Timestamp>, InvalidField>,
     ) -> Result<Option<DrawDefinition>, InvalidField> {
         if !self.are_given() {
             return Ok(before);
