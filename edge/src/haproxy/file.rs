@@ -64,6 +64,7 @@ const ROUTES: &str = "    # The rest of a large webhook may never arrive.
     # Event streams and large documents may last long.
     use_backend slow if { path_beg /v1/reservations/ } { path_end /events }
     use_backend slow if { path /openapi.json }
+    use_backend slow if { path -m reg ^/v1/draws/[^/]+/(file|lists/.*)$ }
     use_backend reservations if { path_beg /v1/reservations/ }
     # Forms that join a queue need a ready node, like the joins of the API.
     use_backend pages if page !{ path_end /join }
@@ -345,7 +346,7 @@ defaults
         format!(
             "{https}    # Clients know one status for a server that is away.
     http-after-response set-status 503 if {{ status {broken} {late} }}
-    acl page path -m reg ^/((concerts|r|tickets|assets)/.*|me|find)?$
+    acl page path -m reg ^/((concerts|draws|r|tickets|assets)/.*|me|find)?$
     acl wants_page req.hdr(accept) -m sub text/html
     # The operators' interface has its own port.
     http-request deny deny_status 404 if {{ path -m reg {OPERATORS_PATHS} }}

@@ -28,9 +28,15 @@ use crate::sessions::authentication::Cookies;
         crate::reservation::event_streams::stream_events,
         crate::reservation::api::reclaim_reservation,
         crate::payment::api::start_payment,
+        crate::cards::api::save_card,
         crate::contact::api::put_contact,
         crate::more_time::api::extend_hold,
         crate::refunds::api::refund_reservation,
+        crate::draws::api::get_receipt,
+        crate::draws::api::get_draw,
+        crate::draws::api::put_wishes,
+        crate::draws::files::get_list,
+        crate::draws::files::get_file,
         crate::payment::webhook::receive_webhook,
         crate::overview::api::get_buyer_overview,
         crate::tickets::api::get_ticket,
@@ -49,7 +55,7 @@ struct PublicApi;
 
 fn path_parameter(name: &str) -> Value {
     let pattern = match name {
-        "concert" => "^[a-z0-9][a-z0-9-]{0,31}$",
+        "concert" | "draw" | "region" => "^[a-z0-9][a-z0-9-]{0,31}$",
         "ticket" => r"^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}(\.svg)?$",
         _ => "^[A-Za-z0-9_-]+$",
     };
@@ -57,14 +63,15 @@ fn path_parameter(name: &str) -> Value {
     json!({ "name": name, "in": "path", "required": true, "schema": schema })
 }
 
-/// Adds the parameter of the path, the refusals that follow from the kind of route, and the body of
-/// all refusals. A status that the handler describes itself keeps its description.
+/// Adds the parameters of the path, the refusals that follow from the kind of route, and the body
+/// of all refusals. A status that the handler describes itself keeps its description.
 fn complete_operation(path: &str, method: &str, operation: &mut Value) {
     let has_query = operation.get("parameters").is_some();
     let needs_token = operation.get("security").is_some();
-    let variable = path.split(['{', '}']).nth(1);
-    if let Some(name) = variable {
-        operation["parameters"] = json!([path_parameter(name)]);
+    let variables: Vec<_> = path.split(['{', '}']).skip(1).step_by(2).map(path_parameter).collect();
+    let has_variable = !variables.is_empty();
+    if has_variable {
+        operation["parameters"] = variables.into();
     }
     // The default tag is the name of a Rust module.
     operation["tags"] = json!([]);
@@ -73,8 +80,8 @@ fn complete_operation(path: &str, method: &str, operation: &mut Value) {
         (method != "get" || has_query, &[Code::InvalidRequest]),
         (method != "get", &[Code::TooLarge]),
         (needs_token, &[Code::Unauthenticated]),
-        (needs_token && variable.is_some(), &[Code::Forbidden]),
-        (variable.is_some(), &[Code::NotFound]),
+        (needs_token && has_variable, &[Code::Forbidden]),
+        (has_variable, &[Code::NotFound]),
         (true, &[Code::Internal]),
         (true, &[Code::Overloaded, Code::Unavailable]),
     ];

@@ -31,6 +31,7 @@ use crate::join::takeover::is_handed_over;
 use crate::metrics::{HttpMetrics, RouteMetrics};
 use crate::problems::ProblemReader;
 use crate::requests::admission::RequestKind;
+use crate::requests::caller::is_from_peer;
 use crate::requests::handler_helpers::PathParam;
 use crate::{concerts, join, reservation, sessions};
 
@@ -127,7 +128,7 @@ where
     parts.headers.insert(REQUEST_ID, request_id.clone());
     let page_reader = ProblemReader::of(&parts);
     let kind = RequestKind::of(&parts.method, parts.uri.path());
-    let mut response = match app.admission.admit(kind, body).await {
+    let mut response = match app.admission.admit(slot_kind(kind, &parts), body).await {
         Ok((_slot, body)) => handle_admitted(app, router, kind, parts, &request_id, body).await,
         Err(refusal) => {
             if kind == RequestKind::Join && refusal.code() == Code::Overloaded {
@@ -141,6 +142,13 @@ where
     }
     response.headers_mut().insert(REQUEST_ID, request_id);
     response
+}
+
+/// Other regions read a draw without a limit: if a crowd kept them from a list, its entrants would
+/// be left out.
+fn slot_kind(kind: RequestKind, parts: &Parts) -> RequestKind {
+    let reads_draw = kind == RequestKind::BeforeJoin && parts.uri.path().starts_with("/v1/draws/");
+    if reads_draw && is_from_peer(parts) { RequestKind::Health } else { kind }
 }
 
 /// Metrics of a request that the router answers.
@@ -218,6 +226,22 @@ mod tests {
         assert!(match_fast_path(&Method::GET, "/v1/reservations/abc/events").is_none());
         assert!(match_fast_path(&Method::DELETE, "/v1/reservations/abc").is_none());
         assert!(match_fast_path(&Method::GET, "/v1/reservations/").is_none());
+    }
+
+    #[test]
+    fn only_other_regions_read_draws_without_a_limit() {
+        let kind = |method: Method, path: &str, is_peer: bool| {
+            let request = Request::builder().method(method).uri(path).body(());
+            let (mut parts, ()) = request.unwrap().into_parts();
+            if is_peer {
+                let west = "west".parse().unwrap();
+                parts.extensions.insert(crate::requests::caller::CallingRegion(west));
+            }
+            slot_kind(RequestKind::of(&parts.method, path), &parts)
+        };
+        assert_eq!(kind(Method::GET, "/v1/draws/demo/lists/east", true), RequestKind::Health);
+        assert_eq!(kind(Method::GET, "/v1/draws/demo/lists/east", false), RequestKind::BeforeJoin);
+        assert_eq!(kind(Method::PUT, "/v1/draws/demo/wishes", true), RequestKind::Other);
     }
 
     #[test]

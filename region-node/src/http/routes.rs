@@ -3,6 +3,7 @@
 
 use super::openapi;
 use crate::app::AppState;
+use crate::draws;
 use crate::operators::{
     admin, diagnosis, order_history, sale_changes, settlement, webhook_messages,
 };
@@ -10,7 +11,7 @@ use crate::payment::{self, webhook};
 use crate::refunds::{self, open_refunds};
 use crate::regions::{buyer_limits, ticket_changes, ticket_copies};
 use crate::reservation::{self, event_streams};
-use crate::{concerts, contact, door, health, join, more_time, overview, sessions, tickets};
+use crate::{cards, concerts, contact, door, health, join, more_time, overview, sessions, tickets};
 use axum::Router;
 use axum::routing::{get, post, put};
 use common::http::{Refusal, identify_requests};
@@ -35,9 +36,13 @@ pub fn router(app: Arc<AppState>) -> Router {
         .route("/v1/reservations/{id}/events", get(event_streams::stream_events))
         .route("/v1/reservations/{id}/reclaim", post(reservation::api::reclaim_reservation))
         .route("/v1/reservations/{id}/payment", post(payment::api::start_payment))
+        .route("/v1/reservations/{id}/card", post(cards::api::save_card))
         .route("/v1/reservations/{id}/contact", put(contact::api::put_contact))
         .route("/v1/reservations/{id}/more-time", post(more_time::api::extend_hold))
         .route("/v1/reservations/{id}/refund", post(refunds::api::refund_reservation))
+        .route("/v1/reservations/{id}/draw", get(draws::api::get_receipt))
+        .route("/v1/draws/{draw}/wishes", put(draws::api::put_wishes))
+        .merge(published_draws())
         .route("/v1/me", get(overview::api::get_buyer_overview))
         .route("/v1/webhooks/stripe", post(webhook::receive_webhook))
         .route("/v1/tickets/{ticket}", get(tickets::api::get_ticket))
@@ -109,12 +114,23 @@ pub fn admin_router(app: Arc<AppState>) -> Router {
         .route("/healthz", get(health::get_health))
         .route("/servingz", get(health::get_serving))
         .route("/readyz", get(admin::get_readiness))
+        .route("/v1/draws/{draw}/demand", get(draws::operators::get_demand))
+        .route("/v1/draws/{draw}/beacon", put(draws::operators::put_beacon))
+        .merge(published_draws())
         .merge(settlement::routes())
         .fallback(unknown_route)
         .method_not_allowed_fallback(unknown_method)
         .layer(authorization)
         .layer(axum::middleware::from_fn(identify_requests))
         .with_state(app)
+}
+
+/// The routes of a draw that all ports have.
+fn published_draws() -> Router<Arc<AppState>> {
+    Router::new()
+        .route("/v1/draws/{draw}", get(draws::api::get_draw))
+        .route("/v1/draws/{draw}/lists/{region}", get(draws::files::get_list))
+        .route("/v1/draws/{draw}/file", get(draws::files::get_file))
 }
 
 async fn unknown_route() -> Refusal {

@@ -11,14 +11,15 @@ use inventory::catalog::buyer_reservations;
 use inventory::catalog::concert_view::ConcertView;
 use inventory::fencing::generations;
 use queue::{AcceptedJoin, FinalEntry, FinalOutcome, JoinError, JoinOutcome, QueueItem};
-use region_api::wire::{ConcertState, JoinAnswer, JoinRequest, ReservationStatus};
+use region_api::wire::{JoinAnswer, JoinRequest, ReservationStatus};
 use region_api::{
     Code, ConcertHasher, KeyRing, ReservationId, Session, TierPreferences, UserHash, UserId,
 };
 
+use super::sale_window::{check_sale_open, has_entry_opened};
 use crate::app::AppState;
 use crate::concerts::lookup;
-use crate::config::NodeRole;
+use crate::reservation::queue_place::QueuePlace;
 use crate::reservation::reservation_lookup::{self, ReservationLookup};
 
 /// Adds the owner of a session to this region's queue. The status is `202` for a new entry, and
@@ -53,7 +54,7 @@ pub(crate) async fn join_as(
     }
     check_limit_per_person(app, &view, user, &session.former_guests, &request).await?;
     let need = if request.any_quantity { 1 } else { u64::from(request.quantity) };
-    if view.is_sold_out_for(&queue_item.tiers, need) {
+    if !view.parts().concert.awaits_draw() && view.is_sold_out_for(&queue_item.tiers, need) {
         let refusal =
             Refusal::new(Code::SoldOut, "all requested tiers are sold out in all regions");
         return Box::pin(existing_or_refuse(app, &view, user, &request, refusal)).await;
@@ -133,37 +134,6 @@ async fn find_place_of_guest(
     found.ok().flatten().filter(|joined| joined.outcome == JoinOutcome::Repeat)
 }
 
-/// Refuses all joins on a node without role intake, while it or its region drains, and while a
-/// setting of the database is unsafe. The queue itself refuses them for a setting of Redis.
-pub(super) fn check_accepts_joins(app: &AppState) -> Result<(), Refusal> {
-    if !app.config.has_role(NodeRole::Intake) {
-        return Err(Refusal::overloaded(
-            "this node accepts no reservations (role intake is off); use another node",
-        ));
-    }
-    if app.is_draining() || app.services.database_findings.stops_sales() {
-        return Err(Refusal::overloaded("this node accepts no new reservations at the moment"));
-    }
-    Ok(())
-}
-
-/// Refuses joins outside the sale window, by the database's clock, and on nodes that accept none.
-fn check_sale_open(app: &AppState, view: &ConcertView) -> Result<(), Refusal> {
-    check_accepts_joins(app)?;
-    match view.state(app.catalog.now_ms()) {
-        ConcertState::Open => {
-            let checked = app.config.payments.check_can_sell(&view.parts().concert.definition);
-            checked.map_err(|error| Refusal::unavailable(error.to_string(), error))
-        }
-        ConcertState::Announced => {
-            let opens_at = view.parts().concert.definition.sale_opens_at;
-            Err(Refusal::new(Code::SaleNotOpen, format!("the sale opens at {opens_at}")))
-        }
-        ConcertState::Closed => Err(Refusal::new(Code::SaleClosed, "the sale is over")),
-        ConcertState::Cancelled => Err(Refusal::new(Code::SaleClosed, "the concert is cancelled")),
-    }
-}
-
 /// Checks the limit per person over all orders, for users who have bought before. A retry of an
 /// earlier join passes. The allocator makes the final decision for everybody.
 async fn check_limit_per_person(
@@ -219,7 +189,7 @@ async fn existing_or_refuse(
     request: &JoinRequest,
     refusal: Refusal,
 ) -> Result<(StatusCode, JoinAnswer), Refusal> {
-    if matches!(refusal.code(), Code::SaleNotOpen) {
+    if refusal.code() == Code::SaleNotOpen && !has_entry_opened(app, view) {
         return Err(refusal);
     }
     let mut is_new_request = false;
@@ -361,20 +331,18 @@ fn join_response(
     lookup: &ReservationLookup,
     status: StatusCode,
 ) -> (StatusCode, JoinAnswer) {
-    let queued = matches!(lookup, ReservationLookup::Queued);
-    let ahead = queued.then(|| view.entries_ahead(id));
+    let place = lookup.place(view, id, app.admission.overload_level());
     let mut url = String::with_capacity(app.public_url.len() + reservation.len() + 17);
     url.push_str(&app.public_url);
     url.push_str("/v1/reservations/");
     url.push_str(&reservation);
     let now = lookup.status();
-    let overload = app.admission.overload_level();
     let answer = JoinAnswer {
         reservation,
         status: now,
-        position: ahead.map(|ahead| ahead + 1),
-        estimated_wait_ms: ahead.and_then(|ahead| view.wait_ms(ahead)),
-        poll_after_ms: reservation_lookup::poll_after_ms(view, now, ahead, overload),
+        position: place.and_then(QueuePlace::position),
+        estimated_wait_ms: place.and_then(|place| place.wait_ms(view)),
+        poll_after_ms: reservation_lookup::poll_after_ms(view, now, place),
         region: app.config.region.clone(),
         url,
     };

@@ -1,6 +1,7 @@
 //! `POST /v1/concerts/{concert}/reservations`
 
-use super::action::{check_accepts_joins, join_as};
+use super::action::join_as;
+use super::sale_window::check_accepts_joins;
 use super::takeover::{self, ReceivedJoin};
 use crate::app::AppState;
 use crate::requests::handler_helpers::{PathParam, json_response};

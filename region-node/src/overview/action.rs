@@ -11,6 +11,7 @@ use futures::StreamExt as _;
 use futures::TryStreamExt as _;
 use http::{HeaderMap, Request, Uri};
 use inventory::catalog::concert_view::ConcertView;
+use inventory::draws::entries;
 use orders::history::buyer_overview;
 use region_api::wire::{BuyerOverview, Reservation, ReservationStatus, Ticket};
 use region_api::{RegionName, ReservationId, Session, Timestamp, UserHash, user_hashes};
@@ -92,7 +93,7 @@ fn join_answers(
 }
 
 /// Reads the buyer's reservations and tickets in this region.
-pub(super) async fn read_here(app: &AppState, session: &Session) -> Result<BuyerOverview, Refusal> {
+pub(crate) async fn read_here(app: &AppState, session: &Session) -> Result<BuyerOverview, Refusal> {
     let Ok(_permit) = app.retry_lookups.try_acquire() else {
         return Err(Refusal::overloaded("too many overviews are being read at once"));
     };
@@ -151,7 +152,7 @@ async fn add_copied(
     Ok(())
 }
 
-/// Reservations with a row, and the text of their ids.
+/// Reservations with a row and stored entries of draws, and the text of their ids.
 async fn read_decided(
     app: &AppState,
     session: &Session,
@@ -163,7 +164,19 @@ async fn read_decided(
         let text = row.signed_id.unwrap_or_else(|| row.id.sign(&app.keys.load()));
         (row.id, text)
     };
-    Ok(rows.into_iter().map(with_text).collect())
+
+    // An entry keeps the whole request, which the row of its hold does not.
+    let mut found = Vec::new();
+    for &user in &users {
+        for entry in entries::of_user(&app.db, user).await? {
+            let id = entry.id(app.config.region.clone());
+            found.push((id.clone(), id.sign(&app.keys.load())));
+        }
+    }
+    let entered: HashSet<_> = found.iter().map(|(id, _)| (id.concert.clone(), id.entry)).collect();
+    let rows = rows.into_iter().map(with_text);
+    found.extend(rows.filter(|(id, _)| !entered.contains(&(id.concert.clone(), id.entry))));
+    Ok(found)
 }
 
 /// Undecided and held entries in the queues of all active concerts.

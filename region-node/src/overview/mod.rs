@@ -1,6 +1,6 @@
 //! Everything that a buyer has in all regions, and "Find my tickets".
 
-mod action;
+pub(crate) mod action;
 pub(crate) mod api;
 pub(crate) mod find_tickets;
 mod link_mails;

@@ -40,7 +40,7 @@ pub(crate) enum RequestKind {
     Other,
     /// Health checks. Never limited, because they decide whether the node counts as alive.
     Health,
-    /// Sessions and concerts. They use the slots of `Other`, but wait for a turn like joins.
+    /// Sessions, concerts and draws. They use the slots of `Other`, but wait for a turn like joins.
     BeforeJoin,
 }
 
@@ -65,6 +65,7 @@ impl RequestKind {
             }
             "/" | "/v1/session" | "/v1/challenge" => Self::BeforeJoin,
             _ if starts_with_any(&["/v1/concerts", "/concerts/"]) && reads => Self::BeforeJoin,
+            _ if starts_with_any(&["/v1/draws/", "/draws/"]) && reads => Self::BeforeJoin,
             _ => Self::Other,
         }
     }

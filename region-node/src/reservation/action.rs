@@ -52,7 +52,7 @@ pub(super) async fn count_poll(
         return Ok(());
     }
     let lookup = reservation_lookup::look_up(app, view, id).await?;
-    let detail = if matches!(lookup, ReservationLookup::Queued | ReservationLookup::Lost) {
+    let detail = if lookup.status() == ReservationStatus::Queued {
         Box::pin(end_reservation(app, view, id, CancelReason::TooManyPolls)).await?;
         app.admission.metrics.voided.increment(1);
         "polled far too often (see poll_after_ms); the reservation was voided"

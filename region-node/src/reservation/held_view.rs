@@ -5,6 +5,7 @@
 use askama::Template;
 use common::http::Refusal;
 use documents::texts::HtmlText;
+use inventory::catalog::status::CardChargeState;
 use inventory::more_time::offer::{MORE_TIME_FROM_S, MoreTimeOffer};
 use region_api::wire::{LastPayment, Reservation};
 use region_api::{Money, Timestamp};
@@ -28,6 +29,10 @@ enum HoldStage {
     Payable,
     /// The bank refused the last payment. The buyer can try again.
     Refused,
+    /// The winner's saved card is charged in so many milliseconds, or now.
+    ChargingCard { wait_ms: u64 },
+    /// The bank refused the saved card. The buyer can pay.
+    CardRefused,
     /// The buyer has paid, and the bank has not decided yet.
     BankSlow,
     /// The buyer comes from the payment page, probably after paying.
@@ -39,8 +44,12 @@ enum HoldStage {
 impl HoldStage {
     fn of(facts: &ReservationFacts<'_>) -> Self {
         let Reservation { last_payment, amount, pay_opens_at, .. } = facts.reservation;
-        if let Some(opens_at) = pay_opens_at {
-            return Self::Opening { wait_ms: opens_at.ms().saturating_sub(facts.now.ms()) };
+        let wait_ms = pay_opens_at.map(|opens_at| opens_at.ms().saturating_sub(facts.now.ms()));
+        if facts.card_charge == Some(CardChargeState::Waiting) {
+            return Self::ChargingCard { wait_ms: wait_ms.unwrap_or(0) };
+        }
+        if let Some(wait_ms) = wait_ms {
+            return Self::Opening { wait_ms };
         }
         let is_free = amount.is_some_and(|amount| amount.amount == 0);
         match last_payment {
@@ -49,6 +58,7 @@ impl HoldStage {
             _ if is_free => Self::Payable,
             // After a refused card, the next one may have been accepted.
             _ if facts.is_back_from_payment => Self::Confirming,
+            _ if facts.card_charge == Some(CardChargeState::Refused) => Self::CardRefused,
             Some(LastPayment::Refused) => Self::Refused,
             None => Self::Payable,
         }
@@ -60,6 +70,8 @@ impl HoldStage {
             Self::Opening { .. } => "held-opening",
             Self::Payable => "held",
             Self::Refused => "held-refused",
+            Self::ChargingCard { .. } => "held-charging",
+            Self::CardRefused => "held-card-refused",
             Self::BankSlow => "held-bank",
             Self::Confirming => "held-confirming",
             Self::Ended => "held-ended",
@@ -69,20 +81,29 @@ impl HoldStage {
     /// Interval at which the page refreshes itself.
     fn poll_ms(self, reservation: &Reservation) -> u64 {
         match self {
-            Self::Opening { wait_ms } => wait_ms.clamp(URGENT_POLL_MS, OPENING_POLL_MAX_MS),
-            Self::Payable | Self::Refused => poll_ms(reservation),
+            Self::Opening { wait_ms } | Self::ChargingCard { wait_ms } => {
+                wait_ms.clamp(URGENT_POLL_MS, OPENING_POLL_MAX_MS)
+            }
+            Self::Payable | Self::Refused | Self::CardRefused => poll_ms(reservation),
             Self::BankSlow | Self::Confirming | Self::Ended => URGENT_POLL_MS,
         }
     }
 
     /// Whether the next stage comes at any moment.
     fn is_urgent(self) -> bool {
-        matches!(self, Self::BankSlow | Self::Confirming | Self::Ended)
+        matches!(
+            self,
+            Self::ChargingCard { wait_ms: 0 } | Self::BankSlow | Self::Confirming | Self::Ended
+        )
     }
 
     /// Whether the buyer still has to act.
     fn is_payable(self) -> bool {
-        matches!(self, Self::Payable | Self::Refused)
+        self == Self::Payable || self.is_refused()
+    }
+
+    fn is_refused(self) -> bool {
+        matches!(self, Self::Refused | Self::CardRefused)
     }
 
     /// Whether giving the tickets back is offered. Not while a payment may succeed.
@@ -119,6 +140,7 @@ struct HeldPage<'a> {
     page: PageFrame<'a>,
     concert: ConcertFacts,
     is_refused: bool,
+    has_won_draw: bool,
     timer: Option<Countdown>,
     why: Option<HtmlText>,
     tier: String,
@@ -147,6 +169,8 @@ pub(super) fn render_held(
     let time = request.venue_clock(facts.concert).sale_clock(expires_at);
     let left_s = expires_at.ms().saturating_sub(facts.now.ms()) / 1000;
     let (heading, why) = explain(request, stage, quantity, &time, left_s);
+    let is_above_consent = facts.card_charge == Some(CardChargeState::AboveConsent);
+    let why = why.or_else(|| is_above_consent.then(|| language.say("card-above-consent")));
     let tier = reservation.tier.as_ref();
     let title = facts.concert.tiers.iter().find(|known| Some(&known.tier) == tier);
     // While the buyer can wait or has to act, reloads at short intervals would empty the form for
@@ -154,7 +178,7 @@ pub(super) fn render_held(
     let mut page =
         PageFrame::new(request, heading, &facts.concert.title, stage.page_state(), facts.now)
             .refreshing(stage.poll_ms(reservation), stage.is_urgent());
-    if stage == HoldStage::Refused {
+    if stage.is_refused() {
         page.title = language.fill("error-title", [("title", page.title.into())]);
     }
     let offers_more_time = stage.is_payable() && reservation.more_time_available;
@@ -168,7 +192,12 @@ pub(super) fn render_held(
         pays_with_contact: page.takes_contact() && !matches!(button, PaymentButton::None),
         page,
         concert: ConcertFacts::new(request, facts.concert),
-        is_refused: stage == HoldStage::Refused,
+        is_refused: stage.is_refused(),
+        has_won_draw: facts
+            .concert
+            .draw
+            .as_ref()
+            .is_some_and(|it| facts.joined_at < it.entry_closes_at),
         timer: stage.is_payable().then(|| Countdown::new(language, expires_at, facts.now)),
         why,
         tier: title.map_or_else(String::new, |tier| tier.title.clone()),
@@ -180,7 +209,7 @@ pub(super) fn render_held(
         }),
         give_back: stage.can_give_back().then(|| give_back(request, stage, quantity, &time)),
         offline: match stage {
-            HoldStage::Opening { .. } => language.say("offline"),
+            HoldStage::Opening { .. } | HoldStage::ChargingCard { .. } => language.say("offline"),
             _ => language.fill("offline-held", [("time", (&time).into())]),
         },
     })
@@ -213,6 +242,11 @@ fn explain(
             let why = language.fill("refused-why", [("minutes", (left_s / 60).into())]);
             (language.say("refused"), Some(why))
         }
+        HoldStage::ChargingCard { .. } => say("card-charging", "card-charging-why"),
+        HoldStage::CardRefused => {
+            let why = language.fill("card-refused-why", [("time", time.into())]);
+            (language.say("card-refused"), Some(why))
+        }
         HoldStage::BankSlow => say("bank-slow", "bank-slow-why"),
         HoldStage::Confirming => say("confirming", "confirming-why"),
         HoldStage::Ended => say("checking", "checking-why"),
@@ -226,9 +260,13 @@ fn payment_button(
 ) -> PaymentButton {
     let language = request.language();
     match (stage, reservation.amount) {
-        (HoldStage::Opening { .. } | HoldStage::BankSlow | HoldStage::Ended, _) => {
-            PaymentButton::None
-        }
+        (
+            HoldStage::Opening { .. }
+            | HoldStage::ChargingCard { .. }
+            | HoldStage::BankSlow
+            | HoldStage::Ended,
+            _,
+        ) => PaymentButton::None,
         (HoldStage::Confirming, _) => PaymentButton::Continue,
         (_, Some(Money { amount: 0, .. })) => {
             let quantity = [("quantity", reservation.quantity.into())];

@@ -59,7 +59,7 @@ pub(crate) fn is_written_off(app: &AppState, id: &ReservationId) -> bool {
 }
 
 /// The refusal of a change to a reservation that was lost with its region.
-pub(super) fn region_lost(region: &RegionName) -> Refusal {
+pub(crate) fn region_lost(region: &RegionName) -> Refusal {
     let detail = format!("the region {region} was lost for good, and the reservation has ended");
     Refusal::new(Code::Conflict, detail)
 }

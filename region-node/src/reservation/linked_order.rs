@@ -1,7 +1,7 @@
 //! `/r/{reservation}?key=…` on another device than the buyer's: shows one order and its tickets.
 //!
-//! The key begins no session, and no other route reads it. Opening a link changes nothing, so mail
-//! programs may load it in advance.
+//! The key begins no session, and opens only this page and the proof of a draw. Opening a link
+//! changes nothing, so mail programs may load it in advance.
 
 use super::reservation_view::reservation_row;
 use axum::response::Response;
@@ -15,7 +15,8 @@ use region_api::order_link::{OrderKey, find_reservation_id};
 use region_api::wire::{Reservation, ReservationStatus};
 use region_api::{Code, ReservationId, Timestamp};
 
-use super::{home, reservation_lookup};
+use super::home::{self, FoundReservation, OwnedReservation};
+use super::reservation_lookup;
 use crate::app::AppState;
 use crate::concerts::concert_view::ListRow;
 use crate::concerts::lookup;
@@ -32,6 +33,8 @@ struct LinkedOrderPage<'a> {
     page: PageFrame<'a>,
     rows: [ListRow; 1],
     is_held: bool,
+    /// Address of the proof, if the concert has a draw.
+    draw_link: Option<String>,
 }
 
 /// Answers a damaged link, and a link with a key unless the order is the visitor's own. `None` for
@@ -53,6 +56,33 @@ pub(super) async fn answer_link(
         return redirect(&link.unwrap_or_else(|| page.link(&path))).map(Some);
     };
 
+    match find_with_key(app, parts, id, &signed_id, key).await? {
+        Some(FoundReservation::Here(owned)) => {
+            Box::pin(show_order(app, parts, &owned, signed_id, key)).await.map(Some)
+        }
+        Some(FoundReservation::Answered(answer)) => Ok(Some(answer)),
+        None => Ok(None),
+    }
+}
+
+/// The order that the key in a subpage's address opens. `None` without a key, and for the buyer.
+pub(crate) async fn find_linked(
+    app: &AppState,
+    parts: &Parts,
+    signed_id: &str,
+) -> Result<Option<FoundReservation>, Refusal> {
+    let Some(key) = key_in(&parts.uri) else { return Ok(None) };
+    let id = ReservationId::parse_for_routing(signed_id, &app.keys.load())?;
+    find_with_key(app, parts, id, signed_id, key).await
+}
+
+async fn find_with_key(
+    app: &AppState,
+    parts: &Parts,
+    id: ReservationId,
+    signed_id: &str,
+    key: OrderKey,
+) -> Result<Option<FoundReservation>, Refusal> {
     let visitor = PageVisitor::of(app, &parts.headers);
     if visitor.is_some_and(|visitor| visitor.session.owns(&app.keys.load(), id.user)) {
         return Ok(None);
@@ -62,9 +92,17 @@ pub(super) async fn answer_link(
         return Err(wrong_key());
     }
     if id.region != app.config.region {
-        return Box::pin(app.peers.forward(&id.region, parts, None, Bytes::new())).await.map(Some);
+        let answer = Box::pin(app.peers.forward(&id.region, parts, None, Bytes::new())).await?;
+        return Ok(Some(FoundReservation::Answered(answer)));
     }
-    Box::pin(show_order(app, parts, &id, signed_id, key)).await.map(Some)
+
+    let view = lookup::find_concert(app, id.concert.as_str()).await?;
+    let address = Box::pin(order_links::load_address(&app.db, view.concert_id(), &id)).await?;
+    let expected = address.and_then(|email| OrderKey::new(&app.keys.load(), signed_id, &email));
+    if !expected.is_some_and(|expected| expected.matches(key)) {
+        return Err(wrong_key());
+    }
+    Ok(Some(FoundReservation::Here(OwnedReservation { id, view })))
 }
 
 fn wrong_key() -> Refusal {
@@ -74,27 +112,22 @@ fn wrong_key() -> Refusal {
 async fn show_order(
     app: &AppState,
     parts: &Parts,
-    id: &ReservationId,
+    OwnedReservation { id, view }: &OwnedReservation,
     signed_id: String,
     key: OrderKey,
 ) -> Result<Response, Refusal> {
-    let view = lookup::find_concert(app, id.concert.as_str()).await?;
-    let address = order_links::load_address(&app.db, view.concert_id(), id).await?;
-    let expected = address.and_then(|email| OrderKey::new(&app.keys.load(), &signed_id, &email));
-    if !expected.is_some_and(|expected| expected.matches(key)) {
-        return Err(wrong_key());
-    }
-
     // The mail may be newer than the cached status.
-    let lookup = reservation_lookup::look_up_uncached(app, &view, id).await?;
-    let order = reservation_lookup::show(&view, id, signed_id, &lookup);
+    let lookup = reservation_lookup::look_up_uncached(app, view, id).await?;
+    let order = reservation_lookup::show(view, id, signed_id, &lookup);
     let request = PageRequest::of(app, parts).for_order_link();
     if order.status == ReservationStatus::Sold {
         return show_tickets(app, parts, &request, &order).await;
     }
     let now = Timestamp::from_ms(app.catalog.now_ms());
     let (concert, heading) = (view.concert(now.ms()), request.language().say("link-order"));
+    let proof = format!("/r/{}/draw", order.reservation);
     let html = render(&LinkedOrderPage {
+        draw_link: concert.draw.as_ref().map(|_| request.link_with(&proof, &key.to_parameter())),
         page: PageFrame::new(&request, heading, &concert.title, "open", now),
         is_held: order.status == ReservationStatus::Held,
         rows: [ListRow { link: None, ..reservation_row(&request, Some(&concert), &order) }],

@@ -2,12 +2,16 @@
 
 pub(crate) mod action;
 pub(crate) mod api;
+pub(crate) mod card_view;
 pub(crate) mod copied_reservations;
+pub(crate) mod draw_result;
+pub(crate) mod draw_view;
 pub(crate) mod event_streams;
 mod held_view;
 pub(crate) mod home;
-mod linked_order;
+pub(crate) mod linked_order;
 pub(crate) mod page;
+pub(crate) mod queue_place;
 mod queued_view;
 pub(crate) mod receipt_view;
 pub(crate) mod reservation_lookup;

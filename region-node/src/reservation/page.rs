@@ -14,10 +14,12 @@ use region_api::{Code, ReservationId, Timestamp};
 use std::sync::Arc;
 
 use super::copied_reservations::CopiedReservation;
+use super::draw_view::{EntryFacts, EntryStage, render_entry};
 use super::home::{self, FoundReservation, OwnedReservation, ReadableReservation};
 use super::receipt_view::{PaidOrder, order_number, render_receipt};
+use super::reservation_lookup::ReservationLookup;
 use super::reservation_view::{ReservationFacts, WishedTier, render_reservation};
-use super::{action, linked_order, reservation_lookup};
+use super::{action, card_view, linked_order, reservation_lookup};
 use crate::app::AppState;
 use crate::concerts::page::offers;
 use crate::pages::contact_form::ContactDraft;
@@ -54,7 +56,8 @@ pub(crate) async fn answer_form(
     }
 }
 
-async fn find_to_change(
+/// Finds the visitor's reservation for a form or a subpage, or forwards the request.
+pub(crate) async fn find_to_change(
     app: &AppState,
     parts: &Parts,
     visitor: &PageVisitor,
@@ -125,6 +128,7 @@ async fn show(
             any_quantity: id.any_quantity,
             order_number: order_number(id),
             joined_at: Timestamp::from_ms(id.arrival_ms),
+            card_charge: lookup.card_charge(),
             is_back_from_payment: query_value(parts, "from").is_some_and(|page| page == "payment"),
             other_concerts: match reservation.status.is_final() {
                 true => Box::pin(offers(app, &page, &concert)).await,
@@ -134,7 +138,11 @@ async fn show(
             reservation: &reservation,
             now,
         };
-        render_reservation(&page, facts)?
+        let is_waitlisted = matches!(lookup, ReservationLookup::Waitlisted { .. });
+        match EntryStage::of(&facts, is_waitlisted) {
+            Some(stage) => Box::pin(show_entry(app, &page, owned, &facts, stage)).await?,
+            None => render_reservation(&page, facts)?,
+        }
     } else {
         let order = TicketOrder {
             concert: &concert,
@@ -149,6 +157,35 @@ async fn show(
         render_tickets(&page, &order, now)?
     };
     Ok(private_page(app, StatusCode::OK, html))
+}
+
+/// Renders a join for a concert with a draw, in a state that other concerts do not have.
+async fn show_entry(
+    app: &AppState,
+    page: &PageRequest<'_>,
+    owned: &OwnedReservation,
+    facts: &ReservationFacts<'_>,
+    stage: EntryStage,
+) -> Result<String, Refusal> {
+    let (OwnedReservation { id, view }, db, region) = (owned, &app.db, &app.config.region);
+    let draw = facts.concert.draw.as_ref().ok_or_else(|| Refusal::not_found("draw"))?;
+    let card = if draw.save_card && stage == EntryStage::Entered {
+        let _permit = app.draws.wait_to_read_entries().await?;
+        card_view::load(app, page, owned).await?
+    } else {
+        None
+    };
+    let receipt = match card.is_none() && stage.needs_receipt(draw) {
+        true => app.draws.receipt(db, &view.parts().concert, id).await?,
+        false => None,
+    };
+    let status = match &receipt {
+        Some(receipt) => Some(app.draws.status_since(db, region, &draw.name, receipt.state).await?),
+        // The waiting room lacks only the seals without it.
+        None => app.draws.status(db, region, &draw.name).await.ok(),
+    };
+    let (status, card, receipt) = (status.as_deref(), card.as_ref(), receipt.as_ref());
+    render_entry(page, facts, &EntryFacts { stage, id, draw, status, card, receipt })
 }
 
 /// A visitor's reservation in this region, for the pages below its own.

@@ -4,7 +4,7 @@
 
 use common::http::Refusal;
 use inventory::catalog::concert_view::{CachedStatus, ConcertView};
-use inventory::catalog::status::{ReservationRow, StoredReservation};
+use inventory::catalog::status::{CardChargeState, ReservationRow, StoredReservation};
 use region_api::wire::{LastPayment, Reservation, ReservationReason, ReservationStatus};
 use region_api::{Entry, Money, ReservationId, Timestamp};
 use sale::overload::OverloadLevel;
@@ -12,13 +12,16 @@ use sale::reservation_state::ReservationState;
 use sale::waiting;
 use std::sync::Arc;
 
+use super::queue_place::QueuePlace;
 use crate::app::AppState;
 
 /// Where a reservation was found.
 #[derive(Debug, Clone)]
 pub(crate) enum ReservationLookup {
-    /// In the queue or on the waitlist.
+    /// In the queue, or among the entries of a draw.
     Queued,
+    /// On the waitlist, which is ordered by this time.
+    Waitlisted { arrival_ms: u64 },
     /// In a rejected range, without a row of its own.
     Rejected(ReservationReason),
     /// Read from the database.
@@ -31,13 +34,28 @@ impl ReservationLookup {
     /// Status in the API.
     pub(crate) fn status(&self) -> ReservationStatus {
         match self {
-            Self::Queued | Self::Lost => ReservationStatus::Queued,
+            Self::Queued | Self::Waitlisted { .. } | Self::Lost => ReservationStatus::Queued,
             Self::Rejected(_) => ReservationStatus::Rejected,
             Self::Row(found) => match &**found {
                 StoredReservation::Decided(row) => status(row.state),
                 _ => ReservationStatus::Queued,
             },
         }
+    }
+
+    /// The place of a reservation that is queued.
+    pub(crate) fn place(
+        &self,
+        view: &ConcertView,
+        id: &ReservationId,
+        overload: OverloadLevel,
+    ) -> Option<QueuePlace> {
+        let waitlist_ms = match self {
+            Self::Waitlisted { arrival_ms } => Some(*arrival_ms),
+            _ => None,
+        };
+        let is_queued = self.status() == ReservationStatus::Queued;
+        is_queued.then(|| QueuePlace::of(view, id, waitlist_ms, overload))
     }
 
     /// Whether the buyer of a hold or of tickets has given an address for mails.
@@ -48,6 +66,13 @@ impl ReservationLookup {
             }
             _ => false,
         }
+    }
+
+    /// The charge of a saved card, for a hold that was won in a draw.
+    pub(crate) fn card_charge(&self) -> Option<CardChargeState> {
+        let Self::Row(found) = self else { return None };
+        let StoredReservation::Decided(row) = &**found else { return None };
+        row.card_charge
     }
 
     /// The entry of the reservation's row, if it has one. For an alias, that of the reservation.
@@ -103,11 +128,17 @@ pub(crate) async fn look_up(
     match cached {
         CachedStatus::Queued => Ok(ReservationLookup::Queued),
         CachedStatus::Rejected(reason) => Ok(ReservationLookup::Rejected(reason)),
-        CachedStatus::ReadRow => Ok(lookup_from_row(
-            view,
-            id,
-            app.status_reader.read(view.concert_id(), id.entry).await?,
-        )),
+        CachedStatus::ReadRow => {
+            let found = app.status_reader.read(view.concert_id(), id.entry).await?;
+            match lookup_from_row(view, id, found) {
+                // The range that ends a draw also covers its winners and reserves, and may be
+                // newer than the cached absence of their rows.
+                ReservationLookup::Rejected(_) if view.parts().concert.draw.is_some() => {
+                    Box::pin(look_up_uncached(app, view, id)).await
+                }
+                lookup => Ok(lookup),
+            }
+        }
     }
 }
 
@@ -141,8 +172,8 @@ fn lookup_from_row(
         StoredReservation::Decided(row) if row.user == id.user => {
             return ReservationLookup::Row(found);
         }
-        StoredReservation::Waitlisted { user, .. } if *user == id.user => {
-            return ReservationLookup::Queued;
+        StoredReservation::Waitlisted { user, arrival_ms } if *user == id.user => {
+            return ReservationLookup::Waitlisted { arrival_ms: *arrival_ms };
         }
         // The row is another buyer's: Redis lost the entry, and assigned its number again before
         // the loss was noticed. The place cannot be restored.
@@ -162,13 +193,11 @@ fn lookup_from_row(
 pub(crate) fn poll_after_ms(
     view: &ConcertView,
     status: ReservationStatus,
-    ahead: Option<u64>,
-    overload: OverloadLevel,
+    place: Option<QueuePlace>,
 ) -> Option<u64> {
     match status {
-        ReservationStatus::Queued => Some(overload.poll_after_ms(ahead, view.hold_ms())),
         ReservationStatus::Held => Some(waiting::poll_after_ms(Some(0), view.hold_ms())),
-        _ => None,
+        _ => place.map(|place| place.poll_after_ms),
     }
 }
 
@@ -190,17 +219,16 @@ pub(crate) fn show_at_level(
     lookup: &ReservationLookup,
     overload: OverloadLevel,
 ) -> Reservation {
-    let now = lookup.status();
-    let ahead = (now == ReservationStatus::Queued).then(|| view.entries_ahead(id));
+    let (now, place) = (lookup.status(), lookup.place(view, id, overload));
     let mut shown = Reservation {
         reservation: text,
         concert: id.concert.clone(),
         status: now,
         reason: None,
-        position: ahead.map(|ahead| ahead + 1),
-        estimated_wait_ms: ahead.and_then(|ahead| view.wait_ms(ahead)),
-        chance: ahead.map(|ahead| view.chance(id, ahead)),
-        poll_after_ms: poll_after_ms(view, now, ahead, overload),
+        position: place.and_then(QueuePlace::position),
+        estimated_wait_ms: place.and_then(|place| place.wait_ms(view)),
+        chance: place.and_then(|place| place.chance(view, id)),
+        poll_after_ms: poll_after_ms(view, now, place),
         tier: None,
         quantity: u16::from(id.quantity),
         amount: None,
@@ -210,7 +238,7 @@ pub(crate) fn show_at_level(
         last_payment: None,
         tickets: Vec::new(),
         refunded_tickets: Vec::new(),
-        notice: ahead.and_then(|_| view.parts().concert.notice.clone()),
+        notice: place.and_then(|_| view.parts().concert.notice.clone()),
         region: id.region.clone(),
         as_of: view.as_of(),
     };
@@ -221,7 +249,9 @@ pub(crate) fn show_at_level(
                 show_row(view, row, &mut shown);
             }
         }
-        ReservationLookup::Queued | ReservationLookup::Lost => {}
+        ReservationLookup::Queued
+        | ReservationLookup::Waitlisted { .. }
+        | ReservationLookup::Lost => {}
     }
     shown
 }
@@ -242,6 +272,7 @@ fn show_row(view: &ConcertView, row: &ReservationRow, shown: &mut Reservation) {
             shown.more_time_available = row.more_time_available;
         }
         shown.last_payment = match row.last_payment.as_deref() {
+            _ if row.card_charge == Some(CardChargeState::Waiting) => Some(LastPayment::Processing),
             Some("refused") => Some(LastPayment::Refused),
             Some("processing") => Some(LastPayment::Processing),
             _ => None,

@@ -6,10 +6,12 @@
 use askama::Template;
 use common::http::Refusal;
 use documents::texts::HtmlText;
-use region_api::Timestamp;
+use inventory::catalog::status::CardChargeState;
 use region_api::wire::{
-    Concert, ConcertState, ConcertTier, Reservation, ReservationReason, ReservationStatus,
+    Concert, ConcertState, ConcertTier, DrawState, Reservation, ReservationReason,
+    ReservationStatus,
 };
+use region_api::{ReservationId, Timestamp};
 
 use super::held_view::render_held;
 use super::queued_view::render_queued;
@@ -36,6 +38,8 @@ pub(crate) struct ReservationFacts<'a> {
     pub(crate) joined_at: Timestamp,
     /// The buyer comes from the payment page, probably after paying.
     pub(crate) is_back_from_payment: bool,
+    /// The charge of the saved card of a draw's winner.
+    pub(crate) card_charge: Option<CardChargeState>,
     /// Other concerts on sale, for reservations that ended without tickets.
     pub(crate) other_concerts: Vec<ListRow>,
     /// The database's clock.
@@ -140,10 +144,10 @@ fn render_ended(request: &PageRequest<'_>, facts: ReservationFacts<'_>) -> Resul
 }
 
 /// Compares the buyer's time with those of the last buyers who got tickets. `None` if nobody got
-/// any in this region.
+/// any in this region, and after a draw, where the time of a join does not count.
 fn ticket_reach(request: &PageRequest<'_>, facts: &ReservationFacts<'_>) -> Option<TicketReach> {
     let (language, joined_at) = (request.language(), facts.joined_at);
-    let wished = facts.wished.iter();
+    let wished = facts.wished.iter().filter(|_| facts.concert.draw.is_none());
     let served: Vec<(&ConcertTier, Timestamp)> =
         wished.filter_map(|wished| Some((wished.tier, wished.served_until?))).collect();
     let last = served.iter().map(|(_, until)| *until).max()?;
@@ -206,8 +210,11 @@ fn explain_end(
             free("ended-sold-out", language.fill("ended-sold-out-why", link))
         }
         (_, Some(ReservationReason::Limit)) => {
-            let most = [("max", facts.concert.max_per_person.into())];
-            free("ended-limit", language.fill("ended-limit-why", most))
+            let (why, most) = match facts.concert.max_per_identity {
+                Some(most) if most < facts.concert.max_per_person => ("ended-limit-identity", most),
+                _ => ("ended-limit-why", facts.concert.max_per_person),
+            };
+            free("ended-limit", language.fill(why, [("max", most.into())]))
         }
         (_, Some(ReservationReason::HeldElsewhere)) => {
             (say("ended-elsewhere"), vec![say("ended-elsewhere-why")])
@@ -223,6 +230,15 @@ fn explain_end(
     }
 }
 
+/// Whether a reservation has entered the concert's draw, and that is not done.
+fn is_in_draw(concert: &Concert, reservation: &Reservation) -> bool {
+    let draw = concert.draw.as_ref().filter(|_| concert.draw_state != Some(DrawState::Done));
+    draw.is_some_and(|draw| {
+        let id = ReservationId::parse_unverified(&reservation.reservation);
+        id.is_ok_and(|id| id.arrival_ms < draw.entry_closes_at.ms())
+    })
+}
+
 pub(crate) fn reservation_row(
     request: &PageRequest<'_>,
     concert: Option<&Concert>,
@@ -232,6 +248,9 @@ pub(crate) fn reservation_row(
     let kept = usize::from(reservation.quantity).saturating_sub(reservation.refunded_tickets.len());
     let tickets = || [("quantity", kept.into())];
     let (state, status) = match reservation.status {
+        ReservationStatus::Queued if concert.is_some_and(|it| is_in_draw(it, reservation)) => {
+            ("queued", language.fill("mine-entered", tickets()))
+        }
         ReservationStatus::Queued => ("queued", language.fill("mine-queued", tickets())),
         ReservationStatus::Held if reservation.pay_opens_at.is_some() => {
             ("held", language.say("mine-pay-opens"))

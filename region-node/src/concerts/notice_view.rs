@@ -1,0 +1,81 @@
+//! The page of a concert that has no form: before its sale, after it, and when it is sold out.
+
+use askama::Template;
+use common::http::Refusal;
+use documents::texts::HtmlText;
+use region_api::Timestamp;
+use region_api::wire::{Concert, ConcertTier};
+
+use super::concert_view::{ConcertFacts, Countdown};
+use super::draw_notice::{DrawNotice, EntryPhase};
+use crate::pages::frame::{PageFrame, PageRequest, render};
+
+/// Longest refresh interval before the sale opens.
+pub(super) const ANNOUNCED_POLL_MAX_MS: u64 = 30_000;
+
+struct TierPrice {
+    title: String,
+    price: HtmlText,
+}
+
+#[derive(Template)]
+#[template(path = "concert-not-on-sale.html")]
+struct ConcertNoticePage<'a> {
+    page: PageFrame<'a>,
+    concert: ConcertFacts,
+    opens: Option<Countdown>,
+    why: Option<HtmlText>,
+    tiers: Vec<TierPrice>,
+    limit: HtmlText,
+    draw: Option<DrawNotice>,
+    is_entry_coming: bool,
+}
+
+pub(super) fn render_announced(
+    request: &PageRequest<'_>,
+    concert: &Concert,
+    now: Timestamp,
+) -> Result<String, Refusal> {
+    let entry_opens_at = concert.draw.as_ref().map(|draw| draw.entry_opens_at);
+    let entry_opens_at = entry_opens_at.filter(|at| now < *at);
+    let (language, opens_at) =
+        (request.language(), entry_opens_at.unwrap_or(concert.sale_opens_at));
+    let clock = request.venue_clock(concert);
+    let heading = if entry_opens_at.is_some() {
+        language.fill("draw-opens", [("opens", clock.sale_moment("opening", opens_at).into())])
+    } else if clock.local(opens_at).date() == clock.local(now).date() {
+        clock.sale_moment("concert-opens-today", opens_at)
+    } else {
+        let opens = clock.sale_moment("opening", opens_at);
+        language.fill("concert-opens", [("opens", opens.into())])
+    };
+    let left_ms = opens_at.ms().saturating_sub(now.ms());
+    let page = PageFrame::new(request, heading, &concert.title, "announced", now);
+    let page = page.refreshing(left_ms.clamp(1_000, ANNOUNCED_POLL_MAX_MS), false);
+    let timer = Countdown::new(language, opens_at, now);
+    render_notice(request, concert, page, Some(timer), None)
+}
+
+pub(super) fn render_notice(
+    request: &PageRequest<'_>,
+    concert: &Concert,
+    page: PageFrame<'_>,
+    opens: Option<Countdown>,
+    why: Option<HtmlText>,
+) -> Result<String, Refusal> {
+    let language = request.language();
+    let price = |tier: &ConcertTier| TierPrice {
+        title: tier.title.clone(),
+        price: language.money(tier.price),
+    };
+    render(&ConcertNoticePage {
+        draw: DrawNotice::of(request, concert, page.now),
+        is_entry_coming: EntryPhase::of(concert, page.now) == Some(EntryPhase::Coming),
+        page,
+        concert: ConcertFacts::new(request, concert),
+        opens,
+        why,
+        tiers: concert.tiers.iter().map(price).collect(),
+        limit: language.fill("opens-limit", [("max", concert.max_per_person.into())]),
+    })
+}
