@@ -3,6 +3,10 @@
 
 /// All fail points. Tests iterate over this list.
 pub const ALL: &[&str] = &[
+    "cards.charge.after_cancel",
+    "cards.charge.after_commit",
+    "cards.charge.after_confirm",
+    "cards.charge.after_intent",
     "payments.expire.before_commit",
     "payments.expiry.after_ask",
     "payments.expiry.after_cancel",

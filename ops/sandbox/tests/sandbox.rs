@@ -369,6 +369,41 @@ async fn payments_and_undelivered_events_survive_a_restart() {
 }
 
 #[tokio::test]
+async fn a_saved_card_is_announced_and_can_be_charged_once_after_a_restart() {
+    let folder = tempfile::tempdir().unwrap();
+    let record = folder.path().join("record");
+    let first = start_sandbox(Some(record.clone())).await;
+    let customer = first.call("/v1/customers", &[], None).await.1["id"].clone();
+    let customer = ("customer", customer.as_str().unwrap());
+    let form = [("mode", "setup"), ("success_url", "https://shop.example"), customer];
+    assert_eq!(first.call("/v1/checkout/sessions", &form, None).await.0, 400, "no currency");
+    let form = [&form[..], &[("currency", "eur")]].concat();
+    let (_, session) = first.call("/v1/checkout/sessions", &form, None).await;
+    let wrong = first.client.post(session["url"].as_str().unwrap());
+    let wrong =
+        wrong.form(&[("card", "good"), ("number", "４２４２４２４２")]).send().await.unwrap();
+    assert!(wrong.text().await.unwrap().contains("8 to 19 digits"));
+    let save = format!("/control/sessions/{}/save-card?card=good", session["id"].as_str().unwrap());
+    let saved = first.control(reqwest::Method::POST, &save, Value::Null).await;
+    let mut events = first.event_types(2).await;
+    events.sort();
+    assert_eq!(events, ["checkout.session.completed", "setup_intent.succeeded"]);
+    drop((first.stop, first.client));
+    first.server.await.unwrap();
+
+    let second = start_sandbox(Some(record)).await;
+    let card = ("payment_method", saved["setup"]["payment_method"].as_str().unwrap());
+    let form = [("amount", "500"), ("currency", "eur"), card, customer];
+    assert_eq!(second.call("/v1/payment_intents", &form[..3], None).await.0, 400, "no customer");
+    let (_, intent) = second.call("/v1/payment_intents", &form, None).await;
+    let confirm = format!("/v1/payment_intents/{}/confirm", intent["id"].as_str().unwrap());
+    for expected in [200, 400] {
+        assert_eq!(second.call(&confirm, &[("off_session", "true")], None).await.0, expected);
+    }
+    assert_eq!(second.list_payments().await[0]["kept"], 500);
+}
+
+#[tokio::test]
 async fn stripe_s_official_library_works_with_the_sandbox() {
     let python = tokio::task::spawn_blocking(|| PYTHON_WITH_STRIPE.path()).await.unwrap();
     // The script ends the processing itself, after it has seen the page that waits for the bank.

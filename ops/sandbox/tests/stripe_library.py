@@ -149,8 +149,59 @@ def test_events():
         time.sleep(0.05)
 
 
+def save_card(card, number=""):
+    """Returns the setup intent of a new customer who has saved this card on the page."""
+    customer = client.v1.customers.create({})
+    session = checkout.create(
+        {
+            "mode": "setup",
+            "customer": customer.id,
+            "currency": "eur",
+            "success_url": f"{URL}/healthz",
+        }
+    )
+    assert (session.amount_total, session.payment_status) == (None, "no_payment_required")
+    form = urllib.parse.urlencode({"card": card, "number": number}).encode()
+    assert urllib.request.urlopen(session.url, form).url == f"{URL}/healthz"
+    return client.v1.setup_intents.retrieve(session.setup_intent, {"expand": ["payment_method"]})
+
+
+def new_charge(setup):
+    card = {"customer": setup.customer, "payment_method": setup.payment_method.id}
+    return client.v1.payment_intents.create({"amount": 500, "currency": "eur", **card})
+
+
+def test_saved_cards():
+    intents = client.v1.payment_intents
+    first, second = save_card("good", "4242 4242 4242 4242"), save_card("good", "4242424242424242")
+    cards = [setup.payment_method.card for setup in (first, second, save_card("good"))]
+    assert cards[0].fingerprint == cards[1].fingerprint != cards[2].fingerprint
+    intent = new_charge(first)
+    assert intent.status == "requires_confirmation"
+    assert intents.confirm(intent.id, {"off_session": True}).status == "succeeded"
+
+    refusals = {"declined": "card_declined", "authentication": "authentication_required"}
+    for card, code in refusals.items():
+        intent = new_charge(save_card(card))
+        try:
+            intents.confirm(intent.id, {"off_session": True})
+            raise AssertionError(f"{card} was charged")
+        except stripe.CardError as refusal:
+            assert (refusal.http_status, refusal.code) == (402, code)
+        assert intents.retrieve(intent.id).status == "requires_payment_method"
+        assert intents.cancel(intent.id).status == "canceled"
+
+    assert client.v1.customers.delete(second.customer).deleted
+    try:
+        new_charge(second)
+        raise AssertionError("a deleted customer can pay")
+    except stripe.InvalidRequestError as refusal:
+        assert refusal.code == "resource_missing"
+
+
 paid = test_sessions()
 test_expiry()
 test_slow_bank()
 test_lists(paid)
 test_events()
+test_saved_cards()

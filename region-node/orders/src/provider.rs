@@ -135,3 +135,64 @@ pub struct PaymentPage {
     /// Whether there are older ones.
     pub more: bool,
 }
+
+/// Request to open a page on which a buyer saves a card.
+#[derive(Debug, Clone)]
+pub struct NewCardPage {
+    /// An equal request with the same key returns the same page, unless the first one failed.
+    pub idempotency_key: String,
+    /// `cus_…`, which gets the card.
+    pub customer: String,
+    /// ISO 4217 of the later charge.
+    pub currency: String,
+    /// Attached to the page and to the webhook about it.
+    pub metadata: BTreeMap<&'static str, String>,
+    /// Where the buyer goes from there.
+    pub return_urls: ReturnUrls,
+    /// When the provider closes the page, in seconds since 1970.
+    pub closes_s: i64,
+    /// Tag of the buyer's language in the shop.
+    pub language: Option<String>,
+}
+
+/// A page on which a buyer saves a card.
+#[derive(Debug, Clone)]
+pub struct CardPage {
+    /// `cs_…`
+    pub id: String,
+    /// Its address.
+    pub url: String,
+}
+
+/// The result of such a page.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum CardPageStatus {
+    /// The buyer can still enter a card.
+    Open,
+    /// A card is saved.
+    Saved {
+        /// `pm_…`
+        payment_method: String,
+        /// Equal for all cards with the same number, within the seller's account.
+        fingerprint: String,
+    },
+    /// It has ended without a card.
+    Closed,
+}
+
+/// The webhook about a page on which a card was saved.
+#[derive(Debug, Clone)]
+pub(crate) struct CompletedCardPage {
+    pub(crate) id: String,
+    pub(crate) region: String,
+    pub(crate) installation: Option<String>,
+}
+
+/// The provider's ids of a saved card.
+#[derive(Debug, Clone)]
+pub struct ProviderCard {
+    /// `cus_…`
+    pub customer: String,
+    /// `pm_…`
+    pub payment_method: String,
+}

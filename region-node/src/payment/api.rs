@@ -57,11 +57,15 @@ fn parse_return_url(body: &[u8]) -> Result<Option<ReturnUrls>, Refusal> {
         return Ok(None);
     }
     let request: PaymentRequest = region_api::body::parse(body)?;
-    let parse = |text: String| match Url::parse(&text) {
+    request.return_url.as_deref().map(check_return_url).transpose()
+}
+
+/// Checks the field `return_url` of a request.
+pub(crate) fn check_return_url(text: &str) -> Result<ReturnUrls, Refusal> {
+    match Url::parse(text) {
         Ok(url) if matches!(url.scheme(), "http" | "https") => {
             Ok(ReturnUrls { paid: url.to_string(), unpaid: url.into() })
         }
         _ => Err(Refusal::invalid("return_url", "must be an http or https URL")),
-    };
-    request.return_url.map(parse).transpose()
+    }
 }

@@ -62,7 +62,7 @@ pub(crate) async fn pay(
 
 /// Complete address of a link, for the way back from the payment page. It has the same name of this
 /// site as before, which all regions share: the cookies belong to that name.
-fn return_url(app: &AppState, parts: &Parts, link: &str) -> Result<Url, Refusal> {
+pub(crate) fn return_url(app: &AppState, parts: &Parts, link: &str) -> Result<Url, Refusal> {
     let site = parts.headers.get(SITE).or_else(|| parts.headers.get(HOST));
     let site = site.and_then(|site| site.to_str().ok()).unwrap_or_default();
     let scheme = if app.config.uses_https() { "https" } else { "http" };

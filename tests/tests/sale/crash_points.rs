@@ -42,9 +42,12 @@ async fn crash_at_each_fail_point(part: usize) {
     };
     test_region.set_provider_faults(&faults).await.unwrap();
     // `region_quota` tests the fail points of a region under arbiters, `region` those of
-    // a cancellation.
+    // a cancellation and of saved cards.
     let ours = |name: &&&str| {
-        !SPECIAL.contains(name) && !name.starts_with("quota.") && !name.starts_with("cancellation.")
+        !SPECIAL.contains(name)
+            && !name.starts_with("cards.")
+            && !name.starts_with("quota.")
+            && !name.starts_with("cancellation.")
     };
     let all = fail_points();
     let points = all.iter().filter(ours).skip(part).step_by(TEST_COUNT);

@@ -8,7 +8,8 @@ use super::errors::ApiError;
 use super::limits;
 use super::objects::{
     AccountChange, AccountEvent, CheckoutSession, DisputeStatus, IntentEventKind, IntentStatus,
-    PaymentIntent, PaymentRefund, RefundProgress, TestCard, UsedIdempotencyKey,
+    PaymentIntent, PaymentRefund, RefundProgress, SandboxCustomer, SavedCard, TestCard,
+    UsedIdempotencyKey,
 };
 use super::payment_rules::check_amount;
 use indexmap::IndexMap;
@@ -42,7 +43,7 @@ pub(crate) struct IdempotencyKey {
 }
 
 /// Parameters of a new payment intent.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Default)]
 pub(crate) struct NewIntentRequest {
     /// Minor units, at least 1.
     pub(crate) amount: i64,
@@ -54,6 +55,10 @@ pub(crate) struct NewIntentRequest {
     pub(crate) metadata: BTreeMap<String, String>,
     /// Idempotency key, if any.
     pub(crate) key: Option<IdempotencyKey>,
+    /// `cus_…`
+    pub(crate) customer: Option<String>,
+    /// A saved card of that customer.
+    pub(crate) payment_method: Option<String>,
 }
 
 /// Parameters of a new refund.
@@ -77,6 +82,8 @@ pub(crate) struct ProviderAccount {
     intents: IndexMap<String, PaymentIntent>,
     sessions: IndexMap<String, CheckoutSession>,
     refunds: IndexMap<String, PaymentRefund>,
+    customers: IndexMap<String, SandboxCustomer>,
+    cards: IndexMap<String, SavedCard>,
     keys: HashMap<String, UsedIdempotencyKey>,
     failed_keys: HashSet<String>,
 }
@@ -98,6 +105,12 @@ impl ProviderAccount {
             }
             AccountChange::Refund(refund) => {
                 self.refunds.insert(refund.id.clone(), refund);
+            }
+            AccountChange::Customer(customer) => {
+                self.customers.insert(customer.id.clone(), customer);
+            }
+            AccountChange::Card(card) => {
+                self.cards.insert(card.id.clone(), card);
             }
             AccountChange::Key(key, used) => {
                 self.keys.insert(key, used);
@@ -128,6 +141,8 @@ impl ProviderAccount {
         intents
             .chain(sessions)
             .chain(refunds)
+            .chain(self.customers.values().cloned().map(AccountChange::Customer))
+            .chain(self.cards.values().cloned().map(AccountChange::Card))
             .chain(keys)
             .chain(self.failed_keys.iter().cloned().map(AccountChange::FailedKey))
     }
@@ -145,6 +160,21 @@ impl ProviderAccount {
     /// Finds a refund.
     pub(crate) fn refund(&self, id: &str) -> Result<&PaymentRefund, ApiError> {
         self.refunds.get(id).ok_or_else(|| ApiError::missing("refund", id))
+    }
+
+    /// Finds a customer, deleted or not.
+    pub(crate) fn customer(&self, id: &str) -> Result<&SandboxCustomer, ApiError> {
+        self.customers.get(id).ok_or_else(|| ApiError::missing("customer", id))
+    }
+
+    /// Finds a saved card.
+    pub(crate) fn card(&self, id: &str) -> Result<&SavedCard, ApiError> {
+        self.cards.get(id).ok_or_else(|| ApiError::missing("PaymentMethod", id))
+    }
+
+    /// All customers.
+    pub(crate) fn customers(&self) -> &IndexMap<String, SandboxCustomer> {
+        &self.customers
     }
 
     /// All payment intents.
@@ -201,7 +231,10 @@ impl ProviderAccount {
 
     /// Fails if the account is full.
     pub(super) fn check_room(&self) -> Result<(), ApiError> {
-        let payments = self.intents.len() + self.sessions.len() + self.failed_keys.len();
+        let payments = self.intents.len()
+            + self.sessions.len()
+            + self.customers.len()
+            + self.failed_keys.len();
         if payments >= limits::PAYMENTS_MAX { Err(ApiError::full()) } else { Ok(()) }
     }
 
@@ -248,6 +281,12 @@ impl ProviderAccount {
             ));
         }
         check_amount(new.amount, &new.currency)?;
+        if let Some(customer) = &new.customer {
+            self.active_customer(customer)?;
+        }
+        if let Some(card) = &new.payment_method {
+            self.usable_card(card, new.customer.as_deref())?;
+        }
         self.check_room()?;
         let key = new.key.clone();
         let object = unpaid_intent(now_s, id, secret, new);
@@ -267,14 +306,29 @@ impl ProviderAccount {
         card: TestCard,
     ) -> Result<(PaymentIntent, AccountUpdate), ApiError> {
         let mut intent = self.intent(id)?.clone();
-        if intent.status != IntentStatus::RequiresPaymentMethod {
+        if !intent.status.awaits_payment() {
             return Err(ApiError::unexpected_state("confirm", &intent));
         }
         intent.return_url = return_url;
-        intent.declined = card == TestCard::Declined;
+        intent.payment_method = None;
+        Ok(self.pay_with(now_s, intent, charge, card))
+    }
+
+    /// Makes an attempt to pay an intent that awaits one.
+    pub(super) fn pay_with(
+        &mut self,
+        now_s: i64,
+        mut intent: PaymentIntent,
+        charge: String,
+        card: TestCard,
+    ) -> (PaymentIntent, AccountUpdate) {
+        (intent.declined, intent.needs_authentication) = (false, false);
         let kind = match card {
-            TestCard::Visa => return Ok(self.complete_payment(now_s, intent, charge)),
-            TestCard::Declined => IntentEventKind::Failed,
+            TestCard::Visa => return self.complete_payment(now_s, intent, charge),
+            TestCard::Declined => {
+                intent.decline();
+                IntentEventKind::Failed
+            }
             TestCard::NeedsConfirmation => {
                 intent.status = IntentStatus::RequiresAction;
                 IntentEventKind::RequiresAction
@@ -284,7 +338,7 @@ impl ProviderAccount {
                 IntentEventKind::Processing
             }
         };
-        Ok(self.update_intent(kind, intent))
+        self.update_intent(kind, intent)
     }
 
     /// Completes a payment in any state, even a cancelled one, to simulate late money. Does nothing
@@ -308,8 +362,7 @@ impl ProviderAccount {
         if !matches!(intent.status, IntentStatus::Processing | IntentStatus::RequiresAction) {
             return Err(ApiError::unexpected_state("fail", &intent));
         }
-        intent.status = IntentStatus::RequiresPaymentMethod;
-        intent.declined = true;
+        intent.decline();
         Ok(self.update_intent(IntentEventKind::Failed, intent))
     }
 
@@ -320,10 +373,7 @@ impl ProviderAccount {
         if intent.session.is_some() {
             return Err(ApiError::belongs_to_session());
         }
-        if !matches!(
-            intent.status,
-            IntentStatus::RequiresPaymentMethod | IntentStatus::RequiresAction
-        ) {
+        if !intent.status.awaits_payment() && intent.status != IntentStatus::RequiresAction {
             return Err(ApiError::unexpected_state("cancel", &intent));
         }
         intent.status = IntentStatus::Canceled;
@@ -361,7 +411,10 @@ pub(super) fn unpaid_intent(
         client_secret: secret,
         amount: new.amount,
         currency: new.currency.to_ascii_lowercase(),
-        status: IntentStatus::RequiresPaymentMethod,
+        status: match new.payment_method {
+            Some(_) => IntentStatus::RequiresConfirmation,
+            None => IntentStatus::RequiresPaymentMethod,
+        },
         created_s,
         metadata: new.metadata,
         methods: new.methods,
@@ -374,6 +427,9 @@ pub(super) fn unpaid_intent(
         disputed: false,
         disputes: Vec::new(),
         declined: false,
+        needs_authentication: false,
+        customer: new.customer,
+        payment_method: new.payment_method,
     }
 }
 
@@ -386,13 +442,7 @@ mod tests {
     }
 
     fn new(amount: i64, key: Option<IdempotencyKey>) -> NewIntentRequest {
-        NewIntentRequest {
-            amount,
-            methods: Vec::new(),
-            currency: "EUR".into(),
-            metadata: BTreeMap::new(),
-            key,
-        }
+        NewIntentRequest { amount, currency: "EUR".into(), key, ..Default::default() }
     }
 
     fn opened() -> ProviderAccount {

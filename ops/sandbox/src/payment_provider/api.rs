@@ -6,7 +6,7 @@ use super::account::{
 use super::errors::ApiError;
 use super::faults::{ApiOperation, PaidAfterCancel};
 use super::limits;
-use super::objects::{PaymentIntent, PaymentRefund, TestCard};
+use super::objects::{IntentStatus, PaymentIntent, PaymentRefund, TestCard};
 use super::payment_rules::take_methods;
 use super::state::{DelayedChange, SandboxState, WebhookJob, now_s, random_id};
 use super::stripe_form::{ListPosition, StripeForm};
@@ -124,6 +124,8 @@ async fn create(SellerRequest { sandbox, headers, mut form }: SellerRequest) -> 
         currency,
         metadata: form.metadata("metadata")?,
         key,
+        customer: form.take("customer"),
+        payment_method: form.take("payment_method"),
     };
     let expand = form.expansion();
     form.finish(&[
@@ -225,7 +227,8 @@ async fn try_confirm(
 ) -> ApiResult {
     sandbox.simulate_faults_before(ApiOperation::Confirm).await?;
     let mut form = StripeForm::parse(body)?;
-    let card = parse_card(&form.need("payment_method")?)?;
+    let method = form.take("payment_method");
+    let off_session = form.take("off_session").is_some_and(|value| value != "false");
     let intent = sandbox.read(|account| account.intent(id).cloned());
     match form.take("client_secret") {
         Some(secret) => require_buyer(&intent, &secret)?,
@@ -234,19 +237,30 @@ async fn try_confirm(
     let return_url = form.url("return_url")?;
     let expand = form.expansion();
     form.finish(&["key", "use_stripe_sdk"])?;
-    if intent?.session.is_some() {
+    let intent = intent?;
+    if intent.session.is_some() {
         return Err(ApiError::belongs_to_session());
     }
     let charge = random_id("ch_");
-    let intent =
-        sandbox.change(|account| account.confirm(now_s(), id, return_url, charge, card))?;
-    finish_if_processing(sandbox, &intent, card);
+    let intent = if intent.customer.is_some()
+        && method.as_deref().and_then(TestCard::parse).is_none()
+    {
+        sandbox
+            .change(|account| account.charge_saved_card(now_s(), id, method, charge, off_session))?
+    } else {
+        let missing = || ApiError::invalid("payment_method", "Missing required param.");
+        let card = parse_card(&method.ok_or_else(missing)?)?;
+        let paid =
+            sandbox.change(|account| account.confirm(now_s(), id, return_url, charge, card))?;
+        finish_if_processing(sandbox, &paid, card);
+        paid
+    };
     if intent.declined {
         return Err(ApiError::declined(&intent));
     }
     sandbox.simulate_faults_after(ApiOperation::Confirm)?;
     let mut answer = legacy::intent_json(sandbox, &intent, &expand);
-    if card == TestCard::NeedsConfirmation {
+    if intent.status == IntentStatus::RequiresAction {
         let url = bank_page::url(&sandbox.config.base_url, &intent);
         answer["next_action"] = json!({"type": "redirect_to_url", "redirect_to_url": {"url": url}});
     }

@@ -4,7 +4,7 @@ use super::account::ProviderAccount;
 use super::api::{
     ApiResult, SellerRequest, cancel_with_faults, idempotency_key, idempotent_response,
 };
-use super::checkout_session::NewSessionRequest;
+use super::checkout_session::{NewSessionRequest, SessionMode};
 use super::errors::ApiError;
 use super::faults::ApiOperation;
 use super::objects::CheckoutSession;
@@ -34,7 +34,11 @@ fn format(
     expand: &Expansion,
 ) -> Value {
     let intent = session.intent.as_deref().and_then(|intent| account.intent(intent).ok());
-    stripe_format::session(session, intent, &sandbox.config.base_url, expand)
+    let mut answer = stripe_format::session(session, intent, &sandbox.config.base_url, expand);
+    if let Some(expand) = expand.within("setup_intent") {
+        answer["setup_intent"] = stripe_format::expanded_setup_intent(account, session, &expand);
+    }
+    answer
 }
 
 async fn create(SellerRequest { sandbox, headers, mut form }: SellerRequest) -> ApiResult {
@@ -55,22 +59,30 @@ async fn create(SellerRequest { sandbox, headers, mut form }: SellerRequest) -> 
 }
 
 fn parse_new_session(form: &mut StripeForm) -> Result<NewSessionRequest, ApiError> {
-    if form.need("mode")? != "payment" {
-        return Err(ApiError::invalid("mode", "The sandbox supports only `payment`."));
-    }
+    let (mode, items, intent_metadata) = match form.need("mode")?.as_str() {
+        "payment" => {
+            (SessionMode::Payment, LineItems::take(form)?, "payment_intent_data[metadata]")
+        }
+        "setup" => {
+            let mode = SessionMode::Setup(form.take("customer"));
+            (mode, LineItems::of_setup(form)?, "setup_intent_data[metadata]")
+        }
+        _ => return Err(ApiError::invalid("mode", "The sandbox supports `payment` and `setup`.")),
+    };
     let now_s = now_s();
     let expires_s = form.number("expires_at")?.unwrap_or(now_s + limits::SESSION_S.end());
     if !limits::SESSION_S.contains(&(expires_s - now_s)) {
         let message = "Must be between 30 minutes and 24 hours from now.";
         return Err(ApiError::invalid("expires_at", message));
     }
-    let LineItems { amount, currency, description } = LineItems::take(form)?;
+    let LineItems { amount, currency, description } = items;
     let methods = take_methods(form, &currency)?;
     // <https://docs.stripe.com/payments/wechat-pay/accept-a-payment>
     if methods.iter().any(|method| method == "wechat_pay") {
         form.need("payment_method_options[wechat_pay][client]")?;
     }
     Ok(NewSessionRequest {
+        mode,
         methods,
         locale: form.take("locale"),
         email: form.take("customer_email"),
@@ -83,7 +95,7 @@ fn parse_new_session(form: &mut StripeForm) -> Result<NewSessionRequest, ApiErro
         cancel_url: form.url("cancel_url")?,
         expires_s,
         metadata: form.metadata("metadata")?,
-        intent_metadata: form.metadata("payment_intent_data[metadata]")?,
+        intent_metadata: form.metadata(intent_metadata)?,
         key: None,
     })
 }
@@ -96,6 +108,13 @@ struct LineItems {
 }
 
 impl LineItems {
+    /// A setup has no items. It needs a currency unless it lists its payment methods.
+    fn of_setup(form: &mut StripeForm) -> Result<Self, ApiError> {
+        let needs_currency = form.has("currency") || !form.has("payment_method_types");
+        let currency = if needs_currency { form.currency("currency")? } else { String::new() };
+        Ok(Self { amount: 0, currency, description: String::new() })
+    }
+
     /// Takes the fields `line_items[n][…]`.
     fn take(form: &mut StripeForm) -> Result<Self, ApiError> {
         let invalid = |message| ApiError::invalid("line_items", message);

@@ -1,4 +1,4 @@
-//! The page of a checkout session, where a buyer pays with a test card.
+//! The page of a checkout session, where a buyer pays with a test card or saves one.
 //!
 //! Works without scripts. A paid session redirects to the seller's `success_url`.
 
@@ -7,7 +7,8 @@ use super::bank_page;
 use super::errors::ApiError;
 use super::objects::{CheckoutSession, IntentStatus, PaymentIntent, SessionStatus, TestCard};
 use super::page::{BuyerPage, Escaped, format_amount, not_found};
-use super::state::{SandboxState, new_payment_ids, now_s};
+use super::saved_cards::EnteredCard;
+use super::state::{SandboxState, new_payment_ids, now_s, random_id};
 use super::stripe_form::StripeForm;
 use super::stripe_format::page_path;
 use axum::Router;
@@ -20,6 +21,15 @@ use std::sync::Arc;
 
 /// Pause before a page that waits for the bank is loaded again.
 const REFRESH_S: u32 = 2;
+
+const CARD_TITLE: &str = "Save a card for later";
+const CARD_FORM: &str = "<p>Nothing is charged now.</p><form method=post>\
+    <p><label>Card number (optional)<input name=number inputmode=numeric autocomplete=off></label>\
+    </p><p class=quiet>Invent one, never a real one. Without it, you get a card of your own.</p>\
+    <button class=primary name=card value=good>Save a card</button>\
+    <button name=card value=declined>Save a card that will be refused</button>\
+    <button name=card value=authentication>Save a card that will ask you to confirm</button>\
+    </form>";
 
 /// Routes of the page.
 pub(super) fn router() -> Router<Arc<SandboxState>> {
@@ -43,6 +53,20 @@ async fn pay(
     Path(id): Path<String>,
     body: Bytes,
 ) -> Response {
+    if sandbox.read(|account| account.session(&id).is_ok_and(|it| it.setup.is_some())) {
+        return match StripeForm::parse(&body).and_then(|form| save_card(&sandbox, &id, form)) {
+            Err(ApiError { param: Some(_), message, .. }) => {
+                let content = format!("<p role=alert>{}</p>{CARD_FORM}", Escaped(&message));
+                let status = StatusCode::BAD_REQUEST;
+                BuyerPage { status, title: CARD_TITLE, content: &content, refresh_s: None }
+                    .into_response()
+            }
+            Ok(_) | Err(ApiError { status: 400, .. }) => {
+                Redirect::to(&page_path(&id)).into_response()
+            }
+            Err(error) => error.into_response(),
+        };
+    }
     match try_pay(&sandbox, &id, &body) {
         Ok(intent) if intent.status == IntentStatus::RequiresAction => {
             Redirect::to(&bank_page::url(&sandbox.config.base_url, &intent)).into_response()
@@ -51,6 +75,17 @@ async fn pay(
         Ok(_) | Err(ApiError { status: 400, .. }) => Redirect::to(&page_path(&id)).into_response(),
         Err(error) => error.into_response(),
     }
+}
+
+/// Saves the card that the fields `card` and `number` describe.
+pub(super) fn save_card(
+    sandbox: &SandboxState,
+    id: &str,
+    mut form: StripeForm,
+) -> Result<CheckoutSession, ApiError> {
+    let number = form.take("number").unwrap_or_default();
+    let card = EnteredCard::parse(&form.need("card")?, &number, rand::random())?;
+    sandbox.change(|account| account.save_card(now_s(), id, random_id("pm_"), &card))
 }
 
 fn try_pay(sandbox: &SandboxState, id: &str, body: &[u8]) -> Result<PaymentIntent, ApiError> {
@@ -77,6 +112,9 @@ fn render(session: &CheckoutSession, intent: Option<&PaymentIntent>, base_url: &
             "This payment page has expired".to_owned(),
             format!("<p>You have not been charged.</p>{back}"),
         ),
+        (SessionStatus::Open, _) if session.setup.is_some() => {
+            (CARD_TITLE.to_owned(), format!("{CARD_FORM}{back}"))
+        }
         (SessionStatus::Open, Some(IntentStatus::Processing)) => {
             refresh_s = Some(REFRESH_S);
             let text = "<p role=status>This page shows the result as soon as it is there.</p>";

@@ -8,16 +8,27 @@ use super::account::{
 };
 use super::errors::ApiError;
 use super::objects::{
-    AccountChange, AccountEvent, CheckoutSession, IntentEventKind, IntentStatus, PaymentIntent,
-    SessionStatus, TestCard,
+    AccountChange, AccountEvent, CardSetup, CheckoutSession, IntentEventKind, IntentStatus,
+    PaymentIntent, SessionStatus, TestCard,
 };
 use super::payment_rules::check_amount;
 use std::collections::BTreeMap;
 
+/// The purpose of a checkout session.
+#[derive(Debug, Clone)]
+pub(crate) enum SessionMode {
+    /// A payment.
+    Payment,
+    /// Saves a card, for this customer if there is one.
+    Setup(Option<String>),
+}
+
 /// Parameters of a new checkout session.
 #[derive(Debug, Clone)]
 pub(crate) struct NewSessionRequest {
-    /// Minor units, at least 1.
+    /// Its purpose.
+    pub(crate) mode: SessionMode,
+    /// Minor units, at least 1 for a payment.
     pub(crate) amount: i64,
     /// ISO 4217, any case.
     pub(crate) currency: String,
@@ -66,13 +77,24 @@ impl ProviderAccount {
         if let Some(made) = self.find_earlier_result(new.key.as_ref())? {
             let made = self.session(made)?.clone();
             // Repeats the first response, so with the status at creation.
-            let object = CheckoutSession { status: SessionStatus::Open, intent: None, ..made };
+            let setup = made.setup.clone().map(|setup| CardSetup { payment_method: None, ..setup });
+            let object =
+                CheckoutSession { status: SessionStatus::Open, intent: None, setup, ..made };
             return Ok((CreatedObject { object, repeated: true }, update));
         }
-        if new.amount < 1 {
-            return Err(ApiError::invalid("line_items", "The total must be at least 1."));
-        }
-        check_amount(new.amount, &new.currency)?;
+        let setup = match new.mode {
+            SessionMode::Payment if new.amount < 1 => {
+                return Err(ApiError::invalid("line_items", "The total must be at least 1."));
+            }
+            SessionMode::Payment => {
+                check_amount(new.amount, &new.currency)?;
+                None
+            }
+            SessionMode::Setup(customer) => {
+                customer.as_deref().map(|id| self.active_customer(id)).transpose()?;
+                Some(CardSetup::new(&id, customer))
+            }
+        };
         self.check_room()?;
         let session = CheckoutSession {
             id,
@@ -90,6 +112,7 @@ impl ProviderAccount {
             metadata: new.metadata,
             intent_metadata: new.intent_metadata,
             intent: None,
+            setup,
         };
         self.apply(&mut update, AccountChange::Session(session.clone()));
         self.keep_result(&mut update, new.key, &session.id);
@@ -143,6 +166,9 @@ impl ProviderAccount {
     ) -> Result<(PaymentIntent, AccountUpdate), ApiError> {
         let mut update = AccountUpdate::default();
         let mut session = self.session(id)?.clone();
+        if session.setup.is_some() {
+            return Err(ApiError::invalid("mode", "This Checkout Session takes no payment."));
+        }
         if let Some(intent) = &session.intent {
             return Ok((self.intent(intent)?.clone(), update));
         }
@@ -151,7 +177,7 @@ impl ProviderAccount {
             methods: session.methods.clone(),
             currency: session.currency.clone(),
             metadata: session.intent_metadata.clone(),
-            key: None,
+            ..NewIntentRequest::default()
         };
         let mut intent = unpaid_intent(now_s, ids.intent, ids.secret, new);
         intent.session = Some(session.id.clone());
@@ -201,6 +227,7 @@ mod tests {
 
     fn opened() -> ProviderAccount {
         let new = NewSessionRequest {
+            mode: SessionMode::Payment,
             amount: 500,
             currency: "EUR".into(),
             description: "2 tickets".into(),

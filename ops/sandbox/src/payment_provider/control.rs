@@ -2,7 +2,8 @@
 //! own bearer token.
 
 use super::account::{AccountUpdate, NewRefundRequest};
-use super::api::require_token;
+use super::api::{parse_query, require_token};
+use super::checkout_page;
 use super::errors::ApiError;
 use super::faults::SandboxFaults;
 use super::legacy::LegacyPaymentsPage;
@@ -11,7 +12,7 @@ use super::objects::{AccountChange, DisputeStatus, PaymentRefund};
 use super::state::{SandboxState, new_payment_ids, now_s, random_id};
 use crate::beacon::SandboxBeacon;
 use axum::body::Bytes;
-use axum::extract::{Path, Query, State};
+use axum::extract::{Path, Query, RawQuery, State};
 use axum::http::HeaderMap;
 use axum::response::Response;
 use axum::routing::{get, post};
@@ -28,6 +29,7 @@ pub(super) fn router() -> Router<Arc<SandboxState>> {
     Router::new()
         .route("/control/payments", get(payments))
         .route("/control/payments/{intent}/{what}", post(change_payment))
+        .route("/control/sessions/{session}/save-card", post(save_card))
         .route("/control/refunds", get(refunds))
         .route("/control/idempotency-keys/expire", post(expire_keys))
         .route("/control/faults", get(faults).put(set_faults))
@@ -157,6 +159,19 @@ async fn change_payment(
     })?;
     Ok(Json(json!({"intent": intent.id, "status": intent.status.as_str(),
             "kept": intent.amount_kept()})))
+}
+
+/// Saves a card as the buyer would on the page of a session: `?card=` is `good`, `declined` or
+/// `authentication`. Cards with the same `&number=` have the same fingerprint.
+async fn save_card(
+    State(sandbox): State<Arc<SandboxState>>,
+    Path(session): Path<String>,
+    query: RawQuery,
+    headers: HeaderMap,
+) -> Result<Json<Value>, ApiError> {
+    require_operator(&sandbox, &headers)?;
+    let session = checkout_page::save_card(&sandbox, &session, parse_query(query)?)?;
+    Ok(Json(json!({"session": session.id, "setup": session.setup})))
 }
 
 /// Expires all idempotency keys, as Stripe does after 24 hours.

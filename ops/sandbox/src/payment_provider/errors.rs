@@ -105,7 +105,8 @@ impl ApiError {
 
     /// The card was declined.
     pub(crate) fn declined(intent: &PaymentIntent) -> Self {
-        let error = Self::new(402, "card_error", Some("card_declined"), "Your card was declined.");
+        let [code, _, message] = intent.decline_reason();
+        let error = Self::new(402, "card_error", Some(code), message);
         Self { intent: Some(Box::new(intent.clone())), ..error }
     }
 
@@ -139,8 +140,9 @@ impl ApiError {
         if let Some(code) = self.code {
             error["code"] = json!(code);
         }
-        if self.code == Some("card_declined") {
-            error["decline_code"] = json!("generic_decline");
+        if let Some(intent) = self.intent.as_ref().filter(|_| self.kind == "card_error") {
+            let [_, decline_code, _] = intent.decline_reason();
+            error["decline_code"] = json!(decline_code);
         }
         if let Some(param) = self.param {
             error["param"] = json!(param);

@@ -8,13 +8,13 @@ use serde::{Deserialize, Serialize};
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum ApiOperation {
-    /// Create a payment intent or a checkout session.
+    /// Create a payment intent, a checkout session or a customer.
     Create,
     /// Read payment intents, checkout sessions or disputes.
     Retrieve,
     /// Pay.
     Confirm,
-    /// Cancel a payment intent or expire a checkout session.
+    /// Cancel a payment intent, expire a checkout session or delete a customer.
     Cancel,
     /// Create or read a refund.
     Refund,

@@ -117,7 +117,7 @@ fn confirm(
 
 fn render(intent: &PaymentIntent, problem: &str) -> Response {
     let title = match intent.status {
-        IntentStatus::RequiresPaymentMethod => "Not paid yet",
+        IntentStatus::RequiresPaymentMethod | IntentStatus::RequiresConfirmation => "Not paid yet",
         IntentStatus::RequiresAction | IntentStatus::Processing => "Your bank is working on it",
         IntentStatus::Succeeded => "Paid. Thank you.",
         IntentStatus::Canceled => "Cancelled: this can no longer be paid",

@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-/// Stored payment intents and checkout sessions. At about 900 bytes each, with idempotency key,
-/// they need at most 450 MB.
+/// Stored payment intents, checkout sessions and customers. At about 900 bytes each, with
+/// idempotency key, they need at most 450 MB.
 pub(crate) const PAYMENTS_MAX: usize = 500_000;
 /// Undelivered events. Further events are dropped; regions find such payments by polling.
 pub(crate) const EVENTS_MAX: u64 = 200_000;

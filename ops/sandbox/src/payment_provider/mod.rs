@@ -1,10 +1,10 @@
 //! Payment provider for tests and local clusters. Implements the part of Stripe's API that regions
 //! use.
 //!
-//! Has payment intents, checkout sessions with a payment page, refunds, disputes, idempotency keys,
-//! signed webhooks with retries, and a control interface that simulates faults. Records every
-//! payment and refund, so that `ops verify` can compare a region with it. Moves no money; never
-//! enter real card data.
+//! Has payment intents, checkout sessions with a payment page, customers with saved cards, refunds,
+//! disputes, idempotency keys, signed webhooks with retries, and a control interface that simulates
+//! faults. Records every payment and refund, so that `ops verify` can compare a region with it.
+//! Moves no money; never enter real card data.
 
 mod account;
 mod api;
@@ -23,6 +23,8 @@ mod payment_rules;
 mod rate_limits;
 mod record_file;
 mod reversals;
+mod saved_cards;
+mod saved_cards_api;
 mod seller_calls;
 mod state;
 mod stripe_form;
@@ -154,6 +156,7 @@ pub async fn run(
     let app = api::router()
         .merge(beacon.router(move || of_faults.faults().beacon_withheld))
         .merge(checkout_api::router())
+        .merge(saved_cards_api::router())
         .merge(control::router())
         .merge(checkout_page::router())
         .merge(bank_page::router())

@@ -9,6 +9,8 @@ use std::collections::BTreeMap;
 pub(crate) enum IntentStatus {
     /// Not paid yet, or the last attempt was declined.
     RequiresPaymentMethod,
+    /// Has a saved card, which is not charged yet.
+    RequiresConfirmation,
     /// The buyer has to confirm the payment at the bank.
     RequiresAction,
     /// The bank has not decided yet.
@@ -20,10 +22,16 @@ pub(crate) enum IntentStatus {
 }
 
 impl IntentStatus {
+    /// Whether an attempt to pay can begin.
+    pub(crate) fn awaits_payment(self) -> bool {
+        matches!(self, Self::RequiresPaymentMethod | Self::RequiresConfirmation)
+    }
+
     /// Stripe's spelling.
     pub(crate) fn as_str(self) -> &'static str {
         match self {
             Self::RequiresPaymentMethod => "requires_payment_method",
+            Self::RequiresConfirmation => "requires_confirmation",
             Self::RequiresAction => "requires_action",
             Self::Processing => "processing",
             Self::Succeeded => "succeeded",
@@ -123,9 +131,34 @@ pub(crate) struct PaymentIntent {
     pub(crate) disputed: bool,
     /// True if the last attempt was declined.
     pub(crate) declined: bool,
+    /// It was declined because the bank wanted to ask the buyer, who was away.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) needs_authentication: bool,
+    /// `cus_…`
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) customer: Option<String>,
+    /// The saved card that pays, `pm_…`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) payment_method: Option<String>,
 }
 
 impl PaymentIntent {
+    /// Ends an attempt to pay. The next one has to name its card again.
+    pub(crate) fn decline(&mut self) {
+        self.status = IntentStatus::RequiresPaymentMethod;
+        self.declined = true;
+        self.payment_method = None;
+    }
+
+    /// Stripe's code, decline code and message for the last attempt, if that was declined.
+    pub(crate) fn decline_reason(&self) -> [&'static str; 3] {
+        if self.needs_authentication {
+            let message = "Your card was declined. This transaction requires authentication.";
+            return ["authentication_required", "authentication_required", message];
+        }
+        ["card_declined", "generic_decline", "Your card was declined."]
+    }
+
     /// True if the buyer's bank has taken the money back.
     pub(crate) fn is_charged_back(&self) -> bool {
         self.disputes.iter().any(|dispute| dispute.status.withdraws_money())
@@ -208,6 +241,62 @@ pub(crate) struct CheckoutSession {
     pub(crate) intent_metadata: BTreeMap<String, String>,
     /// `pi_…`, from the first attempt to pay.
     pub(crate) intent: Option<String>,
+    /// Only in the mode `setup`, which saves a card and has no amount.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) setup: Option<CardSetup>,
+}
+
+/// The setup intent of a checkout session.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct CardSetup {
+    /// `seti_…`; ends like the id of its session.
+    pub(crate) id: String,
+    /// `cus_…`, which gets the card.
+    pub(crate) customer: Option<String>,
+    /// `pm_…`, once a card is saved.
+    pub(crate) payment_method: Option<String>,
+}
+
+impl CardSetup {
+    /// The setup intent of a new session.
+    pub(crate) fn new(session: &str, customer: Option<String>) -> Self {
+        Self { id: session.replacen("cs_test_", "seti_", 1), customer, payment_method: None }
+    }
+
+    /// The id of the session that has this setup intent.
+    pub(crate) fn session_id(setup: &str) -> String {
+        setup.replacen("seti_", "cs_test_", 1)
+    }
+}
+
+/// A customer: the owner of saved cards.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct SandboxCustomer {
+    /// `cus_…`
+    pub(crate) id: String,
+    /// Seconds since 1970.
+    pub(crate) created_s: i64,
+    /// Metadata of the seller.
+    pub(crate) metadata: BTreeMap<String, String>,
+    /// A deleted one can still be read.
+    pub(crate) is_deleted: bool,
+}
+
+/// A saved card. Its number is not stored.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct SavedCard {
+    /// `pm_…`
+    pub(crate) id: String,
+    /// `cus_…`
+    pub(crate) customer: Option<String>,
+    /// Equal for equal numbers.
+    pub(crate) fingerprint: String,
+    /// The last digits.
+    pub(crate) last4: String,
+    /// The answer to its charges.
+    pub(crate) behaviour: TestCard,
+    /// Seconds since 1970.
+    pub(crate) created_s: i64,
 }
 
 /// Status of a refund, with Stripe's names.
@@ -263,6 +352,10 @@ pub(crate) enum AccountChange {
     Session(CheckoutSession),
     /// Current state of a refund.
     Refund(PaymentRefund),
+    /// Current state of a customer.
+    Customer(SandboxCustomer),
+    /// A card was saved.
+    Card(SavedCard),
     /// An idempotency key and its result.
     Key(String, UsedIdempotencyKey),
     /// An idempotency key whose first request ended with `500`.
@@ -297,6 +390,8 @@ pub(crate) enum AccountEvent {
     Reversal(&'static str, PaymentIntent, serde_json::Value),
     /// `checkout.session.completed` or `checkout.session.expired`, depending on the status.
     Session(CheckoutSession),
+    /// `setup_intent.succeeded`, about the setup intent of this session.
+    SetupSucceeded(CheckoutSession),
 }
 
 impl AccountEvent {
@@ -304,7 +399,7 @@ impl AccountEvent {
     pub(crate) fn region(&self) -> Option<&str> {
         let region = match self {
             Self::Intent(_, intent) | Self::Reversal(_, intent, _) => intent.metadata.get("region"),
-            Self::Session(session) => {
+            Self::Session(session) | Self::SetupSucceeded(session) => {
                 session.metadata.get("region").or_else(|| session.intent_metadata.get("region"))
             }
         };
@@ -313,7 +408,8 @@ impl AccountEvent {
 }
 
 /// Stripe's test cards.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
 pub(crate) enum TestCard {
     /// `pm_card_visa`: succeeds.
     Visa,

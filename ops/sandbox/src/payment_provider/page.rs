@@ -18,7 +18,7 @@ header{color:var(--quiet);margin-bottom:1.5rem}\
 main>*+*{margin-top:1rem}\
 h1{font-size:1.875rem;line-height:1.15;letter-spacing:-.02em}h2{font-size:1.25rem}\
 fieldset{border:0;padding:0}legend{padding:0;font-weight:650}\
-button{display:block;width:100%;min-height:3rem;margin-top:.75rem;padding:.625rem 1rem;\
+button,input{display:block;width:100%;min-height:3rem;margin-top:.75rem;padding:.625rem 1rem;\
 font:inherit;font-weight:650;border:2px solid var(--ink);border-radius:.875rem;\
 background:none;color:inherit}\
 button.primary{background:var(--ink);color:var(--page)}\

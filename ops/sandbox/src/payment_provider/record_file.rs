@@ -13,8 +13,8 @@ use std::fs::{File, OpenOptions};
 use std::io::{BufRead, BufReader, BufWriter, Write};
 use std::path::{Path, PathBuf};
 
-/// Version of the file's format. A file without a version has the first, which is still read.
-const FORMAT_VERSION: u32 = 2;
+/// Version of the file's format. All earlier ones are still read; the first names no version.
+const FORMAT_VERSION: u32 = 3;
 
 /// A webhook event.
 #[derive(Debug, Clone, Serialize, Deserialize)]
@@ -148,13 +148,7 @@ mod tests {
 
     fn opened() -> Vec<RecordLine> {
         let mut account = ProviderAccount::default();
-        let new = NewIntentRequest {
-            amount: 500,
-            methods: Vec::new(),
-            currency: "eur".into(),
-            metadata: BTreeMap::new(),
-            key: None,
-        };
+        let new = NewIntentRequest { amount: 500, currency: "eur".into(), ..Default::default() };
         let (_, update) = account.create_intent(1, "pi_1".into(), "s".into(), new).unwrap();
         update.changes.into_iter().map(Box::new).map(RecordLine::Change).collect()
     }
@@ -187,11 +181,11 @@ mod tests {
         std::fs::write(&path, serde_json::to_string(&opened()[0]).unwrap()).unwrap();
         let (_, back) = RecordFile::open(Some(&path)).unwrap();
         assert_eq!(back.account.intent("pi_1").unwrap().amount, 500);
-        assert!(std::fs::read_to_string(&path).unwrap().starts_with("{\"version\":2}\n"));
+        assert!(std::fs::read_to_string(&path).unwrap().starts_with("{\"version\":3}\n"));
 
-        let later = "{\"version\":3}\n";
+        let later = "{\"version\":4}\n";
         std::fs::write(&path, later).unwrap();
-        assert!(RecordFile::open(Some(&path)).unwrap_err().to_string().contains("has version 3"));
+        assert!(RecordFile::open(Some(&path)).unwrap_err().to_string().contains("has version 4"));
         assert_eq!(std::fs::read_to_string(&path).unwrap(), later);
     }
 

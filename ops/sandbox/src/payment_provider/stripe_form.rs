@@ -53,6 +53,11 @@ impl StripeForm {
         hasher.finish()
     }
 
+    /// Whether a field is left whose name begins like this.
+    pub(crate) fn has(&self, name: &str) -> bool {
+        self.0.keys().any(|field| field.starts_with(name))
+    }
+
     /// Takes an optional field.
     pub(crate) fn take(&mut self, name: &str) -> Option<String> {
         self.0.remove(name)

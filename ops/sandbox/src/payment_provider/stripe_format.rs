@@ -1,8 +1,9 @@
 //! JSON objects and events in Stripe's format, as far as regions and Stripe's libraries use them.
 
+use super::account::ProviderAccount;
 use super::objects::{
     AccountEvent, CheckoutSession, IntentEventKind, IntentStatus, PaymentDispute, PaymentIntent,
-    PaymentRefund, SessionStatus,
+    PaymentRefund, SandboxCustomer, SavedCard, SessionStatus,
 };
 use super::stripe_form::Expansion;
 use region_api::payment_provider::STRIPE_API_VERSION;
@@ -12,8 +13,9 @@ use serde_json::{Value, json};
 pub(crate) fn intent(intent: &PaymentIntent, expand: &Expansion) -> Value {
     let received = if intent.status == IntentStatus::Succeeded { intent.amount } else { 0 };
     let error = intent.declined.then(|| {
-        json!({"type": "card_error", "code": "card_declined", "decline_code": "generic_decline",
-               "message": "Your card was declined."})
+        let [code, decline_code, message] = intent.decline_reason();
+        json!({"type": "card_error", "code": code, "decline_code": decline_code,
+               "message": message})
     });
     let latest_charge =
         if expand.names("latest_charge") { charge(intent) } else { json!(intent.charge) };
@@ -24,7 +26,8 @@ pub(crate) fn intent(intent: &PaymentIntent, expand: &Expansion) -> Value {
         "client_secret": intent.client_secret,
         "created": intent.created_s, "metadata": intent.metadata, "capture_method": "automatic",
         "payment_method_types": intent.methods, "last_payment_error": error, "livemode": false,
-        "latest_charge": latest_charge,
+        "latest_charge": latest_charge, "customer": intent.customer,
+        "payment_method": intent.payment_method,
     })
 }
 
@@ -85,17 +88,73 @@ pub(crate) fn session(
         (Some(expand), Some(payment)) => intent(payment, &expand),
         _ => json!(session.intent),
     };
+    let setup = session.setup.as_ref();
+    let (mode, amount, payment_status) = match setup {
+        Some(_) => ("setup", None, "no_payment_required"),
+        None => ("payment", Some(session.amount), if paid { "paid" } else { "unpaid" }),
+    };
     json!({
-        "id": session.id, "object": "checkout.session", "mode": "payment",
-        "amount_subtotal": session.amount, "amount_total": session.amount,
-        "currency": session.currency, "status": session.status.as_str(),
-        "payment_status": if paid { "paid" } else { "unpaid" },
+        "id": session.id, "object": "checkout.session", "mode": mode,
+        "amount_subtotal": amount, "amount_total": amount,
+        "currency": Some(&session.currency).filter(|currency| !currency.is_empty()),
+        "status": session.status.as_str(), "payment_status": payment_status,
+        "setup_intent": setup.map(|setup| &setup.id),
+        "customer": setup.map(|setup| &setup.customer),
         "payment_intent": payment_intent, "payment_method_types": session.methods, "url": url,
         "locale": session.locale, "customer_email": session.email,
         "success_url": session.success_url, "cancel_url": session.cancel_url,
         "created": session.created_s, "expires_at": session.expires_s,
         "metadata": session.metadata, "livemode": false,
     })
+}
+
+/// The setup intent of a session; null in the mode `payment`.
+fn setup_intent(session: &CheckoutSession) -> Value {
+    let Some(setup) = &session.setup else { return Value::Null };
+    let status = match session.status {
+        SessionStatus::Open => "requires_payment_method",
+        SessionStatus::Complete => "succeeded",
+        SessionStatus::Expired => "canceled",
+    };
+    json!({
+        "id": setup.id, "object": "setup_intent", "status": status, "usage": "off_session",
+        "customer": setup.customer, "payment_method": setup.payment_method,
+        "payment_method_types": session.methods, "metadata": session.intent_metadata,
+        "created": session.created_s, "livemode": false,
+    })
+}
+
+/// The same with its card, if `expand` names `payment_method`.
+pub(crate) fn expanded_setup_intent(
+    account: &ProviderAccount,
+    session: &CheckoutSession,
+    expand: &Expansion,
+) -> Value {
+    let mut answer = setup_intent(session);
+    let card = answer["payment_method"].as_str().and_then(|id| account.card(id).ok());
+    if let Some(card) = card.filter(|_| expand.names("payment_method")) {
+        answer["payment_method"] = saved_card(account, card);
+    }
+    answer
+}
+
+/// A payment method. The deletion of its customer has detached it.
+pub(crate) fn saved_card(account: &ProviderAccount, card: &SavedCard) -> Value {
+    let customer = card.customer.as_ref().filter(|id| account.active_customer(id).is_ok());
+    json!({
+        "id": card.id, "object": "payment_method", "type": "card", "customer": customer,
+        "card": {"brand": "visa", "last4": card.last4, "fingerprint": card.fingerprint},
+        "created": card.created_s, "metadata": {}, "livemode": false,
+    })
+}
+
+/// A customer. Of a deleted one, only the id is left.
+pub(crate) fn customer(customer: &SandboxCustomer) -> Value {
+    if customer.is_deleted {
+        return json!({"id": customer.id, "object": "customer", "deleted": true});
+    }
+    json!({"id": customer.id, "object": "customer", "created": customer.created_s,
+           "metadata": customer.metadata, "livemode": false})
 }
 
 /// Path of a checkout session's page.
@@ -119,6 +178,7 @@ pub(crate) fn event(id: &str, now_s: i64, event: &AccountEvent) -> Value {
             };
             (kind, session(about, None, "", &unexpanded))
         }
+        AccountEvent::SetupSucceeded(about) => ("setup_intent.succeeded", setup_intent(about)),
         AccountEvent::Intent(kind, about) => match kind {
             IntentEventKind::Succeeded => ("payment_intent.succeeded", intent(about, &unexpanded)),
             IntentEventKind::Failed => {

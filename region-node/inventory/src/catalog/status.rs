@@ -12,7 +12,7 @@ statements! {
     STATUS finds [
         "reservation_pkey(concert_id, entry)", "waitlist_pkey(concert_id, entry)",
         "ticket_concert_id_entry_number_key(concert_id, entry)",
-        "contact_pkey(concert_id, entry, user_hash)",
+        "contact_pkey(concert_id, entry, user_hash)", "card_charge_pkey(concert_id, entry)",
     ] = "
 SELECT r.entry, coalesce(r.user_hash, w.user_hash) AS user_hash, r.state::text, r.reason, r.tier,
        r.quantity, r.amount,
@@ -21,6 +21,11 @@ SELECT r.entry, coalesce(r.user_hash, w.user_hash) AS user_hash, r.state::text, 
            THEN (extract(epoch FROM r.pay_opens_at) * 1000)::bigint END AS pay_opens_at_ms,
        r.state = 'held' AND r.hold_expires_at > now() AND NOT r.more_time AS more_time_available,
        r.last_payment,
+       CASE WHEN r.state IN ('held', 'expiring') THEN
+           (SELECT state FROM card_charge k
+            WHERE k.concert_id = r.concert_id AND k.entry = r.entry
+              AND (k.state <> 'refused' OR r.intent IS NULL) LIMIT 1)
+       END AS card_charge,
        CASE WHEN r.state IN ('sold', 'refunded') THEN
            array(SELECT ticket_id FROM ticket t
                  WHERE t.concert_id = r.concert_id AND t.entry = r.entry ORDER BY number)
@@ -54,6 +59,29 @@ LEFT JOIN LATERAL (
 ORDER BY q.n";
 }
 
+/// The charge of the saved card of a draw's winner.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum CardChargeState {
+    /// The card is going to be charged, so the buyer cannot pay.
+    Waiting,
+    /// The charge has failed, and the buyer has to pay.
+    Refused,
+    /// The win costs more than the buyer agreed to, so the buyer has to pay.
+    AboveConsent,
+}
+
+impl CardChargeState {
+    /// Reads the column `card_charge`. `None` without a charge, or after its end.
+    pub fn read(row: &Row) -> Option<Self> {
+        match row.get::<_, Option<&str>>("card_charge")? {
+            "waiting" => Some(Self::Waiting),
+            "refused" => Some(Self::Refused),
+            "above_consent" => Some(Self::AboveConsent),
+            _ => None,
+        }
+    }
+}
+
 /// The row of a reservation. For an alias, the row of the reservation that it refers to.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ReservationRow {
@@ -80,6 +108,8 @@ pub struct ReservationRow {
     pub more_time_available: bool,
     /// The bank's answer to the last attempt to pay, spelled as in the HTTP API.
     pub last_payment: Option<String>,
+    /// The charge of a saved card, while held and until the buyer begins a payment.
+    pub card_charge: Option<CardChargeState>,
     /// Ticket ids, in order.
     pub tickets: Vec<Uuid>,
     /// The refunded tickets.
@@ -105,6 +135,7 @@ impl ReservationRow {
             pay_opens_at_ms: row.number_or_null("pay_opens_at_ms"),
             more_time_available: row.get("more_time_available"),
             last_payment: row.get("last_payment"),
+            card_charge: CardChargeState::read(row),
             tickets: ids("tickets"),
             refunded_tickets: ids("refunded_tickets"),
             has_contact: row.get::<_, Option<bool>>("has_contact").unwrap_or_default(),

@@ -214,6 +214,7 @@ fn read_departure(row: &Row) -> Result<ReservationRow, DbError> {
         pay_opens_at_ms: None,
         more_time_available: false,
         last_payment: None,
+        card_charge: None,
         tickets: Vec::new(),
         refunded_tickets: Vec::new(),
         has_contact: false,

@@ -2,6 +2,7 @@
 
 use documents::concert_times::VenueClock;
 use documents::texts::{HtmlText, PageLanguage, isolate};
+use inventory::catalog::status::CardChargeState;
 use jiff::tz::TimeZone;
 use region_api::Money;
 use region_api::wire::price_per_ticket;
@@ -29,8 +30,50 @@ pub(crate) fn write_mail(
 ) -> Option<BuyerMail> {
     let language = PageLanguage::by_tag(&order.language).unwrap_or(&PageLanguage::all()[0]);
     let clock = VenueClock { language, zone: order.time_zone.as_ref(), shop_zone: time_zone };
+    let (heading, explanation) = explain(event, order, clock)?;
+    let heading = heading.to_plain_text();
+    let when = clock.schedule_of(order.starts_at, order.ends_at, order.doors_open_at);
+    let when = when.as_ref().map_or_else(String::new, HtmlText::to_plain_text);
+    let amount = language.money(order.amount).to_plain_text();
+    let ReservedOrder { concert_title, venue, tier_title, quantity, .. } = order;
+    let text = [
+        heading.clone(),
+        String::new(),
+        concert_title.clone(),
+        when,
+        venue.clone(),
+        format!("{quantity} × {}, {amount}", isolate(tier_title)),
+        String::new(),
+        explanation.to_plain_text(),
+        String::new(),
+        link.to_owned(),
+        language.say("mail-link").to_plain_text(),
+        match order.state {
+            ReservationState::Held if order.card_charge != Some(CardChargeState::Waiting) => {
+                language.say("link-cannot-pay").to_plain_text() + "\n"
+            }
+            _ => String::new(),
+        },
+    ]
+    .join("\n");
+    let has_tickets = order.state == ReservationState::Sold
+        && matches!(event, NotificationEvent::OrderPaid | NotificationEvent::ConcertMoved);
+    Some(BuyerMail { subject: format!("{heading} – {concert_title}"), text, has_tickets })
+}
+
+/// Heading and explanation of a mail.
+fn explain(
+    event: NotificationEvent,
+    order: &ReservedOrder,
+    clock: VenueClock<'_>,
+) -> Option<(HtmlText, HtmlText)> {
+    let language = clock.language;
     let quantity = || ("quantity", order.quantity.into());
-    let (heading, explanation) = match (event, order.state) {
+    Some(match (event, order.state) {
+        (
+            NotificationEvent::TicketsHeld | NotificationEvent::CardRefused,
+            ReservationState::Held,
+        ) if order.is_draw_win => explain_win(event, order, clock)?,
         (NotificationEvent::TicketsHeld, ReservationState::Held) => match order.hold_expires_at {
             Some(expires_at) => {
                 let time = clock.sale_clock(expires_at);
@@ -59,33 +102,32 @@ pub(crate) fn write_mail(
             ReservationState::Held | ReservationState::Expiring | ReservationState::Sold,
         ) if !order.is_cancelled => (language.say("mail-moved"), explain_move(order, clock)),
         _ => return None,
-    };
-    let heading = heading.to_plain_text();
-    let when = clock.schedule_of(order.starts_at, order.ends_at, order.doors_open_at);
-    let when = when.as_ref().map_or_else(String::new, HtmlText::to_plain_text);
-    let amount = language.money(order.amount).to_plain_text();
-    let ReservedOrder { concert_title, venue, tier_title, quantity, .. } = order;
-    let text = [
-        heading.clone(),
-        String::new(),
-        concert_title.clone(),
-        when,
-        venue.clone(),
-        format!("{quantity} × {}, {amount}", isolate(tier_title)),
-        String::new(),
-        explanation.to_plain_text(),
-        String::new(),
-        link.to_owned(),
-        language.say("mail-link").to_plain_text(),
-        match order.state {
-            ReservationState::Held => language.say("link-cannot-pay").to_plain_text() + "\n",
-            _ => String::new(),
-        },
-    ]
-    .join("\n");
-    let has_tickets = order.state == ReservationState::Sold
-        && matches!(event, NotificationEvent::OrderPaid | NotificationEvent::ConcertMoved);
-    Some(BuyerMail { subject: format!("{heading} – {concert_title}"), text, has_tickets })
+    })
+}
+
+/// The same for a hold that was won in a draw. Such a hold may last a day, so its end has a date.
+fn explain_win(
+    event: NotificationEvent,
+    order: &ReservedOrder,
+    clock: VenueClock<'_>,
+) -> Option<(HtmlText, HtmlText)> {
+    let language = clock.language;
+    let deadline = order.hold_expires_at.map_or(language.say("mail-won-soon"), |at| {
+        let id = if order.amount.amount == 0 { "mail-won-take" } else { "mail-won-pay" };
+        language.fill(id, [("time", clock.sale_moment("day-and-time", at).into())])
+    });
+    let before_deadline = |id| HtmlText::joined(&language.say(id), "\n", &deadline);
+    let won = language.fill("mail-won", [("quantity", order.quantity.into())]);
+    Some(match (event, order.card_charge) {
+        (NotificationEvent::CardRefused, _) => {
+            (language.say("mail-card-refused"), before_deadline("mail-card-refused-why"))
+        }
+        // The mail about the refusal also announces the win.
+        (_, Some(CardChargeState::Refused)) => return None,
+        (_, Some(CardChargeState::Waiting)) => (won, language.say("mail-won-card")),
+        (_, Some(CardChargeState::AboveConsent)) => (won, before_deadline("card-above-consent")),
+        (_, None) => (won, deadline),
+    })
 }
 
 /// Says what the date and the venue were before, and what follows for the buyer.
@@ -161,6 +203,8 @@ mod tests {
             returned: Some(euros(12_000)),
             refunded_quantity: 2,
             is_cancelled: false,
+            is_draw_win: false,
+            card_charge: None,
             signed_id: "abc".into(),
             contact: Contact { name: "Ann".into(), email: "ann@example.org".into() },
             language: language.into(),
@@ -259,5 +303,23 @@ mod tests {
         assert_eq!(write(TicketsHeld, &order(ReservationState::Sold, "en")), None);
         assert_eq!(write(TicketsHeld, &order(ReservationState::Expired, "en")), None);
         assert_eq!(write(OrderPaid, &order(ReservationState::Refunded, "en")), None);
+    }
+
+    #[test]
+    fn a_winner_is_asked_to_pay_unless_the_saved_card_is_being_charged() {
+        use NotificationEvent::{CardRefused, TicketsHeld};
+        let win = |card_charge, language| ReservedOrder {
+            is_draw_win: true,
+            card_charge,
+            ..order(ReservationState::Held, language)
+        };
+        check(TicketsHeld, &win(None, "en"), expect![[r#""#]]);
+        check(TicketsHeld, &win(Some(CardChargeState::Waiting), "zh-Hans"), expect![[r#""#]]);
+
+        let refused = win(Some(CardChargeState::Refused), "en");
+        check(CardRefused, &refused, expect![[r#""#]]);
+        assert_eq!(write(TicketsHeld, &refused), None);
+        let paid = ReservedOrder { state: ReservationState::Sold, ..refused };
+        assert_eq!(write(CardRefused, &paid), None);
     }
 }

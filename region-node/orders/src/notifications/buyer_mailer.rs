@@ -5,9 +5,11 @@
 
 use super::NotificationSender;
 use super::buyer_mail::{self, BuyerMail};
+use super::draw_mail;
 use super::mail_config::MailConfig;
 use super::smtp_relay::SmtpRelay;
 use super::sql::delivery::{ClaimedNotification, DeliveryResult};
+use super::sql::draw_entry;
 use super::sql::order::{self, ReservedOrder};
 use crate::tickets::TicketService;
 use common::reloaded::Reloaded;
@@ -25,7 +27,7 @@ use region_api::wire::Concert;
 use std::sync::Arc;
 use store::db::{Db, DbError};
 use store::node_keys::NodeKeys;
-use store::notifications::event::NotificationChannel;
+use store::notifications::event::{NotificationChannel, NotificationEvent};
 use url::Url;
 use uuid::Uuid;
 
@@ -109,6 +111,29 @@ impl BuyerMailer {
         message.map_err(|error| error.to_string())
     }
 
+    /// The link to a reservation's page, or to the one `below` it.
+    fn link(&self, signed_id: &str, below: &str, email: &str) -> String {
+        let key = self.keys.as_ref().and_then(|keys| OrderKey::new(&keys.load(), signed_id, email));
+        let query = key.map(|key| format!("?{}", key.to_parameter())).unwrap_or_default();
+        format!("{}/r/{signed_id}{below}{query}", self.shop_url)
+    }
+
+    /// Sends the mail to a reserve or a loser, who has no order.
+    async fn deliver_draw_result(
+        &self,
+        notification: &ClaimedNotification,
+    ) -> Result<DeliveryResult, DbError> {
+        let entry = draw_entry::load(&self.db, notification.concert_id, notification.entry).await?;
+        let Some(entry) = entry else { return Ok(DeliveryResult::Obsolete) };
+        let link = self.link(&entry.signed_id, "/draw", &entry.email);
+        let mail = draw_mail::write_mail(notification.event, &entry, &link, &self.time_zone);
+        let Some(mail) = mail else { return Ok(DeliveryResult::Obsolete) };
+        Ok(match self.message(notification.notification_id, &entry.email, mail, None) {
+            Ok(message) => self.smtp.send(message).await,
+            Err(problem) => DeliveryResult::Refused(problem),
+        })
+    }
+
     /// Renders the tickets as a PDF file, which works on every device and without a connection.
     async fn render_tickets(&self, order: &ReservedOrder) -> Result<Vec<u8>, String> {
         let view = self.catalog.find(&order.concert).await.map_err(|error| error.to_string())?;
@@ -144,14 +169,12 @@ impl NotificationSender for BuyerMailer {
     async fn deliver(&self, notification: &ClaimedNotification) -> Result<DeliveryResult, DbError> {
         let ClaimedNotification { notification_id, event, concert_id, entry, refund_id, .. } =
             notification;
+        if matches!(event, NotificationEvent::DrawLost | NotificationEvent::DrawReserve) {
+            return self.deliver_draw_result(notification).await;
+        }
         let order = order::load(&self.db, *concert_id, *entry, *refund_id).await?;
         let Some(order) = order else { return Ok(DeliveryResult::Obsolete) };
-        let key = self
-            .keys
-            .as_ref()
-            .and_then(|keys| OrderKey::new(&keys.load(), &order.signed_id, &order.contact.email));
-        let query = key.map(|key| format!("?{}", key.to_parameter())).unwrap_or_default();
-        let link = format!("{}/r/{}{query}", self.shop_url, order.signed_id);
+        let link = self.link(&order.signed_id, "", &order.contact.email);
         let Some(mail) = buyer_mail::write_mail(*event, &order, &link, &self.time_zone) else {
             return Ok(DeliveryResult::Obsolete);
         };

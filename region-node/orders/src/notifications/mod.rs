@@ -6,6 +6,7 @@
 
 mod buyer_mail;
 mod buyer_mailer;
+mod draw_mail;
 pub mod mail_config;
 mod seller_webhook;
 pub mod seller_webhook_config;

@@ -223,7 +223,7 @@ async fn expire_hold(
             }
             ExpiryAction::ReleaseTickets => return Ok(ExpiryVerdict::ReleaseOpen),
             ExpiryAction::CancelIntent => {
-                response = cancel_at_provider(payments, due).await;
+                response = cancel_at_provider(payments, &due.intent).await;
                 fail::fail_point!("payments.expiry.after_cancel");
                 status = match provider_answer(&response) {
                     // The cancellation had no effect.
@@ -244,7 +244,7 @@ async fn close_unheld_payment(
     mut response: Result<ProviderPayment, ProviderError>,
 ) -> Result<ExpiryVerdict, SettleError> {
     if matches!(provider_answer(&response), ProviderAnswer::Open | ProviderAnswer::Processing) {
-        response = cancel_at_provider(payments, due).await;
+        response = cancel_at_provider(payments, &due.intent).await;
         fail::fail_point!("payments.expiry.after_cancel");
     }
     match provider_answer(&response) {
@@ -284,19 +284,19 @@ async fn note_cancelled(payments: &PaymentService, due: &DuePayment) -> Result<(
 }
 
 /// Cancels a payment. If the provider refuses, returns the payment's current state.
-async fn cancel_at_provider(
+pub(super) async fn cancel_at_provider(
     payments: &PaymentService,
-    due: &DuePayment,
+    intent: &str,
 ) -> Result<ProviderPayment, ProviderError> {
     let provider = &payments.0.provider;
-    match provider.cancel_payment(&due.intent).await {
-        Err(ProviderError::Refused { .. }) => provider.retrieve_payment(&due.intent).await,
+    match provider.cancel_payment(intent).await {
+        Err(ProviderError::Refused { .. }) => provider.retrieve_payment(intent).await,
         answered => answered,
     }
 }
 
 /// Applies a received payment, as its webhook would.
-async fn apply_payment(
+pub(super) async fn apply_payment(
     payments: &PaymentService,
     response: Result<ProviderPayment, ProviderError>,
 ) -> Result<(), SettleError> {

@@ -1,17 +1,18 @@
 //! Payments: opens them, receives the provider's webhooks, sells or releases the tickets.
 //!
 //! [`PaymentService::run`] does the background work: stored webhooks, expired holds, refunds,
-//! cancelled concerts. Request handlers only call [`PaymentService::start`],
+//! cancelled concerts, saved [`cards`]. Request handlers only call [`PaymentService::start`],
 //! [`PaymentService::start_on_page`] and [`PaymentService::receive_webhook`].
 //! Several nodes may run it at once, because each piece of work is claimed in the database.
 //!
 //! Order of every step: commit first, then act. The provider is never called while a transaction is
 //! open.
 //!
-//! Invariants: a reservation has at most one payment, a payment without tickets is refunded, and no
-//! money is refunded twice.
+//! Invariants: a reservation has at most one open payment, a payment without tickets is refunded,
+//! and no money is refunded twice.
 
 mod apply_report;
+pub mod cards;
 mod context;
 mod expiry;
 mod follow_ups;

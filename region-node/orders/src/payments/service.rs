@@ -4,7 +4,7 @@
 use super::context::PaymentContext;
 use super::refunds::{cancellation, reconcile, sender};
 use super::sql::{AttachOutcome, PayableLookup, PaymentToAttach, RecheckSchedule};
-use super::{expiry, restore_search, start, webhook};
+use super::{cards, expiry, restore_search, start, webhook};
 use crate::provider::provider_event::{PaymentMetadata, ProviderEvent};
 use crate::provider::stripe::StripeClient;
 use common::reloaded::Reloaded;
@@ -16,6 +16,7 @@ use std::sync::Arc;
 use std::time::Duration;
 use store::db::Db;
 use store::db::batcher::DbBatcher;
+use store::node_keys::NodeKeys;
 use tokio::sync::{Notify, Semaphore};
 use tokio_util::sync::CancellationToken;
 
@@ -47,6 +48,8 @@ pub struct PaymentsConfig {
     /// When to check cancelled payments again. The first check finds money that was in transit at
     /// the cancellation, the last one finds overnight bank transfers.
     pub rechecks: RecheckSchedule,
+    /// Keys that hash saved cards. Without them, no card can be saved.
+    pub keys: Option<Reloaded<NodeKeys>>,
 }
 
 impl PaymentsConfig {
@@ -66,6 +69,7 @@ impl PaymentsConfig {
                 first: Duration::from_secs(120),
                 last: Duration::from_secs(26 * 3600),
             },
+            keys: None,
         }
     }
 
@@ -73,6 +77,16 @@ impl PaymentsConfig {
     /// are a fifth of the queries of an idle region.
     pub(super) fn idle_poll(&self) -> Duration {
         self.poll * 2
+    }
+
+    /// Time for an attempt to charge a saved card, which waits for its turn and for a bank.
+    pub(super) fn card_lease(&self) -> Duration {
+        self.retry * 2
+    }
+
+    /// Time for entering a card. Then the page is read, in case its webhook was lost.
+    pub(super) fn card_page_pause(&self) -> Duration {
+        self.retry * 6
     }
 }
 
@@ -99,6 +113,8 @@ pub(super) struct ServiceState {
     pub(super) reversed: Notify,
     /// Notified when a refund was stored.
     pub(super) owed: Notify,
+    /// Notified when a buyer has entered a card for a draw.
+    pub(super) card_entered: Notify,
 }
 
 impl PaymentService {
@@ -115,6 +131,7 @@ impl PaymentService {
             arrived: Notify::new(),
             reversed: Notify::new(),
             owed: Notify::new(),
+            card_entered: Notify::new(),
             openings: start::storing_task(db.clone()),
             webhooks: webhook::storing_task(db.clone()),
             db,
@@ -144,6 +161,7 @@ impl PaymentService {
             expiry::run(self, &shutdown),
             restore_search::run(self, &shutdown),
             cancellation::run(self, &shutdown),
+            cards::jobs::run(self, &shutdown),
             sender::run(self, &shutdown)
         );
     }

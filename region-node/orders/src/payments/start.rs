@@ -7,14 +7,17 @@
 //! get the same payment. If not, buyers get the one that was stored first. The amount comes from
 //! the hold, never from the client. Free tickets are sold at once, without the provider.
 
+use super::cards::turns::{PlannedCalls, wait_for_turn};
 use super::context::PaymentContext;
 use super::service::{OPENING_MAX, PaymentService, PaymentsConfig};
 use super::sql::{
     self, AttachOutcome, OpenedPayment, PayableLookup, PayableReservation, PaymentToAttach, settle,
 };
+use crate::limits::CARD_TURN_WAIT_MAX;
 use crate::provider::{NewPayment, NewPaymentPage, ProviderError, ReturnUrls};
 use common::http::Refusal;
 use deadpool_postgres::{PoolError, TimeoutType};
+use inventory::catalog::status::CardChargeState;
 use region_api::Code;
 use region_api::payment_provider::INSTALLATION_KEY;
 use std::collections::BTreeMap;
@@ -73,6 +76,9 @@ pub enum PaymentStartError {
          a payment page"
     )]
     OtherKind,
+    /// The hold is the win of a draw, and the buyer's saved card pays it: 409 `conflict`.
+    #[error("your saved card is being charged; you can pay only if it is refused")]
+    ChargingCard,
     /// The provider refused the request, because of the configuration or the price.
     #[error("the payment provider refused: {0}")]
     Refused(String),
@@ -144,9 +150,18 @@ impl PaymentService {
         if payable.amount == 0 {
             return self.sell_free(concert_id, &payable, signed_id).await;
         }
+        if payable.card_charge == Some(CardChargeState::Waiting) {
+            return Err(PaymentStartError::ChargingCard);
+        }
         if payable.opened.is_none() {
             if let Some(wait) = payable.opens_after {
                 return Err(PaymentStartError::NotOpenYet(wait));
+            }
+            // The refused charge has used the opening time of the hold.
+            if payable.card_charge == Some(CardChargeState::Refused)
+                && !wait_for_turn(&inner.db, PlannedCalls::ONE, CARD_TURN_WAIT_MAX).await?
+            {
+                return Err(PaymentStartError::NotOpenYet(CARD_TURN_WAIT_MAX));
             }
             fail::fail_point!("payments.start.before_intent");
             let opened = self.open_at_provider(&payable, return_urls, language).await?;
@@ -197,7 +212,7 @@ impl PaymentService {
     }
 
     /// Reads the reservation and checks that it can be paid.
-    async fn load_payable(
+    pub(super) async fn load_payable(
         &self,
         concert_id: i32,
         entry: i64,
@@ -208,6 +223,19 @@ impl PaymentService {
         payable.filter(can_be_paid).ok_or(PaymentStartError::NotHeld)
     }
 
+    /// The request that opens a hold's payment, with the name of this installation.
+    pub(super) fn describe_payment(
+        &self,
+        payable: &PayableReservation,
+        return_urls: Option<&ReturnUrls>,
+        language: Option<&str>,
+    ) -> NewPayment {
+        let config = &self.0.config;
+        let mut new = new_payment(config, payable, return_urls, language);
+        new.metadata.extend(config.installation.clone().map(|id| (INSTALLATION_KEY, id)));
+        new
+    }
+
     /// Opens the payment at the provider: on a page if there are `return_urls`.
     async fn open_at_provider(
         &self,
@@ -216,8 +244,7 @@ impl PaymentService {
         language: Option<&str>,
     ) -> Result<OpenedPayment, PaymentStartError> {
         let inner = &*self.0;
-        let mut new = new_payment(&inner.config, payable, return_urls, language);
-        new.metadata.extend(inner.config.installation.clone().map(|id| (INSTALLATION_KEY, id)));
+        let new = self.describe_payment(payable, return_urls, language);
         let payment = inner.provider.open_payment(&new).await.map_err(|error| match error {
             ProviderError::Refused { .. } => PaymentStartError::Refused(error.to_string()),
             ProviderError::Unreachable(_) | ProviderError::Unknown(_) => {
@@ -281,9 +308,9 @@ fn new_payment(
 impl From<PaymentStartError> for Refusal {
     fn from(error: PaymentStartError) -> Self {
         match error {
-            PaymentStartError::NotHeld | PaymentStartError::OtherKind => {
-                Self::new(Code::Conflict, error.to_string())
-            }
+            PaymentStartError::NotHeld
+            | PaymentStartError::OtherKind
+            | PaymentStartError::ChargingCard => Self::new(Code::Conflict, error.to_string()),
             PaymentStartError::NotOpenYet(wait) => Self::overloaded(error.to_string()).retry(wait),
             PaymentStartError::Refused(_) => Self::internal(error),
             PaymentStartError::Unavailable(_) => {

@@ -13,7 +13,7 @@ use super::sql::settle::PaymentReport;
 use super::sql::{self, last_payment};
 use crate::provider::ProviderError;
 use crate::provider::provider_event::{self, ProviderEvent, ProviderEventKind, SoldTicketChange};
-use crate::provider::stripe::{events, signature};
+use crate::provider::stripe::{events, saved_cards, signature};
 use crate::settlement::archive::{self, LateEventRecord};
 use futures::StreamExt;
 use region_api::RegionName;
@@ -99,7 +99,13 @@ impl PaymentService {
     /// Receives a webhook that another region has forwarded. The signature is for that region, so
     /// only the event's id is used, and the event is read from the provider.
     pub async fn receive_forwarded_webhook(&self, body: &[u8]) -> Result<(), WebhookError> {
-        let Some(claimed) = events::parse(body)? else { return Ok(()) };
+        let Some(claimed) = events::parse(body)? else {
+            // Only makes a check due, so it needs no proof. It is not forwarded again.
+            return match self.receive_other_event(body).await {
+                Err(WebhookError::Foreign(_)) => Ok(()),
+                received => received,
+            };
+        };
         // A provider may send every event to every region.
         if sql::is_event_stored(&self.0.db, &claimed.event_id).await? {
             return Ok(());
@@ -112,7 +118,7 @@ impl PaymentService {
     /// Stores an event that is known to come from the provider.
     async fn store_event(&self, body: &[u8]) -> Result<(), WebhookError> {
         let inner = &*self.0;
-        let Some(event) = events::parse(body)? else { return Ok(()) };
+        let Some(event) = events::parse(body)? else { return self.receive_other_event(body).await };
         let event = self.add_refund_metadata(event).await?;
         let Some(event) = self.refresh_dispute(event).await? else { return Ok(()) };
         if self.is_of_other_installation(event.metadata.as_ref()) {
@@ -136,6 +142,14 @@ impl PaymentService {
         fail::fail_point!("payments.webhook.after_store");
         task.notify_one();
         Ok(())
+    }
+
+    /// Takes an event that is not about money. Most of them have no effect.
+    async fn receive_other_event(&self, body: &[u8]) -> Result<(), WebhookError> {
+        match saved_cards::parse_completed_page(body) {
+            Some(page) => self.receive_card_page(page).await,
+            None => Ok(()),
+        }
     }
 
     /// The region that made the hold, if it was written off afterwards. It may be this one, on a

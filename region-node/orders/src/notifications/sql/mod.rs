@@ -5,12 +5,13 @@
 //! - [`store::notifications`]: adds them in the transaction that they report, so that none is lost
 //!   and none is sent for a change that was rolled back.
 //! - [`delivery`]: claims them for one node and records the attempts.
-//! - [`order`]: reads what a mail has to say.
+//! - [`order`]: reads what a mail has to say. `draw_entry`: the same for reserves and losers.
 //! - `order_links`, `moved_concerts`: mails on request, and about a new date or venue.
 //! - [`webhook_messages`]: messages to the seller's system, for operators.
 
 pub mod contact;
 pub mod delivery;
+pub(crate) mod draw_entry;
 pub(crate) mod moved_concerts;
 pub mod order;
 pub mod order_links;

@@ -1,6 +1,7 @@
 //! Reads a reservation with its buyer's contact, tickets and concert, for the text of a
 //! notification.
 
+use inventory::catalog::status::CardChargeState;
 use region_api::wire::Contact;
 use region_api::{Currency, Money, Timestamp, VenueZone};
 use sale::reservation_state::ReservationState;
@@ -15,6 +16,8 @@ statements! {
         "reservation_pkey(concert_id, entry)",
         "contact_pkey(concert_id, entry, user_hash)",
         "refund_pkey(refund_id)",
+        "draw_place_entry(concert_id, region, entry)",
+        "card_charge_pkey(concert_id, entry)",
         "ticket_concert_id_entry_number_key(concert_id, entry)",
     ] = "
 SELECT c.concert, c.title, c.venue, c.starts_at, t.title AS tier_title, t.price_currency,
@@ -27,6 +30,10 @@ SELECT c.concert, c.title, c.venue, c.starts_at, t.title AS tier_title, t.price_
        (SELECT count(*) FILTER (WHERE i.refund_id = $3)::smallint FROM ticket i
         WHERE i.concert_id = r.concert_id AND i.entry = r.entry) AS refunded_quantity,
        c.cancelled_at IS NOT NULL AS is_cancelled,
+       (SELECT tier FROM draw_place p
+        WHERE p.concert_id = $1 AND p.region = (SELECT region FROM region) AND p.entry = $2)
+           IS NOT NULL AS is_draw_win,
+       (SELECT state FROM card_charge h WHERE h.concert_id = $1 AND h.entry = $2) AS card_charge,
        ARRAY(SELECT ticket_id FROM ticket i WHERE i.concert_id = r.concert_id AND i.entry = r.entry
              ORDER BY i.number) AS tickets
 FROM (SELECT * FROM reservation r WHERE r.concert_id = $1 AND r.entry = $2 LIMIT 1) r
@@ -76,6 +83,10 @@ pub struct ReservedOrder {
     pub refunded_quantity: u16,
     /// Whether the concert is cancelled.
     pub is_cancelled: bool,
+    /// Whether the tickets were won in a draw.
+    pub is_draw_win: bool,
+    /// The charge of the winner's saved card, until the hold ends.
+    pub card_charge: Option<CardChargeState>,
     /// The reservation id as the buyer has it.
     pub signed_id: String,
     /// The buyer's name and address.
@@ -126,6 +137,8 @@ impl ReservedOrder {
             returned: money("returned"),
             refunded_quantity: row.small("refunded_quantity"),
             is_cancelled: row.get("is_cancelled"),
+            is_draw_win: row.get("is_draw_win"),
+            card_charge: CardChargeState::read(row),
             signed_id: row.get("signed_id"),
             contact: Contact { name: row.get("name"), email: row.get("email") },
             language: row.get("language"),

@@ -1,6 +1,7 @@
 //! Opens the payment of a hold: reads what it costs, and stores the payment intent or checkout
 //! session that the provider created.
 
+use inventory::catalog::status::CardChargeState;
 use std::collections::{HashMap, HashSet};
 use std::time::Duration;
 use store::concerts::concert_lock::{FencingSource, check_permission, permission_columns};
@@ -13,7 +14,7 @@ use uuid::Uuid;
 statements! {
     PAYABLE finds [
         "reservation_pkey(concert_id, entry)", "payment_pkey(intent)",
-        "contact_pkey(concert_id, entry, user_hash)",
+        "contact_pkey(concert_id, entry, user_hash)", "card_charge_pkey(concert_id, entry)",
     ] = concat!("
 WITH request AS MATERIALIZED (
     SELECT asked.n, asked.concert_id, coalesce(a.alias_of, asked.entry) AS entry
@@ -35,6 +36,8 @@ SELECT request.n, r.entry,
               ', ', (SELECT title FROM concert c WHERE c.concert_id = r.concert_id)) AS description,
        p.intent, p.provider, p.client_secret, p.checkout_url, p.status = 'open' AS open,
        buyer.email, buyer.language, date_trunc('minute', now()) AS read_minute,
+       (SELECT state FROM card_charge k
+        WHERE k.concert_id = r.concert_id AND k.entry = r.entry LIMIT 1) AS card_charge,
        ", permission_columns!(), "
 FROM request
 CROSS JOIN LATERAL (
@@ -118,6 +121,8 @@ pub struct PayableReservation {
     pub language: Option<String>,
     /// The payment, if one was opened.
     pub opened: Option<OpenedPayment>,
+    /// The charge of a saved card, if the hold is the win of a draw that has one.
+    pub card_charge: Option<CardChargeState>,
 }
 
 /// A payment intent or checkout session that was created at the provider.
@@ -162,6 +167,7 @@ impl PayableReservation {
             email: row.get("email"),
             language: row.get("language"),
             opened,
+            card_charge: CardChargeState::read(row),
         }
     }
 }

@@ -12,6 +12,7 @@ mod methods;
 pub(crate) mod objects;
 mod opening;
 mod payments;
+pub(crate) mod saved_cards;
 pub mod signature;
 
 pub use client::{StripeClient, StripeClientError};

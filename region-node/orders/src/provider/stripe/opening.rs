@@ -18,21 +18,7 @@ impl StripeClient {
     /// Opens a payment. If Stripe refuses the buyer's address, or a method that the account or the
     /// amount does not allow, the buyer can still pay by card.
     pub async fn open_payment(&self, new: &NewPayment) -> Result<ProviderPayment, ProviderError> {
-        // `doctor` does not see every node behind a balancer, and keys may change during its sale.
-        let is_test =
-            new.metadata.get("concert").is_some_and(|name| name.starts_with(TEST_CONCERT_PREFIX));
-        if is_test && self.key_mode() != ProviderKeyMode::Test {
-            let message = "a test concert needs a test key".to_owned();
-            return Err(ProviderError::Refused { code: "not_a_test".to_owned(), message });
-        }
-
-        // Only a price from before the check of prices can have a fraction of Stripe's unit.
-        let unit = AmountUnit::of_currency(&new.currency);
-        if unit.to_minor(unit.to_provider(new.amount)) != new.amount {
-            let message = format!("fractions of {} cannot be charged", new.currency);
-            return Err(ProviderError::Refused { code: "invalid_amount".to_owned(), message });
-        }
-
+        self.check_new_payment(new)?;
         let error = match self.create_payment(new).await {
             Err(error @ ProviderError::Refused { .. }) => error,
             answered => return answered,
@@ -52,35 +38,62 @@ impl StripeClient {
         self.create_payment(&plain).await
     }
 
-    /// Stripe refuses a key that is repeated with other parameters, and repeats a `500` for its key
-    /// (<https://docs.stripe.com/api/idempotent_requests>). Another key is safe in both cases:
-    /// buyers learn only of the one payment that is stored with their hold.
+    /// Refuses a payment that must not reach the provider.
+    pub(super) fn check_new_payment(&self, new: &NewPayment) -> Result<(), ProviderError> {
+        // `doctor` does not see every node behind a balancer, and keys may change during its sale.
+        let is_test =
+            new.metadata.get("concert").is_some_and(|name| name.starts_with(TEST_CONCERT_PREFIX));
+        if is_test && self.key_mode() != ProviderKeyMode::Test {
+            let message = "a test concert needs a test key".to_owned();
+            return Err(ProviderError::Refused { code: "not_a_test".to_owned(), message });
+        }
+
+        // Only a price from before the check of prices can have a fraction of Stripe's unit.
+        let unit = AmountUnit::of_currency(&new.currency);
+        if unit.to_minor(unit.to_provider(new.amount)) != new.amount {
+            let message = format!("fractions of {} cannot be charged", new.currency);
+            return Err(ProviderError::Refused { code: "invalid_amount".to_owned(), message });
+        }
+        Ok(())
+    }
+
     async fn create_payment(&self, new: &NewPayment) -> Result<ProviderPayment, ProviderError> {
-        let form = payment_form(new);
-        let url = match new.page {
-            Some(_) => self.url(&["checkout", "sessions"])?,
-            None => self.url(&["payment_intents"])?,
-        };
+        let (key, form) = (&new.idempotency_key, payment_form(new));
+        if new.page.is_some() {
+            let response = self.create(&["checkout", "sessions"], key, &form).await?;
+            return Self::read::<SessionResponse>(response).await?.try_into();
+        }
+        let response = self.create(&["payment_intents"], key, &form).await?;
+        Self::read::<IntentResponse>(response).await?.try_into()
+    }
+
+    /// Stripe refuses a key that is repeated with other parameters, and repeats a `500` for its key
+    /// (<https://docs.stripe.com/api/idempotent_requests>). Another key is safe in both cases: only
+    /// the one object that is stored is ever used.
+    pub(super) async fn create(
+        &self,
+        path: &[&str],
+        idempotency_key: &str,
+        form: &[(String, String)],
+    ) -> Result<reqwest::Response, ProviderError> {
+        let url = self.url(path)?;
         let post = |suffix: String| {
-            let key = format!("{}-{suffix}", new.idempotency_key);
-            self.client.post(url.clone()).header("idempotency-key", key).form(&form)
+            let key = format!("{idempotency_key}-{suffix}");
+            self.client.post(url.clone()).header("idempotency-key", key).form(form)
         };
 
         let hash = Sha256::digest(serde_json::json!(form).to_string());
         let hash: String = hash.iter().take(8).map(|byte| format!("{byte:02x}")).collect();
-        let mut response = self.call(post(hash)).await?;
+        let response = self.call(post(hash)).await?;
         if response.status().is_server_error() {
-            response = self.call(post(Uuid::new_v4().simple().to_string())).await?;
+            return self.call(post(Uuid::new_v4().simple().to_string())).await;
         }
-        match new.page {
-            Some(_) => Self::read::<SessionResponse>(response).await?.try_into(),
-            None => Self::read::<IntentResponse>(response).await?.try_into(),
-        }
+        Ok(response)
     }
 }
 
 /// Form fields that open a payment.
-fn payment_form(new: &NewPayment) -> Vec<(String, String)> {
+pub(super) fn payment_form(new: &NewPayment) -> Vec<(String, String)> {
     let currency = new.currency.to_ascii_lowercase();
     let amount = AmountUnit::of_currency(&currency).to_provider(new.amount).to_string();
     let mut metadata = new.metadata.clone();
@@ -118,7 +131,7 @@ fn payment_form(new: &NewPayment) -> Vec<(String, String)> {
 }
 
 /// Stripe's name for a language of the shop. With `auto` it follows the browser.
-fn locale(language: Option<&str>) -> &'static str {
+pub(super) fn locale(language: Option<&str>) -> &'static str {
     match language {
         Some("en") => "en",
         Some("zh-Hans") => "zh",

@@ -1,0 +1,93 @@
+//! HTTP handlers of Stripe's API for customers, setup intents and payment methods.
+
+use super::api::{ApiResult, SellerRequest, idempotency_key, idempotent_response};
+use super::errors::ApiError;
+use super::faults::ApiOperation;
+use super::objects::{CardSetup, SandboxCustomer};
+use super::state::{SandboxState, now_s, random_id};
+use super::stripe_form::ListPosition;
+use super::stripe_format;
+use axum::extract::Path;
+use axum::response::IntoResponse;
+use axum::routing::get;
+use axum::{Json, Router};
+use std::sync::Arc;
+
+/// Routes of these objects.
+pub(super) fn router() -> Router<Arc<SandboxState>> {
+    Router::new()
+        .route("/v1/customers", get(list_customers).post(create_customer))
+        .route("/v1/customers/{customer}", get(retrieve_customer).delete(delete_customer))
+        .route("/v1/setup_intents/{setup}", get(retrieve_setup))
+        .route("/v1/payment_methods/{method}", get(retrieve_method))
+}
+
+async fn create_customer(SellerRequest { sandbox, headers, mut form }: SellerRequest) -> ApiResult {
+    sandbox.simulate_faults_before(ApiOperation::Create).await?;
+    let key = idempotency_key(&headers, form.fingerprint("customer"))?;
+    let new = SandboxCustomer {
+        id: random_id("cus_"),
+        created_s: now_s(),
+        metadata: form.metadata("metadata")?,
+        is_deleted: false,
+    };
+    form.finish(&["description", "email", "name"])?;
+    let created = sandbox.change(|account| account.create_customer(new, key))?;
+    sandbox.simulate_faults_after(ApiOperation::Create)?;
+    Ok(idempotent_response(created.repeated, stripe_format::customer(&created.object)))
+}
+
+async fn list_customers(SellerRequest { sandbox, mut form, .. }: SellerRequest) -> ApiResult {
+    sandbox.simulate_faults_before(ApiOperation::Retrieve).await?;
+    let position = ListPosition::take(&mut form)?;
+    form.finish(&[])?;
+    sandbox.read(|account| {
+        let (page, has_more) = position.page(account.customers(), |it| !it.is_deleted)?;
+        let data = page.into_iter().map(stripe_format::customer).collect();
+        Ok(Json(stripe_format::list("/v1/customers", data, has_more)).into_response())
+    })
+}
+
+async fn retrieve_customer(
+    Path(id): Path<String>,
+    SellerRequest { sandbox, .. }: SellerRequest,
+) -> ApiResult {
+    sandbox.simulate_faults_before(ApiOperation::Retrieve).await?;
+    let answer = sandbox.read(|account| account.customer(&id).map(stripe_format::customer))?;
+    Ok(Json(answer).into_response())
+}
+
+async fn delete_customer(
+    Path(id): Path<String>,
+    SellerRequest { sandbox, .. }: SellerRequest,
+) -> ApiResult {
+    sandbox.simulate_faults_before(ApiOperation::Cancel).await?;
+    let customer = sandbox.change(|account| account.delete_customer(&id))?;
+    sandbox.simulate_faults_after(ApiOperation::Cancel)?;
+    Ok(Json(stripe_format::customer(&customer)).into_response())
+}
+
+async fn retrieve_setup(
+    Path(id): Path<String>,
+    SellerRequest { sandbox, mut form, .. }: SellerRequest,
+) -> ApiResult {
+    sandbox.simulate_faults_before(ApiOperation::Retrieve).await?;
+    let expand = form.expansion();
+    form.finish(&[])?;
+    let answer = sandbox.read(|account| {
+        let session = account.session(&CardSetup::session_id(&id)).ok();
+        let session = session.filter(|it| it.setup.as_ref().is_some_and(|setup| setup.id == id));
+        session.map(|session| stripe_format::expanded_setup_intent(account, session, &expand))
+    });
+    Ok(Json(answer.ok_or_else(|| ApiError::missing("setup_intent", &id))?).into_response())
+}
+
+async fn retrieve_method(
+    Path(id): Path<String>,
+    SellerRequest { sandbox, .. }: SellerRequest,
+) -> ApiResult {
+    sandbox.simulate_faults_before(ApiOperation::Retrieve).await?;
+    let answer = sandbox
+        .read(|account| account.card(&id).map(|card| stripe_format::saved_card(account, card)))?;
+    Ok(Json(answer).into_response())
+}

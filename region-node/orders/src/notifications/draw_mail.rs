@@ -1,0 +1,85 @@
+//! Texts of the mails about an entry of a draw that has not won. Pure.
+
+use super::buyer_mail::BuyerMail;
+use super::sql::draw_entry::MailedEntry;
+use documents::concert_times::VenueClock;
+use documents::texts::{HtmlText, PageLanguage};
+use jiff::tz::TimeZone;
+use store::notifications::event::NotificationEvent;
+
+/// Writes the mail to a reserve or a loser. `link` leads to the page that checks the draw. `None`
+/// for a reserve who does not wait any more.
+pub(super) fn write_mail(
+    event: NotificationEvent,
+    entry: &MailedEntry,
+    link: &str,
+    time_zone: &TimeZone,
+) -> Option<BuyerMail> {
+    let language = PageLanguage::by_tag(&entry.language).unwrap_or(&PageLanguage::all()[0]);
+    let (heading, why, money) = match (event, entry.has_card) {
+        (NotificationEvent::DrawReserve, _) if entry.is_decided => return None,
+        (NotificationEvent::DrawReserve, Some(_)) => {
+            ("mail-reserve", "mail-reserve-why", "mail-reserve-card")
+        }
+        (NotificationEvent::DrawReserve, None) => {
+            ("mail-reserve", "mail-reserve-why", "not-charged")
+        }
+        (_, Some(false)) => ("mail-no-card", "mail-no-card-why", "not-charged"),
+        (_, Some(true)) => ("mail-lost", "mail-lost-why", "mail-lost-card"),
+        (_, None) => ("mail-lost", "mail-lost-why", "not-charged"),
+    };
+
+    let say = |id| language.say(id).to_plain_text();
+    let clock = VenueClock { language, zone: entry.time_zone.as_ref(), shop_zone: time_zone };
+    let when = clock.schedule_of(entry.starts_at, entry.ends_at, entry.doors_open_at);
+    let when = when.as_ref().map_or_else(String::new, HtmlText::to_plain_text);
+    let MailedEntry { concert_title, venue, .. } = entry;
+    let [heading, why, money, check] = [heading, why, money, "mail-check-draw"].map(say);
+    let text = format!(
+        "{heading}\n\n{concert_title}\n{when}\n{venue}\n\n{why}\n{money}\n\n{check}\n{link}\n"
+    );
+    Some(BuyerMail { subject: format!("{heading} – {concert_title}"), text, has_tickets: false })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use NotificationEvent::{DrawLost, DrawReserve};
+    use expect_test::expect;
+
+    fn entry(language: &str, has_card: Option<bool>) -> MailedEntry {
+        MailedEntry {
+            concert_title: "Rock & Roll".into(),
+            venue: "Tidal Hall".into(),
+            starts_at: Some("2027-06-12T18:00:00Z".parse().unwrap()),
+            ends_at: None,
+            doors_open_at: None,
+            time_zone: None,
+            has_card,
+            is_decided: false,
+            signed_id: "abc".into(),
+            email: "ann@example.org".into(),
+            language: language.into(),
+        }
+    }
+
+    fn write(event: NotificationEvent, entry: &MailedEntry) -> Option<String> {
+        let link = "https://tickets.example/r/abc/draw";
+        write_mail(event, entry, link, &TimeZone::UTC).map(|mail| mail.text)
+    }
+
+    #[test]
+    fn a_loser_is_told_that_nothing_is_charged_and_where_to_check_the_draw() {
+        expect![[r#""#]].assert_eq(&write(DrawLost, &entry("en", Some(true))).unwrap());
+        expect![[r#""#]].assert_eq(&write(DrawLost, &entry("zh-Hans", None)).unwrap());
+        let without_card = write(DrawLost, &entry("en", Some(false))).unwrap();
+        assert!(without_card.starts_with("Your entry was not in the draw"), "{without_card}");
+    }
+
+    #[test]
+    fn a_reserve_gets_a_mail_only_while_it_waits() {
+        expect![[r#""#]].assert_eq(&write(DrawReserve, &entry("en", Some(true))).unwrap());
+        let served = MailedEntry { is_decided: true, ..entry("en", None) };
+        assert_eq!(write(DrawReserve, &served), None);
+    }
+}

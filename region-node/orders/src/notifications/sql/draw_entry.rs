@@ -1,0 +1,75 @@
+//! Reads an entry of a draw that has no reservation, for the mail about its result.
+
+use region_api::{Timestamp, VenueZone};
+use store::db::statements::statements;
+use store::db::{Db, DbError};
+use tokio_postgres::Row;
+
+statements! {
+    ENTRY finds [
+        "draw_entry_pkey(concert_id, entry)", "contact_pkey(concert_id, entry, user_hash)",
+        "reservation_pkey(concert_id, entry)", "draw_card_pkey(draw, user_hash)",
+    ] = "
+SELECT c.title, c.venue, c.starts_at, c.ends_at, c.doors_open_at, c.time_zone,
+       k.signed_id, k.email, k.language,
+       CASE WHEN (c.draw ->> 'save_card')::boolean THEN (
+           SELECT saved_at FROM draw_card d WHERE d.draw = c.draw_name AND d.user_hash = e.user_hash
+       ) IS NOT NULL END AS has_card,
+       c.cancelled_at IS NOT NULL OR c.closed_at IS NOT NULL
+           OR (SELECT true FROM reservation r WHERE r.concert_id = $1 AND r.entry = $2) IS NOT NULL
+           AS is_decided
+FROM (SELECT * FROM draw_entry e WHERE e.concert_id = $1 AND e.entry = $2 LIMIT 1) e
+JOIN concert c ON c.concert_id = e.concert_id
+CROSS JOIN LATERAL (
+    SELECT * FROM contact k
+    WHERE k.concert_id = e.concert_id AND k.entry = e.entry AND k.user_hash = e.user_hash LIMIT 1
+) k";
+}
+
+/// An entry with everything that a mail about it needs.
+#[derive(Debug, Clone)]
+pub(crate) struct MailedEntry {
+    pub(crate) concert_title: String,
+    pub(crate) venue: String,
+    pub(crate) starts_at: Option<Timestamp>,
+    pub(crate) ends_at: Option<Timestamp>,
+    pub(crate) doors_open_at: Option<Timestamp>,
+    pub(crate) time_zone: Option<VenueZone>,
+    /// Whether the buyer has saved a card; `None` if the draw takes none.
+    pub(crate) has_card: Option<bool>,
+    /// It does not wait for tickets any more.
+    pub(crate) is_decided: bool,
+    /// The reservation id as the buyer has it.
+    pub(crate) signed_id: String,
+    pub(crate) email: String,
+    /// Tag of the language for mails.
+    pub(crate) language: String,
+}
+
+impl MailedEntry {
+    fn read(row: &Row) -> Self {
+        let time = |column| row.get::<_, Option<_>>(column).map(Timestamp::from_datetime);
+        Self {
+            concert_title: row.get("title"),
+            venue: row.get("venue"),
+            starts_at: time("starts_at"),
+            ends_at: time("ends_at"),
+            doors_open_at: time("doors_open_at"),
+            time_zone: row.get::<_, Option<_>>("time_zone").map(VenueZone::from_stored),
+            has_card: row.get("has_card"),
+            is_decided: row.get("is_decided"),
+            signed_id: row.get("signed_id"),
+            email: row.get("email"),
+            language: row.get("language"),
+        }
+    }
+}
+
+/// Loads an entry. `None` if its buyer gave no contact.
+pub(crate) async fn load(
+    db: &Db,
+    concert_id: i32,
+    entry: i64,
+) -> Result<Option<MailedEntry>, DbError> {
+    Ok(db.query_opt(ENTRY.sql, &[&concert_id, &entry]).await?.as_ref().map(MailedEntry::read))
+}

@@ -1,0 +1,103 @@
+//! Background work on saved cards: charges first, then pages to read, then customers to delete.
+//!
+//! Each job is claimed in the database, and runs as a task of its own, so that a slow bank delays
+//! no other winner. An interrupted job is claimed again.
+
+use super::charge::ChargeError;
+use super::sql::charges::{self, DueCharge};
+use super::sql::saved_cards::{self, CardKey, DueCardPage};
+use super::turns::PlannedCalls;
+use crate::limits::{CARD_JOBS_MAX, CARD_JOBS_PAUSE, CARD_JOBS_SECONDS};
+use crate::payments::service::{PaymentService, pause};
+use store::db::DbError;
+use tokio::task::JoinSet;
+use tokio_util::sync::CancellationToken;
+
+enum CardJob {
+    Charge(Box<DueCharge>),
+    ReadPage(DueCardPage),
+    DeleteCustomer(CardKey, String),
+}
+
+/// Runs the jobs until `shutdown`.
+pub(crate) async fn run(payments: &PaymentService, shutdown: &CancellationToken) {
+    let inner = &*payments.0;
+    if inner.provider.is_absent() {
+        return;
+    }
+    let mut running = JoinSet::new();
+    loop {
+        while running.try_join_next().is_some() {}
+        let claimed = claim_jobs(payments, running.len()).await.unwrap_or_else(|error| {
+            tracing::warn!(%error, "cards.jobs_unreadable");
+            Vec::new()
+        });
+        for job in claimed {
+            let payments = payments.clone();
+            running.spawn(async move {
+                if let Err(error) = do_job(&payments, job).await {
+                    tracing::warn!(%error, "cards.job_postponed");
+                }
+            });
+        }
+
+        let continues = if running.is_empty() {
+            pause(shutdown, Some(&inner.card_entered), inner.config.poll).await
+        } else {
+            pause(shutdown, None, CARD_JOBS_PAUSE.min(inner.config.poll)).await
+        };
+        if !continues {
+            return;
+        }
+    }
+}
+
+/// Claims as many jobs as can soon have their turn beside the `running` ones.
+async fn claim_jobs(payments: &PaymentService, running: usize) -> Result<Vec<CardJob>, DbError> {
+    let (db, config) = (&payments.0.db, &payments.0.config);
+    // An unregistered database may be an older copy.
+    if !payments.0.context.is_registered() {
+        return Ok(Vec::new());
+    }
+    let due = saved_cards::find_work(db).await?;
+    let most = due.calls_per_s.map_or(CARD_JOBS_MAX, |calls| (calls * CARD_JOBS_SECONDS) as usize);
+    let most = most.clamp(1, CARD_JOBS_MAX).saturating_sub(running);
+    let room = |jobs: &[CardJob], is_due: bool| {
+        Some((most - jobs.len()) as i64).filter(|room| is_due && *room > 0)
+    };
+
+    let mut jobs = Vec::new();
+    if let Some(room) = room(&jobs, due.charges) {
+        let lease = config.card_lease();
+        let claimed = charges::claim(db, &config.region, room, lease, config.poll).await?;
+        jobs.extend(claimed.into_iter().map(Box::new).map(CardJob::Charge));
+    }
+    if let Some(room) = room(&jobs, due.pages) {
+        let claimed = saved_cards::claim_pages(db, room, config.card_page_pause()).await?;
+        jobs.extend(claimed.into_iter().map(CardJob::ReadPage));
+    }
+    if let Some(room) = room(&jobs, due.customers) {
+        let claimed = saved_cards::claim_customers(db, room, config.keep).await?;
+        jobs.extend(claimed.into_iter().map(|(key, id)| CardJob::DeleteCustomer(key, id)));
+    }
+    Ok(jobs)
+}
+
+async fn do_job(payments: &PaymentService, job: CardJob) -> Result<(), ChargeError> {
+    let inner = &*payments.0;
+    match job {
+        CardJob::Charge(due) => payments.charge(&due).await?,
+        CardJob::ReadPage(DueCardPage { open, is_closed: true }) => {
+            saved_cards::end_page(&inner.db, &open, None).await?;
+        }
+        CardJob::ReadPage(DueCardPage { open, .. }) => {
+            payments.check_card_page(&open).await?;
+        }
+        CardJob::DeleteCustomer(key, customer) => {
+            payments.take_turn(PlannedCalls::ONE).await?;
+            inner.provider.delete_customer(&customer).await?;
+            saved_cards::forget_customer(&inner.db, &key).await?;
+        }
+    }
+    Ok(())
+}
