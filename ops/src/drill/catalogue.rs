@@ -95,6 +95,7 @@ impl Drill {
             arbiter_drills(),
             region_drills(),
             super::two_write_offs::drills(),
+            super::killed_draw::drills(),
             other_drills(),
         ];
         let mut drills = groups.concat();
@@ -159,7 +160,7 @@ impl Drill {
         Self { fault: steps.into(), ..self }
     }
 
-    fn probes(self, steps: &[DrillStep]) -> Self {
+    pub(super) fn probes(self, steps: &[DrillStep]) -> Self {
         Self { probes: steps.into(), ..self }
     }
 

@@ -212,7 +212,7 @@ impl<'a> DrillRun<'a> {
         self.timeline.act(line);
     }
 
-    fn waiting_buyers(&self) -> u64 {
+    pub(super) fn waiting_buyers(&self) -> u64 {
         self.options.buyers / 5
     }
 
@@ -299,8 +299,12 @@ impl<'a> DrillRun<'a> {
     }
 
     fn send_rush(&mut self, buyers: u64) {
-        let (target, options) =
-            (LoadTarget::of(&self.cluster.description), self.crowd(SCARCE, buyers));
+        self.send_crowd(self.crowd(SCARCE, buyers));
+    }
+
+    /// Starts buyers whose answers count in the drill's result.
+    pub(super) fn send_crowd(&mut self, options: LoadOptions) {
+        let target = LoadTarget::of(&self.cluster.description);
         let crowd = async move { load::run(&target, &options, false).await };
         self.crowds.spawn_on(crowd, CROWD_THREADS.handle());
     }

@@ -11,6 +11,7 @@ mod command;
 mod door_check;
 mod drill_run;
 pub mod judge;
+mod killed_draw;
 mod probes;
 pub mod record;
 mod replication;

@@ -16,6 +16,7 @@ mod commands;
 mod dashboard;
 mod docker;
 mod doctor;
+mod draws;
 mod drill;
 mod growth;
 mod import;

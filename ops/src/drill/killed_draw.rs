@@ -1,0 +1,131 @@
+//! The drill `draw-region-kill`: east dies after it has sealed its list, and before the beacon
+//! decides.
+//!
+//! The beacon is withheld until east is gone, so that the fault strikes in this step on any
+//! machine.
+
+use super::catalogue::{Drill, EAST, EAST_SERVERS};
+use super::drill_run::{DrillRun, wait_for};
+use super::sabotage::Sabotage;
+use super::steps::DrillStep::{Call, Kill, RepairAll};
+use anyhow::{Context as _, Result};
+use cluster::client::fetch_json;
+use cluster::read_secret;
+use load::LoadOptions;
+use region_api::Timestamp;
+use region_api::draw::verify_file;
+use region_api::wire::{DrawState, DrawStatus};
+use sandbox::beacon::SandboxBeacon;
+use serde_json::json;
+use std::collections::BTreeSet;
+use std::ops::Range;
+use time::OffsetDateTime;
+use verify::AuditSources;
+
+/// Name of the concert and of its draw.
+const DRAWN: &str = "drawn";
+/// Time from the creation of the draw to its close, in which all its buyers enter.
+const ENTRY_MS: u64 = 20_000;
+/// Time from the close to the round of the beacon.
+const SEAL_MS: u64 = 6_000;
+const ALL_REGIONS: Range<usize> = 0..3;
+const WEST_AND_SOUTH: Range<usize> = 1..3;
+
+pub(super) fn drills() -> Vec<Drill> {
+    let drill = Drill::new("draw-region-kill", Sabotage::AsynchronousCommits)
+        .breaks("all servers of east are killed between the seal of a draw and its beacon")
+        .must_hold("west and south draw with the list of east, whose winners get tickets later")
+        .fault(&[
+            Call("seal a draw", |run| Box::pin(run.seal_draw())),
+            Kill(EAST_SERVERS),
+            Call("publish the beacon", |run| Box::pin(run.withhold_beacon(false))),
+        ])
+        .probes(&[Call("the others draw", |run| Box::pin(run.prove_others_draw()))])
+        .repair(&[RepairAll, Call("judge the draw", |run| Box::pin(run.judge_draw()))])
+        .with_dns()
+        .may_stop(EAST)
+        .shows("east is silent");
+    vec![drill]
+}
+
+impl DrillRun<'_> {
+    /// Creates a draw with too few tickets, sends its buyers, and waits until each region has all
+    /// lists.
+    async fn seal_draw(&mut self) -> Result<()> {
+        self.withhold_beacon(true).await?;
+        let (buyers, now) = (self.waiting_buyers(), OffsetDateTime::now_utc());
+        let (now, total) = (Timestamp::from_datetime(now), buyers / 4);
+        let (closes_at, draw_at) = (now.plus_ms(ENTRY_MS), now.plus_ms(ENTRY_MS + SEAL_MS));
+        self.operate(&format!(
+            "cargo ops concert create {DRAWN} --tier A={total}@1000EUR --tier B={total}@1000EUR \
+             --hold 25s --opens {closes_at} --entry-opens {now} --entry-closes {closes_at} \
+             --draw-at {draw_at} --draw-wait 5m"
+        ))
+        .await?;
+        self.wait_for_draw("the entry is open", ALL_REGIONS, |it| it.state >= DrawState::Open)
+            .await?;
+
+        // With DNS, the buyers of east would give up their entries and queue elsewhere.
+        self.send_crowd(LoadOptions { via: None, ..self.crowd(DRAWN, buyers) });
+        let is_sealed = |status: &DrawStatus| status.seals.len() == ALL_REGIONS.len();
+        let sealed =
+            self.wait_for_draw("each region has all lists", ALL_REGIONS, is_sealed).await?;
+        let entries: u64 = sealed[0].seals.iter().map(|seal| seal.count).sum();
+        self.timeline.act(format!("each region has all lists of the draw, {entries} entries"));
+        self.count_violations("buyers who are in no list", buyers.saturating_sub(entries));
+        Ok(())
+    }
+
+    async fn withhold_beacon(&self, is_withheld: bool) -> Result<()> {
+        self.put_provider_faults(&json!({"beacon_withheld": is_withheld})).await
+    }
+
+    async fn prove_others_draw(&mut self) -> Result<()> {
+        let has_drawn = |status: &DrawStatus| status.state >= DrawState::Drawn;
+        let drawn = self.wait_for_draw("west and south draw", WEST_AND_SOUTH, has_drawn).await?;
+        let incomplete = drawn.iter().filter(|status| !status.missing.is_empty()).count();
+        self.count_violations("regions that drew without the list of east", incomplete as u64);
+        Ok(())
+    }
+
+    /// Compares the public files, and looks for winners without a hold. The audit at the end of the
+    /// drill checks that nobody else got tickets first.
+    async fn judge_draw(&mut self) -> Result<()> {
+        self.wait_for_draw("the draw is done", ALL_REGIONS, |it| it.state == DrawState::Done)
+            .await?;
+        let (cluster, mut files) = (&self.cluster.description, BTreeSet::new());
+        for region in &cluster.regions {
+            let request = self.http.get(format!("{}/v1/draws/{DRAWN}/file", region.public));
+            files.insert(request.send().await?.error_for_status()?.text().await?);
+        }
+        let sandbox = cluster.sandbox.as_ref().context("there is no sandbox")?;
+        let key = SandboxBeacon::new(&read_secret(&sandbox.control_token_file)?).public_key();
+        let refused = files.iter().filter(|file| verify_file(file, &key).is_err()).count();
+
+        let sources = AuditSources::of(cluster, Some(DRAWN.parse()?), Vec::new())?;
+        let sources = AuditSources { provider: None, records: Vec::new(), ..sources };
+        let verdict = verify::audit(&verify::gather_evidence(&self.http, &sources).await?);
+        self.count_violations("public files that differ from the first", files.len() as u64 - 1);
+        self.count_violations("public files that a verifier refuses", refused as u64);
+        self.count_violations("winners without a hold", verdict.winners_without_hold.len() as u64);
+        Ok(())
+    }
+
+    /// Waits until the draw fulfils a condition in each of these regions.
+    async fn wait_for_draw(
+        &self,
+        what: &str,
+        regions: Range<usize>,
+        is_reached: impl Fn(&DrawStatus) -> bool,
+    ) -> Result<Vec<DrawStatus>> {
+        wait_for(what, async || {
+            let mut all = Vec::new();
+            for region in &self.cluster.description.regions[regions.clone()] {
+                let url = format!("{}/v1/draws/{DRAWN}", region.public);
+                all.push(fetch_json(self.http.get(url)).await?);
+            }
+            Ok(all.iter().all(&is_reached).then_some(all))
+        })
+        .await
+    }
+}

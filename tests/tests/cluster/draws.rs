@@ -1,0 +1,313 @@
+//! Draws in three regions: the same winners despite crashes, and each side's own after a cut.
+
+use crate::archive_support::{OpsProgram, count, leftovers};
+use crate::support::{buyers, crowd_size, start_buyers, start_cluster, verify_books, verify_sale};
+use harness::cluster::client::{AdminClient, fetch_json};
+use harness::cluster::home::source_root;
+use harness::cluster::read_secret;
+use harness::{TestCluster, TestClusterSpec};
+use load::LoadOptions;
+use load::crowd_journal::read_records;
+use load::crowd_tally::BuyerOutcome;
+use ops::test_sale::TestSale as _;
+use region_api::draw::{VerifiedDraw, time_of_round, verify_file};
+use region_api::wire::{DrawState, DrawStatus};
+use region_api::{ReservationId, Timestamp};
+use serde_json::{Value, json};
+use std::collections::BTreeSet;
+use std::time::{Duration, SystemTime, UNIX_EPOCH};
+use tests::unpaid_holds::LONG_HOLD_MS;
+use tests::wait_until;
+
+const EAST: usize = 0;
+const WEST: usize = 1;
+const SOUTH: usize = 2;
+const ALL: [usize; 3] = [EAST, WEST, SOUTH];
+/// Time for a step of a draw, beyond the entry's own time.
+const STEP_MAX: Duration = Duration::from_secs(120);
+
+/// A cluster with the concert `demo`, whose beacon is withheld.
+struct DrawCluster {
+    servers: TestCluster,
+    entry: Duration,
+    closes_at: Timestamp,
+}
+
+fn now() -> Timestamp {
+    Timestamp::from_ms(SystemTime::now().duration_since(UNIX_EPOCH).unwrap().as_millis() as u64)
+}
+
+impl DrawCluster {
+    /// The entry is open from now on. Each of three tiers has `total` tickets.
+    async fn start(total: u64, entry: Duration, wait_ms: u64) -> Self {
+        let servers = start_cluster(TestClusterSpec { arbiters: 1, ..Default::default() }).await;
+        servers.withhold_beacon(true).await.unwrap();
+        let closes_at = now().plus_ms(entry.as_millis() as u64);
+        let price = json!({"amount": 1000, "currency": "EUR"});
+        let tiers = ["A", "B", "C"].map(|it| json!({"tier": it, "price": price, "total": total}));
+        let definition = json!({
+            "sale_opens_at": closes_at, "hold_ms": LONG_HOLD_MS, "max_per_order": 2, "tiers": tiers,
+            "draw": {"entry_opens_at": now(), "entry_closes_at": closes_at,
+                "draw_at": closes_at.plus_ms(1_000), "wait_ms": wait_ms},
+        });
+        servers.create_concert("demo", definition).await.unwrap();
+        Self { servers, entry, closes_at }
+    }
+
+    fn get(&self, at: usize, path: &str) -> reqwest::RequestBuilder {
+        let node = self.servers.regions[at].node.public;
+        self.servers.http().get(format!("http://{node}/v1/draws/demo{path}"))
+    }
+
+    /// Waits until the draw fulfils a condition in a region.
+    async fn wait_for(
+        &self,
+        at: usize,
+        what: &str,
+        is: impl Fn(&DrawStatus) -> bool,
+    ) -> DrawStatus {
+        let deadline = std::time::Instant::now() + self.entry + STEP_MAX;
+        loop {
+            match fetch_json::<DrawStatus>(self.get(at, "")).await {
+                Ok(status) if is(&status) => return status,
+                seen => assert!(std::time::Instant::now() < deadline, "{what}: {seen:#?}"),
+            }
+            tokio::time::sleep(Duration::from_millis(100)).await;
+        }
+    }
+
+    async fn wait_for_state(&self, at: usize, state: DrawState) -> DrawStatus {
+        self.wait_for(at, state.as_str(), |status| status.state == state).await
+    }
+
+    async fn start_again(&mut self, at: usize) {
+        self.servers.restart_node(at).unwrap();
+        self.servers.wait_until_ready().await.unwrap();
+    }
+
+    async fn crash(&mut self, at: usize) {
+        self.servers.regions[at].node.kill();
+        self.start_again(at).await;
+    }
+
+    /// The public file of a region. Two independent verifiers must find the same winners in it.
+    async fn file(&self, at: usize) -> (String, VerifiedDraw) {
+        let answer = self.get(at, "/file").send().await.unwrap().error_for_status().unwrap();
+        let text = answer.text().await.unwrap();
+        let verified = verify_file(&text, &self.servers.beacon_key().unwrap()).unwrap();
+
+        let file = tempfile::NamedTempFile::new().unwrap();
+        std::fs::write(&file, &text).unwrap();
+        let mut python = tokio::process::Command::new("python3");
+        python.arg(source_root().join("tests/tests/verify_draw.py")).arg(file.path());
+        let output = python.output().await.unwrap();
+        assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+        let winners = verified.outcome.winners.iter().map(ToString::to_string);
+        assert!(String::from_utf8(output.stdout).unwrap().lines().eq(winners));
+        (text, verified)
+    }
+
+    /// Every hold so far as the line of a winner, and the time of the last one.
+    async fn holds(&self) -> (BTreeSet<String>, u64) {
+        let select = "
+            SELECT concat_ws(' ', (SELECT region FROM region), 'demo', entry, name, tickets),
+                   (extract(epoch FROM at) * 1000)::bigint
+            FROM ledger JOIN tier USING (concert_id, tier) WHERE kind = 'hold'";
+        let mut rows = Vec::new();
+        for at in ALL {
+            rows.extend(self.servers.sql(at).await.unwrap().query(select, &[]).await.unwrap());
+        }
+        let last_ms = rows.iter().map(|row| row.get::<_, i64>(1)).max().unwrap();
+        (rows.iter().map(|row| row.get(0)).collect(), last_ms as u64)
+    }
+
+    async fn assert_books_are_correct(&self) -> Vec<String> {
+        let verdict = self.servers.verify().await.unwrap();
+        assert!(verdict.ok, "{:#?}", verdict.problems);
+        verdict.not_proven
+    }
+}
+
+/// Sends entrants who do not wait for the result, and kills the node of east meanwhile. Empties
+/// the Redis of east when all are copied. Returns region and entry of those who came in time.
+async fn enter_despite_crash(draw: &mut DrawCluster, entrants: u64) -> BTreeSet<(String, u64)> {
+    let options = LoadOptions {
+        spread: Some("east=90,west=5,south=5".to_owned()),
+        cancel: 0.0,
+        // Each entrant polls once and leaves.
+        until: draw.entry + STEP_MAX,
+        poll_every: Some(draw.entry + STEP_MAX),
+        ..buyers("demo", entrants, Duration::from_millis(2_000 + 2 * entrants))
+    };
+    let crowd = start_buyers(&draw.servers, &options);
+    draw.wait_for(EAST, "the first entries", |status| status.entries > 0).await;
+    draw.crash(EAST).await;
+    let done = crowd.await.unwrap();
+    assert_eq!(
+        done.crowd.tally.count(BuyerOutcome::Waiting),
+        entrants,
+        "{:?}",
+        done.crowd.tally.problems()
+    );
+
+    let records = read_records(&done.record).unwrap();
+    let ids = records.iter().map(|it| ReservationId::parse_unverified(it.reservation()).unwrap());
+    let in_time = ids.filter(|id| id.arrival_ms < draw.closes_at.ms());
+    let entries: BTreeSet<_> =
+        in_time.map(|id| (id.region.to_string(), id.entry.to_i64() as u64)).collect();
+    let in_east = entries.iter().filter(|(region, _)| region == "east").count() as u64;
+    draw.wait_for(EAST, "all entries are copied", |status| status.entries >= in_east).await;
+    let mut redis = draw.servers.regions[EAST].redis.connect().await.unwrap();
+    let () = redis::cmd("FLUSHALL").arg("SYNC").query_async(&mut redis).await.unwrap();
+    entries
+}
+
+/// `BOXOFFICE_TEST_BUYERS` sets the number of entrants.
+#[tokio::test(flavor = "multi_thread")]
+async fn the_first_holds_are_the_winners_of_one_file_despite_a_crash_in_each_step() {
+    let entrants = crowd_size(200) as u64;
+    let (total, entry) = ((entrants * 3 / 100).max(12), 12_000 + 3 * entrants);
+    let mut draw = DrawCluster::start(total, Duration::from_millis(entry), 600_000).await;
+    // The lock keeps south from sealing.
+    let south = draw.servers.sql(SOUTH).await.unwrap();
+    south.batch_execute("BEGIN; LOCK draw_list IN SHARE MODE").await.unwrap();
+    let entries = enter_despite_crash(&mut draw, entrants).await;
+
+    draw.wait_for_state(SOUTH, DrawState::Closed).await;
+    draw.servers.regions[SOUTH].node.kill();
+    south.batch_execute("ROLLBACK").await.unwrap();
+    draw.start_again(SOUTH).await;
+    draw.wait_for_state(WEST, DrawState::Sealed).await;
+    draw.crash(WEST).await;
+    let is_due = |it: &DrawStatus| it.seals.len() == 3 && it.as_of >= time_of_round(it.round);
+    let sealed = draw.wait_for(EAST, "all lists, and the time of the round", is_due).await;
+
+    // Without the arbiters, east has too few tickets for its winners, and stays in this step.
+    draw.servers.cut_region(EAST);
+    let beacon_at = now();
+    draw.servers.withhold_beacon(false).await.unwrap();
+    draw.wait_for_state(EAST, DrawState::Drawn).await;
+    draw.servers.regions[EAST].node.kill();
+    draw.servers.partition_proxy.heal();
+    draw.start_again(EAST).await;
+    for at in ALL {
+        draw.wait_for_state(at, DrawState::Done).await;
+    }
+    draw.crash(EAST).await;
+
+    let (text, VerifiedDraw { file, outcome, .. }) = draw.file(EAST).await;
+    assert!(text == draw.file(WEST).await.0 && text == draw.file(SOUTH).await.0);
+    let listed = file.lists.iter().flat_map(|list| {
+        let entry = |line: &str| line.split(' ').nth(2).unwrap().parse().unwrap();
+        list.lines().lines().map(move |line| (list.region().to_string(), entry(line)))
+    });
+    assert!(listed.collect::<BTreeSet<_>>() == entries, "the lists differ from the entries");
+    let (holds, last_hold_ms) = draw.holds().await;
+    assert_eq!(holds, outcome.winners.iter().map(ToString::to_string).collect());
+    let in_east = outcome.winners.iter().filter(|winner| winner.region.as_str() == "east");
+    let in_east: u64 = in_east.map(|winner| u64::from(winner.tickets)).sum();
+    assert!(2 * in_east > 3 * total, "east has got only {in_east} tickets");
+    let verdict = verify_books(&draw.servers).await;
+    assert_eq!((verdict.looked_at.accepted, verdict.winners_without_hold), (entrants, vec![]));
+
+    let sealed_ms = sealed.seals[0].sealed_at.ms() - draw.closes_at.ms();
+    eprintln!(
+        "{} entries, {} winners: east sealed {sealed_ms} ms after the close; the last winner had \
+         a hold {} ms after the beacon, with a restart of east",
+        entries.len(),
+        holds.len(),
+        last_hold_ms - beacon_at.ms()
+    );
+}
+
+/// Gives a region the withheld beacon, as `ops draw beacon` does.
+async fn supply_beacon(draw: &DrawCluster, at: usize, round: u64) {
+    let cluster = draw.servers.cluster_file();
+    let sandbox = cluster.sandbox.as_ref().unwrap();
+    let request = draw.servers.http().get(format!("{}/control/beacon/{round}", sandbox.url));
+    let token = read_secret(&sandbox.control_token_file).unwrap();
+    let beacon: Value = fetch_json(request.bearer_auth(token)).await.unwrap();
+    let admin = AdminClient::of(&cluster.regions[at]).unwrap();
+    let _: Value = admin.put("/v1/draws/demo/beacon", &beacon).await.unwrap();
+}
+
+/// The archive has the files of both sides beside it, and nothing of the draw stays in a region.
+async fn archive_keeps_the_draw(draw: &DrawCluster, files: BTreeSet<String>) {
+    let ops = OpsProgram::of(&draw.servers.cluster_file());
+    let sql = draw.servers.sql(EAST).await.unwrap();
+    let user = sql.query_one("SELECT user_hash::text FROM draw_entry LIMIT 1", &[]).await.unwrap();
+    let user: String = user.get(0);
+    let admin = AdminClient::of(&draw.servers.cluster_file().regions[EAST]).unwrap();
+    let export: Value = admin.post("/v1/people/export", &json!({"users": [user]})).await.unwrap();
+    assert_eq!(export["draw_entries"][0]["concert"], "demo", "{export}");
+
+    ops.text("concert close demo").await;
+    ops.text("concert settle demo").await;
+    assert_eq!(ops.json("concert archive demo --into books --yes").await["deleted"], true);
+    let archive = std::fs::read_to_string(ops.path("books/demo.archive")).unwrap();
+    assert!(archive.contains("\"draw_entries\"") && !archive.contains(&user));
+    let verify = "verify --archive books/demo.archive";
+    let names: Vec<String> =
+        serde_json::from_value(ops.json(verify).await["draw_files"].clone()).unwrap();
+    let paths = Vec::from_iter(names.iter().map(|name| ops.path("books").join(name)));
+    let kept = paths.iter().map(|path| std::fs::read_to_string(path).unwrap());
+    assert_eq!(kept.collect::<BTreeSet<_>>(), files);
+    std::fs::write(&paths[0], "another file").unwrap();
+    ops.refused(verify, "the books are wrong").await;
+    std::fs::remove_file(&paths[0]).unwrap();
+    assert!(ops.text(verify).await.contains("is not beside the archive"));
+
+    wait_until("the draw is deleted", async || count(&sql, "draw").await == 0).await;
+    assert_eq!(count(&sql, "draw_block").await + count(&sql, "draw_list").await, 0);
+    let left = leftovers(&sql, &draw.servers.regions[EAST].redis).await;
+    assert_eq!(left, ["archived_payment", "concert"]);
+    assert_eq!(draw.get(EAST, "").send().await.unwrap().status(), 404);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn each_side_of_a_cut_draws_with_a_late_beacon_and_the_archive_keeps_both_files() {
+    let (entrants, wait_ms) = (crowd_size(60) as u64, 2_000);
+    let entry = Duration::from_millis(10_000 + 3 * entrants);
+    let draw = DrawCluster::start((entrants / 10).max(6), entry, wait_ms).await;
+    draw.servers.cut_region(SOUTH);
+    for at in [EAST, WEST] {
+        draw.servers.cut_one_way(at, SOUTH);
+        draw.servers.cut_one_way(SOUTH, at);
+    }
+    let options = buyers("demo", entrants, Duration::from_millis(1_000 + 2 * entrants));
+    let options = LoadOptions { lapse: 0.0, until: entry + 3 * STEP_MAX, ..options };
+    let crowd = start_buyers(&draw.servers, &options);
+    draw.wait_for(EAST, "the first entries", |status| status.entries > 0).await;
+    draw.assert_books_are_correct().await;
+
+    let mut round = 0;
+    for (at, lists) in [(EAST, 2), (WEST, 2), (SOUTH, 1)] {
+        let is_late = |it: &DrawStatus| it.as_of > time_of_round(it.round).plus_ms(wait_ms);
+        let late = draw.wait_for(at, "the wait ends", |it| it.seals.len() == lists && is_late(it));
+        let late = late.await;
+        assert_eq!((late.state, late.beacon), (DrawState::Sealed, None));
+        round = late.round;
+    }
+    supply_beacon(&draw, EAST, round).await;
+    let has_drawn = |status: &DrawStatus| status.state >= DrawState::Drawn;
+    draw.wait_for(WEST, "west gets the beacon from east", has_drawn).await;
+    draw.wait_for(EAST, "east draws", has_drawn).await;
+    draw.wait_for_state(SOUTH, DrawState::Sealed).await;
+    supply_beacon(&draw, SOUTH, round).await;
+    draw.wait_for(SOUTH, "south draws alone", has_drawn).await;
+
+    let [east, west, south] =
+        [draw.file(EAST).await.0, draw.file(WEST).await.0, draw.file(SOUTH).await.0];
+    assert!(east == west && east.contains("\nmissing south\n"), "{east}");
+    assert!(south.contains("\nmissing east\n") && south.contains("\nmissing west\n"), "{south}");
+    let not_proven = draw.assert_books_are_correct().await.join("\n");
+    for words in ["different winners: east, west; south", "east drew without the lists of south"] {
+        assert!(not_proven.contains(words), "{words}: {not_proven}");
+    }
+
+    draw.servers.partition_proxy.heal();
+    let (report, verdict) = verify_sale(&draw.servers, &crowd.await.unwrap(), entrants).await;
+    assert!(report.sold > 0 && report.rejected > 0 && report.waiting == 0, "{report:?}");
+    assert_eq!(verdict.looked_at.accepted, entrants);
+    archive_keeps_the_draw(&draw, [east, south].into()).await;
+}
