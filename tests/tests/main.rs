@@ -5,6 +5,7 @@
 #![allow(clippy::unwrap_used, reason = "a test may panic")]
 
 mod containers;
+mod draw_files;
 mod edge;
 mod legacy_settings;
 mod packages;

@@ -127,6 +127,7 @@ async fn the_demo_has_evenings_in_several_cities_and_their_dates_can_change_afte
     let screen = run_ops_text(test_cluster, &["concert", "list"]).await;
     assert!(screen.contains("19:30 KST") && screen.contains("21:00 GMT"), "{screen}");
     assert_eq!(listed(test_cluster, &["harbour reykjavík"]).await.0, ["demo-reykjavik"]);
+    assert!(screen.contains("demo-draw at "), "{screen}");
 
     run_ops_json(test_cluster, &["concert", "close", "demo"]).await;
     let dates = ["--time-zone", "America/Los_Angeles", "--starts", "2047-06-12 20:00"];
@@ -149,4 +150,10 @@ async fn the_demo_has_evenings_in_several_cities_and_their_dates_can_change_afte
         std::fs::write(&file, format!("{rows},2047-06-12T{start}")).unwrap();
         assert_eq!(run_ops_json(test_cluster, &import).await[effect], 1);
     }
+
+    // A table has no column for a draw, and keeps it.
+    let draw = ["concert", "change", "old", "--entry-opens=2046-12-01 9:00Z", "--save-card"];
+    let screen = run_ops_text(test_cluster, &draw).await;
+    assert!(screen.contains("draw: old (announced), one number per user, with a"), "{screen}");
+    assert_eq!(run_ops_json(test_cluster, &import).await["unchanged"], 1);
 }
