@@ -96,8 +96,8 @@ async fn leave_former_place(
     Ok(Some(redirect(&own_page)?))
 }
 
-/// `GET …/join`, after a sign-in or a reload of an error page. Unlike the concert's own page, this
-/// one can say that the visitor is signed in.
+/// `GET …/join`, after a sign-in or a reload of an error page. Unlike the concert's own page,
+/// this one can say that the visitor is signed in.
 pub(crate) async fn back_to_concert(
     State(app): State<Arc<AppState>>,
     PathParam(name): PathParam,

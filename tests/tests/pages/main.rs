@@ -10,10 +10,15 @@
 
 mod accessibility;
 mod console;
+mod cookie_client;
 mod door;
+mod draws;
+mod identity_provider;
 mod lost_region;
 mod purchases;
 mod rare_states;
 mod requests;
 mod shop;
+mod sign_in;
+mod sign_in_requests;
 mod web_phone;

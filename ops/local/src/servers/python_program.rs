@@ -48,6 +48,13 @@ pub const PYTHON_WITH_OTLP: PythonProgram = PythonProgram {
     version: "1.46.2",
     has_dependencies: true,
 };
+/// A Python interpreter that can import an OpenID Connect provider, which is built on Authlib.
+pub const PYTHON_WITH_OIDC_PROVIDER: PythonProgram = PythonProgram {
+    program: "python3",
+    package: "oidc-provider-mock",
+    version: "0.3.4",
+    has_dependencies: true,
+};
 /// Runs tests, each in its own process.
 pub const CARGO_NEXTEST: PythonProgram = PythonProgram {
     program: "cargo-nextest",
@@ -68,6 +75,9 @@ pub const RUFF: PythonProgram =
 /// Checks the types of Python scripts.
 pub const MYPY: PythonProgram =
     PythonProgram { program: "mypy", package: "mypy", version: "2.5.0", has_dependencies: true };
+
+/// Packages that fail with the latest version of a dependency, and a version that works.
+const PINNED_DEPENDENCIES: [(&str, &str); 1] = [("oidc-provider-mock", "authlib==1.6.5")];
 
 impl PythonProgram {
     /// Returns the path of the program. Installs it into a virtual environment if it is missing.
@@ -94,6 +104,8 @@ impl PythonProgram {
         let package = format!("{}=={}", self.package, self.version);
         let mut pip = Command::new(folder.join("bin/pip"));
         pip.args(["install", "--quiet", "--disable-pip-version-check", &package]);
+        let pinned = PINNED_DEPENDENCIES.iter().filter(|(package, _)| *package == self.package);
+        pip.args(pinned.map(|(_, dependency)| dependency));
         if !self.has_dependencies {
             pip.arg("--no-deps");
         }
