@@ -138,7 +138,7 @@ fn files_are_read_as_windows_saves_them_and_from_standard_input() {
     assert_eq!(expected["valid"], true);
     let texts = ["file", "seals"].map(|name| (name, fs::read_to_string(folder.path().join(name))));
     let savers: [fn(&str) -> Vec<u8>; 3] = [
-        |text| text.trim_end().into(),
+        |text| text.replace('\n', " \n").trim_end().into(),
         |text| format!("\u{feff}{}\r\n", text.replace('\n', "\r\n")).into(),
         |text| {
             let text = format!("\u{feff}{}", text.replace('\n', "\r\n"));

@@ -22,7 +22,7 @@ pub(super) struct TextFileKind {
 
 impl TextFileKind {
     /// Returns the text without a byte-order mark or surrounding empty lines. Each line ends with
-    /// one line feed.
+    /// one line feed, and no space before it.
     pub(super) fn read(&self, path: &Path) -> Result<String, CommandFailure> {
         if path == Path::new(STANDARD_INPUT) {
             return self.read_from(std::io::stdin().lock(), path);
@@ -51,6 +51,9 @@ impl TextFileKind {
         let mut text = text.ok_or_else(|| {
             refused(path, "it is neither UTF-8, nor UTF-16 with a byte-order mark")
         })?;
+        if text.contains(" \n") || text.contains("\t\n") {
+            text = text.lines().flat_map(|line| [line.trim_end(), "\n"]).collect();
+        }
         text.truncate(text.trim_end().len());
         text.drain(..text.len() - text.trim_start().len());
         text.push('\n');

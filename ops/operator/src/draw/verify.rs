@@ -91,9 +91,10 @@ fn report(args: &VerifyDrawArgs, key: &BeaconKey, draw: &VerifiedDraw) -> Value 
         "winners": {"count": file.winner_count, "root": outcome.root.to_string()},
     });
     if args.winners {
+        // An entry is a text, because many readers of JSON round numbers above 2^53.
         let listed = |DrawWinner { person, region, concert, entry, tier, tickets }: &DrawWinner| {
             json!({"person": person.to_string(), "region": region, "concert": concert,
-                "entry": entry, "tier": tier, "tickets": tickets})
+                "entry": entry.to_string(), "tier": tier, "tickets": tickets})
         };
         report["winners"]["entries"] = outcome.winners.iter().map(listed).collect();
     }
