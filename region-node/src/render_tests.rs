@@ -1,5 +1,6 @@
 //! Every state of every page, in all languages.
 
+mod draws;
 #[path = "../documents/src/sample.rs"]
 mod sample;
 
@@ -103,6 +104,7 @@ fn new_facts<'a>(concert: &'a Concert, reservation: &'a Reservation) -> Reservat
         order_number: "EAST-0-1-7".into(),
         joined_at: now(),
         is_back_from_payment: false,
+        card_charge: None,
         other_concerts: Vec::new(),
         now: now(),
     }
@@ -354,6 +356,22 @@ fn a_hold_has_a_button_to_pay_unless_the_buyer_may_have_paid() {
 }
 
 #[test]
+fn a_winner_has_a_button_to_pay_unless_the_saved_card_is_being_charged() {
+    use inventory::catalog::status::CardChargeState::{AboveConsent, Refused, Waiting};
+    let (zone, concert, hold) = (TimeZone::UTC, concert(), reservation(ReservationStatus::Held));
+    for (state, text, can_pay) in [
+        (Waiting, "We are charging your saved card", false),
+        (Refused, "You have not been charged. Pay by 09:10", true),
+        (AboveConsent, "cost more than you agreed to", true),
+    ] {
+        let facts = ReservationFacts { card_charge: Some(state), ..new_facts(&concert, &hold) };
+        let request = PageRequest::for_tests("en", "/r/abc", &zone);
+        let page = render_reservation(&request, facts).unwrap();
+        assert!(page.contains(text) && page.contains("Pay €240.00") == can_pay, "{page}");
+    }
+}
+
+#[test]
 fn tickets_can_be_given_back_also_before_payment_opens() {
     const FORM: &str = "action=\"/r/abc/cancel\"";
     const UNPAID: &str = "If you do not pay by";
@@ -532,7 +550,7 @@ fn a_refused_form_says_what_is_wrong_and_keeps_the_answers() {
     for language in PageLanguage::all() {
         let request = PageRequest::for_tests(&language.tag, "/concerts/night-ferries/join", &zone);
         let text = language.fill("limit-left", [("left", 2_u64.into())]);
-        let problems = JoinFormProblems { quantity: Some(text), first: None };
+        let problems = JoinFormProblems { quantity: Some(text), ..JoinFormProblems::default() };
         let html = render_concert(&request, &concert(), &form, problems, now()).unwrap();
         assert!(html.contains("error-summary") && html.contains("href=\"#quantity-1\""), "{html}");
         assert!(!html.contains("data-poll") && !html.contains('⟦'), "{html}");
