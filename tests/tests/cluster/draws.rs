@@ -157,6 +157,13 @@ async fn enter_despite_crash(draw: &mut DrawCluster, entrants: u64) -> BTreeSet<
         in_time.map(|id| (id.region.to_string(), id.entry.to_i64() as u64)).collect();
     let in_east = entries.iter().filter(|(region, _)| region == "east").count() as u64;
     draw.wait_for(EAST, "all entries are copied", |status| status.entries >= in_east).await;
+    let mut ids = records.iter().map(|record| record.reservation());
+    let id = ids.find(|id| ReservationId::parse_unverified(id).unwrap().region.as_str() == "east");
+    let admin = AdminClient::of(&draw.servers.cluster_file().regions[EAST]).unwrap();
+    let path = format!("/v1/reservations/{}/history", id.unwrap());
+    let history = admin.get::<Value>(&path).await.unwrap().to_string();
+    assert!(history.contains("entered the draw demo, and waits for the result"), "{history}");
+
     let mut redis = draw.servers.regions[EAST].redis.connect().await.unwrap();
     let () = redis::cmd("FLUSHALL").arg("SYNC").query_async(&mut redis).await.unwrap();
     entries
