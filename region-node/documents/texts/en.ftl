@@ -469,8 +469,8 @@ draw-entered = You are in the draw
 draw-entered-why = You can close this page. Your chance stays the same.
 draw-closed-why = The entry has closed. You can close this page: your chance stays the same.
 draw-until = until the draw
-draw-card = Save a card to enter the draw
-draw-card-why = <b>You are not in the draw yet.</b> Your entry counts only if you save a card before the entry closes.
+draw-card = You are not in the draw yet
+draw-card-why = Your entry counts only if you save a card before the entry closes.
 draw-drawing = The draw is taking place
 draw-drawing-why = Your result appears here when the winners have their tickets. You do not have to do anything.
 draw-paused = <b>The sale is paused.</b> Nobody gets tickets until it goes on.
@@ -508,11 +508,11 @@ draw-other-where = You find that entry under “My tickets”. This one has ende
 draw-check-link = See your number and check the draw
 mine-entered = <b>In the draw</b> for { tickets }
 draw-wishes = Rank your wishes
-draw-wishes-how = You win at most once: the first wish for which tickets are left at your turn. The order does not change your turn.
+draw-wishes-how = You win at most once: the first wish for which tickets are left at your turn. The ranking does not change your turn.
 draw-wish = Wish
-draw-wishes-save = Save this order
-draw-wishes-saved = Your order is saved.
-draw-wishes-until = You can change the order until the entry closes.
+draw-wishes-save = Save this ranking
+draw-wishes-saved = Your ranking is saved.
+draw-wishes-until = You can change the ranking until the entry closes.
 
 ## Draws: the result and its proof
 

@@ -139,13 +139,13 @@ async fn enter_all(shop: &TestShop, entrant: &mut Entrant) {
 
     entrant.tap("a", ["Rank your wishes", "排列志愿顺序"]).await;
     entrant.phone.fill("#wish-2", "1").await;
-    entrant.tap("button", ["Save this order", "保存此顺序"]).await;
-    entrant.find("[role=status]", ["Your order is saved", "顺序已保存"]).await;
+    entrant.tap("button", ["Save this ranking", "保存此顺序"]).await;
+    entrant.find("[role=status]", ["Your ranking is saved", "顺序已保存"]).await;
     entrant.phone.find("label[for=wish-1]", "Standing").await;
     entrant.phone.inspect("wishes").await;
 
     entrant.enter(shop, "card").await;
-    entrant.find("h1", ["Save a card to enter the draw", "保存银行卡以参加抽签"]).await;
+    entrant.find("h1", ["You are not in the draw yet", "您尚未参加抽签"]).await;
     entrant.phone.inspect("card").await;
     entrant.tap("button", ["Agree and save a card", "同意并保存银行卡"]).await;
     entrant.phone.tap("button[value=declined]", "").await;
