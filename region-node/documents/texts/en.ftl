@@ -644,23 +644,27 @@ card-renew-button = Agree to { $price }
 card-charging = We are charging your saved card. Your tickets are safe
 card-charging-why = You do not have to do anything. Your tickets appear here when your bank has agreed.
 card-refused = There is a problem: your saved card was refused
-card-refused-why = Your bank declined the payment, or wants you to confirm it. You have not been charged. Pay by { $time } to keep your tickets, with the same card or another one.
+card-refused-why = The payment failed, or your bank wants you to confirm it. You have not been charged. Pay by { $time } to keep your tickets, with the same card or another one.
 card-above-consent = We do not charge your saved card, because these tickets cost more than you agreed to.
 mail-won = { $quantity ->
     [one] You have won 1 ticket in the draw
    *[other] You have won { $quantity } tickets in the draw
  }
-mail-won-pay = Pay by { $time }. After that, the next person gets the tickets and you are not charged.
-mail-won-take = Confirm them by { $time }. After that, the next person gets the tickets.
+mail-won-pay = Pay by { $time }.
+    After that, the next person gets the tickets and you are not charged.
+mail-won-take = Confirm them by { $time }.
+    After that, the next person gets the tickets.
 mail-won-soon = The tickets are on hold for you. The link shows when you can pay, and how long.
 mail-won-card = We are charging your saved card, and then send you the tickets. If your bank refuses, you get another e-mail and can still pay.
 mail-card-refused = Pay now: your saved card was refused
-mail-card-refused-why = You have won in the draw, but your bank declined the payment or wants you to confirm it. You can use the same card or another one.
+mail-card-refused-why = You have won in the draw, but the payment failed or needs your confirmation.
+    You can use the same card or another one.
 mail-reserve = You are a reserve in the draw
 mail-reserve-why = Your number did not win, but you still have a chance: tickets that winners do not pay for go to the reserves, in the order of the draw. We send you an e-mail if it is your turn.
 mail-reserve-card = We do not charge your saved card. If it is your turn, you decide whether to pay.
 mail-lost = Sorry, you have not won in the draw
-mail-lost-why = Everybody got a random number, and the lowest numbers chose first. No tickets were left for your entry.
+mail-lost-why = Everybody got a random number, and the lowest numbers chose first.
+    No tickets were left for your entry.
 mail-lost-card = You have not been charged. We delete your saved card when the sale ends.
 mail-no-card = Your entry was not in the draw
 mail-no-card-why = It needed a saved card, and none was saved before the entry closed.

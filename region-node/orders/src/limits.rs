@@ -27,8 +27,8 @@ pub(crate) const OPEN_REFUNDS_PAGE: i64 = 500;
 /// Reservations, and copied tickets, in one transaction of a cancellation: it ends in a fraction of
 /// a second, so that buyers' payments do not wait long for their rows.
 pub(crate) const CANCELLATION_BATCH_MAX: i64 = 200;
-/// Longest wait of a call about a saved card for its turn. Two of them fit into the ten seconds that
-/// other regions wait for a forwarded request.
+/// Longest wait of a call about a saved card for its turn. Two of them fit into the ten seconds
+/// that other regions wait for a forwarded request.
 pub(crate) const CARD_TURN_WAIT_MAX: Duration = Duration::from_secs(4);
 /// The same for the call that cancels a declined charge, which comes after a turn of its own.
 pub(crate) const CHARGE_CANCEL_WAIT_MAX: Duration = Duration::from_secs(8);
@@ -38,11 +38,13 @@ pub(crate) const CARD_PAGE_OPEN_S: i64 = 32 * 60;
 pub(crate) const CARD_PAGE_CHECK_MIN: Duration = Duration::from_secs(2);
 /// Charges, readings and deletions that a node has in progress: 25 a second, with a slow bank.
 pub(crate) const CARD_JOBS_MAX: usize = 64;
-/// With a limit of calls, a node has no more of them than the calls of so many seconds, so that
+/// With a limit of calls, a node claims no more of them than the calls of so many seconds, so that
 /// those of several nodes get their turn within [`CARD_TURN_WAIT_MAX`].
 pub(crate) const CARD_JOBS_SECONDS: f64 = 1.0;
 /// Pause between two claims while jobs are in progress, so that each claim takes several.
 pub(crate) const CARD_JOBS_PAUSE: Duration = Duration::from_millis(100);
+/// A hold is kept for a charge until so many attempts: an outage must not keep tickets for ever.
+pub(crate) const CHARGE_ATTEMPTS_KEPT: i32 = 3;
 /// Charges that one statement postpones or ends: some tens of milliseconds of database time.
 pub(crate) const CHARGES_SCHEDULED_MAX: i64 = 2_000;
 /// Longest pause between two looks at a winner's hold: short against the time to pay.

@@ -51,6 +51,7 @@ const LARGE_TABLES: &[&str] = &[
     "contact",
     "notification",
     "ticket_copy",
+    "card_charge",
 ];
 
 #[tokio::test]

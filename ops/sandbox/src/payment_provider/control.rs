@@ -34,6 +34,7 @@ pub(super) fn router() -> Router<Arc<SandboxState>> {
         .route("/control/idempotency-keys/expire", post(expire_keys))
         .route("/control/faults", get(faults).put(set_faults))
         .route("/control/beacon/{round}", get(beacon_round))
+        .route("/control/rate-limits", get(rate_limits))
         .route("/control/webhooks", get(webhooks))
         .route("/control/webhooks/release", post(release))
 }
@@ -216,6 +217,15 @@ async fn beacon_round(
 ) -> Result<Response, ApiError> {
     require_operator(&sandbox, &headers)?;
     Ok(SandboxBeacon::new(&sandbox.config.control_token).answer(&round))
+}
+
+/// Counts the calls that were above the limits.
+async fn rate_limits(
+    State(sandbox): State<Arc<SandboxState>>,
+    headers: HeaderMap,
+) -> Result<Json<Value>, ApiError> {
+    require_operator(&sandbox, &headers)?;
+    Ok(Json(json!({"refused": sandbox.rate_limits.lock().refused})))
 }
 
 async fn webhooks(

@@ -13,6 +13,8 @@ const SECOND: Duration = Duration::from_secs(1);
 pub(crate) struct RateLimits {
     total: Option<Instant>,
     by_endpoint: HashMap<String, Instant>,
+    /// Calls that got `429`.
+    pub(super) refused: u64,
 }
 
 impl RateLimits {

@@ -141,8 +141,8 @@ impl ProviderAccount {
         Ok(card)
     }
 
-    /// Pays with a saved card: `method`, or else that of the intent. A bank cannot ask a buyer who is
-    /// `off_session`, so it declines instead.
+    /// Pays with a saved card: `method`, or else that of the intent. A bank cannot ask a buyer who
+    /// is `off_session`, so it declines instead.
     pub(crate) fn charge_saved_card(
         &mut self,
         now_s: i64,

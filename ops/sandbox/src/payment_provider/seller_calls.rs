@@ -24,6 +24,7 @@ pub(super) async fn handle(
         return next.run(request).await;
     }
     if let Err(reason) = count_call(&sandbox, &request) {
+        sandbox.rate_limits.lock().refused += 1;
         return ([("stripe-rate-limited-reason", reason)], ApiError::rate_limited())
             .into_response();
     }

@@ -313,11 +313,71 @@ mod tests {
             card_charge,
             ..order(ReservationState::Held, language)
         };
-        check(TicketsHeld, &win(None, "en"), expect![[r#""#]]);
-        check(TicketsHeld, &win(Some(CardChargeState::Waiting), "zh-Hans"), expect![[r#""#]]);
+        check(
+            TicketsHeld,
+            &win(None, "en"),
+            expect![[r#"
+            You have won 2 tickets in the draw – Rock & Roll
+
+            You have won 2 tickets in the draw
+
+            Rock & Roll
+            Saturday 12 June 2027, 20:00
+            Tidal Hall
+            2 × Front seats, €240.00
+
+            Pay by Friday 15 January 2027, 10:10.
+            After that, the next person gets the tickets and you are not charged.
+
+            https://tickets.example/r/abc
+            This link shows your order on any device, so keep it to yourself.
+            To pay, use the browser with which you joined the queue.
+        "#]],
+        );
+        check(
+            TicketsHeld,
+            &win(Some(CardChargeState::Waiting), "zh-Hans"),
+            expect![[r#"
+            您已中签，获得 2 张票 – Rock & Roll
+
+            您已中签，获得 2 张票
+
+            Rock & Roll
+            2027 年 6 月 12 日（周六）20:00
+            Tidal Hall
+            2 × Front seats, €240.00
+
+            我们正在从您保存的银行卡扣款，随后会把票发给您。如果银行拒绝，您会收到另一封邮件，届时仍可自行付款。
+
+            https://tickets.example/r/abc
+            此链接可在任何设备上查看您的订单，请勿转发。
+        "#]],
+        );
 
         let refused = win(Some(CardChargeState::Refused), "en");
-        check(CardRefused, &refused, expect![[r#""#]]);
+        check(
+            CardRefused,
+            &refused,
+            expect![[r#"
+            Pay now: your saved card was refused – Rock & Roll
+
+            Pay now: your saved card was refused
+
+            Rock & Roll
+            Saturday 12 June 2027, 20:00
+            Tidal Hall
+            2 × Front seats, €240.00
+
+            You have won in the draw, but the payment failed or needs your confirmation.
+            You can use the same card or another one.
+            Pay by Friday 15 January 2027, 10:10.
+            After that, the next person gets the tickets and you are not charged.
+
+            https://tickets.example/r/abc
+            This link shows your order on any device, so keep it to yourself.
+            To pay, use the browser with which you joined the queue.
+        "#]],
+        );
         assert_eq!(write(TicketsHeld, &refused), None);
         let paid = ReservedOrder { state: ReservationState::Sold, ..refused };
         assert_eq!(write(CardRefused, &paid), None);

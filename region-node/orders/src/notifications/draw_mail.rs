@@ -70,15 +70,44 @@ mod tests {
 
     #[test]
     fn a_loser_is_told_that_nothing_is_charged_and_where_to_check_the_draw() {
-        expect![[r#""#]].assert_eq(&write(DrawLost, &entry("en", Some(true))).unwrap());
-        expect![[r#""#]].assert_eq(&write(DrawLost, &entry("zh-Hans", None)).unwrap());
+        expect![[r#"
+            Sorry, you have not won in the draw
+
+            Rock & Roll
+            Saturday 12 June 2027, 18:00 UTC
+            Tidal Hall
+
+            Everybody got a random number, and the lowest numbers chose first.
+            No tickets were left for your entry.
+            You have not been charged. We delete your saved card when the sale ends.
+
+            See your entry and check that the draw was fair:
+            https://tickets.example/r/abc/draw
+        "#]]
+        .assert_eq(&write(DrawLost, &entry("en", Some(true))).unwrap());
+        expect![[r#"
+            很遗憾，您未中签
+
+            Rock & Roll
+            2027 年 6 月 12 日（周六）18:00 UTC
+            Tidal Hall
+
+            每个人都获得一个随机号码，号码小的先选。轮到您时已没有符合要求的票。
+            您没有被扣款。
+
+            查看您的登记，并验证抽签是否公平：
+            https://tickets.example/r/abc/draw
+        "#]]
+        .assert_eq(&write(DrawLost, &entry("zh-Hans", None)).unwrap());
         let without_card = write(DrawLost, &entry("en", Some(false))).unwrap();
         assert!(without_card.starts_with("Your entry was not in the draw"), "{without_card}");
     }
 
     #[test]
     fn a_reserve_gets_a_mail_only_while_it_waits() {
-        expect![[r#""#]].assert_eq(&write(DrawReserve, &entry("en", Some(true))).unwrap());
+        let text = write(DrawReserve, &entry("en", Some(true))).unwrap();
+        assert!(text.starts_with("You are a reserve in the draw\n"), "{text}");
+        assert!(text.contains("We do not charge your saved card."), "{text}");
         let served = MailedEntry { is_decided: true, ..entry("en", None) };
         assert_eq!(write(DrawReserve, &served), None);
     }

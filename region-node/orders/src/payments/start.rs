@@ -26,6 +26,7 @@ use std::time::Duration;
 use store::db::batcher::DbBatcher;
 use store::db::{Db, DbError};
 use time::OffsetDateTime;
+use tokio::sync::SemaphorePermit;
 
 /// How long a request waits for its turn to open a payment before it fails. Below the ten seconds
 /// that other regions wait for a forwarded request.
@@ -144,8 +145,7 @@ impl PaymentService {
         language: Option<&str>,
     ) -> Result<StartedPayment, PaymentStartError> {
         let inner = &*self.0;
-        let turn = tokio::time::timeout(TURN_WAIT_MAX, inner.opening.acquire()).await;
-        let _turn = turn.map_err(|_| DbError::from(PoolError::Timeout(TimeoutType::Wait)))?;
+        let mut permit = self.wait_for_permit().await?;
         let mut payable = self.load_payable(concert_id, entry.to_i64()).await?;
         if payable.amount == 0 {
             return self.sell_free(concert_id, &payable, signed_id).await;
@@ -158,10 +158,12 @@ impl PaymentService {
                 return Err(PaymentStartError::NotOpenYet(wait));
             }
             // The refused charge has used the opening time of the hold.
-            if payable.card_charge == Some(CardChargeState::Refused)
-                && !wait_for_turn(&inner.db, PlannedCalls::ONE, CARD_TURN_WAIT_MAX).await?
-            {
-                return Err(PaymentStartError::NotOpenYet(CARD_TURN_WAIT_MAX));
+            if payable.card_charge == Some(CardChargeState::Refused) {
+                drop(permit.take());
+                if !wait_for_turn(&inner.db, PlannedCalls::ONE, CARD_TURN_WAIT_MAX).await? {
+                    return Err(PaymentStartError::NotOpenYet(CARD_TURN_WAIT_MAX));
+                }
+                permit = self.wait_for_permit().await?;
             }
             fail::fail_point!("payments.start.before_intent");
             let opened = self.open_at_provider(&payable, return_urls, language).await?;
@@ -177,6 +179,7 @@ impl PaymentService {
             // The hold has ended, or a concurrent call stored its payment first.
             payable = self.load_payable(concert_id, entry.to_i64()).await?;
         }
+        drop(permit);
         match (payable.opened.filter(|opened| opened.open), payable.hold_expires_at) {
             (Some(opened), _) if opened.checkout_url.is_some() != return_urls.is_some() => {
                 Err(PaymentStartError::OtherKind)
@@ -184,6 +187,12 @@ impl PaymentService {
             (Some(opened), Some(expires_at)) => Ok(StartedPayment::new(opened, expires_at)),
             _ => Err(PaymentStartError::NotHeld),
         }
+    }
+
+    /// Waits until fewer than [`OPENING_MAX`] payments are being opened.
+    async fn wait_for_permit(&self) -> Result<Option<SemaphorePermit<'_>>, DbError> {
+        let permit = tokio::time::timeout(TURN_WAIT_MAX, self.0.opening.acquire()).await;
+        Ok(permit.map_err(|_| PoolError::Timeout(TimeoutType::Wait))?.ok())
     }
 
     /// Sells a free hold. Idempotent.

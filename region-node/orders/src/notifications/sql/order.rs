@@ -13,11 +13,8 @@ use uuid::Uuid;
 statements! {
     /// `$3` is a refund or NULL.
     ORDER finds [
-        "reservation_pkey(concert_id, entry)",
-        "contact_pkey(concert_id, entry, user_hash)",
-        "refund_pkey(refund_id)",
-        "draw_place_entry(concert_id, region, entry)",
-        "card_charge_pkey(concert_id, entry)",
+        "reservation_pkey(concert_id, entry)", "contact_pkey(concert_id, entry, user_hash)",
+        "refund_pkey(refund_id)", "card_charge_pkey(concert_id, entry)",
         "ticket_concert_id_entry_number_key(concert_id, entry)",
     ] = "
 SELECT c.concert, c.title, c.venue, c.starts_at, t.title AS tier_title, t.price_currency,

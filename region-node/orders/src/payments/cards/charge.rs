@@ -4,7 +4,7 @@
 //! hold is ever confirmed, whatever fails in between. Its webhook sells the tickets.
 
 use super::saving::CardError;
-use super::sql::charges::{self, ChargePayment, DueCharge};
+use super::sql::charges::{self, ChargeFailure, ChargePayment, DueCharge};
 use super::turns::{PlannedCalls, wait_for_turn};
 use crate::limits::CHARGE_CANCEL_WAIT_MAX;
 use crate::payments::apply_report::SettleError;
@@ -59,14 +59,17 @@ impl PaymentService {
         hold: &PayableReservation,
     ) -> Result<(), ChargeError> {
         let inner = &*self.0;
-        let Some(card) = due.card.as_ref().filter(|_| due.has_consent_for(hold)) else {
-            return self.refuse_charge(due, None).await;
+        if !due.has_consent_for(hold) {
+            return self.refuse_charge(due, ChargeFailure::AboveConsent).await;
+        }
+        let Some(card) = &due.card else {
+            return self.refuse_charge(due, ChargeFailure::Refused(None)).await;
         };
         let new = self.describe_payment(hold, None, None);
         let intent = match inner.provider.open_card_payment(&new, card).await {
             Err(error @ ProviderError::Refused { .. }) => {
                 tracing::warn!(%error, concert.id = due.concert_id, "cards.payment_refused");
-                return self.refuse_charge(due, None).await;
+                return self.refuse_charge(due, ChargeFailure::Refused(None)).await;
             }
             opened => opened?.id,
         };
@@ -111,7 +114,9 @@ impl PaymentService {
     ) -> Result<(), ChargeError> {
         match payment.status {
             ProviderStatus::Succeeded => Ok(apply_payment(self, Ok(payment)).await?),
-            ProviderStatus::Cancelled => self.refuse_charge(due, Some(&payment.id)).await,
+            ProviderStatus::Cancelled => {
+                self.refuse_charge(due, ChargeFailure::Refused(Some(&payment.id))).await
+            }
             ProviderStatus::Open | ProviderStatus::Processing => Ok(()),
         }
     }
@@ -119,9 +124,9 @@ impl PaymentService {
     async fn refuse_charge(
         &self,
         due: &DueCharge,
-        intent: Option<&str>,
+        failure: ChargeFailure<'_>,
     ) -> Result<(), ChargeError> {
-        if charges::refuse(&self.0.db, due, intent, self.0.config.rechecks.first).await? {
+        if charges::refuse(&self.0.db, due, failure, self.0.config.rechecks.first).await? {
             let entry = due.id.entry.to_i64();
             tracing::info!(concert.id = due.concert_id, reservation.entry = entry, "cards.refused");
         }

@@ -4,11 +4,13 @@
 //! no other winner. An interrupted job is claimed again.
 
 use super::charge::ChargeError;
+use super::saving::CardError;
 use super::sql::charges::{self, DueCharge};
-use super::sql::saved_cards::{self, CardKey, DueCardPage};
+use super::sql::saved_cards::{self, CardKey, DueCardPage, DueCardWork};
 use super::turns::PlannedCalls;
 use crate::limits::{CARD_JOBS_MAX, CARD_JOBS_PAUSE, CARD_JOBS_SECONDS};
 use crate::payments::service::{PaymentService, pause};
+use std::time::Instant;
 use store::db::DbError;
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
@@ -25,13 +27,14 @@ pub(crate) async fn run(payments: &PaymentService, shutdown: &CancellationToken)
     if inner.provider.is_absent() {
         return;
     }
-    let mut running = JoinSet::new();
+    let (mut running, mut keep_at) = (JoinSet::new(), Instant::now());
     loop {
         while running.try_join_next().is_some() {}
-        let claimed = claim_jobs(payments, running.len()).await.unwrap_or_else(|error| {
-            tracing::warn!(%error, "cards.jobs_unreadable");
-            Vec::new()
-        });
+        let claimed =
+            claim_jobs(payments, running.len(), &mut keep_at).await.unwrap_or_else(|error| {
+                tracing::warn!(%error, "cards.jobs_unreadable");
+                Vec::new()
+            });
         for job in claimed {
             let payments = payments.clone();
             running.spawn(async move {
@@ -52,16 +55,25 @@ pub(crate) async fn run(payments: &PaymentService, shutdown: &CancellationToken)
     }
 }
 
-/// Claims as many jobs as can soon have their turn beside the `running` ones.
-async fn claim_jobs(payments: &PaymentService, running: usize) -> Result<Vec<CardJob>, DbError> {
+/// Claims as many jobs as can soon have their turn beside the `running` ones. From `keep_at` on,
+/// also keeps the holds of late charges.
+async fn claim_jobs(
+    payments: &PaymentService,
+    running: usize,
+    keep_at: &mut Instant,
+) -> Result<Vec<CardJob>, DbError> {
     let (db, config) = (&payments.0.db, &payments.0.config);
     // An unregistered database may be an older copy.
     if !payments.0.context.is_registered() {
         return Ok(Vec::new());
     }
     let due = saved_cards::find_work(db).await?;
-    let most = due.calls_per_s.map_or(CARD_JOBS_MAX, |calls| (calls * CARD_JOBS_SECONDS) as usize);
-    let most = most.clamp(1, CARD_JOBS_MAX).saturating_sub(running);
+    if due.charges && *keep_at <= Instant::now() {
+        *keep_at = Instant::now() + config.retry;
+        charges::keep_holds(db).await?;
+    }
+
+    let most = jobs_to_claim(due, running);
     let room = |jobs: &[CardJob], is_due: bool| {
         Some((most - jobs.len()) as i64).filter(|room| is_due && *room > 0)
     };
@@ -83,15 +95,30 @@ async fn claim_jobs(payments: &PaymentService, running: usize) -> Result<Vec<Car
     Ok(jobs)
 }
 
+/// Running jobs that only wait for a bank need no turn. So while turns are free, a node may have
+/// more jobs than the calls of [`CARD_JOBS_SECONDS`].
+fn jobs_to_claim(due: DueCardWork, running: usize) -> usize {
+    let free = CARD_JOBS_MAX.saturating_sub(running);
+    let Some(calls_per_s) = due.calls_per_s else { return free };
+    let share = ((calls_per_s * CARD_JOBS_SECONDS) as usize).max(1).saturating_sub(running);
+    let free_turns = (calls_per_s * (CARD_JOBS_SECONDS - due.turn_wait_s)) as usize;
+    share.max(free_turns).min(free)
+}
+
 async fn do_job(payments: &PaymentService, job: CardJob) -> Result<(), ChargeError> {
     let inner = &*payments.0;
     match job {
         CardJob::Charge(due) => payments.charge(&due).await?,
-        CardJob::ReadPage(DueCardPage { open, is_closed: true }) => {
+        CardJob::ReadPage(DueCardPage { open, is_closed: true, .. }) => {
             saved_cards::end_page(&inner.db, &open, None).await?;
         }
-        CardJob::ReadPage(DueCardPage { open, .. }) => {
-            payments.check_card_page(&open).await?;
+        CardJob::ReadPage(DueCardPage { open, is_completed, .. }) => {
+            match payments.check_card_page(&open).await {
+                Err(CardError::Busy) if is_completed => {
+                    saved_cards::check_now(&inner.db, &open.page.id).await?;
+                }
+                checked => drop(checked?),
+            }
         }
         CardJob::DeleteCustomer(key, customer) => {
             payments.take_turn(PlannedCalls::ONE).await?;

@@ -6,7 +6,8 @@
 //! - `turns`: keeps these calls within the provider's limit.
 //!
 //! Invariants: a card does not change after the entry has closed. Only a winner is charged, at most
-//! once and at most with the amount of the consent. Its buyer cannot pay until the charge has failed.
+//! once and at most with the amount of the consent. The winner cannot pay until the charge has
+//! failed.
 
 mod charge;
 pub(super) mod jobs;

@@ -1,6 +1,6 @@
 //! The table `card_charge`. A trigger on `draw_place` adds its rows, before the winners have holds.
 
-use crate::limits::{CHARGE_CHECK_PAUSE_MAX, CHARGES_SCHEDULED_MAX};
+use crate::limits::{CHARGE_ATTEMPTS_KEPT, CHARGE_CHECK_PAUSE_MAX, CHARGES_SCHEDULED_MAX};
 use crate::payments::sql::PayableReservation;
 use crate::provider::ProviderCard;
 use region_api::{ConcertName, RegionName, ReservationId};
@@ -14,8 +14,8 @@ use tokio_postgres::Row;
 use tokio_postgres::types::ToSql;
 
 statements! {
-    /// Ends the due charges that need nothing any more, and postpones those whose hold is missing or
-    /// cannot be paid yet. Opening times can move forward, so `$3` bounds the pause.
+    /// Ends the due charges that need nothing any more, and postpones those whose hold is missing
+    /// or cannot be paid yet. Opening times can move forward, so `$3` bounds the pause.
     SCHEDULE finds ["card_charge_due(try_after)", "reservation_pkey(concert_id, entry)"] = "
 WITH due AS MATERIALIZED (
     SELECT ctid, concert_id, entry, user_hash FROM card_charge
@@ -23,11 +23,13 @@ WITH due AS MATERIALIZED (
     ORDER BY try_after LIMIT $1 FOR NO KEY UPDATE SKIP LOCKED
 ), found AS MATERIALIZED (
     SELECT due.ctid, r.state, r.pay_opens_at, CASE
-        WHEN r.state IS NOT NULL THEN r.state NOT IN ('held', 'expiring') OR r.user_hash <> due.user_hash
+        WHEN r.state IS NOT NULL
+            THEN r.state NOT IN ('held', 'expiring') OR r.user_hash <> due.user_hash
         ELSE (SELECT closed_at IS NOT NULL OR cancelled_at IS NOT NULL FROM concert c
               WHERE c.concert_id = due.concert_id) END AS has_ended
     FROM due LEFT JOIN LATERAL (
-        SELECT * FROM reservation r WHERE r.concert_id = due.concert_id AND r.entry = due.entry LIMIT 1
+        SELECT * FROM reservation r
+        WHERE r.concert_id = due.concert_id AND r.entry = due.entry LIMIT 1
     ) r ON true
 )
 UPDATE card_charge c SET state = CASE WHEN found.has_ended THEN 'ended' ELSE 'waiting' END,
@@ -38,9 +40,29 @@ FROM found
 WHERE c.ctid = found.ctid
   AND (found.has_ended OR found.state IS DISTINCT FROM 'held' OR found.pay_opens_at > now())";
 
+    /// Starts the time to pay again if half of it has passed before the charge had its turn.
+    KEEP_HOLDS finds ["card_charge_due(try_after)", "reservation_pkey(concert_id, entry)"] = "
+WITH late AS MATERIALIZED (
+    SELECT r.ctid, h.length
+    FROM (
+        SELECT concert_id, entry FROM card_charge
+        WHERE state = 'waiting' AND try_after <= now() AND intent IS NULL AND attempts < $1
+        ORDER BY try_after
+    ) c
+    CROSS JOIN LATERAL (
+        SELECT hold_ms * interval '1 ms' AS length FROM concert n
+        WHERE n.concert_id = c.concert_id LIMIT 1
+    ) h
+    CROSS JOIN LATERAL (
+        SELECT ctid FROM reservation r WHERE r.concert_id = c.concert_id AND r.entry = c.entry
+            AND CASE WHEN r.state = 'held' THEN r.hold_expires_at - now() < h.length / 2 END
+        LIMIT 1 FOR NO KEY UPDATE SKIP LOCKED
+    ) r
+)
+UPDATE reservation r SET hold_expires_at = now() + late.length FROM late WHERE r.ctid = late.ctid";
+
     CLAIM finds [
         "card_charge_due(try_after)", "reservation_pkey(concert_id, entry)",
-        "draw_card_pkey(draw, user_hash)", "draw_entry_pkey(concert_id, entry)",
     ] = "
 WITH due AS MATERIALIZED (
     SELECT ctid FROM card_charge c
@@ -66,7 +88,8 @@ CROSS JOIN LATERAL (
     SELECT * FROM draw_entry e WHERE e.concert_id = c.concert_id AND e.entry = c.entry LIMIT 1
 ) e";
 
-    /// A payment that is not linked is never confirmed, and is due to be cancelled.
+    /// A payment that is not linked is never confirmed, and is due to be cancelled. Comparing
+    /// the state with `waiting` would let PostgreSQL choose the index of due charges.
     ATTACH finds [
         "reservation_pkey(concert_id, entry)", "card_charge_pkey(concert_id, entry)",
     ] = "
@@ -100,7 +123,7 @@ WITH hold AS MATERIALIZED (
     SELECT state = 'held' AND hold_expires_at > now() AS is_held
     FROM reservation WHERE concert_id = $1 AND entry = $2 FOR NO KEY UPDATE
 ), refused AS (
-    UPDATE card_charge SET state = 'refused'
+    UPDATE card_charge SET state = $5
     WHERE concert_id = $1 AND entry = $2 AND state NOT IN ('refused', 'above_consent', 'ended')
       AND intent IS NOT DISTINCT FROM $3::text AND (SELECT is_held FROM hold)
     RETURNING intent
@@ -109,7 +132,7 @@ WITH hold AS MATERIALIZED (
         changed_at = now(), check_after = now() + make_interval(secs => $4)
     WHERE intent = (SELECT intent FROM refused)
 ), unlinked AS (
-    UPDATE reservation SET intent = NULL, last_payment = 'refused',
+    UPDATE reservation SET intent = NULL, last_payment = nullif($5, 'above_consent'),
         last_payment_at = date_trunc('second', now()), changed_at = now()
     WHERE concert_id = $1 AND entry = $2 AND EXISTS (SELECT FROM refused)
 )
@@ -175,6 +198,20 @@ pub(crate) async fn claim(
     rows.iter().map(|row| DueCharge::read(row, region)).collect()
 }
 
+/// Extends the holds of winners who wait for their charge: they cannot pay meanwhile.
+pub(crate) async fn keep_holds(db: &Db) -> Result<(), DbError> {
+    db.execute(KEEP_HOLDS.sql, &[&CHARGE_ATTEMPTS_KEPT]).await.map(drop)
+}
+
+/// Why the buyer has to pay.
+#[derive(Debug, Clone, Copy)]
+pub(crate) enum ChargeFailure<'a> {
+    /// The charge has failed. Its payment, if it has one, is cancelled at the provider.
+    Refused(Option<&'a str>),
+    /// The price has risen above the consent.
+    AboveConsent,
+}
+
 /// The payment of a charge, before it is stored.
 pub(crate) struct ChargePayment<'a> {
     pub(crate) intent: &'a str,
@@ -195,22 +232,27 @@ pub(crate) async fn attach(
     Ok(db.query_one(ATTACH.sql, &values).await?.get("is_linked"))
 }
 
-/// Lets the buyer pay, and stores the mail that says so. `intent` is cancelled at the provider, and
-/// is checked again after `recheck_after`. Returns `false` if nothing was changed.
+/// Lets the buyer pay, and stores the mail that says so. A cancelled payment is checked
+/// again after `recheck_after`. Returns `false` if nothing was changed.
 pub(crate) async fn refuse(
     db: &Db,
     due: &DueCharge,
-    intent: Option<&str>,
+    failure: ChargeFailure<'_>,
     recheck_after: Duration,
 ) -> Result<bool, DbError> {
     let (concert_id, entry) = (due.concert_id, due.id.entry.to_i64());
+    let (state, intent, mail) = match failure {
+        ChargeFailure::Refused(intent) => ("refused", intent, NotificationEvent::CardRefused),
+        ChargeFailure::AboveConsent => ("above_consent", None, NotificationEvent::TicketsHeld),
+    };
     let mut client = db.client().await?;
     let tx = client.transaction().await?;
-    let values: [&(dyn ToSql + Sync); 4] = [&concert_id, &entry, &intent, &seconds(recheck_after)];
+    let values: [&(dyn ToSql + Sync); 5] =
+        [&concert_id, &entry, &intent, &seconds(recheck_after), &state];
     let is_refused = query_one(&tx, REFUSE.sql, &values).await?.get("is_refused");
     if is_refused {
         let order = iter::once(NotificationSubject::order(concert_id, entry));
-        store(&tx, db.enabled_channels(), NotificationEvent::CardRefused, order).await?;
+        store(&tx, db.enabled_channels(), mail, order).await?;
     }
     tx.commit().await?;
     Ok(is_refused)

@@ -30,10 +30,7 @@ macro_rules! ended_draws {
 
 statements! {
     /// Before the draw, only a cancelled entry has a reservation.
-    TERMS finds [
-        "draw_entry_user(user_hash)", "draw_card_pkey(draw, user_hash)",
-        "reservation_pkey(concert_id, entry)",
-    ] = "
+    TERMS finds ["reservation_pkey(concert_id, entry)"] = "
 SELECT (
     SELECT max(e.quantity * t.price_amount)
     FROM (SELECT * FROM draw_entry WHERE user_hash = $2 OFFSET 0) e
@@ -50,63 +47,65 @@ SELECT (
     WHERE draw = $1 AND user_hash = $2 AND saved_at IS NOT NULL
 ) AS consent";
 
-    /// A consent only grows: another entry may still be in the queue, where this cannot see it.
+    /// The consent of a saved card only grows: a dearer entry may still be in the queue.
     STORE_CONSENT finds [] = concat!("
 INSERT INTO draw_card AS k (draw, user_hash, consent, closes_at)
 SELECT $1, $2, jsonb_build_object($3::text, $4::bigint), closes_at
 FROM (SELECT to_timestamp($5::bigint / 1000.0) AS closes_at) entry WHERE now() < closes_at
 ON CONFLICT (draw, user_hash) DO UPDATE
-SET consent = k.consent || jsonb_build_object($3, greatest($4, (k.consent ->> $3)::bigint)),
+SET consent = k.consent || jsonb_build_object($3, greatest($4,
+        CASE WHEN k.saved_at IS NOT NULL THEN (k.consent ->> $3)::bigint END)),
     consented_at = now(), closes_at = excluded.closes_at
 RETURNING ", page_columns!(), ", k.saved_at IS NOT NULL AS is_saved, k.customer, k.created_at,
     date_trunc('minute', now()) AS read_minute");
 
-    STORE_CUSTOMER finds ["draw_card_pkey(draw, user_hash)"] = "
+    STORE_CUSTOMER finds [] = "
 UPDATE draw_card SET customer = coalesce(customer, $3) WHERE draw = $1 AND user_hash = $2
 RETURNING customer";
 
     /// Returns the page that was stored first.
-    STORE_PAGE finds ["draw_card_pkey(draw, user_hash)"] = "
+    STORE_PAGE finds [] = "
 UPDATE draw_card SET session = coalesce(session, $3), checkout_url = coalesce(checkout_url, $4),
     session_at = coalesce(session_at, now()),
     check_after = now() + least(make_interval(secs => $5), (closes_at - now()) / 2)
 WHERE draw = $1 AND user_hash = $2 AND saved_at IS NULL
 RETURNING checkout_url";
 
-    OPEN_PAGE finds ["draw_card_pkey(draw, user_hash)"] = concat!("
+    OPEN_PAGE finds [] = concat!("
 SELECT ", page_columns!(), " FROM draw_card k WHERE draw = $1 AND user_hash = $2");
 
-    /// The lock makes the close of the draw wait for this commit, so the seal sees the card. Without
-    /// a card (`$4`), or after the close, only the page is forgotten.
-    END_PAGE finds ["draw_card_pkey(draw, user_hash)"] = "
-WITH state AS MATERIALIZED (SELECT state FROM draw WHERE draw = $1 FOR SHARE),
+    /// The lock makes the close of the draw wait for this commit, so the seal sees the card.
+    /// Without a card (`$4`), or after the close, only the page is forgotten.
+    END_PAGE finds [] = "
+WITH state AS MATERIALIZED (SELECT state FROM draw WHERE draw = $1 FOR KEY SHARE),
 card AS MATERIALIZED (
     SELECT clock_timestamp() AS at
     WHERE $4::text IS NOT NULL AND coalesce((SELECT state FROM state), 'open') = 'open'
 )
 UPDATE draw_card k SET session = NULL, checkout_url = NULL, session_at = NULL, check_after = now(),
-    (payment_method, card_hash, saved_at) = (SELECT $4, $5::uuid, at FROM card WHERE at < k.closes_at)
+    (payment_method, card_hash, saved_at) =
+        (SELECT $4, $5::uuid, at FROM card WHERE at < k.closes_at)
 WHERE draw = $1 AND user_hash = $2 AND session IS NOT DISTINCT FROM $3 AND saved_at IS NULL
 RETURNING saved_at IS NOT NULL AS is_saved";
 
-    CHECK_NOW finds ["draw_card_session(session)"] = "
-UPDATE draw_card SET check_after = now() WHERE session = $1";
+    /// A completed page goes before those that are only polled.
+    CHECK_NOW finds [] = "
+UPDATE draw_card SET check_after = 'epoch' WHERE session = $1";
 
     /// The pause doubles with the age of the page, and shrinks towards the close.
-    CLAIM_PAGES finds ["draw_card_check(check_after)"] = concat!("
+    CLAIM_PAGES finds [] = concat!("
 WITH due AS MATERIALIZED (
-    SELECT ctid FROM draw_card WHERE session_at IS NOT NULL AND check_after <= now()
+    SELECT ctid, check_after = 'epoch' AS is_completed FROM draw_card
+    WHERE session_at IS NOT NULL AND check_after <= now()
     ORDER BY check_after LIMIT $1 FOR NO KEY UPDATE SKIP LOCKED
 )
 UPDATE draw_card k SET check_after = now() + greatest(make_interval(secs => $3), least(
     greatest(make_interval(secs => $2), now() - session_at), (closes_at - now()) / 2))
-WHERE ctid = ANY (ARRAY(SELECT ctid FROM due))
-RETURNING ", page_columns!(), ", closes_at <= now() AS is_closed");
+FROM due WHERE k.ctid = due.ctid
+RETURNING ", page_columns!(), ", due.is_completed, closes_at <= now() AS is_closed");
 
     /// A winner's hold may outlast the sale, and still needs the card.
-    CLAIM_CUSTOMERS finds [
-        "draw_card_customer(draw, check_after)", "card_charge_due()",
-    ] = concat!("
+    CLAIM_CUSTOMERS finds ["card_charge_due()"] = concat!("
 WITH ended AS MATERIALIZED (", ended_draws!(), "), due AS MATERIALIZED (
     SELECT k.ctid FROM ended CROSS JOIN LATERAL (
         SELECT ctid FROM draw_card k
@@ -121,20 +120,12 @@ UPDATE draw_card SET check_after = now() + make_interval(secs => $2)
 WHERE ctid = ANY (ARRAY(SELECT ctid FROM due))
 RETURNING draw, user_hash, customer");
 
-    /// The hash stays for the draw's receipts, unless its concerts are archived.
-    FORGET_CUSTOMER finds ["draw_card_pkey(draw, user_hash)"] = "
-WITH kept AS MATERIALIZED (SELECT FROM concert WHERE draw_name = $1 AND archived_at IS NULL),
-deleted AS (
-    DELETE FROM draw_card WHERE draw = $1 AND user_hash = $2 AND NOT EXISTS (SELECT FROM kept)
-)
-UPDATE draw_card SET customer = NULL, payment_method = NULL
-WHERE draw = $1 AND user_hash = $2 AND EXISTS (SELECT FROM kept)";
+    /// The hash stays for the draw's receipts.
+    FORGET_CUSTOMER finds [] = "
+UPDATE draw_card SET customer = NULL, payment_method = NULL WHERE draw = $1 AND user_hash = $2";
 
     /// The only query of a region in which nothing is due.
-    FIND_WORK finds [
-        "card_charge_due(try_after)", "draw_card_check(check_after)",
-        "draw_card_customer(draw, check_after)",
-    ] = concat!("
+    FIND_WORK finds ["card_charge_due(try_after)"] = concat!("
 SELECT (SELECT true FROM card_charge WHERE state = 'waiting' AND try_after <= now()
         ORDER BY try_after LIMIT 1) IS NOT NULL AS charges,
        (SELECT true FROM draw_card WHERE session_at IS NOT NULL AND check_after <= now()
@@ -144,7 +135,9 @@ SELECT (SELECT true FROM card_charge WHERE state = 'waiting' AND try_after <= no
            WHERE k.draw = ended.draw AND k.customer IS NOT NULL AND k.check_after <= now()
            ORDER BY k.check_after LIMIT 1
        ) k) AS customers,
-       (SELECT least(follow_ups_per_s, endpoint_per_s) FROM provider_limit) AS calls_per_s");
+       (SELECT least(follow_ups_per_s, endpoint_per_s) FROM provider_limit) AS calls_per_s,
+       (SELECT extract(epoch FROM used_until - now())::double precision FROM provider_limit)
+           AS turn_wait_s");
 }
 
 /// An entry whose buyer is asked for a card.
@@ -284,6 +277,8 @@ pub(crate) struct DueCardPage {
     pub(crate) open: OpenCardPage,
     /// The entry has closed, so no card counts any more.
     pub(crate) is_closed: bool,
+    /// A webhook has said that it has a card.
+    pub(crate) is_completed: bool,
 }
 
 /// Claims pages to read. Normally they can be claimed again after `pause` or more.
@@ -295,7 +290,11 @@ pub(crate) async fn claim_pages(
     let least = seconds(CARD_PAGE_CHECK_MIN.min(pause));
     let rows = db.query(CLAIM_PAGES.sql, &[&limit, &seconds(pause), &least]).await?;
     let read = |row: &Row| {
-        Some(DueCardPage { open: OpenCardPage::read(row)?, is_closed: row.get("is_closed") })
+        Some(DueCardPage {
+            open: OpenCardPage::read(row)?,
+            is_closed: row.get("is_closed"),
+            is_completed: row.get("is_completed"),
+        })
     };
     Ok(rows.iter().filter_map(read).collect())
 }
@@ -323,6 +322,8 @@ pub(crate) struct DueCardWork {
     pub(crate) customers: bool,
     /// The region's limit for them, if it has one.
     pub(crate) calls_per_s: Option<f64>,
+    /// Time until the next call has its turn.
+    pub(crate) turn_wait_s: f64,
 }
 
 pub(crate) async fn find_work(db: &Db) -> Result<DueCardWork, DbError> {
@@ -332,5 +333,6 @@ pub(crate) async fn find_work(db: &Db) -> Result<DueCardWork, DbError> {
         pages: row.get("pages"),
         customers: row.get("customers"),
         calls_per_s: row.get("calls_per_s"),
+        turn_wait_s: row.get::<_, Option<f64>>("turn_wait_s").unwrap_or(0.0).max(0.0),
     })
 }

@@ -1,0 +1,256 @@
+//! Tests of draws with saved cards, against a provider with Stripe's limits of calls.
+
+use futures::{StreamExt as _, stream};
+use harness::cluster::read_secret;
+use harness::local::own_address;
+use harness::mail_server::MailServer;
+use harness::sandbox::faults::{ApiOperation, SandboxFaults};
+use harness::sandbox::{self, ProviderPaymentsPage, SandboxConfig};
+use harness::{TestRegion, TestRegionSpec};
+use region_api::wire::{CardAnswer, DrawState};
+use serde_json::{Value, json};
+use std::time::Duration;
+use tests::crowd::{crowd_size, verify_books};
+use tests::raw_http::{RawAnswer, assert_refused};
+use tests::wait_within;
+use tokio::net::TcpListener;
+use tokio_util::sync::CancellationToken;
+
+use super::draws::{Entrant, ballot, close_entry, open_entry, until_state};
+use super::fixtures::*;
+use super::mails::{give_address, mail_config};
+
+/// Each comes later in a charge than the one before, so that each is reached.
+const CRASHES: [&str; 4] = [
+    "cards.charge.after_intent",
+    "cards.charge.after_commit",
+    "cards.charge.after_confirm",
+    "cards.charge.after_cancel",
+];
+/// Enough for a thousand cards at 25 calls a second.
+const WAIT_MAX: Duration = Duration::from_secs(150);
+const SOLD: &str = "SELECT count(*) FROM reservation WHERE state = 'sold'";
+const SAVED: &str = "SELECT count(saved_at) FROM draw_card";
+
+/// Starts a region whose draw `ballot` takes cards, and opens its entry.
+async fn open_ballot(extra_config: String, per: &str, concerts: &[(&str, [u32; 2])]) -> TestRegion {
+    let listener = TcpListener::bind((own_address(), 0)).await.unwrap();
+    let url = format!("http://{}", listener.local_addr().unwrap());
+    let (sandbox_url, payment_keys) = (Some(url.clone()), "calls_per_s = 100");
+    let spec = TestRegionSpec { sandbox_url, payment_keys, extra_config, ..Default::default() };
+    let test_region = TestRegion::start(spec).await.unwrap();
+    let secrets = test_region.secrets();
+    let [key, token] = [&secrets.payment_key, &secrets.sandbox_control_token]
+        .map(|file| read_secret(file).unwrap());
+    let mut config = SandboxConfig::new(&url, &key, &token);
+    config.retry_most = Duration::from_secs(2);
+    let secret = read_secret(&test_region.own_secrets().webhook_secret).unwrap();
+    config.add_webhook(
+        None,
+        format!("http://{}/v1/webhooks/stripe", test_region.public()),
+        &secret,
+    );
+    tokio::spawn(sandbox::run(listener, config, CancellationToken::new()));
+
+    let created_ms = now_ms();
+    for (name, totals) in concerts {
+        let mut concert = ballot(created_ms, *totals);
+        (concert["draw"]["save_card"], concert["draw"]["per"]) = (true.into(), per.into());
+        (concert["waitlist_factor"], concert["hold_ms"]) = (1.0.into(), 3_600_000.into());
+        test_region.create_concert(name, concert).await.unwrap();
+    }
+    open_entry(&test_region, &Vec::from_iter(concerts.iter().map(|(name, _)| *name))).await;
+    until_count(&test_region, "SELECT count(*) FROM provider_limit", 1).await;
+    test_region
+}
+
+async fn until_count(test_region: &TestRegion, query: &str, least: usize) {
+    let sql = test_region.sql().await.unwrap();
+    let count = async || sql.query_one(query, &[]).await.unwrap().get::<_, i64>(0);
+    wait_within(WAIT_MAX, query, async || count().await >= least as i64).await;
+}
+
+async fn execute(test_region: &TestRegion, statement: &str) {
+    test_region.sql().await.unwrap().batch_execute(statement).await.unwrap();
+}
+
+/// Ends the claims of a dead node at once.
+async fn repeat_charges(test_region: &TestRegion) {
+    execute(test_region, "UPDATE card_charge SET try_after = now(), attempts = 0").await;
+}
+
+async fn ask_provider(test_region: &TestRegion, path: &str) -> Value {
+    let secrets = test_region.secrets();
+    let is_api = path.starts_with("/v1/");
+    let token = if is_api { &secrets.payment_key } else { &secrets.sandbox_control_token };
+    let request = test_region.http().get(format!("{}{path}", test_region.sandbox_url));
+    request.bearer_auth(read_secret(token).unwrap()).send().await.unwrap().json().await.unwrap()
+}
+
+/// The amounts that the provider has ever taken.
+async fn charged_amounts(test_region: &TestRegion) -> Vec<i64> {
+    let page = ask_provider(test_region, "/control/payments").await;
+    let page: ProviderPaymentsPage = serde_json::from_value(page).unwrap();
+    page.payments.iter().filter(|it| it.status == "succeeded").map(|it| it.amount).collect()
+}
+
+/// Repeats the request while the provider's limit is used up.
+async fn post(entrant: &Entrant, action: &str) -> RawAnswer {
+    let path = format!("/v1/reservations/{}/{action}", entrant.id);
+    loop {
+        let answer = entrant.buyer.call("POST", &path, &Value::Null).await;
+        if answer.json()["code"] != "overloaded" {
+            return answer;
+        }
+        tokio::time::sleep(Duration::from_millis(200)).await;
+    }
+}
+
+async fn consent(entrant: &Entrant) -> CardAnswer {
+    let answer = post(entrant, "card").await;
+    assert_eq!(answer.status, 200, "{}", answer.text());
+    serde_json::from_value(answer.json()).unwrap()
+}
+
+/// `card` is the query of the provider's control call.
+async fn save_card(test_region: &TestRegion, entrant: &Entrant, card: &str) {
+    let url = consent(entrant).await.checkout_url.unwrap();
+    let url = url.replace("/pay/", "/control/sessions/") + "/save-card?" + card;
+    let token = read_secret(&test_region.secrets().sandbox_control_token).unwrap();
+    let answer = test_region.http().post(url).bearer_auth(token).send().await.unwrap();
+    assert_eq!(answer.status(), 200);
+}
+
+async fn pay_by_hand(test_region: &TestRegion, entrant: &Entrant) {
+    let payment = post(entrant, "payment").await;
+    assert_eq!(payment.status, 200, "{}", payment.text());
+    entrant.buyer.confirm(test_region, &payment.json()).await;
+}
+
+async fn enter(test_region: &TestRegion, tier: &str, card: &str) -> Entrant {
+    let buyer = tests::buyer::Buyer::new(test_region).await;
+    let entrant = Entrant::join(buyer, "demo", 1, &[tier]).await;
+    save_card(test_region, &entrant, card).await;
+    entrant
+}
+
+/// Lets the node die at each step of a charge, and once more when half of the winners have paid.
+async fn crash_while_charging(test_region: &mut TestRegion, winners: usize) {
+    for name in CRASHES {
+        test_region.nodes[0].kill();
+        test_region.set_provider_faults(&SandboxFaults::default()).await.unwrap();
+        repeat_charges(test_region).await;
+        test_region.nodes[0].start_again(&[("BOXOFFICE_NODE_CRASH_AT", name)]).unwrap();
+        assert!(test_region.nodes[0].ends_within(WAIT_MAX).await, "{name} was not reached");
+    }
+    for sold in [winners / 2, 0] {
+        test_region.nodes[0].kill();
+        repeat_charges(test_region).await;
+        test_region.nodes[0].start_again(&[]).unwrap();
+        test_region.wait_until_ready().await.unwrap();
+        until_count(test_region, SOLD, sold).await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn only_winners_are_charged_and_only_once_and_those_with_a_refused_card_can_pay() {
+    let (server, size) = (MailServer::start().await.unwrap(), crowd_size(20));
+    let concerts = [("demo", [size as u32, 1])];
+    let mut test_region = open_ballot(mail_config(&server.url()), "user", &concerts).await;
+    let card = |number: usize| ["card=declined", "card=authentication"].get(number % 10).copied();
+    let entering =
+        (0..size).map(|number| enter(&test_region, "A", card(number).unwrap_or("card=good")));
+    let winners: Vec<Entrant> = stream::iter(entering).buffered(16).collect().await;
+    // One winner, one reserve and two losers.
+    let entering = (0..4).map(|_| enter(&test_region, "B", "card=good"));
+    let others: Vec<Entrant> = stream::iter(entering).buffered(4).collect().await;
+    for entrant in others.iter().chain(&winners[..2]) {
+        assert_eq!(give_address(&entrant.buyer, &entrant.id, "ann@example.org").await, 204);
+    }
+    until_count(&test_region, SAVED, size + 4).await;
+
+    let operations = vec![ApiOperation::Create];
+    let failing = SandboxFaults { fail_after: 1.0, operations, ..SandboxFaults::default() };
+    test_region.set_provider_faults(&failing).await.unwrap();
+    close_entry(&test_region, "demo").await;
+    until_state(&test_region, DrawState::Done).await;
+    assert_eq!(winners[0].until("held").await["last_payment"], "processing");
+    assert_refused(&post(&winners[0], "payment").await, 409, "conflict", "before the charge");
+    assert_refused(&post(&winners[0], "card").await, 409, "conflict", "a card after the close");
+    let has_mails = async |expected: [(&str, usize); 3]| {
+        let mails = server.wait_for(0).await.unwrap();
+        let count = |text| mails.iter().filter(|it| it.header("Subject").contains(text)).count();
+        expected.into_iter().all(|(text, mails)| count(text) >= mails)
+    };
+    let results = [("You have won 1 ticket", 3), ("You are a reserve", 1), ("not won", 2)];
+    wait_within(WAIT_MAX, "the results are mailed", async || has_mails(results).await).await;
+
+    crash_while_charging(&mut test_region, size).await;
+    let refused = winners.iter().enumerate().filter(|(number, _)| card(*number).is_some());
+    let refused: Vec<&Entrant> = refused.map(|(_, entrant)| entrant).collect();
+    until_count(&test_region, SOLD, size + 1 - refused.len()).await;
+    let refusals = "SELECT count(*) FROM card_charge WHERE state = 'refused'";
+    until_count(&test_region, refusals, refused.len()).await;
+    assert_eq!(winners[1].until("held").await["last_payment"], "refused");
+    // A killed node may have claimed them.
+    execute(&test_region, "UPDATE notification SET try_after = now()").await;
+    let results = [("saved card was refused", 2), ("You have 1 ticket", 1), ("not won", 2)];
+    wait_within(WAIT_MAX, "the refusals are mailed", async || has_mails(results).await).await;
+
+    let paying = refused.into_iter().map(|entrant| pay_by_hand(&test_region, entrant));
+    stream::iter(paying).buffer_unordered(64).count().await;
+    until_count(&test_region, SOLD, size + 1).await;
+    assert_eq!(charged_amounts(&test_region).await, vec![5_000; size + 1]);
+    assert_eq!(ask_provider(&test_region, "/control/rate-limits").await["refused"], 0);
+    verify_books(&test_region).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn guests_with_one_card_have_one_number_and_no_card_is_charged_beyond_its_consent() {
+    let (size, concerts) = (crowd_size(6), [("demo", [10, 0]), ("second", [10, 0])]);
+    let test_region = &open_ballot(String::new(), "card", &concerts).await;
+    let entering = (0..size).map(|_| enter(test_region, "A", "card=good&number=4242424242424242"));
+    let guests: Vec<Entrant> = stream::iter(entering).buffered(16).collect().await;
+    until_count(test_region, SAVED, size).await;
+    let without_card = Entrant::new(test_region, 1).await;
+    let page = consent(&without_card).await;
+    assert_eq!(consent(&without_card).await, page, "an open page is used again");
+    let foreign = Entrant { buyer: without_card.buyer.clone(), id: guests[0].id.clone() };
+    assert_refused(&post(&foreign, "card").await, 403, "forbidden", "another buyer's entry");
+
+    // Without webhooks, the node reads the pages by itself.
+    let silent = SandboxFaults { webhook_hold: true, ..SandboxFaults::default() };
+    test_region.set_provider_faults(&silent).await.unwrap();
+    let mut dearer = Vec::new();
+    for renews in [true, false] {
+        let first = enter(test_region, "A", "card=good").await;
+        execute(test_region, "UPDATE draw_card SET check_after = now()").await;
+        until_count(test_region, SAVED, size + dearer.len() + 1).await;
+        dearer.push(Entrant::join(first.buyer.clone(), "second", 3, &["A"]).await);
+        if renews {
+            until_count(test_region, "SELECT count(*) FROM draw_entry WHERE quantity = 3", 1).await;
+            let renewed = consent(&first).await;
+            assert_eq!((renewed.checkout_url, renewed.highest_charge.amount), (None, 15_000));
+        }
+        assert_eq!(first.buyer.cancel(&first.id).await.status, 200);
+    }
+    test_region.set_provider_faults(&SandboxFaults::default()).await.unwrap();
+
+    close_entry(test_region, "demo").await;
+    let result = until_state(test_region, DrawState::Done).await.winners.unwrap();
+    assert_eq!((result.persons, result.count), (3, 3));
+    until_count(test_region, SOLD, 2).await;
+    assert_eq!(dearer[1].until("held").await["last_payment"], Value::Null);
+    assert_eq!(charged_amounts(test_region).await.iter().sum::<i64>(), 20_000);
+    pay_by_hand(test_region, &dearer[1]).await;
+    until_count(test_region, SOLD, 3).await;
+    verify_books(test_region).await;
+
+    // The sale of a draw's concert may end only some time after the draw. The cards have a copy of
+    // the close, which this test has moved.
+    execute(test_region, "UPDATE concert SET closed_at = now()").await;
+    execute(test_region, "UPDATE draw_card SET check_after = now(), closes_at = now()").await;
+    let deleted = "SELECT count(*) FROM draw_card WHERE num_nulls(customer, payment_method) = 2";
+    until_count(test_region, deleted, size + 3).await;
+    assert_eq!(ask_provider(test_region, "/v1/customers").await["data"], json!([]));
+}
