@@ -196,3 +196,38 @@ async fn the_overview_agrees_with_the_books_also_at_another_leader_and_names_a_l
     })
     .await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_operator_watches_a_draw_and_changes_a_total_only_after_it() {
+    let spec = TestClusterSpec { regions: vec!["east", "west"], arbiters: 1, ..Default::default() };
+    let cluster = TestCluster::start(spec).await.unwrap();
+    let (mut browser, console) = log_in(&cluster).await;
+    cluster.withhold_beacon(true).await.unwrap();
+    let now = region_api::Timestamp::from_datetime(std::time::SystemTime::now().into());
+    // The entry closes after 15 s: time for the definition to arrive on an overloaded machine.
+    let draw = json!({ "entry_opens_at": now, "draw_at": now.plus_ms(16_000) });
+    let tier = json!({ "tier": "A", "price": { "amount": 1000, "currency": "EUR" }, "total": 200 });
+    let definition = json!({ "sale_opens_at": now, "draw": draw, "tiers": [tier] });
+    cluster.create_concert(CONCERT, definition).await.unwrap();
+
+    browser.open(&format!("{console}/concerts/{CONCERT}/readiness")).await;
+    browser.find("h2", "One person can enter many times").await;
+    browser.inspect_wide("draw-readiness").await;
+    browser.open(&console).await;
+    let is_late = |alarm: &arbiter_api::overview::ConsoleAlarm| alarm.heading.contains("beacon");
+    let has_alarm = async || overview(&cluster).await.alarms.iter().any(is_late);
+    tests::wait_within(Duration::from_secs(120), "the beacon is late", has_alarm).await;
+    browser.find("#draws td", "sealed").await;
+    browser.inspect_wide("draw-without-beacon").await;
+
+    let (path, total) = (format!("/v1/quota/{CONCERT}/A/total"), json!({ "from": 200, "to": 300 }));
+    let raise = async || cluster.operator().unwrap().put::<Value>(&path, &total).await;
+    let refused = format!("{:#}", raise().await.unwrap_err());
+    assert!(refused.contains("has not reported that"), "{refused}");
+    cluster.withhold_beacon(false).await.unwrap();
+    wait_until("the total may change", async || raise().await.is_ok()).await;
+
+    browser.find("#draws", "The draw is over").await;
+    browser.open(&format!("{console}/concerts/{CONCERT}/readiness")).await;
+    browser.find("dd", "A test beacon, for test payments, answers in all regions").await;
+}
