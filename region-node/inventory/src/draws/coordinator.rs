@@ -83,6 +83,23 @@ impl DrawContext {
             && !self.backups.is_written_off(region, draw.settings.entry_closes_at)
     }
 
+    /// Whether only lists of written-off regions are missing, and no other region has them either.
+    fn has_all_remaining_lists(
+        &self,
+        draw: &StoredDraw,
+        listed: &HashSet<RegionName>,
+        answers: &[(&PeerClient, DrawStatus)],
+    ) -> bool {
+        let mut remaining = self.peers.iter().filter(|peer| self.takes_part(&peer.region, draw));
+        remaining.all(|PeerClient { region, .. }| {
+            let answer = answers.iter().find(|(peer, _)| peer.region == *region);
+            let has_no_more = answer.is_some_and(|(_, status)| {
+                status.seals.iter().all(|seal| listed.contains(&seal.region))
+            });
+            has_no_more && listed.contains(region)
+        })
+    }
+
     /// The answers of the other regions that can be reached.
     async fn ask_peers(&self, draw: &DrawName) -> Vec<(&PeerClient, DrawStatus)> {
         let peers =
@@ -201,9 +218,9 @@ impl DrawRun {
         }
 
         let Some(beacon) = self.find_beacon(draw, &answers).await? else { return Ok(false) };
-        let is_here =
-            |region: &&RegionName| listed.contains(*region) || !context.takes_part(region, draw);
-        if !regions.iter().all(is_here) && !self.may_stop_waiting(draw) {
+        let is_complete = regions.iter().all(|region| listed.contains(*region))
+            || context.has_all_remaining_lists(draw, &listed, &answers);
+        if !is_complete && !self.may_stop_waiting(draw) {
             return Ok(false);
         }
         places::draw_winners(services, draw, beacon, &regions).await?;

@@ -70,6 +70,15 @@ WITH stored AS (
 UPDATE draw SET entries = entries + (SELECT count(*) FROM stored) WHERE draw = $2
 RETURNING (SELECT count(*) FROM stored)";
 
+const MOVE_TO_WAITLIST: &str = "
+WITH moved AS (DELETE FROM draw_entry WHERE concert_id = $1 RETURNING *)
+INSERT INTO waitlist (concert_id, entry, tier, min_quantity, arrival_ms, user_hash, request_id,
+    identity_hash, quantity, any_quantity, tiers)
+SELECT $1, entry, unnest(tiers), CASE WHEN any_quantity THEN 1 ELSE quantity END, arrival_ms,
+    user_hash, request_id, identity_hash, quantity, any_quantity, tiers
+FROM moved
+ON CONFLICT DO NOTHING";
+
 const OF_USER: &str = "
 SELECT e.*, (SELECT concert FROM concert c WHERE c.concert_id = e.concert_id)
 FROM draw_entry e WHERE user_hash = $1 LIMIT $2";
@@ -113,8 +122,8 @@ pub(super) async fn copy_next(
     Ok(requests.len())
 }
 
-/// `false` if the draw is no longer open. Another coordinator may store the same entries: the
-/// primary key refuses them, and cursors only grow.
+/// `false` if the draw is no longer open, or was removed. Another coordinator may store the same
+/// entries: the primary key refuses them, and cursors only grow.
 async fn store_copies(
     services: &RegionServices,
     draw: &StoredDraw,
@@ -125,6 +134,10 @@ async fn store_copies(
     let mut client = services.db.client().await?;
     let tx = client.transaction().await?;
     if !transition::lock_in_state(&tx, draw.name(), DrawState::Open).await? {
+        return Ok(false);
+    }
+    let has_draw = "SELECT draw_name IS NOT NULL FROM concert WHERE concert_id = $1 FOR SHARE";
+    if !query_one(&tx, has_draw, &[&concert_id]).await?.get::<_, bool>(0) {
         return Ok(false);
     }
     let lock = concert_lock::lock(&tx, concert_id, services.fencing_token(concert_id)).await?;
@@ -161,6 +174,12 @@ pub(crate) async fn insert(
     Ok(to_u64(query_one(tx, INSERT, &values).await?.get(0)))
 }
 
+/// Moves the entries of a concert that no longer has a draw to its waitlist. The arbiters may have
+/// removed the draw just before its opening, while this region had no contact. Idempotent.
+pub(crate) async fn move_to_waitlist(db: &Db, concert_id: i32) -> Result<(), DbError> {
+    db.execute(MOVE_TO_WAITLIST, &[&concert_id]).await.map(drop)
+}
+
 /// Ends the state `open`. All joins from before the close must be copied.
 pub(super) async fn close(services: &RegionServices, draw: &StoredDraw) -> Result<(), DbError> {
     let mut client = services.db.client().await?;
@@ -168,6 +187,8 @@ pub(super) async fn close(services: &RegionServices, draw: &StoredDraw) -> Resul
     if !transition::lock_in_state(&tx, draw.name(), DrawState::Open).await? {
         return Ok(());
     }
+    // Waits for wishes and cards that are being stored.
+    execute(&tx, "SELECT FROM draw WHERE draw = $1 FOR UPDATE", &[&draw.name()]).await?;
     let locked = transition::lock_concerts(services, &tx, draw).await?;
     let close = "UPDATE draw SET state = 'closed', changed_at = now() WHERE draw = $1";
     execute(&tx, close, &[&draw.name()]).await?;

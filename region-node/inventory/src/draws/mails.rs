@@ -4,14 +4,18 @@
 //! Mails are stored only as fast as they are sent, so that the mail of a hold, which is urgent,
 //! never waits behind those of a crowd.
 
+use super::entries::person_of;
 use super::stored_draw::StoredDraw;
 use crate::fencing::services::RegionServices;
 use crate::limits;
+use deadpool_postgres::Transaction;
 use store::db::statements::statements;
-use store::db::{DbError, execute, query};
+use store::db::{DbError, ReadColumns as _, execute, query};
 use store::notifications::event::NotificationEvent;
 use store::notifications::store::{self as notifications, NotificationSubject};
+use tokio_postgres::Row;
 use tokio_postgres::types::ToSql;
+use uuid::Uuid;
 
 statements! {
     DUE_MAILS finds ["notification_due(channel, try_after)"] = "
@@ -20,39 +24,36 @@ SELECT count(*) FROM (
     ORDER BY try_after LIMIT $1
 ) due";
 
-    /// A buyer who wins or waits with another entry of the draw has not lost. `$3` is the region.
+    /// `is_entry`: the contact is that of a stored entry which its buyer has not ended. `$3` is the
+    /// draw and `$4` its close.
     CONTACTS_AFTER finds [
         "contact_pkey(concert_id, entry)",
         "reservation_pkey(concert_id, entry)",
     ] = "
-SELECT c.concert_id, c.entry,
-       own.is_reserve IS TRUE AND r.entry IS NULL AS is_reserve,
+SELECT c.concert_id, c.entry, c.user_hash, e.identity_hash,
+       (SELECT card_hash FROM draw_card k
+        WHERE k.draw = $3 AND k.user_hash = c.user_hash AND k.saved_at < $4),
        e.user_hash IS NOT DISTINCT FROM c.user_hash AND coalesce(r.state = 'rejected', true)
-           AND placed.entry IS NULL AS has_lost
+           AS is_entry
 FROM (
     SELECT concert_id, entry, user_hash FROM contact WHERE concert_id = $1 AND entry > $2
     ORDER BY entry LIMIT $5
 ) c
 LEFT JOIN LATERAL (
-    SELECT user_hash FROM draw_entry e WHERE e.concert_id = $1 AND e.entry = c.entry LIMIT 1
+    SELECT * FROM draw_entry e WHERE e.concert_id = $1 AND e.entry = c.entry LIMIT 1
 ) e ON true
 LEFT JOIN LATERAL (
-    SELECT entry, state FROM reservation r WHERE r.concert_id = $1 AND r.entry = c.entry LIMIT 1
+    SELECT state FROM reservation r WHERE r.concert_id = $1 AND r.entry = c.entry LIMIT 1
 ) r ON true
-LEFT JOIN LATERAL (
-    SELECT tier IS NULL AS is_reserve FROM draw_place p
-    WHERE p.concert_id = $1 AND p.region = $3 AND p.entry = c.entry LIMIT 1
-) own ON true
-LEFT JOIN LATERAL (
-    SELECT o.entry FROM (SELECT * FROM draw_entry o WHERE o.user_hash = c.user_hash OFFSET 0) o
-    CROSS JOIN LATERAL (
-        SELECT draw FROM draw_place p
-        WHERE p.concert_id = o.concert_id AND p.region = $3 AND p.entry = o.entry LIMIT 1
-    ) p
-    WHERE p.draw = $4 LIMIT 1
-) placed ON true
 ORDER BY c.entry";
 }
+
+const PLACES: &str = "
+SELECT p.region, p.concert_id, p.entry, p.tier IS NULL AS is_reserve
+FROM unnest($2::uuid[]) WITH ORDINALITY asked (person, n)
+LEFT JOIN LATERAL (SELECT * FROM draw_place WHERE draw = $1 AND person = asked.person LIMIT 1) p
+    ON true
+ORDER BY asked.n";
 
 const MOVE_ON: &str = "UPDATE draw SET mailed_to = $3 WHERE draw = $1 AND mailed_to = $2";
 
@@ -71,8 +72,9 @@ pub(super) async fn store_next(
 
     let mut client = db.client().await?;
     let tx = client.transaction().await?;
+    let closes_at = draw.settings.entry_closes_at.to_datetime();
     let values: [&(dyn ToSql + Sync); 5] =
-        [&(at_concert as i32), &after, &services.region.as_str(), &draw.name(), &most];
+        [&(at_concert as i32), &after, &draw.name(), &closes_at, &most];
     let rows = query(&tx, CONTACTS_AFTER.sql, &values).await?;
     let ids = draw.concerts.iter().map(|concert| i64::from(concert.concert_id));
     let next = match rows.last() {
@@ -83,13 +85,38 @@ pub(super) async fn store_next(
         return Ok(true);
     }
 
-    for (column, event) in
-        [("is_reserve", NotificationEvent::DrawReserve), ("has_lost", NotificationEvent::DrawLost)]
-    {
-        let chosen = rows.iter().filter(|row| row.get(column));
-        let about: Vec<_> = chosen.map(NotificationSubject::read).collect();
-        notifications::store(&tx, db.enabled_channels(), event, about.into_iter()).await?;
-    }
+    store_results(services, &tx, draw, &rows).await?;
     tx.commit().await?;
     Ok(true)
+}
+
+/// A person who wins or waits with another entry, in any region, has not lost and gets no mail.
+async fn store_results(
+    services: &RegionServices,
+    tx: &Transaction<'_>,
+    draw: &StoredDraw,
+    contacts: &[Row],
+) -> Result<(), DbError> {
+    let entries = Vec::from_iter(contacts.iter().filter(|row| row.get("is_entry")));
+    let person = |row: &&Row| {
+        let person = person_of(&draw.settings, row.user(), row.identity(), row.get("card_hash"));
+        person.map(|person| Uuid::from_bytes(person.0))
+    };
+    let persons: Vec<Option<Uuid>> = entries.iter().map(person).collect();
+    let places = query(tx, PLACES, &[&draw.name(), &persons]).await?;
+
+    let (mut reserves, mut losers) = (Vec::new(), Vec::new());
+    for (entry, place) in entries.into_iter().map(NotificationSubject::read).zip(places) {
+        let Some(region) = place.get::<_, Option<&str>>("region") else {
+            losers.push(entry);
+            continue;
+        };
+        let placed = (region, place.get::<_, i32>("concert_id"), place.get::<_, i64>("entry"));
+        let is_own = placed == (services.region.as_str(), entry.concert_id, entry.entry);
+        reserves.extend((is_own && place.get("is_reserve")).then_some(entry));
+    }
+    let channels = services.db.enabled_channels();
+    notifications::store(tx, channels, NotificationEvent::DrawReserve, reserves.into_iter())
+        .await?;
+    notifications::store(tx, channels, NotificationEvent::DrawLost, losers.into_iter()).await
 }

@@ -28,7 +28,8 @@ statements! {
     ADD_TO_WAITLIST finds ["reservation_pkey(concert_id, entry)"] = concat!("
 INSERT INTO waitlist (concert_id, entry, tier, min_quantity, arrival_ms, joined_ms, user_hash,
     request_id, identity_hash, quantity, any_quantity, tiers)
-SELECT $1, e.entry, t.tier, coalesce(p.tickets, CASE WHEN e.any_quantity THEN 1 ELSE e.quantity END),
+SELECT $1, e.entry, t.tier,
+    coalesce(p.tickets, CASE WHEN e.any_quantity THEN 1 ELSE e.quantity END),
     $3::bigint + p.place, e.arrival_ms, e.user_hash, e.request_id, e.identity_hash,
     coalesce(p.tickets, e.quantity), e.any_quantity AND NOT $4, wished.tiers
 FROM draw_place p

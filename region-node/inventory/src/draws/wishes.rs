@@ -8,9 +8,9 @@ use region_api::{Entry, RegionName, UserHash};
 use std::collections::BTreeMap;
 use store::db::{Db, DbError, execute, query_one};
 
-/// The shared lock makes the close of the draw wait for this transaction.
+/// The shared lock makes the close of the draw wait for this transaction, but not the copying.
 const IS_OPEN: &str = "
-SELECT coalesce((SELECT state = 'open' FROM draw WHERE draw = $1 FOR SHARE), true)
+SELECT coalesce((SELECT state = 'open' FROM draw WHERE draw = $1 FOR KEY SHARE), true)
     AND clock_timestamp() < $2";
 
 const STORE: &str = "

@@ -30,7 +30,10 @@ ON CONFLICT DO NOTHING";
 const WAS_LOST: &str = "
 SELECT 1 FROM queue_generation
 WHERE concert_id = $1 AND shard = $2 AND generation = $3 AND lost_at IS NOT NULL
-    AND greatest(survived_seq, cursor_seq) < $4";
+    AND greatest(survived_seq, cursor_seq) < $4
+    AND NOT EXISTS (
+        SELECT FROM draw_entry WHERE concert_id = $1
+            AND entry = ($2::smallint::bigint << 52) + ($3::smallint::bigint << 40) + $4::bigint)";
 
 const RAISE_TAIL: &str = "
 UPDATE queue_generation SET tail_seq = greatest(tail_seq, $4)
@@ -63,12 +66,16 @@ pub async fn reclaim(
     let concert = concerts::load_these(db, &[concert_id]).await?.pop().ok_or(DbError::NoConcert)?;
     let draw = concert.draw.as_ref().map(|draw| &draw.settings);
     let closes_at_ms = draw.map_or(0, |draw| draw.entry_closes_at.ms());
+    let open_draw = draw.filter(|_| concert.awaits_draw()).map(|draw| draw.name.as_str());
+    let is_open = concert.draw.as_ref().is_some_and(|it| it.stored_state == Some(DrawState::Open));
+    if open_draw.is_some() && !(is_open && request.arrival_ms < closes_at_ms) {
+        return Ok(ReclaimResult::Unchanged);
+    }
+
     let mut client = db.client().await?;
     let tx = client.transaction().await?;
-    let open_draw = draw.filter(|_| concert.awaits_draw()).map(|draw| draw.name.as_str());
     if let Some(draw) = open_draw
-        && (request.arrival_ms >= closes_at_ms
-            || !draws::lock_in_state(&tx, draw, DrawState::Open).await?)
+        && !draws::lock_in_state(&tx, draw, DrawState::Open).await?
     {
         return Ok(ReclaimResult::Unchanged);
     }

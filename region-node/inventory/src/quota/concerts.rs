@@ -16,6 +16,7 @@ use store::db::DbError;
 use store::holder;
 
 use super::limits::{CONCERTS_TIME_MAX, QUEUES_PER_PAGE_MAX};
+use crate::draws;
 use crate::fencing::generations;
 use crate::fencing::services::RegionServices;
 
@@ -156,8 +157,11 @@ async fn apply_sale(
         let mut definition = order.definition.clone();
         definition.concert = Some(concert.clone());
         definition.weights = None;
-        concerts::define(&services.db, concert, &definition, shards, order.hash_key, operator)
-            .await?;
+        let (db, hash_key) = (&services.db, order.hash_key);
+        let row = concerts::define(db, concert, &definition, shards, hash_key, operator).await?;
+        if row.draw.is_none() {
+            draws::entries::move_to_waitlist(db, row.concert_id).await?;
+        }
     } else {
         let row = concerts::set_details(&services.db, concert, &order.definition, operator).await?;
         if row.definition.tiers.len() < order.definition.tiers.len() {

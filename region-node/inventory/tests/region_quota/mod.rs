@@ -5,6 +5,7 @@ mod arbiter;
 mod arbiter_sync;
 mod certificates;
 mod conformance;
+mod draws;
 mod new_concerts;
 mod outages;
 mod region;
