@@ -136,6 +136,11 @@ impl BenchRegion {
         Ok(name.to_owned())
     }
 
+    /// Creates a concert with any definition.
+    pub async fn define_concert(&self, name: &str, definition: serde_json::Value) -> Result<()> {
+        self.region.create_concert(name, definition).await
+    }
+
     /// Status of a concert according to the node.
     pub async fn concert_status(&self, concert: &str) -> Result<ConcertStatus> {
         self.region.concert_status(concert).await

@@ -11,6 +11,7 @@ pub mod console;
 pub mod crowd;
 mod crowd_servers;
 pub mod dns;
+pub mod draw;
 pub mod fleet;
 pub mod intake;
 pub mod memory;
@@ -74,6 +75,8 @@ pub enum BenchName {
     Crowd,
     /// Joins with 1, 2 and 4 nodes and Redis shards, each under the same processor quota
     Scale,
+    /// Time to seal a large draw and to serve its winners, compared with the time of its entries
+    Draw,
     /// All benches; `scale` only if this user may create cgroups
     All,
 }
@@ -94,11 +97,12 @@ pub struct BenchOptions {
     /// Connections of the load generator, each with one request in flight
     #[arg(long, default_value_t = 1024, value_parser = connections)]
     pub connections: usize,
-    /// Requests of `burst`, longest queue of `memory`; a round of `telemetry` has a quarter
+    /// Requests of `burst` and `draw`, longest queue of `memory`; a round of `telemetry` has a
+    /// quarter
     #[arg(long, default_value_t = 500_000,
         value_parser = clap::value_parser!(u64).range(10_000..=20_000_000))]
     pub requests: u64,
-    /// Tickets of `sale`, and of each round of `purchase` and `crowd`
+    /// Tickets of `sale`, and of each round of `purchase`, `crowd` and `draw`
     #[arg(long, default_value_t = 10_000,
         value_parser = clap::value_parser!(u64).range(200..=100_000))]
     pub tickets: u64,
@@ -148,6 +152,7 @@ pub async fn run(context: &CommandContext, options: BenchOptions) -> Result<()> 
         BenchName::Allocate,
         BenchName::Memory,
         BenchName::Burst,
+        BenchName::Draw,
         BenchName::Dns,
         BenchName::Quota,
         BenchName::Sale,
@@ -173,6 +178,7 @@ pub async fn run(context: &CommandContext, options: BenchOptions) -> Result<()> 
             BenchName::Purchase => purchase::run(&options).await,
             BenchName::Allocate => allocate::run(&options).await,
             BenchName::Memory => memory::run(&options).await,
+            BenchName::Draw => draw::run(&options).await,
             BenchName::Dns => dns::run(&options).await,
             BenchName::Quota => quota::run(&options).await,
             BenchName::Sale => sale::run(&options).await,
