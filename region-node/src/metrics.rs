@@ -218,7 +218,7 @@ pub(crate) fn sample_draw(state: &str, after_close_s: u64) -> DrawStatus {
         "round": 1_040, "paused": false, "entries": 7, "seals": [], "missing": [],
         "winners_waiting": 0, "region": "east", "as_of": closes_at.plus_ms(after_close_s * 1_000),
     });
-    serde_json::from_value(draw).unwrap()
+    serde_json::from_value(draw).expect("a valid status")
 }
 
 #[cfg(test)]
@@ -230,7 +230,7 @@ mod tests {
     fn only_the_part_that_a_draw_waits_for_is_overdue() {
         let overdue = |draw: DrawStatus| {
             let text = render_once(|| record_draw(&draw));
-            let lines = text.lines().filter(|it| it.starts_with("boxoffice_draw_overdue"));
+            let lines = text.lines().filter(|it| it.starts_with("boxoffice_draw_overdue_seconds"));
             let parts =
                 lines.filter(|it| !it.ends_with(" 0")).flat_map(|it| it.split_once("part="));
             parts.map(|(_, part)| part.to_owned()).collect::<String>()

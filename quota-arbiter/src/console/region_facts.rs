@@ -119,4 +119,3 @@ impl RegionFacts {
         self.is_silent && self.is_registered && self.state != RegionState::WrittenOff
     }
 }
-

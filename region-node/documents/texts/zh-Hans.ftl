@@ -554,7 +554,7 @@ to-concerts = 所有演出
 ## Saved cards, and mails about a draw
 
 card = 保存银行卡以参加抽签
-card-why = 保存银行卡后，您的登记才有效。您将在支付服务商的页面填写卡片信息，然后返回此页面。现在不会扣款。
+card-why = 保存银行卡后，您的报名才有效。您将在支付服务商的页面填写卡片信息，然后返回此页面。现在不会扣款。
 card-consent = 继续即表示您同意：如果中签，我们将从此卡扣款一次，最多 <b>{ $price }</b>。未中签则无需付款。售票结束后我们会删除此卡。
 card-button = 同意并保存银行卡
 card-saved = 银行卡已保存
@@ -580,6 +580,6 @@ mail-reserve-card = 我们不会从您保存的银行卡扣款。轮到您时，
 mail-lost = 很遗憾，您未中签
 mail-lost-why = 每个人都获得一个随机号码，号码小的先选。轮到您时已没有符合要求的票。
 mail-lost-card = 您没有被扣款。售票结束后我们会删除您保存的银行卡。
-mail-no-card = 您的登记未参加抽签
-mail-no-card-why = 参加抽签需要保存银行卡，而您在登记截止前没有保存。
-mail-check-draw = 查看您的登记，并验证抽签是否公平：
+mail-no-card = 您的报名未参加抽签
+mail-no-card-why = 参加抽签需要保存银行卡，而您在报名截止前没有保存。
+mail-check-draw = 查看您的报名，并验证抽签是否公平：

@@ -87,6 +87,10 @@ async fn ask_provider(test_region: &TestRegion, path: &str) -> Value {
     request.bearer_auth(read_secret(token).unwrap()).send().await.unwrap().json().await.unwrap()
 }
 
+async fn calls_above_limit(test_region: &TestRegion) -> u64 {
+    ask_provider(test_region, "/control/rate-limits").await["refused"].as_u64().unwrap()
+}
+
 /// The amounts that the provider has ever taken.
 async fn charged_amounts(test_region: &TestRegion) -> Vec<i64> {
     let page = ask_provider(test_region, "/control/payments").await;
@@ -134,6 +138,18 @@ async fn enter(test_region: &TestRegion, tier: &str, card: &str) -> Entrant {
     entrant
 }
 
+/// Lets two thirds of the holds pass while no charge succeeds.
+async fn assert_late_charges_keep_their_holds(test_region: &TestRegion) {
+    execute(test_region, "UPDATE reservation SET hold_expires_at = now() + interval '20 min'")
+        .await;
+    let kept = "SELECT count(*) FROM reservation WHERE hold_expires_at > now() + interval '30 min'";
+    wait_within(WAIT_MAX, "a hold begins again", async || {
+        repeat_charges(test_region).await;
+        query_number(test_region, kept).await > 0
+    })
+    .await;
+}
+
 /// Lets the node die at each step of a charge, and once more when half of the winners have paid.
 async fn crash_while_charging(test_region: &mut TestRegion, winners: usize) {
     for name in CRASHES {
@@ -168,6 +184,7 @@ async fn only_winners_are_charged_and_only_once_and_those_with_a_refused_card_ca
         assert_eq!(give_address(&entrant.buyer, &entrant.id, "ann@example.org").await, 204);
     }
     until_count(&test_region, SAVED, size + 4).await;
+    assert_eq!(calls_above_limit(&test_region).await, 0);
 
     let operations = vec![ApiOperation::Create];
     let failing = SandboxFaults { fail_after: 1.0, operations, ..SandboxFaults::default() };
@@ -185,6 +202,11 @@ async fn only_winners_are_charged_and_only_once_and_those_with_a_refused_card_ca
     let results = [("You have won 1 ticket", 3), ("You are a reserve", 1), ("not won", 2)];
     wait_within(WAIT_MAX, "the results are mailed", async || has_mails(results).await).await;
 
+    assert_late_charges_keep_their_holds(&test_region).await;
+
+    // After a `500` a call is repeated without a turn, so the count begins when the faults end.
+    test_region.nodes[0].kill();
+    let during_faults = calls_above_limit(&test_region).await;
     crash_while_charging(&mut test_region, size).await;
     let refused = winners.iter().enumerate().filter(|(number, _)| card(*number).is_some());
     let refused: Vec<&Entrant> = refused.map(|(_, entrant)| entrant).collect();
@@ -201,7 +223,7 @@ async fn only_winners_are_charged_and_only_once_and_those_with_a_refused_card_ca
     stream::iter(paying).buffer_unordered(64).count().await;
     until_count(&test_region, SOLD, size + 1).await;
     assert_eq!(charged_amounts(&test_region).await, vec![5_000; size + 1]);
-    assert_eq!(ask_provider(&test_region, "/control/rate-limits").await["refused"], 0);
+    assert_eq!(calls_above_limit(&test_region).await, during_faults);
     verify_books(&test_region).await;
 }
 
