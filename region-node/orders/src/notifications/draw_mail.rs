@@ -95,7 +95,7 @@ mod tests {
             每个人都获得一个随机号码，号码小的先选。轮到您时已没有符合要求的票。
             您没有被扣款。
 
-            查看您的登记，并验证抽签是否公平：
+            查看您的报名，并验证抽签是否公平：
             https://tickets.example/r/abc/draw
         "#]]
         .assert_eq(&write(DrawLost, &entry("zh-Hans", None)).unwrap());
