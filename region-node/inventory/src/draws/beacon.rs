@@ -20,7 +20,8 @@ use url::Url;
 #[serde(default, deny_unknown_fields)]
 pub struct BeaconConfig {
     /// Relays of the beacon, each up to `/public/ROUND`. They are called only for draws. Without
-    /// any, the value comes from other regions or from `cargo ops draw beacon`.
+    /// any, the value comes from other regions or from `cargo ops draw beacon`. Default: drand's
+    /// own relay.
     pub urls: Vec<Url>,
     /// The beacon's key in hexadecimal, the same in all regions. Without it, that of quicknet.
     pub public_key: Option<String>,
