@@ -276,6 +276,8 @@ async fn each_side_of_a_cut_draws_with_a_late_beacon_and_the_archive_keeps_both_
     let (entrants, wait_ms) = (crowd_size(60) as u64, 2_000);
     let entry = Duration::from_millis(10_000 + 3 * entrants);
     let draw = DrawCluster::start((entrants / 10).max(6), entry, wait_ms).await;
+    // A region that is cut off before its registration would not run the draw.
+    tests::wait_until_stocked(&draw.servers, "demo").await;
     draw.servers.cut_region(SOUTH);
     for at in [EAST, WEST] {
         draw.servers.cut_one_way(at, SOUTH);

@@ -17,15 +17,17 @@ SELECT count(*) FROM (
 }
 
 /// Draws whose entry has opened, and one of whose sales is not closed. Those with work come first;
-/// `$1` leaves out the others.
+/// `$1` leaves out the others. `OFFSET 0` keeps PostgreSQL from reading all open sales.
 const RUNNING: &str = "
 SELECT name FROM (
     SELECT c.name, coalesce(d.state <> 'done' OR d.mailed_to IS NOT NULL, true) AS has_work,
            d.changed_at
     FROM (
-        SELECT DISTINCT draw_name AS name FROM concert
-        WHERE draw_name IS NOT NULL AND closed_at IS NULL
-            AND (draw ->> 'entry_opens_at')::timestamptz <= now()
+        SELECT DISTINCT draw_name AS name FROM (
+            SELECT draw_name, draw, closed_at FROM concert WHERE draw_name IS NOT NULL
+            ORDER BY draw_name OFFSET 0
+        ) with_draw
+        WHERE closed_at IS NULL AND (draw ->> 'entry_opens_at')::timestamptz <= now()
     ) c LEFT JOIN draw d ON d.draw = c.name
 ) found WHERE has_work OR NOT $1 ORDER BY has_work DESC, changed_at DESC LIMIT $2";
 
