@@ -432,6 +432,7 @@ mod tests {
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/copyright
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/databases.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/doctor.md
+            -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/draws.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/drills.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/edges.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/failover.md
@@ -451,6 +452,7 @@ mod tests {
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/sale-day.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/settings.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/settlement.md
+            -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/sign-in.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/sizing.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/upgrades.md
         "#]]

@@ -146,6 +146,7 @@ fn wipe(home: &ClusterHome) -> Result<()> {
     for folder in edges.chain(arbiters).chain(others) {
         remove_folder(&home.subfolder(&folder))?;
     }
+    remove_file(&home.beacon_public_key())?;
     remove_file(&home.subfolder("lock"))?;
     if let Err(error) = std::fs::remove_dir(home.path()) {
         output::note(format_args!("{} was not removed: {error}", home.path().display()));
