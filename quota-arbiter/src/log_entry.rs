@@ -24,7 +24,7 @@ use crate::limits::{COMMANDS_PER_ENTRY_MAX, ENTRY_SIZE_MAX_BYTES};
 use crate::store::DiskId;
 
 /// The latest version that this program writes and reads.
-pub const VERSION: u32 = 4;
+pub const VERSION: u32 = 5;
 
 /// Something that older servers cannot read. The leader refuses it until all show their support.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -35,12 +35,16 @@ pub enum LogFeature {
     Gate,
     /// A command about a channel.
     Channel,
+    /// A definition with a description, price categories, codes or another field of format 5.
+    Catalogue,
 }
 
 impl LogFeature {
     /// The feature that a format of definitions has added.
     pub fn of_format(format: u32) -> Option<Self> {
-        [Self::Gate, Self::Draw].into_iter().find(|feature| format >= feature.version())
+        [Self::Catalogue, Self::Gate, Self::Draw]
+            .into_iter()
+            .find(|feature| format >= feature.version())
     }
 
     /// The first version of entries and snapshots, and the first format of definitions, with it.
@@ -48,6 +52,7 @@ impl LogFeature {
         match self {
             Self::Draw => 3,
             Self::Gate | Self::Channel => 4,
+            Self::Catalogue => 5,
         }
     }
 
@@ -62,6 +67,7 @@ impl LogFeature {
             Self::Draw => "draw",
             Self::Gate => "gate",
             Self::Channel => "channel",
+            Self::Catalogue => "catalogue field",
         }
     }
 }

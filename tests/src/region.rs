@@ -41,35 +41,15 @@ pub async fn connect(address: &DatabaseAddress) -> Db {
 
 /// A concert with the given numbers of tickets in tiers A, B and C, at 10 euros each.
 pub fn definition(totals: &[u64], shards: u16) -> ConcertDefinition {
-    let tier = |(index, &total): (usize, &u64)| TierDefinition {
-        tier: TierName::new(["A", "B", "C"][index]).unwrap(),
-        title: String::new(),
-        price: Money { amount: 1000, currency: Currency::new("EUR").unwrap() },
-        total,
+    let price = Money { amount: 1000, currency: Currency::new("EUR").unwrap() };
+    let tier = |(index, &total): (usize, &u64)| {
+        TierDefinition::new(TierName::new(["A", "B", "C"][index]).unwrap(), price, total)
     };
+    let tiers = totals.iter().enumerate().map(tier).collect();
     ConcertDefinition {
-        concert: None,
-        title: "A concert".into(),
         venue: "A hall".into(),
-        starts_at: None,
-        ends_at: None,
-        doors_open_at: None,
-        time_zone: None,
-        sale_opens_at: Timestamp::from_ms(1_000),
-        sale_closes_at: None,
-        hold_ms: 600_000,
-        max_per_order: 4,
-        max_per_person: 4,
-        max_per_identity: None,
-        guests: true,
-        challenge: false,
-        refundable: false,
-        waitlist_factor: None,
         shards: Some(shards),
-        tiers: totals.iter().enumerate().map(tier).collect(),
-        draw: None,
-        gate: None,
-        weights: None,
+        ..ConcertDefinition::new("A concert".into(), Timestamp::from_ms(1_000), tiers)
     }
 }
 

@@ -149,6 +149,12 @@ name!(
     |b| b.is_ascii_lowercase() || b.is_ascii_digit() || b == b'-'
 );
 name!(
+    /// A price category's name: `[A-Za-z0-9][A-Za-z0-9_-]{0,15}`.
+    CategoryName, "a price category", "[A-Za-z0-9][A-Za-z0-9_-]{0,15}", 16,
+    |b| b.is_ascii_alphanumeric(),
+    |b| b.is_ascii_alphanumeric() || b == b'-' || b == b'_'
+);
+name!(
     /// A tier's name: `[A-Za-z0-9][A-Za-z0-9_-]{0,15}`.
     TierName, "a tier", "[A-Za-z0-9][A-Za-z0-9_-]{0,15}", 16,
     |b| b.is_ascii_alphanumeric(),

@@ -1,4 +1,4 @@
-//! The leader's check that all servers can read an entry with a draw, a gate or a channel.
+//! The leader's check that all servers can read an entry with a [`LogFeature`].
 //!
 //! An older arbiter would stop at the entry. An older node would understand no answer to its
 //! heartbeats any more, once one has a definition of a later format.
@@ -67,6 +67,7 @@ fn is_in_use(state: &ReplicatedState, feature: LogFeature) -> bool {
     match feature {
         LogFeature::Draw => state.has_draws(),
         LogFeature::Gate => state.concerts(..).any(|order| order.definition.gate.is_some()),
+        LogFeature::Catalogue => state.concerts(..).any(|order| order.definition.uses_catalogue()),
         LogFeature::Channel => !state.channels().is_empty(),
     }
 }

@@ -21,9 +21,19 @@ pub const LOW_VALUE_CURRENCIES: [&str; 24] = [
     "AMD", "AOA", "ARS", "CDF", "COP", "CRC", "GYD", "HUF", "IDR", "KHR", "KZT", "LAK", "LBP",
     "LKR", "MGA", "MMK", "MNT", "MWK", "NGN", "PKR", "SOS", "TZS", "UZS", "VND",
 ];
-/// Title, venue and the titles of all tiers together, in bytes: a page of concerts has to fit into
-/// an answer of the arbiters.
+/// All texts, price categories and codes of a concert together, in bytes: a page of concerts has
+/// to fit into an answer of the arbiters.
 pub const CONCERT_TEXTS_MAX_BYTES: usize = 16_000;
+/// Description of a concert, in bytes: every region and every arbiter keeps it in memory.
+pub const DESCRIPTION_MAX_BYTES: usize = 2_000;
+/// Price categories of a tier: a buyer chooses among them on a phone, while the hold runs out.
+pub const CATEGORIES_PER_TIER_MAX: usize = 10;
+/// Codes of a concert: a join compares its code with each.
+pub const CODES_PER_CONCERT_MAX: usize = 50;
+/// Letters and digits of the shortest code: fewer are guessed in spite of the limit on guesses.
+pub const CODE_MIN_CHARS: usize = 4;
+/// Characters of the longest code: people type it.
+pub const CODE_MAX_CHARS: usize = 32;
 /// Logical queue shards of a concert; the entry number has room for 2,048.
 pub const SHARDS_MAX: u16 = 1_024;
 /// Shortest hold: below this nobody can pay in time.

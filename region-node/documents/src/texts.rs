@@ -1,6 +1,6 @@
 //! Texts of the pages in all languages, and numbers, money and times in the form of a language.
 //!
-//! Each language has one Fluent file in `texts/`, and a second one with the texts that differ at a
+//! Each language has its Fluent files in `texts/`, one of them with the texts that differ at a
 //! gate. Texts may contain HTML. Values are escaped.
 
 use fluent_bundle::concurrent::FluentBundle;
@@ -13,9 +13,22 @@ use std::collections::{BTreeSet, HashMap};
 use std::fmt;
 use std::sync::LazyLock;
 
-/// One file per language. The first one is for visitors whose languages we do not have.
-const LANGUAGE_FILES: [&str; 2] =
-    [include_str!("../texts/en.ftl"), include_str!("../texts/zh-Hans.ftl")];
+/// The main file of a language and those of its features, as one text.
+macro_rules! language {
+    ($tag:literal) => {
+        concat!(
+            include_str!(concat!("../texts/", $tag, ".ftl")),
+            include_str!(concat!("../texts/", $tag, "-seller.ftl")),
+            include_str!(concat!("../texts/", $tag, "-prices.ftl")),
+            include_str!(concat!("../texts/", $tag, "-invoices.ftl")),
+            include_str!(concat!("../texts/", $tag, "-codes.ftl")),
+            include_str!(concat!("../texts/", $tag, "-transfers.ftl")),
+        )
+    };
+}
+
+/// The texts of each language. The first is for visitors whose languages we do not have.
+const LANGUAGE_FILES: [&str; 2] = [language!("en"), language!("zh-Hans")];
 /// The files for gates, in the same order.
 const GATE_FILES: [&str; LANGUAGE_FILES.len()] =
     [include_str!("../texts/en-gate.ftl"), include_str!("../texts/zh-Hans-gate.ftl")];

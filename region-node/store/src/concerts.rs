@@ -20,7 +20,7 @@ pub use sale_changes::{cancel, close, reopen, set_details, set_notice, set_sale_
 
 use crate::db::{Db, DbError, ReadColumns as _, to_i64, to_u64};
 use common::http::Refusal;
-use concert_columns::{DETAIL_COLUMNS, FIXED_COLUMNS, SALE_COLUMNS, of_table};
+use concert_columns::{DETAIL_COLUMNS, FIXED_COLUMNS, SALE_COLUMNS, TIER_COLUMNS, of_table};
 use concert_lock::FencingSource;
 use draws::ConcertDraw;
 use queue::ConcertQueue;
@@ -130,9 +130,13 @@ SELECT c.concert_id, c.concert, c.title, c.venue, c.time_zone, c.revised_at,
        c.hold_ms, c.max_per_order, c.max_per_person, c.max_per_identity, c.guests, c.challenge,
        c.waitlist_factor, c.shards, c.version, c.sale_paused, l.commit_seq,
        c.notice, c.refundable, c.hash_key, c.draw, c.draw_totals, c.gate,
+       c.address, c.description, c.picture_url, c.codes, to_jsonb(c.vat_rate) AS vat_rate,
+       c.transferable, c.refundable_if_wanted,
+       (extract(epoch FROM c.public_opens_at) * 1000)::bigint AS public_opens_at,
+       (extract(epoch FROM c.refundable_until) * 1000)::bigint AS refundable_until,
        CASE WHEN c.draw_name IS NOT NULL
            THEN (SELECT state FROM draw d WHERE d.draw = c.draw_name) END AS draw_state,
-       t.names, t.titles, t.amounts, t.currencies, t.totals, ",
+       t.names, t.titles, t.amounts, t.currencies, t.totals, t.fees, t.prices, t.hidden, ",
     concert_lock::halt_reason!(),
     " AS halt_reason
 FROM concert c JOIN concert_lock l USING (concert_id)
@@ -140,6 +144,9 @@ JOIN LATERAL (
     SELECT array_agg(t.name ORDER BY t.tier) AS names, array_agg(t.title ORDER BY t.tier) AS titles,
            array_agg(t.price_amount ORDER BY t.tier) AS amounts,
            array_agg(t.price_currency ORDER BY t.tier) AS currencies,
+           array_agg(t.fee ORDER BY t.tier) AS fees,
+           array_agg(coalesce(t.prices, '[]') ORDER BY t.tier) AS prices,
+           array_agg(t.hidden IS TRUE ORDER BY t.tier) AS hidden,
            array_agg(coalesce(c.gate_capacity, q.granted - q.returned) ORDER BY t.tier) AS totals
     FROM tier t JOIN quota q USING (concert_id, tier) WHERE t.concert_id = c.concert_id
 ) t ON true"
@@ -172,17 +179,23 @@ pub async fn load(db: &Db, concert: &ConcertName) -> Result<Option<ConcertRow>, 
 
 pub(crate) fn concert_row(row: &Row) -> Result<ConcertRow, DbError> {
     let at = |column: &str| row.number_or_null(column).map(Timestamp::from_ms);
+    let text = |column: &str| row.get::<_, Option<String>>(column).unwrap_or_default();
+    let flag = |column: &str| row.get::<_, Option<bool>>(column).unwrap_or_default();
     let concert = ConcertName::new(row.get("concert")).map_err(corrupt)?;
     let shards = row.small("shards");
     let definition = ConcertDefinition {
         concert: Some(concert.clone()),
         title: row.get("title"),
         venue: row.get("venue"),
+        address: text("address"),
+        description: text("description"),
+        picture_url: row.get("picture_url"),
         starts_at: at("starts_at"),
         ends_at: at("ends_at"),
         doors_open_at: at("doors_open_at"),
         time_zone: row.get::<_, Option<_>>("time_zone").map(VenueZone::from_stored),
         sale_opens_at: Timestamp::from_ms(row.number("sale_opens_at")),
+        public_opens_at: at("public_opens_at"),
         sale_closes_at: at("sale_closes_at"),
         hold_ms: row.number("hold_ms"),
         max_per_order: row.small("max_per_order"),
@@ -191,10 +204,15 @@ pub(crate) fn concert_row(row: &Row) -> Result<ConcertRow, DbError> {
         guests: row.get("guests"),
         challenge: row.get("challenge"),
         refundable: row.get("refundable"),
+        refundable_until: at("refundable_until"),
+        refundable_if_wanted: flag("refundable_if_wanted"),
+        transferable: flag("transferable"),
+        vat_rate: read_json(row, "vat_rate")?,
         waitlist_factor: row.get("waitlist_factor"),
         shards: Some(shards),
         draw: read_json(row, "draw")?,
         gate: read_json(row, "gate")?,
+        codes: read_json(row, "codes")?.unwrap_or_default(),
         tiers: tier_definitions(row)?,
         weights: None,
     };
@@ -220,14 +238,19 @@ fn tier_definitions(row: &Row) -> Result<Vec<TierDefinition>, DbError> {
     let (names, titles): (Vec<&str>, Vec<String>) = (row.get("names"), row.get("titles"));
     let (amounts, currencies): (Vec<i64>, Vec<&str>) = (row.get("amounts"), row.get("currencies"));
     let totals: Vec<i64> = row.get("totals");
+    let (fees, hidden): (Vec<Option<i64>>, Vec<bool>) = (row.get("fees"), row.get("hidden"));
+    let prices: Vec<serde_json::Value> = row.get("prices");
     let mut tiers = Vec::with_capacity(names.len());
-    for (index, title) in titles.into_iter().enumerate() {
+    for (index, (title, prices)) in titles.into_iter().zip(prices).enumerate() {
         let currency = Currency::new(currencies[index]).map_err(corrupt)?;
         tiers.push(TierDefinition {
             tier: TierName::new(names[index]).map_err(corrupt)?,
             title,
             price: Money { amount: amounts[index], currency },
             total: to_u64(totals[index]),
+            fee: fees[index],
+            prices: serde_json::from_value(prices).map_err(corrupt)?,
+            hidden: hidden[index],
         });
     }
     Ok(tiers)
@@ -411,24 +434,15 @@ async fn upsert_tier(
     number: i16,
     tier: &TierDefinition,
 ) -> Result<bool, PutConcertError> {
-    let changed = tx
-        .execute(
-            "INSERT INTO tier AS t (concert_id, tier, name, title, price_amount, price_currency)
-             VALUES ($1, $2, $3, $4, $5, $6)
-             ON CONFLICT (concert_id, tier) DO UPDATE SET title = excluded.title,
-                 price_amount = excluded.price_amount, price_currency = excluded.price_currency
-             WHERE (t.title, t.price_amount, t.price_currency)
-                 IS DISTINCT FROM (excluded.title, excluded.price_amount, excluded.price_currency)",
-            &[
-                &concert_id,
-                &number,
-                &tier.tier.as_str(),
-                &tier.title(),
-                &tier.price.amount,
-                &tier.price.currency.as_str(),
-            ],
-        )
-        .await?;
+    let (old, new) = (of_table("t", TIER_COLUMNS), of_table("excluded", TIER_COLUMNS));
+    let upsert = format!(
+        "INSERT INTO tier AS t (concert_id, tier, name, {TIER_COLUMNS})
+         SELECT $1, tier, name, {TIER_COLUMNS} FROM jsonb_populate_record(NULL::tier, $2)
+         ON CONFLICT (concert_id, tier) DO UPDATE SET ({TIER_COLUMNS}) = ({new})
+         WHERE ({old}) IS DISTINCT FROM ({new})"
+    );
+    let values = concert_columns::tier_values(number, tier);
+    let changed = tx.execute(&upsert, &[&concert_id, &values]).await?;
     let insert = "INSERT INTO quota (concert_id, tier) VALUES ($1, $2) ON CONFLICT DO NOTHING";
     tx.execute(insert, &[&concert_id, &number]).await?;
     Ok(changed > 0)

@@ -31,6 +31,7 @@ const MIGRATIONS: &[(&str, &str)] = &[
         "V14__running_draws_compatible",
         include_str!("../../../migrations/V14__running_draws_compatible.sql"),
     ),
+    ("V15__catalogue", include_str!("../../../migrations/V15__catalogue.sql")),
 ];
 
 /// End of the name of a migration after which the programs from before it may still start.

@@ -280,16 +280,10 @@ async fn change_sale_with(
 }
 
 fn definition_of(create: &CreateArgs) -> Result<ConcertDefinition> {
+    let title =
+        create.title.clone().map_or_else(|| create.selection.name.to_string(), String::from);
     let mut definition = ConcertDefinition {
-        concert: None,
-        title: create.title.clone().map_or_else(|| create.selection.name.to_string(), String::from),
         venue: create.venue.clone().into(),
-        starts_at: None,
-        ends_at: None,
-        doors_open_at: None,
-        time_zone: None,
-        sale_opens_at: crate::clock::now(),
-        sale_closes_at: None,
         hold_ms: create.hold_ms,
         max_per_order: create.max_per_order,
         max_per_person: create.max_per_person,
@@ -299,10 +293,7 @@ fn definition_of(create: &CreateArgs) -> Result<ConcertDefinition> {
         refundable: create.refundable,
         waitlist_factor: create.waitlist_factor,
         shards: create.shards,
-        tiers: create.tiers.clone(),
-        draw: None,
-        gate: None,
-        weights: None,
+        ..ConcertDefinition::new(title, crate::clock::now(), create.tiers.clone())
     };
 
     let CreateArgs { starts, ends, doors_open, closes, .. } = *create;

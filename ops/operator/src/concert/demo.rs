@@ -171,36 +171,16 @@ impl DemoConcert {
         let mut tiers = Vec::new();
         for (name, title, total, amount) in self.tiers {
             let price = Money { amount, currency: Currency::new(self.currency)? };
-            tiers.push(TierDefinition {
-                tier: TierName::new(name)?,
-                title: title.to_owned(),
-                price,
-                total,
-            });
+            let tier = TierDefinition::new(TierName::new(name)?, price, total);
+            tiers.push(TierDefinition { title: title.to_owned(), ..tier });
         }
         Ok(ConcertDefinition {
-            concert: None,
-            title: self.title.to_owned(),
             venue: self.venue.to_owned(),
             starts_at: Some(start),
-            ends_at: None,
             doors_open_at: Some(Timestamp::from_ms(start.ms() - 60 * MINUTE_MS)),
             time_zone: Some(zone),
-            sale_opens_at: now,
-            sale_closes_at: None,
-            hold_ms: 10 * MINUTE_MS,
-            max_per_order: 4,
-            max_per_person: 4,
-            max_per_identity: None,
-            guests: true,
-            challenge: false,
             refundable: true,
-            waitlist_factor: None,
-            shards: None,
-            tiers,
-            draw: None,
-            gate: None,
-            weights: None,
+            ..ConcertDefinition::new(self.title.to_owned(), now, tiers)
         })
     }
 }

@@ -41,7 +41,7 @@ impl GateFlags {
         if let Some(total) = self.capacity {
             let price = Money { amount: 0, currency: Currency::new("EUR")? };
             let tier = TierName::new(VISIT_TIER)?;
-            definition.tiers = vec![TierDefinition { tier, title: String::new(), price, total }];
+            definition.tiers = vec![TierDefinition::new(tier, price, total)];
         }
         check(definition)
     }

@@ -13,7 +13,7 @@ pub(super) fn parse_tier(text: &str) -> Result<TierDefinition> {
     let (total, price) = rest.split_once('@').ok_or_else(shape)?;
     let total = total.trim().parse().map_err(|_| shape())?;
     let price = Money::parse_tier_price(price)?;
-    Ok(TierDefinition { tier: TierName::new(name.trim())?, title: String::new(), price, total })
+    Ok(TierDefinition::new(TierName::new(name.trim())?, price, total))
 }
 
 /// Parses a duration such as `10m` into milliseconds.

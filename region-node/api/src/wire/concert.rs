@@ -1,6 +1,6 @@
 //! `GET /v1/concerts` and `GET /v1/concerts/{concert}`.
 
-use super::{DrawSettings, DrawState, GateDefinition};
+use super::{DrawSettings, DrawState, GateDefinition, PriceCategory, VatRate};
 use crate::VenueZone;
 use crate::names::{ConcertName, RegionName, TierName};
 use crate::units::{Money, Timestamp};
@@ -26,6 +26,15 @@ pub struct Concert {
     pub title: String,
     /// Venue.
     pub venue: String,
+    /// Address of the venue, on one line.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub address: String,
+    /// Plain text of up to 2,000 bytes. An empty line begins a paragraph.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub description: String,
+    /// Address of a picture. Pages show it if its host is in `seller.picture_hosts`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub picture_url: Option<String>,
     /// When the concert starts; null if not defined.
     pub starts_at: Option<Timestamp>,
     /// When the concert ends, if that is defined; after `starts_at`.
@@ -39,6 +48,9 @@ pub struct Concert {
     pub time_zone: Option<VenueZone>,
     /// When the sale opens.
     pub sale_opens_at: Timestamp,
+    /// End of the presale: before it, a join needs a code.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub public_opens_at: Option<Timestamp>,
     /// When the sale closes; null if only an operator closes it.
     pub sale_closes_at: Option<Timestamp>,
     /// State of the sale.
@@ -50,9 +62,21 @@ pub struct Concert {
     /// The seller's message to everybody who waits; null if there is none.
     #[serde(default)]
     pub notice: Option<String>,
-    /// Whether buyers may return unused tickets until `starts_at`.
+    /// Whether buyers may return unused tickets.
     #[serde(default)]
     pub refundable: bool,
+    /// End of the returns; by default `starts_at`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub refundable_until: Option<Timestamp>,
+    /// Whether a return is possible only while a buyer in the region waits for that tier.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub refundable_if_wanted: bool,
+    /// Whether buyers may give unused tickets to other people.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub transferable: bool,
+    /// Rate of the tax that all prices include, in percent. With a rate, orders get invoices.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub vat_rate: Option<VatRate>,
     /// How long tickets are held for a buyer who has not paid.
     pub hold_ms: u64,
     /// Most tickets in one order.
@@ -108,6 +132,15 @@ pub struct ConcertTier {
     pub title: String,
     /// Price of one ticket.
     pub price: Money,
+    /// The part of `price` that is a fee, in minor units.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub fee: Option<i64>,
+    /// Other prices, from which buyers choose while they hold tickets.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub prices: Vec<PriceCategory>,
+    /// Whether it needs a code. Only buyers who sent that code see such a tier.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub hidden: bool,
     /// How many tickets are left.
     pub availability: TierAvailability,
 }

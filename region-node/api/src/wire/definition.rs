@@ -4,7 +4,7 @@
 //! The position of a tier is its number in ids and databases, so tiers are never removed or
 //! reordered. The number of queue shards never changes either.
 
-use super::{DrawDefinition, GateDefinition};
+use super::{AccessCode, DrawDefinition, GateDefinition, PriceCategory, VatRate};
 use crate::body::{Checked, InvalidField, object, objects};
 use crate::limits;
 use crate::names::{ConcertName, RegionName, TierName};
@@ -26,6 +26,15 @@ pub struct ConcertDefinition {
     /// Venue.
     #[serde(default)]
     pub venue: String,
+    /// Address of the venue, on one line.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub address: String,
+    /// Plain text of up to 2,000 bytes. An empty line begins a paragraph.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub description: String,
+    /// Address of a picture. Pages show it if its host is in `seller.picture_hosts`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub picture_url: Option<String>,
     /// When the concert starts.
     #[serde(default)]
     pub starts_at: Option<Timestamp>,
@@ -40,6 +49,9 @@ pub struct ConcertDefinition {
     pub time_zone: Option<VenueZone>,
     /// When the sale opens.
     pub sale_opens_at: Timestamp,
+    /// End of the presale: before it, a join needs a code.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub public_opens_at: Option<Timestamp>,
     /// When the sale closes; by default at `starts_at`. Without both, only an operator closes it.
     #[serde(default)]
     pub sale_closes_at: Option<Timestamp>,
@@ -65,9 +77,21 @@ pub struct ConcertDefinition {
     /// Whether a session needs a solved challenge to join; by default it needs none.
     #[serde(default)]
     pub challenge: bool,
-    /// Whether buyers may return unused tickets until `starts_at`; by default they may not.
+    /// Whether buyers may return unused tickets; by default they may not.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub refundable: bool,
+    /// End of the returns; by default `starts_at`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub refundable_until: Option<Timestamp>,
+    /// Whether a return is possible only while a buyer in the region waits for that tier.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub refundable_if_wanted: bool,
+    /// Whether buyers may give unused tickets to other people.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub transferable: bool,
+    /// Rate of the tax that all prices include, in percent. With a rate, orders get invoices.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub vat_rate: Option<VatRate>,
     /// Length of the waitlist as a multiple of the unsold tickets, at least 1. Without it, the
     /// waitlist has no bound.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -83,6 +107,9 @@ pub struct ConcertDefinition {
     /// With a gate, the concert sells nothing, and admits visitors to another shop.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub gate: Option<GateDefinition>,
+    /// Up to 50 codes for the presale, hidden tiers and discounts.
+    #[serde(default, deserialize_with = "objects", skip_serializing_if = "Vec::is_empty")]
+    pub codes: Vec<AccessCode>,
     /// 1 to 64 tiers.
     #[serde(deserialize_with = "objects")]
     #[schema(min_items = 1, max_items = 64)]
@@ -109,9 +136,31 @@ pub struct TierDefinition {
     /// them all.
     #[schema(maximum = 10000000)]
     pub total: u64,
+    /// The part of `price` that is a fee, in minor units.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub fee: Option<i64>,
+    /// Up to 10 other prices, from which buyers choose while they hold tickets.
+    #[serde(default, deserialize_with = "objects", skip_serializing_if = "Vec::is_empty")]
+    pub prices: Vec<PriceCategory>,
+    /// Whether only the box office, and buyers with a code that names it, get this tier.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub hidden: bool,
 }
 
 impl TierDefinition {
+    /// A tier with one price and without a title.
+    pub fn new(tier: TierName, price: Money, total: u64) -> Self {
+        Self {
+            tier,
+            title: String::new(),
+            price,
+            total,
+            fee: None,
+            prices: Vec::new(),
+            hidden: false,
+        }
+    }
+
     /// The title, or the name if there is none.
     pub fn title(&self) -> &str {
         if self.title.is_empty() { self.tier.as_str() } else { &self.title }
@@ -155,24 +204,65 @@ impl Checked for ConcertDefinition {
         self.check_tiers()?;
         self.check_gate()?;
         self.check_draw()?;
+        self.check_catalogue()?;
         self.check_size_of_texts()?;
         self.check_weights()
     }
 }
 
 impl ConcertDefinition {
+    /// A concert in which everything else has its default.
+    pub fn new(title: String, sale_opens_at: Timestamp, tiers: Vec<TierDefinition>) -> Self {
+        Self {
+            concert: None,
+            title,
+            venue: String::new(),
+            address: String::new(),
+            description: String::new(),
+            picture_url: None,
+            starts_at: None,
+            ends_at: None,
+            doors_open_at: None,
+            time_zone: None,
+            sale_opens_at,
+            public_opens_at: None,
+            sale_closes_at: None,
+            hold_ms: default_hold_ms(),
+            max_per_order: default_max_per_order(),
+            max_per_person: default_max_per_order(),
+            max_per_identity: None,
+            guests: default_guests(),
+            challenge: false,
+            refundable: false,
+            refundable_until: None,
+            refundable_if_wanted: false,
+            transferable: false,
+            vat_rate: None,
+            waitlist_factor: None,
+            shards: None,
+            draw: None,
+            gate: None,
+            codes: Vec::new(),
+            tiers,
+            weights: None,
+        }
+    }
+
     /// When the sale closes by itself.
     pub fn sale_ends_at(&self) -> Option<Timestamp> {
         self.sale_closes_at.or(self.starts_at)
     }
 
     /// The latest format that this program reads.
-    pub const FORMAT_VERSION: u32 = 4;
+    pub const FORMAT_VERSION: u32 = 5;
 
     /// The earliest format that holds this definition. Format 1 has no zone, end or opening of the
     /// doors, texts of at most 200 bytes, and prices of at most [`limits::PRICE_MINOR_MAX`].
-    /// Format 2 has no draw, and format 3 no gate.
+    /// Format 2 has no draw, format 3 no gate, and format 4 nothing of [`Self::uses_catalogue`].
     pub fn format_version(&self) -> u32 {
+        if self.uses_catalogue() {
+            return 5;
+        }
         if self.gate.is_some() {
             return 4;
         }
@@ -220,8 +310,14 @@ impl ConcertDefinition {
     fn check_size_of_texts(&self) -> Result<(), InvalidField> {
         let most = limits::CONCERT_TEXTS_MAX_BYTES;
         let of_tiers: usize = self.tiers.iter().map(|tier| tier.title.len()).sum();
-        if self.title.len() + self.venue.len() + of_tiers > most {
+        let titles = self.title.len() + self.venue.len() + of_tiers;
+        if titles > most {
             let message = format!("all titles and the venue together are above {most} bytes");
+            return Err(InvalidField::new("tiers", message));
+        }
+        if titles + self.catalogue_size_bytes() > most {
+            let message =
+                format!("all texts, price categories and codes together are above {most} bytes");
             return Err(InvalidField::new("tiers", message));
         }
         Ok(())
@@ -239,11 +335,8 @@ impl ConcertDefinition {
                 return Err(InvalidField::new(field("tier"), message));
             }
             check_line(&field("title"), &tier.title)?;
-            let highest = super::prices::highest_price(tier.price.currency);
-            if !(0..=highest.amount).contains(&tier.price.amount) {
-                let message = format!("must be 0 to {} minor units ({highest})", highest.amount);
-                return Err(InvalidField::new(field("price.amount"), message));
-            }
+            super::prices::check_amount(&field("price.amount"), tier.price)?;
+            tier.check_categories(field)?;
             check_range(&field("total"), tier.total, 0, limits::TIER_TOTAL_MAX)?;
         }
         Ok(())
@@ -311,7 +404,7 @@ impl ConcertDefinition {
 }
 
 /// Refuses a text that does not fit on one line of a page.
-fn check_line(field: &str, text: &str) -> Result<(), InvalidField> {
+pub(super) fn check_line(field: &str, text: &str) -> Result<(), InvalidField> {
     TitleText::check(text).map_err(|error| InvalidField::new(field, error.to_string()))
 }
 

@@ -49,11 +49,7 @@ impl GateDefinition {
 
     fn check(&self) -> Result<(), InvalidField> {
         let most = limits::SHOP_URL_MAX_BYTES;
-        let is_one_word = !self.shop_url.contains(|c: char| c.is_whitespace() || c.is_control());
-        let is_valid = self.shop_url.len() <= most
-            && is_one_word
-            && Url::parse(&self.shop_url).is_ok_and(|url| is_plain_address(&url));
-        if !is_valid {
+        if !is_web_address(&self.shop_url) {
             let message = format!(
                 "must be an address like https://shop.example/, without user or password, of at \
                  most {most} bytes"
@@ -63,6 +59,14 @@ impl GateDefinition {
         let most = limits::ADMIT_PER_MIN_MAX.into();
         check_range("gate.admit_per_min", self.admit_per_min.into(), 1, most)
     }
+}
+
+/// Whether a text is the address of a page or a picture, without user or password.
+pub(super) fn is_web_address(text: &str) -> bool {
+    let is_one_word = !text.contains(|c: char| c.is_whitespace() || c.is_control());
+    text.len() <= limits::SHOP_URL_MAX_BYTES
+        && is_one_word
+        && Url::parse(text).is_ok_and(|url| is_plain_address(&url))
 }
 
 fn is_plain_address(url: &Url) -> bool {

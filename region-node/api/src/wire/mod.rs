@@ -2,8 +2,10 @@
 //!
 //! Defines their fields and the bounds of each. Requests with unknown fields are refused.
 
+mod access_code;
 pub mod admin;
 pub mod buyer_tickets;
+mod catalogue;
 pub mod concert;
 pub mod contact;
 pub mod definition;
@@ -15,6 +17,7 @@ pub mod ledger;
 pub mod order_history;
 pub mod payment;
 pub mod people;
+mod price_category;
 mod prices;
 pub mod refund;
 pub mod reservation;
@@ -26,8 +29,10 @@ pub mod ticket;
 pub mod ticket_changes;
 pub mod ticket_copies;
 pub mod undo_check;
+mod vat_rate;
 pub mod webhook_message;
 
+pub use access_code::AccessCode;
 pub use admin::{
     AcceptBooksRequest, ArbiterContactStatus, ConcertStatus, HealthAnswer, IntakeStatus,
     NodeStatus, PoolStatus, QueueDemand, QuotaCounters, ReadinessAnswer, ShardStatus, TicketSums,
@@ -51,6 +56,7 @@ pub use gate::GateDefinition;
 pub use ledger::{LedgerCursor, LedgerPage, LedgerRows, LedgerState, LedgerTable};
 pub use order_history::{GrantSource, OrderHistory, OrderStep};
 pub use payment::{PaymentAnswer, PaymentRequest, ProviderName};
+pub use price_category::{CategoryName, FULL_PRICE, OrderLine, PriceCategory};
 pub use prices::price_per_ticket;
 pub use refund::{
     CancellationAccount, RefundOrderAnswer, RefundOrderRequest, RefundRequest, RefundTotals,
@@ -69,6 +75,7 @@ pub use ticket::{
 pub use ticket_changes::{
     CopyPosition, SoldTicket, TicketChangesAnswer, TicketChangesRequest, TicketUse,
 };
+pub use vat_rate::{VatRate, VatRateError};
 pub use webhook_message::{
     WebhookMessage, WebhookMessageList, WebhookMessageState, WebhookReplayAnswer,
     WebhookReplayRequest,

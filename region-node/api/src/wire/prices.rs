@@ -1,7 +1,7 @@
 //! Rules for prices. Those of the payment provider are not part of a definition's `check`, which
 //! also runs for stored concerts and for the arbiters' log.
 
-use super::ConcertDefinition;
+use super::{ConcertDefinition, TierDefinition};
 use crate::body::InvalidField;
 use crate::limits::{LOW_VALUE_CURRENCIES, LOW_VALUE_PRICE_MINOR_MAX, PRICE_MINOR_MAX};
 use crate::provider_amounts::{Unchargeable, check_chargeable};
@@ -13,21 +13,36 @@ pub fn price_per_ticket(order_amount: i64, quantity: impl Into<i64>) -> i64 {
 }
 
 /// The highest price of a ticket.
-pub(super) fn highest_price(currency: Currency) -> Money {
+fn highest_price(currency: Currency) -> Money {
     let is_low = LOW_VALUE_CURRENCIES.contains(&currency.as_str());
     Money { amount: if is_low { LOW_VALUE_PRICE_MINOR_MAX } else { PRICE_MINOR_MAX }, currency }
+}
+
+/// Refuses a price of one ticket that is negative or too high.
+pub(super) fn check_amount(field: &str, price: Money) -> Result<(), InvalidField> {
+    let highest = highest_price(price.currency);
+    if (0..=highest.amount).contains(&price.amount) {
+        return Ok(());
+    }
+    Err(InvalidField::new(
+        field,
+        format!("must be 0 to {} minor units ({highest})", highest.amount),
+    ))
 }
 
 impl ConcertDefinition {
     /// Whether no tier has a price, so that the sale needs no payment provider.
     pub fn is_free(&self) -> bool {
-        self.tiers.iter().all(|tier| tier.price.amount == 0)
+        self.tiers
+            .iter()
+            .all(|tier| tier.price.amount == 0 && tier.prices.iter().all(|it| it.amount == 0))
     }
 
     /// Refuses a price that nobody could pay, unless the tier has it in `before` too.
     pub fn check_prices(&self, before: Option<&Self>) -> Result<(), InvalidField> {
         for (index, tier) in self.tiers.iter().enumerate() {
             let old = before.and_then(|before| before.tiers.get(index));
+            check_category_prices(index, tier, old)?;
             if old.is_some_and(|old| old.price == tier.price) {
                 continue;
             }
@@ -56,4 +71,21 @@ impl ConcertDefinition {
         }
         corrected
     }
+}
+
+/// Refuses a category of the tier with this index that nobody could pay, unless it is in `old` too.
+fn check_category_prices(
+    index: usize,
+    tier: &TierDefinition,
+    old: Option<&TierDefinition>,
+) -> Result<(), InvalidField> {
+    for (number, category) in tier.prices.iter().enumerate() {
+        if old.is_some_and(|old| old.prices.iter().any(|it| it.amount == category.amount)) {
+            continue;
+        }
+        check_chargeable(Money { amount: category.amount, ..tier.price }).map_err(|error| {
+            InvalidField::new(format!("tiers[{index}].prices[{number}].amount"), error.to_string())
+        })?;
+    }
+    Ok(())
 }

@@ -1,19 +1,22 @@
-//! The row of the table `concert` that a definition leads to, for `jsonb_populate_record`.
+//! The rows of `concert` and `tier` that a definition leads to, for `jsonb_populate_record`.
 
 use super::concert_list::search_text;
 use region_api::keys::KeyId;
-use region_api::wire::ConcertDefinition;
+use region_api::wire::{ConcertDefinition, TierDefinition};
 use serde_json::{Value, json};
 
 /// Columns that never change.
 pub(crate) const FIXED_COLUMNS: &str = "concert, shards, hash_key";
 /// Columns that still change after the sale.
-pub(crate) const DETAIL_COLUMNS: &str =
-    "title, venue, time_zone, starts_at, ends_at, doors_open_at, refundable";
+pub(crate) const DETAIL_COLUMNS: &str = "title, venue, time_zone, starts_at, ends_at, \
+     doors_open_at, refundable, address, description, picture_url, refundable_until, \
+     refundable_if_wanted, transferable";
 /// Columns that change until the sale is over.
 pub(crate) const SALE_COLUMNS: &str = "sale_opens_at, sale_closes_at, hold_ms, max_per_order, \
      max_per_person, max_per_identity, guests, challenge, waitlist_factor, draw, draw_name, \
-     draw_totals, gate, gate_capacity";
+     draw_totals, gate, gate_capacity, public_opens_at, vat_rate, codes";
+/// Columns of the table `tier` that can change.
+pub(crate) const TIER_COLUMNS: &str = "title, price_amount, price_currency, fee, prices, hidden";
 
 /// A list of columns, each with the name of its table.
 pub(super) fn of_table(table: &str, columns: &str) -> String {
@@ -46,5 +49,16 @@ pub(crate) fn new_values(
         values["draw_name"] = json!(draw.name.as_ref().map_or(concert, |name| name.as_str()));
         values["draw_totals"] = definition.tiers.iter().map(|tier| tier.total).collect();
     }
+    values
+}
+
+/// Values of the row of a tier, without its concert.
+pub(crate) fn tier_values(number: i16, tier: &TierDefinition) -> Value {
+    let mut values = json!(tier);
+    values["tier"] = json!(number);
+    values["name"] = json!(tier.tier);
+    values["title"] = json!(tier.title());
+    values["price_amount"] = json!(tier.price.amount);
+    values["price_currency"] = json!(tier.price.currency);
     values
 }

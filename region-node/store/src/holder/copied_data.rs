@@ -6,7 +6,9 @@
 //! Invariants: nothing here moves tickets, and storing the same answer again is harmless.
 
 use super::stored_state::parse;
-use crate::concerts::concert_columns::{DETAIL_COLUMNS, FIXED_COLUMNS, SALE_COLUMNS, new_values};
+use crate::concerts::concert_columns::{
+    DETAIL_COLUMNS, FIXED_COLUMNS, SALE_COLUMNS, TIER_COLUMNS, new_values, tier_values,
+};
 use crate::db::{Db, DbError, to_i64};
 use arbiter_api::audit::OperatorAction;
 use arbiter_api::sync::{BackupAssignments, RegionWriteOff};
@@ -58,9 +60,9 @@ WITH concerts AS (
     SELECT concert_id, r.* FROM concerts,
         (SELECT epoch, registered_identity, halted_identity FROM region FOR SHARE) r
 ), tiers AS (
-    INSERT INTO tier (concert_id, tier, name, title, price_amount, price_currency)
-    SELECT concert_id, t.* FROM concerts, jsonb_to_recordset($2::jsonb -> concert)
-        AS t (tier smallint, name text, title text, price_amount bigint, price_currency text)
+    INSERT INTO tier (concert_id, tier, name, {TIER_COLUMNS})
+    SELECT concerts.concert_id, tier, name, {TIER_COLUMNS}
+    FROM concerts, jsonb_populate_recordset(NULL::tier, $2::jsonb -> concert)
     RETURNING concert_id, tier
 ), quotas AS (
     INSERT INTO quota (concert_id, tier) SELECT concert_id, tier FROM tiers
@@ -88,13 +90,7 @@ pub async fn insert_concerts(
 }
 
 fn tier_columns(order: &ConcertOrder) -> Value {
-    let tiers = order.definition.tiers.iter().enumerate().map(|(number, tier)| {
-        json!({
-            "tier": number, "name": tier.tier, "title": tier.title(),
-            "price_amount": tier.price.amount, "price_currency": tier.price.currency,
-        })
-    });
-    tiers.collect()
+    (0..).zip(&order.definition.tiers).map(|(number, tier)| tier_values(number, tier)).collect()
 }
 
 const INSERT_ACTIONS: &str = "

@@ -10,7 +10,8 @@ use region_api::body::Checked as _;
 use region_api::limits::{HOLD_MS_DEFAULT, PER_ORDER_DEFAULT};
 use region_api::wire::{ConcertDefinition, TierDefinition};
 use region_api::{
-    ConcertName, Currency, InvalidField, Money, TierName, TitleText, TypedTime, VenueZone,
+    ConcertName, Currency, InvalidField, Money, TierName, Timestamp, TitleText, TypedTime,
+    VenueZone,
 };
 use std::collections::HashMap;
 use std::fmt::Display;
@@ -163,6 +164,9 @@ impl RowReader<'_> {
             title: self.optional("tier_title", parse_title)?.unwrap_or_default(),
             total: self.required("total", parse_count)?,
             price: self.price()?,
+            fee: None,
+            prices: Vec::new(),
+            hidden: false,
         })
     }
 
@@ -251,15 +255,11 @@ impl ConcertReader<'_> {
             guests: self.value("guests", parse_yes_or_no)?.unwrap_or(true),
             challenge: self.value("challenge", parse_yes_or_no)?.unwrap_or(false),
             refundable: self.value("refundable", parse_yes_or_no)?.unwrap_or(false),
-            waitlist_factor: None,
-            shards: None,
             tiers: rows
                 .iter()
                 .map(|row| RowReader { heading, row }.tier())
                 .collect::<Result<_, _>>()?,
-            draw: None,
-            gate: None,
-            weights: None,
+            ..ConcertDefinition::new(String::new(), Timestamp::from_ms(0), Vec::new())
         };
         let checked = definition.check().and_then(|()| check_sale_ends_first(&definition));
         checked.map_err(|error| self.lines.locate(heading, &error))?;

@@ -1,0 +1,118 @@
+//! Codes that many buyers share: for a presale, a hidden tier or a discount.
+//!
+//! Codes are part of a definition, which only operators read. No public answer contains one.
+
+use super::{CategoryName, ConcertDefinition};
+use crate::body::InvalidField;
+use crate::limits::{CODE_MAX_CHARS, CODE_MIN_CHARS, CODES_PER_CONCERT_MAX};
+use crate::names::TierName;
+use serde::{Deserialize, Serialize};
+use std::fmt;
+use utoipa::ToSchema;
+
+/// A code and what it opens.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct AccessCode {
+    /// What buyers type: 4 to 32 letters and digits. Case, accents, spaces and hyphens do not
+    /// matter.
+    pub code: String,
+    /// Whether it admits buyers to the presale, before `public_opens_at`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub presale: bool,
+    /// The hidden tiers that it opens.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub tiers: Vec<TierName>,
+    /// The price categories with `needs_code` that it opens, in all tiers that have them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub prices: Vec<CategoryName>,
+}
+
+/// Hides the code.
+impl fmt::Debug for AccessCode {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("AccessCode")
+            .field("presale", &self.presale)
+            .field("tiers", &self.tiers)
+            .field("prices", &self.prices)
+            .finish_non_exhaustive()
+    }
+}
+
+impl AccessCode {
+    /// The form in which codes are compared.
+    pub fn fold(typed: &str) -> String {
+        let mut folded = crate::search_text::fold(typed);
+        folded.retain(char::is_alphanumeric);
+        folded
+    }
+
+    fn check(&self, field: &str, concert: &ConcertDefinition) -> Result<(), InvalidField> {
+        let refuse = |name: &str, message: String| {
+            Err(InvalidField::new(format!("{field}.{name}"), message))
+        };
+        let is_plain = |letter: char| letter.is_alphanumeric() || "-_ ".contains(letter);
+        if !self.code.chars().all(is_plain)
+            || self.code.chars().count() > CODE_MAX_CHARS
+            || Self::fold(&self.code).chars().count() < CODE_MIN_CHARS
+        {
+            let message = format!(
+                "must have {CODE_MIN_CHARS} to {CODE_MAX_CHARS} letters and digits, with hyphens \
+                 or spaces if you like"
+            );
+            return refuse("code", message);
+        }
+
+        if !self.presale && self.tiers.is_empty() && self.prices.is_empty() {
+            let message = "opens nothing: give it the presale, a hidden tier or a price category";
+            return refuse("code", message.to_owned());
+        }
+        if self.presale && concert.public_opens_at.is_none() {
+            return refuse("presale", "needs public_opens_at, the end of the presale".to_owned());
+        }
+
+        let is_hidden =
+            |name: &TierName| concert.tiers.iter().any(|it| it.hidden && it.tier == *name);
+        if let Some(name) = self.tiers.iter().find(|name| !is_hidden(name)) {
+            return refuse("tiers", format!("{name} is not a hidden tier"));
+        }
+        let categories = || concert.tiers.iter().flat_map(|tier| &tier.prices);
+        let needs_code =
+            |name: &CategoryName| categories().any(|it| it.needs_code && it.name == *name);
+        if let Some(name) = self.prices.iter().find(|name| !needs_code(name)) {
+            return refuse("prices", format!("{name} is not a price category that needs a code"));
+        }
+        Ok(())
+    }
+}
+
+impl ConcertDefinition {
+    /// Refuses codes that open nothing, and a presale that nobody could enter.
+    pub(super) fn check_codes(&self) -> Result<(), InvalidField> {
+        if self.codes.len() > CODES_PER_CONCERT_MAX {
+            let message = format!("must be at most {CODES_PER_CONCERT_MAX}");
+            return Err(InvalidField::new("codes", message));
+        }
+        let mut seen = Vec::new();
+        for (index, code) in self.codes.iter().enumerate() {
+            code.check(&format!("codes[{index}]"), self)?;
+            let folded = AccessCode::fold(&code.code);
+            if seen.contains(&folded) {
+                let message = "is defined twice; case, accents and hyphens do not matter";
+                return Err(InvalidField::new(format!("codes[{index}].code"), message));
+            }
+            seen.push(folded);
+        }
+
+        let message = match self.public_opens_at {
+            Some(at) if at <= self.sale_opens_at => {
+                "must be after sale_opens_at, when the presale begins"
+            }
+            Some(_) if !self.codes.iter().any(|code| code.presale) => {
+                "needs a code for the presale"
+            }
+            _ => return Ok(()),
+        };
+        Err(InvalidField::new("public_opens_at", message))
+    }
+}

@@ -1,0 +1,1 @@
+### Codes and the box office.

@@ -1,0 +1,1 @@
+### The seller, and the description of a concert.
