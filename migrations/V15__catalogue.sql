@@ -22,6 +22,11 @@ ALTER TABLE reservation
     -- One line for each ticket, by its number; their amounts add up to `amount`. NULL: all tickets
     -- have the same price, without fee or tax.
     ADD COLUMN lines   jsonb,
+    -- The price of a ticket when the hold was made. NULL until the buyer chooses other prices.
+    ADD COLUMN full_price bigint,
+    -- New with each change of the prices. A payment names the one for which it was opened.
+    ADD COLUMN prices_id uuid,
+    ADD COLUMN opened_prices text[],           -- the categories that the buyer's codes have opened
     ADD COLUMN paid_by text;                   -- at the box office: `guest`, `cash` or `terminal`
 
 -- The user to whom the ticket was transferred. `holder_hash` is then random. NULL: the buyer.
@@ -32,6 +37,20 @@ ALTER TABLE ticket_copy
     ADD COLUMN paid_by     text,
     ADD COLUMN owner_hash  uuid,
     ADD COLUMN holder_hash uuid;               -- only of a transferred ticket
+
+-- As before, so that its `*` includes these columns.
+CREATE OR REPLACE VIEW written_off_ticket AS
+SELECT c.concert_id, t.* FROM concert c
+CROSS JOIN copied_write_off w
+CROSS JOIN LATERAL (
+    SELECT * FROM (
+        SELECT * FROM ticket_copy WHERE concert = c.concert AND refund_owed IS NULL
+        UNION ALL
+        SELECT * FROM ticket_copy
+        WHERE concert = c.concert AND status <> 'valid' AND refund_owed IS NOT NULL
+    ) t WHERE t.region = w.region OFFSET 0
+) t
+WHERE t.issued_at <= w.written_off_at;
 
 -- `sold_ticket` with these columns. That view stays as it is, because running nodes of an earlier
 -- release have prepared `SELECT *` on it.

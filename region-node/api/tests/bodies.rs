@@ -172,6 +172,8 @@ fn reservation() -> Reservation {
         tier: None,
         quantity: 2,
         amount: None,
+        lines: Vec::new(),
+        prices: Vec::new(),
         pay_opens_at: None,
         hold_expires_at: None,
         more_time_available: false,
@@ -279,6 +281,7 @@ fn golden_payment_and_ticket() {
         ticket: Uuid::from_u128(1),
         concert: "demo".parse().unwrap(),
         tier: "A".parse().unwrap(),
+        line: None,
         reservation: "EQ".into(),
         status: TicketStatus::Valid,
         code: "FQ".into(),
@@ -307,6 +310,9 @@ fn golden_ticket_check_and_overview() {
         ticket: Some(Uuid::from_u128(1)),
         concert: Some("demo".parse().unwrap()),
         tier: Some("A".parse().unwrap()),
+        category: None,
+        category_title: None,
+        proof: None,
         holder: Some(true),
     };
     assert_json(

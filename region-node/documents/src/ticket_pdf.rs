@@ -10,7 +10,7 @@ use krilla::page::PageSettings;
 use qrcode::QrCode;
 use region_api::Money;
 use region_api::wire::ticket::TicketStatus;
-use region_api::wire::{Concert, Ticket, price_per_ticket};
+use region_api::wire::{Concert, Ticket, price_of_ticket};
 
 use crate::concert_times::VenueClock;
 use crate::pdf_fonts::FontWeight::{Bold, Regular};
@@ -115,7 +115,7 @@ fn admission(language: &PageLanguage, ticket: &Ticket) -> Result<TicketAdmission
 
 /// The price that was paid for one ticket of an order. Its tier may have another one by now.
 pub fn ticket_price(total: Money, quantity: u16) -> Money {
-    Money { amount: price_per_ticket(total.amount, quantity), ..total }
+    Money { amount: price_of_ticket(None, total.amount, quantity), ..total }
 }
 
 #[cfg(test)]
@@ -133,6 +133,7 @@ mod tests {
             ticket: Uuid::nil(),
             tier: concert.tiers[0].tier.clone(),
             concert: concert.concert,
+            line: None,
             reservation: "abc".into(),
             status,
             code: code.into(),

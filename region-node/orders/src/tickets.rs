@@ -333,6 +333,7 @@ impl TicketService {
                 None => self.sign_reservation(&row, &concert)?,
             },
             amount: row.amount,
+            line: row.line,
             currency: Currency::new(&row.currency).map_err(|error| corrupt(&error))?,
             intent: row.intent,
             status: row.status,
@@ -396,6 +397,9 @@ pub fn refusal(reason: Option<TicketRefusal>, code: Option<TicketCode>) -> Ticke
         ticket,
         concert,
         tier,
+        category: None,
+        category_title: None,
+        proof: None,
         holder: None,
     }
 }

@@ -9,6 +9,7 @@ pub mod gate;
 pub mod limits;
 pub mod overload;
 pub mod payment;
+pub mod prices;
 pub mod reservation_state;
 mod tickets_by_tier;
 pub mod tickets_elsewhere;

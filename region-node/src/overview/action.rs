@@ -234,6 +234,8 @@ mod tests {
             tier: None,
             quantity: 1,
             amount: None,
+            lines: Vec::new(),
+            prices: Vec::new(),
             pay_opens_at: None,
             hold_expires_at: None,
             more_time_available: false,

@@ -9,7 +9,7 @@ use orders::payments::refunds::sql::ticket_refunds::TicketRefund;
 use orders::provider::ProviderRefusal;
 use orders::tickets::sql::ticket_copies;
 use region_api::wire::ticket_copies::CopyRefundAnswer;
-use region_api::wire::{Reservation, ReservationStatus, price_per_ticket};
+use region_api::wire::{Reservation, ReservationStatus};
 use region_api::{Code, Entry, Money, Timestamp};
 use store::db::write_error;
 use uuid::Uuid;
@@ -100,8 +100,7 @@ pub(super) async fn refund_copy(
         let detail = "the ticket's payment is disputed, or its concert is cancelled or settled";
         return Err(Refusal::new(Code::Conflict, detail));
     }
-    let amount = price_per_ticket(copy.amount, copy.quantity);
-    let price = Money { amount, currency: copy.currency };
+    let price = Money { amount: copy.price(), currency: copy.currency };
     Ok(CopyRefundAnswer { changed: !copy.refunded, price })
 }
 

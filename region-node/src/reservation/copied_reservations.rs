@@ -63,6 +63,8 @@ impl CopiedReservation {
             tier: Some(first.tier.clone()),
             quantity: first.quantity,
             amount: Some(Money { amount: first.amount, currency: first.currency }),
+            lines: tickets.iter().filter_map(|ticket| ticket.line.clone()).collect(),
+            prices: Vec::new(),
             pay_opens_at: None,
             hold_expires_at: None,
             more_time_available: false,

@@ -235,6 +235,8 @@ pub(crate) fn show_at_level(
         tier: None,
         quantity: u16::from(id.quantity),
         amount: None,
+        lines: Vec::new(),
+        prices: Vec::new(),
         pay_opens_at: None,
         hold_expires_at: None,
         more_time_available: false,
@@ -267,6 +269,7 @@ pub(crate) fn show_at_level(
 fn show_row(view: &ConcertView, row: &ReservationRow, shown: &mut Reservation) {
     shown.reason = row.reason.as_deref().and_then(|reason| reason.parse().ok());
     shown.quantity = row.quantity;
+    shown.lines.clone_from(&row.prices.lines);
     if let Some((name, price)) = row.tier.and_then(|tier| view.tier(tier)) {
         shown.tier = Some(name.clone());
         let amount = row.amount.and_then(|amount| i64::try_from(amount).ok());

@@ -9,7 +9,7 @@ use documents::ticket_pdf::ticket_price;
 use orders::payments::refunds::returns::has_returnable;
 use qrcode::{Color, QrCode};
 use region_api::wire::ticket::TicketStatus;
-use region_api::wire::{Concert, ConcertState, Ticket, price_per_ticket};
+use region_api::wire::{Concert, ConcertState, Ticket, price_of_ticket};
 use region_api::{Money, Timestamp};
 use std::fmt::Write as _;
 use uuid::Uuid;
@@ -130,7 +130,7 @@ pub(crate) fn explain_refunds(
     refunded: usize,
 ) -> Option<HtmlText> {
     let price = price.filter(|price| price.amount > 0 && refunded > 0)?;
-    let amount = price_per_ticket(price.amount, quantity) * refunded as i64;
+    let amount = price_of_ticket(None, price.amount, quantity) * refunded as i64;
     let money = request.language().money(Money { amount, ..price });
     let values = [("price", money.into()), ("quantity", refunded.into())];
     Some(request.language().fill("refunded-some", values))

@@ -6,7 +6,8 @@
 
 use super::archived_draw::{ArchivedDrawFiles, DrawFileWriter};
 use super::concert_archive::{
-    ConcertArchive, DRAW_FORMAT_VERSION, FORMAT_VERSION, LATEST_FORMAT_VERSION,
+    ConcertArchive, DRAW_FORMAT_VERSION, FORMAT_VERSION, GATE_FORMAT_VERSION,
+    LATEST_FORMAT_VERSION, needs_latest_format,
 };
 use super::stages::{
     SettlementCluster, SettlementSelection, confirmation_word, list, names_before,
@@ -162,7 +163,8 @@ fn new_archive(
         shared.map(|it| (it.tier.clone(), it.channels.clone())).collect();
     ConcertArchive {
         version: match has_draw {
-            _ if is_gate || !channels.is_empty() => LATEST_FORMAT_VERSION,
+            _ if records.books.iter().any(needs_latest_format) => LATEST_FORMAT_VERSION,
+            _ if is_gate || !channels.is_empty() => GATE_FORMAT_VERSION,
             true => DRAW_FORMAT_VERSION,
             false => FORMAT_VERSION,
         },

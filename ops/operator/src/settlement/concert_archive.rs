@@ -16,6 +16,7 @@ use serde_json::json;
 use std::collections::BTreeMap;
 use std::path::Path;
 use verify::account::{ConcertAccount, ConcertRecords};
+use verify::concert_books::ConcertBooks;
 use verify::problems::{AuditProblem, ProblemList};
 use verify::proof::LostRegions;
 use verify::{buyer_limits, draws, payments};
@@ -25,7 +26,16 @@ pub const FORMAT_VERSION: u32 = 2;
 /// The version for a concert with a draw: also has its entries, its winners and `draw_files`.
 pub const DRAW_FORMAT_VERSION: u32 = 3;
 /// The version for a gate, and for a concert with `channels`.
-pub const LATEST_FORMAT_VERSION: u32 = 4;
+pub const GATE_FORMAT_VERSION: u32 = 4;
+/// The version for books of which [`needs_latest_format`] is true.
+pub const LATEST_FORMAT_VERSION: u32 = 5;
+
+/// Whether the books have something that a reader of version 4 would refuse or overlook.
+pub fn needs_latest_format(books: &ConcertBooks) -> bool {
+    books.state.definition.uses_catalogue()
+        || books.reservations.iter().any(|order| order.lines.is_some())
+        || books.written_off_tickets.iter().any(|ticket| ticket.line.is_some())
+}
 
 /// The books of one concert in all regions. People are in it only as pseudonyms.
 #[derive(Debug, Clone, Serialize, Deserialize)]

@@ -56,8 +56,9 @@ pub use gate::GateDefinition;
 pub use ledger::{LedgerCursor, LedgerPage, LedgerRows, LedgerState, LedgerTable};
 pub use order_history::{GrantSource, OrderHistory, OrderStep};
 pub use payment::{PaymentAnswer, PaymentRequest, ProviderName};
-pub use price_category::{CategoryName, FULL_PRICE, OrderLine, PriceCategory};
-pub use prices::price_per_ticket;
+pub use price_category::{
+    CategoryName, FULL_PRICE, OrderLine, PriceCategory, PricesRequest, price_of_ticket,
+};
 pub use refund::{
     CancellationAccount, RefundOrderAnswer, RefundOrderRequest, RefundRequest, RefundTotals,
 };

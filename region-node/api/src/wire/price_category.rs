@@ -5,10 +5,11 @@
 
 use super::definition::check_line;
 use super::{TierDefinition, VatRate};
-use crate::body::InvalidField;
+use crate::body::{Checked, InvalidField};
 use crate::limits;
 use crate::units::Money;
 use serde::{Deserialize, Serialize};
+use std::fmt;
 use utoipa::ToSchema;
 
 pub use common_api::names::CategoryName;
@@ -50,7 +51,7 @@ impl PriceCategory {
 
 /// The price of one ticket as it was chosen. Ticket number n of an order has its n-th line. Later
 /// changes of the concert do not reach it.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct OrderLine {
     /// The chosen category; missing for the tier's own price.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -66,9 +67,53 @@ pub struct OrderLine {
     /// What the holder shows at the door.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub proof: Option<String>,
+    /// Whether the order needs a ticket without this rule for as long as it has this one.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub needs_full_price: bool,
     /// Rate of the tax that `amount` includes. Only orders with a rate get an invoice.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub vat_rate: Option<VatRate>,
+}
+
+/// The price that was paid for one ticket, in minor units. The tickets of an order without lines
+/// share its amount equally.
+pub fn price_of_ticket(
+    line: Option<&OrderLine>,
+    order_amount: i64,
+    quantity: impl Into<i64>,
+) -> i64 {
+    line.map_or_else(|| order_amount / quantity.into().max(1), |line| line.amount)
+}
+
+/// Body of `PUT /v1/reservations/{id}/prices`.
+#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct PricesRequest {
+    /// The name of a price category for each ticket; `full` is the price at which the hold was
+    /// made. May be left out with a `code`, to see what the code opens.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub prices: Option<Vec<CategoryName>>,
+    /// A discount code. The categories that it opens stay open for this reservation.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub code: Option<String>,
+}
+
+/// Hides the code.
+impl fmt::Debug for PricesRequest {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("PricesRequest").field("prices", &self.prices).finish_non_exhaustive()
+    }
+}
+
+impl Checked for PricesRequest {
+    fn check(&self) -> Result<(), InvalidField> {
+        let most = usize::from(limits::QUANTITY_MAX);
+        match &self.prices {
+            Some(prices) if (1..=most).contains(&prices.len()) => Ok(()),
+            None if self.code.is_some() => Ok(()),
+            _ => Err(InvalidField::new("prices", "must have one name for each ticket")),
+        }
+    }
 }
 
 impl TierDefinition {

@@ -7,11 +7,6 @@ use crate::limits::{LOW_VALUE_CURRENCIES, LOW_VALUE_PRICE_MINOR_MAX, PRICE_MINOR
 use crate::provider_amounts::{Unchargeable, check_chargeable};
 use crate::units::{Currency, Money};
 
-/// The price that was paid for one ticket of an order, in the minor units of `order_amount`.
-pub fn price_per_ticket(order_amount: i64, quantity: impl Into<i64>) -> i64 {
-    order_amount / quantity.into().max(1)
-}
-
 /// The highest price of a ticket.
 fn highest_price(currency: Currency) -> Money {
     let is_low = LOW_VALUE_CURRENCIES.contains(&currency.as_str());

@@ -1,6 +1,7 @@
 //! Joining the queue, and what became of a reservation: `POST /v1/concerts/{concert}/reservations`
 //! and `GET|DELETE /v1/reservations/{id}` with `/events` and `/reclaim`.
 
+use super::{OrderLine, PriceCategory, price_of_ticket};
 use crate::body::{Checked, InvalidField};
 use crate::limits;
 use crate::names::{ConcertName, RegionName, TierName};
@@ -124,6 +125,14 @@ pub struct Reservation {
     pub quantity: u16,
     /// Price of all tickets, once held.
     pub amount: Option<Money>,
+    /// The price of each ticket, in the order of `tickets`. Missing if all have the same price and
+    /// no category was chosen, until they are sold with a fee or a tax.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub lines: Vec<OrderLine>,
+    /// The price categories that the buyer can choose now, `full` first. Missing if the tier has
+    /// none, and once a payment is begun.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub prices: Vec<PriceCategory>,
     /// When the buyer can pay, if that time has not come yet.
     #[serde(default)]
     pub pay_opens_at: Option<Timestamp>,
@@ -151,6 +160,23 @@ pub struct Reservation {
     pub region: RegionName,
     /// Time of this answer.
     pub as_of: Timestamp,
+}
+
+impl Reservation {
+    /// The price of the ticket with this index in `tickets`, once held.
+    pub fn ticket_price(&self, index: usize) -> Option<Money> {
+        let total = self.amount?;
+        let amount = price_of_ticket(self.lines.get(index), total.amount, self.quantity);
+        Some(Money { amount, ..total })
+    }
+
+    /// The price of the refunded tickets, once held.
+    pub fn refunded_amount(&self) -> Option<Money> {
+        let indexes = 0..self.tickets.len();
+        let refunded = indexes.filter(|at| self.refunded_tickets.contains(&self.tickets[*at]));
+        let prices = refunded.filter_map(|index| self.ticket_price(index));
+        Some(Money { amount: prices.map(|price| price.amount).sum(), ..self.amount? })
+    }
 }
 
 /// State of a reservation as its owner sees it.

@@ -6,6 +6,7 @@ use crate::scanned_code::ScannedCode;
 use crate::ticket_code::TicketCode;
 use crate::units::Timestamp;
 use crate::wire::reservation::{Reservation, check_identity};
+use crate::wire::{CategoryName, OrderLine};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use utoipa::ToSchema;
@@ -20,6 +21,9 @@ pub struct Ticket {
     pub concert: ConcertName,
     /// Tier of the ticket.
     pub tier: TierName,
+    /// Its category and price; missing if its order has no lines.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub line: Option<OrderLine>,
     /// Signed id of the reservation that bought it.
     pub reservation: String,
     /// Whether the ticket admits its holder.
@@ -116,6 +120,15 @@ pub struct TicketCheckAnswer {
     pub concert: Option<ConcertName>,
     /// Tier of the ticket, if genuine.
     pub tier: Option<TierName>,
+    /// Price category of a valid ticket; missing for the tier's own price.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub category: Option<CategoryName>,
+    /// Title of that category.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub category_title: Option<String>,
+    /// What the holder has to show for that category.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub proof: Option<String>,
     /// Whether the ticket is the person's whose `identity` was sent. Null without an `identity`,
     /// and for tickets that were sold without one.
     #[serde(default)]

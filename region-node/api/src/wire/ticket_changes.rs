@@ -6,6 +6,7 @@ use crate::limits;
 use crate::names::{ConcertName, RegionName, TierName};
 use crate::units::{Currency, Timestamp};
 use crate::wire::ticket::{Ticket, TicketStatus};
+use crate::wire::{OrderLine, price_of_ticket};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use utoipa::ToSchema;
@@ -96,6 +97,9 @@ pub struct SoldTicket {
     pub code: String,
     /// Price of all tickets of the reservation, minor units.
     pub amount: i64,
+    /// Its category and price; missing if its order has no lines.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub line: Option<OrderLine>,
     /// Currency of the price.
     pub currency: Currency,
     /// Payment intent at the provider; null for free tickets.
@@ -115,6 +119,11 @@ pub struct SoldTicket {
 }
 
 impl SoldTicket {
+    /// Price of this ticket, minor units.
+    pub fn price(&self) -> i64 {
+        price_of_ticket(self.line.as_ref(), self.amount, self.quantity)
+    }
+
     /// The ticket as its owner sees it.
     pub fn show(&self) -> Ticket {
         Ticket {
@@ -124,6 +133,7 @@ impl SoldTicket {
             code: self.code.clone(),
             concert: self.concert.clone(),
             tier: self.tier.clone(),
+            line: self.line.clone(),
         }
     }
 }

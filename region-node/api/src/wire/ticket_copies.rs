@@ -77,7 +77,9 @@ pub struct TicketImportRequest {
 
 impl Checked for TicketImportRequest {
     fn check(&self) -> Result<(), InvalidField> {
-        let is_wrong = |it: &SoldTicket| !(1..=it.quantity).contains(&it.number) || it.amount < 0;
+        let is_wrong = |it: &SoldTicket| {
+            !(1..=it.quantity).contains(&it.number) || !(0..=it.amount).contains(&it.price())
+        };
         match self.tickets.iter().position(is_wrong) {
             Some(at) => {
                 Err(InvalidField::new(format!("tickets[{at}]"), "has a wrong number or amount"))

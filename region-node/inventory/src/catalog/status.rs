@@ -2,6 +2,7 @@
 
 pub use sale::reservation_state::ReservationState;
 
+use region_api::wire::OrderLine;
 use region_api::{Entry, TierNo, UserHash};
 use store::db::statements::statements;
 use store::db::{Db, DbError, ReadColumns as _};
@@ -15,7 +16,8 @@ statements! {
         "contact_pkey(concert_id, entry, user_hash)", "card_charge_pkey(concert_id, entry)",
     ] = "
 SELECT r.entry, coalesce(r.user_hash, w.user_hash) AS user_hash, r.state::text, r.reason, r.tier,
-       r.quantity, r.amount,
+       r.quantity, r.amount, r.lines, r.full_price, r.opened_prices,
+       r.intent IS NOT NULL AS has_payment,
        (extract(epoch FROM r.hold_expires_at) * 1000)::bigint AS hold_expires_at_ms,
        CASE WHEN r.pay_opens_at > now()
            THEN (extract(epoch FROM r.pay_opens_at) * 1000)::bigint END AS pay_opens_at_ms,
@@ -82,6 +84,31 @@ impl CardChargeState {
     }
 }
 
+/// The buyer's choice of prices. Empty for most reservations.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct ChosenPrices {
+    /// The price of each ticket; empty if all cost the same, without fee or tax.
+    pub lines: Vec<OrderLine>,
+    /// The price of a ticket when the hold was made; `None` until the buyer chooses other prices.
+    pub full_price: Option<i64>,
+    /// Names of the categories that the buyer's codes have opened.
+    pub opened: Vec<String>,
+    /// A payment is begun, so the choice is final.
+    pub has_payment: bool,
+}
+
+impl ChosenPrices {
+    /// Reads the columns `lines`, `full_price`, `opened_prices` and `has_payment`.
+    pub fn read(row: &Row) -> Result<Self, DbError> {
+        Ok(Self {
+            lines: row.json_or_null("lines")?.unwrap_or_default(),
+            full_price: row.get("full_price"),
+            opened: row.get::<_, Option<_>>("opened_prices").unwrap_or_default(),
+            has_payment: row.get("has_payment"),
+        })
+    }
+}
+
 /// The row of a reservation. For an alias, the row of the reservation that it refers to.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ReservationRow {
@@ -100,6 +127,8 @@ pub struct ReservationRow {
     pub quantity: u16,
     /// Price in minor currency units.
     pub amount: Option<u64>,
+    /// The buyer's choice of prices.
+    pub prices: ChosenPrices,
     /// When the hold expires, milliseconds since 1970 by the database's clock.
     pub hold_expires_at_ms: Option<u64>,
     /// When the buyer can pay, milliseconds since 1970; `None` if that time has come.
@@ -131,6 +160,7 @@ impl ReservationRow {
             tier: row.get::<_, Option<i16>>("tier").and_then(|tier| TierNo::try_from(tier).ok()),
             quantity: row.small("quantity"),
             amount: row.number_or_null("amount"),
+            prices: ChosenPrices::read(row)?,
             hold_expires_at_ms: row.number_or_null("hold_expires_at_ms"),
             pay_opens_at_ms: row.number_or_null("pay_opens_at_ms"),
             more_time_available: row.get("more_time_available"),

@@ -9,7 +9,7 @@
 
 use super::release::{LOCK_RESERVATIONS, RELEASE_HOLDS};
 use crate::allocator::allocate::QueuedRequest;
-use crate::catalog::status::ReservationRow;
+use crate::catalog::status::{ChosenPrices, ReservationRow};
 use crate::limits;
 use deadpool_postgres::Transaction;
 use foldhash::{HashMap, HashSet};
@@ -212,6 +212,7 @@ fn read_departure(row: &Row) -> Result<ReservationRow, DbError> {
         tier: None,
         quantity: row.small("quantity"),
         amount: None,
+        prices: ChosenPrices::default(),
         hold_expires_at_ms: None,
         pay_opens_at_ms: None,
         more_time_available: false,

@@ -5,7 +5,7 @@ use documents::texts::{HtmlText, PageLanguage, isolate};
 use inventory::catalog::status::CardChargeState;
 use jiff::tz::TimeZone;
 use region_api::Money;
-use region_api::wire::price_per_ticket;
+use region_api::wire::price_of_ticket;
 use sale::reservation_state::ReservationState;
 use store::notifications::event::NotificationEvent;
 
@@ -151,7 +151,7 @@ fn explain_refund(
     order: &ReservedOrder,
     language: &PageLanguage,
 ) -> Option<(HtmlText, HtmlText)> {
-    let each = price_per_ticket(order.amount.amount, order.quantity);
+    let each = price_of_ticket(None, order.amount.amount, order.quantity);
     let money = match event {
         NotificationEvent::PaymentReturned => order.returned?,
         _ => Money { amount: each * i64::from(order.refunded_quantity), ..order.amount },

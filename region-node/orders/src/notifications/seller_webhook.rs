@@ -19,7 +19,7 @@ use hmac::{Hmac, KeyInit as _, Mac as _};
 use http::StatusCode;
 use http::header::CONTENT_TYPE;
 use parking_lot::Mutex;
-use region_api::wire::{SoldTicket, price_per_ticket};
+use region_api::wire::{SoldTicket, price_of_ticket};
 use region_api::{ConcertName, Money, RegionName, TierName, Timestamp};
 use reqwest::redirect::Policy;
 use serde::Serialize;
@@ -146,7 +146,7 @@ fn write_message(
     let checked_in_at =
         sold.used_at.filter(|_| notification.event == NotificationEvent::TicketCheckedIn);
     let amount = match notification.refund_id {
-        Some(_) => price_per_ticket(sold.amount, sold.quantity) * tickets.len() as i64,
+        Some(_) => price_of_ticket(None, sold.amount, sold.quantity) * tickets.len() as i64,
         None => sold.amount,
     };
     serde_json::to_string(&SellerMessage {

@@ -3,7 +3,9 @@
 use super::DbError;
 use region_api::{Entry, IdentityHash, TierNo, UserHash};
 use sale::reservation_state::ReservationState;
+use serde::de::DeserializeOwned;
 use tokio_postgres::Row;
+use tokio_postgres::types::Json;
 use uuid::Uuid;
 
 /// Converts a count or a time for SQL; saturates.
@@ -34,6 +36,8 @@ pub trait ReadColumns {
     fn number_or_null(&self, column: &str) -> Option<u64>;
     /// Reads a `smallint`.
     fn small(&self, column: &str) -> u16;
+    /// Reads a `jsonb` that can be NULL.
+    fn json_or_null<T: DeserializeOwned>(&self, column: &str) -> Result<Option<T>, DbError>;
     /// Reads the queue entry.
     fn entry(&self) -> Result<Entry, DbError>;
     /// Reads the buyer.
@@ -57,6 +61,11 @@ impl ReadColumns for Row {
 
     fn small(&self, column: &str) -> u16 {
         self.get::<_, i16>(column).unsigned_abs()
+    }
+
+    fn json_or_null<T: DeserializeOwned>(&self, column: &str) -> Result<Option<T>, DbError> {
+        let value = self.try_get::<_, Option<Json<T>>>(column);
+        Ok(value.map_err(|error| DbError::Corrupt(format!("{column}: {error}")))?.map(|it| it.0))
     }
 
     fn entry(&self) -> Result<Entry, DbError> {

@@ -3,10 +3,10 @@
 use crate::names::RegionName;
 use crate::units::Timestamp;
 use crate::wire::admin::QuotaCounters;
-use crate::wire::price_per_ticket;
 use crate::wire::reservation::ReservationReason;
 use crate::wire::reversal::PaymentReversal;
 use crate::wire::ticket::TicketStatus;
+use crate::wire::{OrderLine, price_of_ticket};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 use uuid::Uuid;
@@ -174,8 +174,11 @@ pub struct ReservationRow {
     /// How many of them were refunded.
     #[serde(default)]
     pub refunded_tickets: i16,
-    /// Price of all tickets in minor units, fixed when they are held.
+    /// Price of all tickets in minor units, once they are held.
     pub amount: Option<i64>,
+    /// The price of each ticket, by its number; missing if all cost the same, without fee or tax.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub lines: Option<Vec<OrderLine>>,
     /// Begin of the hold.
     pub held_at: Option<Timestamp>,
     /// End of the hold.
@@ -370,6 +373,9 @@ pub struct WrittenOffTicketRow {
     pub identity_hash: Option<Uuid>,
     /// Price of all tickets of the order, minor units.
     pub amount: i64,
+    /// Its category and price; missing if its order has no lines.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub line: Option<OrderLine>,
     /// ISO 4217.
     pub currency: String,
     /// Payment intent at the provider; null for free tickets.
@@ -390,6 +396,6 @@ pub struct WrittenOffTicketRow {
 impl WrittenOffTicketRow {
     /// Price of this ticket, minor units.
     pub fn price(&self) -> i64 {
-        price_per_ticket(self.amount, self.quantity)
+        price_of_ticket(self.line.as_ref(), self.amount, self.quantity)
     }
 }

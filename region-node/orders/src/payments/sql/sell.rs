@@ -39,7 +39,8 @@ CROSS JOIN LATERAL (
 ) p");
 
     /// The reservation rows are locked. With a commit sequence (`$6`), expired holds are made
-    /// again.
+    /// again. Orders with a tax or a fee get their lines here, if the buyer has chosen none, and
+    /// all lines get the tax rate of the time of the sale.
     SELL finds ["reservation_pkey(concert_id, entry)"] = "
 WITH paid AS MATERIALIZED (
     SELECT r.ctid, paid.intent, paid.tickets_before
@@ -49,9 +50,24 @@ WITH paid AS MATERIALIZED (
         SELECT ctid FROM reservation r
         WHERE r.concert_id = paid.concert_id AND r.entry = paid.entry LIMIT 1
     ) r
+), itemized AS MATERIALIZED (
+    SELECT t.concert_id, t.tier, t.fee, c.vat_rate
+    FROM (SELECT DISTINCT unnest($1::integer[])) paid (concert_id)
+    CROSS JOIN LATERAL (SELECT * FROM concert c WHERE c.concert_id = paid.concert_id LIMIT 1) c
+    CROSS JOIN LATERAL (SELECT * FROM tier t WHERE t.concert_id = paid.concert_id OFFSET 0) t
+    WHERE t.fee IS NOT NULL OR c.vat_rate IS NOT NULL
 ), sold AS (
     UPDATE reservation r SET state = 'sold', reason = NULL, intent = paid.intent,
         changed_at = now(),
+        lines = coalesce((
+            SELECT (
+                SELECT jsonb_agg(jsonb_strip_nulls(jsonb_build_object('vat_rate', i.vat_rate)
+                    || coalesce((r.lines -> n) - 'vat_rate', jsonb_build_object(
+                        'amount', r.amount / r.quantity,
+                        'fee', CASE WHEN i.fee > r.amount / r.quantity
+                            THEN r.amount / r.quantity ELSE i.fee END))) ORDER BY n)
+                FROM generate_series(0, r.quantity - 1) n)
+            FROM itemized i WHERE i.concert_id = r.concert_id AND i.tier = r.tier), r.lines),
         revived = r.revived OR $6::bigint IS NOT NULL, commit_seq = coalesce($6, r.commit_seq),
         held_at = CASE WHEN $6 IS NULL THEN r.held_at ELSE now() END,
         hold_expires_at = CASE WHEN $6 IS NULL THEN r.hold_expires_at ELSE now() END

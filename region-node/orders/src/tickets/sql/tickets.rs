@@ -3,6 +3,7 @@
 //! [`crate::payments::sql`] issues tickets and voids them; [`super::ticket_copies`] records uses
 //! that the backup region reports.
 
+use region_api::wire::OrderLine;
 use region_api::wire::ticket::TicketStatus;
 use region_api::{Entry, IdentityHash, Timestamp, UserHash};
 use store::db::statements::statements;
@@ -14,7 +15,9 @@ use uuid::Uuid;
 statements! {
     READ finds ["ticket_pkey(ticket_id)", "reservation_pkey(concert_id, entry)"] = "
 SELECT asked.n, t.* FROM unnest($1::uuid[]) WITH ORDINALITY asked (ticket_id, n)
-CROSS JOIN LATERAL (SELECT * FROM sold_ticket t WHERE t.ticket_id = asked.ticket_id LIMIT 1) t";
+CROSS JOIN LATERAL (
+    SELECT * FROM ticket_with_order t WHERE t.ticket_id = asked.ticket_id LIMIT 1
+) t";
 
     /// `$2` is the id of the message to the seller's system, or NULL if the region sends none.
     /// `$3` is the id of the scan, or NULL.
@@ -77,6 +80,8 @@ pub struct TicketRow {
     pub signed_id: Option<String>,
     /// Price of all tickets of the reservation, minor units.
     pub amount: i64,
+    /// The ticket's category and price, if its order has lines.
+    pub line: Option<OrderLine>,
     /// Currency of the price.
     pub currency: String,
     /// Payment intent at the provider; `None` for free tickets.
@@ -110,6 +115,7 @@ impl TicketRow {
             identity: row.identity(),
             signed_id: row.get("signed_id"),
             amount: amount.ok_or_else(|| DbError::Corrupt("a ticket without a price".into()))?,
+            line: row.json_or_null("line")?,
             currency: row.get("price_currency"),
             intent: row.get("intent"),
         })
