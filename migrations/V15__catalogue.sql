@@ -13,6 +13,13 @@ ALTER TABLE concert
     ADD COLUMN refundable_until     timestamptz,
     ADD COLUMN refundable_if_wanted boolean;
 
+-- The calendar entry has these too.
+CREATE TRIGGER revise_concert_details
+    BEFORE UPDATE OF description, address, picture_url ON concert FOR EACH ROW
+    WHEN ((OLD.description, OLD.address, OLD.picture_url)
+        IS DISTINCT FROM (NEW.description, NEW.address, NEW.picture_url))
+    EXECUTE FUNCTION revise_concert();
+
 ALTER TABLE tier
     ADD COLUMN fee    bigint,                  -- the part of `price_amount` that is a fee
     ADD COLUMN prices jsonb,                   -- price categories

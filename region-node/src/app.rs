@@ -12,6 +12,7 @@ pub(crate) mod page_service;
 pub(crate) mod poll_counter;
 
 use common::reloaded::Reloaded;
+use documents::seller::Seller;
 use inventory::allocator::AllocatorState;
 use inventory::catalog::ConcertCatalog;
 use inventory::catalog::status_reader::StatusReader;
@@ -75,6 +76,8 @@ pub struct AppState {
     pub canceller: Canceller,
     /// Settings and cache of the pages.
     pub pages: PageService,
+    /// The seller, as documents name it.
+    pub seller: Seller,
     /// Payment provider and open payments.
     pub payments: PaymentService,
     /// Sends mails to buyers, if a mail server is configured.

@@ -4,9 +4,13 @@
 mod gate;
 mod identity_provider;
 mod payments;
+mod picture_host;
 mod plain_http;
 pub(crate) mod public;
 mod redis;
+mod seller;
+mod seller_colour;
+mod seller_logo;
 mod telemetry;
 #[cfg(test)]
 mod tests;
@@ -22,9 +26,13 @@ pub use inventory::quota::arbiter_client::ArbiterClientConfig;
 pub use orders::notifications::mail_config::MailConfig;
 pub use orders::notifications::seller_webhook_config::SellerWebhookConfig;
 pub use payments::{PaymentProviderConfig, ProviderKind};
+pub use picture_host::PictureHost;
 pub use public::{PublicConfig, PublicLimits};
 pub use queue::storage_checks::accepted_risks::AcceptedRisks;
 pub use redis::RedisConfig;
+pub use seller::SellerConfig;
+pub use seller_colour::SellerColour;
+pub use seller_logo::SellerLogo;
 pub use telemetry::TelemetryConfig;
 
 use common::config::{self, ServerConfig, check_rules};
@@ -95,6 +103,9 @@ pub struct Config {
     /// The payment provider. Without it, only free concerts sell.
     #[serde(default)]
     pub payments: PaymentProviderConfig,
+    /// The seller's name, logo, colour and legal links. The same on all nodes of all regions.
+    #[serde(default)]
+    pub seller: SellerConfig,
     /// Mail server. Without it, no mails are sent to buyers.
     pub mail: Option<MailConfig>,
     /// The seller's own system, which gets messages about orders and tickets, if any.
@@ -256,6 +267,7 @@ impl ServerConfig for Config {
         paths.extend(admin.tls.iter_mut().flat_map(AdminTls::paths));
         paths.extend(mail.as_mut().and_then(|mail| mail.password_file.as_mut()));
         paths.extend(self.legacy.paths());
+        paths.extend(self.seller.logo_file.as_mut());
         paths.extend(self.gate.as_mut().map(|gate| &mut gate.secret_file));
         paths.extend(self.jwt.as_mut().and_then(|jwt| jwt.client_secret_file.as_mut()));
         paths.extend(self.telemetry.otlp_headers_file.as_mut());
@@ -331,6 +343,7 @@ impl Checked for Config {
         self.beacon.check()?;
         self.check_peers()?;
         self.public.check()?;
+        self.seller.check()?;
         self.mail.as_ref().map_or(Ok(()), Checked::check)?;
         self.seller_webhook.as_ref().map_or(Ok(()), Checked::check)?;
         if let Some(ArbiterClientConfig { urls, autonomy_ms, .. }) = &self.arbiter {
@@ -381,6 +394,8 @@ pub struct NodeSecrets {
     pub client_secret: Option<Secret>,
     /// Secret that signs the passes of gates.
     pub gate_key: Option<GateKey>,
+    /// The seller's logo. No secret, but a bad file must also be reported before the start.
+    pub logo: Option<SellerLogo>,
     /// Headers for the collector of traces.
     pub otlp_headers: http::HeaderMap,
 }
@@ -423,6 +438,7 @@ impl Config {
                 peers: self.peers.keys().cloned().collect(),
             })?,
             gate_key: self.gate.as_ref().map(GateConfig::read_key).transpose()?,
+            logo: self.seller.read_logo()?,
             otlp_headers: self.telemetry.read_otlp_headers()?,
             payment_key: payments
                 .watch_secret("payments.secret_key_file", &payments.secret_key_file)?,

@@ -202,6 +202,16 @@ pub const LARGE_DOCUMENT_LIFE: Duration = Duration::from_secs(60);
 pub const DOWNLOAD_CHUNK_BYTES: usize = 256 * 1024;
 /// Public downloads at once that may take longer than the idle timeout of a connection.
 pub const LONG_DOWNLOADS_MAX: usize = 100;
+/// Characters of the seller's name, VAT id or contact. They must fit on a printed ticket.
+pub const SELLER_TEXT_MAX_CHARS: usize = 100;
+/// Characters of the seller's address: as many as that of a venue.
+pub const SELLER_ADDRESS_MAX_CHARS: usize = 200;
+/// Size of the seller's logo. Every new visitor loads it, also in a rush.
+pub const LOGO_MAX_BYTES: usize = 100_000;
+/// Contrast of the seller's colour on the page, as for the parts of a control (WCAG 2.2, 1.4.11).
+pub const COLOUR_CONTRAST_MIN: f64 = 3.0;
+/// Hosts of pictures. A header of every page names them all.
+pub const PICTURE_HOSTS_MAX: usize = 10;
 /// Shortest secret of gates. Every visitor gets a signed text, and can try secrets against it.
 pub const GATE_SECRET_MIN_BYTES: usize = 32;
 /// Content of the cookie of a gate, bytes. Browsers keep cookies of 4,096 (RFC 6265, 6.1).

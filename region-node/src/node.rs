@@ -355,6 +355,7 @@ async fn build_app(
         credentials: Credentials::load(&config.admin)?,
         public_url: config.public.base_url.as_str().trim_end_matches('/').to_owned(),
         pages: PageService::new(&config),
+        seller: config.seller.seller(),
         status_reader: StatusReader::start(db.clone()),
         guest_stock: Default::default(),
         draws: Default::default(),
@@ -415,7 +416,8 @@ fn build_mailer(
     let (base_url, zone) = (&config.public.base_url, config.public.time_zone.clone());
     let mailer =
         BuyerMailer::new(mail, password, base_url, zone, db.clone(), tickets.clone(), catalog);
-    Ok(Some(mailer.context("mail.smtp_url")?.with_order_links(keys)))
+    let mailer = mailer.context("mail.smtp_url")?.with_order_links(keys);
+    Ok(Some(mailer.with_seller(config.seller.seller())))
 }
 
 fn build_seller_webhook(

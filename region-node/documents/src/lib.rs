@@ -5,6 +5,7 @@ pub mod pdf_fonts;
 mod pdf_text;
 #[cfg(test)]
 mod sample;
+pub mod seller;
 pub mod texts;
 pub mod ticket_pdf;
 mod ticket_sheet;

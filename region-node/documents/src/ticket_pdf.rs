@@ -15,6 +15,7 @@ use region_api::wire::{Concert, Ticket, price_of_ticket};
 use crate::concert_times::VenueClock;
 use crate::pdf_fonts::FontWeight::{Bold, Regular};
 use crate::pdf_text::ShapedText;
+use crate::seller::Seller;
 use crate::texts::PageLanguage;
 use crate::ticket_sheet::{OrderTexts, PAGE_HEIGHT, PAGE_WIDTH, TicketAdmission, TicketSheet};
 
@@ -26,6 +27,8 @@ pub struct TicketPdf {
     pub time_zone: TimeZone,
     /// The concert.
     pub concert: Concert,
+    /// Named below each ticket.
+    pub seller: Seller,
     /// Name of the buyer, if known.
     pub buyer: Option<String>,
     /// The tickets to draw.
@@ -82,6 +85,7 @@ impl TicketPdf {
         let zone = self.concert.time_zone.as_ref();
         let clock = VenueClock { language, zone, shop_zone: &self.time_zone };
         let day = clock.schedule(&self.concert).map(|text| text.to_plain_text());
+        let seller = self.seller.sold_by(language).map(|text| text.to_plain_text());
         let tier = self.tickets.first().map_or("", |ticket| {
             let tier = self.concert.tiers.iter().find(|tier| tier.tier == ticket.tier);
             tier.map_or(ticket.tier.as_str(), |tier| &tier.title)
@@ -91,7 +95,9 @@ impl TicketPdf {
         let tier = format!("{tier}, \u{2066}{price}\u{2069}");
         OrderTexts {
             title: ShapedText::new(&self.concert.title, Bold),
+            seller: ShapedText::new(&seller.unwrap_or_default(), Regular),
             day: ShapedText::new(&day.unwrap_or_default(), Regular),
+            address: ShapedText::new(&self.concert.address, Regular),
             venue: ShapedText::new(&self.concert.venue, Regular),
             tier: ShapedText::new(&tier, Bold),
             buyer: ShapedText::new(self.buyer.as_deref().unwrap_or_default(), Regular),
@@ -141,7 +147,17 @@ mod tests {
     }
 
     fn render(language: &str, concert: &Concert, tickets: &[Ticket]) -> Vec<u8> {
+        render_for(Seller::default(), language, concert, tickets)
+    }
+
+    fn render_for(
+        seller: Seller,
+        language: &str,
+        concert: &Concert,
+        tickets: &[Ticket],
+    ) -> Vec<u8> {
         let pdf = TicketPdf {
+            seller,
             language: language.into(),
             time_zone: TimeZone::get("Europe/Amsterdam").unwrap(),
             concert: concert.clone(),
@@ -222,6 +238,37 @@ mod tests {
         let text = read_text(&file);
         assert_eq!(['봄', 'ฌ', 'W'].map(|letter| text.matches(letter).count()), [200; 3], "{text}");
         assert!(text.contains("€120.00") && text.contains("Show this code"), "{text}");
+        assert_eq!(scan(&file, "1"), ["A"]);
+    }
+
+    #[test]
+    fn a_ticket_names_the_address_and_the_seller_as_they_were_typed() {
+        let concert = Concert { address: "1 <b>Quay</b> (\\) &amp;".into(), ..sample::concert() };
+        let seller = Seller {
+            name: Some("\"Tide\" <i> &lt;".into()),
+            contact: Some("help@tickets.example".into()),
+            ..Seller::default()
+        };
+        let tickets = [ticket("A", TicketStatus::Valid)];
+        let text = read_text(&render_for(seller, "en", &concert, &tickets));
+        assert!(text.contains(&concert.address), "{text}");
+        assert!(text.contains("Seller: \"Tide\" <i> &lt; · help@tickets.example"), "{text}");
+        assert!(!read_text(&render("en", &concert, &tickets)).contains("Seller"));
+    }
+
+    #[test]
+    fn the_longest_address_and_seller_stay_on_the_page_in_chinese() {
+        let mut concert = sample::concert();
+        [concert.title, concert.venue, concert.address, concert.tiers[0].title] =
+            ["春", "厅", "街", "座"].map(|letter| letter.repeat(200));
+        let [name, address, contact] = [("司", 100), ("路", 200), ("话", 100)]
+            .map(|(letter, length)| Some(letter.repeat(length)));
+        let seller = Seller { name, address, contact, vat_id: None };
+        let file = render_for(seller, "zh-Hans", &concert, &[ticket("A", TicketStatus::Valid)]);
+        // `pdftotext` leaves out what is beyond the edge of the page.
+        let text = read_text(&file);
+        let counts = ['街', '司', '路', '话'].map(|letter| text.matches(letter).count());
+        assert_eq!(counts, [200, 100, 200, 100], "{text}");
         assert_eq!(scan(&file, "1"), ["A"]);
     }
 

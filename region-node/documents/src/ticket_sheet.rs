@@ -51,7 +51,10 @@ pub(crate) struct TicketSheet<'a> {
 /// The texts that all tickets of an order share.
 pub(crate) struct OrderTexts {
     pub(crate) title: ShapedText,
+    /// Stands below the ticket.
+    pub(crate) seller: ShapedText,
     pub(crate) day: ShapedText,
+    pub(crate) address: ShapedText,
     pub(crate) venue: ShapedText,
     /// The tier with the price that was paid.
     pub(crate) tier: ShapedText,
@@ -114,17 +117,18 @@ impl<'a> TextBlock<'a> {
 
 impl TicketSheet<'_> {
     /// The texts of the upper part. None is cut: the highest shrinks until all fit.
-    fn upper_blocks(&self) -> [TextBlock<'_>; 6] {
-        let OrderTexts { title, day, venue, tier, buyer } = self.order;
+    fn upper_blocks(&self, height_max: f32) -> [TextBlock<'_>; 7] {
+        let OrderTexts { title, day, venue, tier, buyer, .. } = self.order;
         let mut blocks = [
             TextBlock::new(&self.number, 20.0),
             TextBlock::fit(title, 22.0..=46.0, 110.0),
             TextBlock::fit(day, 18.0..=22.0, 34.0),
             TextBlock::fit(venue, 16.0..=22.0, 50.0),
+            TextBlock::fit(&self.order.address, 12.0..=16.0, 44.0),
             TextBlock::fit(tier, 16.0..=22.0, 44.0),
             TextBlock::fit(buyer, 16.0..=22.0, 34.0),
         ];
-        while blocks.iter().map(TextBlock::height).sum::<f32>() > UPPER_TEXT_HEIGHT_MAX
+        while blocks.iter().map(TextBlock::height).sum::<f32>() > height_max
             && let Some(highest) = blocks.iter_mut().max_by_key(|block| block.height() as u32)
         {
             highest.shrink();
@@ -134,7 +138,8 @@ impl TicketSheet<'_> {
 
     /// Draws the ticket on an empty page.
     pub(crate) fn draw(&self, surface: &mut Surface<'_>) {
-        let blocks = self.upper_blocks();
+        let seller = TextBlock::fit(&self.order.seller, 6.0..=12.0, 34.0);
+        let blocks = self.upper_blocks(UPPER_TEXT_HEIGHT_MAX - seller.lines_height());
         let text_height: f32 = blocks.iter().map(TextBlock::height).sum();
         let perforation = MARGIN + 2.0 * PADDING + text_height - BLOCK_GAP;
         let (lower_height, color) = match &self.admission {
@@ -145,6 +150,7 @@ impl TicketSheet<'_> {
         fill(surface, color, panel(MARGIN, MARGIN, width, perforation - MARGIN, CORNER_RADIUS));
         fill(surface, color, panel(MARGIN, perforation, width, lower_height, CORNER_RADIUS));
         draw_perforation(surface, perforation);
+        seller.draw(surface, MARGIN + PADDING, perforation + lower_height + BLOCK_GAP);
         let mut top = MARGIN + PADDING;
         for block in &blocks {
             block.draw(surface, MARGIN + PADDING, top);

@@ -1,1 +1,9 @@
 ### The seller, and the description of a concert.
+
+seller-sold-by = Seller: { $seller }
+seller-vat-id = VAT ID: { $id }
+seller-terms = Terms of sale
+seller-privacy = Privacy notice
+seller-imprint = Imprint
+seller-accept = With this button you accept the <a href="{ $link }" target="_blank">terms of sale (opens a new tab)</a>.
+about-concert = About this concert

@@ -99,6 +99,7 @@ pub(crate) async fn ticket_file(
         language: page.language().tag.clone(),
         time_zone: app.pages.time_zone().clone(),
         concert: view.concert(app.catalog.now_ms()),
+        seller: app.seller.clone(),
         buyer: None,
         tickets: vec![sold.show()],
         first_number: sold.number.into(),

@@ -41,7 +41,7 @@ pub(crate) fn write_mail(
         String::new(),
         concert_title.clone(),
         when,
-        venue.clone(),
+        venue_lines(venue, &order.address),
         format!("{quantity} × {}, {amount}", isolate(tier_title)),
         String::new(),
         explanation.to_plain_text(),
@@ -59,6 +59,12 @@ pub(crate) fn write_mail(
     let has_tickets = order.state == ReservationState::Sold
         && matches!(event, NotificationEvent::OrderPaid | NotificationEvent::ConcertMoved);
     Some(BuyerMail { subject: format!("{heading} – {concert_title}"), text, has_tickets })
+}
+
+/// The venue, and below it its address if the concert has one.
+pub(super) fn venue_lines(venue: &str, address: &str) -> String {
+    let separator = if venue.is_empty() || address.is_empty() { "" } else { "\n" };
+    format!("{venue}{separator}{address}")
 }
 
 /// Heading and explanation of a mail.
@@ -189,6 +195,7 @@ mod tests {
             concert: "rock".into(),
             concert_title: "Rock & Roll".into(),
             venue: "Tidal Hall".into(),
+            address: String::new(),
             starts_at: at("2027-06-12T18:00:00Z"),
             time_zone: None,
             ends_at: None,

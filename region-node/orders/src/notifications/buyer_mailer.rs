@@ -14,6 +14,7 @@ use super::sql::order::{self, ReservedOrder};
 use crate::tickets::TicketService;
 use common::reloaded::Reloaded;
 use common::secrets::Secret;
+use documents::seller::Seller;
 use documents::ticket_pdf::TicketPdf;
 use futures::future::try_join_all;
 use inventory::catalog::ConcertCatalog;
@@ -41,6 +42,7 @@ pub struct BuyerMailer {
     smtp: SmtpRelay,
     connections: usize,
     from: Mailbox,
+    seller: Seller,
     shop_url: String,
     time_zone: TimeZone,
 }
@@ -65,6 +67,7 @@ impl BuyerMailer {
             smtp: SmtpRelay::new(&config.smtp_url, password.map(Secret::reveal))?,
             connections: config.connections,
             from: config.from.clone(),
+            seller: Seller::default(),
             shop_url: shop_url.as_str().trim_end_matches('/').to_owned(),
             time_zone,
         })
@@ -79,6 +82,12 @@ impl BuyerMailer {
     #[must_use]
     pub fn with_order_links(self, keys: Reloaded<NodeKeys>) -> Self {
         Self { keys: Some(keys), ..self }
+    }
+
+    /// Names this seller below every mail and on the attached tickets.
+    #[must_use]
+    pub fn with_seller(self, seller: Seller) -> Self {
+        Self { seller, ..self }
     }
 
     /// Builds a mail. Its `Message-ID` is the same in every attempt, so that mail servers and
@@ -99,7 +108,7 @@ impl BuyerMailer {
             .subject(mail.subject)
             .message_id(Some(format!("<{id}@{}>", self.from.email.domain())))
             .raw_header(HeaderValue::new(automatic, "auto-generated".to_owned()));
-        let text = SinglePart::plain(mail.text);
+        let text = SinglePart::plain(self.seller.sign(mail.text));
         let message = match tickets {
             Some(file) => {
                 let kind = ContentType::parse("application/pdf").map_err(|e| e.to_string())?;
@@ -141,6 +150,7 @@ impl BuyerMailer {
         // The catalog may not have the change yet that the mail is about.
         let concert = Concert {
             venue: order.venue.clone(),
+            address: order.address.clone(),
             starts_at: order.starts_at,
             ends_at: order.ends_at,
             doors_open_at: order.doors_open_at,
@@ -153,6 +163,7 @@ impl BuyerMailer {
             language: order.language.clone(),
             time_zone: self.time_zone.clone(),
             concert,
+            seller: self.seller.clone(),
             buyer: None,
             tickets,
             amount: order.amount,

@@ -1,6 +1,6 @@
 //! Texts of the mails about an entry of a draw that has not won. Pure.
 
-use super::buyer_mail::BuyerMail;
+use super::buyer_mail::{BuyerMail, venue_lines};
 use super::sql::draw_entry::MailedEntry;
 use documents::concert_times::VenueClock;
 use documents::texts::{HtmlText, PageLanguage};
@@ -33,7 +33,7 @@ pub(super) fn write_mail(
     let clock = VenueClock { language, zone: entry.time_zone.as_ref(), shop_zone: time_zone };
     let when = clock.schedule_of(entry.starts_at, entry.ends_at, entry.doors_open_at);
     let when = when.as_ref().map_or_else(String::new, HtmlText::to_plain_text);
-    let MailedEntry { concert_title, venue, .. } = entry;
+    let (concert_title, venue) = (&entry.concert_title, venue_lines(&entry.venue, &entry.address));
     let [heading, why, money, check] = [heading, why, money, "mail-check-draw"].map(say);
     let text = format!(
         "{heading}\n\n{concert_title}\n{when}\n{venue}\n\n{why}\n{money}\n\n{check}\n{link}\n"
@@ -51,6 +51,7 @@ mod tests {
         MailedEntry {
             concert_title: "Rock & Roll".into(),
             venue: "Tidal Hall".into(),
+            address: String::new(),
             starts_at: Some("2027-06-12T18:00:00Z".parse().unwrap()),
             ends_at: None,
             doors_open_at: None,
@@ -108,6 +109,8 @@ mod tests {
         let text = write(DrawReserve, &entry("en", Some(true))).unwrap();
         assert!(text.starts_with("You are a reserve in the draw\n"), "{text}");
         assert!(text.contains("We do not charge your saved card."), "{text}");
+        let located = MailedEntry { address: "1 <Quay> & Pier".into(), ..entry("en", None) };
+        assert!(write(DrawReserve, &located).unwrap().contains("Tidal Hall\n1 <Quay> & Pier\n\n"));
         let served = MailedEntry { is_decided: true, ..entry("en", None) };
         assert_eq!(write(DrawReserve, &served), None);
     }

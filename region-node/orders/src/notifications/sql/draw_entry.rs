@@ -11,7 +11,7 @@ statements! {
         "draw_card_pkey(draw, user_hash)", "draw_entry_pkey(concert_id, entry)",
     ] = "
 SELECT c.title, c.venue, c.starts_at, c.ends_at, c.doors_open_at, c.time_zone,
-       k.signed_id, k.email, k.language,
+       k.signed_id, k.email, k.language, coalesce(c.address, '') AS address,
        CASE WHEN (c.draw ->> 'save_card')::boolean THEN (
            SELECT saved_at FROM draw_card d WHERE d.draw = c.draw_name AND d.user_hash = e.user_hash
        ) IS NOT NULL END AS has_card,
@@ -31,6 +31,7 @@ CROSS JOIN LATERAL (
 pub(crate) struct MailedEntry {
     pub(crate) concert_title: String,
     pub(crate) venue: String,
+    pub(crate) address: String,
     pub(crate) starts_at: Option<Timestamp>,
     pub(crate) ends_at: Option<Timestamp>,
     pub(crate) doors_open_at: Option<Timestamp>,
@@ -52,6 +53,7 @@ impl MailedEntry {
         Self {
             concert_title: row.get("title"),
             venue: row.get("venue"),
+            address: row.get("address"),
             starts_at: time("starts_at"),
             ends_at: time("ends_at"),
             doors_open_at: time("doors_open_at"),

@@ -19,7 +19,7 @@ statements! {
         "draw_place_entry(concert_id, region, entry)",
     ] = "
 SELECT c.concert, c.title, c.venue, c.starts_at, t.title AS tier_title, t.price_currency,
-       r.state::text, r.quantity, r.amount, c.time_zone,
+       r.state::text, r.quantity, r.amount, c.time_zone, coalesce(c.address, '') AS address,
        CASE WHEN coalesce(r.pay_opens_at <= now(), true) THEN r.hold_expires_at END
            AS hold_expires_at,
        c.ends_at, c.doors_open_at, c.former_starts_at, c.former_time_zone, c.former_venue,
@@ -53,6 +53,8 @@ pub struct ReservedOrder {
     pub concert_title: String,
     /// Where it takes place.
     pub venue: String,
+    /// Address of the venue, or empty.
+    pub address: String,
     /// When it begins, if that is known.
     pub starts_at: Option<Timestamp>,
     /// Zone of the venue.
@@ -117,6 +119,7 @@ impl ReservedOrder {
             concert: row.get("concert"),
             concert_title: row.get("title"),
             venue: row.get("venue"),
+            address: row.get("address"),
             starts_at: time("starts_at"),
             time_zone: row.get::<_, Option<_>>("time_zone").map(VenueZone::from_stored),
             ends_at: time("ends_at"),

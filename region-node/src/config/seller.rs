@@ -1,0 +1,107 @@
+//! `[seller]`: who sells the tickets, and how the shop looks.
+
+use common::config::ConfigError;
+use common_api::{Checked, InvalidField};
+use documents::seller::Seller;
+use serde::Deserialize;
+use std::path::PathBuf;
+use url::Url;
+
+use super::picture_host::PictureHost;
+use super::seller_colour::SellerColour;
+use super::seller_logo::SellerLogo;
+use crate::limits;
+
+/// `[seller]`
+#[derive(Debug, Clone, Default, Deserialize)]
+#[serde(deny_unknown_fields, default)]
+pub struct SellerConfig {
+    /// Name of the business, on every page, mail, ticket and invoice.
+    pub name: Option<String>,
+    /// Postal address, on one line.
+    pub address: Option<String>,
+    /// VAT identification number.
+    pub vat_id: Option<String>,
+    /// How buyers reach the seller, such as an e-mail address or a phone number.
+    pub contact: Option<String>,
+    /// PNG, JPEG, WebP or SVG file of at most 100 kB. A node reads it when it starts.
+    pub logo_file: Option<PathBuf>,
+    /// Colour of the buttons, such as `#d6336c`. Needs a contrast of 3 to 1 on light and on dark
+    /// pages.
+    pub colour: Option<SellerColour>,
+    /// Address of the terms of sale. The button that pays names them.
+    pub terms_url: Option<Url>,
+    /// Address of the privacy notice.
+    pub privacy_url: Option<Url>,
+    /// Address of the imprint.
+    pub imprint_url: Option<Url>,
+    /// Hosts from which pages may load the pictures of concerts, such as `pictures.example`.
+    pub picture_hosts: Vec<PictureHost>,
+}
+
+impl SellerConfig {
+    /// The facts that documents name.
+    pub fn seller(&self) -> Seller {
+        let Self { name, address, vat_id, contact, .. } = self.clone();
+        Seller { name, address, vat_id, contact }
+    }
+
+    pub(super) fn read_logo(&self) -> Result<Option<SellerLogo>, ConfigError> {
+        self.logo_file.as_deref().map(SellerLogo::read).transpose()
+    }
+
+    /// The address of a concert's picture, if pages may load it.
+    pub(crate) fn allowed_picture(&self, address: &str) -> Option<Url> {
+        let url = Url::parse(address).ok()?;
+        self.picture_hosts.iter().any(|host| host.serves(&url)).then_some(url)
+    }
+}
+
+impl Checked for SellerConfig {
+    fn check(&self) -> Result<(), InvalidField> {
+        for (key, text, most) in [
+            ("seller.name", &self.name, limits::SELLER_TEXT_MAX_CHARS),
+            ("seller.address", &self.address, limits::SELLER_ADDRESS_MAX_CHARS),
+            ("seller.vat_id", &self.vat_id, limits::SELLER_TEXT_MAX_CHARS),
+            ("seller.contact", &self.contact, limits::SELLER_TEXT_MAX_CHARS),
+        ] {
+            if let Some(problem) = text.as_deref().and_then(|text| line_problem(text, most)) {
+                return Err(InvalidField::new(key, problem));
+            }
+        }
+
+        for (key, url) in [
+            ("seller.terms_url", &self.terms_url),
+            ("seller.privacy_url", &self.privacy_url),
+            ("seller.imprint_url", &self.imprint_url),
+        ] {
+            if url.as_ref().is_some_and(|url| !is_public_link(url)) {
+                let problem = "must be an http or https address without user or password";
+                return Err(InvalidField::new(key, problem));
+            }
+        }
+
+        if self.picture_hosts.len() > limits::PICTURE_HOSTS_MAX {
+            let problem = format!("may name at most {} hosts", limits::PICTURE_HOSTS_MAX);
+            return Err(InvalidField::new("seller.picture_hosts", problem));
+        }
+        Ok(())
+    }
+}
+
+fn line_problem(text: &str, most: usize) -> Option<String> {
+    let length = text.chars().count();
+    if text.trim().is_empty() {
+        Some("is empty: write a text, or leave the key out".to_owned())
+    } else if text.contains(char::is_control) {
+        Some("must be one line without control characters: separate parts by commas".to_owned())
+    } else {
+        (length > most).then(|| format!("has {length} characters, and may have {most}"))
+    }
+}
+
+fn is_public_link(url: &Url) -> bool {
+    matches!(url.scheme(), "http" | "https")
+        && url.username().is_empty()
+        && url.password().is_none()
+}

@@ -1,0 +1,120 @@
+//! Reads `seller.logo_file`. The content decides the format, not the file's name.
+
+use bytes::Bytes;
+use common::config::ConfigError;
+use std::fs::File;
+use std::io::Read as _;
+use std::path::Path;
+
+use crate::limits::LOGO_MAX_BYTES;
+
+/// The seller's logo.
+#[derive(Debug, Clone)]
+pub struct SellerLogo {
+    /// Name under `/assets`, before the hash is added.
+    pub(crate) name: &'static str,
+    pub(crate) media_type: &'static str,
+    pub(crate) content: Bytes,
+}
+
+impl SellerLogo {
+    pub(super) fn read(file: &Path) -> Result<Self, ConfigError> {
+        let refuse = |problem: String| ConfigError::in_file("seller.logo_file", file, problem);
+        let mut content = Vec::new();
+        File::open(file)
+            .and_then(|file| file.take(LOGO_MAX_BYTES as u64 + 1).read_to_end(&mut content))
+            .map_err(|error| refuse(error.to_string()))?;
+        Self::recognise(content).map_err(refuse)
+    }
+
+    /// The signatures are those of the WHATWG's MIME Sniffing Standard, 6.1.
+    pub(crate) fn recognise(content: Vec<u8>) -> Result<Self, String> {
+        if content.len() > LOGO_MAX_BYTES {
+            return Err(format!("is larger than {LOGO_MAX_BYTES} bytes: scale the picture down"));
+        }
+        let (name, media_type) = if content.starts_with(b"\x89PNG\r\n\x1a\n") {
+            ("logo.png", "image/png")
+        } else if content.starts_with(b"\xff\xd8\xff") {
+            ("logo.jpg", "image/jpeg")
+        } else if content.starts_with(b"RIFF") && content.get(8..14) == Some(b"WEBPVP") {
+            ("logo.webp", "image/webp")
+        } else if let Some(tag) = svg_start_tag(&String::from_utf8_lossy(&content)) {
+            if !tag.contains("xmlns") {
+                let advice = "add xmlns=\"http://www.w3.org/2000/svg\" to its <svg> element";
+                return Err(format!("is an SVG file that browsers do not show: {advice}"));
+            }
+            ("logo.svg", "image/svg+xml")
+        } else {
+            return Err("is no PNG, JPEG, WebP or SVG picture".to_owned());
+        };
+        Ok(Self { name, media_type, content: content.into() })
+    }
+}
+
+/// The attributes of the first element, if that is `svg`. Skips declarations and comments.
+fn svg_start_tag(text: &str) -> Option<&str> {
+    let mut rest = text.trim_start_matches('\u{feff}');
+    loop {
+        // The brackets enclose the entities that some editors declare in the document type.
+        rest = rest.trim_start_matches(|c: char| c.is_whitespace() || "]>".contains(c));
+        let end = match rest.as_bytes() {
+            [b'<', b'!', b'-', b'-', ..] => "-->",
+            [b'<', b'!' | b'?', ..] => ">",
+            _ => return Some(rest.strip_prefix("<svg")?.split_once('>')?.0),
+        };
+        rest = rest.split_once(end)?.1;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use proptest::prelude::*;
+    use proptest::test_runner::RngSeed;
+
+    const SVG: &str = "<svg xmlns='http://www.w3.org/2000/svg'/>";
+
+    #[test]
+    fn the_content_decides_the_format() {
+        let of_editor = format!(
+            "\u{feff}<?xml version='1.0'?>\n<!-- a > b -->\n<!DOCTYPE svg [<!ENTITY a 'b'>]>\n{SVG}"
+        );
+        let in_page = format!("<!doctype html><body>{SVG}");
+        let cases: [(&[u8], _); 9] = [
+            (include_bytes!("../../web/share.png"), Some("image/png")),
+            (b"\xff\xd8\xff\xe0", Some("image/jpeg")),
+            (b"RIFF\0\0\0\0WEBPVP8L", Some("image/webp")),
+            (SVG.as_bytes(), Some("image/svg+xml")),
+            (of_editor.as_bytes(), Some("image/svg+xml")),
+            (in_page.as_bytes(), None),
+            (b"<svg></svg>", None),
+            (b"RIFF\0\0\0\0WAVEfmt ", None),
+            (b"", None),
+        ];
+        for (content, expected) in cases {
+            let found = SellerLogo::recognise(content.to_vec()).ok().map(|logo| logo.media_type);
+            assert_eq!(found, expected, "{}", String::from_utf8_lossy(content));
+        }
+    }
+
+    #[test]
+    fn a_file_that_is_missing_or_too_large_is_refused_with_its_key() {
+        let folder = tempfile::tempdir().unwrap();
+        let file = folder.path().join("logo.png");
+        assert_eq!(SellerLogo::read(&file).unwrap_err().key, "seller.logo_file");
+        let padded = |size: usize| SVG.to_owned() + &" ".repeat(size - SVG.len());
+        std::fs::write(&file, padded(LOGO_MAX_BYTES)).unwrap();
+        assert_eq!(SellerLogo::read(&file).unwrap().name, "logo.svg");
+        std::fs::write(&file, padded(LOGO_MAX_BYTES + 1)).unwrap();
+        assert!(SellerLogo::read(&file).unwrap_err().problem.starts_with("is larger than 100000"));
+    }
+
+    proptest! {
+        #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), ..Default::default() })]
+
+        #[test]
+        fn markup_without_an_svg_element_is_refused(text in "(<!--|-->|<!|<\\?|<p|>|]|ä| ){0,12}") {
+            prop_assert!(SellerLogo::recognise(text.into_bytes()).is_err());
+        }
+    }
+}
