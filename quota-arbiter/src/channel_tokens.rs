@@ -86,7 +86,11 @@ mod tests {
     }
 
     fn load(tokens: &[(&str, &str)]) -> anyhow::Result<ChannelTokens> {
-        let ann = OperatorTokenConfig { name: "ann".to_owned(), token_sha256: sha256("of-ann") };
+        let ann = OperatorTokenConfig {
+            name: "ann".to_owned(),
+            token_sha256: sha256("of-ann"),
+            role: Default::default(),
+        };
         let operators =
             OperatorsConfig { token_file: None, tokens: vec![ann], reader_token_file: None };
         let tokens = tokens.iter().map(|(name, token)| ChannelTokenConfig {

@@ -8,6 +8,7 @@ use std::{
     time::Duration,
 };
 
+use arbiter_api::OperatorRole;
 use common::{
     config::{self, ServerConfig, check_rules},
     legacy::LegacySettings,
@@ -104,6 +105,9 @@ pub struct OperatorTokenConfig {
     /// SHA-256 of the token in hexadecimal (`printf %s TOKEN | sha256sum`). Reading the
     /// configuration does not reveal the token.
     pub token_sha256: String,
+    /// What the operator may do. A change needs a restart, which also ends the console's sessions.
+    #[serde(default)]
+    pub role: OperatorRole,
 }
 
 /// `[channels]`: read again when the file changes. Must be the same at all arbiters.

@@ -1,10 +1,10 @@
-//! Bearer tokens of operators, and the names under which the audit records them.
+//! Bearer tokens of operators, their roles, and the names under which the audit records them.
 //!
 //! Only digests of tokens are kept. Each request's token is compared with all of them in constant
 //! time.
 
 use anyhow::{Context as _, ensure};
-use arbiter_api::CertificateRole;
+use arbiter_api::{CertificateRole, OperatorRole};
 use common::secrets::read_secret;
 use sha2::{Digest, Sha256};
 use subtle::{ConditionallySelectable as _, ConstantTimeEq as _};
@@ -17,10 +17,19 @@ use crate::{
 /// Name in the audit for users of the shared token.
 const SHARED_TOKEN_NAME: &str = "operator";
 
+/// The operator to whom a token belongs.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct TokenOwner {
+    /// The name in the audit.
+    pub name: String,
+    /// What the operator may do.
+    pub role: OperatorRole,
+}
+
 /// The accepted tokens.
 #[derive(Clone)]
 pub struct OperatorTokens {
-    operators: Vec<(CertificateRole, [u8; 32])>,
+    operators: Vec<(TokenOwner, [u8; 32])>,
     /// Allows only the metrics.
     reader: Option<[u8; 32]>,
 }
@@ -33,9 +42,10 @@ impl OperatorTokens {
     pub fn load(operators: &OperatorsConfig) -> anyhow::Result<Self> {
         let mut tokens = Self { operators: Vec::new(), reader: None };
         if let Some(file) = &operators.token_file {
-            let role = CertificateRole::Operator(SHARED_TOKEN_NAME.to_owned());
+            let owner =
+                TokenOwner { name: SHARED_TOKEN_NAME.to_owned(), role: OperatorRole::Admin };
             let token = read_secret("operators.token_file", file)?;
-            tokens.operators.push((role, digest(token.reveal().as_bytes())));
+            tokens.operators.push((owner, digest(token.reveal().as_bytes())));
         }
         for token in &operators.tokens {
             tokens.add(token).with_context(|| {
@@ -63,14 +73,15 @@ impl OperatorTokens {
 
     fn add(&mut self, token: &OperatorTokenConfig) -> anyhow::Result<()> {
         // The same form as in a certificate, so that an operator has one name at both ports.
-        let role = format!("boxoffice://operator/{}", token.name).parse::<CertificateRole>()?;
+        format!("boxoffice://operator/{}", token.name).parse::<CertificateRole>()?;
         let sha256 = parse_token_digest(&token.token_sha256)?;
-        ensure!(!self.operators.iter().any(|(known, _)| *known == role), "the name occurs twice");
+        let is_known = self.operators.iter().any(|(known, _)| known.name == token.name);
+        ensure!(!is_known, "the name occurs twice");
         ensure!(
             !self.operators.iter().any(|(_, known)| *known == sha256),
             "another name has the same token"
         );
-        self.operators.push((role, sha256));
+        self.operators.push((TokenOwner { name: token.name.clone(), role: token.role }, sha256));
         Ok(())
     }
 
@@ -80,7 +91,7 @@ impl OperatorTokens {
     }
 
     /// The operator to whom a token belongs. Takes the same time for every token.
-    pub fn operator(&self, token: &[u8]) -> Option<&CertificateRole> {
+    pub fn operator(&self, token: &[u8]) -> Option<&TokenOwner> {
         owner_of(&self.operators, token)
     }
 
@@ -129,7 +140,7 @@ mod tests {
     fn token(name: &str, token: &str) -> OperatorTokenConfig {
         let token_sha256 =
             digest(token.as_bytes()).iter().map(|byte| format!("{byte:02x}")).collect();
-        OperatorTokenConfig { name: name.to_owned(), token_sha256 }
+        OperatorTokenConfig { name: name.to_owned(), token_sha256, role: OperatorRole::Admin }
     }
 
     fn load(tokens: Vec<OperatorTokenConfig>) -> anyhow::Result<OperatorTokens> {
@@ -139,9 +150,9 @@ mod tests {
     #[test]
     fn a_token_identifies_its_operator() {
         let tokens = load(vec![token("ann", "one"), token("bea", "two")]).unwrap();
-        let name = |token: &str| tokens.operator(token.as_bytes()).map(ToString::to_string);
-        assert_eq!(name("one").unwrap(), CertificateRole::Operator("ann".to_owned()).to_string());
-        assert_eq!(name("two").unwrap(), CertificateRole::Operator("bea".to_owned()).to_string());
+        let name = |token: &str| tokens.operator(token.as_bytes()).map(|it| it.name.clone());
+        assert_eq!(name("one").unwrap(), "ann");
+        assert_eq!(name("two").unwrap(), "bea");
         for wrong in ["", "three", "on", "one ", "two\0"] {
             assert_eq!(name(wrong), None, "{wrong:?}");
         }

@@ -35,6 +35,7 @@ pub use seller_colour::SellerColour;
 pub use seller_logo::SellerLogo;
 pub use telemetry::TelemetryConfig;
 
+use arbiter_api::OperatorRole;
 use common::config::{self, ServerConfig, check_rules};
 use common::legacy::LegacySettings;
 use common::logging::LogConfig;
@@ -162,6 +163,9 @@ pub struct NamedOperator {
     pub name: String,
     /// SHA-256 of the token in hexadecimal: `printf %s "$TOKEN" | sha256sum`.
     pub token_sha256: String,
+    /// What the operator may do. A change needs a restart.
+    #[serde(default)]
+    pub role: OperatorRole,
 }
 
 /// `[postgres]`

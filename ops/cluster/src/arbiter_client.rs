@@ -11,6 +11,8 @@ use reqwest::{Method, StatusCode, header};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
+use std::collections::BTreeMap;
+use std::path::Path;
 use std::time::{Duration, Instant};
 use uuid::Uuid;
 
@@ -32,6 +34,8 @@ const HOPS_MAX: usize = 3;
 pub struct ArbiterClient {
     http: reqwest::Client,
     members: Vec<(u64, String)>,
+    /// With a token: the address for tokens of each arbiter, by its address for certificates.
+    token_urls: BTreeMap<String, String>,
     patience: Duration,
 }
 
@@ -54,9 +58,32 @@ impl ArbiterClient {
         if cluster.arbiters.is_empty() {
             return Err(ClusterError::missing_key("`arbiters`").into());
         }
-        let files = cluster.operator_certificate.as_ref();
-        let files = files.ok_or_else(|| ClusterError::missing_key("`operator_certificate`"))?;
-        Self::new(files, &cluster.arbiters)
+        if let Some(files) = &cluster.operator_certificate {
+            return Self::new(files, &cluster.arbiters);
+        }
+        let files = cluster.arbiter_token_file.as_ref().zip(cluster.arbiter_ca_file.as_ref());
+        let (token_file, ca_file) = files.ok_or_else(|| {
+            let keys = "`operator_certificate`, or `people_token_file` and `arbiter_ca_file`";
+            ClusterError::missing_key(keys)
+        })?;
+        Self::with_token(token_file, ca_file, &cluster.arbiters)
+    }
+
+    /// Creates a client for the operators' ports, which has the role of a token.
+    fn with_token(token_file: &Path, ca_file: &Path, members: &[ArbiterAccess]) -> Result<Self> {
+        let bearer = format!("Bearer {}", crate::read_secret(token_file)?);
+        let mut bearer = header::HeaderValue::try_from(bearer)
+            .with_context(|| format!("{} does not contain one token", token_file.display()))?;
+        bearer.set_sensitive(true);
+        let http = CertificateFiles::client_trusting(ca_file)?
+            .default_headers([(header::AUTHORIZATION, bearer)].into_iter().collect())
+            .read_timeout(ANSWER_TIMEOUT)
+            .connect_timeout(CONNECT_TIMEOUT)
+            .build()?;
+
+        let urls = members.iter().map(|it| (it.peer_url.clone(), it.operator_url.clone()));
+        let members = members.iter().map(|it| (it.id, it.operator_url.clone())).collect();
+        Ok(Self { http, members, token_urls: urls.collect(), patience: PATIENCE })
     }
 
     /// Creates a client for these arbiters, which authenticates with this certificate.
@@ -67,7 +94,7 @@ impl ArbiterClient {
             .connect_timeout(CONNECT_TIMEOUT)
             .build()?;
         let members = members.iter().map(|member| (member.id, member.peer_url.clone())).collect();
-        Ok(Self { http, members, patience: PATIENCE })
+        Ok(Self { http, members, token_urls: BTreeMap::new(), patience: PATIENCE })
     }
 
     /// Replaces the time for which a command is repeated.
@@ -109,6 +136,7 @@ impl ArbiterClient {
     /// Sends `GET` to one arbiter only, without following redirects. `path` must allow a stale
     /// read, unless that arbiter leads.
     pub async fn get_from<T: DeserializeOwned>(&self, address: &str, path: &str) -> Result<T> {
+        let address = self.token_urls.get(address).map_or(address, String::as_str);
         client::fetch_json(self.http.get(format!("{address}{path}"))).await
     }
 

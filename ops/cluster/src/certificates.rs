@@ -299,11 +299,16 @@ impl CertificateFiles {
 
     /// Like [`Self::client`], but presents no certificate.
     pub fn anonymous_client(&self) -> Result<reqwest::ClientBuilder> {
+        Self::client_trusting(&self.ca_file)
+    }
+
+    /// Like [`Self::anonymous_client`], for a client that has only the authority's certificate.
+    pub(crate) fn client_trusting(ca_file: &Path) -> Result<reqwest::ClientBuilder> {
         install_crypto_provider();
         // The file has two certificates while the authority is being replaced.
-        let ca = reqwest::Certificate::from_pem_bundle(&Self::read(&self.ca_file)?)
-            .with_context(|| format!("reading the certificates in {}", self.ca_file.display()))?;
-        ensure!(!ca.is_empty(), "{} contains no certificate", self.ca_file.display());
+        let ca = reqwest::Certificate::from_pem_bundle(&Self::read(ca_file)?)
+            .with_context(|| format!("reading the certificates in {}", ca_file.display()))?;
+        ensure!(!ca.is_empty(), "{} contains no certificate", ca_file.display());
         let builder = reqwest::Client::builder().tls_certs_only(ca).https_only(true).no_proxy();
         Ok(builder.redirect(reqwest::redirect::Policy::none()))
     }

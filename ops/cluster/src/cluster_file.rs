@@ -44,9 +44,13 @@ pub struct ClusterFile {
     /// Certificate of the operator, for the arbiters' port 7400.
     #[serde(default)]
     pub operator_certificate: Option<CertificateFiles>,
-    /// File with the operators' bearer token for the arbiters' port 9080.
+    /// File with a bearer token for the arbiters' port 9080. Commands use it if there is no
+    /// certificate, and then have its role.
     #[serde(default, rename = "people_token_file")]
     pub arbiter_token_file: Option<PathBuf>,
+    /// Authority of the arbiters' certificates, for a profile without `operator_certificate`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub arbiter_ca_file: Option<PathBuf>,
     /// Sandbox payment provider.
     pub sandbox: Option<SandboxAccess>,
     /// The real payment provider. Audits ask it instead of the sandbox.
@@ -396,6 +400,7 @@ impl ClusterFile {
     fn resolve_paths(&mut self, folder: &Path, working_folder: &Path) {
         let mut paths = vec![&mut self.master_keys_file, &mut self.records_folder];
         paths.extend(&mut self.arbiter_token_file);
+        paths.extend(&mut self.arbiter_ca_file);
         paths.extend(self.arbiters.iter_mut().map(|arbiter| &mut arbiter.data_dir));
         paths.extend(self.stripe.as_mut().map(|stripe| &mut stripe.key_file));
         if let Some(files) = &mut self.operator_certificate {

@@ -294,6 +294,7 @@ impl ClusterPlan {
             arbiters: self.arbiters.clone(),
             operator_certificate: self.operator.clone(),
             arbiter_token_file: self.operator.as_ref().map(|_| self.secrets.arbiter_token.clone()),
+            arbiter_ca_file: None,
             sandbox: Some(SandboxAccess::of(self.sandbox_url.clone(), &self.secrets)),
             stripe: None,
             mail_viewer: None,

@@ -14,6 +14,7 @@ pub mod concerts;
 pub mod draws;
 pub mod limits;
 pub mod meta;
+pub mod operator_role;
 pub mod order_search;
 pub mod overview;
 pub mod plans;
@@ -33,6 +34,7 @@ pub use concerts::{
     ChangeConcertRequest, ConcertOrder, ConcertPhase, ConcertQuery, ReplicatedConcerts,
 };
 pub use meta::{CommandReply, ReplyMeta};
+pub use operator_role::{OperatorRole, RoleRefused, RouteRoles};
 pub use overview::SalesOverview;
 pub use quota::{
     AppliedMove, MoveRequest, QuotaView, RegionQuota, SetTotalRequest, TicketPlace, TierQuota,

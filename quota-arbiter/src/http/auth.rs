@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use arbiter_api::CertificateRole;
+use arbiter_api::{CertificateRole, OperatorRole};
 use axum::{
     Extension,
     extract::{Request, State},
@@ -13,7 +13,7 @@ use common::http::bearer_token;
 use common_api::Code;
 use quota_protocol::ChannelId;
 
-use super::{ApiContext, Refusal, connection::ClientConnection};
+use super::{ApiContext, Refusal, connection::ClientConnection, route_roles::check_role};
 
 /// The client's role, as a request extension.
 #[derive(Clone, Debug)]
@@ -38,10 +38,12 @@ pub(super) async fn authenticate_for_channels(
     let channel = token.and_then(|token| context.channel_tokens.load().channel(token.as_bytes()));
     let caller = match channel {
         Some(channel) => ChannelCaller::Channel(channel),
-        None => match client_role(&context, &client, &request, "a channel's or an operator's") {
-            Ok(role) => ChannelCaller::Other(role),
-            Err(refusal) => return refusal.into_response(),
-        },
+        None => {
+            match client_role(&context, &client, &mut request, "a channel's or an operator's") {
+                Ok(role) => ChannelCaller::Other(role),
+                Err(refusal) => return refusal.into_response(),
+            }
+        }
     };
     request.extensions_mut().insert(caller);
     next.run(request).await
@@ -54,34 +56,40 @@ pub(super) async fn authenticate(
     mut request: Request,
     next: Next,
 ) -> Response {
-    match client_role(&context, &client, &request, "an operator's") {
+    match client_role(&context, &client, &mut request, "an operator's") {
         Ok(role) => request.extensions_mut().insert(AuthenticatedRole(role)),
         Err(refusal) => return refusal.into_response(),
     };
     next.run(request).await
 }
 
+/// Refuses a token whose [`OperatorRole`] may not use the route, and adds that role to the request.
 /// Also protects the connection. `whose` names the accepted tokens in the refusal.
 fn client_role(
     context: &ApiContext,
     client: &ClientConnection,
-    request: &Request,
+    request: &mut Request,
     whose: &str,
 ) -> Result<CertificateRole, Refusal> {
-    let role = match &client.role {
-        Some(Ok(role)) => role,
+    let (role, operator_role) = match &client.role {
+        Some(Ok(role)) => (role.clone(), OperatorRole::Admin),
         Some(Err(problem)) => {
             return Err(Refusal::new(Code::Forbidden, format!("your certificate: {problem}")));
         }
         None => {
             let token = bearer_token(request.headers()).unwrap_or_default();
-            context.operator_tokens.operator(token.as_bytes()).ok_or_else(|| {
+            let owner = context.operator_tokens.operator(token.as_bytes()).ok_or_else(|| {
                 Refusal::new(Code::Unauthenticated, format!("{whose} token is needed for this"))
-            })?
+            })?;
+            (CertificateRole::Operator(owner.name.clone()), owner.role)
         }
     };
     client.protect();
-    Ok(role.clone())
+
+    check_role(operator_role, request)
+        .map_err(|refused| Refusal::new(Code::Forbidden, refused.to_string()))?;
+    request.extensions_mut().insert(operator_role);
+    Ok(role)
 }
 
 /// For the metrics: operators, and clients with the reader token.

@@ -3,11 +3,11 @@
 use std::{ops::Bound, sync::Arc};
 
 use arbiter_api::{
-    ConcertOrder, ConcertQuery, ImportRequest, ImportSummary, ReplicatedConcerts,
+    ConcertOrder, ConcertQuery, ImportRequest, ImportSummary, OperatorRole, ReplicatedConcerts,
     limits::CONCERTS_LISTED_MAX,
 };
 use axum::{
-    Json,
+    Extension, Json,
     extract::{Query, State, rejection::QueryRejection},
 };
 use quota_protocol::ConcertId;
@@ -23,6 +23,7 @@ use crate::{
 /// `GET /v1/concerts`
 pub(super) async fn list(
     State(context): State<Arc<ApiContext>>,
+    Extension(role): Extension<OperatorRole>,
     query: Result<Query<ConcertQuery>, QueryRejection>,
 ) -> Result<Json<ReplicatedConcerts>, Refusal> {
     let Query(query) = query.map_err(|error| Refusal::invalid("query", error.body_text()))?;
@@ -32,7 +33,9 @@ pub(super) async fn list(
     }
     let consistency =
         if query.stale { ReadConsistency::Stale } else { ReadConsistency::Linearizable };
-    Ok(Json(context.node.read(consistency, move |view| page(view, &query, limit)).await?))
+    let mut page = context.node.read(consistency, move |view| page(view, &query, limit)).await?;
+    page.concerts.iter_mut().for_each(|order| role.hide_codes(&mut order.definition));
+    Ok(Json(page))
 }
 
 /// Raft waits meanwhile, so a page also ends when many concerts did not match.
@@ -61,6 +64,7 @@ fn page(view: &NodeView<'_>, query: &ConcertQuery, limit: usize) -> ReplicatedCo
 /// `GET /v1/concerts/{concert}`
 pub(super) async fn show(
     State(context): State<Arc<ApiContext>>,
+    Extension(role): Extension<OperatorRole>,
     path: PathSegments,
 ) -> Result<Json<ConcertOrder>, Refusal> {
     let concert: ConcertId = path.get(0, "concert")?;
@@ -68,7 +72,9 @@ pub(super) async fn show(
         .node
         .read(ReadConsistency::Linearizable, move |view| view.state().concert(&concert).cloned());
     let not_found = || Refusal::new(Code::NotFound, format!("there is no concert {concert}"));
-    Ok(Json(read.await?.ok_or_else(not_found)?))
+    let mut order = read.await?.ok_or_else(not_found)?;
+    role.hide_codes(&mut order.definition);
+    Ok(Json(order))
 }
 
 /// `POST /v1/concerts`

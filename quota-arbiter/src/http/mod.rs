@@ -1,6 +1,6 @@
-//! The HTTP API of both ports. [`auth`] decides which role may use a route; the node decides what a
-//! request does. Any arbiter answers stale reads, only the leader answers everything else, and the
-//! other arbiters redirect to it.
+//! The HTTP API of both ports. [`auth`] and [`route_roles`] decide who may use a route; the node
+//! decides what a request does. Any arbiter answers stale reads, only the leader answers everything
+//! else, and the other arbiters redirect to it.
 
 mod auth;
 mod body;
@@ -19,6 +19,7 @@ mod problem;
 mod raft;
 mod region;
 mod revoked_keys;
+mod route_roles;
 mod router;
 mod server_support;
 mod settlement;

@@ -1,10 +1,11 @@
 //! The operators' API of one region: status, books and drain. In a standalone region it also
 //! defines concerts.
 //!
-//! Every route but two probes needs an operator's token. The read-only token, which edges use,
-//! grants status, metrics and readiness. Changes are recorded in the database with the operator's
-//! name.
+//! Every route but two probes needs the token of an operator whose role may use it. The read-only
+//! token, which edges use, grants status, metrics and readiness. Changes are recorded in the
+//! database with the operator's name.
 
+use arbiter_api::OperatorRole;
 use axum::Extension;
 use axum::extract::rejection::QueryRejection;
 use axum::extract::{Query, Request, State};
@@ -56,7 +57,9 @@ pub(crate) async fn authorize_request(
     }
     let reads = is_read && READER_PATHS.contains(&request.uri().path());
     match app.credentials.token_role(request.headers()).cloned() {
-        Some(TokenRole::Operator(operator)) => {
+        Some(TokenRole::Operator(operator, role)) => {
+            super::route_roles::check_role(role, &request)?;
+            request.extensions_mut().insert(role);
             request.extensions_mut().insert(operator);
         }
         Some(TokenRole::Reader) if reads => {}
@@ -112,6 +115,7 @@ pub(crate) struct LedgerQuery {
 /// `GET /v1/ledger?concert=&after=&snapshot=&kinds=`
 pub(crate) async fn get_ledger(
     State(app): State<Arc<AppState>>,
+    Extension(role): Extension<OperatorRole>,
     page: Result<Query<LedgerQuery>, QueryRejection>,
 ) -> Result<Response, Refusal> {
     let Query(page) = page.map_err(|error| Refusal::invalid("query", error.body_text()))?;
@@ -124,7 +128,7 @@ pub(crate) async fn get_ledger(
         if kinds != LedgerTableNames::Current {
             return Err(Refusal::invalid("kinds", "cannot be combined with `snapshot`"));
         }
-        return super::ledger_snapshot::stream_pages(&app, concert).await;
+        return super::ledger_snapshot::stream_pages(&app, concert, role).await;
     }
     let after = match page.after.as_deref() {
         None | Some("") => LedgerCursor::start(),
@@ -135,6 +139,7 @@ pub(crate) async fn get_ledger(
     let most = region_api::limits::LEDGER_PAGE_ROWS_MAX as u32;
     let mut page = ledger::load_page(&app.db, &concert, &after, most).await?;
     page.state.installation = app.keys.load().installation_id();
+    role.hide_codes(&mut page.state.definition);
     let answer = kinds.page_json(&page);
     Ok(json_response(StatusCode::OK, &answer))
 }

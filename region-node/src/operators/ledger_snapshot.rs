@@ -4,6 +4,7 @@
 //! The node keeps only a few pages in memory. An answer is complete if its last page has no `next`.
 
 use crate::app::AppState;
+use arbiter_api::OperatorRole;
 use axum::body::Body;
 use axum::response::{IntoResponse, Response};
 use common::http::Refusal;
@@ -18,6 +19,7 @@ use tokio::sync::mpsc;
 pub(super) async fn stream_pages(
     app: &AppState,
     concert: ConcertName,
+    role: OperatorRole,
 ) -> Result<Response, Refusal> {
     let (db, (sender, mut pages)) = (app.db.clone(), mpsc::channel(1));
     let reader = tokio::spawn(async move {
@@ -36,6 +38,7 @@ pub(super) async fn stream_pages(
     let installation = app.keys.load().installation_id();
     let lines = all.map(move |mut page: LedgerPage| {
         page.state.installation.clone_from(&installation);
+        role.hide_codes(&mut page.state.definition);
         serde_json::to_string(&page).map(|line| line + "\n")
     });
     let headers = [(CONTENT_TYPE, "application/x-ndjson"), (CACHE_CONTROL, "no-store")];

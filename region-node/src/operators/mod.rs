@@ -5,6 +5,7 @@ pub(crate) mod admin;
 pub(crate) mod diagnosis;
 mod ledger_snapshot;
 pub(crate) mod order_history;
+mod route_roles;
 pub(crate) mod sale_changes;
 pub(crate) mod settlement;
 pub(crate) mod webhook_messages;

@@ -4,7 +4,7 @@
 //! many failed attempts are delayed. Valid tokens are never delayed, so that an attacker cannot
 //! lock out door staff behind the same address.
 
-use arbiter_api::CertificateRole;
+use arbiter_api::{CertificateRole, OperatorRole};
 use common::connections::ClientNetwork;
 use common::http::{Refusal, bearer_token};
 use common::secrets::read_secret;
@@ -36,8 +36,8 @@ pub(crate) struct OperatorName(pub(crate) Arc<str>);
 /// Role that a token grants.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum TokenRole {
-    /// All routes of the operators' port.
-    Operator(OperatorName),
+    /// The routes of the operators' port that this role may use.
+    Operator(OperatorName, OperatorRole),
     /// Read-only status, metrics and health.
     Reader,
     /// Checking tickets at the entrance.
@@ -56,7 +56,7 @@ impl Credentials {
     pub fn load(admin: &AdminConfig) -> Result<Self, ConfigError> {
         let mut credentials =
             Self { roles: Vec::new(), failed_attempts: FailedAttempts::default() };
-        let shared = TokenRole::Operator(OperatorName(SHARED_OPERATOR.into()));
+        let shared = TokenRole::Operator(OperatorName(SHARED_OPERATOR.into()), OperatorRole::Admin);
         credentials.add_file("admin.operator_token_file", &admin.operator_token_file, shared)?;
         credentials.add_file("admin.door_token_file", &admin.door_token_file, TokenRole::Door)?;
         if let Some(path) = &admin.reader_token_file {
@@ -77,8 +77,10 @@ impl Credentials {
                     "{name:?}: token_sha256 is not a SHA-256 in hexadecimal"
                 )));
             }
-            let role = TokenRole::Operator(OperatorName(name.as_str().into()));
-            if credentials.roles.iter().any(|(known, _)| *known == role) {
+            let role = TokenRole::Operator(OperatorName(name.as_str().into()), operator.role);
+            let has_name =
+                |role: &TokenRole| matches!(role, TokenRole::Operator(it, _) if *it.0 == **name);
+            if credentials.roles.iter().any(|(known, _)| has_name(known)) {
                 return Err(invalid(format!("{name:?} is listed twice")));
             }
             credentials

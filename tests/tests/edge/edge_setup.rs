@@ -140,6 +140,7 @@ impl EdgeWithRegions {
             arbiters: Vec::new(),
             operator_certificate: None,
             arbiter_token_file: None,
+            arbiter_ca_file: None,
             regions,
             edges: self.edges.iter().map(|node| node.edge.clone()).collect(),
             sandbox: Some(sandbox),

@@ -8,7 +8,7 @@ use http::{StatusCode, Uri};
 use quota_protocol::ConcertId;
 use region_api::{Timestamp, search_text::fold};
 
-use super::{controls::ConcertControls, sessions::ConsoleOperator};
+use super::{controls::ConcertControls, roles::ConsoleRole, sessions::ConsoleOperator};
 use crate::{
     console::{
         draw_facts::concerts_before_draw,
@@ -26,6 +26,7 @@ const CONCERTS_MAX: usize = 100;
 #[derive(askama::Template)]
 #[template(path = "concerts.html")]
 struct ConcertsPage {
+    role: ConsoleRole,
     /// The beginning of the names. Empty: concerts around their sale are listed.
     search: String,
     /// Paused ones first, then those on sale, those that opened last first.
@@ -43,7 +44,7 @@ struct ListedConcert {
 }
 
 impl ConcertsPage {
-    fn of(view: &NodeView<'_>, search: String) -> Self {
+    fn of(view: &NodeView<'_>, search: String, role: ConsoleRole) -> Self {
         let now = view.meta().as_of;
         let mut orders: Vec<&ConcertOrder> = match search.parse::<ConcertId>() {
             Ok(first) => {
@@ -62,7 +63,7 @@ impl ConcertsPage {
             (!is_on_sale(order, now), !order.paused, Reverse(order.definition.sale_opens_at))
         });
         let listed = orders.iter().take(CONCERTS_MAX).map(|order| ListedConcert::new(order, now));
-        Self { search, concerts: listed.collect(), has_more: orders.len() > CONCERTS_MAX }
+        Self { role, search, concerts: listed.collect(), has_more: orders.len() > CONCERTS_MAX }
     }
 }
 
@@ -99,11 +100,14 @@ impl ListedConcert {
 pub(super) async fn show_concerts(
     State(context): State<Arc<ApiContext>>,
     _: ConsoleOperator,
+    role: ConsoleRole,
     uri: Uri,
 ) -> Result<Response, Refusal> {
     let mut query = url::form_urlencoded::parse(uri.query().unwrap_or_default().as_bytes());
     let search = query.find(|(key, _)| key == "name").map(|(_, name)| fold(&name));
     let search = search.unwrap_or_default();
-    let read = context.node.read(ReadConsistency::Leader, |view| ConcertsPage::of(view, search));
+    let read = context
+        .node
+        .read(ReadConsistency::Leader, move |view| ConcertsPage::of(view, search, role));
     Ok(page(StatusCode::OK, &read.await?))
 }

@@ -23,6 +23,7 @@ mod region_page;
 #[cfg(test)]
 mod render_tests;
 mod report_page;
+mod roles;
 #[cfg(test)]
 mod scale_tests;
 mod sessions;
@@ -67,6 +68,7 @@ pub(super) fn routes(context: Arc<ApiContext>) -> Router<Arc<ApiContext>> {
         .route("/console/regions/{region}/drain", post(region_page::drain_region))
         .route("/console/regions/{region}/resume", post(region_page::resume_region))
         .route("/console/regions/{region}/write-off", post(region_page::write_off_region))
+        .route_layer(middleware::from_fn_with_state(context.clone(), roles::require_role))
         .route_layer(middleware::from_fn_with_state(context, refer_to_leader))
         .route("/console/console.css", get(get_style))
         .route("/console/console.js", get(get_script))

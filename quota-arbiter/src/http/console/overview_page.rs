@@ -7,7 +7,7 @@
 use std::sync::Arc;
 
 use arbiter_api::{
-    SalesOverview, TicketPlace,
+    OperatorRole, SalesOverview, TicketPlace,
     overview::{CountBounds, RegionCondition, RegionFigures, SalesActivity},
 };
 use axum::{
@@ -18,7 +18,7 @@ use http::{StatusCode, Uri};
 use quota_protocol::{ConcertId, RegionId};
 
 use super::{
-    controls::ConcertControls, draw_table::draw_rows, overview::read_facts,
+    controls::ConcertControls, draw_table::draw_rows, overview::read_facts, roles::ConsoleRole,
     sessions::ConsoleOperator,
 };
 use crate::{
@@ -45,6 +45,7 @@ const ROW_HEIGHT: usize = 88;
 pub(super) struct OverviewPage<'a> {
     overview: &'a SalesOverview,
     operator: &'a str,
+    role: ConsoleRole,
     is_updating: bool,
     /// Set if the page is about one concert.
     controls: Option<ConcertControls>,
@@ -98,25 +99,28 @@ struct RegionRow {
 pub(super) async fn show_overview(
     State(context): State<Arc<ApiContext>>,
     ConsoleOperator(operator): ConsoleOperator,
+    role: ConsoleRole,
     uri: Uri,
 ) -> Response {
-    show(&context, None, &operator, &uri).await
+    show(&context, None, &operator, role, &uri).await
 }
 
 /// `GET /console/concerts/{concert}`
 pub(super) async fn show_concert(
     State(context): State<Arc<ApiContext>>,
     ConsoleOperator(operator): ConsoleOperator,
+    role: ConsoleRole,
     path: PathSegments,
     uri: Uri,
 ) -> Result<Response, Refusal> {
-    Ok(show(&context, Some(path.get(0, "concert")?), &operator, &uri).await)
+    Ok(show(&context, Some(path.get(0, "concert")?), &operator, role, &uri).await)
 }
 
 async fn show(
     context: &ApiContext,
     concert: Option<ConcertId>,
     operator: &str,
+    role: ConsoleRole,
     uri: &Uri,
 ) -> Response {
     let facts = match read_facts(context, concert).await {
@@ -127,7 +131,8 @@ async fn show(
     let overview = describe(&facts, context.provider_calls_per_s);
     let controls = facts.only.as_ref().map(|order| ConcertControls::new(order, facts.meta.as_of));
     let is_updating = uri.query() != Some("updates=off");
-    page(StatusCode::OK, &OverviewPage::new(&overview, controls, operator, is_updating))
+    let shown = OverviewPage::new(&overview, controls, operator, is_updating);
+    page(StatusCode::OK, &OverviewPage { role, ..shown })
 }
 
 fn unavailable_page(error: &NodeUnavailable) -> MessagePage {
@@ -143,7 +148,7 @@ fn unavailable_page(error: &NodeUnavailable) -> MessagePage {
 }
 
 impl<'a> OverviewPage<'a> {
-    /// Prepares the figures for the template.
+    /// Prepares the figures for the template, with the controls of `admin`.
     pub(super) fn new(
         overview: &'a SalesOverview,
         controls: Option<ConcertControls>,
@@ -160,6 +165,7 @@ impl<'a> OverviewPage<'a> {
         Self {
             overview,
             operator,
+            role: ConsoleRole(OperatorRole::Admin),
             is_updating,
             controls,
             title: format!("{warning}{rate} – {}", overview.subject),

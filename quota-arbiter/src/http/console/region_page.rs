@@ -15,7 +15,10 @@ use quota_protocol::{
 };
 use region_api::Code;
 
-use super::sessions::{ConsoleForm, ConsoleOperator};
+use super::{
+    roles::ConsoleRole,
+    sessions::{ConsoleForm, ConsoleOperator},
+};
 use crate::{
     console::{
         charts::SalesChart,
@@ -42,6 +45,7 @@ const FORM_POOLS_MAX: usize = 100;
 #[derive(askama::Template)]
 #[template(path = "region.html")]
 struct RegionPage {
+    role: ConsoleRole,
     region: RegionId,
     /// Continues a sentence that begins with the region's name.
     state: &'static str,
@@ -70,7 +74,7 @@ struct PoolFields {
 
 impl RegionPage {
     /// `None` if there is no such region.
-    fn of(view: &NodeView<'_>, region: RegionId) -> Option<Self> {
+    fn of(view: &NodeView<'_>, region: RegionId, role: ConsoleRole) -> Option<Self> {
         let issuer = view.state().issuer();
         let record = issuer.regions().get(&region)?;
         let is_awaited = issuer.recovering().is_some_and(|awaited| awaited.contains(&region));
@@ -86,6 +90,7 @@ impl RegionPage {
         let sales = view.sales().of_region(&region);
         let received_ms = view.leader().last_report_ms(&region);
         Some(Self {
+            role,
             region,
             state: match record.state {
                 RegionState::WrittenOff => "was written off",
@@ -117,10 +122,12 @@ impl RegionPage {
 pub(super) async fn show_region(
     State(context): State<Arc<ApiContext>>,
     _: ConsoleOperator,
+    role: ConsoleRole,
     path: PathSegments,
 ) -> Result<Response, Refusal> {
     let region: RegionId = path.get(0, "region")?;
-    let read = context.node.read(ReadConsistency::Leader, move |view| RegionPage::of(view, region));
+    let read =
+        context.node.read(ReadConsistency::Leader, move |view| RegionPage::of(view, region, role));
     let shown = read.await?.ok_or_else(|| Refusal::not_found("region"))?;
     Ok(page(StatusCode::OK, &shown))
 }

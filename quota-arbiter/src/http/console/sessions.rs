@@ -3,11 +3,11 @@
 //!
 //! The cookie is `SameSite=Strict`, and forms must also come from a page of this very origin: other
 //! programs on this machine belong to the same site. Sessions end with the process, so that a token
-//! that was removed from the configuration has no effect after the restart.
+//! that was removed from the configuration, or its former role, has no effect after the restart.
 
 use std::{collections::BTreeMap, sync::Arc, time::Instant};
 
-use arbiter_api::{CertificateRole, limits::OPERATOR_BODY_MAX_BYTES};
+use arbiter_api::limits::OPERATOR_BODY_MAX_BYTES;
 use axum::{
     extract::{FromRequest, FromRequestParts, Request, State},
     response::{IntoResponse as _, Redirect, Response},
@@ -26,6 +26,7 @@ use crate::{
     console::layout::page,
     http::{ApiContext, Refusal, body, connection::ClientConnection},
     limits::{CONSOLE_SESSION_TIME, CONSOLE_SESSIONS_MAX},
+    operator_tokens::TokenOwner,
 };
 
 /// The prefix makes browsers accept the cookie only over HTTPS and from this host.
@@ -36,13 +37,13 @@ const COOKIE_NAME: &str = "__Host-console";
 pub struct ConsoleSessions(Mutex<BTreeMap<[u8; 32], ConsoleSession>>);
 
 struct ConsoleSession {
-    operator: String,
+    operator: TokenOwner,
     ends_at: Instant,
 }
 
 impl ConsoleSessions {
     /// Begins a session and returns its secret, of which only the digest is kept.
-    fn begin(&self, operator: String, now: Instant) -> String {
+    fn begin(&self, operator: TokenOwner, now: Instant) -> String {
         let secret = Uuid::new_v4().simple().to_string();
         let mut sessions = self.0.lock();
         sessions.retain(|_, session| session.ends_at > now);
@@ -58,7 +59,7 @@ impl ConsoleSessions {
     }
 
     /// The operator whose session a request belongs to.
-    fn operator(&self, headers: &HeaderMap, now: Instant) -> Option<String> {
+    pub(super) fn operator(&self, headers: &HeaderMap, now: Instant) -> Option<TokenOwner> {
         let digest = digest(session_secret(headers)?);
         let sessions = self.0.lock();
         let session = sessions.get(&digest).filter(|session| session.ends_at > now)?;
@@ -97,7 +98,7 @@ impl FromRequestParts<Arc<ApiContext>> for ConsoleOperator {
         if let Some(client) = parts.extensions.get::<ClientConnection>() {
             client.protect();
         }
-        Ok(Self(operator))
+        Ok(Self(operator.name))
     }
 }
 
@@ -168,13 +169,12 @@ pub(super) async fn show_login(
 
 /// `POST /console/login`
 pub(super) async fn log_in(State(context): State<Arc<ApiContext>>, form: ConsoleForm) -> Response {
-    let role = context.operator_tokens.operator(form.text("token").as_bytes());
-    let Some(CertificateRole::Operator(operator)) = role else {
+    let Some(operator) = context.operator_tokens.operator(form.text("token").as_bytes()) else {
         tracing::warn!("console.login_refused");
         let refused = LoginPage { is_refused: true, must_retry: false };
         return page(StatusCode::FORBIDDEN, &refused);
     };
-    tracing::info!(operator, "console.login_accepted");
+    tracing::info!(operator = operator.name, role = %operator.role, "console.login_accepted");
     let secret = context.console_sessions.begin(operator.clone(), Instant::now());
     let lifetime_s = CONSOLE_SESSION_TIME.as_secs();
     let cookie = session_cookie(&secret, lifetime_s);
@@ -210,14 +210,15 @@ mod tests {
     #[test]
     fn a_session_lasts_until_its_end_and_belongs_to_one_operator() {
         let (sessions, now) = (ConsoleSessions::default(), Instant::now());
-        let ann = sessions.begin("ann".to_owned(), now);
-        let bea = sessions.begin("bea".to_owned(), now);
+        let owner = |name: &str| TokenOwner { name: name.to_owned(), role: Default::default() };
+        let ann = sessions.begin(owner("ann"), now);
+        let bea = sessions.begin(owner("bea"), now);
         let cookie = |secret: &str| headers("cookie", &format!("a=b; {COOKIE_NAME}={secret}"));
-        assert_eq!(sessions.operator(&cookie(&ann), now).as_deref(), Some("ann"));
+        assert_eq!(sessions.operator(&cookie(&ann), now), Some(owner("ann")));
         assert_eq!(sessions.operator(&cookie(&ann), now + CONSOLE_SESSION_TIME), None);
         sessions.end(&cookie(&ann));
         assert_eq!(sessions.operator(&cookie(&ann), now), None);
-        assert_eq!(sessions.operator(&cookie(&bea), now).as_deref(), Some("bea"));
+        assert_eq!(sessions.operator(&cookie(&bea), now), Some(owner("bea")));
         for foreign in ["", "x"] {
             assert_eq!(sessions.operator(&cookie(foreign), now), None, "{foreign:?}");
         }

@@ -1,0 +1,104 @@
+//! The role of an operator's token, and the table in which a server maps its routes to roles.
+//!
+//! Invariant: a route without a row is for `admin` only, so a forgotten row never grants anything.
+
+use std::fmt;
+
+use region_api::wire::ConcertDefinition;
+use serde::Deserialize;
+use thiserror::Error;
+
+/// What an operator may do.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum OperatorRole {
+    /// Everything. Also the role of certificates and of the shared tokens.
+    #[default]
+    Admin,
+    /// Edits concerts and draws.
+    Programme,
+    /// Refunds and exports.
+    Finance,
+    /// Issues tickets.
+    BoxOffice,
+}
+
+impl OperatorRole {
+    /// The roles of a route that every operator may use.
+    pub const ALL: &[Self] = &[Self::Programme, Self::Finance, Self::BoxOffice];
+
+    /// Prepares a definition for an answer. Codes are worth money, so only those who edit concerts
+    /// get them.
+    pub fn hide_codes(self, definition: &mut ConcertDefinition) {
+        if !matches!(self, Self::Admin | Self::Programme) {
+            definition.codes.clear();
+        }
+    }
+}
+
+/// The name in the configuration.
+impl fmt::Display for OperatorRole {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Self::Admin => "admin",
+            Self::Programme => "programme",
+            Self::Finance => "finance",
+            Self::BoxOffice => "box_office",
+        })
+    }
+}
+
+/// The routes of a server, such as `GET /v1/concerts/{concert}`, each with the roles that may use
+/// it besides `admin`.
+#[derive(Debug)]
+pub struct RouteRoles(pub &'static [(&'static str, &'static [OperatorRole])]);
+
+/// A request that the operator's role does not allow.
+#[derive(Clone, Debug, Error, PartialEq, Eq)]
+#[error(
+    "this needs the role {}admin, and your token has the role {role}",
+    .allowed.iter().map(|role| format!("{role} or ")).collect::<String>()
+)]
+pub struct RoleRefused {
+    role: OperatorRole,
+    allowed: &'static [OperatorRole],
+}
+
+impl RouteRoles {
+    /// Refuses a role that may not use a route. `path` is the pattern that the router has matched.
+    pub fn check(&self, role: OperatorRole, method: &str, path: &str) -> Result<(), RoleRefused> {
+        if role == OperatorRole::Admin {
+            return Ok(());
+        }
+        // Routers answer HEAD with the handler of GET.
+        let route = (if method == "HEAD" { "GET" } else { method }, path);
+        let row = self.0.iter().find(|(known, _)| known.split_once(' ') == Some(route));
+        let allowed = row.map(|(_, roles)| *roles).unwrap_or_default();
+        if allowed.contains(&role) { Ok(()) } else { Err(RoleRefused { role, allowed }) }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::OperatorRole::{Admin, BoxOffice, Finance, Programme};
+    use super::*;
+
+    #[test]
+    fn a_refusal_names_the_roles_of_the_row_and_without_a_row_only_admin() {
+        let table = RouteRoles(&[("GET /orders", &[Finance, BoxOffice])]);
+        for (role, method, path, needed) in [
+            (Finance, "GET", "/orders", None),
+            (BoxOffice, "HEAD", "/orders", None),
+            (Admin, "POST", "/other", None),
+            (Programme, "GET", "/orders", Some("finance or box_office or admin")),
+            (Finance, "POST", "/orders", Some("admin")),
+            (Finance, "GET", "/orders/", Some("admin")),
+        ] {
+            let said = table.check(role, method, path).err().map(|error| error.to_string());
+            let expected = needed.map(|needed| {
+                format!("this needs the role {needed}, and your token has the role {role}")
+            });
+            assert_eq!(said, expected, "{method} {path}");
+        }
+    }
+}

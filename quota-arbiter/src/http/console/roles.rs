@@ -1,0 +1,60 @@
+//! The role of a session in the console: it decides which routes answer, and which buttons and
+//! links the pages show.
+
+use std::{sync::Arc, time::Instant};
+
+use arbiter_api::OperatorRole;
+use axum::{
+    extract::{FromRequestParts, Request, State},
+    middleware::Next,
+    response::{Redirect, Response},
+};
+use http::{StatusCode, request::Parts};
+
+use crate::{
+    console::layout::{MessagePage, page},
+    http::{
+        ApiContext,
+        route_roles::{ROUTE_ROLES, check_role},
+    },
+};
+
+/// The role of the operator who uses the console. Others are sent to the login page.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct ConsoleRole(pub(super) OperatorRole);
+
+impl ConsoleRole {
+    /// Whether a page should offer this route, such as `POST /console/concerts/{concert}/pause`.
+    pub(super) fn may(&self, route: &str) -> bool {
+        let (method, path) = route.split_once(' ').unwrap_or_default();
+        ROUTE_ROLES.check(self.0, method, path).is_ok()
+    }
+}
+
+impl FromRequestParts<Arc<ApiContext>> for ConsoleRole {
+    type Rejection = Redirect;
+
+    async fn from_request_parts(
+        parts: &mut Parts,
+        context: &Arc<ApiContext>,
+    ) -> Result<Self, Redirect> {
+        let operator = context.console_sessions.operator(&parts.headers, Instant::now());
+        operator.map(|it| Self(it.role)).ok_or_else(|| Redirect::to("/console/login"))
+    }
+}
+
+/// Refuses a session whose role may not use the route. Without a session, the handler sends the
+/// browser to the login page.
+pub(super) async fn require_role(
+    State(context): State<Arc<ApiContext>>,
+    request: Request,
+    next: Next,
+) -> Response {
+    let operator = context.console_sessions.operator(request.headers(), Instant::now());
+    let Some(Err(refused)) = operator.map(|it| check_role(it.role, &request)) else {
+        return next.run(request).await;
+    };
+    let heading = "Your role does not allow this".to_owned();
+    let text = format!("Nothing was done: {refused}.");
+    page(StatusCode::FORBIDDEN, &MessagePage { heading, text, reload_s: None })
+}

@@ -1,0 +1,63 @@
+//! The roles that may use each route of the operators' port, including the console's.
+
+use arbiter_api::{
+    OperatorRole::{self, BoxOffice, Finance, Programme},
+    RoleRefused, RouteRoles,
+};
+use axum::extract::{MatchedPath, Request};
+
+/// A route without a row is for `admin` only. The log and backups have none, because they contain
+/// the codes of all concerts.
+pub(super) const ROUTE_ROLES: RouteRoles = RouteRoles(&[
+    ("GET /metrics", OperatorRole::ALL),
+    ("GET /v1/channels", OperatorRole::ALL),
+    ("GET /v1/cluster", OperatorRole::ALL),
+    ("GET /v1/concerts", OperatorRole::ALL),
+    ("GET /v1/concerts/{concert}", OperatorRole::ALL),
+    ("GET /v1/overview", OperatorRole::ALL),
+    ("GET /v1/plans/{concert}", OperatorRole::ALL),
+    ("GET /v1/quota/{concert}", OperatorRole::ALL),
+    ("GET /v1/quota/{concert}/{tier}/channels/{channel}", OperatorRole::ALL),
+    ("GET /v1/regions", OperatorRole::ALL),
+    ("POST /v1/settlement/status", OperatorRole::ALL),
+    ("POST /v1/concerts", &[Programme]),
+    ("PUT /v1/concerts/{concert}", &[Programme]),
+    ("POST /v1/concerts/{concert}/change", &[Programme]),
+    ("POST /v1/concerts/{concert}/close", &[Programme]),
+    ("PUT /v1/concerts/{concert}/notice", &[Programme]),
+    ("POST /v1/concerts/{concert}/pause", &[Programme]),
+    ("POST /v1/concerts/{concert}/reopen", &[Programme]),
+    ("POST /v1/concerts/{concert}/resume", &[Programme]),
+    ("PUT /v1/quota/{concert}/{tier}/total", &[Programme]),
+    ("GET /console", OperatorRole::ALL),
+    ("GET /console/concerts", OperatorRole::ALL),
+    ("GET /console/concerts/{concert}", OperatorRole::ALL),
+    ("GET /console/concerts/{concert}/readiness", OperatorRole::ALL),
+    ("GET /console/concerts/{concert}/report", OperatorRole::ALL),
+    ("GET /console/login", OperatorRole::ALL),
+    ("POST /console/login", OperatorRole::ALL),
+    ("POST /console/logout", OperatorRole::ALL),
+    ("GET /console/regions/{region}", OperatorRole::ALL),
+    ("GET /console/concerts/new", &[Programme]),
+    ("POST /console/concerts/new", &[Programme]),
+    ("POST /console/concerts/{concert}/close", &[Programme]),
+    ("GET /console/concerts/{concert}/copy", &[Programme]),
+    ("GET /console/concerts/{concert}/edit", &[Programme]),
+    ("POST /console/concerts/{concert}/edit", &[Programme]),
+    ("POST /console/concerts/{concert}/notice", &[Programme]),
+    ("POST /console/concerts/{concert}/pause", &[Programme]),
+    ("POST /console/concerts/{concert}/reopen", &[Programme]),
+    ("POST /console/concerts/{concert}/resume", &[Programme]),
+    ("POST /console/concerts/{concert}/export", &[Finance]),
+    // The search tells whether an e-mail address has bought tickets.
+    ("GET /console/order", &[Finance, BoxOffice]),
+    ("POST /console/order", &[Finance, BoxOffice]),
+]);
+
+/// Refuses a role that may not use the route of a request.
+pub(super) fn check_role(role: OperatorRole, request: &Request) -> Result<(), RoleRefused> {
+    let matched = request.extensions().get::<MatchedPath>().map_or("", MatchedPath::as_str);
+    // The controls of a concert share one route, and each has its own row.
+    let action = request.uri().path().rsplit('/').next().unwrap_or_default();
+    ROUTE_ROLES.check(role, request.method().as_str(), &matched.replace("{action}", action))
+}
