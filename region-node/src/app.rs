@@ -3,8 +3,10 @@
 //! Created once by [`crate::node::run`]. Handlers hold it in an `Arc` and change only counters and
 //! caches.
 
+mod client_rates;
 mod draw_reader;
 mod find_limits;
+mod guess_limits;
 mod guest_stock;
 pub(crate) mod large_documents;
 pub(crate) mod open_streams;
@@ -44,6 +46,7 @@ use crate::requests::identity_provider::IdentityProviderKeys;
 use crate::requests::peer_regions::PeerRegions;
 use crate::requests::request_admission::RequestAdmission;
 use draw_reader::DrawReader;
+use guess_limits::GuessLimits;
 use guest_stock::GuestStock;
 use large_documents::LargeDocuments;
 use open_streams::EventStreams;
@@ -104,6 +107,8 @@ pub struct AppState {
     pub(crate) gate_key: Option<GateKey>,
     /// Detects reservations that are polled too often.
     pub poll_counter: PollCounter,
+    /// Limits wrong codes.
+    pub(crate) guess_limits: GuessLimits,
     /// Limits requests in progress.
     pub admission: RequestAdmission,
     /// Begins the traces of joins, if any are sampled.

@@ -7,6 +7,7 @@
 pub mod app;
 mod cards;
 pub mod cli;
+mod codes;
 mod concerts;
 pub mod config;
 mod contact;

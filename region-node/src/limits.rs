@@ -85,6 +85,13 @@ pub(crate) const FINDS_PER_PROXY: BurstAndRate =
 pub(crate) const FINDING_CLIENTS_MAX: usize = 10_000;
 /// Shortest time of such a request. Storing mails takes less, so it does not reveal a buyer.
 pub(crate) const FIND_DURATION_MIN: Duration = Duration::from_millis(300);
+/// Wrong codes of one client network: the typing errors of hundreds of buyers behind one address.
+/// That is 8,640 guesses a day at each node.
+pub(crate) const WRONG_CODES_PER_NETWORK: BurstAndRate =
+    BurstAndRate { burst: 30, every: Duration::from_secs(10) };
+/// Networks whose wrong codes a node counts, a megabyte. Further ones are not limited, because
+/// refusing them would close the presale.
+pub(crate) const GUESSING_NETWORKS_MAX: usize = 10_000;
 /// How long sessions that were signed ahead are given to new guests, who lose that much of their
 /// half hour.
 pub(crate) const GUEST_STOCK_LIFE_MS: u64 = 1_000;

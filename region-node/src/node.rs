@@ -147,7 +147,8 @@ async fn build_and_serve(
     let (https, cors) = (app.config.uses_https(), cors(&app.config.public.allowed_origins));
     let public_service = |client| {
         let source = ConnectionSource::new(client, &app.config.public.trusted_proxies);
-        let service = with_source(PublicService::new(app.clone(), router.clone()), source);
+        let service = PublicService::new(app.clone(), router.clone(), Some(source));
+        let service = with_source(service, source);
         with_headers(option_layer(cors.clone()).layer(service), https)
     };
     tracing::info!(
@@ -358,6 +359,7 @@ async fn build_app(
         seller: config.seller.seller(),
         status_reader: StatusReader::start(db.clone()),
         guest_stock: Default::default(),
+        guess_limits: Default::default(),
         draws: Default::default(),
         documents: Default::default(),
         canceller: Canceller::new(services.clone()),

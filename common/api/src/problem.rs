@@ -60,6 +60,8 @@ codes! {
     ChallengeRequired: 401 "challenge_required" "A solved challenge is needed first",
     /// A valid session that is not the owner; an admin role that may not.
     Forbidden: 403 "forbidden" "This is not yours to do",
+    /// A presale, a hidden tier or a discount without its code; a wrong code.
+    CodeRequired: 403 "code_required" "A valid code is needed",
     /// No such concert, reservation, ticket or route.
     NotFound: 404 "not_found" "There is no such thing here",
     /// With `Allow`.

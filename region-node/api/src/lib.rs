@@ -7,6 +7,7 @@
 
 pub mod archive_file;
 pub mod challenge;
+mod code_table;
 mod codec;
 pub mod draw;
 mod email_address;
@@ -40,6 +41,7 @@ pub use common_api::{SearchText, TitleText, TypedTime, VenueZone};
 pub use common_api::{search_text, title, typed_time, venue_zone};
 
 // Shared by all interfaces; to be named as `common_api` in new code.
+pub use code_table::{CodeAccess, CodeTable};
 pub use common_api::{
     BodyError, Code, Currency, InvalidField, Money, Problem, SideEffects, Timestamp,
 };

@@ -34,6 +34,8 @@ pub const CODES_PER_CONCERT_MAX: usize = 50;
 pub const CODE_MIN_CHARS: usize = 4;
 /// Characters of the longest code: people type it.
 pub const CODE_MAX_CHARS: usize = 32;
+/// Characters of a code in a request: the longest one with a space after each letter.
+pub const TYPED_CODE_MAX_CHARS: usize = 2 * CODE_MAX_CHARS;
 /// Logical queue shards of a concert; the entry number has room for 2,048.
 pub const SHARDS_MAX: u16 = 1_024;
 /// Shortest hold: below this nobody can pay in time.

@@ -49,6 +49,7 @@ fn golden_concert() {
         time_zone: None,
         sale_opens_at: at(0),
         public_opens_at: None,
+        has_tier_codes: false,
         sale_closes_at: None,
         state: ConcertState::Open,
         paused: false,
@@ -121,6 +122,7 @@ fn golden_join() {
         tiers: ["A", "B"].map(|name| name.parse().unwrap()).into_iter().collect(),
         any_quantity: false,
         identity: None,
+        code: None,
     };
     assert_json(
         &request,
@@ -394,6 +396,7 @@ fn every_problem_code_has_its_status() {
         "unauthenticated 401",
         "challenge_required 401",
         "forbidden 403",
+        "code_required 403",
         "not_found 404",
         "method_not_allowed 405",
         "conflict 409",

@@ -36,6 +36,7 @@ pub(crate) fn concert() -> Concert {
         time_zone: None,
         sale_opens_at: "2027-01-15T09:00:00Z".parse().unwrap(),
         public_opens_at: None,
+        has_tier_codes: false,
         sale_closes_at: None,
         state: ConcertState::Open,
         paused: false,

@@ -1,1 +1,20 @@
 ### Codes and the box office.
+
+code-label = Code
+code-have = I have a code
+code-use = Use the code
+code-accepted = Your code is valid.
+code-wrong = This code is not valid for this concert. Check it and try again
+code-too-many = Too many wrong codes came from your network. Try again in a minute
+code-for-presale = Enter a code for the presale
+code-for-tier = Enter the code for these tickets
+code-no-tickets = This code is for a discount. Enter it when your tickets are on hold, before you pay
+code-for-other-tickets = Until the public sale opens, your code is only for the tickets that are shown here.
+code-presale = Presale: you need a code
+code-public-opens = The sale for everybody opens on { $opens }.
+code-presale-first = The sale begins with a presale, for which you need a code.
+code-only = These tickets need a code
+code-only-why = The organiser sells them only to people who have a code.
+row-presale = <b>Presale with a code</b>, for everybody { $opens }, from { $price }
+row-presale-announced = <b>Presale with a code { $opens }</b>, from { $price }
+row-code-only = <b>Only with a code</b>

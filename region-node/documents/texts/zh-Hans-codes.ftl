@@ -1,1 +1,20 @@
 ### Codes and the box office.
+
+code-label = 专属码
+code-have = 我有专属码
+code-use = 使用专属码
+code-accepted = 您的专属码有效。
+code-wrong = 此专属码不适用于本场演出，请检查后重试
+code-too-many = 您所在的网络输错次数过多，请一分钟后再试
+code-for-presale = 请输入预售专属码
+code-for-tier = 请输入这种票的专属码
+code-no-tickets = 此专属码用于优惠。请在票为您保留后、付款前输入
+code-for-other-tickets = 公开发售之前，您的专属码只能购买这里显示的票。
+code-presale = 预售：需要专属码
+code-public-opens = { $opens } 公开发售。
+code-presale-first = 售票从预售开始，预售需要专属码。
+code-only = 这些票需要专属码
+code-only-why = 主办方只向持有专属码的人售票。
+row-presale = <b>凭专属码预售</b>，{ $opens } 公开发售，{ $price } 起
+row-presale-announced = <b>{ $opens } 凭专属码预售</b>，{ $price } 起
+row-code-only = <b>仅凭专属码购票</b>

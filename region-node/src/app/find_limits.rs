@@ -3,9 +3,9 @@
 use common::connections::ClientNetwork;
 use http::request::Parts;
 use parking_lot::Mutex;
-use std::collections::HashMap;
 use std::time::Instant;
 
+use super::client_rates::ClientRates;
 use crate::limits::{FINDING_CLIENTS_MAX, FINDS_PER_CLIENT, FINDS_PER_PROXY};
 use crate::requests::client_address::{client_network, connected_network};
 
@@ -18,9 +18,9 @@ enum FindingClient {
     Single(Option<ClientNetwork>),
 }
 
-/// For each client, the time until which its requests fill its limit.
+/// The requests of each client.
 #[derive(Default)]
-pub(crate) struct FindRequestLimits(Mutex<HashMap<FindingClient, Instant>>);
+pub(crate) struct FindRequestLimits(Mutex<ClientRates<FindingClient>>);
 
 impl FindRequestLimits {
     /// Counts a request if it is within the limits.
@@ -29,15 +29,12 @@ impl FindRequestLimits {
             (FindingClient::Connected(connected_network(request)), FINDS_PER_PROXY),
             (FindingClient::Single(client_network(request)), FINDS_PER_CLIENT),
         ];
-        let mut used_until = self.0.lock();
-        used_until.retain(|_, until| *until > now);
-        let is_allowed = used_until.len() < FINDING_CLIENTS_MAX
-            && limits.iter().all(|(client, limit)| {
-                used_until.get(client).is_none_or(|until| *until <= now + limit.advance())
-            });
+        let mut rates = self.0.lock();
+        let is_allowed = rates.make_room(FINDING_CLIENTS_MAX, now)
+            && limits.iter().all(|(client, limit)| rates.allows(client, *limit, now));
         if is_allowed {
             for (client, limit) in limits {
-                *used_until.entry(client).or_insert(now) += limit.every;
+                rates.count(client, limit, now);
             }
         }
         is_allowed

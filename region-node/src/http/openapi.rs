@@ -22,6 +22,7 @@ use crate::sessions::authentication::Cookies;
         crate::sessions::api::issue_challenge,
         crate::concerts::api::list_concerts,
         crate::concerts::api::get_concert,
+        crate::codes::api::try_code,
         crate::join::api::handle_join_routed,
         crate::reservation::api::handle_poll_routed,
         crate::reservation::api::cancel_reservation,

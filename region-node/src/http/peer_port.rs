@@ -31,7 +31,7 @@ pub(crate) async fn serve(listener: Option<TcpListener>, app: &Arc<AppState>) {
     let router = peer_router(app.clone());
     let service = |_| {
         let (app, tls, https) = (app.clone(), tls.clone(), app.config.uses_https());
-        let service = PublicService::new(app.clone(), router.clone());
+        let service = PublicService::new(app.clone(), router.clone(), None);
         let answer = move |request| answer(app.clone(), tls.clone(), service.clone(), request);
         with_headers(tower::service_fn(answer), https)
     };

@@ -32,17 +32,23 @@ use crate::metrics::{HttpMetrics, RouteMetrics};
 use crate::problems::ProblemReader;
 use crate::requests::admission::RequestKind;
 use crate::requests::caller::is_from_peer;
+use crate::requests::client_address::ConnectionSource;
+use crate::requests::code_sender::note_sender;
 use crate::requests::handler_helpers::PathParam;
 use crate::{concerts, gates, join, reservation, sessions};
 
 /// The public API as the service of one connection.
 #[derive(Clone)]
-pub struct PublicService(Arc<(Arc<AppState>, Router)>);
+pub struct PublicService(Arc<(Arc<AppState>, Router, Option<ConnectionSource>)>);
 
 impl PublicService {
-    /// `router` handles everything but the requests of a crowd.
-    pub fn new(app: Arc<AppState>, router: Router) -> Self {
-        Self(Arc::new((app, router)))
+    /// `router` handles everything but the requests of a crowd. Other regions have no `source`.
+    pub(crate) fn new(
+        app: Arc<AppState>,
+        router: Router,
+        source: Option<ConnectionSource>,
+    ) -> Self {
+        Self(Arc::new((app, router, source)))
     }
 }
 
@@ -112,13 +118,18 @@ where
     fn call(&mut self, request: Request<B>) -> Self::Future {
         let Self(service) = self.clone();
         Box::pin(async move {
-            let (app, router) = &*service;
-            Ok(handle_request(app, router, request).await)
+            let (app, router, source) = &*service;
+            Ok(handle_request(app, router, source.as_ref(), request).await)
         })
     }
 }
 
-async fn handle_request<B>(app: &Arc<AppState>, router: &Router, request: Request<B>) -> Response
+async fn handle_request<B>(
+    app: &Arc<AppState>,
+    router: &Router,
+    source: Option<&ConnectionSource>,
+    request: Request<B>,
+) -> Response
 where
     B: HttpBody<Data = Bytes> + Unpin,
     B::Error: Into<axum::BoxError>,
@@ -132,7 +143,12 @@ where
     let page_reader = ProblemReader::of(&parts);
     let kind = RequestKind::of(&parts.method, parts.uri.path());
     let mut response = match app.admission.admit(slot_kind(kind, &parts), body).await {
-        Ok((_slot, body)) => handle_admitted(app, router, kind, parts, &request_id, body).await,
+        Ok((_slot, body)) => {
+            if let Some(source) = source {
+                note_sender(&mut parts, *source, &body);
+            }
+            handle_admitted(app, router, kind, parts, &request_id, body).await
+        }
         Err(refusal) => {
             if kind == RequestKind::Join && refusal.code() == Code::Overloaded {
                 app.refused_joins.fetch_add(1, Ordering::Relaxed);

@@ -28,6 +28,7 @@ pub fn router(app: Arc<AppState>) -> Router {
         .route("/v1/challenge", get(sessions::api::issue_challenge))
         .route("/v1/concerts", get(concerts::api::list_concerts))
         .route("/v1/concerts/{concert}", get(concerts::api::get_concert))
+        .route("/v1/concerts/{concert}/code", post(crate::codes::api::try_code))
         .route("/v1/concerts/{concert}/reservations", post(join::api::handle_join_routed))
         .route(
             "/v1/reservations/{id}",

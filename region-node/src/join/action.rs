@@ -1,7 +1,7 @@
 //! Adds the buyer to the queue. The entry is on disk before the response is sent.
 //!
 //! Checks run in a fixed order: session, home region (`takeover`), body, concert, sale window,
-//! guests, challenge, tiers, limits, identity, earlier purchases, and finally the queue's own
+//! guests, challenge, code, tiers, limits, identity, earlier purchases, and finally the queue's own
 //! checks. Nothing is stored before all of them have passed.
 
 use common::http::Refusal;
@@ -18,6 +18,7 @@ use region_api::{
 
 use super::sale_window::{check_sale_open, has_entry_opened};
 use crate::app::AppState;
+use crate::codes;
 use crate::concerts::lookup;
 use crate::reservation::queue_place::QueuePlace;
 use crate::reservation::reservation_lookup::{self, ReservationLookup};
@@ -45,6 +46,9 @@ pub(crate) async fn join_as(
             Code::ChallengeRequired,
             "solve a challenge first: GET /v1/challenge",
         ));
+    }
+    if let Err(refusal) = codes::action::check_join(app, parts, &view, &request) {
+        return Box::pin(existing_or_refuse(app, &view, user, &request, refusal.into())).await;
     }
     let queue_item = queue_item(app, &view, user, &request)?;
     for guest in &session.former_guests {

@@ -26,6 +26,7 @@ use std::sync::atomic::Ordering;
         (status = 202, description = "Added to the queue, on disk", body = JoinAnswer),
         (status = 200, description = "The user's existing reservation", body = JoinAnswer),
         (status = 401, description = "unauthenticated, challenge_required"),
+        (status = 403, description = "forbidden, code_required"),
         (status = 409, description = "conflict, sale_not_open, sale_closed, sold_out"),
         (status = 422, description = "limit_exceeded"),
         (status = 429, description = "rate_limited"),

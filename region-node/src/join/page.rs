@@ -238,6 +238,7 @@ fn to_join_request(concert: &Concert, form: &JoinForm) -> Result<JoinRequest, Mi
         tiers: SmallVec::from_iter(std::iter::once(first).chain(second)),
         any_quantity: form.any_quantity,
         identity: name.zip(number).map(hash),
+        code: None,
     })
 }
 

@@ -94,7 +94,7 @@ pub(super) async fn respond_with_concert(
     let view = view.ok_or_else(|| {
         Refusal::unavailable("the change was stored, but cannot be read back yet", "catalog")
     })?;
-    let concert: Concert = view.concert(app.catalog.now_ms());
+    let concert: Concert = view.whole_concert(app.catalog.now_ms());
     Ok(json_response(StatusCode::OK, &concert))
 }
 

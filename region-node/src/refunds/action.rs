@@ -42,7 +42,7 @@ pub(crate) async fn refund_owned(
         return conflict("this reservation has no tickets to return");
     };
     let now_ms = app.catalog.now_ms();
-    let concert = view.concert(now_ms);
+    let concert = view.whole_concert(now_ms);
     if !may_return_tickets(&concert, Timestamp::from_ms(now_ms)) {
         return conflict(match concert.refundable {
             true => "tickets can be returned only until the doors open or the concert starts",

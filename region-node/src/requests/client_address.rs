@@ -13,7 +13,7 @@ use tower::util::MapRequest;
 /// Request extension: the other end of the connection.
 #[derive(Clone, Copy)]
 pub(crate) struct ConnectionSource {
-    network: ClientNetwork,
+    address: IpAddr,
     is_trusted_proxy: bool,
 }
 
@@ -21,7 +21,12 @@ impl ConnectionSource {
     pub(crate) fn new(address: IpAddr, trusted_proxies: &[IpNet]) -> Self {
         let is_trusted_proxy =
             trusted_proxies.iter().any(|it| it.contains(&address.to_canonical()));
-        Self { network: ClientNetwork::of(address), is_trusted_proxy }
+        Self { address, is_trusted_proxy }
+    }
+
+    /// The address of a request's client, also behind a trusted proxy.
+    pub(super) fn client_address(self, request: &Parts) -> IpAddr {
+        forwarded_for(request).filter(|_| self.is_trusted_proxy).unwrap_or(self.address)
     }
 }
 
@@ -54,18 +59,18 @@ pub(crate) fn with_source<S, B>(
 
 /// The network at the other end of the connection, which may be a proxy's.
 pub(crate) fn connected_network(request: &Parts) -> Option<ClientNetwork> {
-    request.extensions.get::<ConnectionSource>().map(|source| source.network)
+    request.extensions.get::<ConnectionSource>().map(|source| ClientNetwork::of(source.address))
 }
 
 /// The network of the client, also behind a trusted proxy.
 pub(crate) fn client_network(request: &Parts) -> Option<ClientNetwork> {
     let source = request.extensions.get::<ConnectionSource>()?;
-    Some(forwarded_for(request).filter(|_| source.is_trusted_proxy).unwrap_or(source.network))
+    Some(ClientNetwork::of(source.client_address(request)))
 }
 
-fn forwarded_for(request: &Parts) -> Option<ClientNetwork> {
+fn forwarded_for(request: &Parts) -> Option<IpAddr> {
     let header = request.headers.get_all("x-forwarded-for").iter().next_back()?;
-    header.to_str().ok()?.rsplit(',').next()?.trim().parse().ok().map(ClientNetwork::of)
+    header.to_str().ok()?.rsplit(',').next()?.trim().parse().ok()
 }
 
 #[cfg(test)]

@@ -4,6 +4,7 @@ pub(crate) mod admission;
 pub(crate) mod caller;
 pub(crate) mod client_address;
 pub(crate) mod code_flow;
+pub(crate) mod code_sender;
 pub(crate) mod credentials;
 pub(crate) mod handler_helpers;
 pub(crate) mod headers;

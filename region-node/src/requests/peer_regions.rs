@@ -32,6 +32,7 @@ use tokio::sync::Semaphore;
 use url::Url;
 
 use super::caller::is_from_peer;
+use super::code_sender::{CODE_SENDER, sender_header};
 use crate::limits;
 
 /// Response header: the region that the response came from.
@@ -137,7 +138,7 @@ impl PeerRegions {
             .client
             .http()
             .request(parts.method.clone(), url)
-            .headers(forwarded_headers(&parts.headers, session)?)
+            .headers(forwarded_headers(parts, session)?)
             .body(body);
         match tokio::time::timeout(limits::FORWARD_TIMEOUT, exchange(request)).await {
             Ok(Ok(mut answer)) => {
@@ -157,8 +158,8 @@ impl PeerRegions {
     }
 }
 
-fn forwarded_headers(from: &HeaderMap, session: Option<&str>) -> Result<HeaderMap, Refusal> {
-    let mut headers = HeaderMap::new();
+fn forwarded_headers(parts: &Parts, session: Option<&str>) -> Result<HeaderMap, Refusal> {
+    let (from, mut headers) = (&parts.headers, HeaderMap::new());
     for name in &FORWARDED_HEADERS {
         if let Some(value) = from.get(name) {
             headers.insert(name, value.clone());
@@ -172,6 +173,9 @@ fn forwarded_headers(from: &HeaderMap, session: Option<&str>) -> Result<HeaderMa
     }
     if let Some(site) = from.get(HOST) {
         headers.insert(SITE, site.clone());
+    }
+    if let Some(sender) = sender_header(parts) {
+        headers.insert(CODE_SENDER, sender);
     }
     Ok(headers)
 }

@@ -124,7 +124,7 @@ async fn show_order(
         return show_tickets(app, parts, &request, &order).await;
     }
     let now = Timestamp::from_ms(app.catalog.now_ms());
-    let (concert, heading) = (view.concert(now.ms()), request.language().say("link-order"));
+    let (concert, heading) = (view.whole_concert(now.ms()), request.language().say("link-order"));
     let proof = format!("/r/{}/draw", order.reservation);
     let html = render(&LinkedOrderPage {
         draw_link: concert.draw.as_ref().map(|_| request.link_with(&proof, &key.to_parameter())),

@@ -118,7 +118,7 @@ async fn show(
     let overload = app.admission.overload_level();
     let reservation = reservation_lookup::show_at_level(app, view, id, text, &lookup, overload);
     let now_ms = app.catalog.now_ms();
-    let (now, concert) = (Timestamp::from_ms(now_ms), view.concert(now_ms));
+    let (now, concert) = (Timestamp::from_ms(now_ms), view.whole_concert(now_ms));
     let html = if reservation.status != ReservationStatus::Sold {
         let wished = |&no: &u8| {
             let tier = concert.tiers.get(usize::from(no))?;
@@ -216,7 +216,7 @@ pub(crate) async fn show_subpage(
     let lookup = reservation_lookup::look_up(app, &view, &id).await?;
     let now_ms = app.catalog.now_ms();
     let visited = VisitedReservation {
-        concert: view.concert(now_ms),
+        concert: view.whole_concert(now_ms),
         reservation: reservation_lookup::show(app, &view, &id, text, &lookup),
         changed_at: lookup.changed_at(),
         now: Timestamp::from_ms(now_ms),

@@ -74,7 +74,7 @@ pub(crate) async fn render_order(
 ) -> Result<String, Refusal> {
     let first = sold.first().ok_or_else(|| Refusal::not_found("ticket"))?;
     let concert = lookup::find_concert(app, first.concert.as_str()).await?;
-    let concert = concert.concert(app.catalog.now_ms());
+    let concert = concert.whole_concert(app.catalog.now_ms());
     let order = TicketOrder {
         concert: &concert,
         reservation: &first.reservation,
@@ -98,7 +98,7 @@ pub(crate) async fn ticket_file(
     let pdf = TicketPdf {
         language: page.language().tag.clone(),
         time_zone: app.pages.time_zone().clone(),
-        concert: view.concert(app.catalog.now_ms()),
+        concert: view.whole_concert(app.catalog.now_ms()),
         seller: app.seller.clone(),
         buyer: None,
         tickets: vec![sold.show()],

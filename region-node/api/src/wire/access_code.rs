@@ -2,9 +2,9 @@
 //!
 //! Codes are part of a definition, which only operators read. No public answer contains one.
 
-use super::{CategoryName, ConcertDefinition};
-use crate::body::InvalidField;
-use crate::limits::{CODE_MAX_CHARS, CODE_MIN_CHARS, CODES_PER_CONCERT_MAX};
+use super::{CategoryName, Concert, ConcertDefinition};
+use crate::body::{Checked, InvalidField};
+use crate::limits::{CODE_MAX_CHARS, CODE_MIN_CHARS, CODES_PER_CONCERT_MAX, TYPED_CODE_MAX_CHARS};
 use crate::names::TierName;
 use serde::{Deserialize, Serialize};
 use std::fmt;
@@ -47,6 +47,15 @@ impl AccessCode {
         folded
     }
 
+    /// Refuses a field `code` of a request that is too long to be one.
+    pub fn check_typed(typed: &str) -> Result<(), InvalidField> {
+        if typed.chars().count() <= TYPED_CODE_MAX_CHARS {
+            return Ok(());
+        }
+        let message = format!("must have at most {TYPED_CODE_MAX_CHARS} characters");
+        Err(InvalidField::new("code", message))
+    }
+
     fn check(&self, field: &str, concert: &ConcertDefinition) -> Result<(), InvalidField> {
         let refuse = |name: &str, message: String| {
             Err(InvalidField::new(format!("{field}.{name}"), message))
@@ -84,6 +93,30 @@ impl AccessCode {
         }
         Ok(())
     }
+}
+
+/// Body of `POST /v1/concerts/{concert}/code`. Not `Debug`: logs must not contain a code.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct CodeRequest {
+    /// The code as the buyer typed it.
+    #[schema(max_length = 64)]
+    pub code: String,
+}
+
+impl Checked for CodeRequest {
+    fn check(&self) -> Result<(), InvalidField> {
+        AccessCode::check_typed(&self.code)
+    }
+}
+
+/// Answer to a [`CodeRequest`].
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, ToSchema)]
+pub struct CodeAnswer {
+    /// Whether the code admits to the presale.
+    pub presale: bool,
+    /// The concert, with the hidden tiers and the price categories that the code opens.
+    pub concert: Concert,
 }
 
 impl ConcertDefinition {

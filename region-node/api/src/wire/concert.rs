@@ -51,6 +51,9 @@ pub struct Concert {
     /// End of the presale: before it, a join needs a code.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub public_opens_at: Option<Timestamp>,
+    /// Whether there are codes that open hidden tiers.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_tier_codes: bool,
     /// When the sale closes; null if only an operator closes it.
     pub sale_closes_at: Option<Timestamp>,
     /// State of the sale.

@@ -32,7 +32,7 @@ pub mod undo_check;
 mod vat_rate;
 pub mod webhook_message;
 
-pub use access_code::AccessCode;
+pub use access_code::{AccessCode, CodeAnswer, CodeRequest};
 pub use admin::{
     AcceptBooksRequest, ArbiterContactStatus, ConcertStatus, HealthAnswer, IntakeStatus,
     NodeStatus, PoolStatus, QueueDemand, QuotaCounters, ReadinessAnswer, ShardStatus, TicketSums,

@@ -32,9 +32,13 @@ pub struct JoinRequest {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(min_length = 1, max_length = 128, pattern = "^[!-~]+$")]
     pub identity: Option<String>,
+    /// The code for a presale or a hidden tier.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(max_length = 64)]
+    pub code: Option<String>,
 }
 
-/// Hides the identity: logs must not contain it, not even hashed.
+/// Hides the code and the identity: logs must not contain them, not even hashed.
 impl fmt::Debug for JoinRequest {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("JoinRequest")
@@ -43,6 +47,7 @@ impl fmt::Debug for JoinRequest {
             .field("tiers", &self.tiers)
             .field("any_quantity", &self.any_quantity)
             .field("identity", &self.identity.as_ref().map(|_| "…"))
+            .field("code", &self.code.as_ref().map(|_| "…"))
             .finish()
     }
 }
@@ -64,6 +69,7 @@ impl Checked for JoinRequest {
                 return Err(InvalidField::new(format!("tiers[{index}]"), message));
             }
         }
+        self.code.as_deref().map(super::AccessCode::check_typed).transpose()?;
         check_identity(self.identity.as_deref())
     }
 }

@@ -9,11 +9,14 @@ use queue::positions::{PositionTracker, QueuePositions};
 use region_api::wire::{
     Chance, Concert, ConcertState, ConcertTier, QueueSummary, ReservationReason, TierAvailability,
 };
-use region_api::{Entry, Money, RegionName, ReservationId, TierName, Timestamp};
+use region_api::{
+    CodeAccess, CodeTable, Entry, Money, RegionName, ReservationId, TierName, Timestamp,
+};
 use sale::early_rejection;
 use sale::gate::GatePlaces;
 use sale::waiting::{self, TierOutlook};
 use std::collections::{HashMap, HashSet};
+use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, Ordering};
 use store::concerts::ConcertRow;
 use store::concerts::snapshot::{ConcertSnapshot, RangeReason, TierStock};
@@ -71,6 +74,8 @@ pub struct ConcertView {
     ranges: HashMap<u16, Vec<usize>>,
     waiting: u64,
     as_of: Timestamp,
+    /// Built for the first request with a code.
+    codes: OnceLock<CodeTable>,
     /// Whether a request has used this view since the catalog last asked.
     used: AtomicBool,
 }
@@ -100,7 +105,8 @@ impl ConcertView {
             .sum();
         let waiting = undecided.saturating_sub(rejected) + parts.snapshot.waitlist.count;
         let as_of = Timestamp::from_ms(parts.snapshot.now_ms);
-        Self { parts, tiers, stock, ranges, waiting, as_of, used: AtomicBool::new(false) }
+        let (codes, used) = (OnceLock::new(), AtomicBool::new(false));
+        Self { parts, tiers, stock, ranges, waiting, as_of, codes, used }
     }
 
     /// A view with only the definition and the stock, for lists.
@@ -318,8 +324,30 @@ impl ConcertView {
         }
     }
 
-    /// The concert as the public API shows it, at a time of the database's clock.
+    /// The concert's codes.
+    pub fn codes(&self) -> &CodeTable {
+        self.codes.get_or_init(|| CodeTable::new(&self.parts.concert.definition.codes))
+    }
+
+    /// The concert as everybody may see it, at a time of the database's clock: without the tiers
+    /// and price categories that need a code.
     pub fn concert(&self, now_ms: u64) -> Concert {
+        self.concert_for(&CodeAccess::default(), now_ms)
+    }
+
+    /// The concert as a buyer with a code sees it.
+    pub fn concert_for(&self, access: &CodeAccess, now_ms: u64) -> Concert {
+        let mut concert = self.whole_concert(now_ms);
+        concert.tiers.retain(|tier| !tier.hidden || access.tiers.contains(&tier.tier));
+        for tier in &mut concert.tiers {
+            tier.prices.retain(|it| !it.needs_code || access.prices.contains(&it.name));
+        }
+        concert
+    }
+
+    /// The concert with all tiers and price categories; `tiers[n]` is tier number n. For operators,
+    /// and for the titles in a buyer's own order.
+    pub fn whole_concert(&self, now_ms: u64) -> Concert {
         let definition = &self.parts.concert.definition;
         let tier = |(no, (name, price)): (usize, &(TierName, Money))| ConcertTier {
             tier: name.clone(),
@@ -346,6 +374,7 @@ impl ConcertView {
             time_zone: definition.time_zone.clone(),
             sale_opens_at: definition.sale_opens_at,
             public_opens_at: definition.public_opens_at,
+            has_tier_codes: definition.codes.iter().any(|code| !code.tiers.is_empty()),
             sale_closes_at: definition.sale_closes_at,
             state,
             paused: self.parts.concert.sale_paused && !is_over,

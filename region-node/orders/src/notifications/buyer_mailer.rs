@@ -155,7 +155,7 @@ impl BuyerMailer {
             ends_at: order.ends_at,
             doors_open_at: order.doors_open_at,
             time_zone: order.time_zone.clone(),
-            ..view.concert(self.catalog.now_ms())
+            ..view.whole_concert(self.catalog.now_ms())
         };
         let tickets = order.tickets.iter().map(|ticket| self.tickets.get(*ticket, |_| true));
         let tickets = try_join_all(tickets).await.map_err(|error| error.to_string())?;

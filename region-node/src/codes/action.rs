@@ -1,0 +1,103 @@
+//! Checks a typed code against a concert, from memory.
+//!
+//! Invariant: a network that has guessed too often gets the same answer for every code.
+
+use common::http::Refusal;
+use documents::texts::{HtmlText, PageLanguage};
+use http::request::Parts;
+use inventory::catalog::concert_view::ConcertView;
+use region_api::wire::JoinRequest;
+use region_api::{Code, CodeAccess, TierName};
+use std::time::Instant;
+
+use crate::app::AppState;
+use crate::limits::WRONG_CODES_PER_NETWORK;
+use crate::requests::code_sender::sender_network;
+
+/// Why a code, or the lack of one, was refused.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub(crate) enum CodeRefusal {
+    #[error("is not a code of this concert")]
+    Wrong,
+    #[error("too many wrong codes came from your network; try again later")]
+    TooManyGuesses,
+    #[error("the presale needs one of its codes; see public_opens_at of the concert")]
+    Presale,
+    #[error("the tier {0} needs one of its codes")]
+    HiddenTier(TierName),
+}
+
+impl CodeRefusal {
+    /// The message at the field of a form.
+    pub(crate) fn text(&self, language: &PageLanguage) -> HtmlText {
+        language.say(match self {
+            Self::Wrong => "code-wrong",
+            Self::TooManyGuesses => "code-too-many",
+            Self::Presale => "code-for-presale",
+            Self::HiddenTier(_) => "code-for-tier",
+        })
+    }
+}
+
+impl From<CodeRefusal> for Refusal {
+    fn from(refusal: CodeRefusal) -> Self {
+        let detail = format!("code: {refusal}");
+        if refusal != CodeRefusal::TooManyGuesses {
+            return Self::new(Code::CodeRequired, detail);
+        }
+        Self::new(Code::RateLimited, detail).retry(WRONG_CODES_PER_NETWORK.every)
+    }
+}
+
+/// What a typed code opens in a concert. A wrong one counts against the sender's network, so call
+/// this once per request. The code must come from a field of the body whose name contains `code`.
+pub(crate) fn check_code<'a>(
+    app: &AppState,
+    parts: &Parts,
+    view: &'a ConcertView,
+    typed: &str,
+) -> Result<&'a CodeAccess, CodeRefusal> {
+    let found = view.codes().find(typed);
+    if !app.guess_limits.admit(sender_network(parts), found.is_none(), Instant::now()) {
+        return Err(CodeRefusal::TooManyGuesses);
+    }
+    found.ok_or(CodeRefusal::Wrong)
+}
+
+/// Refuses a join that lacks the code for the presale or for a hidden tier. A code that the join
+/// does not need is not looked at.
+pub(crate) fn check_join(
+    app: &AppState,
+    parts: &Parts,
+    view: &ConcertView,
+    request: &JoinRequest,
+) -> Result<(), CodeRefusal> {
+    match (check_access(app, view, &request.tiers, None), &request.code) {
+        (Err(_), Some(typed)) => {
+            check_access(app, view, &request.tiers, Some(check_code(app, parts, view, typed)?))
+        }
+        (without_code, _) => without_code,
+    }
+}
+
+/// Whether a buyer with this access may ask for these tiers now. In a presale, the code of a hidden
+/// tier is enough for that tier.
+pub(crate) fn check_access(
+    app: &AppState,
+    view: &ConcertView,
+    tiers: &[TierName],
+    access: Option<&CodeAccess>,
+) -> Result<(), CodeRefusal> {
+    let definition = &view.parts().concert.definition;
+    let is_opened = |tier: &TierName| access.is_some_and(|access| access.tiers.contains(tier));
+    let mut hidden = definition.tiers.iter().filter(|it| it.hidden).map(|it| &it.tier);
+    if let Some(closed) = hidden.find(|&tier| tiers.contains(tier) && !is_opened(tier)) {
+        return Err(CodeRefusal::HiddenTier(closed.clone()));
+    }
+
+    let is_presale = definition.public_opens_at.is_some_and(|at| app.catalog.now_ms() < at.ms());
+    if is_presale && !access.is_some_and(|it| it.presale) && !tiers.iter().all(is_opened) {
+        return Err(CodeRefusal::Presale);
+    }
+    Ok(())
+}

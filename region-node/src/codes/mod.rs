@@ -1,0 +1,4 @@
+//! Shared codes, which open a presale, hidden tiers or discounts.
+
+pub(crate) mod action;
+pub(crate) mod api;
