@@ -106,11 +106,20 @@ pub async fn run(context: &CommandContext, args: PeopleArgs) -> Result<()> {
 }
 
 fn without_salts(data: &PersonalData) -> Value {
-    let PersonalData { contacts, reservations, ticket_copies, draw_entries, saved_cards, salts } =
-        data;
+    let PersonalData {
+        contacts,
+        reservations,
+        ticket_copies,
+        draw_entries,
+        saved_cards,
+        billing_addresses,
+        invoices,
+        salts,
+    } = data;
     json!({
         "contacts": contacts, "reservations": reservations, "ticket_copies": ticket_copies,
         "draw_entries": draw_entries, "saved_cards": saved_cards,
+        "billing_addresses": billing_addresses, "invoices": invoices,
         "is_in_archives": !salts.is_empty(),
     })
 }
@@ -219,7 +228,7 @@ async fn forget(
     }
     let consequences = "The person's names and e-mail addresses are deleted, so they get no more \
                         mails. Nobody can find their orders in archives any more. Their tickets \
-                        stay valid.";
+                        stay valid. Invoices are kept, with their billing addresses.";
     confirmation.ask(consequences, "forget")?;
     let forgotten: RegionAnswers<PersonForgotten> =
         ask_regions(cluster, "/v1/people/forget", &person).await?;

@@ -9,9 +9,10 @@ use cluster::client::AdminAccess;
 use region_api::ConcertName;
 use region_api::wire::QueueDemand;
 use region_api::wire::ledger::{
-    DrawEntryRow, DrawPlaceRow, LedgerCursor, LedgerPage, LedgerRow, LedgerRows, LedgerState,
-    PaymentRow, RefundRow, RejectedRangeRow, ReservationRow, ReservationRowState, SaleToRollUpRow,
-    SalesRollupRow, TicketRow, WaitlistRow, WrittenOffTicketRow,
+    DrawEntryRow, DrawPlaceRow, InvoiceDueRow, InvoiceRow, LedgerCursor, LedgerPage, LedgerRow,
+    LedgerRows, LedgerState, PaymentRow, RefundRow, RejectedRangeRow, ReservationRow,
+    ReservationRowState, SaleToRollUpRow, SalesRollupRow, TicketRow, WaitlistRow,
+    WrittenOffTicketRow,
 };
 use serde::{Deserialize, Serialize};
 use std::io::BufRead as _;
@@ -50,6 +51,12 @@ pub struct ConcertBooks {
     /// Winners and reserves of all regions, by place.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub draw_places: Vec<DrawPlaceRow>,
+    /// Invoices and credit notes by order, without names and addresses.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub invoices: Vec<InvoiceRow>,
+    /// Changes of orders that may still lack their document.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub invoices_due: Vec<InvoiceDueRow>,
     /// Demand of the undecided queue entries; `None` if the queue could not be read.
     pub queue_demand: Option<QueueDemand>,
 }
@@ -123,6 +130,8 @@ fn empty_books(state: LedgerState) -> ConcertBooks {
         written_off_tickets: Vec::new(),
         draw_entries: Vec::new(),
         draw_places: Vec::new(),
+        invoices: Vec::new(),
+        invoices_due: Vec::new(),
         queue_demand: None,
     }
 }
@@ -141,6 +150,8 @@ fn add_rows(books: &mut ConcertBooks, rows: LedgerRows) {
         LedgerRows::WrittenOffTicket(rows) => books.written_off_tickets.extend(rows),
         LedgerRows::DrawEntry(rows) => books.draw_entries.extend(rows),
         LedgerRows::DrawPlace(rows) => books.draw_places.extend(rows),
+        LedgerRows::Invoice(rows) => books.invoices.extend(rows),
+        LedgerRows::InvoiceDue(rows) => books.invoices_due.extend(rows),
     }
 }
 

@@ -131,6 +131,8 @@ fn books(region: &str, row: [i64; 6], sold_to: &str) -> ConcertBooks {
         written_off_tickets: Vec::new(),
         draw_entries: Vec::new(),
         draw_places: Vec::new(),
+        invoices: Vec::new(),
+        invoices_due: Vec::new(),
         queue_demand: None,
     }
 }

@@ -81,6 +81,12 @@ pub const REASON_MAX_BYTES: usize = 1_000;
 pub const CONTACT_NAME_MAX_CHARS: usize = 100;
 /// The same in bytes, because a letter can have any number of marks.
 pub const CONTACT_NAME_MAX_BYTES: usize = 1_000;
+/// Lines of a billing address: enough for a department, a street, a town and a country.
+pub const BILLING_ADDRESS_LINES_MAX: usize = 6;
+/// The same in bytes: every document of the order keeps a copy.
+pub const BILLING_ADDRESS_MAX_BYTES: usize = 1_000;
+/// A buyer's VAT identification number, in characters: twice the longest, for spaces and dots.
+pub const VAT_ID_MAX_CHARS: usize = 40;
 /// E-mail address, in bytes: the longest that SMTP can deliver to.
 pub const CONTACT_EMAIL_MAX_BYTES: usize = 254;
 /// An address as it is typed or pasted, in bytes: with a name before it, and in any script.

@@ -21,6 +21,8 @@ fn page(cursor: &LedgerCursor, sales: &[SalesRollupRow], rows_max: usize) -> Led
         LedgerTable::WrittenOffTicket => LedgerRows::WrittenOffTicket(vec![]),
         LedgerTable::DrawEntry => LedgerRows::DrawEntry(vec![]),
         LedgerTable::DrawPlace => LedgerRows::DrawPlace(vec![]),
+        LedgerTable::Invoice => LedgerRows::Invoice(vec![]),
+        LedgerTable::InvoiceDue => LedgerRows::InvoiceDue(vec![]),
     }
 }
 
@@ -60,7 +62,9 @@ fn a_malformed_cursor_is_refused() {
 
 #[test]
 fn tables_are_spelled_alike_in_cursors_and_json() {
-    for table in LedgerTable::ALL.into_iter().chain(LedgerTable::OF_DRAW) {
+    for table in
+        LedgerTable::ALL.into_iter().chain(LedgerTable::OF_DRAW).chain(LedgerTable::OF_INVOICES)
+    {
         let json = serde_json::to_string(&table).unwrap();
         assert_eq!(json, format!("\"{}\"", table.as_str()));
     }

@@ -6,11 +6,13 @@
 pub mod allocate;
 pub mod early_rejection;
 pub mod gate;
+pub mod invoices;
 pub mod limits;
 pub mod overload;
 pub mod payment;
 pub mod prices;
 pub mod reservation_state;
+pub mod tax;
 mod tickets_by_tier;
 pub mod tickets_elsewhere;
 pub mod waiting;

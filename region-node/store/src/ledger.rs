@@ -137,14 +137,20 @@ const DRAW_ENTRY_COLUMNS: &str =
     "entry, user_hash, request_id, identity_hash, arrival_ms, quantity, any_quantity, tiers";
 const DRAW_PLACE_COLUMNS: &str = "place, region, entry, tier, tickets";
 
+/// Leaves out the names and addresses of a document.
+const INVOICE_COLUMNS: &str = "
+    series, position, position_before(series, position), position_after(series, position), entry,
+    ordinal, document -> 'kind' AS kind, document -> 'currency' AS currency,
+    document -> 'vat_rate' AS vat_rate, document -> 'lines' AS lines,
+    document -> 'amount' AS amount, document -> 'tax' AS tax, document -> 'issued_at' AS issued_at";
+const INVOICE_DUE_COLUMNS: &str = concat!("due_id, entry, ", at!("noted_at"));
+
 /// Returns the columns and the key of a table, and the key values after which the page begins.
 fn select(after: &LedgerCursor) -> Result<(String, &'static str, Vec<Parameter>), LedgerPageError> {
     let parameters =
         |keys: Vec<i64>| keys.into_iter().map(|key| Box::new(key) as Parameter).collect::<Vec<_>>();
-    let number = || {
-        let key = after.numbers::<1>()?.map(Vec::from).unwrap_or_default();
-        Ok::<_, LedgerCursorError>(parameters(key))
-    };
+    let number = || after.numbers::<1>().map(|key| parameters(key.map_or(vec![], Vec::from)));
+    let pair = || after.numbers::<2>().map(|key| parameters(key.map_or(vec![], Vec::from)));
     let text = || match after.after.as_str() {
         "" => vec![],
         key => vec![Box::new(key.to_owned()) as Parameter],
@@ -174,8 +180,7 @@ fn select(after: &LedgerCursor) -> Result<(String, &'static str, Vec<Parameter>)
             let columns =
                 "entry, tier, min_quantity, coalesce(joined_ms, arrival_ms) AS arrival_ms,
                            user_hash, request_id, identity_hash, quantity, any_quantity, tiers";
-            let keys = after.numbers::<2>()?.map(Vec::from).unwrap_or_default();
-            (columns.into(), "entry, tier::bigint", parameters(keys))
+            (columns.into(), "entry, tier::bigint", pair()?)
         }
         LedgerTable::RejectedRange => {
             let plain = "shard, generation, from_seq, to_seq, reason, unsold, commit_seq";
@@ -204,6 +209,8 @@ fn select(after: &LedgerCursor) -> Result<(String, &'static str, Vec<Parameter>)
         }
         LedgerTable::DrawEntry => (DRAW_ENTRY_COLUMNS.into(), "entry", number()?),
         LedgerTable::DrawPlace => (DRAW_PLACE_COLUMNS.into(), "place::bigint", number()?),
+        LedgerTable::Invoice => (INVOICE_COLUMNS.into(), "entry, ordinal::bigint", pair()?),
+        LedgerTable::InvoiceDue => (INVOICE_DUE_COLUMNS.into(), "due_id", number()?),
     })
 }
 
@@ -221,6 +228,8 @@ fn parse_rows(table: LedgerTable, text: &str) -> Result<LedgerRows, DbError> {
         LedgerTable::WrittenOffTicket => LedgerRows::WrittenOffTicket(parse(text)?),
         LedgerTable::DrawEntry => LedgerRows::DrawEntry(parse(text)?),
         LedgerTable::DrawPlace => LedgerRows::DrawPlace(parse(text)?),
+        LedgerTable::Invoice => LedgerRows::Invoice(parse(text)?),
+        LedgerTable::InvoiceDue => LedgerRows::InvoiceDue(parse(text)?),
     })
 }
 
@@ -280,24 +289,43 @@ async fn load_draw(tx: &Transaction<'_>, concert: &ConcertRow) -> Result<Option<
     row.map(|row| parse(row.get(0))).transpose()
 }
 
+/// Leaves out the tables of features that the concert does not use, because older auditors refuse
+/// their names.
+async fn count_rows(
+    tx: &Transaction<'_>,
+    concert_id: i32,
+    has_draw: bool,
+) -> Result<Vec<LedgerTableCount>, DbError> {
+    let of_draw = LedgerTable::OF_DRAW.into_iter().filter(|_| has_draw);
+    let tables = LedgerTable::ALL.into_iter().chain(of_draw).chain(LedgerTable::OF_INVOICES);
+    let tables: Vec<LedgerTable> = tables.collect();
+    let counts = tables
+        .iter()
+        .map(|table| format!("(SELECT count(*) FROM {} WHERE concert_id = $1)", table.as_str()));
+    let select = format!("SELECT ARRAY[{}]", Vec::from_iter(counts).join(", "));
+    let counts: Vec<i64> = query_one(tx, &select, &[&concert_id]).await?.get(0);
+
+    let count = |(kind, rows)| LedgerTableCount { kind, rows: to_u64(rows) };
+    let mut counts: Vec<_> = tables.into_iter().zip(counts).map(count).collect();
+    let is_of_invoices = |count: &LedgerTableCount| LedgerTable::OF_INVOICES.contains(&count.kind);
+    if !counts.iter().any(|count| is_of_invoices(count) && count.rows > 0) {
+        counts.retain(|count| !is_of_invoices(count));
+    }
+    Ok(counts)
+}
+
 async fn load_state(tx: &Transaction<'_>, name: &ConcertName) -> Result<LedgerState, DbError> {
     let by_name = format!("{} WHERE c.concert = $1", concerts::SELECT);
     let found = query_opt(tx, &by_name, &[&name.as_str()]).await?;
     let concert = concerts::concert_row(&found.ok_or(DbError::NoConcert)?)?;
     let id = concert.concert_id;
     let draw = load_draw(tx, &concert).await?;
-    let of_draw = draw.iter().flat_map(|_| LedgerTable::OF_DRAW);
-    let tables: Vec<LedgerTable> = LedgerTable::ALL.into_iter().chain(of_draw).collect();
-    let counts = tables
-        .iter()
-        .map(|table| format!("(SELECT count(*) FROM {} WHERE concert_id = $1)", table.as_str()));
-    let counts = format!("SELECT ARRAY[{}]", Vec::from_iter(counts).join(", "));
     let row = query_one(tx, CONCERT, &[&id]).await?;
     let quota: Vec<QuotaRow> = parse(query_one(tx, QUOTA, &[&id]).await?.get(0))?;
     let generations: Vec<GenerationRow> = parse(query_one(tx, GENERATIONS, &[&id]).await?.get(0))?;
     let former_limits = parse(query_one(tx, FORMER_LIMITS, &[&id]).await?.get(0))?;
     let unchecked_regions = parse(query_one(tx, UNCHECKED_REGIONS, &[]).await?.get(0))?;
-    let counts: Vec<i64> = query_one(tx, &counts, &[&id]).await?.get(0);
+    let counts = count_rows(tx, id, draw.is_some()).await?;
     let region: &str = row.get("region");
     Ok(LedgerState {
         concert: concert.concert,
@@ -317,11 +345,7 @@ async fn load_state(tx: &Transaction<'_>, name: &ConcertName) -> Result<LedgerSt
         generations,
         unchecked_regions,
         draw,
-        counts: tables
-            .into_iter()
-            .zip(counts)
-            .map(|(kind, rows)| LedgerTableCount { kind, rows: to_u64(rows) })
-            .collect(),
+        counts,
         as_of: Timestamp::from_ms(row.number("now_ms")),
     })
 }

@@ -32,6 +32,7 @@ const MIGRATIONS: &[(&str, &str)] = &[
         include_str!("../../../migrations/V14__running_draws_compatible.sql"),
     ),
     ("V15__catalogue", include_str!("../../../migrations/V15__catalogue.sql")),
+    ("V16__invoices", include_str!("../../../migrations/V16__invoices.sql")),
 ];
 
 /// End of the name of a migration after which the programs from before it may still start.

@@ -211,5 +211,7 @@ fn serialize_rows<S: Serializer>(rows: &LedgerRows, out: S) -> Result<S::Ok, S::
         LedgerRows::WrittenOffTicket(rows) => rows.serialize(out),
         LedgerRows::DrawEntry(rows) => rows.serialize(out),
         LedgerRows::DrawPlace(rows) => rows.serialize(out),
+        LedgerRows::Invoice(rows) => rows.serialize(out),
+        LedgerRows::InvoiceDue(rows) => rows.serialize(out),
     }
 }

@@ -13,6 +13,7 @@ pub mod diagnosis;
 pub mod draw;
 mod draw_definition;
 mod gate;
+pub mod invoice;
 pub mod ledger;
 pub mod order_history;
 pub mod payment;
@@ -53,6 +54,9 @@ pub use draw::{
 };
 pub use draw_definition::{DrawDefinition, DrawMember, DrawPer, DrawSettings};
 pub use gate::GateDefinition;
+pub use invoice::{
+    BillingAddress, Invoice, InvoiceConcert, InvoiceKind, InvoiceLine, InvoiceList, InvoiceSeller,
+};
 pub use ledger::{LedgerCursor, LedgerPage, LedgerRows, LedgerState, LedgerTable};
 pub use order_history::{GrantSource, OrderHistory, OrderStep};
 pub use payment::{PaymentAnswer, PaymentRequest, ProviderName};

@@ -44,6 +44,12 @@ pub struct PersonalData {
     /// Cards that were saved for draws. Their numbers are only at the payment provider.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub saved_cards: Vec<Value>,
+    /// Billing addresses that were given for reservations.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub billing_addresses: Vec<Value>,
+    /// Invoices and credit notes that name the person. They are never deleted.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub invoices: Vec<Value>,
     /// The salt of each user who is in an archive.
     pub salts: BTreeMap<Uuid, Uuid>,
 }
@@ -51,7 +57,7 @@ pub struct PersonalData {
 /// Personal data that a region has deleted.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PersonForgotten {
-    /// Names and e-mail addresses.
+    /// Names with an e-mail address or a billing address.
     pub contacts: u64,
     /// Salts.
     pub salts: u64,

@@ -1,5 +1,5 @@
-//! Common loop of the recycler and the sales rollup: one batch at a time of every concert that has
-//! work.
+//! Common loop of the recycler, the sales rollup and the numbering of invoices: one batch at a time
+//! of every concert that has work.
 //!
 //! If the database or Redis is unavailable, the whole round is retried with increasing pauses. An
 //! error that concerns only one concert does not stop the others: that concert is retried with
@@ -16,7 +16,8 @@ use store::db::DbError;
 use tokio_util::sync::CancellationToken;
 
 /// Work that is done for every concert, in batches.
-pub(crate) trait BatchTask {
+#[allow(async_fn_in_trait, reason = "only tasks of known types are spawned")]
+pub trait BatchTask {
     /// Name in logs and metrics.
     const NAME: &'static str;
     /// Pause after a round without a full batch. It doubles while there is no work.
@@ -27,6 +28,7 @@ pub(crate) trait BatchTask {
     async fn concerts_with_work(services: &RegionServices) -> Result<Vec<i32>, DbError>;
     /// Runs one batch of a concert. Returns its commit sequence and the number of rows.
     async fn run_batch(
+        &self,
         services: &RegionServices,
         concert_id: i32,
     ) -> Result<CommittedBatch, DbError>;
@@ -50,12 +52,12 @@ impl FailingConcerts {
 }
 
 /// Runs until shutdown.
-pub(crate) async fn run<W: BatchTask>(services: &RegionServices, shutdown: &CancellationToken) {
+pub async fn run<W: BatchTask>(task: &W, services: &RegionServices, shutdown: &CancellationToken) {
     let (mut failures, mut pause) = (0, W::INTERVAL);
     let mut failing = FailingConcerts(HashMap::new());
     let failing_concerts = gauge!("boxoffice_failing_concerts", "task" => W::NAME);
     loop {
-        pause = match process_due::<W>(services, &mut failing).await {
+        pause = match process_due(task, services, &mut failing).await {
             Ok(round) => {
                 failures = 0;
                 next_pause(pause, W::INTERVAL, round.rows, W::BATCH_MAX)
@@ -85,10 +87,11 @@ pub fn next_pause(last: Duration, interval: Duration, rows: u64, rows_max: u64) 
 
 /// Runs one batch of every concert that has work. Returns the number of rows, or the first error
 /// after all concerts were tried.
-pub(crate) async fn round<W: BatchTask>(
+pub async fn round<W: BatchTask>(
+    task: &W,
     services: &RegionServices,
 ) -> Result<u64, RegionServicesError> {
-    let round = process_due::<W>(services, &mut FailingConcerts::default()).await?;
+    let round = process_due(task, services, &mut FailingConcerts::default()).await?;
     round.first_error.map_or(Ok(round.rows), Err)
 }
 
@@ -101,6 +104,7 @@ struct RoundResult {
 }
 
 async fn process_due<W: BatchTask>(
+    task: &W,
     services: &RegionServices,
     failing: &mut FailingConcerts,
 ) -> Result<RoundResult, RegionServicesError> {
@@ -113,7 +117,7 @@ async fn process_due<W: BatchTask>(
         if concert.halted.is_some() || failing.is_backing_off(concert.concert_id) {
             continue;
         }
-        match process_concert::<W>(services, concert).await {
+        match process_concert(task, services, concert).await {
             Ok(rows) => {
                 failing.0.remove(&concert.concert_id);
                 round.rows += rows;
@@ -132,11 +136,12 @@ async fn process_due<W: BatchTask>(
 }
 
 async fn process_concert<W: BatchTask>(
+    task: &W,
     services: &RegionServices,
     concert: &ConcertRow,
 ) -> Result<u64, RegionServicesError> {
     services.check_not_rolled_back(concert).await?;
-    let batch = match W::run_batch(services, concert.concert_id).await {
+    let batch = match task.run_batch(services, concert.concert_id).await {
         Err(error @ DbError::DatabaseRolledBack { .. }) => {
             services.halt_if_rolled_back(&concert.concert, &error).await?;
             return Err(error.into());

@@ -24,6 +24,7 @@ impl BatchTask for Recycler {
         release::concerts_with_expired_holds(&services.db).await
     }
     async fn run_batch(
+        &self,
         services: &RegionServices,
         concert_id: i32,
     ) -> Result<CommittedBatch, DbError> {
@@ -37,10 +38,10 @@ impl BatchTask for Recycler {
 
 /// Runs until shutdown.
 pub async fn run(services: Arc<RegionServices>, shutdown: CancellationToken) {
-    batch_loop::run::<Recycler>(&services, &shutdown).await;
+    batch_loop::run(&Recycler, &services, &shutdown).await;
 }
 
 /// Expires one batch of holds in every concert that has expired ones. Returns the number of holds.
 pub async fn round(services: &RegionServices) -> Result<u64, RegionServicesError> {
-    batch_loop::round::<Recycler>(services).await
+    batch_loop::round(&Recycler, services).await
 }

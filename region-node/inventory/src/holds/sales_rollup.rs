@@ -24,6 +24,7 @@ impl BatchTask for SalesRollup {
         sql::concerts_with_sales_to_roll_up(&services.db).await
     }
     async fn run_batch(
+        &self,
         services: &RegionServices,
         concert_id: i32,
     ) -> Result<CommittedBatch, DbError> {
@@ -34,10 +35,10 @@ impl BatchTask for SalesRollup {
 
 /// Runs until shutdown.
 pub async fn run(services: Arc<RegionServices>, shutdown: CancellationToken) {
-    batch_loop::run::<SalesRollup>(&services, &shutdown).await;
+    batch_loop::run(&SalesRollup, &services, &shutdown).await;
 }
 
 /// Rolls up one batch of every concert that has new sales. Returns the number of sales.
 pub async fn round(services: &RegionServices) -> Result<u64, RegionServicesError> {
-    batch_loop::round::<SalesRollup>(services).await
+    batch_loop::round(&SalesRollup, services).await
 }

@@ -1,4 +1,4 @@
-//! Deletes the rows of archived concerts, and keeps their payment ids for disputes.
+//! Deletes the rows of archived concerts, but keeps their invoices, and payment ids for disputes.
 //!
 //! Every batch is a transaction of its own and can be repeated, also by several nodes at once. The
 //! concert's own row stays as its summary, and `deleted_at` there says that nothing else is left.
@@ -61,6 +61,8 @@ SELECT count(*) FROM batch";
     REVERSALS finds ["reversal_concert(concert_id)"] = delete_batch!("reversal");
     TICKETS finds ["ticket_concert_id_entry_number_key(concert_id)"] = delete_batch!("ticket");
     CONTACTS finds ["contact_pkey(concert_id)"] = delete_batch!("contact");
+    BILLING_ADDRESSES finds ["billing_address_pkey(concert_id)"] = delete_batch!("billing_address");
+    INVOICES_DUE finds ["invoice_due_pkey(concert_id)"] = delete_batch!("invoice_due");
     NOTIFICATIONS finds ["notification_reservation(concert_id)"] = delete_batch!("notification");
     TRACES finds [] = delete_batch!("trace", by_name!());
     /// The outbox has only the rows of the last seconds.
@@ -123,6 +125,8 @@ const DELETIONS: &[SaleStatement] = &[
     REVERSALS,
     TICKETS,
     CONTACTS,
+    BILLING_ADDRESSES,
+    INVOICES_DUE,
     TRACES,
     NOTIFICATIONS,
     OUTBOX,

@@ -19,6 +19,7 @@ statements! {
         "reservation_request(concert_id, user_hash)", "ticket_copy_user(user_hash)",
         "ticket_concert_id_entry_number_key(concert_id, entry)",
         "payment_reservation(concert_id, entry)",
+        "billing_address_user(user_hash)", "invoice_user(user_hash)",
     ] = "
 SELECT json_build_object(
     'contacts', ARRAY(
@@ -46,6 +47,11 @@ SELECT json_build_object(
     'ticket_copies', ARRAY(
         SELECT to_jsonb(t) - 'code' - 'reservation' - 'changed_in'
         FROM ticket_copy t WHERE user_hash = ANY ($1)),
+    'billing_addresses', ARRAY(
+        SELECT b.address || jsonb_build_object('entry', entry,
+            'concert', (SELECT concert FROM concert c WHERE c.concert_id = b.concert_id))
+        FROM billing_address b WHERE user_hash = ANY ($1)),
+    'invoices', ARRAY(SELECT document FROM invoice WHERE user_hash = ANY ($1)),
     'salts', (
         SELECT coalesce(json_object_agg(user_hash, salt), '{}') FROM person_salt
         WHERE user_hash = ANY ($1))
@@ -71,6 +77,9 @@ to_jsonb(ARRAY(
 
     DELETE_CONTACTS finds ["contact_email(lower(email))", "contact_pkey(user_hash)"] = "
 DELETE FROM contact WHERE user_hash = ANY ($1) OR lower(email) = lower($2)";
+
+    DELETE_BILLING_ADDRESSES finds ["billing_address_user(user_hash)"] = "
+DELETE FROM billing_address WHERE user_hash = ANY ($1)";
 }
 
 /// Loads all that the region stores about a person. The audit log gets the operator's name, but not
@@ -94,7 +103,7 @@ pub async fn export(
     Ok(PersonalData { draw_entries: rows("entries")?, saved_cards: rows("cards")?, ..others })
 }
 
-/// Deletes a person's contacts and salts. Idempotent.
+/// Deletes a person's contacts, billing addresses and salts, but no invoice. Idempotent.
 pub async fn forget(
     db: &Db,
     person: &PersonRequest,
@@ -103,7 +112,8 @@ pub async fn forget(
     let mut client = db.client().await?;
     let tx = client.transaction().await?;
     let email = person.email.as_deref().map(EmailAddress::search_text);
-    let contacts = execute(&tx, DELETE_CONTACTS.sql, &[&person.users, &email]).await?;
+    let contacts = execute(&tx, DELETE_CONTACTS.sql, &[&person.users, &email]).await?
+        + execute(&tx, DELETE_BILLING_ADDRESSES.sql, &[&person.users]).await?;
     let delete = "DELETE FROM person_salt WHERE user_hash = ANY ($1)";
     let salts = execute(&tx, delete, &[&person.users]).await?;
     let forgotten = PersonForgotten { contacts, salts };

@@ -217,6 +217,8 @@ pub async fn accept(
     let update =
         "UPDATE concert_lock SET commit_seq = $2, halt_reason = NULL WHERE concert_id = $1";
     tx.execute(update, &[&concert_id, &to_i64(accepted)]).await?;
+    // The lost database may have issued further numbers of the series.
+    tx.execute("UPDATE invoice_series SET ended_at = now() WHERE ended_at IS NULL", &[]).await?;
     let details = json!({
         "concert": concert, "halt_reason": row.get::<_, Option<&str>>("halt_reason"),
         "commit_seq_before": found, "commit_seq_after": accepted, "noted_seq": noted_seq,

@@ -21,6 +21,7 @@ statements! {
     STATUS finds [
         "payment_reservation(concert_id)", "refund_concert(concert_id)", "payment_search",
         "notification_reservation(concert_id)", "ticket_copy_ended(concert)",
+        "invoice_due_pkey(concert_id)",
     ] = "
 SELECT c.concert, c.starts_at, c.ends_at, c.archive_sha256,
        c.cancelled_at IS NOT NULL AS cancelled,
@@ -47,6 +48,7 @@ SELECT c.concert, c.starts_at, c.ends_at, c.archive_sha256,
         FROM payment p WHERE p.concert_id = c.concert_id) AS rechecks,
        (SELECT count(*) FILTER (WHERE state = 'waiting') FROM notification n
         WHERE n.concert_id = c.concert_id) AS messages,
+       (SELECT count(*) FROM invoice_due d WHERE d.concert_id = c.concert_id) AS invoices,
        (SELECT count(*) FILTER (WHERE (refund_owed OR refunded AND refund_checked IS NULL)
             AND issued_at
             <= (SELECT written_off_at FROM copied_write_off w WHERE w.region = t.region))
@@ -125,6 +127,7 @@ fn open_work(row: &Row, stage: SettlementStage) -> Vec<String> {
         ("refunds", "refunds"),
         ("failed_refunds", "failed refunds (see `ops refund list --failed`)"),
         ("owed_copies", "refunds of tickets of written-off regions"),
+        ("invoices", "invoices and credit notes (they need name and address in `[seller]`)"),
     ];
     // A mail server that is down delays only the archive, which would delete its mails.
     if stage == SettlementStage::Settled {

@@ -7,6 +7,7 @@
 //! consistent view.
 
 use super::draw_rows::*;
+use super::invoice_rows::*;
 use super::rows::*;
 use crate::names::{ConcertName, RegionName};
 use crate::units::Timestamp;
@@ -78,7 +79,7 @@ pub struct LedgerState {
 }
 
 impl LedgerState {
-    /// Like [`LedgerRows::next`], but goes on to the tables of a draw if the concert has them.
+    /// Like [`LedgerRows::next`], but goes on to those further tables that the concert has.
     pub fn next_after(&self, rows: &LedgerRows, rows_max: usize) -> Option<LedgerCursor> {
         let following = || self.counts.iter().find(|count| count.kind > rows.table());
         rows.next(rows_max).or_else(|| Some(LedgerCursor::first_row(following()?.kind)))
@@ -124,6 +125,10 @@ pub enum LedgerTable {
     DrawEntry,
     /// Winners and reserves of a draw.
     DrawPlace,
+    /// Invoices and credit notes.
+    Invoice,
+    /// Orders that may still lack one.
+    InvoiceDue,
 }
 
 impl LedgerTable {
@@ -146,6 +151,9 @@ impl LedgerTable {
     /// The tables that follow these if the concert has a draw whose entry has opened.
     pub const OF_DRAW: [LedgerTable; 2] = [LedgerTable::DrawEntry, LedgerTable::DrawPlace];
 
+    /// The last tables, if one of them has a row of the concert.
+    pub const OF_INVOICES: [LedgerTable; 2] = [LedgerTable::Invoice, LedgerTable::InvoiceDue];
+
     /// Name of the table.
     pub fn as_str(self) -> &'static str {
         match self {
@@ -161,6 +169,8 @@ impl LedgerTable {
             LedgerTable::WrittenOffTicket => "written_off_ticket",
             LedgerTable::DrawEntry => "draw_entry",
             LedgerTable::DrawPlace => "draw_place",
+            LedgerTable::Invoice => "invoice",
+            LedgerTable::InvoiceDue => "invoice_due",
         }
     }
 
@@ -198,6 +208,10 @@ pub enum LedgerRows {
     DrawEntry(Vec<DrawEntryRow>),
     /// Key: `place`.
     DrawPlace(Vec<DrawPlaceRow>),
+    /// Key: `entry.ordinal`.
+    Invoice(Vec<InvoiceRow>),
+    /// Key: `due_id`.
+    InvoiceDue(Vec<InvoiceDueRow>),
 }
 
 impl LedgerRows {
@@ -266,6 +280,12 @@ impl LedgerRows {
             LedgerRows::DrawPlace(rows) => {
                 summary(LedgerTable::DrawPlace, rows, |row| row.place.to_string())
             }
+            LedgerRows::Invoice(rows) => {
+                summary(LedgerTable::Invoice, rows, |row| format!("{}.{}", row.entry, row.ordinal))
+            }
+            LedgerRows::InvoiceDue(rows) => {
+                summary(LedgerTable::InvoiceDue, rows, |row| row.due_id.to_string())
+            }
         }
     }
 }
@@ -326,7 +346,10 @@ impl FromStr for LedgerCursor {
     type Err = LedgerCursorError;
     fn from_str(text: &str) -> Result<Self, LedgerCursorError> {
         let (table, after) = text.split_once(':').ok_or(LedgerCursorError)?;
-        let mut tables = LedgerTable::ALL.into_iter().chain(LedgerTable::OF_DRAW);
+        let mut tables = LedgerTable::ALL
+            .into_iter()
+            .chain(LedgerTable::OF_DRAW)
+            .chain(LedgerTable::OF_INVOICES);
         let table = tables.find(|known| known.as_str() == table).ok_or(LedgerCursorError)?;
         if after.len() > Self::KEY_MAX_BYTES || !after.bytes().all(|byte| byte.is_ascii_graphic()) {
             return Err(LedgerCursorError);
