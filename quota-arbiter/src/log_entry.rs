@@ -70,6 +70,18 @@ impl LogFeature {
             Self::Catalogue => "catalogue field",
         }
     }
+
+    /// The end of a refusal, for a feature whose name does not tell what to leave out.
+    pub fn explanation(self) -> &'static str {
+        match self {
+            Self::Draw | Self::Gate | Self::Channel => "",
+            Self::Catalogue => {
+                ". Catalogue fields are description, address, picture_url, public_opens_at, codes, \
+                 vat_rate, transferable, refundable_until, refundable_if_wanted, and fee, prices \
+                 and hidden of a tier"
+            }
+        }
+    }
 }
 
 /// A log entry.

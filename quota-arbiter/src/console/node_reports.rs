@@ -93,7 +93,7 @@ impl super::ConsoleInbox {
         for (region, vitals) in self.nodes.recent() {
             if let Some(NodeVitals { node, .. }) = vitals.0.iter().find(is_older) {
                 let unknown = if let Some(feature) = LogFeature::of_format(format) {
-                    &format!("{}s: upgrade it first", feature.name())
+                    &format!("{}s: upgrade it first{}", feature.name(), feature.explanation())
                 } else {
                     "time zone, end, opening of the doors, long title, price above 99,999,999 \
                      minor units or corrected currency: upgrade it first, or leave these out and \

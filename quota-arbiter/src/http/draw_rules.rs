@@ -25,6 +25,7 @@ pub(super) async fn check_request<'a>(
     context: &'a ApiContext,
     request: &OperatorRequest,
 ) -> Result<Option<MutexGuard<'a, ()>>, Refusal> {
+    // A later format does not tell whether there is a draw. Without one, no rule applies.
     let may_have_draw = request.definition_format() >= LogFeature::Draw.version();
     if !may_have_draw && !changes_a_draw(context, &request.order).await? {
         return Ok(None);

@@ -57,7 +57,7 @@ pub(super) async fn wait_for_support(
                 tokio::time::sleep(SUPPORT_POLL).await;
             }
             ServerSupport::Lacking(detail) | ServerSupport::Unknown(detail) => {
-                return Err(Refusal::new(Code::Conflict, detail));
+                return Err(Refusal::new(Code::Conflict, detail + feature.explanation()));
             }
         }
     }

@@ -204,7 +204,11 @@ impl ConcertDefinition {
     /// The first changed field among those that entrants rely on.
     fn changed_draw_condition(&self, before: &Self) -> Option<&'static str> {
         let tiers = |of: &Self| -> Vec<_> {
-            of.tiers.iter().map(|tier| (tier.tier.clone(), tier.price, tier.total)).collect()
+            let terms = of.tiers.iter().map(|tier| {
+                let prices = tier.prices.iter().map(|it| (it.name.clone(), it.amount));
+                (tier.tier.clone(), tier.price, tier.total, tier.hidden, Vec::from_iter(prices))
+            });
+            terms.collect()
         };
         let changes = [
             ("tiers", tiers(self) != tiers(before)),
