@@ -229,7 +229,8 @@ impl ArbiterClient {
                 }
                 status => {
                     let detail = client::error_detail(&response.bytes().await.unwrap_or_default());
-                    return Err(anyhow!("{method} {url}: {status}: {detail}"));
+                    let request_line = format!("{method} {url}");
+                    return Err(client::ErrorAnswer { request_line, status, detail }.into());
                 }
             }
         }

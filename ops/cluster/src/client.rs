@@ -189,10 +189,10 @@ impl AdminClient {
 #[derive(Debug, thiserror::Error)]
 #[error("{request_line}: {status}: {detail}")]
 pub struct ErrorAnswer {
-    request_line: String,
+    pub(crate) request_line: String,
     /// Its HTTP status.
     pub status: reqwest::StatusCode,
-    detail: String,
+    pub(crate) detail: String,
 }
 
 /// Sends a request and decodes the JSON answer. Returns [`ClusterError::Unreachable`] if the

@@ -11,6 +11,7 @@ const ROUTE_ROLES: RouteRoles = RouteRoles(&[
     ("GET /metrics", OperatorRole::ALL),
     ("GET /readyz", OperatorRole::ALL),
     ("GET /v1/concerts", OperatorRole::ALL),
+    ("GET /v1/concerts/{concert}/definition", OperatorRole::ALL),
     ("GET /v1/concerts/{concert}/details", OperatorRole::ALL),
     ("GET /v1/draws/{draw}", OperatorRole::ALL),
     ("GET /v1/draws/{draw}/demand", OperatorRole::ALL),

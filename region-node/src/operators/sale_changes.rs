@@ -1,5 +1,6 @@
 //! Operators of a standalone region create a concert, and change its sale and its message.
 
+use arbiter_api::OperatorRole;
 use axum::Extension;
 use axum::extract::State;
 use axum::response::Response;
@@ -18,6 +19,19 @@ use crate::app::AppState;
 use crate::concerts::lookup::parse_concert_name;
 use crate::requests::credentials::OperatorName;
 use crate::requests::handler_helpers::{PathParam, json_response};
+
+/// `GET /v1/concerts/{concert}/definition`: also in a region under arbiters, where the totals are
+/// those of its own slice.
+pub(crate) async fn get_definition(
+    State(app): State<Arc<AppState>>,
+    Extension(role): Extension<OperatorRole>,
+    PathParam(concert): PathParam,
+) -> Result<Response, Refusal> {
+    let row = concerts::load(&app.db, &parse_concert_name(&concert)?).await?;
+    let mut definition = row.ok_or_else(|| Refusal::not_found("concert"))?.definition;
+    role.hide_codes(&mut definition);
+    Ok(json_response(StatusCode::OK, &definition))
+}
 
 /// `POST /v1/concerts/{concert}/reopen`
 pub(crate) async fn reopen_sale(
