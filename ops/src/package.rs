@@ -454,6 +454,7 @@ mod tests {
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/sale-day.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/settings.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/settlement.md
+            -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/shop.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/sign-in.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/sizing.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/upgrades.md

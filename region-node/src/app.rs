@@ -10,8 +10,10 @@ mod guess_limits;
 mod guest_stock;
 pub(crate) mod large_documents;
 pub(crate) mod open_streams;
+pub(crate) mod page_asset;
 pub(crate) mod page_service;
 pub(crate) mod poll_counter;
+pub(crate) mod shop_brand;
 
 use common::reloaded::Reloaded;
 use documents::seller::Seller;
@@ -182,7 +184,20 @@ impl AppState {
         let findings = self.services.setting_findings().into_iter();
         let settings = findings.filter(|finding| !finding.stops_sales());
         let texts = settings.map(|finding| finding.text).chain(self.backups.warnings());
-        texts.chain(self.config.plain_http_warnings()).chain(self.gate_warning()).collect()
+        let of_concerts = [self.gate_warning(), self.picture_warning()].into_iter().flatten();
+        texts.chain(self.config.plain_http_warnings()).chain(of_concerts).collect()
+    }
+
+    /// Names one of the cached concerts whose picture the pages leave out.
+    fn picture_warning(&self) -> Option<String> {
+        let views = self.catalog.views();
+        let refused = views.iter().filter_map(|(name, view)| {
+            let address = view.parts().concert.definition.picture_url.as_deref()?;
+            self.config.seller.allowed_picture(address).is_none().then_some((name, address))
+        });
+        let (concert, address) = refused.min()?;
+        let host = url::Url::parse(address).ok()?.origin().ascii_serialization();
+        Some(format!("seller.picture_hosts lacks {host}, so the picture of {concert} is not shown"))
     }
 
     fn gate_warning(&self) -> Option<String> {

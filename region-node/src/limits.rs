@@ -217,6 +217,8 @@ pub const SELLER_ADDRESS_MAX_CHARS: usize = 200;
 pub const LOGO_MAX_BYTES: usize = 100_000;
 /// Contrast of the seller's colour on the page, as for the parts of a control (WCAG 2.2, 1.4.11).
 pub const COLOUR_CONTRAST_MIN: f64 = 3.0;
+/// Characters of a description in the preview of a link. Messengers show only a few lines.
+pub const PREVIEW_TEXT_MAX_CHARS: usize = 200;
 /// Hosts of pictures. A header of every page names them all.
 pub const PICTURE_HOSTS_MAX: usize = 10;
 /// Shortest secret of gates. Every visitor gets a signed text, and can try secrets against it.

@@ -355,7 +355,7 @@ async fn build_app(
         gate_key: secrets.gate_key.clone(),
         credentials: Credentials::load(&config.admin)?,
         public_url: config.public.base_url.as_str().trim_end_matches('/').to_owned(),
-        pages: PageService::new(&config),
+        pages: PageService::new(&config, secrets.logo.clone()),
         seller: config.seller.seller(),
         status_reader: StatusReader::start(db.clone()),
         guest_stock: Default::default(),

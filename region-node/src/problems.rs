@@ -150,7 +150,7 @@ fn render_problem(
         _ => ("too-late", "not-found-why"),
     };
     let heading = language.fill(heading, [("minutes", retry_minutes.into())]);
-    let mut page = PageFrame::new(request, heading, "Boxoffice", "ended", now);
+    let mut page = PageFrame::new(request, heading, request.brand().name(), "ended", now);
     if subject == Reservation && matches!(problem.code, Code::Overloaded | Code::Unavailable) {
         page = page.refreshing(AWAY_POLL_MS, false);
     }
@@ -191,7 +191,8 @@ impl AwayPlace {
 
     fn render(self, request: &PageRequest<'_>, now: Timestamp) -> Result<String, Refusal> {
         let language = request.language();
-        let page = PageFrame::new(request, language.say("away"), "Boxoffice", "away", now);
+        let page =
+            PageFrame::new(request, language.say("away"), request.brand().name(), "away", now);
         let since = request.clock(self.since);
         render(&ProblemPage {
             page: page.refreshing(AWAY_POLL_MS, false),
@@ -246,7 +247,8 @@ fn render_notice(
     let request = &request.clone().about_link(app, &request.own_link());
     let language = request.language();
     let now = Timestamp::from_ms(app.catalog.now_ms());
-    let mut page = PageFrame::new(request, language.say(heading), "Boxoffice", "ended", now);
+    let mut page =
+        PageFrame::new(request, language.say(heading), request.brand().name(), "ended", now);
     page.is_live = form.is_some();
     render(&ProblemPage { page, why: language.say(why), form })
 }

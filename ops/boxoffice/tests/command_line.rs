@@ -101,6 +101,7 @@ fn init_names_the_line_of_a_key_that_a_server_refuses_and_writes_nothing() {
         ("[mail]\nfrom = 'nobody'\nsmtp_url = 'smtp://localhost'", "mail.from"),
         ("\n[mail]\nfrom = 'a@example.org'\nsmtp_url = 'smtps://a@b'", "mail.password_file"),
         ("haproxy.queue_ms = 9\nhaproxy.proxy_protocol = true", "haproxy"),
+        ("[seller]\ncolour = '#ff0'", "seller.colour"),
         ("[arbiters]\ntick_ms = 'fast'", "tick_ms"),
     ] {
         std::fs::write(folder.path().join("shop.toml"), format!("{example}{added}")).unwrap();

@@ -28,6 +28,8 @@ pub(crate) struct InstallationFile {
     pub(crate) sites: Vec<SiteDescription>,
     #[serde(rename = "region")]
     pub(crate) regions: Vec<RegionDescription>,
+    /// `[seller]` of all nodes.
+    pub(crate) seller: Option<Table>,
     pub(crate) mail: Option<MailDescription>,
     pub(crate) dns: Option<ZoneDescription>,
     #[serde(default)]

@@ -50,7 +50,7 @@ fn origins(
 ) -> Vec<String> {
     let region = file.regions.iter().position(|region| site.serves(region)).unwrap_or(0);
     match server {
-        "node" if key.starts_with("mail.") => {
+        "node" if key.starts_with("mail.") || key.starts_with("seller.") => {
             vec![format!("region.{region}.node.{key}"), key.clone()]
         }
         "node" => vec![format!("region.{region}.node.{key}")],

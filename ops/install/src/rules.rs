@@ -239,10 +239,10 @@ fn check_shared_settings(source: &SourceText, file: &InstallationFile) -> Result
     }
 
     let tables = file.regions.iter().flat_map(|region| [&region.node, &region.haproxy]);
-    for table in tables.chain(file.dns.iter().map(|dns| &dns.edge)).chain([&file.arbiters]) {
-        let mut further = json!(table);
-        for (_, name) in settings::file_keys(&mut further) {
-            source.setting_file(name)?;
+    let tables = tables.chain(file.dns.iter().map(|dns| &dns.edge)).chain([&file.arbiters]);
+    for mut further in tables.map(|table| json!(table)).chain([json!({ "seller": file.seller })]) {
+        for (key, name) in settings::file_keys(&mut further) {
+            source.setting_file(&key, name)?;
         }
     }
     Ok(())

@@ -88,7 +88,7 @@ impl SiteConfigurator<'_> {
             // The lists from `upgrade` exceed the size limit of the seller's files.
             let text = match name.is_some() && key.starts_with("legacy") {
                 true => read_secret(Path::new(path.as_str()))?,
-                false => self.all.source.setting_file(path)?,
+                false => self.all.source.setting_file(&key, path)?,
             };
             let name = name.map_or(key, |name| name.to_string_lossy().into_owned());
             folder.insert(name.clone(), text);
@@ -163,6 +163,7 @@ impl SiteConfigurator<'_> {
             "public": { "base_url": region.base_url() },
             "admin": { "tls": server_tls(&tls) },
             "payments": payments,
+            "seller": file.seller,
             "mail": mail,
             "peers": self.peers(region),
             "peer_nodes": peer_nodes,

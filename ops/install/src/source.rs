@@ -1,6 +1,8 @@
 //! The text of the installation's file, the files that it names, and mistakes with their lines.
 
 use anyhow::{Context as _, Result, ensure};
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
 use encoding_rs::UTF_8;
 use operator::CommandFailure;
 use serde::de::DeserializeOwned;
@@ -69,13 +71,23 @@ impl SourceText {
     }
 
     /// Like [`Self::named_file`], for a server's settings, which have no positions.
-    pub(crate) fn setting_file(&self, name: &str) -> Result<String> {
+    /// The logo is returned in Base64, because bundles hold only text.
+    pub(crate) fn setting_file(&self, key: &str, name: &str) -> Result<String> {
         let found = ['"', '\''].iter().find_map(|it| self.text.find(&format!("{it}{name}{it}")));
-        self.read_beside(name, found.unwrap_or(0))
+        let offset = found.unwrap_or(0);
+        if key != "seller-logo_file" {
+            return self.read_beside(name, offset);
+        }
+        let logo = read_bytes(&self.beside(name)).map(|bytes| STANDARD.encode(bytes));
+        logo.map_err(|error| self.mistake(offset, format!("{error:#}")))
+    }
+
+    fn beside(&self, name: &str) -> PathBuf {
+        self.path.parent().unwrap_or(Path::new("")).join(name)
     }
 
     fn read_beside(&self, name: &str, offset: usize) -> Result<String> {
-        let path = self.path.parent().unwrap_or(Path::new("")).join(name);
+        let path = self.beside(name);
         let text = read_text(&path).map_err(|error| self.mistake(offset, format!("{error:#}")))?;
         if text.trim().is_empty() || text.contains(is_undecodable) {
             return Err(self.mistake(offset, format!("{} is empty or not text", path.display())));
@@ -90,12 +102,16 @@ fn is_undecodable(letter: char) -> bool {
 
 /// Reads UTF-8, or the encoding that a byte-order mark names. All lines then end with LF.
 fn read_text(path: &Path) -> Result<String> {
+    Ok(UTF_8.decode(&read_bytes(path)?).0.replace("\r\n", "\n"))
+}
+
+fn read_bytes(path: &Path) -> Result<Vec<u8>> {
     let mut bytes = Vec::new();
     std::fs::File::open(path)
         .and_then(|file| file.take(FILE_SIZE_MAX_BYTES + 1).read_to_end(&mut bytes))
         .with_context(|| format!("cannot read {}", path.display()))?;
     ensure!(bytes.len() as u64 <= FILE_SIZE_MAX_BYTES, "{} is larger than 1 MiB", path.display());
-    Ok(UTF_8.decode(&bytes).0.replace("\r\n", "\n"))
+    Ok(bytes)
 }
 
 /// Shortens serde's list of expected words to the one that resembles the unknown word, if any.

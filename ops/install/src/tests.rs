@@ -134,22 +134,22 @@ fn a_mistake_is_named_with_its_line_and_nothing_is_written() {
     let seller = SellerFolder::new();
     for (right, wrong, expected) in [
         ("\"systemd\"", "\"sytemd\"", "2: `sytemd` is unknown: did you mean `systemd`?"),
-        ("\"east-1\"", "\"east-1", "6: "),
-        ("\"east-1\"", "'../$(id)'", "6: a name has"),
-        ("host = \"", "host = \"a b", "7: \"a beast-1.example.org\" must be"),
-        ("region = \"east\"", "region = 'north'", "8: no [[region]]"),
-        ("arbiter =", "arbitre =", "9: `arbitre` is unknown: did you mean `arbiter`?"),
-        ("# edge", "arbiter = true #", "10: duplicate key"),
-        ("# edge", "ports.console = 8080 #", "10: \"node\" and \"console\" both have port 8080"),
-        ("# edge", "edge", "6: an edge needs [dns]"),
-        ("https://tickets", "https://$(id)", "14: must be like"),
-        ("# stripe = { key_file = \"", "stripe = { key_file = \"no-", "18: cannot read"),
-        ("# node.", "node.seller_webhook.secret_file = 'none' #", "20: cannot read"),
-        ("# [dns]", "[dns]\nzone = 'west.internal' #", "32: the edges answer"),
-        ("'west-1'", "'east-1'", "30: another site has this name"),
-        ("'west.internal'", "'localhost'", "31: other machines cannot reach"),
-        ("arbiter = true", "", "40: 2 arbiters"),
-        ("['a.south']", "['a.west']", "45: west has the same database or Redis"),
+        ("\"east-1\"", "\"east-1", "7: "),
+        ("\"east-1\"", "'../$(id)'", "7: a name has"),
+        ("host = \"", "host = \"a b", "8: \"a beast-1.example.org\" must be"),
+        ("region = \"east\"", "region = 'north'", "9: no [[region]]"),
+        ("arbiter =", "arbitre =", "10: `arbitre` is unknown: did you mean `arbiter`?"),
+        ("# edge", "arbiter = true #", "11: duplicate key"),
+        ("# edge", "ports.console = 8080 #", "11: \"node\" and \"console\" both have port 8080"),
+        ("# edge", "edge", "7: an edge needs [dns]"),
+        ("https://tickets", "https://$(id)", "15: must be like"),
+        ("# stripe = { key_file = \"", "stripe = { key_file = \"no-", "19: cannot read"),
+        ("# node.", "node.seller_webhook.secret_file = 'none' #", "21: cannot read"),
+        ("# [dns]", "[dns]\nzone = 'west.internal' #", "33: the edges answer"),
+        ("'west-1'", "'east-1'", "31: another site has this name"),
+        ("'west.internal'", "'localhost'", "32: other machines cannot reach"),
+        ("arbiter = true", "", "41: 2 arbiters"),
+        ("['a.south']", "['a.west']", "46: west has the same database or Redis"),
     ] {
         let refusal = seller.refusal(three_regions().replacen(right, wrong, 1));
         assert!(refusal.contains(&format!("shop.toml:{expected}")), "{wrong}: {refusal}");
@@ -258,8 +258,8 @@ fn regions_that_share_a_url_forward_webhooks() {
 fn changes_that_lose_data_and_the_home_of_a_trial_are_refused() {
     let (seller, text) = (SellerFolder::new(), three_regions());
     seller.init(&text);
-    assert!(seller.refusal(EXAMPLE).contains(":13: region west is missing"));
-    assert!(seller.refusal(text.replace("west.internal", "w")).contains(":31: this arbiter must"));
+    assert!(seller.refusal(EXAMPLE).contains(":14: region west is missing"));
+    assert!(seller.refusal(text.replace("west.internal", "w")).contains(":32: this arbiter must"));
     assert!(seller.refusal(text.replace("-1'", "-2'")).contains("keep most of the arbiters"));
     assert!(seller.refusal(text.replace("systemd", "compose")).contains("target is \"systemd\""));
 
@@ -340,6 +340,22 @@ fn the_guide_sells_a_ticket_after_ten_commands_and_one_edited_file() {
     for step in SellerFolder::new().steps(EXAMPLE) {
         let command = step.replace("at east-1: ", "").replace("H/", "~/.local/share/boxoffice/");
         assert!(commands.contains(&command), "{command}");
+    }
+}
+
+#[test]
+fn the_seller_and_its_logo_reach_the_nodes_of_all_regions() {
+    let seller = SellerFolder::new();
+    let text = three_regions() + "[seller]\nname = 'Tide & \"Co\"'\nlogo_file = 'logo.png'\n";
+    let refusal = seller.refusal(&text);
+    assert!(refusal.contains(&format!(":{}: cannot read", text.lines().count())), "{refusal}");
+
+    seller.put("logo.png", b"\x89PNG\r\n\x1a\n\0");
+    seller.init(&text);
+    for node in ["east-1/node", "west-1/node", "south-1/node"] {
+        let expected = json!({ "name": "Tide & \"Co\"", "logo_file": "seller-logo_file" });
+        assert_eq!(seller.config(node)["seller"], expected);
+        assert_eq!(seller.files("sites")[&format!("{node}/seller-logo_file")], "iVBORw0KGgoA");
     }
 }
 

@@ -36,7 +36,7 @@ impl WatchedCharacters {
 fn printed_characters(order: &ConcertOrder) -> BTreeSet<char> {
     let concert = &order.definition;
     let tiers = concert.tiers.iter().map(|tier| &tier.title);
-    let texts = [&concert.title, &concert.venue].into_iter().chain(tiers);
+    let texts = [&concert.title, &concert.venue, &concert.address].into_iter().chain(tiers);
     texts.flat_map(|text| text.chars()).filter(|letter| !letter.is_ascii()).collect()
 }
 

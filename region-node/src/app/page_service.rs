@@ -1,7 +1,8 @@
 //! Settings of all pages, and the cache of public ones.
 
 use super::find_limits::FindRequestLimits;
-use crate::config::{Config, ProviderKind};
+use super::shop_brand::ShopBrand;
+use crate::config::{Config, ProviderKind, SellerLogo};
 use bytes::Bytes;
 use http::HeaderValue;
 use jiff::tz::TimeZone;
@@ -15,6 +16,7 @@ use std::time::Instant;
 pub struct PageService {
     policy: HeaderValue,
     time_zone: TimeZone,
+    pub(crate) brand: ShopBrand,
     pub(crate) find_limits: FindRequestLimits,
     pub(crate) pages: Mutex<HashMap<PublicPageKey, Arc<PublicPage>>>,
 }
@@ -31,10 +33,11 @@ pub(crate) struct PublicPage {
 
 impl PageService {
     /// Reads the settings that pages need.
-    pub fn new(config: &Config) -> Self {
+    pub fn new(config: &Config, logo: Option<SellerLogo>) -> Self {
         Self {
             policy: content_policy(config),
             time_zone: config.public.time_zone.clone(),
+            brand: ShopBrand::new(&config.seller, logo),
             find_limits: FindRequestLimits::default(),
             pages: Mutex::default(),
         }
@@ -62,8 +65,10 @@ fn content_policy(config: &Config) -> HeaderValue {
     if let Some(custom) = &config.payments.checkout_origin {
         provider = format!("{provider} {}", custom.origin().ascii_serialization());
     }
+    let hosts = config.seller.picture_hosts.iter();
+    let pictures: String = hosts.flat_map(|host| [" ", host.origin()]).collect();
     let policy = format!(
-        "default-src 'none'; style-src 'self'; script-src 'self'; img-src 'self'; \
+        "default-src 'none'; style-src 'self'; script-src 'self'; img-src 'self'{pictures}; \
          connect-src 'self'; form-action 'self' {provider}; base-uri 'none'; \
          frame-ancestors 'none'"
     );

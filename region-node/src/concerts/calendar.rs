@@ -11,6 +11,7 @@ use sha2::{Digest as _, Sha256};
 use std::sync::Arc;
 use uuid::Uuid;
 
+use super::concert_details::paragraphs;
 use super::lookup;
 use crate::app::AppState;
 use crate::requests::handler_helpers::PathParam;
@@ -39,7 +40,8 @@ pub(crate) async fn get_calendar_entry(
     let shop = app.keys.load().installation_id().unwrap_or_else(|| app.public_url.clone());
     let id = entry_id(&shop, concert.concert.as_str());
     let revised_at = view.parts().concert.revised_at;
-    let entry = calendar_entry(&concert, id, starts_at, revised_at, &app.public_url);
+    let picture = app.pages.brand.allowed_picture(concert.picture_url.as_deref());
+    let entry = calendar_entry(&concert, id, starts_at, revised_at, &app.public_url, picture);
     Ok((headers, entry).into_response())
 }
 
@@ -55,12 +57,17 @@ fn calendar_entry(
     starts_at: Timestamp,
     revised_at: Timestamp,
     site: &str,
+    picture: Option<String>,
 ) -> String {
     let compact = |at: Timestamp| {
         let digits: String = at.to_string().chars().filter(|c| !"-:".contains(*c)).collect();
         format!("{}Z", digits.split('.').next().unwrap_or_default())
     };
-    let (name, title, venue) = (&concert.concert, escape(&concert.title), escape(&concert.venue));
+    let (name, title) = (&concert.concert, escape(&concert.title));
+    let separator = if concert.venue.is_empty() || concert.address.is_empty() { "" } else { ", " };
+    let place = escape(&format!("{}{separator}{}", concert.venue, concert.address));
+    let texts = paragraphs(&concert.description).into_iter().map(|lines| lines.join("\n"));
+    let description = texts.reduce(|above, below| format!("{above}\n\n{below}"));
     let ends_at = concert.ends_at.unwrap_or(starts_at.plus_ms(LENGTH_DEFAULT_MS));
     let status = if concert.state == ConcertState::Cancelled { "CANCELLED" } else { "CONFIRMED" };
     [
@@ -76,12 +83,16 @@ fn calendar_entry(
         &format!("DTSTART:{}", compact(starts_at)),
         &format!("DTEND:{}", compact(ends_at)),
         &format!("SUMMARY:{title}"),
-        &format!("LOCATION:{venue}"),
+        &format!("LOCATION:{place}"),
+        &description.map(|text| format!("DESCRIPTION:{}", escape(&text))).unwrap_or_default(),
+        // RFC 7986, 5.10.
+        &picture.map(|address| format!("IMAGE;VALUE=URI:{address}")).unwrap_or_default(),
         &format!("URL:{site}/concerts/{name}"),
         "END:VEVENT",
         "END:VCALENDAR",
     ]
     .into_iter()
+    .filter(|line| !line.is_empty())
     .map(fold)
     .collect()
 }

@@ -8,6 +8,7 @@ use documents::texts::{HtmlText, PageLanguage};
 use region_api::Timestamp;
 use region_api::wire::{Concert, ConcertState, ConcertTier, TierAvailability};
 
+use super::concert_details::ConcertDetails;
 use super::draw_notice::{DrawNotice, EntryPhase, row_status, state_for_joins};
 use super::join_form::IdentityField;
 pub(crate) use super::join_form::{JoinForm, JoinFormProblems, largest_quantity};
@@ -27,6 +28,8 @@ pub(crate) struct ConcertFacts {
     pub(crate) path: String,
     pub(crate) link: String,
     pub(crate) when_and_where: HtmlText,
+    /// Address of the venue, or empty.
+    pub(crate) address: String,
     /// Date and place for a preview of the link.
     pub(super) summary: HtmlText,
     /// Address of the calendar entry, if the date is known.
@@ -42,10 +45,11 @@ impl ConcertFacts {
         let path = format!("/concerts/{}", concert.concert);
         let day = request.venue_clock(concert).schedule(concert);
         let venue = (!concert.venue.is_empty()).then(|| HtmlText::escape(&concert.venue));
-        let joined = |separator| match (&day, &venue) {
-            (Some(day), Some(venue)) => HtmlText::joined(day, separator, venue),
-            (Some(text), None) | (None, Some(text)) => text.clone(),
-            (None, None) => HtmlText::escape(""),
+        let address = (!concert.address.is_empty()).then(|| HtmlText::escape(&concert.address));
+        let joined = |parts: &[&Option<HtmlText>], separator: &str| {
+            let parts = parts.iter().copied().flatten().cloned();
+            let text = parts.reduce(|left, right| HtmlText::joined(&left, separator, &right));
+            text.unwrap_or_else(|| HtmlText::escape(""))
         };
         let offers_sign_in = !concert.guests && request.sign_in_state() == SignInState::Offered;
         Self {
@@ -53,8 +57,9 @@ impl ConcertFacts {
                 .then(|| request.sign_in_link(&request.link(&format!("{path}/join")))),
             title: concert.title.clone(),
             link: request.link(&path),
-            when_and_where: joined("<br>"),
-            summary: joined(", "),
+            when_and_where: joined(&[&day, &venue], "<br>"),
+            address: concert.address.clone(),
+            summary: joined(&[&day, &venue, &address], ", "),
             calendar: day.is_some().then(|| format!("{path}/calendar.ics")),
             notice: concert.notice.clone(),
             path,
@@ -186,6 +191,7 @@ struct TierChoice {
 struct ConcertFormPage<'a> {
     page: PageFrame<'a>,
     concert: ConcertFacts,
+    details: ConcertDetails,
     join_address: String,
     errors: Vec<FormError>,
     first_error: Option<HtmlText>,
@@ -283,7 +289,7 @@ fn render_form(
     // Another state makes the script replace the form, whose button differs.
     let takes_entries = EntryPhase::of(concert, now) == Some(EntryPhase::Open);
     let state = if takes_entries { "draw" } else { "open" };
-    let mut page = PageFrame::new(request, title, "Boxoffice", state, now);
+    let mut page = PageFrame::new(request, title, request.brand().name(), state, now);
     let identity_fields = IdentityField::all(language, concert, form, &problems);
     let errors = form_errors(concert, &problems, &identity_fields);
     if errors.is_empty() {
@@ -298,6 +304,7 @@ fn render_form(
         page,
         join_address: request.link(&format!("{}/join", concert_facts.path)),
         concert: concert_facts,
+        details: ConcertDetails::new(request, concert),
         errors,
         first_error: problems.first,
         quantity_error: problems.quantity,

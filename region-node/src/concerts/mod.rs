@@ -2,6 +2,7 @@
 
 pub(crate) mod api;
 pub(crate) mod calendar;
+mod concert_details;
 pub(crate) mod concert_search;
 pub(crate) mod concert_view;
 pub(crate) mod draw_notice;

@@ -6,6 +6,7 @@ use documents::texts::HtmlText;
 use region_api::Timestamp;
 use region_api::wire::{Concert, ConcertTier};
 
+use super::concert_details::ConcertDetails;
 use super::concert_view::{ConcertFacts, Countdown};
 use super::draw_notice::{DrawNotice, EntryPhase};
 use crate::pages::frame::{PageFrame, PageRequest, render};
@@ -23,6 +24,7 @@ struct TierPrice {
 struct ConcertNoticePage<'a> {
     page: PageFrame<'a>,
     concert: ConcertFacts,
+    details: ConcertDetails,
     opens: Option<Countdown>,
     why: Option<HtmlText>,
     tiers: Vec<TierPrice>,
@@ -73,6 +75,7 @@ pub(super) fn render_notice(
         is_entry_coming: EntryPhase::of(concert, page.now) == Some(EntryPhase::Coming),
         page,
         concert: ConcertFacts::new(request, concert),
+        details: ConcertDetails::new(request, concert),
         opens,
         why,
         tiers: concert.tiers.iter().map(price).collect(),

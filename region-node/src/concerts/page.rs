@@ -76,7 +76,13 @@ fn render_list(
         request.link_with("/", &query.append_pair("after", after).finish())
     });
     render(&ConcertListPage {
-        page: PageFrame::new(request, language.say("concerts"), "Boxoffice", "open", now),
+        page: PageFrame::new(
+            request,
+            language.say("concerts"),
+            request.brand().name(),
+            "open",
+            now,
+        ),
         is_searchable,
         search: wanted.to_owned(),
         nothing_found,

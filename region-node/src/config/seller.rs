@@ -13,7 +13,7 @@ use super::seller_logo::SellerLogo;
 use crate::limits;
 
 /// `[seller]`
-#[derive(Debug, Clone, Default, Deserialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct SellerConfig {
     /// Name of the business, on every page, mail, ticket and invoice.
@@ -24,7 +24,8 @@ pub struct SellerConfig {
     pub vat_id: Option<String>,
     /// How buyers reach the seller, such as an e-mail address or a phone number.
     pub contact: Option<String>,
-    /// PNG, JPEG, WebP or SVG file of at most 100 kB. A node reads it when it starts.
+    /// PNG, JPEG, WebP or SVG file of at most 100 kB, also in Base64. A node reads it when it
+    /// starts.
     pub logo_file: Option<PathBuf>,
     /// Colour of the buttons, such as `#d6336c`. Needs a contrast of 3 to 1 on light and on dark
     /// pages.

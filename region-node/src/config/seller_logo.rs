@@ -1,5 +1,9 @@
 //! Reads `seller.logo_file`. The content decides the format, not the file's name.
+//!
+//! The file may be in Base64, because the bundles of `init` and Helm's values hold only text.
 
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
 use bytes::Bytes;
 use common::config::ConfigError;
 use std::fs::File;
@@ -21,10 +25,15 @@ impl SellerLogo {
     pub(super) fn read(file: &Path) -> Result<Self, ConfigError> {
         let refuse = |problem: String| ConfigError::in_file("seller.logo_file", file, problem);
         let mut content = Vec::new();
+        // Base64 with line breaks needs less than twice the size.
         File::open(file)
-            .and_then(|file| file.take(LOGO_MAX_BYTES as u64 + 1).read_to_end(&mut content))
+            .and_then(|file| file.take(2 * LOGO_MAX_BYTES as u64).read_to_end(&mut content))
             .map_err(|error| refuse(error.to_string()))?;
-        Self::recognise(content).map_err(refuse)
+        let is_whole = content.len() < 2 * LOGO_MAX_BYTES;
+        let letters: Vec<u8> =
+            content.iter().copied().filter(|byte| !byte.is_ascii_whitespace()).collect();
+        let decoded = STANDARD.decode(letters).ok().filter(|_| is_whole);
+        Self::recognise(decoded.unwrap_or(content)).map_err(refuse)
     }
 
     /// The signatures are those of the WHATWG's MIME Sniffing Standard, 6.1.
@@ -103,10 +112,17 @@ mod tests {
         let file = folder.path().join("logo.png");
         assert_eq!(SellerLogo::read(&file).unwrap_err().key, "seller.logo_file");
         let padded = |size: usize| SVG.to_owned() + &" ".repeat(size - SVG.len());
-        std::fs::write(&file, padded(LOGO_MAX_BYTES)).unwrap();
-        assert_eq!(SellerLogo::read(&file).unwrap().name, "logo.svg");
-        std::fs::write(&file, padded(LOGO_MAX_BYTES + 1)).unwrap();
-        assert!(SellerLogo::read(&file).unwrap_err().problem.starts_with("is larger than 100000"));
+        let (largest, too_large) = (padded(LOGO_MAX_BYTES), padded(LOGO_MAX_BYTES + 1));
+        for content in [largest.clone(), STANDARD.encode(&largest) + "\r\n"] {
+            std::fs::write(&file, content).unwrap();
+            let logo = SellerLogo::read(&file).unwrap();
+            assert!(logo.name == "logo.svg" && logo.content == largest);
+        }
+        for content in [STANDARD.encode(&too_large), too_large, padded(10 * LOGO_MAX_BYTES)] {
+            std::fs::write(&file, content).unwrap();
+            let problem = SellerLogo::read(&file).unwrap_err().problem;
+            assert!(problem.starts_with("is larger than 100000 bytes"), "{problem}");
+        }
     }
 
     proptest! {

@@ -59,6 +59,48 @@ fn the_example_of_the_package_is_valid() {
 }
 
 #[test]
+fn a_mistake_in_the_seller_s_table_is_explained() {
+    let lines = [
+        "name = ' '".to_owned(),
+        "address = \"Quay 1\\nRotterdam\"".to_owned(),
+        format!("contact = '{}'", "话".repeat(101)),
+        "colour = 'red'".to_owned(),
+        "colour = '#ff0'".to_owned(),
+        "colour = '#000080'".to_owned(),
+        "terms_url = 'javascript:void(0)'".to_owned(),
+        "imprint_url = 'https://user:word@tickets.example'".to_owned(),
+        "picture_hosts = ['*.example']".to_owned(),
+        format!("picture_hosts = {:?}", ["a.example"; 11]),
+    ];
+    let expected = [
+        "seller.name: is empty: write a text, or leave the key out",
+        "seller.address: must be one line without control characters",
+        "seller.contact: has 101 characters, and may have 100",
+        "seller.colour: \"red\" is no colour such as #d6336c",
+        "seller.colour: #ffff00 has a contrast of 1.07 to 1 on light pages (#ffffff), and needs 3",
+        "seller.colour: #000080 has a contrast of 1.17 to 1 on dark pages (#101217), and needs 3",
+        "seller.terms_url: must be an http or https address",
+        "seller.imprint_url: must be an http or https address without user or password",
+        "seller.picture_hosts.0: \"*.example\" is no host such as pictures.example",
+        "seller.picture_hosts: may name at most 10 hosts",
+    ];
+    for (line, expected) in lines.iter().zip(expected) {
+        let error = Config::from_toml(&format!("{GOOD}[seller]\n{line}"), "node.toml").unwrap_err();
+        let said = format!("{}: {}", error.key, error.problem);
+        assert!(said.starts_with(expected), "{said}");
+    }
+}
+
+#[test]
+fn the_seller_in_the_example_of_the_package_is_valid() {
+    let example = include_str!("../../../packages/region-node.example.toml");
+    let table = example.split("\n\n").find(|part| part.starts_with("# [seller]")).unwrap();
+    let lines: Vec<_> = table.lines().map(|line| line.trim_start_matches("# ")).collect();
+    let config = Config::from_toml(&format!("{GOOD}{}", lines.join("\n")), "/etc/node.toml");
+    assert_eq!(config.unwrap().seller.logo_file.unwrap(), Path::new("/etc/logo.png"));
+}
+
+#[test]
 fn plain_http_to_another_machine_is_accepted_with_a_warning() {
     let warnings = |url: &str| {
         let text = GOOD.replace("http://127.0.41.1:8090", url);

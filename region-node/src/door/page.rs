@@ -68,7 +68,7 @@ pub(crate) async fn show_door(
     let now = Timestamp::from_ms(app.catalog.now_ms());
     let coming = find_concerts(&app, &ConcertSearch::default(), ListOrder::Coming).await?;
     let html = render(&DoorPage {
-        page: PageFrame::new(&request, language.say("door"), "Boxoffice", "open", now),
+        page: PageFrame::new(&request, language.say("door"), request.brand().name(), "open", now),
         concerts: coming
             .concerts
             .iter()

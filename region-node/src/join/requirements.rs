@@ -89,7 +89,13 @@ impl JoinRequirements {
         let request = PageRequest::of(app, parts).about_link(app, parts.uri.path());
         let (heading, now) = (request.language().say("challenge"), clock::now_ms());
         let html = render(&ChallengePage {
-            page: PageFrame::new(&request, heading, "Boxoffice", "open", Timestamp::from_ms(now)),
+            page: PageFrame::new(
+                &request,
+                heading,
+                request.brand().name(),
+                "open",
+                Timestamp::from_ms(now),
+            ),
             challenge: new_challenge(app),
             fields: form.fields(),
             is_repeated,

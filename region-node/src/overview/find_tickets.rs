@@ -48,7 +48,7 @@ fn show(app: &AppState, parts: &Parts, status: StatusCode) -> Result<Response, R
     };
     let (language, now) = (request.language(), Timestamp::from_ms(app.catalog.now_ms()));
     let html = render(&FindTicketsPage {
-        page: PageFrame::new(&request, language.say(heading), "Boxoffice", "open", now),
+        page: PageFrame::new(&request, language.say(heading), request.brand().name(), "open", now),
         why: language.say(why),
         has_form: app.mailer.is_some(),
         is_incomplete: asked.as_deref() == Some("some"),

@@ -74,7 +74,13 @@ async fn render_mine(
     let has_only_visits = !found.is_empty() && found.iter().all(|(concert, _)| is_gate(concert));
     let request = &request.clone().at_gate(has_only_visits);
     let heading = request.language().say(if rows.is_empty() { "mine-none" } else { "my-tickets" });
-    let page = PageFrame::new(request, heading, "Boxoffice", "open", Timestamp::from_ms(now_ms));
+    let page = PageFrame::new(
+        request,
+        heading,
+        request.brand().name(),
+        "open",
+        Timestamp::from_ms(now_ms),
+    );
     // Entrants of a draw may wait for days.
     let poll_ms = found.iter().filter_map(|(_, reservation)| reservation.poll_after_ms).min();
     let poll_ms = poll_ms.filter(|_| overview.unreachable.is_empty()).unwrap_or(0).max(POLL_MS);

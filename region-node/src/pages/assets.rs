@@ -1,42 +1,23 @@
 //! Style sheet, script and pictures. Their addresses contain a hash of their content, so that
 //! browsers keep them for ever.
 
+use axum::extract::State;
 use axum::response::{IntoResponse, Response};
-use bytes::Bytes;
 use common::http::Refusal;
-use flate2::Compression;
-use flate2::write::GzEncoder;
-use http::header::{ACCEPT_ENCODING, CACHE_CONTROL, CONTENT_ENCODING, CONTENT_TYPE, VARY};
+use http::header::{
+    ACCEPT_ENCODING, CACHE_CONTROL, CONTENT_ENCODING, CONTENT_SECURITY_POLICY, CONTENT_TYPE, VARY,
+};
 use http::{HeaderMap, HeaderValue};
-use sha2::{Digest, Sha256};
-use std::io::Write as _;
-use std::sync::LazyLock;
+use std::sync::{Arc, LazyLock};
 
+use crate::app::AppState;
+use crate::app::page_asset::PageAsset;
+use crate::app::shop_brand::ShopBrand;
 use crate::requests::handler_helpers::PathParam;
 
-/// A file that pages load.
-struct PageAsset {
-    name: &'static str,
-    kind: HeaderValue,
-    path: String,
-    plain: Bytes,
-    /// `None` for pictures that are compressed already.
-    compressed: Option<Bytes>,
-}
-
-impl PageAsset {
-    fn new(name: &'static str, kind: &'static str, content: impl Into<Bytes>) -> Self {
-        let plain = content.into();
-        let hash = Sha256::digest(&plain);
-        let (stem, extension) = name.rsplit_once('.').unwrap_or((name, ""));
-        let path = format!(
-            "/assets/{stem}.{:02x}{:02x}{:02x}{:02x}.{extension}",
-            hash[0], hash[1], hash[2], hash[3]
-        );
-        let compressed = (extension != "png").then(|| compress(&plain, Compression::best()));
-        Self { name, kind: HeaderValue::from_static(kind), path, plain, compressed }
-    }
-}
+/// An SVG file that is opened as a page could run scripts with the cookies of the shop.
+const LOGO_POLICY: &str = "default-src 'none'; style-src 'unsafe-inline'; img-src data:; \
+                           frame-ancestors 'none'; sandbox";
 
 static ASSETS: LazyLock<[PageAsset; 9]> = LazyLock::new(|| {
     const STYLE: &str = "text/css; charset=utf-8";
@@ -67,13 +48,6 @@ pub(super) fn asset_path(name: &str) -> &'static str {
     ASSETS.iter().find(|asset| asset.name == name).map_or("", |asset| &asset.path)
 }
 
-/// Compresses with gzip, which every browser understands.
-pub(super) fn compress(text: &[u8], level: Compression) -> Bytes {
-    let mut encoder = GzEncoder::new(Vec::with_capacity(text.len() / 2), level);
-    let written = encoder.write_all(text).and_then(|()| encoder.finish());
-    written.expect("writing into memory cannot fail").into()
-}
-
 /// Whether the browser understands gzip.
 pub(super) fn accepts_gzip(headers: &HeaderMap) -> bool {
     let accepted = headers.get_all(ACCEPT_ENCODING).iter().filter_map(|value| value.to_str().ok());
@@ -85,23 +59,32 @@ pub(super) fn accepts_gzip(headers: &HeaderMap) -> bool {
 /// `GET /assets/{file}`. While nodes are being replaced, a page of the new version may ask an old
 /// node: it gets that node's file, which browsers must not keep.
 pub(crate) async fn get_asset(
+    State(app): State<Arc<AppState>>,
     PathParam(file): PathParam,
     headers: HeaderMap,
 ) -> Result<Response, Refusal> {
+    respond(&app.pages.brand, &file, &headers)
+}
+
+fn respond(brand: &ShopBrand, file: &str, headers: &HeaderMap) -> Result<Response, Refusal> {
     let same_file = |asset: &&PageAsset| {
         let (stem, extension) = asset.name.rsplit_once('.').unwrap_or((asset.name, ""));
         file.split('.').next() == Some(stem) && file.rsplit('.').next() == Some(extension)
     };
-    let asset = ASSETS.iter().find(same_file).ok_or_else(|| Refusal::not_found("file"))?;
-    let is_current = asset.path.ends_with(&file);
+    let mut assets = ASSETS.iter().chain(&brand.style).chain(&brand.logo);
+    let asset = assets.find(same_file).ok_or_else(|| Refusal::not_found("file"))?;
+    let is_current = asset.path.ends_with(file);
     let cache = if is_current { "public, max-age=31536000, immutable" } else { "no-store" };
     let mut answer = HeaderMap::from_iter([
         (CONTENT_TYPE, asset.kind.clone()),
         (CACHE_CONTROL, HeaderValue::from_static(cache)),
         (VARY, HeaderValue::from_static("accept-encoding")),
     ]);
+    if brand.logo.as_ref().is_some_and(|logo| logo.name == asset.name) {
+        answer.insert(CONTENT_SECURITY_POLICY, HeaderValue::from_static(LOGO_POLICY));
+    }
     match &asset.compressed {
-        Some(compressed) if accepts_gzip(&headers) => {
+        Some(compressed) if accepts_gzip(headers) => {
             answer.insert(CONTENT_ENCODING, HeaderValue::from_static("gzip"));
             Ok((answer, compressed.clone()).into_response())
         }
@@ -118,19 +101,22 @@ pub(crate) async fn get_favicon() -> Response {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use bytes::Bytes;
 
-    #[tokio::test]
-    async fn browsers_keep_the_current_files_for_ever() {
+    #[test]
+    fn browsers_keep_the_current_files_for_ever() {
+        let brand = ShopBrand::new(&Default::default(), None);
+        let get = |file: &str| respond(&brand, file, &HeaderMap::new());
         for name in ["buyer.css", "live.js", "icon.svg", "share.png"] {
             let file = asset_path(name).rsplit('/').next().unwrap().to_owned();
-            let answer = get_asset(PathParam(file), HeaderMap::new()).await.unwrap();
+            let answer = get(&file).unwrap();
             assert!(answer.headers()[CACHE_CONTROL].to_str().unwrap().contains("immutable"));
             let (stem, extension) = name.split_once('.').unwrap();
             let other = format!("{stem}.00000000.{extension}");
-            let answer = get_asset(PathParam(other), HeaderMap::new()).await.unwrap();
+            let answer = get(&other).unwrap();
             assert_eq!(answer.headers()[CACHE_CONTROL], "no-store");
         }
-        assert!(get_asset(PathParam("other.css".into()), HeaderMap::new()).await.is_err());
+        assert!(["other.css", "seller.css", "logo.png"].iter().all(|file| get(file).is_err()));
     }
 
     #[test]

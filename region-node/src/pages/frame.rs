@@ -24,6 +24,7 @@ use super::assets;
 use super::contact_form::ContactDraft;
 use super::prepared_parts::PreparedParts;
 use crate::app::AppState;
+use crate::app::shop_brand::{SellerTexts, ShopBrand};
 
 /// Shortest reload interval without scripts, while nothing urgent happens. A reload takes away the
 /// reader's place on the page.
@@ -92,6 +93,7 @@ pub(crate) struct PageRequest<'a> {
     sign_in: SignInState,
     path: &'a str,
     time_zone: &'a TimeZone,
+    brand: &'a ShopBrand,
     /// Address of this site, without a slash at the end.
     site: &'a str,
 }
@@ -115,6 +117,7 @@ impl<'a> PageRequest<'a> {
             },
             path: parts.uri.path(),
             time_zone: app.pages.time_zone(),
+            brand: &app.pages.brand,
             site: &app.public_url,
         }
     }
@@ -201,6 +204,8 @@ impl<'a> PageRequest<'a> {
     /// A request for the render tests.
     #[cfg(test)]
     pub(crate) fn for_tests(tag: &str, path: &'a str, time_zone: &'a TimeZone) -> Self {
+        static BRAND: std::sync::LazyLock<ShopBrand> =
+            std::sync::LazyLock::new(|| ShopBrand::new(&Default::default(), None));
         let language = PageLanguage::by_tag(tag).expect("a known language");
         let has_chosen_language = language.tag != "en";
         Self {
@@ -215,8 +220,14 @@ impl<'a> PageRequest<'a> {
             sign_in: SignInState::Unavailable,
             path,
             time_zone,
+            brand: &BRAND,
             site: "https://tickets.example",
         }
+    }
+
+    /// The seller's name, logo, colour and links.
+    pub(crate) fn brand(&self) -> &'a ShopBrand {
+        self.brand
     }
 
     pub(crate) fn language(&self) -> &'static PageLanguage {
@@ -360,6 +371,16 @@ impl<'a> PageFrame<'a> {
     }
     pub(crate) fn asset(&self, name: &str) -> &'static str {
         assets::asset_path(name)
+    }
+    pub(crate) fn brand(&self) -> &'a ShopBrand {
+        self.request.brand
+    }
+    pub(crate) fn seller_texts(&self) -> &'a SellerTexts {
+        self.request.brand.texts(self.request.language)
+    }
+    /// The sentence for `terms.html`, if the seller has terms.
+    pub(crate) fn accept_terms(&self) -> Option<&'a HtmlText> {
+        self.seller_texts().accept_terms.as_ref()
     }
     /// Complete address of the picture in previews of a link: other sites load it.
     pub(crate) fn share_picture(&self) -> String {

@@ -15,6 +15,7 @@ use std::time::Instant;
 use super::assets;
 use super::frame::{PageRequest, build_response, page_headers};
 use crate::app::AppState;
+use crate::app::page_asset::compress;
 use crate::app::page_service::PublicPage;
 use crate::limits;
 
@@ -54,7 +55,7 @@ impl PublicPage {
         Self {
             rendered_at: Instant::now(),
             etag: etag.expect("hexadecimal digits are ASCII"),
-            compressed: assets::compress(html.as_bytes(), Compression::fast()),
+            compressed: compress(html.as_bytes(), Compression::fast()),
             plain: html.into(),
         }
     }

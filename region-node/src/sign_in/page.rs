@@ -128,7 +128,7 @@ pub(crate) fn offer_sign_in(
     let request = &request.clone().about_link(app, return_path);
     let (language, now) = (request.language(), Timestamp::from_ms(app.catalog.now_ms()));
     let html = render(&SignInPage {
-        page: PageFrame::new(request, language.say(heading), "Boxoffice", "ended", now),
+        page: PageFrame::new(request, language.say(heading), request.brand().name(), "ended", now),
         why: language.say(why),
         address: request.sign_in_link(return_path),
     })?;

@@ -19,6 +19,7 @@ mod lost_region;
 mod purchases;
 mod rare_states;
 mod requests;
+mod seller;
 mod shop;
 mod sign_in;
 mod sign_in_requests;

@@ -258,6 +258,11 @@ return [text, getComputedStyle(focused).outlineStyle];";
         }
     }
 
+    /// Applies the styles for paper.
+    pub(crate) async fn preview_print(&self) {
+        self.command("Emulation.setEmulatedMedia", json!({ "media": "print" })).await;
+    }
+
     /// The visible text of the page.
     pub(crate) async fn text(&self) -> String {
         let text = self.evaluate("return document.body?.innerText ?? ''", vec![]).await;
@@ -358,11 +363,13 @@ return found;";
     /// Counts the files of the page and their bytes. Chromium lists the icon a second time when it
     /// takes it from its cache.
     async fn check_size(&self, state: &str) {
-        // What a service worker answers has no compressed size.
+        // What a service worker answers has no compressed size. The seller decides about its
+        // pictures and its style sheet.
         const SIZE: &str = "
 if (performance.getEntriesByType('navigation')[0].workerStart > 0) return null;
 const loaded = ['navigation', 'resource'].flatMap(kind => performance.getEntriesByType(kind))
-    .filter(({ initiatorType }) => initiatorType !== 'fetch');
+    .filter(({ initiatorType }) => !['fetch', 'img'].includes(initiatorType))
+    .filter(({ name }) => !name.includes('/assets/seller.'));
 const sizes = new Map(loaded.map(({ name, encodedBodySize }) => [name, encodedBodySize]));
 return [sizes.size, [...sizes.values()].reduce((sum, size) => sum + size, 0)];";
         let size = self.evaluate(SIZE, vec![]).await;
@@ -381,7 +388,8 @@ return [sizes.size, [...sizes.values()].reduce((sum, size) => sum + size, 0)];";
         folder.join(format!("{}-{:02}-{state}.png", self.name, self.photos))
     }
 
-    async fn photograph(&mut self, state: &str) {
+    /// Takes photos of the current page on a phone and on a wide screen.
+    pub(crate) async fn photograph(&mut self, state: &str) {
         let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
         let file = self.next_photo_file(state);
         std::fs::write(&file, self.take_photo(true).await).unwrap();

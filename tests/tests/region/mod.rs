@@ -47,6 +47,7 @@ mod reopened_sales;
 mod repeated_requests;
 mod saved_cards;
 mod secrets;
+mod seller;
 mod sessions;
 mod shared_account;
 mod start_and_stop;

@@ -46,6 +46,7 @@ fn type_name(shape: &Shape) -> String {
             "f64" => "number",
             "String" | "RegionName" | "ChannelId" | "RegionId" | "HeaderValue" | "Mailbox"
             | "TimeZone" => "string",
+            "SellerColour" | "PictureHost" => "string",
             "PathBuf" => "path",
             "Url" => "URL",
             "SocketAddr" => "IP:port",

@@ -1,0 +1,101 @@
+//! What `[seller]` adds to the pages: name, logo, colour and legal links. Prepared at the start.
+
+use documents::texts::{HtmlText, PageLanguage};
+use url::Url;
+
+use super::page_asset::PageAsset;
+use crate::config::{SellerConfig, SellerLogo};
+
+/// The name of a shop whose seller gave none.
+const DEFAULT_NAME: &str = "Boxoffice";
+
+/// The seller's part of all pages.
+pub(crate) struct ShopBrand {
+    config: SellerConfig,
+    pub(crate) logo: Option<PageAsset>,
+    /// `None` without `[seller]`, so that such a shop loads no further file.
+    pub(crate) style: Option<PageAsset>,
+    /// In the order of [`PageLanguage::all`].
+    texts: Vec<SellerTexts>,
+}
+
+/// The texts about the seller in one language.
+pub(crate) struct SellerTexts {
+    tag: &'static str,
+    /// Name, address and contact.
+    pub(crate) sold_by: Option<HtmlText>,
+    pub(crate) vat_id: Option<HtmlText>,
+    pub(crate) links: Vec<LegalLink>,
+    /// Stands at each button that orders.
+    pub(crate) accept_terms: Option<HtmlText>,
+}
+
+pub(crate) struct LegalLink {
+    pub(crate) address: String,
+    pub(crate) text: HtmlText,
+}
+
+impl ShopBrand {
+    pub(crate) fn new(config: &SellerConfig, logo: Option<SellerLogo>) -> Self {
+        let is_configured = *config != SellerConfig::default();
+        let style = || PageAsset::new("seller.css", "text/css; charset=utf-8", style_sheet(config));
+        Self {
+            logo: logo.map(|logo| PageAsset::new(logo.name, logo.media_type, logo.content)),
+            style: is_configured.then(style),
+            texts: PageLanguage::all().iter().map(|it| SellerTexts::new(config, it)).collect(),
+            config: config.clone(),
+        }
+    }
+
+    /// The name in titles and in the previews of links.
+    pub(crate) fn name(&self) -> &str {
+        self.config.name.as_deref().unwrap_or(DEFAULT_NAME)
+    }
+
+    pub(crate) fn has_name(&self) -> bool {
+        self.config.name.is_some()
+    }
+
+    pub(crate) fn texts(&self, language: &PageLanguage) -> &SellerTexts {
+        self.texts.iter().find(|texts| texts.tag == language.tag).unwrap_or(&self.texts[0])
+    }
+
+    /// The address of a concert's picture, if pages may load it.
+    pub(crate) fn allowed_picture(&self, address: Option<&str>) -> Option<String> {
+        self.config.allowed_picture(address?).map(String::from)
+    }
+}
+
+impl SellerTexts {
+    fn new(config: &SellerConfig, language: &'static PageLanguage) -> Self {
+        let link = |(url, id): (&Option<Url>, &str)| {
+            Some(LegalLink { address: url.as_ref()?.to_string(), text: language.say(id) })
+        };
+        let links = [
+            (&config.terms_url, "seller-terms"),
+            (&config.privacy_url, "seller-privacy"),
+            (&config.imprint_url, "seller-imprint"),
+        ];
+        let vat_id = |id: &String| language.fill("seller-vat-id", [("id", id.into())]);
+        let accept = |url: &Url| language.fill("seller-accept", [("link", url.as_str().into())]);
+        Self {
+            tag: &language.tag,
+            sold_by: config.seller().sold_by(language),
+            vat_id: config.vat_id.as_ref().map(vat_id),
+            links: links.into_iter().filter_map(link).collect(),
+            accept_terms: config.terms_url.as_ref().map(accept),
+        }
+    }
+
+    pub(crate) fn has_footer(&self) -> bool {
+        self.sold_by.is_some() || self.vat_id.is_some() || !self.links.is_empty()
+    }
+}
+
+/// The content policy forbids styles in a page, so the colour is part of a file.
+fn style_sheet(config: &SellerConfig) -> String {
+    let layout = include_str!("../../web/seller.css");
+    let Some(colour) = config.colour else { return layout.to_owned() };
+    let (rules, text) = (include_str!("../../web/seller-colour.css"), colour.text_colour());
+    format!("{layout}{rules}:root {{ --seller: {colour}; --on-seller: {text} }}\n")
+}

@@ -1,0 +1,92 @@
+//! Description and picture of a concert, for its page, the preview of its link and its calendar
+//! entry. Pure.
+
+use documents::texts::HtmlText;
+use region_api::wire::Concert;
+
+use crate::limits::PREVIEW_TEXT_MAX_CHARS;
+use crate::pages::frame::PageRequest;
+
+/// What the promoter says about a concert.
+pub(super) struct ConcertDetails {
+    pub(super) paragraphs: Vec<HtmlText>,
+    /// Only from a host that pages may load pictures from.
+    pub(super) picture: Option<String>,
+    /// The beginning of the description, for the preview of a link.
+    excerpt: Option<String>,
+}
+
+impl ConcertDetails {
+    pub(super) fn new(request: &PageRequest<'_>, concert: &Concert) -> Self {
+        let paragraphs = paragraphs(&concert.description);
+        let to_html = |lines: &Vec<&str>| {
+            let lines = lines.iter().map(|line| HtmlText::escape(line));
+            lines.reduce(|above, below| HtmlText::joined(&above, "<br>", &below))
+        };
+        Self {
+            paragraphs: paragraphs.iter().filter_map(to_html).collect(),
+            picture: request.brand().allowed_picture(concert.picture_url.as_deref()),
+            excerpt: paragraphs.first().map(|lines| excerpt(&lines.join(" "))),
+        }
+    }
+
+    /// The text in the preview of a link. `summary` has date and place, or is empty.
+    pub(super) fn preview(&self, summary: &HtmlText) -> HtmlText {
+        let Some(excerpt) = &self.excerpt else { return summary.clone() };
+        let separator = if *summary == HtmlText::escape("") { "" } else { " – " };
+        HtmlText::joined(summary, separator, &HtmlText::escape(excerpt))
+    }
+
+    pub(super) fn is_empty(&self) -> bool {
+        self.paragraphs.is_empty() && self.picture.is_none()
+    }
+}
+
+/// The lines of each paragraph. Lines end with LF, CR LF or CR, and an empty one ends a paragraph.
+pub(super) fn paragraphs(description: &str) -> Vec<Vec<&str>> {
+    let lines = description.split("\r\n").flat_map(|part| part.split(['\n', '\r']));
+    let lines: Vec<&str> = lines.map(str::trim).collect();
+    let groups = lines.split(|line| line.is_empty());
+    groups.filter(|group| !group.is_empty()).map(<[&str]>::to_vec).collect()
+}
+
+fn excerpt(text: &str) -> String {
+    match text.char_indices().nth(PREVIEW_TEXT_MAX_CHARS) {
+        Some((end, _)) => format!("{}…", text[..end].trim_end()),
+        None => text.to_owned(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use proptest::prelude::*;
+    use proptest::test_runner::RngSeed;
+
+    #[test]
+    fn an_empty_line_begins_a_paragraph_with_any_line_ending() {
+        for ending in ["\n", "\r\n", "\r"] {
+            let text = "\nOne\ntwo \n \t\n\nThree\n".replace('\n', ending);
+            assert_eq!(paragraphs(&text), [vec!["One", "two"], vec!["Three"]], "{ending:?}");
+        }
+        assert!(paragraphs(" \n").is_empty());
+    }
+
+    #[test]
+    fn a_long_excerpt_ends_between_letters() {
+        let longest = "演".repeat(PREVIEW_TEXT_MAX_CHARS);
+        assert_eq!(excerpt(&longest), longest);
+        assert_eq!(excerpt(&format!("{longest}出")), format!("{longest}…"));
+    }
+
+    proptest! {
+        #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), ..Default::default() })]
+
+        #[test]
+        fn paragraphs_keep_every_word_and_no_line_ending(text in "[a演 \t\r\n]{0,20}") {
+            let joined = paragraphs(&text).concat().join(" ");
+            prop_assert!(!joined.contains(['\r', '\n']));
+            prop_assert!(joined.split_whitespace().eq(text.split_whitespace()));
+        }
+    }
+}
