@@ -20,14 +20,17 @@ const DAY_MS: u64 = 24 * 60 * MINUTE_MS;
 const DEMO_ENTRY_MS: u64 = 5 * MINUTE_MS;
 /// From its close to the draw: enough to seal a trial's lists, and to save their seals.
 const DEMO_SEAL_MS: u64 = 30_000;
-/// The arbiters refuse a draw until each region has reported that its nodes know draws.
-const DRAW_ACCEPTED_WITHIN: Duration = Duration::from_secs(15);
+/// The arbiters refuse descriptions and draws until each region has reported that its nodes know
+/// them.
+const ACCEPTED_WITHIN: Duration = Duration::from_secs(15);
 
 /// An invented concert.
 struct DemoConcert {
     name: &'static str,
     title: &'static str,
     venue: &'static str,
+    address: &'static str,
+    description: &'static str,
     time_zone: &'static str,
     days_ahead: u64,
     /// Start on the clocks of the venue.
@@ -42,6 +45,8 @@ const DEMO: DemoConcert = DemoConcert {
     name: "demo",
     title: "The Demonstration",
     venue: "Loopback Hall, Amsterdam",
+    address: "Example Quay 1",
+    description: "An invented concert for trying the shop.\n\nIts payments move no money.",
     time_zone: "Europe/Amsterdam",
     days_ahead: 30,
     evening: "20:00",
@@ -54,6 +59,8 @@ const OTHERS: [DemoConcert; 3] = [
         name: "demo-seoul",
         title: "Moonlight Strings",
         venue: "Riverside Theatre, Seoul",
+        address: "12 Example Road",
+        description: "String quartets by the river, with one interval.",
         time_zone: "Asia/Seoul",
         days_ahead: 38,
         evening: "19:30",
@@ -64,6 +71,8 @@ const OTHERS: [DemoConcert; 3] = [
         name: "demo-reykjavik",
         title: "Songs of the North",
         venue: "Harbour House, Reykjavík",
+        address: "Example Pier 3",
+        description: "Choir music for the longest nights of the year.",
         time_zone: "Atlantic/Reykjavik",
         days_ahead: 52,
         evening: "21:00",
@@ -74,6 +83,8 @@ const OTHERS: [DemoConcert; 3] = [
         name: "demo-los-angeles",
         title: "The Night Ferries",
         venue: "Canyon Bowl, Los Angeles",
+        address: "400 Example Canyon Drive",
+        description: "An evening in the open air. Bring a blanket for the lawn.",
         time_zone: "America/Los_Angeles",
         days_ahead: 67,
         evening: "20:00",
@@ -87,6 +98,8 @@ const WITH_DRAW: DemoConcert = DemoConcert {
     name: "demo-draw",
     title: "One Night Only",
     venue: "Cellar Club, Lisbon",
+    address: "Example Lane 7",
+    description: "The club is small, so a draw decides who gets the tickets.",
     time_zone: "Europe/Lisbon",
     days_ahead: 75,
     evening: "21:30",
@@ -127,11 +140,17 @@ async fn create_draw(cluster: &ClusterFile) -> Result<()> {
         ..DrawDefinition::opening_at(opens_at)
     };
     let definition = ConcertDefinition { draw: Some(draw), ..WITH_DRAW.definition(closes_at)? };
+    save_when_accepted(cluster, WITH_DRAW.name, &definition).await
+}
 
-    let (name, deadline) =
-        (ConcertName::new(WITH_DRAW.name)?, Instant::now() + DRAW_ACCEPTED_WITHIN);
+async fn save_when_accepted(
+    cluster: &ClusterFile,
+    name: &str,
+    definition: &ConcertDefinition,
+) -> Result<()> {
+    let (name, deadline) = (ConcertName::new(name)?, Instant::now() + ACCEPTED_WITHIN);
     loop {
-        match save_concert(cluster, None, &name, &definition).await {
+        match save_concert(cluster, None, &name, definition).await {
             Err(_) if Instant::now() < deadline => {
                 tokio::time::sleep(Duration::from_millis(250)).await
             }
@@ -156,8 +175,7 @@ impl DemoConcert {
     /// Leaves an existing concert of this name as it is.
     async fn create(&self, cluster: &ClusterFile) -> Result<()> {
         if !exists(cluster, self.name).await? {
-            let name = ConcertName::new(self.name)?;
-            save_concert(cluster, None, &name, &self.definition(now())?).await?;
+            save_when_accepted(cluster, self.name, &self.definition(now())?).await?;
         }
         Ok(())
     }
@@ -176,6 +194,8 @@ impl DemoConcert {
         }
         Ok(ConcertDefinition {
             venue: self.venue.to_owned(),
+            address: self.address.to_owned(),
+            description: self.description.to_owned(),
             starts_at: Some(start),
             doors_open_at: Some(Timestamp::from_ms(start.ms() - 60 * MINUTE_MS)),
             time_zone: Some(zone),
