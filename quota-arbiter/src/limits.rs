@@ -116,6 +116,19 @@ pub const NODES_PER_REGION_MAX: usize = 128;
 /// How long an operator waits for the regions' answers about an order: several of their vitals.
 pub const ORDER_SEARCH_TIMEOUT: Duration = Duration::from_secs(10);
 
+/// How long a download waits for one page of an export: a node's pause after failed vitals, its
+/// measurements and its query.
+pub const EXPORT_PAGE_TIMEOUT: Duration = Duration::from_secs(8);
+
+/// Questions for one page of an export. The second one reaches another node if the first has died.
+pub const EXPORT_PAGE_ATTEMPTS: usize = 2;
+
+/// An export in the console, which the leader keeps in memory: about 200,000 tickets.
+pub const EXPORT_FILE_MAX_BYTES: usize = 64 * 1024 * 1024;
+
+/// Exports in memory at once: the tickets and the invoices of one concert.
+pub const EXPORTS_AT_ONCE_MAX: usize = 2;
+
 /// Plans that an arbiter keeps, each of a few kilobytes at most. A further one replaces the oldest.
 pub const PLANS_KEPT_MAX: usize = 1_000;
 

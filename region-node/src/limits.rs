@@ -176,6 +176,8 @@ pub const BEACON_CHECK_AGE_MS: u64 = 10_000;
 pub const VITALS_RETRY_PAUSE: Duration = Duration::from_secs(1);
 /// Time limit of a query for the console. Vitals must arrive also while the database hangs.
 pub const VITALS_QUERY_TIMEOUT: Duration = Duration::from_secs(2);
+/// The same for one page of an export. The next vitals must arrive before the last ones expire.
+pub const EXPORT_QUERY_TIMEOUT: Duration = Duration::from_secs(4);
 /// Time for each attempt of a diagnosis. The longest makes five calls to the payment provider.
 pub const DIAGNOSIS_PROBE_TIMEOUT: Duration = Duration::from_secs(8);
 /// Period over which the rates in vitals are averaged, as the arbiters do for sales.

@@ -124,7 +124,7 @@ impl ScriptedRegion {
         };
         let queues = queues.into_iter().take(REPORTED_QUEUES_MAX).map(queue).collect();
         let vitals = NodeVitals { queues, paying: Some(100), ..NodeVitals::default() };
-        let mut body = VitalsBody { vitals, answers: Vec::new() };
+        let mut body = VitalsBody { vitals, ..VitalsBody::default() };
         loop {
             // The arbiter answers after two seconds, or with a question.
             let reply: VitalsReply = self.post("vitals", &body).await?;

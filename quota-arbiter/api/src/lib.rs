@@ -12,6 +12,7 @@ pub mod cluster;
 pub mod concert_import;
 pub mod concerts;
 pub mod draws;
+pub mod export;
 pub mod limits;
 pub mod meta;
 pub mod operator_role;

@@ -46,6 +46,9 @@ pub struct RegionOverview {
     pub unsold: BTreeMap<PoolId, Tickets>,
     /// How its database was fenced before it was written off.
     pub fenced: Option<String>,
+    /// The time of its latest write-off, also after a new start.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub written_off_at: Option<Timestamp>,
     /// The region that copies its tickets.
     #[serde(default)]
     pub backup_region: Option<RegionId>,

@@ -11,7 +11,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     draws::{BeaconVitals, DrawVitals},
-    limits::{REPORTED_DRAWS_MAX, REPORTED_QUEUES_MAX, TEXT_MAX_CHARS},
+    export::{ExportAnswer, ExportQuestion},
+    limits::{OPERATOR_BODY_MAX_BYTES, REPORTED_DRAWS_MAX, REPORTED_QUEUES_MAX, TEXT_MAX_CHARS},
     order_search::{OrderAnswer, OrderQuestion},
 };
 
@@ -23,6 +24,9 @@ pub struct VitalsBody {
     /// Answers to the questions of the previous reply.
     #[serde(default)]
     pub answers: Vec<OrderAnswer>,
+    /// The answer to [`VitalsReply::export`] of the previous reply.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub export: Option<ExportAnswer>,
 }
 
 /// The state of one node, and of its region as the node sees it.
@@ -33,6 +37,8 @@ pub struct NodeVitals {
     pub node: String,
     /// The latest format of concert definitions that it reads. `None`: format 1.
     pub definition_format: Option<u32>,
+    /// Whether it understands [`VitalsReply::export`].
+    pub answers_exports: bool,
     /// Parts that do not work.
     pub faults: Vec<RegionFault>,
     /// Unsafe settings of PostgreSQL and Redis.
@@ -214,6 +220,9 @@ pub struct VitalsReply {
     /// Orders that operators look for.
     #[serde(default)]
     pub questions: Vec<OrderQuestion>,
+    /// A page of an export that an operator waits for. No other node was asked for it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub export: Option<ExportQuestion>,
     /// All keys whose certificates the node must refuse in calls between regions.
     #[serde(default)]
     pub revoked_keys: Vec<crate::KeyFingerprint>,
@@ -223,6 +232,10 @@ impl Checked for VitalsBody {
     fn check(&self) -> Result<(), InvalidField> {
         if self.vitals.node.len() > TEXT_MAX_CHARS {
             return Err(InvalidField::new("vitals.node", "is too long"));
+        }
+        // The leader keeps this part. Only the page of an export may make the body larger.
+        if serde_json::to_vec(&self.vitals).map_or(0, |it| it.len()) > OPERATOR_BODY_MAX_BYTES {
+            return Err(InvalidField::new("vitals", "is too large"));
         }
         if self.vitals.queues.len() > REPORTED_QUEUES_MAX {
             let message = format!("at most {REPORTED_QUEUES_MAX}");

@@ -4,13 +4,14 @@ use std::{collections::BTreeMap, sync::Arc, time::Instant};
 
 use tokio::sync::MutexGuard;
 
-use super::{node_reports, order_search, plan_check, reported_checks, sale_facts};
+use super::{export_pages, node_reports, order_search, plan_check, reported_checks, sale_facts};
 
 /// Everything that reaches the console beside the log and the heartbeats. Only in memory.
 #[derive(Default)]
 pub struct ConsoleInbox {
     pub(crate) nodes: node_reports::NodeReports,
     pub(crate) searches: order_search::OrderSearches,
+    pub(crate) exports: export_pages::ExportPages,
     pub(crate) checks: reported_checks::ReportedChecks,
     pub(crate) plans: plan_check::ReportedPlans,
     /// The latest version of log entries that each other arbiter reads.

@@ -6,6 +6,7 @@ pub(crate) mod charts;
 mod draw_alarms;
 mod draw_checks;
 pub(crate) mod draw_facts;
+pub(crate) mod export_pages;
 mod font_check;
 pub(crate) mod gate_facts;
 mod inbox;

@@ -153,6 +153,7 @@ fn region_status(view: &NodeView<'_>, region: &RegionId, known: &RegionRecord) -
         behind: view.leader().behind(issuer, region).map(|behind| behind.to_string()),
         unsold: unsold.collect(),
         fenced: known.fenced.clone(),
+        written_off_at: view.state().write_offs().get(region).map(|write_off| write_off.at),
         backup_region: plan.backup_of(region),
         heir: plan.heir_of(region),
     }

@@ -11,6 +11,7 @@ mod code_table;
 mod codec;
 pub mod draw;
 mod email_address;
+pub mod export;
 pub mod gate_pass;
 pub mod guest_links;
 mod hash_tree;

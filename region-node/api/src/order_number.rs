@@ -4,7 +4,7 @@
 //! a write-off, so the last part checks them together with the concert and the time of the join. It
 //! guards against mistakes, and is no signature. Numbers of the release 76d8c98 lack it.
 
-use crate::names::{Entry, RegionName};
+use crate::names::{ConcertName, Entry, RegionName};
 use crate::reservation_id::ReservationId;
 use sha2::{Digest as _, Sha256};
 use std::fmt;
@@ -33,11 +33,22 @@ pub struct OrderNumberError;
 impl OrderNumber {
     /// The number of a reservation.
     pub fn of(id: &ReservationId) -> Self {
-        let ReservationId { region, concert, entry, arrival_ms, .. } = id;
-        let hash = Sha256::digest(format!("{region} {concert} {} {arrival_ms}", entry.to_i64()));
+        Self::of_entry(&id.region, &id.concert, id.entry, Some(id.arrival_ms))
+    }
+
+    /// The number of a queue entry. Without the time of the join, it has no check letters.
+    pub fn of_entry(
+        region: &RegionName,
+        concert: &ConcertName,
+        entry: Entry,
+        arrival_ms: Option<u64>,
+    ) -> Self {
         let letter = |byte: &u8| CHECK_ALPHABET[usize::from(*byte) % CHECK_ALPHABET.len()];
-        let check = hash.iter().take(CHECK_LETTERS).map(letter).map(char::from).collect();
-        Self { region: region.clone(), entry: *entry, check: Some(check) }
+        let check = arrival_ms.map(|at_ms| {
+            let hash = Sha256::digest(format!("{region} {concert} {} {at_ms}", entry.to_i64()));
+            hash.iter().take(CHECK_LETTERS).map(letter).map(char::from).collect()
+        });
+        Self { region: region.clone(), entry, check }
     }
 
     /// Without check letters, a number fits an order of nearly every concert.

@@ -22,6 +22,9 @@ pub(crate) const DISPUTED_REFUND_PAUSE: Duration = Duration::from_secs(24 * 3600
 pub(crate) const REFUND_ATTEMPTS_MAX: i32 = 5;
 /// Pause between two counts of the open refunds: a usual interval of Prometheus.
 pub(crate) const REFUND_METRICS_PAUSE: Duration = Duration::from_secs(15);
+/// Lines in one page of an export: about 600 KB of JSON, and so short a transaction that a running
+/// sale does not lack its connection.
+pub const EXPORT_PAGE_LINES: usize = 1_000;
 /// Open refunds in one answer: about 150 KB of JSON.
 pub(crate) const OPEN_REFUNDS_PAGE: i64 = 500;
 /// Reservations, and copied tickets, in one transaction of a cancellation: it ends in a fraction of

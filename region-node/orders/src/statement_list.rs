@@ -9,6 +9,7 @@ pub const BY_MODULE: &[(&str, &[SaleStatement])] = &[
     ("buyer_overview", crate::history::buyer_overview::STATEMENTS),
     ("console", crate::history::console::STATEMENTS),
     ("door_events", crate::tickets::sql::door_events::STATEMENTS),
+    ("export", crate::export::sql::STATEMENTS),
     ("inherited_tickets", crate::tickets::sql::inherited_tickets::STATEMENTS),
     ("notifications::contact", crate::notifications::sql::contact::STATEMENTS),
     ("notifications::delivery", crate::notifications::sql::delivery::STATEMENTS),

@@ -4,7 +4,7 @@
 use super::openapi;
 use crate::app::AppState;
 use crate::operators::{
-    admin, diagnosis, order_history, sale_changes, settlement, webhook_messages,
+    admin, diagnosis, export, order_history, sale_changes, settlement, webhook_messages,
 };
 use crate::payment::{self, webhook};
 use crate::refunds::{self, open_refunds};
@@ -94,6 +94,7 @@ pub fn admin_router(app: Arc<AppState>) -> Router {
         .route("/v1/concerts/{concert}/accept-books", post(admin::accept_books))
         .route("/v1/concerts/{concert}/refund-order", post(refunds::api::refund_order))
         .route("/v1/concerts/{concert}/cancellation", get(refunds::api::get_cancellation))
+        .route("/v1/concerts/{concert}/export", get(export::get_export))
         .route("/v1/refunds", get(open_refunds::list_refunds))
         .route("/v1/refunds/{id}/retry", post(open_refunds::retry_refund))
         .route("/v1/refunds/{id}/paid", post(open_refunds::record_paid_refund))

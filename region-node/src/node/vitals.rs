@@ -1,5 +1,6 @@
 //! The vitals task: reports this node's health to the arbiters' leader, for the operators' console,
-//! and answers operators' searches for orders. Every node runs one, and it owns its samples.
+//! and answers operators' searches for orders and their questions for pages of exports. Every node
+//! runs one, and it owns its samples.
 //!
 //! The leader's answers also name the revoked certificates.
 //!
@@ -9,9 +10,11 @@ use super::draw_vitals::DrawReadings;
 use crate::app::AppState;
 use crate::config::NodeRole;
 use crate::limits::{
-    PROVIDER_CHECK_INTERVAL, PROVIDER_FAILURES_MIN, VITALS_GAP_MIN, VITALS_QUERY_TIMEOUT,
-    VITALS_RATE_PERIOD, VITALS_RETRY_PAUSE, VITALS_SLOW_INTERVAL,
+    EXPORT_QUERY_TIMEOUT, PROVIDER_CHECK_INTERVAL, PROVIDER_FAILURES_MIN, VITALS_GAP_MIN,
+    VITALS_QUERY_TIMEOUT, VITALS_RATE_PERIOD, VITALS_RETRY_PAUSE, VITALS_SLOW_INTERVAL,
 };
+use crate::operators::export;
+use arbiter_api::export::{ExportAnswer, ExportQuestion};
 use arbiter_api::limits::{PAYING_COUNTED_MAX, REPORTED_QUEUES_MAX};
 use arbiter_api::order_search::{OrderAnswer, OrderQuestion};
 use arbiter_api::vitals::{
@@ -64,6 +67,7 @@ struct VitalsTask<'a> {
     /// When the certificates were read, and the first end among them.
     certificates: Option<(Instant, Option<Timestamp>)>,
     answers: Vec<OrderAnswer>,
+    export: Option<ExportAnswer>,
     /// A check of the provider that is under way.
     provider_check: JoinSet<()>,
     fonts: FontCoverage,
@@ -99,6 +103,7 @@ impl<'a> VitalsTask<'a> {
             leader_clock: None,
             certificates: None,
             answers: Vec::new(),
+            export: None,
             provider_check: JoinSet::new(),
             fonts: FontCoverage::default(),
             font_check: JoinSet::new(),
@@ -116,7 +121,8 @@ impl<'a> VitalsTask<'a> {
     async fn exchange(&mut self) -> Result<(), ArbiterClientError> {
         self.client.refresh();
         let vitals = self.measure().await;
-        let body = VitalsBody { vitals, answers: std::mem::take(&mut self.answers) };
+        let answers = std::mem::take(&mut self.answers);
+        let body = VitalsBody { vitals, answers, export: self.export.take() };
         self.leader_clock = None;
         let asked = Instant::now();
         let VitalsReply {
@@ -126,6 +132,7 @@ impl<'a> VitalsTask<'a> {
             check_beacon,
             characters_to_print,
             questions,
+            export,
             revoked_keys,
         } = self.client.send_vitals(&body).await?;
         let round_trip = asked.elapsed().saturating_sub(Duration::from_millis(waited_ms));
@@ -146,6 +153,9 @@ impl<'a> VitalsTask<'a> {
                 Ok(Ok(orders)) => self.answers.push(OrderAnswer { id, orders }),
                 Ok(Err(_)) | Err(_) => tracing::warn!("quota.order_search_failed"),
             }
+        }
+        if let Some(question) = export {
+            self.export = answer_export(self.app, question).await;
         }
         Ok(())
     }
@@ -193,6 +203,7 @@ impl<'a> VitalsTask<'a> {
         let (clock, paying) = tokio::join!(self.compare_clocks(), count_paying(app));
         NodeVitals {
             definition_format: Some(region_api::wire::ConcertDefinition::FORMAT_VERSION),
+            answers_exports: true,
             node: self.node.clone(),
             faults: faults.iter().filter(|(_, is_so)| *is_so).map(|(fault, _)| *fault).collect(),
             settings: app.services.setting_findings(),
@@ -322,6 +333,14 @@ async fn count_paying(app: &AppState) -> Option<u32> {
     }
     let count = timeout(VITALS_QUERY_TIMEOUT, console::count_holds(&app.db, PAYING_COUNTED_MAX));
     count.await.ok()?.ok().map(to_u32)
+}
+
+/// `None` if the database is too slow; the leader then asks again.
+async fn answer_export(app: &AppState, question: ExportQuestion) -> Option<ExportAnswer> {
+    let ExportQuestion { id, operator, concert, query } = question;
+    let page = timeout(EXPORT_QUERY_TIMEOUT, export::load_page(app, &concert, &query, &operator));
+    let page = page.await.inspect_err(|_| tracing::warn!(%concert, "export.page_late")).ok()?;
+    Some(ExportAnswer { id, page: page.map_err(|refusal| refusal.detail().to_owned()) })
 }
 
 async fn find_orders(app: &AppState, text: &str) -> Result<Vec<OrderHistory>, DbError> {

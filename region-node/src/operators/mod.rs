@@ -3,6 +3,7 @@
 mod action;
 pub(crate) mod admin;
 pub(crate) mod diagnosis;
+pub(crate) mod export;
 mod ledger_snapshot;
 pub(crate) mod order_history;
 mod route_roles;

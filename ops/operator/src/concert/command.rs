@@ -6,6 +6,7 @@ use super::change::{self, ChangeArgs};
 use super::dates::{TypedDates, check_draw, instant_of, usage};
 use super::demo::ensure_demo;
 use super::draw_flags::DrawFlags;
+use super::export::{self, ExportArgs};
 use super::gate_flags::GateFlags;
 use super::import::{self, ImportArgs};
 use super::list::{self, ListArgs};
@@ -79,6 +80,8 @@ enum ConcertSubcommand {
     /// List orders above a buyer's ticket limit, which can be sold while a region is away, and
     /// refund them
     Excess(ExcessArgs),
+    /// Write the tickets or the invoices of all regions to standard output, as CSV
+    Export(ExportArgs),
     /// Compare the books of ended sales with the payment provider, print the account, and forbid
     /// further changes. Tickets stay valid
     Settle(settle::SettleArgs),
@@ -180,6 +183,7 @@ pub async fn run(context: &CommandContext, args: ConcertArgs) -> Result<()> {
         ConcertSubcommand::List(args) => list::run(context, &cluster, args).await,
         ConcertSubcommand::Cancel(cancel) => cancellation::run(context, &cluster, cancel).await,
         ConcertSubcommand::Excess(excess) => excess_orders::run(context, &cluster, excess).await,
+        ConcertSubcommand::Export(args) => export::run(context, &cluster, args).await,
         ConcertSubcommand::Settle(args) => settle::run(context, &cluster, args).await,
         ConcertSubcommand::Archive(args) => archive::run(context, &cluster, args).await,
         ConcertSubcommand::FindPayment(args) => find_payment::run(context, &cluster, args).await,

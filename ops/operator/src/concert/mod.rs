@@ -12,6 +12,7 @@ mod dates;
 mod demo;
 mod differences;
 mod draw_flags;
+mod export;
 mod gate_flags;
 pub mod import;
 pub mod import_file;

@@ -10,6 +10,7 @@ mod controls;
 mod draw_table;
 #[cfg(test)]
 mod draw_tests;
+mod export;
 #[cfg(test)]
 mod gate_tests;
 mod order_search;
@@ -61,6 +62,7 @@ pub(super) fn routes(context: Arc<ApiContext>) -> Router<Arc<ApiContext>> {
         .route("/console/concerts", get(concerts_page::show_concerts))
         .route("/console/concerts/{concert}", get(overview_page::show_concert))
         .route("/console/concerts/{concert}/readiness", get(readiness_page::show_readiness))
+        .route("/console/concerts/{concert}/export", post(export::download_export))
         .route("/console/concerts/{concert}/report", get(report_page::show_report))
         .route("/console/concerts/{concert}/{action}", post(controls::run_control))
         .route("/console/order", get(order_search::show_form).post(order_search::find_order))

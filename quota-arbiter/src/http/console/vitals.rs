@@ -6,7 +6,7 @@ use std::{
 };
 
 use arbiter_api::{
-    limits::{OPERATOR_BODY_MAX_BYTES, VITALS_WAIT_MS},
+    limits::{REGION_BODY_MAX_BYTES, VITALS_WAIT_MS},
     vitals::{VitalsBody, VitalsReply},
 };
 use axum::{Extension, Json, body::Body, extract::State};
@@ -31,17 +31,26 @@ pub(in crate::http) async fn receive_vitals(
 ) -> Result<Json<VitalsReply>, Refusal> {
     let (arrived, received_at) = (Instant::now(), SystemTime::now());
     let region = authorized_region(&role, &path)?;
-    let VitalsBody { vitals, answers } = body::parse(body, OPERATOR_BODY_MAX_BYTES).await?;
+    let VitalsBody { vitals, answers, export } = body::parse(body, REGION_BODY_MAX_BYTES).await?;
     let status = context.node.status();
     if !status.leads {
         let leader = status.leader.clone().filter(|leader| leader.id != status.id);
         return Err(NodeUnavailable::NotLeader(leader).into());
     }
     let console = &context.console;
+    let answers_exports = vitals.answers_exports;
     console.nodes.note(region, vitals, arrived);
     console.searches.note_answers(region, answers);
+    if let Some(answer) = export {
+        console.exports.note_answer(region, answer);
+    }
+
     let wait = Duration::from_millis(VITALS_WAIT_MS);
-    let questions = console.searches.wait_for_questions(&region, wait).await;
+    let questions = tokio::select! {
+        biased;
+        questions = console.searches.wait_for_questions(&region, wait) => questions,
+        () = console.exports.wait_for_question(region), if answers_exports => Vec::new(),
+    };
     Ok(Json(VitalsReply {
         received_at: Timestamp::from_datetime(received_at.into()),
         waited_ms: arrived.elapsed().as_millis() as u64,
@@ -49,6 +58,7 @@ pub(in crate::http) async fn receive_vitals(
         check_beacon: console.checks.is_draw_watched(),
         characters_to_print: console.checks.characters.recent(),
         questions,
+        export: answers_exports.then(|| console.exports.take_question(region)).flatten(),
         revoked_keys: context.node.status().revoked_keys.clone(),
     }))
 }

@@ -1,0 +1,197 @@
+//! `POST /console/concerts/{concert}/export`: the tickets or invoices of all regions as a CSV file.
+//!
+//! The answer begins only when the file is complete, so that a missing region gives a page with the
+//! reason and never a short file. The file exists only in memory, until it is sent.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+};
+
+use axum::{
+    extract::State,
+    response::{IntoResponse as _, Response},
+};
+use bytes::Bytes;
+use http::header::{CACHE_CONTROL, CONTENT_DISPOSITION, CONTENT_TYPE, X_CONTENT_TYPE_OPTIONS};
+use quota_protocol::{ConcertId, RegionId, issuer::RegionState};
+use region_api::{
+    Code, ConcertName, Timestamp,
+    export::{CsvDialect, ExportFile, ExportKind, ExportQuery},
+};
+use tokio::sync::OwnedSemaphorePermit;
+
+use super::{
+    region_page::result_page,
+    sessions::{ConsoleForm, ConsoleOperator},
+};
+use crate::{
+    console::ConsoleInbox,
+    http::{ApiContext, Refusal, body::PathSegments},
+    limits::EXPORT_FILE_MAX_BYTES,
+    node::{NodeView, ReadConsistency},
+};
+
+/// The regions that an export needs.
+struct ExportSources {
+    /// Those that are not written off and have had a database.
+    regions: BTreeSet<RegionId>,
+    write_offs: BTreeMap<String, Timestamp>,
+}
+
+/// One operator's download.
+struct ExportDownload {
+    operator: String,
+    concert: ConcertName,
+    kind: ExportKind,
+    file: ExportFile,
+    /// Released with the file's memory.
+    _permit: OwnedSemaphorePermit,
+}
+
+impl AsRef<[u8]> for ExportDownload {
+    fn as_ref(&self) -> &[u8] {
+        self.file.as_bytes()
+    }
+}
+
+/// `POST /console/concerts/{concert}/export`
+pub(super) async fn download_export(
+    State(context): State<Arc<ApiContext>>,
+    ConsoleOperator(operator): ConsoleOperator,
+    path: PathSegments,
+    form: ConsoleForm,
+) -> Response {
+    let download = match collect(&context, operator, &path, &form).await {
+        Ok(download) => download,
+        Err(refusal) => return result_page(Err(refusal)),
+    };
+    let ExportDownload { operator, concert, kind, file, .. } = &download;
+    let (kind, lines) = (kind.as_str(), file.lines());
+    tracing::info!(operator, %concert, kind, lines, "console.export_downloaded");
+
+    let attachment = format!("attachment; filename=\"{concert}-{kind}.csv\"");
+    let headers = [
+        (CONTENT_TYPE, "text/csv; charset=utf-8"),
+        (CONTENT_DISPOSITION, attachment.as_str()),
+        (CACHE_CONTROL, "no-store"),
+        (X_CONTENT_TYPE_OPTIONS, "nosniff"),
+    ];
+    (headers, Bytes::from_owner(download)).into_response()
+}
+
+async fn collect(
+    context: &ApiContext,
+    operator: String,
+    path: &PathSegments,
+    form: &ConsoleForm,
+) -> Result<ExportDownload, Refusal> {
+    let (id, concert) = (path.get(0, "concert")?, path.get(0, "concert")?);
+    let kind = match form.text("kind") {
+        "tickets" => ExportKind::Tickets,
+        "invoices" => ExportKind::Invoices,
+        _ => return Err(Refusal::invalid("kind", "must be tickets or invoices")),
+    };
+    let dialect = match form.text("semicolon") {
+        "" => CsvDialect::Comma,
+        _ => CsvDialect::Semicolon,
+    };
+
+    let read = context.node.read(ReadConsistency::Leader, move |view| ExportSources::of(view, id));
+    let sources = read.await?.ok_or_else(|| Refusal::not_found("concert"))?;
+    check_nodes_export(&context.console, &sources.regions)?;
+    let permit = context.console.exports.begin_download().ok_or_else(|| {
+        Refusal::overloaded("other downloads are under way: try again when they have ended")
+    })?;
+
+    let file = ExportFile::new(kind, dialect, sources.write_offs);
+    let mut download = ExportDownload { operator, concert, kind, file, _permit: permit };
+    for region in sources.regions {
+        download.add_region(&context.console, region).await?;
+    }
+    Ok(download)
+}
+
+impl ExportSources {
+    /// `None` if there is no such concert.
+    fn of(view: &NodeView<'_>, concert: ConcertId) -> Option<Self> {
+        view.state().concerts(concert..=concert).next()?;
+        let issuer = view.state().issuer();
+        let is_awaited =
+            |region: &RegionId| issuer.recovering().is_some_and(|it| it.contains(region));
+        let regions = issuer.regions().iter().filter(|(region, known)| {
+            known.state != RegionState::WrittenOff
+                && (known.identity.is_some() || is_awaited(region))
+        });
+        let write_offs = view.state().write_offs().into_iter();
+        Some(Self {
+            regions: regions.map(|(region, _)| *region).collect(),
+            write_offs: write_offs.map(|(region, it)| (region.to_string(), it.at)).collect(),
+        })
+    }
+}
+
+/// Refuses at once if a region reports only through nodes of an earlier release.
+fn check_nodes_export(console: &ConsoleInbox, regions: &BTreeSet<RegionId>) -> Result<(), Refusal> {
+    for (region, vitals) in console.nodes.recent() {
+        if regions.contains(&region) && !vitals.0.iter().any(|node| node.answers_exports) {
+            let detail = format!("no node of {region} knows exports: upgrade one first");
+            return Err(Refusal::new(Code::Conflict, detail));
+        }
+    }
+    Ok(())
+}
+
+impl ExportDownload {
+    async fn add_region(
+        &mut self,
+        console: &ConsoleInbox,
+        region: RegionId,
+    ) -> Result<(), Refusal> {
+        let failed = |why: String| {
+            Refusal::new(
+                Code::Unavailable,
+                format!("Nothing was exported. Region {region}: {why}."),
+            )
+        };
+        let mut query = ExportQuery { kind: self.kind, after: None };
+        loop {
+            let page = console.exports.ask(region, &self.operator, &self.concert, &query).await;
+            let page = page.map_err(failed)?;
+            self.file.add_page(&page).map_err(|missed| failed(missed.to_string()))?;
+            if self.file.as_bytes().len() > EXPORT_FILE_MAX_BYTES {
+                let (program, concert) = (common::program_name::name(), &self.concert);
+                let detail = format!(
+                    "the file is too large for the console: use `{program} concert export \
+                     {concert}`"
+                );
+                return Err(Refusal::new(Code::Conflict, detail));
+            }
+
+            query.after = page.next;
+            if query.after.is_none() {
+                return Ok(());
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::time::Instant;
+
+    use arbiter_api::vitals::NodeVitals;
+
+    use super::*;
+
+    #[test]
+    fn a_region_needs_one_node_that_knows_exports() {
+        let (console, east) = (ConsoleInbox::default(), "east".parse().unwrap());
+        for (node, answers_exports) in [("old", false), ("new", true)] {
+            let vitals = NodeVitals { node: node.into(), answers_exports, ..NodeVitals::default() };
+            console.nodes.note(east, vitals, Instant::now());
+            let checked = check_nodes_export(&console, &BTreeSet::from([east]));
+            assert_eq!(checked.is_ok(), answers_exports);
+        }
+    }
+}

@@ -1,0 +1,13 @@
+//! The export of a concert for its accountant: the pages that each region gives, and the CSV file
+//! that the command and the console make of them.
+
+mod cells;
+mod file;
+mod page;
+
+pub use cells::CsvDialect;
+pub use file::{ExportFile, MissedWriteOff};
+pub use page::{
+    ExportCursor, ExportKind, ExportPage, ExportQuery, ExportedInvoice, ExportedState,
+    ExportedTicket, TicketMoney,
+};

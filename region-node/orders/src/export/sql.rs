@@ -1,0 +1,87 @@
+//! The statements of an export. `$1` is the concert, `$2` the key after which a page begins, and
+//! `$3` its number of rows. `WITH TIES` keeps the rows of one order together.
+
+use store::db::statements::statements;
+
+statements! {
+    OWN_TICKETS finds [
+        "ticket_concert_id_entry_number_key(concert_id, entry)",
+        "reservation_pkey(concert_id, entry)", "contact_pkey(concert_id, entry, user_hash)",
+        "invoice_order(concert_id, entry)",
+    ] = "
+WITH page AS MATERIALIZED (
+    SELECT * FROM ticket WHERE concert_id = $1 AND entry > $2
+    ORDER BY entry FETCH FIRST ($3) ROWS WITH TIES
+)
+SELECT t.entry AS position, (SELECT region FROM region) AS region, t.ticket_id, t.entry, t.number,
+       t.status, t.issued_at, t.used_at, t.refund_id IS NOT NULL AS refunded,
+       t.owner_hash IS NOT NULL AS transferred, r.lines -> (t.number - 1) AS line, r.amount,
+       r.quantity, r.intent, r.paid_by, r.arrival_ms, NULL::text AS reservation, n.name AS tier,
+       n.price_currency AS currency, c.name, c.email, d.invoice, d.documented
+FROM page t
+CROSS JOIN LATERAL (
+    SELECT * FROM reservation r WHERE r.concert_id = $1 AND r.entry = t.entry LIMIT 1
+) r
+CROSS JOIN LATERAL (SELECT * FROM tier n WHERE n.concert_id = $1 AND n.tier = t.tier LIMIT 1) n
+LEFT JOIN LATERAL (
+    SELECT name, email FROM contact c
+    WHERE c.concert_id = $1 AND c.entry = t.entry AND c.user_hash = r.user_hash LIMIT 1
+) c ON true
+CROSS JOIN LATERAL (
+    SELECT min(document ->> 'number') FILTER (WHERE ordinal = 1) AS invoice,
+           sum((document ->> 'amount')::bigint
+               * CASE WHEN document ->> 'kind' = 'invoice' THEN 1 ELSE -1 END)::bigint AS documented
+    FROM invoice i WHERE i.concert_id = $1 AND i.entry = t.entry
+) d";
+
+    /// Has the columns of [`OWN_TICKETS`]. Entries repeat after a write-off, so the time of the
+    /// sale is the key. No index has that order, and each page sorts the keys that are left.
+    INHERITED_TICKETS finds [
+        "ticket_copy_not_cancelled(concert)", "ticket_copy_ended(concert)",
+        "ticket_copy_pkey(ticket_id)",
+    ] = "
+WITH inherited AS MATERIALIZED (
+    SELECT ticket_id, (extract(epoch FROM issued_at) * 1000000)::bigint AS position
+    FROM written_off_ticket WHERE concert_id = $1
+), page AS MATERIALIZED (
+    SELECT * FROM inherited WHERE inherited.position > $2
+    ORDER BY inherited.position FETCH FIRST ($3) ROWS WITH TIES
+)
+SELECT page.position, t.region, t.ticket_id, t.entry, t.number, t.status, t.issued_at, t.used_at,
+       t.refunded OR t.refund_owed IS NOT NULL AS refunded,
+       t.owner_hash IS NOT NULL AS transferred, t.line, t.amount, t.quantity, t.intent, t.paid_by,
+       NULL::bigint AS arrival_ms, t.reservation, t.tier, t.currency, NULL::text AS name,
+       NULL::text AS email, NULL::text AS invoice, NULL::bigint AS documented
+FROM page
+CROSS JOIN LATERAL (SELECT * FROM ticket_copy t WHERE t.ticket_id = page.ticket_id LIMIT 1) t";
+
+    /// `$4` has the reasons for which such a payment goes back.
+    PAYMENTS_WITHOUT_TICKET finds ["refund_concert(concert_id)"] = "
+WITH of_concert AS MATERIALIZED (
+    SELECT intent, amount, currency, created_at FROM refund
+    WHERE concert_id = $1 AND reason = ANY ($4::text[])
+)
+SELECT * FROM of_concert WHERE intent > $2 ORDER BY intent LIMIT $3";
+
+    /// `$1` has the payments.
+    PAYMENT_RECORDS finds ["refund_intent(intent)"] = "
+SELECT asked.intent, reversals_of(asked.intent) AS reversals, f.unsent, f.paid_otherwise
+FROM unnest($1::text[]) asked (intent) CROSS JOIN LATERAL (
+    SELECT coalesce(sum(greatest(coalesce(open_amount, amount) - pending_amount, 0))
+               FILTER (WHERE done_at IS NULL), 0)::bigint AS unsent,
+           coalesce(sum(paid_otherwise), 0)::bigint AS paid_otherwise
+    FROM refund f WHERE f.intent = asked.intent
+) f";
+
+    INVOICES finds ["invoice_order(concert_id, entry)"] = "
+SELECT entry, ordinal, document FROM invoice WHERE concert_id = $1 AND entry > $2
+ORDER BY entry FETCH FIRST ($3) ROWS WITH TIES";
+
+    /// `$1` is the concert's name.
+    CONCERT finds ["invoice_due_pkey(concert_id)"] = "
+SELECT c.concert_id, c.time_zone, c.archived_at IS NOT NULL AS is_archived,
+       (SELECT halt_reason FROM concert_lock l WHERE l.concert_id = c.concert_id) AS halt_reason,
+       (SELECT due_id FROM invoice_due d WHERE d.concert_id = c.concert_id
+        ORDER BY due_id LIMIT 1) IS NOT NULL AS has_due_invoices
+FROM concert c WHERE c.concert = $1";
+}

@@ -1,0 +1,48 @@
+//! One page of a concert's export, for the operators' port and for the arbiters' console.
+
+use axum::Extension;
+use axum::extract::rejection::QueryRejection;
+use axum::extract::{Query, State};
+use axum::response::Response;
+use common::http::Refusal;
+use http::StatusCode;
+use orders::export::{self, ExportRequest};
+use region_api::export::{ExportPage, ExportQuery};
+use region_api::{ConcertName, VenueZone};
+use std::sync::Arc;
+
+use crate::app::AppState;
+use crate::concerts::lookup::parse_concert_name;
+use crate::requests::credentials::OperatorName;
+use crate::requests::handler_helpers::{PathParam, json_response};
+
+/// `GET /v1/concerts/{concert}/export?kind=&after=`
+pub(crate) async fn get_export(
+    State(app): State<Arc<AppState>>,
+    Extension(OperatorName(operator)): Extension<OperatorName>,
+    PathParam(concert): PathParam,
+    query: Result<Query<ExportQuery>, QueryRejection>,
+) -> Result<Response, Refusal> {
+    let Query(query) = query.map_err(|error| Refusal::invalid("query", error.body_text()))?;
+    let page = load_page(&app, &parse_concert_name(&concert)?, &query, &operator).await?;
+    Ok(json_response(StatusCode::OK, &page))
+}
+
+/// Loads a page, and records that in the audit log.
+pub(crate) async fn load_page(
+    app: &AppState,
+    concert: &ConcertName,
+    query: &ExportQuery,
+    operator: &str,
+) -> Result<ExportPage, Refusal> {
+    let shop_zone = app.config.public.time_zone.iana_name().unwrap_or("UTC");
+    let request = ExportRequest {
+        region: &app.config.region,
+        concert,
+        query,
+        operator,
+        shop_zone: VenueZone::from_stored(shop_zone.to_owned()),
+        lines: orders::limits::EXPORT_PAGE_LINES,
+    };
+    Ok(export::load_page(&app.db, request).await?)
+}
