@@ -29,6 +29,7 @@ mod operators;
 mod overview;
 pub mod pages;
 mod payment;
+mod prices;
 mod problems;
 mod refunds;
 mod regions;

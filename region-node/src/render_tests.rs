@@ -112,6 +112,8 @@ fn new_facts<'a>(concert: &'a Concert, reservation: &'a Reservation) -> Reservat
         is_back_from_payment: false,
         visit_step: VisitStep::Admitted,
         card_charge: None,
+        takes_code: false,
+        price_notice: None,
         other_concerts: Vec::new(),
         now: now(),
     }

@@ -155,7 +155,9 @@ async function check(code) {
   if (!online && list.void.includes(ticket.id)) return { answer: 'void' };
   if (!online && list.used.includes(ticket.id)) return { answer: 'used' };
   remember(ticket.id, { at: new Date().toISOString(), ...online ? {} : { code, scan } });
-  return { answer: 'valid', tier: ticket.tier };
+  // The code has no price category, so only the region knows it.
+  const tier = [ticket.tier, online?.category_title].filter(Boolean).join(', ');
+  return { answer: 'valid', tier, proof: online?.proof };
 }
 
 async function useList(text) {
@@ -224,11 +226,12 @@ function showProgress(isWaiting) {
   for (const progress of document.querySelectorAll('progress')) progress.hidden = !isWaiting;
 }
 
-function showAnswer({ answer, at, tier }) {
+function showAnswer({ answer, at, tier, proof }) {
   const template = find(answer), content = template.content.cloneNode(true);
   const when = content.querySelector('.when');
   if (at) showTime(when, at); else when?.remove();
   if (tier) content.querySelector('.tier').textContent = tier;
+  if (proof) content.querySelector('.proof b').textContent = proof; else content.querySelector('.proof')?.remove();
   if (!settings.isPersonal) content.querySelector('.personal')?.remove();
   find('answer').replaceChildren(content);
   find('answer').dataset.colour = template.dataset.colour;

@@ -7,8 +7,8 @@ use crate::problems::{AuditProblem, ProblemList};
 use crate::proof::{self, LostRegions};
 use crate::verdict::{AuditCoverage, AuditVerdict, summarize_tiers};
 use crate::{
-    accepted_joins, arbiter_history, buyer_limits, cross_region, draws, ledger, payments,
-    reservations,
+    accepted_joins, arbiter_history, buyer_limits, cross_region, draws, ledger, order_lines,
+    payments, reservations,
 };
 
 /// Checks the invariants of one concert in one region.
@@ -22,6 +22,7 @@ pub fn audit_books(books: &ConcertBooks, problems: &mut ProblemList) {
     reservations::invariant_one_place(books, problems);
     reservations::invariant_cursors(books, problems);
     reservations::invariant_closed(books, problems);
+    order_lines::invariant_lines(books, problems);
     payments::invariant_payments(books, problems);
     draws::invariant_draw(books, problems);
 }

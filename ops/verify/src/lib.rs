@@ -19,6 +19,7 @@ pub mod cross_region;
 pub mod draws;
 mod evidence;
 pub mod ledger;
+pub mod order_lines;
 pub mod order_money;
 pub mod payments;
 pub mod problems;

@@ -2,6 +2,7 @@
 //! provider's list.
 
 use crate::concert_books::ConcertBooks;
+use crate::order_lines::{price_of_kept_tickets, refunded_numbers};
 use crate::order_money::{self, OrderMoney};
 use crate::problems::ProblemList;
 use crate::proof::{self, LostRegions};
@@ -52,10 +53,10 @@ pub fn invariant_payments(books: &ConcertBooks, problems: &mut ProblemList) {
             kept.entry(payment.entry).or_default().push((&payment.intent, left));
         }
     }
+    let returned = refunded_numbers(books);
     for row in &books.reservations {
         let payments = kept.remove(&row.entry).unwrap_or_default();
-        let (price, quantity) = (row.amount.unwrap_or(0), i64::from(row.quantity.max(1)));
-        let price = price - price / quantity * i64::from(row.refunded_tickets);
+        let price = price_of_kept_tickets(row, &returned);
         let tier = books.state.definition.tiers.get(row.tier.unwrap_or(0) as usize);
         let money = |amount| amount_text(amount, tier.map_or("", |it| it.price.currency.as_str()));
         if row.state == ReservationRowState::Sold {
@@ -72,7 +73,7 @@ pub fn invariant_payments(books: &ConcertBooks, problems: &mut ProblemList) {
                     ),
                 );
             }
-        } else if let Some((intent, amount)) = payments.first() {
+        } else if let Some((intent, amount)) = payments.iter().find(|(_, left)| *left > 0) {
             let amount = money(*amount);
             problems.add(
                 INVARIANT,

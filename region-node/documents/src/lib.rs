@@ -3,6 +3,7 @@
 pub mod concert_times;
 pub mod pdf_fonts;
 mod pdf_text;
+pub mod price_texts;
 #[cfg(test)]
 mod sample;
 pub mod seller;

@@ -10,11 +10,12 @@ use krilla::page::PageSettings;
 use qrcode::QrCode;
 use region_api::Money;
 use region_api::wire::ticket::TicketStatus;
-use region_api::wire::{Concert, Ticket, price_of_ticket};
+use region_api::wire::{Concert, Ticket};
 
 use crate::concert_times::VenueClock;
 use crate::pdf_fonts::FontWeight::{Bold, Regular};
 use crate::pdf_text::ShapedText;
+use crate::price_texts::{proof_text, ticket_price, tier_and_category};
 use crate::seller::Seller;
 use crate::texts::PageLanguage;
 use crate::ticket_sheet::{OrderTexts, PAGE_HEIGHT, PAGE_WIDTH, TicketAdmission, TicketSheet};
@@ -71,7 +72,14 @@ impl TicketPdf {
             let values = [("number", number.into()), ("quantity", self.quantity.into())];
             let number = language.fill("ticket-of", values).to_plain_text();
             let number = ShapedText::new(&number, Regular);
-            let sheet = TicketSheet { number, order, admission: admission(language, ticket)? };
+            let proof = proof_text(language, ticket.line.as_ref()).map(|it| it.to_plain_text());
+            let sheet = TicketSheet {
+                number,
+                order,
+                tier: ShapedText::new(&self.tier_and_price(language, ticket), Bold),
+                proof: ShapedText::new(&proof.unwrap_or_default(), Regular),
+                admission: admission(language, ticket)?,
+            };
             let mut page = document.start_page_with(size.clone());
             let mut surface = page.surface();
             sheet.draw(&mut surface);
@@ -81,25 +89,26 @@ impl TicketPdf {
         document.finish().map_err(|error| TicketPdfError::File(format!("{error:?}")))
     }
 
+    fn tier_and_price(&self, language: &PageLanguage, ticket: &Ticket) -> String {
+        let tier = self.concert.tiers.iter().find(|tier| tier.tier == ticket.tier);
+        let tier = tier.map_or(ticket.tier.as_str(), |tier| &tier.title);
+        let name = tier_and_category(tier, ticket.line.as_ref());
+        let price = language.money(ticket_price(ticket, self.amount, self.quantity));
+        // The marks keep the price together after a title that runs from right to left.
+        format!("{name}, \u{2066}{}\u{2069}", price.to_plain_text())
+    }
+
     fn order_texts(&self, language: &PageLanguage) -> OrderTexts {
         let zone = self.concert.time_zone.as_ref();
         let clock = VenueClock { language, zone, shop_zone: &self.time_zone };
         let day = clock.schedule(&self.concert).map(|text| text.to_plain_text());
         let seller = self.seller.sold_by(language).map(|text| text.to_plain_text());
-        let tier = self.tickets.first().map_or("", |ticket| {
-            let tier = self.concert.tiers.iter().find(|tier| tier.tier == ticket.tier);
-            tier.map_or(ticket.tier.as_str(), |tier| &tier.title)
-        });
-        // The marks keep the price together after a title that runs from right to left.
-        let price = language.money(ticket_price(self.amount, self.quantity)).to_plain_text();
-        let tier = format!("{tier}, \u{2066}{price}\u{2069}");
         OrderTexts {
             title: ShapedText::new(&self.concert.title, Bold),
             seller: ShapedText::new(&seller.unwrap_or_default(), Regular),
             day: ShapedText::new(&day.unwrap_or_default(), Regular),
             address: ShapedText::new(&self.concert.address, Regular),
             venue: ShapedText::new(&self.concert.venue, Regular),
-            tier: ShapedText::new(&tier, Bold),
             buyer: ShapedText::new(self.buyer.as_deref().unwrap_or_default(), Regular),
         }
     }
@@ -119,16 +128,12 @@ fn admission(language: &PageLanguage, ticket: &Ticket) -> Result<TicketAdmission
     })
 }
 
-/// The price that was paid for one ticket of an order. Its tier may have another one by now.
-pub fn ticket_price(total: Money, quantity: u16) -> Money {
-    Money { amount: price_of_ticket(None, total.amount, quantity), ..total }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::sample;
     use region_api::TicketCode;
+    use region_api::wire::OrderLine;
     use std::path::Path;
     use std::process::Command;
     use uuid::Uuid;
@@ -216,6 +221,19 @@ mod tests {
         for expected in expected {
             assert!(text.contains(expected), "{text}");
         }
+    }
+
+    #[test]
+    fn each_ticket_has_its_own_category_price_and_proof() {
+        let mut tickets = ["A", "B"].map(|code| ticket(code, TicketStatus::Valid));
+        tickets[0].line = Some(OrderLine { amount: 21_000, ..OrderLine::default() });
+        let (title, proof) = (Some("<Child>".into()), Some("School & ID".into()));
+        tickets[1].line = Some(OrderLine { title, proof, amount: 3_000, ..OrderLine::default() });
+        let text = read_text(&render("en", &sample::concert(), &tickets));
+        let (adult, child) = text.split_once("Ticket 2 of 2").unwrap();
+        assert!(adult.contains("Front seats, €210.00") && !adult.contains("School"), "{text}");
+        assert!(child.contains("Front seats, <Child>, €30.00"), "{text}");
+        assert!(child.contains("Show at the door: School & ID"), "{text}");
     }
 
     #[test]

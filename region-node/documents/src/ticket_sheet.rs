@@ -45,6 +45,10 @@ pub(crate) struct TicketSheet<'a> {
     /// Such as "Ticket 1 of 2".
     pub(crate) number: ShapedText,
     pub(crate) order: &'a OrderTexts,
+    /// Tier and category, with the price that was paid.
+    pub(crate) tier: ShapedText,
+    /// What the holder shows at the door.
+    pub(crate) proof: ShapedText,
     pub(crate) admission: TicketAdmission,
 }
 
@@ -56,8 +60,6 @@ pub(crate) struct OrderTexts {
     pub(crate) day: ShapedText,
     pub(crate) address: ShapedText,
     pub(crate) venue: ShapedText,
-    /// The tier with the price that was paid.
-    pub(crate) tier: ShapedText,
     pub(crate) buyer: ShapedText,
 }
 
@@ -117,15 +119,16 @@ impl<'a> TextBlock<'a> {
 
 impl TicketSheet<'_> {
     /// The texts of the upper part. None is cut: the highest shrinks until all fit.
-    fn upper_blocks(&self, height_max: f32) -> [TextBlock<'_>; 7] {
-        let OrderTexts { title, day, venue, tier, buyer, .. } = self.order;
+    fn upper_blocks(&self, height_max: f32) -> [TextBlock<'_>; 8] {
+        let OrderTexts { title, day, venue, buyer, .. } = self.order;
         let mut blocks = [
             TextBlock::new(&self.number, 20.0),
             TextBlock::fit(title, 22.0..=46.0, 110.0),
             TextBlock::fit(day, 18.0..=22.0, 34.0),
             TextBlock::fit(venue, 16.0..=22.0, 50.0),
             TextBlock::fit(&self.order.address, 12.0..=16.0, 44.0),
-            TextBlock::fit(tier, 16.0..=22.0, 44.0),
+            TextBlock::fit(&self.tier, 16.0..=22.0, 44.0),
+            TextBlock::fit(&self.proof, 14.0..=18.0, 34.0),
             TextBlock::fit(buyer, 16.0..=22.0, 34.0),
         ];
         while blocks.iter().map(TextBlock::height).sum::<f32>() > height_max

@@ -1,1 +1,28 @@
 ### Price categories and fees.
+
+price-full = Full price
+price-named = { $title }: { $price }
+price-proof = Show at the door: { $proof }
+price-not-alone = Only with a full-price ticket
+price-has-fee = Includes a fee of { $fee }
+price-has-vat = Prices include { $rate }% VAT.
+price-choose-later = You choose the price of each ticket before you pay.
+price-included = { $amount }, included
+price-vat = VAT
+price-total = Total
+
+prices-choose = Choose the price of each ticket
+prices-update = Update the total
+prices-code = I have a discount code
+prices-code-accepted = Your code is valid. Now choose its price for your tickets.
+prices-code-useless = This code gives no discount on these tickets
+prices-new-total = The total is now { $price }. You have not been charged. Check it, then continue.
+prices-not-offered = One of these prices is no longer offered. Choose again
+prices-need-full = Choose the full price for at least one ticket
+prices-unchargeable = This total cannot be charged. Choose other prices
+prices-final = You have begun to pay, so the prices cannot be changed any more.
+
+refund-own-prices = You get the price of each returned ticket back, with its fee.
+refund-not-alone = The other tickets are valid only with a full-price ticket. Keep one, or return them too
+
+door-proof = Ask to see:

@@ -5,6 +5,7 @@ pub mod history;
 pub mod limits;
 pub mod notifications;
 pub mod payments;
+pub mod prices;
 pub mod provider;
 mod retry_after;
 pub mod settlement;

@@ -41,6 +41,7 @@ pub const BY_MODULE: &[(&str, &[SaleStatement])] = &[
     ("payments::webhooks", crate::payments::sql::webhooks::STATEMENTS),
     ("payments::written_off", crate::payments::refunds::sql::written_off::STATEMENTS),
     ("people", crate::settlement::people::STATEMENTS),
+    ("prices", crate::prices::choice::STATEMENTS),
     ("ticket_copies", crate::tickets::sql::ticket_copies::STATEMENTS),
     ("tickets", crate::tickets::sql::tickets::STATEMENTS),
 ];

@@ -272,6 +272,9 @@ impl TicketService {
         if holder == Some(false) {
             return Ok(TicketCheckAnswer { valid: true, holder, ..refusal(None, Some(code)) });
         }
+        // The check-in decides, also about a ticket whose order cannot be read.
+        let sold = self.load(code.ticket).await.ok().flatten();
+        let line = sold.and_then(|sold| sold.line).unwrap_or_default();
         let used = match self.check_in_own(&code, scan).await? {
             CheckInResult::Unknown if self.has_copy(&code).await? => {
                 ticket_copies::check_in_scan(&self.db, code.ticket, scan).await?
@@ -292,6 +295,9 @@ impl TicketService {
             first_use,
             first_used_at: Some(Timestamp::from_datetime(at)),
             holder,
+            category: line.category,
+            category_title: line.title,
+            proof: line.proof,
             ..refusal(None, Some(code))
         })
     }

@@ -13,6 +13,7 @@ use super::draw_notice::{DrawNotice, EntryPhase, row_status, state_for_joins};
 use super::join_form::IdentityField;
 pub(crate) use super::join_form::{JoinForm, JoinFormProblems, largest_quantity};
 use super::notice_view::{ANNOUNCED_POLL_MAX_MS, render_announced, render_notice};
+use super::price_list::{price_note, tier_details};
 use crate::pages::frame::{PageFrame, PageRequest, SignInState, render};
 
 /// Refresh interval of a concert on sale.
@@ -178,6 +179,8 @@ struct TierChoice {
     name: String,
     title: String,
     price: HtmlText,
+    /// The fee and the price categories.
+    details: Vec<HtmlText>,
     left: HtmlText,
     is_sold_out: bool,
     is_chosen: bool,
@@ -197,6 +200,7 @@ struct ConcertFormPage<'a> {
     first_error: Option<HtmlText>,
     quantity_error: Option<HtmlText>,
     tiers: Vec<TierChoice>,
+    price_note: HtmlText,
     has_second_choice: bool,
     quantities: Vec<QuantityChoice>,
     has_quantity_buttons: bool,
@@ -272,6 +276,7 @@ fn render_form(
             name: tier.tier.to_string(),
             title: tier.title.clone(),
             price: language.money(tier.price),
+            details: tier_details(language, tier),
             left: tickets_left(language, tier.availability),
             is_sold_out,
             is_chosen: !is_sold_out && (choices == 1 || form.first == tier.tier.as_str()),
@@ -309,6 +314,7 @@ fn render_form(
         first_error: problems.first,
         quantity_error: problems.quantity,
         tiers: concert.tiers.iter().map(choice).collect(),
+        price_note: price_note(language, concert),
         has_second_choice: choices > 1,
         quantities: (1..=quantity_max)
             .map(|number| QuantityChoice { number, is_chosen: number == chosen_quantity })

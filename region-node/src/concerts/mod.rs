@@ -10,3 +10,4 @@ mod join_form;
 pub(crate) mod lookup;
 mod notice_view;
 pub(crate) mod page;
+pub(crate) mod price_list;

@@ -9,6 +9,7 @@ use region_api::wire::{Concert, ConcertTier};
 use super::concert_details::ConcertDetails;
 use super::concert_view::{ConcertFacts, Countdown};
 use super::draw_notice::{DrawNotice, EntryPhase};
+use super::price_list::{price_note, tier_details};
 use crate::pages::frame::{PageFrame, PageRequest, render};
 
 /// Longest refresh interval before the sale opens.
@@ -17,6 +18,8 @@ pub(super) const ANNOUNCED_POLL_MAX_MS: u64 = 30_000;
 struct TierPrice {
     title: String,
     price: HtmlText,
+    /// The fee and the price categories.
+    details: Vec<HtmlText>,
 }
 
 #[derive(Template)]
@@ -28,6 +31,7 @@ struct ConcertNoticePage<'a> {
     opens: Option<Countdown>,
     why: Option<HtmlText>,
     tiers: Vec<TierPrice>,
+    price_note: HtmlText,
     limit: HtmlText,
     draw: Option<DrawNotice>,
     is_entry_coming: bool,
@@ -69,6 +73,7 @@ pub(super) fn render_notice(
     let price = |tier: &ConcertTier| TierPrice {
         title: tier.title.clone(),
         price: language.money(tier.price),
+        details: tier_details(language, tier),
     };
     render(&ConcertNoticePage {
         draw: DrawNotice::of(request, concert, page.now),
@@ -79,6 +84,7 @@ pub(super) fn render_notice(
         opens,
         why,
         tiers: concert.tiers.iter().map(price).collect(),
+        price_note: price_note(language, concert),
         limit: language.fill("opens-limit", [("max", concert.max_per_person.into())]),
     })
 }

@@ -31,6 +31,7 @@ use crate::sessions::authentication::Cookies;
         crate::payment::api::start_payment,
         crate::cards::api::save_card,
         crate::contact::api::put_contact,
+        crate::prices::api::put_prices,
         crate::more_time::api::extend_hold,
         crate::refunds::api::refund_reservation,
         crate::draws::api::get_receipt,

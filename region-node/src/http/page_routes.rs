@@ -6,6 +6,7 @@ use crate::draws::{self, wishes_page};
 use crate::gates::{arrival, shop_entry};
 use crate::overview::{find_tickets, mine};
 use crate::pages::assets;
+use crate::prices;
 use crate::{
     cards, contact, door, join, more_time, payment, refunds, reservation, sign_in, tickets,
 };
@@ -33,6 +34,7 @@ pub(crate) fn router() -> Router<Arc<AppState>> {
             "/r/{reservation}/contact",
             post(contact::page::give_contact).get(reservation::page::back),
         )
+        .route("/r/{reservation}/prices", post(prices::page::choose).get(reservation::page::back))
         .route(
             "/r/{reservation}/more-time",
             post(more_time::page::more_time).get(reservation::page::back),

@@ -7,6 +7,7 @@ use crate::operators::{
     admin, diagnosis, export, order_history, sale_changes, settlement, webhook_messages,
 };
 use crate::payment::{self, webhook};
+use crate::prices;
 use crate::refunds::{self, open_refunds};
 use crate::regions::{buyer_limits, ticket_changes, ticket_copies};
 use crate::reservation::{self, event_streams};
@@ -39,6 +40,7 @@ pub fn router(app: Arc<AppState>) -> Router {
         .route("/v1/reservations/{id}/payment", post(payment::api::start_payment))
         .route("/v1/reservations/{id}/card", post(cards::api::save_card))
         .route("/v1/reservations/{id}/contact", put(contact::api::put_contact))
+        .route("/v1/reservations/{id}/prices", put(prices::api::put_prices))
         .route("/v1/reservations/{id}/more-time", post(more_time::api::extend_hold))
         .route("/v1/reservations/{id}/refund", post(refunds::api::refund_reservation))
         .route("/v1/reservations/{id}/draw", get(draws::api::get_receipt))

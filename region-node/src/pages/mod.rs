@@ -8,6 +8,7 @@ pub(crate) mod assets;
 pub(crate) mod contact_form;
 pub(crate) mod frame;
 pub(crate) mod prepared_parts;
+pub(crate) mod price_form;
 pub(crate) mod public_pages;
 mod title_style;
 pub(crate) mod typed_links;

@@ -11,13 +11,15 @@ use orders::provider::stripe::signature;
 use region_api::RegionName;
 
 /// Opens the payment of a hold, or returns the one that is open. With `return_urls`, buyers pay on
-/// a page of the provider in `language`, which sends them there afterwards.
+/// a page of the provider in `language`, which sends them there afterwards. With `shown_amount`,
+/// refuses a hold that costs anything else.
 pub(crate) async fn open_payment(
     app: &AppState,
     OwnedReservation { id, view }: &OwnedReservation,
     text: &str,
     return_urls: Option<&ReturnUrls>,
     language: Option<&str>,
+    shown_amount: Option<i64>,
 ) -> Result<StartedPayment, Refusal> {
     visit_pass::refuse_at_gate(view, "paid")?;
     if !reservation_lookup::has_own_row(app, view, id).await? {
@@ -25,7 +27,8 @@ pub(crate) async fn open_payment(
     }
 
     let concert_id = view.concert_id();
-    let started = app.payments.open(concert_id, id.entry, text, return_urls, language).await?;
+    let started =
+        app.payments.open(concert_id, id.entry, text, return_urls, language, shown_amount).await?;
     app.status_reader.invalidate(concert_id, id.entry);
     Ok(started)
 }

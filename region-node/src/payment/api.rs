@@ -35,7 +35,7 @@ pub(crate) async fn start_payment(
 ) -> Result<Response, Refusal> {
     change_owned(&app, &text, &parts, body.clone(), async |owned| {
         let return_urls = parse_return_url(&body)?;
-        let started = open_payment(&app, &owned, &text, return_urls.as_ref(), None).await?;
+        let started = open_payment(&app, &owned, &text, return_urls.as_ref(), None, None).await?;
         let provider =
             if started.provider == "stripe" { ProviderName::Stripe } else { ProviderName::Sandbox };
         let payment = PaymentAnswer {

@@ -5,10 +5,12 @@ use crate::app::AppState;
 use crate::contact;
 use crate::pages::contact_form::ContactDraft;
 use crate::pages::frame::{PageRequest, redirect};
+use crate::pages::price_form::PriceForm;
+use crate::prices;
 use crate::requests::handler_helpers::PathParam;
 use crate::requests::peer_regions::SITE;
 use crate::reservation::home::OwnedReservation;
-use crate::reservation::page::{IfLost, answer_form, show_draft};
+use crate::reservation::page::{IfLost, answer_form, show_draft, show_form_again};
 use axum::extract::State;
 use axum::response::Response;
 use bytes::Bytes;
@@ -21,7 +23,8 @@ use region_api::wire::PaymentAnswer;
 use std::sync::Arc;
 use url::Url;
 
-/// `POST /r/{reservation}/pay`: stores the address, if any, and leads to the payment page.
+/// `POST /r/{reservation}/pay`: stores the prices and the address, if any, and leads to the
+/// payment page. A buyer whose total has changed sees it first.
 pub(crate) async fn pay(
     State(app): State<Arc<AppState>>,
     PathParam(text): PathParam,
@@ -31,6 +34,14 @@ pub(crate) async fn pay(
     answer_form(&app, &parts, &text, &body, IfLost::ShowPage, async |visitor, owned| {
         let page = PageRequest::of(&app, &parts);
         let language = &page.language().tag;
+        let form = PriceForm::read(&body)?;
+        if let notice @ Some(_) = prices::page::apply_form(&app, &parts, &owned, &form).await?
+            && let Some(page) =
+                show_form_again(&app, &parts, &visitor, &owned, &text, &body, notice).await?
+        {
+            return Ok(page);
+        }
+
         let draft = ContactDraft::read(&body)?;
         if !draft.is_empty() {
             let contact = match draft.check() {
@@ -48,10 +59,11 @@ pub(crate) async fn pay(
             paid: return_url(&app, &parts, &page.link_with(&path, "from=payment"))?.into(),
             unpaid: return_url(&app, &parts, &own_page)?.into(),
         };
-        let target = match open_payment_page(&app, &owned, &text, &return_urls, language).await {
+        let opening = open_payment_page(&app, &owned, &text, &return_urls, language, &form);
+        let target = match opening.await {
             Ok(address) => address.unwrap_or(own_page),
-            // Paid or ended in the meantime, or not open yet: the reservation's page says
-            // which.
+            // Paid, ended or at other prices in the meantime, or not open yet: the reservation's
+            // page says which.
             Err(refusal) if matches!(refusal.code(), Code::Conflict | Code::Overloaded) => own_page,
             Err(refusal) => return Err(refusal),
         };
@@ -77,8 +89,17 @@ async fn open_payment_page(
     text: &str,
     return_urls: &ReturnUrls,
     language: &str,
+    form: &PriceForm,
 ) -> Result<Option<String>, Refusal> {
-    let payment = action::open_payment(app, owned, text, Some(return_urls), Some(language)).await?;
+    let payment = action::open_payment(
+        app,
+        owned,
+        text,
+        Some(return_urls),
+        Some(language),
+        form.shown_amount,
+    )
+    .await?;
     match payment.checkout_url {
         Some(address) => Ok(Some(address)),
         None if payment.intent == PaymentAnswer::FREE => Ok(None),

@@ -70,6 +70,7 @@ pub(super) async fn refund(
         ManualRefundError::UnknownTicket(_) => Refusal::invalid("tickets", error),
         ManualRefundError::Used(_)
         | ManualRefundError::Disputed(_)
+        | ManualRefundError::NeedsFullPrice
         | ManualRefundError::Settled => Refusal::new(Code::Conflict, error.to_string()),
         ManualRefundError::Db(error) => write_error(error),
     })?;

@@ -6,9 +6,9 @@ use axum::response::Response;
 use bytes::Bytes;
 use common::http::Refusal;
 use documents::texts::HtmlText;
-use documents::ticket_pdf::ticket_price;
 use http::request::Parts;
 use orders::payments::refunds::returns::has_returnable;
+use orders::prices::offer::takes_last_full_price;
 use region_api::wire::{Concert, Reservation, Ticket, TicketStatus};
 use region_api::{Code, Timestamp};
 use std::sync::Arc;
@@ -22,10 +22,13 @@ use crate::requests::handler_helpers::PathParam;
 use crate::reservation::page::{
     IfLost, VisitedReservation, answer_form, load_tickets, show_subpage,
 };
+use crate::reservation::reservation_lookup;
 
 struct TicketChoice {
     id: Uuid,
     number: HtmlText,
+    /// Its category and price, if the order has categories.
+    price: Option<HtmlText>,
 }
 
 #[derive(Template)]
@@ -35,7 +38,7 @@ struct RefundPage<'a> {
     concert: ConcertFacts,
     tickets: Vec<TicketChoice>,
     price: HtmlText,
-    is_none_chosen: bool,
+    problem: Option<HtmlText>,
     address: String,
     back: String,
 }
@@ -52,9 +55,13 @@ pub(crate) async fn show_form(
         if !has_returnable(&concert, &tickets, now) {
             return Ok(None);
         }
-        let is_none_chosen = query_value(&parts, "chosen").is_some_and(|chosen| chosen == "none");
+        let problem = match query_value(&parts, "chosen").as_deref() {
+            Some("none") => Some("refund-none"),
+            Some("alone") => Some("refund-not-alone"),
+            _ => None,
+        };
         let page = PageRequest::of(&app, &parts);
-        render_form(&page, &concert, &reservation, &tickets, is_none_chosen, now).map(Some)
+        render_form(&page, &concert, &reservation, &tickets, problem, now).map(Some)
     })
     .await
 }
@@ -64,21 +71,27 @@ fn render_form(
     concert: &Concert,
     reservation: &Reservation,
     tickets: &[Ticket],
-    is_none_chosen: bool,
+    problem: Option<&str>,
     now: Timestamp,
 ) -> Result<String, Refusal> {
     let (language, quantity) = (request.language(), reservation.quantity);
+    let has_categories = reservation.lines.iter().any(|line| line.category.is_some());
     let choice = |(ticket, number): (&Ticket, usize)| TicketChoice {
         id: ticket.ticket,
         number: language
             .fill("ticket-of", [("number", number.into()), ("quantity", quantity.into())]),
+        price: reservation.ticket_price(number - 1).filter(|_| has_categories).map(|price| {
+            let title = ticket.line.as_ref().and_then(|line| line.title.as_ref());
+            let title = title.map_or_else(|| language.say("price-full").into(), Into::into);
+            language
+                .fill("price-named", [("title", title), ("price", language.money(price).into())])
+        }),
     };
     let valid = tickets.iter().zip(1..).filter(|(ticket, _)| ticket.status == TicketStatus::Valid);
-    let price = match reservation.amount.filter(|total| total.amount > 0) {
-        Some(total) => {
-            let each = ticket_price(total, quantity);
-            language.fill("refund-price", [("price", language.money(each).into())])
-        }
+    let is_paid = reservation.amount.is_some_and(|total| total.amount > 0);
+    let price = match reservation.ticket_price(0).filter(|_| is_paid) {
+        Some(_) if has_categories => language.say("refund-own-prices"),
+        Some(each) => language.fill("refund-price", [("price", language.money(each).into())]),
         None => language.say("refund-free"),
     };
     let path = format!("/r/{}", reservation.reservation);
@@ -87,10 +100,21 @@ fn render_form(
         concert: ConcertFacts::new(request, concert),
         tickets: valid.map(choice).collect(),
         price,
-        is_none_chosen,
+        problem: problem.map(|id| language.say(id)),
         address: request.link(&format!("{path}/refund")),
         back: request.link(&path),
     })
+}
+
+/// The option of the form's address that says what is wrong with the choice of `returned`.
+fn find_problem(order: &Reservation, returned: &[Uuid]) -> Option<&'static str> {
+    if returned.is_empty() {
+        return Some("chosen=none");
+    }
+    let all = order.lines.iter().zip(&order.tickets);
+    let left = all.filter(|(_, ticket)| !order.refunded_tickets.contains(ticket));
+    let left = left.map(|(line, ticket)| (line, returned.contains(ticket)));
+    takes_last_full_price(left).then_some("chosen=alone")
 }
 
 /// `POST /r/{reservation}/refund`
@@ -104,8 +128,10 @@ pub(crate) async fn refund(
         let (page, path) = (PageRequest::of(&app, &parts), format!("/r/{text}"));
         let fields = url::form_urlencoded::parse(&body).filter(|(name, _)| name == "ticket");
         let tickets: Vec<Uuid> = fields.filter_map(|(_, id)| id.parse().ok()).collect();
-        if tickets.is_empty() {
-            let form = page.link_with(&format!("{path}/refund"), "chosen=none");
+        let lookup = reservation_lookup::look_up_uncached(&app, &owned.view, &owned.id).await?;
+        let order = reservation_lookup::show(&app, &owned.view, &owned.id, text.clone(), &lookup);
+        if let Some(option) = find_problem(&order, &tickets) {
+            let form = page.link_with(&format!("{path}/refund"), option);
             return Ok(visitor.remember(redirect(&form)?));
         }
         match action::refund_owned(&app, &owned, text.clone(), &tickets).await {

@@ -10,10 +10,12 @@ use inventory::more_time::offer::{MORE_TIME_FROM_S, MoreTimeOffer};
 use region_api::wire::{LastPayment, Reservation};
 use region_api::{Money, Timestamp};
 
-use super::receipt_view::price_of_each;
+use super::price_choice_view::PriceChoiceView;
+use super::price_rows::{PriceRow, price_rows};
 use super::reservation_view::{ReservationFacts, URGENT_POLL_MS, poll_ms};
 use crate::concerts::concert_view::{ConcertFacts, Countdown};
 use crate::pages::frame::{ContactForm, PageFrame, PageRequest, render};
+use crate::pages::price_form::PriceNotice;
 
 /// Remaining time at which a screen reader warns, seconds.
 const WARNINGS_S: [(u64, u64); 3] = [(300, 120), (120, 60), (60, 0)];
@@ -143,8 +145,11 @@ struct HeldPage<'a> {
     has_won_draw: bool,
     timer: Option<Countdown>,
     why: Option<HtmlText>,
-    tier: String,
-    price_of_each: HtmlText,
+    choice: Option<PriceChoiceView>,
+    price_notice: PriceNotice,
+    price_rows: Vec<PriceRow>,
+    /// The total on this page, minor units. Its button pays no other.
+    shown_amount: i64,
     button: PaymentButton,
     /// Whether name and address are part of the form that pays.
     pays_with_contact: bool,
@@ -171,18 +176,18 @@ pub(super) fn render_held(
     let (heading, why) = explain(request, stage, quantity, &time, left_s);
     let is_above_consent = facts.card_charge == Some(CardChargeState::AboveConsent);
     let why = why.or_else(|| is_above_consent.then(|| language.say("card-above-consent")));
-    let tier = reservation.tier.as_ref();
-    let title = facts.concert.tiers.iter().find(|known| Some(&known.tier) == tier);
+    let choice = PriceChoiceView::of(language, facts).filter(|_| stage.is_payable());
+    let price_notice = facts.price_notice.cloned().unwrap_or_default();
     // While the buyer can wait or has to act, reloads at short intervals would empty the form for
     // mails.
     let mut page =
         PageFrame::new(request, heading, &facts.concert.title, stage.page_state(), facts.now)
             .refreshing(stage.poll_ms(reservation), stage.is_urgent());
-    if stage.is_refused() {
+    if stage.is_refused() || price_notice.has_problem() {
         page.title = language.fill("error-title", [("title", page.title.into())]);
     }
     let offers_more_time = stage.is_payable() && reservation.more_time_available;
-    if stage.is_payable() && page.takes_contact() {
+    if stage.is_payable() && page.takes_contact() || choice.is_some() {
         // Without scripts, reload only for the offer of more time, and at the end.
         let until_offer_s = left_s.checked_sub(MORE_TIME_FROM_S + 1).filter(|_| offers_more_time);
         page.reload_s = page.reload_s.map(|_| until_offer_s.unwrap_or(left_s) + 1);
@@ -200,8 +205,10 @@ pub(super) fn render_held(
             .is_some_and(|it| facts.joined_at < it.entry_closes_at),
         timer: stage.is_payable().then(|| Countdown::new(language, expires_at, facts.now)),
         why,
-        tier: title.map_or_else(String::new, |tier| tier.title.clone()),
-        price_of_each: price_of_each(request, amount, quantity),
+        choice,
+        price_notice,
+        price_rows: price_rows(language, facts.concert, reservation),
+        shown_amount: amount.map_or(0, |total| total.amount),
         button,
         more_time: offers_more_time.then_some(MoreTimeOffer {
             from_s: MORE_TIME_FROM_S,

@@ -11,6 +11,8 @@ mod held_view;
 pub(crate) mod home;
 pub(crate) mod linked_order;
 pub(crate) mod page;
+mod price_choice_view;
+mod price_rows;
 pub(crate) mod queue_place;
 mod queued_view;
 pub(crate) mod receipt_view;

@@ -25,6 +25,7 @@ use crate::app::AppState;
 use crate::concerts::page::offers;
 use crate::pages::contact_form::ContactDraft;
 use crate::pages::frame::{PageRequest, private_page, query_value, redirect};
+use crate::pages::price_form::PriceNotice;
 use crate::requests::caller;
 use crate::requests::handler_helpers::PathParam;
 use crate::sessions::visitor::{PageVisitor, check_same_site};
@@ -130,6 +131,8 @@ async fn show(
             order_number: order_number(id),
             joined_at: Timestamp::from_ms(id.arrival_ms),
             card_charge: lookup.card_charge(),
+            takes_code: lookup.hold_prices(view).is_some_and(|hold| hold.takes_code()),
+            price_notice: parts.extensions.get(),
             is_back_from_payment: query_value(parts, "from").is_some_and(|page| page == "payment"),
             visit_step: VisitStep::named(query_value(parts, "visit").as_deref()),
             other_concerts: match reservation.status.is_final() {
@@ -303,6 +306,33 @@ pub(crate) async fn show_draft(
     parts.uri = own_page.parse().map_err(Refusal::internal)?;
     parts.extensions.insert(draft);
     Ok(visitor.remember(show(app, &parts, visitor, owned, text).await?))
+}
+
+/// Answers a hold's form with its page, if there is a notice about the prices or typed text to
+/// keep.
+pub(crate) async fn show_form_again(
+    app: &Arc<AppState>,
+    parts: &Parts,
+    visitor: &PageVisitor,
+    owned: &OwnedReservation,
+    text: &str,
+    body: &[u8],
+    notice: Option<PriceNotice>,
+) -> Result<Option<Response>, Refusal> {
+    let draft = Some(ContactDraft::read(body)?).filter(|draft| !draft.is_empty());
+    if draft.is_none() && notice.is_none() {
+        return Ok(None);
+    }
+    let own_page = PageRequest::of(app, parts).link(&format!("/r/{text}"));
+    let mut parts = parts.clone();
+    parts.uri = own_page.parse().map_err(Refusal::internal)?;
+    if let Some(draft) = draft {
+        parts.extensions.insert(draft);
+    }
+    if let Some(notice) = notice {
+        parts.extensions.insert(notice);
+    }
+    Ok(Some(visitor.remember(show(app, &parts, visitor, owned, text.to_owned()).await?)))
 }
 
 /// `GET …/pay` and the like, after a reload of an error page.

@@ -5,6 +5,7 @@
 use common::http::Refusal;
 use inventory::catalog::concert_view::{CachedStatus, ConcertView};
 use inventory::catalog::status::{CardChargeState, ReservationRow, StoredReservation};
+use orders::prices::offer::HoldPrices;
 use region_api::wire::{LastPayment, Reservation, ReservationReason, ReservationStatus};
 use region_api::{Entry, Money, ReservationId, Timestamp};
 use sale::overload::OverloadLevel;
@@ -32,6 +33,20 @@ pub(crate) enum ReservationLookup {
 }
 
 impl ReservationLookup {
+    /// The prices of a hold whose buyer can still choose among categories.
+    pub(crate) fn hold_prices<'a>(&'a self, view: &'a ConcertView) -> Option<HoldPrices<'a>> {
+        let Self::Row(found) = self else { return None };
+        let StoredReservation::Decided(row) = &**found else { return None };
+        if self.status() != ReservationStatus::Held || row.prices.has_payment {
+            return None;
+        }
+        let tier = view.parts().concert.definition.tiers.get(usize::from(row.tier?))?;
+        let (chosen, amount) = (&row.prices, i64::try_from(row.amount?).ok()?);
+        let has_categories =
+            !tier.prices.is_empty() || chosen.lines.iter().any(|line| line.category.is_some());
+        has_categories.then_some(HoldPrices { tier, chosen, amount, quantity: row.quantity })
+    }
+
     /// Status in the API.
     pub(crate) fn status(&self) -> ReservationStatus {
         match self {
@@ -254,6 +269,7 @@ pub(crate) fn show_at_level(
             if let StoredReservation::Decided(row) = &**found {
                 show_row(view, row, &mut shown);
             }
+            shown.prices = lookup.hold_prices(view).map_or_else(Vec::new, |hold| hold.offered());
             if let Some(gate) = &view.parts().concert.definition.gate {
                 let pass = visit_pass::pass_of(app, view, id, lookup);
                 shown.pass_url = pass.and_then(|pass| gate.pass_url(None, &pass));

@@ -18,6 +18,7 @@ use super::queued_view::render_queued;
 use super::visit_view::{VisitStep, render_visit};
 use crate::concerts::concert_view::{ConcertFacts, ListRow, RowDate, is_sold_out, tickets_left};
 use crate::pages::frame::{PageFrame, PageRequest, render};
+use crate::pages::price_form::PriceNotice;
 
 /// Refresh interval at the head of the queue, and while a payment is being confirmed. Few people
 /// are there at a time.
@@ -43,6 +44,10 @@ pub(crate) struct ReservationFacts<'a> {
     pub(crate) visit_step: VisitStep,
     /// The charge of the saved card of a draw's winner.
     pub(crate) card_charge: Option<CardChargeState>,
+    /// A discount code could open another price for the hold.
+    pub(crate) takes_code: bool,
+    /// The answer to the prices that the buyer has just sent.
+    pub(crate) price_notice: Option<&'a PriceNotice>,
     /// Other concerts on sale, for reservations that ended without tickets.
     pub(crate) other_concerts: Vec<ListRow>,
     /// The database's clock.

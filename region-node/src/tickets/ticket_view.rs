@@ -4,12 +4,12 @@
 
 use askama::Template;
 use common::http::Refusal;
+use documents::price_texts::{proof_text, ticket_price, tier_and_category};
 use documents::texts::HtmlText;
-use documents::ticket_pdf::ticket_price;
 use orders::payments::refunds::returns::has_returnable;
 use qrcode::{Color, QrCode};
 use region_api::wire::ticket::TicketStatus;
-use region_api::wire::{Concert, ConcertState, Ticket, price_of_ticket};
+use region_api::wire::{Concert, ConcertState, Ticket};
 use region_api::{Money, Timestamp};
 use std::fmt::Write as _;
 use uuid::Uuid;
@@ -52,6 +52,7 @@ struct TicketView {
     number: HtmlText,
     tier: String,
     price: HtmlText,
+    proof: Option<HtmlText>,
     other_page: String,
     other_page_text: HtmlText,
     file: String,
@@ -115,23 +116,26 @@ pub(crate) fn render_tickets(
         paid,
         is_buyer: request.order_link().is_none(),
         receipt_link: request.link(&format!("/r/{}/receipt", order.reservation)),
-        refunded: explain_refunds(request, order.amount, order.quantity, order.refunded.len()),
+        refunded: explain_refunds(request, refunded_price(order), order.refunded.len()),
         refund_link: has_returnable(order.concert, &order.tickets, now)
             .then(|| request.link(&format!("/r/{}/refund", order.reservation))),
     })
 }
 
-/// Says what was sent back for `refunded` tickets of an order with this price and quantity. `None`
-/// if nothing was.
+fn refunded_price(order: &TicketOrder<'_>) -> Option<Money> {
+    let total = order.amount?;
+    let refunded = order.tickets.iter().filter(|ticket| order.refunded.contains(&ticket.ticket));
+    let prices = refunded.map(|ticket| ticket_price(ticket, total, order.quantity).amount);
+    Some(Money { amount: prices.sum(), ..total })
+}
+
+/// Says that `price` was sent back for `refunded` tickets. `None` if nothing was.
 pub(crate) fn explain_refunds(
     request: &PageRequest<'_>,
     price: Option<Money>,
-    quantity: u16,
     refunded: usize,
 ) -> Option<HtmlText> {
-    let price = price.filter(|price| price.amount > 0 && refunded > 0)?;
-    let amount = price_of_ticket(None, price.amount, quantity) * refunded as i64;
-    let money = request.language().money(Money { amount, ..price });
+    let money = request.language().money(price.filter(|price| price.amount > 0)?);
     let values = [("price", money.into()), ("quantity", refunded.into())];
     Some(request.language().fill("refunded-some", values))
 }
@@ -166,7 +170,7 @@ fn view(
         true => (one, language.say("one-ticket")),
         false => (all, language.say("all-tickets")),
     };
-    let price = order.amount.map(|amount| ticket_price(amount, order.quantity));
+    let price = order.amount.map(|amount| ticket_price(ticket, amount, order.quantity));
     let code = (ticket.status == TicketStatus::Valid).then(|| draw_code(&ticket.code));
     TicketView {
         code: code.flatten(),
@@ -177,7 +181,11 @@ fn view(
             TicketStatus::Valid | TicketStatus::Void => "ticket-void",
         }),
         number: ticket_number(request, order, number),
-        tier: tier.map_or_else(|| ticket.tier.to_string(), |tier| tier.title.clone()),
+        tier: tier_and_category(
+            tier.map_or(ticket.tier.as_str(), |it| &it.title),
+            ticket.line.as_ref(),
+        ),
+        proof: proof_text(language, ticket.line.as_ref()),
         price: price.map_or_else(|| HtmlText::escape(""), |price| language.money(price)),
         other_page,
         other_page_text,

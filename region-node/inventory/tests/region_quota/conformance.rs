@@ -242,6 +242,7 @@ impl SqlHolder {
             entry: request.entry.to_i64(),
             checkout: false,
             held_at_s: None,
+            prices_id: None,
             installation: None,
         };
         let intent = format!("pi_{}", request.entry.to_i64());

@@ -115,8 +115,9 @@ SELECT at, 7, 'ledger.' || kind, format('%s, in row %s of the ledger', tickets, 
 FROM ledger WHERE concert_id = $1 AND entry = $2 AND kind <> 'hold'
 UNION ALL
 SELECT issued_at, 8, 'tickets.issued',
-       string_agg(format('%s (%s)', ticket_id, status), ', ' ORDER BY number)
-FROM tickets GROUP BY issued_at
+       string_agg(format('%s (%s)', ticket_id, concat_ws(', ', status, line ->> 'category',
+           (line ->> 'amount') || ' minor units')), ', ' ORDER BY number)
+FROM (SELECT *, (SELECT lines FROM r) -> (number - 1) AS line FROM tickets) t GROUP BY issued_at
 UNION ALL
 SELECT used_at, 9, 'ticket.used', format('number %s, at the door', number)
 FROM tickets WHERE used_at IS NOT NULL

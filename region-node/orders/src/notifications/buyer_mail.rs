@@ -1,14 +1,13 @@
 //! Texts of the mails to buyers. Pure.
 
 use documents::concert_times::VenueClock;
-use documents::texts::{HtmlText, PageLanguage, isolate};
+use documents::texts::{HtmlText, PageLanguage};
 use inventory::catalog::status::CardChargeState;
 use jiff::tz::TimeZone;
-use region_api::Money;
-use region_api::wire::price_of_ticket;
 use sale::reservation_state::ReservationState;
 use store::notifications::event::NotificationEvent;
 
+use super::order_prices::{list_prices, refunded_price};
 use super::sql::order::ReservedOrder;
 
 /// Content of a mail.
@@ -34,15 +33,14 @@ pub(crate) fn write_mail(
     let heading = heading.to_plain_text();
     let when = clock.schedule_of(order.starts_at, order.ends_at, order.doors_open_at);
     let when = when.as_ref().map_or_else(String::new, HtmlText::to_plain_text);
-    let amount = language.money(order.amount).to_plain_text();
-    let ReservedOrder { concert_title, venue, tier_title, quantity, .. } = order;
+    let ReservedOrder { concert_title, venue, .. } = order;
     let text = [
         heading.clone(),
         String::new(),
         concert_title.clone(),
         when,
         venue_lines(venue, &order.address),
-        format!("{quantity} × {}, {amount}", isolate(tier_title)),
+        list_prices(language, order),
         String::new(),
         explanation.to_plain_text(),
         String::new(),
@@ -157,10 +155,9 @@ fn explain_refund(
     order: &ReservedOrder,
     language: &PageLanguage,
 ) -> Option<(HtmlText, HtmlText)> {
-    let each = price_of_ticket(None, order.amount.amount, order.quantity);
     let money = match event {
         NotificationEvent::PaymentReturned => order.returned?,
-        _ => Money { amount: each * i64::from(order.refunded_quantity), ..order.amount },
+        _ => refunded_price(order),
     };
     let heading = match event {
         NotificationEvent::TicketsRefunded => "refunded-some",
@@ -169,8 +166,10 @@ fn explain_refund(
         NotificationEvent::PaymentReturned => "mail-returned",
         _ => "ended-refunded",
     };
-    let values =
-        [("price", language.money(money).into()), ("quantity", order.refunded_quantity.into())];
+    let values = [
+        ("price", language.money(money).into()),
+        ("quantity", order.refunded_numbers.len().into()),
+    ];
     let explanation = if money.amount == 0 { "refund-free" } else { "refund-when" };
     Some((language.fill(heading, values), language.say(explanation)))
 }
@@ -179,8 +178,8 @@ fn explain_refund(
 mod tests {
     use super::*;
     use expect_test::{Expect, expect};
-    use region_api::wire::Contact;
-    use region_api::{Currency, Timestamp};
+    use region_api::wire::{Contact, OrderLine};
+    use region_api::{Currency, Money, Timestamp};
 
     fn euros(cents: i64) -> Money {
         Money { amount: cents, currency: Currency::new("EUR").unwrap() }
@@ -208,7 +207,8 @@ mod tests {
             amount: euros(24_000),
             hold_expires_at: at("2027-01-15T09:10:00Z"),
             returned: Some(euros(12_000)),
-            refunded_quantity: 2,
+            refunded_numbers: vec![1, 2],
+            lines: Vec::new(),
             is_cancelled: false,
             is_draw_win: false,
             card_charge: None,
@@ -284,7 +284,7 @@ mod tests {
     #[test]
     fn a_mail_names_only_the_money_of_its_refund_and_says_if_the_concert_is_cancelled() {
         use NotificationEvent::{OrderRefunded, TicketsRefunded};
-        let one = |state, tag| ReservedOrder { refunded_quantity: 1, ..order(state, tag) };
+        let one = |state, tag| ReservedOrder { refunded_numbers: vec![1], ..order(state, tag) };
         assert_eq!(
             write(TicketsRefunded, &one(ReservationState::Sold, "en")).unwrap().subject,
             "You returned 1 ticket. You get €120.00 back – Rock & Roll"
@@ -295,6 +295,20 @@ mod tests {
             write(OrderRefunded, &cancelled).unwrap().subject,
             "演出已取消，退款金额 €120.00 – Rock & Roll"
         );
+    }
+
+    #[test]
+    fn a_mail_lists_the_categories_and_refunds_the_tickets_own_price() {
+        let full = OrderLine { amount: 21_000, fee: Some(200), ..OrderLine::default() };
+        let (title, proof) = (Some("<Child>".into()), Some("ID & card".into()));
+        let lines = vec![full.clone(), OrderLine { title, proof, amount: 3_000, ..full }];
+        let sold = order(ReservationState::Sold, "en");
+        let order = ReservedOrder { lines, refunded_numbers: vec![2], ..sold };
+        let mail = write(NotificationEvent::TicketsRefunded, &order).unwrap();
+        assert!(mail.subject.contains("1 ticket. You get €30.00 back"), "{}", mail.subject);
+        let list = "1 × Front seats, €210.00\n1 × Front seats, <Child>, €30.00\n\
+                    Show at the door: ID & card\nTotal: €240.00\nIncludes a fee of €4.00\n";
+        assert!(mail.text.contains(list), "{}", mail.text);
     }
 
     #[test]

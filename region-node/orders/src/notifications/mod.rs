@@ -8,6 +8,7 @@ mod buyer_mail;
 mod buyer_mailer;
 mod draw_mail;
 pub mod mail_config;
+mod order_prices;
 mod seller_webhook;
 pub mod seller_webhook_config;
 mod smtp_relay;

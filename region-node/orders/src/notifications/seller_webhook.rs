@@ -19,7 +19,7 @@ use hmac::{Hmac, KeyInit as _, Mac as _};
 use http::StatusCode;
 use http::header::CONTENT_TYPE;
 use parking_lot::Mutex;
-use region_api::wire::{SoldTicket, price_of_ticket};
+use region_api::wire::{OrderLine, SoldTicket};
 use region_api::{ConcertName, Money, RegionName, TierName, Timestamp};
 use reqwest::redirect::Policy;
 use serde::Serialize;
@@ -76,6 +76,9 @@ struct SellerMessageData<'a> {
     tickets: &'a [Uuid],
     /// Price of the whole order, or of the refunded tickets.
     amount: Money,
+    /// Category and price of each of `tickets`; missing if the order has no lines.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    lines: Vec<&'a OrderLine>,
     /// Payment intent at the provider; null for free tickets.
     intent: Option<&'a str>,
 }
@@ -135,18 +138,18 @@ fn sign(keys: &[Hmac<Sha256>], id: &str, time: &str, body: &str) -> String {
     keys.iter().map(sign_with).collect::<Vec<_>>().join(" ")
 }
 
-/// Writes the body of a message about these tickets of one order, of which `sold` is one. It is the
-/// same in each attempt.
+/// Writes the body of a message about `all` these tickets of one order, of which `sold` is one. It
+/// is the same in each attempt.
 fn write_message(
     notification: &ClaimedNotification,
     sold: &SoldTicket,
-    tickets: &[Uuid],
+    all: &[SoldTicket],
 ) -> serde_json::Result<String> {
     // The backup region may have checked the ticket in, and reported it later.
     let checked_in_at =
         sold.used_at.filter(|_| notification.event == NotificationEvent::TicketCheckedIn);
     let amount = match notification.refund_id {
-        Some(_) => price_of_ticket(None, sold.amount, sold.quantity) * tickets.len() as i64,
+        Some(_) => all.iter().map(SoldTicket::price).sum(),
         None => sold.amount,
     };
     serde_json::to_string(&SellerMessage {
@@ -157,7 +160,8 @@ fn write_message(
             concert: &sold.concert,
             tier: &sold.tier,
             reservation: &sold.reservation,
-            tickets,
+            tickets: &all.iter().map(|ticket| ticket.ticket_id).collect::<Vec<_>>(),
+            lines: all.iter().filter_map(|ticket| ticket.line.as_ref()).collect(),
             amount: Money { amount, currency: sold.currency },
             intent: sold.intent.as_deref(),
         },
@@ -181,14 +185,15 @@ impl NotificationSender for SellerWebhookSender {
                 webhook_messages::load_tickets(&self.db, *concert_id, *entry, *refund_id).await?
             }
         };
-        let Some(first) = tickets.first() else {
-            return Ok(DeliveryResult::Failed("the order has no tickets".to_owned()));
-        };
-        let sold = match self.tickets.find(*first, |_| true).await {
-            Ok(sold) => sold,
+        let found = tickets.iter().map(|ticket| self.tickets.find(*ticket, |_| true));
+        let all = match futures::future::try_join_all(found).await {
+            Ok(all) => all,
             Err(error) => return Ok(DeliveryResult::Failed(error.to_string())),
         };
-        let body = match write_message(notification, &sold, &tickets) {
+        let Some(sold) = all.first() else {
+            return Ok(DeliveryResult::Failed("the order has no tickets".to_owned()));
+        };
+        let body = match write_message(notification, sold, &all) {
             Ok(body) => body,
             Err(error) => return Ok(DeliveryResult::Failed(error.to_string())),
         };

@@ -3,9 +3,10 @@
 //! A hold is paid either by a payment intent, which the client confirms itself, or on a page of the
 //! provider (a checkout session), never by both.
 //!
-//! The provider's idempotency key is derived from the hold, so concurrent or repeated calls usually
-//! get the same payment. If not, buyers get the one that was stored first. The amount comes from
-//! the hold, never from the client. Free tickets are sold at once, without the provider.
+//! The provider's idempotency key is derived from the hold and its prices, so concurrent or
+//! repeated calls usually get the same payment. If not, buyers get the one that was stored first.
+//! The amount comes from the hold, never from the client. Free tickets are sold at once, without
+//! the provider.
 
 use super::cards::turns::{PlannedCalls, wait_for_turn};
 use super::context::PaymentContext;
@@ -77,6 +78,9 @@ pub enum PaymentStartError {
          a payment page"
     )]
     OtherKind,
+    /// The buyer has chosen other prices meanwhile: 409 `conflict`. Nothing is charged.
+    #[error("the prices of this hold have changed: read its amount, then pay again")]
+    PricesChanged,
     /// The hold is the win of a draw, and the buyer's saved card pays it: 409 `conflict`.
     #[error("your saved card is being charged; you can pay only if it is refused")]
     ChargingCard,
@@ -119,7 +123,7 @@ impl PaymentService {
         entry: region_api::Entry,
         signed_id: &str,
     ) -> Result<StartedPayment, PaymentStartError> {
-        self.open(concert_id, entry, signed_id, None, None).await
+        self.open(concert_id, entry, signed_id, None, None, None).await
     }
 
     /// Like [`Self::start`], but opens a page of the provider. From there, buyers go to one of the
@@ -131,11 +135,12 @@ impl PaymentService {
         signed_id: &str,
         return_urls: &ReturnUrls,
     ) -> Result<StartedPayment, PaymentStartError> {
-        self.open(concert_id, entry, signed_id, Some(return_urls), None).await
+        self.open(concert_id, entry, signed_id, Some(return_urls), None, None).await
     }
 
     /// Opens a page if there are `return_urls`, and otherwise a payment intent. `language` is the
-    /// tag of the page's language; by default that of the buyer's mails.
+    /// tag of the page's language; by default that of the buyer's mails. With `shown_amount`,
+    /// refuses a hold that costs anything else.
     pub async fn open(
         &self,
         concert_id: i32,
@@ -143,10 +148,14 @@ impl PaymentService {
         signed_id: &str,
         return_urls: Option<&ReturnUrls>,
         language: Option<&str>,
+        shown_amount: Option<i64>,
     ) -> Result<StartedPayment, PaymentStartError> {
         let inner = &*self.0;
         let mut permit = self.wait_for_permit().await?;
         let mut payable = self.load_payable(concert_id, entry.to_i64()).await?;
+        if shown_amount.is_some_and(|amount| amount != payable.amount) {
+            return Err(PaymentStartError::PricesChanged);
+        }
         if payable.amount == 0 {
             return self.sell_free(concert_id, &payable, signed_id).await;
         }
@@ -168,7 +177,7 @@ impl PaymentService {
             fail::fail_point!("payments.start.before_intent");
             let opened = self.open_at_provider(&payable, return_urls, language).await?;
             fail::fail_point!("payments.start.after_intent");
-            let signed_id = signed_id.to_owned();
+            let (signed_id, prices_id) = (signed_id.to_owned(), payable.prices_id);
             let payment =
                 PaymentToAttach { concert_id, payable, opened: opened.clone(), signed_id };
             let outcome = inner.openings.run(payment).await?;
@@ -176,8 +185,12 @@ impl PaymentService {
             if let AttachOutcome::New { hold_expires_at } = outcome {
                 return Ok(StartedPayment::new(opened, hold_expires_at));
             }
-            // The hold has ended, or a concurrent call stored its payment first.
+            // The hold has ended or has other prices, or a concurrent call stored its payment
+            // first.
             payable = self.load_payable(concert_id, entry.to_i64()).await?;
+            if payable.prices_id != prices_id {
+                return Err(PaymentStartError::PricesChanged);
+            }
         }
         drop(permit);
         match (payable.opened.filter(|opened| opened.open), payable.hold_expires_at) {
@@ -284,7 +297,7 @@ fn new_payment(
     let region = config.region.as_str();
     let held_us = payable.held_at.map_or(0, |at| at.unix_timestamp_nanos() / 1000);
     let user = payable.user_hash.simple();
-    let idempotency_key =
+    let mut idempotency_key =
         format!("boxoffice-{region}-{}-{}-{user}-{held_us}", payable.concert, payable.entry);
     let mut metadata = BTreeMap::from([
         ("region", region.to_owned()),
@@ -292,6 +305,10 @@ fn new_payment(
         ("entry", payable.entry.to_string()),
         ("held_at", seconds(payable.held_at).to_string()),
     ]);
+    if let Some(prices_id) = payable.prices_id {
+        idempotency_key += &format!("-{}", prices_id.simple());
+        metadata.insert("prices", prices_id.to_string());
+    }
     let page = return_urls.map(|return_urls| {
         let closes_s = (seconds(payable.hold_expires_at) + PAGE_OPEN_AFTER_HOLD_S)
             .min(payable.read_minute.unix_timestamp() + PAGE_OPEN_MAX_S);
@@ -319,6 +336,7 @@ impl From<PaymentStartError> for Refusal {
         match error {
             PaymentStartError::NotHeld
             | PaymentStartError::OtherKind
+            | PaymentStartError::PricesChanged
             | PaymentStartError::ChargingCard => Self::new(Code::Conflict, error.to_string()),
             PaymentStartError::NotOpenYet(wait) => Self::overloaded(error.to_string()).retry(wait),
             PaymentStartError::Refused(_) => Self::internal(error),

@@ -2,6 +2,7 @@
 
 use region_api::Timestamp;
 use serde::{Deserialize, Serialize};
+use uuid::Uuid;
 
 /// Kind of a payment event.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -78,6 +79,9 @@ pub struct PaymentMetadata {
     /// because an empty or a restored database may assign its number again.
     #[serde(default)]
     pub held_at_s: Option<i64>,
+    /// The choice of prices for which it was opened; `None` if the buyer has changed none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub prices_id: Option<Uuid>,
     /// The installation that opened the payment; `None` in payments of the release 76d8c98.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub installation: Option<String>,

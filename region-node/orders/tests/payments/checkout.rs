@@ -193,6 +193,7 @@ async fn a_page_that_is_paid_while_its_row_is_being_changed_remains_one_payment(
         entry: entry.to_i64(),
         checkout: true,
         held_at_s: None,
+        prices_id: None,
         installation: None,
     };
     let report = PaymentReport {

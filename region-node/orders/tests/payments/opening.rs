@@ -9,7 +9,8 @@ use serde_json::{Value, json};
 /// Opens a payment page, and returns it as the provider has it.
 async fn open_page(region: &PaymentRegion, entry: Entry, language: Option<&str>) -> Value {
     let back = ReturnUrls { paid: region.url.clone(), unpaid: region.url.clone() };
-    let started = region.payments.open(region.concert_id, entry, ID_TEXT, Some(&back), language);
+    let started =
+        region.payments.open(region.concert_id, entry, ID_TEXT, Some(&back), language, None);
     let url = format!("{}/v1/checkout/sessions/{}", region.url, started.await.unwrap().intent);
     region.http.get(url).bearer_auth("sk_test").send().await.unwrap().json().await.unwrap()
 }

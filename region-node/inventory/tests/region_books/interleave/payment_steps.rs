@@ -131,6 +131,7 @@ impl DatabaseAndModel {
             entry: row.request.entry.to_i64(),
             checkout: false,
             held_at_s: None,
+            prices_id: None,
             installation: None,
         };
         let report = PaymentReport {

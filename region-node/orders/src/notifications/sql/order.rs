@@ -2,7 +2,7 @@
 //! notification.
 
 use inventory::catalog::status::CardChargeState;
-use region_api::wire::Contact;
+use region_api::wire::{Contact, OrderLine};
 use region_api::{Currency, Money, Timestamp, VenueZone};
 use sale::reservation_state::ReservationState;
 use store::db::statements::statements;
@@ -19,14 +19,14 @@ statements! {
         "draw_place_entry(concert_id, region, entry)",
     ] = "
 SELECT c.concert, c.title, c.venue, c.starts_at, t.title AS tier_title, t.price_currency,
-       r.state::text, r.quantity, r.amount, c.time_zone, coalesce(c.address, '') AS address,
+       r.state::text, r.quantity, r.amount, r.lines, c.time_zone, coalesce(c.address, '') AS address,
        CASE WHEN coalesce(r.pay_opens_at <= now(), true) THEN r.hold_expires_at END
            AS hold_expires_at,
        c.ends_at, c.doors_open_at, c.former_starts_at, c.former_time_zone, c.former_venue,
        k.signed_id, k.name, k.email, k.language,
        (SELECT amount FROM refund WHERE refund_id = $3) AS returned,
-       (SELECT count(*) FILTER (WHERE i.refund_id = $3)::smallint FROM ticket i
-        WHERE i.concert_id = r.concert_id AND i.entry = r.entry) AS refunded_quantity,
+       (SELECT array_agg(i.number) FILTER (WHERE i.refund_id = $3) FROM ticket i
+        WHERE i.concert_id = r.concert_id AND i.entry = r.entry) AS refunded_numbers,
        c.cancelled_at IS NOT NULL AS is_cancelled,
        (SELECT tier FROM draw_place p
         WHERE p.concert_id = $1 AND p.region = (SELECT region FROM region) AND p.entry = $2)
@@ -75,12 +75,14 @@ pub struct ReservedOrder {
     pub tickets: Vec<Uuid>,
     /// Price of all tickets.
     pub amount: Money,
+    /// The price of each ticket; empty if all cost the same, without fee or tax.
+    pub lines: Vec<OrderLine>,
     /// End of the hold; `None` until the buyer can pay, because it may still change.
     pub hold_expires_at: Option<Timestamp>,
     /// Money that goes back although it bought nothing.
     pub returned: Option<Money>,
-    /// Number of tickets in the refund that the mail is about.
-    pub refunded_quantity: u16,
+    /// Numbers of the tickets in the refund that the mail is about, from 1.
+    pub refunded_numbers: Vec<i16>,
     /// Whether the concert is cancelled.
     pub is_cancelled: bool,
     /// Whether the tickets were won in a draw.
@@ -136,7 +138,8 @@ impl ReservedOrder {
             amount: money("amount").unwrap_or(Money { amount: 0, currency }),
             hold_expires_at: time("hold_expires_at"),
             returned: money("returned"),
-            refunded_quantity: row.small("refunded_quantity"),
+            lines: row.json_or_null("lines")?.unwrap_or_default(),
+            refunded_numbers: row.get::<_, Option<_>>("refunded_numbers").unwrap_or_default(),
             is_cancelled: row.get("is_cancelled"),
             is_draw_win: row.get("is_draw_win"),
             card_charge: CardChargeState::read(row),

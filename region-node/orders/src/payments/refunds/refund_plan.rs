@@ -111,6 +111,11 @@ impl PaymentBalance {
     /// Whether the order loses its remaining tickets: all money has gone back, or a dispute took
     /// more than was owed. A buyer who could attend does not get the undisputed rest as well.
     pub(crate) fn ends_order(&self, could_attend: bool) -> bool {
+        // All money is for tickets that were returned, so the remaining ones were free.
+        if self.rest() == 0 && !self.owes_rest() {
+            return false;
+        }
+
         let sums = self.sums();
         let by_nodes = ReversalSums::of(self.reversals.iter().filter(|it| it.refund_id.is_some()));
         let without_refunds = sums.lost + self.paid_otherwise();

@@ -218,6 +218,7 @@ mod tests {
                     entry: 7,
                     checkout: false,
                     held_at_s: Some(held_at_s),
+                    prices_id: None,
                     installation: None,
                 }),
             };

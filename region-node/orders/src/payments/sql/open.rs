@@ -27,7 +27,7 @@ WITH request AS MATERIALIZED (
 SELECT request.n, r.entry,
        r.state = 'held' AND r.hold_expires_at > now() AS held, r.state = 'sold' AS sold,
        extract(epoch FROM r.pay_opens_at - now())::double precision AS opens_after_s,
-       r.hold_expires_at, coalesce(r.amount, 0) AS amount,
+       r.hold_expires_at, coalesce(r.amount, 0) AS amount, r.prices_id,
        (SELECT price_currency FROM tier t
         WHERE t.concert_id = r.concert_id AND t.tier = r.tier) AS currency,
        (SELECT concert FROM concert c WHERE c.concert_id = r.concert_id), r.user_hash, r.held_at,
@@ -53,11 +53,11 @@ CROSS JOIN LATERAL (SELECT * FROM concert_lock l WHERE l.concert_id = r.concert_
 
     /// Locks reservations in the order of the arrays.
     LOCK_HOLDS finds ["reservation_pkey(concert_id, entry)"] = "
-SELECT asked.concert_id, asked.entry, r.intent, r.hold_expires_at,
+SELECT asked.concert_id, asked.entry, r.intent, r.hold_expires_at, r.amount, r.prices_id,
        r.state = 'held' AND r.hold_expires_at > now() AS held
 FROM unnest($1::integer[], $2::bigint[]) asked (concert_id, entry)
 CROSS JOIN LATERAL (
-    SELECT state, hold_expires_at, intent FROM reservation r
+    SELECT state, hold_expires_at, intent, amount, prices_id FROM reservation r
     WHERE r.concert_id = asked.concert_id AND r.entry = asked.entry LIMIT 1 FOR NO KEY UPDATE
 ) r";
 
@@ -103,6 +103,8 @@ pub struct PayableReservation {
     pub hold_expires_at: Option<OffsetDateTime>,
     /// Price in minor units.
     pub amount: i64,
+    /// Identifies the buyer's last change of the prices; `None` without one.
+    pub prices_id: Option<Uuid>,
     /// ISO 4217.
     pub currency: String,
     /// The concert's name.
@@ -158,6 +160,7 @@ impl PayableReservation {
             sold: row.get("sold"),
             hold_expires_at: row.get("hold_expires_at"),
             amount: row.get("amount"),
+            prices_id: row.get("prices_id"),
             currency: row.get::<_, Option<String>>("currency").unwrap_or_default(),
             concert: row.get("concert"),
             description: row.get("description"),
@@ -211,7 +214,8 @@ pub enum AttachOutcome {
     },
     /// The payment was already stored. Read the reservation for its current state.
     Known,
-    /// The hold has ended or has another payment. This payment will be cancelled at the provider.
+    /// The hold has ended, or has another payment or other prices. This payment will be cancelled
+    /// at the provider.
     NotWanted,
 }
 
@@ -228,8 +232,8 @@ pub struct PaymentToAttach {
     pub signed_id: String,
 }
 
-/// Stores payments in one transaction. Links each to its reservation, if that is held and has no
-/// other payment. Returns the outcomes in the same order.
+/// Stores payments in one transaction. Links each to its reservation, if that is held at the same
+/// prices and has no other payment. Returns the outcomes in the same order.
 pub async fn attach(db: &Db, payments: &[PaymentToAttach]) -> Result<Vec<AttachOutcome>, DbError> {
     let mut client = db.client().await?;
     let tx = client.transaction().await?;
@@ -269,16 +273,20 @@ pub async fn attach(db: &Db, payments: &[PaymentToAttach]) -> Result<Vec<AttachO
     Ok(outcomes.collect())
 }
 
-/// Returns the end of each payment's hold; `None` if the hold has ended or has another payment,
-/// which may be an earlier one of the same batch. `locked`: rows of [`LOCK_HOLDS`].
+/// Returns the end of each payment's hold; `None` if the hold has ended, has other prices, or has
+/// another payment, which may be an earlier one of the same batch.
+/// `locked`: rows of [`LOCK_HOLDS`].
 fn match_holds(payments: &[PaymentToAttach], locked: &[Row]) -> Vec<Option<OffsetDateTime>> {
-    let mut holds: HashMap<(i32, i64), (Option<&str>, OffsetDateTime)> = HashMap::new();
+    let mut holds: HashMap<(i32, i64), (Option<&str>, &Row)> = HashMap::new();
     for row in locked.iter().filter(|row| row.get("held")) {
         let key = (row.get("concert_id"), row.get("entry"));
-        holds.insert(key, (row.get("intent"), row.get("hold_expires_at")));
+        holds.insert(key, (row.get("intent"), row));
     }
     column(payments, |PaymentToAttach { concert_id, payable, opened, .. }| {
-        let (intent, hold_end) = holds.get_mut(&(*concert_id, payable.entry))?;
-        (*intent.get_or_insert(&opened.intent) == opened.intent).then_some(*hold_end)
+        let (intent, hold) = holds.get_mut(&(*concert_id, payable.entry))?;
+        let prices: (i64, Option<Uuid>) = (hold.get("amount"), hold.get("prices_id"));
+        let is_wanted = prices == (payable.amount, payable.prices_id)
+            && *intent.get_or_insert(&opened.intent) == opened.intent;
+        is_wanted.then(|| hold.get("hold_expires_at"))
     })
 }

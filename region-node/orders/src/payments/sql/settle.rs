@@ -30,7 +30,7 @@ use uuid::Uuid;
 /// Columns of a reservation `r` for [`PaidReservation`].
 macro_rules! paid_columns {
     () => {
-        "r.state::text, r.intent, r.quantity, r.amount, r.revived,
+        "r.state::text, r.intent, r.quantity, r.amount, r.prices_id, r.revived,
        (SELECT price_currency FROM tier t
         WHERE t.concert_id = r.concert_id AND t.tier = r.tier) AS currency,
        (SELECT cancelled_at IS NULL FROM concert c WHERE c.concert_id = r.concert_id) AS selling"
@@ -56,7 +56,7 @@ WHERE concert_id = (SELECT concert_id FROM concert WHERE concert = $1) AND entry
   AND ", is_paid_hold!("$3::bigint"));
 
     LOCK_RESERVATION finds ["reservation_pkey(concert_id, entry)"] = concat!("
-SELECT ", paid_columns!(), "
+SELECT r.lines, ", paid_columns!(), "
 FROM reservation r WHERE r.concert_id = $1 AND r.entry = $2 FOR NO KEY UPDATE OF r");
 
     LOCK_PAYMENT finds ["payment_pkey(intent)"] = "
@@ -198,6 +198,7 @@ pub(super) struct PaidReservation {
     intent: Option<String>,
     pub(super) quantity: i16,
     amount: Option<i64>,
+    prices_id: Option<Uuid>,
     currency: Option<String>,
     revived: bool,
     /// The concert is not cancelled.
@@ -212,6 +213,7 @@ impl PaidReservation {
             intent: row.get("intent"),
             quantity: row.get("quantity"),
             amount: row.get("amount"),
+            prices_id: row.get("prices_id"),
             currency: row.get("currency"),
             revived: row.get("revived"),
             selling: row.get("selling"),
@@ -226,7 +228,9 @@ impl PaidReservation {
             bought_by_this: self.state == ReservationState::Sold
                 && self.intent.as_deref() == Some(report.intent),
             is_refunded: status == "refunded",
+            // After a restore, the hold may have another choice of prices with the same sum.
             amount_matches: self.amount == Some(report.amount)
+                && report.metadata.is_none_or(|metadata| metadata.prices_id == self.prices_id)
                 && self.currency.as_deref() == Some(report.currency),
             was_revived: self.revived || !self.has_ended(),
             tickets_available: false,

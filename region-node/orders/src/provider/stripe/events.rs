@@ -133,6 +133,7 @@ pub(super) fn parse_metadata(metadata: Option<&Value>) -> Option<PaymentMetadata
         entry,
         checkout,
         held_at_s,
+        prices_id: text("prices").and_then(|id| id.parse().ok()),
         installation: text(INSTALLATION_KEY).map(str::to_owned),
     })
 }
@@ -161,6 +162,7 @@ mod tests {
             entry: 7,
             checkout: false,
             held_at_s: Some(1_800_000_000),
+            prices_id: None,
             installation: None,
         });
         let event = parse(&body).unwrap().unwrap();

@@ -5,7 +5,9 @@ use super::ticket_refunds::{
     OrdersToRefund, RefundCause, TicketRefund, lock_tickets, notify_refunds, refund_tickets,
 };
 use crate::payments::sql::settle::LOCK_RESERVATION;
+use crate::prices::offer::takes_last_full_price;
 use crate::tickets::sql::door_events::find_exited;
+use region_api::wire::OrderLine;
 use serde_json::json;
 use store::concerts::concert_lock::{self, FencingSource};
 use store::db::{Db, DbError, ReadColumns as _, query_opt, to_u64};
@@ -43,6 +45,9 @@ pub enum ManualRefundError {
     /// Only an operator can refund it.
     #[error("ticket {0} cannot be returned while its payment is disputed")]
     Disputed(Uuid),
+    /// Only an operator can refund it alone.
+    #[error("the other tickets need a full-price ticket: keep one, or return them too")]
+    NeedsFullPrice,
     /// The books are final.
     #[error("the concert is settled, so its tickets cannot be refunded here any more")]
     Settled,
@@ -88,12 +93,16 @@ pub async fn refund_order(
         return Err(ManualRefundError::Settled);
     }
     let order = query_opt(&tx, LOCK_RESERVATION.sql, &[&concert_id, &entry]).await?;
-    if order.is_none_or(|order| order.get::<_, &str>("state") != "sold") {
+    let Some(order) = order.filter(|order| order.get::<_, &str>("state") == "sold") else {
         return Ok(None);
-    }
-    let tickets = choose_tickets(&lock_tickets(&tx, concert_id, &[entry]).await?, requester)?;
+    };
+    let all = lock_tickets(&tx, concert_id, &[entry]).await?;
+    let tickets = choose_tickets(&all, requester)?;
     if tickets.is_empty() {
         return Ok(None);
+    }
+    if matches!(requester, RefundRequester::Buyer { .. }) {
+        check_full_price(&order, &all, &tickets)?;
     }
     let cause = match requester {
         RefundRequester::Operator { name, why, .. } => {
@@ -115,6 +124,15 @@ pub async fn refund_order(
     tx.commit().await.map_err(DbError::from)?;
     let commit_seq = to_u64(locked.commit_seq);
     Ok(refunds.first().map(|&refund| CommittedRefund { commit_seq, refund }))
+}
+
+/// Refuses the return of the last full-price ticket while others need it.
+fn check_full_price(order: &Row, all: &[Row], returned: &[Uuid]) -> Result<(), ManualRefundError> {
+    let lines: Vec<OrderLine> = order.json_or_null("lines")?.unwrap_or_default();
+    let is_left = |ticket: &Row| ticket.get::<_, Option<Uuid>>("refund_id").is_none();
+    let left = lines.iter().zip(all).filter(|(_, ticket)| is_left(ticket));
+    let left = left.map(|(line, ticket)| (line, returned.contains(&ticket.get("ticket_id"))));
+    if takes_last_full_price(left) { Err(ManualRefundError::NeedsFullPrice) } else { Ok(()) }
 }
 
 /// Returns the requested tickets that are not refunded yet, each once. `tickets` are the order's.

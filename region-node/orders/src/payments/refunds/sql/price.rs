@@ -1,9 +1,18 @@
 //! The price of a single ticket in SQL.
 
-/// Like [`region_api::wire::price_of_ticket`], for a row of a reservation or of a ticket's copy.
-macro_rules! price_per_ticket {
-    ($row:literal) => {
-        concat!("(", $row, ".amount / ", $row, ".quantity)")
+/// Like [`region_api::wire::price_of_ticket`], for a ticket's line and the row of its reservation
+/// or copy.
+macro_rules! price_of_ticket {
+    ($line:literal, $row:literal) => {
+        concat!(
+            "coalesce((",
+            $line,
+            " ->> 'amount')::bigint, ",
+            $row,
+            ".amount / ",
+            $row,
+            ".quantity)"
+        )
     };
 }
-pub(super) use price_per_ticket;
+pub(super) use price_of_ticket;

@@ -245,7 +245,7 @@ async fn load_balance(
     if order.source == OrderSource::Copied {
         // A node of the lost region may still run. With its ids, the provider pays only once.
         for id in order.tickets.iter().filter_map(|ticket| ticket.refund_id) {
-            let amount = order.copy_price * order.numbers_of(id).len() as i64;
+            let amount = order.price_of_copies(id);
             balance.add(RefundDebt::implied(id, amount, DebtScope::Tickets, "region_lost"));
         }
     } else if order.source == OrderSource::Archived && !balance.owes_rest() {

@@ -2,7 +2,7 @@
 //! whether its tickets are this region's or copies from a region that was written off.
 
 use super::disputes::{NOTE_DISPUTE, SET_VOID};
-use super::price::price_per_ticket;
+use super::price::price_of_ticket;
 use super::reconcile::ProviderReading;
 use super::ticket_refunds::{OrdersToRefund, RefundCause, notify_refunds, refund_tickets};
 use crate::payments::sql::settle::{FIND, LOCK_RESERVATION, REVERSED};
@@ -16,12 +16,13 @@ use uuid::Uuid;
 
 statements! {
     LOCK_OWN_TICKETS finds ["ticket_concert_id_entry_number_key(concert_id, entry)"] = "
-SELECT ticket_id, number, refund_id, refund_id IS NOT NULL AS refunded, status, used_at
+SELECT ticket_id, number, refund_id, refund_id IS NOT NULL AS refunded, status, used_at,
+       NULL::bigint AS price
 FROM ticket WHERE concert_id = $1 AND entry = $2 ORDER BY number FOR NO KEY UPDATE";
 
     LOCK_COPIES finds ["ticket_copy_intent(intent)"] = concat!("
 SELECT ticket_id, number, refund_id, refunded, status, used_at,
-       ", price_per_ticket!("ticket_copy"), " AS price
+       ", price_of_ticket!("line", "ticket_copy"), " AS price
 FROM ticket_copy WHERE intent = $1 FOR NO KEY UPDATE");
 
     TAKE_COPIES finds ["ticket_copy_pkey(ticket_id)"] = "
@@ -54,6 +55,8 @@ pub(super) struct OrderTicket {
     pub(super) refund_id: Option<Uuid>,
     state: OrderTicketState,
     was_used: bool,
+    /// Minor units, only of a copy: the refunds of own tickets have their rows.
+    price: Option<i64>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -76,6 +79,7 @@ impl OrderTicket {
             refund_id: row.get("refund_id"),
             state,
             was_used: row.get::<_, Option<time::OffsetDateTime>>("used_at").is_some(),
+            price: row.get("price"),
         }
     }
 }
@@ -89,8 +93,6 @@ pub(super) struct ReversedOrder<'a> {
     /// Set if the concert lock is taken.
     pub(crate) commit_seq: Option<i64>,
     pub(super) tickets: Vec<OrderTicket>,
-    /// Price of one copied ticket, minor units.
-    pub(super) copy_price: i64,
     /// The concert has begun or is settled.
     is_over: bool,
 }
@@ -124,7 +126,7 @@ impl<'a> ReversedOrder<'a> {
         let entry = own_entry.or(metadata.map(|metadata| metadata.entry)).unwrap_or(0);
         let is_over = concert_is("is_over");
 
-        let (mut commit_seq, mut copy_price, mut rows) = (None, 0, Vec::new());
+        let (mut commit_seq, mut rows) = (None, Vec::new());
         if source == OrderSource::Own {
             if let Some(token) = fencing.map(|fencing| fencing.fencing_token(concert_id)) {
                 commit_seq = Some(concert_lock::lock(tx, concert_id, token).await?.commit_seq);
@@ -135,10 +137,9 @@ impl<'a> ReversedOrder<'a> {
             }
         } else if source == OrderSource::Copied {
             rows = query(tx, LOCK_COPIES.sql, &[&intent]).await?;
-            copy_price = rows.first().map_or(0, |row| row.get("price"));
         }
         let tickets = rows.iter().map(OrderTicket::read).collect();
-        Ok(Self { intent, source, concert_id, entry, commit_seq, tickets, copy_price, is_over })
+        Ok(Self { intent, source, concert_id, entry, commit_seq, tickets, is_over })
     }
 
     fn remaining(&self) -> impl Iterator<Item = &OrderTicket> {
@@ -157,6 +158,12 @@ impl<'a> ReversedOrder<'a> {
         let mut numbers: Vec<u16> = paid_for.map(|ticket| ticket.number).collect();
         numbers.sort_unstable();
         numbers
+    }
+
+    /// Price of the copied tickets that a refund pays for, minor units.
+    pub(super) fn price_of_copies(&self, refund_id: Uuid) -> i64 {
+        let paid_for = self.tickets.iter().filter(|ticket| ticket.refund_id == Some(refund_id));
+        paid_for.filter_map(|ticket| ticket.price).sum()
     }
 
     /// Whether the remaining tickets were used, or cannot be sold again.

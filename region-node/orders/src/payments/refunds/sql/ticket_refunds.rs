@@ -4,7 +4,7 @@
 //! Invariants: a ticket is refunded once; an order stays `sold` until its last ticket is refunded;
 //! the refunds of an order add up to its price.
 
-use super::price::price_per_ticket;
+use super::price::price_of_ticket;
 use deadpool_postgres::Transaction;
 use region_api::wire::ReservationReason;
 use region_api::{Currency, Money};
@@ -34,7 +34,14 @@ SELECT t.* FROM unnest($2::bigint[]) o (entry) CROSS JOIN LATERAL (
 WITH chosen AS MATERIALIZED (
     SELECT r.ctid, o.entry, o.refund_id, r.tier, r.user_hash, r.intent, n.tickets,
            n.tickets = r.quantity - r.refunded_tickets AS is_last,
-           ", price_per_ticket!("r"), " * n.tickets AS amount,
+           (SELECT coalesce(sum(", price_of_ticket!("r.lines -> (t.number - 1)", "r"), "), 0)
+            FROM (
+                SELECT ticket_id, number, refund_id FROM ticket t
+                WHERE t.concert_id = $1 AND t.entry = o.entry ORDER BY t.number OFFSET 0
+            ) t
+            WHERE t.refund_id IS NULL
+                AND ($5::uuid[] IS NULL OR array_position($5::uuid[], t.ticket_id) > 0)
+           )::bigint AS amount,
            (SELECT price_currency FROM tier t WHERE t.concert_id = $1 AND t.tier = r.tier)
                AS currency
     FROM unnest($3::bigint[], $4::uuid[]) o (entry, refund_id)

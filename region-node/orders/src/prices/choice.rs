@@ -1,0 +1,146 @@
+//! Stores a buyer's choice of price categories, and the categories that a code has opened.
+
+use super::offer::HoldPrices;
+use common::http::Refusal;
+use inventory::catalog::status::ChosenPrices;
+use region_api::payment_provider::{Unchargeable, check_chargeable};
+use region_api::wire::{CategoryName, ConcertDefinition, OrderLine};
+use region_api::{Code, Entry, Money};
+use sale::prices::ChoiceRefusal;
+use store::db::statements::statements;
+use store::db::{Db, DbError, ReadColumns as _, execute, query_opt, write_error};
+use tokio_postgres::types::{Json, ToSql};
+
+statements! {
+    /// Storing a payment takes the same lock.
+    LOCK_HOLD finds ["reservation_pkey(concert_id, entry)"] = "
+SELECT state = 'held' AND hold_expires_at > now() AS held, tier, quantity, amount, lines,
+       full_price, opened_prices, intent IS NOT NULL AS has_payment
+FROM reservation WHERE concert_id = $1 AND entry = $2 FOR NO KEY UPDATE";
+
+    OPEN_CATEGORIES finds ["reservation_pkey(concert_id, entry)"] = "
+UPDATE reservation SET opened_prices = $3 WHERE concert_id = $1 AND entry = $2";
+
+    /// `$6`: a ticket gets another category.
+    STORE_LINES finds ["reservation_pkey(concert_id, entry)"] = "
+UPDATE reservation SET lines = $3, amount = $4, full_price = $5,
+    prices_id = CASE WHEN $6 THEN gen_random_uuid() ELSE prices_id END
+WHERE concert_id = $1 AND entry = $2";
+}
+
+/// A buyer's request about the prices of a hold.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct PriceChoice<'a> {
+    /// A category for each ticket. `None` keeps the present ones.
+    pub names: Option<&'a [CategoryName]>,
+    /// The categories that the buyer's code opens, if there is a code.
+    pub opened: Option<&'a [CategoryName]>,
+}
+
+/// Why the prices stay as they were.
+#[derive(Debug, thiserror::Error)]
+pub enum PriceChoiceError {
+    /// The reservation is not held, or its hold has expired.
+    #[error("only a held reservation can have other prices")]
+    NotHeld,
+    /// The amount is final.
+    #[error("the payment is begun, so the prices cannot be changed any more")]
+    PaymentBegun,
+    /// Contains the number of tickets.
+    #[error("must have {0} names, one for each ticket")]
+    WrongCount(u16),
+    /// Contains the index of the ticket.
+    #[error("is not a price category of these tickets, or needs its code")]
+    NotOffered(usize),
+    /// All chosen categories have `needs_full_price`.
+    #[error("these categories are sold only together with a ticket at the full price")]
+    NeedsFullPrice,
+    /// The total is not 0, and the provider cannot charge it.
+    #[error(transparent)]
+    Unchargeable(#[from] Unchargeable),
+    /// The code is valid, but for something else.
+    #[error("gives no discount on these tickets")]
+    UselessCode,
+    /// See [`DbError`].
+    #[error(transparent)]
+    Db(#[from] DbError),
+}
+
+/// Applies a choice, all of it or nothing. `entry` is no alias. A choice that the hold has already
+/// succeeds also after its payment is begun, so that a request can be repeated.
+pub async fn choose(
+    db: &Db,
+    concert_id: i32,
+    entry: Entry,
+    definition: &ConcertDefinition,
+    choice: PriceChoice<'_>,
+) -> Result<(), PriceChoiceError> {
+    let entry = entry.to_i64();
+    let mut client = db.client().await?;
+    let tx = client.transaction().await.map_err(DbError::from)?;
+    let row = query_opt(&tx, LOCK_HOLD.sql, &[&concert_id, &entry]).await?;
+    let row = row.filter(|row| row.get("held")).ok_or(PriceChoiceError::NotHeld)?;
+    let tier = definition.tiers.get(usize::from(row.small("tier")));
+    let tier = tier.ok_or(PriceChoiceError::NotHeld)?;
+    let mut chosen = ChosenPrices::read(&row)?;
+
+    if let Some(opened) = choice.opened {
+        if !tier.prices.iter().any(|category| opened.contains(&category.name)) {
+            return Err(PriceChoiceError::UselessCode);
+        }
+        chosen.opened.extend(opened.iter().map(ToString::to_string));
+        chosen.opened.sort_unstable();
+        chosen.opened.dedup();
+        execute(&tx, OPEN_CATEGORIES.sql, &[&concert_id, &entry, &chosen.opened]).await?;
+    }
+
+    let (amount, quantity) = (row.get("amount"), row.small("quantity"));
+    let hold = HoldPrices { tier, chosen: &chosen, amount, quantity };
+    match choice.names {
+        Some(names) if !chosen.has_payment => {
+            let (lines, total) = price_lines(&hold, names, definition)?;
+            let (full_price, is_change) = (hold.full_price(), !hold.has_choice(names));
+            let values: [&(dyn ToSql + Sync); 6] =
+                [&concert_id, &entry, &Json(&lines), &total, &full_price, &is_change];
+            execute(&tx, STORE_LINES.sql, &values).await?;
+        }
+        Some(names) if hold.has_choice(names) => {}
+        None if !chosen.has_payment => {}
+        Some(_) | None => return Err(PriceChoiceError::PaymentBegun),
+    }
+    Ok(tx.commit().await.map_err(DbError::from)?)
+}
+
+/// The lines of a choice, and their sum.
+fn price_lines(
+    hold: &HoldPrices<'_>,
+    names: &[CategoryName],
+    definition: &ConcertDefinition,
+) -> Result<(Vec<OrderLine>, i64), PriceChoiceError> {
+    let lines = hold.lines_for(names, definition.vat_rate).map_err(|refusal| match refusal {
+        ChoiceRefusal::WrongCount => PriceChoiceError::WrongCount(hold.quantity),
+        ChoiceRefusal::NotOffered(index) => PriceChoiceError::NotOffered(index),
+        ChoiceRefusal::NeedsFullPrice => PriceChoiceError::NeedsFullPrice,
+    })?;
+    let amount = lines.iter().map(|line| line.amount).sum();
+    if amount != hold.amount {
+        check_chargeable(Money { amount, ..hold.tier.price })?;
+    }
+    Ok((lines, amount))
+}
+
+impl From<PriceChoiceError> for Refusal {
+    fn from(error: PriceChoiceError) -> Self {
+        match error {
+            PriceChoiceError::NotHeld | PriceChoiceError::PaymentBegun => {
+                Self::new(Code::Conflict, error.to_string())
+            }
+            PriceChoiceError::NotOffered(at) => Self::invalid(&format!("prices[{at}]"), error),
+            PriceChoiceError::WrongCount(_)
+            | PriceChoiceError::NeedsFullPrice
+            | PriceChoiceError::Unchargeable(_) => Self::invalid("prices", error),
+            PriceChoiceError::UselessCode => Self::invalid("code", error),
+            PriceChoiceError::Db(error) => write_error(error),
+        }
+    }
+}

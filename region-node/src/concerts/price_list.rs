@@ -1,0 +1,55 @@
+//! Texts about price categories, fees and tax, for the pages of a concert and of a hold. Pure.
+
+use documents::texts::{HtmlText, PageLanguage};
+use region_api::Money;
+use region_api::wire::{Concert, ConcertTier, FULL_PRICE, PriceCategory};
+
+/// Such as "Child: €30.00".
+pub(crate) fn name_and_price(
+    language: &PageLanguage,
+    category: &PriceCategory,
+    price: Money,
+) -> HtmlText {
+    let title = match category.name.as_str() {
+        FULL_PRICE => language.say("price-full").into(),
+        _ => category.title().into(),
+    };
+    language.fill("price-named", [("title", title), ("price", language.money(price).into())])
+}
+
+/// The conditions of a category, if it has any.
+pub(crate) fn category_rules(
+    language: &PageLanguage,
+    category: &PriceCategory,
+) -> Option<HtmlText> {
+    let not_alone = category.needs_full_price.then(|| language.say("price-not-alone"));
+    let proof = Some(&category.proof).filter(|proof| !proof.is_empty());
+    let proof = proof.map(|proof| language.fill("price-proof", [("proof", proof.into())]));
+    not_alone.into_iter().chain(proof).reduce(|first, next| HtmlText::joined(&first, " · ", &next))
+}
+
+/// The lines below the price of a tier: its fee, and its categories.
+pub(super) fn tier_details(language: &PageLanguage, tier: &ConcertTier) -> Vec<HtmlText> {
+    let fee = tier.fee.filter(|fee| *fee > 0).map(|amount| {
+        let fee = language.money(Money { amount, ..tier.price });
+        language.fill("price-has-fee", [("fee", fee.into())])
+    });
+    let categories = tier.prices.iter().map(|category| {
+        let price = Money { amount: category.amount, ..tier.price };
+        let named = name_and_price(language, category, price);
+        match category_rules(language, category) {
+            Some(rules) => HtmlText::joined(&named, " · ", &rules),
+            None => named,
+        }
+    });
+    fee.into_iter().chain(categories).collect()
+}
+
+/// The note below all prices of a concert.
+pub(super) fn price_note(language: &PageLanguage, concert: &Concert) -> HtmlText {
+    let rate = concert.vat_rate.map(|rate| rate.to_string());
+    let vat = rate.map(|rate| language.fill("price-has-vat", [("rate", (&rate).into())]));
+    let has_categories = concert.tiers.iter().any(|tier| !tier.prices.is_empty());
+    let more = vat.into_iter().chain(has_categories.then(|| language.say("price-choose-later")));
+    more.fold(language.say("price-of-one"), |note, next| HtmlText::joined(&note, " ", &next))
+}
