@@ -33,7 +33,8 @@ use crate::{
 };
 
 /// Latest version of the snapshot format. Version 1 has no backup plan, and only concert
-/// definitions of format 1. Version 2 has no draws, version 3 no gates and no channels.
+/// definitions of format 1. Version 2 has no draws, version 3 no gates and no channels, version 4
+/// no catalogue fields.
 const SNAPSHOT_VERSION: u32 = 5;
 
 /// Stands for the pool where an operator names a region. No region may have this name.

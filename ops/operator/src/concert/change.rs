@@ -1,10 +1,12 @@
 //! `ops concert change`: changes single settings of a concert and keeps the others.
 
+use super::catalogue_flags::CatalogueFlags;
 use super::dates::{TypedDates, check_draw, usage};
+use super::differences::differences;
 use super::draw_flags::DrawFlags;
 use super::gate_flags::GateFlags;
 use super::save::wait_until_saved;
-use super::show::print_with_capacity;
+use super::show::print_defined;
 use super::value_parsers::{parse_draw_per, parse_duration_ms, parse_tier, parse_time};
 use crate::clock::now;
 use crate::{CommandContext, CommandFailure, output};
@@ -22,6 +24,8 @@ Until the sale has ended:
   texts and times   at any time
   --refundable      at any time, also for tickets that are already sold
   prices, --hold    for new holds; existing holds and orders keep theirs
+  --vat-rate        for orders that are paid from now on
+  codes, --hidden   for new joins; those who wait keep their places
   limits            for new holds; nobody loses tickets
   more tickets      at any time, also in a new tier
   fewer tickets     only those that no region has: `cargo ops quota move` takes them back
@@ -32,11 +36,28 @@ To change another setting, or to remove the limit per identity or a draw, repeat
 `cargo ops concert create` with all settings.
 The end and the opening of the doors move with --starts. So does the end of the sale, unless it is
 more than a day before the start.")]
+#[command(mut_group("ChangedSettings", |group| group.args(CatalogueFlags::ids())))]
 pub struct ChangeArgs {
     /// Name of the concert
     name: ConcertName,
     #[command(flatten)]
     changes: ChangedSettings,
+    #[command(flatten)]
+    catalogue: CatalogueFlags,
+}
+
+impl ChangeArgs {
+    /// The definition with the typed settings.
+    pub(super) fn apply(
+        self,
+        before: ConcertDefinition,
+        is_sale_over: bool,
+    ) -> Result<ConcertDefinition> {
+        let mut changed = self.changes.apply(before, &self.catalogue, is_sale_over)?;
+        check_draw(&changed)?;
+        self.catalogue.apply(&mut changed).map_err(usage)?;
+        Ok(changed)
+    }
 }
 
 #[derive(Debug, Default, clap::Args)]
@@ -139,12 +160,28 @@ impl ChangedSettings {
         has_limits || has_times || has_rules || !self.tiers.is_empty()
     }
 
-    fn apply(self, mut before: ConcertDefinition, is_sale_over: bool) -> Result<ConcertDefinition> {
+    fn apply(
+        self,
+        mut before: ConcertDefinition,
+        catalogue: &CatalogueFlags,
+        is_sale_over: bool,
+    ) -> Result<ConcertDefinition> {
         let (draw, gate) = (self.draw_flags(), self.gate_flags());
         let Self { time_zone, starts, ends, doors_open, opens, closes, .. } = self;
-        TypedDates { time_zone, starts, ends, doors_open, opens, closes, draw }
-            .apply(&mut before, is_sale_over)
-            .map_err(usage)?;
+        let CatalogueFlags { public_opens, refundable_until, .. } = *catalogue;
+        TypedDates {
+            time_zone,
+            starts,
+            ends,
+            doors_open,
+            opens,
+            closes,
+            public_opens,
+            refundable_until,
+            draw,
+        }
+        .apply(&mut before, is_sale_over)
+        .map_err(usage)?;
 
         for new in self.tiers {
             match before.tiers.iter_mut().find(|tier| tier.tier == new.tier) {
@@ -176,27 +213,30 @@ pub async fn run(context: &CommandContext, cluster: &ClusterFile, args: ChangeAr
     let path = format!("/v1/concerts/{}", args.name);
     let arbiters = ArbiterClient::of(cluster)?;
     let order: ConcertOrder = arbiters.get(&path).await?;
-    if order.has_ended(now()) && args.changes.concern_the_sale() {
+    let (name, is_sale_over) = (args.name.clone(), order.has_ended(now()));
+    if is_sale_over && (args.changes.concern_the_sale() || args.catalogue.concern_the_sale()) {
         let why = format!(
-            "the sale of {0} has ended, so only --title, --venue, --starts, --ends, \
-             --doors-open, --time-zone and --refundable can change. \
-             Run `cargo ops concert reopen {0}` first",
-            args.name
+            "the sale of {name} has ended, so only --title, --venue, --starts, --ends, \
+             --doors-open, --time-zone, --description, --address, --picture-url, --transferable \
+             and the terms of returns can change. Run `cargo ops concert reopen {name}` first"
         );
         return Err(CommandFailure::Usage(why).into());
     }
-    let is_sale_over = order.has_ended(now());
-    let to = args.changes.apply(order.definition.clone(), is_sale_over)?;
-    check_draw(&to)?;
+    // A presale has codes, which the arbiters leave out for roles that may not edit concerts.
+    if order.definition.public_opens_at.is_some() && order.definition.codes.is_empty() {
+        anyhow::bail!("changing {name} needs the role programme or admin");
+    }
+    let to = args.apply(order.definition.clone(), is_sale_over)?;
     let change = ChangeConcertRequest { from: order.definition, to };
     let _: CommandReply = arbiters.post(&format!("{path}/change"), &change).await?;
+    differences(&change.from, &change.to).iter().for_each(output::note);
     if change.to.starts_at != change.from.starts_at
         && order.cancelled_at.is_none()
         && (is_sale_over || change.to.sale_ends_at().is_some_and(|at| at <= now()))
     {
-        let (program, name) = (common::program_name::name(), &args.name);
+        let program = common::program_name::name();
         output::note(format_args!("The sale is over. To sell on: {program} concert reopen {name}"));
     }
-    let saved = wait_until_saved(cluster, cluster.region(None)?, &args.name, &change.to);
-    print_with_capacity(context, &saved.await?, change.to.gate_capacity())
+    let saved = wait_until_saved(cluster, cluster.region(None)?, &name, &change.to);
+    print_defined(context, &saved.await?, Some(&change.to))
 }

@@ -2,6 +2,8 @@
 //! reopen and notice.
 
 use super::cancellation::{self, CancelArgs};
+use super::catalogue_fields::{keep_fields, used_settings};
+use super::catalogue_flags::CatalogueFlags;
 use super::change::{self, ChangeArgs};
 use super::dates::{TypedDates, check_draw, instant_of, usage};
 use super::demo::ensure_demo;
@@ -10,12 +12,12 @@ use super::export::{self, ExportArgs};
 use super::gate_flags::GateFlags;
 use super::import::{self, ImportArgs};
 use super::list::{self, ListArgs};
-use super::save::{fetch_concert, save_concert, wait_until_applied};
-use super::show::{fetch_capacity, print, print_with_capacity};
+use super::save::{fetch_concert, fetch_stored_definition, save_concert, wait_until_applied};
+use super::show::{fetch_shown_definition, print, print_defined};
 use super::value_parsers::{parse_duration_ms, parse_tier, parse_time};
-use crate::CommandContext;
 use crate::excess_orders::{self, ExcessArgs};
 use crate::settlement::{archive, find_payment, settle};
+use crate::{CommandContext, output};
 use anyhow::Result;
 use arbiter_api::CommandReply;
 use clap::Subcommand;
@@ -37,7 +39,7 @@ pub struct ConcertArgs {
 
 #[derive(Debug, Subcommand)]
 enum ConcertSubcommand {
-    /// Create a concert, or replace its whole definition
+    /// Create a concert, or replace its definition
     Create(Box<CreateArgs>),
     /// Create the concert `demo` and a few others, unless `demo` exists
     Demo,
@@ -47,7 +49,7 @@ enum ConcertSubcommand {
     Import(ImportArgs),
     /// List and search concerts
     List(ListArgs),
-    /// Show a concert as buyers see it
+    /// Show a concert with its prices, hidden tiers and codes
     Show(ConcertSelection),
     /// Pause the sale in all regions: nobody gets tickets on hold, and waiting buyers keep their
     /// places
@@ -102,7 +104,10 @@ struct ConcertSelection {
 }
 
 #[derive(Debug, clap::Args)]
-struct CreateArgs {
+#[command(after_help = "\
+An existing concert gets the defaults of the flags that you leave out. Only the settings from
+--description to --code stay until you change or remove them.")]
+pub(super) struct CreateArgs {
     #[command(flatten)]
     selection: ConcertSelection,
     /// Tier as NAME=TOTAL@PRICE, such as A=1000@120.00EUR. Without decimals, as in @12000EUR, the
@@ -165,18 +170,15 @@ struct CreateArgs {
     draw: DrawFlags,
     #[command(flatten)]
     gate: GateFlags,
+    #[command(flatten)]
+    catalogue: CatalogueFlags,
 }
 
 /// Runs the subcommand.
 pub async fn run(context: &CommandContext, args: ConcertArgs) -> Result<()> {
     let cluster = ClusterFile::read(&context.home)?;
     match args.command {
-        ConcertSubcommand::Create(create) => {
-            let (ConcertSelection { name, region }, definition) =
-                (&create.selection, definition_of(&create)?);
-            let concert = save_concert(&cluster, region.as_ref(), name, &definition).await?;
-            print_with_capacity(context, &concert, definition.gate_capacity())
-        }
+        ConcertSubcommand::Create(args) => create_concert(context, &cluster, &args).await,
         ConcertSubcommand::Demo => ensure_demo(&cluster).await,
         ConcertSubcommand::Change(args) => change::run(context, &cluster, *args).await,
         ConcertSubcommand::Import(args) => import::run(context, &cluster, args).await,
@@ -190,7 +192,11 @@ pub async fn run(context: &CommandContext, args: ConcertArgs) -> Result<()> {
         ConcertSubcommand::Show(selection) => {
             let region = cluster.region(selection.region.as_ref())?;
             let concert = fetch_concert(region, &selection.name).await?;
-            print_with_capacity(context, &concert, fetch_capacity(&cluster, &concert).await)
+            if context.json {
+                return print(context, &concert);
+            }
+            let definition = fetch_shown_definition(&cluster, region, &concert).await;
+            print_defined(context, &concert, definition.as_ref())
         }
         ConcertSubcommand::Pause(selection) => {
             let concert = change_sale(&cluster, &selection, "pause", |shown| shown.paused).await?;
@@ -219,6 +225,33 @@ pub async fn run(context: &CommandContext, args: ConcertArgs) -> Result<()> {
             print(context, &set_notice(&cluster, &selection, text).await?)
         }
     }
+}
+
+async fn create_concert(
+    context: &CommandContext,
+    cluster: &ClusterFile,
+    create: &CreateArgs,
+) -> Result<()> {
+    let ConcertSelection { name, region } = &create.selection;
+    let stored = fetch_stored_definition(cluster, region.as_ref(), name).await?;
+    let definition = definition_of(create, stored.as_ref())?;
+    let concert = save_concert(cluster, region.as_ref(), name, &definition).await?;
+
+    let after = used_settings(&definition);
+    let (mut kept, mut removed) = (Vec::new(), Vec::new());
+    for (name, value) in stored.iter().flat_map(used_settings) {
+        match after.iter().find(|(known, _)| *known == name) {
+            Some((_, new)) if *new == value => kept.push(name),
+            Some(_) => {}
+            None => removed.push(name),
+        }
+    }
+    for (what, names) in [("Kept", kept), ("Removed", removed)] {
+        if !names.is_empty() {
+            output::note(format_args!("{what} from the former definition: {}", names.join(", ")));
+        }
+    }
+    print_defined(context, &concert, Some(&definition))
 }
 
 /// The new end of a sale. Only a local time needs a region, which knows the concert's zone.
@@ -283,7 +316,11 @@ async fn change_sale_with(
     fetch_concert(region, &selection.name).await
 }
 
-fn definition_of(create: &CreateArgs) -> Result<ConcertDefinition> {
+/// The definition that the flags describe, with the fields that stay from the `stored` one.
+pub(super) fn definition_of(
+    create: &CreateArgs,
+    stored: Option<&ConcertDefinition>,
+) -> Result<ConcertDefinition> {
     let title =
         create.title.clone().map_or_else(|| create.selection.name.to_string(), String::from);
     let mut definition = ConcertDefinition {
@@ -300,12 +337,28 @@ fn definition_of(create: &CreateArgs) -> Result<ConcertDefinition> {
         ..ConcertDefinition::new(title, crate::clock::now(), create.tiers.clone())
     };
 
+    if let Some(stored) = stored {
+        keep_fields(&mut definition, stored, |_, _| false);
+    }
+
+    let CatalogueFlags { public_opens, refundable_until, .. } = create.catalogue;
     let CreateArgs { starts, ends, doors_open, closes, .. } = *create;
     let (time_zone, opens) = (create.time_zone.clone(), Some(create.opens));
-    TypedDates { time_zone, starts, ends, doors_open, opens, closes, draw: create.draw.clone() }
-        .apply(&mut definition, false)
-        .map_err(usage)?;
+    TypedDates {
+        time_zone,
+        starts,
+        ends,
+        doors_open,
+        opens,
+        closes,
+        public_opens,
+        refundable_until,
+        draw: create.draw.clone(),
+    }
+    .apply(&mut definition, false)
+    .map_err(usage)?;
     create.gate.clone().create(&mut definition)?;
     check_draw(&definition)?;
+    create.catalogue.clone().apply(&mut definition).map_err(usage)?;
     Ok(definition)
 }

@@ -1,5 +1,6 @@
 //! The flags for the dates of a concert, and how the other dates follow a new start.
 
+use super::catalogue_parsers::Setting;
 use super::draw_flags::DrawFlags;
 use crate::CommandFailure;
 use region_api::typed_time::TypedTimeError;
@@ -19,6 +20,8 @@ pub(super) struct TypedDates {
     pub(super) doors_open: Option<TypedTime>,
     pub(super) opens: Option<TypedTime>,
     pub(super) closes: Option<TypedTime>,
+    pub(super) public_opens: Option<Setting<TypedTime>>,
+    pub(super) refundable_until: Option<Setting<TypedTime>>,
     pub(super) draw: DrawFlags,
 }
 
@@ -49,6 +52,12 @@ impl TypedDates {
         d.doors_open_at = instant("--doors-open", self.doors_open)?.or(d.doors_open_at);
         d.sale_opens_at = instant("--opens", self.opens)?.unwrap_or(d.sale_opens_at);
         d.sale_closes_at = instant("--closes", self.closes)?.or(d.sale_closes_at);
+        if let Some(time) = self.public_opens {
+            d.public_opens_at = instant("--public-opens", time.value())?;
+        }
+        if let Some(time) = self.refundable_until {
+            d.refundable_until = instant("--refundable-until", time.value())?;
+        }
         d.draw = self.draw.apply(d.draw.clone(), instant)?;
 
         d.check_dates().map_err(with_flags)?;

@@ -1,11 +1,10 @@
 //! The settings in which two definitions of a concert differ, for people.
 
+use super::catalogue_fields::{self, NONE, or_none, yes_or_no};
 use crate::output::state_text;
 use region_api::Timestamp;
 use region_api::wire::ConcertDefinition;
 use std::time::Duration;
-
-const NONE: &str = "none";
 
 /// One line for each setting that changes, such as `refundable: yes → no`. Tiers are never removed.
 pub(super) fn differences(old: &ConcertDefinition, new: &ConcertDefinition) -> Vec<String> {
@@ -17,16 +16,13 @@ pub(super) fn differences(old: &ConcertDefinition, new: &ConcertDefinition) -> V
             ms => format!("{text} and {} s", ms as f64 / 1000.0),
         }
     };
-    let before = settings(old, time);
-    let changed = settings(new, time).into_iter().filter_map(|(name, new)| {
-        let old = before.iter().find(|(known, _)| *known == name).map_or(NONE, |(_, old)| old);
+    let (before, after) = (settings(old, time), settings(new, time));
+    let changed = after.iter().filter_map(|(name, new)| {
+        let old = before.iter().find(|(known, _)| known == name).map_or(NONE, |(_, old)| old);
         (old != new).then(|| format!("{name}: {old} → {new}"))
     });
-    changed.collect()
-}
-
-fn or_none(value: Option<impl ToString>) -> String {
-    value.map_or_else(|| NONE.to_owned(), |value| value.to_string())
+    let removed = before.iter().filter(|(name, _)| after.iter().all(|(known, _)| known != name));
+    changed.chain(removed.map(|(name, old)| format!("{name}: {old} → {NONE}"))).collect()
 }
 
 /// Name and value of each setting.
@@ -34,7 +30,6 @@ fn settings(
     d: &ConcertDefinition,
     time: impl Fn(Timestamp) -> String + Copy,
 ) -> Vec<(String, String)> {
-    let yes_or_no = |value| if value { "yes" } else { "no" }.to_owned();
     let duration = |ms| humantime::format_duration(Duration::from_millis(ms)).to_string();
     let draw = d.draw.as_ref();
     let of_concert = [
@@ -71,7 +66,8 @@ fn settings(
         [("title", title), ("total", tier.total.to_string()), ("price", tier.price.to_string())]
             .map(|(name, value)| (format!("{name} of tier {}", tier.tier), value))
     });
-    of_concert.into_iter().map(|(name, value)| (name.to_owned(), value)).chain(of_tiers).collect()
+    let of_concert = of_concert.into_iter().map(|(name, value)| (name.to_owned(), value));
+    of_concert.chain(of_tiers).chain(catalogue_fields::settings(d, time)).collect()
 }
 
 #[cfg(test)]

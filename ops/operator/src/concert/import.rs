@@ -4,6 +4,7 @@
 //! is saved in parts. An interrupted import is simply repeated: saved concerts are unchanged.
 //! A concert that somebody else changes after the check is not overwritten.
 
+use super::catalogue_fields::without_fields;
 use super::differences::differences;
 use super::import_file::{self, FileMistake, ImportedFile, StoredDefinitions};
 use super::limits::FILE_MAX_BYTES;
@@ -37,14 +38,18 @@ A table has one row for each tier; see ops/concerts.example.csv. A row above the
   optional: venue, time_zone, starts_at, ends_at, doors_open_at, sale_closes_at, hold,
             max_per_order, max_per_person, max_per_identity, guests, challenge, refundable,
             tier_title
+  optional, and kept if the column is missing: description, address, picture_url, vat_rate,
+            public_opens_at, transferable, refundable_until, refundable_if_wanted,
+            and a tier's fee (2.50) and hidden
 Times are local (2031-03-07 10:00) if the concert has a time_zone, or have an offset
 (2031-03-07T10:00+01:00). Later rows of a concert may leave its columns empty.
 
 A JSON file is an array of bodies of `PUT /v1/concerts/{concert}`, each with its name in `concert`.
 
 An existing concert gets the definition in the file, with defaults for what that leaves out.
-Only its draw stays, unless a JSON file has the field `draw`; null removes the draw. A gate
-stays a gate; a JSON file changes it with the field `gate`.")]
+Its draw stays, unless a JSON file has the field `draw`; null removes the draw. So do `codes`, a
+tier's `prices`, and the fields of the columns that are kept. A gate stays a gate; a JSON file
+changes it with the field `gate`.")]
 pub struct ImportArgs {
     /// CSV, .xlsx or JSON file of up to 128 MiB
     file: PathBuf,
@@ -64,18 +69,7 @@ pub async fn run(context: &CommandContext, cluster: &ClusterFile, args: ImportAr
 
     let arbiters = ArbiterClient::of(cluster)?;
     let seen: ReplicatedConcerts = arbiters.get("/v1/concerts?limit=1").await?;
-    let mut summary = send(&arbiters, &file.concerts, true, None).await?;
-    let stored = fetch_stored(&arbiters, &summary).await?;
-    let kept_parts = file.keep_draws(&stored) + file.keep_gates(&stored);
-    let kept = file.keep_earlier_readings(&stored);
-    if kept > 0 {
-        output::note(format_args!(
-            "Unchanged concerts that stay without a time zone: {kept}. To set it, add time_zone."
-        ));
-    }
-    if kept + kept_parts > 0 {
-        summary = send(&arbiters, &file.concerts, true, None).await?;
-    }
+    let (mut summary, stored) = complete_and_preview(&arbiters, &mut file, &args.file).await?;
     if !summary.refused.is_empty() {
         for refused in summary.refused.iter_mut().take(LISTED_MAX) {
             let mut names = file.concerts.iter().map(|one| one.concert.as_ref());
@@ -112,11 +106,45 @@ pub async fn run(context: &CommandContext, cluster: &ClusterFile, args: ImportAr
     Ok(())
 }
 
+/// Adds to the file's concerts what stays from the stored ones. Returns the result of a dry run,
+/// and the definitions that it would replace.
+async fn complete_and_preview(
+    arbiters: &ArbiterClient,
+    file: &mut ImportedFile,
+    path: &Path,
+) -> Result<(ImportSummary, StoredDefinitions)> {
+    // Without the fields that can stay, a concert differs from every stored one that has any.
+    let plain: Vec<_> = file.concerts.iter().map(without_fields).collect();
+    let mut summary = send(arbiters, &plain, true, None).await?;
+    let mut stored = fetch_stored(arbiters, &summary).await?;
+
+    file.keep_draws(&stored);
+    file.keep_gates(&stored);
+    file.keep_catalogue(&stored).map_err(|mistakes| refusal(path, &mistakes))?;
+    let kept = file.keep_earlier_readings(&stored);
+    if kept > 0 {
+        output::note(format_args!(
+            "Unchanged concerts that stay without a time zone: {kept}. To set it, add time_zone."
+        ));
+    }
+
+    if file.concerts != plain {
+        summary = send(arbiters, &file.concerts, true, None).await?;
+        if summary.changed.iter().any(|name| !stored.contains_key(name)) {
+            stored = fetch_stored(arbiters, &summary).await?;
+        }
+    }
+    Ok((summary, stored))
+}
+
+fn refusal(path: &Path, mistakes: &[FileMistake]) -> CommandFailure {
+    let (name, mistakes) = (path.display(), list(mistakes));
+    CommandFailure::Usage(format!("nothing was imported from {name}:{mistakes}"))
+}
+
 fn read_file(path: &Path) -> Result<ImportedFile> {
     let name = path.display();
-    let refuse = |mistakes: Vec<FileMistake>| {
-        CommandFailure::Usage(format!("nothing was imported from {name}:{}", list(&mistakes)))
-    };
+    let refuse = |mistakes: Vec<FileMistake>| refusal(path, &mistakes);
     let reading = || format!("reading {name}");
     let file = std::fs::File::open(path).with_context(reading)?;
     import_file::check_size(file.metadata()?.len()).map_err(|mistake| refuse(mistake.into()))?;

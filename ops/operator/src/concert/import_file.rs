@@ -10,10 +10,12 @@ mod table;
 mod text;
 mod workbook;
 
+use super::catalogue_fields::keep_fields;
 use super::limits::FILE_MAX_BYTES;
 use columns::TableHeading;
+use region_api::body::Checked as _;
 use region_api::wire::ConcertDefinition;
-use region_api::{ConcertName, InvalidField, TitleText};
+use region_api::{ConcertName, InvalidField, TierName, TitleText};
 use std::collections::{HashMap, HashSet};
 use table::ConcertLines;
 pub(crate) use text::decode as decode_text;
@@ -53,7 +55,7 @@ impl From<FileMistake> for Vec<FileMistake> {
 /// The content of a file without mistakes.
 #[derive(Debug, Default)]
 pub(super) struct ImportedFile {
-    /// Checked definitions, each with its name.
+    /// Definitions, each with its name. [`Self::keep_catalogue`] completes their check.
     pub(super) concerts: Vec<ConcertDefinition>,
     /// Parts of the file that were left out.
     pub(super) warnings: Vec<String>,
@@ -61,6 +63,8 @@ pub(super) struct ImportedFile {
     has_zones: bool,
     /// Concerts with the field `draw`, even if it is null. A table has no column for it.
     with_draw_field: HashSet<ConcertName>,
+    /// The fields of format 5 that each concert of a JSON file has, in the order of `concerts`.
+    given_fields: Vec<json::GivenFields>,
     heading: TableHeading,
     /// In the order of `concerts`; empty for JSON.
     lines: Vec<ConcertLines>,
@@ -105,6 +109,34 @@ impl ImportedFile {
         count
     }
 
+    /// Takes over the stored fields of format 5 for which the file has no column or field. Only
+    /// then can these be checked: the end of a presale may be in the file, and its code stored.
+    pub(super) fn keep_catalogue(
+        &mut self,
+        stored: &StoredDefinitions,
+    ) -> Result<(), Vec<FileMistake>> {
+        let mut mistakes = Vec::new();
+        for (index, new) in self.concerts.iter_mut().enumerate() {
+            let is_given = |tier: Option<&TierName>, field: &str| match self.given_fields.get(index)
+            {
+                Some(given) => given.iter().any(|it| (it.0.as_ref(), it.1) == (tier, field)),
+                None => self.heading.has(field),
+            };
+            if let Some(old) = new.concert.as_ref().and_then(|name| stored.get(name)) {
+                keep_fields(new, old, is_given);
+            }
+            if new.uses_catalogue()
+                && let Err(error) = new.check()
+            {
+                mistakes.push(match self.lines.get(index) {
+                    Some(lines) => lines.locate(&self.heading, &error),
+                    None => FileMistake::new(format!("concert {}", index + 1), error),
+                });
+            }
+        }
+        if mistakes.is_empty() { Ok(()) } else { Err(mistakes) }
+    }
+
     /// Takes over the stored definitions that release 76d8c98 made of the same file, and returns
     /// their number. That release dropped the offset of a start, and did not normalise titles.
     pub(super) fn keep_earlier_readings(&mut self, stored: &StoredDefinitions) -> usize {
@@ -138,7 +170,9 @@ fn with_normal_titles(mut definition: ConcertDefinition) -> ConcertDefinition {
 
 /// Parses and checks a file. Returns all definitions, each with its name, or all mistakes.
 pub fn parse(bytes: &[u8]) -> Result<Vec<ConcertDefinition>, Vec<FileMistake>> {
-    read(bytes).map(|file| file.concerts)
+    let mut file = read(bytes)?;
+    file.keep_catalogue(&StoredDefinitions::new())?;
+    Ok(file.concerts)
 }
 
 /// Like [`parse`], with warnings and lines. The content decides the format, not the file's name.

@@ -6,6 +6,11 @@
 //! have applied the change. A standalone region has its own concerts and their whole quota.
 
 pub mod cancellation;
+mod catalogue_fields;
+mod catalogue_flags;
+mod catalogue_parsers;
+#[cfg(test)]
+mod catalogue_tests;
 pub mod change;
 mod command;
 mod dates;

@@ -3,12 +3,12 @@
 
 use crate::output;
 use anyhow::Result;
-use arbiter_api::CommandReply;
+use arbiter_api::{CommandReply, ConcertOrder};
 use cluster::arbiter_client::ArbiterClient;
-use cluster::client::{self, AdminClient};
+use cluster::client::{self, AdminClient, ErrorAnswer};
 use cluster::{ClusterError, ClusterFile, RegionAccess};
 use region_api::wire::{
-    Concert, ConcertDefinition, ConcertState, TierAvailability, TierDefinition,
+    Concert, ConcertDefinition, ConcertState, PriceCategory, TierAvailability, TierDefinition,
 };
 use region_api::{ConcertName, RegionName};
 use serde_json::Value;
@@ -35,6 +35,36 @@ pub(super) async fn save_concert(
     wait_until_saved(cluster, region, name, definition).await
 }
 
+/// The definition that [`save_concert`] would replace; `None` for a new concert.
+pub(super) async fn fetch_stored_definition(
+    cluster: &ClusterFile,
+    region: Option<&RegionName>,
+    name: &ConcertName,
+) -> Result<Option<ConcertDefinition>> {
+    if cluster.arbiters.is_empty() {
+        return fetch_region_definition(cluster.region(region)?, name).await;
+    }
+    let (arbiters, path) = (ArbiterClient::of(cluster)?, format!("/v1/concerts/{name}"));
+    Ok(unless_missing(arbiters.get::<ConcertOrder>(&path).await)?.map(|order| order.definition))
+}
+
+/// A region's definition. Also `None` at older nodes, which know no hidden tiers and codes.
+pub(super) async fn fetch_region_definition(
+    region: &RegionAccess,
+    name: &ConcertName,
+) -> Result<Option<ConcertDefinition>> {
+    unless_missing(AdminClient::of(region)?.get(&format!("/v1/concerts/{name}/definition")).await)
+}
+
+fn unless_missing<T>(answer: Result<T>) -> Result<Option<T>> {
+    match answer {
+        Err(error) if error.downcast_ref().is_some_and(|it: &ErrorAnswer| it.status == 404) => {
+            Ok(None)
+        }
+        answer => answer.map(Some),
+    }
+}
+
 /// Waits until the regions have a definition from the arbiters, and returns the concert.
 pub(super) async fn wait_until_saved(
     cluster: &ClusterFile,
@@ -43,7 +73,9 @@ pub(super) async fn wait_until_saved(
     definition: &ConcertDefinition,
 ) -> Result<Concert> {
     let is_applied = |shown: &Concert| matches_definition(shown, definition);
-    wait_until_stocked(wait_until_applied(cluster, region, name, is_applied).await?, name).await
+    let with_offers = Some(definition).filter(|it| it.uses_catalogue());
+    let region = wait_in_all_regions(cluster, region, name, with_offers, is_applied).await?;
+    wait_until_stocked(region, name).await
 }
 
 /// Waits until the region has tickets and returns the concert. Returns it without tickets after
@@ -66,17 +98,26 @@ async fn wait_until_stocked(region: &RegionAccess, name: &ConcertName) -> Result
 /// Returns whether a region already shows this definition.
 fn matches_definition(shown: &Concert, definition: &ConcertDefinition) -> bool {
     let tier = |(shown, defined): (&region_api::wire::ConcertTier, &TierDefinition)| {
-        shown.tier == defined.tier && shown.price == defined.price
+        (&shown.tier, shown.price, shown.fee) == (&defined.tier, defined.price, defined.fee)
+            && public_amounts(&shown.prices) == public_amounts(&defined.prices)
     };
     let has_details = shown.title == definition.title
         && shown.venue == definition.venue
         && shown.time_zone == definition.time_zone
         && (shown.ends_at, shown.doors_open_at) == (definition.ends_at, definition.doors_open_at)
-        && (shown.starts_at, shown.refundable) == (definition.starts_at, definition.refundable);
+        && (shown.starts_at, shown.refundable) == (definition.starts_at, definition.refundable)
+        && (&shown.description, &shown.address) == (&definition.description, &definition.address)
+        && shown.picture_url == definition.picture_url
+        && shown.transferable == definition.transferable
+        && shown.refundable_until == definition.refundable_until
+        && shown.refundable_if_wanted == definition.refundable_if_wanted;
     // A sale that is over takes nothing else from a definition.
-    if matches!(shown.state, ConcertState::Closed | ConcertState::Cancelled) {
+    if is_over(shown) {
         return has_details;
     }
+    // A node shows more than the shop does.
+    let shown_tiers = || shown.tiers.iter().filter(|tier| !tier.hidden);
+    let public_tiers = || definition.tiers.iter().filter(|tier| !tier.hidden);
     has_details
         && shown.sale_opens_at == definition.sale_opens_at
         && shown.sale_closes_at == definition.sale_ends_at()
@@ -86,8 +127,28 @@ fn matches_definition(shown: &Concert, definition: &ConcertDefinition) -> bool {
         && shown.max_per_identity == definition.max_per_identity
         && shown.draw == definition.draw_settings(&shown.concert)
         && shown.gate == definition.gate
-        && shown.tiers.len() == definition.tiers.len()
-        && shown.tiers.iter().zip(&definition.tiers).all(tier)
+        && shown.public_opens_at == definition.public_opens_at
+        && shown.vat_rate == definition.vat_rate
+        && shown_tiers().count() == public_tiers().count()
+        && shown_tiers().zip(public_tiers()).all(tier)
+}
+
+fn public_amounts(prices: &[PriceCategory]) -> Vec<i64> {
+    prices.iter().filter(|it| !it.needs_code).map(|it| it.amount).collect()
+}
+
+fn is_over(shown: &Concert) -> bool {
+    matches!(shown.state, ConcertState::Closed | ConcertState::Cancelled)
+}
+
+/// Whether a region has the codes, hidden tiers and discounts of a definition, which buyers'
+/// answers do not show. If it does not tell, those answers have to suffice.
+async fn has_offers(region: &RegionAccess, name: &ConcertName, wanted: &ConcertDefinition) -> bool {
+    let Ok(Some(stored)) = fetch_region_definition(region, name).await else { return true };
+    let offers = |of: &ConcertDefinition| -> Vec<_> {
+        of.tiers.iter().map(|it| (it.price, it.fee, it.hidden, it.prices.clone())).collect()
+    };
+    stored.codes == wanted.codes && offers(&stored) == offers(wanted)
 }
 
 /// Waits until every region shows the change. Prints a message for regions that do not show it in
@@ -99,10 +160,31 @@ pub(super) async fn wait_until_applied<'a>(
     name: &ConcertName,
     is_applied: impl Fn(&Concert) -> bool,
 ) -> Result<&'a RegionAccess> {
+    wait_in_all_regions(cluster, preferred, name, None, is_applied).await
+}
+
+/// Like [`wait_until_applied`], and until the regions have the offers of a definition.
+async fn wait_in_all_regions<'a>(
+    cluster: &'a ClusterFile,
+    preferred: &'a RegionAccess,
+    name: &ConcertName,
+    with_offers: Option<&ConcertDefinition>,
+    is_applied: impl Fn(&Concert) -> bool,
+) -> Result<&'a RegionAccess> {
     let deadline = Instant::now() + EVERYWHERE_WITHIN;
     let mut showing = None;
     'regions: for region in &cluster.regions {
-        while !fetch_concert(region, name).await.is_ok_and(|shown| is_applied(&shown)) {
+        loop {
+            let shown = fetch_concert(region, name).await.ok().filter(|shown| is_applied(shown));
+            let is_done = match (shown, with_offers) {
+                (Some(shown), Some(wanted)) if !is_over(&shown) => {
+                    has_offers(region, name, wanted).await
+                }
+                (shown, _) => shown.is_some(),
+            };
+            if is_done {
+                break;
+            }
             if Instant::now() > deadline {
                 output::note(format_args!(
                     "region {} has not applied the change yet: it is not running, or cannot reach \

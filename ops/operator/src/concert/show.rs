@@ -1,46 +1,54 @@
-//! Prints a concert as buyers see it.
+//! Prints a concert as buyers see it, and the parts of its definition that they do not see.
 
+use super::catalogue_fields::used_settings;
 use super::gate_flags::gate_text;
 use super::limits::CAPACITY_WAIT;
+use super::save::{fetch_region_definition, fetch_stored_definition};
 use crate::output::state_text;
 use crate::{CommandContext, output};
 use anyhow::Result;
-use arbiter_api::ConcertOrder;
-use cluster::ClusterFile;
-use cluster::arbiter_client::ArbiterClient;
+use cluster::{ClusterFile, RegionAccess};
 use region_api::VenueZone;
 use region_api::venue_zone::venue_time_text;
-use region_api::wire::{Concert, DrawSettings, DrawState, TierAvailability};
+use region_api::wire::{Concert, ConcertDefinition, DrawSettings, DrawState, TierAvailability};
 use std::time::Duration;
 
-/// The capacity of a gate, if the arbiters answer in time.
-pub(super) async fn fetch_capacity(cluster: &ClusterFile, concert: &Concert) -> Option<u64> {
-    if concert.gate.is_none() || cluster.arbiters.is_empty() {
-        return None;
+/// The definition of a concert, for what buyers do not see. That of a gate comes from the arbiters
+/// if they answer in time, because only they have its capacity.
+pub(super) async fn fetch_shown_definition(
+    cluster: &ClusterFile,
+    region: &RegionAccess,
+    concert: &Concert,
+) -> Option<ConcertDefinition> {
+    if concert.gate.is_some() && !cluster.arbiters.is_empty() {
+        let stored = fetch_stored_definition(cluster, None, &concert.concert);
+        return tokio::time::timeout(CAPACITY_WAIT, stored).await.ok()?.ok()?;
     }
-    let arbiters = ArbiterClient::of(cluster).ok()?;
-    let path = format!("/v1/concerts/{}", concert.concert);
-    let answer = tokio::time::timeout(CAPACITY_WAIT, arbiters.get(&path)).await;
-    let order: ConcertOrder = answer.ok()?.ok()?;
-    order.definition.gate_capacity()
+    fetch_region_definition(region, &concert.concert).await.unwrap_or_else(|error| {
+        output::note(format_args!("warning: only the times and tiers can be shown: {error:#}"));
+        None
+    })
 }
 
 pub(super) fn print(context: &CommandContext, concert: &Concert) -> Result<()> {
-    print_with_capacity(context, concert, None)
+    print_defined(context, concert, None)
 }
 
-/// Like [`print`], with the capacity of a gate.
-pub(super) fn print_with_capacity(
+/// Like [`print`], with the capacity of a gate, and with texts, prices, hidden tiers and codes.
+pub(super) fn print_defined(
     context: &CommandContext,
     concert: &Concert,
-    capacity: Option<u64>,
+    definition: Option<&ConcertDefinition>,
 ) -> Result<()> {
     if context.json {
         return output::json(concert);
     }
-    print_facts(concert, capacity);
+    print_facts(concert, definition.and_then(ConcertDefinition::gate_capacity));
+    for (name, value) in definition.into_iter().flat_map(used_settings) {
+        output::line(format_args!("{name}: {value}"));
+    }
     if concert.gate.is_none() {
-        print_tiers(concert);
+        print_tiers(concert, definition);
     }
     Ok(())
 }
@@ -86,15 +94,18 @@ fn print_facts(concert: &Concert, capacity: Option<u64>) {
     }
 }
 
-fn print_tiers(concert: &Concert) {
+fn print_tiers(concert: &Concert, definition: Option<&ConcertDefinition>) {
     let mut table = output::table(&["tier", "title", "price", "availability"]);
-    for tier in &concert.tiers {
+    for tier in concert.tiers.iter().filter(|tier| !tier.hidden) {
         table.add_row([
             tier.tier.to_string(),
             tier.title.clone(),
             tier.price.to_string(),
             availability_text(tier.availability).to_owned(),
         ]);
+    }
+    for tier in definition.iter().flat_map(|it| &it.tiers).filter(|tier| tier.hidden) {
+        table.add_row([tier.tier.as_str(), tier.title(), &tier.price.to_string(), "hidden"]);
     }
     output::line(table);
 }

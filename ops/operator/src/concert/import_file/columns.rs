@@ -5,7 +5,8 @@ use super::cells::{TableCell, TableRow};
 use crate::concert::limits::{HEADING_WITHIN_COLUMNS, HEADING_WITHIN_ROWS, QUOTED_MAX_CHARS};
 use region_api::search_text::fold;
 
-/// All columns. Those of the concert are named like its fields in the HTTP interface, but `hold`.
+/// The columns that every import sets. Those of the concert are named like its fields in the HTTP
+/// interface, but `hold`.
 const COLUMNS: [&str; 22] = [
     "concert",
     "title",
@@ -29,6 +30,21 @@ const COLUMNS: [&str; 22] = [
     "price",
     "price_minor",
     "currency",
+];
+/// Columns without which a concert keeps its values. Tables often have columns of their own with
+/// similar names, such as `Feedback`, so a resemblance to one of these is only a warning.
+const KEPT_COLUMNS: [(&str, &str); 11] = [
+    ("description", "description"),
+    ("address", "address"),
+    ("picture_url", "picture_url"),
+    ("vat_rate", "vat_rate"),
+    ("public_opens_at", "public_opens_at"),
+    ("public_opens", "public_opens_at"),
+    ("transferable", "transferable"),
+    ("refundable_until", "refundable_until"),
+    ("refundable_if_wanted", "refundable_if_wanted"),
+    ("fee", "fee"),
+    ("hidden", "hidden"),
 ];
 /// Names without `_at`, and those of the flags of `concert create`.
 const ALIASES: [(&str, &str); 7] = [
@@ -67,9 +83,16 @@ fn spellings() -> impl Iterator<Item = (String, &'static str)> {
     all.map(|(name, column)| (name.replace('_', ""), column))
 }
 
+fn kept_spellings() -> impl Iterator<Item = (String, &'static str)> {
+    KEPT_COLUMNS.into_iter().map(|(name, column)| (name.replace('_', ""), column))
+}
+
 fn known_column(name: &str) -> Option<&'static str> {
     let name = letters(name);
-    spellings().find(|(spelling, _)| *spelling == name).map(|(_, column)| column)
+    spellings()
+        .chain(kept_spellings())
+        .find(|(spelling, _)| *spelling == name)
+        .map(|(_, column)| column)
 }
 
 /// How many of a row's texts name a column; `None` if too few do for a heading.
@@ -111,7 +134,11 @@ impl TableHeading {
             if let Some(column) = heading.resembled_column(&cell.text) {
                 return mistake(format!("the column {name} resembles {column}; rename it"));
             }
-            warnings.push(format!("line {}: the unknown column {name} is left out", row.line));
+            let mut warning = format!("line {}: the unknown column {name} is left out", row.line);
+            if let Some(column) = heading.resembled_kept_column(&cell.text) {
+                warning += &format!("; if you mean {column}, rename it");
+            }
+            warnings.push(warning);
         }
 
         let for_price = if heading.has("price_minor") { "currency" } else { "price" };
@@ -139,6 +166,17 @@ impl TableHeading {
             is_similar && !is_addition && !self.has(column)
         });
         misspelt.or(missing).map(|(_, column)| column)
+    }
+
+    /// A missing one of [`KEPT_COLUMNS`] that a name may stand for.
+    fn resembled_kept_column(&self, name: &str) -> Option<&'static str> {
+        let name = letters(name);
+        let found = kept_spellings().find(|(known, column)| {
+            let is_part = name.len() > 2 && (name.contains(known) || known.starts_with(&name));
+            let is_misspelt = strsim::osa_distance(known, &name) <= known.len() / 5;
+            (is_part || is_misspelt) && !self.has(column)
+        });
+        found.map(|(_, column)| column)
     }
 
     fn find(&self, column: &str) -> Option<&TableCell> {

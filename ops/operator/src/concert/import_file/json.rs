@@ -1,26 +1,64 @@
 //! A JSON array of definitions. Times, zones, titles and currencies may be written as in a table.
 
 use super::{FileMistake, ImportedFile};
+use crate::concert::catalogue_fields::without_fields;
+use crate::concert::catalogue_parsers::normal_description;
 use crate::concert::dates::check_sale_ends_first;
 use anyhow::{Context as _, Result, ensure};
-use region_api::body::{self, BodyError};
+use region_api::body::{self, BodyError, Checked};
 use region_api::wire::ConcertDefinition;
-use region_api::{ConcertName, Currency, TitleText, TypedTime, VenueZone};
+use region_api::{ConcertName, Currency, InvalidField, TierName, TitleText, TypedTime, VenueZone};
+use serde::Deserialize;
 use serde_json::{Value, json};
 use std::collections::HashSet;
 
-const TIME_FIELDS: [&str; 5] =
-    ["starts_at", "ends_at", "doors_open_at", "sale_opens_at", "sale_closes_at"];
+const TIME_FIELDS: [&str; 7] = [
+    "starts_at",
+    "ends_at",
+    "doors_open_at",
+    "sale_opens_at",
+    "sale_closes_at",
+    "public_opens_at",
+    "refundable_until",
+];
 const DRAW_TIME_FIELDS: [&str; 3] = ["entry_opens_at", "entry_closes_at", "draw_at"];
+/// Fields that keep their stored values if they are missing. Null removes one.
+const KEPT_FIELDS: [&str; 9] = [
+    "description",
+    "address",
+    "picture_url",
+    "vat_rate",
+    "public_opens_at",
+    "codes",
+    "transferable",
+    "refundable_until",
+    "refundable_if_wanted",
+];
+const KEPT_TIER_FIELDS: [&str; 3] = ["fee", "prices", "hidden"];
+
+/// Those of these fields that a concert has, each with its tier if it is a tier's.
+pub(super) type GivenFields = Vec<(Option<TierName>, &'static str)>;
+
+/// A definition that may still lack fields that are kept.
+#[derive(Deserialize)]
+#[serde(transparent)]
+struct PartialDefinition(ConcertDefinition);
+
+impl Checked for PartialDefinition {
+    fn check(&self) -> Result<(), InvalidField> {
+        without_fields(&self.0).check()
+    }
+}
 
 pub(super) fn read(text: &str) -> Result<ImportedFile, Vec<FileMistake>> {
     let concerts: Vec<Value> = serde_json::from_str(text).map_err(|error| {
         FileMistake::of_file(format!("must be a JSON array of concerts: {error}"))
     })?;
     let (mut file, mut mistakes, mut names) = (ImportedFile::default(), Vec::new(), HashSet::new());
-    for (fields, number) in concerts.into_iter().zip(1..) {
+    for (mut fields, number) in concerts.into_iter().zip(1..) {
         file.has_zones |= !fields["time_zone"].is_null();
         let has_draw_field = fields.get("draw").is_some();
+        file.given_fields.push(take_given_fields(&mut fields));
         match read_concert(fields, &mut names) {
             Ok(definition) => {
                 file.with_draw_field.extend(definition.concert.clone().filter(|_| has_draw_field));
@@ -34,18 +72,39 @@ pub(super) fn read(text: &str) -> Result<ImportedFile, Vec<FileMistake>> {
     if mistakes.is_empty() { Ok(file) } else { Err(mistakes) }
 }
 
+/// Finds the fields that would be kept, and removes those that are null.
+fn take_given_fields(fields: &mut Value) -> GivenFields {
+    let take = |object: &mut Value, field: &str| {
+        let Some(object) = object.as_object_mut() else { return false };
+        match object.get(field) {
+            Some(Value::Null) => object.remove(field).is_some(),
+            value => value.is_some(),
+        }
+    };
+    let of_concert = KEPT_FIELDS.into_iter().filter(|field| take(fields, field));
+    let mut given: GivenFields = of_concert.map(|field| (None, field)).collect();
+    for tier in fields.get_mut("tiers").and_then(Value::as_array_mut).into_iter().flatten() {
+        let Some(Ok(name)) = tier["tier"].as_str().map(TierName::new) else { continue };
+        let of_tier = KEPT_TIER_FIELDS.into_iter().filter(|field| take(tier, field));
+        given.extend(of_tier.map(|field| (Some(name.clone()), field)));
+    }
+    given
+}
+
 fn read_concert(mut fields: Value, names: &mut HashSet<ConcertName>) -> Result<ConcertDefinition> {
     resolve_times(&mut fields)?;
     let title = |text: &str| text.parse::<TitleText>().ok().map(String::from);
     respell(fields.get_mut("title"), title);
     respell(fields.get_mut("venue"), title);
+    respell(fields.get_mut("address"), title);
+    respell(fields.get_mut("description"), |text| Some(normal_description(text)));
     for tier in fields.get_mut("tiers").and_then(Value::as_array_mut).into_iter().flatten() {
         respell(tier.get_mut("title"), title);
         let code = |text: &str| Some(Currency::parse_typed(text).ok()?.to_string());
         respell(tier.pointer_mut("/price/currency"), code);
     }
 
-    let definition: ConcertDefinition =
+    let PartialDefinition(definition) =
         body::parse(fields.to_string().as_bytes()).map_err(without_position)?;
     check_sale_ends_first(&definition)?;
     let name = definition.concert.as_ref().context("concert: is missing")?;

@@ -4,16 +4,20 @@
 use super::cells::{CellTable, TableRow, parse_count, parse_minor_units, parse_yes_or_no};
 use super::columns::{TableHeading, find_heading, no_heading};
 use super::{FileMistake, ImportedFile};
+use crate::concert::catalogue_fields::without_fields;
+use crate::concert::catalogue_parsers::normal_description;
 use crate::concert::dates::check_sale_ends_first;
 use crate::concert::value_parsers::parse_duration_ms;
 use region_api::body::Checked as _;
 use region_api::limits::{HOLD_MS_DEFAULT, PER_ORDER_DEFAULT};
-use region_api::wire::{ConcertDefinition, TierDefinition};
+use region_api::search_text::fold;
+use region_api::wire::{ConcertDefinition, TierDefinition, VatRate};
 use region_api::{
     ConcertName, Currency, InvalidField, Money, TierName, Timestamp, TitleText, TypedTime,
     VenueZone,
 };
 use std::collections::HashMap;
+use std::convert::Infallible;
 use std::fmt::Display;
 
 /// Reads all concerts. Reports the first mistake of each.
@@ -103,6 +107,17 @@ fn parse_title(text: &str) -> Result<String, region_api::title::TitleError> {
     text.parse::<TitleText>().map(String::from)
 }
 
+/// A spreadsheet stores 19 % as 0.19, so such a number has two meanings.
+fn parse_rate(text: &str) -> Result<VatRate, String> {
+    // Folding turns the wide digits of East Asian keyboards into plain ones.
+    let text = fold(text);
+    let rate = text.parse::<VatRate>().map_err(|error| error.to_string())?;
+    if (1..1_000).contains(&rate.thousandths()) && !text.ends_with('%') {
+        return Err("may be a fraction; write 19 for 19 %, and a rate below 1 with %".to_owned());
+    }
+    Ok(rate)
+}
+
 #[derive(Clone, Copy)]
 struct RowReader<'a> {
     heading: &'a TableHeading,
@@ -159,14 +174,30 @@ impl RowReader<'_> {
     }
 
     fn tier(self) -> Result<TierDefinition, FileMistake> {
-        Ok(TierDefinition {
+        let tier = TierDefinition {
             tier: self.required("tier", TierName::new)?,
             title: self.optional("tier_title", parse_title)?.unwrap_or_default(),
             total: self.required("total", parse_count)?,
             price: self.price()?,
             fee: None,
             prices: Vec::new(),
-            hidden: false,
+            hidden: self.optional("hidden", parse_yes_or_no)?.unwrap_or(false),
+        };
+        Ok(TierDefinition { fee: self.fee(tier.price.currency)?, ..tier })
+    }
+
+    fn fee(self, currency: Currency) -> Result<Option<i64>, FileMistake> {
+        let is_number = self.heading.cell(self.row, "fee").is_some_and(|cell| cell.is_number);
+        let may_be_minor = !self.heading.has("price") && currency.decimals() > 0;
+        self.optional("fee", |text| {
+            if may_be_minor && parse_minor_units(text).is_ok_and(|amount| amount > 0) {
+                return Err("is not in minor units like price_minor: write it like 2.50".to_owned());
+            }
+            let fee = match is_number {
+                true => Money::parse_decimal(text, currency),
+                false => Money::parse_price(text, Some(currency)),
+            };
+            fee.map(|fee| fee.amount).map_err(|error| error.to_string())
         })
     }
 
@@ -236,7 +267,7 @@ impl ConcertReader<'_> {
             parse_duration_ms(&text.to_lowercase()).map_err(|_| "must be a duration, such as 10m")
         };
 
-        let definition = ConcertDefinition {
+        let mut definition = ConcertDefinition {
             concert: Some(name),
             title: self.value("title", parse_title)?.ok_or_else(|| empty("title"))?,
             venue: self.value("venue", parse_title)?.unwrap_or_default(),
@@ -247,6 +278,8 @@ impl ConcertReader<'_> {
                 .value("sale_opens_at", time)?
                 .ok_or_else(|| empty("sale_opens_at"))?,
             sale_closes_at: self.value("sale_closes_at", time)?,
+            public_opens_at: self.value("public_opens_at", time)?,
+            refundable_until: self.value("refundable_until", time)?,
             time_zone: zone.or_else(|| rows.iter().find_map(offset)),
             hold_ms: self.value("hold", duration)?.unwrap_or(HOLD_MS_DEFAULT),
             max_per_order: self.value("max_per_order", parse_count)?.unwrap_or(PER_ORDER_DEFAULT),
@@ -261,8 +294,22 @@ impl ConcertReader<'_> {
                 .collect::<Result<_, _>>()?,
             ..ConcertDefinition::new(String::new(), Timestamp::from_ms(0), Vec::new())
         };
-        let checked = definition.check().and_then(|()| check_sale_ends_first(&definition));
+        self.read_catalogue(&mut definition)?;
+        let checked = without_fields(&definition).check();
+        let checked = checked.and_then(|()| check_sale_ends_first(&definition));
         checked.map_err(|error| self.lines.locate(heading, &error))?;
         Ok(definition)
+    }
+
+    fn read_catalogue(&mut self, d: &mut ConcertDefinition) -> Result<(), FileMistake> {
+        let description = |text: &str| Ok::<_, Infallible>(normal_description(text));
+        d.description = self.value("description", description)?.unwrap_or_default();
+        d.address = self.value("address", parse_title)?.unwrap_or_default();
+        d.picture_url = self.value("picture_url", str::parse::<String>)?;
+        d.vat_rate = self.value("vat_rate", parse_rate)?;
+        d.transferable = self.value("transferable", parse_yes_or_no)?.unwrap_or(false);
+        d.refundable_if_wanted =
+            self.value("refundable_if_wanted", parse_yes_or_no)?.unwrap_or(false);
+        Ok(())
     }
 }

@@ -1,0 +1,129 @@
+//! The fields of format 5 as a whole: which of them a new definition takes over from the stored
+//! one, and their values for people.
+//!
+//! A file or a command line that was written before somebody added codes or hid a tier must not
+//! undo that. So these fields change only where they are named.
+
+use region_api::wire::{AccessCode, ConcertDefinition, PriceCategory, TierDefinition};
+use region_api::{Money, TierName, Timestamp};
+
+/// The value of a setting that is absent.
+pub(super) const NONE: &str = "none";
+
+pub(super) fn or_none(value: Option<impl ToString>) -> String {
+    value.map_or_else(|| NONE.to_owned(), |value| value.to_string())
+}
+
+pub(super) fn yes_or_no(value: bool) -> String {
+    if value { "yes" } else { "no" }.to_owned()
+}
+
+/// Copies the fields from `old` that are not given. `is_given` gets the tier, if the field is a
+/// tier's, and the field's name.
+pub(super) fn keep_fields(
+    new: &mut ConcertDefinition,
+    old: &ConcertDefinition,
+    is_given: impl Fn(Option<&TierName>, &str) -> bool,
+) {
+    fn keep<T: Clone>(is_given: bool, new: &mut T, old: &T) {
+        if !is_given {
+            new.clone_from(old);
+        }
+    }
+
+    let has = |field: &str| is_given(None, field);
+    keep(has("description"), &mut new.description, &old.description);
+    keep(has("address"), &mut new.address, &old.address);
+    keep(has("picture_url"), &mut new.picture_url, &old.picture_url);
+    keep(has("vat_rate"), &mut new.vat_rate, &old.vat_rate);
+    keep(has("public_opens_at"), &mut new.public_opens_at, &old.public_opens_at);
+    keep(has("codes"), &mut new.codes, &old.codes);
+    keep(has("transferable"), &mut new.transferable, &old.transferable);
+    // The terms of returns end with the returns.
+    if new.refundable {
+        keep(has("refundable_until"), &mut new.refundable_until, &old.refundable_until);
+        let if_wanted = &mut new.refundable_if_wanted;
+        keep(has("refundable_if_wanted"), if_wanted, &old.refundable_if_wanted);
+    }
+
+    for new in &mut new.tiers {
+        let Some(old) = old.tiers.iter().find(|old| old.tier == new.tier) else { continue };
+        let has = |field: &str| is_given(Some(&old.tier), field);
+        keep(has("fee"), &mut new.fee, &old.fee);
+        keep(has("prices"), &mut new.prices, &old.prices);
+        keep(has("hidden"), &mut new.hidden, &old.hidden);
+    }
+}
+
+/// The definition without these fields, whose validity can depend on those that are kept.
+pub(super) fn without_fields(definition: &ConcertDefinition) -> ConcertDefinition {
+    let plain = |it: &TierDefinition| TierDefinition::new(it.tier.clone(), it.price, it.total);
+    let tiers = definition.tiers.iter().map(plain).collect();
+    let blank = ConcertDefinition::new(String::new(), definition.sale_opens_at, tiers);
+    let mut without = definition.clone();
+    (without.refundable_until, without.refundable_if_wanted) = (None, false);
+    keep_fields(&mut without, &blank, |_, _| false);
+    without
+}
+
+/// Name and value of each field. Tiers have only those that they use.
+pub(super) fn settings(
+    d: &ConcertDefinition,
+    time: impl Fn(Timestamp) -> String + Copy,
+) -> Vec<(String, String)> {
+    let of_concert = [
+        ("address", or_none(quoted(&d.address))),
+        ("description", or_none(quoted(&d.description))),
+        ("picture_url", or_none(d.picture_url.as_ref())),
+        ("vat_rate", or_none(d.vat_rate.map(|rate| format!("{rate} %")))),
+        ("public_opens_at", or_none(d.public_opens_at.map(time))),
+        ("transferable", yes_or_no(d.transferable)),
+        ("refundable_until", or_none(d.refundable_until.map(time))),
+        ("refundable_if_wanted", yes_or_no(d.refundable_if_wanted)),
+    ];
+    let mut all = Vec::from(of_concert.map(|(name, value)| (name.to_owned(), value)));
+
+    for tier in &d.tiers {
+        let name = |field: &str| format!("{field} of tier {}", tier.tier);
+        let money = |amount| Money { amount, ..tier.price };
+        all.extend(tier.fee.map(|fee| (name("fee"), money(fee).to_string())));
+        all.extend(tier.hidden.then(|| (name("access"), "hidden".to_owned())));
+        for category in &tier.prices {
+            all.push((name(&format!("price {}", category.name)), category_text(category, money)));
+        }
+    }
+    all.extend(d.codes.iter().map(|code| (format!("code {}", code.code), uses_text(code))));
+    all
+}
+
+/// Like [`settings`], without those that have their default.
+pub(super) fn used_settings(definition: &ConcertDefinition) -> Vec<(String, String)> {
+    let mut all = settings(definition, |at| definition.time_text(at));
+    all.retain(|(_, value)| value != NONE && *value != yes_or_no(false));
+    all
+}
+
+/// A text on one line; `None` if it is empty.
+fn quoted(text: &str) -> Option<String> {
+    let line = text.replace('\n', "\\n").replace(char::is_control, " ");
+    (!text.is_empty()).then(|| format!("\"{line}\""))
+}
+
+fn category_text(category: &PriceCategory, money: impl Fn(i64) -> Money) -> String {
+    let parts = [
+        Some(money(category.amount).to_string()),
+        quoted(&category.title).map(|title| format!("title {title}")),
+        quoted(&category.proof).map(|proof| format!("proof {proof}")),
+        category.fee.map(|fee| format!("fee {}", money(fee))),
+        category.needs_full_price.then(|| "needs a full price".to_owned()),
+        category.needs_code.then(|| "needs a code".to_owned()),
+    ];
+    parts.into_iter().flatten().collect::<Vec<_>>().join(", ")
+}
+
+fn uses_text(code: &AccessCode) -> String {
+    let presale = code.presale.then(|| "presale".to_owned());
+    let tiers = code.tiers.iter().map(|name| format!("tier {name}"));
+    let prices = code.prices.iter().map(|name| format!("price {name}"));
+    presale.into_iter().chain(tiers).chain(prices).collect::<Vec<_>>().join(", ")
+}

@@ -1,0 +1,220 @@
+//! The flags for a concert's texts, tax, prices, codes and terms of return, which `create` and
+//! `change` share. A setting without a flag keeps its value.
+
+use super::catalogue_parsers::{
+    CategoryOption, Setting, TypedCategory, normal_description, parse_category, parse_code,
+    parse_fee, parse_hidden, parse_rate_or_none, parse_time_or_none, parse_url_or_none,
+};
+use region_api::body::Checked as _;
+use region_api::wire::{AccessCode, ConcertDefinition, PriceCategory, TierDefinition, VatRate};
+use region_api::{InvalidField, Money, TierName, TitleText, TypedTime};
+
+/// The settings that an operator has typed.
+#[derive(Debug, Clone, Default, clap::Args)]
+pub(super) struct CatalogueFlags {
+    /// Plain text of up to 2,000 bytes, with empty lines between paragraphs; "" removes it
+    #[arg(long, value_name = "TEXT", allow_hyphen_values = true)]
+    description: Option<String>,
+    /// Address of the venue; "" removes it
+    #[arg(long, value_name = "TEXT")]
+    address: Option<TitleText>,
+    /// Address of a picture at one of the nodes' seller.picture_hosts, or none
+    #[arg(long, value_name = "URL", value_parser = parse_url_or_none)]
+    picture_url: Option<Setting<String>>,
+    /// Rate of the tax that all prices include, such as 19, or none. With a rate, orders get
+    /// invoices
+    #[arg(long, value_name = "PERCENT", value_parser = parse_rate_or_none)]
+    vat_rate: Option<Setting<VatRate>>,
+    /// End of the presale, before which buyers need a code: a time as for --starts, or none
+    #[arg(long, value_name = "TIME", value_parser = parse_time_or_none)]
+    pub(super) public_opens: Option<Setting<TypedTime>>,
+    /// Let buyers give unused tickets to other people; --transferable=false ends that
+    #[arg(long, num_args = 0..=1, require_equals = true, default_missing_value = "true")]
+    transferable: Option<bool>,
+    /// End of the returns: a time as for --starts, or none. Needs --refundable
+    #[arg(long, value_name = "TIME", value_parser = parse_time_or_none)]
+    pub(super) refundable_until: Option<Setting<TypedTime>>,
+    /// Allow a return only while somebody waits for that tier. Needs --refundable
+    #[arg(long, num_args = 0..=1, require_equals = true, default_missing_value = "true")]
+    refundable_if_wanted: Option<bool>,
+    /// The part of a tier's price that is a fee, such as A=2.50EUR, or A=none. May be repeated
+    #[arg(long = "fee", value_name = "TIER=AMOUNT", value_parser = parse_fee)]
+    fees: Vec<(TierName, Setting<Money>)>,
+    /// Keep a tier for the box office and for buyers with its code; TIER=false shows it again. May
+    /// be repeated
+    #[arg(long, value_name = "TIER", value_parser = parse_hidden)]
+    hidden: Vec<(TierName, bool)>,
+    /// A price category, such as A:child=25.00EUR, or A:child=none. After commas may follow
+    /// title=TEXT, proof=TEXT, fee=AMOUNT, needs-full-price and needs-code. May be repeated
+    #[arg(long = "price", value_name = "TIER:NAME=PRICE", value_parser = parse_category)]
+    categories: Vec<TypedCategory>,
+    /// A code and all that it opens, such as FANS-31=presale,tier:guests,price:member, or
+    /// FANS-31=none. May be repeated
+    #[arg(long = "code", value_name = "CODE=USES", value_parser = parse_code)]
+    codes: Vec<AccessCode>,
+}
+
+impl CatalogueFlags {
+    /// The ids of all these flags.
+    pub(super) fn ids() -> Vec<clap::Id> {
+        let command = <Self as clap::Args>::augment_args(clap::Command::new("flags"));
+        command.get_arguments().map(|flag| flag.get_id().clone()).collect()
+    }
+
+    /// Whether a flag was typed that regions ignore after the sale.
+    pub(super) fn concern_the_sale(&self) -> bool {
+        let of_tiers = self.fees.len() + self.hidden.len() + self.categories.len();
+        self.vat_rate.is_some() || self.public_opens.is_some() || of_tiers + self.codes.len() > 0
+    }
+
+    /// Sets the typed values except the times, which are [`super::dates::TypedDates`], and checks
+    /// the result. The error names the flag to correct.
+    pub(super) fn apply(self, d: &mut ConcertDefinition) -> Result<(), InvalidField> {
+        if let Some(text) = self.description {
+            d.description = normal_description(&text);
+        }
+        if let Some(address) = self.address {
+            d.address = address.into();
+        }
+        if let Some(url) = self.picture_url {
+            d.picture_url = url.value();
+        }
+        d.vat_rate = self.vat_rate.map_or(d.vat_rate, Setting::value);
+        d.transferable = self.transferable.unwrap_or(d.transferable);
+
+        // The terms of returns end with the returns, unless they were typed.
+        d.refundable_if_wanted =
+            self.refundable_if_wanted.unwrap_or(d.refundable_if_wanted && d.refundable);
+        if !d.refundable && self.refundable_until.is_none() {
+            d.refundable_until = None;
+        }
+
+        for (name, fee) in self.fees {
+            let tier = find_tier(d, "--fee", &name)?;
+            tier.fee = minor_units("--fee", fee, tier.price)?;
+        }
+        for (name, is_hidden) in self.hidden {
+            find_tier(d, "--hidden", &name)?.hidden = is_hidden;
+        }
+        for typed in self.categories {
+            set_category(find_tier(d, "--price", &typed.tier)?, typed)?;
+        }
+        for code in self.codes {
+            set_code(&mut d.codes, code)?;
+        }
+
+        // Servers report the other mistakes, as they do for a concert without these settings.
+        match d.check() {
+            Err(error) => with_flag(d, error).map_or(Ok(()), Err),
+            Ok(()) => Ok(()),
+        }
+    }
+}
+
+fn find_tier<'a>(
+    definition: &'a mut ConcertDefinition,
+    flag: &str,
+    name: &TierName,
+) -> Result<&'a mut TierDefinition, InvalidField> {
+    let found = definition.tiers.iter_mut().find(|tier| tier.tier == *name);
+    found.ok_or_else(|| InvalidField::new(flag, format!("the concert has no tier {name}")))
+}
+
+fn minor_units(
+    flag: &str,
+    typed: Setting<Money>,
+    tier_price: Money,
+) -> Result<Option<i64>, InvalidField> {
+    match typed.value() {
+        Some(amount) if amount.currency != tier_price.currency => {
+            let why = format!("{amount} is not in the tier's currency, {}", tier_price.currency);
+            Err(InvalidField::new(flag, why))
+        }
+        amount => Ok(amount.map(|it| it.amount)),
+    }
+}
+
+fn set_category(tier: &mut TierDefinition, typed: TypedCategory) -> Result<(), InvalidField> {
+    let known = tier.prices.iter().position(|category| category.name == typed.name);
+    let Some(amount) = minor_units("--price", typed.amount, tier.price)? else {
+        let why = format!("tier {} has no price category {}", tier.tier, typed.name);
+        tier.prices.remove(known.ok_or_else(|| InvalidField::new("--price", why))?);
+        return Ok(());
+    };
+
+    let index = known.unwrap_or(tier.prices.len());
+    if known.is_none() {
+        tier.prices.push(PriceCategory {
+            name: typed.name,
+            title: String::new(),
+            amount,
+            fee: None,
+            proof: String::new(),
+            needs_full_price: false,
+            needs_code: false,
+        });
+    }
+    let category = &mut tier.prices[index];
+    category.amount = amount;
+    for option in typed.options {
+        match option {
+            CategoryOption::Title(title) => category.title = title,
+            CategoryOption::Proof(proof) => category.proof = proof,
+            CategoryOption::Fee(fee) => category.fee = minor_units("--price", fee, tier.price)?,
+            CategoryOption::NeedsFullPrice(is_needed) => category.needs_full_price = is_needed,
+            CategoryOption::NeedsCode(is_needed) => category.needs_code = is_needed,
+        }
+    }
+    Ok(())
+}
+
+/// Adds, replaces or removes a code. Removing an unknown one is an error: after a typing mistake,
+/// the code that was meant would stay valid.
+fn set_code(codes: &mut Vec<AccessCode>, code: AccessCode) -> Result<(), InvalidField> {
+    let folded = AccessCode::fold(&code.code);
+    let known = codes.iter().position(|it| AccessCode::fold(&it.code) == folded);
+    let opens_something = code.presale || !code.tiers.is_empty() || !code.prices.is_empty();
+    match known {
+        Some(index) if opens_something => codes[index] = code,
+        Some(index) => drop(codes.remove(index)),
+        None if opens_something => codes.push(code),
+        None => {
+            let why = format!("the concert has no code {:?}", code.code);
+            return Err(InvalidField::new("--code", why));
+        }
+    }
+    Ok(())
+}
+
+/// The same mistake in the words of the command line; `None` if it is about another flag.
+fn with_flag(definition: &ConcertDefinition, error: InvalidField) -> Option<InvalidField> {
+    let number = |text: &str| text.parse::<usize>().ok();
+    let parts: Vec<&str> = error.field.split(['[', ']', '.']).filter(|it| !it.is_empty()).collect();
+    let flag = match parts[..] {
+        ["public_opens_at"] => "--public-opens".to_owned(),
+        [
+            field @ ("description"
+            | "address"
+            | "picture_url"
+            | "vat_rate"
+            | "transferable"
+            | "refundable_until"
+            | "refundable_if_wanted"),
+        ] => format!("--{}", field.replace('_', "-")),
+        ["codes"] => "--code".to_owned(),
+        ["codes", index, ..] => format!("--code {:?}", definition.codes.get(number(index)?)?.code),
+        ["tiers", tier, "prices", index, field] => {
+            let tier = definition.tiers.get(number(tier)?)?;
+            format!("--price {}:{}, {field}", tier.tier, tier.prices.get(number(index)?)?.name)
+        }
+        ["tiers", tier, field @ ("fee" | "hidden" | "prices")] => {
+            let tier = &definition.tiers.get(number(tier)?)?.tier;
+            format!("--{} {tier}", field.trim_end_matches('s'))
+        }
+        _ => return None,
+    };
+    let message = (error.message.replace("public_opens_at", "--public-opens"))
+        .replace("sale_opens_at", "--opens")
+        .replace("refundable", "--refundable");
+    Some(InvalidField::new(flag, message))
+}
