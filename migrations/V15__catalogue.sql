@@ -37,12 +37,15 @@ ALTER TABLE reservation
     ADD COLUMN paid_by text;                   -- at the box office: `guest`, `cash` or `terminal`
 
 -- The user to whom the ticket was transferred. `holder_hash` is then random. NULL: the buyer.
-ALTER TABLE ticket ADD COLUMN owner_hash uuid;
+ALTER TABLE ticket
+    ADD COLUMN owner_hash uuid,
+    ADD COLUMN transfers  integer;             -- how often; tells which of two copies is newer
 
 ALTER TABLE ticket_copy
     ADD COLUMN line        jsonb,
     ADD COLUMN paid_by     text,
     ADD COLUMN owner_hash  uuid,
+    ADD COLUMN transfers   integer,
     ADD COLUMN holder_hash uuid;               -- only of a transferred ticket
 
 -- As before, so that its `*` includes these columns.
@@ -65,7 +68,7 @@ CREATE VIEW ticket_with_order AS
 SELECT t.ticket_id, t.changed_in, c.concert, n.name AS tier, t.tier AS tier_no, t.number, t.status,
        t.issued_at, t.used_at, t.entry, r.arrival_ms, r.user_hash, r.quantity, r.identity_hash,
        r.signed_id, r.amount, n.price_currency, r.intent, t.refund_id,
-       r.lines -> (t.number - 1) AS line, r.paid_by, t.owner_hash,
+       r.lines -> (t.number - 1) AS line, r.paid_by, t.owner_hash, t.transfers,
        CASE WHEN t.owner_hash IS NOT NULL THEN t.holder_hash END AS holder_hash
 FROM ticket t
 CROSS JOIN LATERAL (

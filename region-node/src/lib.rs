@@ -41,6 +41,7 @@ mod server_certificates;
 mod sessions;
 mod sign_in;
 mod tickets;
+mod transfers;
 
 #[doc(hidden)]
 pub use former_paths::{

@@ -150,6 +150,9 @@ pub const REFUSED_CREDENTIALS_DELAY_MAX: Duration = Duration::from_secs(5);
 pub const REFUSED_CREDENTIALS_WAITING_MAX: usize = 200;
 /// Networks whose failed authentications are counted. Further ones are not delayed.
 pub const REFUSED_CREDENTIALS_NETWORKS_MAX: usize = 10_000;
+/// Entries at the head of each queue shard in which a return looks for a buyer. The allocator moves
+/// those that it cannot serve to the waitlist, so later ones count soon.
+pub(crate) const RETURN_DEMAND_ENTRIES_MAX: usize = 200;
 /// Queue entries read at once to determine the queue's demand.
 pub const QUEUE_DEMAND_PAGE: usize = 1_000;
 /// Queue entries read in total for that: a thousand reads, some seconds of Redis time.

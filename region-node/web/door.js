@@ -20,6 +20,10 @@ const load = (name, absent) => JSON.parse(localStorage.getItem(name)) ?? absent;
 const store = (name, value) => localStorage.setItem(name, JSON.stringify(value));
 const fromBase64 = text => Uint8Array.from(atob(text.replace(/-/g, '+').replace(/_/g, '/')), byte => byte.charCodeAt());
 const toText = bytes => new TextDecoder().decode(bytes);
+const toUuid = bytes => Array.from(bytes, byte => byte.toString(16).padStart(2, '0')).join('')
+  .replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
+// Returns the id of the template for a region's refusal.
+const toRefusal = ({ transferred, reason }) => transferred ? 'transferred' : reason;
 
 const scanner = find('scanner'), video = document.querySelector('video');
 const canvas = document.createElement('canvas').getContext('2d', { willReadFrequently: true });
@@ -61,9 +65,9 @@ async function readTicket(code) {
   const signers = keys.filter(signer => signer.region === region);
   const isLegacy = message[0] === LEGACY_VERSION && regionAt === message.length;
   if (!isLegacy && (message[0] !== TICKET_VERSION || !await isSigned(message, bytes.subarray(-64), signers))) return;
-  const digits = Array.from(message.subarray(1, 17), byte => byte.toString(16).padStart(2, '0')).join('');
   return {
-    id: digits.replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-'),
+    id: toUuid(message.subarray(1, 17)),
+    holder: toUuid(message.subarray(17, 33)),
     concert: toText(message.subarray(34, tierAt)),
     tier: toText(message.subarray(tierAt + 1, regionAt)),
     isUnproven: isLegacy && !await isListed(code),
@@ -115,7 +119,7 @@ async function undo(ticket, code, cause) {
   const online = await report(ticket) && await askRegion('undo-check', { code, cause });
   showConnection(!!online);
   if (!online) return { answer: 'not-undone' };
-  if (online.reason) return { answer: online.reason };
+  if (online.reason) return { answer: toRefusal(online) };
   delete admitted[ticket];
   store('door-admitted', admitted);
   list.used = list.used.filter(used => used !== ticket);
@@ -148,9 +152,11 @@ async function check(code) {
   const scan = crypto.randomUUID();
   const online = await report(ticket.id) && await askRegion(`check?scan=${scan}`, { code });
   showConnection(!!online);
-  if (online && !online.valid) return { answer: online.reason };
+  if (online && !online.valid) return { answer: toRefusal(online) };
   if (online && !online.first_use) return { answer: 'used', at: online.first_used_at };
   if (!online && ticket.isUnproven) return { answer: 'forged' };
+  const holder = list.transferred?.[ticket.id]?.holder ?? ticket.holder;
+  if (!online && holder !== ticket.holder) return { answer: 'transferred' };
   if (!online && admitted[ticket.id]) return { answer: 'used', at: admitted[ticket.id].at };
   if (!online && list.void.includes(ticket.id)) return { answer: 'void' };
   if (!online && list.used.includes(ticket.id)) return { answer: 'used' };

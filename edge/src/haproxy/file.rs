@@ -81,7 +81,7 @@ const OPERATORS_PATHS: &str = "^/(metrics|v1/(status|ledger|drain|resume))/?$";
 /// request.
 const LOST_ANSWER_STATUS: [u16; 2] = [502, 504];
 
-/// The format of `option httplog` without the query, which may contain the key of an order link.
+/// The format of `option httplog` without the query, which may contain the key of a link.
 const LOG_FORMAT: &str = "%ci:%cp [%tr] %ft %b/%s %TR/%Tw/%Tc/%Tr/%Ta %ST %B %CC %CS %tsc \
     %ac/%fc/%bc/%sc/%rc %sq/%bq \"%HM %HP %HV\"";
 
@@ -353,7 +353,7 @@ defaults
     # The operators' interface has its own port.
     http-request deny deny_status 404 if {{ path -m reg {OPERATORS_PATHS} }}
     # An order link whose question mark was encoded has its key in the path.
-    http-request set-log-level silent if {{ path_beg /r/ }} {{ path_sub -i %3f }}
+    http-request set-log-level silent if {{ path_beg /r/ /tickets/ }} {{ path_sub -i %3f }}
     # Only the beginning of a flood is logged.
     http-request set-log-level silent if {{ sc_http_req_rate(0) gt {logged_requests} }}
     acl flood sc_http_req_rate(0) gt {requests}

@@ -110,6 +110,7 @@ fn without_salts(data: &PersonalData) -> Value {
         contacts,
         reservations,
         ticket_copies,
+        received_tickets,
         draw_entries,
         saved_cards,
         billing_addresses,
@@ -120,6 +121,7 @@ fn without_salts(data: &PersonalData) -> Value {
         "contacts": contacts, "reservations": reservations, "ticket_copies": ticket_copies,
         "draw_entries": draw_entries, "saved_cards": saved_cards,
         "billing_addresses": billing_addresses, "invoices": invoices,
+        "received_tickets": received_tickets,
         "is_in_archives": !salts.is_empty(),
     })
 }
@@ -178,7 +180,7 @@ fn has_several_person_keys(cluster: &ClusterFile) -> bool {
     master.is_none_or(|master| master.keys.key_ids(KeyPurpose::User).len() > 1)
 }
 
-/// The person's orders in all archives of a folder.
+/// The person's orders and received tickets in all archives of a folder.
 fn search_archives(
     folder: &Path,
     keys: &[PublicKey],
@@ -209,6 +211,14 @@ fn search_archives(
                 let region = &tickets[0].region;
                 orders.push(json!({ "concert": concert, "region": region, "tickets": tickets }));
             }
+            let is_theirs = |owner: Option<Uuid>| owner.is_some_and(|hash| hashes.contains(&hash));
+            let own = books.tickets.iter().map(|it| (it.owner_hash, it.ticket_id, it.used_at));
+            let copies = books.written_off_tickets.iter();
+            let copies = copies.map(|it| (it.owner_hash, it.ticket_id, it.used_at));
+            for (_, id, used_at) in own.chain(copies).filter(|(owner, ..)| is_theirs(*owner)) {
+                let ticket = json!({ "ticket_id": id, "used_at": used_at });
+                orders.push(json!({ "concert": concert, "received_ticket": ticket }));
+            }
         }
     }
     Ok(orders)
@@ -233,6 +243,12 @@ async fn forget(
     let forgotten: RegionAnswers<PersonForgotten> =
         ask_regions(cluster, "/v1/people/forget", &person).await?;
     let remaining: usize = data.answered.values().map(|data| data.reservations.len()).sum();
+    if data.answered.values().any(|data| !data.received_tickets.is_empty()) {
+        output::note(
+            "tickets that were transferred to the person remain under the hash of the user id. \
+             Repeat the command when their concerts are archived.",
+        );
+    }
     if remaining > 0 || !forgotten.failed.is_empty() {
         // The contacts that led from an address to these hashes are gone.
         let options: String = person.users.iter().map(|hash| format!(" --hash {hash}")).collect();

@@ -177,7 +177,11 @@ fn sign_line(line: &str, rings: &BTreeMap<RegionName, KeyRing>) -> Result<SoldTi
         ticket: ticket.ticket_id,
         concert: ticket.concert.clone(),
         tier: ticket.tier.clone(),
-        holder: ticket.identity_hash.unwrap_or(ticket.user_hash).into_bytes(),
+        holder: ticket
+            .holder_hash
+            .or(ticket.identity_hash)
+            .unwrap_or(ticket.user_hash)
+            .into_bytes(),
     };
     ticket.code = code.sign(ring.private_key(KeyPurpose::Ticket));
 

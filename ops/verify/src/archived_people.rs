@@ -19,6 +19,8 @@ impl ConcertRecords {
             });
             customers.extend(orders.map(|row| row.user_hash));
             customers.extend(books.written_off_tickets.iter().map(|ticket| ticket.user_hash));
+            customers.extend(books.tickets.iter().filter_map(|ticket| ticket.owner_hash));
+            customers.extend(books.written_off_tickets.iter().filter_map(|copy| copy.owner_hash));
         }
         customers
     }
@@ -44,6 +46,9 @@ impl ConcertRecords {
                 identity.iter_mut().for_each(replace);
             }
             books.tickets.iter_mut().for_each(|ticket| replace(&mut ticket.holder_hash));
+            let owners = books.tickets.iter_mut().map(|ticket| &mut ticket.owner_hash);
+            let copied = books.written_off_tickets.iter_mut().map(|copy| &mut copy.owner_hash);
+            owners.chain(copied).flatten().for_each(replace);
         }
     }
 }

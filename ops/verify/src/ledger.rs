@@ -288,8 +288,9 @@ pub fn invariant_sales_rollup(books: &ConcertBooks, problems: &mut ProblemList) 
     }
 }
 
-/// Checks that sold reservations have exactly their numbered tickets, owned by the buyer, and
-/// others have no valid tickets. Refunded tickets and those of a disputed payment are void.
+/// Checks that sold reservations have exactly their numbered tickets, owned by the buyer
+/// unless they were transferred, and others have no valid tickets. Refunded tickets and those of a
+/// disputed payment are void.
 pub fn invariant_tickets(books: &ConcertBooks, problems: &mut ProblemList) {
     use region_api::wire::TicketStatus;
     const INVARIANT: &str = "invariant_tickets";
@@ -313,7 +314,12 @@ pub fn invariant_tickets(books: &ConcertBooks, problems: &mut ProblemList) {
             refunded.entry(ticket.entry).or_default().push(ticket.number);
         }
         let holder = row.identity_hash.unwrap_or(row.user_hash);
-        if ticket.holder_hash != holder || Some(ticket.tier) != row.tier {
+        // A transferred ticket with the buyer's hash would still admit with the buyer's code.
+        let is_holder_right = match ticket.owner_hash {
+            Some(_) => ticket.holder_hash != holder && row.identity_hash.is_none(),
+            None => ticket.holder_hash == holder,
+        };
+        if !is_holder_right || Some(ticket.tier) != row.tier {
             problems.add(
                 INVARIANT,
                 &place,

@@ -35,6 +35,7 @@ pub mod session;
 pub mod sign_in_attempt;
 pub mod signed_json;
 pub mod ticket_code;
+mod transfer_key;
 mod user_id;
 pub mod wire;
 
@@ -65,3 +66,4 @@ pub use seal::SealError;
 pub use session::{Recovery, Session, SignedSession, TokenError, UserId, VerifiedSession};
 pub use signed_json::{SignedJsonError, sign_json, verify_json};
 pub use ticket_code::{TicketCode, TicketCodeError};
+pub use transfer_key::TransferKey;

@@ -10,7 +10,7 @@ use subtle::ConstantTimeEq as _;
 
 /// The secret in an order link. Has no `Debug`, so that no log can contain it.
 #[derive(Clone, Copy)]
-pub struct OrderKey([u8; TAG_BYTES]);
+pub struct OrderKey(pub(crate) [u8; TAG_BYTES]);
 
 impl OrderKey {
     /// The key in mails to `email`. Uses the secret that signed the reservation id, so both last

@@ -287,6 +287,7 @@ fn golden_payment_and_ticket() {
         reservation: "EQ".into(),
         status: TicketStatus::Valid,
         code: "FQ".into(),
+        transfer: None,
     };
     assert_json(
         &ticket,
@@ -316,6 +317,7 @@ fn golden_ticket_check_and_overview() {
         category_title: None,
         proof: None,
         holder: Some(true),
+        transferred: false,
     };
     assert_json(
         &check,

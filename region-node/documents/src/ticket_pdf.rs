@@ -124,6 +124,7 @@ fn admission(language: &PageLanguage, ticket: &Ticket) -> Result<TicketAdmission
             TicketAdmission::Code { code: QrCode::new(&ticket.code)?, how_to_use }
         }
         TicketStatus::Used => refusal("ticket-used"),
+        TicketStatus::Void if ticket.is_given_away() => refusal("ticket-given"),
         TicketStatus::Void => refusal("ticket-void"),
     })
 }
@@ -148,6 +149,7 @@ mod tests {
             reservation: "abc".into(),
             status,
             code: code.into(),
+            transfer: None,
         }
     }
 

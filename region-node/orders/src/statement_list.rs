@@ -38,11 +38,13 @@ pub const BY_MODULE: &[(&str, &[SaleStatement])] = &[
     ("payments::sell", crate::payments::sql::sell::STATEMENTS),
     ("payments::settle", crate::payments::sql::settle::STATEMENTS),
     ("payments::ticket_refunds", crate::payments::refunds::sql::ticket_refunds::STATEMENTS),
+    ("payments::waiting_buyers", crate::payments::refunds::sql::waiting_buyers::STATEMENTS),
     ("payments::webhooks", crate::payments::sql::webhooks::STATEMENTS),
     ("payments::written_off", crate::payments::refunds::sql::written_off::STATEMENTS),
     ("people", crate::settlement::people::STATEMENTS),
     ("prices", crate::prices::choice::STATEMENTS),
     ("ticket_copies", crate::tickets::sql::ticket_copies::STATEMENTS),
+    ("ticket_transfers", crate::tickets::sql::transfers::STATEMENTS),
     ("tickets", crate::tickets::sql::tickets::STATEMENTS),
 ];
 

@@ -11,6 +11,7 @@ pub mod inherited_tickets;
 mod legacy;
 pub mod sql;
 pub mod ticket_copier;
+pub mod transfers;
 mod undone_check_ins;
 
 use common::http::Refusal;
@@ -89,7 +90,7 @@ impl TicketService {
         Self { backups: Some(backups), ..self }
     }
 
-    /// Returns a ticket to its owner. See [`Self::find`].
+    /// Returns a ticket to its buyer, without its code if it was given away. See [`Self::find`].
     pub async fn get(
         &self,
         ticket: Uuid,
@@ -98,7 +99,7 @@ impl TicketService {
         Ok(self.find(ticket, is_owner).await?.show())
     }
 
-    /// Finds a ticket for its owner. `is_owner` compares the stored user hash with the caller,
+    /// Finds a ticket for its buyer. `is_owner` compares the stored user hash with the caller,
     /// because a key rotation may have changed the caller's current hash.
     pub async fn find(
         &self,
@@ -139,7 +140,7 @@ impl TicketService {
         {
             return Ok(CheckInResult::Unknown);
         }
-        tickets::check_in_scan(&self.db, ticket, scan).await
+        tickets::check_in_holder(&self.db, ticket, Uuid::from_bytes(code.holder), scan).await
     }
 
     /// Whether this region answers for a ticket that another one sold.
@@ -202,8 +203,8 @@ impl TicketService {
         self.keys.load().ticket_keys.clone()
     }
 
-    /// Lists the tickets of a concert that admit nobody any more: those of this region, and copied
-    /// ones of a lost region.
+    /// Lists the tickets of a concert that admit nobody any more or have another code: those of
+    /// this region, and copied ones of a lost region.
     pub async fn list_ended(
         &self,
         concert_id: i32,
@@ -211,16 +212,24 @@ impl TicketService {
         as_of: Timestamp,
     ) -> Result<DoorTicketList, DbError> {
         let EndedTickets { mut void, mut used } = tickets::list_ended(&self.db, concert_id).await?;
+        let mut holders = sql::transfers::list_holders(&self.db, concert_id).await?;
         if let Some(backups) = &self.backups {
             for region in copied_regions::copied_regions(&self.db).await? {
                 let Some(until) = backups.answers_until(&region) else { continue };
                 let copied = ticket_copies::list_ended(&self.db, &concert, &region, until).await?;
                 void.extend(copied.void);
                 used.extend(copied.used);
+                let copied =
+                    sql::transfers::list_copied_holders(&self.db, &concert, &region, until);
+                holders.extend(copied.await?);
             }
         }
         let (unreachable, legacy_digests) = (Vec::new(), Vec::new());
-        Ok(DoorTicketList { concert, as_of, void, used, unreachable, legacy_digests })
+        let transferred = BTreeMap::new();
+        let mut list =
+            DoorTicketList { concert, as_of, void, used, transferred, unreachable, legacy_digests };
+        list.add_transferred(holders);
+        Ok(list)
     }
 
     /// Signs a list for doors without a connection.
@@ -277,7 +286,8 @@ impl TicketService {
         let line = sold.and_then(|sold| sold.line).unwrap_or_default();
         let used = match self.check_in_own(&code, scan).await? {
             CheckInResult::Unknown if self.has_copy(&code).await? => {
-                ticket_copies::check_in_scan(&self.db, code.ticket, scan).await?
+                let holder = Uuid::from_bytes(code.holder);
+                ticket_copies::check_in_holder(&self.db, code.ticket, holder, scan).await?
             }
             used => used,
         };
@@ -286,6 +296,7 @@ impl TicketService {
             CheckInResult::Admitted(at) => (true, at),
             CheckInResult::AlreadyUsed(at) => (false, at),
             CheckInResult::Void => return Ok(refusal(Some(TicketRefusal::Void), Some(code))),
+            CheckInResult::Replaced => return Ok(replaced_code(code)),
             CheckInResult::Unknown => {
                 return Ok(refusal(Some(TicketRefusal::Unknown), Some(code)));
             }
@@ -317,12 +328,13 @@ impl TicketService {
     fn to_sold_ticket(&self, row: TicketRow) -> Result<SoldTicket, DbError> {
         let corrupt = |error: &dyn std::fmt::Display| DbError::Corrupt(error.to_string());
         let concert = ConcertName::new(&row.concert).map_err(|error| corrupt(&error))?;
+        let buyer = row.identity.map_or(row.user.to_uuid(), IdentityHash::to_uuid);
         let code = TicketCode {
             region: self.region.clone(),
             ticket: row.ticket,
             concert: concert.clone(),
             tier: TierName::new(&row.tier).map_err(|error| corrupt(&error))?,
-            holder: row.identity.map_or(row.user.to_uuid(), IdentityHash::to_uuid).into_bytes(),
+            holder: row.holder_hash.unwrap_or(buyer).into_bytes(),
         };
         Ok(SoldTicket {
             ticket_id: row.ticket,
@@ -334,6 +346,9 @@ impl TicketService {
             quantity: row.quantity,
             user_hash: row.user.to_uuid(),
             identity_hash: row.identity.map(IdentityHash::to_uuid),
+            owner_hash: row.owner_hash,
+            holder_hash: row.holder_hash,
+            transfers: row.transfers,
             reservation: match &row.signed_id {
                 Some(text) => text.clone(),
                 None => self.sign_reservation(&row, &concert)?,
@@ -385,8 +400,14 @@ fn outcome(used: CheckInResult) -> &'static str {
         CheckInResult::Admitted(_) => "first",
         CheckInResult::AlreadyUsed(_) => "again",
         CheckInResult::Void => "void",
+        CheckInResult::Replaced => "transferred",
         CheckInResult::Unknown => "unknown",
     }
+}
+
+/// The answer for a code from before a transfer. Its reason is one that every door knows.
+fn replaced_code(code: TicketCode) -> TicketCheckAnswer {
+    TicketCheckAnswer { transferred: true, ..refusal(Some(TicketRefusal::Void), Some(code)) }
 }
 
 /// The answer for a ticket that does not admit its holder.
@@ -400,6 +421,7 @@ pub fn refusal(reason: Option<TicketRefusal>, code: Option<TicketCode>) -> Ticke
         first_use: false,
         first_used_at: None,
         reason,
+        transferred: false,
         ticket,
         concert,
         tier,

@@ -14,6 +14,7 @@ use super::join_form::IdentityField;
 pub(crate) use super::join_form::{JoinForm, JoinFormProblems, largest_quantity};
 use super::notice_view::{ANNOUNCED_POLL_MAX_MS, render_announced, render_notice};
 use super::price_list::{price_note, tier_details};
+use super::ticket_terms::TicketTerms;
 use crate::pages::frame::{PageFrame, PageRequest, SignInState, render};
 
 /// Refresh interval of a concert on sale.
@@ -37,6 +38,7 @@ pub(crate) struct ConcertFacts {
     pub(crate) calendar: Option<String>,
     /// The seller's message to everybody who waits.
     pub(crate) notice: Option<String>,
+    pub(crate) terms: TicketTerms,
     /// Link that signs in, if the concert needs that and the visitor may not have done it.
     pub(crate) sign_in: Option<String>,
 }
@@ -63,6 +65,7 @@ impl ConcertFacts {
             summary: joined(&[&day, &venue, &address], ", "),
             calendar: day.is_some().then(|| format!("{path}/calendar.ics")),
             notice: concert.notice.clone(),
+            terms: TicketTerms::of(request, concert),
             path,
         }
     }

@@ -11,3 +11,4 @@ pub(crate) mod lookup;
 mod notice_view;
 pub(crate) mod page;
 pub(crate) mod price_list;
+mod ticket_terms;

@@ -44,7 +44,8 @@ impl DoorAnswer for TicketCheckAnswer {
 
 impl DoorAnswer for UndoCheckAnswer {
     fn refused(reason: TicketRefusal, code: Option<TicketCode>) -> Self {
-        Self { undone: false, reason: Some(reason), ticket: code.map(|code| code.ticket) }
+        let ticket = code.map(|code| code.ticket);
+        Self { undone: false, reason: Some(reason), transferred: false, ticket }
     }
 
     fn is_unknown(&self) -> bool {
@@ -156,7 +157,7 @@ pub(crate) struct DoorListQuery {
     concert: String,
 }
 
-/// Lists the void and used tickets of all regions, for doors without a connection.
+/// Lists the void, used and transferred tickets of all regions, for doors without a connection.
 ///
 /// The answer is a JSON Web Signature of a `DoorTicketList`. The backup region of a lost one adds
 /// what it has copied.
@@ -191,6 +192,7 @@ pub(crate) async fn get_door_list(
                 Some(other) => {
                     list.void.extend(other.void);
                     list.used.extend(other.used);
+                    list.add_transferred(other.transferred);
                 }
                 None if app.backups.is_gone(&region) => {}
                 None => list.unreachable.push(region),

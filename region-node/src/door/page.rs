@@ -42,7 +42,7 @@ struct DoorPage<'a> {
     /// Why scanning cannot begin. The script shows one of them.
     problems: [(&'static str, HtmlText); 4],
     /// Why a ticket admits nobody.
-    refusals: [(&'static str, HtmlText); 4],
+    refusals: [(&'static str, HtmlText); 5],
 }
 
 struct ConcertChoice<'a> {
@@ -83,6 +83,7 @@ pub(crate) async fn show_door(
         ],
         refusals: [
             ("void", language.say("door-void")),
+            ("transferred", language.say("door-transferred")),
             ("forged", language.say("door-forged")),
             ("unknown", language.say("door-unknown")),
             ("other-concert", language.say("door-other-concert")),

@@ -7,6 +7,7 @@ use crate::gates::{arrival, shop_entry};
 use crate::overview::{find_tickets, mine};
 use crate::pages::assets;
 use crate::prices;
+use crate::transfers;
 use crate::{
     cards, contact, door, join, more_time, payment, refunds, reservation, sign_in, tickets,
 };
@@ -55,6 +56,14 @@ pub(crate) fn router() -> Router<Arc<AppState>> {
         .route("/draws/{draw}", get(draws::page::show_draw))
         .route("/draws/{draw}/seals", get(draws::page::get_seals))
         .route("/tickets/{ticket}", get(tickets::page::show_ticket))
+        .route(
+            "/tickets/{ticket}/transfer",
+            get(transfers::page::show_offer).post(transfers::page::change_offer),
+        )
+        .route(
+            "/tickets/{ticket}/accept",
+            get(transfers::page::show_link).post(transfers::page::accept),
+        )
         .route("/find", get(find_tickets::show_form).post(find_tickets::send_links))
         .route("/me", get(mine::show_mine))
         .route("/sign-in", get(sign_in::page::begin_sign_in))

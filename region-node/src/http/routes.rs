@@ -11,6 +11,7 @@ use crate::prices;
 use crate::refunds::{self, open_refunds};
 use crate::regions::{buyer_limits, ticket_changes, ticket_copies};
 use crate::reservation::{self, event_streams};
+use crate::transfers;
 use crate::{cards, concerts, contact, door, health, join, more_time, overview, sessions, tickets};
 use crate::{draws, gates};
 use axum::Router;
@@ -50,6 +51,13 @@ pub fn router(app: Arc<AppState>) -> Router {
         .route("/v1/me", get(overview::api::get_buyer_overview))
         .route("/v1/webhooks/stripe", post(webhook::receive_webhook))
         .route("/v1/tickets/{ticket}", get(tickets::api::get_ticket))
+        .route(
+            "/v1/tickets/{ticket}/transfer",
+            get(transfers::api::get_offer)
+                .post(transfers::api::open_offer)
+                .delete(transfers::api::withdraw_offer),
+        )
+        .route("/v1/tickets/{ticket}/accept", post(transfers::api::accept_ticket))
         .route("/v1/tickets/check", post(door::api::check_ticket))
         .route("/v1/tickets/undo-check", post(door::api::undo_check))
         .route("/v1/tickets/void", get(door::api::get_door_list))

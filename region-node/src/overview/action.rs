@@ -13,7 +13,7 @@ use http::{HeaderMap, Request, Uri};
 use inventory::catalog::concert_view::ConcertView;
 use inventory::draws::entries;
 use orders::history::buyer_overview;
-use region_api::wire::{BuyerOverview, Reservation, ReservationStatus, Ticket};
+use region_api::wire::{BuyerOverview, Reservation, ReservationStatus, SoldTicket, Ticket};
 use region_api::{RegionName, ReservationId, Session, Timestamp, UserHash, user_hashes};
 use std::collections::HashSet;
 use std::sync::Arc;
@@ -89,6 +89,9 @@ fn join_answers(
         overview.tickets.extend(answer.tickets.into_iter().filter(is_shown));
         overview.unreachable.extend(answer.unreachable);
     }
+    // A received ticket names no region, so its copy is known only by the same id.
+    let mut received = HashSet::new();
+    overview.tickets.retain(|ticket| !ticket.is_of_other_order() || received.insert(ticket.ticket));
     overview
 }
 
@@ -126,6 +129,9 @@ pub(crate) async fn read_here(app: &AppState, session: &Session) -> Result<Buyer
         overview.reservations.push(shown);
     }
     add_copied(app, session, &mut overview).await?;
+    let users = user_hashes_of(app, session);
+    let received = app.tickets.list_received(&users, limits::OVERVIEW_TICKETS_MAX).await?;
+    overview.tickets.extend(received.iter().map(SoldTicket::show));
     Ok(overview)
 }
 

@@ -12,6 +12,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::action;
+use super::transfer_rows::{note_given_away, received_rows};
 use crate::app::AppState;
 use crate::concerts::concert_view::ListRow;
 use crate::pages::frame::{PageFrame, PageRequest, private_page, render};
@@ -63,15 +64,20 @@ async fn render_mine(
     });
     let is_changing = !overview.unreachable.is_empty()
         || found.iter().any(|(_, reservation)| !reservation.status.is_final());
-    let reservations =
-        found.iter().map(|(concert, place)| reservation_row(request, concert.as_ref(), place));
+    let reservations = found.iter().map(|(concert, place)| {
+        let row = reservation_row(request, concert.as_ref(), place);
+        note_given_away(request, row, place, &overview.tickets)
+    });
+    let received = received_rows(app, request, &overview.tickets).await;
     let away = overview
         .unreachable
         .iter()
         .map(|region| away_row(request, region, app.peer_watch.lost_since(region, Duration::ZERO)));
-    let rows: Vec<ListRow> = reservations.chain(away).collect();
+    let (has_received, rows) = (!received.is_empty(), reservations.chain(received).chain(away));
+    let rows: Vec<ListRow> = rows.collect();
     let is_gate = |concert: &Option<Concert>| concert.as_ref().is_some_and(|it| it.gate.is_some());
-    let has_only_visits = !found.is_empty() && found.iter().all(|(concert, _)| is_gate(concert));
+    let has_only_visits =
+        !found.is_empty() && !has_received && found.iter().all(|(concert, _)| is_gate(concert));
     let request = &request.clone().at_gate(has_only_visits);
     let heading = request.language().say(if rows.is_empty() { "mine-none" } else { "my-tickets" });
     let page = PageFrame::new(

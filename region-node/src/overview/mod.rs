@@ -5,3 +5,4 @@ pub(crate) mod api;
 pub(crate) mod find_tickets;
 mod link_mails;
 pub(crate) mod mine;
+mod transfer_rows;

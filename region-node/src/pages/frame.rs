@@ -500,6 +500,7 @@ pub(crate) fn redirect_with(status: StatusCode, address: &str) -> Result<Respons
 /// The key in a request's address. Redirectors may have encoded the `?` and `=` before it.
 pub(crate) fn key_in(uri: &Uri) -> Option<OrderKey> {
     let link = uri.path_and_query()?.as_str();
-    let may_have_key = link.starts_with("/r/") && link.contains(['?', '%']);
+    let may_have_key =
+        (link.starts_with("/r/") || link.starts_with("/tickets/")) && link.contains(['?', '%']);
     may_have_key.then(|| OrderKey::find(&percent_decode_str(link).decode_utf8_lossy()))?
 }

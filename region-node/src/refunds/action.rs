@@ -14,6 +14,7 @@ use region_api::{Code, Entry, Money, Timestamp};
 use store::db::write_error;
 use uuid::Uuid;
 
+use super::demand;
 use crate::app::AppState;
 use crate::reservation::home::OwnedReservation;
 use crate::reservation::reservation_lookup::{self, ReservationLookup};
@@ -45,9 +46,13 @@ pub(crate) async fn refund_owned(
     let concert = view.whole_concert(now_ms);
     if !may_return_tickets(&concert, Timestamp::from_ms(now_ms)) {
         return conflict(match concert.refundable {
+            true if concert.refundable_until.is_some() => "the time for returns has ended",
             true => "tickets can be returned only until the doors open or the concert starts",
             false => "tickets of this concert cannot be returned; ask the organiser",
         });
+    }
+    if !demand::is_wanted(app, &before).await? {
+        return conflict("tickets can be returned only while somebody waits for their tier");
     }
     if let Some(&ticket) = tickets.first() {
         wait_for_backup_report(app, ticket).await?;
@@ -71,6 +76,7 @@ pub(super) async fn refund(
         ManualRefundError::Used(_)
         | ManualRefundError::Disputed(_)
         | ManualRefundError::NeedsFullPrice
+        | ManualRefundError::GivenAway(_)
         | ManualRefundError::Settled => Refusal::new(Code::Conflict, error.to_string()),
         ManualRefundError::Db(error) => write_error(error),
     })?;

@@ -21,8 +21,8 @@ use region_api::wire::{RefundOrderAnswer, RefundOrderRequest, RefundRequest, Res
 use std::sync::Arc;
 use store::concerts::{self, ConcertRow};
 
-/// Returns tickets, if the concert is `refundable` and its doors have not opened. They are void at
-/// once, and the money follows.
+/// Returns tickets, if the concert is `refundable` and its terms for returns are met. They are void
+/// at once, and the money follows.
 #[utoipa::path(
     post, path = "/v1/reservations/{id}/refund",
     request_body = RefundRequest,

@@ -2,5 +2,6 @@
 
 mod action;
 pub(crate) mod api;
+mod demand;
 pub(crate) mod open_refunds;
 pub(crate) mod page;

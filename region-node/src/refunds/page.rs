@@ -14,7 +14,7 @@ use region_api::{Code, Timestamp};
 use std::sync::Arc;
 use uuid::Uuid;
 
-use super::action;
+use super::{action, demand};
 use crate::app::AppState;
 use crate::concerts::concert_view::ConcertFacts;
 use crate::pages::frame::{PageFrame, PageRequest, query_value, redirect, render};
@@ -43,6 +43,15 @@ struct RefundPage<'a> {
     back: String,
 }
 
+/// In place of the form, while nobody waits for the tickets.
+#[derive(Template)]
+#[template(path = "refund-unwanted.html")]
+struct UnwantedPage<'a> {
+    page: PageFrame<'a>,
+    concert: ConcertFacts,
+    back: String,
+}
+
 /// `GET /r/{reservation}/refund`. Leads to the reservation's page if nothing can be returned.
 pub(crate) async fn show_form(
     State(app): State<Arc<AppState>>,
@@ -61,6 +70,15 @@ pub(crate) async fn show_form(
             _ => None,
         };
         let page = PageRequest::of(&app, &parts);
+        if !demand::is_wanted(&app, &reservation).await? {
+            let heading = page.language().say("refund-unwanted");
+            let unwanted = UnwantedPage {
+                page: PageFrame::new(&page, heading, &concert.title, "sold", now),
+                concert: ConcertFacts::new(&page, &concert),
+                back: page.link(&format!("/r/{}", reservation.reservation)),
+            };
+            return render(&unwanted).map(Some);
+        }
         render_form(&page, &concert, &reservation, &tickets, problem, now).map(Some)
     })
     .await
@@ -138,6 +156,10 @@ pub(crate) async fn refund(
             // A ticket was used in the meantime, or the concert has begun: the tickets' page
             // shows it.
             Err(refusal) if refusal.code() != Code::Conflict => Err(refusal),
+            // The form's page says if nobody waits any more.
+            Err(_) if owned.view.parts().concert.definition.refundable_if_wanted => {
+                Ok(visitor.remember(redirect(&page.link(&format!("{path}/refund")))?))
+            }
             _ => Ok(visitor.remember(redirect(&page.link(&path))?)),
         }
     })

@@ -10,8 +10,8 @@ use common::http::Refusal;
 use http::StatusCode;
 use http::header::{CACHE_CONTROL, CONTENT_TYPE};
 use http::request::Parts;
-use orders::tickets::draw_qr_code;
 use orders::tickets::sql::tickets;
+use orders::tickets::{TicketError, draw_qr_code};
 use region_api::{Code, RegionName, Session, UserHash};
 use uuid::Uuid;
 
@@ -52,9 +52,12 @@ pub(super) async fn show_ticket(
     as_picture: bool,
 ) -> Result<Response, Refusal> {
     let owner = |hash: UserHash| session.owns(&app.keys.load(), hash);
-    let ticket = app.tickets.get(number, owner).await?;
+    let ticket = app.tickets.find_for_holder(number, owner).await?.show();
     guests::check_concert(&app.keys.load(), token, &ticket.concert)?;
 
+    if as_picture && ticket.is_given_away() {
+        return Err(TicketError::NotOwner.into());
+    }
     if as_picture {
         let picture = draw_qr_code(&ticket.code)?;
         let headers = [(CONTENT_TYPE, "image/svg+xml"), (CACHE_CONTROL, "private, no-store")];

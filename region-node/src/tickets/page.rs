@@ -48,7 +48,7 @@ async fn show_own_ticket(
     as_file: bool,
 ) -> Result<Response, Refusal> {
     let is_owner = |hash| session.owns(&app.keys.load(), hash);
-    let sold = [app.tickets.find(number, is_owner).await?];
+    let sold = [app.tickets.find_for_holder(number, is_owner).await?];
     if as_file {
         return ticket_file(app, &PageRequest::of(app, parts), &sold[0]).await;
     }

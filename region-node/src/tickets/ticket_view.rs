@@ -19,6 +19,8 @@ use crate::pages::frame::{ContactForm, PageFrame, PageRequest, render};
 
 /// White border around a QR code, in modules: scanners need it.
 const QUIET_ZONE: usize = 4;
+/// Characters of a code's signature that tell it from the ticket's other codes. They admit nobody.
+const VERSION_CHARS: usize = 8;
 
 /// Tickets of one order.
 pub(crate) struct TicketOrder<'a> {
@@ -56,6 +58,9 @@ struct TicketView {
     other_page: String,
     other_page_text: HtmlText,
     file: String,
+    /// The page that transfers the ticket, if the visitor can do that.
+    transfer_link: Option<String>,
+    is_given_away: bool,
 }
 
 #[derive(Template)]
@@ -68,6 +73,8 @@ struct TicketsPage<'a> {
     paid: HtmlText,
     /// Receipt and return need the buyer's session.
     is_buyer: bool,
+    /// The visitor has the ticket from somebody else, and sees nothing of that order.
+    is_received: bool,
     receipt_link: String,
     /// The amount refunded for some of the tickets.
     refunded: Option<HtmlText>,
@@ -83,16 +90,21 @@ pub(crate) fn render_tickets(
     let language = request.language();
     let is_whole_order = order.tickets.len() == usize::from(order.quantity);
     let is_cancelled = order.concert.state == ConcertState::Cancelled;
-    let kept = order.tickets.len().saturating_sub(order.refunded.len());
+    let is_received = order.tickets.iter().any(Ticket::is_of_other_order);
+    let given = count_given_away(&order.tickets, &order.refunded);
+    let kept = order.tickets.len().saturating_sub(order.refunded.len() + given);
     let heading = if is_cancelled {
         language.say("concert-cancelled")
     } else if is_whole_order && kept > 0 {
         language.fill("sold", [("quantity", kept.into())])
+    } else if is_whole_order && given > 0 {
+        language.say("tickets-given")
     } else {
         ticket_number(request, order, order.first_number)
     };
     let sold_at = request.venue_clock(order.concert).sale_moment("day-and-time", order.sold_at);
     let paid = match order.amount.filter(|amount| amount.amount > 0) {
+        _ if is_received => language.say("ticket-received"),
         Some(amount) => {
             let values = [("price", language.money(amount).into()), ("time", sold_at.into())];
             language.fill("paid", values)
@@ -105,6 +117,7 @@ pub(crate) fn render_tickets(
         concert: ConcertFacts::new(request, order.concert),
         how_to_use: match is_cancelled {
             true => language.say("concert-cancelled-why"),
+            false if kept == 0 && given > 0 => language.say("tickets-given-why"),
             false if kept == 0 => language.say("ticket-void"),
             false => language.fill("sold-how", [("quantity", kept.into())]),
         },
@@ -114,10 +127,11 @@ pub(crate) fn render_tickets(
             })
             .collect(),
         paid,
-        is_buyer: request.order_link().is_none(),
+        is_buyer: request.order_link().is_none() && !is_received,
+        is_received,
         receipt_link: request.link(&format!("/r/{}/receipt", order.reservation)),
         refunded: explain_refunds(request, refunded_price(order), order.refunded.len()),
-        refund_link: has_returnable(order.concert, &order.tickets, now)
+        refund_link: (!is_received && has_returnable(order.concert, &order.tickets, now))
             .then(|| request.link(&format!("/r/{}/refund", order.reservation))),
     })
 }
@@ -138,6 +152,25 @@ pub(crate) fn explain_refunds(
     let money = request.language().money(price.filter(|price| price.amount > 0)?);
     let values = [("price", money.into()), ("quantity", refunded.into())];
     Some(request.language().fill("refunded-some", values))
+}
+
+/// How many of these tickets other people have now, without the refunded ones.
+pub(crate) fn count_given_away<'a>(
+    tickets: impl IntoIterator<Item = &'a Ticket>,
+    refunded: &[Uuid],
+) -> usize {
+    tickets.into_iter().filter(|it| it.is_given_away() && !refunded.contains(&it.ticket)).count()
+}
+
+/// The page of a ticket, or with the suffix `.pdf` its file. Browsers keep both for a day, so each
+/// new code of a transferred ticket has another address.
+pub(crate) fn ticket_link(request: &PageRequest<'_>, ticket: &Ticket, suffix: &str) -> String {
+    let path = format!("/tickets/{}{suffix}", ticket.ticket);
+    let end_of_code = ticket.code.get(ticket.code.len().saturating_sub(VERSION_CHARS)..);
+    match end_of_code.filter(|_| ticket.transfer.is_some()) {
+        Some(version) => request.link_with(&path, &format!("v={version}")),
+        None => request.link(&path),
+    }
 }
 
 fn ticket_number(request: &PageRequest<'_>, order: &TicketOrder<'_>, number: usize) -> HtmlText {
@@ -161,9 +194,8 @@ fn view(
             [all, one, file]
         }
         None => {
-            let one = format!("/tickets/{}", ticket.ticket);
-            let file = format!("{one}.pdf");
-            [format!("/r/{}", ticket.reservation), one, file].map(|path| request.link(&path))
+            let all = request.link(&format!("/r/{}", ticket.reservation));
+            [all, ticket_link(request, ticket, ""), ticket_link(request, ticket, ".pdf")]
         }
     };
     let (other_page, other_page_text) = match is_whole_order {
@@ -172,11 +204,15 @@ fn view(
     };
     let price = order.amount.map(|amount| ticket_price(ticket, amount, order.quantity));
     let code = (ticket.status == TicketStatus::Valid).then(|| draw_code(&ticket.code));
+    let may_transfer = order.concert.transferable
+        && ticket.status == TicketStatus::Valid
+        && request.order_link().is_none();
     TicketView {
         code: code.flatten(),
         code_label: language.fill("ticket-qr", [("number", number.into())]),
         invalid: language.say(match ticket.status {
             _ if order.refunded.contains(&ticket.ticket) => "ticket-refunded",
+            _ if ticket.is_given_away() => "ticket-given",
             TicketStatus::Used => "ticket-used",
             TicketStatus::Valid | TicketStatus::Void => "ticket-void",
         }),
@@ -190,6 +226,9 @@ fn view(
         other_page,
         other_page_text,
         file,
+        transfer_link: may_transfer
+            .then(|| request.link(&format!("/tickets/{}/transfer", ticket.ticket))),
+        is_given_away: ticket.is_given_away(),
     }
 }
 

@@ -198,13 +198,14 @@ fn select(after: &LedgerCursor) -> Result<(String, &'static str, Vec<Parameter>)
             ([plain, at!("created_at"), at!("done_at")].join(", "), "refund_id", uuid()?)
         }
         LedgerTable::Ticket => {
-            let plain = "ticket_id, entry, number, tier, holder_hash, status, refund_id";
+            let plain =
+                "ticket_id, entry, number, tier, holder_hash, owner_hash, status, refund_id";
             ([plain, at!("issued_at"), at!("used_at")].join(", "), "ticket_id", uuid()?)
         }
         LedgerTable::WrittenOffTicket => {
             let plain =
                 "ticket_id, region, entry, number, quantity, tier, user_hash, identity_hash,
-                         amount, line, currency, intent, status, refunded";
+                         amount, line, currency, intent, owner_hash, status, refunded";
             ([plain, REVERSALS, at!("issued_at"), at!("used_at")].join(", "), "ticket_id", uuid()?)
         }
         LedgerTable::DrawEntry => (DRAW_ENTRY_COLUMNS.into(), "entry", number()?),

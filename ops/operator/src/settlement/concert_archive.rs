@@ -33,6 +33,8 @@ pub const LATEST_FORMAT_VERSION: u32 = 5;
 /// Whether the books have something that a reader of version 4 would refuse or overlook.
 pub fn needs_latest_format(books: &ConcertBooks) -> bool {
     books.state.definition.uses_catalogue()
+        || books.tickets.iter().any(|ticket| ticket.owner_hash.is_some())
+        || books.written_off_tickets.iter().any(|ticket| ticket.owner_hash.is_some())
         || books.reservations.iter().any(|order| order.lines.is_some())
         || books.written_off_tickets.iter().any(|ticket| ticket.line.is_some())
 }

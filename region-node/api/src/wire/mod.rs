@@ -29,6 +29,7 @@ pub mod settlement;
 pub mod ticket;
 pub mod ticket_changes;
 pub mod ticket_copies;
+pub mod transfer;
 pub mod undo_check;
 mod vat_rate;
 pub mod webhook_message;

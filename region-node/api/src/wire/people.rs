@@ -38,6 +38,9 @@ pub struct PersonalData {
     pub reservations: Vec<Value>,
     /// Copies of tickets that another region sold.
     pub ticket_copies: Vec<Value>,
+    /// Tickets and copies that were transferred to the person, without their orders.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub received_tickets: Vec<Value>,
     /// Entries in draws, each with its ranks.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub draw_entries: Vec<Value>,

@@ -6,8 +6,10 @@ use crate::scanned_code::ScannedCode;
 use crate::ticket_code::TicketCode;
 use crate::units::Timestamp;
 use crate::wire::reservation::{Reservation, check_identity};
+use crate::wire::transfer::{CurrentHolder, TicketTransfer};
 use crate::wire::{CategoryName, OrderLine};
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 use std::fmt;
 use utoipa::ToSchema;
 use uuid::Uuid;
@@ -30,6 +32,21 @@ pub struct Ticket {
     pub status: TicketStatus,
     /// Signed text of its QR code.
     pub code: String,
+    /// Missing if the ticket was never transferred.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub transfer: Option<TicketTransfer>,
+}
+
+impl Ticket {
+    /// Whether the user who sees it has bought it, and somebody else has it now.
+    pub fn is_given_away(&self) -> bool {
+        self.transfer == Some(TicketTransfer::Given)
+    }
+
+    /// Whether the user who sees it has it from somebody else's order.
+    pub fn is_of_other_order(&self) -> bool {
+        self.transfer == Some(TicketTransfer::Received) && self.reservation.is_empty()
+    }
 }
 
 /// Whether a ticket admits its holder.
@@ -65,7 +82,7 @@ pub struct TicketCheckRequest {
 pub struct BuyerOverview {
     /// The buyer's reservations, newest first.
     pub reservations: Vec<Reservation>,
-    /// The tickets of these reservations.
+    /// The tickets of these reservations, and those that were transferred to the buyer.
     pub tickets: Vec<Ticket>,
     /// Regions that did not answer, or not completely. What is missing here is kept there.
     pub unreachable: Vec<RegionName>,
@@ -114,6 +131,10 @@ pub struct TicketCheckAnswer {
     pub first_used_at: Option<Timestamp>,
     /// Why the ticket is not valid.
     pub reason: Option<TicketRefusal>,
+    /// With the reason `void`: the ticket was transferred, and has another code now. Missing
+    /// otherwise.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub transferred: bool,
     /// Id of the ticket, if genuine.
     pub ticket: Option<Uuid>,
     /// Name of the concert, if genuine.
@@ -147,12 +168,28 @@ pub struct DoorTicketList {
     pub void: Vec<Uuid>,
     /// Tickets that were used at a door.
     pub used: Vec<Uuid>,
+    /// Transferred tickets by their id. A code with another holder admits nobody. Absent if there
+    /// are none.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub transferred: BTreeMap<Uuid, CurrentHolder>,
     /// Regions that did not answer. Of their tickets, the list has those that were copied.
     pub unreachable: Vec<RegionName>,
     /// For each code that release afaddab issued for the concert, the first 16 bytes of the SHA-256
     /// of its text, in base64url. Absent if there are none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub legacy_digests: Vec<String>,
+}
+
+impl DoorTicketList {
+    /// Adds transferred tickets. A copy may be older than its ticket, so the later transfer counts.
+    pub fn add_transferred(&mut self, tickets: impl IntoIterator<Item = (Uuid, CurrentHolder)>) {
+        for (ticket, holder) in tickets {
+            let known = self.transferred.entry(ticket).or_insert(holder);
+            if known.transfers < holder.transfers {
+                *known = holder;
+            }
+        }
+    }
 }
 
 /// Why a ticket is not valid.
@@ -163,7 +200,7 @@ pub enum TicketRefusal {
     Forged,
     /// The signature is valid, but no region has sold the ticket.
     Unknown,
-    /// The ticket was refunded or its payment charged back.
+    /// The ticket was refunded or its payment charged back, or a transfer has replaced the code.
     Void,
     /// The request named a concert, and the ticket is for another one.
     OtherConcert,

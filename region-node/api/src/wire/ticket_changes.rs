@@ -6,6 +6,7 @@ use crate::limits;
 use crate::names::{ConcertName, RegionName, TierName};
 use crate::units::{Currency, Timestamp};
 use crate::wire::ticket::{Ticket, TicketStatus};
+use crate::wire::transfer::TicketTransfer;
 use crate::wire::{OrderLine, price_of_ticket};
 use serde::{Deserialize, Serialize};
 use std::fmt;
@@ -91,6 +92,15 @@ pub struct SoldTicket {
     pub user_hash: Uuid,
     /// Keyed hash of the identity document, if the concert requires one.
     pub identity_hash: Option<Uuid>,
+    /// Keyed hash of the user to whom it was transferred; missing if it never was.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub owner_hash: Option<Uuid>,
+    /// The random holder in the code of a transferred ticket.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub holder_hash: Option<Uuid>,
+    /// How often it was transferred.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub transfers: Option<u32>,
     /// Signed id of the reservation.
     pub reservation: String,
     /// Text of the QR code, which only the selling region can sign.
@@ -124,13 +134,47 @@ impl SoldTicket {
         price_of_ticket(self.line.as_ref(), self.amount, self.quantity)
     }
 
-    /// The ticket as its owner sees it.
+    /// Whether somebody else than its buyer has the ticket.
+    pub fn is_given_away(&self) -> bool {
+        self.owner_hash.is_some_and(|owner| owner != self.user_hash)
+    }
+
+    /// Whether a transfer has replaced the code with this holder.
+    pub fn has_replaced(&self, holder: [u8; 16]) -> bool {
+        self.holder_hash.is_some_and(|current| current.into_bytes() != holder)
+    }
+
+    /// A transferred ticket for its new owner: as if it were the only one of an order that has no
+    /// id and no payment.
+    #[must_use]
+    pub fn without_order(self) -> Self {
+        Self {
+            user_hash: self.owner_hash.unwrap_or(self.user_hash),
+            reservation: String::new(),
+            entry: 0,
+            number: 1,
+            quantity: 1,
+            amount: self.price(),
+            intent: None,
+            refunded: false,
+            refund_id: None,
+            ..self
+        }
+    }
+
+    /// The ticket as the user `user_hash` sees it: without its code and its use if it was given
+    /// away. See [`Self::without_order`] for the new owner.
     pub fn show(&self) -> Ticket {
+        let (status, code, transfer) = match self.owner_hash {
+            _ if self.is_given_away() => (TicketStatus::Void, "", Some(TicketTransfer::Given)),
+            owner => (self.status, self.code.as_str(), owner.map(|_| TicketTransfer::Received)),
+        };
         Ticket {
             ticket: self.ticket_id,
             reservation: self.reservation.clone(),
-            status: self.status,
-            code: self.code.clone(),
+            status,
+            code: code.to_owned(),
+            transfer,
             concert: self.concert.clone(),
             tier: self.tier.clone(),
             line: self.line.clone(),

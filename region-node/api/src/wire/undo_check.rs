@@ -56,6 +56,10 @@ pub struct UndoCheckAnswer {
     pub undone: bool,
     /// Why the ticket is not valid.
     pub reason: Option<TicketRefusal>,
+    /// With the reason `void`: the ticket was transferred, and has another code now. Missing
+    /// otherwise.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub transferred: bool,
     /// Id of the ticket, if genuine.
     pub ticket: Option<Uuid>,
 }

@@ -119,6 +119,9 @@ SELECT issued_at, 8, 'tickets.issued',
            (line ->> 'amount') || ' minor units')), ', ' ORDER BY number)
 FROM (SELECT *, (SELECT lines FROM r) -> (number - 1) AS line FROM tickets) t GROUP BY issued_at
 UNION ALL
+SELECT transferred_at, 8, 'ticket.transferred', format('number %s, transfer %s', number, transfers)
+FROM tickets WHERE transferred_at IS NOT NULL
+UNION ALL
 SELECT used_at, 9, 'ticket.used', format('number %s, at the door', number)
 FROM tickets WHERE used_at IS NOT NULL
 UNION ALL

@@ -13,12 +13,14 @@ use store::db::{Db, DbError, execute, query_one};
 use uuid::Uuid;
 
 statements! {
-    /// Leaves out what grants access: signed ids, ticket codes and the secrets of payments.
+    /// Leaves out what grants access: signed ids, ticket codes, and the secrets of payments and
+    /// links. Buyer and new owner of a ticket learn nothing about each other.
     EXPORT finds [
         "contact_email(lower(email))", "contact_pkey(user_hash)",
         "reservation_request(concert_id, user_hash)", "ticket_copy_user(user_hash)",
         "ticket_concert_id_entry_number_key(concert_id, entry)",
         "payment_reservation(concert_id, entry)",
+        "ticket_owner(owner_hash)", "ticket_copy_owner(owner_hash)",
         "billing_address_user(user_hash)", "invoice_user(user_hash)",
     ] = "
 SELECT json_build_object(
@@ -32,7 +34,8 @@ SELECT json_build_object(
         SELECT to_jsonb(r) - 'signed_id' - 'concert_id' || jsonb_build_object(
             'concert', c.concert,
             'tickets', ARRAY(
-                SELECT to_jsonb(t) - 'concert_id' - 'changed_in' FROM ticket t
+                SELECT to_jsonb(t) - 'concert_id' - 'changed_in' - 'offer_key' - 'owner_hash'
+                FROM ticket t
                 WHERE t.concert_id = r.concert_id AND t.entry = r.entry ORDER BY t.number),
             'payments', ARRAY(
                 SELECT json_build_object('intent', intent, 'amount', amount, 'currency', currency,
@@ -45,8 +48,18 @@ SELECT json_build_object(
             ORDER BY r.request_id
         ) r WHERE c.deleted_at IS NULL),
     'ticket_copies', ARRAY(
-        SELECT to_jsonb(t) - 'code' - 'reservation' - 'changed_in'
+        SELECT to_jsonb(t) - 'code' - 'reservation' - 'changed_in' - 'owner_hash'
         FROM ticket_copy t WHERE user_hash = ANY ($1)),
+    'received_tickets', ARRAY(
+        SELECT to_jsonb(t) FROM unnest($1::uuid[]) u (owner_hash) CROSS JOIN LATERAL (
+            SELECT (SELECT concert FROM concert c WHERE c.concert_id = t.concert_id),
+                   ticket_id, owner_hash, status, used_at, transferred_at
+            FROM ticket t WHERE t.owner_hash = u.owner_hash
+            UNION ALL
+            SELECT concert, ticket_id, owner_hash, status, used_at, NULL
+            FROM ticket_copy t WHERE t.owner_hash = u.owner_hash
+            OFFSET 0
+        ) t),
     'billing_addresses', ARRAY(
         SELECT b.address || jsonb_build_object('entry', entry,
             'concert', (SELECT concert FROM concert c WHERE c.concert_id = b.concert_id))

@@ -2,7 +2,7 @@
 //! a connection.
 
 use super::sql::door_events::{self, WrongAdmission};
-use super::{TicketService, refusal};
+use super::{TicketService, refusal, replaced_code};
 use region_api::TicketCode;
 use region_api::wire::ticket::{TicketCheckAnswer, TicketRefusal, TicketStatus};
 use region_api::wire::undo_check::{UndoCause, UndoCheckAnswer};
@@ -17,7 +17,10 @@ impl TicketService {
         cause: UndoCause,
     ) -> Result<UndoCheckAnswer, DbError> {
         let sold = self.load(code.ticket).await?.filter(|sold| sold.region == code.region);
+        // The former owner must not check the new one out.
+        let transferred = sold.as_ref().is_some_and(|sold| sold.has_replaced(code.holder));
         let reason = match sold.map(|sold| sold.status) {
+            _ if transferred => Some(TicketRefusal::Void),
             None => Some(TicketRefusal::Unknown),
             Some(TicketStatus::Void) => Some(TicketRefusal::Void),
             Some(TicketStatus::Valid | TicketStatus::Used) => None,
@@ -35,7 +38,7 @@ impl TicketService {
             tracing::info!(ticket = %code.ticket, cause, "tickets.check_in_undone");
             metrics::counter!("boxoffice_check_ins_undone_total", "cause" => cause).increment(1);
         }
-        Ok(UndoCheckAnswer { undone, reason, ticket: Some(code.ticket) })
+        Ok(UndoCheckAnswer { undone, reason, transferred, ticket: Some(code.ticket) })
     }
 
     /// Records that a door has admitted a ticket on its own. Has no effect if the scan is known:
@@ -49,6 +52,7 @@ impl TicketService {
             let sold = self.load(code.ticket).await?;
             return Ok(match sold {
                 None => refusal(Some(TicketRefusal::Unknown), Some(code)),
+                Some(sold) if sold.has_replaced(code.holder) => replaced_code(code),
                 Some(sold) if sold.status == TicketStatus::Void => {
                     refusal(Some(TicketRefusal::Void), Some(code))
                 }

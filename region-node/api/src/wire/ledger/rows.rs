@@ -339,8 +339,11 @@ pub struct TicketRow {
     pub number: i16,
     /// Tier number.
     pub tier: i16,
-    /// Keyed hash of the holder.
+    /// Keyed hash of the holder; random after a transfer.
     pub holder_hash: Uuid,
+    /// Keyed hash of the user to whom it was transferred; missing if it never was.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub owner_hash: Option<Uuid>,
     /// Whether the ticket admits its holder.
     pub status: TicketStatus,
     /// Time of issue.
@@ -371,6 +374,9 @@ pub struct WrittenOffTicketRow {
     pub user_hash: Uuid,
     /// Keyed hash of the identity document, if the concert requires one.
     pub identity_hash: Option<Uuid>,
+    /// Keyed hash of the user to whom it was transferred; missing if it never was.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub owner_hash: Option<Uuid>,
     /// Price of all tickets of the order, minor units.
     pub amount: i64,
     /// Its category and price; missing if its order has no lines.

@@ -81,7 +81,7 @@ SELECT e.ticket_id FROM unnest($1::uuid[]) asked (ticket_id) CROSS JOIN LATERAL 
 pub enum WrongAdmission {
     /// Another door had admitted the ticket.
     Twice,
-    /// The ticket was refunded or disputed.
+    /// The ticket was refunded or disputed, or a transfer had replaced the code.
     Void,
 }
 

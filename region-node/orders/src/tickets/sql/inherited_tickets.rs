@@ -9,10 +9,12 @@ use region_api::wire::ticket_copies::{CopiedSales, CopiedTierSales};
 use region_api::wire::{CopyPosition, SoldTicket, TicketChangesAnswer};
 use region_api::{ConcertName, RegionName, TierName, Timestamp};
 use serde_json::json;
+use std::collections::BTreeSet;
 use store::concerts::concert_lock::record_operator_action;
 use store::db::statements::statements;
 use store::db::{Db, DbError, ReadColumns as _, execute, query, to_i64};
 use tokio_postgres::Row;
+use uuid::Uuid;
 
 /// A cancellation that voids copies waits for this lock, and so misses none.
 const LOCK_COPIES: &str = "LOCK copied_region IN EXCLUSIVE MODE";
@@ -39,7 +41,19 @@ ON CONFLICT (ticket_id) DO UPDATE SET status = excluded.status,
     used_at = coalesce(known.used_at, excluded.used_at), refunded = excluded.refunded,
     refund_id = excluded.refund_id
 WHERE NOT known.refunded AND (excluded.refunded OR (known.status, excluded.status)
-    IN (('valid', 'used'), ('valid', 'void'), ('used', 'void')))";
+    IN (('valid', 'used'), ('valid', 'void'), ('used', 'void')))
+RETURNING ticket_id";
+
+    /// The side with more transfers has the present owner, whichever has the later status.
+    MERGE_TRANSFERS finds [] = "
+INSERT INTO ticket_copy AS known
+SELECT DISTINCT ON (ticket_id) * FROM json_populate_recordset(NULL::ticket_copy, $1::json) copied
+WHERE transfers > 0 AND (SELECT archived_at FROM concert c WHERE c.concert = copied.concert) IS NULL
+ORDER BY ticket_id, transfers DESC
+ON CONFLICT (ticket_id) DO UPDATE SET owner_hash = excluded.owner_hash, code = excluded.code,
+    holder_hash = excluded.holder_hash, transfers = excluded.transfers
+WHERE excluded.transfers > coalesce(known.transfers, 0)
+RETURNING ticket_id";
 }
 
 /// How far the tickets of a written-off region are copied from its heir.
@@ -133,8 +147,8 @@ pub async fn mark_collected(db: &Db, sold_by: &RegionName) -> Result<(), DbError
     db.execute(insert, &[&sold_by.as_str()]).await.map(drop)
 }
 
-/// Adds missing copies, admissions and refunds. Returns the number of changed copies. The changes
-/// of an `operator` go into the audit log.
+/// Adds missing copies, admissions, transfers and refunds. Returns the number of changed copies.
+/// The changes of an `operator` go into the audit log.
 pub async fn merge(
     db: &Db,
     tickets: &[SoldTicket],
@@ -143,7 +157,12 @@ pub async fn merge(
     let mut client = db.client().await?;
     let tx = client.transaction().await?;
     tx.batch_execute(LOCK_COPIES).await?;
-    let changed = execute(&tx, MERGE_COPIES.sql, &[&json!(tickets)]).await?;
+    let (tickets, mut changed) = (json!(tickets), BTreeSet::<Uuid>::new());
+    for merge in [MERGE_COPIES.sql, MERGE_TRANSFERS.sql] {
+        let rows = query(&tx, merge, &[&tickets]).await?;
+        changed.extend(rows.iter().map(|row| row.get::<_, Uuid>("ticket_id")));
+    }
+    let changed = changed.len() as u64;
     if let Some(operator) = operator.filter(|_| changed > 0) {
         let details = json!({ "tickets": changed });
         record_operator_action(&tx, operator, "import ticket copies", &details).await?;

@@ -4,3 +4,4 @@ pub mod door_events;
 pub mod inherited_tickets;
 pub mod ticket_copies;
 pub mod tickets;
+pub mod transfers;

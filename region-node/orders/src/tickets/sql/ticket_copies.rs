@@ -79,7 +79,8 @@ SELECT * FROM json_populate_recordset(NULL::ticket_copy, $1::text::json) copied
 WHERE (SELECT archived_at FROM concert c WHERE c.concert = copied.concert) IS NULL
 ON CONFLICT (ticket_id) DO UPDATE SET status = excluded.status, used_at = excluded.used_at,
     intent = excluded.intent, code = excluded.code, refunded = excluded.refunded,
-    refund_id = excluded.refund_id
+    refund_id = excluded.refund_id, owner_hash = excluded.owner_hash,
+    holder_hash = excluded.holder_hash, transfers = excluded.transfers
 WHERE known.use_to_report IS NULL";
 
     /// Tickets whose money the buyer gets back in another way stay void. `$3`: the buyer has all
@@ -103,7 +104,8 @@ CROSS JOIN LATERAL (SELECT * FROM ticket_copy c WHERE c.user_hash = u.user_hash 
 WITH used AS (
     UPDATE ticket_copy SET status = 'used', used_at = date_trunc('milliseconds', now()),
         use_to_report = true
-    WHERE ticket_id = $1 AND status = 'valid' RETURNING used_at, concert
+    WHERE ticket_id = $1 AND status = 'valid' AND (holder_hash IS NULL OR holder_hash = $3)
+    RETURNING used_at, concert
 ), scan AS (
     INSERT INTO door_event (ticket_id, kind, admitted_at, concert, scan_id)
     SELECT $1, 'admitted', used_at, concert, $2::uuid FROM used WHERE $2::uuid IS NOT NULL
@@ -112,7 +114,8 @@ WITH used AS (
 SELECT used_at FROM used";
 
     COPY_USED finds ["ticket_copy_pkey(ticket_id)"] = "
-SELECT status, used_at FROM ticket_copy WHERE ticket_id = $1";
+SELECT status, used_at, (holder_hash <> $2) IS TRUE AS is_replaced
+FROM ticket_copy WHERE ticket_id = $1";
 }
 
 /// Tickets of this region that have changed.
@@ -331,10 +334,20 @@ pub async fn check_in_scan(
     ticket: Uuid,
     scan: Option<Uuid>,
 ) -> Result<CheckInResult, DbError> {
-    if let Some(row) = db.query_opt(CHECK_IN_COPY.sql, &[&ticket, &scan]).await? {
+    check_in_holder(db, ticket, Uuid::nil(), scan).await
+}
+
+/// Like [`check_in_scan`], with the holder in the code. Without it, no transferred ticket admits.
+pub async fn check_in_holder(
+    db: &Db,
+    ticket: Uuid,
+    holder: Uuid,
+    scan: Option<Uuid>,
+) -> Result<CheckInResult, DbError> {
+    if let Some(row) = db.query_opt(CHECK_IN_COPY.sql, &[&ticket, &scan, &holder]).await? {
         return Ok(CheckInResult::Admitted(row.get("used_at")));
     }
-    match db.query_opt(COPY_USED.sql, &[&ticket]).await? {
+    match db.query_opt(COPY_USED.sql, &[&ticket, &holder]).await? {
         Some(row) => used_before(&row),
         None => Ok(CheckInResult::Unknown),
     }

@@ -20,10 +20,11 @@ CROSS JOIN LATERAL (
 ) t";
 
     /// `$2` is the id of the message to the seller's system, or NULL if the region sends none.
-    /// `$3` is the id of the scan, or NULL.
+    /// `$3` is the id of the scan, or NULL. `$4` is the holder in the code.
     CHECK_IN finds ["ticket_pkey(ticket_id)"] = "
 WITH used AS (
-    UPDATE ticket SET status = 'used', used_at = now() WHERE ticket_id = $1 AND status = 'valid'
+    UPDATE ticket SET status = 'used', used_at = now()
+    WHERE ticket_id = $1 AND status = 'valid' AND (owner_hash IS NULL OR holder_hash = $4)
     RETURNING ticket_id, concert_id, entry, used_at
 ), message AS (
     INSERT INTO notification (notification_id, channel, event, concert_id, entry, ticket_id)
@@ -38,7 +39,8 @@ WITH used AS (
 SELECT used_at FROM used";
 
     USED finds ["ticket_pkey(ticket_id)"] = "
-SELECT status, used_at FROM ticket WHERE ticket_id = $1";
+SELECT status, used_at, owner_hash IS NOT NULL AND holder_hash <> $2 AS is_replaced
+FROM ticket WHERE ticket_id = $1";
 
     ENDED finds ["ticket_ended(concert_id)"] = "
 SELECT ticket_id, status FROM ticket WHERE concert_id = $1 AND status <> 'valid'";
@@ -75,6 +77,12 @@ pub struct TicketRow {
     pub quantity: u16,
     /// The buyer's identity, if the concert requires one.
     pub identity: Option<IdentityHash>,
+    /// The user to whom the ticket was transferred.
+    pub owner_hash: Option<Uuid>,
+    /// The holder in the code of a transferred ticket.
+    pub holder_hash: Option<Uuid>,
+    /// How often the ticket was transferred, if ever.
+    pub transfers: Option<u32>,
     /// The reservation id as the buyer received it; `None` if the sale did not come from a buyer's
     /// request.
     pub signed_id: Option<String>,
@@ -113,6 +121,9 @@ impl TicketRow {
             user: row.user(),
             quantity: row.small("quantity"),
             identity: row.identity(),
+            owner_hash: row.get("owner_hash"),
+            holder_hash: row.get("holder_hash"),
+            transfers: row.get::<_, Option<i32>>("transfers").map(i32::unsigned_abs),
             signed_id: row.get("signed_id"),
             amount: amount.ok_or_else(|| DbError::Corrupt("a ticket without a price".into()))?,
             line: row.json_or_null("line")?,
@@ -168,6 +179,8 @@ pub enum CheckInResult {
     AlreadyUsed(OffsetDateTime),
     /// Void: no admission.
     Void,
+    /// A transfer has replaced the code: no admission, and the ticket is unchanged.
+    Replaced,
     /// This region has no such ticket.
     Unknown,
 }
@@ -183,19 +196,31 @@ pub async fn check_in_scan(
     ticket: Uuid,
     scan: Option<Uuid>,
 ) -> Result<CheckInResult, DbError> {
+    check_in_holder(db, ticket, Uuid::nil(), scan).await
+}
+
+/// Like [`check_in_scan`], with the holder in the code. Without it, no transferred ticket admits.
+pub async fn check_in_holder(
+    db: &Db,
+    ticket: Uuid,
+    holder: Uuid,
+    scan: Option<Uuid>,
+) -> Result<CheckInResult, DbError> {
     let message = db.enabled_channels().webhook.then(Uuid::now_v7);
-    if let Some(row) = db.query_opt(CHECK_IN.sql, &[&ticket, &message, &scan]).await? {
+    if let Some(row) = db.query_opt(CHECK_IN.sql, &[&ticket, &message, &scan, &holder]).await? {
         return Ok(CheckInResult::Admitted(row.get("used_at")));
     }
-    match db.query_opt(USED.sql, &[&ticket]).await? {
+    match db.query_opt(USED.sql, &[&ticket, &holder]).await? {
         Some(row) => used_before(&row),
         None => Ok(CheckInResult::Unknown),
     }
 }
 
-/// The result for a ticket that was not valid. Reads the columns `status` and `used_at`.
+/// The result for a code that was not admitted. Reads the columns `status`, `used_at` and
+/// `is_replaced`.
 pub(super) fn used_before(row: &Row) -> Result<CheckInResult, DbError> {
     match (status(row)?, row.get::<_, Option<OffsetDateTime>>("used_at")) {
+        _ if row.get("is_replaced") => Ok(CheckInResult::Replaced),
         (TicketStatus::Used, Some(at)) => Ok(CheckInResult::AlreadyUsed(at)),
         (TicketStatus::Void, _) => Ok(CheckInResult::Void),
         // Staff have just taken the check-in back, or a dispute was won.

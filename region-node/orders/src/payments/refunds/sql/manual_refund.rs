@@ -7,6 +7,7 @@ use super::ticket_refunds::{
 use crate::payments::sql::settle::LOCK_RESERVATION;
 use crate::prices::offer::takes_last_full_price;
 use crate::tickets::sql::door_events::find_exited;
+use crate::tickets::sql::transfers::find_given_away;
 use region_api::wire::OrderLine;
 use serde_json::json;
 use store::concerts::concert_lock::{self, FencingSource};
@@ -26,7 +27,7 @@ pub enum RefundRequester<'a> {
         /// Positions of the tickets in the order; `None`: all.
         numbers: Option<&'a [u16]>,
     },
-    /// May return only valid tickets.
+    /// May return only valid tickets that nobody else has.
     Buyer {
         /// Ids of the tickets.
         tickets: &'a [Uuid],
@@ -48,6 +49,9 @@ pub enum ManualRefundError {
     /// Only an operator can refund it alone.
     #[error("the other tickets need a full-price ticket: keep one, or return them too")]
     NeedsFullPrice,
+    /// Only an operator can refund it.
+    #[error("ticket {0} was transferred to somebody else and cannot be returned")]
+    GivenAway(Uuid),
     /// The books are final.
     #[error("the concert is settled, so its tickets cannot be refunded here any more")]
     Settled,
@@ -97,6 +101,15 @@ pub async fn refund_order(
         return Ok(None);
     };
     let all = lock_tickets(&tx, concert_id, &[entry]).await?;
+    // First, so that the buyer does not learn whether the new owner has used the ticket.
+    if let RefundRequester::Buyer { tickets: asked } = requester {
+        let left = all.iter().filter(|it| it.get::<_, Option<Uuid>>("refund_id").is_none());
+        let left = left.map(|ticket| ticket.get::<_, Uuid>("ticket_id"));
+        let asked: Vec<Uuid> = left.filter(|ticket| asked.contains(ticket)).collect();
+        if let Some(ticket) = find_given_away(&tx, &asked).await? {
+            return Err(ManualRefundError::GivenAway(ticket));
+        }
+    }
     let tickets = choose_tickets(&all, requester)?;
     if tickets.is_empty() {
         return Ok(None);

@@ -5,6 +5,7 @@
 //!   [`disputes`]: voids the tickets of a disputed payment.
 //! - [`ticket_refunds`]: takes sold tickets back, for [`manual_refund`] (by an operator or the
 //!   buyer) and [`cancellation`] (of a concert).
+//! - [`waiting_buyers`]: whether somebody wants returned tickets.
 //! - [`written_off`]: payments to regions that were written off. [`copy_refund`]: their tickets.
 
 pub mod cancellation;
@@ -17,4 +18,5 @@ pub(crate) mod reconcile;
 pub mod refunds;
 pub(crate) mod reversed_order;
 pub mod ticket_refunds;
+pub mod waiting_buyers;
 pub mod written_off;

@@ -1,0 +1,56 @@
+//! What buyers can do with a ticket that they do not need: return it, or transfer it. Pure.
+
+use documents::texts::HtmlText;
+use orders::payments::refunds::returns::returns_end;
+use region_api::Timestamp;
+use region_api::wire::{Concert, ConcertState};
+
+use crate::pages::frame::{PageFrame, PageRequest};
+
+/// The terms of a concert that has an end or a condition for returns, or allows transfers.
+#[derive(Default)]
+pub(crate) struct TicketTerms {
+    /// While returns are possible. Empty for other concerts, whose pages have no terms.
+    before: Vec<HtmlText>,
+    /// The end of returns, and the terms from then on.
+    after: Option<(Timestamp, Vec<HtmlText>)>,
+}
+
+impl TicketTerms {
+    pub(super) fn of(request: &PageRequest<'_>, concert: &Concert) -> Self {
+        let has_terms = concert.transferable
+            || concert.refundable_if_wanted
+            || concert.refundable_until.is_some();
+        if !has_terms || concert.state == ConcertState::Cancelled {
+            return Self::default();
+        }
+
+        let language = request.language();
+        let with_time = |id: &str, at| {
+            let time = request.venue_clock(concert).sale_moment("day-and-time", at);
+            language.fill(id, [("time", time.into())])
+        };
+        let end = returns_end(concert).filter(|_| concert.refundable);
+        let returns = match end {
+            Some(at) => with_time("ticket-terms-return-until", at),
+            None if concert.refundable => language.say("ticket-terms-return"),
+            None => language.say("ticket-terms-return-never"),
+        };
+        let say_if = |applies: bool, id: &str| applies.then(|| language.say(id));
+        let condition = say_if(concert.refundable_if_wanted, "ticket-terms-return-if-wanted");
+        let transfer = say_if(concert.transferable, "ticket-terms-transfer");
+        let ended = |at| [Some(with_time("ticket-terms-return-ended", at)), transfer.clone()];
+        Self {
+            after: end.map(|at| (at, ended(at).into_iter().flatten().collect())),
+            before: [Some(returns), condition, transfer].into_iter().flatten().collect(),
+        }
+    }
+
+    /// The sentences at the time of a page.
+    pub(crate) fn lines(&self, page: &PageFrame<'_>) -> Option<&[HtmlText]> {
+        match &self.after {
+            Some((end, lines)) if *end <= page.now => Some(lines.as_slice()),
+            _ => Some(self.before.as_slice()).filter(|lines| !lines.is_empty()),
+        }
+    }
+}
