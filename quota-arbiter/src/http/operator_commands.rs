@@ -50,13 +50,21 @@ pub(super) async fn change_concert(mut request: CommandRequest) -> CommandRespon
     let concert = request.path.get(0, "concert")?;
     let ChangeConcertRequest { from, to } =
         request.body_of_size(2 * OPERATOR_BODY_MAX_BYTES).await?;
+    request.execute(change_command(concert, from, to)?).await
+}
+
+/// The command that replaces the definition `from`, if the concert still has it.
+pub(super) fn change_command(
+    concert: ConcertId,
+    from: ConcertDefinition,
+    to: ConcertDefinition,
+) -> Result<OperatorCommand, Refusal> {
     let (replaces, definition) = (Box::new(from), Box::new(to));
     definition.check_prices(Some(&replaces))?;
-    let command = match replaces.with_corrected_currencies(&definition) {
+    Ok(match replaces.with_corrected_currencies(&definition) {
         Some(_) => OperatorCommand::CorrectCurrencies { concert, replaces, definition },
         None => OperatorCommand::ChangeConcert { concert, replaces, definition },
-    };
-    request.execute(command).await
+    })
 }
 
 /// `POST /v1/concerts/{concert}/close`

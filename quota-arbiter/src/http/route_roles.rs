@@ -42,6 +42,7 @@ pub(super) const ROUTE_ROLES: RouteRoles = RouteRoles(&[
     ("POST /console/concerts/new", &[Programme]),
     ("POST /console/concerts/{concert}/close", &[Programme]),
     ("GET /console/concerts/{concert}/copy", &[Programme]),
+    ("POST /console/concerts/{concert}/copy", &[Programme]),
     ("GET /console/concerts/{concert}/edit", &[Programme]),
     ("POST /console/concerts/{concert}/edit", &[Programme]),
     ("POST /console/concerts/{concert}/notice", &[Programme]),

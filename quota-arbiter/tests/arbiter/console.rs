@@ -1,5 +1,7 @@
 //! The operators' console of real arbiters, as a browser uses it.
 
+use std::collections::BTreeMap;
+
 use reqwest::{Method, Response};
 use serde_json::json;
 
@@ -105,4 +107,94 @@ async fn operators_log_in_to_see_the_regions_and_to_drain_one() {
 
     assert_eq!(browser.send(&own_origin, "/console/logout", &[]).await.status(), 303);
     assert_eq!(browser.open("/console").await.status(), 303, "the session has ended");
+}
+
+/// The fields of a page as a browser sends them, with some of them changed.
+fn filled(html: &str, changes: &[(&str, &str)]) -> BTreeMap<String, String> {
+    let mut fields = BTreeMap::new();
+    for tag in html.split("<input").skip(1).map(|rest| rest.split_once('>').unwrap().0) {
+        let attribute = |name: &str| {
+            let value = tag.split_once(&format!("{name}=\""))?.1.split_once('"')?.0;
+            Some(value.replace("&#34;", "\""))
+        };
+        if let Some(value) = attribute("value").or(tag.contains("checked").then(|| "on".into())) {
+            fields.insert(attribute("name").unwrap(), value);
+        }
+    }
+    fields.extend(changes.iter().map(|(name, text)| (name.to_string(), text.to_string())));
+    fields
+}
+
+impl ConsoleBrowser<'_> {
+    async fn page(&self, path: &str) -> String {
+        self.open(path).await.text().await.unwrap()
+    }
+
+    /// Sends the form on a page. Returns the status and the next page.
+    async fn save(&self, path: &str, html: &str, changes: &[(&str, &str)]) -> (u16, String) {
+        let fields = filled(html, changes);
+        let fields: Vec<_> = fields.iter().map(|(name, text)| (&**name, &**text)).collect();
+        let answer = self.send(&self.arbiter.operator_url(""), path, &fields).await;
+        (answer.status().as_u16(), answer.text().await.unwrap())
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_form_replaces_no_concert_and_no_change_of_another_editor() {
+    let cluster = ArbiterCluster::start(1, "").await;
+    let arbiter = &cluster.arbiters[&cluster.wait_for_leader().await];
+    let http = cluster.authority.client(None);
+    let mut browser = ConsoleBrowser { http, arbiter, cookie: String::new() };
+    let (new, edit) = ("/console/concerts/new", "/console/concerts/demo/edit");
+    assert_eq!(location(&browser.open(new).await), "/console/login");
+    let (operator, token) = OPERATORS[0];
+    let login =
+        browser.send(&arbiter.operator_url(""), "/console/login", &[("token", token)]).await;
+    let cookie = login.headers()["set-cookie"].to_str().unwrap();
+    browser.cookie = cookie.split(';').next().unwrap().to_owned();
+    assert_eq!(browser.send("https://other.example", new, &[]).await.status(), 403);
+    assert_eq!(browser.save(new, "", &[("base", "{")]).await.0, 400);
+
+    let texts = [
+        ("title", "Demo"),
+        ("time_zone", "Asia/Seoul"),
+        ("sale_opens_at", "2047-01-12T10:00"),
+        ("currency", "KRW"),
+        ("tier-0-title", "Hall"),
+        ("tier-0-price", "50,000"),
+        ("tier-0-total", "100"),
+    ];
+    let empty = browser.page(new).await;
+    let (one, other) =
+        tokio::join!(browser.save(new, &empty, &texts), browser.save(new, &empty, &texts));
+    assert_eq!((one.0, other.0), (303, 303), "a double click: {}{}", one.1, other.1);
+    let (status, taken) =
+        browser.save(new, &empty, &[&texts[..], &[("venue", "X")]].concat()).await;
+    assert!(status == 400 && taken.contains("There is a concert demo already."), "{taken}");
+    assert!(browser.page("/console/concerts").await.contains(edit), "long before its sale");
+
+    let (read, created) = (browser.page(edit).await, cluster.get("/v1/concerts/demo").await);
+    assert_eq!(browser.save(edit, &read, &[]).await.0, 303);
+    assert_eq!(cluster.get("/v1/concerts/demo").await, created);
+    let venue = [("venue", "Dome")];
+    let (one, other) =
+        tokio::join!(browser.save(edit, &read, &venue), browser.save(edit, &read, &venue));
+    assert_eq!((one.0, other.0), (303, 303), "a double click: {}{}", one.1, other.1);
+
+    let (status, joined) = browser.save(edit, &read, &[("tier-0-total", "120")]).await;
+    assert!(status == 409 && joined.contains("Somebody else has changed"), "{joined}");
+    let saved = async || {
+        let definition = &cluster.get("/v1/concerts/demo").await["definition"];
+        json!([definition["venue"], definition["tiers"][0]["total"]])
+    };
+    assert_eq!(saved().await, json!(["Dome", 100]));
+    assert_eq!(browser.save(edit, &joined, &[]).await.0, 303);
+    assert_eq!(saved().await, json!(["Dome", 120]));
+
+    let (status, refused) =
+        browser.save(edit, &browser.page(edit).await, &[("currency", "JPY")]).await;
+    assert!(status == 400 && refused.contains("Currency: Must stay KRW."), "{refused}");
+    let log = cluster.get("/v1/log?after=0").await;
+    let entries = log["entries"].as_array().unwrap();
+    assert_eq!(entries.iter().rfind(|entry| entry["who"].is_string()).unwrap()["who"], operator);
 }

@@ -1,6 +1,6 @@
 //! `/console/concerts`: finds a concert, and pauses and resumes sales, each with one press.
 
-use std::{cmp::Reverse, sync::Arc};
+use std::{cmp::Reverse, collections::BTreeMap, sync::Arc};
 
 use arbiter_api::ConcertOrder;
 use axum::{extract::State, response::Response};
@@ -22,13 +22,19 @@ use crate::{
 
 /// Concerts on the page, so that it stays short.
 const CONCERTS_MAX: usize = 100;
+/// The concerts of this many latest changes are listed long before their sale, so that an editor
+/// finds them again. They leave room for those on sale.
+const RECENT_CHANGES_MAX: u64 = 50;
 
 #[derive(askama::Template)]
 #[template(path = "concerts.html")]
 struct ConcertsPage {
     role: ConsoleRole,
-    /// The beginning of the names. Empty: concerts around their sale are listed.
+    /// The beginning of the names. Empty: concerts around their sale are listed, and
+    /// those that were changed last.
     search: String,
+    /// Whether the form for a concert has led here.
+    is_saved: bool,
     /// Paused ones first, then those on sale, those that opened last first.
     concerts: Vec<ListedConcert>,
     /// Whether there are further ones.
@@ -53,9 +59,13 @@ impl ConcertsPage {
                 found.take(CONCERTS_MAX + 1).collect()
             }
             Err(_) if search.is_empty() => {
-                let entered = concerts_before_draw(view.state(), now);
-                let entered = entered.filter(|order| !view.state().has_pools(&order.concert));
-                concerts_with_pools(view).chain(entered).collect()
+                let state = view.state();
+                let recent = state.concerts_version().saturating_sub(RECENT_CHANGES_MAX);
+                let changed = state.concerts_after(recent).filter(|order| !order.has_ended(now));
+                let announced = concerts_before_draw(state, now).chain(changed);
+                let announced = announced.filter(|order| !state.has_pools(&order.concert));
+                let announced: BTreeMap<_, _> = announced.map(|it| (it.concert, it)).collect();
+                concerts_with_pools(view).chain(announced.into_values()).collect()
             }
             Err(_) => Vec::new(),
         };
@@ -63,7 +73,8 @@ impl ConcertsPage {
             (!is_on_sale(order, now), !order.paused, Reverse(order.definition.sale_opens_at))
         });
         let listed = orders.iter().take(CONCERTS_MAX).map(|order| ListedConcert::new(order, now));
-        Self { role, search, concerts: listed.collect(), has_more: orders.len() > CONCERTS_MAX }
+        let has_more = orders.len() > CONCERTS_MAX;
+        Self { role, search, is_saved: false, concerts: listed.collect(), has_more }
     }
 }
 
@@ -84,11 +95,15 @@ impl ListedConcert {
             }
         } else if !is_on_sale(order, now) {
             let opens = order.definition.time_text(order.definition.sale_opens_at);
-            (format!("Opens on {opens}"), "/readiness")
+            let has_presale = order.definition.public_opens_at.is_some();
+            let subject = if has_presale { "Its presale opens" } else { "Opens" };
+            (format!("{subject} on {opens}"), "/readiness")
         } else if order.paused {
             (format!("The {} is paused", controls.subject()), "")
         } else if controls.is_gate {
             ("Admits visitors".to_owned(), "")
+        } else if let Some(at) = order.definition.public_opens_at.filter(|at| now < *at) {
+            (format!("In presale until {}", order.definition.time_text(at)), "")
         } else {
             ("On sale".to_owned(), "")
         };
@@ -109,5 +124,6 @@ pub(super) async fn show_concerts(
     let read = context
         .node
         .read(ReadConsistency::Leader, move |view| ConcertsPage::of(view, search, role));
-    Ok(page(StatusCode::OK, &read.await?))
+    let is_saved = query.any(|(key, _)| key == "saved");
+    Ok(page(StatusCode::OK, &ConcertsPage { is_saved, ..read.await? }))
 }

@@ -5,6 +5,7 @@
 //! has its own sessions.
 
 mod checks;
+mod concert_form;
 mod concerts_page;
 mod controls;
 mod draw_table;
@@ -60,6 +61,15 @@ pub(super) fn routes(context: Arc<ApiContext>) -> Router<Arc<ApiContext>> {
         .route("/console/login", get(sessions::show_login).post(sessions::log_in))
         .route("/console/logout", post(sessions::log_out))
         .route("/console/concerts", get(concerts_page::show_concerts))
+        .route("/console/concerts/new", get(concert_form::show_new).post(concert_form::save_new))
+        .route(
+            "/console/concerts/{concert}/copy",
+            get(concert_form::show_copy).post(concert_form::save_copy),
+        )
+        .route(
+            "/console/concerts/{concert}/edit",
+            get(concert_form::show_edit).post(concert_form::save_edit),
+        )
         .route("/console/concerts/{concert}", get(overview_page::show_concert))
         .route("/console/concerts/{concert}/readiness", get(readiness_page::show_readiness))
         .route("/console/concerts/{concert}/export", post(export::download_export))

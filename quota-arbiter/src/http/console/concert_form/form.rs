@@ -1,0 +1,99 @@
+//! The state of the form between two requests, and the buttons that add and remove its rows.
+
+use region_api::{Currency, Timestamp, wire::ConcertDefinition};
+
+use super::values::{FormRow, FormValues, RowList, times};
+
+/// What saving the form does.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum FormPurpose {
+    Create,
+    Copy,
+    Edit,
+}
+
+/// A form as the editor sees it.
+#[derive(Clone, Debug)]
+pub(super) struct ConcertForm {
+    pub(super) purpose: FormPurpose,
+    /// The definition that the editor has read; for a new concert, the defaults.
+    pub(super) base: ConcertDefinition,
+    pub(super) values: FormValues,
+}
+
+impl ConcertForm {
+    pub(super) fn create() -> Self {
+        let base = ConcertDefinition::new(String::new(), Timestamp::from_ms(0), Vec::new());
+        let mut values = FormValues::of(&base);
+        values.set("sale_opens_at", "");
+        values.set(&RowList::tiers().row(0).field("title"), "");
+        Self { purpose: FormPurpose::Create, base, values }
+    }
+
+    /// Name, dates and codes begin empty: with the old ones, the copy would go on sale at once,
+    /// and for everybody who knows a code of the original.
+    pub(super) fn copy(base: ConcertDefinition) -> Self {
+        let mut values = FormValues::of(&base);
+        values.set("concert", "");
+        for (field, _) in times(&base) {
+            values.set(field, "");
+        }
+        for code in values.rows(&RowList::codes()) {
+            values.set(&code.field("text"), "");
+        }
+        values.set_tick("draw", base.draw.is_some());
+        Self { purpose: FormPurpose::Copy, base, values }
+    }
+
+    pub(super) fn edit(base: ConcertDefinition) -> Self {
+        Self { purpose: FormPurpose::Edit, values: FormValues::of(&base), base }
+    }
+
+    pub(super) fn is_edit(&self) -> bool {
+        self.purpose == FormPurpose::Edit
+    }
+
+    /// Whether the regions have this tier, so that its name and position are fixed.
+    pub(super) fn is_saved_tier(&self, tier: &FormRow) -> bool {
+        self.is_edit() && tier.number < self.base.tiers.len()
+    }
+
+    /// The currency of a tier that does not have that of the first tier.
+    pub(super) fn own_currency(&self, tier: &FormRow) -> Option<Currency> {
+        let currency = |number: usize| self.base.tiers.get(number).map(|it| it.price.currency);
+        currency(tier.number).filter(|own| Some(*own) != currency(0))
+    }
+
+    /// Does what a button other than Save asks for. Returns the id of the element that gets the
+    /// focus.
+    pub(super) fn press(&mut self, button: &str) -> String {
+        for list in self.values.lists() {
+            let (rows, add_button) = (self.values.rows(&list), format!("add-{}", list.id));
+            if button == add_button && rows.len() < list.rows_max {
+                // With the number of a removed tier, a new one would get its currency.
+                let taken = if list == RowList::tiers() { self.base.tiers.len() } else { 0 };
+                let number = rows.last().map_or(0, |last| last.number + 1).max(taken);
+                let field = list.row(number).field(list.first_field);
+                self.values.set(&field, "");
+                return field;
+            }
+            if let Some(row) = rows.iter().find(|row| button == format!("remove-{}", row.id)) {
+                self.values.remove(row);
+                return add_button;
+            }
+        }
+        button.to_owned()
+    }
+
+    /// Removes the rows in which nothing was typed, except for the first tier.
+    pub(super) fn remove_blank_rows(&mut self) {
+        for list in self.values.lists() {
+            let kept = usize::from(list == RowList::tiers());
+            for row in self.values.rows(&list).iter().skip(kept) {
+                if self.values.is_blank(row) {
+                    self.values.remove(row);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,364 @@
+//! The page of the form: its fields with their labels and hints, in their order.
+
+use jiff::tz::TimeZoneDatabase;
+use region_api::wire::ConcertDefinition;
+
+use super::{
+    form::{ConcertForm, FormPurpose},
+    mistakes::FormMistakes,
+    parts::{
+        FieldKind::{self, Amount, Line, Number, Paragraphs, Tick, Time, WideLine, Zone},
+        FormButton, FormField, FormGroup, FormPart, GroupKind, ListedMistake,
+    },
+    values::{FormRow, FormValues, RowList, times},
+};
+
+/// The zones below these names are suggested. The others are former names.
+const ZONE_AREAS: [&str; 8] =
+    ["Africa/", "America/", "Asia/", "Atlantic/", "Australia/", "Europe/", "Indian/", "Pacific/"];
+
+#[derive(askama::Template)]
+#[template(path = "concert_form.html")]
+pub(super) struct ConcertFormPage {
+    heading: String,
+    /// Address of the form.
+    path: String,
+    /// The definition from which the form began, as JSON.
+    base: String,
+    pub(super) notes: Vec<&'static str>,
+    /// Heading of the mistakes.
+    pub(super) outcome: &'static str,
+    mistakes: Vec<ListedMistake>,
+    sections: Vec<FormPart>,
+    zones: Vec<String>,
+}
+
+impl ConcertFormPage {
+    /// `focus` is the id of a field or a button, or empty.
+    pub(super) fn new(form: &ConcertForm, mistakes: &FormMistakes, focus: &str) -> Self {
+        let layout = FormLayout { form, shown: FormValues::of(&form.base), mistakes, focus };
+        let sections = vec![
+            layout.concert(),
+            layout.dates(),
+            layout.tickets(),
+            layout.codes(),
+            layout.rules(),
+        ];
+
+        let mut at_fields = Vec::new();
+        sections.iter().for_each(|section| section.list_mistakes("", &mut at_fields));
+        let mut listed: Vec<ListedMistake> = Vec::new();
+        for mistake in &mistakes.0 {
+            let has_field = at_fields.iter().any(|it| it.field == mistake.field);
+            if !has_field && listed.iter().all(|it| it.text != mistake.text) {
+                listed.push(ListedMistake { field: String::new(), text: mistake.text.clone() });
+            }
+        }
+        listed.extend(at_fields);
+
+        let name = layout.shown.text("concert");
+        let (heading, page) = match form.purpose {
+            FormPurpose::Create => ("New concert".to_owned(), "new".to_owned()),
+            FormPurpose::Copy => (format!("Copy {name}"), format!("{name}/copy")),
+            FormPurpose::Edit => (format!("Edit {name}"), format!("{name}/edit")),
+        };
+        Self {
+            heading,
+            path: format!("/console/concerts/{page}"),
+            base: serde_json::to_string(&form.base).unwrap_or_default(),
+            notes: notes(form.purpose, &form.base),
+            outcome: "Nothing was saved",
+            mistakes: listed,
+            sections,
+            zones: suggested_zones(),
+        }
+    }
+}
+
+fn notes(purpose: FormPurpose, base: &ConcertDefinition) -> Vec<&'static str> {
+    let notes = [
+        (purpose == FormPurpose::Copy, "The copy needs its own name, dates and codes."),
+        (
+            base.gate.is_some(),
+            "This is a gate. Its number of tickets is the number of visitors at once, and its time \
+             to pay is the length of a visit. The shop's address and the rate stay as they are.",
+        ),
+        (
+            purpose == FormPurpose::Edit && base.draw.is_some(),
+            "This concert has a draw, whose settings stay as they are. Tiers and limits cannot \
+             change from the opening of its entry until it is done.",
+        ),
+    ];
+    notes.into_iter().filter_map(|(applies, note)| applies.then_some(note)).collect()
+}
+
+fn suggested_zones() -> Vec<String> {
+    let mut zones: Vec<_> =
+        TimeZoneDatabase::bundled().available().map(|it| it.to_string()).collect();
+    zones.retain(|zone| ZONE_AREAS.iter().any(|area| zone.starts_with(area)));
+    zones.sort();
+    zones
+}
+
+fn group(kind: GroupKind, heading: &str, parts: Vec<FormPart>) -> FormPart {
+    FormPart::Group(FormGroup { kind, heading: heading.to_owned(), note: "", parts })
+}
+
+fn section(heading: &str, note: &'static str, parts: Vec<FormPart>) -> FormPart {
+    FormPart::Group(FormGroup {
+        kind: GroupKind::Section,
+        heading: heading.to_owned(),
+        note,
+        parts,
+    })
+}
+
+struct FormLayout<'a> {
+    form: &'a ConcertForm,
+    /// The texts of the definition from which the form began.
+    shown: FormValues,
+    mistakes: &'a FormMistakes,
+    focus: &'a str,
+}
+
+impl FormLayout<'_> {
+    fn concert(&self) -> FormPart {
+        let mut parts = vec![self.field("title", WideLine, "Title", "")];
+        if !self.form.is_edit() {
+            let hint = "Never changes. If empty, it is made from the title.";
+            parts.push(self.field("concert", Line, "Name in the web address", hint));
+        }
+        let picture_hint = "Optional. The shop shows only pictures from the hosts that it allows.";
+        parts.extend([
+            self.field("venue", Line, "Venue", ""),
+            self.field("address", Line, "Address of the venue", ""),
+            self.field(
+                "description",
+                Paragraphs,
+                "Description",
+                "An empty line begins a paragraph.",
+            ),
+            self.field("picture_url", WideLine, "Web address of a picture", picture_hint),
+        ]);
+        section("Concert", "", parts)
+    }
+
+    fn dates(&self) -> FormPart {
+        let zone_hint = match (self.form.is_edit(), &self.form.base.time_zone) {
+            (false, _) => "Such as Europe/Berlin. All times are on the clocks of the venue.",
+            (true, Some(_)) => "With another zone, the times stay the same on the venue's clocks.",
+            (true, None) => {
+                "Without one, times are in UTC. With one, unchanged times are converted."
+            }
+        };
+        let zone = self.field("time_zone", Zone, "Time zone of the venue", zone_hint);
+        let mut parts = vec![
+            group(GroupKind::Line, "", vec![zone]),
+            self.time("starts_at", "Concert starts", ""),
+            self.time("doors_open_at", "Doors open", "Optional."),
+            self.time("ends_at", "Concert ends", "Optional."),
+            self.time("presale_opens_at", "Presale opens", "Optional. Buyers need a code for it."),
+            self.time("sale_opens_at", "Sale opens", "For everybody."),
+            self.time("sale_closes_at", "Sale closes", "If empty, when the concert starts."),
+        ];
+        if self.form.purpose == FormPurpose::Copy && self.form.base.draw.is_some() {
+            let hint = "Like the original's. Its times move with the first opening of the sale.";
+            parts.push(self.field("draw", Tick, "The copy has a draw of its own", hint));
+        }
+        section("Dates", "", parts)
+    }
+
+    fn tickets(&self) -> FormPart {
+        // Orders have the currency of their tier. Only one that does not exist can be corrected.
+        let saved = self.form.base.tiers.first().filter(|_| self.form.is_edit());
+        let currency = FormField {
+            is_fixed: saved.is_some_and(|tier| tier.price.currency.is_known()),
+            ..self.plain_field("currency", Line, "Currency", "Such as EUR. Never changes.")
+        };
+        let vat_hint = "Optional. With a rate, orders get invoices.";
+        let mut parts = vec![currency.into(), self.field("vat_rate", Amount, "VAT in %", vat_hint)];
+
+        let (list, rows) = (RowList::tiers(), self.form.values.rows(&RowList::tiers()));
+        parts.extend((1..).zip(&rows).map(|(position, row)| self.tier(position, row, rows.len())));
+        parts.push(group(GroupKind::Line, "", self.add_button(&list, "Add a tier")));
+        let note = "A tier is a number of tickets, such as the stalls. Its price categories, such \
+                    as a child's, share these tickets. All prices include fee and VAT.";
+        section("Tickets", note, parts)
+    }
+
+    fn tier(&self, position: usize, row: &FormRow, tier_count: usize) -> FormPart {
+        let is_saved = self.form.is_saved_tier(row);
+        let currency = self.form.own_currency(row);
+        let price_label = currency.map_or("Price".to_owned(), |it| format!("Price in {it}"));
+        let hidden_hint = "Only the box office, and buyers with a code for it, get these tickets.";
+        let rare = vec![
+            self.field(&row.field("fee"), Amount, "Fee", "The part of the price that is a fee."),
+            FormField { is_fixed: is_saved, ..self.name_field(row) }.into(),
+            self.field(&row.field("hidden"), Tick, "Hidden", hidden_hint),
+        ];
+        let is_hidden = self.form.values.is_filled(&row.field("hidden"));
+        let mut parts = vec![
+            self.field(&row.field("title"), Line, "Title", ""),
+            self.field(&row.field("price"), Amount, &price_label, ""),
+            self.field(&row.field("total"), Number, "Number of tickets", ""),
+            group(GroupKind::Fold, "Fee, short name, hiding", rare),
+        ];
+
+        let list = RowList::categories(row);
+        for (position, category) in (1..).zip(self.form.values.rows(&list)) {
+            parts.push(self.category(position, &category, &price_label));
+        }
+        let mut buttons = self.add_button(&list, "Add a price category");
+        if !is_saved && tier_count > 1 {
+            buttons.push(self.remove_button(row, "Remove this tier"));
+        }
+        parts.push(group(GroupKind::Line, "", buttons));
+        let heading = format!("Tier {position}{}", if is_hidden { " (hidden)" } else { "" });
+        group(GroupKind::Row, &heading, parts)
+    }
+
+    fn category(&self, position: usize, row: &FormRow, price_label: &str) -> FormPart {
+        let field = |word, kind, label, hint| self.field(&row.field(word), kind, label, hint);
+        let rare = vec![
+            field("proof", Line, "Proof at the door", "Such as Student card."),
+            field("fee", Amount, "Fee", "If empty, that of the tier."),
+            self.name_field(row).into(),
+            field("needs_full_price", Tick, "Only with a full-price ticket", "No child alone."),
+            field("needs_code", Tick, "Only with a code", "For a discount."),
+        ];
+        let parts = vec![
+            field("title", Line, "Title", ""),
+            field("price", Amount, price_label, ""),
+            self.remove_button(row, "Remove this category"),
+            group(GroupKind::Fold, "Conditions, fee, short name", rare),
+        ];
+        group(GroupKind::Row, &format!("Price category {position}"), parts)
+    }
+
+    fn codes(&self) -> FormPart {
+        let (list, targets) = (RowList::codes(), self.code_targets());
+        let rows = self.form.values.rows(&list);
+        let mut parts = Vec::new();
+        for (position, row) in (1..).zip(&rows) {
+            let hint = match self.shown.text(&row.field("text")) {
+                text if self.form.purpose == FormPurpose::Copy && !text.is_empty() => {
+                    format!("The original has {text}.")
+                }
+                _ => String::new(),
+            };
+            let mut fields = vec![
+                self.field(&row.field("text"), Line, "What buyers type", &hint),
+                self.remove_button(row, "Remove this code"),
+                self.field(&row.field("presale"), Tick, "Opens the presale", ""),
+            ];
+            fields.extend(
+                targets.iter().map(|(it, label)| self.field(&row.opens(it), Tick, label, "")),
+            );
+            parts.push(group(GroupKind::Row, &format!("Code {position}"), fields));
+        }
+
+        let mut buttons = self.add_button(&list, "Add a code");
+        if !rows.is_empty() {
+            buttons.push(self.button("update-codes".to_owned(), "Update what codes can open"));
+        }
+        parts.push(group(GroupKind::Line, "", buttons));
+        let note = "A code opens the presale, a hidden tier, or a price category that is only sold \
+                    with a code. Any number of buyers can use it.";
+        section("Codes", note, parts)
+    }
+
+    /// The rows that need a code, each with the label of its box.
+    fn code_targets(&self) -> Vec<(FormRow, String)> {
+        let values = &self.form.values;
+        let title = |row: &FormRow| {
+            let texts = ["title", "name"].map(|word| values.text(&row.field(word)));
+            format!("“{}”", texts.into_iter().find(|text| !text.is_empty()).unwrap_or("…"))
+        };
+        let mut targets = Vec::new();
+        for tier in values.rows(&RowList::tiers()) {
+            if values.is_filled(&tier.field("hidden")) {
+                targets.push((tier.clone(), format!("Opens the tier {}", title(&tier))));
+            }
+            for category in values.rows(&RowList::categories(&tier)) {
+                if values.is_filled(&category.field("needs_code")) {
+                    let label = format!("Opens the price {} of {}", title(&category), title(&tier));
+                    targets.push((category, label));
+                }
+            }
+        }
+        targets
+    }
+
+    fn rules(&self) -> FormPart {
+        let returns = vec![
+            self.time("refundable_until", "Returns end", "If empty, when the concert starts."),
+            self.field("refundable_if_wanted", Tick, "Only while another buyer waits", ""),
+        ];
+        let identity_hint = "Optional. Buyers must then name a document.";
+        let challenge_hint = "It takes a moment, and slows down bots.";
+        let limits = vec![
+            self.field("max_per_order", Number, "Most tickets per order", ""),
+            self.field("max_per_person", Number, "Most tickets per buyer", ""),
+            self.field("max_per_identity", Number, "Most per identity document", identity_hint),
+            self.field("hold_ms", Line, "Time to pay", "Such as 10m or 1h 30m."),
+            self.field("guests", Tick, "Buyers need no account", ""),
+            self.field("challenge", Tick, "Browsers must solve a challenge", challenge_hint),
+        ];
+        let parts = vec![
+            self.field("transferable", Tick, "Buyers may give tickets to other people", ""),
+            self.field("refundable", Tick, "Buyers may return tickets for a refund", ""),
+            group(GroupKind::Fold, "Conditions for returns", returns),
+            group(GroupKind::Fold, "Limits, time to pay, accounts", limits),
+        ];
+        section("Rules", "", parts)
+    }
+
+    fn plain_field(&self, id: &str, kind: FieldKind, label: &str, hint: &str) -> FormField {
+        let value = self.form.values.text(id);
+        FormField {
+            id: id.to_owned(),
+            kind,
+            label: label.to_owned(),
+            hint: hint.to_owned(),
+            value: value.to_owned(),
+            mistake: self.mistakes.at(id).map(str::to_owned),
+            is_changed: value != self.shown.text(id),
+            is_fixed: false,
+            has_focus: id == self.focus,
+        }
+    }
+
+    fn field(&self, id: &str, kind: FieldKind, label: &str, hint: &str) -> FormPart {
+        self.plain_field(id, kind, label, hint).into()
+    }
+
+    fn name_field(&self, row: &FormRow) -> FormField {
+        let hint = "In exports. If empty, it is made from the title.";
+        self.plain_field(&row.field("name"), Line, "Short name", hint)
+    }
+
+    /// In a copy, the hint names the time of the original.
+    fn time(&self, id: &str, label: &str, hint: &str) -> FormPart {
+        let base = &self.form.base;
+        let original = times(base).into_iter().find(|(field, _)| *field == id).and_then(|it| it.1);
+        let hint = match original.filter(|_| self.form.purpose == FormPurpose::Copy) {
+            Some(at) => format!("{hint} The original has {}.", base.time_text(at)),
+            None => hint.to_owned(),
+        };
+        self.field(id, Time, label, hint.trim_start())
+    }
+
+    fn button(&self, id: String, label: &str) -> FormPart {
+        FormPart::Button(FormButton { has_focus: id == self.focus, id, label: label.to_owned() })
+    }
+
+    /// No button if the list is full.
+    fn add_button(&self, list: &RowList, label: &str) -> Vec<FormPart> {
+        let has_room = self.form.values.rows(list).len() < list.rows_max;
+        has_room.then(|| self.button(format!("add-{}", list.id), label)).into_iter().collect()
+    }
+
+    fn remove_button(&self, row: &FormRow, label: &str) -> FormPart {
+        self.button(format!("remove-{}", row.id), label)
+    }
+}

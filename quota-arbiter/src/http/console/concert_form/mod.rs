@@ -1,0 +1,18 @@
+//! The form that creates, copies and edits a concert.
+//!
+//! The server keeps no draft: the page carries the typed texts, and the definition from which they
+//! began. That definition also supplies all settings for which the form has no field.
+
+mod form;
+mod layout;
+mod merge;
+mod mistakes;
+mod parts;
+mod reader;
+mod row_reader;
+mod submit;
+#[cfg(test)]
+mod tests;
+mod values;
+
+pub(super) use submit::{save_copy, save_edit, save_new, show_copy, show_edit, show_new};

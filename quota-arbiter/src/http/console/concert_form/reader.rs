@@ -1,0 +1,298 @@
+//! Turns a form into a definition, or finds its mistakes.
+//!
+//! A definition's `check` stops at the first error. To show all mistakes at once, each value is
+//! first checked alone, in a definition that has nothing else.
+//!
+//! Invariant: a field whose text was not changed keeps the stored value, also where the text shows
+//! less than that value, or where a parser would tidy it.
+
+use std::{fmt::Display, ops::RangeInclusive};
+
+use region_api::{
+    ConcertName, Currency, InvalidField, Money, TierName, Timestamp, TitleText, TypedTime,
+    VenueZone,
+    body::Checked as _,
+    limits::{HOLD_MS_MAX, HOLD_MS_MIN, PER_PERSON_MAX, QUANTITY_MAX},
+    search_text::fold,
+    wire::{ConcertDefinition, DrawDefinition, TierDefinition, VatRate},
+};
+
+use super::{
+    form::{ConcertForm, FormPurpose},
+    mistakes::FormMistakes,
+    values::{FormValues, times},
+};
+
+/// The fields of a concert that regions no longer take once its sale is over, besides the rows.
+const SALE_FIELDS: [&str; 11] = [
+    "presale_opens_at",
+    "sale_opens_at",
+    "sale_closes_at",
+    "currency",
+    "vat_rate",
+    "hold_ms",
+    "max_per_order",
+    "max_per_person",
+    "max_per_identity",
+    "guests",
+    "challenge",
+];
+
+/// Reads the fields of one form. A field with a mistake gives a harmless value.
+pub(super) struct FormReader<'a> {
+    pub(super) form: &'a ConcertForm,
+    /// The texts of the definition from which the form began.
+    shown: FormValues,
+    pub(super) mistakes: FormMistakes,
+}
+
+impl<'a> FormReader<'a> {
+    pub(super) fn new(form: &'a ConcertForm) -> Self {
+        Self { form, shown: FormValues::of(&form.base), mistakes: FormMistakes::default() }
+    }
+
+    /// The definition. It is valid only if there are no mistakes afterwards.
+    pub(super) fn read(&mut self, is_sale_over: bool) -> ConcertDefinition {
+        if is_sale_over {
+            self.refuse_changes_of_sale();
+        }
+        let mut definition = self.form.base.clone();
+        self.read_texts(&mut definition);
+        self.read_dates(&mut definition);
+        self.read_rules(&mut definition);
+        definition.tiers = self.read_tiers();
+        definition.codes = self.read_codes(&definition.tiers);
+
+        if self.mistakes.is_empty() {
+            let before = self.form.is_edit().then_some(&self.form.base);
+            if let Err(error) = definition.check().and_then(|()| definition.check_prices(before)) {
+                self.mistakes.add_invalid(&error, &self.form.values);
+            }
+        }
+        definition
+    }
+
+    fn refuse_changes_of_sale(&mut self) {
+        let values = &self.form.values;
+        for field in values.fields().chain(self.shown.fields()) {
+            let is_of_row = field.starts_with("tier-") || field.starts_with("code-");
+            if (is_of_row || SALE_FIELDS.contains(&field)) && !self.is_untouched(field) {
+                self.mistakes
+                    .add(field, "cannot change, because the sale is over; reopen it first");
+            }
+        }
+    }
+
+    fn read_texts(&mut self, definition: &mut ConcertDefinition) {
+        let (base, values) = (&self.form.base, &self.form.values);
+        self.require("title", "enter the title that buyers see");
+        definition.title = self.line("title", &base.title);
+        definition.venue = self.line("venue", &base.venue);
+        definition.address = self.line("address", &base.address);
+        if !self.form.is_edit() {
+            definition.concert = self.read_name();
+        }
+
+        if !self.is_untouched("description") {
+            let description = values.text("description").to_owned();
+            self.check_alone("description", |it| it.description.clone_from(&description));
+            definition.description = description;
+        }
+        let picture = Some(values.text("picture_url").to_owned()).filter(|it| !it.is_empty());
+        self.check_alone("picture_url", |it| it.picture_url.clone_from(&picture));
+        definition.picture_url = picture;
+    }
+
+    fn read_name(&mut self) -> Option<ConcertName> {
+        let values = &self.form.values;
+        let name = match values.text("concert") {
+            "" if !values.is_filled("title") => return None,
+            "" => short_name(values.text("title"), ConcertName::LEN_MAX),
+            typed => typed.to_ascii_lowercase(),
+        };
+        let message = match ConcertName::new(&name) {
+            Ok(_) if name == "new" => "new is the address of this form; choose another name",
+            Ok(name) => return Some(name),
+            Err(_) => "enter up to 32 letters from a to z, digits and hyphens, such as spring-2031",
+        };
+        self.mistakes.add("concert", message);
+        None
+    }
+
+    fn read_dates(&mut self, definition: &mut ConcertDefinition) {
+        let (base, known_mistakes) = (&self.form.base, self.mistakes.0.len());
+        if !self.form.is_edit() || base.time_zone.is_some() {
+            self.require("time_zone", "enter the time zone of the venue, such as Europe/Berlin");
+        }
+        if !self.is_untouched("time_zone") {
+            definition.time_zone = self.parse("time_zone", str::parse::<VenueZone>);
+        }
+        self.require("sale_opens_at", "enter when the sale opens");
+        if self.form.purpose == FormPurpose::Copy && base.starts_at.is_some() {
+            self.require("starts_at", "enter when this concert starts");
+        }
+
+        let zone = definition.time_zone.clone();
+        let [starts, doors, ends, presale, sale, closes, returns] =
+            times(base).map(|(field, stored)| self.read_time(field, stored, zone.as_ref()));
+        (definition.starts_at, definition.doors_open_at) = (starts, doors);
+        (definition.ends_at, definition.sale_closes_at) = (ends, closes);
+        definition.sale_opens_at = presale.or(sale).unwrap_or(base.sale_opens_at);
+        definition.public_opens_at = presale.and(sale);
+        definition.refundable_until = returns;
+        if !self.form.is_edit() {
+            definition.draw = self.copied_draw(definition.sale_opens_at);
+        }
+
+        if presale.zip(sale).is_some_and(|(presale, sale)| presale >= sale) {
+            self.mistakes.add("presale_opens_at", "must be before the sale opens");
+        }
+        // An operator may have reopened the sale until any time.
+        let is_as_saved = (closes, ends) == (base.sale_closes_at, base.ends_at);
+        if !is_as_saved && closes.zip(ends).is_some_and(|(closes, ends)| closes > ends) {
+            self.mistakes.add("sale_closes_at", "must not be after the end of the concert");
+        }
+        if self.mistakes.0.len() == known_mistakes
+            && let Err(error) = definition.check_dates()
+        {
+            self.mistakes.add_invalid(&error, &self.form.values);
+        }
+    }
+
+    /// Another zone moves a time, unless the concert had none and its times were shown in UTC.
+    fn read_time(
+        &mut self,
+        field: &str,
+        stored: Option<Timestamp>,
+        zone: Option<&VenueZone>,
+    ) -> Option<Timestamp> {
+        let stored_zone = self.form.base.time_zone.as_ref();
+        let is_zone_kept = stored_zone.is_none() || stored_zone == zone;
+        if self.form.is_edit() && is_zone_kept && self.is_untouched(field) {
+            return stored;
+        }
+        let utc = VenueZone::from_stored("UTC".to_owned());
+        self.parse(field, |text| text.parse::<TypedTime>()?.instant(zone.or(Some(&utc))))
+    }
+
+    /// A draw like the original's, but shared with no concert, and moved with the sale.
+    fn copied_draw(&self, sale_opens_at: Timestamp) -> Option<DrawDefinition> {
+        let base = &self.form.base;
+        let draw = base.draw.clone().filter(|_| self.form.values.is_filled("draw"))?;
+        let moved = |at: Timestamp| {
+            let ms = at.ms() + sale_opens_at.ms();
+            Timestamp::from_ms(ms.saturating_sub(base.sale_opens_at.ms()))
+        };
+        Some(DrawDefinition {
+            name: None,
+            entry_opens_at: moved(draw.entry_opens_at),
+            entry_closes_at: draw.entry_closes_at.map(moved),
+            draw_at: draw.draw_at.map(moved),
+            ..draw
+        })
+    }
+
+    fn read_rules(&mut self, definition: &mut ConcertDefinition) {
+        let values = &self.form.values;
+        self.require("hold_ms", "enter a time such as 10m");
+        definition.hold_ms = self.parse("hold_ms", parse_hold_ms).unwrap_or_default();
+        self.require("max_per_order", "enter a number");
+        self.require("max_per_person", "enter a number");
+        definition.max_per_order = self.number("max_per_order", 1..=QUANTITY_MAX).unwrap_or(1);
+        definition.max_per_person = self.number("max_per_person", 1..=PER_PERSON_MAX).unwrap_or(1);
+        definition.max_per_identity = self.number("max_per_identity", 1..=PER_PERSON_MAX);
+        definition.vat_rate = self.parse("vat_rate", str::parse::<VatRate>);
+
+        definition.guests = values.is_filled("guests");
+        definition.challenge = values.is_filled("challenge");
+        definition.refundable = values.is_filled("refundable");
+        definition.refundable_if_wanted = values.is_filled("refundable_if_wanted");
+        definition.transferable = values.is_filled("transferable");
+        for field in ["refundable_until", "refundable_if_wanted"] {
+            if values.is_filled(field) && !definition.refundable {
+                self.mistakes.add(field, "applies only if buyers may return tickets");
+            }
+        }
+        if definition.transferable && definition.max_per_identity.is_some() {
+            let message = "is not possible with a limit per identity document";
+            self.mistakes.add("transferable", message);
+        }
+    }
+
+    pub(super) fn is_untouched(&self, field: &str) -> bool {
+        self.form.values.text(field) == self.shown.text(field)
+    }
+
+    pub(super) fn require(&mut self, field: &str, message: &str) {
+        if !self.form.values.is_filled(field) {
+            self.mistakes.add(field, message);
+        }
+    }
+
+    /// The value of a field, unless it is empty or has a mistake.
+    pub(super) fn parse<T, E: Display>(
+        &mut self,
+        field: &str,
+        parse: impl FnOnce(&str) -> Result<T, E>,
+    ) -> Option<T> {
+        let values = &self.form.values;
+        let parsed = parse(Some(values.text(field)).filter(|text| !text.is_empty())?);
+        parsed.map_err(|error| self.mistakes.add_reworded(field, &error.to_string(), values)).ok()
+    }
+
+    pub(super) fn line(&mut self, field: &str, stored: &str) -> String {
+        match self.is_untouched(field) {
+            true => stored.to_owned(),
+            false => self.parse(field, str::parse::<TitleText>).map(Into::into).unwrap_or_default(),
+        }
+    }
+
+    pub(super) fn number<T>(&mut self, field: &str, range: RangeInclusive<T>) -> Option<T>
+    where
+        T: std::str::FromStr + PartialOrd + Display,
+    {
+        self.parse(field, |text| {
+            let number = fold(text).replace(' ', "").parse::<T>().ok();
+            number.filter(|number| range.contains(number)).ok_or_else(|| {
+                format!("must be {} to {}, in digits only", range.start(), range.end())
+            })
+        })
+    }
+
+    /// Checks what `set` puts into a definition that is otherwise valid.
+    pub(super) fn check_alone(&mut self, field: &str, set: impl FnOnce(&mut ConcertDefinition)) {
+        let mut definition = plain_definition();
+        set(&mut definition);
+        self.note(field, definition.check());
+    }
+
+    pub(super) fn note(&mut self, field: &str, checked: Result<(), InvalidField>) {
+        if let Err(error) = checked {
+            self.mistakes.add_reworded(field, &error.message, &self.form.values);
+        }
+    }
+}
+
+/// A valid definition with one free tier.
+pub(super) fn plain_definition() -> ConcertDefinition {
+    let name = TierName::new("plain").expect("a valid name");
+    let currency = Currency::new("EUR").expect("three capital letters");
+    let tier = TierDefinition::new(name, Money { amount: 0, currency }, 0);
+    ConcertDefinition::new("Plain".to_owned(), Timestamp::from_ms(0), vec![tier])
+}
+
+fn parse_hold_ms(text: &str) -> Result<u64, &'static str> {
+    let duration = humantime::parse_duration(&fold(text)).ok();
+    let ms = duration.and_then(|duration| u64::try_from(duration.as_millis()).ok());
+    ms.filter(|ms| (HOLD_MS_MIN..=HOLD_MS_MAX).contains(ms))
+        .ok_or("must be a time of up to a day with its unit, such as 10m or 1h 30m")
+}
+
+/// The Latin letters and digits of a title, with hyphens between its words. May be empty.
+pub(super) fn short_name(title: &str, size_max_bytes: usize) -> String {
+    let folded = fold(title);
+    let words = folded.split(|letter: char| !letter.is_ascii_alphanumeric());
+    let mut name = words.filter(|word| !word.is_empty()).collect::<Vec<_>>().join("-");
+    name.truncate(size_max_bytes);
+    name.trim_end_matches('-').to_owned()
+}

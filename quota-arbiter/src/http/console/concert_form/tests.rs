@@ -1,0 +1,346 @@
+//! The mapping between the form and a definition, the words of its mistakes, and its page.
+
+use askama::Template as _;
+use proptest::{collection::vec, option, prelude::*, sample::select, test_runner::RngSeed};
+use region_api::{Code, Timestamp, body::Checked as _, wire::ConcertDefinition};
+use serde_json::{Value, json};
+
+use super::{
+    form::ConcertForm, layout::ConcertFormPage, merge::merge, mistakes::FormMistakes,
+    reader::FormReader, values::FormValues,
+};
+use crate::http::Refusal;
+
+fn definition(json: Value) -> ConcertDefinition {
+    let definition: ConcertDefinition = serde_json::from_value(json).unwrap();
+    definition.check().unwrap();
+    definition
+}
+
+/// Has settings without a field, times with seconds, and texts that a parser would tidy.
+fn stored() -> ConcertDefinition {
+    definition(json!({
+        "concert": "ferries", "title": "The  Night Ferries", "description": "One\r\n\r\nTwo\n",
+        "time_zone": "Europe/Berlin", "starts_at": "2047-06-12T18:00:00Z",
+        "sale_opens_at": "2047-01-10T09:00:30.5Z", "public_opens_at": "2047-01-12T09:00:00Z",
+        "waitlist_factor": 1.5, "shards": 8, "weights": { "east": 2, "west": 1 },
+        "draw": { "name": "tour", "entry_opens_at": "2047-01-09T09:00:30.5Z" },
+        "tiers": [
+            { "tier": "A", "price": { "amount": 10, "currency": "EUR" }, "total": 100,
+              "prices": [{ "name": "child", "amount": 0 },
+                         { "name": "club", "amount": 900, "needs_code": true }] },
+            { "tier": "B", "price": { "amount": 1500, "currency": "KWD" }, "total": 5,
+              "hidden": true },
+        ],
+        "codes": [{ "code": "FANS-47", "presale": true, "tiers": ["B"], "prices": ["club"] }],
+    }))
+}
+
+fn typed(mut form: ConcertForm, texts: &[(&str, &str)]) -> ConcertForm {
+    texts.iter().for_each(|(field, text)| form.values.set(field, text));
+    form
+}
+
+fn read(form: &ConcertForm) -> Result<ConcertDefinition, FormMistakes> {
+    let mut reader = FormReader::new(form);
+    let definition = reader.read(false);
+    if reader.mistakes.is_empty() { Ok(definition) } else { Err(reader.mistakes) }
+}
+
+/// A new concert with the least that can be saved.
+fn new_form() -> ConcertForm {
+    let texts = [
+        ("title", " Björk:  Live\u{200b}"),
+        ("time_zone", "europe/berlin"),
+        ("sale_opens_at", "2047-01-12T10:00"),
+        ("currency", "eur"),
+        ("tier-0-title", "Stalls"),
+        ("tier-0-price", "59,50"),
+        ("tier-0-total", "1 200"),
+    ];
+    typed(ConcertForm::create(), &texts)
+}
+
+#[test]
+fn a_filled_form_gives_the_definition_and_makes_up_the_names() {
+    let mut form = typed(new_form(), &[("description", "One\r\n\r\nTwo "), ("vat_rate", "7,7 %")]);
+    for (button, focus) in [
+        ("add-tier-0-category", "tier-0-category-0-title"),
+        ("add-tier", "tier-1-title"),
+        ("add-tier", "tier-2-title"),
+        ("add-tier", "tier-3-title"),
+        ("remove-tier-1", "add-tier"),
+        ("add-code", "code-0-text"),
+    ] {
+        assert_eq!(form.press(button), focus);
+    }
+    let texts = [
+        ("presale_opens_at", "10.1.2047 10:00"),
+        ("hold_ms", "1h 30 min"),
+        ("tier-0-fee", "2"),
+        ("tier-0-category-0-title", "儿童"),
+        ("tier-0-category-0-price", "€20"),
+        ("tier-0-category-0-needs_code", "on"),
+        ("tier-2-title", "Stalls"),
+        ("tier-2-price", "0"),
+        ("tier-2-total", "10"),
+        ("tier-2-hidden", "on"),
+        ("code-0-text", "FANS-47"),
+        ("code-0-presale", "on"),
+        ("code-0-opens-tier-2", "on"),
+        ("code-0-opens-tier-0-category-0", "on"),
+    ];
+    let mut form = typed(form, &texts);
+    form.remove_blank_rows();
+    let expected = definition(json!({
+        "concert": "bjork-live", "title": "Björk: Live", "description": "One\n\nTwo",
+        "time_zone": "Europe/Berlin", "vat_rate": 7.7, "hold_ms": 5_400_000,
+        "sale_opens_at": "2047-01-10T09:00:00Z", "public_opens_at": "2047-01-12T09:00:00Z",
+        "tiers": [
+            { "tier": "stalls", "title": "Stalls", "total": 1200, "fee": 200,
+              "price": { "amount": 5950, "currency": "EUR" },
+              "prices": [{ "name": "price", "title": "儿童", "amount": 2000,
+                           "needs_code": true }] },
+            { "tier": "stalls-2", "title": "Stalls", "total": 10, "hidden": true,
+              "price": { "amount": 0, "currency": "EUR" } },
+        ],
+        "codes": [{ "code": "FANS-47", "presale": true, "tiers": ["stalls-2"],
+                    "prices": ["price"] }],
+    }));
+    assert_eq!(read(&form), Ok(expected));
+
+    form.press("remove-tier-0");
+    assert!(form.values.fields().all(|field| !field.contains("tier-0")), "{form:?}");
+}
+
+#[test]
+fn all_mistakes_are_at_their_fields_at_once_and_in_the_words_of_the_form() {
+    let long = "x".repeat(2_001);
+    let cases = [
+        ("concert", "a b", "Enter up to 32 letters"),
+        ("title", "", "Enter the title"),
+        ("description", long.as_str(), "Has 2001 bytes"),
+        ("picture_url", "javascript:alert(1)", "Must be an address like"),
+        ("starts_at", "2047-03-31T02:30", "Does not exist in Europe/Berlin"),
+        ("ends_at", "2047-10-27T02:30", "Occurs twice, because the clocks go back; add +02:00"),
+        ("presale_opens_at", "2047-01-12T10:00", "Must be before the sale opens."),
+        ("refundable_if_wanted", "on", "Applies only if buyers may return"),
+        ("hold_ms", "10", "Must be a time of up to a day with its unit"),
+        ("max_per_order", "101", "Must be 1 to 100"),
+        ("vat_rate", "nineteen", "Must be a percentage"),
+        ("tier-0-fee", "60", "Is a part of the price, so it must be 0 to €59.50."),
+        ("tier-0-total", "1.200", "Must be 0 to 10000000, in digits only."),
+        ("tier-0-category-3-name", "full", "Is in use"),
+        ("tier-0-category-3-price", "0.10", "€0.10 is below the payment provider's minimum"),
+        ("tier-0-category-4-title", "", "Enter the title"),
+        ("tier-0-category-4-price", "5000000", "Must be at most €999,999.99."),
+        ("code-0-text", "abc", "Must have 4 to 32 letters"),
+        ("code-1-text", "abcd", "Opens nothing"),
+        ("code-2-text", "AB-CD", "Is in use"),
+    ];
+    let form = typed(new_form(), &cases.map(|(field, text, _)| (field, text)));
+    let mistakes = read(&form).unwrap_err();
+    for (field, _, expected) in cases {
+        let found = mistakes.at(field).unwrap_or_default();
+        assert!(found.starts_with(expected), "{field}: {found}");
+    }
+    assert_eq!(mistakes.0.len(), cases.len(), "{mistakes:#?}");
+
+    let early = read(&typed(new_form(), &[("starts_at", "2047-01-01T20:00")])).unwrap_err();
+    let expected = "Must be after the opening of the sale, unless the sale has an end of its own.";
+    assert_eq!(early.at("starts_at"), Some(expected));
+}
+
+#[test]
+fn a_refusal_of_the_arbiters_is_shown_at_its_field_if_it_has_one() {
+    let mut form = ConcertForm::edit(stored());
+    form.press("remove-tier-0-category-0");
+    for (detail, field, expected) in [
+        ("tiers[0].prices[0].amount: is odd", "tier-0-category-1-price", "Is odd."),
+        ("tiers[1].price.currency: must stay KWD", "currency", "Must stay KWD."),
+        ("ferries/B: is too low", "tier-1-total", "Cannot change to this number: is too low."),
+        ("guests: cannot change", "guests", "Cannot change."),
+        ("copy: draw: is late; nothing was saved", "", "The draw: is late."),
+        ("arbiter 2 is old: upgrade it first", "", "Arbiter 2 is old: upgrade it first."),
+        ("there is no leader at the moment", "", "There is no leader at the moment."),
+    ] {
+        let mistakes =
+            FormMistakes::of_refusal(&Refusal::new(Code::Conflict, detail), &form.values);
+        assert_eq!(mistakes.at(field), Some(expected), "{mistakes:?}");
+    }
+}
+
+#[test]
+fn an_edit_changes_only_what_was_typed() {
+    assert_eq!(read(&ConcertForm::edit(stored())), Ok(stored()));
+    let form = typed(ConcertForm::edit(stored()), &[("venue", "Hall"), ("tier-1-price", "2.5")]);
+    let mut expected = ConcertDefinition { venue: "Hall".to_owned(), ..stored() };
+    expected.tiers[1].price.amount = 2_500;
+    assert_eq!(read(&form), Ok(expected));
+
+    let mut reader = FormReader::new(&form);
+    reader.read(true);
+    let refused: Vec<_> = reader.mistakes.0.iter().map(|it| it.field.as_str()).collect();
+    assert_eq!(refused, ["tier-1-price"], "after the sale");
+}
+
+#[test]
+fn another_zone_keeps_the_clock_times_and_a_first_zone_the_instants() {
+    let start_in_london = |base| {
+        let form = typed(ConcertForm::edit(base), &[("time_zone", "Europe/London")]);
+        read(&form).unwrap().starts_at
+    };
+    assert_eq!(start_in_london(stored()), "2047-06-12T19:00:00Z".parse().ok());
+    let without_zone = ConcertDefinition { time_zone: None, ..stored() };
+    assert_eq!(start_in_london(without_zone), stored().starts_at);
+}
+
+#[test]
+fn a_copy_needs_its_own_name_dates_and_codes_and_gets_its_own_draw() {
+    let form = typed(ConcertForm::copy(stored()), &[("tier-0-price", "30")]);
+    let mistakes = read(&form).unwrap_err();
+    let fields: Vec<_> = mistakes.0.iter().map(|it| it.field.as_str()).collect();
+    assert_eq!(fields, ["sale_opens_at", "starts_at", "code-0-text", "code-0-presale"]);
+
+    let texts = [
+        ("starts_at", "2048-06-12T20:00"),
+        ("presale_opens_at", "2048-01-10T10:00"),
+        ("sale_opens_at", "2048-01-12T10:00"),
+        ("code-0-text", "FANS-48"),
+    ];
+    let form = typed(form, &texts);
+    let copy = json!(read(&form).unwrap());
+    assert_eq!(copy["concert"], "the-night-ferries");
+    assert_eq!(copy["draw"].get("name"), None);
+    assert_eq!(copy["draw"]["entry_opens_at"], "2048-01-09T09:00:00.000Z");
+    assert_eq!(copy["codes"][0]["tiers"], json!(["B"]));
+    assert_eq!(copy["tiers"][1], json!(stored().tiers[1]));
+    assert_eq!(read(&typed(form, &[("draw", "")])).unwrap().draw, None);
+}
+
+#[test]
+fn the_changes_of_two_editors_are_joined_and_a_clash_is_named() {
+    let edited = |button: &str, texts: &[(&str, &str)]| {
+        let mut form = ConcertForm::edit(stored());
+        form.press(button);
+        read(&typed(form, texts)).unwrap()
+    };
+    let first = [
+        ("venue", "Hall"),
+        ("title", "First"),
+        ("tier-2-title", "Box"),
+        ("tier-2-price", "80"),
+        ("tier-2-total", "4"),
+    ];
+    let second = [
+        ("title", "Second"),
+        ("tier-0-category-1-price", "7"),
+        ("tier-2-title", "Lawn"),
+        ("tier-2-price", "20"),
+        ("tier-2-total", "400"),
+    ];
+    let (saved, second) = (edited("remove-tier-0-category-0", &first), edited("", &second));
+    let merged = merge(&stored(), &second, &saved).unwrap();
+
+    let mut expected = ConcertDefinition { title: "Second".to_owned(), ..saved.clone() };
+    expected.tiers[0].prices[0].amount = 700;
+    expected.tiers.push(second.tiers[2].clone());
+    assert_eq!(read(&merged.form), Ok(expected));
+    assert_eq!(merged.form.base, saved);
+    assert_eq!(merged.clashes.0.len(), 1, "{:?}", merged.clashes);
+    assert!(merged.clashes.at("title").unwrap().contains("saved “First” here"));
+}
+
+#[test]
+fn the_page_escapes_texts_and_opens_only_the_fold_with_a_mistake() {
+    let markup = "\"></textarea><b>";
+    let mut base = stored();
+    for text in [&mut base.title, &mut base.description] {
+        markup.clone_into(text);
+    }
+    markup.clone_into(&mut base.tiers[1].title);
+    let form = ConcertForm::edit(base);
+    let mut mistakes = FormMistakes::default();
+    mistakes.add("hold_ms", markup);
+    let html = ConcertFormPage::new(&form, &mistakes, "").render().unwrap();
+    assert!(!html.contains("<b>") && html.matches("</textarea>").count() == 1, "{html}");
+    let open: Vec<_> = html.split("<details open>").skip(1).collect();
+    assert!(open.len() == 1 && open[0].contains("aria-invalid"), "{html}");
+    assert!(html.contains("<a href=\"#hold_ms\">Time to pay: ") && !html.contains("<script"));
+    assert!(html.contains("<option value=\"Europe/Berlin\">"));
+}
+
+fn any_tier() -> impl Strategy<Value = Value> {
+    let title = "([a-zé字<\"]{1,8} ?){0,2}[a-z]";
+    let amount = || (0..100_000i64).prop_map(|hundreds| hundreds * 100);
+    let category = (title, amount(), any::<[bool; 3]>());
+    let tier = (title, amount(), 0..10_000_000u64, any::<[bool; 2]>(), vec(category, 0..4));
+    tier.prop_map(|(title, amount, total, [has_fee, hidden], categories)| {
+        let prices = categories.into_iter().enumerate().map(|(index, (title, amount, flags))| {
+            json!({ "name": format!("c{index}"), "title": title, "proof": title, "amount": amount,
+                    "fee": flags[0].then_some(amount / 3), "needs_full_price": flags[1],
+                    "needs_code": flags[2] })
+        });
+        json!({ "title": title, "price": { "amount": amount }, "total": total, "hidden": hidden,
+                "fee": has_fee.then_some(amount / 7), "prices": prices.collect::<Vec<_>>() })
+    })
+}
+
+/// Its times are whole minutes around the hour that Berlin has twice.
+fn any_definition() -> impl Strategy<Value = ConcertDefinition> {
+    let zone = select(vec!["Europe/Berlin", "Asia/Kathmandu", "-07:00", "UTC"]);
+    let currency = select(vec!["EUR", "JPY", "KWD"]);
+    let numbers = (0..240u64, 1_000..86_400_000u64, option::of(0..=100_000u32));
+    let parts = (zone, currency, numbers, any::<[bool; 5]>(), vec(any_tier(), 1..13));
+    parts.prop_map(|(zone, currency, (minute, hold_ms, rate), flags, mut tiers)| {
+        let first: Timestamp = "2047-10-26T22:00:00Z".parse().unwrap();
+        let at = |later: u64| first.plus_ms((minute + later) * 60_000);
+        for (index, tier) in tiers.iter_mut().enumerate() {
+            (tier["tier"], tier["price"]["currency"]) =
+                (json!(format!("T{index}")), json!(currency));
+        }
+        let hidden = tiers.iter().filter(|it| it["hidden"] == true).map(|it| &it["tier"]);
+        let mut categories = tiers.iter().flat_map(|it| it["prices"].as_array().unwrap());
+        let discount = categories.find(|it| it["needs_code"] == true).map(|it| &it["name"]);
+        let code = json!({ "code": "Früh 47", "presale": true, "tiers": hidden.collect::<Vec<_>>(),
+                           "prices": Vec::from_iter(discount) });
+        definition(json!({
+            "concert": "any", "title": "Any", "description": "One\n\nTwo", "time_zone": zone,
+            "sale_opens_at": at(0), "public_opens_at": flags[0].then(|| at(10)),
+            "doors_open_at": at(20), "starts_at": at(30), "sale_closes_at": at(40),
+            "ends_at": at(50), "refundable": flags[1], "refundable_until": flags[1].then(|| at(5)),
+            "guests": flags[2], "challenge": flags[3], "transferable": flags[4],
+            "hold_ms": hold_ms, "vat_rate": rate.map(|rate| f64::from(rate) / 1_000.0),
+            "codes": Vec::from_iter(flags[0].then_some(code)), "tiers": tiers,
+        }))
+    })
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig {
+        cases: 64, rng_seed: RngSeed::Fixed(1), ..Default::default()
+    })]
+
+    #[test]
+    fn the_texts_of_a_definition_give_it_again(definition in any_definition()) {
+        // In a new form, every text goes through its parser.
+        let retyped = ConcertForm { values: FormValues::of(&definition), ..ConcertForm::create() };
+        prop_assert_eq!(read(&retyped), Ok(definition.clone()));
+        prop_assert_eq!(read(&ConcertForm::edit(definition.clone())), Ok(definition));
+    }
+
+    #[test]
+    fn any_text_gives_a_valid_definition_or_a_mistake_that_the_page_shows(
+        field in select(Vec::from_iter(FormValues::of(&stored()).fields().map(str::to_owned))),
+        text in "\\PC{0,12}|[0-9.,: -]{0,20}",
+    ) {
+        let form = typed(ConcertForm::edit(stored()), &[(field.as_str(), text.as_str())]);
+        match read(&form) {
+            Ok(definition) => prop_assert_eq!(definition.check(), Ok(())),
+            Err(mistakes) => {
+                let html = ConcertFormPage::new(&form, &mistakes, "").render().unwrap();
+                prop_assert!(html.contains("Nothing was saved"));
+            }
+        }
+    }
+}

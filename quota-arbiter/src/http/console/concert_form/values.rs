@@ -1,0 +1,231 @@
+//! The texts in the fields of the form, and those that show a definition.
+//!
+//! A field has the name of its setting in a definition, or the id of its row and a word:
+//! `tier-0-category-1-price`. A row keeps its number while others are added and removed.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    time::Duration,
+};
+
+use jiff::tz::TimeZone;
+use region_api::{
+    Money, Timestamp, TypedTime, VenueZone,
+    limits::{CATEGORIES_PER_TIER_MAX, CODES_PER_CONCERT_MAX, TIERS_PER_CONCERT_MAX},
+    title::trim,
+    venue_zone::venue_time,
+    wire::{AccessCode, ConcertDefinition, TierDefinition},
+};
+
+/// The texts by the names of their fields. A box that is not ticked has no text.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(super) struct FormValues(BTreeMap<String, String>);
+
+/// A list of rows that can grow and shrink.
+#[derive(Clone, Debug, PartialEq)]
+pub(super) struct RowList {
+    pub(super) id: String,
+    pub(super) rows_max: usize,
+    /// The field that a new row begins with.
+    pub(super) first_field: &'static str,
+}
+
+/// A tier, a price category or a code.
+#[derive(Clone, Debug, PartialEq)]
+pub(super) struct FormRow {
+    pub(super) id: String,
+    /// Its position in the definition from which the form began, if it is in there.
+    pub(super) number: usize,
+}
+
+impl RowList {
+    pub(super) fn tiers() -> Self {
+        Self { id: "tier".to_owned(), rows_max: TIERS_PER_CONCERT_MAX, first_field: "title" }
+    }
+
+    pub(super) fn categories(tier: &FormRow) -> Self {
+        let id = tier.field("category");
+        Self { id, rows_max: CATEGORIES_PER_TIER_MAX, first_field: "title" }
+    }
+
+    pub(super) fn codes() -> Self {
+        Self { id: "code".to_owned(), rows_max: CODES_PER_CONCERT_MAX, first_field: "text" }
+    }
+
+    pub(super) fn row(&self, number: usize) -> FormRow {
+        FormRow { id: format!("{}-{number}", self.id), number }
+    }
+}
+
+impl FormRow {
+    pub(super) fn field(&self, word: &str) -> String {
+        format!("{}-{word}", self.id)
+    }
+
+    /// The box with which this code opens a tier or a price category.
+    pub(super) fn opens(&self, target: &Self) -> String {
+        format!("{}-opens-{}", self.id, target.id)
+    }
+}
+
+impl FormValues {
+    pub(super) fn text(&self, field: &str) -> &str {
+        self.0.get(field).map(String::as_str).unwrap_or_default()
+    }
+
+    pub(super) fn is_filled(&self, field: &str) -> bool {
+        !self.text(field).is_empty()
+    }
+
+    pub(super) fn fields(&self) -> impl Iterator<Item = &str> {
+        self.0.keys().map(String::as_str)
+    }
+
+    /// Browsers send line breaks as CR LF, and pasted texts often have spaces around them.
+    pub(super) fn set(&mut self, field: &str, text: &str) {
+        self.0.insert(field.to_owned(), trim(text).replace("\r\n", "\n").replace('\r', "\n"));
+    }
+
+    pub(super) fn set_tick(&mut self, field: &str, is_ticked: bool) {
+        self.set(field, if is_ticked { "on" } else { "" });
+    }
+
+    fn set_optional(&mut self, field: &str, value: Option<impl ToString>) {
+        self.set(field, &value.map(|value| value.to_string()).unwrap_or_default());
+    }
+
+    /// The fields below a list or a row: the rest of each name, and the text.
+    fn below(&self, id: &str) -> impl Iterator<Item = (&str, &str)> {
+        let prefix = format!("{id}-");
+        let from_prefix = self.0.range(prefix.clone()..);
+        from_prefix
+            .map_while(move |(field, text)| Some((field.strip_prefix(&prefix)?, text.as_str())))
+    }
+
+    /// The rows of a list. One above its limit is enough for the checks to refuse it.
+    pub(super) fn rows(&self, list: &RowList) -> Vec<FormRow> {
+        let number = |rest: &str| rest.split_once('-')?.0.parse::<u16>().ok();
+        let numbers: BTreeSet<_> = self.below(&list.id).filter_map(|it| number(it.0)).collect();
+        numbers.into_iter().take(list.rows_max + 1).map(|it| list.row(it.into())).collect()
+    }
+
+    /// The tiers, the categories of each tier, and the codes.
+    pub(super) fn lists(&self) -> Vec<RowList> {
+        let tiers = self.rows(&RowList::tiers());
+        tiers.iter().map(RowList::categories).chain([RowList::tiers(), RowList::codes()]).collect()
+    }
+
+    pub(super) fn is_blank(&self, row: &FormRow) -> bool {
+        self.below(&row.id).all(|(_, text)| text.is_empty())
+    }
+
+    /// Removes a row with its own rows, and the boxes of codes that open them.
+    pub(super) fn remove(&mut self, row: &FormRow) {
+        let prefix = row.field("");
+        self.0.retain(|field, _| {
+            let target = field.split_once("-opens-").map_or("", |(_, target)| target);
+            !(field.starts_with(&prefix) || target == row.id || target.starts_with(&prefix))
+        });
+    }
+
+    /// The texts that show a definition.
+    pub(super) fn of(definition: &ConcertDefinition) -> Self {
+        let mut values = Self::default();
+        values.set_optional("concert", definition.concert.as_ref());
+        values.set("title", &definition.title);
+        values.set("venue", &definition.venue);
+        values.set("address", &definition.address);
+        values.set("description", &definition.description);
+        values.set_optional("picture_url", definition.picture_url.as_ref());
+
+        let zone = definition.time_zone.as_ref();
+        values.set_optional("time_zone", zone);
+        for (field, at) in times(definition) {
+            values.set_optional(field, at.map(|at| time_text(zone, at)));
+        }
+
+        let hold = humantime::format_duration(Duration::from_millis(definition.hold_ms));
+        values.set("hold_ms", &hold.to_string());
+        values.set("max_per_order", &definition.max_per_order.to_string());
+        values.set("max_per_person", &definition.max_per_person.to_string());
+        values.set_optional("max_per_identity", definition.max_per_identity);
+        values.set_tick("guests", definition.guests);
+        values.set_tick("challenge", definition.challenge);
+        values.set_tick("refundable", definition.refundable);
+        values.set_tick("refundable_if_wanted", definition.refundable_if_wanted);
+        values.set_tick("transferable", definition.transferable);
+        values.set_optional("vat_rate", definition.vat_rate);
+        values.set_optional("currency", definition.tiers.first().map(|it| it.price.currency));
+
+        for (number, tier) in definition.tiers.iter().take(TIERS_PER_CONCERT_MAX).enumerate() {
+            values.show_tier(&RowList::tiers().row(number), tier);
+        }
+        for (number, code) in definition.codes.iter().take(CODES_PER_CONCERT_MAX).enumerate() {
+            values.show_code(&RowList::codes().row(number), code, &definition.tiers);
+        }
+        values
+    }
+
+    fn show_tier(&mut self, row: &FormRow, tier: &TierDefinition) {
+        let amount_text = |amount| Money { amount, ..tier.price }.number_text("", ".");
+        self.set(&row.field("name"), tier.tier.as_str());
+        self.set(&row.field("title"), &tier.title);
+        self.set(&row.field("price"), &amount_text(tier.price.amount));
+        self.set_optional(&row.field("fee"), tier.fee.map(amount_text));
+        self.set(&row.field("total"), &tier.total.to_string());
+        self.set_tick(&row.field("hidden"), tier.hidden);
+
+        for (number, category) in tier.prices.iter().enumerate() {
+            let row = RowList::categories(row).row(number);
+            self.set(&row.field("name"), category.name.as_str());
+            self.set(&row.field("title"), &category.title);
+            self.set(&row.field("price"), &amount_text(category.amount));
+            self.set_optional(&row.field("fee"), category.fee.map(amount_text));
+            self.set(&row.field("proof"), &category.proof);
+            self.set_tick(&row.field("needs_full_price"), category.needs_full_price);
+            self.set_tick(&row.field("needs_code"), category.needs_code);
+        }
+    }
+
+    fn show_code(&mut self, row: &FormRow, code: &AccessCode, tiers: &[TierDefinition]) {
+        self.set(&row.field("text"), &code.code);
+        self.set_tick(&row.field("presale"), code.presale);
+        for (number, tier) in tiers.iter().enumerate() {
+            let tier_row = RowList::tiers().row(number);
+            if code.tiers.contains(&tier.tier) {
+                self.set_tick(&row.opens(&tier_row), true);
+            }
+            for (number, category) in tier.prices.iter().enumerate() {
+                if category.needs_code && code.prices.contains(&category.name) {
+                    self.set_tick(&row.opens(&RowList::categories(&tier_row).row(number)), true);
+                }
+            }
+        }
+    }
+}
+
+/// The times of a definition by their fields. In the form, the sale opens after the presale. In a
+/// definition, the presale is the first part of the sale.
+pub(super) fn times(definition: &ConcertDefinition) -> [(&'static str, Option<Timestamp>); 7] {
+    let (first_opening, public_opening) = (definition.sale_opens_at, definition.public_opens_at);
+    [
+        ("starts_at", definition.starts_at),
+        ("doors_open_at", definition.doors_open_at),
+        ("ends_at", definition.ends_at),
+        ("presale_opens_at", public_opening.map(|_| first_opening)),
+        ("sale_opens_at", public_opening.or(Some(first_opening))),
+        ("sale_closes_at", definition.sale_closes_at),
+        ("refundable_until", definition.refundable_until),
+    ]
+}
+
+/// A time as a browser's date field has it. One that occurs twice also gets its offset.
+fn time_text(zone: Option<&VenueZone>, at: Timestamp) -> String {
+    let local = venue_time(zone, &TimeZone::UTC, at);
+    let text = local.strftime("%Y-%m-%dT%H:%M").to_string();
+    let instant = text.parse::<TypedTime>().and_then(|time| time.instant(zone));
+    match zone.is_some() && instant.is_err() {
+        true => local.strftime("%Y-%m-%d %H:%M%:z").to_string(),
+        false => text,
+    }
+}
