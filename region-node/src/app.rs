@@ -184,6 +184,7 @@ impl AppState {
         let findings = self.services.setting_findings().into_iter();
         let settings = findings.filter(|finding| !finding.stops_sales());
         let texts = settings.map(|finding| finding.text).chain(self.backups.warnings());
+        let texts = texts.chain(self.invoice_warning());
         let of_concerts = [self.gate_warning(), self.picture_warning()].into_iter().flatten();
         texts.chain(self.config.plain_http_warnings()).chain(of_concerts).collect()
     }
@@ -198,6 +199,20 @@ impl AppState {
         let (concert, address) = refused.min()?;
         let host = url::Url::parse(address).ok()?.origin().ascii_serialization();
         Some(format!("seller.picture_hosts lacks {host}, so the picture of {concert} is not shown"))
+    }
+
+    fn invoice_warning(&self) -> Option<String> {
+        let lack = match orders::invoices::numbering::invoice_seller(&self.seller) {
+            None => "seller.name or seller.address is not set, so this node issues no invoices",
+            Some(seller) if seller.vat_id.is_none() => {
+                "seller.vat_id is not set, so it is missing in the invoices"
+            }
+            Some(_) => return None,
+        };
+        let views = self.catalog.views();
+        let taxed =
+            views.iter().find(|(_, view)| view.parts().concert.definition.vat_rate.is_some());
+        taxed.map(|(concert, _)| format!("{lack} for {concert}, which has a tax rate"))
     }
 
     fn gate_warning(&self) -> Option<String> {

@@ -19,6 +19,7 @@ mod former_paths;
 mod gates;
 mod health;
 pub mod http;
+mod invoices;
 mod join;
 mod legacy;
 pub mod limits;

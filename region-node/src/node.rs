@@ -479,6 +479,9 @@ fn spawn_tasks(tasks: &mut JoinSet<()>, app: &Arc<AppState>) {
         tasks.spawn(inventory::holds::recycler::run(app.services.clone(), stop()));
         tasks.spawn(inventory::holds::sales_rollup::run(app.services.clone(), stop()));
         tasks.spawn(inventory::holds::outbox::run(app.services.clone(), stop()));
+        if let Some(seller) = orders::invoices::numbering::invoice_seller(&app.seller) {
+            tasks.spawn(orders::invoices::numbering::run(app.services.clone(), seller, stop()));
+        }
         if let Some(mailer) = &app.mailer {
             tasks.spawn(notifications::run(app.db.clone(), mailer.clone(), stop()));
             tasks.spawn(notifications::announce_moves(app.db.clone(), stop()));

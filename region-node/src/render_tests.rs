@@ -467,7 +467,7 @@ fn a_receipt_names_order_tickets_and_price() {
     let order =
         PaidOrder { id: &id, concert: &concert, reservation: &reservation, changed_at: now() };
     let render = |request: &PageRequest<'_>| {
-        let html = render_receipt(request, &order, now()).unwrap();
+        let html = render_receipt(request, &order, &Default::default(), now()).unwrap();
         for text in ["EAST-3-1-42", "2 × €120.00", "€240.00", "Front seats"] {
             assert!(html.contains(text), "{text}: {html}");
         }

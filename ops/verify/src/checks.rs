@@ -7,8 +7,8 @@ use crate::problems::{AuditProblem, ProblemList};
 use crate::proof::{self, LostRegions};
 use crate::verdict::{AuditCoverage, AuditVerdict, summarize_tiers};
 use crate::{
-    accepted_joins, arbiter_history, buyer_limits, cross_region, draws, ledger, order_lines,
-    payments, reservations,
+    accepted_joins, arbiter_history, buyer_limits, cross_region, draws, invoices, ledger,
+    order_lines, payments, reservations,
 };
 
 /// Checks the invariants of one concert in one region.
@@ -24,6 +24,7 @@ pub fn audit_books(books: &ConcertBooks, problems: &mut ProblemList) {
     reservations::invariant_closed(books, problems);
     order_lines::invariant_lines(books, problems);
     payments::invariant_payments(books, problems);
+    invoices::invariant_invoices(books, problems);
     draws::invariant_draw(books, problems);
 }
 
@@ -45,6 +46,7 @@ pub(crate) fn audit_with(
         }
     }
     let over_limits = buyer_limits::invariant_buyer_limits(&evidence.books, &mut problems);
+    invoices::invariant_invoice_numbers(&evidence.books, &mut problems);
     let draws = draws::audit_draws(&evidence.books, &mut problems);
     let mut history = None;
     let mut result = cross_region::CrossRegionResult::default();
@@ -70,6 +72,8 @@ pub(crate) fn audit_with(
     let (mut proven, mut not_proven) =
         proof::describe_proof(evidence, history.as_ref(), &result.undecided, &lost_regions);
     proven.extend(draws.proven);
+    proven.extend(invoices::describe_proven(&evidence.books));
+    not_proven.extend(invoices::describe_due(&evidence.books));
     not_proven.extend(over_limits.into_iter().chain(draws.not_proven));
     AuditVerdict {
         ok: problems.is_empty(),

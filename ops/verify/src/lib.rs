@@ -18,6 +18,7 @@ pub mod concert_books;
 pub mod cross_region;
 pub mod draws;
 mod evidence;
+pub mod invoices;
 pub mod ledger;
 pub mod order_lines;
 pub mod order_money;

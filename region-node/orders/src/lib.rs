@@ -2,6 +2,7 @@
 
 pub mod export;
 pub mod history;
+pub mod invoices;
 pub mod limits;
 pub mod notifications;
 pub mod payments;

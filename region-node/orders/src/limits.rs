@@ -30,6 +30,10 @@ pub(crate) const OPEN_REFUNDS_PAGE: i64 = 500;
 /// Reservations, and copied tickets, in one transaction of a cancellation: it ends in a fraction of
 /// a second, so that buyers' payments do not wait long for their rows.
 pub(crate) const CANCELLATION_BATCH_MAX: i64 = 200;
+/// Sales and refunds in one transaction of the numbering: some tens of milliseconds of work.
+pub(crate) const INVOICE_BATCH_MAX: u64 = 500;
+/// Pause between two of them: long enough to share a commit, and over before a buyer looks.
+pub(crate) const INVOICE_INTERVAL: Duration = Duration::from_millis(250);
 /// Longest wait of a call about a saved card for its turn. Two of them fit into the ten seconds
 /// that other regions wait for a forwarded request.
 pub(crate) const CARD_TURN_WAIT_MAX: Duration = Duration::from_secs(4);

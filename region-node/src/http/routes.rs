@@ -3,6 +3,7 @@
 
 use super::openapi;
 use crate::app::AppState;
+use crate::invoices;
 use crate::operators::{
     admin, diagnosis, export, order_history, sale_changes, settlement, webhook_messages,
 };
@@ -41,6 +42,11 @@ pub fn router(app: Arc<AppState>) -> Router {
         .route("/v1/reservations/{id}/payment", post(payment::api::start_payment))
         .route("/v1/reservations/{id}/card", post(cards::api::save_card))
         .route("/v1/reservations/{id}/contact", put(contact::api::put_contact))
+        .route(
+            "/v1/reservations/{id}/billing-address",
+            put(invoices::api::put_billing_address).delete(invoices::api::delete_billing_address),
+        )
+        .route("/v1/reservations/{id}/invoices", get(invoices::api::list_invoices))
         .route("/v1/reservations/{id}/prices", put(prices::api::put_prices))
         .route("/v1/reservations/{id}/more-time", post(more_time::api::extend_hold))
         .route("/v1/reservations/{id}/refund", post(refunds::api::refund_reservation))

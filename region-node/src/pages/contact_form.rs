@@ -2,6 +2,7 @@
 //!
 //! Text that cannot be stored is shown again in its field. It never becomes part of an address.
 
+use super::billing_form::BillingDraft;
 use common::http::Refusal;
 use region_api::wire::Contact;
 use region_api::{EmailAddress, EmailAddressError};
@@ -16,11 +17,21 @@ pub(crate) struct ContactDraft {
     /// Id of the text that says what is wrong.
     #[serde(skip)]
     pub(crate) problem: Option<&'static str>,
+    /// The billing address in the same form.
+    #[serde(skip)]
+    pub(crate) billing: Option<Box<BillingDraft>>,
 }
 
 impl ContactDraft {
     pub(crate) fn read(form: &[u8]) -> Result<Self, Refusal> {
-        serde_urlencoded::from_bytes(form).map_err(|error| Refusal::invalid("body", error))
+        let contact: Self =
+            serde_urlencoded::from_bytes(form).map_err(|error| Refusal::invalid("body", error))?;
+        Ok(Self { billing: BillingDraft::read(form)?.map(Box::new), ..contact })
+    }
+
+    /// Whether the form has text that its page must show again, also a billing address.
+    pub(crate) fn has_text(&self) -> bool {
+        !self.is_empty() || self.billing.as_ref().is_some_and(|it| it.address().is_some())
     }
 
     pub(crate) fn is_empty(&self) -> bool {

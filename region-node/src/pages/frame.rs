@@ -21,6 +21,7 @@ use region_api::wire::Concert;
 use region_api::{ReservationId, Timestamp, UserId};
 
 use super::assets;
+use super::billing_form::BillingDraft;
 use super::contact_form::ContactDraft;
 use super::prepared_parts::PreparedParts;
 use crate::app::AppState;
@@ -54,9 +55,10 @@ impl ContactForm {
     /// pages of the queue are shown without a query.
     fn of(app: &AppState, parts: &Parts) -> Option<Self> {
         parts.uri.path().starts_with("/r/").then(|| {
+            let draft = parts.extensions.get::<ContactDraft>();
             match query_value(parts, "contact").as_deref() {
                 _ if app.mailer.is_none() => Self::NoMail,
-                _ if parts.extensions.get::<ContactDraft>().is_some() => Self::Draft,
+                _ if draft.is_some_and(|it| !it.is_empty() || it.problem.is_some()) => Self::Draft,
                 Some("given") => Self::Given,
                 _ => Self::Open,
             }
@@ -86,6 +88,8 @@ pub(crate) struct PageRequest<'a> {
     is_gate: bool,
     contact_form: Option<ContactForm>,
     draft: Option<&'a ContactDraft>,
+    /// The fields for a billing address, if the page has them.
+    billing: Option<&'a BillingDraft>,
     /// The key in the address, right or wrong.
     key: Option<OrderKey>,
     /// Whether the visitor has only that key, and not the buyer's session.
@@ -109,6 +113,7 @@ impl<'a> PageRequest<'a> {
             is_gate: false,
             contact_form: ContactForm::of(app, parts),
             draft: parts.extensions.get(),
+            billing: None,
             key: key_in(&parts.uri),
             is_order_link: false,
             sign_in: match app.code_flow {
@@ -162,6 +167,16 @@ impl<'a> PageRequest<'a> {
         self
     }
 
+    /// Adds the fields for a billing address to a hold's page.
+    #[must_use]
+    pub(crate) fn with_billing(self, billing: Option<&'a BillingDraft>) -> Self {
+        Self { billing, ..self }
+    }
+
+    pub(crate) fn billing(&self) -> Option<&'a BillingDraft> {
+        self.billing
+    }
+
     /// Lets a private page say that this user is signed in.
     #[must_use]
     pub(crate) fn for_user(self, user: &UserId) -> Self {
@@ -201,6 +216,14 @@ impl<'a> PageRequest<'a> {
         Some(self.link_with(self.path, &key.to_parameter()))
     }
 
+    /// A link to another page of the order, with the key that has opened this one.
+    pub(crate) fn link_with_key(&self, path: &str) -> String {
+        match self.key.filter(|_| self.is_order_link) {
+            Some(key) => self.link_with(path, &key.to_parameter()),
+            None => self.link(path),
+        }
+    }
+
     /// A request for the render tests.
     #[cfg(test)]
     pub(crate) fn for_tests(tag: &str, path: &'a str, time_zone: &'a TimeZone) -> Self {
@@ -215,6 +238,7 @@ impl<'a> PageRequest<'a> {
             is_gate: false,
             contact_form: path.starts_with("/r/").then_some(ContactForm::Open),
             draft: None,
+            billing: None,
             key: None,
             is_order_link: false,
             sign_in: SignInState::Unavailable,

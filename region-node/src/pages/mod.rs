@@ -5,6 +5,7 @@
 //! redirect.
 
 pub(crate) mod assets;
+pub(crate) mod billing_form;
 pub(crate) mod contact_form;
 pub(crate) mod frame;
 pub(crate) mod prepared_parts;

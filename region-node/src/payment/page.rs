@@ -3,6 +3,7 @@
 use super::action;
 use crate::app::AppState;
 use crate::contact;
+use crate::invoices::action::set_billing_address;
 use crate::pages::contact_form::ContactDraft;
 use crate::pages::frame::{PageRequest, redirect};
 use crate::pages::price_form::PriceForm;
@@ -42,7 +43,17 @@ pub(crate) async fn pay(
             return Ok(page);
         }
 
-        let draft = ContactDraft::read(&body)?;
+        let mut draft = ContactDraft::read(&body)?;
+        if draft.billing.as_mut().is_some_and(|billing| !billing.check()) {
+            return show_draft(&app, &parts, &visitor, &owned, text.clone(), draft).await;
+        }
+        if let Some(billing) = &draft.billing {
+            match set_billing_address(&app, &owned, billing.address()).await {
+                Err(refusal) if refusal.code() != Code::Conflict => return Err(refusal),
+                // A hold that has ended gets no payment either.
+                _ => {}
+            }
+        }
         if !draft.is_empty() {
             let contact = match draft.check() {
                 Ok(contact) => contact,

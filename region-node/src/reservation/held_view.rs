@@ -14,6 +14,7 @@ use super::price_choice_view::PriceChoiceView;
 use super::price_rows::{PriceRow, price_rows};
 use super::reservation_view::{ReservationFacts, URGENT_POLL_MS, poll_ms};
 use crate::concerts::concert_view::{ConcertFacts, Countdown};
+use crate::pages::billing_form::BillingDraft;
 use crate::pages::frame::{ContactForm, PageFrame, PageRequest, render};
 use crate::pages::price_form::PriceNotice;
 
@@ -153,6 +154,8 @@ struct HeldPage<'a> {
     button: PaymentButton,
     /// Whether name and address are part of the form that pays.
     pays_with_contact: bool,
+    /// The fields for a billing address in that form.
+    billing: Option<&'a BillingDraft>,
     more_time: Option<MoreTimeOffer>,
     give_back: Option<GiveBackOffer>,
     offline: HtmlText,
@@ -187,7 +190,8 @@ pub(super) fn render_held(
         page.title = language.fill("error-title", [("title", page.title.into())]);
     }
     let offers_more_time = stage.is_payable() && reservation.more_time_available;
-    if stage.is_payable() && page.takes_contact() || choice.is_some() {
+    let takes_text = page.takes_contact() || request.billing().is_some();
+    if stage.is_payable() && takes_text || choice.is_some() {
         // Without scripts, reload only for the offer of more time, and at the end.
         let until_offer_s = left_s.checked_sub(MORE_TIME_FROM_S + 1).filter(|_| offers_more_time);
         page.reload_s = page.reload_s.map(|_| until_offer_s.unwrap_or(left_s) + 1);
@@ -195,6 +199,7 @@ pub(super) fn render_held(
     let button = payment_button(request, stage, reservation);
     render(&HeldPage {
         pays_with_contact: page.takes_contact() && !matches!(button, PaymentButton::None),
+        billing: request.billing().filter(|_| matches!(button, PaymentButton::Pay(_))),
         page,
         concert: ConcertFacts::new(request, facts.concert),
         is_refused: stage.is_refused(),

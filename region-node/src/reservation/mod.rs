@@ -9,6 +9,8 @@ pub(crate) mod draw_view;
 pub(crate) mod event_streams;
 mod held_view;
 pub(crate) mod home;
+mod invoice_parts;
+mod invoice_view;
 pub(crate) mod linked_order;
 pub(crate) mod page;
 mod price_choice_view;

@@ -20,7 +20,7 @@ use super::receipt_view::{PaidOrder, order_number, render_receipt};
 use super::reservation_lookup::ReservationLookup;
 use super::reservation_view::{ReservationFacts, WishedTier, render_reservation};
 use super::visit_view::VisitStep;
-use super::{action, card_view, linked_order, reservation_lookup};
+use super::{action, card_view, invoice_parts, linked_order, reservation_lookup};
 use crate::app::AppState;
 use crate::concerts::page::offers;
 use crate::pages::contact_form::ContactDraft;
@@ -115,7 +115,9 @@ async fn show(
         app.status_reader.invalidate(view.concert_id(), id.entry);
     }
     let lookup = action::look_up_or_reclaim(app, owned).await?;
+    let billing = invoice_parts::load_billing_fields(app, parts, owned, lookup.status()).await?;
     let page = PageRequest::of(app, parts).with_known_contact(lookup.has_contact());
+    let page = page.with_billing(billing.as_ref());
     let overload = app.admission.overload_level();
     let reservation = reservation_lookup::show_at_level(app, view, id, text, &lookup, overload);
     let now_ms = app.catalog.now_ms();
@@ -237,13 +239,17 @@ pub(crate) async fn show_receipt(
     PathParam(text): PathParam,
     parts: Parts,
 ) -> Result<Response, Refusal> {
+    if let Some(answer) = invoice_parts::answer_linked_receipt(&app, &parts, &text).await? {
+        return Ok(answer);
+    }
     show_subpage(&app, &parts, text, async |_, visited| {
         let VisitedReservation { id, concert, reservation, changed_at, now } = &visited;
         if !matches!(reservation.status, ReservationStatus::Sold | ReservationStatus::Refunded) {
             return Ok(None);
         }
         let order = PaidOrder { id, concert, reservation, changed_at: changed_at.unwrap_or(*now) };
-        render_receipt(&PageRequest::of(&app, &parts), &order, *now).map(Some)
+        let invoices = invoice_parts::load_invoices(&app, id, reservation).await?;
+        render_receipt(&PageRequest::of(&app, &parts), &order, &invoices, *now).map(Some)
     })
     .await
 }
@@ -284,7 +290,7 @@ pub(crate) async fn change(
             Err(refusal) if refusal.code() == Code::Conflict => {}
             Err(refusal) => return Err(refusal),
         }
-        if !draft.is_empty() {
+        if draft.has_text() {
             return show_draft(app, parts, &visitor, &owned, text.clone(), draft).await;
         }
         Ok(visitor.remember(redirect(&own_page)?))
@@ -319,7 +325,7 @@ pub(crate) async fn show_form_again(
     body: &[u8],
     notice: Option<PriceNotice>,
 ) -> Result<Option<Response>, Refusal> {
-    let draft = Some(ContactDraft::read(body)?).filter(|draft| !draft.is_empty());
+    let draft = Some(ContactDraft::read(body)?).filter(ContactDraft::has_text);
     if draft.is_none() && notice.is_none() {
         return Ok(None);
     }

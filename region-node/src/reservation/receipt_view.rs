@@ -5,9 +5,10 @@
 
 use common::http::Refusal;
 use documents::texts::HtmlText;
-use region_api::wire::{Concert, Reservation, ReservationStatus};
+use region_api::wire::{Concert, InvoiceList, Reservation, ReservationStatus};
 use region_api::{OrderNumber, ReservationId, Timestamp};
 
+use super::invoice_view::InvoiceView;
 use super::price_rows::{PriceRow, price_rows};
 use crate::concerts::concert_view::ConcertFacts;
 use crate::pages::frame::{PageFrame, PageRequest, render};
@@ -32,6 +33,8 @@ struct ReceiptPage<'a> {
     total: HtmlText,
     paid: HtmlText,
     refunded: Option<HtmlText>,
+    invoices: Vec<InvoiceView>,
+    is_invoice_pending: bool,
     back: String,
 }
 
@@ -44,6 +47,7 @@ pub(super) fn order_number(id: &ReservationId) -> String {
 pub(crate) fn render_receipt(
     request: &PageRequest<'_>,
     order: &PaidOrder<'_>,
+    InvoiceList { invoices, pending }: &InvoiceList,
     now: Timestamp,
 ) -> Result<String, Refusal> {
     let (language, reservation) = (request.language(), order.reservation);
@@ -52,6 +56,7 @@ pub(crate) fn render_receipt(
     let is_refunded = reservation.status == ReservationStatus::Refunded;
     let paid = if is_refunded { "receipt-refunded" } else { "receipt-paid" };
     let refunded = reservation.refunded_tickets.len();
+    let clock = request.venue_clock(order.concert);
     render(&ReceiptPage {
         page: PageFrame::new(request, language.say("receipt"), &order.concert.title, "sold", now),
         concert: ConcertFacts::new(request, order.concert),
@@ -61,6 +66,8 @@ pub(crate) fn render_receipt(
         paid: language.fill(paid, [("time", time.into())]),
         refunded: explain_refunds(request, reservation.refunded_amount(), refunded)
             .filter(|_| !is_refunded),
-        back: request.link(&format!("/r/{}", reservation.reservation)),
+        invoices: invoices.iter().map(|invoice| InvoiceView::new(clock, invoice)).collect(),
+        is_invoice_pending: *pending,
+        back: request.link_with_key(&format!("/r/{}", reservation.reservation)),
     })
 }

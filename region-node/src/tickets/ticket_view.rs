@@ -76,6 +76,7 @@ struct TicketsPage<'a> {
     /// The visitor has the ticket from somebody else, and sees nothing of that order.
     is_received: bool,
     receipt_link: String,
+    receipt_text: HtmlText,
     /// The amount refunded for some of the tickets.
     refunded: Option<HtmlText>,
     refund_link: Option<String>,
@@ -112,6 +113,8 @@ pub(crate) fn render_tickets(
         None => language.say("order-free"),
     };
     let tickets = order.tickets.iter().enumerate();
+    let mut lines = order.tickets.iter().filter_map(|ticket| ticket.line.as_ref());
+    let has_invoice = lines.any(|line| line.vat_rate.is_some() && line.amount > 0);
     render(&TicketsPage {
         page: PageFrame::new(request, heading, &order.concert.title, "sold", now),
         concert: ConcertFacts::new(request, order.concert),
@@ -130,6 +133,7 @@ pub(crate) fn render_tickets(
         is_buyer: request.order_link().is_none() && !is_received,
         is_received,
         receipt_link: request.link(&format!("/r/{}/receipt", order.reservation)),
+        receipt_text: language.say(if has_invoice { "receipt-and-invoice" } else { "receipt" }),
         refunded: explain_refunds(request, refunded_price(order), order.refunded.len()),
         refund_link: (!is_received && has_returnable(order.concert, &order.tickets, now))
             .then(|| request.link(&format!("/r/{}/refund", order.reservation))),

@@ -42,10 +42,11 @@ async fn crash_at_each_fail_point(part: usize) {
     };
     test_region.set_provider_faults(&faults).await.unwrap();
     // `region_quota` tests the fail points of a region under arbiters, `region` those of
-    // a cancellation and of saved cards.
+    // a cancellation, of saved cards and of invoices.
     let ours = |name: &&&str| {
         !SPECIAL.contains(name)
             && !name.starts_with("cards.")
+            && !name.starts_with("invoices.")
             && !name.starts_with("quota.")
             && !name.starts_with("cancellation.")
     };

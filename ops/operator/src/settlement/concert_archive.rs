@@ -83,6 +83,7 @@ impl ConcertArchive {
         books.iter().for_each(|books| verify::audit_books(books, &mut problems));
         buyer_limits::invariant_buyer_limits(books, &mut problems);
         draws::audit_draws(books, &mut problems);
+        verify::invoices::invariant_invoice_numbers(books, &mut problems);
         if let Some(provider) = &self.records.provider {
             let converted = (self.version == 1).then(|| first_format::payments(books, provider));
             let listed = converted.as_ref().unwrap_or(provider);

@@ -65,6 +65,22 @@ pub(super) fn venue_lines(venue: &str, address: &str) -> String {
     format!("{venue}{separator}{address}")
 }
 
+/// The paragraph that leads to the invoice or the credit note, if the event has one.
+pub(crate) fn write_invoice_link(
+    event: NotificationEvent,
+    order: &ReservedOrder,
+    link: impl FnOnce() -> String,
+) -> Option<String> {
+    let id = match event {
+        _ if !order.has_invoice => return None,
+        NotificationEvent::OrderPaid | NotificationEvent::LinkRequested => "mail-invoice",
+        NotificationEvent::OrderRefunded | NotificationEvent::TicketsRefunded => "mail-credit-note",
+        _ => return None,
+    };
+    let language = PageLanguage::by_tag(&order.language).unwrap_or(&PageLanguage::all()[0]);
+    Some(format!("\n{}\n{}\n", language.say(id).to_plain_text(), link()))
+}
+
 /// Heading and explanation of a mail.
 fn explain(
     event: NotificationEvent,
@@ -210,6 +226,7 @@ mod tests {
             refunded_numbers: vec![1, 2],
             lines: Vec::new(),
             is_cancelled: false,
+            has_invoice: false,
             is_draw_win: false,
             card_charge: None,
             signed_id: "abc".into(),

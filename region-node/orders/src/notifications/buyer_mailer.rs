@@ -186,9 +186,11 @@ impl NotificationSender for BuyerMailer {
         let order = order::load(&self.db, *concert_id, *entry, *refund_id).await?;
         let Some(order) = order else { return Ok(DeliveryResult::Obsolete) };
         let link = self.link(&order.signed_id, "", &order.contact.email);
-        let Some(mail) = buyer_mail::write_mail(*event, &order, &link, &self.time_zone) else {
+        let Some(mut mail) = buyer_mail::write_mail(*event, &order, &link, &self.time_zone) else {
             return Ok(DeliveryResult::Obsolete);
         };
+        let receipt = || self.link(&order.signed_id, "/receipt", &order.contact.email);
+        mail.text.extend(buyer_mail::write_invoice_link(*event, &order, receipt));
         let tickets = match mail.has_tickets {
             true => match self.render_tickets(&order).await {
                 Ok(file) => Some(file),

@@ -28,6 +28,7 @@ SELECT c.concert, c.title, c.venue, c.starts_at, t.title AS tier_title, t.price_
        (SELECT array_agg(i.number) FILTER (WHERE i.refund_id = $3) FROM ticket i
         WHERE i.concert_id = r.concert_id AND i.entry = r.entry) AS refunded_numbers,
        c.cancelled_at IS NOT NULL AS is_cancelled,
+       coalesce(r.lines -> 0 ? 'vat_rate' AND r.amount > 0, false) AS has_invoice,
        (SELECT tier FROM draw_place p
         WHERE p.concert_id = $1 AND p.region = (SELECT region FROM region) AND p.entry = $2)
            IS NOT NULL AS is_draw_win,
@@ -85,6 +86,8 @@ pub struct ReservedOrder {
     pub refunded_numbers: Vec<i16>,
     /// Whether the concert is cancelled.
     pub is_cancelled: bool,
+    /// Whether it was sold for money and with a tax rate.
+    pub has_invoice: bool,
     /// Whether the tickets were won in a draw.
     pub is_draw_win: bool,
     /// The charge of the winner's saved card, until the hold ends.
@@ -141,6 +144,7 @@ impl ReservedOrder {
             lines: row.json_or_null("lines")?.unwrap_or_default(),
             refunded_numbers: row.get::<_, Option<_>>("refunded_numbers").unwrap_or_default(),
             is_cancelled: row.get("is_cancelled"),
+            has_invoice: row.get("has_invoice"),
             is_draw_win: row.get("is_draw_win"),
             card_charge: CardChargeState::read(row),
             signed_id: row.get("signed_id"),

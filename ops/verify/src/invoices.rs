@@ -1,0 +1,199 @@
+//! Invariants of invoices and credit notes: their numbers, and their amounts against the orders.
+//!
+//! Documents are issued shortly after a sale or a refund. Until then the same snapshot lists the
+//! order as due, and only the documents that it has are checked.
+
+use crate::concert_books::ConcertBooks;
+use crate::problems::ProblemList;
+use region_api::money::amount_text;
+use region_api::wire::ledger::{InvoiceRow, ReservationRow, ReservationRowState};
+use region_api::wire::reversal::ReversalSums;
+use region_api::wire::{Invoice, InvoiceKind, OrderLine, VatRate};
+use std::collections::{HashMap, HashSet};
+
+const INVARIANT: &str = "invariant_invoices";
+
+fn number(row: &InvoiceRow) -> String {
+    Invoice::number_of(&row.series, row.position)
+}
+
+/// Checks that no number is given twice, and that none is missing beside a document. A series runs
+/// through all concerts of its region, so each row names its neighbours.
+pub fn invariant_invoice_numbers(all: &[ConcertBooks], problems: &mut ProblemList) {
+    let mut seen = HashSet::new();
+    for books in all {
+        for row in &books.invoices {
+            let (before, after) = (row.position_before, row.position_after);
+            let detail = if !seen.insert((&row.series, row.position)) {
+                format!("{} is the number of two documents", number(row))
+            } else if (before + 1, after - 1) != (row.position, row.position) {
+                format!("{} is between {before} and {after}: the series has a gap", number(row))
+            } else {
+                continue;
+            };
+            problems.add("invariant_invoice_numbers", &books.label(), detail);
+        }
+    }
+}
+
+/// All records about the money of one order.
+#[derive(Default)]
+struct OrderRecords<'a> {
+    documents: Vec<&'a InvoiceRow>,
+    refunded_tickets: Vec<u16>,
+    is_due: bool,
+}
+
+/// Checks that exactly the paid orders with a tax rate have documents, and that these add up to the
+/// money that the seller keeps.
+pub fn invariant_invoices(books: &ConcertBooks, problems: &mut ProblemList) {
+    let taxed: Vec<_> = books.reservations.iter().filter_map(TaxedSale::of).collect();
+    if taxed.is_empty() && books.invoices.is_empty() {
+        return;
+    }
+    let mut orders: HashMap<i64, OrderRecords<'_>> = HashMap::new();
+    for row in &books.invoices {
+        orders.entry(row.entry).or_default().documents.push(row);
+    }
+    for row in &books.invoices_due {
+        orders.entry(row.entry).or_default().is_due = true;
+    }
+    for ticket in books.tickets.iter().filter(|ticket| ticket.refund_id.is_some()) {
+        orders.entry(ticket.entry).or_default().refunded_tickets.push(ticket.number.unsigned_abs());
+    }
+
+    let (place, paid_back) = (books.label(), paid_back_by_intent(books));
+    for sale in taxed {
+        let records = orders.remove(&sale.row.entry).unwrap_or_default();
+        let paid_back = sale.row.intent.as_deref().and_then(|intent| paid_back.get(intent));
+        let difference =
+            sale.check_documents(&records.documents).or_else(|| match records.is_due {
+                true => None,
+                false => sale.check_money(&records, paid_back.copied().unwrap_or(0)),
+            });
+        if let Some(difference) = difference {
+            problems.add(INVARIANT, &place, format!("entry {}: {difference}", sale.row.entry));
+        }
+    }
+    for row in books.invoices.iter().filter(|row| orders.contains_key(&row.entry)) {
+        let detail = format!("{} is for entry {}, which is no taxed sale", number(row), row.entry);
+        problems.add(INVARIANT, &place, detail);
+    }
+}
+
+/// Money that buyers have back, or were promised by a refund that failed.
+fn paid_back_by_intent(books: &ConcertBooks) -> HashMap<&str, i64> {
+    let mut paid_back: HashMap<&str, i64> = HashMap::new();
+    for payment in &books.payments {
+        let sums = ReversalSums::of(&payment.reversals);
+        paid_back.insert(&payment.intent, sums.refunded + sums.lost);
+    }
+    for refund in &books.refunds {
+        *paid_back.entry(&refund.intent).or_default() += refund.paid_otherwise;
+    }
+    for refund in &books.refunds {
+        let amount = paid_back.entry(&refund.intent).or_default();
+        *amount = refund.promised_total.unwrap_or(0).max(*amount);
+    }
+    paid_back
+}
+
+/// An order that must have an invoice.
+struct TaxedSale<'a> {
+    row: &'a ReservationRow,
+    lines: &'a [OrderLine],
+    rate: VatRate,
+    amount: i64,
+}
+
+impl<'a> TaxedSale<'a> {
+    fn of(row: &'a ReservationRow) -> Option<Self> {
+        let was_sold =
+            matches!(row.state, ReservationRowState::Sold | ReservationRowState::Refunded);
+        let lines = row.lines.as_deref().filter(|_| was_sold)?;
+        let amount = row.amount.filter(|amount| *amount > 0)?;
+        Some(Self { row, lines, rate: lines.first()?.vat_rate?, amount })
+    }
+
+    /// The tax in an amount, by another formula than the nodes use.
+    fn tax_in(&self, amount: i64) -> i128 {
+        let rate = i128::from(self.rate.thousandths());
+        let (scaled, divisor) = (i128::from(amount) * rate, i128::from(VatRate::WHOLE) + rate);
+        scaled / divisor + i128::from(scaled % divisor * 2 >= divisor)
+    }
+
+    /// Returns the first mistake in the documents, each of which must leave the right tax.
+    fn check_documents(&self, documents: &[&InvoiceRow]) -> Option<String> {
+        let (mut kept, mut tax) = (0, 0);
+        for (ordinal, row) in (1..).zip(documents) {
+            kept += row.kind.signed(row.amount);
+            tax += row.kind.signed(row.tax);
+            let amounts = || row.lines.iter().map(|line| line.amount);
+            let line_taxes: i64 = row.lines.iter().map(|line| line.tax).sum();
+            let is_invoice_of_order = row.kind == InvoiceKind::Invoice
+                && row.amount == self.amount
+                && amounts().eq(self.lines.iter().map(|line| line.amount));
+            let mistake = if row.ordinal != ordinal {
+                "follows a missing document of its order"
+            } else if (amounts().sum::<i64>(), line_taxes) != (row.amount, row.tax) {
+                "is not the sum of its lines"
+            } else if ordinal == 1 && !is_invoice_of_order {
+                "does not have the prices of its order"
+            } else if row.vat_rate != self.rate || i128::from(tax) != self.tax_in(kept) {
+                "has the wrong tax"
+            } else {
+                continue;
+            };
+            return Some(format!("{} {mistake}", number(row)));
+        }
+        None
+    }
+
+    /// Returns the first difference between the documents and what went back.
+    fn check_money(&self, records: &OrderRecords<'_>, paid_back: i64) -> Option<String> {
+        let Some(invoice) = records.documents.first() else {
+            return Some("the order has no invoice".to_owned());
+        };
+        let notes = records.documents.iter().filter(|row| row.kind == InvoiceKind::CreditNote);
+        let mut credited: Vec<u16> =
+            notes.flat_map(|row| &row.lines).filter_map(|line| line.ticket).collect();
+        let mut refunded = records.refunded_tickets.clone();
+        credited.sort_unstable();
+        refunded.sort_unstable();
+        if credited != refunded {
+            return Some(format!("tickets {refunded:?} are refunded, but {credited:?} credited"));
+        }
+
+        let lines = (1..).zip(self.lines).filter(|(ticket, _)| refunded.contains(ticket));
+        let for_tickets: i64 = lines.map(|(_, line)| line.amount).sum();
+        let kept = (self.amount - for_tickets.max(paid_back)).max(0);
+        let documented: i64 = records.documents.iter().map(|row| row.kind.signed(row.amount)).sum();
+        (documented != kept).then(|| {
+            let [documented, kept] =
+                [documented, kept].map(|it| amount_text(it, &invoice.currency));
+            format!("its documents add up to {documented}, but the seller keeps {kept}")
+        })
+    }
+}
+
+/// The audit's statement about invoices, if there are any.
+pub(crate) fn describe_proven(all: &[ConcertBooks]) -> Option<String> {
+    let documents: usize = all.iter().map(|books| books.invoices.len()).sum();
+    (documents > 0).then(|| {
+        format!(
+            "{documents} invoices and credit notes have numbers without gap or double, and add up \
+             to the money of their orders"
+        )
+    })
+}
+
+/// The audit's statement about due orders, if there are any.
+pub(crate) fn describe_due(all: &[ConcertBooks]) -> Option<String> {
+    let due = || all.iter().flat_map(|books| &books.invoices_due);
+    let since = due().map(|row| row.noted_at).min()?;
+    Some(format!(
+        "the invoices or credit notes of {} sales and refunds, which have been due since {since}. \
+         If that lasts, run `ops doctor`",
+        due().count()
+    ))
+}

@@ -1,0 +1,214 @@
+//! An order that may lack a document: reads it with all that went back, and writes its documents.
+
+use deadpool_postgres::Transaction;
+use region_api::wire::{
+    BillingAddress, Invoice, InvoiceConcert, InvoiceKind, InvoiceLine, InvoiceSeller, OrderLine,
+    VatRate,
+};
+use region_api::{
+    Currency, OrderNumber, ReservationId, TierPreferences, Timestamp, UserHash, VenueZone,
+};
+use sale::invoices::{DocumentAmounts, DocumentKind, LineAmounts, TaxedOrder, missing_documents};
+use std::collections::BTreeMap;
+use store::db::statements::statements;
+use store::db::{DbError, ReadColumns as _, query};
+use tokio_postgres::Row;
+use uuid::Uuid;
+
+statements! {
+    /// One statement, so that tickets and money are of the same moment. A refund counts once it has
+    /// arrived, and goes on counting if it comes back, because the seller then owes it.
+    DUE_ORDERS finds [
+        "reservation_pkey(concert_id, entry)", "reversal_pkey(intent)", "refund_intent(intent)",
+        "ticket_concert_id_entry_number_key(concert_id, entry)",
+        "billing_address_pkey(concert_id, entry)", "invoice_order(concert_id, entry)",
+    ] = "
+SELECT due.entry, r.arrival_ms, r.user_hash, r.tier, r.lines,
+       (SELECT issued_at FROM ticket t WHERE t.concert_id = $1 AND t.entry = due.entry
+        ORDER BY t.number LIMIT 1) AS paid_at,
+       CASE WHEN r.refunded_tickets = 0 THEN '{}' ELSE ARRAY(
+           SELECT refund_id FROM ticket t WHERE t.concert_id = $1 AND t.entry = due.entry
+           ORDER BY t.number) END AS refund_ids,
+       greatest(reversed.arrived + owed.paid_otherwise, owed.promised)::bigint AS paid_back,
+       (SELECT address FROM billing_address b
+        WHERE b.concert_id = $1 AND b.entry = due.entry) AS buyer,
+       (SELECT jsonb_agg(document) FROM (
+            SELECT document FROM invoice i WHERE i.concert_id = $1 AND i.entry = due.entry
+            ORDER BY i.ordinal) i) AS issued
+FROM unnest($2::bigint[]) due (entry)
+CROSS JOIN LATERAL (
+    SELECT * FROM reservation r WHERE r.concert_id = $1 AND r.entry = due.entry LIMIT 1
+) r
+CROSS JOIN LATERAL (
+    SELECT coalesce(sum(amount) FILTER (WHERE status IN ('succeeded', 'dispute_lost')), 0)
+    FROM reversal v WHERE v.intent = r.intent
+) reversed (arrived)
+CROSS JOIN LATERAL (
+    SELECT coalesce(sum(paid_otherwise), 0), max(promised_total)
+    FROM refund f WHERE f.intent = r.intent
+) owed (paid_otherwise, promised)";
+}
+
+const TIERS: &str = "
+SELECT (SELECT region FROM region), c.concert, c.title, c.venue, c.starts_at, c.time_zone, t.tier,
+       t.name AS tier_name, t.title AS tier_title, t.price_currency
+FROM concert c JOIN tier t USING (concert_id) WHERE concert_id = $1";
+
+/// A sold or refunded order with a tax rate.
+pub(super) struct DueOrder {
+    pub(super) entry: i64,
+    /// Its documents, the oldest first.
+    pub(super) issued: Vec<Invoice>,
+    user: UserHash,
+    number: OrderNumber,
+    paid_at: Timestamp,
+    buyer: Option<BillingAddress>,
+    concert: InvoiceConcert,
+    currency: Currency,
+    vat_rate: VatRate,
+    lines: Vec<OrderLine>,
+    /// The refund of each ticket; empty if there was none.
+    refund_ids: Vec<Option<Uuid>>,
+    paid_back: i64,
+}
+
+/// Loads these orders of a concert.
+pub(super) async fn load(
+    tx: &Transaction<'_>,
+    concert_id: i32,
+    entries: &[i64],
+) -> Result<Vec<DueOrder>, DbError> {
+    let tiers = query(tx, TIERS, &[&concert_id]).await?;
+    let orders = query(tx, DUE_ORDERS.sql, &[&concert_id, &entries]).await?;
+    let read = |order: &Row| {
+        let tier = tiers.iter().find(|tier| tier.small("tier") == order.small("tier"));
+        DueOrder::read(order, tier.ok_or_else(|| corrupt("an order without its tier"))?)
+    };
+    orders.iter().map(read).collect()
+}
+
+fn corrupt(problem: impl ToString) -> DbError {
+    DbError::Corrupt(problem.to_string())
+}
+
+fn read_concert(tier: &Row) -> Result<InvoiceConcert, DbError> {
+    let title: &str = tier.get("tier_title");
+    Ok(InvoiceConcert {
+        name: tier.get::<_, &str>("concert").parse().map_err(corrupt)?,
+        title: tier.get("title"),
+        venue: tier.get("venue"),
+        starts_at: tier.get::<_, Option<_>>("starts_at").map(Timestamp::from_datetime),
+        time_zone: tier.get::<_, Option<_>>("time_zone").map(VenueZone::from_stored),
+        tier: if title.is_empty() { tier.get("tier_name") } else { title.to_owned() },
+    })
+}
+
+impl DueOrder {
+    fn read(row: &Row, tier: &Row) -> Result<Self, DbError> {
+        let lines: Vec<OrderLine> = row.json_or_null("lines")?.unwrap_or_default();
+        let vat_rate = lines.first().and_then(|line| line.vat_rate);
+        let issued: Vec<Invoice> = row.json_or_null("issued")?.unwrap_or_default();
+        // Later documents name the buyer and the concert as the invoice does.
+        let (buyer, concert) = match issued.first() {
+            Some(invoice) => (invoice.buyer.clone(), invoice.concert.clone()),
+            None => (row.json_or_null("buyer")?, read_concert(tier)?),
+        };
+        // The buyer's wishes are no part of the order's number.
+        let number = OrderNumber::of(&ReservationId {
+            region: tier.get::<_, &str>("region").parse().map_err(corrupt)?,
+            concert: concert.name.clone(),
+            entry: row.entry()?,
+            arrival_ms: row.number("arrival_ms"),
+            user: row.user(),
+            quantity: 1,
+            tiers: TierPreferences::new(),
+            any_quantity: false,
+            identity: None,
+        });
+        Ok(Self {
+            entry: row.get("entry"),
+            issued,
+            user: row.user(),
+            number,
+            paid_at: Timestamp::from_datetime(row.try_get("paid_at")?),
+            buyer,
+            concert,
+            currency: Currency::new(tier.get("price_currency")).map_err(corrupt)?,
+            vat_rate: vat_rate.ok_or_else(|| corrupt("a due order without a tax rate"))?,
+            lines,
+            refund_ids: row.get("refund_ids"),
+            paid_back: row.get("paid_back"),
+        })
+    }
+
+    pub(super) fn missing_documents(&self) -> Vec<DocumentAmounts> {
+        // The ids of refunds begin with their time.
+        let mut refunds: BTreeMap<Uuid, Vec<u16>> = BTreeMap::new();
+        for (ticket, refund_id) in (1..).zip(&self.refund_ids) {
+            if let Some(refund_id) = refund_id {
+                refunds.entry(*refund_id).or_default().push(ticket);
+            }
+        }
+        let order = TaxedOrder {
+            rate: self.vat_rate.thousandths(),
+            prices: self.lines.iter().map(|line| line.amount).collect(),
+            refunds: refunds.into_values().collect(),
+            paid_back: self.paid_back,
+        };
+        missing_documents(&order, &Vec::from_iter(self.issued.iter().map(amounts_of)))
+    }
+
+    /// Adds a document to [`Self::issued`].
+    pub(super) fn issue(
+        &mut self,
+        amounts: &DocumentAmounts,
+        number: String,
+        issued_at: Timestamp,
+        seller: &InvoiceSeller,
+    ) {
+        let describe = |&LineAmounts { ticket, amount, tax }: &LineAmounts| {
+            let line = ticket.and_then(|ticket| self.lines.get(usize::from(ticket) - 1));
+            let category = line.and_then(|line| line.title.clone());
+            InvoiceLine { ticket, category, amount, fee: line.and_then(|line| line.fee), tax }
+        };
+        let document = Invoice {
+            number,
+            kind: match amounts.kind {
+                DocumentKind::Invoice => InvoiceKind::Invoice,
+                DocumentKind::CreditNote => InvoiceKind::CreditNote,
+            },
+            corrects: self.issued.first().map(|invoice| invoice.number.clone()),
+            issued_at,
+            order: self.number.to_string(),
+            paid_at: self.paid_at,
+            seller: seller.clone(),
+            buyer: self.buyer.clone(),
+            concert: self.concert.clone(),
+            currency: self.currency,
+            vat_rate: self.vat_rate,
+            lines: amounts.lines.iter().map(describe).collect(),
+            amount: amounts.amount(),
+            tax: amounts.tax(),
+        };
+        self.issued.push(document);
+    }
+
+    /// The buyer, if the documents name them. Other documents must not lead to a person, because
+    /// they stay when that person is forgotten.
+    pub(super) fn named_user(&self) -> Option<Uuid> {
+        self.buyer.as_ref().map(|_| self.user.to_uuid())
+    }
+}
+
+fn amounts_of(document: &Invoice) -> DocumentAmounts {
+    let kind = match document.kind {
+        InvoiceKind::Invoice => DocumentKind::Invoice,
+        InvoiceKind::CreditNote => DocumentKind::CreditNote,
+    };
+    let figures = |&InvoiceLine { ticket, amount, tax, .. }: &InvoiceLine| LineAmounts {
+        ticket,
+        amount,
+        tax,
+    };
+    DocumentAmounts { kind, lines: document.lines.iter().map(figures).collect() }
+}

@@ -1,0 +1,56 @@
+//! The fields for a billing address, which a hold's page sends with its payment.
+
+use common::http::Refusal;
+use region_api::wire::BillingAddress;
+use serde::Deserialize;
+
+/// The content of the fields.
+#[derive(Clone, Default)]
+pub(crate) struct BillingDraft {
+    pub(crate) typed: BillingAddress,
+    /// Names of the refused fields. Empty until the buyer wants to pay.
+    refused: Vec<String>,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct BillingFields {
+    billing_name: Option<String>,
+    billing_address: String,
+    billing_vat_id: String,
+}
+
+impl BillingDraft {
+    pub(crate) fn new(typed: BillingAddress) -> Self {
+        Self { typed, refused: Vec::new() }
+    }
+
+    /// `None` if the form lacks the fields.
+    pub(super) fn read(form: &[u8]) -> Result<Option<Self>, Refusal> {
+        let fields: BillingFields =
+            serde_urlencoded::from_bytes(form).map_err(|error| Refusal::invalid("body", error))?;
+        let (address, vat_id) = (fields.billing_address, fields.billing_vat_id);
+        Ok(fields.billing_name.map(|name| Self::new(BillingAddress { name, address, vat_id })))
+    }
+
+    /// The address, unless all fields are empty.
+    pub(crate) fn address(&self) -> Option<&BillingAddress> {
+        Some(&self.typed).filter(|typed| typed.trimmed() != BillingAddress::default())
+    }
+
+    /// Notes the mistakes for the page. Returns whether there are none.
+    pub(crate) fn check(&mut self) -> bool {
+        let mistakes = self.address().map(BillingAddress::mistakes).unwrap_or_default();
+        self.refused = mistakes.into_iter().map(|mistake| mistake.field).collect();
+        self.refused.is_empty()
+    }
+
+    pub(crate) fn is_refused(&self, field: &str) -> bool {
+        self.refused.iter().any(|refused| refused == field)
+    }
+
+    /// Whether the cursor is to be in this field.
+    pub(crate) fn is_first_refused(&self, field: &str) -> bool {
+        self.refused.first().is_some_and(|refused| refused == field)
+    }
+}
