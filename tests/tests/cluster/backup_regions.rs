@@ -21,7 +21,8 @@ const ADMITTED: (bool, bool) = (true, true);
 const USED: (bool, bool) = (true, false);
 const REFUSED: (bool, bool) = (false, false);
 
-/// The concert `far`. A ticket of tier A costs 1000, and tier B is free.
+/// The concert `far`. An order of tier A costs 2000: sold ones have tickets of 1600 and 400. Tier B
+/// is free.
 struct Sale {
     cluster: TestCluster,
     ops: OpsProgram,
@@ -45,6 +46,8 @@ impl Sale {
         let mut definition = concert_definition(300);
         definition["hold_ms"] = json!(600_000);
         definition["refundable"] = json!(true);
+        definition["tiers"][0]["prices"] =
+            json!([{"name": "patron", "amount": 1600}, {"name": "child", "amount": 400}]);
         definition["tiers"][1]["price"]["amount"] = json!(0);
         cluster.create_concert("far", definition).await.unwrap();
         wait_until_stocked(&cluster, "far").await;
@@ -60,6 +63,11 @@ impl Sale {
 
     async fn buy(&self, at: usize, tier: &str) -> Order {
         let (buyer, id) = self.hold(at, tier).await;
+        if tier == "A" {
+            let (path, body) =
+                (format!("/v1/reservations/{id}/prices"), json!({"prices": ["patron", "child"]}));
+            assert_eq!(buyer.call("PUT", &path, &body).await.status, 200);
+        }
         let (payment, mut intent) = (buyer.payment(&id).await, String::new());
         if tier == "A" {
             pay(self.cluster.http(), &self.cluster.sandbox_url, &payment).await;
@@ -177,6 +185,8 @@ async fn every_cent_is_accounted_for_after_two_write_offs_refunds_a_dispute_and_
     west.execute("UPDATE payment_search SET try_after = 'infinity'", &[]).await.unwrap();
     assert_eq!(sale.ops.json("concert archive far --into books --yes").await["deleted"], true);
     assert_eq!(sale.ops.json("verify --archive books/far.archive").await["account"], account);
+    let archive = std::fs::read_to_string(sale.ops.path("books/far.archive")).unwrap();
+    assert!(archive.starts_with(r#"{"version":5,"#) && archive.contains(r#""line":{"category""#));
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -212,7 +222,7 @@ async fn a_write_off_refuses_old_copies_and_imports_what_they_lack() {
         assert_eq!(sale.ops.json(&refund(&order.tickets[1])).await["changed"], changed);
         assert_eq!(sale.scan(EAST, &order.codes[1]).await, REFUSED);
     }
-    sale.wait_for_rows(EAST, "refund WHERE amount = 1000 AND done_at IS NOT NULL", 1).await;
+    sale.wait_for_rows(EAST, "refund WHERE amount = 400 AND done_at IS NOT NULL", 1).await;
 
     // West starts again, and inherits its own former tickets.
     sale.cluster.partition_proxy.heal();

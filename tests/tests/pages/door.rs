@@ -12,15 +12,20 @@ use tests::buyer::{Buyer, reservation};
 use tests::wait_until;
 use uuid::Uuid;
 
+use super::prices::with_categories;
 use super::shop::{LONG_TITLE, TestShop};
 use super::web_phone::WebPhone;
 
-/// Buys front seats and returns the codes of the tickets.
+/// Buys front seats and returns the codes of the tickets. The first is a child's, if they have one.
 async fn buy(shop: &TestShop, quantity: u32) -> Vec<String> {
     let buyer = Buyer::new(&shop.region).await;
     let joined = buyer.ask_for("night-ferries", "front", Uuid::new_v4(), quantity).await;
     let id = reservation(&joined);
-    buyer.until(&id, &["held"]).await;
+    if buyer.until(&id, &["held"]).await.get("prices").is_some() {
+        let prices: Vec<_> = (0..quantity).map(|n| if n == 0 { "child" } else { "full" }).collect();
+        let path = format!("/v1/reservations/{id}/prices");
+        assert_eq!(buyer.call("PUT", &path, &json!({ "prices": prices })).await.status, 200);
+    }
     buyer.confirm(&shop.region, &buyer.payment(&id).await).await;
     let sold = buyer.until(&id, &["sold"]).await;
     let mut codes = Vec::new();
@@ -92,7 +97,7 @@ async fn wait_until_page_is_kept(phone: &WebPhone) {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn door_staff_check_tickets_with_and_without_a_connection() {
     let mut shop = TestShop::open().await;
-    shop.announce("night-ferries", LONG_TITLE, json!({})).await;
+    shop.announce("night-ferries", LONG_TITLE, with_categories()).await;
     let codes = buy(&shop, 3).await;
     let sql = shop.region.sql().await.unwrap();
     let refund = "UPDATE ticket SET status = 'void' WHERE number = 3";
@@ -111,6 +116,8 @@ async fn door_staff_check_tickets_with_and_without_a_connection() {
     phone.fill("#token", &read_secret(&shop.region.own_secrets().door_token).unwrap()).await;
     phone.tap("button", "Start scanning").await;
     phone.find("#answer h1", "Valid").await;
+    phone.find("#answer .tier", "front, Child <12").await;
+    phone.find("#answer .proof", "Ask to see: Proof of <b>age</b>").await;
     phone.inspect("valid").await;
     phone.reload().await;
     phone.find("#answer h1", "Already used").await;

@@ -16,6 +16,7 @@ mod draws;
 mod gates;
 mod identity_provider;
 mod lost_region;
+mod prices;
 mod purchases;
 mod rare_states;
 mod requests;

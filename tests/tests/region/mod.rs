@@ -41,6 +41,7 @@ mod order_numbers;
 mod other_regions;
 mod outages;
 mod paused_sales;
+mod price_categories;
 mod prices;
 mod refunds;
 mod reopened_sales;

@@ -10,6 +10,7 @@ mod outages;
 mod ownership;
 mod paid_order;
 mod payment_region;
+mod prices;
 mod provider_limits;
 mod refunds;
 mod restore_search;

@@ -1,11 +1,14 @@
 //! A seeded mix of payments, returns, outside refunds, failed refunds, disputes and a cancellation,
-//! with repeated and reordered events. Runs the node's payment service, PostgreSQL, the sandbox and
-//! the audit. `BOXOFFICE_MONEY_SEEDS=100` tries more seeds.
+//! with repeated and reordered events, for orders with equal and with unequal prices. Runs the
+//! node's payment service, PostgreSQL, the sandbox and the audit.
+//! `BOXOFFICE_MONEY_SEEDS=100` tries more seeds.
 
 use super::paid_order::PaidOrder;
 use super::payment_region::{PRICE, PaymentRegion};
+use super::prices::CATEGORIES;
 use ops::settlement::account::ConcertRecords;
 use ops::verify::concert_books::ConcertBooks;
+use ops::verify::order_lines::invariant_lines;
 use ops::verify::payments::{invariant_payments, invariant_provider};
 use ops::verify::problems::ProblemList;
 use orders::payments::refunds::sql::open_refunds::FailedRefundDecision::{PaidOtherwise, Retry};
@@ -21,17 +24,43 @@ const ORDERS_PER_ROUND: usize = 3;
 
 struct WatchedOrder<'a> {
     order: PaidOrder<'a>,
-    quantity: u16,
+    /// The price of each ticket.
+    prices: Vec<i64>,
     /// The provider's state at the last check.
     reversals: Vec<PaymentReversal>,
 }
 
-impl WatchedOrder<'_> {
+impl<'a> WatchedOrder<'a> {
+    /// Pays for an order. Two of three have categories, and then also free tickets.
+    async fn pay(region: &'a PaymentRegion, random: &mut StdRng) -> Self {
+        let quantity: usize = random.random_range(1..=4);
+        if random.random_ratio(1, 3) {
+            let order = region.pay_order(quantity as i16).await;
+            return Self { order, prices: vec![PRICE; quantity], reversals: Vec::new() };
+        }
+        // The last category is free, and the order must not be.
+        let choices = |index: usize| CATEGORIES.len() - usize::from(index == 0);
+        let chosen = (0..quantity).map(|index| CATEGORIES[random.random_range(0..choices(index))]);
+        let (names, prices): (Vec<&str>, Vec<i64>) = chosen.unzip();
+        let order = region.pay_hold(region.hold_at(&names).await).await;
+        Self { order, prices, reversals: Vec::new() }
+    }
+
+    async fn price_of_kept_tickets(&self) -> i64 {
+        let mut sum = 0;
+        for (price, number) in self.prices.iter().zip(1..) {
+            let is_kept = format!("number = {number} AND refund_id IS NULL");
+            sum += price * self.order.count_tickets(&is_kept).await;
+        }
+        sum
+    }
+
     /// The provider refuses steps that the payment's state does not allow.
     async fn take_step(&self, random: &mut StdRng) {
         let amount = [1, 500, PRICE, PRICE + 700][random.random_range(0..4)];
+        let quantity = self.prices.len() as u16;
         let action = match random.random_range(0..24) {
-            0..6 => return self.order.return_ticket(random.random_range(1..=self.quantity)).await,
+            0..6 => return self.order.return_ticket(random.random_range(1..=quantity)).await,
             6..9 => format!("refund?amount={amount}"),
             9 => "refund".to_owned(),
             10..14 => "refund-failed".to_owned(),
@@ -57,7 +86,7 @@ impl WatchedOrder<'_> {
         let row = region.sql.query_one(select, &[&self.order.intent]).await.unwrap();
         let (unsent, paid_otherwise): (i64, i64) = (row.get(0), row.get(1));
         let stored: Vec<PaymentReversal> = serde_json::from_str(row.get(2)).unwrap();
-        let story = format!("{} tickets, {now:?}, {}", self.quantity, row.get::<_, &str>(3));
+        let story = format!("prices {:?}, {now:?}, {}", self.prices, row.get::<_, &str>(3));
         let sums = ReversalSums::of(&now);
         assert_eq!((stored.len(), ReversalSums::of(&stored)), (now.len(), sums), "{story}");
 
@@ -66,11 +95,12 @@ impl WatchedOrder<'_> {
         assert_eq!(valid, if sums.disputed > 0 { 0 } else { tickets }, "{story}");
 
         // The seller keeps the price of the tickets, unless support or a bank gave the buyer more.
-        let charged = PRICE * i64::from(self.quantity);
+        let (charged, price) =
+            (self.prices.iter().sum::<i64>(), self.price_of_kept_tickets().await);
         let (refunded, owed) = (sums.refunded + paid_otherwise, unsent + sums.pending);
-        let kept = (PRICE * tickets).min(charged - refunded - sums.lost - sums.pending);
+        let kept = price.min(charged - refunded - sums.lost - sums.pending);
         assert_eq!(charged, kept + refunded + sums.lost + owed, "{story}");
-        assert!(tickets == 0 || kept > 0, "tickets without money: {story}");
+        assert!(price == 0 || kept > 0, "tickets without money: {story}");
 
         // A node's new refund, with all that had gone back before, stays within the buyer's claim.
         let is_new = |it: &PaymentReversal| before.iter().all(|old| old.id != it.id);
@@ -78,7 +108,7 @@ impl WatchedOrder<'_> {
         let earlier = ReversalSums::of(now.iter().filter(|it| !is_new(it))).sent();
         let paid_back = new.sent() + earlier + ReversalSums::of(&before).lost + paid_otherwise;
         let promised = ReversalSums::of(now.iter().filter(|it| it.refund_id.is_none())).failed;
-        let for_tickets = charged - PRICE * tickets;
+        let for_tickets = charged - price;
         let claim =
             for_tickets.max(if promised > 0 { paid_back - new.sent() } else { 0 }) + promised;
         assert!(new.sent() == 0 || paid_back <= claim.min(charged), "paid back twice: {story}");
@@ -88,8 +118,9 @@ impl WatchedOrder<'_> {
 
 async fn read_books(region: &PaymentRegion) -> ConcertBooks {
     let mut books = json!({"ledger": [], "sales_rollup": [], "sales_to_roll_up": [],
-                           "waitlist": [], "rejected_ranges": [], "tickets": []});
-    for table in [LedgerTable::Reservation, LedgerTable::Payment, LedgerTable::Refund] {
+                           "waitlist": [], "rejected_ranges": []});
+    use LedgerTable::{Payment, Refund, Reservation, Ticket};
+    for table in [Reservation, Payment, Refund, Ticket] {
         let (concert, start) = ("demo".parse().unwrap(), LedgerCursor::first_row(table));
         let page = json!(load_page(&region.db, &concert, &start, 1_000).await.unwrap());
         books["state"] = page["state"].clone();
@@ -109,6 +140,7 @@ async fn check_all(region: &PaymentRegion, orders: &mut [WatchedOrder<'_>]) {
     }
 
     let (books, mut problems) = (vec![read_books(region).await], ProblemList::default());
+    invariant_lines(&books[0], &mut problems);
     invariant_payments(&books[0], &mut problems);
     invariant_provider(&books, &provider, &mut Default::default(), &mut problems);
     let problems = problems.into_problems();
@@ -137,9 +169,7 @@ async fn run_seed(seed: u64) {
         }
 
         for _ in 0..ORDERS_PER_ROUND {
-            let quantity: u16 = random.random_range(1..=4);
-            let order = region.pay_order(quantity as i16).await;
-            orders.push(WatchedOrder { order, quantity, reversals: Vec::new() });
+            orders.push(WatchedOrder::pay(&region, &mut random).await);
         }
         if round == ROUNDS {
             region.cancel_concert().await;

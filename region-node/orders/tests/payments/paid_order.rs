@@ -19,7 +19,11 @@ pub(super) struct PaidOrder<'a> {
 impl PaymentRegion {
     /// Holds and pays tickets, without waiting for their sale.
     pub(super) async fn pay_order(&self, quantity: i16) -> PaidOrder<'_> {
-        let entry = self.hold(quantity, LONG_HOLD_MS).await;
+        self.pay_hold(self.hold(quantity, LONG_HOLD_MS).await).await
+    }
+
+    /// Pays a hold, without waiting for its sale.
+    pub(super) async fn pay_hold(&self, entry: Entry) -> PaidOrder<'_> {
         let started = self.start_payment(entry).await;
         assert_eq!(self.pay(&started, "pm_card_visa").await, 200);
         PaidOrder { region: self, entry, intent: started.intent }
