@@ -449,6 +449,7 @@ mod tests {
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/packages.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/payments.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/personal-data.md
+            -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/prices.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/public-certificate.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/refunds.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/sale-day.md

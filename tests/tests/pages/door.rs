@@ -130,7 +130,9 @@ async fn door_staff_check_tickets_with_and_without_a_connection() {
     // The page admits again after one mistake.
     scan_for(&phone, "mistake").await;
     phone.find("#answer", "This ticket is not checked in").await;
-    shop.announce("night-ferries", LONG_TITLE, json!({ "max_per_identity": 4 })).await;
+    let mut personal = with_categories();
+    personal["max_per_identity"] = json!(4);
+    shop.announce("night-ferries", LONG_TITLE, personal).await;
     phone.reload().await;
     phone.find("#answer h1", "Valid").await;
     phone.evaluate("document.getElementById('answer').hidden = true", vec![]).await;
