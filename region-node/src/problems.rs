@@ -169,12 +169,9 @@ impl AwayPlace {
         let text = path.strip_prefix("/r/")?.split('/').next()?;
         let id = ReservationId::parse_for_routing(text, &app.keys.load()).ok()?;
         let since = app.peer_watch.lost_since(&id.region, limits::TAKEOVER_AFTER)?;
-        let concert = app.catalog.find(id.concert.as_str()).await.ok()??;
-        let concert = concert.concert(app.catalog.now_ms());
-        let tier = |at: usize| {
-            let tier = concert.tiers.get(usize::from(*id.tiers.get(at)?))?;
-            Some(tier.tier.to_string())
-        };
+        let view = app.catalog.find(id.concert.as_str()).await.ok()??;
+        let concert = view.concert(app.catalog.now_ms());
+        let tier = |at: usize| Some(view.tier(*id.tiers.get(at)?)?.0.to_string());
         let form = JoinForm {
             first: tier(0)?,
             second: tier(1).unwrap_or_default(),
@@ -183,7 +180,7 @@ impl AwayPlace {
             ..JoinForm::default()
         };
         let is_on_sale = state_for_joins(&concert, concert.as_of) == ConcertState::Open
-            && !is_sold_out(&concert)
+            && (concert.has_tier_codes || !is_sold_out(&concert))
             && is_sold_here(&concert, app.code_flow.is_some());
         let other_place = is_on_sale.then(|| (format!("/concerts/{}/join", concert.concert), form));
         Some(Self { since, other_place })

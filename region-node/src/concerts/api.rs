@@ -17,7 +17,7 @@ use store::concerts::concert_list::ListOrder;
 use super::concert_search::ConcertSearch;
 use super::lookup::{find_concert, find_concerts};
 use crate::app::AppState;
-use crate::requests::handler_helpers::PathParam;
+use crate::requests::handler_helpers::{PathParam, json_response};
 
 /// Searches concerts, in the order in which their sales open.
 #[utoipa::path(
@@ -60,6 +60,15 @@ pub(crate) async fn get_concert(
     let mut without_time = concert.clone();
     without_time.as_of = region_api::Timestamp::MAX;
     respond_with_etag(&headers, &concert, &without_time)
+}
+
+/// Operators' `GET /v1/concerts/{concert}/details`: also has what needs a code.
+pub(crate) async fn get_details(
+    State(app): State<Arc<AppState>>,
+    PathParam(concert): PathParam,
+) -> Result<Response, Refusal> {
+    let view = find_concert(&app, &concert).await?;
+    Ok(json_response(StatusCode::OK, &view.whole_concert(app.catalog.now_ms())))
 }
 
 /// The `ETag` is weak, because it ignores `as_of`: responses that differ only in their time are

@@ -8,6 +8,7 @@ use documents::texts::{HtmlText, PageLanguage};
 use region_api::Timestamp;
 use region_api::wire::{Concert, ConcertState, ConcertTier, TierAvailability};
 
+use super::code_field::{self, CodeField, describe_presale, presale_status};
 use super::concert_details::ConcertDetails;
 use super::draw_notice::{DrawNotice, EntryPhase, row_status, state_for_joins};
 use super::join_form::IdentityField;
@@ -101,7 +102,7 @@ pub(crate) fn is_sold_here(concert: &Concert, can_sign_in: bool) -> bool {
     concert.guests || can_sign_in
 }
 
-/// Whether no ticket is left in any region.
+/// Whether none of these tiers has a ticket left in any region.
 pub(crate) fn is_sold_out(concert: &Concert) -> bool {
     tiers_on_sale(concert).next().is_none()
 }
@@ -118,9 +119,11 @@ pub(crate) fn concert_row(request: &PageRequest<'_>, concert: &Concert) -> ListR
     let cheapest = tiers_on_sale(concert).min_by_key(|tier| tier.price.amount);
     let price = cheapest.map(|tier| language.money(tier.price));
     let of_draw = price.clone().and_then(|price| row_status(request, concert, price));
+    let of_presale = price.clone().and_then(|price| presale_status(request, concert, price));
     let (state, status) = match (concert.state, price) {
         (ConcertState::Cancelled, _) => ("closed", language.say("row-cancelled")),
         (ConcertState::Closed, _) => ("closed", language.say("row-closed")),
+        (_, None) if concert.tiers.is_empty() => ("open", language.say("row-code-only")),
         (_, None) => ("closed", language.say("row-sold-out")),
         (ConcertState::Open, Some(_)) if concert.paused => ("open", language.say("row-paused")),
         (ConcertState::Open, Some(_)) if cheapest.is_some_and(|tier| tier.price.amount == 0) => {
@@ -141,7 +144,7 @@ pub(crate) fn concert_row(request: &PageRequest<'_>, concert: &Concert) -> ListR
         link: Some(request.link(&format!("/concerts/{}", concert.concert))),
         title: HtmlText::escape(&concert.title),
         venue: HtmlText::escape(&concert.venue),
-        status: of_draw.unwrap_or(status),
+        status: of_draw.or(of_presale).unwrap_or(status),
     }
 }
 
@@ -209,7 +212,11 @@ struct ConcertFormPage<'a> {
     has_quantity_buttons: bool,
     any_quantity: bool,
     identity_fields: Vec<IdentityField>,
-    /// The place to give up, if the buyer came from its page and lacks only the document.
+    code: Option<CodeField>,
+    is_code_used: bool,
+    /// When the public sale opens, during a presale.
+    presale: Option<HtmlText>,
+    /// The place to give up, if the buyer came from its page and lacks only document or code.
     instead_of: Option<&'a str>,
     has_challenge: bool,
     wait: HtmlText,
@@ -245,10 +252,12 @@ pub(crate) fn render_concert(
     now: Timestamp,
 ) -> Result<String, Refusal> {
     let request = &request.about(concert);
-    let notice = match state_for_joins(concert, now) {
+    let state = state_for_joins(concert, now);
+    let notice = match state {
         ConcertState::Announced => return render_announced(request, concert, now),
         ConcertState::Closed => ("concert-closed", "concert-closed-why"),
         ConcertState::Cancelled => ("concert-cancelled", "concert-cancelled-why"),
+        ConcertState::Open if concert.tiers.is_empty() => ("code-only", "code-only-why"),
         ConcertState::Open if is_sold_out(concert) => ("concert-sold-out", "concert-sold-out-why"),
         ConcertState::Open if !is_sold_here(concert, request.can_sign_in()) => {
             ("concert-no-guests", "concert-no-guests-why")
@@ -258,8 +267,27 @@ pub(crate) fn render_concert(
     let language = request.language();
     let heading = language.say(notice.0);
     let page = PageFrame::new(request, heading, &concert.title, "closed", now);
-    let page = page.refreshing(ANNOUNCED_POLL_MAX_MS, false);
-    render_notice(request, concert, page, None, Some(language.say(notice.1)))
+    // Hidden tiers may have tickets although the others have none.
+    let takes_code = state == ConcertState::Open
+        && concert.has_tier_codes
+        && is_sold_here(concert, request.can_sign_in());
+    let code = CodeField::of(concert, form, &problems, now).filter(|_| takes_code);
+    let page = refreshing_around(page, ANNOUNCED_POLL_MAX_MS, code.as_ref());
+    render_notice(request, concert, page, None, Some(language.say(notice.1)), code)
+}
+
+/// Lets a page refresh itself as far as that keeps a typed code, and the tiers that it opened.
+fn refreshing_around<'a>(
+    page: PageFrame<'a>,
+    poll_ms: u64,
+    code: Option<&CodeField>,
+) -> PageFrame<'a> {
+    if code_field::is_used(code) {
+        return page;
+    }
+    let mut page = page.refreshing(poll_ms, false);
+    page.reload_s = page.reload_s.filter(|_| code.is_none());
+    page
 }
 
 fn render_form(
@@ -272,36 +300,21 @@ fn render_form(
     let language = request.language();
     let quantity_max = largest_quantity(concert);
     let chosen_quantity = form.quantity.unwrap_or(QUANTITY_DEFAULT).clamp(1, quantity_max);
-    let choices = tiers_on_sale(concert).count();
-    let choice = |tier: &ConcertTier| {
-        let is_sold_out = tier.availability == TierAvailability::SoldOut;
-        TierChoice {
-            name: tier.tier.to_string(),
-            title: tier.title.clone(),
-            price: language.money(tier.price),
-            details: tier_details(language, tier),
-            left: tickets_left(language, tier.availability),
-            is_sold_out,
-            is_chosen: !is_sold_out && (choices == 1 || form.first == tier.tier.as_str()),
-            is_second: form.second == tier.tier.as_str(),
-            totals: totals(language, tier, quantity_max),
-        }
-    };
-    let title = match concert.starts_at {
-        Some(at) => {
-            let date = language.moment("date", &request.venue_time(concert, at));
-            HtmlText::joined(&HtmlText::escape(&concert.title), ", ", &date)
-        }
-        None => HtmlText::escape(&concert.title),
-    };
     // Another state makes the script replace the form, whose button differs.
     let takes_entries = EntryPhase::of(concert, now) == Some(EntryPhase::Open);
-    let state = if takes_entries { "draw" } else { "open" };
+    let presale = describe_presale(request, concert, now);
+    let state = match (takes_entries, &presale) {
+        (true, _) => "draw",
+        (false, Some(_)) => "presale",
+        (false, None) => "open",
+    };
+    let (title, code) =
+        (form_title(request, concert), CodeField::of(concert, form, &problems, now));
     let mut page = PageFrame::new(request, title, request.brand().name(), state, now);
     let identity_fields = IdentityField::all(language, concert, form, &problems);
     let errors = form_errors(concert, &problems, &identity_fields);
     if errors.is_empty() {
-        page = page.refreshing(OPEN_POLL_MS, false);
+        page = refreshing_around(page, OPEN_POLL_MS, code.as_ref());
         // A reload would empty the text fields.
         page.reload_s = page.reload_s.filter(|_| identity_fields.is_empty());
     } else {
@@ -316,22 +329,51 @@ fn render_form(
         errors,
         first_error: problems.first,
         quantity_error: problems.quantity,
-        tiers: concert.tiers.iter().map(choice).collect(),
+        tiers: tier_choices(language, concert, form),
         price_note: price_note(language, concert),
-        has_second_choice: choices > 1,
+        has_second_choice: tiers_on_sale(concert).count() > 1,
         quantities: (1..=quantity_max)
             .map(|number| QuantityChoice { number, is_chosen: number == chosen_quantity })
             .collect(),
         has_quantity_buttons: quantity_max <= QUANTITY_BUTTONS_MAX,
         any_quantity: form.any_quantity,
         instead_of: Some(form.instead_of.as_str())
-            .filter(|place| !place.is_empty() && !identity_fields.is_empty()),
+            .filter(|place| !place.is_empty() && (!identity_fields.is_empty() || code.is_some())),
+        is_code_used: code_field::is_used(code.as_ref()),
+        code,
+        presale,
         identity_fields,
         has_challenge: concert.challenge,
         wait: describe_wait(language, concert, now),
         draw: DrawNotice::of(request, concert, now),
         takes_entries,
     })
+}
+
+fn form_title(request: &PageRequest<'_>, concert: &Concert) -> HtmlText {
+    let title = HtmlText::escape(&concert.title);
+    let Some(at) = concert.starts_at else { return title };
+    let date = request.language().moment("date", &request.venue_time(concert, at));
+    HtmlText::joined(&title, ", ", &date)
+}
+
+fn tier_choices(language: &PageLanguage, concert: &Concert, form: &JoinForm) -> Vec<TierChoice> {
+    let (quantity_max, choices) = (largest_quantity(concert), tiers_on_sale(concert).count());
+    let choice = |tier: &ConcertTier| {
+        let is_sold_out = tier.availability == TierAvailability::SoldOut;
+        TierChoice {
+            name: tier.tier.to_string(),
+            title: tier.title.clone(),
+            price: language.money(tier.price),
+            details: tier_details(language, tier),
+            left: tickets_left(language, tier.availability),
+            is_sold_out,
+            is_chosen: !is_sold_out && (choices == 1 || form.first == tier.tier.as_str()),
+            is_second: form.second == tier.tier.as_str(),
+            totals: totals(language, tier, quantity_max),
+        }
+    };
+    concert.tiers.iter().map(choice).collect()
 }
 
 fn describe_wait(language: &PageLanguage, concert: &Concert, now: Timestamp) -> HtmlText {
@@ -374,6 +416,7 @@ fn form_errors(
     let quantity = problems.quantity.clone().map(|text| (text, "quantity-1".to_owned()));
     let identity =
         identity_fields.iter().filter_map(|it| Some((it.error.clone()?, it.name.to_owned())));
-    let errors = first.into_iter().chain(quantity).chain(identity);
+    let code = problems.code.clone().map(|text| (text, "code".to_owned()));
+    let errors = first.into_iter().chain(quantity).chain(identity).chain(code);
     errors.map(|(text, field)| FormError { field, text }).collect()
 }

@@ -7,7 +7,8 @@ use region_api::wire::Concert;
 const NAME: &str = "identity_name";
 const NUMBER: &str = "identity_number";
 
-/// A buyer's choices in the form of a concert. Not `Debug`: logs must not contain the document.
+/// A buyer's choices in the form of a concert. Not `Debug`: logs must contain neither document nor
+/// code.
 #[derive(Clone, Default, PartialEq, Eq, serde::Deserialize)]
 #[serde(default)]
 pub(crate) struct JoinForm {
@@ -25,6 +26,12 @@ pub(crate) struct JoinForm {
     pub(crate) identity_name: String,
     /// Number of that document.
     pub(crate) identity_number: String,
+    /// Code for a presale or a hidden tier. May be empty.
+    pub(crate) code: String,
+    /// Whether the form showed the tiers that the code opens.
+    pub(crate) code_seen: bool,
+    /// Whether the buyer only asks for these tiers, and does not join yet.
+    pub(crate) use_code: bool,
     /// A challenge, from the page that solves it. May be empty.
     pub(crate) nonce: String,
     /// Its solution.
@@ -41,9 +48,11 @@ impl JoinForm {
             ("any_quantity", self.any_quantity.to_string()),
             ("instead_of", self.instead_of.clone()),
         ];
-        let document = [(NAME, &self.identity_name), (NUMBER, &self.identity_number)];
-        let given = document.into_iter().filter(|(_, value)| !value.is_empty());
+        let typed =
+            [(NAME, &self.identity_name), (NUMBER, &self.identity_number), ("code", &self.code)];
+        let given = typed.into_iter().filter(|(_, value)| !value.is_empty());
         fields.extend(given.map(|(name, value)| (name, value.clone())));
+        fields.extend(self.code_seen.then(|| ("code_seen", "true".to_owned())));
         fields
     }
 }
@@ -55,6 +64,14 @@ pub(crate) struct JoinFormProblems {
     pub(crate) quantity: Option<HtmlText>,
     pub(crate) identity_name: Option<HtmlText>,
     pub(crate) identity_number: Option<HtmlText>,
+    pub(crate) code: Option<HtmlText>,
+}
+
+impl JoinFormProblems {
+    pub(crate) fn is_empty(&self) -> bool {
+        let Self { first, quantity, identity_name, identity_number, code } = self;
+        [first, quantity, identity_name, identity_number, code].into_iter().all(Option::is_none)
+    }
 }
 
 /// Most tickets that one join can ask for.

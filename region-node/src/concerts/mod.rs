@@ -2,6 +2,7 @@
 
 pub(crate) mod api;
 pub(crate) mod calendar;
+mod code_field;
 mod concert_details;
 pub(crate) mod concert_search;
 pub(crate) mod concert_view;

@@ -6,6 +6,7 @@ use documents::texts::HtmlText;
 use region_api::Timestamp;
 use region_api::wire::{Concert, ConcertTier};
 
+use super::code_field::{self, CodeField, describe_presale};
 use super::concert_details::ConcertDetails;
 use super::concert_view::{ConcertFacts, Countdown};
 use super::draw_notice::{DrawNotice, EntryPhase};
@@ -35,6 +36,10 @@ struct ConcertNoticePage<'a> {
     limit: HtmlText,
     draw: Option<DrawNotice>,
     is_entry_coming: bool,
+    code: Option<CodeField>,
+    is_code_used: bool,
+    /// When the public sale opens, until the end of a presale.
+    presale: Option<HtmlText>,
 }
 
 pub(super) fn render_announced(
@@ -59,7 +64,7 @@ pub(super) fn render_announced(
     let page = PageFrame::new(request, heading, &concert.title, "announced", now);
     let page = page.refreshing(left_ms.clamp(1_000, ANNOUNCED_POLL_MAX_MS), false);
     let timer = Countdown::new(language, opens_at, now);
-    render_notice(request, concert, page, Some(timer), None)
+    render_notice(request, concert, page, Some(timer), None, None)
 }
 
 pub(super) fn render_notice(
@@ -68,6 +73,7 @@ pub(super) fn render_notice(
     page: PageFrame<'_>,
     opens: Option<Countdown>,
     why: Option<HtmlText>,
+    code: Option<CodeField>,
 ) -> Result<String, Refusal> {
     let language = request.language();
     let price = |tier: &ConcertTier| TierPrice {
@@ -77,6 +83,9 @@ pub(super) fn render_notice(
     };
     render(&ConcertNoticePage {
         draw: DrawNotice::of(request, concert, page.now),
+        presale: describe_presale(request, concert, page.now).filter(|_| opens.is_some()),
+        is_code_used: code_field::is_used(code.as_ref()),
+        code,
         is_entry_coming: EntryPhase::of(concert, page.now) == Some(EntryPhase::Coming),
         page,
         concert: ConcertFacts::new(request, concert),

@@ -100,7 +100,7 @@ pub fn admin_router(app: Arc<AppState>) -> Router {
         .route("/v1/concerts", get(concerts::api::list_concerts))
         .route("/v1/concerts/{concert}", put(sale_changes::put_concert))
         .route("/v1/concerts/{concert}/definition", get(sale_changes::get_definition))
-        .route("/v1/concerts/{concert}/details", get(concerts::api::get_concert))
+        .route("/v1/concerts/{concert}/details", get(concerts::api::get_details))
         .route("/v1/concerts/{concert}/close", post(sale_changes::close_concert))
         .route("/v1/concerts/{concert}/reopen", post(sale_changes::reopen_sale))
         .route("/v1/concerts/{concert}/cancel", post(sale_changes::cancel_concert))

@@ -2,6 +2,7 @@
 
 pub(crate) mod action;
 pub(crate) mod api;
+mod checked_form;
 mod identity_document;
 pub(crate) mod page;
 mod requirements;

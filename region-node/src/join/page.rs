@@ -10,17 +10,17 @@ use bytes::Bytes;
 use common::http::Refusal;
 use http::StatusCode;
 use http::request::Parts;
-use region_api::wire::{Concert, JoinRequest, TierAvailability};
-use region_api::{Code, TierName, Timestamp};
-use smallvec::SmallVec;
+use inventory::catalog::concert_view::ConcertView;
+use region_api::wire::Concert;
+use region_api::{Code, Session, Timestamp};
 use std::sync::Arc;
 
 use super::action;
-use super::identity_document::{DocumentText, hash_document};
+use super::checked_form::CheckedForm;
 use super::requirements::{self, ChallengeStep, JoinRequirements};
 use super::takeover::{self, ReceivedJoin};
 use crate::app::AppState;
-use crate::concerts::concert_view::{JoinForm, JoinFormProblems, largest_quantity, render_concert};
+use crate::concerts::concert_view::{JoinForm, JoinFormProblems, render_concert};
 use crate::concerts::lookup;
 use crate::contact;
 use crate::pages::frame::{PageRequest, private_page, query_value, redirect, redirect_with};
@@ -40,6 +40,9 @@ pub(crate) async fn join_queue(
     check_same_site(&app, &parts.headers)?;
     let form: JoinForm = serde_urlencoded::from_bytes(&body).unwrap_or_default();
     let visitor = PageVisitor::of(&app, &parts.headers);
+    if form.use_code {
+        return Box::pin(show_opened_tiers(&app, &parts, &name, visitor.as_ref(), &form)).await;
+    }
     let required = JoinRequirements::of(&app, &parts, &name).await;
     if required.needs_sign_in(&app, visitor.as_ref()) {
         return requirements::ask_to_sign_in(&app, &parts, &form);
@@ -54,6 +57,24 @@ pub(crate) async fn join_queue(
     let join = ReceivedJoin { concert: &name, session, token, parts: &parts, body };
     // A refusal also sets the cookie, because a challenge is accepted only once.
     Ok(visitor.remember(forward_or_join(&app, &join, &form).await.into_response()))
+}
+
+/// Shows the form again with the tiers that its code opens. Needs no session.
+async fn show_opened_tiers(
+    app: &AppState,
+    parts: &Parts,
+    concert: &str,
+    visitor: Option<&PageVisitor>,
+    form: &JoinForm,
+) -> Result<Response, Refusal> {
+    let view = lookup::find_concert(app, concert).await?;
+    let mut page = PageRequest::of(app, parts).at_gate(view.is_gate());
+    if let Some(visitor) = visitor {
+        page = page.for_user(&visitor.session.user);
+    }
+    let CheckedForm { concert, form, request } =
+        CheckedForm::new(app, parts, &view, form, page.language());
+    respond_with_problems(app, &page, &concert, &form, request.err().unwrap_or_default())
 }
 
 async fn forward_or_join(
@@ -95,14 +116,18 @@ async fn leave_former_place(
         Err(refusal) if refusal.code() == Code::Conflict => return Ok(None),
         Err(refusal) => return Err(refusal),
     };
-    // Tickets that have sold out meanwhile are not worth the place: the form then says so.
-    let is_possible = to_join_request(&owned.view.concert(app.catalog.now_ms()), form).is_ok();
-    if !is_possible || reservation::action::leave_queue(app, &owned).await? {
+    // Tickets that have sold out meanwhile or lack their code are not worth the place.
+    let page = PageRequest::of(app, parts).for_user(&session.user).at_gate(owned.view.is_gate());
+    let checked = CheckedForm::new(app, parts, &owned.view, form, page.language());
+    if let Err(problems) = checked.request {
+        return respond_with_problems(app, &page, &checked.concert, &checked.form, problems)
+            .map(Some);
+    }
+    if reservation::action::leave_queue(app, &owned).await? {
         return Ok(None);
     }
     // The buyer got tickets in the meantime. The page of the former place shows them.
-    let own_page = PageRequest::of(app, parts).link(&format!("/r/{former}"));
-    Ok(Some(redirect(&own_page)?))
+    Ok(Some(redirect(&page.link(&format!("/r/{former}")))?))
 }
 
 /// `GET …/join`, after a sign-in or a reload of an error page. Unlike the concert's own page,
@@ -143,19 +168,20 @@ async fn join_with_form(
     form: &JoinForm,
 ) -> Result<Response, Refusal> {
     let view = lookup::find_concert(app, name).await?;
-    let mut concert = view.concert(app.catalog.now_ms());
-    let language = page.about(&concert).language();
-    let request = match to_join_request(&concert, form) {
+    let language = page.clone().at_gate(view.is_gate()).language();
+    let CheckedForm { mut concert, form, request } =
+        CheckedForm::new(app, parts, &view, form, language);
+    let form = &form;
+    let request = match request {
         Ok(request) => request,
-        Err(missing) => {
-            let problems = JoinFormProblems {
-                first: missing.tier.then(|| language.say("choose-tickets")),
-                quantity: missing.quantity.then(|| language.say("choose-quantity")),
-                identity_name: missing.identity_name.then(|| language.say("enter-identity-name")),
-                identity_number: missing
-                    .identity_number
-                    .then(|| language.say("enter-identity-number")),
-            };
+        Err(problems) => {
+            // As in the API, a buyer who has a place needs no code to get it again.
+            if problems.code.is_some()
+                && form.instead_of.is_empty()
+                && let Some(place) = Box::pin(find_place(app, &view, session)).await
+            {
+                return redirect(&page.link(&format!("/r/{place}")));
+            }
             return respond_with_problems(app, page, &concert, form, problems);
         }
     };
@@ -178,6 +204,11 @@ async fn join_with_form(
         Code::SaleNotOpen | Code::SaleClosed | Code::Forbidden | Code::ChallengeRequired => {
             return redirect(&page.link(&format!("/concerts/{}", concert.concert)));
         }
+        // The codes have changed since the form was checked.
+        Code::CodeRequired => JoinFormProblems {
+            code: Some(language.say("code-wrong")),
+            ..JoinFormProblems::default()
+        },
         Code::SoldOut => JoinFormProblems {
             first: Some(language.say("tickets-gone")),
             ..JoinFormProblems::default()
@@ -195,51 +226,11 @@ async fn join_with_form(
     respond_with_problems(app, page, &concert, form, problems)
 }
 
-/// Questions of the form without a valid answer.
-struct MissingAnswers {
-    tier: bool,
-    quantity: bool,
-    identity_name: bool,
-    identity_number: bool,
-}
-
-fn to_join_request(concert: &Concert, form: &JoinForm) -> Result<JoinRequest, MissingAnswers> {
-    let on_sale = |name: &str| -> Option<TierName> {
-        let tier = concert.tiers.iter().find(|tier| tier.tier.as_str() == name)?;
-        (tier.availability != TierAvailability::SoldOut).then(|| tier.tier.clone())
-    };
-    // The form of a gate asks for no tier and no quantity.
-    let only_tier = concert.gate.as_ref().and(concert.tiers.first());
-    let first = only_tier.map(|tier| tier.tier.clone()).or_else(|| on_sale(&form.first));
-    let needs_identity = concert.max_per_identity.is_some();
-    let most = if needs_identity { largest_quantity(concert) } else { concert.max_per_order };
-    let quantity = if only_tier.is_some() { Some(1) } else { form.quantity };
-    let quantity = quantity.filter(|quantity| (1..=most).contains(quantity));
-    let read = |typed: &String| DocumentText::new(typed).filter(|_| needs_identity);
-    let (name, number) = (read(&form.identity_name), read(&form.identity_number));
-    let missing = MissingAnswers {
-        tier: first.is_none(),
-        quantity: quantity.is_none(),
-        identity_name: needs_identity && name.is_none(),
-        identity_number: needs_identity && number.is_none(),
-    };
-    let (Some(first), Some(quantity), false, false) =
-        (first, quantity, missing.identity_name, missing.identity_number)
-    else {
-        return Err(missing);
-    };
-
-    let hash = |(name, number)| hash_document(&concert.concert, &name, &number);
-    let second = on_sale(&form.second).filter(|second| *second != first);
-    Ok(JoinRequest {
-        // Buyers who wait or hold tickets keep their reservation, whatever the id is.
-        request_id: uuid::Builder::from_random_bytes(rand::random()).into_uuid(),
-        quantity,
-        tiers: SmallVec::from_iter(std::iter::once(first).chain(second)),
-        any_quantity: form.any_quantity,
-        identity: name.zip(number).map(hash),
-        code: None,
-    })
+/// The reservation with which the buyer waits or holds tickets in this region.
+async fn find_place(app: &AppState, view: &ConcertView, session: &Session) -> Option<String> {
+    let user = action::buyer_hash(app, view, &session.user).ok()?;
+    let place = app.queue.find_place(view.queue(), user).await.ok()??;
+    Some(place.into_id(&app.config.region, &view.parts().concert.concert).sign(&app.keys.load()))
 }
 
 fn respond_with_problems(
@@ -250,6 +241,7 @@ fn respond_with_problems(
     problems: JoinFormProblems,
 ) -> Result<Response, Refusal> {
     let now = Timestamp::from_ms(app.catalog.now_ms());
-    let html = render_concert(page, concert, form, problems, now)?;
-    Ok(private_page(app, StatusCode::UNPROCESSABLE_ENTITY, html))
+    let status =
+        if problems.is_empty() { StatusCode::OK } else { StatusCode::UNPROCESSABLE_ENTITY };
+    Ok(private_page(app, status, render_concert(page, concert, form, problems, now)?))
 }

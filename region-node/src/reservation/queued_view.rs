@@ -201,6 +201,7 @@ fn other_tiers(request: &PageRequest<'_>, facts: &ReservationFacts<'_>) -> Vec<O
     let (language, quantity) = (request.language(), facts.reservation.quantity);
     let is_other = |tier: &&ConcertTier| {
         matches!(tier.availability, TierAvailability::Plenty | TierAvailability::Few)
+            && !tier.hidden
             && facts.wished.iter().all(|wished| wished.tier.tier != tier.tier)
     };
     let offer = |tier: &ConcertTier| {

@@ -9,14 +9,14 @@ use documents::texts::HtmlText;
 use inventory::catalog::status::CardChargeState;
 use region_api::wire::{
     Concert, ConcertState, ConcertTier, DrawState, Reservation, ReservationReason,
-    ReservationStatus,
+    ReservationStatus, TierAvailability,
 };
 use region_api::{ReservationId, Timestamp};
 
 use super::held_view::render_held;
 use super::queued_view::render_queued;
 use super::visit_view::{VisitStep, render_visit};
-use crate::concerts::concert_view::{ConcertFacts, ListRow, RowDate, is_sold_out, tickets_left};
+use crate::concerts::concert_view::{ConcertFacts, ListRow, RowDate, tickets_left};
 use crate::pages::frame::{PageFrame, PageRequest, render};
 use crate::pages::price_form::PriceNotice;
 
@@ -135,7 +135,10 @@ fn render_ended(request: &PageRequest<'_>, facts: ReservationFacts<'_>) -> Resul
     let concert = ConcertFacts::new(request, facts.concert);
     let (heading, explanation) = explain_end(request, &facts, &concert.link);
     let quantity = reservation.quantity;
-    let is_on_sale = facts.concert.state == ConcertState::Open && !is_sold_out(facts.concert);
+    let public = facts.concert.tiers.iter().filter(|tier| !tier.hidden);
+    let mut known = public.chain(facts.wished.iter().map(|wished| wished.tier));
+    let is_on_sale = facts.concert.state == ConcertState::Open
+        && known.any(|tier| tier.availability != TierAvailability::SoldOut);
     let state =
         if reservation.status == ReservationStatus::Refunded { "refunded" } else { "ended" };
     render(&EndedPage {

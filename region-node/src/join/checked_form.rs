@@ -1,0 +1,125 @@
+//! Checks the form of a concert: its code first, because that decides which tiers there are.
+
+use documents::texts::PageLanguage;
+use http::request::Parts;
+use inventory::catalog::concert_view::ConcertView;
+use region_api::wire::{Concert, JoinRequest, TierAvailability};
+use region_api::{CodeAccess, TierName};
+use smallvec::SmallVec;
+
+use super::identity_document::{DocumentText, hash_document};
+use crate::app::AppState;
+use crate::codes::action::{check_access, check_code};
+use crate::concerts::concert_view::{JoinForm, JoinFormProblems, largest_quantity};
+
+/// A form, and what follows from it.
+pub(super) struct CheckedForm {
+    /// The concert as this buyer sees it.
+    pub(super) concert: Concert,
+    /// The choices to show again.
+    pub(super) form: JoinForm,
+    /// The join, or the errors of the form. There are none if a code has only opened tiers.
+    pub(super) request: Result<JoinRequest, JoinFormProblems>,
+}
+
+impl CheckedForm {
+    /// Counts a wrong code against the buyer's network.
+    pub(super) fn new(
+        app: &AppState,
+        parts: &Parts,
+        view: &ConcertView,
+        form: &JoinForm,
+        language: &PageLanguage,
+    ) -> Self {
+        let mut form = JoinForm { code: form.code.trim().to_owned(), ..form.clone() };
+        let typed = (!form.code.is_empty()).then(|| check_code(app, parts, view, &form.code));
+        let access = typed.clone().and_then(Result::ok);
+        let mut concert =
+            view.concert_for(access.unwrap_or(&CodeAccess::default()), app.catalog.now_ms());
+        let allows = |tiers: &[TierName]| check_access(app, view, tiers, access);
+        let opens_tiers = access.is_some_and(|access| !access.tiers.is_empty());
+        if opens_tiers {
+            // In a presale, such a code may open nothing else.
+            concert.tiers.retain(|tier| allows(std::slice::from_ref(&tier.tier)).is_ok());
+        }
+
+        // Buyers see what their code opens before they join, also after the Enter key.
+        if opens_tiers && (form.use_code || !form.code_seen) {
+            let mut on_sale =
+                concert.tiers.iter().filter(|it| it.availability != TierAvailability::SoldOut);
+            if let Some(opened) = on_sale.find(|tier| tier.hidden) {
+                form.first = opened.tier.to_string();
+            }
+            return Self { concert, form, request: Err(JoinFormProblems::default()) };
+        }
+
+        let code = match typed {
+            Some(Err(refusal)) => Some(refusal.text(language)),
+            None if form.use_code => Some(language.say("code-enter")),
+            Some(Ok(access)) if form.use_code && !access.presale => {
+                Some(language.say("code-no-tickets"))
+            }
+            _ => allows(&named_tiers(&concert, &form)).err().map(|it| it.text(language)),
+        };
+        let request = match (to_join_request(&concert, &form, language), code) {
+            (_, code) if form.use_code => Err(JoinFormProblems { code, ..Default::default() }),
+            (request, None) => request,
+            (request, code) => Err(JoinFormProblems { code, ..request.err().unwrap_or_default() }),
+        };
+        Self { concert, form, request }
+    }
+}
+
+/// The tiers that the form names. Without any, such as at a gate, the first that the buyer sees.
+fn named_tiers(concert: &Concert, form: &JoinForm) -> Vec<TierName> {
+    let names = [&form.first, &form.second].into_iter().filter_map(|it| TierName::new(it).ok());
+    let mut tiers: Vec<TierName> = names.collect();
+    if tiers.is_empty() {
+        tiers.extend(concert.tiers.first().map(|tier| tier.tier.clone()));
+    }
+    tiers
+}
+
+fn to_join_request(
+    concert: &Concert,
+    form: &JoinForm,
+    language: &PageLanguage,
+) -> Result<JoinRequest, JoinFormProblems> {
+    let on_sale = |name: &str| -> Option<TierName> {
+        let tier = concert.tiers.iter().find(|tier| tier.tier.as_str() == name)?;
+        (tier.availability != TierAvailability::SoldOut).then(|| tier.tier.clone())
+    };
+    // The form of a gate asks for no tier and no quantity.
+    let only_tier = concert.gate.as_ref().and(concert.tiers.first());
+    let first = only_tier.map(|tier| tier.tier.clone()).or_else(|| on_sale(&form.first));
+    let needs_identity = concert.max_per_identity.is_some();
+    let most = if needs_identity { largest_quantity(concert) } else { concert.max_per_order };
+    let quantity = if only_tier.is_some() { Some(1) } else { form.quantity };
+    let quantity = quantity.filter(|quantity| (1..=most).contains(quantity));
+    let read = |typed: &String| DocumentText::new(typed).filter(|_| needs_identity);
+    let (name, number) = (read(&form.identity_name), read(&form.identity_number));
+
+    let ask_if = |is_missing: bool, id: &str| is_missing.then(|| language.say(id));
+    let problems = JoinFormProblems {
+        first: ask_if(first.is_none(), "choose-tickets"),
+        quantity: ask_if(quantity.is_none(), "choose-quantity"),
+        identity_name: ask_if(needs_identity && name.is_none(), "enter-identity-name"),
+        identity_number: ask_if(needs_identity && number.is_none(), "enter-identity-number"),
+        code: None,
+    };
+    let (Some(first), Some(quantity), true) = (first, quantity, problems.is_empty()) else {
+        return Err(problems);
+    };
+
+    let hash = |(name, number)| hash_document(&concert.concert, &name, &number);
+    let second = on_sale(&form.second).filter(|second| *second != first);
+    Ok(JoinRequest {
+        // Buyers who wait or hold tickets keep their reservation, whatever the id is.
+        request_id: uuid::Builder::from_random_bytes(rand::random()).into_uuid(),
+        quantity,
+        tiers: SmallVec::from_iter(std::iter::once(first).chain(second)),
+        any_quantity: form.any_quantity,
+        identity: name.zip(number).map(hash),
+        code: Some(form.code.clone()).filter(|code| !code.is_empty()),
+    })
+}
