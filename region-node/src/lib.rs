@@ -5,6 +5,7 @@
 //! `orders`. [`http`] has the routes, and [`node`] starts everything.
 
 pub mod app;
+mod box_office;
 mod cards;
 pub mod cli;
 mod codes;

@@ -97,6 +97,11 @@ pub(crate) const GUESSING_NETWORKS_MAX: usize = 10_000;
 pub(crate) const GUEST_STOCK_LIFE_MS: u64 = 1_000;
 /// New guests in that time whose tokens are signed alone. A batch costs as much as these.
 pub(crate) const GUESTS_BEFORE_STOCK: usize = 4;
+/// Longest wait of the box office for its tickets: enough for a move from another region, and
+/// short for a customer at the counter.
+pub(crate) const ISSUE_WAIT: Duration = Duration::from_secs(8);
+/// Interval at which it looks for them: about one batch of the allocator.
+pub(crate) const ISSUE_POLL: Duration = Duration::from_millis(100);
 /// Time to solve a challenge. Its nonce is remembered as used for as long.
 pub const CHALLENGE_LIFE: Duration = Duration::from_secs(300);
 /// Difficulty of a challenge, leading zero bits: about a quarter of a million hashes, a second on a

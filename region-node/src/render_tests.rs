@@ -590,6 +590,7 @@ fn tickets_have_codes_as_long_as_they_are_valid_and_show_the_price_that_was_paid
         first_number: 1,
         quantity: 2,
         amount: Some(euros(24_000)),
+        is_of_box_office: false,
         sold_at: now(),
     };
     let both = order(&[TicketStatus::Valid, TicketStatus::Used]);

@@ -57,7 +57,7 @@ pub enum OperatorCommand {
     MailViewer(crate::mail_viewer::MailViewerArgs),
     /// Show one buyer's way from the click to the ticket, with times
     Trace(crate::trace::TraceArgs),
-    /// Check whether tickets are genuine, and refund them
+    /// Issue tickets, check whether they are genuine, and refund them
     Ticket(crate::ticket::TicketArgs),
     /// Show refunds that have not arrived, and resolve those that failed
     Refund(crate::refund::OpenRefundArgs),

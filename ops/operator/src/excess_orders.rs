@@ -116,6 +116,10 @@ async fn refund(cluster: &ClusterFile, name: &ConcertName, order: &ExcessOrder) 
     let region = AdminClient::of(cluster.region(Some(&order.region))?)?;
     let path = format!("/v1/concerts/{name}/refund-order");
     let answer: RefundOrderAnswer = region.post(&path, &body).await?;
+    if let (Some(price), Some(_)) = (answer.amount, answer.paid_by) {
+        let money = crate::box_office::describe_refund(price, answer.paid_by);
+        output::note(format_args!("entry {} in {}: {money}", order.entry, order.region));
+    }
     Ok(answer.refunded)
 }
 

@@ -6,6 +6,7 @@
 
 pub mod arbiter;
 pub mod backup;
+mod box_office;
 pub mod build_profile;
 pub mod cargo;
 pub mod certificate;
@@ -42,6 +43,7 @@ pub mod settlement;
 pub mod status;
 pub mod ticket;
 mod ticket_copies;
+mod ticket_issue;
 pub mod ticket_refund;
 pub mod trace;
 pub mod up;

@@ -5,6 +5,7 @@
 
 use crate::legacy::ticket_check::LegacyTicketCheck;
 use crate::ticket_copies::{self, RefundCopyArgs};
+use crate::ticket_issue::{self, IssueArgs};
 use crate::ticket_refund::{self, RefundArgs};
 use crate::{CommandContext, CommandFailure, output};
 use anyhow::Result;
@@ -24,6 +25,8 @@ pub struct TicketArgs {
 enum TicketSubcommand {
     /// Check offline whether a ticket is genuine
     Check(CheckArgs),
+    /// Issue tickets for a guest or at the box office, as a PDF file
+    Issue(Box<IssueArgs>),
     /// Refund an order, or some of its tickets
     Refund(RefundArgs),
     /// Void and refund one ticket of a region that was written off
@@ -48,6 +51,7 @@ struct CheckArgs {
 pub async fn run(context: &CommandContext, args: TicketArgs) -> Result<()> {
     match args.command {
         TicketSubcommand::Check(args) => check_code(context, &args),
+        TicketSubcommand::Issue(args) => ticket_issue::run(context, *args).await,
         TicketSubcommand::Refund(args) => ticket_refund::run(context, args).await,
         TicketSubcommand::RefundCopy(args) => ticket_copies::refund(context, args).await,
     }

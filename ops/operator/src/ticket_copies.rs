@@ -222,9 +222,10 @@ pub(crate) async fn refund(context: &CommandContext, args: RefundCopyArgs) -> Re
         match admin_of(&cluster, heir)?.post::<CopyRefundAnswer>(&path, &body).await {
             Ok(answer) if context.json => return output::json(&answer),
             Ok(answer) => {
+                let money = crate::box_office::describe_refund(answer.price, answer.paid_by);
                 output::line(match answer.changed {
-                    true => "✓ the ticket is void, and its price goes back to the buyer",
-                    false => "the ticket was refunded before",
+                    true => format!("✓ the ticket is void, and {money}"),
+                    false => "the ticket was refunded before".to_owned(),
                 });
                 return Ok(());
             }

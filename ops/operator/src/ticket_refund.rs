@@ -58,8 +58,9 @@ pub async fn run(context: &CommandContext, args: RefundArgs) -> Result<()> {
     };
     if !context.json {
         output::line(format_args!(
-            "✓ refunded tickets: {}; {money} goes back to the buyer",
-            answer.tickets
+            "✓ refunded tickets: {}; {}",
+            answer.tickets,
+            crate::box_office::describe_refund(money, answer.paid_by)
         ));
     }
     Ok(())

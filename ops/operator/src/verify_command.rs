@@ -118,6 +118,7 @@ fn print(verdict: &AuditVerdict, every_tier: bool, every_problem: bool) {
     let looked = &verdict.looked_at;
     output::line(if every_tier { tier_table(verdict) } else { region_table(verdict) });
     crate::channel::print_audited(&verdict.concerts);
+    crate::box_office::print_accounts(&verdict.box_office);
     let provider = looked
         .provider_payments
         .map_or("not asked".to_owned(), |payments| format!("{payments} payments"));

@@ -1,6 +1,7 @@
 //! The final account of a concert: its tickets and its money, in the books and at the provider.
 
 use crate::AuditEvidence;
+use crate::box_office::{BoxOfficeAccount, box_office_accounts};
 use crate::concert_books::ConcertBooks;
 use crate::order_money::{self, OrderMoney};
 use region_api::ConcertName;
@@ -25,8 +26,11 @@ pub struct ConcertAccount {
     pub tickets_sold: i64,
     /// Sold tickets that were refunded.
     pub tickets_refunded: i64,
-    /// Money by currency.
+    /// Money that went through the provider, by currency.
     pub money: BTreeMap<String, MoneyAccount>,
+    /// Those of the tickets that the box office has sold, and their money.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub box_office: Vec<BoxOfficeAccount>,
 }
 
 /// Money of one currency, in minor units: `received` = `kept` + `refunded` + `owed`. JSON has the
@@ -127,6 +131,7 @@ impl ConcertRecords {
             tickets_sold: sold + copies.count() as i64,
             tickets_refunded: refunded + refunded_copies.count() as i64,
             money,
+            box_office: box_office_accounts(&self.books),
         }
     }
 }

@@ -1,6 +1,7 @@
 //! Runs all checks of an audit on its evidence. Each check is a function in [`ledger`],
 //! [`payments`] or another module beside this one.
 
+use crate::box_office::{box_office_accounts, invariant_box_office};
 use crate::concert_books::ConcertBooks;
 use crate::evidence::AuditEvidence;
 use crate::problems::{AuditProblem, ProblemList};
@@ -25,6 +26,7 @@ pub fn audit_books(books: &ConcertBooks, problems: &mut ProblemList) {
     order_lines::invariant_lines(books, problems);
     payments::invariant_payments(books, problems);
     invoices::invariant_invoices(books, problems);
+    invariant_box_office(books, problems);
     draws::invariant_draw(books, problems);
 }
 
@@ -85,6 +87,7 @@ pub(crate) fn audit_with(
         ),
         proven,
         not_proven,
+        box_office: box_office_accounts(&evidence.books),
         winners_without_hold: draws.unserved,
         looked_at: measure_coverage(evidence, accepted),
     }

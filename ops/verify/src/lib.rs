@@ -12,6 +12,7 @@ pub mod account;
 pub mod arbiter_history;
 pub mod arbiter_log;
 mod archived_people;
+pub mod box_office;
 pub mod buyer_limits;
 mod checks;
 pub mod concert_books;

@@ -59,7 +59,7 @@ pub fn invariant_payments(books: &ConcertBooks, problems: &mut ProblemList) {
         let price = price_of_kept_tickets(row, &returned);
         let tier = books.state.definition.tiers.get(row.tier.unwrap_or(0) as usize);
         let money = |amount| amount_text(amount, tier.map_or("", |it| it.price.currency.as_str()));
-        if row.state == ReservationRowState::Sold {
+        if row.state == ReservationRowState::Sold && row.paid_by.is_none() {
             let paid: i64 = payments.iter().map(|(_, left)| left).sum();
             if paid != price || payments.len() > 1 {
                 let (price, paid) = (money(price), money(paid));

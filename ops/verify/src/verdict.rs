@@ -1,5 +1,6 @@
 //! The result of an audit, and its summary of where the tickets of each tier are. Pure.
 
+use crate::box_office::BoxOfficeAccount;
 use crate::concert_books::ConcertBooks;
 use crate::draws::UnservedWinner;
 use crate::ledger::{self, RegionTickets};
@@ -20,6 +21,9 @@ pub struct AuditVerdict {
     pub problems: Vec<AuditProblem>,
     /// Where the tickets of every tier are.
     pub concerts: Vec<TierTickets>,
+    /// Sums of the box office, whose money the provider does not have.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub box_office: Vec<BoxOfficeAccount>,
     /// How much was read.
     pub looked_at: AuditCoverage,
     /// Statements that the audit proves if `ok` is true.

@@ -23,6 +23,7 @@ pub const BY_MODULE: &[(&str, &[SaleStatement])] = &[
     ("notifications::order_links", crate::notifications::sql::order_links::STATEMENTS),
     ("notifications::webhook_messages", crate::notifications::sql::webhook_messages::STATEMENTS),
     ("order_history", crate::history::order_history::STATEMENTS),
+    ("payments::box_office", crate::payments::sql::box_office::STATEMENTS),
     ("payments::cancellation", crate::payments::refunds::sql::cancellation::STATEMENTS),
     ("payments::card_turns", crate::payments::cards::turns::STATEMENTS),
     ("payments::charges", crate::payments::cards::sql::charges::STATEMENTS),

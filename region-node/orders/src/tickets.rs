@@ -357,6 +357,7 @@ impl TicketService {
             line: row.line,
             currency: Currency::new(&row.currency).map_err(|error| corrupt(&error))?,
             intent: row.intent,
+            paid_by: row.paid_by,
             status: row.status,
             refunded: row.refund_id.is_some(),
             refund_id: row.refund_id,

@@ -108,6 +108,7 @@ pub fn admin_router(app: Arc<AppState>) -> Router {
         .route("/v1/concerts/{concert}/pause", post(sale_changes::pause_sale))
         .route("/v1/concerts/{concert}/resume", post(sale_changes::resume_sale))
         .route("/v1/concerts/{concert}/accept-books", post(admin::accept_books))
+        .route("/v1/concerts/{concert}/issue", post(crate::box_office::api::issue_tickets))
         .route("/v1/concerts/{concert}/refund-order", post(refunds::api::refund_order))
         .route("/v1/concerts/{concert}/cancellation", get(refunds::api::get_cancellation))
         .route("/v1/concerts/{concert}/export", get(export::get_export))

@@ -79,6 +79,25 @@ pub(crate) async fn join_as(
     Ok((status, answer))
 }
 
+/// Adds a guest of the box office, who needs no session, challenge or code and has bought nothing.
+pub(crate) async fn join_without_checks_of_buyer(
+    app: &AppState,
+    view: &ConcertView,
+    user: UserHash,
+    request: &JoinRequest,
+) -> Result<JoinAnswer, Refusal> {
+    check_sale_open(app, view)?;
+    let queue_item = queue_item(app, view, user, request)?;
+    if view.is_sold_out_for(&queue_item.tiers, request.quantity.into()) {
+        return Err(Refusal::new(
+            Code::SoldOut,
+            "the tier has too few tickets left in all regions",
+        ));
+    }
+    let joined = enqueue(app, view, &queue_item).await?;
+    Ok(respond_joined(app, view, joined).await?.1)
+}
+
 /// The hash of a user in this concert.
 pub(crate) fn buyer_hash(
     app: &AppState,

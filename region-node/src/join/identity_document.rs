@@ -11,11 +11,11 @@ use unicode_normalization::char::is_combining_mark;
 use crate::limits;
 
 /// The letters and digits of a name or a number, in form NFKD and upper case.
-pub(super) struct DocumentText(String);
+pub(crate) struct DocumentText(String);
 
 impl DocumentText {
     /// `None` if the text has no letter or digit, or is too long.
-    pub(super) fn new(typed: &str) -> Option<Self> {
+    pub(crate) fn new(typed: &str) -> Option<Self> {
         if typed.chars().count() > limits::DOCUMENT_TEXT_MAX_CHARS {
             return None;
         }
@@ -26,7 +26,7 @@ impl DocumentText {
 }
 
 /// The value of `identity` in a join and at the door.
-pub(super) fn hash_document(
+pub(crate) fn hash_document(
     concert: &ConcertName,
     DocumentText(name): &DocumentText,
     DocumentText(number): &DocumentText,

@@ -3,7 +3,7 @@
 pub(crate) mod action;
 pub(crate) mod api;
 mod checked_form;
-mod identity_document;
+pub(crate) mod identity_document;
 pub(crate) mod page;
 mod requirements;
 mod sale_window;

@@ -108,7 +108,7 @@ pub(super) async fn refund_copy(
         return Err(Refusal::new(Code::Conflict, detail));
     }
     let price = Money { amount: copy.price(), currency: copy.currency };
-    Ok(CopyRefundAnswer { changed: !copy.refunded, price })
+    Ok(CopyRefundAnswer { changed: !copy.refunded, price, paid_by: copy.paid_by })
 }
 
 /// Applies the provider's refunds and disputes of a payment. Returns `false` if the payment is

@@ -15,6 +15,7 @@ use http::StatusCode;
 use http::request::Parts;
 use orders::payments::refunds::sql::cancellation;
 use orders::payments::refunds::sql::manual_refund::RefundRequester;
+use orders::payments::sql::box_office;
 use region_api::Entry;
 use region_api::wire::ticket_copies::CopyRefundRequest;
 use region_api::wire::{RefundOrderAnswer, RefundOrderRequest, RefundRequest, Reservation};
@@ -65,11 +66,13 @@ pub(crate) async fn refund_order(
     let entry = Entry::from_i64(entry).ok_or_else(|| Refusal::invalid("entry", "is no entry"))?;
     let numbers = ticket_numbers.as_deref();
     let requester = RefundRequester::Operator { name: &operator, why: &reason, numbers };
+    let paid_by = box_office::load_paid_by(&app.db, concert_id, entry.to_i64()).await?;
     let refund = refund(&app, concert_id, entry, requester).await?;
     let answer = RefundOrderAnswer {
         refunded: refund.is_some(),
         tickets: refund.map_or(0, |refund| refund.tickets),
         amount: refund.map(|refund| refund.amount),
+        paid_by,
     };
     Ok(json_response(StatusCode::OK, &answer))
 }

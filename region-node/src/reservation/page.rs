@@ -159,6 +159,8 @@ async fn show(
             first_number: 1,
             quantity: reservation.quantity,
             amount: reservation.amount,
+            // Its guests have no session.
+            is_of_box_office: false,
             sold_at: lookup.changed_at().unwrap_or(now),
         };
         render_tickets(&page, &order, now)?

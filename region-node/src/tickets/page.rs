@@ -83,6 +83,7 @@ pub(crate) async fn render_order(
         first_number: first.number.into(),
         quantity: first.quantity,
         amount: Some(Money { amount: first.amount, currency: first.currency }),
+        is_of_box_office: first.paid_by.is_some(),
         sold_at: first.issued_at,
     };
     render_tickets(page, &order, Timestamp::from_ms(app.catalog.now_ms()))

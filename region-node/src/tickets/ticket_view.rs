@@ -37,6 +37,8 @@ pub(crate) struct TicketOrder<'a> {
     pub(crate) quantity: u16,
     /// Price of the whole order.
     pub(crate) amount: Option<Money>,
+    /// Whether the box office has sold it, so that no refund sends money.
+    pub(crate) is_of_box_office: bool,
     /// Time of the sale.
     pub(crate) sold_at: Timestamp,
 }
@@ -79,6 +81,8 @@ struct TicketsPage<'a> {
     receipt_text: HtmlText,
     /// The amount refunded for some of the tickets.
     refunded: Option<HtmlText>,
+    /// Id of the text about how that money arrives.
+    refund_way: &'static str,
     refund_link: Option<String>,
 }
 
@@ -135,6 +139,7 @@ pub(crate) fn render_tickets(
         receipt_link: request.link(&format!("/r/{}/receipt", order.reservation)),
         receipt_text: language.say(if has_invoice { "receipt-and-invoice" } else { "receipt" }),
         refunded: explain_refunds(request, refunded_price(order), order.refunded.len()),
+        refund_way: if order.is_of_box_office { "refund-at-box-office" } else { "refund-when" },
         refund_link: (!is_received && has_returnable(order.concert, &order.tickets, now))
             .then(|| request.link(&format!("/r/{}/refund", order.reservation))),
     })

@@ -171,7 +171,7 @@ fn select(after: &LedgerCursor) -> Result<(String, &'static str, Vec<Parameter>)
         LedgerTable::Reservation => {
             let plain = "entry, user_hash, request_id, identity_hash, arrival_ms, state, reason,
                          tier, quantity, refunded_tickets, amount, extended, revived, intent,
-                         alias_of, commit_seq, lines";
+                         paid_by, alias_of, commit_seq, lines";
             let columns =
                 [plain, at!("held_at"), at!("hold_expires_at"), at!("changed_at")].join(", ");
             (columns, "entry", number()?)
@@ -205,7 +205,7 @@ fn select(after: &LedgerCursor) -> Result<(String, &'static str, Vec<Parameter>)
         LedgerTable::WrittenOffTicket => {
             let plain =
                 "ticket_id, region, entry, number, quantity, tier, user_hash, identity_hash,
-                         amount, line, currency, intent, owner_hash, status, refunded";
+                         amount, line, currency, intent, paid_by, owner_hash, status, refunded";
             ([plain, REVERSALS, at!("issued_at"), at!("used_at")].join(", "), "ticket_id", uuid()?)
         }
         LedgerTable::DrawEntry => (DRAW_ENTRY_COLUMNS.into(), "entry", number()?),

@@ -216,8 +216,11 @@ fn print_account(name: &ConcertName, account: &ClusterAccount) {
             money(part.open_amount, part.currency),
         ]);
     }
-    if table.is_empty() {
-        return output::line("no money to send back so far");
+    let by_hand: Vec<_> = account.regions.iter().flat_map(|region| &region.by_hand).collect();
+    if !table.is_empty() {
+        output::line(table);
+    } else if by_hand.is_empty() {
+        output::line("no money to send back so far");
     }
-    output::line(table);
+    crate::box_office::print_hand_refunds(by_hand);
 }

@@ -12,7 +12,7 @@ pub fn account_table(accounts: &BTreeMap<ConcertName, ConcertAccount>) -> TextTa
     let headings = ["concert", "tickets sold", "refunded"];
     let money_headings = ["received", "paid back", "kept", "at the provider", ""];
     let mut table = output::table(&[&headings[..], &money_headings].concat());
-    for (concert, ConcertAccount { tickets_sold, tickets_refunded, money }) in accounts {
+    for (concert, ConcertAccount { tickets_sold, tickets_refunded, money, .. }) in accounts {
         let tickets = [concert.to_string(), tickets_sold.to_string(), tickets_refunded.to_string()];
         if money.is_empty() {
             table.add_row([&tickets[..], &["-", "-", "-", "-", ""].map(String::from)].concat());

@@ -35,6 +35,8 @@ pub fn needs_latest_format(books: &ConcertBooks) -> bool {
     books.state.definition.uses_catalogue()
         || books.tickets.iter().any(|ticket| ticket.owner_hash.is_some())
         || books.written_off_tickets.iter().any(|ticket| ticket.owner_hash.is_some())
+        || books.reservations.iter().any(|order| order.paid_by.is_some())
+        || books.written_off_tickets.iter().any(|ticket| ticket.paid_by.is_some())
         || books.reservations.iter().any(|order| order.lines.is_some())
         || books.written_off_tickets.iter().any(|ticket| ticket.line.is_some())
 }
@@ -145,7 +147,8 @@ pub fn verify_file(context: &CommandContext, path: &Path, keys: Option<&Path>) -
             "draw_files": draw_files.unchanged, "totals": totals, "channels": channels,
         }))?;
     } else {
-        output::line(account_table(&[(concert.clone(), account)].into()));
+        output::line(account_table(&[(concert.clone(), account.clone())].into()));
+        crate::box_office::print_accounts(&account.box_office);
         for (tier, shares) in &channels {
             let row = |(name, share): (&_, &_)| (concert.to_string(), tier.clone(), *name, *share);
             output::line(share_table(shares.iter().map(row)));

@@ -66,6 +66,7 @@ pub async fn run(context: &CommandContext, cluster: &ClusterFile, args: SettleAr
         return output::json(&report);
     }
     output::line(account_table(&accounts));
+    crate::box_office::print_accounts(accounts.values().flat_map(|it| &it.box_office));
     crate::channel::print_audited(&verdict.concerts);
     for sentence in &verdict.not_proven {
         output::line(format_args!("? not proven: {sentence}"));

@@ -4,6 +4,7 @@
 
 mod access_code;
 pub mod admin;
+mod box_office;
 pub mod buyer_tickets;
 mod catalogue;
 pub mod concert;
@@ -40,6 +41,7 @@ pub use admin::{
     NodeStatus, PoolStatus, QueueDemand, QuotaCounters, ReadinessAnswer, ShardStatus, TicketSums,
     TierDemand,
 };
+pub use box_office::{HandRefund, IssueRequest, PaidBy, UnknownPaidBy};
 pub use buyer_tickets::{
     BuyerQuestion, BuyerTickets, BuyerTicketsAnswer, BuyerTicketsMessage, BuyerTicketsRequest,
 };

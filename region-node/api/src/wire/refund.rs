@@ -5,6 +5,7 @@ use crate::body::{Checked, InvalidField};
 use crate::limits;
 use crate::names::{ConcertName, RegionName};
 use crate::units::{Currency, Money, Timestamp};
+use crate::wire::{HandRefund, PaidBy};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 use uuid::Uuid;
@@ -62,6 +63,9 @@ pub struct RefundOrderAnswer {
     pub tickets: u16,
     /// Their price; null if there are none.
     pub amount: Option<Money>,
+    /// Present for an order of the box office: no money is sent, and staff pay it back.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub paid_by: Option<PaidBy>,
 }
 
 /// Answer to `GET /v1/concerts/{concert}/cancellation`: how far a region is with a cancelled
@@ -82,6 +86,9 @@ pub struct CancellationAccount {
     pub open_payments: u64,
     /// Refunds that were not done before the cancellation, by currency.
     pub refunds: Vec<RefundTotals>,
+    /// Orders of the box office, whose money staff pay back. Listed once `tickets_voided` is true.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub by_hand: Vec<HandRefund>,
 }
 
 /// Refunds in one currency. Amounts are in minor units.

@@ -5,6 +5,7 @@ use crate::body::{Checked, InvalidField};
 use crate::limits;
 use crate::names::{ConcertName, RegionName, TierName};
 use crate::units::{Currency, Timestamp};
+use crate::wire::PaidBy;
 use crate::wire::ticket::{Ticket, TicketStatus};
 use crate::wire::transfer::TicketTransfer;
 use crate::wire::{OrderLine, price_of_ticket};
@@ -114,6 +115,9 @@ pub struct SoldTicket {
     pub currency: Currency,
     /// Payment intent at the provider; null for free tickets.
     pub intent: Option<String>,
+    /// How it was paid, if the box office has sold it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub paid_by: Option<PaidBy>,
     /// Whether the ticket admits its holder.
     pub status: TicketStatus,
     /// Whether it was refunded, and so is void for good.

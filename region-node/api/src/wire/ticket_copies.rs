@@ -4,6 +4,7 @@
 use crate::body::{Checked, InvalidField};
 use crate::names::{ConcertName, RegionName, TierName};
 use crate::units::Money;
+use crate::wire::PaidBy;
 use crate::wire::admin::check_reason;
 use crate::wire::ticket_changes::{CopyPosition, SoldTicket};
 use serde::{Deserialize, Serialize};
@@ -117,4 +118,7 @@ pub struct CopyRefundAnswer {
     pub changed: bool,
     /// Price of the ticket.
     pub price: Money,
+    /// Present for an order of the box office: no money is sent, and staff pay it back.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub paid_by: Option<PaidBy>,
 }

@@ -111,6 +111,9 @@ SELECT received_at, 5, 'webhook.received', format('%s (%s)', kind, event_id) FRO
 UNION ALL
 SELECT changed_at, 6, 'payment.' || status, intent FROM payments WHERE status <> 'open'
 UNION ALL
+SELECT issued_at, 6, 'payment.succeeded', 'at the box office: ' || paid_by
+FROM r, tickets WHERE number = 1 AND paid_by IS NOT NULL
+UNION ALL
 SELECT at, 7, 'ledger.' || kind, format('%s, in row %s of the ledger', tickets, ledger_id)
 FROM ledger WHERE concert_id = $1 AND entry = $2 AND kind <> 'hold'
 UNION ALL

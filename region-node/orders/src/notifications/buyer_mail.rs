@@ -186,7 +186,11 @@ fn explain_refund(
         ("price", language.money(money).into()),
         ("quantity", order.refunded_numbers.len().into()),
     ];
-    let explanation = if money.amount == 0 { "refund-free" } else { "refund-when" };
+    let explanation = match money.amount {
+        0 => "refund-free",
+        _ if order.is_of_box_office => "refund-at-box-office",
+        _ => "refund-when",
+    };
     Some((language.fill(heading, values), language.say(explanation)))
 }
 
@@ -228,6 +232,7 @@ mod tests {
             is_cancelled: false,
             has_invoice: false,
             is_draw_win: false,
+            is_of_box_office: false,
             card_charge: None,
             signed_id: "abc".into(),
             contact: Contact { name: "Ann".into(), email: "ann@example.org".into() },

@@ -19,7 +19,7 @@ use hmac::{Hmac, KeyInit as _, Mac as _};
 use http::StatusCode;
 use http::header::CONTENT_TYPE;
 use parking_lot::Mutex;
-use region_api::wire::{OrderLine, SoldTicket};
+use region_api::wire::{OrderLine, PaidBy, SoldTicket};
 use region_api::{ConcertName, Money, RegionName, TierName, Timestamp};
 use reqwest::redirect::Policy;
 use serde::Serialize;
@@ -81,6 +81,9 @@ struct SellerMessageData<'a> {
     lines: Vec<&'a OrderLine>,
     /// Payment intent at the provider; null for free tickets.
     intent: Option<&'a str>,
+    /// Only for an order of the box office.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    paid_by: Option<PaidBy>,
 }
 
 impl SellerWebhookSender {
@@ -164,6 +167,7 @@ fn write_message(
             lines: all.iter().filter_map(|ticket| ticket.line.as_ref()).collect(),
             amount: Money { amount, currency: sold.currency },
             intent: sold.intent.as_deref(),
+            paid_by: sold.paid_by,
         },
     })
 }

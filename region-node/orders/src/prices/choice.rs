@@ -66,6 +66,17 @@ pub enum PriceChoiceError {
     Db(#[from] DbError),
 }
 
+impl PriceChoiceError {
+    /// The error for a refused choice for this many tickets.
+    pub fn of(refusal: ChoiceRefusal, quantity: u16) -> Self {
+        match refusal {
+            ChoiceRefusal::WrongCount => Self::WrongCount(quantity),
+            ChoiceRefusal::NotOffered(index) => Self::NotOffered(index),
+            ChoiceRefusal::NeedsFullPrice => Self::NeedsFullPrice,
+        }
+    }
+}
+
 /// Applies a choice, all of it or nothing. `entry` is no alias. A choice that the hold has already
 /// succeeds also after its payment is begun, so that a request can be repeated.
 pub async fn choose(
@@ -117,11 +128,8 @@ fn price_lines(
     names: &[CategoryName],
     definition: &ConcertDefinition,
 ) -> Result<(Vec<OrderLine>, i64), PriceChoiceError> {
-    let lines = hold.lines_for(names, definition.vat_rate).map_err(|refusal| match refusal {
-        ChoiceRefusal::WrongCount => PriceChoiceError::WrongCount(hold.quantity),
-        ChoiceRefusal::NotOffered(index) => PriceChoiceError::NotOffered(index),
-        ChoiceRefusal::NeedsFullPrice => PriceChoiceError::NeedsFullPrice,
-    })?;
+    let lines = hold.lines_for(names, definition.vat_rate);
+    let lines = lines.map_err(|refusal| PriceChoiceError::of(refusal, hold.quantity))?;
     let amount = lines.iter().map(|line| line.amount).sum();
     if amount != hold.amount {
         check_chargeable(Money { amount, ..hold.tier.price })?;

@@ -2,6 +2,7 @@
 
 use crate::names::RegionName;
 use crate::units::Timestamp;
+use crate::wire::PaidBy;
 use crate::wire::admin::QuotaCounters;
 use crate::wire::reservation::ReservationReason;
 use crate::wire::reversal::PaymentReversal;
@@ -189,6 +190,9 @@ pub struct ReservationRow {
     pub revived: bool,
     /// Payment intent.
     pub intent: Option<String>,
+    /// How it was paid, if the box office has sold it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub paid_by: Option<PaidBy>,
     /// Of an alias: the first entry of the request.
     pub alias_of: Option<i64>,
     /// Commit sequence of the transaction that held the tickets.
@@ -386,6 +390,9 @@ pub struct WrittenOffTicketRow {
     pub currency: String,
     /// Payment intent at the provider; null for free tickets.
     pub intent: Option<String>,
+    /// How it was paid, if the box office has sold it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub paid_by: Option<PaidBy>,
     /// Whether the ticket admits its holder.
     pub status: TicketStatus,
     /// Whether its money has gone back for good. During a dispute it is only void.

@@ -23,7 +23,7 @@ SELECT c.concert, c.title, c.venue, c.starts_at, t.title AS tier_title, t.price_
        CASE WHEN coalesce(r.pay_opens_at <= now(), true) THEN r.hold_expires_at END
            AS hold_expires_at,
        c.ends_at, c.doors_open_at, c.former_starts_at, c.former_time_zone, c.former_venue,
-       k.signed_id, k.name, k.email, k.language,
+       k.signed_id, k.name, k.email, k.language, r.paid_by IS NOT NULL AS is_of_box_office,
        (SELECT amount FROM refund WHERE refund_id = $3) AS returned,
        (SELECT array_agg(i.number) FILTER (WHERE i.refund_id = $3) FROM ticket i
         WHERE i.concert_id = r.concert_id AND i.entry = r.entry) AS refunded_numbers,
@@ -90,6 +90,8 @@ pub struct ReservedOrder {
     pub has_invoice: bool,
     /// Whether the tickets were won in a draw.
     pub is_draw_win: bool,
+    /// Whether the box office has sold it, so that no refund sends money.
+    pub is_of_box_office: bool,
     /// The charge of the winner's saved card, until the hold ends.
     pub card_charge: Option<CardChargeState>,
     /// The reservation id as the buyer has it.
@@ -145,6 +147,7 @@ impl ReservedOrder {
             refunded_numbers: row.get::<_, Option<_>>("refunded_numbers").unwrap_or_default(),
             is_cancelled: row.get("is_cancelled"),
             has_invoice: row.get("has_invoice"),
+            is_of_box_office: row.get("is_of_box_office"),
             is_draw_win: row.get("is_draw_win"),
             card_charge: CardChargeState::read(row),
             signed_id: row.get("signed_id"),

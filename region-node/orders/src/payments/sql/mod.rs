@@ -5,6 +5,7 @@
 //! - [`restore_search`]: payments that a restored database lacks.
 //! - [`sell`]: turns many paid holds into sales in one transaction.
 //! - [`settle`]: applies one payment report (sell, revive, refund, undo).
+//! - [`box_office`]: sells a hold without a payment.
 //! - [`due`]: payments to check at the provider.
 //! - [`expire`]: extends or releases expired holds.
 //! - [`last_payment`]: refused and slow payments, for the buyer to see.
@@ -12,6 +13,7 @@
 //! No transaction is open during a call to the provider. Lock order: concert lock, reservation,
 //! payment, quota.
 
+pub mod box_office;
 pub(crate) mod checkout;
 pub(crate) mod due;
 pub mod expire;

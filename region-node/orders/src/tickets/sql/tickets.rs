@@ -4,6 +4,7 @@
 //! that the backup region reports.
 
 use region_api::wire::OrderLine;
+use region_api::wire::PaidBy;
 use region_api::wire::ticket::TicketStatus;
 use region_api::{Entry, IdentityHash, Timestamp, UserHash};
 use store::db::statements::statements;
@@ -94,6 +95,8 @@ pub struct TicketRow {
     pub currency: String,
     /// Payment intent at the provider; `None` for free tickets.
     pub intent: Option<String>,
+    /// How it was paid, if the box office has sold it.
+    pub paid_by: Option<PaidBy>,
 }
 
 impl TicketRow {
@@ -129,6 +132,8 @@ impl TicketRow {
             line: row.json_or_null("line")?,
             currency: row.get("price_currency"),
             intent: row.get("intent"),
+            paid_by: (row.get::<_, Option<&str>>("paid_by").map(str::parse::<PaidBy>).transpose())
+                .map_err(|error| DbError::Corrupt(format!("paid_by {error}")))?,
         })
     }
 }

@@ -7,6 +7,7 @@
 
 use super::ticket_refunds::{OrdersToRefund, RefundCause, notify_refunds, refund_tickets};
 use crate::limits::CANCELLATION_BATCH_MAX;
+use crate::payments::sql::box_office::load_hand_refunds;
 use deadpool_postgres::Transaction;
 use inventory::holds::release::record_release;
 use region_api::wire::{CancellationAccount, RefundTotals};
@@ -195,7 +196,13 @@ pub async fn load_account(
         tickets_voided &= !row.get::<_, bool>(0);
     }
     let totals = db.query(REFUND_TOTALS.sql, &[&concert.concert_id]).await?;
+    let by_hand = if tickets_voided {
+        load_hand_refunds(db, concert, written_off).await?
+    } else {
+        Vec::new()
+    };
     Ok(CancellationAccount {
+        by_hand,
         concert: concert.concert.clone(),
         region,
         cancelled_at: concert.cancelled_at_ms.map(Timestamp::from_ms),

@@ -1,0 +1,176 @@
+//! `ops ticket issue`: issues tickets for a guest or at the box office, and writes them to a PDF
+//! file.
+
+use crate::{CommandContext, CommandFailure, output};
+use anyhow::{Context as _, Result, bail};
+use cluster::client::{AdminAccess, http_trusting};
+use cluster::{ClusterFile, RegionAccess};
+use common::errors::root_cause;
+use region_api::body::Checked as _;
+use region_api::wire::{CategoryName, IssueRequest, PaidBy};
+use region_api::{ConcertName, Currency, Money, OrderNumber, Problem, RegionName, TierName};
+use serde_json::json;
+use std::io::Write as _;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+use tempfile::NamedTempFile;
+use uuid::Uuid;
+
+/// Time for the answer: the region waits 8 s for tickets, and then draws them.
+const TIMEOUT: Duration = Duration::from_secs(30);
+
+/// Arguments of `ops ticket issue`.
+#[derive(Debug, clap::Args)]
+pub(crate) struct IssueArgs {
+    /// Name of the concert
+    concert: ConcertName,
+    /// Tier of the tickets; it may be hidden
+    #[arg(long)]
+    tier: TierName,
+    /// Number of tickets [default: one for each --price, or 1]
+    #[arg(long)]
+    quantity: Option<u16>,
+    /// `guest` for free tickets, `cash` or `terminal`
+    #[arg(long, value_name = "HOW", default_value = "guest")]
+    paid_by: PaidBy,
+    /// Price category of one ticket, such as `full` or `child`. Repeat it for each ticket
+    #[arg(long = "price", value_name = "CATEGORY")]
+    prices: Vec<CategoryName>,
+    /// Why the tickets are issued. Stored in the region's audit log
+    #[arg(long)]
+    reason: String,
+    /// Name on the tickets
+    #[arg(long)]
+    name: Option<String>,
+    /// Also send the tickets to this address, if the region sends mails
+    #[arg(long, value_name = "ADDRESS")]
+    email: Option<String>,
+    /// Number of the identity document of --name, if the concert asks for one
+    #[arg(long, value_name = "NUMBER", requires = "name")]
+    identity_number: Option<String>,
+    /// Language of tickets and mails: `en` or `zh-Hans` [default: en]
+    #[arg(long, value_name = "TAG")]
+    language: Option<String>,
+    /// The region that sells them [default: the first]
+    #[arg(long)]
+    region: Option<RegionName>,
+    /// Repeat an earlier request, and get its tickets [default: a new id]
+    #[arg(long, value_name = "UUID")]
+    request_id: Option<Uuid>,
+    /// The PDF file, which must not exist [default: CONCERT-ORDER.pdf]
+    #[arg(long, value_name = "FILE")]
+    output: Option<PathBuf>,
+}
+
+impl IssueArgs {
+    fn to_request(&self) -> Result<IssueRequest> {
+        let priced = u16::try_from(self.prices.len()).unwrap_or(u16::MAX);
+        let request = IssueRequest {
+            request_id: self.request_id.unwrap_or_else(Uuid::new_v4),
+            tier: self.tier.clone(),
+            quantity: self.quantity.unwrap_or(priced.max(1)),
+            paid_by: self.paid_by,
+            reason: self.reason.clone(),
+            prices: Some(self.prices.clone()).filter(|prices| !prices.is_empty()),
+            name: self.name.clone().unwrap_or_default(),
+            email: self.email.clone(),
+            language: self.language.clone(),
+            identity: None,
+            identity_number: self.identity_number.clone(),
+        };
+        request.check().map_err(|error| CommandFailure::Usage(error.to_string()))?;
+        Ok(request)
+    }
+}
+
+/// The region's answer.
+struct IssuedTickets {
+    order: OrderNumber,
+    amount: Money,
+    pdf: Vec<u8>,
+}
+
+/// Runs the command.
+pub(crate) async fn run(context: &CommandContext, args: IssueArgs) -> Result<()> {
+    let request = args.to_request()?;
+    let cluster = ClusterFile::read(&context.home)?;
+    let region = cluster.region(args.region.as_ref())?;
+    let mut draft = prepare_file(args.output.as_deref())?;
+
+    // Before the request, because the command may be killed while it waits.
+    let repeat = format!("--region {} --request-id {}", region.region, request.request_id);
+    output::note(format_args!("If this is interrupted, repeat the command with {repeat}"));
+    let IssuedTickets { order, amount, pdf } = send(region, &args.concert, &request).await?;
+
+    let file = args.output.unwrap_or_else(|| format!("{}-{order}.pdf", args.concert).into());
+    let written = draft.write_all(&pdf).and_then(|()| draft.as_file().sync_all());
+    let kept = written.and_then(|()| draft.persist_noclobber(&file).map_err(|it| it.error));
+    kept.with_context(|| {
+        format!(
+            "order {order} is issued, but {} was not written; repeat the command with {repeat} \
+             and another --output",
+            file.display()
+        )
+    })?;
+
+    let IssueRequest { request_id, quantity, paid_by, .. } = request;
+    if context.json {
+        return output::json(&json!({
+            "order": order.to_string(), "tickets": quantity, "amount": amount, "paid_by": paid_by,
+            "request_id": request_id, "region": region.region, "file": file,
+        }));
+    }
+    let price = match paid_by {
+        PaidBy::Guest => "free".to_owned(),
+        PaidBy::Cash | PaidBy::Terminal => format!("{amount} ({paid_by})"),
+    };
+    let (tier, file) = (&args.tier, file.display());
+    output::line(format_args!("✓ order {order}: {quantity} × {tier}, {price}; written to {file}"));
+    Ok(())
+}
+
+/// Creates a temporary file beside the result, so that nothing is sold that cannot be written.
+fn prepare_file(file: Option<&Path>) -> Result<NamedTempFile> {
+    let usage = |why: String| CommandFailure::Usage(format!("nothing was done: {why}"));
+    if let Some(file) = file.filter(|file| file.symlink_metadata().is_ok()) {
+        return Err(usage(format!("{} exists; choose another --output", file.display())).into());
+    }
+    let folder = file.and_then(Path::parent).filter(|folder| !folder.as_os_str().is_empty());
+    let folder = folder.unwrap_or(Path::new("."));
+    let draft = NamedTempFile::new_in(folder);
+    Ok(draft.map_err(|error| usage(format!("cannot write to {}: {error}", folder.display())))?)
+}
+
+async fn send(
+    region: &RegionAccess,
+    concert: &ConcertName,
+    request: &IssueRequest,
+) -> Result<IssuedTickets> {
+    let (http, access) = (http_trusting(&region.admin_ca_file)?, AdminAccess::of(region)?);
+    let url = format!("{}/v1/concerts/{concert}/issue", access.node_url(&http).await);
+    let unreachable = |error: reqwest::Error| {
+        let advice = "the tickets may have been issued: repeat the command as said above";
+        CommandFailure::Unreachable(format!("POST {url}: {}; {advice}", root_cause(&error)))
+    };
+    let sent = http.post(&url).bearer_auth(&access.token).json(request).timeout(TIMEOUT).send();
+    let answer = sent.await.map_err(unreachable)?;
+    let (status, headers) = (answer.status(), answer.headers().clone());
+    let body = answer.bytes().await.map_err(unreachable)?;
+    if !status.is_success() {
+        let problem = serde_json::from_slice::<Problem>(&body);
+        let detail = problem.map_or_else(|_| status.to_string(), |problem| problem.detail);
+        if status.is_server_error() {
+            bail!("{detail}; repeat the command as said above");
+        }
+        bail!("{detail}");
+    }
+
+    let header = |name: &str| {
+        let value = headers.get(name).and_then(|value| value.to_str().ok());
+        value.with_context(|| format!("POST {url}: the answer lacks {name}"))
+    };
+    let amount = header(IssueRequest::AMOUNT_HEADER)?.parse()?;
+    let currency = Currency::new(header(IssueRequest::CURRENCY_HEADER)?)?;
+    let order = header(IssueRequest::ORDER_HEADER)?.parse()?;
+    Ok(IssuedTickets { order, amount: Money { amount, currency }, pdf: body.to_vec() })
+}

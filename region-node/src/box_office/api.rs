@@ -1,0 +1,64 @@
+//! Operators' `POST /v1/concerts/{concert}/issue`
+
+use axum::Extension;
+use axum::extract::State;
+use axum::response::{IntoResponse as _, Response};
+use bytes::Bytes;
+use common::http::Refusal;
+use documents::texts::PageLanguage;
+use documents::ticket_pdf::TicketPdf;
+use region_api::wire::{IssueRequest, SoldTicket};
+use region_api::{Money, OrderNumber};
+use std::sync::Arc;
+
+use super::action::{self, IssuedOrder};
+use crate::app::AppState;
+use crate::concerts::lookup::find_concert;
+use crate::requests::credentials::OperatorName;
+use crate::requests::handler_helpers::PathParam;
+
+/// Issues tickets, and answers with them as a PDF file.
+pub(crate) async fn issue_tickets(
+    State(app): State<Arc<AppState>>,
+    Extension(OperatorName(operator)): Extension<OperatorName>,
+    PathParam(concert): PathParam,
+    body: Bytes,
+) -> Result<Response, Refusal> {
+    let request: IssueRequest = region_api::body::parse(&body)?;
+    let language = find_language(request.language.as_deref())?.tag.as_str();
+    let view = find_concert(&app, &concert).await?;
+    let IssuedOrder { id, tickets } =
+        action::issue(&app, view.clone(), &request, language, &operator).await?;
+
+    let first = tickets.first().ok_or_else(|| Refusal::internal("an order has no tickets"))?;
+    let (order, amount) =
+        (OrderNumber::of(&id), Money { amount: first.amount, currency: first.currency });
+    let pdf = TicketPdf {
+        language: language.to_owned(),
+        time_zone: app.pages.time_zone().clone(),
+        concert: view.whole_concert(app.catalog.now_ms()),
+        seller: app.seller.clone(),
+        buyer: Some(request.name.trim().to_owned()).filter(|name| !name.is_empty()),
+        tickets: tickets.iter().map(SoldTicket::show).collect(),
+        first_number: 1,
+        quantity: first.quantity,
+        amount,
+    };
+    let headers = [
+        ("content-type", "application/pdf".to_owned()),
+        ("content-disposition", format!("attachment; filename=\"{}-{order}.pdf\"", id.concert)),
+        ("cache-control", "no-store".to_owned()),
+        (IssueRequest::ORDER_HEADER, order.to_string()),
+        (IssueRequest::AMOUNT_HEADER, amount.amount.to_string()),
+        (IssueRequest::CURRENCY_HEADER, amount.currency.as_str().to_owned()),
+    ];
+    Ok((headers, pdf.render().await.map_err(Refusal::internal)?).into_response())
+}
+
+fn find_language(tag: Option<&str>) -> Result<&'static PageLanguage, Refusal> {
+    let all = PageLanguage::all();
+    tag.map_or(all.first(), PageLanguage::by_tag).ok_or_else(|| {
+        let tags: Vec<&str> = all.iter().map(|language| language.tag.as_str()).collect();
+        Refusal::invalid("language", format!("must be one of {}", tags.join(", ")))
+    })
+}
