@@ -458,6 +458,7 @@ mod tests {
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/shop.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/sign-in.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/sizing.md
+            -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/transfers.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/upgrades.md
         "#]]
         .assert_eq(&contents(&folder.path().join("boxoffice-quota-arbiter.deb")));

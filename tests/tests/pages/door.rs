@@ -38,7 +38,7 @@ async fn buy(shop: &TestShop, quantity: u32) -> Vec<String> {
 }
 
 /// Writes a film (YUV4MPEG2) that shows a QR code. The browser uses it as its camera.
-fn film(code: &str, file: &Path) {
+pub(super) fn film(code: &str, file: &Path) {
     const WIDTH: usize = 640;
     const HEIGHT: usize = 480;
     let code = QrCode::new(code).unwrap();
@@ -68,7 +68,7 @@ fn film(code: &str, file: &Path) {
 
 /// Reloads the page with another code in front of the camera. Stops the camera first, because the
 /// present page would otherwise admit the ticket, and the next one would show it as used.
-async fn reload_with_code(phone: &WebPhone, code: &str, camera: &Path) {
+pub(super) async fn reload_with_code(phone: &WebPhone, code: &str, camera: &Path) {
     const STOP_CAMERA: &str = "
 document.querySelector('video').srcObject.getTracks().forEach(track => track.stop());";
     phone.evaluate(STOP_CAMERA, vec![]).await;
@@ -87,7 +87,7 @@ task.dispatchEvent(new Event('change'));";
 }
 
 /// The service worker takes control once it has stored the page.
-async fn wait_until_page_is_kept(phone: &WebPhone) {
+pub(super) async fn wait_until_page_is_kept(phone: &WebPhone) {
     wait_until("the service worker answers for the page", async || {
         phone.evaluate("return !!navigator.serviceWorker.controller", vec![]).await == true
     })

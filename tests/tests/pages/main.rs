@@ -24,4 +24,5 @@ mod seller;
 mod shop;
 mod sign_in;
 mod sign_in_requests;
+mod transfers;
 mod web_phone;

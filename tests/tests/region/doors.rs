@@ -13,19 +13,19 @@ use super::fixtures::*;
 use super::forwarding::east_and_west_with;
 use super::refunds::refund;
 
-async fn ask(at: &TestRegion, route: &str, body: Value) -> Value {
+pub(super) async fn ask(at: &TestRegion, route: &str, body: Value) -> Value {
     let door = read_secret(&at.own_secrets().door_token).unwrap();
     let answer = call(at.public(), &door, "POST", &format!("/v1/tickets/{route}"), &body).await;
     assert_eq!(answer.status, 200, "{}", answer.text());
     answer.json()
 }
 
-async fn undo(at: &TestRegion, code: &str, cause: &str) -> Value {
+pub(super) async fn undo(at: &TestRegion, code: &str, cause: &str) -> Value {
     ask(at, "undo-check", json!({ "code": code, "cause": cause })).await
 }
 
 /// What the order's history says about doors.
-async fn door_steps(at: &TestRegion, sold: &Value) -> Vec<String> {
+pub(super) async fn door_steps(at: &TestRegion, sold: &Value) -> Vec<String> {
     let token = read_secret(&at.own_secrets().operator_token).unwrap();
     let path = format!("/v1/reservations/{}/history", sold["reservation"].as_str().unwrap());
     let history = call(at.nodes[0].admin, &token, "GET", &path, &Value::Null).await.json();

@@ -80,6 +80,12 @@ const CORRUPTIONS: &[(&str, &str, &str)] = &[
         "invariant_tickets",
     ),
     (
+        "a transferred ticket that keeps the buyer's code",
+        "UPDATE ticket SET owner_hash = gen_random_uuid() WHERE ticket_id = \
+         (SELECT min(ticket_id::text)::uuid FROM ticket)",
+        "invariant_tickets",
+    ),
+    (
         "a person over the limit",
         "UPDATE reservation SET quantity = 50 WHERE entry = (SELECT min(entry) FROM reservation \
          WHERE state = 'sold')",

@@ -5,13 +5,14 @@ use harness::local::testing;
 use inventory::peers::copied_regions::copied_regions;
 use orders::payments::refunds::sql::written_off::{self, RefundScope};
 use orders::tickets::sql::{inherited_tickets, ticket_copies};
-use region_api::wire::{CopyPosition, TicketChangesAnswer};
+use region_api::wire::{CopyPosition, SoldTicket, TicketChangesAnswer, TicketStatus};
 use region_api::{RegionName, Timestamp};
 use std::collections::BTreeSet;
 use std::time::Duration;
 use store::concerts;
 use store::concerts::concert_lock::NoFencing;
 use tests::region::east;
+use uuid::Uuid;
 
 const ADD_COPY: &str = "
 INSERT INTO ticket_copy (ticket_id, region, concert, tier, entry, number, quantity, user_hash,
@@ -109,4 +110,30 @@ async fn a_search_includes_old_payments_unless_their_concert_has_taken_place() {
         assert_eq!(scope.includes("demo", Some(1000)), is_included, "{change}");
         assert!(scope.includes("demo", Some(999_999)), "a recent payment");
     }
+}
+
+#[tokio::test]
+async fn an_import_keeps_the_later_owner_and_the_later_status() {
+    let database = testing::database().await.unwrap();
+    let db = connect(&database).await;
+    db.migrate(&east()).await.unwrap();
+    let sql = db.client().await.unwrap();
+    let added = sql.query_one(&format!("{ADD_COPY} RETURNING ticket_id"), &[]).await.unwrap();
+    let load = async || ticket_copies::load(&db, added.get(0)).await.unwrap().unwrap();
+    let bought = load().await;
+    let [first, second] = [1, 2].map(|transfers| SoldTicket {
+        owner_hash: Some(Uuid::new_v4()),
+        holder_hash: Some(Uuid::new_v4()),
+        transfers: Some(transfers),
+        code: format!("code {transfers}"),
+        ..bought.clone()
+    });
+    let merge = async |ticket: &SoldTicket| {
+        inherited_tickets::merge(&db, std::slice::from_ref(ticket), None).await.unwrap()
+    };
+
+    assert_eq!([merge(&second).await, merge(&first).await, merge(&bought).await], [1, 0, 0]);
+    assert_eq!(load().await, second);
+    assert_eq!(merge(&SoldTicket { status: TicketStatus::Void, ..first }).await, 1);
+    assert_eq!(load().await, SoldTicket { status: TicketStatus::Void, ..second });
 }
