@@ -452,6 +452,7 @@ mod tests {
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/prices.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/public-certificate.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/refunds.md
+            -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/roles.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/sale-day.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/settings.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/settlement.md
