@@ -11,9 +11,9 @@ use crate::{
     raft::StateMachine as _,
 };
 
-const BEFORE: &str = "2029-12-01T00:00:00Z";
+pub(super) const BEFORE: &str = "2029-12-01T00:00:00Z";
 const OPENS: &str = "2030-01-01T00:00:00Z";
-const DURING: &str = "2030-01-05T00:00:00Z";
+pub(super) const DURING: &str = "2030-01-05T00:00:00Z";
 const AFTER: &str = "2030-01-11T00:00:00Z";
 
 fn time(text: &str) -> Timestamp {
@@ -21,7 +21,7 @@ fn time(text: &str) -> Timestamp {
 }
 
 /// A concert in the draw `tour`, with these fields replaced.
-fn definition(concert: &str, changes: Value) -> ConcertDefinition {
+pub(super) fn definition(concert: &str, changes: Value) -> ConcertDefinition {
     let mut fields = json!({
         "concert": concert, "title": "T", "sale_opens_at": "2030-01-10T00:00:00Z",
         "draw": {"name": "tour", "entry_opens_at": OPENS},
@@ -31,12 +31,12 @@ fn definition(concert: &str, changes: Value) -> ConcertDefinition {
     serde_json::from_value(fields).unwrap()
 }
 
-fn put(concert: &str, changes: Value) -> OperatorCommand {
+pub(super) fn put(concert: &str, changes: Value) -> OperatorCommand {
     let definition = Box::new(definition(concert, changes));
     OperatorCommand::PutConcert { concert: concert.parse().unwrap(), definition }
 }
 
-fn import(concerts: &[&str], changes: &Value) -> OperatorCommand {
+pub(super) fn import(concerts: &[&str], changes: &Value) -> OperatorCommand {
     let definitions = concerts.iter().map(|it| definition(it, changes.clone())).collect();
     OperatorCommand::ImportConcerts { definitions, replaces: Vec::new() }
 }
@@ -46,20 +46,20 @@ fn set_total(to: u32) -> OperatorCommand {
     OperatorCommand::Quota(QuotaCommand::SetTotal { pool: "one/A".parse().unwrap(), from, to })
 }
 
-fn entry(at: &str, order: OperatorCommand) -> Vec<u8> {
+pub(super) fn entry(at: &str, order: OperatorCommand) -> Vec<u8> {
     let id = OperatorRequestId(uuid::Uuid::new_v4().as_u128());
     let request = OperatorRequest { id, who: "ann".to_owned(), order };
     LogEntry::new(time(at).ms(), EntryPayload::Request(request)).encode().unwrap()
 }
 
 /// Whether the command changed anything.
-fn apply(state: &mut ReplicatedState, at: &str, order: OperatorCommand) -> bool {
+pub(super) fn apply(state: &mut ReplicatedState, at: &str, order: OperatorCommand) -> bool {
     let outcome = state.apply(&entry(at, order)).unwrap().outcome;
     matches!(outcome, EntryOutcome::Request(effect) if effect.result().changed)
 }
 
 /// The regions east and west have started, and south has not.
-fn state_with(concerts: &[&str]) -> ReplicatedState {
+pub(super) fn state_with(concerts: &[&str]) -> ReplicatedState {
     let mut state = ReplicatedState::default();
     let register = |region: &str| {
         json!({"register": {"region": region, "incarnation": 0, "epoch_as_read": 0,
@@ -73,7 +73,12 @@ fn state_with(concerts: &[&str]) -> ReplicatedState {
 }
 
 /// The first refusal, or an empty text. The regions in `done` have ended the draw.
-fn refusal(state: &ReplicatedState, at: &str, command: &OperatorCommand, done: &[&str]) -> String {
+pub(super) fn refusal(
+    state: &ReplicatedState,
+    at: &str,
+    command: &OperatorCommand,
+    done: &[&str],
+) -> String {
     let changes = state.draw_changes(command);
     let refused =
         state.refused_draw_changes(&changes, time(at), &|it, _| done.contains(&it.as_str()));

@@ -3,6 +3,8 @@
 //! configuration, no random order.
 
 mod backup_plan;
+#[cfg(test)]
+mod catalogue_tests;
 mod change_set;
 #[cfg(test)]
 mod channel_tests;

@@ -46,6 +46,13 @@ async fn a_draw_needs_the_support_of_all_servers_and_is_frozen_while_it_runs() {
     (gate["concert"], gate["hold_ms"]) = (json!("door"), json!(180_000));
     expect(&cluster, 3, (Method::PUT, "/v1/concerts/door", gate), "east knows no gates").await;
 
+    let mut taxed = definition(10);
+    (taxed["concert"], taxed["draw"], taxed["vat_rate"]) = (json!("tax"), Value::Null, json!(19));
+    let put_taxed = || (Method::PUT, "/v1/concerts/tax", taxed.clone());
+    let older = "knows no catalogue fields: upgrade it first. Catalogue fields are description";
+    expect(&cluster, 4, put_taxed(), older).await;
+    expect(&cluster, 5, put_taxed(), "created").await;
+
     let mut without_draw = definition(10);
     without_draw["draw"] = Value::Null;
     let change = json!({"from": definition(10), "to": definition(20)});

@@ -9,4 +9,5 @@ mod draws;
 mod faults;
 mod malformed_bodies;
 mod normal_operation;
+mod roles;
 mod silent_connections;

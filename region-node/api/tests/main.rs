@@ -3,6 +3,7 @@
 #![allow(clippy::unwrap_used, reason = "a test may panic")]
 
 mod bodies;
+mod catalogue;
 mod common;
 mod draws;
 mod formats;

@@ -3,7 +3,8 @@
 use crate::support::{hold, run_ops, run_ops_json, run_ops_text, start_cluster, verify_books};
 use arbiter_api::limits::IMPORT_CONCERTS_MAX;
 use arbiter_api::{ChangeConcertRequest, CommandReply, ConcertOrder};
-use harness::{TestCluster, TestClusterSpec};
+use harness::cluster::home::ClusterHome;
+use harness::{TestCluster, TestClusterSpec, program};
 use serde_json::{Value, json};
 use std::fmt::Write as _;
 
@@ -119,9 +120,68 @@ async fn a_file_is_imported_as_a_whole_or_not_at_all() {
     verify_books(test_cluster).await;
 }
 
+/// Gives the arbiters the tokens `the-token-for-the-role-…`.
+const TOKENS_WITH_ROLES: (&str, &str) = (
+    "BOXOFFICE_ARBITER_OPERATORS__TOKENS",
+    concat!(
+        r#"[{name="ann",role="programme",token_sha256="#,
+        r#""41e006331cb18a64190b6c9e51656ec8568cf5efce4c5b8f387ae262323337ab"},"#,
+        r#"{name="bea",role="finance",token_sha256="#,
+        r#""aa723d99437d8c2602ec923d6d85938f1b5dc0f9ca1e804415a9a0e0cef35558"}]"#,
+    ),
+);
+
+/// Runs `ops` with a profile that has a token in place of the certificate. Returns all its output.
+async fn ops_as(test_cluster: &TestCluster, role: &str, line: &str) -> String {
+    let (folder, mut profile) = (tempfile::tempdir().unwrap(), test_cluster.cluster_file());
+    let (home, token) =
+        (ClusterHome::new(Some(folder.path().into())).unwrap(), folder.path().join("token"));
+    std::fs::write(&token, format!("the-token-for-the-role-{role}\n")).unwrap();
+    profile.arbiter_ca_file = profile.operator_certificate.take().map(|files| files.ca_file);
+    profile.arbiter_token_file = Some(token);
+    profile.write(&home).unwrap();
+
+    let mut command = tokio::process::Command::new(program("ops").unwrap());
+    let output = command.arg("--home").arg(home.path()).args(line.split_whitespace()).output();
+    let output = output.await.unwrap();
+    let text = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
+    format!("{text}{}", output.status)
+}
+
+async fn operators_with_tokens_edit_a_presale(test_cluster: &TestCluster, file: &std::path::Path) {
+    let rows = "concert,title,sale_opens_at,tier,total,price,public_opens_at\n\
+                may,May,2047-01-01 9:00Z,A,9,50.00EUR,2047-01-03 9:00Z\nmay,,,crew,5,0EUR,";
+    std::fs::write(file, rows).unwrap();
+    let create =
+        "concert create may --tier A=9@50.00EUR --tier crew=5@0EUR --opens 2047-01-01T09:00Z";
+    let presale = format!("{create} --public-opens 2047-01-02T09:00Z --code FANS=presale");
+    let import = format!("concert import {} --yes", file.display());
+    for (role, line, expected, status) in [
+        ("programme", presale.as_str(), "code FANS: presale", 0),
+        ("programme", "concert change may --hidden crew", "tier crew: none → hidden", 0),
+        ("programme", create, "definition: public_opens_at, access of tier crew, code FANS", 0),
+        ("programme", &import, "0 created, 1 changed", 0),
+        ("programme", "concert show may", "09:00 UTC\naccess of tier crew: hidden\ncode FANS", 0),
+        ("programme", "concert cancel may --yes", "needs the role admin", 1),
+        ("finance", "concert change may --vat-rate 7", "needs the role programme or admin", 1),
+        ("finance", "arbiter status", "leader", 0),
+        ("finance", "refund list", "", 0),
+        ("finance", "concert export demo", "", 0),
+    ] {
+        let said = ops_as(test_cluster, role, line).await;
+        let has_status = said.ends_with(&format!("exit status: {status}"));
+        assert!(has_status && said.contains(expected), "{role}: {line}: {said}");
+        assert!(!said.contains("has not applied"), "{line}: {said}");
+    }
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_demo_has_evenings_in_several_cities_and_their_dates_can_change_after_the_sale() {
-    let spec = TestClusterSpec { regions: vec!["east"], ..TestClusterSpec::default() };
+    let spec = TestClusterSpec {
+        regions: vec!["east"],
+        arbiter_env: &[TOKENS_WITH_ROLES],
+        ..TestClusterSpec::default()
+    };
     let test_cluster = &start_cluster(spec).await;
     run_ops_text(test_cluster, &["concert", "demo"]).await;
     let screen = run_ops_text(test_cluster, &["concert", "list"]).await;
@@ -156,4 +216,5 @@ async fn the_demo_has_evenings_in_several_cities_and_their_dates_can_change_afte
     let screen = run_ops_text(test_cluster, &draw).await;
     assert!(screen.contains("draw: old (announced), one number per user, with a"), "{screen}");
     assert_eq!(run_ops_json(test_cluster, &import).await["unchanged"], 1);
+    operators_with_tokens_edit_a_presale(test_cluster, file.path()).await;
 }

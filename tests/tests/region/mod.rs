@@ -47,6 +47,7 @@ mod refunds;
 mod reopened_sales;
 mod repeated_requests;
 mod return_terms;
+mod roles;
 mod saved_cards;
 mod secrets;
 mod seller;

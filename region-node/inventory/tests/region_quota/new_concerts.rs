@@ -2,8 +2,9 @@
 
 use arbiter_api::ConcertOrder;
 use arbiter_api::audit::OperatorAction;
-use region_api::wire::ConcertDefinition;
+use region_api::wire::{ConcertDefinition, TierDefinition};
 use region_api::{ConcertName, Timestamp};
+use serde_json::json;
 use store::{concerts, holder};
 
 use super::sql::{RegionDatabase, definition};
@@ -46,6 +47,63 @@ async fn a_concert_stored_in_bulk_equals_one_stored_alone() {
         alone.revised_at = in_bulk.revised_at;
         assert_eq!(in_bulk, alone);
     }
+}
+
+/// A definition with every field of format 5, as the store returns it.
+fn with_catalogue(name: &str) -> ConcertDefinition {
+    let price = json!({"amount": 5000, "currency": "EUR"});
+    let child = json!({"name": "child", "title": "儿童", "amount": 2500, "fee": 0,
+        "proof": "Passport", "needs_full_price": true, "needs_code": true});
+    serde_json::from_value(json!({
+        "concert": name, "title": "T", "sale_opens_at": "2031-01-01T00:00:00Z", "shards": 2,
+        "description": "One's \"first\".\n\n二", "address": "Quay 1", "vat_rate": 8.875,
+        "picture_url": "https://pictures.example/a.jpg", "transferable": true,
+        "public_opens_at": "2031-01-02T00:00:00.123Z", "refundable": true,
+        "refundable_until": "2031-02-01T00:00:00.456Z", "refundable_if_wanted": true,
+        "codes": [{"code": "Été-31", "presale": true, "tiers": ["B"], "prices": ["child"]}],
+        "tiers": [
+            {"tier": "A", "title": "A", "price": price, "total": 0, "fee": 250, "prices": [child]},
+            {"tier": "B", "title": "B", "price": price, "total": 0, "hidden": true},
+        ],
+    }))
+    .unwrap()
+}
+
+#[tokio::test]
+async fn every_catalogue_field_is_stored_both_ways_and_the_details_also_after_the_sale() {
+    let RegionDatabase { db, .. } = &RegionDatabase::new("east").await;
+    let order = ConcertOrder::new("bulk".parse().unwrap(), with_catalogue("bulk"));
+    holder::insert_concerts(db, &[order], 4, "arbiters").await.unwrap();
+    let in_bulk = concerts::load(db, &"bulk".parse().unwrap()).await.unwrap().unwrap();
+    assert_eq!(in_bulk.definition, with_catalogue("bulk"));
+
+    let (name, full) = (ConcertName::new("alone").unwrap(), with_catalogue("alone"));
+    let plain_tier = |it: &TierDefinition| TierDefinition {
+        title: it.title.clone(),
+        ..TierDefinition::new(it.tier.clone(), it.price, 0)
+    };
+    let tiers = full.tiers.iter().map(plain_tier).collect();
+    let mut plain = ConcertDefinition::new(full.title.clone(), full.sale_opens_at, tiers);
+    (plain.concert, plain.shards) = (Some(name.clone()), full.shards);
+    let mut versions = Vec::new();
+    for definition in [&full, &full, &plain] {
+        let row = concerts::define(db, &name, definition, 4, 2, "ann").await.unwrap();
+        assert_eq!(row.definition, *definition);
+        versions.push(row.version);
+    }
+    assert!(versions[0] == versions[1] && versions[1] < versions[2], "{versions:?}");
+
+    concerts::close(db, &name, "ann").await.unwrap();
+    let after = concerts::set_details(db, &name, &full, "ann").await.unwrap().definition;
+    let of_the_sale = ConcertDefinition {
+        sale_closes_at: after.sale_closes_at,
+        public_opens_at: None,
+        vat_rate: None,
+        codes: Vec::new(),
+        tiers: plain.tiers,
+        ..full
+    };
+    assert_eq!(after, of_the_sale);
 }
 
 #[tokio::test]

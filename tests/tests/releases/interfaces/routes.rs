@@ -2,6 +2,7 @@
 
 use super::source_tree::{SourceFile, SourceTree, segments, split_path};
 use super::{assert_source_keeps, pattern};
+use crate::release::root;
 use std::collections::{BTreeMap, BTreeSet};
 use syn::visit::{self, Visit};
 use syn::{Expr, ExprLit, ItemFn, Lit};
@@ -106,6 +107,25 @@ pub(super) fn handlers(tree: &SourceTree) -> Handlers<'_> {
 
 pub(super) fn entries(tree: &SourceTree) -> BTreeSet<String> {
     handlers(tree).into_keys().collect()
+}
+
+/// The tests that read these lists call each of their routes with every role.
+#[test]
+fn every_route_for_operators_is_in_a_list_of_roles() {
+    let routes = entries(&SourceTree::read(&root()));
+    let only_for_servers = pattern(r"^POST (/raft|/v1/regions/\{\}/(register|sync|vitals))$");
+    for (server, file) in [
+        ("node-admin ", "tests/tests/region/route_roles.txt"),
+        ("arbiter ", "quota-arbiter/tests/arbiter/route_roles.txt"),
+    ] {
+        let list = std::fs::read_to_string(root().join(file)).expect(file);
+        let is_listed =
+            |route: &str| list.lines().any(|it| it.split(' ').take(2).eq(route.split(' ')));
+        let of_server = routes.iter().filter_map(|route| route.strip_prefix(server));
+        let missing: Vec<_> =
+            of_server.filter(|it| !is_listed(it) && !only_for_servers.is_match(it)).collect();
+        assert!(missing.is_empty(), "add {missing:?} to {file}, with the roles that may use them");
+    }
 }
 
 #[test]
