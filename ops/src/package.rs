@@ -441,6 +441,7 @@ mod tests {
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/growing.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/install.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/installation-file.md
+            -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/invoices.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/keys.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/kubernetes.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/local-cluster.md

@@ -109,6 +109,9 @@ pub struct BenchOptions {
     #[arg(long, default_value_t = 10_000,
         value_parser = clap::value_parser!(u64).range(200..=100_000))]
     pub tickets: u64,
+    /// Compare `purchase` with invoices to the same without them, in alternating rounds
+    #[arg(long)]
+    pub invoices: bool,
     /// Buyers of each round of `crowd`
     #[arg(long, default_value_t = 100_000,
         value_parser = clap::value_parser!(u64).range(100..=10_000_000))]

@@ -5,10 +5,13 @@
 //! all durable. A fixed number of buyers is active at any time: when one has a ticket, the next one
 //! begins. They pause before each poll, so a slow region is polled more often. The sandbox provider
 //! runs in this process and shares the processors, like the load generator.
+//!
+//! With `--invoices`, the baseline is the same region selling a concert without a tax rate. The
+//! time of a round ends when its last invoice has a number.
 
 use super::bench_region::BenchRegion;
 use super::processor_time::processor_time;
-use super::report::{BenchResult, median};
+use super::report::{BenchLimit, BenchResult, median};
 use super::{BenchOptions, print_round};
 use anyhow::{Context as _, Result, ensure};
 use futures::future::try_join_all;
@@ -18,12 +21,20 @@ use load::shared_connections::{ReadAnswer as _, SharedConnections};
 use region_api::wire::{
     JoinAnswer, PaymentAnswer, Reservation, ReservationStatus, SessionAnswer, Ticket,
 };
+use serde_json::json;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::time::{Duration, Instant};
 use uuid::Uuid;
 
 const CONCERT: &str = "bench";
+/// The same with a tax rate.
+const TAXED_CONCERT: &str = "taxed";
+const SELLER: &str = "[seller]\nname = 'Bench'\naddress = 'Example Street 1'\nvat_id = 'XX1'\n";
+/// Goal for the purchases with invoices, as a share of those without.
+const INVOICE_RATIO_MIN: f64 = 0.9;
+/// Longest wait for the invoices after the last purchase.
+const NUMBERING_TIME_MAX: Duration = Duration::from_secs(60);
 /// Requests to the region for one purchase, the provider's webhook included.
 const REQUESTS: f64 = 7.0;
 /// Buyers who are active at the same time. Each pauses for at least 1.4 s, so fewer of them would
@@ -42,18 +53,24 @@ struct BuyerServers {
 
 /// Runs the bench.
 pub async fn run(options: &BenchOptions) -> Result<Vec<BenchResult>> {
-    let region = BenchRegion::start(&["intake", "allocator", "recycler"], options).await?;
+    let mut region = BenchRegion::start(&["intake", "allocator", "recycler"], options).await?;
+    if options.invoices {
+        region.reconfigure_node(SELLER).await?;
+    }
     region.warm_up_log().await?;
     region.create_concert(CONCERT, 10_000_000, "10m").await?;
     let servers = Arc::new(BuyerServers {
         region: SharedConnections::open(region.public(), CONNECTIONS).await?,
         provider: SharedConnections::open(region.provider()?, CONNECTIONS).await?,
     });
+    if options.invoices {
+        return compare_invoices(&region, &servers, options).await;
+    }
     let (mut speeds, mut costs_ms, mut polls) = (Vec::new(), Vec::new(), 0);
     for round in 0..options.rounds {
         let echoed = measure_echo(&region, options).await? / REQUESTS;
         let (began, used) = (Instant::now(), processor_time()?);
-        polls += buy_tickets(&servers, options.tickets).await?;
+        polls += buy_tickets(&servers, CONCERT, options.tickets).await?;
         let per_second = options.tickets as f64 / began.elapsed().as_secs_f64();
         let used = processor_time()?.saturating_sub(used);
         let cost_ms = used.as_secs_f64() * 1e3 / options.tickets as f64;
@@ -77,6 +94,63 @@ pub async fn run(options: &BenchOptions) -> Result<Vec<BenchResult>> {
     ])
 }
 
+/// Sells the same number of tickets with and without invoices in each round.
+async fn compare_invoices(
+    region: &BenchRegion,
+    servers: &Arc<BuyerServers>,
+    options: &BenchOptions,
+) -> Result<Vec<BenchResult>> {
+    let price = json!({"amount": 1000, "currency": "EUR"});
+    let tiers = ["A", "B"].map(|tier| json!({"tier": tier, "price": price, "total": 10_000_000}));
+    let definition = json!({"hold_ms": 600_000, "vat_rate": 19, "tiers": tiers});
+    region.define_concert(TAXED_CONCERT, definition).await?;
+    let sql = region.sql().await?;
+    let measure = async |concert: &'static str, tickets: u64| {
+        let (began, used) = (Instant::now(), processor_time()?);
+        buy_tickets(servers, concert, tickets).await?;
+        wait_for_invoices(&sql).await?;
+        let cost_ms = processor_time()?.saturating_sub(used).as_secs_f64() * 1e3 / tickets as f64;
+        anyhow::Ok((tickets as f64 / began.elapsed().as_secs_f64(), cost_ms))
+    };
+
+    // Otherwise the first side would pay for new connections and their plans.
+    let warm_up = options.tickets / 10;
+    for concert in [CONCERT, TAXED_CONCERT] {
+        measure(concert, warm_up).await?;
+    }
+    let (mut speeds, mut costs_ms) = (Vec::new(), Vec::new());
+    for round in 0..options.rounds {
+        // The tables grow, so the sides take turns at being first.
+        let first = round as usize % 2;
+        let mut sides = [(0.0, 0.0); 2];
+        for side in [first, 1 - first] {
+            sides[side] = measure([TAXED_CONCERT, CONCERT][side], options.tickets).await?;
+        }
+        let [(taxed, taxed_ms), (plain, plain_ms)] = sides;
+        print_round(round, taxed, plain, taxed_ms);
+        speeds.push((taxed, plain));
+        costs_ms.push((taxed_ms, plain_ms));
+    }
+
+    let bought = warm_up + options.tickets * u64::from(options.rounds);
+    let issued: i64 = sql.query_one("SELECT count(*) FROM invoice", &[]).await?.get(0);
+    ensure!(issued as u64 == bought, "{bought} orders with a tax rate have {issued} invoices");
+    Ok(vec![
+        BenchResult::with_baseline("purchase", "paid purchases with invoices", "1/s", &speeds)
+            .with_limit(BenchLimit::AtLeast(INVOICE_RATIO_MIN)),
+        BenchResult::with_baseline("purchase", "processor time with an invoice", "ms", &costs_ms),
+    ])
+}
+
+async fn wait_for_invoices(sql: &tokio_postgres::Client) -> Result<()> {
+    let began = Instant::now();
+    while sql.query_opt("SELECT FROM invoice_due LIMIT 1", &[]).await?.is_some() {
+        ensure!(began.elapsed() < NUMBERING_TIME_MAX, "the node does not issue the invoices");
+        tokio::time::sleep(Duration::from_millis(10)).await;
+    }
+    Ok(())
+}
+
 /// Requests that the echo server answers in a second.
 async fn measure_echo(region: &BenchRegion, options: &BenchOptions) -> Result<f64> {
     let limits = GeneratorLimits {
@@ -91,14 +165,18 @@ async fn measure_echo(region: &BenchRegion, options: &BenchOptions) -> Result<f6
 }
 
 /// Buys this many tickets, each by another buyer. Returns the number of polls.
-async fn buy_tickets(servers: &Arc<BuyerServers>, tickets: u64) -> Result<u64> {
+async fn buy_tickets(
+    servers: &Arc<BuyerServers>,
+    concert: &'static str,
+    tickets: u64,
+) -> Result<u64> {
     let begun = Arc::new(AtomicU64::new(0));
     let buyers = (0..BUYERS.min(tickets)).map(|_| {
         let (servers, begun) = (servers.clone(), begun.clone());
         let buyer = tokio::spawn(async move {
             let mut polls = 0;
             while begun.fetch_add(1, Relaxed) < tickets {
-                polls += servers.buy_ticket().await?;
+                polls += servers.buy_ticket(concert).await?;
             }
             Ok::<u64, anyhow::Error>(polls)
         });
@@ -109,11 +187,11 @@ async fn buy_tickets(servers: &Arc<BuyerServers>, tickets: u64) -> Result<u64> {
 
 impl BuyerServers {
     /// Buys one ticket as a new guest. Returns the number of polls.
-    async fn buy_ticket(&self) -> Result<u64> {
+    async fn buy_ticket(&self, concert: &str) -> Result<u64> {
         let session: SessionAnswer = self.region.post("/v1/session", "", "{}").await?.read()?;
         let token = session.session.as_str();
         let join = format!(r#"{{"request_id":"{}","quantity":1,"tiers":["A"]}}"#, Uuid::new_v4());
-        let path = format!("/v1/concerts/{CONCERT}/reservations");
+        let path = format!("/v1/concerts/{concert}/reservations");
         let joined: JoinAnswer = self.region.post(&path, token, &join).await?.read()?;
         let path = format!("/v1/reservations/{}", joined.reservation);
         let (_, first_polls) = self.poll(&path, token, ReservationStatus::Held).await?;

@@ -34,6 +34,8 @@ pub(crate) const CANCELLATION_BATCH_MAX: i64 = 200;
 pub(crate) const INVOICE_BATCH_MAX: u64 = 500;
 /// Pause between two of them: long enough to share a commit, and over before a buyer looks.
 pub(crate) const INVOICE_INTERVAL: Duration = Duration::from_millis(250);
+/// Pause between two removals of old billing addresses, each of which reads all of them.
+pub(crate) const BILLING_REMOVAL_INTERVAL: Duration = Duration::from_secs(3600);
 /// Longest wait of a call about a saved card for its turn. Two of them fit into the ten seconds
 /// that other regions wait for a forwarded request.
 pub(crate) const CARD_TURN_WAIT_MAX: Duration = Duration::from_secs(4);

@@ -4,6 +4,7 @@
 
 mod allocate;
 mod gate;
+mod invoices;
 mod overload;
 mod payment;
 mod simulation;

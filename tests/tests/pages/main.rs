@@ -15,6 +15,7 @@ mod door;
 mod draws;
 mod gates;
 mod identity_provider;
+mod invoices;
 mod lost_region;
 mod prices;
 mod purchases;

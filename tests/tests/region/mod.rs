@@ -26,6 +26,7 @@ mod free_concerts;
 mod gates;
 mod headers;
 mod identity;
+mod invoices;
 mod joins;
 mod key_ring;
 mod lost_entries;

@@ -1,5 +1,6 @@
 //! The address that a buyer gives for the invoice, while the tickets are on hold.
 
+use crate::limits::CONTACT_DAYS;
 use region_api::ReservationId;
 use region_api::wire::BillingAddress;
 use store::db::statements::statements;
@@ -36,6 +37,14 @@ WITH found AS MATERIALIZED (
         (SELECT alias_of FROM reservation WHERE concert_id = $1 AND entry = $2), $2)
 )
 SELECT address FROM found WHERE user_hash = $3";
+
+    /// Reads the whole table, once an hour.
+    REMOVE_OLD finds ["billing_address", "invoice_due_pkey(concert_id)"] = "
+DELETE FROM billing_address b
+WHERE (SELECT coalesce(c.ends_at, c.starts_at) FROM concert c WHERE c.concert_id = b.concert_id)
+        < now() - make_interval(days => $1)
+    AND (SELECT due_id FROM invoice_due d WHERE d.concert_id = b.concert_id
+         ORDER BY due_id LIMIT 1) IS NULL";
 }
 
 /// Stores or removes the address of a reservation. Returns false if it has no tickets on hold.
@@ -48,6 +57,11 @@ pub async fn set(
     let (entry, user) = (id.entry.to_i64(), id.user.to_uuid());
     let address = address.map(|address| Json(address.trimmed()));
     Ok(db.query_opt(SET_ADDRESS.sql, &[&concert_id, &entry, &user, &address]).await?.is_some())
+}
+
+/// Removes addresses when contacts are removed, unless an invoice is still due. Returns how many.
+pub async fn remove_old(db: &Db) -> Result<u64, DbError> {
+    db.execute(REMOVE_OLD.sql, &[&CONTACT_DAYS]).await
 }
 
 /// Loads the address of a reservation.

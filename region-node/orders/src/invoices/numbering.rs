@@ -4,8 +4,9 @@
 //! raises the series and stores the documents. A database that may not sell numbers nothing. No row
 //! that a sale or a refund needs is locked.
 
+use super::billing_address;
 use super::due_order::{self, DueOrder};
-use crate::limits::{INVOICE_BATCH_MAX, INVOICE_INTERVAL};
+use crate::limits::{BILLING_REMOVAL_INTERVAL, INVOICE_BATCH_MAX, INVOICE_INTERVAL};
 use deadpool_postgres::Transaction;
 use documents::seller::Seller;
 use inventory::fencing::batch_loop::{self, BatchTask};
@@ -74,13 +75,22 @@ impl BatchTask for Numbering {
     fn note_done(_: &RegionServices, _: u64) {}
 }
 
-/// Runs until shutdown.
+/// Runs until shutdown. Also removes the billing addresses that are no longer needed.
 pub async fn run(
     services: Arc<RegionServices>,
     seller: InvoiceSeller,
     shutdown: CancellationToken,
 ) {
-    batch_loop::run(&Numbering(seller), &services, &shutdown).await;
+    let removal = shutdown.run_until_cancelled(async {
+        loop {
+            if let Err(error) = billing_address::remove_old(&services.db).await {
+                tracing::warn!(%error, "billing_addresses.not_removed");
+            }
+            tokio::time::sleep(BILLING_REMOVAL_INTERVAL).await;
+        }
+    });
+    let task = Numbering(seller);
+    tokio::join!(batch_loop::run(&task, &services, &shutdown), removal);
 }
 
 /// Issues the documents for the oldest changes of a concert's orders. Returns the number of these

@@ -1,8 +1,9 @@
 //! A seeded mix of payments, returns, outside refunds, failed refunds, disputes and a cancellation,
 //! with repeated and reordered events, for orders with equal and with unequal prices. Runs the
-//! node's payment service, PostgreSQL, the sandbox and the audit.
+//! node's payment service, PostgreSQL, the sandbox and the audit. Odd seeds have invoices.
 //! `BOXOFFICE_MONEY_SEEDS=100` tries more seeds.
 
+use super::invoices::audit_invoices;
 use super::paid_order::PaidOrder;
 use super::payment_region::{PRICE, PaymentRegion};
 use super::prices::CATEGORIES;
@@ -112,19 +113,27 @@ impl<'a> WatchedOrder<'a> {
         let claim =
             for_tickets.max(if promised > 0 { paid_back - new.sent() } else { 0 }) + promised;
         assert!(new.sent() == 0 || paid_back <= claim.min(charged), "paid back twice: {story}");
+
+        // Documents count a dashboard's refund once it has arrived, and also if it has failed.
+        let documented = region.documented(self.order.entry).await;
+        if !documented.is_empty() && sums.pending == 0 && promised == 0 {
+            // A dispute may take more than is left, but no more than the invoice is credited.
+            assert_eq!(documented.iter().sum::<i64>(), kept.max(0), "{documented:?}, {story}");
+        }
         kept
     }
 }
 
-async fn read_books(region: &PaymentRegion) -> ConcertBooks {
+pub(super) async fn read_books(region: &PaymentRegion) -> ConcertBooks {
     let mut books = json!({"ledger": [], "sales_rollup": [], "sales_to_roll_up": [],
                            "waitlist": [], "rejected_ranges": []});
-    use LedgerTable::{Payment, Refund, Reservation, Ticket};
-    for table in [Reservation, Payment, Refund, Ticket] {
+    use LedgerTable::{Invoice, InvoiceDue, Payment, Refund, Reservation, Ticket};
+    for table in [Reservation, Payment, Refund, Ticket, Invoice, InvoiceDue] {
         let (concert, start) = ("demo".parse().unwrap(), LedgerCursor::first_row(table));
         let page = json!(load_page(&region.db, &concert, &start, 1_000).await.unwrap());
         books["state"] = page["state"].clone();
-        books[format!("{}s", table.as_str())] = page["rows"]["rows"].clone();
+        let field = format!("{}s", table.as_str()).replace("_dues", "s_due");
+        books[field] = page["rows"]["rows"].clone();
     }
     serde_json::from_value(books).unwrap()
 }
@@ -133,6 +142,7 @@ async fn read_books(region: &PaymentRegion) -> ConcertBooks {
 async fn check_all(region: &PaymentRegion, orders: &mut [WatchedOrder<'_>]) {
     region.wait_until_quiet().await;
     region.faults(json!({})).await;
+    region.issue_invoices().await;
     let (mut provider, mut kept) = (region.provider_payments().await, 0);
     for (order, payment) in orders.iter_mut().zip(&mut provider) {
         kept += order.check(region).await;
@@ -145,6 +155,7 @@ async fn check_all(region: &PaymentRegion, orders: &mut [WatchedOrder<'_>]) {
     invariant_provider(&books, &provider, &mut Default::default(), &mut problems);
     let problems = problems.into_problems();
     assert!(problems.is_empty(), "{problems:?}");
+    assert_eq!(audit_invoices(&books[0]), [""; 0]);
 
     let promised = "SELECT coalesce(sum(open_amount - pending_amount), 0)::bigint FROM refund
                     WHERE promised_total IS NOT NULL";
@@ -156,6 +167,9 @@ async fn run_seed(seed: u64) {
     eprintln!("seed {seed}");
     let mut random = StdRng::seed_from_u64(seed);
     let (region, mut orders) = (PaymentRegion::new(100).await, Vec::new());
+    if seed % 2 == 1 {
+        region.set_vat_rate().await;
+    }
     for round in 1..=ROUNDS {
         let faults = json!({"webhook_copies": 2, "webhook_jitter_ms": 150, "fail_after": 0.2,
                             "operations": ["refund"], "refunds_pending": random.random_bool(0.5)});

@@ -19,7 +19,8 @@ statements! {
         "draw_place_entry(concert_id, region, entry)",
     ] = "
 SELECT c.concert, c.title, c.venue, c.starts_at, t.title AS tier_title, t.price_currency,
-       r.state::text, r.quantity, r.amount, r.lines, c.time_zone, coalesce(c.address, '') AS address,
+       r.state::text, r.quantity, r.amount, r.lines, c.time_zone,
+       coalesce(c.address, '') AS address,
        CASE WHEN coalesce(r.pay_opens_at <= now(), true) THEN r.hold_expires_at END
            AS hold_expires_at,
        c.ends_at, c.doors_open_at, c.former_starts_at, c.former_time_zone, c.former_venue,
