@@ -436,6 +436,7 @@ mod tests {
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/draws.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/drills.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/edges.md
+            -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/export.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/failover.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/gates.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/growing.md

@@ -11,6 +11,7 @@ use harness::{TestCluster, TestClusterSpec};
 use region_api::Session;
 use region_api::session::VerifiedSession;
 use serde_json::{Value, json};
+use std::collections::BTreeMap;
 use tests::buyer::{Buyer, change_payment, pay, pay_other_installation, reservation};
 use tests::raw_http::call;
 use tests::wait_until;
@@ -194,6 +195,8 @@ async fn assert_archived_with_order(
     assert_eq!(ops.json(archive).await["deleted"], true);
     let left = leftovers(&backup, &test_cluster.regions[EAST].redis).await;
     assert_eq!(left, ["archived_payment", "concert"]);
+    ops.refused("concert export far", "far is archived").await;
+    assert!(ops.text("concert export far --invoices").await.starts_with("\u{feff}number,"));
 
     assert_eq!(ops.json("verify --archive books/far.archive").await["account"], *account);
     let file = std::fs::read(ops.path("books/far.archive")).unwrap();
@@ -235,6 +238,16 @@ async fn assert_copy_counts_for_limit(test_cluster: &TestCluster, owner: &Buyer)
     }
 }
 
+/// The export has each ticket of the lost region once, and adds up to the money at the provider.
+async fn assert_exported(test_cluster: &TestCluster, tickets: usize, at_provider: f64) {
+    let file = OpsProgram::of(&test_cluster.cluster_file()).text("concert export far").await;
+    let mut reader = csv::Reader::from_reader(file.as_bytes());
+    let lines: Vec<BTreeMap<String, String>> = reader.deserialize().map(Result::unwrap).collect();
+    let sum: f64 = lines.iter().map(|line| line["at_provider"].parse::<f64>().unwrap()).sum();
+    assert_eq!((lines.len(), sum), (tickets, at_provider), "{file}");
+    assert!(lines.iter().all(|line| line["region"] == "west"), "{file}");
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn everything_in_a_written_off_region_gets_a_final_answer() {
     let spec = TestClusterSpec { regions: vec!["east", "west"], arbiters: 1, ..Default::default() };
@@ -260,6 +273,7 @@ async fn everything_in_a_written_off_region_gets_a_final_answer() {
     assert_eq!(run_ops_json(test_cluster, &write_off.concat()).await["changed"], true);
     assert_only_refunds(test_cluster, &[&unsold, &returned]).await;
     assert_same_refund_in_both_regions(test_cluster, &returned).await;
+    assert_exported(test_cluster, 4, 20.0).await;
     let ended = unsold.assert_ended(test_cluster, EAST, "rejected").await;
     assert_eq!(ended["reason"], "region_lost", "{ended}");
     assert_eq!(check_ticket(test_cluster, EAST, &code).await, (true, true));
@@ -290,6 +304,7 @@ async fn everything_in_a_written_off_region_gets_a_final_answer() {
     assert_only_refunds(test_cluster, &[&unsold, &returned]).await;
     verify_books(test_cluster).await;
     run_ops_json(test_cluster, &["concert", "close", "far"]).await;
+    assert_exported(test_cluster, 5, 20.0).await;
     assert_settlement_finds_wrong_refunds(test_cluster, &returned).await;
     let money = json!({"received": 6000, "refunded": 4000, "kept": 2000, "at_provider": 2000});
     let account = json!({"tickets_sold": 5, "tickets_refunded": 3, "money": {"EUR": money}});

@@ -98,6 +98,25 @@ async fn find_order(browser: &mut WebPhone, console: &str, texts: &[String; 4]) 
     browser.inspect_wide("order").await;
 }
 
+async fn download_exports(cluster: &TestCluster, browser: &WebPhone, console: &str, ticket: &str) {
+    browser.open(&format!("{console}/concerts")).await;
+    let tickets = browser.download("Download the tickets", "night-ferries-tickets.csv").await;
+    assert!(
+        tickets.starts_with("\u{feff}order,time,") && tickets.lines().count() == 3,
+        "{tickets}"
+    );
+    let line = tickets.lines().find(|line| line.contains(ticket)).unwrap();
+    assert!(line.contains(",120.00,") && line.contains("ann@example.org"), "{line}");
+
+    browser.tap("label", "With semicolons").await;
+    let invoices = browser.download("Download the invoices", "night-ferries-invoices.csv").await;
+    assert!(invoices.starts_with("\u{feff}number;time;"), "{invoices}");
+    for region in [0, 1] {
+        let audited = "SELECT DISTINCT action FROM operator_action WHERE action LIKE 'export %'";
+        assert_eq!(cluster.sql(region).await.unwrap().query(audited, &[]).await.unwrap().len(), 2);
+    }
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_operator_prepares_watches_and_ends_a_sale_in_a_browser() {
     // No font has the last character.
@@ -119,6 +138,7 @@ async fn an_operator_prepares_watches_and_ends_a_sale_in_a_browser() {
     browser.tap("button", "Resume the sale").await;
     browser.find("button", "Pause the sale").await;
     find_order(&mut browser, &console, &order).await;
+    download_exports(&cluster, &browser, &console, &order[1]).await;
     let logs = [cluster.arbiters[0].log(), cluster.regions[1].node.log()];
     let logs = logs.map(|file| std::fs::read_to_string(file).unwrap()).concat();
     assert!(logs.contains("console.order_searched"), "{logs}");
@@ -154,6 +174,9 @@ async fn an_operator_prepares_watches_and_ends_a_sale_in_a_browser() {
     browser.inspect_wide("region").await;
     browser.tap("summary", "Write off east").await;
     browser.inspect_wide("write-off").await;
+    browser.open(&format!("{console}/concerts?name=night")).await;
+    browser.tap("button", "Download the tickets").await;
+    browser.find("p", "Nothing was exported. Region east: no node answers").await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -216,6 +216,17 @@ return [x + width / 2, y + height / 2];";
         }
     }
 
+    /// Taps a button that downloads a text file with this name, and returns its content.
+    pub(crate) async fn download(&self, button: &str, name: &str) -> String {
+        let folder = tempfile::tempdir().unwrap();
+        let behavior = json!({ "behavior": "allow", "downloadPath": folder.path() });
+        self.command("Browser.setDownloadBehavior", behavior).await;
+        self.tap("button", button).await;
+        let file = folder.path().join(name);
+        tests::wait_until(name, async || file.metadata().is_ok_and(|it| it.len() > 0)).await;
+        std::fs::read_to_string(file).unwrap()
+    }
+
     /// Types a text into a field.
     pub(crate) async fn fill(&self, selector: &str, text: &str) {
         const FILL: &str = "document.querySelector(arguments[0]).value = arguments[1]";

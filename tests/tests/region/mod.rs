@@ -18,6 +18,7 @@ mod draw_routes;
 mod draws;
 mod endpoints;
 mod events;
+mod export;
 mod failed_refunds;
 mod first_steps;
 mod fixtures;

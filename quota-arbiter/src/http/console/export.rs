@@ -5,6 +5,7 @@
 
 use std::{
     collections::{BTreeMap, BTreeSet},
+    fmt,
     sync::Arc,
 };
 
@@ -131,15 +132,20 @@ impl ExportSources {
     }
 }
 
-/// Refuses at once if a region reports only through nodes of an earlier release.
+/// Refuses at once if a region is silent, or reports only through nodes of an earlier release.
 fn check_nodes_export(console: &ConsoleInbox, regions: &BTreeSet<RegionId>) -> Result<(), Refusal> {
-    for (region, vitals) in console.nodes.recent() {
-        if regions.contains(&region) && !vitals.0.iter().any(|node| node.answers_exports) {
-            let detail = format!("no node of {region} knows exports: upgrade one first");
-            return Err(Refusal::new(Code::Conflict, detail));
+    let recent = console.nodes.recent();
+    for region in regions {
+        let vitals = recent.get(region).ok_or_else(|| region_failed(*region, "no node answers"))?;
+        if !vitals.0.iter().any(|node| node.answers_exports) {
+            return Err(region_failed(*region, "no node knows exports; upgrade one first"));
         }
     }
     Ok(())
+}
+
+fn region_failed(region: RegionId, why: impl fmt::Display) -> Refusal {
+    Refusal::new(Code::Unavailable, format!("Nothing was exported. Region {region}: {why}."))
 }
 
 impl ExportDownload {
@@ -148,17 +154,11 @@ impl ExportDownload {
         console: &ConsoleInbox,
         region: RegionId,
     ) -> Result<(), Refusal> {
-        let failed = |why: String| {
-            Refusal::new(
-                Code::Unavailable,
-                format!("Nothing was exported. Region {region}: {why}."),
-            )
-        };
         let mut query = ExportQuery { kind: self.kind, after: None };
         loop {
             let page = console.exports.ask(region, &self.operator, &self.concert, &query).await;
-            let page = page.map_err(failed)?;
-            self.file.add_page(&page).map_err(|missed| failed(missed.to_string()))?;
+            let page = page.map_err(|why| region_failed(region, why))?;
+            self.file.add_page(&page).map_err(|missed| region_failed(region, missed))?;
             if self.file.as_bytes().len() > EXPORT_FILE_MAX_BYTES {
                 let (program, concert) = (common::program_name::name(), &self.concert);
                 let detail = format!(
@@ -187,6 +187,7 @@ mod tests {
     #[test]
     fn a_region_needs_one_node_that_knows_exports() {
         let (console, east) = (ConsoleInbox::default(), "east".parse().unwrap());
+        assert!(check_nodes_export(&console, &BTreeSet::from([east])).is_err());
         for (node, answers_exports) in [("old", false), ("new", true)] {
             let vitals = NodeVitals { node: node.into(), answers_exports, ..NodeVitals::default() };
             console.nodes.note(east, vitals, Instant::now());
