@@ -31,9 +31,9 @@ async fn overview(cluster: &TestCluster) -> SalesOverview {
 }
 
 /// Logs in at the only arbiter. Returns the browser and the console's address.
-async fn log_in(cluster: &TestCluster) -> (WebPhone, String) {
+pub(super) async fn log_in(cluster: &TestCluster, photos: &'static str) -> (WebPhone, String) {
     let console = format!("{}/console", cluster.members()[0].operator_url);
-    let mut browser = WebPhone::for_operators("console").await;
+    let mut browser = WebPhone::for_operators(photos).await;
     browser.open(&console).await;
     browser.inspect_wide("login").await;
     let token = read_secret(&cluster.cluster_file().arbiter_token_file.unwrap()).unwrap();
@@ -122,7 +122,7 @@ async fn an_operator_prepares_watches_and_ends_a_sale_in_a_browser() {
     // No font has the last character.
     let venue = json!({ "venue": "달빛 극장 \u{50000}", "time_zone": "Asia/Seoul" });
     let mut cluster = start_sale(1, concert_definition(LONG_TITLE, venue)).await;
-    let (mut browser, console) = log_in(&cluster).await;
+    let (mut browser, console) = log_in(&cluster, "console").await;
     go_through_readiness(&cluster, &mut browser, &console).await;
 
     // Figures change without a reload, and text in a form stays.
@@ -224,7 +224,7 @@ async fn the_overview_agrees_with_the_books_also_at_another_leader_and_names_a_l
 async fn an_operator_watches_a_draw_and_changes_a_total_only_after_it() {
     let spec = TestClusterSpec { regions: vec!["east", "west"], arbiters: 1, ..Default::default() };
     let cluster = TestCluster::start(spec).await.unwrap();
-    let (mut browser, console) = log_in(&cluster).await;
+    let (mut browser, console) = log_in(&cluster, "console").await;
     cluster.withhold_beacon(true).await.unwrap();
     let now = region_api::Timestamp::from_datetime(std::time::SystemTime::now().into());
     // The entry closes after 15 s: time for the definition to arrive on an overloaded machine.

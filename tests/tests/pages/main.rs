@@ -18,6 +18,7 @@ mod identity_provider;
 mod invoices;
 mod lost_region;
 mod prices;
+mod promoter;
 mod purchases;
 mod rare_states;
 mod requests;

@@ -175,7 +175,7 @@ impl FormLayout<'_> {
             is_fixed: saved.is_some_and(|tier| tier.price.currency.is_known()),
             ..self.plain_field("currency", Line, "Currency", "Such as EUR. Never changes.")
         };
-        let vat_hint = "Optional. With a rate, orders get invoices.";
+        let vat_hint = "Optional. Orders then get invoices, if the shop names its seller.";
         let mut parts = vec![currency.into(), self.field("vat_rate", Amount, "VAT in %", vat_hint)];
 
         let (list, rows) = (RowList::tiers(), self.form.values.rows(&RowList::tiers()));

@@ -188,8 +188,8 @@ async fn change(
     if merged.definition == saved {
         return Ok(to_list(concert));
     }
-    let message = "somebody else has changed this concert meanwhile. The form now has their changes \
-                   and yours. Check it, and save again";
+    let message = "somebody else has changed this concert meanwhile. The form now has their \
+                   changes and yours. Check it, and save again";
     merged.clashes.add("", message);
     Ok(page(StatusCode::CONFLICT, &ConcertFormPage::new(&merged.form, &merged.clashes, "")))
 }

@@ -1,0 +1,226 @@
+//! Without a terminal, a promoter creates a concert with a presale. A family buys two tickets and
+//! gives one away, and the export adds up to the provider's money.
+
+use harness::cluster::read_secret;
+use harness::local::testing::temporary_folder;
+use harness::sandbox::ProviderPaymentsPage;
+use harness::{TestCluster, TestClusterSpec};
+use ops::test_sale::TestSale as _;
+use serde_json::{Value, json};
+use std::collections::BTreeMap;
+use std::path::Path;
+use tests::{wait_until, wait_until_stocked};
+
+use super::console::log_in;
+use super::purchases::{come_back, join, pay_with};
+use super::web_phone::{Key, WebPhone};
+
+const CONCERT: &str = "night-ferries";
+const TITLE: &str = "<Night> Ferries";
+const SELLER: &str = "\n[seller]\nname = 'Tide Concerts'\naddress = 'Example Pier 2, Rotterdam'\n";
+
+async fn start_cluster() -> TestCluster {
+    let spec = TestClusterSpec { regions: vec!["east"], arbiters: 1, ..Default::default() };
+    let folder = temporary_folder("cluster").unwrap();
+    let mut cluster = TestCluster::start_without_nodes(spec, folder).await.unwrap();
+    let config = cluster.regions[0].node.config();
+    std::fs::write(config, std::fs::read_to_string(config).unwrap() + SELLER).unwrap();
+    cluster.restart_node(0).unwrap();
+    cluster.wait_until_ready().await.unwrap();
+    cluster
+}
+
+async fn fill_all(browser: &WebPhone, texts: &[(&str, &str)]) {
+    for (field, text) in texts {
+        browser.fill(&format!("#{field}"), text).await;
+    }
+}
+
+/// Leaves three mistakes, one of them in a folded field.
+async fn fill_form(browser: &WebPhone) {
+    let concert = [
+        ("title", TITLE),
+        ("venue", "Tidal Hall"),
+        ("address", "Example Quay 1, Rotterdam"),
+        ("description", "Songs about </textarea> & harbours.\n\nWith one interval."),
+        ("time_zone", "Europe/Amsterdam"),
+        ("starts_at", "2047-03-31T02:30"),
+        ("presale_opens_at", "2020-01-10T10:00"),
+        ("sale_opens_at", "2047-01-12T10:00"),
+        ("currency", "EUR"),
+        ("vat_rate", "9"),
+        ("tier-0-title", "Front seats"),
+        ("tier-0-price", "59,505"),
+        ("tier-0-total", "100"),
+    ];
+    fill_all(browser, &concert).await;
+    browser.tap("button", "Add a tier").await;
+    browser.tap("#remove-tier-1", "").await;
+    browser.find("#add-tier:focus", "").await;
+    browser.tap("button", "Add a price category").await;
+    let child = [("tier-0-category-0-title", "Child"), ("tier-0-category-0-price", "20")];
+    fill_all(browser, &child).await;
+    browser.tap("summary", "Conditions, fee").await;
+    browser.tap("label", "Only with a full-price ticket").await;
+    browser.tap("button", "Add a code").await;
+    browser.fill("#code-0-text", " FANS-47 ").await;
+    browser.tap("label", "Opens the presale").await;
+    browser.tap("label", "Buyers may give tickets").await;
+    browser.tap("summary", "Limits").await;
+    browser.fill("#hold_ms", "15").await;
+    browser.tap("summary", "Limits").await;
+}
+
+async fn create_concert(cluster: &TestCluster, browser: &mut WebPhone) {
+    browser.tap("a", "Concerts").await;
+    browser.tap("a", "Create a concert").await;
+    browser.wait_for_heading("New concert").await;
+    browser.inspect_wide("empty-form").await;
+    fill_form(browser).await;
+    browser.tap("button", "Save").await;
+    browser.find("[role=alert] a", "Concert starts: Does not exist in Europe/Amsterdam").await;
+    browser.find("#hold_ms[aria-invalid] + * .mistake", "with its unit").await;
+    browser.inspect_wide("mistakes").await;
+
+    let corrected =
+        [("starts_at", "2047-03-31T20:30"), ("tier-0-price", "59,50"), ("hold_ms", "15m")];
+    fill_all(browser, &corrected).await;
+    browser.tap("[role=alert] a", "Tier 1, Price").await;
+    browser.press_at("Number of tickets", Key::Enter).await;
+    browser.find("[role=status]", "The concert is saved").await;
+    browser.find("p", "In presale until 2047-01-12 10:00 CET").await;
+    browser.inspect_wide("saved").await;
+
+    let path = format!("/v1/concerts/{CONCERT}");
+    let read = async || cluster.operator().unwrap().get::<Value>(&path).await.unwrap();
+    let created = read().await;
+    let definition = &created["definition"];
+    assert_eq!(definition["starts_at"], "2047-03-31T18:30:00.000Z");
+    assert_eq!(
+        definition["description"],
+        "Songs about </textarea> & harbours.\n\nWith one interval."
+    );
+    assert_eq!(definition["codes"], json!([{ "code": "FANS-47", "presale": true }]));
+    assert_eq!(definition["tiers"][0]["prices"][0]["needs_full_price"], true);
+
+    browser.tap("a", "Edit night-ferries").await;
+    browser.wait_for_heading("Edit night-ferries").await;
+    browser.inspect_wide("edit").await;
+    browser.tap("button", "Save").await;
+    browser.tap("a", "Copy night-ferries").await;
+    assert_eq!(read().await, created, "an untouched form changes nothing");
+    browser.find(".hint", "The original has FANS-47").await;
+    browser.inspect_wide("copy").await;
+    browser.tap("a", "Leave without saving").await;
+}
+
+/// Buys for an adult and a child, and gives a ticket to `friend`. Returns the invoice as text.
+async fn buy_and_give(
+    cluster: &TestCluster,
+    phone: &mut WebPhone,
+    friend: &mut WebPhone,
+) -> String {
+    phone.open(&format!("http://{}/concerts/{CONCERT}", cluster.regions[0].node.public)).await;
+    phone.wait_for_heading(TITLE).await;
+    phone.find("h2", "Presale: you need a code").await;
+    phone.inspect("presale").await;
+    phone.fill("#code", "fans 47").await;
+    join(phone, "Join the queue").await;
+    phone.wait_for_heading("2 tickets are yours until").await;
+    let order = phone.address().await;
+    phone.fill("#price-2", "child").await;
+    phone.tap("button", "Update the total").await;
+    phone.find("button", "Pay €79.50").await;
+    phone.photograph("held").await;
+    phone.tap("button", "Pay €79.50").await;
+    pay_with(phone, "pm_card_visa").await;
+    come_back(phone, &order).await;
+    phone.wait_for_heading("You have 2 tickets").await;
+    phone.photograph("sold").await;
+
+    phone.tap("a", "Receipt and invoice").await;
+    phone.find("h1", "Receipt").await;
+    wait_until("the receipt has the invoice", async || {
+        phone.reload().await;
+        phone.text().await.contains("Invoice east-")
+    })
+    .await;
+    let invoice = phone.text().await;
+    phone.photograph("invoice").await;
+
+    phone.open(order.as_str()).await;
+    phone.tap("a", "Give this ticket away").await;
+    phone.tap("button", "Make a link").await;
+    phone.wait_for_heading("Send this link").await;
+    let link = phone.evaluate("return document.getElementById('link').value", vec![]).await;
+    friend.open(link.as_str().unwrap()).await;
+    friend.tap("button", "Accept the ticket").await;
+    friend.find("p", "This ticket was given to you").await;
+    friend.photograph("received").await;
+    phone.open(order.as_str()).await;
+    phone.find("p", "You gave this ticket away").await;
+    phone.photograph("given").await;
+    invoice
+}
+
+/// The columns of an export by their headings. No cell of this sale has a comma.
+async fn download(browser: &WebPhone, folder: &Path, kind: &str) -> BTreeMap<String, Vec<String>> {
+    let file = folder.join(format!("{CONCERT}-{kind}.csv"));
+    browser.tap("button", &format!("Download the {kind}")).await;
+    wait_until("the export is downloaded", async || file.exists()).await;
+    let text = std::fs::read_to_string(file).unwrap();
+    let mut lines = text.strip_prefix('\u{feff}').unwrap().lines().map(|line| line.split(','));
+    let headings = lines.next().unwrap();
+    let mut columns = BTreeMap::<_, Vec<_>>::new();
+    for (heading, cell) in lines.flat_map(|line| headings.clone().zip(line)) {
+        columns.entry(heading.to_owned()).or_default().push(cell.trim_matches('"').to_owned());
+    }
+    columns
+}
+
+fn sum_cents(column: &[String]) -> i64 {
+    column.iter().map(|amount| amount.replace('.', "").parse::<i64>().unwrap()).sum()
+}
+
+async fn provider_cents(cluster: &TestCluster) -> i64 {
+    let sandbox = cluster.cluster_file().sandbox.unwrap();
+    let request = cluster.http().get(format!("{}/control/payments", sandbox.url));
+    let answer = request.bearer_auth(read_secret(&sandbox.control_token_file).unwrap()).send();
+    let page: ProviderPaymentsPage = answer.await.unwrap().json().await.unwrap();
+    page.payments.iter().map(|payment| payment.kept).sum()
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_promoter_creates_a_presale_whose_export_adds_up_to_the_providers_money() {
+    let cluster = start_cluster().await;
+    let (mut browser, _) = log_in(&cluster, "promoter").await;
+    create_concert(&cluster, &mut browser).await;
+    wait_until_stocked(&cluster, CONCERT).await;
+    cluster.wait_until_shown(CONCERT).await.unwrap();
+
+    let mut phone = WebPhone::start("promoter-buyer", "en-GB", true).await;
+    // The promoter's browser has no session at the shop, so it can be the friend's.
+    let list = browser.address().await;
+    let invoice = buy_and_give(&cluster, &mut phone, &mut browser).await;
+    // 9 % in €79.50 are €6.56.
+    for part in ["Tide Concerts", "Child", "€72.94", "€6.56", "€79.50"] {
+        assert!(invoice.contains(part), "{part}: {invoice}");
+    }
+
+    let folder = tempfile::tempdir().unwrap();
+    browser.open(list.join("/console/concerts").unwrap().as_str()).await;
+    browser.download_to(folder.path()).await;
+    let tickets = download(&browser, folder.path(), "tickets").await;
+    let invoices = download(&browser, folder.path(), "invoices").await;
+    assert_eq!(tickets["price"], ["59.50", "20.00"]);
+    assert_eq!(tickets["category"][1], "child");
+    assert_ne!(tickets["transferred"][0], tickets["transferred"][1]);
+    assert!(invoice.contains(&format!("Invoice {}", invoices["number"][0])), "{invoices:?}");
+    assert_eq!(provider_cents(&cluster).await, 7_950);
+    for column in [&tickets["price"], &tickets["at_provider"], &invoices["total"]] {
+        assert_eq!(sum_cents(column), 7_950, "{tickets:?} {invoices:?}");
+    }
+    assert_eq!([sum_cents(&tickets["tax"]), sum_cents(&invoices["tax"])], [656, 656]);
+    let books = cluster.verify().await.unwrap();
+    assert!(books.ok, "{:#?}", books.problems);
+}
