@@ -425,8 +425,10 @@ mod tests {
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/README.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/backups.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/balancers.md
+            -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/box-office.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/certificates.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/channels.md
+            -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/codes.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/concerts.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/console.md
             -rw-r--r-- ./usr/share/doc/boxoffice-quota-arbiter/containers.md
