@@ -75,6 +75,17 @@ async fn buy_ticket(test_cluster: &TestCluster) -> (BegunPayment, String) {
     (bought, ticket["code"].as_str().unwrap().to_owned())
 }
 
+/// Sells a ticket at west's box office, and waits for its copy. Returns its order and its price.
+async fn sell_in_cash(test_cluster: &TestCluster) -> Value {
+    let ops = OpsProgram::of(&test_cluster.cluster_file());
+    let sold =
+        ops.json("ticket issue far --region west --tier A --paid-by cash --reason door").await;
+    let backup = test_cluster.sql(EAST).await.unwrap();
+    let is_copied = async || count(&backup, "ticket_copy WHERE paid_by = 'cash'").await == 1;
+    wait_until("the ticket is copied", is_copied).await;
+    json!({"order": sold["order"], "paid_by": "cash", "amount": sold["amount"]})
+}
+
 /// Checks a ticket at a door that asks this region. Returns whether it is valid and unused.
 pub(crate) async fn check_ticket(
     test_cluster: &TestCluster,
@@ -335,6 +346,7 @@ async fn a_cancelled_concert_is_refunded_by_the_backup_region_after_a_write_off(
     let noticed = run_ops_json(test_cluster, &["concert", "notice", "far", "Open again"]).await;
     assert_eq!(noticed["notice"], "Open again");
     let (bought, code) = buy_ticket(test_cluster).await;
+    let in_cash = sell_in_cash(test_cluster).await;
     test_cluster.regions[WEST].node.kill();
 
     let cancel = ["concert", "cancel", "far", "--yes"];
@@ -342,25 +354,29 @@ async fn a_cancelled_concert_is_refunded_by_the_backup_region_after_a_write_off(
     let said = String::from_utf8_lossy(&unfinished.stderr);
     assert!(unfinished.status.code() == Some(1) && said.contains("west gave no account"), "{said}");
     let backup = test_cluster.sql(EAST).await.unwrap();
-    wait_until("the copy is void", async || {
-        let void = "SELECT FROM ticket_copy WHERE status = 'void'";
-        backup.query_opt(void, &[]).await.unwrap().is_some()
+    wait_until("the copies are void", async || {
+        count(&backup, "ticket_copy WHERE status = 'void'").await == 2
     })
     .await;
     assert!(backup.query("SELECT FROM refund", &[]).await.unwrap().is_empty(), "west may return");
 
     let write_off = [
         ["region", "write-off", "west", "--yes", "--fenced", "its disks were wiped"].as_slice(),
-        &["--sold", "far/A=1", "--sold", "far/B=0"],
+        &["--sold", "far/A=2", "--sold", "far/B=0"],
     ];
     run_ops_json(test_cluster, &write_off.concat()).await;
     assert_only_refunds(test_cluster, &[&bought]).await;
-    let totals = &run_ops_json(test_cluster, &cancel).await["totals"][0];
+    let cancelled = run_ops_json(test_cluster, &cancel).await;
+    assert_eq!(cancelled["regions"][0]["by_hand"], json!([in_cash]));
+    let totals = &cancelled["totals"][0];
     assert_eq!([&totals["orders"], &totals["refunded_amount"]], [1, 1000], "{totals}");
     assert_eq!(check_ticket(test_cluster, EAST, &code).await, (false, false));
     bought.assert_ended(test_cluster, EAST, "refunded").await;
     let money = json!({"received": 1000, "refunded": 1000, "kept": 0, "at_provider": 0});
-    let account = json!({"tickets_sold": 1, "tickets_refunded": 1, "money": {"EUR": money}});
+    let cash = json!({"concert": "far", "paid_by": "cash", "currency": "EUR", "tickets_sold": 1,
+        "tickets_refunded": 1, "received": 1000, "refunded": 1000});
+    let account = json!({"tickets_sold": 2, "tickets_refunded": 2, "money": {"EUR": money},
+        "box_office": [cash]});
     assert_archived_with_order(test_cluster, &account, &bought).await;
 }
 

@@ -9,6 +9,7 @@
 #![allow(clippy::unwrap_used, reason = "helpers of tests")]
 
 mod accessibility;
+mod codes;
 mod console;
 mod cookie_client;
 mod door;

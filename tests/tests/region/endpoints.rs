@@ -42,6 +42,7 @@ pub(crate) const PUBLIC: &[Endpoint] = &[
     of("GET", "/v1/challenge", Caller::Anybody, BodyKind::Nothing),
     of("GET", "/v1/concerts", Caller::Anybody, BodyKind::Nothing),
     of("GET", "/v1/concerts/demo", Caller::Anybody, BodyKind::Nothing),
+    of("POST", "/v1/concerts/demo/code", Caller::Anybody, BodyKind::Json),
     of("POST", "/v1/concerts/demo/reservations", Caller::Session, BodyKind::Json),
     of("GET", "/v1/reservations/{id}", Caller::Session, BodyKind::Nothing),
     of("GET", "/v1/reservations/{id}/events", Caller::Session, BodyKind::Nothing),
@@ -84,6 +85,7 @@ pub(crate) const ADMIN: &[Endpoint] = &[
     of("POST", "/v1/concerts/demo/pause", Caller::Operator, BodyKind::Nothing),
     of("POST", "/v1/concerts/demo/resume", Caller::Operator, BodyKind::Nothing),
     of("POST", "/v1/concerts/demo/accept-books", Caller::Operator, BodyKind::Json),
+    of("POST", "/v1/concerts/demo/issue", Caller::Operator, BodyKind::Json),
     of("POST", "/v1/concerts/demo/refund-order", Caller::Operator, BodyKind::Json),
 ];
 

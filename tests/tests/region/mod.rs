@@ -4,10 +4,12 @@
 mod access;
 mod attacks;
 mod bad_input;
+mod box_office;
 mod cancellations;
 mod cancelled_concert;
 mod clocks;
 mod cluster;
+mod codes;
 mod concert_times;
 mod concerts;
 mod connections;

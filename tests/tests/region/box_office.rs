@@ -1,0 +1,202 @@
+//! The guest list and the box office: issuing, repeating, refunds by hand, and the books.
+
+use harness::local::testing::temporary_folder;
+use harness::mail_server::MailServer;
+use harness::{TestRegion, TestRegionSpec};
+use region_api::Timestamp;
+use serde_json::{Value, json};
+use tests::buyer::Buyer;
+use tests::crowd::verify_books;
+use tests::gates::gate_definition;
+use tests::raw_http::{RawAnswer, assert_refused, call};
+use tests::wait_until;
+use uuid::Uuid;
+
+use super::fixtures::*;
+use super::mails::{ADDRESS, mail_config};
+
+/// A concert that asks everything of its buyers: a code, a challenge and an account.
+fn strict_concert() -> Value {
+    let price = json!({ "amount": 5000, "currency": "EUR" });
+    let prices = json!([
+        { "name": "child", "amount": 2000, "needs_full_price": true },
+        { "name": "member", "amount": 4000, "needs_code": true },
+    ]);
+    json!({
+        "guests": false, "challenge": true, "vat_rate": 19,
+        "public_opens_at": "2047-01-22T09:00:00Z",
+        "codes": [{ "code": "FANS-31", "presale": true }],
+        "tiers": [
+            { "tier": "A", "price": price, "total": 20, "fee": 200, "prices": prices },
+            { "tier": "guests", "price": price, "total": 2, "hidden": true },
+        ],
+    })
+}
+
+/// A new request for a ticket of tier A in cash. `more` overrides its fields.
+fn request(more: Value) -> Value {
+    let mut body = json!({
+        "request_id": Uuid::new_v4(), "tier": "A", "quantity": 1, "paid_by": "cash",
+        "reason": "at the door",
+    });
+    body.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
+    body
+}
+
+async fn issue(region: &TestRegion, concert: &str, body: &Value) -> RawAnswer {
+    let (node, token) = (region.nodes[0].admin, region.admin().unwrap().token);
+    call(node, &token, "POST", &format!("/v1/concerts/{concert}/issue"), body).await
+}
+
+/// Checks the answer with tickets, and returns their order number.
+#[track_caller]
+fn order_of(answer: &RawAnswer, amount: &str) -> String {
+    assert!(answer.status == 200 && answer.body.starts_with(b"%PDF"), "{}", answer.text());
+    assert_eq!(answer.header("x-boxoffice-amount"), Some(amount));
+    answer.header("x-boxoffice-order").unwrap().to_owned()
+}
+
+/// A buyer holds the only ticket of `demo`, and gives it back after the request has ended.
+async fn check_nothing_is_left_of_a_late_request(region: &TestRegion) {
+    let buyer = Buyer::new(region).await;
+    let held = buyer.hold(1).await;
+    let body = request(json!({}));
+    let late = issue(region, "demo", &body).await;
+    assert_refused(&late, 409, "conflict", "no ticket in time");
+    assert!(late.text().contains("no tickets were issued"), "{}", late.text());
+
+    buyer.cancel(&held).await;
+    assert_refused(&issue(region, "demo", &body).await, 409, "conflict", "the same request");
+    Buyer::new(region).await.hold(1).await;
+}
+
+async fn check_refusals(region: &TestRegion) {
+    let [now, tomorrow] = [0, 86_400_000].map(|later_ms| Timestamp::from_ms(now_ms() + later_ms));
+    let draw = json!({ "entry_opens_at": now, "draw_at": tomorrow.plus_ms(60_000) });
+    for (name, concert, status, code) in [
+        ("gate", gate_definition(5, 60), 409, "conflict"),
+        (
+            "gala",
+            definition(5, json!({ "draw": draw, "sale_opens_at": tomorrow })),
+            409,
+            "conflict",
+        ),
+        ("later", definition(5, json!({ "sale_opens_at": tomorrow })), 409, "sale_not_open"),
+        ("named", definition(5, json!({ "max_per_identity": 1 })), 400, "invalid_request"),
+    ] {
+        region.create_concert(name, concert).await.unwrap();
+        assert_refused(&issue(region, name, &request(json!({}))).await, status, code, name);
+    }
+    let document = |name: &str| request(json!({ "name": name, "identity_number": "AB 123" }));
+    order_of(&issue(region, "named", &document("Zoë O'Neil")).await, "5000");
+    let second = issue(region, "named", &document("zoe oneil")).await;
+    assert_refused(&second, 422, "limit_exceeded", "the same document");
+
+    for more in [
+        json!({ "tier": "Z" }),
+        json!({ "prices": ["child"] }),
+        json!({ "prices": ["senior"] }),
+        json!({ "language": "xx" }),
+    ] {
+        let refused = issue(region, "strict", &request(more.clone())).await;
+        assert_refused(&refused, 400, "invalid_request", &more.to_string());
+    }
+}
+
+/// The first attempt fails between hold and sale. Returns the order number.
+async fn sell_to_a_family(region: &TestRegion) -> String {
+    let family = json!({ "quantity": 3, "prices": ["full", "child", "member"], "email": ADDRESS });
+    let (mut body, sql) = (request(family), region.sql_superuser().await.unwrap());
+    let fail = "ALTER TABLE reservation ADD CONSTRAINT fails CHECK (lines IS NULL) NOT VALID";
+    sql.batch_execute(fail).await.unwrap();
+    assert!(issue(region, "strict", &body).await.status >= 500);
+    sql.batch_execute("ALTER TABLE reservation DROP CONSTRAINT fails").await.unwrap();
+
+    let (one, other) = tokio::join!(issue(region, "strict", &body), issue(region, "strict", &body));
+    let order = order_of(&one, "11000");
+    assert_eq!(order_of(&other, "11000"), order);
+    body["paid_by"] = json!("terminal");
+    assert_refused(&issue(region, "strict", &body).await, 409, "conflict", "another payment");
+    order
+}
+
+async fn invite_two_guests(region: &TestRegion) {
+    let folder = temporary_folder("guests").unwrap();
+    let files = ["first.pdf", "second.pdf"].map(|name| folder.path().join(name));
+    let [first, second] = [0, 1].map(|index| files[index].to_str().unwrap());
+    let command = ["ticket", "issue", "strict", "--tier=guests", "--quantity=2", "--reason=band"];
+    let run = |more: &[&'static str], file| [&command[..], more, &["--output", file]].concat();
+    let issued = run_ops(region, &run(&["--name=Ann"], first)).await;
+    assert_eq!(issued["amount"]["amount"], 0);
+    assert!(std::fs::read(first).unwrap().starts_with(b"%PDF"));
+    assert_eq!(try_ops(region, &run(&[], first)).await.status.code(), Some(2), "the file exists");
+
+    let id = ["--request-id", issued["request_id"].as_str().unwrap()];
+    let again = run_ops(region, &[&run(&["--name=Ann"], second)[..], &id].concat()).await;
+    assert_eq!(again["order"], issued["order"]);
+    let third = issue(region, "strict", &request(json!({ "tier": "guests" }))).await;
+    assert_refused(&third, 409, "sold_out", "a third guest");
+}
+
+/// Refunds the child's ticket, and then the rest with the cancellation.
+async fn refund_by_hand(region: &TestRegion, order: &str) {
+    let refund = ["ticket", "refund", "strict", order, "--ticket=2", "--reason=ill", "--yes"];
+    let refunded = run_ops(region, &refund).await;
+    assert_eq!(
+        (&refunded["paid_by"], &refunded["amount"]["amount"]),
+        (&json!("cash"), &json!(2000))
+    );
+    let sums = json!(verify_books(region).await.box_office);
+    let cash = json!({
+        "concert": "strict", "paid_by": "cash", "currency": "EUR", "tickets_sold": 3,
+        "tickets_refunded": 1, "received": 11_000, "refunded": 2000,
+    });
+    assert_eq!((&sums[2], &sums[1]["paid_by"]), (&cash, &json!("guest")));
+
+    let cancelled = run_ops(region, &["concert", "cancel", "strict", "--yes"]).await;
+    let amount = json!({ "amount": 9000, "currency": "EUR" });
+    let by_hand = json!([{ "order": order, "paid_by": "cash", "amount": amount }]);
+    assert_eq!(cancelled["regions"][0]["by_hand"], by_hand);
+    assert_eq!(query_number(region, "SELECT count(*) FROM refund").await, 0);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_box_office_issues_each_request_once_and_its_money_stays_apart() {
+    let mails = MailServer::start().await.unwrap();
+    let extra_config =
+        mail_config(&mails.url()) + "\n[seller]\nname = 'Tide'\naddress = 'Quay 1'\n";
+    let spec = TestRegionSpec { extra_config, ..TestRegionSpec::default() };
+    let region = &region_with_spec(spec, 1, json!({})).await;
+    region.create_concert("strict", strict_concert()).await.unwrap();
+    let sell_and_refund = async {
+        check_refusals(region).await;
+        let order = sell_to_a_family(region).await;
+        assert!(mails.wait_for(1).await.unwrap()[0].content.contains("tickets.pdf"));
+        invite_two_guests(region).await;
+        refund_by_hand(region, &order).await;
+    };
+    tokio::join!(check_nothing_is_left_of_a_late_request(region), sell_and_refund);
+    // Both of the simultaneous requests may have mailed the tickets.
+    let first = mails.wait_for(3).await.unwrap();
+    assert!(first.iter().any(|mail| mail.content.contains("You paid at the box office")));
+    let reasons = "SELECT count(*) FROM operator_action
+                   WHERE action = 'issue tickets' AND details ? 'reason'";
+    assert_eq!(query_number(region, reasons).await, 3);
+    wait_until("the invoice and two credit notes exist", async || {
+        query_number(region, "SELECT count(*) FROM invoice").await == 3
+    })
+    .await;
+
+    let settled = run_ops(region, &["concert", "settle", "strict"]).await;
+    let account = &settled["settled"]["strict"];
+    assert_eq!(
+        (&account["money"], &account["box_office"][1]["refunded"]),
+        (&json!({}), &json!(11_000))
+    );
+    let sql = region.sql().await.unwrap();
+    sql.batch_execute("UPDATE reservation SET paid_by = 'guest' WHERE paid_by = 'cash'")
+        .await
+        .unwrap();
+    let wrong = try_ops(region, &["verify"]).await;
+    assert!(String::from_utf8_lossy(&wrong.stdout).contains("invariant_box_office"), "{wrong:?}");
+}
