@@ -110,6 +110,17 @@ impl Buyer {
         self.confirm(test_region, &payment).await;
         self.until(&reservation, &["sold"]).await
     }
+
+    /// Transfers a ticket, and returns its new code.
+    pub async fn give(&self, ticket: &str, to: &Self) -> String {
+        let path = format!("/v1/tickets/{ticket}");
+        let link = self.call("POST", &format!("{path}/transfer"), &Value::Null).await;
+        assert_eq!(link.status, 200, "{}", link.text());
+        let key = json!({ "key": link.json()["key"] });
+        let answer = to.call("POST", &format!("{path}/accept"), &key).await;
+        assert_eq!(answer.status, 200, "{}", answer.text());
+        answer.json()["code"].as_str().unwrap().to_owned()
+    }
 }
 
 /// Pays at the provider.

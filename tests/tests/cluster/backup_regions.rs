@@ -7,6 +7,7 @@ use crate::write_off::check_ticket;
 use harness::{TestCluster, TestClusterSpec};
 use serde_json::{Value, json};
 use tests::buyer::{Buyer, change_payment, pay, reservation};
+use tests::raw_http::assert_refused;
 use tests::wait_until;
 use uuid::Uuid;
 
@@ -46,6 +47,7 @@ impl Sale {
         let mut definition = concert_definition(300);
         definition["hold_ms"] = json!(600_000);
         definition["refundable"] = json!(true);
+        definition["transferable"] = json!(true);
         definition["tiers"][0]["prices"] =
             json!([{"name": "patron", "amount": 1600}, {"name": "child", "amount": 400}]);
         definition["tiers"][1]["price"]["amount"] = json!(0);
@@ -129,6 +131,20 @@ impl Sale {
         check_ticket(&self.cluster, at, code).await
     }
 
+    /// The heir shows the last of a ticket's codes to its owner, refuses the earlier ones, and
+    /// transfers the ticket no further.
+    async fn assert_owner_kept(&self, heir: usize, owner: &Buyer, ticket: &str, codes: &[String]) {
+        let owner = Buyer { address: self.cluster.regions[heir].node.public, ..owner.clone() };
+        let (code, earlier) = codes.split_last().unwrap();
+        let mine = owner.call("GET", "/v1/me", &Value::Null).await.json();
+        assert_eq!(mine["tickets"][0]["code"], code.as_str(), "{mine}");
+        for code in earlier {
+            assert_eq!(self.scan(heir, code).await, REFUSED);
+        }
+        let path = format!("/v1/tickets/{ticket}/transfer");
+        assert_refused(&owner.call("POST", &path, &Value::Null).await, 409, "conflict", "a copy");
+    }
+
     /// Cancels the concert in west. The refund of this order fails, and is then sent again.
     async fn cancel_with_failed_refund(&self, order: &Order) {
         self.ops.text("concert cancel far --yes").await;
@@ -194,6 +210,11 @@ async fn a_write_off_refuses_old_copies_and_imports_what_they_lack() {
     let mut sale = Sale::start(2).await;
     let (returned, free) = tokio::join!(sale.buy(WEST, "A"), sale.buy(WEST, "B"));
     sale.wait_for_rows(EAST, "ticket_copy", 4).await;
+    // Of two transfers, only the first is copied.
+    let (given, address) = (&free.tickets[0], free.buyer.address);
+    let (friend, owner) = tokio::join!(Buyer::at(address), Buyer::at(address));
+    let mut codes = vec![free.codes[0].clone(), free.buyer.give(given, &friend).await];
+    sale.wait_for_rows(EAST, "ticket_copy WHERE transfers = 1", 1).await;
     sale.cluster.cut_one_way(EAST, WEST);
     sale.wait_for_old_copies(EAST, WEST).await;
     let uncopied = sale.buy(WEST, "A").await;
@@ -203,6 +224,7 @@ async fn a_write_off_refuses_old_copies_and_imports_what_they_lack() {
         returned.buyer.call("POST", &path, &body).await.status == 202
     })
     .await;
+    codes.push(friend.give(given, &owner).await);
     let east = sale.cluster.sql(EAST).await.unwrap();
     east.execute("INSERT INTO unchecked_region VALUES ('west')", &[]).await.unwrap();
 
@@ -215,6 +237,7 @@ async fn a_write_off_refuses_old_copies_and_imports_what_they_lack() {
     sale.write_off(&format!("{write_off} --tickets tickets"), EAST, 1).await;
     assert_eq!(sale.scan(EAST, &uncopied.codes[0]).await, ADMITTED);
     assert_eq!(sale.scan(EAST, &returned.codes[0]).await, REFUSED);
+    sale.assert_owner_kept(EAST, &owner, given, &codes).await;
     sale.buy(EAST, "A").await;
     assert_eq!(count(&east, "unchecked_region WHERE ended_at IS NULL").await, 0);
 
@@ -231,7 +254,8 @@ async fn a_write_off_refuses_old_copies_and_imports_what_they_lack() {
     sale.wait_for_rows(WEST, "ticket_copy", 8).await;
     let write_off = sale.lose(EAST).await;
     sale.write_off(&write_off, WEST, 2).await;
-    for (code, answer) in [(&free.codes[0], ADMITTED), (&free.codes[1], REFUSED)] {
+    sale.assert_owner_kept(WEST, &owner, given, &codes).await;
+    for (code, answer) in [(&codes[2], ADMITTED), (&free.codes[1], REFUSED)] {
         assert_eq!(sale.scan(WEST, code).await, answer);
     }
     assert_eq!(uncopied.buyer.poll(&uncopied.id).await.json()["status"], "sold");

@@ -12,6 +12,7 @@ use uuid::Uuid;
 
 use super::fixtures::*;
 use super::other_regions::check_ticket;
+use super::transfers::assert_replaced;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_damaged_ring_changes_nothing_and_a_retired_key_is_refused_without_a_restart() {
@@ -114,10 +115,16 @@ async fn assert_admitted(test_region: &TestRegion, code: &str, what: &str) {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn sold_tickets_stay_valid_under_a_new_ticket_key_until_their_key_is_retired() {
-    let test_region = region(10).await;
+    let terms = json!({ "transferable": true });
+    let test_region = region_with_spec(Default::default(), 10, terms).await;
     let (early, late) = (Buyer::new(&test_region).await, Buyer::new(&test_region).await);
     let sold_early = early.buy(&test_region, 2).await;
     let old_codes = fetch_codes(&early, &sold_early).await;
+    let given = early.buy(&test_region, 2).await;
+    let former_codes = fetch_codes(&early, &given).await;
+    let [first, second] = [0, 1].map(|at| given["tickets"][at].as_str().unwrap());
+    let received = early.give(first, &late).await;
+    early.give(second, &late).await;
 
     change_ring(&test_region, &["keys", "add", "ticket"]).await;
     assert_eq!(fetch_codes(&early, &sold_early).await, old_codes, "an added key signs nothing");
@@ -125,6 +132,8 @@ async fn sold_tickets_stay_valid_under_a_new_ticket_key_until_their_key_is_retir
     let new_codes = fetch_codes(&late, &late.buy(&test_region, 2).await).await;
     assert_admitted(&test_region, &old_codes[0], "a code of the former key").await;
     assert_admitted(&test_region, &new_codes[0], "a code of the active key").await;
+    assert_replaced(&check_ticket(&test_region, &former_codes[0], None).await.json());
+    assert_admitted(&test_region, &received, "a transferred code of the former key").await;
 
     change_ring(&test_region, &["keys", "retire", "ticket", "1", "--yes"]).await;
     let refused = check_ticket(&test_region, &old_codes[1], None).await.json();
@@ -132,13 +141,19 @@ async fn sold_tickets_stay_valid_under_a_new_ticket_key_until_their_key_is_retir
     assert_admitted(&test_region, &new_codes[1], "a code of the remaining key").await;
     let shown_again = fetch_codes(&early, &sold_early).await;
     assert_admitted(&test_region, &shown_again[1], "the new code of an old ticket").await;
+    assert_eq!(fetch_codes(&early, &given).await, ["", ""], "the former owner gets no new code");
+    let received = fetch_codes(&late, &given).await;
+    assert_admitted(&test_region, &received[1], "the new code of a transferred ticket").await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_new_key_for_people_applies_to_later_concerts_and_the_older_ring_stays_refused() {
-    let mut test_region = region(10).await;
+    let terms = json!({ "transferable": true });
+    let mut test_region = region_with_spec(Default::default(), 10, terms).await;
     let (buyer, first_ring) = (Buyer::new(&test_region).await, test_region.ring().unwrap());
-    let sold = buyer.buy(&test_region, 1).await;
+    let (sold, friend) = (buyer.buy(&test_region, 2).await, Buyer::new(&test_region).await);
+    let given = sold["tickets"][1].as_str().unwrap();
+    let code = buyer.give(given, &friend).await;
     test_region.nodes[0].stop();
     run_ops(&test_region, &["keys", "add", "person"]).await;
     run_ops(&test_region, &["keys", "activate", "person", "2"]).await;
@@ -153,6 +168,11 @@ async fn a_new_key_for_people_applies_to_later_concerts_and_the_older_ring_stays
     }
     let foreign = Buyer::new(&test_region).await.call("GET", &ticket, &Value::Null).await;
     assert_refused(&foreign, 403, "forbidden", "a ticket of another buyer");
+    assert_eq!(friend.call("GET", "/v1/me", &Value::Null).await.json()["tickets"][0]["code"], code);
+    let code = friend.give(given, &buyer).await;
+    let mine = buyer.call("GET", "/v1/me", &Value::Null).await.json();
+    let back = &mine["tickets"][1];
+    assert_eq!((&back["code"], &back["reservation"]), (&json!(code), &sold["reservation"]));
 
     let hash_in = |id: &str| ReservationId::parse_unverified(id).unwrap().user;
     let first_hash = hash_in(sold["reservation"].as_str().unwrap());

@@ -50,15 +50,8 @@ async fn accept(user: &Buyer, ticket: &str, key: &str) -> RawAnswer {
     user.call("POST", &format!("/v1/tickets/{ticket}/accept"), &json!({ "key": key })).await
 }
 
-/// Transfers a ticket, and returns its new code.
-async fn give(owner: &Buyer, ticket: &str, to: &Buyer) -> String {
-    let answer = accept(to, ticket, &offer(owner, ticket).await).await;
-    assert_eq!(answer.status, 200, "{}", answer.text());
-    text(&answer.json()["code"]).to_owned()
-}
-
 #[track_caller]
-fn assert_replaced(answer: &Value) {
+pub(super) fn assert_replaced(answer: &Value) {
     assert_eq!((&answer["reason"], &answer["transferred"]), (&json!("void"), &json!(true)));
     assert!(answer["valid"] != true && answer["first_use"] != true, "{answer}");
 }
@@ -183,7 +176,7 @@ async fn one_person_gets_the_ticket_and_earlier_codes_fail_in_both_regions() {
     assert_refused(&link(&buyer, "POST", ticket).await, 409, "conflict", "it is another's");
 
     let last = Buyer::new(&west).await;
-    let last_code = give(&winner, ticket, &last).await;
+    let last_code = winner.give(ticket, &last).await;
     assert_eq!(get(&winner, &format!("/v1/tickets/{ticket}")).await.status, 403);
     assert_eq!(get(&winner, "/v1/me").await.json()["tickets"], json!([]));
     assert_listed(&west, &last_code, 2).await;
@@ -261,8 +254,8 @@ async fn only_unused_tickets_move_and_their_money_stays_with_the_buyer() {
     let terms = json!({ "refundable": true, "transferable": true });
     east.create_concert("demo", definition(10, terms)).await.unwrap();
 
-    let code = give(&buyer, text(given), &guest).await;
-    give(&buyer, text(back), &guest).await;
+    let code = buyer.give(text(given), &guest).await;
+    buyer.give(text(back), &guest).await;
     assert_refused(&buyer.ask(Uuid::new_v4(), 1).await, 422, "limit_exceeded", "all four count");
     assert_refused(&refund(&buyer, &sold, &[back]).await, 409, "conflict", "given away");
     assert_refused(&refund(&guest, &sold, &[back]).await, 403, "forbidden", "not the buyer");
@@ -272,7 +265,7 @@ async fn only_unused_tickets_move_and_their_money_stays_with_the_buyer() {
     let signed_in = guest.call("POST", "/v1/session", &body).await.json();
     let user = Buyer { token: text(&signed_in["session"]).to_owned(), ..guest };
     assert_eq!(get(&user, "/v1/me").await.json()["tickets"].as_array().unwrap().len(), 2);
-    let third_code = give(&user, text(back), &buyer).await;
+    let third_code = user.give(text(back), &buyer).await;
     assert_eq!(codes(&buyer, &sold).await[1], third_code);
     assert_replaced(&decided(&east, &old[1]).await);
     assert_eq!(refund(&buyer, &sold, &[back]).await.status, 202, "it is the buyer's again");
