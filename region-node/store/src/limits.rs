@@ -11,6 +11,11 @@ pub const CACHE_LEAD: Duration = Duration::from_secs(30);
 /// Time for which the reader of a ledger snapshot may take no page. The snapshot occupies a pooled
 /// connection, and PostgreSQL ends a transaction that is idle for longer.
 pub const LEDGER_READER_SILENCE_MAX: Duration = Duration::from_secs(10);
+/// Time for which a migration waits for a table, and the sale behind it. Above PostgreSQL's
+/// `deadlock_timeout` of 1 s, after which an autovacuum gives way.
+pub const MIGRATION_LOCK_WAIT_MAX: Duration = Duration::from_secs(2);
+/// Pause before a blocked migration is tried again, in which the sale catches up.
+pub const MIGRATION_RETRY_PAUSE: Duration = Duration::from_secs(5);
 /// Pause between two checks of PostgreSQL's settings. A node sells so long after a bad change.
 pub const SETTINGS_CHECK_INTERVAL: Duration = Duration::from_secs(2);
 /// Time limit of one such check, so that a dead primary does not delay the check of the next one.

@@ -7,8 +7,11 @@ pub mod legacy;
 
 use crate::concerts::concert_list::fill_search_texts;
 use crate::db::{Db, DbError};
-use refinery_core::{Migration, Runner};
+use crate::limits::{MIGRATION_LOCK_WAIT_MAX, MIGRATION_RETRY_PAUSE};
+use refinery_core::{Migration, Report, Runner};
 use region_api::RegionName;
+use std::error::Error as _;
+use tokio_postgres::error::SqlState;
 use uuid::Uuid;
 
 /// Every file in `migrations/`, in order. (refinery's macro would find them by itself, but compiles
@@ -76,15 +79,37 @@ impl Db {
             return assign_region(client, region).await;
         }
 
-        let report = runner().run_async(client).await;
-        let report = report.map_err(|error| DbError::Migration(error.to_string()))?;
-        for migration in report.applied_migrations() {
-            tracing::info!(%migration, "database.migrated");
-        }
+        apply_migrations(client).await?;
         fill_search_texts(client).await?;
         assign_region(client, region).await
         // Closing the connection releases the lock.
     }
+}
+
+/// Running nodes lock tables in any order, and all of them wait behind a migration that waits for a
+/// table. So a migration gives way after a deadlock or a long wait, and is tried again.
+async fn apply_migrations(client: &mut tokio_postgres::Client) -> Result<(), DbError> {
+    let limit = format!("SET lock_timeout = {}", MIGRATION_LOCK_WAIT_MAX.as_millis());
+    client.batch_execute(&limit).await?;
+    loop {
+        let result = runner().run_async(client).await;
+        let report = result.as_ref().map_or_else(refinery_core::Error::report, Some);
+        for migration in report.into_iter().flat_map(Report::applied_migrations) {
+            tracing::info!(%migration, "database.migrated");
+        }
+        match result {
+            Ok(_) => return Ok(client.batch_execute("RESET lock_timeout").await?),
+            Err(error) if lacked_a_lock(&error) => tracing::warn!("database.migration_blocked"),
+            Err(error) => return Err(DbError::Migration(error.to_string())),
+        }
+        tokio::time::sleep(MIGRATION_RETRY_PAUSE).await;
+    }
+}
+
+fn lacked_a_lock(error: &refinery_core::Error) -> bool {
+    let cause = error.source().and_then(|cause| cause.downcast_ref::<tokio_postgres::Error>());
+    let codes = [SqlState::LOCK_NOT_AVAILABLE, SqlState::T_R_DEADLOCK_DETECTED];
+    cause.and_then(tokio_postgres::Error::code).is_some_and(|code| codes.contains(code))
 }
 
 /// Checks that this program can continue with the migrations that the database has had. Returns

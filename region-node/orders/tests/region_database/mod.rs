@@ -114,6 +114,26 @@ async fn store_sale_in_first_schema(db: &Db) {
 }
 
 #[tokio::test]
+async fn a_migration_gives_way_to_a_running_sale_and_is_tried_again() {
+    let database = testing::database().await.unwrap();
+    let (db, east) = (connect(&database).await, east());
+    store_sale_in_first_schema(&db).await;
+    let old_node = db.client().await.unwrap();
+    old_node.batch_execute("BEGIN; SELECT FROM reservation").await.unwrap();
+
+    // The migration has locked `concert` when it waits for `reservation`.
+    let sale = async {
+        let waits = "SELECT FROM pg_locks
+                     WHERE NOT granted AND pg_backend_pid() = ANY (pg_blocking_pids(pid))";
+        let is_waiting = async || !old_node.query(waits, &[]).await.unwrap().is_empty();
+        tests::wait_until("the migration waits", is_waiting).await;
+        old_node.batch_execute("SELECT FROM concert; COMMIT").await.unwrap();
+    };
+    tokio::join!(db.migrate(&east), sale).0.unwrap();
+    assert_eq!(concerts::load_all(&db).await.unwrap().len(), 1);
+}
+
+#[tokio::test]
 async fn a_sale_in_progress_is_read_as_it_was_stored_before_an_upgrade() {
     let database = testing::database().await.unwrap();
     let db = connect(&database).await;
