@@ -17,7 +17,8 @@ use uuid::Uuid;
 
 statements! {
     /// One statement, so that tickets and money are of the same moment. A refund counts once it has
-    /// arrived, and goes on counting if it comes back, because the seller then owes it.
+    /// arrived, and goes on counting if it comes back, because the seller then owes it. The orders
+    /// of an archived concert are left out: some of their rows may be deleted already.
     DUE_ORDERS finds [
         "reservation_pkey(concert_id, entry)", "reversal_pkey(intent)", "refund_intent(intent)",
         "ticket_concert_id_entry_number_key(concert_id, entry)",
@@ -46,7 +47,8 @@ CROSS JOIN LATERAL (
 CROSS JOIN LATERAL (
     SELECT coalesce(sum(paid_otherwise), 0), max(promised_total)
     FROM refund f WHERE f.intent = r.intent
-) owed (paid_otherwise, promised)";
+) owed (paid_otherwise, promised)
+WHERE (SELECT archived_at FROM concert c WHERE c.concert_id = $1) IS NULL";
 }
 
 const TIERS: &str = "

@@ -93,6 +93,13 @@ async fn money_gets_its_credit_note_when_it_is_certain_to_go_back() {
     assert!(documented(untaxed.entry).await.is_empty(), "it was sold without a rate");
     assert_eq!(audit_invoices(&read_books(&region).await), [""; 0]);
 
+    // A late change meets the deletion of an archived concert.
+    let deletion = "UPDATE concert SET archived_at = now(); DELETE FROM reversal;
+                    DELETE FROM ticket; UPDATE reservation SET state = state";
+    region.sql.batch_execute(deletion).await.unwrap();
+    region.issue_invoices().await;
+    assert_eq!(region.documented(order.entry).await.len(), 4);
+
     for change in ["UPDATE invoice SET entry = 0", "DELETE FROM invoice", "TRUNCATE invoice"] {
         let error = region.sql.batch_execute(change).await.unwrap_err();
         assert_eq!(error.as_db_error().unwrap().message(), "invoice is append-only");

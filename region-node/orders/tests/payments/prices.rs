@@ -168,6 +168,15 @@ async fn every_kind_of_sale_gives_an_order_its_lines_if_it_has_a_fee_or_a_tax() 
     let line = json!({"category": "child", "title": "child", "amount": CHILD, "vat_rate": 8.1});
     assert_eq!(region.lines(late).await, json!([line]));
     assert_eq!(region.kept_at_provider().await, 4 * PRICE + CHILD);
+
+    let untaxed = region.hold_at(&["baby"]).await;
+    let removal = "UPDATE concert SET vat_rate = NULL; UPDATE tier SET fee = NULL;
+                   UPDATE reservation SET lines = jsonb_set(lines, '{0,vat_rate}', '8.1')
+                   WHERE state = 'held'";
+    region.sql.batch_execute(removal).await.unwrap();
+    region.start_payment(untaxed).await;
+    let line = json!({"category": "baby", "title": "baby", "amount": 0});
+    assert_eq!(region.lines(untaxed).await, json!([line]), "the rate was removed after the choice");
 }
 
 #[tokio::test]

@@ -2,6 +2,7 @@
 
 use super::sell::{HoldToSell, sell};
 use super::settle::LOCK_RESERVATION;
+use crate::payments::refunds::sql::price::price_of_ticket;
 use region_api::wire::{HandRefund, PaidBy};
 use region_api::{Currency, Money, OrderNumber, RegionName, ReservationId, Timestamp};
 use sale::reservation_state::ReservationState;
@@ -29,7 +30,7 @@ SELECT paid_by FROM reservation WHERE concert_id = $1 AND entry = $2";
     /// Ids of refunds grow with time, and the cancellation's is the last of an order.
     CANCELLED_ORDERS finds [
         "reservation_pkey(concert_id)", "ticket_concert_id_entry_number_key(concert_id, entry)",
-    ] = "
+    ] = concat!("
 SELECT r.signed_id AS reservation, r.paid_by, voided.amount,
        (SELECT price_currency FROM tier n WHERE n.concert_id = $1 AND n.tier = r.tier) AS currency
 FROM (
@@ -37,24 +38,22 @@ FROM (
     WHERE concert_id = $1 ORDER BY entry OFFSET 0
 ) r
 CROSS JOIN LATERAL (
-    SELECT sum(coalesce((r.lines -> (t.number - 1) ->> 'amount')::bigint, r.amount / r.quantity))
-        ::bigint AS amount
+    SELECT sum(", price_of_ticket!("r.lines -> (t.number - 1)", "r"), ")::bigint AS amount
     FROM (
         SELECT number, refund_id FROM ticket t WHERE t.concert_id = $1 AND t.entry = r.entry
         ORDER BY number OFFSET 0
     ) t GROUP BY refund_id ORDER BY refund_id DESC LIMIT 1
 ) voided
-WHERE r.paid_by IS NOT NULL AND r.reason = 'concert_cancelled' AND voided.amount > 0";
+WHERE r.paid_by IS NOT NULL AND r.reason = 'concert_cancelled' AND voided.amount > 0");
 
     /// A copy that was refunded before the cancellation has the id of that refund.
-    CANCELLED_COPIES finds ["ticket_copy_ended(concert)"] = "
-SELECT reservation, paid_by, currency,
-       sum(coalesce((line ->> 'amount')::bigint, amount / quantity))::bigint AS amount
+    CANCELLED_COPIES finds ["ticket_copy_ended(concert)"] = concat!("
+SELECT reservation, paid_by, currency, sum(", price_of_ticket!("line", "t"), ")::bigint AS amount
 FROM (
     SELECT * FROM ticket_copy
     WHERE concert = $1 AND status <> 'valid' AND region = $2 AND issued_at <= $3 OFFSET 0
 ) t WHERE paid_by IS NOT NULL AND refund_id IS NULL
-GROUP BY reservation, paid_by, currency";
+GROUP BY reservation, paid_by, currency");
 }
 
 /// A hold that the box office sells.

@@ -55,7 +55,6 @@ WITH paid AS MATERIALIZED (
     FROM (SELECT DISTINCT unnest($1::integer[])) paid (concert_id)
     CROSS JOIN LATERAL (SELECT * FROM concert c WHERE c.concert_id = paid.concert_id LIMIT 1) c
     CROSS JOIN LATERAL (SELECT * FROM tier t WHERE t.concert_id = paid.concert_id OFFSET 0) t
-    WHERE t.fee IS NOT NULL OR c.vat_rate IS NOT NULL
 ), sold AS (
     UPDATE reservation r SET state = 'sold', reason = NULL, intent = paid.intent,
         changed_at = now(),
@@ -67,7 +66,8 @@ WITH paid AS MATERIALIZED (
                         'fee', CASE WHEN i.fee > r.amount / r.quantity
                             THEN r.amount / r.quantity ELSE i.fee END))) ORDER BY n)
                 FROM generate_series(0, r.quantity - 1) n)
-            FROM itemized i WHERE i.concert_id = r.concert_id AND i.tier = r.tier), r.lines),
+            FROM itemized i WHERE i.concert_id = r.concert_id AND i.tier = r.tier
+                AND (i.fee IS NOT NULL OR i.vat_rate IS NOT NULL OR r.lines IS NOT NULL)), r.lines),
         revived = r.revived OR $6::bigint IS NOT NULL, commit_seq = coalesce($6, r.commit_seq),
         held_at = CASE WHEN $6 IS NULL THEN r.held_at ELSE now() END,
         hold_expires_at = CASE WHEN $6 IS NULL THEN r.hold_expires_at ELSE now() END

@@ -13,7 +13,7 @@ pub mod copy_refund;
 pub mod disputes;
 pub mod manual_refund;
 pub mod open_refunds;
-mod price;
+pub(crate) mod price;
 pub(crate) mod reconcile;
 pub mod refunds;
 pub(crate) mod reversed_order;

@@ -15,4 +15,4 @@ macro_rules! price_of_ticket {
         )
     };
 }
-pub(super) use price_of_ticket;
+pub(crate) use price_of_ticket;
