@@ -39,6 +39,8 @@ pub struct NodeVitals {
     pub definition_format: Option<u32>,
     /// Whether it understands [`VitalsReply::export`].
     pub answers_exports: bool,
+    /// Whether it has the seller's name and address, without which it issues no invoice.
+    pub names_seller: bool,
     /// Parts that do not work.
     pub faults: Vec<RegionFault>,
     /// Unsafe settings of PostgreSQL and Redis.

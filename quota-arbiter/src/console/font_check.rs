@@ -36,7 +36,9 @@ impl WatchedCharacters {
 fn printed_characters(order: &ConcertOrder) -> BTreeSet<char> {
     let concert = &order.definition;
     let tiers = concert.tiers.iter().map(|tier| &tier.title);
+    let categories = concert.tiers.iter().flat_map(|tier| &tier.prices);
     let texts = [&concert.title, &concert.venue, &concert.address].into_iter().chain(tiers);
+    let texts = texts.chain(categories.flat_map(|it| [&it.title, &it.proof]));
     texts.flat_map(|text| text.chars()).filter(|letter| !letter.is_ascii()).collect()
 }
 

@@ -11,7 +11,11 @@ use arbiter_api::{
     vitals::{FindingEffect, NodeVitals},
 };
 use quota_protocol::{RegionId, issuer::RegionState};
-use region_api::{Timestamp, payment_provider::check_chargeable, wire::GateDefinition};
+use region_api::{
+    Timestamp,
+    payment_provider::check_chargeable,
+    wire::{GateDefinition, VatRate},
+};
 
 use super::{
     layout::{date_text, duration_text, grouped, list_text},
@@ -91,6 +95,7 @@ impl ReadinessFacts<'_> {
             checks.retain(|(name, _)| !CHECKS_OF_TICKETS.contains(name));
             checks.insert(1, ("Gate", self.gate(gate)));
         }
+        checks.extend(self.order.definition.vat_rate.map(|rate| ("Invoices", self.invoices(rate))));
         checks.extend(self.draw_checks());
         checks.extend(self.plan.iter().map(|it| ("Capacity", plan_check::check(it, self.sale))));
         checks
@@ -224,6 +229,19 @@ impl ReadinessFacts<'_> {
             ),
             None => CheckOutcome::Passed(format!("Live, answers within {slowest_ms} ms")),
         }
+    }
+
+    fn invoices(&self, rate: VatRate) -> CheckOutcome {
+        if let Some((region, node)) = self.nodes().find(|(_, node)| !node.names_seller) {
+            return failed(
+                format!("{} in {region} lacks the seller's name or address", node.node),
+                "Invoices need both. Set seller.name and seller.address at all nodes, and restart \
+                 them.",
+                None,
+            );
+        }
+        self.lacking("the seller", |_| true)
+            .unwrap_or_else(|| CheckOutcome::Passed(format!("With {rate} % VAT")))
     }
 
     fn provider_limit(&self) -> CheckOutcome {

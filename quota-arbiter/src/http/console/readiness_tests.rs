@@ -128,6 +128,8 @@ fn fonts_pass_only_if_every_node_has_found_every_character() {
     let open = |checked: &str, missing: &str| {
         let change = |sale: &mut SaleFacts, order: &mut ConcertOrder| {
             order.definition.venue = "봄밤 Hall".into();
+            let child = json!([{"name": "child", "title": "童", "amount": 60, "proof": "证"}]);
+            order.definition.tiers[0].prices = serde_json::from_value(child).unwrap();
             for region in &mut sale.regions {
                 region.vitals.0[0].fonts.checked = checked.into();
             }
@@ -135,9 +137,28 @@ fn fonts_pass_only_if_every_node_has_found_every_character() {
         };
         open_checks(change, |_| {})
     };
-    assert_eq!(open("밤봄🎉", "🎉"), [""; 0], "the symbol is of another concert");
-    assert_eq!(open("밤봄", "봄"), ["Fonts"]);
-    assert_eq!(open("밤", ""), ["Fonts"]);
+    assert_eq!(open("밤봄童证🎉", "🎉"), [""; 0], "the symbol is of another concert");
+    for missing in ["봄", "童", "证"] {
+        assert_eq!(open("밤봄童证", missing), ["Fonts"], "{missing}");
+    }
+    assert_eq!(open("밤童证", ""), ["Fonts"]);
+}
+
+#[test]
+fn a_concert_with_a_tax_rate_needs_the_seller_at_every_node() {
+    let open = |change: fn(&mut Vec<NodeVitals>)| {
+        let change = |sale: &mut SaleFacts, order: &mut ConcertOrder| {
+            order.definition.vat_rate = "19".parse().ok();
+            for region in &mut sale.regions {
+                region.vitals.0[0].names_seller = true;
+            }
+            change(&mut sale.regions[1].vitals.0);
+        };
+        open_checks(change, |_| {})
+    };
+    assert_eq!(open(|_| {}), [""; 0]);
+    assert_eq!(open(|nodes| nodes.push(ready_node())), ["Invoices"]);
+    assert!(open(Vec::clear).contains(&"Invoices"));
 }
 
 #[test]
