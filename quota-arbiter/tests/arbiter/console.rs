@@ -145,7 +145,7 @@ async fn the_form_replaces_no_concert_and_no_change_of_another_editor() {
     let arbiter = &cluster.arbiters[&cluster.wait_for_leader().await];
     let http = cluster.authority.client(None);
     let mut browser = ConsoleBrowser { http, arbiter, cookie: String::new() };
-    let (new, edit) = ("/console/concerts/new", "/console/concerts/demo/edit");
+    let (new, edit) = ("/console/new-concert", "/console/concerts/demo/edit");
     assert_eq!(location(&browser.open(new).await), "/console/login");
     let (operator, token) = OPERATORS[0];
     let login =
@@ -172,6 +172,11 @@ async fn the_form_replaces_no_concert_and_no_change_of_another_editor() {
         browser.save(new, &empty, &[&texts[..], &[("venue", "X")]].concat()).await;
     assert!(status == 400 && taken.contains("There is a concert demo already."), "{taken}");
     assert!(browser.page("/console/concerts").await.contains(edit), "long before its sale");
+
+    assert!(empty.contains(&format!("action=\"{new}\"")), "{empty}");
+    let named_new = [&texts[..], &[("concert", "new")]].concat();
+    assert_eq!(browser.save(new, &empty, &named_new).await.0, 303);
+    assert!(browser.page("/console/concerts/new").await.contains("/console/concerts/new/pause"));
 
     let (read, created) = (browser.page(edit).await, cluster.get("/v1/concerts/demo").await);
     assert_eq!(browser.save(edit, &read, &[]).await.0, 303);

@@ -66,7 +66,7 @@ async fn every_route_is_refused_unless_the_role_may_use_it(operators: &[TestOper
 async fn pages_offer_only_what_the_role_may_use(operator: &TestOperator) {
     for (page, offer, allowed) in [
         ("/console", "/console/order", &["finance", "box_office"][..]),
-        ("/console/concerts", "/console/concerts/new", &["programme"]),
+        ("/console/concerts", "/console/new-concert", &["programme"]),
         ("/console/concerts", "/console/concerts/demo/pause", &["programme"]),
         ("/console/concerts/demo", "/console/concerts/demo/pause", &["programme"]),
         ("/console/concerts/demo", "/console/concerts/demo/notice", &["programme"]),

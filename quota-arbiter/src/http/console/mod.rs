@@ -61,7 +61,7 @@ pub(super) fn routes(context: Arc<ApiContext>) -> Router<Arc<ApiContext>> {
         .route("/console/login", get(sessions::show_login).post(sessions::log_in))
         .route("/console/logout", post(sessions::log_out))
         .route("/console/concerts", get(concerts_page::show_concerts))
-        .route("/console/concerts/new", get(concert_form::show_new).post(concert_form::save_new))
+        .route("/console/new-concert", get(concert_form::show_new).post(concert_form::save_new))
         .route(
             "/console/concerts/{concert}/copy",
             get(concert_form::show_copy).post(concert_form::save_copy),

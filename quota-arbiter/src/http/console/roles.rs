@@ -11,6 +11,7 @@ use axum::{
 };
 use http::{StatusCode, request::Parts};
 
+use super::sessions::session_owner;
 use crate::{
     console::layout::{MessagePage, page},
     http::{
@@ -38,8 +39,7 @@ impl FromRequestParts<Arc<ApiContext>> for ConsoleRole {
         parts: &mut Parts,
         context: &Arc<ApiContext>,
     ) -> Result<Self, Redirect> {
-        let operator = context.console_sessions.operator(&parts.headers, Instant::now());
-        operator.map(|it| Self(it.role)).ok_or_else(|| Redirect::to("/console/login"))
+        session_owner(parts, context).map(|owner| Self(owner.role))
     }
 }
 

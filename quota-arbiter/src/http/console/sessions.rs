@@ -83,6 +83,12 @@ fn session_secret(headers: &HeaderMap) -> Option<&str> {
     cookies.find_map(|cookie| cookie.trim().strip_prefix(COOKIE_NAME)?.strip_prefix('='))
 }
 
+/// The owner of a request's session, or else the way to the login page.
+pub(super) fn session_owner(parts: &Parts, context: &ApiContext) -> Result<TokenOwner, Redirect> {
+    let owner = context.console_sessions.operator(&parts.headers, Instant::now());
+    owner.ok_or_else(|| Redirect::to("/console/login"))
+}
+
 /// The operator who uses the console. Others are sent to the login page.
 pub(super) struct ConsoleOperator(pub(super) String);
 
@@ -93,8 +99,7 @@ impl FromRequestParts<Arc<ApiContext>> for ConsoleOperator {
         parts: &mut Parts,
         context: &Arc<ApiContext>,
     ) -> Result<Self, Redirect> {
-        let operator = context.console_sessions.operator(&parts.headers, Instant::now());
-        let operator = operator.ok_or_else(|| Redirect::to("/console/login"))?;
+        let operator = session_owner(parts, context)?;
         if let Some(client) = parts.extensions.get::<ClientConnection>() {
             client.protect();
         }

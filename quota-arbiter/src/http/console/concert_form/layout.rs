@@ -58,13 +58,13 @@ impl ConcertFormPage {
 
         let name = layout.shown.text("concert");
         let (heading, page) = match form.purpose {
-            FormPurpose::Create => ("New concert".to_owned(), "new".to_owned()),
-            FormPurpose::Copy => (format!("Copy {name}"), format!("{name}/copy")),
-            FormPurpose::Edit => (format!("Edit {name}"), format!("{name}/edit")),
+            FormPurpose::Create => ("New concert".to_owned(), "new-concert".to_owned()),
+            FormPurpose::Copy => (format!("Copy {name}"), format!("concerts/{name}/copy")),
+            FormPurpose::Edit => (format!("Edit {name}"), format!("concerts/{name}/edit")),
         };
         Self {
             heading,
-            path: format!("/console/concerts/{page}"),
+            path: format!("/console/{page}"),
             base: serde_json::to_string(&form.base).unwrap_or_default(),
             notes: notes(form.purpose, &form.base),
             outcome: "Nothing was saved",

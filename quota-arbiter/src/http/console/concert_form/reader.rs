@@ -110,13 +110,8 @@ impl<'a> FormReader<'a> {
             "" => short_name(values.text("title"), ConcertName::LEN_MAX),
             typed => typed.to_ascii_lowercase(),
         };
-        let message = match ConcertName::new(&name) {
-            Ok(_) if name == "new" => "new is the address of this form; choose another name",
-            Ok(name) => return Some(name),
-            Err(_) => "enter up to 32 letters from a to z, digits and hyphens, such as spring-2031",
-        };
-        self.mistakes.add("concert", message);
-        None
+        let message = "enter up to 32 letters from a to z, digits and hyphens, such as spring-2031";
+        ConcertName::new(&name).map_err(|_| self.mistakes.add("concert", message)).ok()
     }
 
     fn read_dates(&mut self, definition: &mut ConcertDefinition) {

@@ -42,7 +42,7 @@ struct SavedConcert {
     is_sale_over: bool,
 }
 
-/// `GET /console/concerts/new`
+/// `GET /console/new-concert`
 pub(in crate::http::console) async fn show_new(_: ConsoleOperator) -> Response {
     page(StatusCode::OK, &unsent_page(&ConcertForm::create()))
 }
@@ -69,7 +69,7 @@ pub(in crate::http::console) async fn show_edit(
     Ok(page(StatusCode::OK, &shown))
 }
 
-/// `POST /console/concerts/new`
+/// `POST /console/new-concert`
 pub(in crate::http::console) async fn save_new(
     State(context): State<Arc<ApiContext>>,
     operator: ConsoleOperator,
