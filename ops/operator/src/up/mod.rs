@@ -104,6 +104,10 @@ fn check_mode(home: &ClusterHome, regions: &[RegionLayout], standalone: bool) ->
     Err(CommandFailure::Usage(why).into())
 }
 
+/// Nodes issue invoices only in the name of a seller.
+const EXAMPLE_SELLER: &str =
+    "\n[seller]\nname = 'Boxoffice'\naddress = 'Example Street 1'\nvat_id = 'XX000000000'\n";
+
 /// Describes a cluster of these regions, without arbiters.
 fn plan_regions(home: &ClusterHome, regions: &[RegionLayout]) -> Result<ClusterPlan> {
     let mut plan = ClusterPlan::new(home, regions.iter().map(|it| it.region.clone()).collect())?;
@@ -112,6 +116,7 @@ fn plan_regions(home: &ClusterHome, regions: &[RegionLayout]) -> Result<ClusterP
     plan.settings.smtp = Some(MAIL_SMTP.into());
     plan.settings.capacity = Some(REGION_CAPACITY);
     plan.settings.payment_keys = "webhooks_to_all_regions = true\n".to_owned();
+    plan.settings.extra_config = EXAMPLE_SELLER.to_owned();
     Ok(plan)
 }
 
