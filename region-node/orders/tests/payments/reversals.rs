@@ -144,6 +144,19 @@ async fn a_partial_dispute_refunds_nothing_to_a_guest_who_has_entered_and_left()
 }
 
 #[tokio::test]
+async fn a_dispute_that_is_won_after_a_whole_refund_ends_in_the_books() {
+    let region = PaymentRegion::new(1).await;
+    let order = region.buy(1).await;
+    order.return_ticket(1).await;
+    order.then("dispute?amount=500").await;
+    order.then("dispute-won").await;
+    order.expect(0, PRICE, &[]).await;
+    region.wait_until_quiet().await;
+    let won = "SELECT count(*) FROM reversal WHERE status = 'dispute_won'";
+    assert_eq!(region.query_number(won).await, 1);
+}
+
+#[tokio::test]
 async fn a_cancellation_waits_for_all_disputes_and_refunds_what_they_leave() {
     let region = PaymentRegion::new(4).await;
     let order = region.buy(4).await;

@@ -134,8 +134,11 @@ impl From<DisputeResponse> for ProviderDispute {
         let is_refunded =
             matches!(intent.latest_charge, Some(LatestCharge::Expanded { refunded: true, .. }));
         let kind = match kind {
-            // The seller wins because the buyer has the money already.
-            Some(ProviderEventKind::DisputeWon) if is_refunded => Some(ProviderEventKind::Refunded),
+            // The seller wins because the buyer has the money already. Not `Refunded`, which is
+            // skipped after our own refund: the dispute would stay open in the books.
+            Some(ProviderEventKind::DisputeWon) if is_refunded => {
+                Some(ProviderEventKind::RefundChanged)
+            }
             kind => kind,
         };
         Self { kind, metadata: parse_metadata(intent.metadata.as_ref()) }
@@ -165,7 +168,7 @@ mod tests {
     #[test]
     fn a_dispute_that_is_won_after_a_refund_returns_no_money_to_the_seller() {
         for (refunded, kind) in
-            [(false, ProviderEventKind::DisputeWon), (true, ProviderEventKind::Refunded)]
+            [(false, ProviderEventKind::DisputeWon), (true, ProviderEventKind::RefundChanged)]
         {
             let dispute = serde_json::json!({"status": "won", "payment_intent": {
                 "id": "pi_1", "status": "succeeded", "currency": "eur",
