@@ -4,7 +4,7 @@ use arbiter_api::{
     ChangeConcertRequest, MoveRequest, SetTotalRequest, WriteOffRequest,
     limits::{OPERATOR_BODY_MAX_BYTES, REGION_BODY_MAX_BYTES},
 };
-use quota_protocol::{ConcertId, QuotaCommand, RegionId};
+use quota_protocol::{ConcertId, QuotaCommand, RegionId, command::CountedSales};
 use region_api::{
     Code, ConcertName,
     wire::{ConcertDefinition, NoticeRequest, ReopenRequest},
@@ -187,11 +187,22 @@ pub(super) async fn write_off_command(
     region: RegionId,
     request: WriteOffRequest,
 ) -> Result<OperatorCommand, Refusal> {
-    let is_awaited = context.node.read(ReadConsistency::Linearizable, move |view| {
-        view.state().issuer().recovering().is_some_and(|awaited| awaited.contains(&region))
+    let WriteOffRequest { fenced, mut sales, sold_in_total, .. } = request;
+    let read = context.node.read(ReadConsistency::Linearizable, move |view| {
+        let issuer = view.state().issuer();
+        let is_awaited = issuer.recovering().is_some_and(|awaited| awaited.contains(&region));
+        // A count with a total lists every tier, also those of which the region never had a ticket.
+        if sold_in_total.is_some() {
+            sales.retain(|CountedSales { pool, sold, refunded }| {
+                let may_have_had = is_awaited || !issuer.slice(&region, pool).granted.is_zero();
+                let is_zero = sold.is_zero() && refunded.is_zero();
+                !is_zero || may_have_had && issuer.pools().contains_key(pool)
+            });
+        }
+        (is_awaited, sales)
     });
-    let WriteOffRequest { fenced, sales, sold_in_total, .. } = request;
-    if is_awaited.await? && sold_in_total.is_none() {
+    let (is_awaited, sales) = read.await?;
+    if is_awaited && sold_in_total.is_none() {
         let detail = format!(
             "sold_in_total: the arbiters were restored and do not know which concerts {region} has \
              sold. Count its sold tickets of all concerts (count-sales.sql does), and add \

@@ -52,6 +52,10 @@ impl Sale {
             json!([{"name": "patron", "amount": 1600}, {"name": "child", "amount": 400}]);
         definition["tiers"][1]["price"]["amount"] = json!(0);
         cluster.create_concert("far", definition).await.unwrap();
+        // The count for a write-off lists this concert too, which has no pools yet.
+        let mut announced = concert_definition(10);
+        announced["sale_opens_at"] = json!("2047-01-01T09:00:00Z");
+        cluster.create_concert("later", announced).await.unwrap();
         wait_until_stocked(&cluster, "far").await;
         Self { ops: OpsProgram::of(&cluster.cluster_file()), cluster }
     }
