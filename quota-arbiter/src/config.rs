@@ -105,7 +105,8 @@ pub struct OperatorTokenConfig {
     /// SHA-256 of the token in hexadecimal (`printf %s TOKEN | sha256sum`). Reading the
     /// configuration does not reveal the token.
     pub token_sha256: String,
-    /// What the operator may do. A change needs a restart, which also ends the console's sessions.
+    /// What the operator may do: `admin`, `programme`, `finance` or `box_office`. Default: `admin`.
+    /// A change needs a restart, which also ends the console's sessions.
     #[serde(default)]
     pub role: OperatorRole,
 }

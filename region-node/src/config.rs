@@ -163,7 +163,8 @@ pub struct NamedOperator {
     pub name: String,
     /// SHA-256 of the token in hexadecimal: `printf %s "$TOKEN" | sha256sum`.
     pub token_sha256: String,
-    /// What the operator may do. A change needs a restart.
+    /// What the operator may do: `admin`, `programme`, `finance` or `box_office`. Default: `admin`.
+    /// A change needs a restart.
     #[serde(default)]
     pub role: OperatorRole,
 }
