@@ -64,7 +64,8 @@ fn headings(path: &str, render: impl Fn(&PageRequest<'_>) -> String) -> Vec<Stri
         assert_eq!(html.matches("<h1").count(), 1, "{html}");
         assert!(!html.contains("style=") && !html.contains("onclick"), "the policy forbids these");
         let is_polling = html.contains("data-poll=");
-        let is_reloading = is_polling && !html.contains("identity_name");
+        let has_field = html.contains("identity_name") || html.contains("name=\"code\"");
+        let is_reloading = is_polling && !has_field;
         assert_eq!(html.contains("http-equiv=\"refresh\""), is_reloading, "{html}");
         assert!(!is_polling || html.contains("id=\"offline\""), "{html}");
         check_nesting(&html);
@@ -497,6 +498,12 @@ fn check_concert(change: impl Fn(&mut Concert), expected: [&str; 2]) {
 #[test]
 fn the_page_of_a_concert_says_whether_it_is_on_sale() {
     check_concert(|_| {}, ["The Night Ferries"; 2]);
+    for (has_codes, expected) in [
+        (true, ["These tickets need a code", "这些票需要专属码"]),
+        (false, ["These tickets are not sold online", "这些票不在网上销售"]),
+    ] {
+        check_concert(|it| (it.tiers, it.has_tier_codes) = (Vec::new(), has_codes), expected);
+    }
     let announced = |opens: &'static str| {
         move |concert: &mut Concert| {
             concert.state = ConcertState::Announced;

@@ -123,6 +123,7 @@ pub(crate) fn concert_row(request: &PageRequest<'_>, concert: &Concert) -> ListR
     let (state, status) = match (concert.state, price) {
         (ConcertState::Cancelled, _) => ("closed", language.say("row-cancelled")),
         (ConcertState::Closed, _) => ("closed", language.say("row-closed")),
+        (_, None) if is_box_office_only(concert) => ("closed", language.say("row-not-online")),
         (_, None) if concert.tiers.is_empty() => ("open", language.say("row-code-only")),
         (_, None) => ("closed", language.say("row-sold-out")),
         (ConcertState::Open, Some(_)) if concert.paused => ("open", language.say("row-paused")),
@@ -243,6 +244,11 @@ impl Countdown {
     }
 }
 
+/// Whether all tiers are hidden, and no code opens one.
+fn is_box_office_only(concert: &Concert) -> bool {
+    concert.tiers.is_empty() && !concert.has_tier_codes
+}
+
 /// Renders the page of a concert. `now` is the database's clock.
 pub(crate) fn render_concert(
     request: &PageRequest<'_>,
@@ -257,6 +263,7 @@ pub(crate) fn render_concert(
         ConcertState::Announced => return render_announced(request, concert, now),
         ConcertState::Closed => ("concert-closed", "concert-closed-why"),
         ConcertState::Cancelled => ("concert-cancelled", "concert-cancelled-why"),
+        ConcertState::Open if is_box_office_only(concert) => ("not-online", "not-online-why"),
         ConcertState::Open if concert.tiers.is_empty() => ("code-only", "code-only-why"),
         ConcertState::Open if is_sold_out(concert) => ("concert-sold-out", "concert-sold-out-why"),
         ConcertState::Open if !is_sold_here(concert, request.can_sign_in()) => {
