@@ -158,7 +158,11 @@ async fn a_backup_and_an_archiver_of_the_log_are_no_standbys() {
         command.env("PGPASSWORD", &server.password).kill_on_drop(true).spawn().unwrap()
     };
     let slow = ["--max-rate=32k", "--checkpoint=fast", "-Xfetch", "-dapplication_name=nightly"];
-    let _clients = [start("pg_basebackup", &slow), start("pg_receivewal", &["--no-loop"])];
+    let _backup = start("pg_basebackup", &slow);
+    // The backup's checkpoint would remove a segment that the archiver still reads.
+    let label = test_region.folder().join("pg_basebackup/backup_label");
+    wait_until("the checkpoint is over", async || label.exists()).await;
+    let _archiver = start("pg_receivewal", &["--no-loop"]);
     let both = "SELECT count(*) FROM pg_stat_replication, pg_stat_progress_basebackup";
     wait_until("both are at work", async || query_number(test_region, both).await == 2).await;
 
