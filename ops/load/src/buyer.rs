@@ -41,6 +41,8 @@ pub struct CrowdState {
     pub ends_at: Instant,
     /// Polling interval; `None` follows the server.
     pub poll_every: Option<Duration>,
+    /// Whether a region is known to drain during the run.
+    pub expects_drain: bool,
     /// The draw that the buyers enter, if there is one.
     pub draw: Option<CrowdDraw>,
     /// Records joins, payments and final states.
@@ -235,7 +237,8 @@ impl Buyer<'_> {
     /// asked counts too: while it is cut off, the home seems away to it.
     async fn may_be_taken_over(&self) -> bool {
         let begun = Instant::now();
-        while self.crowd.tally.repeats.load(Relaxed) == 0
+        while !self.crowd.expects_drain
+            && self.crowd.tally.repeats.load(Relaxed) == 0
             && !self.is_or_was_unready(self.home_region).await
             && !self.is_or_was_unready(self.region).await
         {

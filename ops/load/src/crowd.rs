@@ -104,6 +104,9 @@ pub struct LoadOptions {
     /// Time after which all buyers stop
     #[arg(long, default_value = "15m", value_parser = humantime::parse_duration)]
     pub until: Duration,
+    /// Whether a region drains during the run, perhaps too briefly for the buyers to notice
+    #[arg(skip)]
+    pub expects_drain: bool,
 }
 
 /// Parses a share of the buyers, from 0 to 1.
@@ -200,6 +203,7 @@ async fn run_crowd(
         started,
         ends_at: started + options.until,
         poll_every: options.poll_every,
+        expects_drain: options.expects_drain,
         draw,
         journal: CrowdJournal::create(&record)?,
         tally: CrowdTally::default(),

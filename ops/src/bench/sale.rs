@@ -150,6 +150,7 @@ impl SaleCrowd {
             cancel: 0.0,
             double: 0.0,
             poll_every: Some(POLL_EVERY),
+            expects_drain: false,
             until: SALE_MAX,
         };
         // The same plan as in `ops load`. The region does not affect other random choices.

@@ -322,6 +322,7 @@ impl<'a> DrillRun<'a> {
             cancel: 0.0,
             double: 0.1,
             poll_every: Some(self.hold_time(concert) / POLLS_PER_HOLD),
+            expects_drain: false,
             until: self.arrival_period() * ARRIVAL_PERIODS_MAX,
         }
     }

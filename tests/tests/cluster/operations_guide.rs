@@ -153,7 +153,9 @@ async fn the_commands_of_the_guide_work_and_lose_nothing() {
     let (arrivals, dropped) = oneshot::channel::<()>();
     let crowd = tokio::spawn(async move {
         let arrivals_end = async { dropped.await.unwrap_or_default() };
-        load::run_until(&target, &paying_buyers(1_000, 200), false, arrivals_end).await.unwrap()
+        // "The night" drains a region and resumes it at once.
+        let options = LoadOptions { expects_drain: true, ..paying_buyers(1_000, 200) };
+        load::run_until(&target, &options, false, arrivals_end).await.unwrap()
     });
     reader.follow("The night").await;
     // The backup must work while buyers pay.
