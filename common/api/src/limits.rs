@@ -12,3 +12,6 @@ pub const TITLE_MAX_BYTES: usize = TITLE_MAX_CHARS * CHARACTER_MAX_BYTES;
 /// Characters of a request body that an error message quotes: enough to find the place, too few to
 /// fill a log.
 pub const QUOTE_MAX_CHARS: usize = 300;
+
+/// Seats are numbered below this: the largest map, if each of its seats were a block.
+pub const SEAT_NUMBERS: u32 = 300_000;
